@@ -1,6 +1,7 @@
 //! What the files of one product say, in the names of the product's table.
 
 use ha_lab_engine::scenario::products::{self, Product};
+use ha_lab_systems::sort;
 
 use crate::patch::LineEdit;
 use crate::report::{Choice, CountSource, Note, Place, Unmodelled};
@@ -177,7 +178,7 @@ impl Part {
                 && !host.contains("x.x")
                 && !host.contains('*')
         });
-        known.sort_unstable();
+        sort::by(&mut known, Ord::cmp);
         let most = known.chunk_by(|first, second| first == second).map(<[_]>::len).max().unwrap_or(0);
         if most > 1 && hosts.len() - most < needed {
             self.defect(DefectKind::SharedHost(most, hosts.len()), place, None);

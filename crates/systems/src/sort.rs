@@ -1,5 +1,5 @@
 //! Sorting of short lists with little generated code. The standard library's sort is compiled again for each type and
-//! order, at 4 KB of WebAssembly each, and the page had fifty of them. These functions sort indexes, and so share one
+//! order, at 4 KB of WebAssembly each. These functions sort indexes, and so share one
 //! copy. Use the standard library for long lists and hot paths.
 
 use std::cmp::Ordering;
@@ -35,6 +35,14 @@ pub fn distinct<T: Ord>(items: impl IntoIterator<Item = T>) -> Vec<T> {
     by(&mut list, T::cmp);
     list.dedup();
     list
+}
+
+/// Collects items into a `BTreeMap`, a `BTreeSet` or a JSON object. `collect` would compile a sort for each kind of iterator.
+#[doc(hidden)]
+pub fn into_tree<T, C: Default + Extend<T>>(items: impl IntoIterator<Item = T>) -> C {
+    let mut tree = C::default();
+    tree.extend(items);
+    tree
 }
 
 #[inline(never)]

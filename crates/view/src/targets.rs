@@ -6,7 +6,7 @@ use ha_lab_engine::scenario::{Class, Scenario, Target, parse_lenient, read_as, t
 use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::ha::{Layout, Shape};
 use ha_lab_text::{Lang, SystemRoles, machine_choice, missing_choice, role_label, short_choice, with_own_name};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::actions::{drainable, with_keepalived};
 use super::form::Choice;
@@ -182,6 +182,6 @@ fn read_target(value: &Value) -> Option<Target> {
     struct Holder {
         target: Target,
     }
-    let holder: Holder = read_as(&Value::from_iter([("target", value.clone())]).to_string(), MAX_TARGET_BYTES).ok()?;
+    let holder: Holder = read_as(&json!({ "target": value }).to_string(), MAX_TARGET_BYTES).ok()?;
     Some(holder.target)
 }

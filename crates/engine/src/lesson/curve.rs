@@ -5,6 +5,7 @@
 
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::MetricsRecorder;
+use ha_lab_systems::sort;
 use serde::{Deserialize, Serialize};
 
 use super::limits;
@@ -84,7 +85,7 @@ impl Curve {
                 changes.extend(ended.map(|ended| (ended, -1)));
             }
         }
-        changes.sort_unstable();
+        sort::by(&mut changes, Ord::cmp);
         let mut down = 0_i64;
         let mut heights: Vec<(Micros, u16)> = Vec::new();
         for (at, change) in changes {

@@ -2,6 +2,7 @@
 
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::short_name;
+use ha_lab_systems::sort;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
@@ -166,7 +167,7 @@ fn variant(variant: &Variant, texts: &[&Text]) -> Value {
     let replace =
         variant.used_in(texts).map(|(phrase, replacement)| (phrase.clone(), Value::from(replacement.as_str())));
     let mut fields = Map::new();
-    for (name, changes) in [("set", variant.set.clone()), ("replace", replace.collect())] {
+    for (name, changes) in [("set", variant.set.clone()), ("replace", sort::into_tree(replace))] {
         if !changes.is_empty() {
             fields.insert(name.to_owned(), Value::Object(changes));
         }
@@ -249,7 +250,7 @@ fn assertion(assertion: &Assertion) -> Value {
             Condition::Within(metric, bounds) => {
                 let ends = [("at_least", bounds.least), ("at_most", bounds.most)];
                 let ends = ends.into_iter().filter_map(|(name, end)| Some((name.to_owned(), amount(metric, end?))));
-                fields.insert(metric.name().to_owned(), Value::Object(ends.collect()))
+                fields.insert(metric.name().to_owned(), Value::Object(sort::into_tree(ends)))
             }
         };
     }

@@ -1,10 +1,9 @@
 //! The differences between two scenario documents, such as before and after a preset is applied.
 
-use std::collections::BTreeSet;
-
+use ha_lab_systems::sort;
 use ha_lab_typed::json::{self, DeserializeError, SchemaError};
 use ha_lab_typed::{Path, Step};
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 use super::document::Scenario;
 use super::parse::parse_lenient;
@@ -55,7 +54,7 @@ pub fn changes(before: &Value, after: &Value) -> Vec<Change> {
 fn compare(from: &Value, to: &Value, at: &Path, differs: &mut dyn FnMut(&Path, &Value, &Value)) {
     match (from, to) {
         (Value::Object(old), Value::Object(new)) if !is_other_choice(old, new, at) => {
-            for name in old.keys().chain(new.keys()).collect::<BTreeSet<_>>() {
+            for name in sort::distinct(old.keys().chain(new.keys())) {
                 compare(&from[name], &to[name], &at.key(name), differs);
             }
         }
@@ -73,7 +72,7 @@ pub(super) fn is_other_choice(first: &Map<String, Value>, second: &Map<String, V
 /// unknown name with a list of variants only for an enum.
 fn is_choice(at: &Path) -> bool {
     let probe = at.0.iter().rev().fold(Value::from(""), |inner, step| match step {
-        Step::Key(name) => Value::from_iter([(name.as_str(), inner)]),
+        Step::Key(name) => json!({ name.as_str(): inner }),
         Step::Index(_) => Value::Array(vec![inner]),
     });
     let problem = json::deserialize::<Scenario>(&probe).map_err(DeserializeError::into_problem);

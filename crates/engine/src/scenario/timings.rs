@@ -8,7 +8,7 @@ use std::sync::LazyLock;
 
 use ha_lab_typed::Path;
 use serde::{Deserialize, Deserializer};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::changes::is_other_choice;
 use super::document::Text;
@@ -127,7 +127,7 @@ pub fn set(document: &Value, path: &str, value: Value) -> Value {
     let (item, rest) = path.split_at(path.rfind(']').map_or(0, |end| end + 1));
     let at = Path::of(item);
     let is_item = at.to_string() == item && (rest.is_empty() || rest.starts_with('.'));
-    let nested = |path: &str, value| path.rsplit('.').fold(value, |inner, name| Value::from_iter([(name, inner)]));
+    let nested = |path: &str, value| path.rsplit('.').fold(value, |inner, name| json!({ name: inner }));
     match at.get_mut(&mut changed).filter(|_| is_item && !item.is_empty()) {
         Some(target) if rest.is_empty() => merge(&value, target, &at),
         Some(target) => merge(&nested(&rest[1..], value), target, &at),

@@ -2,6 +2,7 @@
 
 use ha_lab_engine::scenario::Target;
 use ha_lab_engine::scenario::products::Product;
+use ha_lab_systems::sort;
 use serde_json::{Value as Json, json};
 
 use super::counts::{count, range_of};
@@ -88,7 +89,7 @@ impl Writer {
         let part = self.with_priorities(keepalived, nodes.count, 0..nodes.count);
         let accepted = self.lists.apply(&part, &Table::of_tier(part.product, 1), |_| true);
         let settings = accepted.written.into_iter().map(|(name, value)| (name, Json::from(value)));
-        self.keys.insert("keepalived".into(), Json::Object(settings.collect()));
+        self.keys.insert("keepalived".into(), Json::Object(sort::into_tree(settings)));
         self.quote_priorities(keepalived);
         Ok(nodes)
     }

@@ -1,6 +1,7 @@
 //! Puts machines on shared hosts. A host is a zone without latency, so that the review fails it as a whole.
 
 use ha_lab_engine::scenario::{self, Scenario, Target};
+use ha_lab_systems::sort;
 use serde_json::{Map, json};
 
 use crate::{Import, ImportError, Problem};
@@ -28,11 +29,9 @@ pub(super) fn place(scenario: Scenario, hosts: &[Vec<String>]) -> Result<Scenari
     if let Some(unknown) = hosts.iter().flatten().find(|name| !names.contains(name)) {
         return Err(Problem::NoSuchMachine(unknown.clone(), names).into());
     }
-    let zones: Map<_, _> = hosts
-        .iter()
-        .zip(1..)
-        .map(|(machines, number): (_, u32)| (format!("shared-host-{number}"), json!(machines)))
-        .collect();
+    let zones: Map<_, _> = sort::into_tree(
+        hosts.iter().zip(1..).map(|(machines, number): (_, u32)| (format!("shared-host-{number}"), json!(machines))),
+    );
     let text = format!("{}zones: {}\nlatency: {{between_zones: 0ms}}\n", scenario::to_yaml(&scenario), json!(zones));
     Ok(scenario::read(&text).map_err(Problem::Scenario)?)
 }

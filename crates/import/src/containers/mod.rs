@@ -13,6 +13,7 @@ mod redis;
 use std::collections::BTreeSet;
 
 use ha_lab_engine::scenario::products::Product;
+use ha_lab_systems::sort;
 
 use self::images::Program;
 pub(crate) use self::images::variable_for;
@@ -99,7 +100,7 @@ impl Deployment {
     }
 
     fn note(&mut self, note: fn(Vec<String>) -> ScopeNote, mut names: Vec<String>) {
-        names.sort();
+        sort::by(&mut names, Ord::cmp);
         names.dedup();
         self.remarks.notes.extend((!names.is_empty()).then(|| Note::Scope(note(names))));
     }
@@ -177,16 +178,16 @@ impl Containers {
         }
         // An image's entrypoint commonly fills the variables into its files, with envsubst or sed.
         let values: Variables =
-            container.variables.iter().map(|each| (each.name.clone(), each.value.clone())).collect();
+            sort::into_tree(container.variables.iter().map(|each| (each.name.clone(), each.value.clone())));
         let constants: Variables =
-            container.scripts().flat_map(|script| script.text.lines().filter_map(constant)).collect();
+            sort::into_tree(container.scripts().flat_map(|script| script.text.lines().filter_map(constant)));
         for text in container.files.iter_mut().map(|(_, file)| file).chain([&mut container.command]) {
-            let used: BTreeSet<&str> = text
-                .text
-                .split(|ch: char| !ch.is_alphanumeric() && ch != '_' && ch != '$' && ch != '{')
-                .flat_map(|word| word.split('$').skip(1))
-                .map(|name| name.trim_start_matches('{'))
-                .collect();
+            let used: BTreeSet<&str> = sort::into_tree(
+                text.text
+                    .split(|ch: char| !ch.is_alphanumeric() && ch != '_' && ch != '$' && ch != '{')
+                    .flat_map(|word| word.split('$').skip(1))
+                    .map(|name| name.trim_start_matches('{')),
+            );
             for variable in &mut container.variables {
                 variable.is_filled_in |= used.contains(variable.name.as_str());
             }

@@ -6,6 +6,7 @@ use ha_lab_engine::scenario::products::Product;
 use ha_lab_engine::scenario::{Action, Scenario, Target};
 use ha_lab_study::faults::FollowUp;
 use ha_lab_systems::ha::ingress::Ingress;
+use ha_lab_systems::sort;
 use ha_lab_typed::{self as typed, Quantity};
 
 use super::changes::{self, Change};
@@ -217,7 +218,7 @@ impl Rules<'_> {
         let Some(script) = &vrrp.track_script else { return self.add_script(faults) };
         let mut priorities: Vec<u8> =
             (0..scenario.layout().entry_points().len()).map(|position| vrrp.priority(position)).collect();
-        priorities.sort_unstable();
+        sort::by(&mut priorities, Ord::cmp);
         let [.., second, first] = priorities[..] else { return };
         // The master has the first position. It is a backup that has to preempt it.
         if (1..priorities.len()).all(|backup| !vrrp.instance(backup).preempt) {

@@ -3,6 +3,7 @@
 //! The same tally gives the same report, wherever its chunks were run.
 
 use ha_lab_sim::Micros;
+use ha_lab_systems::sort;
 use ha_lab_theory::{Share, Value};
 use serde_json::{Map, Value as Json, json};
 
@@ -161,7 +162,7 @@ impl<'a> Report<'a> {
         let share = Share::but(estimate.unavailability);
         let nines = |share: Share| (share.down > 0.0).then(|| share.nines());
         let causes: Map<_, _> =
-            self.causes().into_iter().map(|(cause, share)| (cause.name().to_owned(), json!(share))).collect();
+            sort::into_tree(self.causes().into_iter().map(|(cause, share)| (cause.name().to_owned(), json!(share))));
         json!({
             "engine_version": env!("CARGO_PKG_VERSION"),
             "plant": study.plant,

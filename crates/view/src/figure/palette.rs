@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use ha_lab_systems::sort;
+
 /// Colours by the names of their custom properties, such as `--ink`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Palette(BTreeMap<String, String>);
@@ -49,7 +51,7 @@ const NAMES: &[&str] = &[
 impl Palette {
     /// Builds a palette by calling `colour` with each property name.
     pub fn read(colour: impl Fn(&str) -> String) -> Self {
-        Self(NAMES.iter().map(|name| ((*name).to_owned(), colour(name))).collect())
+        Self(sort::into_tree(NAMES.iter().map(|name| ((*name).to_owned(), colour(name)))))
     }
 
     /// Parses the `:root` block of a style sheet. If `dark` is set, `[data-theme="dark"]` overrides it.

@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ha_lab_engine::scenario::read_back;
+use ha_lab_systems::sort;
 use serde::{Deserialize, Serialize};
 
 use super::Playback;
@@ -37,7 +38,7 @@ impl CourseProgress {
                 let steps = steps.min(ha_lab_engine::lesson::limits::STEPS);
                 (name, LessonProgress { done: (0..steps).collect(), last: steps.saturating_sub(1) })
             };
-            Self { version: VERSION, lessons: furthest.into_iter().map(migrate).collect() }
+            Self { version: VERSION, lessons: sort::into_tree(furthest.into_iter().map(migrate)) }
         })
     }
 

@@ -6,6 +6,7 @@ use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::short_name;
+use ha_lab_systems::sort;
 use ha_lab_text::{Lang, NodeActivity, clock, unknown_node};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
@@ -131,7 +132,8 @@ pub fn report(player: &Player) -> String {
         }
         _ => None,
     });
-    json!({ "silence": silence.collect::<Map<String, Value>>(), "now": seconds(player.now().us()) }).to_string()
+    json!({ "silence": sort::into_tree::<_, Map<String, Value>>(silence), "now": seconds(player.now().us()) })
+        .to_string()
 }
 
 /// Resolves the name of a data node.

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use ha_lab_systems::ha::cluster::MemberDisk;
 use ha_lab_systems::ha::{Log, Node};
+use ha_lab_systems::sort;
 
 use super::Run;
 
@@ -51,7 +52,7 @@ impl Run {
             }
         });
         let data = known.iter().flat_map(Log::memory);
-        let pieces: BTreeMap<usize, usize> = data.chain(disks.iter().flat_map(MemberDisk::memory)).collect();
+        let pieces: BTreeMap<usize, usize> = sort::into_tree(data.chain(disks.iter().flat_map(MemberDisk::memory)));
         pieces.values().sum()
     }
 }

@@ -252,11 +252,7 @@ impl Line<'_> {
             for (field, value) in &shared {
                 options[*field] = value.clone();
             }
-            self.action(&if self.fields.is_empty() {
-                self.verb.1.into()
-            } else {
-                Value::from_iter([(self.verb.1, options)])
-            })
+            self.action(&if self.fields.is_empty() { self.verb.1.into() } else { json!({ self.verb.1: options }) })
         };
         all.into_iter().map(action).collect()
     }

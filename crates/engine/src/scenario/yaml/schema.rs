@@ -4,7 +4,7 @@ use ha_lab_sim::Micros;
 use ha_lab_systems::ha::options::{FieldType, HasOptions};
 use ha_lab_typed::json::{self, DeserializeError, SchemaError, ValueType};
 use ha_lab_typed::{Path, Problem, Step};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::scenario::Scenario;
 
@@ -32,7 +32,7 @@ pub(super) enum Type {
 /// Returns the type of the field at `path`.
 pub(super) fn type_of(path: &Path) -> Type {
     // No field or variant has this name, so the error says what the field accepts.
-    match error_of(path, Value::from_iter([("\0", Value::Null)])).map(|problem| problem.kind) {
+    match error_of(path, json!({ "\0": Value::Null })).map(|problem| problem.kind) {
         Some(SchemaError::UnknownField(["en", "zh", ..])) => Type::Translated,
         Some(SchemaError::UnknownField(names)) => Type::Fields(names),
         Some(SchemaError::UnknownVariant(names)) if names.contains(&"old_master") => Type::Machine,
@@ -48,7 +48,7 @@ pub(super) fn type_of(path: &Path) -> Type {
 
 /// Returns the fields of the object at `path`, or the variants of the choice.
 pub(super) fn names_in(path: &Path) -> Names {
-    match error_of(path, Value::from_iter([("\0", Value::Null)])).map(|problem| problem.kind) {
+    match error_of(path, json!({ "\0": Value::Null })).map(|problem| problem.kind) {
         Some(SchemaError::UnknownField(names) | SchemaError::UnknownVariant(names)) => names,
         _ => &[],
     }
@@ -78,7 +78,7 @@ pub(super) fn when_on(path: &Path) -> Option<Micros> {
 /// Returns a document with only this value.
 pub(super) fn nested(path: &Path, value: Value) -> Value {
     path.0.iter().rev().fold(value, |inner, step| match step {
-        Step::Key(name) => Value::from_iter([(name.as_str(), inner)]),
+        Step::Key(name) => json!({ name.as_str(): inner }),
         Step::Index(_) => Value::Array(vec![inner]),
     })
 }

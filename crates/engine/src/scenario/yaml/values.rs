@@ -2,7 +2,7 @@
 
 use ha_lab_typed::Path;
 use ha_lab_typed::yaml::{Content, Entry, Node};
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 use super::compile::Compiler;
 use super::event;
@@ -89,13 +89,13 @@ impl Compiler {
         let wrong = |wanted| Err(MistakeKind::node(key, node, wanted));
         let result = match (kind, &node.content, node.text()) {
             (Type::Text, _, Some(text)) => Ok(text.into()),
-            (Type::Translated, _, Some(text)) => Ok(Value::from_iter([("en", text), ("zh", text)])),
+            (Type::Translated, _, Some(text)) => Ok(json!({ "en": text, "zh": text })),
             (Type::Fields(_) | Type::Translated, Content::Map(entries), _) => Ok(self.fields(entries, path)),
             (Type::Text | Type::Translated, ..) => wrong(Wanted::Text),
             (Type::Fields(_), ..) if node.flag() == Some(true) && is_optional(path) => Ok(Map::new().into()),
             (Type::Fields(_), _, Some("0")) if field_of(path) == "retries" => Ok(Value::Null),
             (Type::Fields(_), _, Some(_)) if let Some(field) = main_field(path) => {
-                return Some(Value::from_iter([(field, self.value(key, node, &path.key(field))?)]));
+                return Some(json!({ field: self.value(key, node, &path.key(field))? }));
             }
             (Type::Number, ..) if let Some(us) = when_on(path).filter(|_| node.flag() == Some(true)) => Ok(us.into()),
             (Type::Fields(fields), ..) => wrong(Wanted::Keys(keys_of(fields).first().map_or("", |key| key).to_owned())),
@@ -187,10 +187,10 @@ impl Compiler {
                 return self.check(node.line, Err(MistakeKind::node(key, node, Wanted::Name(variant))));
             }
             // JSON has no default for this option, but products do.
-            (_, None) if variant == "semi_sync" => Value::from_iter([("standbys", 1)]),
+            (_, None) if variant == "semi_sync" => json!({ "standbys": 1 }),
             (_, None) => Map::new().into(),
             (_, Some(options)) => self.value(name, options, &path)?,
         };
-        Some(Value::from_iter([(variant, options)]))
+        Some(json!({ variant: options }))
     }
 }

@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ha_lab_systems::sort;
+
 use super::BalancerNote;
 use super::backend::{self, ANY_NODE_PATHS, Role, checked_role};
 use super::record::{self, FOREVER, MAX_SERVERS, Server, Values, known, note};
@@ -97,7 +99,7 @@ pub(super) fn read(sources: &[&Source], context: &Context<'_>) -> Result<Vec<Par
         statements.extend(syntax::parse(source, Dialect::Haproxy, &mut notes)?);
     }
     let defaults = statements.iter().filter(|statement| statement.name() == "default_backend");
-    let defaults: BTreeSet<&str> = defaults.map(|statement| statement.word(1)).collect();
+    let defaults: BTreeSet<&str> = sort::into_tree(defaults.map(|statement| statement.word(1)));
     // Two load balancers often have copies of one file.
     let mut seen = BTreeSet::new();
     let mut sections = sections(&statements);

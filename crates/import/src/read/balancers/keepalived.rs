@@ -5,6 +5,8 @@ mod tracking;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use ha_lab_systems::sort;
+
 use super::BalancerNote;
 use super::record::{self, known, note};
 use super::syntax::{self, Dialect, Statement};
@@ -90,7 +92,7 @@ pub(super) fn read(sources: &[&Source], context: &Context<'_>) -> Result<Vec<Par
             (None, None) => {}
         }
     }
-    nodes.sort_by_key(|node| (Reverse(node.priority()), node.master_state().is_none()));
+    sort::by_key(&mut nodes, |node| (Reverse(node.priority()), node.master_state().is_none()));
     record_nodes(&mut part, &nodes);
     let addresses = chosen.child("virtual_ipaddress").into_iter().flat_map(|list| &list.block);
     part.others.hosts = addresses.filter_map(|line| Some(line.name().split('/').next()?.to_owned())).collect();
@@ -122,7 +124,7 @@ fn hosts_of<'a>(statements: &[Statement<'a>]) -> Vec<Host<'a>> {
     }
     let mut found = BTreeSet::new();
     conditions(statements, &mut found);
-    let ids: BTreeSet<&str> = found.iter().map(|id| id.trim_start_matches('^')).collect();
+    let ids: BTreeSet<&str> = sort::into_tree(found.iter().map(|id| id.trim_start_matches('^')));
     let mut ids: Vec<Option<&str>> = ids.into_iter().take(MAX_HOSTS).map(Some).collect();
     // A single named host differs from another host, which has no name.
     if ids.len() < 2 {

@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ha_lab_systems::sort;
+
 use super::record::{self, MAX_SERVERS, Server, Values, known};
 use super::syntax::{self, Dialect, Statement};
 use crate::part::{Part, table};
@@ -169,7 +171,7 @@ pub(super) fn read(sources: &[&Source], context: &Context<'_>) -> Result<Vec<Par
 
     // An upstream has the settings of `location /`, or else of the first place that isn't for health checks and the like.
     let mut passes = BTreeMap::new();
-    all.passes.sort_by_key(|pass| pass.rank);
+    sort::by_key(&mut all.passes, |pass| pass.rank);
     for pass in &all.passes {
         passes.entry(pass.target).or_insert(pass);
     }
@@ -178,7 +180,7 @@ pub(super) fn read(sources: &[&Source], context: &Context<'_>) -> Result<Vec<Par
     let rank = |upstream: &Statement<'_>| passes.get(upstream.word(1)).map_or(u8::MAX, |pass| pass.rank as u8);
     let nothing = || ImportError::from(Problem::NothingToSimulate(table("nginx")));
     let pass = if let Some(default) = (0..all.upstreams.len()).min_by_key(|at| rank(all.upstreams[*at])) {
-        let names = all.upstreams.iter().map(|upstream| upstream.word(1).to_owned()).collect();
+        let names = sort::into_tree(all.upstreams.iter().map(|upstream| upstream.word(1).to_owned()));
         let upstream = all.upstreams[part.choose(names, &context.options.pick, default)];
         record_upstream(&mut part, upstream, context)?;
         passes.get(upstream.word(1)).copied()

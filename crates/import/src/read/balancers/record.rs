@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use ha_lab_engine::scenario::products::SettingProblem;
+use ha_lab_systems::sort;
 use serde_json::json;
 
 use super::BalancerNote;
@@ -132,7 +133,7 @@ pub(super) fn active<'a>(part: &mut Part, servers: Vec<Server<'a>>, off: &str) -
     for place in places {
         note(part, BalancerNote::ServerOff(place));
     }
-    servers.sort_by_key(|server| server.has("backup"));
+    sort::by_key(&mut servers, |server| server.has("backup"));
     servers
 }
 

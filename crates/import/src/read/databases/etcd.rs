@@ -5,6 +5,8 @@
 
 use std::cmp::Reverse;
 
+use ha_lab_systems::sort;
+
 use super::syntax::{self, Blocks};
 use super::{DatabaseNote, note};
 use crate::part::{Machines, Origin, Part};
@@ -134,7 +136,7 @@ pub(super) fn read(sources: &[&Source]) -> Part {
         .enumerate()
         .flat_map(|(file, (entries, _))| entries.iter().map(move |entry| (file, entry)))
         .collect();
-    entries.sort_by_key(|(file, entry)| (entry.origin, *file, Reverse(entry.line)));
+    sort::by_key(&mut entries, |(file, entry)| (entry.origin, *file, Reverse(entry.line)));
     let config_file = entries.iter().find(|(_, entry)| entry.name == "config-file" && entry.origin != Origin::Yaml);
     if let Some((file, entry)) = config_file.copied() {
         note(&mut part, DatabaseNote::ConfigFile(sources[file].place(entry.line)));

@@ -1,5 +1,6 @@
 //! Reads Patroni's `patroni.yml`, and the output of `patronictl show-config`.
 
+use ha_lab_systems::sort;
 use ha_lab_typed::yaml::{Content, Node};
 use ha_lab_typed::{self as typed, Quantity};
 
@@ -77,7 +78,7 @@ pub(super) fn read(sources: &[&Source], _: &Context<'_>) -> Result<Vec<Part>, Im
         files.push(File { source, document: Document::parse(source, &["restapi", "bootstrap", "dcs", "loop_wait"])? });
     }
     // The running configuration overrides the one that the cluster was created with.
-    files.sort_by_key(File::is_local);
+    sort::by_key(&mut files, File::is_local);
     let mut part = Part::new("patroni");
     let is_running = files.first().is_some_and(|file| !file.is_local());
     for file in &files {
@@ -318,7 +319,7 @@ fn read_nodes(files: &[File], part: &mut Part) {
             nodes.push((name, file));
         }
     }
-    nodes.sort_by_key(|(_, file)| file.nofailover().is_some());
+    sort::by_key(&mut nodes, |(_, file)| file.nofailover().is_some());
     let tagged: Vec<_> =
         nodes.iter().filter_map(|(_, file)| Some(file.source.place(file.nofailover()?.line))).collect();
     let variable = nodes.iter().find_map(|(_, file)| {

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use ha_lab_systems::sort;
+
 use super::syntax::{self, Blocks};
 use super::{DatabaseNote, note};
 use crate::part::{Machines, Part};
@@ -112,7 +114,7 @@ pub(super) fn read(sources: &[&Source], options: &Options) -> Part {
     let is_replica = |lines: &[Directive]| {
         lines.iter().any(|line| line.name == "replicaof" && !line.arguments[0].eq_ignore_ascii_case("no"))
     };
-    nodes.sort_by_key(|(_, lines)| is_replica(lines));
+    sort::by_key(&mut nodes, |(_, lines)| is_replica(lines));
     let replicas = nodes.iter().filter(|(_, lines)| is_replica(lines)).count();
     if let Some(containers) = Machines::of_containers(nodes.iter().map(|(source, _)| *source)) {
         part.nodes = containers;
@@ -180,7 +182,7 @@ fn check_min_replicas(nodes: &[(&Source, Vec<Directive>)], by_user: Option<usize
 fn check_file(source: &Source, lines: &[Directive], part: &mut Part) {
     let texts: Vec<&str> = source.text.lines().collect();
     let monitored: BTreeSet<&str> =
-        lines.iter().filter(|line| line.name == "monitor").filter_map(|line| line.master.as_deref()).collect();
+        sort::into_tree(lines.iter().filter(|line| line.name == "monitor").filter_map(|line| line.master.as_deref()));
     let is_literal = !monitored.is_empty() && !monitored.iter().any(|name| template::has_variable(name));
     for Directive { line, master, name, .. } in lines {
         let is_setting = SENTINEL_SETTINGS.contains(&name.as_str());
@@ -237,14 +239,14 @@ fn read_sentinel(source: &Source, lines: &[&Directive], part: &mut Part) {
     for (name, machines) in [("known-replica", &mut part.nodes), ("known-sentinel", &mut part.others)] {
         let known = || lines.iter().filter(|directive| directive.name == name && !blocks.contains(directive.line));
         let addresses: BTreeSet<_> =
-            known().map(|directive| (directive.arguments.first(), directive.arguments.get(1))).collect();
+            sort::into_tree(known().map(|directive| (directive.arguments.first(), directive.arguments.get(1))));
         if let Some(first) = known().next().filter(|_| addresses.len() >= machines.names.len()) {
             let counted = Some(CountSource::Listed(source.place(first.line)));
             *machines = Machines::new(vec![None; addresses.len() + 1], counted);
         }
     }
     let servers = || lines.iter().filter(|line| matches!(line.name.as_str(), "monitor" | "known-replica"));
-    let addresses: BTreeSet<_> = servers().map(|line| (&line.arguments[0], line.arguments.get(1))).collect();
+    let addresses: BTreeSet<_> = sort::into_tree(servers().map(|line| (&line.arguments[0], line.arguments.get(1))));
     if let Some(first) = servers().next() {
         part.check_hosts(
             &addresses.iter().map(|(host, _)| (*host).clone()).collect::<Vec<_>>(),

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use ha_lab_systems::sort;
+
 use super::syntax::{self, Blocks};
 use super::{DatabaseNote, note};
 use crate::part::{Machines, Part};
@@ -149,7 +151,7 @@ fn read_servers(source: &Source, properties: &[(usize, String, String)], part: &
         return note(part, DatabaseNote::Generated(source.place(*line)));
     }
     let is_observer = |value: &str| value.to_lowercase().split([':', ';', ' ']).skip(1).any(|word| word == "observer");
-    let servers: BTreeMap<_, _> = lines().filter_map(|(_, key, value)| Some((server_id(key)?, value))).collect();
+    let servers: BTreeMap<_, _> = sort::into_tree(lines().filter_map(|(_, key, value)| Some((server_id(key)?, value))));
     let voters = || servers.iter().filter(|(_, value)| !is_observer(value)).map(|(id, value)| (id, names::host(value)));
     let hosts: Vec<String> = voters().map(|(_, host)| host.to_owned()).collect();
     part.check_hosts(&hosts, hosts.len() / 2 + 1, source.place(*first));

@@ -1,5 +1,6 @@
 //! The results of a diagram study, alongside the analytical values.
 
+use ha_lab_systems::sort;
 use ha_lab_theory::{Share, blocks};
 
 use super::{DiagramStudy, DiagramTally};
@@ -64,7 +65,7 @@ impl DiagramReport<'_> {
         let interval = self.interval();
         let quantile = |permille| whole.year_quantile_us(permille);
         let causes: serde_json::Map<_, _> =
-            self.causes().into_iter().map(|(cause, share)| (cause.name().to_owned(), share.into())).collect();
+            sort::into_tree(self.causes().into_iter().map(|(cause, share)| (cause.name().to_owned(), share.into())));
         serde_json::json!({
             "engine_version": env!("CARGO_PKG_VERSION"),
             "diagram": study.diagram,

@@ -4,6 +4,7 @@ use ha_lab_engine::lesson::{Assertion, Bounds, Challenge, Condition, Metric, Met
 use ha_lab_engine::scenario::{Text, parse, time_text};
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_study::judge::machines;
+use ha_lab_systems::sort;
 use ha_lab_text::Lang;
 
 use super::first_goal;
@@ -114,7 +115,7 @@ pub(super) fn apply(step: &mut Step, edit: ChallengeEdit) {
             if unused_metrics(challenge).contains(&metric) {
                 challenge.goal.facts.push(default_goal(metric));
                 // This is the order in which a saved lesson is read.
-                challenge.goal.facts.sort_by_key(|goal| match goal {
+                sort::by_key(&mut challenge.goal.facts, |goal| match goal {
                     Condition::Master(_) => None,
                     Condition::Within(metric, _) => Some(*metric),
                 });

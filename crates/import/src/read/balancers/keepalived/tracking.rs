@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use ha_lab_systems::sort;
+
 use super::super::record::{self, note};
 use super::super::syntax::Statement;
 use super::super::{BalancerNote, check_script};
@@ -20,7 +22,7 @@ impl Node<'_> {
         let lists = self.instance.block.iter().filter(|list| matches!(list.name(), "track_script" | "track_process"));
         let entries: Vec<_> = lists.flat_map(|list| &list.block).collect();
         let checks = self.host.all("vrrp_script").chain(self.host.all("vrrp_track_process"));
-        let checks: BTreeMap<_, _> = checks.map(|check| (check.word(1), check)).collect();
+        let checks: BTreeMap<_, _> = sort::into_tree(checks.map(|check| (check.word(1), check)));
         let Some((entry, check)) = entries.iter().find_map(|entry| Some((*entry, *checks.get(entry.name())?))) else {
             return self.record_no_check(part, entries.first().copied(), checks.values().next().copied());
         };
