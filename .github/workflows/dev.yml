@@ -19,8 +19,7 @@ jobs:
       contents: read
     # As root on Debian, ./dev installs the browsers and other packages that it needs.
     container:
-      # The rust-version in Cargo.toml, so that the lints of a newer Clippy can't fail a run.
-      image: rust:1.95-trixie
+      image: rust:1-trixie
       # Browsers need more shared memory than the default, and leave child processes behind.
       options: --init --shm-size 2g
     env:
@@ -32,6 +31,11 @@ jobs:
           persist-credentials: false
       - name: Let git use the checkout, which belongs to another user
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: ./.github/actions/rust
+      - uses: Swatinem/rust-cache@v2
+        with:
+          shared-key: ${{ inputs.command }}
+          cache-directories: ~/.cache/ha-lab/tools
       # ./dev installs actionlint and other tools from conda-forge with it.
       - uses: mamba-org/setup-micromamba@v3
         with:

@@ -1,4 +1,4 @@
-# Publishes the lab and its manual on GitHub Pages. See docs/hosting.md.
+# Publishes the lab and its manual on GitHub Pages, if the tests pass. See docs/hosting.md.
 name: Pages
 
 on:
@@ -12,6 +12,11 @@ concurrency:
   group: pages
 
 jobs:
+  test:
+    permissions:
+      contents: read
+    uses: ./.github/workflows/test.yml
+
   build:
     runs-on: ubuntu-latest
     timeout-minutes: 60
@@ -24,7 +29,10 @@ jobs:
           persist-credentials: false
       - id: pages
         uses: actions/configure-pages@v6
-      - run: rustup update stable
+      - uses: ./.github/actions/rust
+      - uses: Swatinem/rust-cache@v2
+        with:
+          cache-directories: ~/.cache/ha-lab/tools
       - name: Build the page and the manual
         run: ./dev docs --address "$ADDRESS"
         env:
@@ -36,7 +44,7 @@ jobs:
           path: target/site
 
   deploy:
-    needs: build
+    needs: [test, build]
     runs-on: ubuntu-latest
     timeout-minutes: 15
     permissions:

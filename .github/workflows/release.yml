@@ -31,7 +31,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - run: rustup update stable
+      - uses: ./.github/actions/rust
       - name: Check that the tag is the version in Cargo.toml
         run: grep --fixed-strings --line-regexp "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
       - run: ./dev package
@@ -54,15 +54,19 @@ jobs:
     runs-on: ${{ matrix.os }}
     container: ${{ matrix.container }}
     timeout-minutes: 60
+    permissions:
+      contents: read
     env:
       PLATFORM: ${{ matrix.platform }}
       PROGRAM: ${{ matrix.program }}
     steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
       - uses: actions/download-artifact@v8
         with:
           name: packages
-      - run: rustup update --no-self-update stable
-        if: ${{ !matrix.container }}
+      - uses: ./.github/actions/rust
       - name: Build halab
         run: |
           version=${GITHUB_REF_NAME#v}

@@ -3,7 +3,8 @@ name: Test
 
 on:
   push:
-    branches: ["**"]
+    # The workflow Pages tests main.
+    branches-ignore: [main]
   pull_request:
   workflow_call:
 
