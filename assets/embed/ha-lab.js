@@ -193,7 +193,8 @@ if (!customElements.get('ha-lab')) {
       if (isUnparsed()) await until(() => !isUnparsed());
       if (this.#hasPoster()) {
         // Browsers load a lazy frame when it is still several screens away.
-        const nearby = new IntersectionObserver((all) => all.pop()?.isIntersecting && this.#wake?.(), { rootMargin: '100% 0px' });
+        const margins = { rootMargin: '100% 0px', scrollMargin: '100% 0px' };
+        const nearby = new IntersectionObserver((all) => all.pop()?.isIntersecting && this.#wake?.(), margins);
         nearby.observe(frame);
         this.#size(360);
         if (!this.#queue?.length) await woken;
