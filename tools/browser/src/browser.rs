@@ -193,7 +193,11 @@ impl Browser {
 
     /// Returns all elements that match a CSS selector.
     pub fn find_all(&self, css: &str) -> Vec<Handle> {
-        let found = self.expect_command("POST", "/elements", &json!({"using": "css selector", "value": css}));
+        let query = json!({"using": "css selector", "value": css});
+        // WebKit's driver fails if the page removes an element between the search and the reply.
+        let found = self
+            .command("POST", "/elements", &query)
+            .unwrap_or_else(|_| self.expect_command("POST", "/elements", &query));
         let handle = |element: &Value| element[ELEMENT].as_str().map(|id| Handle(id.to_owned()));
         found.as_array().map(|list| list.iter().filter_map(handle).collect()).unwrap_or_default()
     }
