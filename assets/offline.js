@@ -3,7 +3,8 @@
 //
 // 1. assets/start.js registers it once the page has loaded. Files in the HTTP cache are not fetched again.
 // 2. A page gets the files of its own build, even after a newer build is activated.
-// 3. A newer build is cached beside the old one, and is activated when the user asks for it or no page is open.
+// 3. A newer build is cached beside the old one, and is activated when the user asks for it or no lab is open. Browsers
+//    would also wait for the other pages in the folder, such as the manual.
 // 4. If the URL stops serving the lab, the worker unregisters itself, because ports on localhost get reused.
 //    Only 404, 410 and a 200 with a different page count. Other errors keep the cache.
 
@@ -14,6 +15,11 @@ const home = registration.scope, ours = `ha-lab ${home} `, cacheName = ours + BU
 const IN_TIME_MS = 2000;
 const isTemporary = (status) => [408, 421, 425, 429].includes(status) || status >= 500;
 const hasChecksum = (name) => /-[0-9a-f]{16}/.test(name);
+
+const isLabPage = ({ url }) => [home, home + 'index.html'].includes(url.split(/[?#]/)[0]);
+// An embedded lab doesn't count, because it uses the build on the server.
+const openLabs = async () => (await clients.matchAll({ includeUncontrolled: true }))
+  .filter((client) => isLabPage(client) && !new URL(client.url).searchParams.has('embed'));
 
 addEventListener('install', (event) => event.waitUntil((async () => {
   const page = await fetch(home, { cache: 'no-cache' }), text = await page.text();
@@ -46,7 +52,9 @@ async function part(request) {
 
 // An embedded lab uses the build on the server, so that it matches the embedding script.
 async function page(event, isGuest) {
-  const kept = await caches.match(home, { cacheName, ignoreVary: true });
+  const newer = registration.waiting, takesOver = newer && !isGuest && (await openLabs()).length === 0;
+  if (takesOver) newer.postMessage('ha-lab-renew');
+  const kept = takesOver ? await newestPage() : await caches.match(home, { cacheName, ignoreVary: true });
   if (!kept) return fetch(event.request);
   const asked = fetch(event.request, { cache: 'no-cache' }).then(async (answer) => {
     if (isTemporary(answer.status)) return kept;
@@ -61,10 +69,17 @@ async function page(event, isGuest) {
   return Promise.race([asked, new Promise((late) => setTimeout(late, IN_TIME_MS, kept))]);
 }
 
-// Deletes older builds if no page is open, or all builds if the lab is gone. A newer build may be installing.
+// Caches are listed in the order of their creation, and only a complete one has the page.
+async function newestPage() {
+  const names = (await caches.keys()).filter((name) => name.startsWith(ours));
+  const pages = await Promise.all(names.map((name) => caches.match(home, { cacheName: name, ignoreVary: true })));
+  return pages.filter(Boolean).pop();
+}
+
+// Deletes older builds if no lab is open, or all builds if the lab is gone. A newer build may be installing.
 async function forget(isLab) {
   const pages = await clients.matchAll({ includeUncontrolled: true });
-  if (isLab && pages.some(({ url }) => url.startsWith(home))) return;
+  if (isLab && pages.some(isLabPage)) return;
   for (const name of await caches.keys()) {
     if (isLab && name === cacheName) return;
     if (name.startsWith(ours)) await caches.delete(name);

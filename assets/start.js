@@ -11,8 +11,6 @@
     place += ([...Array(frame.parent.length).keys()].find((index) => frame.parent[index] === frame) ?? window.name) + '.';
   }
   root.dataset.frame = place;
-  // Whether the URL names a scenario or snapshot. Other visits don't need the code that parses those.
-  if (location.hash.startsWith('#m=') || /[?&](scenario|seed|start|at)=/.test(location.search)) root.dataset.moment = '';
   const inTab = (name) => 'ha-lab.' + place + name;
   const dark = matchMedia('(prefers-color-scheme: dark)').matches;
   root.dataset.theme = query.get('theme') || kept('theme') || (dark ? 'dark' : 'light');
@@ -100,22 +98,17 @@
     add(report, 'pre', detail + (root.dataset.panic && session ? '\n\n' + session : ''), { tabIndex: 0 });
   };
   const missing = (detail) => {
-    const title = root.dataset.ready ? say('HA Lab cannot continue', '实验室无法继续') : say('HA Lab could not start', '实验室无法启动');
-    fail(title, /DecompressionStream/.test(detail)
+    fail(say('HA Lab could not start', '实验室无法启动'), /DecompressionStream/.test(detail)
       ? say('This browser is too old to unpack this page. Use Chrome 80, Firefox 113, Safari 16.4 or later.',
             '此浏览器版本过旧，无法解压本页面。请使用 Chrome 80、Firefox 113、Safari 16.4 或更新的版本。')
       : typeof WebAssembly === 'object'
-      ? say('Part of the page failed to load, or this browser cannot run it.', '页面没有加载完整，或此浏览器无法运行它。')
+      ? say('Part of the page failed to load. Check your connection, or try a newer browser.', '页面没有加载完整。请检查网络连接，或换用较新的浏览器。')
       : say('HA Lab needs WebAssembly, which this browser does not support or has disabled.',
             '实验室需要 WebAssembly，但此浏览器不支持或已禁用它。'), String(detail));
   };
 
   const cannotLoad = (detail) => { if (!root.dataset.ready) missing(detail) };
-  addEventListener('ha-lab-missing', (e) => missing(e.detail));
-  addEventListener('error', (e) => {
-    // A failed preload is fetched again later.
-    if (!/preload/.test(e.target.rel)) cannotLoad(e.message || e.target.src || e.target.href || e.type);
-  }, true);
+  addEventListener('error', (e) => cannotLoad(e.message || e.target.src || e.target.href || e.type), true);
   addEventListener('unhandledrejection', (e) => cannotLoad(e.reason));
   addEventListener('ha-lab-panic', () => fail(say('The simulator has stopped', '模拟器已停止'),
     say('This is a bug in the lab, not a problem with your experiment. ', '这是实验室自身的缺陷，与你的操作无关。') + (saved()
@@ -131,10 +124,29 @@
 
   const parsed = new Promise((done) => addEventListener('DOMContentLoaded', done));
   const meta = (name) => document.querySelector(`meta[name=ha-lab-${name}]`)?.content;
-  // Fetches a program, and compiles its module while that downloads. If compiling fails, the script gets the module's URL.
-  const load = (name) => {
-    const script = new URL(meta(name), document.baseURI).href, module = script.replace(/\.js$/, '_bg.wasm');
-    return Promise.all([import(script), (async () => WebAssembly.compileStreaming(fetch(module)))().catch(() => module)]);
+  const showProgress = async (response) => {
+    const reader = response.body.getReader(), max = Number(meta('bytes'));
+    for (let chunk, value = 0; (chunk = (await reader.read()).value);) {
+      value += chunk.length;
+      if (max) Object.assign(document.querySelector('#start progress') ?? {}, { max, value });
+    }
+  };
+  // Fetches a file and passes the response to `read`. It tries again after each of the delays.
+  const load = async (url, read, [delayMs, ...later] = [1000, 2000, 4000]) => {
+    try {
+      const response = await fetch(url);
+      if (!response.ok) throw new Error(`${url}: HTTP ${response.status}`);
+      return await read(response);
+    } catch (error) {
+      if (!delayMs || error instanceof WebAssembly.CompileError) throw error;
+      await new Promise((done) => setTimeout(done, delayMs));
+      return load(url, read, later);
+    }
+  };
+  const compile = async (response) => {
+    showProgress(response.clone()).catch(() => {});
+    const canStream = response.headers.get('content-type') === 'application/wasm';
+    return canStream ? WebAssembly.compileStreaming(response) : WebAssembly.compile(await response.arrayBuffer());
   };
   const run = async () => {
     // ./dev names the program before this script, and Trunk after it.
@@ -142,14 +154,21 @@
     if (typeof WebAssembly !== 'object') return missing('no WebAssembly');
     if (!meta('app')) return; // In the single-file page, the program is inline at the end.
     if (plain) return document.head.append(Object.assign(document.createElement('script'), { src: meta('plain') }));
-    // The offline copy has only the full program.
-    const isSmall = ['few', 'none'].includes(root.dataset.embed);
-    const [program, module] = await (isSmall ? load('embed').catch(() => load('app')) : load('app'));
+    const script = new URL(meta('app'), document.baseURI).href;
+    // Browsers never repeat a failed import, so it waits until the script is in the cache.
+    const imported = load(script, (response) => response.blob()).then(() => import(script));
+    const [program, module] = await Promise.all([imported, load(script.replace(/\.js$/, '_bg.wasm'), compile)]);
     await parsed;
     const wasm = await program.default({ module_or_path: module });
     dispatchEvent(new CustomEvent('TrunkApplicationStarted', { detail: { wasm } }));
   };
   run().catch((error) => parsed.then(() => cannotLoad(error)));
+
+  // A new deployment removes this build's files, so trying again has to reload. The program has saved the session.
+  addEventListener('ha-lab-retry', async () => {
+    const page = await fetch(location.href, { cache: 'no-cache' }).then((response) => response.text()).catch(() => '');
+    if (page.includes('ha-lab-app') && !page.includes(meta('app'))) renew();
+  });
 
   // Registers the service worker and the manifest once everything has loaded. Not for embedded labs.
   const settle = async () => {
@@ -164,24 +183,18 @@
     const there = await serviceWorker.getRegistration(home);
     if (there?.scope === home && !await keeper()) return; // The host site has its own service worker for this folder.
     const kept = await serviceWorker.register('offline.js');
-    const look = () => { if (kept.waiting && serviceWorker.controller) dispatchEvent(new Event('ha-lab-renewal')) };
+    // The old worker serves the newest build while that is still taking over.
+    const isNewest = async () => (await caches.keys()).filter((name) => name.startsWith(`ha-lab ${home} `)).pop()?.endsWith(meta('build'));
+    const look = async () => { if (kept.waiting && serviceWorker.controller && !await isNewest()) dispatchEvent(new Event('ha-lab-renewal')) };
     const watch = () => kept.installing?.addEventListener('statechange', look);
     kept.addEventListener('updatefound', watch);
     watch();
     look();
   };
   new MutationObserver((_, watch) => {
-    if (!root.dataset.ready || root.dataset.part) return;
+    if (!root.dataset.ready || 'loading' in root.dataset) return;
     watch.disconnect();
     // Only ./dev build sets a build ID. If registration is refused, the page still works online.
     if (self === top && !plain && !query.has('embed') && document.querySelector('meta[name=ha-lab-build]')?.content) settle().catch(() => {});
-  }).observe(root, { attributeFilter: ['data-ready', 'data-part'] });
-
-  // The program usually starts within a second, and laying out this message earlier would delay it.
-  setTimeout(() => {
-    const start = document.getElementById('start');
-    if (!start) return;
-    start.querySelector('p').textContent = say('Loading…', '正在加载…');
-    start.hidden = false;
-  }, 1000);
+  }).observe(root, { attributeFilter: ['data-ready', 'data-loading'] });
 })();

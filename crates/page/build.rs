@@ -1,4 +1,4 @@
-//! Links the page with `--emit-relocs`, which tells the splitter in `tools/page` which function uses which constant.
+//! Prepares the program for splitting: turns on its split points, and keeps the relocations that the splitter reads.
 
 use std::env;
 
@@ -7,11 +7,13 @@ const SPLIT: [&str; 2] = ["HALAB_SPLIT", "HA_LAB_SPLIT"];
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
+    println!("cargo::rustc-check-cfg=cfg(split)");
     for name in SPLIT {
         println!("cargo::rerun-if-env-changed={name}");
     }
     let is_page = env::var("CARGO_CFG_TARGET_ARCH").is_ok_and(|target| target == "wasm32");
     if is_page && SPLIT.iter().find_map(env::var_os).is_some_and(|split| !split.is_empty()) {
+        println!("cargo::rustc-cfg=split");
         println!("cargo::rustc-link-arg-bin=app=--emit-relocs");
     }
 }

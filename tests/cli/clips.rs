@@ -1,4 +1,4 @@
-//! `halab clip`, and figures as PNG. These tests need a Latin and a Chinese font.
+//! `halab clip`, and figures as PNG. These tests need a font.
 
 use std::path::Path;
 
@@ -37,6 +37,7 @@ fn a_failover_of_fifteen_seconds_is_under_two_megabytes() {
 }
 
 #[test]
+#[ignore = "needs a Chinese font; ./dev prove runs it"]
 fn a_link_becomes_a_narrow_chinese_clip() {
     let (path, link) = (output("link.GIF"), prints(&["link", "leader-crash", "--at", "12s"]));
     let options = ["--to", "1s", "--speed", "100x", "--lang", "zh", "--theme", "dark", "--width", "400"];
@@ -47,9 +48,19 @@ fn a_link_becomes_a_narrow_chinese_clip() {
 
 #[test]
 fn a_figure_is_written_as_png_or_svg() {
-    let (png, svg) = (output("figure.png"), output("figure.svg"));
+    write_figures("en");
+}
+
+#[test]
+#[ignore = "needs a Chinese font; ./dev prove runs it"]
+fn a_chinese_figure_is_written_as_png() {
+    write_figures("zh");
+}
+
+fn write_figures(lang: &str) {
+    let [png, svg] = ["png", "svg"].map(|format| output(&format!("figure-{lang}.{format}")));
     for kind in ["anatomy", "diagram", "numbers", "spacetime", "stage"] {
-        assert_eq!(prints(&["figure", "crash", "--what", kind, "--lang", "zh", "--scale", "2", "-o", &png]), "");
+        assert_eq!(prints(&["figure", "crash", "--what", kind, "--lang", lang, "--scale", "2", "-o", &png]), "");
     }
     let picture = resvg::tiny_skia::Pixmap::load_png(&png).expect("a PNG");
     assert_eq!((picture.width(), picture.height()), (1920, 1200));

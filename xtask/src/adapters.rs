@@ -49,11 +49,11 @@ fn add_shared_files(package: &Path, manifest: &str, page: &str, options: &str) -
     files::write(&manifest, files::read_text(&manifest)?.replace("\"0.0.0\"", &format!("\"{VERSION}\"")))
 }
 
-/// Checks the types of the element's script and of the adapters.
+/// Checks the types of the element's script, the opening picture, the manual's scripts and the adapters.
 pub fn check_javascript_types() -> Result<()> {
     program(tools::npm_project(&TYPESCRIPT)?.join("node_modules/.bin/tsc"))
         .args(["--allowJs", "--checkJs", "--noEmit", "--strict", "--target", "es2023", "assets/embed/ha-lab.js"])
-        .args(["docs/theme/manual.js", "docs/theme/lab/ha-lab.js"])
+        .args(["assets/opening.js", "docs/theme/manual.js", "docs/theme/lab/ha-lab.js"])
         .run()?;
     compile_javascript(&paths::output("types"))
 }

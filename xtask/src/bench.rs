@@ -4,7 +4,7 @@ use anyhow::{Context as _, Result, bail};
 
 use crate::cmd::{Run as _, cmd};
 use crate::wasm_runner::WasmRunner;
-use crate::{UsageError, page, paths, size, system, tools};
+use crate::{UsageError, paths, size, system, tools};
 
 const ENGINE: &str = "cargo run --locked --quiet --release --example engine";
 
@@ -52,15 +52,9 @@ fn years() -> Result<()> {
     cmd("python3 benches/simpy/pair.py --compare").arg(speed).env("PYTHONPATH", simpy).run()
 }
 
-/// Measures the page's size, its load time compared with an empty page, and its frame times.
+/// Measures the page's size, its load times on a slow connection, and its frame times.
 fn page(query: &[&str]) -> Result<()> {
     size::check()?;
-    let empty = paths::output("empty");
-    cmd("cargo build --locked --quiet --profile page --target wasm32-unknown-unknown -p empty").run()?;
-    page::assemble_unsplit("benches/empty/index.html", &empty)?;
-    cmd("cargo run --locked --quiet --profile checked -p ha-lab-e2e --bin bench --")
-        .arg(empty)
-        .arg(paths::DIST)
-        .args(query)
-        .run()
+    system::require_chromium()?;
+    cmd("cargo run --locked --quiet --profile checked -p ha-lab-e2e --bin bench --").args(query).run()
 }

@@ -10,14 +10,13 @@ use crate::cmd::{Run as _, cmd, program};
 use crate::e2e::{self, Browser};
 use crate::page::{self, Variant};
 use crate::steps::{self, OnFailure, Step};
-use crate::{UsageError, adapters, docs, files, paths, prove, size, system, tools};
+use crate::{UsageError, adapters, files, paths, prove, size, system, tools};
 
 const STEPS: &[Step] = &[
     Step { name: "fmt", description: "formatting", run: format_check },
     Step { name: "clippy", description: "clippy, native", run: clippy },
     Step { name: "clippy-wasm", description: "clippy, WebAssembly", run: clippy_wasm },
     Step { name: "oxlint", description: "JavaScript lints", run: oxlint },
-    Step { name: "workflows", description: "the GitHub workflows, with actionlint", run: actionlint },
     Step { name: "tsc", description: "JavaScript types", run: adapters::check_javascript_types },
     Step { name: "python", description: "Python lints, formatting and types", run: adapters::check_python },
     Step { name: "licences", description: "licences and banned dependencies", run: cargo_deny },
@@ -31,7 +30,6 @@ const STEPS: &[Step] = &[
         description: "golden traces (part of native)",
         run: || cargo_test("--test golden_traces").run(),
     },
-    Step { name: "manual", description: "the manual and its links", run: docs::check },
     Step { name: "tools", description: "tests of the build tools", run: tool_tests },
     Step { name: "e2e", description: "end-to-end tests in Chromium", run: || e2e::tests(Browser::Default, &[])?.run() },
 ];
@@ -42,13 +40,11 @@ const TEST: &[&str] = &[
     "oxlint",
     "tsc",
     "python",
-    "workflows",
     "clippy",
     "clippy-wasm",
     "licences",
     "compile",
     "size",
-    "manual",
     "native",
     "tools",
     "e2e",
@@ -56,8 +52,7 @@ const TEST: &[&str] = &[
 
 const CHECK: &[&str] = &["fmt", "clippy", "clippy-wasm", "tidy", "unit", "golden"];
 
-const LINT: &[&str] =
-    &["fmt", "clippy", "clippy-wasm", "cross", "oxlint", "tsc", "python", "workflows", "licences", "tidy"];
+const LINT: &[&str] = &["fmt", "clippy", "clippy-wasm", "cross", "oxlint", "tsc", "python", "licences", "tidy"];
 
 /// The steps that use the page in `dist/`, which the step `size` builds.
 const NEED_THE_PAGE: &[&str] = &["e2e"];
@@ -88,11 +83,7 @@ pub fn run_step(name: &str) -> Result<()> {
 }
 
 fn test_all() -> Result<()> {
-    system::require_rust()?;
-    // A missing program should fail early.
-    system::require_chromium()?;
-    system::require_node()?;
-    system::require_pip()?;
+    system::require_for_tests()?;
     system::prefer_chinese_font();
     run_in_order(TEST)
 }
@@ -120,7 +111,7 @@ fn format_check() -> Result<()> {
 }
 
 fn clippy() -> Result<()> {
-    cmd("cargo clippy --locked --workspace --all-targets -- -D warnings").run()?;
+    cmd("cargo clippy --locked --workspace --all-targets --features ha-lab-ui/prerender -- -D warnings").run()?;
     // Without its default features, the fuzz target doesn't compile libFuzzer.
     for manifest in [SIMCORE, crate::fuzz::MANIFEST] {
         cmd("cargo clippy --locked --no-default-features")
@@ -135,7 +126,8 @@ fn clippy() -> Result<()> {
 /// Lints what runs in a browser: the libraries, the page's binaries, the determinism tests and the benchmark.
 fn clippy_wasm() -> Result<()> {
     cmd("cargo clippy --locked --target wasm32-unknown-unknown
-        --lib --bin app --bin embed --bin worker --example determinism --example engine -- -D warnings")
+        --lib --bin app --bin worker --example determinism --example engine -- -D warnings")
+    .env("HALAB_SPLIT", "1")
     .run()
 }
 
@@ -144,7 +136,7 @@ fn oxlint() -> Result<()> {
     program(tools::npm_program("oxlint")?).args(["--deny-warnings", "assets", "adapters", "docs/theme"]).run()
 }
 
-fn actionlint() -> Result<()> {
+pub fn actionlint() -> Result<()> {
     let workflows = files::names(".github/workflows")?;
     program(tools::conda_program("actionlint")?).args(workflows).current_dir(".github/workflows").run()
 }
@@ -179,8 +171,6 @@ fn native_tests() -> Result<()> {
 }
 
 fn tool_tests() -> Result<()> {
-    // The outliner's test runs its modules in Node.
-    system::require_node()?;
     cmd("cargo test --locked --profile quick -p xtask -p ha-lab-browser -p").arg(page::BUILDER).run()
 }
 

@@ -29,8 +29,6 @@ pub fn program(path: impl AsRef<OsStr>) -> Command {
         }
     }
     command.env("CARGO_TARGET_DIR", paths::target());
-    // Links the page with the relocations that tools/page needs; see crates/page/build.rs.
-    command.env("HALAB_SPLIT", "1");
     if let Some(prefix) = paths::registry_prefix() {
         command.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS", format!("--remap-path-prefix={prefix}="));
     }

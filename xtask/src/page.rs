@@ -4,7 +4,7 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::SystemTime;
-use std::{fs, process};
+use std::{fs, process, thread};
 
 use anyhow::{Result, anyhow};
 
@@ -16,37 +16,42 @@ use crate::{files, system};
 pub const BUILDER: &str = "ha-lab-page-maker";
 
 /// What the page builder's output depends on, besides the compiled modules.
-const BUILDER_INPUTS: [&str; 5] = ["Cargo.lock", "index.html", "assets", "tools/page", "tools/browser"];
+const BUILDER_INPUTS: [&str; 4] = ["Cargo.lock", "index.html", "assets", "tools/page"];
+
+/// The file beside the modules from which the page builder reads the opening picture.
+const OPENING_PICTURE: &str = "opening.json";
 
 /// How the page is built.
 #[derive(Clone, Copy)]
 pub struct Variant {
     /// The Cargo profile of the modules.
     profile: &'static str,
-    /// The binaries of `crates/page` that it needs.
-    programs: &'static [&'static str],
-    /// The page builder's option. Without one, it splits the program into two parts, which needs Chromium.
-    option: Option<&'static str>,
+    /// Whether the program is split, and the page has an opening picture and an offline copy.
+    is_split: bool,
 }
 
 impl Variant {
     /// The page that users get.
-    pub const RELEASE: Self = Self { profile: "page", programs: &["app", "embed", "worker"], option: None };
-    /// The optimized page in one piece, for machines without Chromium.
-    pub const UNSPLIT: Self = Self { option: Some("--whole"), ..Self::RELEASE };
-    /// The page that is fastest to build: barely optimized, in one piece, and without a program for embedded labs.
-    pub const QUICK: Self = Self { profile: "quick", programs: &["app", "worker"], option: Some("--quick") };
+    pub const RELEASE: Self = Self { profile: "page", is_split: true };
+    /// The page that is fastest to build: barely optimized, and in one piece.
+    pub const QUICK: Self = Self { profile: "quick", is_split: false };
 
-    /// Compiles the modules.
+    /// Compiles the modules. Linking them leaves a core idle, which renders the opening picture.
     pub fn compile(self) -> Result<()> {
-        self.compile_command().run().map_err(|error| anyhow!("the page could not be compiled: {error:#}"))
+        let mut prerender = cmd("cargo run --locked --quiet --profile quick -p ha-lab-ui --features prerender");
+        thread::scope(|scope| {
+            let picture = self.is_split.then(|| scope.spawn(|| prerender.read()));
+            self.compile_command().run().map_err(|error| anyhow!("the page could not be compiled: {error:#}"))?;
+            let Some(picture) = picture else { return Ok(()) };
+            let json = picture.join().map_err(|_| anyhow!("the opening picture could not be rendered"))??;
+            files::write(paths::wasm(self.profile).join(OPENING_PICTURE), json)
+        })
     }
 
     /// Returns the command that compiles the modules.
     pub fn compile_command(self) -> Command {
-        let mut build = cmd("cargo build --locked --target wasm32-unknown-unknown -p ha-lab-page");
-        build.args(self.programs.iter().flat_map(|program| ["--bin", program]));
-        build.args(["--profile", self.profile]).env("HALAB_SPLIT", if self.option.is_none() { "1" } else { "" });
+        let mut build = cmd("cargo build --locked --target wasm32-unknown-unknown -p ha-lab-page --bins");
+        build.args(["--profile", self.profile]).env("HALAB_SPLIT", if self.is_split { "1" } else { "" });
         build
     }
 
@@ -67,7 +72,7 @@ impl Variant {
         }
         let partial = cache.join(format!("partial-{}", process::id()));
         let mut command = builder_with(builder_profile);
-        command.args(self.option).arg("index.html").arg(modules).arg(&partial);
+        command.args((!self.is_split).then_some("--whole")).arg("index.html").arg(modules).arg(&partial);
         run_builder(&mut command)?;
         fs::rename(partial, &site)?;
         Ok(site)
@@ -89,8 +94,8 @@ impl Variant {
 
     fn cache_key(self, modules: &Path) -> Result<String> {
         let mut hasher = DefaultHasher::new();
-        self.option.hash(&mut hasher);
-        let modules = self.programs.iter().map(|program| modules.join(format!("{program}.wasm")));
+        let compiled = ["app.wasm", "worker.wasm"].into_iter().chain(self.is_split.then_some(OPENING_PICTURE));
+        let modules = compiled.map(|name| modules.join(name));
         for input in modules.chain(BUILDER_INPUTS.map(PathBuf::from)) {
             if input.is_dir() {
                 files::read_tree(input)?.hash(&mut hasher);
@@ -104,13 +109,12 @@ impl Variant {
 
 /// Builds the page that users get into `dist/`.
 pub fn build() -> Result<()> {
-    system::require_chromium()?;
     Variant::RELEASE.build()
 }
 
-/// Assembles the page of `index` in one piece into `site`, from modules that were compiled with the profile `page`.
-pub fn assemble_unsplit(index: &str, site: &Path) -> Result<()> {
-    run_builder(builder_with("quick").args(["--whole", index]).arg(paths::wasm("page")).arg(site))
+/// Assembles the page in one piece into `site`, from modules that were compiled with the profile `page`.
+pub fn assemble_unsplit(site: &Path) -> Result<()> {
+    run_builder(builder_with("quick").args(["--whole", "index.html"]).arg(paths::wasm("page")).arg(site))
 }
 
 /// Combines the page in `dist/` into one HTML file, and returns its path.

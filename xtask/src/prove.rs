@@ -7,14 +7,16 @@ use std::process::Command;
 
 use anyhow::{Result, ensure};
 
-use crate::checks::cargo_test;
+use crate::checks::{actionlint, cargo_test};
 use crate::cmd::{Run as _, cmd};
 use crate::e2e::{self, Browser};
 use crate::steps::{self, OnFailure, Step};
 use crate::wasm_runner::WasmRunner;
-use crate::{fuzz, package, page, paths, size, system, trunk};
+use crate::{docs, fuzz, package, page, paths, size, system, trunk};
 
 const PARTS: &[Step] = &[
+    Step { name: "workflows", description: "the GitHub workflows, with actionlint", run: actionlint },
+    Step { name: "manual", description: "the manual and its links", run: docs::check },
     Step { name: "cross", description: "type checks for Windows and macOS", run: cross_check },
     Step {
         name: "samples",
@@ -167,9 +169,7 @@ fn model_checks(args: &[&str]) -> Result<()> {
 fn wasm_tests() -> Result<()> {
     system::require_target(system::WASM)?;
     let runner = WasmRunner::install()?;
-    cmd("cargo build --locked --profile page --target wasm32-unknown-unknown
-        -p ha-lab-page -p ha-lab-study --bin app --bin embed --bin worker --example determinism")
-    .run()?;
+    page::Variant::RELEASE.compile_command().args(["-p", "ha-lab-study", "--example", "determinism"]).run()?;
     runner.run_module(&paths::wasm("page").join("examples/determinism.wasm"))
 }
 

@@ -81,14 +81,7 @@ fn build_once(site: &Site) -> Result<()> {
         site.publish(quick_build(site, "quick")?);
         eprintln!("dev: the lab is open. Building a smaller and faster version: reload the page when it is ready.");
     }
-    if system::chromedriver().is_some() {
-        Variant::RELEASE.build()?;
-    } else {
-        eprintln!(
-            "dev: without Chromium, the page is not split and loads more slowly (Debian: chromium chromium-driver)"
-        );
-        Variant::UNSPLIT.build()?;
-    }
+    Variant::RELEASE.build()?;
     site.publish(files::read_tree(paths::DIST)?);
     Ok(())
 }

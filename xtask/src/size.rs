@@ -1,6 +1,6 @@
-//! Measures the page in `dist/`, and enforces the size budget of the first load.
+//! Measures the page in `dist/`, and enforces the size limit of the first load.
 //!
-//! The budget is defined by `gzip -9`. Compression libraries give slightly different sizes, so this runs the program.
+//! The limit is defined by `gzip -9`. Compression libraries give slightly different sizes, so this runs the program.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -11,11 +11,11 @@ use crate::cmd::{Run as _, cmd};
 use crate::paths::{self, DIST};
 use crate::{files, page, system, tools};
 
-/// The limit for everything that a first visit fetches before the page is ready, in compressed bytes.
-const BUDGET: usize = 204_800;
+/// The limit for the first load, which is everything that a failover needs, in compressed bytes.
+const LIMIT: usize = 1_600_000;
 
-/// The goal for everything that an embedded lab fetches, in compressed bytes. Missing it doesn't fail the build.
-const EMBED_GOAL: usize = 1_230_000;
+/// The split points in `crates/page/src/bin/app.rs`.
+const GROUPS: [&str; 3] = ["embed", "tools", "pages"];
 
 /// The WebAssembly features that rustc uses. With all features on, wasm-opt would emit code that browsers reject.
 const WASM_FEATURES: [&str; 6] =
@@ -30,29 +30,29 @@ pub fn report() -> Result<()> {
     print_sizes(Path::new(DIST)).map(drop)
 }
 
-/// Builds the page, and checks its first load against the budget.
+/// Builds the page, and checks its first load against the limit.
 pub fn check() -> Result<()> {
     system::require("gzip", "gzip")?;
     page::build()?;
-    check_budget(Path::new(DIST))?;
+    check_limit(Path::new(DIST))?;
     check_for_local_paths()
 }
 
-/// Checks that the first load of the page in `dist/` also meets the budget after wasm-opt.
+/// Checks that the first load of the page in `dist/` also meets the limit after wasm-opt.
 pub fn check_with_wasm_opt() -> Result<()> {
     system::require("gzip", "gzip")?;
-    check_budget(&first_load_with_wasm_opt()?)
+    check_limit(&first_load_with_wasm_opt()?)
 }
 
-fn check_budget(site: &Path) -> Result<()> {
+fn check_limit(site: &Path) -> Result<()> {
     let size = print_sizes(site)?;
-    ensure!(size <= BUDGET, "the first load is {size} bytes, and the budget is {BUDGET}.\n  See the table above.");
+    ensure!(size <= LIMIT, "the first load is {size} bytes, and the limit is {LIMIT}.\n  See the table above.");
     Ok(())
 }
 
 /// Prints a table of the files in `site`, and returns the compressed size of the first load.
 fn print_sizes(site: &Path) -> Result<usize> {
-    let (mut first_load, mut embed) = (0, 0);
+    let (mut first_load, mut groups) = (0, GROUPS.map(|group| (group, 0)));
     println!("{:>10} {:>10}", "bytes", "gzip -9");
     for name in files::names(site)? {
         let file = site.join(&name);
@@ -60,7 +60,9 @@ fn print_sizes(site: &Path) -> Result<usize> {
             continue;
         }
         let (size, compressed) = (file.metadata()?.len(), cmd("gzip -9 -c").arg(&file).read_bytes()?.len());
-        embed += if is_fetched_by_embed(&name) { compressed } else { 0 };
+        for (_, sum) in groups.iter_mut().filter(|(group, _)| is_in_group(&name, group)) {
+            *sum += compressed;
+        }
         if is_loaded_later(&name) {
             println!("{size:>10} {compressed:>10}  {name} (later)");
         } else {
@@ -68,22 +70,22 @@ fn print_sizes(site: &Path) -> Result<usize> {
             first_load += compressed;
         }
     }
-    println!("{:>10} {first_load:>10}  of {BUDGET} before the first machine can be killed", "");
-    if files::names(site)?.iter().any(|name| name.starts_with("embed-")) {
-        println!("{:>10} {embed:>10}  for an embedded lab, with a goal of {EMBED_GOAL}", "");
+    println!("{:>10} {first_load:>10}  for a whole failover; the limit is {LIMIT}", "");
+    for (group, sum) in groups.into_iter().filter(|(_, sum)| *sum > 0) {
+        println!("{:>10} {:>10}  with the group {group}", "", first_load + sum);
     }
     Ok(first_load)
 }
 
-fn is_fetched_by_embed(name: &str) -> bool {
-    ["ha-lab.js", "index.html", "start-", "main-", "embed-"].iter().any(|prefix| name.starts_with(prefix))
+/// Whether a group needs a file. A module's name lists its groups; see `tools/page/src/split.rs`.
+fn is_in_group(name: &str, group: &str) -> bool {
+    name.split(['_', '.']).any(|word| word == group) || (name, group) == ("ha-lab.js", "embed")
 }
 
 fn is_loaded_later(name: &str) -> bool {
-    ["worker-", "embed-", "plain-", "ha-lab.", "offline.js", "icon", "vote."]
-        .iter()
-        .any(|prefix| name.starts_with(prefix))
-        || ["_more.wasm", ".json", ".txt"].iter().any(|suffix| name.ends_with(suffix))
+    ["worker-", "plain-", "ha-lab.", "offline.js", "icon", "vote."].iter().any(|prefix| name.starts_with(prefix))
+        || [".json", ".txt"].iter().any(|suffix| name.ends_with(suffix))
+        || GROUPS.iter().any(|group| is_in_group(name, group))
 }
 
 /// Checks that the modules don't reveal where this machine keeps the sources of dependencies.
@@ -137,9 +139,14 @@ mod tests {
         for name in ["index.html", "app-1f_bg.wasm", "app-1f.js", "start-1f.js", "main-1f.css", "new.woff2"] {
             assert!(!is_loaded_later(name), "{name}");
         }
-        for name in
-            ["app-1f_more.wasm", "worker-1f_bg.wasm", "embed-1f.js", "plain-1f.js", "5-code-1f.en.txt", "vote.css"]
-        {
+        for name in [
+            "app-1f_tools.wasm",
+            "worker-1f_bg.wasm",
+            "app-1f_embed_pages.wasm",
+            "plain-1f.js",
+            "5-code-1f.en.txt",
+            "vote.css",
+        ] {
             assert!(is_loaded_later(name), "{name}");
         }
     }

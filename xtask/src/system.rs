@@ -56,6 +56,16 @@ pub fn require(program: &str, packages: &str) -> Result<PathBuf> {
     bail!("'{program}' is missing.\n  Install your system's equivalent of the Debian packages {packages}.")
 }
 
+/// Checks for everything that `./dev test` can't install by itself. The error names all that is missing.
+pub fn require_for_tests() -> Result<()> {
+    let programs = ["git", "gzip", "tar"].map(|name| require(name, name).map(drop));
+    let others = [require_node(), require_pip(), require_chromium().map(drop), require_rust()];
+    let missing: Vec<_> =
+        programs.into_iter().chain(others).filter_map(Result::err).map(|it| format!("{it:#}")).collect();
+    ensure!(missing.is_empty(), "the tests can't run yet.\n\n{}", missing.join("\n"));
+    Ok(())
+}
+
 pub fn require_node() -> Result<()> {
     require("node", "nodejs npm")?;
     require("npm", "nodejs npm").map(drop)
@@ -66,7 +76,7 @@ pub fn require_python() -> Result<()> {
 }
 
 pub fn require_pip() -> Result<()> {
-    require_python()?;
+    require("python3", "python3 python3-pip")?;
     if cmd("python3 -m pip --version").probe().is_none() {
         require("pip3", "python3-pip")?;
     }
@@ -99,13 +109,13 @@ pub fn require_firefox() -> Result<()> {
     if var("FIREFOX").is_some() { Ok(()) } else { require("firefox", "firefox-esr").map(drop) }
 }
 
-/// Installs a Chinese font if possible, and warns otherwise. Screenshots and the tests of PNG and GIF output need one. The package
+/// Installs a Chinese font if possible, and warns otherwise. Screenshots and the Chinese pictures of `prove` need one. The package
 /// has Latin letters too.
 pub fn prefer_chinese_font() {
     let has_font = cmd("fc-list :lang=zh").probe().is_some_and(|fonts| !fonts.trim().is_empty());
     if !(has_font || can_install() && install("fontconfig fonts-noto-cjk")) {
         eprintln!(
-            "dev: no Chinese font is installed (Debian: fonts-noto-cjk), so screenshots will show boxes and picture tests will fail"
+            "dev: no Chinese font is installed (Debian: fonts-noto-cjk), so screenshots will show boxes and ./dev prove will fail"
         );
     }
 }

@@ -28,7 +28,7 @@ pub fn check() -> Result<()> {
         .env("RUST_BACKTRACE", "0")
         .run()
         .map_err(|error| anyhow!("Trunk could not build the page: {error:#}"))?;
-    page::assemble_unsplit("index.html", &ours)?;
+    page::assemble_unsplit(&ours)?;
 
     let (theirs, ours) = (normalized(&theirs)?, normalized(&ours)?);
     let names = theirs.keys().chain(ours.keys());

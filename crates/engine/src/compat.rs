@@ -81,6 +81,18 @@ pub mod player {
     #[doc(hidden)]
     #[deprecated = "use `ActionOutcome`"]
     pub type Acted = crate::player::ActionOutcome;
+
+    impl crate::player::Player {
+        #[doc(hidden)]
+        #[deprecated = "use `new`: every run has metrics"]
+        pub fn unmeasured(scenario: crate::scenario::Scenario) -> Self {
+            Self::new(scenario)
+        }
+
+        #[doc(hidden)]
+        #[deprecated = "every run has metrics"]
+        pub fn measure(&mut self) {}
+    }
 }
 
 pub mod scenario {

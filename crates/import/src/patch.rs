@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
+use diffy::{DiffOptions, PatchFormatter};
 use ha_lab_typed::secrets::{MASK, mask_secrets};
-use similar::TextDiff;
 
 use crate::report::Place;
 use crate::{File, paths, template};
@@ -70,8 +70,17 @@ pub(crate) fn apply(files: &[File], edits: &[LineEdit]) -> Option<Vec<File>> {
 pub(crate) fn diff(before: &[File], after: &[File]) -> String {
     let of_file = |(old, new): (&File, &File)| {
         let [old_text, new_text] = [old, new].map(|file| mask_secrets(&file.text));
-        let diff = TextDiff::from_lines(&old_text, &new_text);
-        let with_context = |lines| diff.unified_diff().context_radius(lines).header(&old.name, &new.name).to_string();
+        if old_text == new_text {
+            return String::new();
+        }
+        let with_context = |lines| {
+            let patch = DiffOptions::new()
+                .set_context_len(lines)
+                .set_original_filename(old.name.clone())
+                .set_modified_filename(new.name.clone())
+                .create_patch(&old_text, &new_text);
+            PatchFormatter::new().suppress_blank_empty(false).fmt_patch(&patch).to_string()
+        };
         let text = with_context(1);
         // A masked line wouldn't match the file, and an address needn't be shown.
         if text.lines().any(|line| line.starts_with(' ') && (line.contains(MASK) || has_address(line))) {

@@ -169,8 +169,7 @@ fn healthy(lang: Lang, master: MachineId, others: &[MachineId], names: &Names) -
     }
 }
 
-/// Describes a failover up to the election. It is separate so that the page's first load can leave it out.
-#[inline(never)]
+/// Describes a failover up to the election.
 pub(super) fn transition(lang: Lang, situation: &Situation, names: &Names) -> String {
     let name = |machine: &MachineId| names.name(lang, *machine);
     let word = master_word(lang, names, MachineId::from_index(0));

@@ -13,7 +13,6 @@ pub fn condition(lang: Lang, condition: &Condition, names: &Names) -> String {
 }
 
 /// Like [`condition`], before [`Names::finish`] has tidied the sentence.
-#[inline(never)]
 pub(super) fn describe(lang: Lang, condition: &Condition, names: &Names) -> String {
     match *condition {
         Condition::ZoneDown(ref zones) => {

@@ -46,7 +46,6 @@ fn missed(lang: Lang, silent_us: Micros, limit_us: Micros) -> String {
     say!(lang, "no heartbeat for {silent}, timeout {limit}", "已 {silent}无心跳，{limit}超时")
 }
 
-#[inline(never)]
 fn member(lang: Lang, state: MemberActivity, names: &Names) -> String {
     let word = epoch_word(lang, names);
     match state {
@@ -96,7 +95,6 @@ pub fn replaced(lang: Lang) -> &'static str {
 
 /// Like [`replaced`], but a leader keeps its term.
 #[doc(hidden)]
-#[inline(never)]
 pub fn replaced_in(lang: Lang, activity: NodeActivity, names: &Names) -> String {
     let NodeActivity::Member(MemberActivity::Leads { term: own, .. }) = activity else { return replaced(lang).into() };
     let term = term(lang, own, names);

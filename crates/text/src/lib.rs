@@ -43,7 +43,7 @@ macro_rules! words {
     };
 }
 
-/// Returns the name of one option. Unlike [`Lang::options`], it doesn't pull all the labels into the page's first load.
+/// Returns the name of one option. Unlike [`Lang::options`], it doesn't pull all the labels into the page's main module.
 #[macro_export]
 macro_rules! option_name {
     ($lang:expr, $field:ident) => {
@@ -54,7 +54,7 @@ macro_rules! option_name {
     };
 }
 
-/// Returns one fixed text. Unlike [`Lang::texts`], it doesn't pull all the texts into the page's first load.
+/// Returns one of the texts of [`Lang::texts`].
 #[macro_export]
 macro_rules! text {
     ($lang:expr, $field:ident) => {
@@ -109,6 +109,8 @@ pub mod lesson_link;
 mod lesson_texts;
 #[doc(hidden)]
 pub mod limit;
+#[doc(hidden)]
+pub mod loading;
 mod mark;
 #[doc(hidden)]
 pub mod mechanism;

@@ -31,7 +31,6 @@ pub(super) fn note(lang: Lang, actor: &str, limit: Limit) -> String {
 }
 
 /// Says which limit a run has reached, and what that means for its results.
-#[inline(never)]
 pub fn reached(lang: Lang, reached: &ReachedLimit, names: &Names) -> String {
     let (at, actor) = (clock_fine(reached.at.us()), names.name(lang, reached.machine));
     let allowed = allowed(lang, reached.limit);

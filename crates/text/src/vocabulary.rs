@@ -83,7 +83,6 @@ fn spellings(term: Term, lang: Lang, scenario: &Scenario) -> Vec<&'static str> {
 
 impl Vocabulary {
     /// Returns a scenario's vocabulary, or `None` if it uses the lab's terms.
-    #[inline(never)]
     pub(super) fn of(scenario: &Scenario) -> Option<Self> {
         let [en, zh] = Lang::ALL.map(|lang| Rules::of(scenario, lang));
         (!en.replacements.is_empty() || !zh.replacements.is_empty()).then_some(Self { en, zh })
@@ -95,13 +94,11 @@ impl Vocabulary {
     }
 
     /// Whether a name needs [`LITERAL`] after it.
-    #[inline(never)]
     pub(super) fn is_term(&self, name: &str) -> bool {
         self.en.is_term(name) || self.zh.is_term(name)
     }
 
     /// Replaces the terms in a text.
-    #[inline(never)]
     pub(super) fn apply<'a>(&self, lang: Lang, text: &'a str) -> Cow<'a, str> {
         if lang == Lang::En { &self.en } else { &self.zh }.apply(text)
     }

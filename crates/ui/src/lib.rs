@@ -10,8 +10,8 @@
 //! | `core` | the run, the selection and the layout ([`core::Lab`]), and the [`core::Feature`] trait |
 //! | `browser` | wrappers for browser APIs |
 //!
-//! Outside the browser, the crate is compiled only for its unit tests.
-#![cfg(any(target_arch = "wasm32", test))]
+//! Outside the browser, the crate is compiled only for its unit tests and for the opening picture.
+#![cfg(any(target_arch = "wasm32", test, feature = "prerender"))]
 
 mod app;
 mod browser;
@@ -21,7 +21,12 @@ mod widgets;
 
 #[cfg(test)]
 use app::headless;
+#[cfg(feature = "prerender")]
+#[doc(hidden)]
+pub use app::prerender::opening_picture;
 pub use browser::worker::run as work;
+#[doc(hidden)]
+pub use features::{Features, Group};
 
 /// Starts the application in the element `#app`.
 ///
@@ -34,19 +39,28 @@ pub fn run() {
     if web_sys::window().is_none() {
         return work();
     }
-    mount::<true>();
+    mount(app::linked);
 }
 
-/// Starts an embedded lab that has few controls or none. A binary that calls only this contains no other features.
+/// Starts an embedded lab that has few controls or none. A binary that calls only this contains neither the tools nor the other pages.
 ///
 /// # Panics
 ///
 /// If the document has no element `#app`.
 pub fn run_embed() {
-    mount::<false>();
+    mount(|group| Box::pin(std::future::ready((group == Group::Embed).then_some(Features::EMBED))));
 }
 
-fn mount<const FULL: bool>() {
+/// Like [`run`], for a program that is split. `fetch` returns a group, and `fetch_work` returns [`work`].
+#[doc(hidden)]
+pub fn run_split(fetch: app::Fetch, fetch_work: impl Future<Output = Option<fn()>> + 'static) {
+    if web_sys::window().is_some() {
+        return mount(fetch);
+    }
+    browser::spawn_local(async { fetch_work.await.expect("a worker's program is in one piece")() });
+}
+
+fn mount(fetch: app::Fetch) {
     // Yew overwrites a hook that is set with `std::panic::set_hook`.
     yew::set_custom_panic_hook(Box::new(|info| {
         // The application is unusable after a panic, so `assets/start.js` shows the error.
@@ -54,6 +68,5 @@ fn mount<const FULL: bool>() {
         browser::dispatch_event("ha-lab-panic");
     }));
     let root = browser::by_id("app").expect("index.html has an element #app");
-    root.set_inner_html("");
-    yew::Renderer::<app::App<FULL>>::with_root(root).render();
+    yew::Renderer::<app::App>::with_root_and_props(root, app::Props { fetch }).render();
 }

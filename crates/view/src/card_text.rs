@@ -1,7 +1,4 @@
 //! The text of a node's card: its badge, status line, footer and flags. The page and the figures share it.
-//!
-//! The cards of a master and its standbys are part of the page's first load. Their code therefore uses `text!` for
-//! single texts, and the other kinds of card have separate functions.
 
 use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::Ha;

@@ -3,6 +3,7 @@
 //! A module that has kept its name has its own `compat` block.
 
 pub mod caption;
+mod narration;
 mod summary;
 
 pub use self::summary::summarize;

@@ -339,35 +339,45 @@ pub(super) fn plain(name: &'static str, label: Label) -> Choice {
 
 /// Returns the choice of a variant with options.
 pub(super) fn tagged(name: &'static str, label: Label, contents: Value) -> Choice {
-    Choice::new(label, Value::from_iter([(name, contents)]))
+    Choice::new(label, Value::Object(sort::into_tree([(name.to_owned(), contents)])))
 }
 
 /// Returns the choice of a variant of `T`, with the defaults of its options.
 fn with_defaults<T: Serialize + DeserializeOwned>(name: &'static str, label: Label) -> Choice {
-    let variant: T =
-        deserialize(&Value::from_iter([(name, json!({}))])).expect("every option of the variant has a default");
+    let variant: T = deserialize(&json!({ name: {} })).expect("every option of the variant has a default");
     Choice::new(label, to_value(&variant))
 }
 
 /// Returns the fields of a tab for the current document.
 pub fn fields(document: &Value, page: Page, lang: Lang) -> Vec<Field> {
-    let o = lang.options();
     let mut form = Form { document, lang, fields: Vec::new() };
     match page {
-        Page::System => system(&mut form, lang),
-        Page::Replication => replication(&mut form, o),
-        Page::Failover => failover(&mut form, lang),
-        Page::Balancer => pool_form::fields(&mut form, lang),
+        Page::System | Page::Replication | Page::Failover | Page::Balancer | Page::Machines => {
+            return system_fields(document, page, lang);
+        }
         Page::Apps => service_form::apps(&mut form, lang),
         Page::Cache => service_form::cache(&mut form, lang),
         Page::Dependency => service_form::dependency(&mut form, lang),
         Page::Router => router(&mut form, lang),
         Page::Clients => clients(&mut form, lang),
-        Page::Machines => machines_form::fields(&mut form, lang),
         Page::Failures => failures(&mut form, lang),
         Page::Schedule => schedule_form::fields(&mut form, lang),
         Page::About => about(&mut form, lang),
         Page::Timings | Page::Document => {}
+    }
+    form.fields
+}
+
+/// Like [`fields`], for the pages that have quick settings. The main module needs no others.
+pub(crate) fn system_fields(document: &Value, page: Page, lang: Lang) -> Vec<Field> {
+    let mut form = Form { document, lang, fields: Vec::new() };
+    match page {
+        Page::System => system(&mut form, lang),
+        Page::Replication => replication(&mut form, lang.options()),
+        Page::Failover => failover(&mut form, lang),
+        Page::Balancer => pool_form::fields(&mut form, lang),
+        Page::Machines => machines_form::fields(&mut form, lang),
+        _ => unreachable!("{page:?} has no quick settings"),
     }
     form.fields
 }

@@ -2,10 +2,9 @@
 //!
 //! Both are mappings of the engine's assessment and of the service's status, so they hold for any settings.
 
-use ha_lab_engine::explain::{Assessment, Trouble};
+use ha_lab_engine::explain::Assessment;
 use ha_lab_engine::player::Player;
 use ha_lab_systems::ha::Config;
-use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_systems::measure::{Degradation, Level, ServiceStatus};
 use ha_lab_text::caption::{Caption, Impact, Situation, Step};
 
@@ -30,21 +29,7 @@ pub struct Progress {
 }
 
 impl Narration {
-    /// Says only which nodes are down, or else which is the master. The page's first load has no room for more.
-    pub fn outline(player: &Player) -> Self {
-        let world = player.world();
-        let (down, up): (Vec<_>, Vec<_>) =
-            world.config().layout.data.iter().partition(|id| !world.machine(**id).status().has_process());
-        let situation = match current_master(world) {
-            _ if !down.is_empty() => Situation::Trouble(Trouble::Down(down)),
-            Some(master) => Situation::Healthy(master, up.into_iter().filter(|id| *id != master).collect()),
-            None => Situation::Running,
-        };
-        Self { caption: Caption::new(situation, Impact::Unknown, 0), progress: None }
-    }
-
     /// Narrates the run at the playhead.
-    #[inline(never)]
     pub fn of(player: &Player) -> Self {
         let Assessment { situation, also, failover, is_planned, has_recent_fault, has_earlier_loss } =
             Assessment::of(player);

@@ -43,7 +43,6 @@ impl Cuts {
         if self.pairs.is_empty() { Vec::new() } else { self.find_sides(config) }
     }
 
-    #[inline(never)]
     fn find_sides(&self, config: &Config) -> Vec<Vec<MachineId>> {
         if !self.is_partition && self.is_one_link(config) {
             return Vec::new();

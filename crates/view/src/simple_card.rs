@@ -96,7 +96,6 @@ impl SimpleCard {
 }
 
 /// Says why a master without a lease gets or confirms no writes, if cut links are the reason.
-#[inline(never)]
 fn isolation(world: &World<Ha>, node: &NodeView, lang: Lang) -> Option<&'static str> {
     let (config, layout) = (world.config(), &world.config().layout);
     let NodeActivity::Master { lease_us: None, .. } = node.doing else { return None };

@@ -250,7 +250,6 @@ impl StageLayout {
     }
 
     /// Returns the path from a machine into the gap that lies between it and a machine on another side.
-    #[inline(never)]
     fn path_to_gap(&self, from: MachineId, to: MachineId) -> Path {
         let (sender, receiver, side) = (self.rect(from), self.rect(to), self.side_of(from).unwrap_or_default());
         let (start, x) = if receiver.x > sender.x {

@@ -94,7 +94,7 @@ impl Lab {
     pub fn visit(&self, query: &str) {
         self.browser.goto(&format!("{}{query}", self.server.url()));
         self.wait(LOAD_TIMEOUT, "the page is ready and fully loaded", || {
-            self.browser.find("html[data-ready='1']:not([data-part])").is_some()
+            self.browser.find("html[data-ready='1']:not([data-loading])").is_some()
         });
         self.browser.settle();
     }

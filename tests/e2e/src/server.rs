@@ -26,11 +26,20 @@ pub type InitScripts = Arc<Mutex<Vec<String>>>;
 ///
 /// If the folder has no page.
 pub fn start(folder: &Path, init_scripts: &InitScripts) -> io::Result<Server> {
+    folder.join("index.html").metadata()?;
+    on_unused_port(|| start_on_any_port(folder, Arc::clone(init_scripts)))
+}
+
+/// Calls `start` until its server has a port that no earlier one had.
+///
+/// # Errors
+///
+/// If `start` fails.
+pub fn on_unused_port(start: impl Fn() -> io::Result<Server>) -> io::Result<Server> {
     // Browsers are reused, so on a recycled port a page would find an earlier test's storage.
     static USED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
-    folder.join("index.html").metadata()?;
     loop {
-        let server = start_on_any_port(folder, Arc::clone(init_scripts))?;
+        let server = start()?;
         if USED.lock().unwrap_or_else(PoisonError::into_inner).insert(server.url()) {
             return Ok(server);
         }

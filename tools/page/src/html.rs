@@ -5,19 +5,14 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::path::Path;
 use std::{fs, thread};
 
-use anyhow::{Context as _, Result, anyhow, bail};
+use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use wasm_bindgen_cli_support::Bindgen;
 
 /// The opening and closing text of Trunk's elements.
 const LINKS: [(&str, &str); 2] = [("<link data-trunk ", ">"), ("<script data-trunk ", "</script>")];
 
 /// The name of the lab's main binary.
-const APP: &str = "app";
-
-const PRELOADS: &str = concat!(
-    r#"<link rel="modulepreload" href="./NAME.js" crossorigin="anonymous">"#,
-    r#"<link rel="preload" href="./NAME_bg.wasm" crossorigin="anonymous" as="fetch" type="application/wasm">"#,
-);
+pub const APP: &str = "app";
 
 /// Writes the page of `index` and its files to `dist`, except for the program `omitted`.
 pub fn build(index: &Path, programs: &Path, dist: &Path, omitted: Option<&str>) -> Result<()> {
@@ -60,7 +55,7 @@ fn links(text: &str) -> impl Iterator<Item = &str> {
 }
 
 /// Returns the common prefix of the main program's file names, such as `app-HASH`.
-pub fn program(dist: &Path) -> Result<Option<String>> {
+fn program(dist: &Path) -> Result<Option<String>> {
     for entry in fs::read_dir(dist)? {
         let name = entry?.file_name().to_string_lossy().into_owned();
         // Skip the other programs.
@@ -113,17 +108,7 @@ fn process(link: &Link, folder: &Path, programs: &Path, dist: &Path) -> Result<S
                 fs::rename(dist.join(format!("{bin}{end}")), dist.join(format!("{name}{end}")))?;
             }
             // assets/start.js starts the lab; Trunk.toml configures the same for Trunk.
-            if bin == APP {
-                return Ok(String::new());
-            }
-            // Other pages, such as the benchmark's empty one, need a start script. Strict policies forbid an inline
-            // one.
-            fs::write(
-                dist.join("start.js"),
-                format!("import init from './{name}.js';init({{module_or_path:'./{name}_bg.wasm'}})"),
-            )?;
-            let preloads = PRELOADS.replace("NAME", &name);
-            Ok(preloads + "<script type=\"module\" src=\"./start.js\"></script>")
+            Ok(String::new())
         }
         (Some("rust"), Some("worker")) => {
             let bin = link.get("data-bin").context("no data-bin")?;
@@ -145,6 +130,13 @@ fn bind(bin: &str, programs: &Path, dist: &Path) -> Result<(Vec<u8>, Vec<u8>)> {
     bindgen.input_path(module).out_name(bin).web(true)?.typescript(false).omit_default_module_path(false);
     bindgen.generate(dist)?;
     Ok((fs::read(dist.join(format!("{bin}.js")))?, fs::read(dist.join(format!("{bin}_bg.wasm")))?))
+}
+
+/// Replaces a text that must occur exactly once in a file.
+pub fn replace_in(file: &Path, from: &str, to: &str) -> Result<()> {
+    let text = fs::read_to_string(file)?;
+    ensure!(text.matches(from).count() == 1, "{} must contain this once: {from}", file.display());
+    Ok(fs::write(file, text.replace(from, to))?)
 }
 
 /// Returns a content hash for file names, so that a browser's cache never mixes files of different builds.

@@ -1,33 +1,29 @@
 //! The page builder: assembles the site from the modules that Cargo has compiled.
 //!
-//! Usage: `ha-lab-page-maker [--whole|--quick] INDEX PROGRAMS DIST`. `INDEX` is an HTML file with Trunk's `data-trunk`
-//! elements, `PROGRAMS` is the directory of the modules that it names, and `DIST` is the output directory.
+//! Usage: `ha-lab-page-maker [--whole] INDEX PROGRAMS DIST`. `INDEX` is an HTML file with Trunk's `data-trunk` elements,
+//! `PROGRAMS` is the directory of the modules that it names and of `opening.json`, and `DIST` is the output directory.
 //!
 //! 1. [`html`] processes those elements with the same result as Trunk, so you don't have to install Trunk.
-//! 2. [`parts`] splits the program into a small first part and the full program. This needs Chromium.
-//! 3. [`plain`] adds the program as a non-module script, for pages that can load nothing else.
-//! 4. [`secondary`] adds a content hash to the names of the files of the Web Worker and the embedded lab.
-//! 5. [`texts`] does the same for the texts that are fetched on demand, and renames `.md` to `.txt`.
-//! 6. [`offline`] lists the files that the service worker caches.
+//! 2. [`split`] splits the program into the main module and its groups.
+//! 3. [`opening`] adds the opening picture.
+//! 4. [`plain`] adds the program as a non-module script, for pages that can load nothing else.
+//! 5. [`worker`] adds a content hash to the names of the Web Worker's files.
+//! 6. [`texts`] does the same for the texts that are fetched on demand, and renames `.md` to `.txt`.
+//! 7. [`offline`] lists the files that the service worker caches.
 //!
-//! `--whole` skips steps 2, 3 and 6. `--quick` also leaves out the embedded lab's program, so embeds run the main one.
+//! `--whole` is for a program without split points, and skips steps 2, 3, 4 and 7.
 //!
 //! `ha-lab-page-maker --single DIST FILE` combines a built site into one file ([`single`]).
 
-mod cold;
-mod coverage;
-mod data;
-mod glue;
 mod html;
 mod offline;
+mod opening;
 mod order;
-mod parts;
 mod plain;
-mod secondary;
 mod single;
 mod split;
 mod texts;
-mod visit;
+mod worker;
 
 use std::path::Path;
 use std::{env, fs};
@@ -41,27 +37,27 @@ fn main() -> Result<()> {
     {
         return single::write(Path::new(dist), Path::new(file));
     }
-    let is_quick = args.first().is_some_and(|first| first == "--quick");
-    let is_whole = is_quick || args.first().is_some_and(|first| first == "--whole");
+    let is_whole = args.first().is_some_and(|first| first == "--whole");
     args.drain(..usize::from(is_whole));
     let [index, programs, dist] = args.as_slice() else {
-        bail!("usage: ha-lab-page-maker [--whole|--quick] INDEX PROGRAMS DIST")
+        bail!("usage: ha-lab-page-maker [--whole] INDEX PROGRAMS DIST")
     };
     let (programs, dist) = (Path::new(programs), Path::new(dist));
     if dist.exists() {
         fs::remove_dir_all(dist)?;
     }
     fs::create_dir_all(dist)?;
-    html::build(Path::new(index), programs, dist, is_quick.then_some(secondary::EMBED))
+    html::build(Path::new(index), programs, dist, (!is_whole).then_some(html::APP))
         .with_context(|| format!("in {index}"))?;
     let texts = texts::read(Path::new(index))?;
     if !is_whole {
         let linked = programs.join("app.wasm");
-        parts::split_page(dist, &linked)?;
-        secondary::compact(dist)?;
+        split::write(dist, &linked)?;
+        opening::write(dist, &programs.join("opening.json"))?;
+        worker::compact(dist)?;
         plain::write(dist, &linked, &texts)?;
     }
-    secondary::add_hashes(dist)?;
+    worker::add_hash(dist)?;
     texts::add_hash(&texts, dist)?;
     if is_whole { Ok(()) } else { offline::list(dist) }
 }

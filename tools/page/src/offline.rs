@@ -3,9 +3,9 @@
 use std::fs;
 use std::path::Path;
 
-use anyhow::{Result, ensure};
+use anyhow::Result;
 
-use crate::html::checksum;
+use crate::html::{checksum, replace_in};
 
 /// The placeholders in the page and in the service worker.
 const PAGE_PLACEHOLDER: &str = r#"<meta name="ha-lab-build" content="">"#;
@@ -19,21 +19,15 @@ pub fn list(dist: &Path) -> Result<()> {
     files.sort();
     let contents = files.iter().map(|file| fs::read(dist.join(file))).collect::<Result<Vec<_>, _>>()?;
     let build = checksum(&contents.iter().map(Vec::as_slice).collect::<Vec<_>>());
-    // The page is cached under its directory's URL. Pages that use the non-module script can't cache, and the last two
-    // are for embedding and link previews.
-    let uncached = ["index.html", "offline.js", "plain-", "ha-lab.", "embed-"];
+    // The page is cached under its directory's URL. Pages that use the non-module script can't cache, and the last
+    // prefix is for embedding and link previews.
+    let uncached = ["index.html", "offline.js", "plain-", "ha-lab."];
     files.retain(|file| !uncached.iter().any(|other| file.starts_with(other)));
-    replace(&dist.join("index.html"), PAGE_PLACEHOLDER, &PAGE_PLACEHOLDER.replace("\"\"", &format!("\"{build}\"")))?;
+    replace_in(&dist.join("index.html"), PAGE_PLACEHOLDER, &PAGE_PLACEHOLDER.replace("\"\"", &format!("\"{build}\"")))?;
     let names: Vec<_> = files.iter().map(|file| format!("'{file}'")).collect();
-    replace(
+    replace_in(
         &dist.join("offline.js"),
         SCRIPT_PLACEHOLDER,
         &format!("const BUILD = '{build}', FILES = [{}];", names.join(", ")),
     )
-}
-
-fn replace(file: &Path, from: &str, to: &str) -> Result<()> {
-    let text = fs::read_to_string(file)?;
-    ensure!(text.matches(from).count() == 1, "{} has no line for the build: {from}", file.display());
-    Ok(fs::write(file, text.replace(from, to))?)
 }

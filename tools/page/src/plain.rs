@@ -1,4 +1,4 @@
-//! Embeds the full program in one non-module script.
+//! Embeds the whole program in one non-module script.
 //!
 //! A page that is opened from disk, or in a frame with an opaque origin (`sandbox="allow-scripts"`), can load
 //! non-module scripts, but not modules or WebAssembly. The script therefore contains the program and the on-demand
@@ -9,11 +9,12 @@ use std::fs;
 use std::io::Write as _;
 use std::path::Path;
 
-use anyhow::Result;
+use anyhow::{Context as _, Result};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use flate2::Compression;
 use flate2::write::GzEncoder;
+use walrus::{ImportKind, Module, ValType};
 use wasm_bindgen_cli_support::Bindgen;
 
 use crate::html::checksum;
@@ -41,7 +42,7 @@ window.haLabTexts = () => unpacked('%TEXTS%').json();
 pub fn write(dist: &Path, linked: &Path, texts: &Texts) -> Result<()> {
     let folder = dist.with_extension("plain");
     let mut bindgen = Bindgen::new();
-    bindgen.input_path(linked).out_name("app").no_modules(true)?.typescript(false);
+    bindgen.input_module("app", joined(linked)?).out_name("app").no_modules(true)?.typescript(false);
     bindgen.generate(&folder)?;
     let [script, module] = ["app.js", "app_bg.wasm"].map(|file| fs::read(folder.join(file)));
     fs::remove_dir_all(&folder)?;
@@ -57,6 +58,30 @@ pub fn write(dist: &Path, linked: &Path, texts: &Texts) -> Result<()> {
     let index = dist.join("index.html");
     let text = fs::read_to_string(&index)?.replace(NAME, &name);
     Ok(fs::write(index, text)?)
+}
+
+/// Returns the program in one piece, with its split points resolved. This saves linking it a second time without them.
+fn joined(linked: &Path) -> Result<Module> {
+    let mut module = Module::from_file(linked)?;
+    let table = module.tables.main_function_table()?.context("the program has no function table")?;
+    let callback = module.types.add(&[ValType::I32; 2], &[]);
+    let points: Vec<_> =
+        module.imports.iter().filter(|import| import.name.starts_with("__wasm_split_")).cloned().collect();
+    for point in points {
+        let ImportKind::Function(import) = point.kind else { continue };
+        if point.name.starts_with("__wasm_split_load_") {
+            // `load(callback, data)` reports success at once.
+            module.replace_imported_func(import, |(body, args)| {
+                body.local_get(args[1]).i32_const(1).local_get(args[0]).call_indirect(callback, table);
+            })?;
+        } else {
+            let export = module.exports.get_func(point.name.replace("00_import_", "00_export_"))?;
+            module.replace_imported_func(import, |(body, args)| {
+                args.iter().fold(body, |body, arg| body.local_get(*arg)).call(export);
+            })?;
+        }
+    }
+    Ok(module)
 }
 
 fn compress(contents: &[u8]) -> Result<String> {

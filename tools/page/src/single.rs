@@ -10,18 +10,21 @@ pub fn write(dist: &Path, file: &Path) -> Result<()> {
     let read = |name: &str| fs::read_to_string(dist.join(name)).with_context(|| name.to_owned());
 
     let plain = take(&mut page, "<meta name=\"ha-lab-plain\"", ">")?;
-    for other in ["build", "app", "embed"] {
+    for other in ["build", "app", "bytes"] {
         take(&mut page, &format!("<meta name=\"ha-lab-{other}\""), ">")?;
     }
     let style = take(&mut page, "<link rel=\"stylesheet\"", "/>")?;
     let start = take(&mut page, "<script src=\"./start", "</script>")?;
+    let opening = take(&mut page, "<script src=\"./opening", "</script>")?;
+    let opening = script(&read(quoted(&opening, "src")?)?)?;
     let program = script(&read(quoted(&plain, "content")?)?)?;
     let head = format!(
         "{}<style>{}</style>\n</head>",
         script(&read(quoted(&start, "src")?)?)?,
         read(quoted(&style, "href")?)?
     );
-    let page = without_comments(&page).replace("</head>", &head).replace("</body>", &format!("{program}</body>"));
+    let page =
+        without_comments(&page).replace("</head>", &head).replace("</body>", &format!("{opening}{program}</body>"));
 
     if let Some(folder) = file.parent() {
         fs::create_dir_all(folder)?;

@@ -93,37 +93,10 @@ impl Player {
 
     /// Starts a scenario with another seed.
     pub fn with_seed(scenario: Scenario, seed: u64) -> Self {
-        Self::start(scenario, seed, false)
-    }
-
-    /// Starts a scenario that has no metrics until you call [`Self::measure`]. This keeps their code out of the page's first load.
-    pub fn unmeasured(scenario: Scenario) -> Self {
-        let seed = scenario.seed;
-        Self::start(scenario, seed, true)
-    }
-
-    /// Replays an [unmeasured](Self::unmeasured) run up to the playhead, with metrics.
-    pub fn measure(&mut self) {
-        if self.recorder.skips_metrics {
-            let now;
-            (*self, now) = self.session().resume();
-            self.seek(now);
-        }
-    }
-
-    fn start(scenario: Scenario, seed: u64, skips_metrics: bool) -> Self {
-        let start_run = || {
-            let mut run = Run::new(&scenario, seed);
-            let mut recorder = TraceRecorder::new(run.world().config(), seed);
-            recorder.skips_metrics = skips_metrics;
-            run.start(&mut recorder);
-            (run, recorder)
-        };
-        // Start twice instead of cloning, so that the first page load doesn't wait for the browser to compile the clone
-        // code.
-        let (run, TraceRecorder { instant, .. }) = start_run();
-        let start = Checkpoint { run, instant, lists: None, bytes: 0, done: 0 };
-        let (run, recorder) = start_run();
+        let mut run = Run::new(&scenario, seed);
+        let mut recorder = TraceRecorder::new(run.world().config(), seed);
+        run.start(&mut recorder);
+        let start = Checkpoint { run: run.clone(), instant: recorder.instant.clone(), lists: None, bytes: 0, done: 0 };
         Self {
             scenario,
             seed,

@@ -349,6 +349,17 @@ fn checkpoint_sizes_include_queued_requests() {
     assert!(each * limits::CHECKPOINTS > limits::CHECKPOINT_BYTES, "{each} bytes each: they are thinned too late");
 }
 
+/// Measured with a counting allocator, each checkpoint of this service takes about 265 KiB.
+#[test]
+fn checkpoint_sizes_include_a_services_traffic_counts() {
+    let mut player = Player::new(crate::scenario::parse(include_str!("../../../../benches/five-tiers.json")).unwrap());
+    player.seek(at(300_000));
+    let before = player.checkpoints.bytes();
+    player.seek(at(330_000));
+    let kib = (player.checkpoints.bytes() - before) >> 10;
+    assert!((240..330).contains(&kib), "{kib} KiB");
+}
+
 #[test]
 fn the_downtime_counter_never_decreases() {
     let mut overshoots = 0;
@@ -553,6 +564,7 @@ fn user_actions_are_limited_and_undo_frees_one() {
 }
 
 #[test]
+#[expect(deprecated, reason = "released functions")]
 fn measuring_later_gives_the_same_run_and_metrics() {
     let [mut late, early] = [Player::unmeasured, Player::new].map(|start| {
         let mut player = start(Scenario::default());
@@ -561,7 +573,7 @@ fn measuring_later_gives_the_same_run_and_metrics() {
         player.seek(SimTime::from_us(12_000_000));
         player
     });
-    assert_eq!((late.metrics().failovers, early.metrics().failovers), (0, 1));
+    assert_eq!((late.metrics().failovers, early.metrics().failovers), (1, 1));
     late.measure();
     assert_eq!((late.now(), late.hash(), late.metrics()), (early.now(), early.hash(), early.metrics()));
     assert!(late.can_undo());

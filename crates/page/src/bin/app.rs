@@ -1,8 +1,51 @@
 //! The page's entry point.
 
 fn main() {
-    #[cfg(target_arch = "wasm32")]
+    #[cfg(split)]
+    split::run();
+    #[cfg(all(target_arch = "wasm32", not(split)))]
     ha_lab_ui::run();
     #[cfg(not(target_arch = "wasm32"))]
     eprintln!("This binary is the page and runs in a browser: ./dev serve. On the command line use halab.");
+}
+
+/// The split points. They are here, because in a library they would keep their code in every binary that uses it.
+#[cfg(split)]
+#[allow(clippy::unnecessary_wraps, reason = "`wasm_split` returns the error of a failed fetch")]
+mod split {
+    use ha_lab_ui::{Features, Group};
+    use wasm_split_helpers::{SplitLoaderError, wasm_split};
+
+    pub fn run() {
+        ha_lab_ui::run_split(|group| Box::pin(fetch(group)), async { work().await.ok() });
+    }
+
+    async fn fetch(group: Group) -> Option<Features> {
+        match group {
+            Group::Embed => embed().await.ok(),
+            Group::Tools => tools().await.ok(),
+            Group::Pages => pages().await.ok(),
+        }
+    }
+
+    #[wasm_split(embed, fallible)]
+    fn embed() -> Result<Features, SplitLoaderError> {
+        Ok(Features::EMBED)
+    }
+
+    #[wasm_split(tools, fallible)]
+    fn tools() -> Result<Features, SplitLoaderError> {
+        Ok(Features::TOOLS)
+    }
+
+    #[wasm_split(pages, fallible)]
+    fn pages() -> Result<Features, SplitLoaderError> {
+        Ok(Features::PAGES)
+    }
+
+    /// Only the single file's workers call this. It is a split point to keep the studies out of the main module.
+    #[wasm_split(pages, fallible)]
+    fn work() -> Result<fn(), SplitLoaderError> {
+        Ok(ha_lab_ui::work)
+    }
 }

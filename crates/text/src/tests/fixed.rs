@@ -15,6 +15,7 @@ fn fixed_texts_are_well_formed() {
         build::BuildTexts::ALL,
         text_view::TextViewTexts::ALL,
         import_dialog::ImportDialogTexts::ALL,
+        loading::LoadingTexts::ALL,
         own_systems::OwnSystemTexts::ALL,
         products::ProductTexts::ALL,
         by_hand::ByHandTexts::ALL,

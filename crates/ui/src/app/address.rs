@@ -31,7 +31,6 @@ pub struct AddressBar {
 /// Returns the snapshot that the address requests.
 ///
 /// A request that this tab has opened before is ignored, because the saved session is newer.
-#[inline(never)]
 pub fn requested() -> Option<Result<Snapshot, SnapshotError>> {
     let is_known = |key: &str, value: &str| Storage::Tab.get(key).as_deref() == Some(value);
     match request::encoded_in_address() {

@@ -20,12 +20,7 @@ pub struct Document {
 
 impl Document {
     pub fn new(lab: &Lab) -> Self {
-        let is_ready = is_ready(lab);
-        if is_ready {
-            // This runs as soon as the DOM is built. Yew calls `rendered` later, after the browser has painted.
-            browser::spawn_local(async { mark_ready() });
-        }
-        Self { lang: lab.lang(), dark: lab.env().dark, title: "", is_ready, focused: None }
+        Self { lang: lab.lang(), dark: lab.env().dark, title: "", is_ready: false, focused: None }
     }
 
     /// Copies the language and the theme to `<html>`, and returns an event for each that has changed.
@@ -52,10 +47,7 @@ impl Document {
     }
 
     pub fn rendered(&mut self, lab: &Lab) {
-        let title = match lab.page() {
-            Page::Lab => text!(lab.lang(), page_title),
-            page => other_title(lab.lang(), page),
-        };
+        let title = title(lab.lang(), lab.page());
         if std::mem::replace(&mut self.title, title) != title {
             browser::document().set_title(title);
         }
@@ -72,13 +64,12 @@ impl Document {
     pub fn report_ready(&mut self, lab: &Lab) {
         if !self.is_ready && is_ready(lab) {
             self.is_ready = true;
-            mark_ready();
+            let _ = browser::root().set_attribute("data-ready", "1");
         }
     }
 }
 
-#[inline(never)]
-fn other_title(lang: Lang, page: Page) -> &'static str {
+fn title(lang: Lang, page: Page) -> &'static str {
     match page {
         Page::Lab => text!(lang, page_title),
         Page::Calculator(CalculatorTab::Compute) => lang.numbers().page_title,
@@ -90,17 +81,14 @@ fn other_title(lang: Lang, page: Page) -> &'static str {
 
 /// Whether the first machine can be killed: the system serves, or an embedded lab has reached its starting point.
 fn is_ready(lab: &Lab) -> bool {
+    if !lab.has_started() {
+        return false;
+    }
     if lab.is_embedded() {
-        // The second part of the program is fetched only once the first is ready.
-        return if lab.env().loaded { !lab.is_seeking() } else { browser::root().has_attribute("data-part") };
+        return !lab.is_seeking();
     }
     let world = lab.player().world();
     // A link or a lesson step can open paused in the middle of an election.
-    let is_paused = || lab.env().loaded && !lab.pace().playing && !lab.is_seeking();
+    let is_paused = || !lab.pace().playing && !lab.is_seeking();
     world.events() > 0 && (lab.master().is_some() || is_paused() || !world.config().shape().has_roles())
-}
-
-/// Tells `assets/start.js`, which then fetches the second part of the program, and tests.
-fn mark_ready() {
-    let _ = browser::root().set_attribute("data-ready", "1");
 }

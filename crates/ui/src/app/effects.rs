@@ -6,9 +6,12 @@ use super::App;
 use crate::browser::{self, Storage};
 use crate::core::{Dialog, Effect, Event, Lab, Page, Why};
 
-impl<const FULL: bool> App<FULL> {
+impl App {
     /// Applies an effect, and publishes the events that it causes.
     pub(super) fn apply(&mut self, effect: Effect) {
+        if !self.lab.is_small_frame() && self.loader.postpones(&effect, &self.lab) {
+            return;
+        }
         self.publish(&Event::Applying(Box::new(effect.clone())));
         self.execute(effect);
         self.publish_pending();
@@ -30,8 +33,10 @@ impl<const FULL: bool> App<FULL> {
             Effect::Notify(text) => lab.notify(text),
             Effect::Dismiss => lab.dismiss(),
             Effect::Publish(event) => self.publish(&event),
+            Effect::RetryLoading => self.retry_loading(),
+            Effect::CancelLoading => self.loader.cancel(lab),
             // A small frame has no controls for the other effects.
-            _ if !FULL => {}
+            _ if lab.is_small_frame() => {}
 
             Effect::StepForward(by) => lab.step_forward(by),
             Effect::StepBack(by) => lab.step_back(by),
@@ -69,12 +74,12 @@ impl<const FULL: bool> App<FULL> {
                 None => self.save(),
             },
 
-            Effect::Highlight(event) => lab.set_highlight(event),
+            Effect::Highlight(event) => self.publish(&Event::HighlightChosen(event)),
             Effect::Why(why) => {
                 if matches!(why, Why::Outage | Why::SplitBrain) {
                     self.document.opening_dialog(lab);
                 }
-                lab.ask_why(why);
+                self.publish(&Event::WhyAsked(why));
             }
             Effect::Inspect(machine) => lab.inspect(machine),
             Effect::ToggleDetails => {
@@ -118,6 +123,13 @@ impl<const FULL: bool> App<FULL> {
         }
     }
 
+    fn retry_loading(&mut self) {
+        // If a new deployment has removed the files, `assets/start.js` reloads the page.
+        self.save();
+        browser::dispatch_event("ha-lab-retry");
+        self.loader.retry();
+    }
+
     /// Changes the run, and saves the session.
     fn edit(&mut self, change: impl FnOnce(&mut Lab)) {
         change(&mut self.lab);
@@ -132,7 +144,6 @@ impl<const FULL: bool> App<FULL> {
     }
 
     /// Like [`Self::navigate`], with this dialog open afterwards.
-    #[inline(never)]
     fn navigate_with_dialog(&mut self, dialog: Option<Dialog>, change: impl FnOnce(&mut Lab)) {
         self.lab.set_dialog(dialog);
         self.address.replace(&self.lab);
@@ -145,7 +156,6 @@ impl<const FULL: bool> App<FULL> {
         }
     }
 
-    #[inline(never)]
     fn load_undoably(&mut self, scenario: Scenario, title: &str) {
         self.navigate_with_dialog(self.lab.dialog(), |lab| lab.load_undoably(scenario, title));
     }

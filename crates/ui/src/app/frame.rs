@@ -34,19 +34,18 @@ impl FrameLoop {
         }
     }
 
-    #[inline(never)]
     fn stop(&mut self, until_ms: Option<f64>) {
         self.last_frame_ms = None;
         self.timeout = until_ms.map(|until_ms| Timeout::new((until_ms - browser::now_ms()) as u32 + 1, browser::wake));
     }
 }
 
-impl<const FULL: bool> App<FULL> {
+impl App {
     /// Runs one frame, and returns whether the page needs to be rendered.
     pub(super) fn frame(&mut self, at_ms: f64) -> bool {
         self.frames.request = None;
         let elapsed_ms = (at_ms - self.frames.last_frame_ms.replace(at_ms).unwrap_or(at_ms)).max(0.0);
-        let is_moving = self.lab.page() == Page::Lab && self.simulate(at_ms, elapsed_ms);
+        let is_moving = self.lab.has_started() && self.lab.page() == Page::Lab && self.simulate(at_ms, elapsed_ms);
         let renders = self.is_tick(at_ms) && (is_moving || self.lab.dirty());
         if renders {
             self.frames.last_render_ms = at_ms;
@@ -56,7 +55,7 @@ impl<const FULL: bool> App<FULL> {
             self.lab.request_render();
         }
         self.lab.update_notice();
-        if FULL && self.lab.page() == Page::Lab && self.session.is_due(&self.lab) {
+        if self.lab.page() == Page::Lab && self.session.is_due(&self.lab) {
             self.save();
         }
         if is_moving || self.has_work() {
@@ -68,10 +67,9 @@ impl<const FULL: bool> App<FULL> {
     }
 
     /// Whether more frames are needed although the run isn't moving.
-    #[inline(never)]
     fn has_work(&self) -> bool {
         let lab = &self.lab;
-        lab.dirty() || lab.page() == Page::Lab && (self.features.is_busy(lab) || FULL && self.session.is_pending(lab))
+        lab.dirty() || lab.page() == Page::Lab && (self.features.is_busy(lab) || self.session.is_pending(lab))
     }
 
     fn is_tick(&self, at_ms: f64) -> bool {

@@ -12,13 +12,12 @@ use super::{App, Msg};
 use crate::browser;
 use crate::core::{Dialog, Effect, Key, Lab, MainView, Mode, Page, Shortcut, Tab};
 
-impl<const FULL: bool> App<FULL> {
+impl App {
     /// Returns the message for a key press, unless the key belongs to an input field, a dialog or the browser.
-    #[inline(never)]
     pub(super) fn shortcut(&self, event: &KeyboardEvent) -> Option<Msg> {
         let lab = &self.lab;
         // In a small frame, the keys belong to the page around it.
-        if !FULL || lab.is_small_frame() {
+        if lab.is_small_frame() || !lab.has_started() {
             return None;
         }
         let name = event.key();

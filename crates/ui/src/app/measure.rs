@@ -41,11 +41,18 @@ pub fn estimate(env: &mut Environment) {
     let (width, height) = browser::viewport();
     env.narrow = is_narrow(env.mode);
     let around = AROUND_PICTURE[usize::from(env.details)];
-    env.available = match env.mode {
+    env.available = of_opening_picture().unwrap_or(match env.mode {
         mode if mode.is_stage_only() => (width, height),
         _ if env.narrow => (width, 0.0),
         _ => (width - around.0, height - around.1),
-    };
+    });
+}
+
+/// Returns the space that `assets/opening.js` has measured, if the lab replaces the opening picture.
+fn of_opening_picture() -> Option<(f64, f64)> {
+    let size = browser::root().get_attribute("data-stage-size")?;
+    let (width, height) = size.split_once(',')?;
+    Some((width.parse().ok()?, height.parse().ok()?))
 }
 
 /// Measures the space, and lays out the system of each run. Without a picture on the page, the last size still applies.

@@ -7,26 +7,35 @@ mod frame;
 #[cfg(test)]
 pub mod headless;
 mod keys;
+mod loading;
+#[cfg(test)]
+mod loading_tests;
 mod measure;
+mod needs;
 mod page;
 #[cfg(test)]
 mod page_tests;
+#[cfg(feature = "prerender")]
+pub mod prerender;
 mod session;
 mod startup;
 
 use wasm_bindgen::JsCast as _;
 use web_sys::KeyboardEvent;
-use yew::{Callback, Component, Context, Html};
+use yew::{Callback, Component, Context, Html, Properties};
 
+pub use self::loading::{Fetch, linked};
+use crate::browser;
 use crate::core::{Effect, Envelope, Event, Lab, Page, Registry, Slot};
-use crate::{browser, features};
+use crate::features::{self, Features, Group};
 
-/// The application. Unless it is `FULL`, it can only be a [small frame](Lab::is_small_frame), and the rest is not compiled.
-pub struct App<const FULL: bool> {
+/// The application.
+pub struct App {
     lab: Lab,
     features: Registry,
     /// Receives the effects of views, and of work that finishes later.
     effects: Callback<Effect>,
+    loader: loading::Loader,
     frames: frame::FrameLoop,
     document: document::Document,
     address: address::AddressBar,
@@ -35,13 +44,24 @@ pub struct App<const FULL: bool> {
     measured: Option<measure::Measurement>,
 }
 
+#[derive(Properties)]
+pub struct Props {
+    pub fetch: Fetch,
+}
+
+impl PartialEq for Props {
+    fn eq(&self, other: &Self) -> bool {
+        std::ptr::fn_addr_eq(self.fetch, other.fetch)
+    }
+}
+
 pub enum Msg {
     /// An animation frame, with its time in milliseconds.
     Frame(f64),
     /// Something needs a frame, in case the frame loop has stopped.
     Wake,
-    /// The second part of the program has loaded.
-    Loaded,
+    /// A group has arrived, or all attempts to fetch it have failed.
+    Fetched(Group, Option<Features>),
     Resized,
     AddressChanged,
     /// The page is about to be unloaded.
@@ -52,14 +72,13 @@ pub enum Msg {
     Feature(Envelope),
 }
 
-impl<const FULL: bool> Component for App<FULL> {
+impl Component for App {
     type Message = Msg;
-    type Properties = ();
+    type Properties = Props;
 
     fn create(ctx: &Context<Self>) -> Self {
         listen(ctx);
-        let link = ctx.link();
-        Self::new(link.callback(Msg::Effect), link.callback(Msg::Feature), link.callback(Msg::Frame))
+        Self::new(ctx.props().fetch, &ctx.link().callback(|msg| msg))
     }
 
     fn update(&mut self, _: &Context<Self>, msg: Msg) -> bool {
@@ -71,9 +90,7 @@ impl<const FULL: bool> Component for App<FULL> {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, is_first: bool) {
-        if FULL {
-            self.document.rendered(&self.lab);
-        }
+        self.document.rendered(&self.lab);
         self.document.report_ready(&self.lab);
         self.publish(&Event::Rendered);
         if is_first || self.lab.dirty() {
@@ -88,28 +105,28 @@ impl<const FULL: bool> Component for App<FULL> {
     }
 }
 
-impl<const FULL: bool> App<FULL> {
-    /// Starts the app. Whatever the callbacks receive must be passed to [`Self::handle`].
-    fn new(effects: Callback<Effect>, envelopes: Callback<Envelope>, on_frame: Callback<f64>) -> Self {
-        let is_standalone = FULL && !browser::root().has_attribute("data-embed");
-        let (lab, restored) = if is_standalone { startup::lab() } else { (startup::embedded_lab(), None) };
-        let mut features = Registry::new(envelopes, effects.clone());
-        features::register_first_load(&mut features, &lab);
+impl App {
+    /// Starts the app. Whatever `send` receives must be passed to [`Self::handle`].
+    fn new(fetch: Fetch, send: &Callback<Msg>) -> Self {
+        let is_embedded = browser::root().has_attribute("data-embed");
+        let (mut lab, restored) = if is_embedded { (startup::embedded_lab(), None) } else { startup::lab() };
+        let (effects, address) = (send.reform(Msg::Effect), address::AddressBar::new(restored));
+        session::restore_replaced(&mut lab, address.is_from_link());
+        let mut features = Registry::new(send.reform(Msg::Feature), effects.clone());
+        features::register_main(&mut features, &lab);
         let mut app = Self {
             document: document::Document::new(&lab),
             lab,
             features,
             effects,
-            frames: frame::FrameLoop::new(on_frame),
-            address: address::AddressBar::new(restored),
+            loader: loading::Loader::new(fetch, send.clone()),
+            frames: frame::FrameLoop::new(send.reform(Msg::Frame)),
+            address,
             session: session::SavedSession::default(),
             measured: None,
         };
-        // A page that is built in one piece has no second part to wait for.
-        if !browser::root().has_attribute("data-part") {
-            app.finish_loading();
-            app.settle();
-        }
+        app.read_address();
+        app.settle();
         app
     }
 
@@ -130,10 +147,9 @@ impl<const FULL: bool> App<FULL> {
                 self.publish(&Event::Leaving);
                 return false;
             }
-            Msg::Loaded => self.finish_loading(),
+            Msg::Fetched(group, features) => self.on_fetched(group, features),
             Msg::Resized => measure::fit(&mut self.lab),
-            Msg::AddressChanged if self.lab.env().loaded => self.read_address(),
-            Msg::AddressChanged => {}
+            Msg::AddressChanged => self.read_address(),
             Msg::Effect(effect) => self.apply(effect),
             Msg::Feature(envelope) => {
                 let is_frequent = envelope.is_frequent;
@@ -149,35 +165,21 @@ impl<const FULL: bool> App<FULL> {
     }
 
     fn page(&self) -> Html {
-        let slots = self.features.slots(&self.lab);
-        // An embedded lab has nothing to show before it has read its address.
-        let has_layout = FULL && (self.lab.env().loaded || !self.lab.is_embedded());
-        slots
-            .top(Slot::Page)
-            .or_else(|| has_layout.then(|| page::view(&self.lab, &self.effects, slots)))
-            .unwrap_or_default()
-    }
-
-    #[inline(never)]
-    fn finish_loading(&mut self) {
-        if !self.lab.env().loaded {
-            self.lab.finish_loading();
-            if FULL && !self.lab.is_small_frame() {
-                features::register_rest(&mut self.features, &self.lab);
-                session::restore_replaced(&mut self.lab, self.address.is_from_link());
-            } else {
-                features::register_small_frame(&mut self.features, &self.lab);
-            }
-            self.read_address();
+        if !self.lab.has_started() {
+            return page::before_start(&self.lab, &self.effects);
         }
+        let slots = self.features.slots(&self.lab);
+        slots.top(Slot::Page).unwrap_or_else(|| page::view(&self.lab, &self.effects, slots))
     }
 
-    /// Opens the snapshot and the page that the address leads to.
-    #[inline(never)]
+    /// Opens the snapshot and the page that the address leads to, as soon as their code has arrived.
     fn read_address(&mut self) {
+        if self.loader.postpones_address(needs::of_address(&self.lab)) {
+            return;
+        }
         // The next save then replaces a fragment such as `#lab` with a snapshot, even while the run is paused.
         self.session.invalidate();
-        if FULL && !self.lab.is_embedded() && self.address.open(&mut self.lab) {
+        if !self.lab.is_embedded() && self.address.open(&mut self.lab) {
             self.publish(&Event::LoadedFromLink);
         }
         self.publish_pending();
@@ -187,6 +189,7 @@ impl<const FULL: bool> App<FULL> {
             self.lab.show_page(page);
             self.publish(&Event::PageChanged);
         }
+        self.lab.mark_started();
     }
 
     /// Publishes an event to all features, and applies their effects.
@@ -217,10 +220,9 @@ impl<const FULL: bool> App<FULL> {
     /// Updates everything that is derived from the core's state.
     fn settle(&mut self) {
         self.lab.follow_machines();
-        if FULL {
-            self.lab.drop_stale_highlight();
-            self.lab.sync_twin();
-        }
+        self.lab.drop_stale_highlight();
+        self.lab.sync_twin();
+        self.loader.sync(&mut self.lab);
         self.lab.refresh_plans();
         for event in self.document.sync(&self.lab) {
             self.publish(&event);
@@ -230,7 +232,7 @@ impl<const FULL: bool> App<FULL> {
 }
 
 /// Subscribes to the window's events.
-fn listen<const FULL: bool>(ctx: &Context<App<FULL>>) {
+fn listen(ctx: &Context<App>) {
     let link = ctx.link().clone();
     browser::listen("keydown", move |event| {
         if let Some(key) = event.dyn_into::<KeyboardEvent>().ok().filter(|key| !key.default_prevented()) {
@@ -250,7 +252,6 @@ fn listen<const FULL: bool>(ctx: &Context<App<FULL>>) {
             }
         });
     };
-    forward("ha-lab-whole", || Msg::Loaded);
     forward(browser::WAKE_EVENT, || Msg::Wake);
     forward("hashchange", || Msg::AddressChanged);
     forward("resize", || Msg::Resized);

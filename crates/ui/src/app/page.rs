@@ -9,7 +9,7 @@ use crate::widgets::icons::Icon;
 use crate::widgets::styles::class_list;
 use crate::widgets::terms::terms_style;
 use crate::widgets::text::localized;
-use crate::widgets::{dialog, header};
+use crate::widgets::{dialog, header, loading};
 
 pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     html! {
@@ -17,25 +17,33 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
             <a class="skip" href="#stage">{ text!(lab.lang(), skip_to_stage) }</a>
             <header class="head">
                 { header::brand(lab.lang()) }
-                if lab.env().loaded { { header::nav(lab, effects) } }
+                { header::nav(lab, effects) }
                 <div class="scenario">{ slots.top(Slot::Title).unwrap_or_else(|| title(lab, effects)) }</div>
-                if lab.env().loaded {
-                    { terms_style() }
-                    if lab.details() { <div class="main-tools">{ slots.all(Slot::Toolbar) }</div> }
-                    { header::preferences(lab, effects) }
-                }
+                { terms_style() }
+                if lab.details() { <div class="main-tools">{ slots.all(Slot::Toolbar) }</div> }
+                { header::preferences(lab, effects) }
             </header>
             { slots.top(Slot::AboveMain) }
             { slots.top(Slot::Main) }
-            // The placeholders keep the stage in its place until the second part of the program has loaded.
             if let Some(text) = slots.top(Slot::TextView) {
                 { text }
             } else if lab.has_panel() {
-                { slots.top(Slot::Panel).unwrap_or_else(|| html! { <aside class="panel" aria-busy="true"></aside> }) }
+                // The status is in the main module, and the rest of the panel may arrive later.
+                { slots.top(Slot::Panel).unwrap_or_else(|| html! { <aside class="panel">{ slots.top(Slot::Status) }</aside> }) }
             }
-            { slots.top(Slot::Footer).unwrap_or_else(|| html! { <footer class="time" aria-busy="true"></footer> }) }
+            { slots.top(Slot::Footer) }
             { dialog::overlays(lab, slots) }
             <div class="sr" role="status" aria-live="polite">{ slots.top(Slot::Announcement) }</div>
+        </div>
+    }
+}
+
+/// Renders the page while the code for its address is loading.
+pub fn before_start(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    html! {
+        <div class="app simple wide" key="before-start">
+            if !lab.is_embedded() { <header class="head" inert=true>{ header::brand(lab.lang()) }{ header::nav(lab, effects) }</header> }
+            { loading::notice(lab, effects) }
         </div>
     }
 }
@@ -46,7 +54,7 @@ fn title(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let title = if title.is_empty() { text!(lab.lang(), own_system) } else { title };
     html! {
         <h1>
-            <button type="button" data-testid="scenario-open" title={text!(lab.lang(), choose_scenario)} disabled={!lab.env().loaded}
+            <button type="button" data-testid="scenario-open" title={text!(lab.lang(), choose_scenario)}
                 onclick={on(effects, Effect::Open(Dialog::Scenarios))}><span>{ title }</span>{ Icon::Down.sized(12) }</button>
         </h1>
     }

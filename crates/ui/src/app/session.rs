@@ -65,7 +65,6 @@ impl SavedSession {
         can_save(lab) && self.has_changed(lab)
     }
 
-    #[inline(never)]
     fn has_changed(&self, lab: &Lab) -> bool {
         self.version.as_deref() != Some(&version(lab))
     }
@@ -77,7 +76,6 @@ impl SavedSession {
         }
     }
 
-    #[inline(never)]
     fn save(&mut self, lab: &mut Lab) {
         self.at_ms = browser::now_ms();
         self.version = Some(Box::new(version(lab)));
@@ -97,15 +95,14 @@ impl SavedSession {
     }
 }
 
-/// The code that saves is in the second part of the program. The session is saved soon after that has loaded.
 fn can_save(lab: &Lab) -> bool {
-    lab.env().loaded && !lab.is_embedded()
+    lab.has_started() && !lab.is_embedded()
 }
 
-impl<const FULL: bool> App<FULL> {
+impl App {
     /// Saves the session, and updates the address bar.
     pub(super) fn save(&mut self) {
-        if FULL && can_save(&self.lab) {
+        if can_save(&self.lab) {
             self.session.save(&mut self.lab);
             self.address.replace(&self.lab);
         }
@@ -126,7 +123,6 @@ pub fn load() -> Option<Start> {
     Some(start)
 }
 
-#[inline(never)]
 fn parse(text: &str) -> Option<Start> {
     let after_panic = Storage::Tab.get(AFTER_PANIC).or_else(|| Storage::Local.get(AFTER_PANIC));
     Storage::Tab.remove(AFTER_PANIC);
@@ -157,7 +153,6 @@ fn stored(key: &str) -> Option<Session> {
 }
 
 /// Restores the way back to the user's run, if a lesson had replaced it before the page was loaded, or a link has now.
-#[inline(never)]
 pub fn restore_replaced(lab: &mut Lab, is_from_link: bool) {
     if lab.is_embedded() {
         return;

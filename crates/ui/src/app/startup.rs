@@ -10,6 +10,9 @@ use super::{address, measure, session};
 use crate::browser;
 use crate::core::{Controls, Environment, Lab, Mode};
 
+/// When a machine that was killed in the opening picture dies, so that the chart starts with a healthy system.
+const EARLY_KILL: SimTime = SimTime::from_us(3_000_000);
+
 /// A run to continue.
 pub struct Start {
     /// The run at time zero, with the user's actions still ahead.
@@ -23,7 +26,7 @@ pub struct Start {
     pub restored: Option<Restored>,
 }
 
-/// The view state to restore once the second part of the program has loaded.
+/// The view state to restore when the address is read.
 pub struct Restored {
     pub shown: ViewState,
     /// Whether it comes from the address, rather than from the saved session.
@@ -32,7 +35,6 @@ pub struct Restored {
 
 impl Start {
     /// Returns a start that is paused at a snapshot.
-    #[inline(never)]
     fn at(Snapshot { session, hash, shown }: Snapshot) -> Self {
         let (player, to) = session.resume();
         let mut pace = Pace::new(player.scenario().view.speed_permille);
@@ -44,9 +46,7 @@ impl Start {
 
 /// Returns the lab for this visit, and the view state that is left to restore.
 pub fn lab() -> (Lab, Option<Restored>) {
-    // `assets/start.js` sets the attribute, so that a plain visit doesn't need the code that reads links.
-    let requested = if browser::root().has_attribute("data-moment") { address::requested() } else { None };
-    let start = match requested {
+    let start = match address::requested() {
         Some(Ok(snapshot)) => Some(Start::at(snapshot)),
         _ => session::load(),
     };
@@ -60,7 +60,6 @@ pub fn lab() -> (Lab, Option<Restored>) {
 }
 
 /// Returns the paused lab in which the embed feature opens what the address requests.
-#[inline(never)]
 pub fn embedded_lab() -> Lab {
     let mut lab = default_lab();
     lab.pause();
@@ -70,8 +69,9 @@ pub fn embedded_lab() -> Lab {
 fn default_lab() -> Lab {
     let scenario = Scenario::default();
     let pace = Pace::new(scenario.view.speed_permille);
-    let mut player = Player::unmeasured(scenario);
-    player.seek(SimTime::ZERO);
+    let mut player = Player::new(scenario);
+    // `assets/opening.js` repeats the click as soon as the lab is ready.
+    player.seek(if browser::root().has_attribute("data-early-kill") { EARLY_KILL } else { SimTime::ZERO });
     Lab::new(player, pace, language(), environment())
 }
 

@@ -1,4 +1,4 @@
-//! Fakes of the browser's APIs, for unit tests. `browser` exports them in place of the real ones.
+//! Fakes of the browser's APIs, for unit tests and the opening picture. `browser` exports them in place of the real ones.
 //!
 //! Each test's thread has its own address, clock and timers. The document has no elements, so nothing is focused or painted.
 
@@ -87,6 +87,11 @@ impl Root {
         self.get_attribute(name).is_some()
     }
 
+    pub fn toggle_attribute_with_force(&self, name: &str, is_set: bool) -> Result<(), ()> {
+        WINDOW.with_borrow_mut(|window| window.attributes.remove(name));
+        if is_set { self.set_attribute(name, "") } else { Ok(()) }
+    }
+
     pub fn set_attribute(&self, name: &str, value: &str) -> Result<(), ()> {
         WINDOW.with_borrow_mut(|window| window.attributes.insert(name.into(), value.into()));
         Ok(())
@@ -108,6 +113,8 @@ pub fn listen(_name: &str, _listener: impl FnMut(Event) + 'static) {}
 pub fn intercept(_name: &str, _listener: impl FnMut(Event) + 'static) {}
 
 pub fn wake() {}
+
+pub fn dispatch_event(_name: &str) {}
 
 pub fn random() -> f64 {
     0.5

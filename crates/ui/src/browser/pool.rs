@@ -1,6 +1,6 @@
 //! A pool of Web Workers, one for each core, that runs the jobs of a task.
 //!
-//! 1. [`Pool::start`] spawns the workers. Their script is fetched only then, which keeps it out of the first load.
+//! 1. [`Pool::start`] spawns the workers. Their script is fetched only then.
 //! 2. A worker gets a job when it reports that it is ready, and another after each result. Workers share no state.
 //! 3. The [`Scheduler`] merges the results in job order, so the outcome doesn't depend on which worker finishes first.
 //! 4. Dropping the pool terminates the workers, which cancels the task.

@@ -9,7 +9,7 @@ pub enum Storage {
     Tab,
 }
 
-#[cfg(not(test))]
+#[cfg(target_arch = "wasm32")]
 impl Storage {
     pub fn get(self, name: &str) -> Option<String> {
         self.store()?.get_item(&self.key(name)).ok()?
@@ -38,8 +38,8 @@ impl Storage {
     }
 }
 
-/// Unit tests run without a browser. Each test's thread has its own stores, in memory.
-#[cfg(test)]
+/// Without a browser, each thread has its own stores, in memory.
+#[cfg(not(target_arch = "wasm32"))]
 mod in_memory {
     use std::cell::{Cell, RefCell};
     use std::collections::BTreeMap;

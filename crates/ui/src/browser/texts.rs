@@ -11,9 +11,9 @@ use crate::browser;
 /// The name of the global function that unpacks the inline texts.
 const UNPACK_FUNCTION: &str = "haLabTexts";
 
-/// Loads a text by its file name, such as `glossary.json`. The callback gets `None` if that fails.
+/// Loads a text by its file name, such as `glossary.json`. The callback gets `None` if all attempts fail.
 pub fn load(name: &'static str, callback: impl FnOnce(Option<String>) + 'static) {
-    yew::platform::spawn_local(async move { callback(get(name).await.ok().and_then(|text| text.as_string())) });
+    browser::with_retries(move || async move { get(name).await.ok()?.as_string() }, callback);
 }
 
 async fn get(name: &str) -> Result<JsValue, JsValue> {

@@ -16,12 +16,11 @@ impl Lab {
         if !self.keeps_schedule && !self.player.run().schedule().upcoming().is_empty() {
             self.cancel_schedule(first);
         }
-        if self.env.loaded && self.notice().is_none() {
+        if self.notice().is_none() {
             self.report_momentary_fault(events);
         }
     }
 
-    #[inline(never)]
     fn cancel_schedule(&mut self, first: usize) {
         let Some(Action::CancelScheduled { entries }) = self.player.cancellation_after(first) else { return };
         if self.player.act(Action::CancelScheduled { entries: entries.clone() }).is_ok() {
@@ -36,7 +35,6 @@ impl Lab {
     }
 
     /// Reports a dropped message or a fired timer from event number `first` on.
-    #[inline(never)]
     fn report_momentary_fault(&mut self, first: u64) {
         let mut new = self.player.story().iter().rev().take_while(|record| record.order >= first);
         if let Some(record) =

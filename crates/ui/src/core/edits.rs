@@ -133,7 +133,6 @@ impl Lab {
         }
     }
 
-    #[inline(never)]
     fn machines_changed(&mut self) {
         let layout = self.player.run().layout();
         let machines = layout.machines();

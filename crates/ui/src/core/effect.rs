@@ -100,6 +100,10 @@ pub enum Effect {
     StorageFailed,
     /// Saves the session and loads the new version of the application.
     Upgrade,
+    /// Fetches the parts of the page that have failed to load.
+    RetryLoading,
+    /// Drops the commands that wait for a part of the page.
+    CancelLoading,
     /// Publishes an event to all features.
     Publish(Event),
 }
@@ -167,6 +171,13 @@ pub enum Event {
     /// The app has applied it.
     Applied,
 
+    /// The user chose this event of the trace, or none.
+    HighlightChosen(Option<u64>),
+    WhyAsked(Why),
+    /// The user dropped or chose these files, whose kind isn't known yet.
+    FilesChosen(Rc<[web_sys::File]>),
+    /// The user pasted this text outside a field.
+    TextPasted(Rc<str>),
     /// The user chose a built-in lesson by its name.
     LessonChosen(&'static str),
     /// The user opened a file that contains a lesson.

@@ -20,7 +20,7 @@ pub trait Feature: Default + 'static {
     /// replaced with the words of the scenario's product and author.
     const IS_VERBATIM: bool = false;
 
-    /// Runs once, when the feature is registered.
+    /// Runs once, when the feature is registered. Outside the main module, it may have missed events by then.
     fn start(&mut self, _lab: &Lab, _link: &Link<Self::Msg>) {}
 
     /// Handles one of the feature's own messages.
@@ -117,8 +117,8 @@ pub enum Shortcut<M> {
 
 /// A place on the page that features can fill.
 ///
-/// A *list* shows the content of all features, in the order of their registration ([`Slots::all`]). Every other slot shows only
-/// that of the feature that was registered last ([`Slots::top`]).
+/// A *list* shows the content of all features, in the order of `features/mod.rs` ([`Slots::all`]). Every other slot shows only
+/// that of the last feature that fills it ([`Slots::top`]).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Slot {
     /// Replaces the whole page.
@@ -152,6 +152,8 @@ pub enum Slot {
     /// A panel that a lesson's step asks for, unless it has a slot of its own.
     LessonPanel(Panel),
     Dialog(Dialog),
+    /// Why a file couldn't be opened, in the list of scenarios.
+    FileErrors,
     /// The open [`Menu`].
     Menu,
     /// A card above the page or the open dialog.

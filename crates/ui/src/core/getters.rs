@@ -35,11 +35,6 @@ impl Lab {
         self.suspended.as_deref()
     }
 
-    /// The length of the trace when the playhead last jumped. The user has watched the later events happen.
-    pub fn events_at_last_seek(&self) -> u64 {
-        self.events_at_last_seek
-    }
-
     /// Whether the user's faults leave the schedule alone, because a lesson's text and challenges rely on it.
     pub fn keeps_schedule(&self) -> bool {
         self.keeps_schedule

@@ -94,9 +94,17 @@ impl Lab {
     pub(super) fn restore_highlight(&mut self, shown: &ViewState) {
         self.outage = shown.outage;
         if let Some(event) = shown.event.filter(|event| *event < self.player.world().events()) {
-            let chain = why::chain(&self.player, event);
-            let event = chain.first().map(|cause| cause.order);
-            self.highlight = Highlight { event, chain, expanded: shown.why, branch: self.player.branch() };
+            let branch = self.player.branch();
+            self.highlight = Highlight { event: Some(event), chain: Vec::new(), expanded: shown.why, branch };
+        }
+    }
+
+    /// Finds the causes of a restored event. The feature that shows them calls this, so the main module doesn't need the code.
+    pub fn complete_highlight(&mut self) {
+        if let Some(event) = self.highlight.event.filter(|_| self.highlight.chain.is_empty()) {
+            self.highlight.chain = why::chain(&self.player, event);
+            self.highlight.event = self.highlight.chain.first().map(|cause| cause.order);
+            self.dirty = true;
         }
     }
 

@@ -21,7 +21,7 @@ use super::layout::{PlanInputs, plan_for};
 use super::notice::Notices;
 use super::playback::PendingSeek;
 use super::replace::SetAside;
-use super::{Dialog, Event, Excursion, MainView, Menu, Mode, Page, Tab, Twin};
+use super::{Dialog, Event, Excursion, Loading, MainView, Menu, Mode, Page, Tab, Twin};
 
 /// The run, the selection and the layout.
 ///
@@ -34,7 +34,6 @@ pub struct Lab {
     pub(super) suspended: Option<Box<Session>>,
     /// Whether the playhead is being dragged, which holds playback.
     pub(super) scrubbing: bool,
-    pub(super) events_at_last_seek: u64,
     pub(super) keeps_schedule: bool,
     pub(super) horizon: Option<SimTime>,
     pub(super) pending_seek: Option<PendingSeek>,
@@ -72,6 +71,9 @@ pub struct Lab {
     pub(super) hides_schedule: bool,
     pub(super) terms: Option<TermLinks>,
     pub(super) notices: Notices,
+    pub(super) loading: Option<Loading>,
+    pub(super) loading_chapter: Option<Loading>,
+    pub(super) has_started: bool,
 
     pub(super) dirty: bool,
     /// Events that the app has yet to publish.
@@ -92,8 +94,6 @@ pub struct Environment {
     pub is_lesson: bool,
     /// The width and height that the page leaves for the drawn system, in CSS pixels. A height of zero has no limit.
     pub available: (f64, f64),
-    /// Whether the second part of the program has loaded. Only code of the first load needs to check this.
-    pub loaded: bool,
 }
 
 impl Environment {
@@ -124,7 +124,6 @@ impl Lab {
             twin: None,
             suspended: None,
             scrubbing: false,
-            events_at_last_seek: player.world().events(),
             keeps_schedule: false,
             horizon: None,
             pending_seek: None,
@@ -156,6 +155,9 @@ impl Lab {
             hides_schedule: false,
             terms: None,
             notices: Notices::default(),
+            loading: None,
+            loading_chapter: None,
+            has_started: false,
             dirty: true,
             events: Vec::new(),
             player,
@@ -217,16 +219,9 @@ impl Lab {
         self.suspended = session;
     }
 
-    /// Notes that the second part of the program has loaded, and replays the run with metrics.
-    pub fn finish_loading(&mut self) {
-        self.env.loaded = true;
-        self.player.measure();
-    }
-
     pub(super) fn replace_run(&mut self, player: Player) {
         self.player = player;
         self.edits = Edits::default();
-        self.events_at_last_seek = 0;
         // The dialog refers to a machine that the new run may not have.
         if matches!(self.dialog, Some(Dialog::Faults(_))) {
             self.set_dialog(None);
@@ -319,7 +314,7 @@ impl Lab {
     /// Returns a lab on a desktop screen, at the start of a built-in scenario.
     pub fn with_builtin(name: &str) -> Self {
         let scenario = super::builtin_scenarios()[super::builtin_index(name).expect("a built-in scenario")].clone();
-        let env = Environment { available: (982.0, 551.0), loaded: true, details: true, ..Environment::default() };
+        let env = Environment { available: (982.0, 551.0), details: true, ..Environment::default() };
         Self::new(Player::new(scenario), Pace::new(1_000), Lang::En, env)
     }
 

@@ -70,7 +70,6 @@ pub(super) fn plan_for(
 }
 
 /// Returns the plan of a service in which the machines in `open` have their own cards. It scrolls rather than shrink its text.
-#[inline(never)]
 fn service_plan(
     player: &Player,
     names: &Names,
@@ -156,7 +155,6 @@ impl Lab {
         PlanInputs { cuts: Cuts::of(world), service, machines: world.config().layout.machines(), details: self.details }
     }
 
-    #[inline(never)]
     fn service_inputs(&self) -> ServiceInputs {
         let world = self.player.world();
         ServiceInputs { config: Rc::clone(world.config()), conditions: conditions(world), open: self.open_machines() }

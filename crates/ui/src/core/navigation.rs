@@ -87,9 +87,9 @@ impl Lab {
         }
     }
 
-    /// Opens a menu, or closes it if it is open. Menus need the second part of the program.
+    /// Opens a menu, or closes it if it is open.
     pub fn toggle_menu(&mut self, menu: Menu) {
-        self.menu = (self.menu != Some(menu) && self.env.loaded).then_some(menu);
+        self.menu = (self.menu != Some(menu)).then_some(menu);
     }
 
     pub fn close_menu(&mut self) {

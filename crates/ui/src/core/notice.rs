@@ -71,7 +71,6 @@ impl Lab {
     }
 
     /// Shows an invariant violation until it is dismissed. If no injected fault explains it, playback pauses.
-    #[inline(never)]
     fn report_violation(&mut self) {
         self.notices.violation = self.player.violation();
         if let Some(violation) = self.notices.violation {

@@ -162,7 +162,6 @@ impl Lab {
         self.hint = false;
     }
 
-    #[inline(never)]
     fn finish_seek(&mut self) {
         let Some(PendingSeek { hash, shown, .. }) = self.pending_seek.take() else { return };
         self.after_seek();
@@ -181,7 +180,6 @@ impl Lab {
     pub(super) fn after_seek(&mut self) {
         self.follow_machines();
         self.pending_seek = None;
-        self.events_at_last_seek = self.player.world().events();
         self.pace.hurry();
         self.outage = None;
         self.hint = false;

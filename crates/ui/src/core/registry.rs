@@ -1,11 +1,9 @@
 //! The list of running features, behind one interface that hides their types.
-//!
-//! Features are called through trait objects. This also keeps the compiler from inlining a feature that loads later into the
-//! code of the first load.
 
 use std::any::Any;
 
 use ha_lab_sim::SimTime;
+use litemap::LiteMap;
 use yew::virtual_dom::VList;
 use yew::{Callback, Html};
 
@@ -27,7 +25,8 @@ impl Envelope {
 
 /// The running features.
 pub struct Registry {
-    features: Vec<Box<dyn AnyFeature>>,
+    /// By position in the list of all features, so that the order doesn't depend on which group arrives first.
+    features: LiteMap<usize, Box<dyn AnyFeature>>,
     envelopes: Callback<Envelope>,
     effects: Callback<Effect>,
 }
@@ -35,59 +34,59 @@ pub struct Registry {
 impl Registry {
     /// Returns an empty registry, whose features will send their messages and effects to these callbacks.
     pub fn new(envelopes: Callback<Envelope>, effects: Callback<Effect>) -> Self {
-        Self { features: Vec::new(), envelopes, effects }
+        Self { features: LiteMap::new(), envelopes, effects }
     }
 
-    /// Registers and starts a feature.
-    pub fn add<F: Feature>(&mut self, lab: &Lab) {
-        let index = self.features.len();
+    /// Registers and starts the feature at this position.
+    pub fn add<F: Feature>(&mut self, index: usize, lab: &Lab) {
         let messages = self.envelopes.reform(move |msg| Envelope::new::<F>(index, msg));
         let link = Link { messages, effects: self.effects.clone() };
         let mut feature = F::default();
         feature.start(lab, &link);
-        self.features.push(Box::new(Registered { feature, index, link }));
+        self.features.insert(index, Box::new(Registered { feature, index, link }));
     }
 
     /// Delivers a message, and returns the feature's effects.
     pub fn deliver(&mut self, envelope: Envelope, lab: &mut Lab) -> Vec<Effect> {
-        self.features[envelope.feature].update(envelope.msg, lab)
+        self.features[&envelope.feature].update(envelope.msg, lab)
     }
 
-    /// Addresses a message to the last registered feature that takes its type.
+    /// Addresses a message to the last feature that takes its type.
     #[cfg(test)]
     pub fn envelope_for(&self, msg: impl Any) -> Envelope {
-        let feature = self.features.iter().rposition(|feature| feature.takes(&msg)).expect("a feature's message");
+        let (&feature, _) =
+            self.features.iter().rfind(|(_, feature)| feature.takes(&msg)).expect("a feature's message");
         Envelope { feature, msg: Box::new(msg), is_frequent: false }
     }
 
     /// Publishes an event, and returns the effects of all features.
     pub fn publish(&mut self, event: &Event, lab: &mut Lab) -> Vec<Effect> {
         let mut effects = Vec::new();
-        for feature in &mut self.features {
+        for (_, feature) in self.features.iter_mut() {
             effects.append(&mut feature.on_event(event, lab));
         }
         effects
     }
 
-    /// Returns the answer of the last registered feature that handles or blocks a key.
+    /// Returns the answer of the last feature that handles or blocks a key.
     pub fn shortcut(&self, key: &Key, lab: &Lab) -> Shortcut<Envelope> {
-        let mut answers = self.features.iter().rev().map(|feature| feature.shortcut(key, lab));
+        let mut answers = self.features.values().rev().map(|feature| feature.shortcut(key, lab));
         answers.find(|answer| !matches!(answer, Shortcut::Unhandled)).unwrap_or(Shortcut::Unhandled)
     }
 
     /// Returns the earliest [`Feature::seek_limit`].
     pub fn seek_limit(&self, lab: &Lab) -> Option<SimTime> {
-        self.features.iter().filter_map(|feature| feature.seek_limit(lab)).min()
+        self.features.values().filter_map(|feature| feature.seek_limit(lab)).min()
     }
 
     /// Returns the earliest [`Feature::play_limit`].
     pub fn play_limit(&self, lab: &Lab) -> Option<SimTime> {
-        self.features.iter().filter_map(|feature| feature.play_limit(lab)).min()
+        self.features.values().filter_map(|feature| feature.play_limit(lab)).min()
     }
 
     /// Whether any feature [is busy](Feature::is_busy).
     pub fn is_busy(&self, lab: &Lab) -> bool {
-        self.features.iter().any(|feature| feature.is_busy(lab))
+        self.features.values().any(|feature| feature.is_busy(lab))
     }
 
     /// Returns the slots of the page.
@@ -99,24 +98,29 @@ impl Registry {
 /// Renders [`Slot`]s. With it, a view can include the content of other features without knowing them.
 #[derive(Clone, Copy)]
 pub struct Slots<'a> {
-    features: &'a [Box<dyn AnyFeature>],
+    features: &'a LiteMap<usize, Box<dyn AnyFeature>>,
     lab: &'a Lab,
     effects: &'a Callback<Effect>,
 }
 
 impl<'a> Slots<'a> {
-    /// Returns the content of the last registered feature that fills the slot.
+    /// Returns the content of the last feature that fills the slot.
     pub fn top(self, slot: Slot) -> Option<Html> {
-        self.features.iter().rev().find_map(|feature| feature.view(slot, self))
+        self.features.values().rev().find_map(|feature| feature.view(slot, self))
     }
 
     /// Returns the content of all features that fill the slot.
     pub fn all(self, slot: Slot) -> Html {
-        let keyed = self.features.iter().enumerate().filter_map(|(index, feature)| {
+        let keyed = self.features.iter().filter_map(|(&index, feature)| {
             // Without a key, a feature's elements would be replaced whenever another feature's appear.
             Some(VList::with_children(vec![feature.view(slot, self)?], Some(index.into())))
         });
         keyed.collect()
+    }
+
+    /// Returns the callback for the effects of this run.
+    pub fn effects(self) -> &'a Callback<Effect> {
+        self.effects
     }
 
     /// Returns the same slots for another run, with its own callback for effects.

@@ -12,7 +12,7 @@ use crate::browser;
 
 /// The start of a URL fragment that holds a snapshot.
 pub const SNAPSHOT_PREFIX: &str = "#m=";
-/// The query fields that request a snapshot. `assets/start.js` has the same list.
+/// The query fields that request a snapshot.
 const FIELDS: [&str; 4] = ["scenario", "seed", "start", "at"];
 
 /// Returns the encoded snapshot in the page's address, if there is one.

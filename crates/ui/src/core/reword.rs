@@ -15,7 +15,6 @@ const VERBATIM: &str = "data-verbatim";
 const READ_ATTRIBUTES: [&str; 4] = ["title", "aria-label", "aria-valuetext", "placeholder"];
 
 /// Rewords a feature's content unless it is verbatim, and marks it so that a feature that includes it leaves it alone.
-#[inline(never)]
 pub(super) fn finish(html: &mut Html, lab: &Lab, is_verbatim: bool) {
     if !is_verbatim {
         reword(html, lab);

@@ -34,62 +34,107 @@ mod weak_spots;
 mod why;
 mod years;
 
+pub use self::lessons::{QUERY_FIELDS as LESSON_FIELDS, TAB_KEYS as LESSON_KEYS};
 use crate::core::{Lab, Registry};
 
-/// Registers the features of the first load, which has a size budget.
-pub fn register_first_load(features: &mut Registry, lab: &Lab) {
-    features.add::<stage::Stage>(lab);
-    features.add::<upgrade::UpgradeBanner>(lab);
+/// Features that are fetched together, after the main module. `docs/build.md` explains the choice.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Group {
+    /// The frame and the API of an embedded lab.
+    Embed,
+    /// Details, the dialogs and the course.
+    Tools,
+    /// The calculator, the drills and the import of configurations.
+    Pages,
 }
 
-/// Registers the other features of a [small frame](Lab::is_small_frame). The embed binary contains only these.
-pub fn register_small_frame(features: &mut Registry, lab: &Lab) {
-    features.add::<stage::FailedRequests>(lab);
-    features.add::<captions::Captions>(lab);
-    features.add::<announcer::Announcer>(lab);
-    features.add::<timeline::Timeline>(lab);
-    features.add::<partition::Partition>(lab);
-    features.add::<drop_message::DropMessage>(lab);
-    features.add::<embed::Embed>(lab);
+/// The code of a [`Group`]. A module that names one of these constants contains that code.
+#[derive(Clone, Copy)]
+pub struct Features(fn(&mut Registry, &Lab));
+
+impl Features {
+    /// The code of [`Group::Embed`].
+    pub const EMBED: Self = Self(register::<EMBED>);
+    /// The code of [`Group::Tools`].
+    pub const TOOLS: Self = Self(register::<TOOLS>);
+    /// The code of [`Group::Pages`].
+    pub const PAGES: Self = Self(register::<PAGES>);
+
+    pub(crate) fn register(self, features: &mut Registry, lab: &Lab) {
+        self.0(features, lab);
+    }
 }
 
-/// Registers all other features, once the second part of the program has loaded.
-///
-/// The order is that of the lists on the page. In other slots, a later feature replaces the content of an earlier one.
-pub fn register_rest(features: &mut Registry, lab: &Lab) {
-    features.add::<stage::StageDetails>(lab);
-    features.add::<stage::FailedRequests>(lab);
-    features.add::<captions::Captions>(lab);
-    features.add::<announcer::Announcer>(lab);
-    features.add::<status::Status>(lab);
-    features.add::<metrics::Metrics>(lab);
-    features.add::<timeline::Timeline>(lab);
-    features.add::<explain::Explainer>(lab);
-    features.add::<glossary::Glossary>(lab);
-    features.add::<scenarios::Scenarios>(lab);
-    features.add::<compare::Compare>(lab);
-    features.add::<faults::Faults>(lab);
-    features.add::<edit::Editor>(lab);
-    features.add::<builder::Builder>(lab);
-    features.add::<partition::Partition>(lab);
-    features.add::<weak_spots::WeakSpots>(lab);
-    features.add::<schedule::Schedule>(lab);
-    features.add::<drop_message::DropMessage>(lab);
-    features.add::<settings::Settings>(lab);
-    features.add::<text_view::TextView>(lab);
-    features.add::<share::Share>(lab);
-    features.add::<import::Importer>(lab);
-    features.add::<help::Help>(lab);
-    features.add::<menu::Menus>(lab);
-    features.add::<spacetime::Diagram>(lab);
-    features.add::<years::YearsDialog>(lab);
-    features.add::<predict::Predict>(lab);
-    features.add::<inspector::Inspector>(lab);
-    features.add::<lessons::Lessons>(lab);
-    features.add::<why::Causes>(lab);
-    features.add::<why::OutageAnswer>(lab);
-    features.add::<embed::Embed>(lab);
-    features.add::<calculator::LessonCalculator>(lab);
-    features.add::<calculator::CalculatorPage>(lab);
-    features.add::<drill::OnCall>(lab);
+/// Registers the features of the main module.
+pub fn register_main(features: &mut Registry, lab: &Lab) {
+    register::<STAGE>(features, lab);
+    if !lab.is_small_frame() {
+        register::<LAB>(features, lab);
+    }
+}
+
+// The sets of features. The first two are in the main module, and a small frame leaves out the second.
+const STAGE: u8 = 0;
+const LAB: u8 = 1;
+const EMBED: u8 = 2;
+const TOOLS: u8 = 3;
+const PAGES: u8 = 4;
+
+/// Defines `register`, which registers one set. The set is a constant, so that no instance refers to another set's code.
+macro_rules! features {
+    ($($set:ident: $feature:ty,)*) => {
+        fn register<const SET: u8>(features: &mut Registry, lab: &Lab) {
+            let mut position = 0;
+            $(
+                position += 1;
+                if SET == $set {
+                    features.add::<$feature>(position, lab);
+                }
+            )*
+        }
+    };
+}
+
+// The order is that of the lists on the page. In other slots, a later feature replaces the content of an earlier one.
+features! {
+    STAGE: stage::Stage,
+    LAB: upgrade::UpgradeBanner,
+    LAB: stage::StageDetails,
+    STAGE: stage::FailedRequests,
+    STAGE: captions::Captions,
+    STAGE: announcer::Announcer,
+    LAB: status::Status,
+    TOOLS: metrics::Metrics,
+    STAGE: timeline::Timeline,
+    TOOLS: explain::Explainer,
+    TOOLS: glossary::Glossary,
+    LAB: scenarios::Scenarios,
+    TOOLS: scenarios::FileOpener,
+    TOOLS: compare::Compare,
+    LAB: faults::Faults,
+    LAB: edit::Editor,
+    LAB: builder::BuildButton,
+    TOOLS: builder::Builder,
+    STAGE: partition::Partition,
+    TOOLS: weak_spots::WeakSpots,
+    TOOLS: schedule::Schedule,
+    STAGE: drop_message::DropMessage,
+    TOOLS: settings::Settings,
+    TOOLS: text_view::TextView,
+    TOOLS: share::Share,
+    TOOLS: import::ImportButton,
+    PAGES: import::Importer,
+    TOOLS: help::Help,
+    LAB: menu::Menus,
+    TOOLS: spacetime::Diagram,
+    TOOLS: years::YearsDialog,
+    TOOLS: predict::Predict,
+    TOOLS: inspector::Inspector,
+    TOOLS: lessons::Lessons,
+    TOOLS: why::Causes,
+    TOOLS: why::OutageAnswer,
+    EMBED: embed::Embed,
+    PAGES: calculator::LessonCalculator,
+    PAGES: calculator::CalculatorPage,
+    PAGES: drill::OnCall,
 }

@@ -8,6 +8,7 @@ use crate::browser;
 use crate::core::{Effect, Lab, Slot, Slots};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
+use crate::widgets::loading;
 
 /// The id of a dialog's search field, if it has one.
 pub const SEARCH: &str = "dialog-search";
@@ -58,6 +59,7 @@ impl Content<'_> {
                 { body }
                 { footer }
                 { slots.top(Slot::Popover) }
+                { loading::notice(lab, effects) }
             </dialog>
         }
     }
@@ -68,13 +70,13 @@ pub fn current(lab: &Lab, slots: Slots) -> Option<Html> {
     slots.top(Slot::Dialog(lab.dialog()?))
 }
 
-/// Returns everything that lies above a page. While a dialog is open, the popover is inside it.
+/// Returns everything that lies above a page. While a dialog is open, the popover and the loading notice are inside it.
 pub fn overlays(lab: &Lab, slots: Slots) -> Html {
     html! {
         <>
             { slots.top(Slot::Menu) }
             { current(lab, slots) }
-            if lab.dialog().is_none() { { slots.top(Slot::Popover) } }
+            if lab.dialog().is_none() { { slots.top(Slot::Popover) }{ loading::notice(lab, slots.effects()) } }
             { slots.top(Slot::Banner) }
         </>
     }

@@ -25,7 +25,7 @@ pub fn nav(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let link = |to: &'static str, name: &'static str, test_id: &'static str, is_current: bool| {
         // The lab has a single page, so its link would lead nowhere there.
         let to = (!is_current || lab.page() != Page::Lab).then_some(to);
-        html! { <a href={to} data-testid={test_id} aria-current={is_current.then_some("page")}>{ name }</a> }
+        html! { <a href={to} data-testid={test_id} aria-current={(is_current && lab.has_started()).then_some("page")}>{ name }</a> }
     };
     html! {
         <nav class="views" aria-label={w.views}>

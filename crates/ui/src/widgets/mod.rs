@@ -10,6 +10,7 @@ pub mod form;
 pub mod header;
 pub mod icons;
 pub mod labels;
+pub mod loading;
 pub mod manual;
 pub mod notice;
 pub mod number_field;

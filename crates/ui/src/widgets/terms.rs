@@ -46,7 +46,6 @@ fn linked(lab: &Lab, text: &str, is_lesson: bool) -> Html {
     html! { <>{ for parts }</> }
 }
 
-#[inline(never)]
 fn marks(lab: &Lab, glossary: &Glossary, text: &str, is_lesson: bool) -> Rc<[TermMatch]> {
     let context = if is_lesson { TermContext::of_lesson } else { TermContext::of };
     glossary.marks_in(lab.lang(), text, context(lab.player().scenario()))

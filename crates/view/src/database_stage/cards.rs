@@ -125,7 +125,6 @@ impl Picture<'_> {
         }
     }
 
-    #[inline(never)]
     fn pool_cards(&self) -> Vec<Card> {
         let is_small = self.stage.density == Density::Chip;
         let card = |worker: &pool::WorkerView| {
@@ -145,7 +144,6 @@ impl Picture<'_> {
         pool::workers(self.world).iter().map(card).collect()
     }
 
-    #[inline(never)]
     fn cluster_cards(&self) -> Vec<Card> {
         let is_small = self.stage.density == Density::Chip;
         let card = |worker: cluster::WorkerView| {

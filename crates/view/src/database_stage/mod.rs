@@ -1,6 +1,6 @@
 //! What the stage of a master with standbys, a cluster or a pool shows at the playhead. The page, figures and clips all draw this.
 //!
-//! It is in the page's first load, so each part is computed only when a painter asks for it.
+//! Each part is computed only when a painter asks for it.
 
 mod cards;
 mod small_cards;

@@ -85,7 +85,6 @@ impl Picture<'_> {
         Some(card)
     }
 
-    #[inline(never)]
     fn describe_member(&self, card: &mut SmallCard) {
         let (lang, machine) = (self.lang, card.place.machine);
         let (view, names) = (member_view(self.player, machine), self.names.spoken_by(machine));
@@ -136,7 +135,6 @@ impl Picture<'_> {
     }
 
     /// Returns a balancer's route for each shard: "1 → A · 2 → B", or "1→A 2→B" on a narrow card.
-    #[inline(never)]
     fn shard_routes(&self, balancer: MachineId, width: f64) -> String {
         let name = |to: Option<MachineId>| to.map_or_else(|| "?".to_owned(), |to| self.names.name(self.lang, to));
         let (arrow, separator) = if width < NARROW_BALANCER { ("→", " ") } else { (" → ", " · ") };
@@ -145,7 +143,6 @@ impl Picture<'_> {
     }
 
     /// Says what a fencing device, operator, storage, Sentinel or DNS server is doing.
-    #[inline(never)]
     fn activity(&self, machine: MachineId) -> Option<String> {
         let (lang, names, config) = (self.lang, self.names, self.world.config());
         Some(match &self.world.machine(machine).process()?.kind {
@@ -164,7 +161,6 @@ impl Picture<'_> {
     }
 
     /// Returns the name of the point where the clients' routes meet, such as a virtual IP, and where it leads.
-    #[inline(never)]
     pub fn hub(&self, hub: &Hub) -> (&'static str, String) {
         let name = match self.world.config().router {
             Router::Vip => option_name!(self.lang, vip),

@@ -61,7 +61,6 @@ pub struct FailureLabel {
 }
 
 /// Adds a message to those with a label, unless its label would overlap one of theirs.
-#[inline(never)]
 fn claim_room(labelled: &mut Vec<Point>, at: Point) -> bool {
     let is_free =
         labelled.iter().all(|other| (other.x - at.x).abs() >= VOTE_LABEL.0 || (other.y - at.y).abs() >= VOTE_LABEL.1);

@@ -95,7 +95,7 @@ impl Edit {
 
 /// Returns a single machine without faults, to build a system from.
 pub fn blank_scenario() -> Scenario {
-    build::Template::OneMachine.scenario()
+    build::one_machine()
 }
 
 /// Whether a typed scenario was written over the old one: several lines of the old one's text are gone, and at least a third.

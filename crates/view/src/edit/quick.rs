@@ -90,7 +90,7 @@ pub fn quick_settings(scenario: &Scenario, lang: Lang) -> Vec<QuickSetting> {
 pub(super) fn on_pages(scenario: &Scenario, pages: &[Page], lang: Lang) -> Vec<QuickSetting> {
     let draft = Draft::of(scenario);
     let document = draft.document();
-    let fields: Vec<Field> = pages.iter().flat_map(|page| form::fields(document, *page, lang)).collect();
+    let fields: Vec<Field> = pages.iter().flat_map(|page| form::system_fields(document, *page, lang)).collect();
     let setting = |candidate: Candidate| {
         let field = fields.iter().find(|field| field.pointer.ends_with(candidate.pointer))?;
         let current = document.pointer(&field.pointer)?;

@@ -27,7 +27,6 @@ struct Room {
 
 /// Returns the layout of a service and its scale, which is within `zoom` unless the stage would be too wide. A height of zero means
 /// any height.
-#[inline(never)]
 pub(crate) fn fit(layout: &Layout, plan: &Plan, (width, height): (f64, f64), zoom: (f64, f64)) -> (StageLayout, f64) {
     let room = Room { width: width.max(1.0), height, zoom };
     let may_collapse = plan.machines() > MAX_SMALL;

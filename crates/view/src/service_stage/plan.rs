@@ -44,7 +44,6 @@ pub struct Condition {
 }
 
 /// Returns the condition of each machine.
-#[inline(never)]
 pub fn conditions(world: &World<Ha>) -> Vec<Condition> {
     let group = |machine| world.network().group(machine);
     let all = || world.machines().map(|(id, _)| id);
@@ -83,7 +82,6 @@ pub(super) struct ZonePlan {
 
 impl Plan {
     /// Returns the plan of a service at its playhead.
-    #[inline(never)]
     pub(crate) fn of(player: &Player, names: &Names) -> Self {
         let config = player.world().config();
         Self {

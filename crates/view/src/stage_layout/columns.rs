@@ -56,7 +56,6 @@ impl Column {
     }
 
     /// Moves the items into a column for each side, or for each zone.
-    #[inline(never)]
     fn divide(&mut self, into_sides: bool, sizes: &Sizes) {
         let group = |item: &Item| if into_sides { item.side } else { item.zone };
         let Some(last) = self.items.iter().filter_map(group).max() else {

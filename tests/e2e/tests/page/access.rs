@@ -16,7 +16,6 @@ fn tab_to(lab: &Lab, id: &str) {
 }
 
 #[test]
-#[ignore = "slow; ./dev prove runs it"]
 fn a_failover_works_with_the_keyboard_alone() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let master = lab.master();
@@ -107,7 +106,6 @@ fn help_opens_on_a_question_mark_and_closes_on_escape() {
 }
 
 #[test]
-#[ignore = "slow; ./dev prove runs it"]
 fn a_failover_works_with_reduced_motion() {
     let lab = Lab::start(DESKTOP);
     lab.browser.reduce_motion();

@@ -76,7 +76,8 @@ fn leave(browser: &Browser) {
     browser.command("POST", "/frame/parent", &json!({})).expect("there is a parent frame");
 }
 
-const READY: &str = "document.querySelector(\"html[data-ready='1']:not([data-part]) [data-testid='play']\") !== null";
+const READY: &str =
+    "document.querySelector(\"html[data-ready='1']:not([data-loading]) [data-testid='play']\") !== null";
 const IS_PAUSED: &str = "document.querySelector(\"[data-testid='play']\").getAttribute('aria-pressed') === 'false'";
 
 #[test]
@@ -321,8 +322,9 @@ fn inline_yaml_plays_by_itself_in_the_small_program_and_ends_with_a_replay_butto
     wait_for_text(&browser, "[data-testid=restart]", "Replay");
     assert_eq!(browser.eval("return events.size.length"), 1, "the height has changed");
     let programs = "return inside('html').ownerDocument.defaultView.performance.getEntriesByType('resource')
-        .flatMap(({ name }) => name.match(/\\w+(?=-\\w+\\.wasm)/) ?? [])";
-    assert_eq!(browser.eval(programs), json!(["embed"]));
+        .map(({ name }) => name.split('/').pop().replace(/-[0-9a-f]{16}/, ''))
+        .filter(name => !/[.](js|css)$|_embed/.test(name))";
+    assert_eq!(browser.eval(programs), json!(["app_bg.wasm"]), "besides its own group");
 }
 
 #[test]
@@ -378,6 +380,20 @@ fn a_poster_stands_in_until_the_reader_comes_near_and_on_paper() {
         until(&browser, "the poster is printed", &format!("poster.checkVisibility() && !{frame}.checkVisibility()"));
         browser.emulate_print(false);
     }
+}
+
+#[test]
+fn a_lab_in_a_scrolling_container_loads_before_it_is_seen() {
+    let server = host(
+        "<!doctype html><html lang=en><title>t</title><script src=lab/ha-lab.js></script>
+        <div id=box style='height:500px;overflow:auto'>
+        <ha-lab id=a scenario=crash style='margin-top:3000px'><img slot=poster src=lab/ha-lab.svg alt=Lab></ha-lab></div>",
+    );
+    let (browser, source) = (open_browser(&server, DESKTOP), "a.shadowRoot.querySelector('iframe').src");
+    browser.eval_async("await new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
+    assert_eq!(browser.eval(&format!("return {source}")), "");
+    browser.eval("box.scrollTop = 2200");
+    until(&browser, "the lab loads 300 px below the container's edge", &format!("{source} !== ''"));
 }
 
 /// Counts the animation frames and timers that a page has asked for, and each interval as a million.
@@ -472,7 +488,7 @@ fn only_the_named_origin_can_send_commands_and_receive_events() {
         <script>window.events = 0; addEventListener('message', () => events++)</script>"
     ));
     let browser = open_browser(&server, DESKTOP);
-    let bar = "a.contentDocument.querySelector('[data-ready]:not([data-part]) [data-testid=play]')";
+    let bar = "a.contentDocument.querySelector('[data-ready]:not([data-loading]) [data-testid=play]')";
     // The lab's listener was added first, so it has run by the time this one does.
     let plays_on_command = || {
         browser.eval_async(&format!(

@@ -1,93 +1,228 @@
-//! Loading: the second part of the program arrives while the first runs, and failures are reported.
+//! Loading: the opening picture, the groups that arrive while the lab runs, and failures.
 
-use ha_lab_e2e::{DESKTOP, Lab};
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex};
+use std::thread;
+use std::time::Duration;
+
+use ha_lab_e2e::lab::{number, page_folder};
+use ha_lab_e2e::server::{POLICY, on_unused_port, with_policy};
+use ha_lab_e2e::{DESKTOP, Lab, PHONE, Size};
+use ha_lab_serve::{Server, folder};
 use serde_json::json;
 
-/// Lists how the second part was requested: "fetch" in the background, or "xmlhttprequest" when it was needed at once.
-const REQUESTS: &str = "return performance.getEntriesByType('resource')
-    .filter(e => e.name.endsWith('_more.wasm')).map(e => e.initiatorType)";
+use crate::offline::next_build;
 
-/// Makes the background fetch of the second part hang.
-const HANG_FETCH: &str = "
-    const real = window.fetch;
-    window.fetch = (what, ...more) => String(what).endsWith('_more.wasm') ? new Promise(() => {}) : real(what, ...more);";
+/// A host with the strict content security policy, which delays some files for as long as a test wants.
+struct SlowHost {
+    server: Server,
+    state: Arc<Mutex<HostState>>,
+}
 
-/// Makes the synchronous request for the second part fail.
-const FAIL_SYNC_REQUEST: &str = "
-    const open = XMLHttpRequest.prototype.open;
-    XMLHttpRequest.prototype.open = function (how, what, ...more) { open.call(this, how, what + '.lost', ...more) };";
+#[derive(Clone)]
+struct HostState {
+    files: PathBuf,
+    is_withheld: fn(&str) -> bool,
+}
 
-/// Records the requests for the second part at the time when the first machine is shown as down. Later frames may need
-/// that part.
-const WATCH_FIRST_DOWN: &str = "
-    const watch = new MutationObserver(() => {
-      if (!document.querySelector('[data-state=down]')) return;
-      watch.disconnect();
-      window.askedUntilDown = performance.getEntriesByType('resource')
-        .filter(e => e.name.endsWith('_more.wasm')).map(e => e.initiatorType);
+impl SlowHost {
+    fn visit(lab: &Lab, query: &str, is_withheld: fn(&str) -> bool) -> Self {
+        let state = Arc::new(Mutex::new(HostState { files: page_folder(), is_withheld }));
+        let server = on_unused_port(|| {
+            let state = Arc::downgrade(&state);
+            let current = move || Some(state.upgrade()?.lock().ok()?.clone());
+            Server::start(0, move |request| {
+                while (current()?.is_withheld)(request.path) {
+                    thread::sleep(Duration::from_millis(20));
+                }
+                let mut body = folder(current()?.files)(request)?;
+                if request.path == "index.html" {
+                    body.bytes = with_policy(POLICY, &String::from_utf8_lossy(&body.bytes)).into_bytes().into();
+                }
+                Some(body)
+            })
+        });
+        let host = Self { server: server.expect("a port"), state };
+        lab.browser.goto(&format!("{}{query}", host.server.url()));
+        host
+    }
+
+    fn withhold(&self, is_withheld: fn(&str) -> bool) {
+        self.state.lock().unwrap().is_withheld = is_withheld;
+    }
+}
+
+/// Checks the console. The policy blocks one inline script, as `docs/hosting.md` says.
+fn assert_no_errors(lab: &Lab) {
+    let errors = lab.browser.errors();
+    assert!(errors.len() <= 1 && errors.iter().all(|error| error.contains("inline script")), "{errors:?}");
+}
+
+/// Returns the playhead's time in seconds. A phone hides the clock, so `Lab::clock` can't read it there.
+fn clock(lab: &Lab) -> f64 {
+    let text = lab.browser.eval("return document.querySelector('[data-testid=clock]')?.textContent ?? '0'");
+    text.as_str().unwrap().split(':').fold(0.0, |sum, part| 60.0 * sum + number(part).unwrap())
+}
+
+fn all_but_the_picture(name: &str) -> bool {
+    !["index.html", "start-", "opening-", "main-"].iter().any(|prefix| name.starts_with(prefix))
+        && name.rsplit('.').next() != Some("js")
+}
+
+fn all_but_the_main_module(name: &str) -> bool {
+    all_but_the_picture(name) && !(name.starts_with("app-") && name.ends_with("_bg.wasm"))
+}
+
+#[test]
+fn the_main_module_plays_a_whole_failover_and_the_course_opens_when_it_arrives() {
+    for size in [DESKTOP, PHONE] {
+        let lab = Lab::start_simple(size);
+        let host = SlowHost::visit(&lab, "?lang=en", all_but_the_main_module);
+        lab.wait_until("the lab is measuring", || lab.get("availability").text().contains("100"));
+        lab.get("kill-0").click();
+        lab.wait_until("the caption names the outage", || lab.get("caption").text().contains("No request succeeds"));
+        lab.get("way-on").wait();
+        assert!(lab.master() != "0" && lab.get("steps").is_shown());
+        assert!((1.0..99.0).contains(&lab.availability()), "{}", lab.availability());
+        lab.css(".run-chart .unserved").wait();
+
+        lab.get("course-open").click();
+        lab.css("[data-testid='course-open'][aria-busy='true']").wait();
+        lab.get("loading").wait();
+        lab.assert_accessible("while the course is loading");
+        let before = clock(&lab);
+        lab.wait_until("the run goes on", || clock(&lab) > before + 1.0);
+        host.withhold(|_| false);
+        lab.get("core-path").wait();
+        assert!(lab.browser.find("[aria-busy='true'], [data-testid='loading']").is_none());
+        assert_no_errors(&lab);
+    }
+}
+
+/// Records the boxes of the picture, and the largest distance that each has moved in any later frame.
+const WATCH_BOXES: &str = "
+    const boxes = () => [...document.querySelectorAll('.app :is(button, select, a, .box, .wire, .sentence, .hint, .legend, .time)')]
+      .map(element => [element.getAttribute('class') + element.textContent, element.getBoundingClientRect()]);
+    const pictured = boxes();
+    window.moved = {};
+    (function compare() {
+      const shown = boxes();
+      if (shown.length !== pictured.length) moved.count = [pictured.length, shown.length];
+      else pictured.forEach(([name, box], index) => {
+        const distance = Math.max(...['left', 'top', 'right', 'bottom'].map(side => Math.abs(box[side] - shown[index][1][side])));
+        if (distance > 2) moved[name] = distance;
+      });
+      requestAnimationFrame(compare);
+    })();
+    return pictured.length";
+
+#[test]
+fn nothing_jumps_when_the_lab_replaces_the_picture() {
+    for (width, height, query) in [
+        (1366, 768, "?lang=en&theme=light"),
+        (1013, 601, "?lang=zh&theme=dark"),
+        (375, 667, "?lang=zh&theme=light"),
+        (393, 852, "?lang=en&theme=dark"),
+        (820, 1180, "?lang=en&theme=light"),
+    ] {
+        let lab = Lab::start_simple(Size { width, height });
+        let host = SlowHost::visit(&lab, query, all_but_the_picture);
+        lab.css("[data-pictured='kill-0']").wait();
+        assert!(lab.browser.eval(WATCH_BOXES).as_u64() > Some(30));
+        host.withhold(all_but_the_main_module);
+        lab.wait_until("the lab has run for a while", || clock(&lab) > 1.5);
+        assert_eq!(lab.browser.eval("return moved"), json!({}), "{width} × {height} {query}");
+        assert_no_errors(&lab);
+    }
+}
+
+#[test]
+fn clicks_in_the_picture_are_carried_out_and_a_kill_follows_some_healthy_seconds() {
+    let lab = Lab::start_simple(PHONE);
+    let host = SlowHost::visit(&lab, "?lang=en", all_but_the_picture);
+    for control in ["kill-0", "kill-0", "play", "view-numbers", "lang"] {
+        lab.css(&format!("[data-pictured='{control}']")).click();
+    }
+    assert_eq!(lab.css("[data-pictured='kill-0'][aria-busy='true']").text(), "模拟宕机");
+    host.withhold(all_but_the_main_module);
+    lab.wait_until("A is down, and the run is paused", || {
+        lab.machines("[data-state='down']") == ["0"] && !lab.is_playing()
     });
-    watch.observe(document, {attributes: true, childList: true, subtree: true});";
-
-/// Kills the master soon after the page is ready. On a busy machine, a WebDriver click would come after the seconds
-/// that the first part covers.
-const KILL_SOON: &str = "
-    new MutationObserver((_, ready) => {
-      if (!document.documentElement?.dataset.ready) return;
-      ready.disconnect();
-      setTimeout(() => {
-        const kill = document.querySelector('[data-testid=kill-0]');
-        kill.focus();
-        kill.dispatchEvent(new MouseEvent('mouseup', {bubbles: true}));
-        kill.click();
-      }, 300);
-    }).observe(document, {attributes: true, subtree: true});";
-
-#[test]
-fn the_first_visit_does_not_wait_for_the_second_part() {
-    let lab = Lab::open_simple("?lang=en", DESKTOP);
-    lab.wait_until("the second part is requested", || lab.browser.eval(REQUESTS) != json!([]));
-    // On a busy machine it may be needed while it is still loading, and is then requested again.
-    assert_eq!(lab.browser.eval(REQUESTS)[0], "fetch", "something in the first part needed it before it was ready");
-    lab.close();
+    assert!((3.0..4.0).contains(&clock(&lab)) && lab.availability() > 99.0, "{}", clock(&lab));
+    assert_eq!(lab.css("[data-testid='view-numbers'][aria-busy='true']").text(), "计算器");
+    assert_no_errors(&lab);
 }
 
 #[test]
-fn the_second_part_is_loaded_at_once_when_it_is_needed() {
+fn another_address_shows_only_the_header_and_the_progress() {
     let lab = Lab::start_simple(DESKTOP);
-    lab.before_each_page(HANG_FETCH);
-    lab.before_each_page(WATCH_FIRST_DOWN);
-    lab.before_each_page(KILL_SOON);
-    lab.browser.goto(&format!("{}?lang=en", lab.url()));
-    let master = "0";
-    lab.wait_until("the master is down", || lab.machines("[data-state='down']") == [master]);
-    let requests = lab.browser.eval("return window.askedUntilDown");
-    assert_eq!(requests, json!([]), "the first machine can be killed without the second part");
-    lab.wait_until("another machine is master", || lab.master_now().is_some_and(|now| now != master));
-    lab.get("moment-open").click();
-    lab.get("dialog").wait();
-    assert_eq!(lab.browser.eval(REQUESTS), json!(["xmlhttprequest"]));
+    let host = SlowHost::visit(&lab, "?lang=en&scenario=web-service", all_but_the_picture);
+    lab.css("#start progress").wait();
+    assert!(lab.css(".head").is_shown() && lab.browser.find(".stage").is_none());
+    host.withhold(all_but_the_main_module);
+    lab.css(".picture.service").wait();
+    assert_no_errors(&lab);
+}
+
+#[test]
+fn after_a_new_deployment_try_again_loads_it_and_keeps_the_users_work() {
+    let (lab, next) = (Lab::start_simple(DESKTOP), next_build());
+    let host = SlowHost::visit(&lab, "?lang=en", all_but_the_main_module);
+    lab.get("kill-0").wait();
+    *host.state.lock().unwrap() = HostState { files: next.0.clone(), is_withheld: |_| false };
+    lab.choose("quick-0", 0);
+    lab.wait_until("the new setting applies", || lab.get("quick-0").attribute("data-index").as_deref() == Some("0"));
+    lab.get("kill-0").click();
+    lab.pause();
+    lab.get("view-numbers").click();
+    lab.get("loading-retry").wait();
+    let state =
+        || (lab.get("clock").text(), lab.machines("[data-state='down']"), lab.get("quick-0").attribute("data-index"));
+    let before = state();
+    lab.get("loading-retry").click();
+    lab.get("y-run").wait();
+    lab.get("view-lab").click();
+    lab.wait_until("the run is as it was", || state() == before);
+}
+
+#[test]
+fn a_chapter_that_fails_to_load_offers_to_try_again() {
+    let lab = Lab::start_simple(PHONE);
+    lab.before_each_page(
+        "const real = fetch;
+         window.attempts = 0;
+         window.fetch = (url) => /[.]txt$/.test(url) && ++attempts <= 4 ? Promise.reject(new TypeError('a test')) : real(url);",
+    );
+    lab.visit("?lang=en&lesson=1-availability");
+    lab.get("loading-retry").wait();
+    assert_eq!(lab.browser.eval("return attempts"), 4);
+    lab.get("loading-retry").click();
+    lab.get("lesson").wait();
+    assert!(!lab.get("loading").is_shown());
     lab.close();
 }
 
 #[test]
-fn a_missing_second_part_is_reported() {
+fn modules_load_after_a_failed_request_and_with_any_content_type() {
     let lab = Lab::start(DESKTOP);
-    lab.before_each_page(HANG_FETCH);
-    lab.before_each_page(FAIL_SYNC_REQUEST);
-    // A failover needs the second part sooner.
-    lab.before_each_page(KILL_SOON);
-    lab.browser.goto(&format!("{}?lang=en", lab.url()));
-    lab.wait_until("the error is shown", || lab.browser.find(".failure[role='alert']").is_some());
-    let text = lab.css(".failure").text();
-    assert!(text.contains("failed to load"), "{text}");
-    assert!(text.contains("Try again"), "{text}");
+    lab.before_each_page(
+        "const real = fetch;
+         window.failed = new Set();
+         window.fetch = async (url) => {
+           if (/(_bg.wasm|_tools.wasm|.js)$/.test(url) && failed.size < failed.add(String(url)).size) throw new TypeError('a test');
+           return new Response((await real(url)).body, { headers: { 'content-type': 'application/octet-stream' } });
+         };",
+    );
+    lab.visit("?lang=en");
+    lab.get("log").wait();
+    assert!(lab.browser.eval("return failed.size").as_u64() >= Some(3));
 }
 
 #[test]
 fn a_program_that_fails_to_load_is_reported() {
     let lab = Lab::start(DESKTOP);
     lab.before_each_page(
-        "WebAssembly.compileStreaming = WebAssembly.instantiateStreaming = () => Promise.reject(new TypeError('no way'));",
+        "WebAssembly.compileStreaming = WebAssembly.instantiateStreaming = () => Promise.reject(new WebAssembly.CompileError('no way'));",
     );
     lab.browser.goto(&format!("{}?lang=zh", lab.url()));
     lab.wait_until("the error is shown", || lab.browser.find(".failure[role='alert']").is_some());

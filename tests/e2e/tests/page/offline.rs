@@ -80,7 +80,7 @@ impl Proxy {
 }
 
 /// A temporary folder, which is removed on drop.
-struct Folder(PathBuf);
+pub struct Folder(pub PathBuf);
 
 impl Folder {
     fn new(name: &str) -> Self {
@@ -105,7 +105,7 @@ fn build(lab: &Lab) -> String {
 }
 
 /// Returns a copy of the page with every checksum changed, as in a new build.
-fn next_build() -> Folder {
+pub fn next_build() -> Folder {
     let next = Folder::new("next");
     let files: Vec<_> =
         page_folder().read_dir().expect("the page is built").map(|file| file.expect("a file").path()).collect();
@@ -132,7 +132,7 @@ fn next_build() -> Folder {
 fn visit(lab: &Lab, address: &str) {
     lab.browser.goto(address);
     lab.wait_until(&format!("{address} is ready"), || {
-        lab.browser.find("html[data-ready='1']:not([data-part])").is_some()
+        lab.browser.find("html[data-ready='1']:not([data-loading])").is_some()
     });
 }
 
@@ -179,16 +179,7 @@ fn after_one_visit_the_lab_works_offline() {
         kill_the_master(&lab);
     }
     simulate_years(&lab);
-    if lab.browser.is_firefox() {
-        // Firefox can't inject a script into a page that the service worker serves.
-        return;
-    }
-    // The synchronous load of the second part works offline too.
-    let source = "const real = window.fetch;
-         window.fetch = (what, ...more) => String(what).endsWith('_more.wasm') ? new Promise(() => {}) : real(what, ...more);";
-    lab.browser.chromium("Page.addScriptToEvaluateOnNewDocument", &json!({ "source": source }));
-    lab.browser.eval("sessionStorage.clear(); Storage.prototype.setItem = () => {}");
-    lab.browser.goto(&format!("{url}?lang=en&theme=dark"));
+    visit(&lab, &format!("{url}?embed&lang=en"));
     kill_the_master(&lab);
 }
 
@@ -213,7 +204,8 @@ fn a_new_build_waits_for_consent_and_is_never_mixed_with_the_old_one() {
     let before = lab.clock();
     lab.get("renew").click();
     lab.wait_until("the new build has loaded", || {
-        lab.browser.find("html[data-ready='1']:not([data-part]) [data-testid='clock']").is_some() && build(&lab) != old
+        lab.browser.find("html[data-ready='1']:not([data-loading]) [data-testid='clock']").is_some()
+            && build(&lab) != old
     });
     // A fresh run would be playing.
     lab.wait_until("the session is restored", || !lab.is_playing() && (lab.clock() - before).abs() < 3.0);
@@ -244,6 +236,25 @@ fn a_new_build_takes_over_once_no_page_is_open() {
         build(&lab) != old
     });
     lab.close();
+}
+
+#[test]
+fn another_page_in_the_labs_folder_does_not_hold_back_a_new_build() {
+    let (lab, host, next) = (Lab::start(DESKTOP), Host::start(), next_build());
+    fs::write(next.0.join("manual.html"), "<!doctype html><title>Manual</title><iframe src='./?embed'></iframe>")
+        .expect("a page");
+    visit(&lab, &host.url());
+    wait_until_cached(&lab);
+    let old = build(&lab);
+    host.deploy(&next.0);
+    visit(&lab, &host.url());
+    lab.get("renewal").wait();
+    lab.browser.goto(&format!("{}manual.html", host.url()));
+    let tab = lab.browser.command("POST", "/window/new", &json!({ "type": "tab" })).expect("another tab");
+    go_to_tab(&lab, &tab["handle"]);
+    visit(&lab, &host.url());
+    assert_ne!(build(&lab), old);
+    assert!(!lab.get("renewal").is_shown());
 }
 
 #[test]
@@ -360,7 +371,7 @@ fn without_workers_the_page_simulates_on_its_main_thread() {
              let last = performance.now();
              setInterval(() => {{ const now = performance.now(); longest = Math.max(longest, now - last); last = now }}, 10);"
         ));
-        lab.wait_until("the page is ready", || lab.browser.find("html[data-ready='1']:not([data-part])").is_some());
+        lab.wait_until("the page is ready", || lab.browser.find("html[data-ready='1']:not([data-loading])").is_some());
         lab.pause();
         lab.browser.eval("window.longest = 0");
         lab.get("y-open").click();

@@ -11,7 +11,7 @@ use std::sync::mpsc::{self, Receiver};
 use yew::Callback;
 
 pub use self::element::Element;
-use super::{App, Msg};
+use super::{App, Fetch, Msg, linked};
 use crate::browser::{self, Storage, fake};
 use crate::core::{Effect, Key, Lab};
 
@@ -23,7 +23,7 @@ const MAX_POLLS: u32 = 240;
 
 /// The page in one tab.
 pub struct Headless {
-    app: App<true>,
+    app: App,
     inbox: Receiver<Msg>,
 }
 
@@ -36,16 +36,21 @@ impl Headless {
 
     /// Opens the page in the simple view, as on a first visit.
     pub fn open_simple(address: &str) -> Self {
+        Self::open_with(address, linked)
+    }
+
+    /// Opens the page in the simple view, with this way to fetch its groups.
+    pub fn open_with(address: &str, fetch: Fetch) -> Self {
         fake::load(address);
         // In a browser, `assets/start.js` sets these attributes.
         let setting = |name| browser::query(name).or_else(|| Storage::Local.get(name)).unwrap_or_default();
         let details = (setting("details") == "1").then_some(("data-details", String::new()));
-        for (name, value) in [("lang", setting("lang")), ("data-moment", String::new())].into_iter().chain(details) {
+        for (name, value) in [("lang", setting("lang"))].into_iter().chain(details) {
             let _ = browser::root().set_attribute(name, &value);
         }
         let (sender, inbox) = mpsc::channel();
         let send = Callback::from(move |msg| _ = sender.send(msg));
-        let mut app = App::new(send.reform(Msg::Effect), send.reform(Msg::Feature), send.reform(Msg::Frame));
+        let mut app = App::new(fetch, &send);
         app.handle(Msg::Wake);
         let mut page = Self { app, inbox };
         page.wait_ms(ACTION_MS);

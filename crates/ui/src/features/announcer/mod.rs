@@ -34,8 +34,7 @@ impl Feature for Announcer {
     type Msg = Infallible;
 
     fn start(&mut self, lab: &Lab, _: &Link<Infallible>) {
-        // The user may have killed a machine before this feature loaded.
-        self.next_event = lab.events_at_last_seek();
+        self.next_event = lab.player().world().events();
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Infallible>) -> Vec<Effect> {

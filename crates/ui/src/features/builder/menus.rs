@@ -2,25 +2,15 @@
 
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::MachineId;
+use ha_lab_systems::sort;
 use ha_lab_view::edit::build::{Offer, Step, Template, moves, tiers_to_add};
 use yew::{Html, InputEvent, SubmitEvent, html};
 
 use super::Msg;
-use crate::core::{Effect, Lab, Link, Menu, builtin_scenarios};
+use crate::core::{Effect, Lab, Link, builtin_scenarios};
 use crate::widgets::button::{Button, on};
 use crate::widgets::form::input_value;
-use crate::widgets::icons::Icon;
 use crate::widgets::text::localized;
-
-/// Renders the button that opens the templates.
-pub fn opener(lab: &Lab, link: &Link<Msg>) -> Html {
-    html! {
-        <button type="button" class="build-open" id={Menu::Build.opener()} data-testid="build-open"
-            aria-expanded={(lab.menu() == Some(Menu::Build)).to_string()} onclick={on(&link.effects, Effect::ToggleMenu(Menu::Build))}>
-            { Icon::Plus.sized(14) }{ lab.lang().build().build }
-        </button>
-    }
-}
 
 /// Renders the reason why a step was refused.
 pub fn refusal(why: Option<&str>) -> Html {
@@ -135,7 +125,7 @@ pub fn zone(lab: &Lab, zone: u8, typed: Option<&ZoneForm>, link: &Link<Msg>) -> 
         .reform(move |event: InputEvent| Msg::TypeZone(ZoneForm { name: name.clone(), region: input_value(&event) }));
     let mut regions: Vec<&str> =
         places.iter().map(|place| place.region.as_str()).filter(|region| !region.is_empty()).collect();
-    regions.sort_unstable();
+    sort::by(&mut regions, Ord::cmp);
     regions.dedup();
     let remove = Button {
         test_id: "remove-zone".into(),

@@ -1,5 +1,6 @@
 //! Building a service on the stage: templates, the "+" buttons, the panels of tiers and zones, and dragging machines between zones.
 
+mod button;
 mod drag;
 mod marks;
 mod menus;
@@ -16,15 +17,13 @@ use ha_lab_view::edit::Edit;
 use ha_lab_view::edit::build::{Step, Template};
 use yew::{Html, html};
 
+pub use self::button::BuildButton;
 use self::drag::{Drag, Pointer};
 use self::marks::Additions;
 use self::menus::ZoneForm;
 use self::panel::Panel;
 use crate::core::{Effect, Event, Feature, Lab, Link, Menu, Slot, Slots, Tab, builtin_scenarios};
 use crate::widgets::fields;
-use crate::widgets::styles::Styles;
-
-const STYLES: &str = include_str!("../../../../../assets/styles/builder.css");
 
 #[derive(Default)]
 pub struct Builder {
@@ -115,7 +114,6 @@ impl Feature for Builder {
         }
         let stage = lab.plan().service.as_deref();
         Some(match slot {
-            Slot::StageTools => html! { <><Styles css={STYLES} />{ menus::opener(lab, link) }</> },
             Slot::PictureTools => marks::tools(lab, stage?, self.additions.get_or_init(|| Additions::of(lab)), link),
             Slot::PictureMarks => {
                 let (stage, additions) = (stage?, self.additions.get_or_init(|| Additions::of(lab)));

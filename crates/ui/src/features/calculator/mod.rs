@@ -37,8 +37,6 @@ use crate::widgets::years::{Years, YearsMsg};
 pub struct CalculatorPage {
     /// The inputs and results, once the page has been opened.
     state: Option<State>,
-    /// How often the address has been read. The first time is when the page loads.
-    addresses_read: u32,
     is_open: bool,
 }
 
@@ -112,7 +110,6 @@ impl Feature for CalculatorPage {
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match (event, &mut self.state) {
-            (Event::AddressRead, _) => self.addresses_read = self.addresses_read.saturating_add(1),
             (Event::PageChanged, _) => self.change_page(lab),
             (Event::LanguageChanged, Some(state)) if state.lab_system.is_shown(&state.calculator) => {
                 state.lab_system.show(&mut state.calculator, lab);
@@ -151,7 +148,7 @@ impl CalculatorPage {
     fn change_page(&mut self, lab: &Lab) {
         // A page that is loaded with the calculator's address shows the default architecture, as links to it expect.
         let is_shown = matches!(lab.page(), Page::Calculator(_));
-        let is_from_lab = !std::mem::replace(&mut self.is_open, is_shown) && self.addresses_read > 1;
+        let is_from_lab = !std::mem::replace(&mut self.is_open, is_shown) && lab.has_started();
         if !self.is_open {
             return;
         }

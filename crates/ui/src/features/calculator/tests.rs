@@ -64,9 +64,7 @@ fn an_edited_diagram_is_restored_on_the_next_visit() {
 
 /// Goes to a page, as a click on a link does.
 fn visit(opened: &mut Opened, page: Page) {
-    for _ in 0..2 {
-        opened.page.on_event(&Event::AddressRead, &mut opened.lab, &Link::noop());
-    }
+    opened.lab.mark_started();
     opened.lab.show_page(page);
     opened.page.on_event(&Event::PageChanged, &mut opened.lab, &Link::noop());
 }

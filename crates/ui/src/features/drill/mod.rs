@@ -44,7 +44,6 @@ pub struct OnCall {
     address: String,
     fields: Fields,
     is_projected: bool,
-    has_read_query: bool,
     moves_focus: bool,
     /// The id of the element to scroll to after the next render.
     scrolls_to: Option<&'static str>,
@@ -140,7 +139,7 @@ impl Feature for OnCall {
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match event {
-            Event::AddressRead => self.read_address(),
+            Event::AddressRead => self.read_address(lab),
             Event::Rendered if lab.page() == Page::Drill && std::mem::take(&mut self.moves_focus) => {
                 browser::focus(HEADING);
             }
@@ -169,9 +168,9 @@ impl Feature for OnCall {
 }
 
 impl OnCall {
-    fn read_address(&mut self) {
+    fn read_address(&mut self, lab: &Lab) {
         // The query stays in the address when the user moves on, so it counts only on arrival.
-        let is_arrival = !std::mem::replace(&mut self.has_read_query, true) && browser::hash().is_empty();
+        let is_arrival = !lab.has_started() && browser::hash().is_empty();
         if is_arrival && browser::query("drill").is_some() {
             browser::write_address(&query_as_fragment(), false);
         }

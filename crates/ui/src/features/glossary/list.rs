@@ -2,6 +2,7 @@
 
 use std::cmp::Ordering;
 
+use ha_lab_systems::sort;
 use ha_lab_view::guide::Glossary;
 use web_sys::js_sys::{Array, JsString, Object};
 use yew::{Html, InputEvent, html};
@@ -58,7 +59,7 @@ fn sorted_matches(lab: &Lab, glossary: &Glossary, query: &str) -> Vec<usize> {
     let mut found = glossary.find(query);
     if query.trim().is_empty() {
         let name = |index: &usize| localized(lab.lang(), &glossary.terms[*index].name);
-        found.sort_by(|a, b| compare(name(a), name(b), lab.lang().tag()));
+        sort::by(&mut found, |a, b| compare(name(a), name(b), lab.lang().tag()));
     }
     found
 }

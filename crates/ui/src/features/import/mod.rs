@@ -2,6 +2,7 @@
 //!
 //! Invariant: the files' text stays in this feature's memory. Only the scenario reaches the lab, and so storage and links.
 
+mod button;
 mod files;
 mod input;
 #[cfg(test)]
@@ -16,6 +17,7 @@ use ha_lab_import::{CountSource, ImportError, NodeCount, Options, Problem, impor
 use ha_lab_view::{file_name, weak_spots};
 use yew::Html;
 
+pub use self::button::ImportButton;
 use self::files::{EXAMPLE, Files, Read};
 use self::review::{Reviewed, Run};
 use crate::browser;
@@ -199,10 +201,6 @@ impl Feature for Importer {
         match slot {
             Slot::Dialog(Dialog::Import) => Some(view::dialog(self, lab, link, slots)),
             Slot::Banner if lab.dialog() == Some(Dialog::Import) => Some(report::printed(self.reviewed()?, lab)),
-            // Under Details, the toolbar is in the header, which has no room for it.
-            Slot::Toolbar if !lab.details() => {
-                Some(open(Button { test_id: "import-open".into(), text: t.open, ..Button::default() }))
-            }
             Slot::StageTools if lab.is_editable() => match self.shown {
                 Shown::Other => None,
                 Shown::System => {

@@ -28,7 +28,7 @@ use yew::{Html, html};
 
 use self::editor::{DraftMsg, Editor};
 use self::homework::{Homework, hand_in};
-use self::player::{LessonPlayer, card, course_map, page, prediction, program, subject};
+use self::player::{LessonPlayer, card, chapter, course_map, page, prediction, program, subject};
 use self::presenter::{Presenter, audience, column};
 use crate::browser;
 use crate::core::{Dialog, Effect, Event, Feature, Key, Lab, Link, Mode, Page, Shortcut, Slot, Slots};
@@ -36,14 +36,17 @@ use crate::core::{Dialog, Effect, Event, Feature, Key, Lab, Link, Mode, Page, Sh
 /// The media query under which `main.css` keeps the side panel on a narrow screen, because the screen is also short.
 const SHORT_SCREEN: &str = "(max-height: 639px) and (min-width: 601px)";
 
+/// The fields of the query that open a lesson or a presentation.
+pub const QUERY_FIELDS: [&str; 4] = ["lesson", "scorm", "speaker", "hall"];
+/// The keys in the tab's storage from which a reload restores a lesson or a presentation.
+pub const TAB_KEYS: [&str; 2] = [player::LESSON_KEY, presenter::CHANNEL_KEY];
+
 #[derive(Default)]
 pub struct Lessons {
     player: LessonPlayer,
     editor: Editor,
     presenter: Presenter,
     homework: Homework,
-    /// Whether the address has been read once.
-    has_started: bool,
     /// The effects of the current update.
     effects: Vec<Effect>,
 }
@@ -84,7 +87,10 @@ impl Feature for Lessons {
                 Event::AddressRead => self.read_address(lab, link),
                 Event::HandInOpened(hand_in) => self.open_hand_in(hand_in, lab, link),
                 Event::LessonTextOpened(text) => self.editor.read_warnings(text),
-                Event::Applying(effect) => self.presenter.before_effect(lab, effect),
+                Event::Applying(effect) => {
+                    chapter::before_effect(&mut self.player, effect, lab, &link.map(Msg::Player));
+                    self.presenter.before_effect(lab, effect);
+                }
                 Event::Applied => self.presenter.after_effect(&self.player, lab),
                 Event::Leaving => self.effects.extend(self.editor.flush()),
                 Event::DialogChanged => {
@@ -217,7 +223,7 @@ impl Lessons {
 
     /// Opens the lesson and the hand-in in the address. The first time, it also restores this tab's lesson and presentation.
     fn read_address(&mut self, lab: &mut Lab, link: &Link<Msg>) {
-        let (is_first, player_link) = (!std::mem::replace(&mut self.has_started, true), link.map(Msg::Player));
+        let (is_first, player_link) = (!lab.has_started(), link.map(Msg::Player));
         if is_first {
             self.homework.start_package(&mut self.player, &player_link);
         }

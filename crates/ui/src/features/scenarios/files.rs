@@ -12,7 +12,7 @@ use ha_lab_view::file_name;
 use serde_json::Value;
 use yew::{Callback, Html, TargetCast as _, html};
 
-use super::Msg;
+use super::{Msg, opener};
 use crate::browser;
 use crate::core::{Dialog, Effect, Event, Lab, Link, request};
 use crate::widgets::button::{Button, on};
@@ -108,7 +108,7 @@ fn snapshot_document(text: &str) -> Option<Result<Value, Problems>> {
 }
 
 /// Renders the problems of the last opened file.
-pub fn errors(lab: &Lab, error: Option<&FileError>, link: &Link<Msg>) -> Html {
+pub fn errors(lab: &Lab, error: Option<&FileError>, link: &Link<opener::Msg>) -> Html {
     let t = lab.lang().texts();
     let (title, problems) = match error {
         None => return html! {},
@@ -125,7 +125,7 @@ pub fn errors(lab: &Lab, error: Option<&FileError>, link: &Link<Msg>) -> Html {
             if let Some(FileError::Yaml(error, text)) = error {
                 <ul>{ for error.mistakes.iter().map(|mistake| html! { <li>{ mistake_with_line(lab.lang(), mistake) }</li> }) }</ul>
                 if text.len() <= scenario::MAX_BYTES && !lab.env().is_lesson && lab.twin().is_none() {
-                    <button type="button" data-testid="file-edit" onclick={on(link, Msg::Correct(text.clone()))}>
+                    <button type="button" data-testid="file-edit" onclick={on(link, opener::Msg::Correct(text.clone()))}>
                         { lab.lang().text_view().open }
                     </button>
                 }

@@ -34,15 +34,17 @@ pub struct Diagram {
 impl Feature for Diagram {
     type Msg = Msg;
 
+    fn start(&mut self, lab: &Lab, _: &Link<Msg>) {
+        self.state = (lab.main_view() == MainView::Spacetime).then(|| State::new(lab));
+    }
+
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         self.state.as_mut().map(|state| state.update(msg, lab)).unwrap_or_default()
     }
 
-    fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+    fn on_event(&mut self, event: &Event, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
         match (event, &mut self.state) {
-            (Event::MainViewChanged, _) => {
-                self.state = (lab.main_view() == MainView::Spacetime).then(|| State::new(lab));
-            }
+            (Event::MainViewChanged, _) => self.start(lab, link),
             (Event::Paint, Some(state)) => {
                 let was_stale = state.is_stale;
                 state.paint(lab);

@@ -24,17 +24,11 @@ pub fn alarm(lab: &Lab, effects: &Callback<Effect>) -> Html {
     } else if recorder.dual_master() {
         let is_pair = lab.names().dialect == Terminology::Pair;
         ("alarm", if is_pair { text!(lab.lang(), dual_master) } else { text!(lab.lang(), two_leaders) })
-    } else if lab.env().loaded {
+    } else {
         return no_majority(lab);
-    } else {
-        return html! {};
     };
-    let text = if lab.env().loaded {
-        terms(lab, text)
-    } else {
-        html! { { text } }
-    };
-    let has_why_button = lab.env().loaded && !lab.is_small_frame() && recorder.split_brain_now().is_some();
+    let text = terms(lab, text);
+    let has_why_button = !lab.is_small_frame() && recorder.split_brain_now().is_some();
     let style = lab.plan().gaps().next().map(|gap| format!("--gap:{}px", whole(gap.centre().x)));
     html! {
         <p {class} {style} role="status">

@@ -30,7 +30,6 @@ impl Animation {
         self.painter.is_attached()
     }
 
-    #[inline(never)]
     fn paint_service(&self, lab: &Lab) {
         self.painter.clear();
         for message in

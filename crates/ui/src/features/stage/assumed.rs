@@ -9,7 +9,6 @@ pub fn view(lab: &Lab) -> Html {
     if lab.player().scenario().machines.assumed.is_empty() { Html::default() } else { outlines(lab) }
 }
 
-#[inline(never)]
 fn outlines(lab: &Lab) -> Html {
     let outline = |rect| {
         html! {

@@ -10,8 +10,7 @@ use crate::widgets::icons::Icon;
 use crate::widgets::text::localized;
 
 pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let Narration { caption, progress, .. } =
-        if lab.env().loaded { Narration::of(lab.player()) } else { Narration::outline(lab.player()) };
+    let Narration { caption, progress, .. } = Narration::of(lab.player());
     let description = localized(lab.lang(), &lab.player().scenario().story);
     let is_introduction = lab.is_default_scenario() || description.is_empty();
     let is_blank = description.is_empty() && lab.player().world().config().layout.data.len() == 1;

@@ -52,10 +52,10 @@ pub fn view(lab: &Lab, card: Card, effects: &Callback<Effect>) -> Html {
             if lab.details() { <div class="ends"><span>{ left }</span><span>{ right }</span></div> }
             <div class="acts">
                 { kill_button(lab, machine, health, effects) }
-                if let Some(control) = card.control.filter(|control| lab.env().loaded || *control != Control::Freeze) {
+                if let Some(control) = card.control {
                     { control_button(lab, machine, health, control, effects) }
                 }
-                if lab.details() && lab.env().loaded && card.has_faults_button { { faults_button(lab, machine, "menu", effects) } }
+                if lab.details() && card.has_faults_button { { faults_button(lab, machine, "menu", effects) } }
             </div>
             { flags(card_flags) }
         </article>
@@ -63,7 +63,6 @@ pub fn view(lab: &Lab, card: Card, effects: &Callback<Effect>) -> Html {
 }
 
 /// Renders the sequence number of a worker's ephemeral node, and a mark if the worker is the coordinator.
-#[inline(never)]
 fn sequence(lab: &Lab, machine: MachineId, (number, coordinates): (u32, bool)) -> Html {
     let w = lab.lang().cluster_texts();
     let title = format!("{}: {}", w.sequence_node, node_name(number));
@@ -142,7 +141,6 @@ pub fn kill_button(lab: &Lab, machine: MachineId, health: Health, effects: &Call
 }
 
 /// Renders the button beside Kill.
-#[inline(never)]
 fn control_button(lab: &Lab, machine: MachineId, health: Health, control: Control, effects: &Callback<Effect>) -> Html {
     let (t, w) = (lab.lang().texts(), lab.lang().cluster_texts());
     match control {
@@ -157,7 +155,6 @@ fn control_button(lab: &Lab, machine: MachineId, health: Health, control: Contro
 }
 
 /// Renders the button that freezes or thaws a running machine.
-#[inline(never)]
 pub fn freeze_button(lab: &Lab, machine: MachineId, health: Health, effects: &Callback<Effect>) -> Html {
     match health {
         Health::Down | Health::Starting => html! {},
@@ -171,7 +168,6 @@ pub fn freeze_button(lab: &Lab, machine: MachineId, health: Health, effects: &Ca
 }
 
 /// Renders the button that opens a machine's faults.
-#[inline(never)]
 pub fn faults_button(lab: &Lab, machine: MachineId, class: &'static str, effects: &Callback<Effect>) -> Html {
     let title = format!("{}: {}", text!(lab.lang(), more_about), lab.names().heading(lab.lang(), machine));
     Button { class, icon: Some(Icon::More), title: &title, ..Button::default() }

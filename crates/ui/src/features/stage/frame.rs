@@ -9,7 +9,6 @@ use crate::widgets::styles::{Styles, class_list};
 const STYLES: &str = include_str!("../../../../../assets/styles/stage-frame.css");
 
 /// Renders the frame. `picture` renders its content with a given inline style.
-#[inline(never)]
 pub fn view(lab: &Lab, picture: &dyn Fn(String) -> Html) -> Html {
     let (plan, scale) = (lab.plan(), lab.scale());
     // The margins make the picture take the room that it has when it is scaled.

@@ -37,7 +37,6 @@ pub fn view(lab: &Lab, machine: MachineId, gauge: &Gauge) -> Html {
 }
 
 /// Renders a row of cells with these classes.
-#[inline(never)]
 fn bar(classes: &[&'static str]) -> Html {
     html! { <div class="bar" aria-hidden="true">{ for classes.iter().map(|class| html! { <i class={*class}></i> }) }</div> }
 }
@@ -61,7 +60,6 @@ pub fn timer_bar(lab: &Lab, machine: MachineId) -> Html {
 }
 
 /// Renders one box for each voter. Received votes are filled, and a line marks the majority.
-#[inline(never)]
 pub fn ballots(Ballots { votes, needed, voters, .. }: Ballots) -> Html {
     let ballot = |number: u32| {
         let class = class_list(&[("cast", number <= votes), ("majority", number == needed)]);
@@ -74,7 +72,6 @@ pub fn ballots(Ballots { votes, needed, voters, .. }: Ballots) -> Html {
     }
 }
 
-#[inline(never)]
 fn shard_list(lab: &Lab, shards: &[ShardView]) -> Html {
     let w = lab.lang().cluster_texts();
     html! {

@@ -1,6 +1,4 @@
 //! The stage: the drawn system, with the buttons that kill machines and cut links.
-//!
-//! [`Stage`] is in the first load. Its rarely used functions are marked `#[inline(never)]`, which keeps them out of it.
 
 mod alarms;
 mod animation;
@@ -111,7 +109,7 @@ impl Feature for FailedRequests {
     }
 }
 
-/// What the stage gains after the first load: the chips, the legend and the scenario's description.
+/// What a small frame leaves out: the chips, the legend and the scenario's description.
 #[derive(Default)]
 pub struct StageDetails;
 

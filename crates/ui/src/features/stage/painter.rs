@@ -67,7 +67,6 @@ impl Painter {
     }
 
     /// Draws a word above a message.
-    #[inline(never)]
     pub fn label(&self, at: Point, label: &str, tint: Tint) {
         let c = &self.context;
         c.set_font("600 13px system-ui, sans-serif");

@@ -31,9 +31,9 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
 
 fn database(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -> Html {
     let picture = lab.picture();
-    let logs = match (lab.env().loaded, lab.shows_logs(), lab.details()) {
-        (true, true, _) => Logs::Always,
-        (true, false, true) => Logs::ExceptInElections,
+    let logs = match (lab.shows_logs(), lab.details()) {
+        (true, _) => Logs::Always,
+        (false, true) => Logs::ExceptInElections,
         _ => Logs::Hidden,
     };
     html! {
@@ -54,7 +54,6 @@ fn database(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) 
 }
 
 /// Returns the style of a picture that is scaled down within a page. Its margins take back the space that it doesn't fill.
-#[inline(never)]
 fn scaled_style(lab: &Lab) -> String {
     let (height, unused) = (whole(lab.plan().height), whole((lab.plan().height * (1.0 - lab.scale())).ceil()));
     format!(

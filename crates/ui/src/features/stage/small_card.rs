@@ -62,7 +62,6 @@ fn device(lab: &Lab, card: SmallCard, effects: &Callback<Effect>) -> Html {
     }
 }
 
-#[inline(never)]
 fn member(lab: &Lab, card: &SmallCard, member: &Member, effects: &Callback<Effect>) -> Html {
     let (Placement { machine, rect, .. }, name) = (card.place, &card.name);
     let (t, number) = (lab.lang().texts(), machine.number());
@@ -97,7 +96,6 @@ fn member(lab: &Lab, card: &SmallCard, member: &Member, effects: &Callback<Effec
 }
 
 /// Renders the point where the clients' routes meet, such as a virtual IP.
-#[inline(never)]
 pub fn hub(picture: &Picture, hub: &Hub) -> Html {
     if hub.is_junction() {
         let style =

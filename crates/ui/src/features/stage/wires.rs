@@ -15,11 +15,12 @@ pub fn view(lab: &Lab, picture: &Picture, effects: &Callback<Effect>) -> Html {
     let (w, h) = (lab.plan().width, lab.plan().height);
     let lines = lab.plan().links.iter().enumerate().map(|(index, link)| {
         let Wire { state, is_used, is_dead } = picture.wire(link);
-        let class = class_list(&[("wire", true), ("used", is_used), ("dead", is_dead), (state.word(), state != LinkState::Up)]);
+        let class =
+            class_list(&[("wire", true), ("used", is_used), ("dead", is_dead), (state.word(), state != LinkState::Up)]);
         html! {
             <g key={link.name.clone()}>
                 <path class={class} d={link.path.d.clone()} />
-                if lab.env().loaded { <path class="hit" d={link.path.d.clone()} onclick={on(effects, Effect::ToggleLink(index))} /> }
+                <path class="hit" d={link.path.d.clone()} onclick={on(effects, Effect::ToggleLink(index))} />
             </g>
         }
     });
@@ -29,13 +30,12 @@ pub fn view(lab: &Lab, picture: &Picture, effects: &Callback<Effect>) -> Html {
                 if let Some(shared) = &lab.plan().network { { network(shared) } }
                 { for lines }
             </svg>
-            if lab.env().loaded { { handles(lab, effects) } }
+            { handles(lab, effects) }
         </>
     }
 }
 
 /// Renders the network between the workers and the manager.
-#[inline(never)]
 fn network(network: &Network) -> Html {
     // The style sheet is mounted here, so that it applies exactly while a cluster is drawn.
     let lines = network.lines.iter().map(|line| html! { <path class="wire" d={line.d.clone()} /> });
@@ -43,7 +43,6 @@ fn network(network: &Network) -> Html {
 }
 
 /// Renders a button on each link that cuts or repairs it.
-#[inline(never)]
 fn handles(lab: &Lab, effects: &Callback<Effect>) -> Html {
     // The simple view has handles only on broken links.
     let links =

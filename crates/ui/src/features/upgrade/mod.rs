@@ -35,7 +35,6 @@ impl Feature for UpgradeBanner {
     }
 }
 
-#[inline(never)]
 fn banner(lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang().texts();
     html! {

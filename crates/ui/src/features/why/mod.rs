@@ -34,11 +34,17 @@ impl Feature for Causes {
     type Msg = Infallible;
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Infallible>) -> Vec<Effect> {
-        if matches!(event, Event::Rendered) {
-            let explained = lab.highlight().chain.first().map(|cause| cause.order);
-            if std::mem::replace(&mut self.rendered, explained) != explained {
-                scroll_into_view();
+        match event {
+            Event::HighlightChosen(event) => lab.set_highlight(*event),
+            Event::WhyAsked(why) => lab.ask_why(*why),
+            Event::Frame { .. } => lab.complete_highlight(),
+            Event::Rendered => {
+                let explained = lab.highlight().chain.first().map(|cause| cause.order);
+                if std::mem::replace(&mut self.rendered, explained) != explained {
+                    scroll_into_view();
+                }
             }
+            _ => {}
         }
         Vec::new()
     }

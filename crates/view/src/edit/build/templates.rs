@@ -69,7 +69,7 @@ impl Edit {
     }
 }
 
-fn one_machine() -> Scenario {
+pub(in crate::edit) fn one_machine() -> Scenario {
     let (en, zh) = (Lang::En.edit(), Lang::Zh.edit());
     let mut scenario = Scenario {
         title: Text { en: en.blank_title.to_owned(), zh: zh.blank_title.to_owned() },

@@ -53,7 +53,6 @@ pub struct Failure {
 impl LessonPlayer {
     /// Returns what the address asks for. The first time, it also restores this tab's lesson.
     pub fn read_address(&mut self, is_first: bool, lab: &mut Lab, link: &Link<Msg>) -> Request {
-        self.keeps_details = browser::query("details").as_deref() == Some("1");
         let (hash, name) = (browser::hash(), browser::query("lesson"));
         // The query stays in the address when a reader goes on to a drill.
         let name = name.filter(|_| Page::from_hash(&hash) != Page::Drill);

@@ -3,9 +3,9 @@
 use ha_lab_engine::lesson::Lesson;
 use ha_lab_view::lesson::{Chapter, Playback, Progress, chapters};
 
-use super::{LessonPlayer, Msg};
+use super::{LessonPlayer, Msg, playback};
 use crate::browser::texts;
-use crate::core::{Effect, Lab, Link};
+use crate::core::{Effect, Lab, Link, Loading};
 
 /// Where a chapter starts once it has been fetched.
 #[derive(Clone)]
@@ -32,6 +32,7 @@ pub fn find(name: &str) -> Option<&'static Chapter> {
 
 /// Fetches a chapter in both languages, and then sends [`Msg::ChapterFetched`].
 pub fn fetch(chapter: &'static Chapter, start: Start, link: &Link<Msg>) {
+    link.emit(Msg::ChapterRequested);
     let link = link.clone();
     let reply = move |texts| link.emit(Msg::ChapterFetched(Fetched { chapter, start: start.clone(), texts }));
     texts::load(chapter.en, move |en| match en {
@@ -40,8 +41,23 @@ pub fn fetch(chapter: &'static Chapter, start: Start, link: &Link<Msg>) {
     });
 }
 
-/// Opens a fetched chapter, or reports that it couldn't be loaded.
+pub(super) fn on_requested(state: &mut LessonPlayer, lab: &mut Lab) {
+    state.failed_chapter = None;
+    lab.show_loading_chapter(Some(Loading { has_failed: false, can_cancel: false }));
+}
+
+/// Handles the buttons of the notice that a chapter has failed to load.
+pub fn before_effect(state: &mut LessonPlayer, effect: &Effect, lab: &mut Lab, link: &Link<Msg>) {
+    match effect {
+        Effect::RetryLoading if let Some((chapter, start)) = state.failed_chapter.take() => fetch(chapter, start, link),
+        Effect::CancelLoading if state.failed_chapter.take().is_some() => lab.show_loading_chapter(None),
+        _ => {}
+    }
+}
+
+/// Opens a fetched chapter, or offers to try again.
 pub(super) fn on_fetched(state: &mut LessonPlayer, lab: &mut Lab, Fetched { chapter, start, texts }: Fetched) {
+    lab.show_loading_chapter(None);
     let name = Some(chapter.name.to_owned());
     match (texts.and_then(|(en, zh)| Lesson::from_prose(&en, &zh).ok()), start) {
         (Some(lesson), Start::Step(step)) => {
@@ -49,6 +65,13 @@ pub(super) fn on_fetched(state: &mut LessonPlayer, lab: &mut Lab, Fetched { chap
             state.open(lab, lesson, name, step);
         }
         (Some(lesson), Start::Restored(progress)) => state.resume_at(lab, Playback::new(lesson, name), progress),
-        (None, _) => state.notify(lab.lang().lesson().not_fetched),
+        (None, start) => {
+            if matches!(start, Start::Step(_)) {
+                // A reload tries again too.
+                playback::forget_request();
+            }
+            state.failed_chapter = Some((chapter, start));
+            lab.show_loading_chapter(Some(Loading { has_failed: true, can_cancel: true }));
+        }
     }
 }

@@ -29,7 +29,8 @@ use ha_lab_view::lesson::program::Answer;
 use ha_lab_view::lesson::{Chapter, CourseProgress, PenInput, Playback, either};
 
 pub use self::change::{Change, position, speed};
-use crate::browser::Storage;
+pub use self::playback::LESSON_KEY;
+use crate::browser::{self, Storage};
 use crate::core::{Effect, Key, Lab, Mode};
 
 pub const STYLE: &str = include_str!("../../../../../../assets/styles/lesson.css");
@@ -71,6 +72,8 @@ pub struct LessonPlayer {
     linked: Option<String>,
     /// Why the lesson in the address can't be opened, while that is shown.
     failure: Option<address::Failure>,
+    /// The chapter that couldn't be fetched, until the user tries again or cancels.
+    failed_chapter: Option<(&'static Chapter, chapter::Start)>,
 
     /// The changes and the effects that have yet to be taken.
     changes: Vec<Change>,
@@ -86,6 +89,8 @@ pub enum Msg {
     /// Closes the lesson, and starts the guided drill.
     OpenDrill,
     ChapterFetched(chapter::Fetched),
+    /// A chapter is being fetched.
+    ChapterRequested,
     /// A lesson from a link or from a file on the host.
     Loaded(address::Loaded),
     Next,
@@ -141,6 +146,7 @@ impl LessonPlayer {
             is_teaching: !lab.is_embedded() && Storage::Local.get(TEACHING_KEY).as_deref() == Some("1"),
             course: course_map::load_progress(),
             solved: solved::load(),
+            keeps_details: browser::query("details").as_deref() == Some("1"),
             ..Self::default()
         }
     }

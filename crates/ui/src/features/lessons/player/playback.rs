@@ -12,7 +12,7 @@ use crate::browser::Storage;
 use crate::core::{Effect, Lab, Link, Page};
 
 /// The tab storage key of the lesson: its JSON, or its name as in [`Playback::name`].
-const LESSON_KEY: &str = "lesson";
+pub const LESSON_KEY: &str = "lesson";
 /// The tab storage key of the progress.
 const PROGRESS_KEY: &str = "lesson-at";
 /// The tab storage key of the last query string that requested a lesson.

@@ -20,6 +20,7 @@ impl LessonPlayer {
                 self.leave(lab);
                 browser::set_hash(&ha_lab_drill::Address::Guided.fragment());
             }
+            Msg::ChapterRequested => chapter::on_requested(self, lab),
             Msg::ChapterFetched(fetched) => chapter::on_fetched(self, lab, fetched),
             Msg::Loaded(loaded) => self.on_loaded(lab, loaded),
             Msg::Next => self.next_step(lab),

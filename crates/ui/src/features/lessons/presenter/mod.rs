@@ -8,6 +8,7 @@ mod sync;
 
 use ha_lab_engine::lesson::Panel;
 
+pub use self::sync::CHANNEL_KEY;
 use super::player::{Change, LessonPlayer};
 use crate::core::{Effect, Lab, Link};
 

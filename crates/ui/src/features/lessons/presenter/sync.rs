@@ -34,7 +34,7 @@ enum Role {
 }
 
 /// The tab storage key under which the audience window stores the channel's name.
-const CHANNEL_KEY: &str = "hall";
+pub const CHANNEL_KEY: &str = "hall";
 /// The tab storage key of the wall-clock time at which the lecture started.
 const STARTED_KEY: &str = "lecture-began";
 /// The time without a heartbeat after which the other window counts as closed. Browsers wake hidden pages once a second.

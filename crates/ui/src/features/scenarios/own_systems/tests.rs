@@ -4,7 +4,7 @@ use ha_lab_engine::scenario::read;
 use ha_lab_view::edit::Edit;
 use ha_lab_view::edit::build::{Step, Template};
 
-use super::super::{Msg as MenuMsg, Scenarios};
+use super::super::{FileOpener, Msg as MenuMsg, Scenarios};
 use super::store::KEY;
 use super::*;
 use crate::browser::Storage;
@@ -23,6 +23,9 @@ impl Tab {
 
     fn publish(&mut self, event: &Event) {
         self.menu.on_event(event, &mut self.lab, &Link::noop());
+        for effect in FileOpener::default().on_event(event, &mut self.lab, &Link::noop()) {
+            self.apply(effect);
+        }
     }
 
     /// Applies an effect as the app does, and runs a frame.

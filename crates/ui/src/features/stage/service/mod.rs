@@ -20,7 +20,6 @@ use crate::widgets::styles::{Styles, class_list, position_style};
 const STYLES: &str = include_str!("../../../../../../assets/styles/service-stage.css");
 
 /// Renders the picture with this inline style.
-#[inline(never)]
 pub fn view(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -> Html {
     let picture = Picture::of(lab.player(), lab.plan(), (lab.names(), lab.lang()), lab.pace().speed_permille);
     let (Some(picture), Some(service)) = (picture, &lab.plan().service) else { return html! {} };

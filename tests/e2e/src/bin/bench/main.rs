@@ -1,31 +1,20 @@
-//! `./dev bench page`: measures the page's load time, compared with an empty page, and its frame times.
+//! `./dev bench page`: measures the page's load times and its frame times.
 //!
-//! Usage: `bench EMPTY_FOLDER PAGE_FOLDER [QUERY]`. Frames are timed for the default scenario and the largest stage.
+//! Usage: `bench [QUERY]`. Frames are timed for the default scenario and the largest stage.
 //! With `QUERY`, only the frames of that scenario are timed.
-//! `bench views` times only the space-time diagram and the studies of 100 runs.
+//! `bench views` times only the space-time diagram and the studies of 100 runs, and `bench loading` only the loading.
 
-use std::path::Path;
+mod loading;
+
 use std::time::{Duration, Instant};
 use std::{env, thread};
 
-use ha_lab_browser::Browser;
 use ha_lab_e2e::lab::repository;
-use ha_lab_e2e::{DESKTOP, Lab, server};
-use serde_json::{Value, json};
+use ha_lab_e2e::{DESKTOP, Lab};
+use serde_json::Value;
 
-const PAIRS: usize = 15;
 const FRAMES_FOR: Duration = Duration::from_secs(30);
 const KILL_AFTER: Duration = Duration::from_secs(5);
-
-/// Records when the page is ready, in milliseconds since the start of navigation.
-const WATCH_READY: &str = "
-    const watch = new MutationObserver(() => {
-      if (document.documentElement?.dataset.ready === '1' && !window.readyAt) {
-        window.readyAt = performance.now();
-        watch.disconnect();
-      }
-    });
-    watch.observe(document, {attributes: true, childList: true, subtree: true, attributeFilter: ['data-ready']});";
 
 /// Records how long the callbacks of each animation frame took, including their microtasks (Yew renders in one).
 const WATCH_FRAMES: &str = "
@@ -47,18 +36,18 @@ fn main() {
         spacetime();
         return hundred_runs();
     }
-    let (empty, page, queries) = match args.as_slice() {
-        [empty, page, queries @ ..] if queries.len() < 2 => (empty, page, queries),
-        _ => panic!("usage: bench EMPTY_FOLDER PAGE_FOLDER [QUERY]"),
-    };
-    if let [query] = queries {
+    if args == ["loading"] {
+        return loading::run();
+    }
+    assert!(args.len() < 2, "usage: bench [views|loading|QUERY]");
+    if let [query] = args.as_slice() {
         // An address can open paused or playing.
         return frames(query, |lab| {
             lab.pause();
             lab.get("play").click();
         });
     }
-    ready(Path::new(empty), Path::new(page));
+    loading::run();
     frames("", |_| {});
     frames("", |lab| {
         lab.get("scenario-open").click();
@@ -68,60 +57,6 @@ fn main() {
     });
     spacetime();
     hundred_runs();
-}
-
-fn ready(empty: &Path, page: &Path) {
-    println!("\nready: processor 4 times slower, 10 Mbit/s, 40 ms, a fresh profile each time");
-    println!("{:>10} {:>10} {:>8}", "empty, ms", "page, ms", "ratio");
-    let (mut empties, mut pages) = (Vec::new(), Vec::new());
-    let mut fetched = Value::Null;
-    for _ in 0..PAIRS {
-        let (empty_ms, _) = time_until_ready(empty);
-        let (page_ms, files) = time_until_ready(page);
-        println!("{empty_ms:>10.0} {page_ms:>10.0} {:>8.2}", page_ms / empty_ms);
-        empties.push(empty_ms);
-        pages.push(page_ms);
-        fetched = files;
-    }
-    let (empty_ms, page_ms) = (quantile(&mut empties, 0.5), quantile(&mut pages, 0.5));
-    println!("{empty_ms:>10.0} {page_ms:>10.0} {:>8.2}  median", page_ms / empty_ms);
-    println!("\nfetched until ready, gzip -9:");
-    let mut total = 0;
-    for file in fetched.as_array().into_iter().flatten() {
-        let bytes = file[1].as_u64().unwrap_or_default();
-        total += bytes;
-        println!("{bytes:>10}  {}", file[0].as_str().unwrap_or_default());
-    }
-    println!("{total:>10}  in total");
-}
-
-fn time_until_ready(folder: &Path) -> (f64, Value) {
-    let server = server::start_gzipped(folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
-    let browser = Browser::start();
-    browser.resize(DESKTOP.width, DESKTOP.height);
-    browser.chromium("Page.addScriptToEvaluateOnNewDocument", &json!({ "source": WATCH_READY }));
-    browser.chromium("Network.enable", &json!({}));
-    let bytes_per_second = 10_000_000 / 8;
-    browser.chromium(
-        "Network.emulateNetworkConditions",
-        &json!({"offline": false, "latency": 40, "downloadThroughput": bytes_per_second, "uploadThroughput": bytes_per_second}),
-    );
-    browser.chromium("Emulation.setCPUThrottlingRate", &json!({ "rate": 4 }));
-    browser.goto(&server.url());
-    let start = Instant::now();
-    loop {
-        if let Some(ready_ms) = browser.eval("return window.readyAt ?? null").as_f64() {
-            let files = browser.eval(
-                "return performance.getEntries()
-                   .filter(e => e.encodedBodySize > 0 && e.startTime <= window.readyAt)
-                   .map(e => [e.name.split('/').pop() || 'index.html', e.encodedBodySize]);",
-            );
-            browser.quit();
-            return (ready_ms, files);
-        }
-        assert!(start.elapsed() < Duration::from_secs(30), "{} does not get ready", folder.display());
-        thread::sleep(Duration::from_millis(100));
-    }
 }
 
 fn frames(query: &str, prepare: impl Fn(&Lab)) {
