@@ -44,6 +44,21 @@ fn a_stored_hand_in_replays_to_its_score() {
     assert_eq!(HandIn::from_value(&document).unwrap().unwrap().replay().unwrap().score().total(), 95);
 }
 
+/// Students have hand-ins like these, so never regenerate the file. Each line has a score and a hand-in.
+#[test]
+fn released_hand_ins_of_every_kind_and_level_keep_their_scores() {
+    let mut covered = Vec::new();
+    for line in include_str!("../../../../tests/data/drill-hand-ins-1.jsonl").lines() {
+        let (score, document): (u32, serde_json::Value) = serde_json::from_str(line).unwrap();
+        let debrief = HandIn::from_value(&document).unwrap().unwrap().replay().expect(line);
+        assert_eq!(debrief.score().total(), score, "{line}");
+        covered.push((debrief.drill.cause.id, debrief.drill.ticket.level));
+    }
+    for kind in Kind::built_in() {
+        assert!(kind.levels.iter().all(|level| covered.contains(&(kind.name.clone(), *level))), "{}", kind.name);
+    }
+}
+
 #[test]
 fn a_hand_in_that_replays_differently_is_not_scored() {
     let original = hand_in();
