@@ -193,8 +193,9 @@ if (!customElements.get('ha-lab')) {
       if (isUnparsed()) await until(() => !isUnparsed());
       if (this.#hasPoster()) {
         // Browsers load a lazy frame when it is still several screens away.
-        const margins = { rootMargin: '100% 0px', scrollMargin: '100% 0px' };
-        const nearby = new IntersectionObserver((all) => all.pop()?.isIntersecting && this.#wake?.(), margins);
+        // scrollMargin covers scrolling containers as well as the viewport, where the two margins would add up.
+        const margin = 'scrollMargin' in IntersectionObserver.prototype ? 'scrollMargin' : 'rootMargin';
+        const nearby = new IntersectionObserver((all) => all.pop()?.isIntersecting && this.#wake?.(), { [margin]: '100% 0px' });
         nearby.observe(frame);
         this.#size(360);
         if (!this.#queue?.length) await woken;

@@ -366,7 +366,7 @@ fn a_plain_lab_shows_the_authors_captions_and_highlights_without_statistics_or_k
 #[test]
 fn a_poster_stands_in_until_the_reader_comes_near_and_on_paper() {
     let server = element_with("style='margin-top:2000px'", "<img id=poster slot=poster src=lab/ha-lab.svg alt=Lab>");
-    for wake in ["a.scrollIntoView()", "a.pause()"] {
+    for wake in ["a.scrollIntoView()", "scrollTo(0, 900)", "a.pause()"] {
         let browser = open_browser(&server, DESKTOP);
         let frame = "a.shadowRoot.querySelector('iframe')";
         until(&browser, "the poster is shown", "poster.checkVisibility()");
