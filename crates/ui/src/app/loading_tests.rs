@@ -34,6 +34,7 @@ fn a_failed_group_is_retried_with_backoff_and_then_on_request() {
     page.click("course-open");
     page.assert_says("loading", "Loading");
     page.wait_for("loading", "Try again");
+    page.assert_says("loading", "failed to load");
     assert_eq!(ATTEMPTS.take()[..4], [0, 1_000, 3_000, 7_000].map(|at_ms| (Group::Tools, at_ms)));
     reconnect(&mut page);
     page.click("loading-retry");
