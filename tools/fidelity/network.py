@@ -50,7 +50,7 @@ class Machine:
     """A machine whose `eth0` is connected to the bridge."""
 
     def __init__(self, host: int, log: IO[bytes]) -> None:
-        self.address, self.port, self.log = address(host), f"port{host}", log
+        self.address, self.mac, self.port, self.log = address(host), mac(host), f"port{host}", log
         self.programs: list[subprocess.Popen[bytes]] = []
         unshare = ["unshare", "--net", "--ipc", "--pid", "--mount-proc", "--kill-child", "sh", "-c", INIT]
         self.holder = subprocess.Popen(unshare, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
@@ -61,7 +61,7 @@ class Machine:
         self.files = Path(f"/proc/{self.init}/root")
         self.enter = ("nsenter", f"--target={self.init}", "--net", "--ipc", "--pid", "--mount")
         ip(
-            f"link add {self.port} type veth peer name eth0 address {mac(host)} netns {self.init}",
+            f"link add {self.port} type veth peer name eth0 address {self.mac} netns {self.init}",
             f"link set {self.port} master bridge0 up",
         )
         ip(f"address add {self.address}/24 dev eth0", "link set eth0 up", "link set lo up", prefix=self.enter)

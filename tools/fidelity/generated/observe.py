@@ -8,7 +8,7 @@ import signal
 import sys
 import threading
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from experiment import stagger, wait_for
@@ -17,7 +17,7 @@ from trial import raise_priority
 
 from .plan import LAST_MS, Plan
 from .programs import PROGRAMS
-from .system import System
+from .system import DataStore, System
 
 # The events start at a random time within this, so that they don't line up with the programs' timers.
 STAGGER_S = 4
@@ -33,6 +33,8 @@ class Request:
     sent: float
     ended: float = 0
     server: str | None = None
+    is_read: bool = False
+    """Whether a data store's reader sends it."""
 
 
 def schedule(system: System, until_ms: int) -> list[Request]:
@@ -41,9 +43,15 @@ def schedule(system: System, until_ms: int) -> list[Request]:
     return [Request(number, at) for number, at in enumerate(itertools.takewhile(lambda at: at < until_ms, times), 1)]
 
 
+def send(system: System, request: Request) -> str | None:
+    return system.read() if request.is_read and isinstance(system, DataStore) else system.request(request.number)
+
+
 def run(system: System, plan: Plan) -> tuple[list[Request], float]:
     """Returns the requests, and the longest delay of this process in ms, which shows an overloaded machine."""
     requests, start, late_ms = schedule(system, plan["until_ms"]), time.monotonic(), 0.0
+    if plan["client"].get("has_reader"):
+        requests += [replace(request, is_read=True) for request in schedule(system, plan["until_ms"])]
     errors: list[threading.ExceptHookArgs] = []
     threading.excepthook = errors.append
 
@@ -57,7 +65,7 @@ def run(system: System, plan: Plan) -> tuple[list[Request], float]:
             )
             verb, *words = step.split()
             system.apply(verb, [word for word in words if word in system.machines])
-        elif (server := system.request(step.number)) and now_ms() - step.sent <= system.TIMEOUT_MS:
+        elif (server := send(system, step)) and now_ms() - step.sent <= system.TIMEOUT_MS:
             step.server, step.ended = server, now_ms()
 
     for at, step in sorted([*plan["events"], *((each.sent, each) for each in requests)], key=lambda pair: pair[0]):
@@ -70,19 +78,36 @@ def run(system: System, plan: Plan) -> tuple[list[Request], float]:
     return requests, late_ms
 
 
-def outcome(system: System, requests: list[Request], until_ms: int) -> dict[str, Any]:
+def availability(requests: list[Request], until_ms: int) -> dict[str, Any]:
+    good = [request for request in requests if request.server]
+    times = sorted([0, until_ms, *(min(request.ended, until_ms) for request in good)])
+    return {
+        "resumes": any(request.sent >= until_ms - LAST_MS for request in good),
+        "gap_ms": round(max(later - earlier for earlier, later in itertools.pairwise(times))),
+        "failed": len(requests) - len(good),
+        "sent": len(requests),
+    }
+
+
+def log_changes(requests: list[Request]) -> None:
+    """Logs each change of the node that serves the requests, to help you explain a difference."""
+    for (is_read, server), group in itertools.groupby(requests, lambda request: (request.is_read, request.server)):
+        kind = "reads" if is_read else "requests"
+        print(f"fidelity: {kind} from {next(group).sent:.0f} ms: {server or 'failed'}", file=sys.stderr)
+
+
+def outcome(system: System, all_requests: list[Request], until_ms: int) -> dict[str, Any]:
+    reads = [request for request in all_requests if request.is_read]
+    requests = [request for request in all_requests if not request.is_read]
     good = [request for request in requests if request.server]
     serving = {request.server for request in good if request.server and request.sent >= until_ms - LAST_MS}
     primaries = sorted(system.primaries(serving))
     stored = system.stored(str(good[-1].server)) if serving else None
-    times = sorted([0, until_ms, *(min(request.ended, until_ms) for request in good)])
     return {
         "primaries": [system.nodes.index(name) for name in primaries],
-        "resumes": bool(serving),
         "lost": 0 if stored is None else sum(request.number not in stored for request in good),
-        "gap_ms": round(max(later - earlier for earlier, later in itertools.pairwise(times))),
-        "failed": len(requests) - len(good),
-        "sent": len(requests),
+        **availability(requests, until_ms),
+        **({"reads": availability(reads, until_ms)} if reads else {}),
     }
 
 
@@ -95,9 +120,12 @@ def main() -> None:
         system.create(network, plan["files"])
         system.set_up()
         wait_for("a successful request", lambda: system.request(-random.getrandbits(30)))
+        if isinstance(system, DataStore) and plan["client"].get("has_reader"):
+            wait_for("a successful read", system.read)
         raise_priority()
         stagger(STAGGER_S)
         requests, late_ms = run(system, plan)
+        log_changes(requests)
         print(json.dumps({**outcome(system, requests, plan["until_ms"]), "late_ms": round(late_ms)}), flush=True)
 
 

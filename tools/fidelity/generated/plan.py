@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from .programs import PROGRAMS
-from .system import FAULTS, Settings, System
+from .system import FAULTS, DataStore, Settings, System
 
 Plan = dict[str, Any]
 
@@ -14,6 +14,8 @@ CANDIDATES = 30
 FIRST_EVENT_MS = 2000
 # The outcome is read from the requests of this last stretch.
 LAST_MS = 3000
+# From this seed on, a data store also has a reader, and three of every four experiments stall its replication.
+FIRST_READER_SEED = 3
 REPAIRS = {
     "kill": "restart {}",
     "process_crash": "restart {}",
@@ -74,11 +76,29 @@ def draw_events(system: System, rng: random.Random) -> list[tuple[int, str]]:
     return events
 
 
+def draw_stall(system: System, rng: random.Random) -> list[tuple[int, str]]:
+    """Returns events that can lose writes: replication stalls, the primary crashes, and it may come back later."""
+    first, *replicas = system.nodes
+    if len(replicas) > 1 and rng.random() < 0.25:
+        replicas.remove(rng.choice(replicas))
+    events = [(FIRST_EVENT_MS, f"cut {first} {replica}") for replica in replicas]
+    # Either before most timeouts expire, or after them.
+    stall_s = rng.uniform(0.5, 2.5) if rng.random() < 0.6 else system.settle_s() / 2
+    crash_ms = FIRST_EVENT_MS + 100 * round(10 * stall_s)
+    events.append((crash_ms, f"{rng.choice(('kill', 'process_crash'))} {first}"))
+    if rng.random() < 0.3:
+        settled_ms = crash_ms + round(1000 * system.settle_s())
+        events += [(settled_ms, "heal"), (settled_ms + 500, f"restart {first}")]
+    return events
+
+
 def plans(product: str, seed: int) -> Iterator[Plan]:
     program = PROGRAMS[product]
     for number, settings in enumerate(draw_settings(program, random.Random(f"{product} {seed}"))):
         system = program(settings)
-        events = draw_events(system, random.Random(f"{product} {seed} {number}"))
+        has_reader = seed >= FIRST_READER_SEED and isinstance(system, DataStore)
+        draw = draw_stall if has_reader and number % 4 != 3 else draw_events
+        events = draw(system, random.Random(f"{product} {seed} {number}"))
         yield {
             "product": product,
             "settings": settings,
@@ -90,6 +110,7 @@ def plans(product: str, seed: int) -> Iterator[Plan]:
                 "last_ms": LAST_MS,
                 "is_poisson": system.IS_POISSON,
                 "reads": settings.get("request") == "GET",
+                **({"has_reader": True} if has_reader else {}),
             },
             "table": system.table(),
             "files": system.files(),

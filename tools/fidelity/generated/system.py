@@ -3,12 +3,13 @@
 from abc import ABC, abstractmethod
 from typing import Any, ClassVar
 
-from network import Machine, Network, address, ip
+from network import Machine, Network, address, ip, mac
 
 Settings = dict[str, Any]
 
 FAULTS = ("kill", "process_crash", "freeze", "stop", "isolate", "cut")
 SIGNAL_FAULTS = {"kill": "machine", "process_crash": "process", "freeze": "freeze", "thaw": "thaw", "stop": "stop"}
+UNUSED_MAC = mac(255)
 
 
 class System(ABC):
@@ -124,10 +125,38 @@ class System(ABC):
             raise ValueError(f"unknown event '{verb}'")
 
 
-class Group(System):
-    """A system whose client stays with one node, and moves on to the next when a write fails there."""
+class DataStore(System):
+    """A system that stores data. Its `request` is a write, and several of its links can be cut at once."""
+
+    def __init__(self, settings: Settings) -> None:
+        super().__init__(settings)
+        self.cut_links: list[list[str]] = []
+
+    @abstractmethod
+    def read(self) -> str | None:
+        """Sends one read, with the program's default consistency. Returns the node that served it, if it succeeded."""
+
+    def set_link(self, names: list[str], is_cut: bool) -> None:
+        """Cuts a link with wrong ARP entries, or restores it. Isolated ports can't cut A-B and A-C, but keep B-C."""
+        ends = [self.machines[name] for name in names]
+        for machine, peer in (ends, ends[::-1]):
+            entry = f"{peer.address} lladdr {UNUSED_MAC if is_cut else peer.mac}"
+            ip(f"neighbour replace {entry} dev eth0", prefix=machine.enter)
+
+    def apply(self, verb: str, names: list[str]) -> None:
+        if verb == "cut":
+            self.cut_links.append(names)
+            return self.set_link(names, is_cut=True)
+        while verb == "heal" and self.cut_links:
+            self.set_link(self.cut_links.pop(), is_cut=False)
+        super().apply(verb, names)
+
+
+class Group(DataStore):
+    """A system whose writer and reader each stay with one node, and move on to the next when a request fails there."""
 
     position = 0
+    read_position = 0
 
     @abstractmethod
     def write(self, name: str, number: int) -> object:
@@ -139,6 +168,18 @@ class Group(System):
         if self.write(name, number):
             return name
         self.position = max(self.position, position + 1)
+        return None
+
+    @abstractmethod
+    def read_from(self, name: str) -> object:
+        """Reads from a node, and returns a true value if that succeeded."""
+
+    def read(self) -> str | None:
+        position = self.read_position
+        name = self.nodes[position % len(self.nodes)]
+        if self.read_from(name):
+            return name
+        self.read_position = max(self.read_position, position + 1)
         return None
 
     def call_first(self, leader: str) -> None:

@@ -68,6 +68,9 @@ class Etcd(Group):
         body = json.dumps({"key": base64.b64encode(b"w%d" % number).decode()})
         return http(self.machines[name].address, PORT, "POST /v3/kv/put", body, timeout_s=self.timeout_s)
 
+    def read_from(self, name: str) -> object:
+        return http(self.machines[name].address, PORT, "POST /v3/kv/range", '{"key":"dzE="}', timeout_s=self.timeout_s)
+
     def stored(self, name: str) -> set[int]:
         host, from_w_to_x = self.machines[name].address, '{"key":"dw==","range_end":"eA=="}'
         found = wait_for("the keys", lambda: http(host, PORT, "POST /v3/kv/range", from_w_to_x, b'"count"'))

@@ -100,6 +100,11 @@ class MongoDb(Group):
         response = self.command(name, insert, "t", self.timeout_s)
         return response.get("n") and "writeConcernError" not in response
 
+    def read_from(self, name: str) -> object:
+        # On a direct connection, the driver would let a secondary answer.
+        find = {"find": "t", "filter": {"_id": 1}, "$readPreference": {"mode": "primary"}}
+        return self.command(name, find, "t", self.timeout_s)
+
     def stored(self, name: str) -> set[int]:
         return set(
             wait_for("the documents", lambda: self.command(name, {"distinct": "t", "key": "_id"}, "t"))["values"]

@@ -108,6 +108,10 @@ class GroupReplication(Group):
     def write(self, name: str, number: int) -> object:
         return self.query(name, f"insert into t.t values ({number})", timeout_s=self.timeout_s) is not None
 
+    def read_from(self, name: str) -> object:
+        # Every member answers, but the lab's clients read from the primary.
+        return self.query(name, "select n from t.t where not @@super_read_only limit 1", timeout_s=self.timeout_s)
+
     def stored(self, name: str) -> set[int]:
         return set(wait_for("the rows", lambda: self.query(name, "select n from t.t")))
 

@@ -9,7 +9,7 @@ from products.etcd import is_leader, put
 from wire import http, postgres, sql
 
 from ..installed import PATRONI
-from ..system import FAULTS, System, lines
+from ..system import FAULTS, DataStore, lines
 from . import etcd
 
 API_PORT, PROXY_PORT = 8008, 5000
@@ -57,7 +57,7 @@ tags:
 """
 
 
-class Patroni(System):
+class Patroni(DataStore):
     CHOICES: ClassVar = {
         "nodes": (2, 3, 3, 4),
         **DYNAMIC,
@@ -155,6 +155,11 @@ class Patroni(System):
     def request(self, number: int) -> str | None:
         insert = f"insert into t values ({number}, repeat('x', 7500)) returning inet_server_addr()"
         found = postgres(self.address("proxy"), PROXY_PORT, insert, rb"(192[.\d]+)C.*INSERT 0 1\x00Z", self.timeout_s)
+        return self.name_at(found[1]) if found else None
+
+    def read(self) -> str | None:
+        select = "select inet_server_addr() from t limit 1"
+        found = postgres(self.address("proxy"), PROXY_PORT, select, rb"(192[.\d]+)C.*SELECT 1\x00Z", self.timeout_s)
         return self.name_at(found[1]) if found else None
 
     def stored(self, name: str) -> set[int]:

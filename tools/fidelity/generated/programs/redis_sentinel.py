@@ -9,13 +9,13 @@ from experiment import stagger, wait_for
 from products.redis_sentinel import INFO_PERIOD_S, PORT, SENTINEL_PORT
 from wire import request
 
-from ..system import FAULTS, Settings, System, lines
+from ..system import FAULTS, DataStore, Settings, lines
 
 OF_NODES = {"min-replicas-to-write": (0, 0, 1), "min-replicas-max-lag": (2, 10), "repl-timeout": (5, 60)}
 OF_SENTINELS = {"down-after-milliseconds": (1500, 3000), "failover-timeout": (3000, 5000), "parallel-syncs": (1, 2)}
 
 
-class RedisSentinel(System):
+class RedisSentinel(DataStore):
     CHOICES: ClassVar = {
         "nodes": (2, 3, 3),
         "sentinels": (2, 3, 3),
@@ -89,6 +89,10 @@ class RedisSentinel(System):
                 self.sentinels.append(self.sentinels.pop(0))
             self.asking.release()
         return None
+
+    def read(self) -> str | None:
+        master = self.master
+        return master if request(self.address(master), PORT, b"SCARD w\r\nQUIT\r\n", rb"^:\d", self.timeout_s) else None
 
     def stored(self, name: str) -> set[int]:
         found = wait_for("the set", lambda: request(self.address(name), PORT, b"SMEMBERS w\r\nQUIT\r\n", rb"^\*.*\+OK"))

@@ -1,6 +1,8 @@
 """ZooKeeper. Each write opens a session and creates a node."""
 
+import contextlib
 import re
+import socket
 import struct
 from typing import ClassVar
 
@@ -8,19 +10,30 @@ from experiment import wait_for
 from products.zookeeper import CONNECT, JAVA, PORT, SERVER, SUCCESS
 from wire import request
 
-from ..system import Group, lines
+from ..system import Group, Settings, lines
 
-CREATE, GET_CHILDREN, PING = 1, 8, 11
+CREATE, GET_DATA, GET_CHILDREN, PING = 1, 4, 8, 11
 
 
 def sized(*parts: bytes) -> bytes:
     return b"".join(struct.pack("!i", len(part)) + part for part in parts)
 
 
+def exchange(session: socket.socket, packet: bytes) -> bytes:
+    """Sends a packet, and returns the response. It is empty if the server has closed the connection."""
+    session.sendall(sized(packet))
+    with session.makefile("rb") as stream:
+        return stream.read(int.from_bytes(stream.read(4)))
+
+
 class ZooKeeper(Group):
     CHOICES: ClassVar = {"nodes": (3, 3, 4, 5), "tickTime": (500, 1000), "initLimit": (5, 10), "syncLimit": (2, 4)}
     VERSION = ("dpkg-query", "--show", "zookeeper")
     WEIGHT = 2
+
+    def __init__(self, settings: Settings) -> None:
+        super().__init__(settings)
+        self.idle_sessions: dict[str, socket.socket] = {}
 
     def files(self) -> dict[str, str]:
         text = lines(
@@ -57,6 +70,23 @@ class ZooKeeper(Group):
         open_to_all = struct.pack("!ii", 1, 31) + sized(b"world", b"anyone")
         create = struct.pack("!ii", 1, CREATE) + sized(b"/w%d;" % number, b"") + open_to_all + struct.pack("!i", 0)
         return request(self.machines[name].address, PORT, sized(CONNECT, create), SUCCESS, self.timeout_s)
+
+    def read_from(self, name: str) -> object:
+        # Opening a session is a write, which needs a quorum. So the reader keeps its sessions, like a real client.
+        get_data = struct.pack("!ii", 1, GET_DATA) + sized(b"/") + b"\0"
+        with contextlib.suppress(OSError), contextlib.ExitStack() as on_failure:
+            if session := self.idle_sessions.pop(name, None):
+                on_failure.enter_context(session)
+            else:
+                server = (self.machines[name].address, PORT)
+                session = on_failure.enter_context(socket.create_connection(server, self.timeout_s))
+                exchange(session, CONNECT)
+            # The error code follows the request number and the zxid.
+            if exchange(session, get_data)[12:16] == bytes(4):
+                if self.idle_sessions.setdefault(name, session) is session:
+                    on_failure.pop_all()
+                return True
+        return False
 
     def stored(self, name: str) -> set[int]:
         # The answer to the ping marks the end of the list.
