@@ -4,12 +4,39 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::ops::RangeInclusive;
 
-use super::recorded::{Experiment, Observed};
+use super::recorded::{Experiment, Observed, Requests};
 use super::simulated::Simulation;
 
 const SEEDS: u64 = 100;
 /// A range of times is widened by a tenth, or by this if that is more.
 const MARGIN_MS: u64 = 200;
+
+/// What can differ between the lab and the real program.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Difference {
+    Outcome,
+    /// The times of a data store's writes, or of a load balancer's requests.
+    Time,
+    /// The times of a data store's reads.
+    Reads,
+}
+
+impl Difference {
+    pub const ALL: [Self; 3] = [Self::Outcome, Self::Time, Self::Reads];
+
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Outcome => "outcome",
+            Self::Time => "time",
+            Self::Reads => "reads",
+        }
+    }
+
+    /// Returns the results whose times measure this difference.
+    fn requests(self, run: &Observed) -> Option<Requests> {
+        if self == Self::Reads { run.reads } else { Some(run.requests) }
+    }
+}
 
 /// An experiment with its runs in the lab. It has none if the lab refuses it.
 pub struct Comparison<'a> {
@@ -20,15 +47,21 @@ pub struct Comparison<'a> {
 /// Returns the primaries at the end, whether requests succeed then, and whether acknowledged writes were lost.
 fn outcome(run: &Observed) -> String {
     let primaries: String = run.primaries.iter().map(|node| char::from(b'A' + *node as u8)).collect();
-    format!("[{primaries}] {}{}", if run.resumes { "up" } else { "down" }, if run.lost > 0 { " lost" } else { "" })
+    let state = match (run.requests.resumes, run.reads.unwrap_or(run.requests).resumes) {
+        (true, true) => "up",
+        (true, false) => "write-only",
+        (false, true) => "read-only",
+        (false, false) => "down",
+    };
+    format!("[{primaries}] {state}{}", if run.lost > 0 { " lost" } else { "" })
 }
 
 fn outcomes(runs: &[Observed]) -> BTreeSet<String> {
     runs.iter().map(outcome).collect()
 }
 
-fn range(runs: &[Observed], time_ms: impl Fn(&Observed) -> u64) -> RangeInclusive<u64> {
-    runs.iter().map(&time_ms).min().unwrap_or(u64::MAX)..=runs.iter().map(&time_ms).max().unwrap_or(0)
+fn range(times: impl Iterator<Item = u64> + Clone) -> Option<RangeInclusive<u64>> {
+    Some(times.clone().min()?..=times.max()?)
 }
 
 impl<'a> Comparison<'a> {
@@ -37,7 +70,7 @@ impl<'a> Comparison<'a> {
         let mut comparison = Self { experiment, lab: Vec::new() };
         match Simulation::of(experiment) {
             Ok(simulation) => {
-                while (comparison.lab.len() as u64) < SEEDS && (all_seeds || comparison.difference().is_some()) {
+                while (comparison.lab.len() as u64) < SEEDS && (all_seeds || !comparison.differences().is_empty()) {
                     comparison.lab.push(simulation.run(comparison.lab.len() as u64 + 1));
                 }
             }
@@ -46,24 +79,36 @@ impl<'a> Comparison<'a> {
         comparison
     }
 
-    /// Returns what differs first: `outcome` or `time`.
-    pub fn difference(&self) -> Option<&'static str> {
-        if self.has_same_outcome() { (!self.has_same_times()).then_some("time") } else { Some("outcome") }
+    /// Returns what differs. A different outcome includes the time.
+    pub fn differences(&self) -> Vec<Difference> {
+        let first = [Difference::Outcome, Difference::Time].into_iter().find(|it| !self.agrees(*it));
+        first.into_iter().chain((!self.agrees(Difference::Reads)).then_some(Difference::Reads)).collect()
     }
 
-    /// Whether every real outcome occurs in the lab.
-    pub fn has_same_outcome(&self) -> bool {
-        outcomes(&self.experiment.runs).is_subset(&outcomes(&self.lab))
+    /// Whether every real outcome occurs in the lab, or every real time is in the lab's widened range.
+    pub fn agrees(&self, difference: Difference) -> bool {
+        match difference {
+            Difference::Outcome => outcomes(&self.experiment.runs).is_subset(&self.lab_outcomes()),
+            _ => self.outside_ms(difference, |ms| MARGIN_MS.max(ms / 10)) == 0,
+        }
     }
 
-    /// Whether the longest gap and the failed share of every real run are in the lab's widened ranges.
-    pub fn has_same_times(&self) -> bool {
-        let agrees = |time_ms: &dyn Fn(&Observed) -> u64| {
-            let (low, high) = range(&self.lab, time_ms).into_inner();
-            let widened = low.saturating_sub(MARGIN_MS.max(low / 10))..=high + MARGIN_MS.max(high / 10);
-            self.experiment.runs.iter().all(|run| widened.contains(&time_ms(run)))
-        };
-        agrees(&|run| run.gap_ms) && agrees(&|run| self.failed_ms(run))
+    /// Returns how far the real times are outside the lab's ranges.
+    pub fn distance_ms(&self, difference: Difference) -> u64 {
+        self.outside_ms(difference, |_| 0)
+    }
+
+    fn outside_ms(&self, difference: Difference, margin_ms: impl Fn(u64) -> u64) -> u64 {
+        let Some(real) = self.times_ms(&self.experiment.runs, difference) else { return 0 };
+        let Some(lab) = self.times_ms(&self.lab, difference) else { return u64::MAX };
+        let distances = real.iter().zip(lab.map(RangeInclusive::into_inner)).map(|(real, (low, high))| {
+            low.saturating_sub(real.start() + margin_ms(low)).max(real.end().saturating_sub(high + margin_ms(high)))
+        });
+        distances.max().unwrap_or(0)
+    }
+
+    pub fn lab_outcomes(&self) -> BTreeSet<String> {
+        outcomes(&self.lab)
     }
 
     /// Whether the outcome in the lab depends on the seed.
@@ -71,30 +116,33 @@ impl<'a> Comparison<'a> {
         outcomes(&self.lab).len() > 1
     }
 
-    /// Returns the range of the lab's longest gaps.
-    pub fn gaps_ms(&self) -> RangeInclusive<u64> {
-        range(&self.lab, |run| run.gap_ms)
+    /// Returns the difference between the largest and the smallest of the lab's longest gaps.
+    pub fn range_ms(&self) -> u64 {
+        self.times_ms(&self.lab, Difference::Time).map_or(0, |[gaps, _]| gaps.end() - gaps.start())
     }
 
-    /// Returns the share of failed requests, as a part of the run's length.
-    fn failed_ms(&self, run: &Observed) -> u64 {
-        self.experiment.until_ms * run.failed / run.sent
+    /// Returns the ranges of the longest gap, and of the share of failed requests as a part of the run's length.
+    fn times_ms(&self, runs: &[Observed], difference: Difference) -> Option<[RangeInclusive<u64>; 2]> {
+        let requests = runs.iter().filter_map(|run| difference.requests(run));
+        let failed = requests.clone().map(|it| self.experiment.until_ms * it.failed / it.sent);
+        Some([range(requests.map(|it| it.gap_ms))?, range(failed)?])
     }
 }
 
 impl fmt::Display for Comparison<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let events: Vec<_> = self.experiment.events.iter().map(|(ms, line)| format!("{ms} ms: {line}")).collect();
-        write!(f, "{}: {} ({})", self.experiment.name, self.difference().unwrap_or("agrees"), events.join(", "))?;
-        for (source, runs) in
-            [("real", &self.experiment.runs), ("lab ", &self.lab)].into_iter().filter(|(_, runs)| !runs.is_empty())
-        {
-            let (gaps, failed) = (range(runs, |run| run.gap_ms), range(runs, |run| self.failed_ms(run)));
-            write!(
-                f,
-                "\n  {source} {}; gap {gaps:?} ms; failed {failed:?} ms",
-                Vec::from_iter(outcomes(runs)).join(" | ")
-            )?;
+        let differences: Vec<_> =
+            self.differences().iter().map(|it| format!("{} by {} ms", it.name(), self.distance_ms(*it))).collect();
+        let verdict = if differences.is_empty() { "agrees".to_owned() } else { differences.join(", ") };
+        write!(f, "{}: {verdict} ({})", self.experiment.name, events.join(", "))?;
+        for (source, runs) in [("real", &self.experiment.runs), ("lab ", &self.lab)] {
+            write!(f, "\n  {source} {}", Vec::from_iter(outcomes(runs)).join(" | "))?;
+            for (label, difference) in [("", Difference::Time), ("reads: ", Difference::Reads)] {
+                if let Some([gaps, failed]) = self.times_ms(runs, difference) {
+                    write!(f, "; {label}gap {gaps:?} ms, failed {failed:?} ms")?;
+                }
+            }
         }
         Ok(())
     }

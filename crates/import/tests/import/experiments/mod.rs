@@ -1,16 +1,18 @@
 //! Compares the lab with the recorded experiments on the real programs. `docs/experiments.md` has the method.
 
 mod comparison;
+mod known;
 mod recorded;
 mod simulated;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
 
-use comparison::Comparison;
+use comparison::{Comparison, Difference};
 use ha_lab_engine::scenario::products::{Evidence, Setting, products, tables_of};
 use ha_lab_engine::scenario::to_value;
 use ha_lab_test_support::sampling;
+use known::{is_as_listed, known_differences};
 use recorded::{Experiment, experiments, root};
 
 fn compare(experiments: &[Experiment], all_seeds: bool) -> Vec<Comparison<'_>> {
@@ -28,22 +30,23 @@ fn manual() -> String {
     std::fs::read_to_string(root().join("docs/experiments.md")).unwrap_or_default()
 }
 
-/// Returns what the manual's table of known differences lists for an experiment.
-fn known_difference<'a>(manual: &'a str, name: &str) -> Option<&'a str> {
-    let row = manual.lines().find(|line| line.starts_with('|') && line.contains(&format!("`{name}`")))?;
-    row.split('|').nth(2).map(str::trim)
-}
-
 /// Returns a row of the manual's table of results.
 fn result_row(label: &str, comparisons: &[&Comparison<'_>]) -> String {
     let count = |holds: &dyn Fn(&Comparison<'_>) -> bool| comparisons.iter().filter(|it| holds(it)).count();
-    let (outcomes, times, races) =
-        (count(&|it| it.has_same_outcome()), count(&|it| it.has_same_times()), count(&|it| it.is_race()));
-    let mut widths: Vec<u64> =
-        comparisons.iter().map(|it| it.gaps_ms().end().saturating_sub(*it.gaps_ms().start())).collect();
+    let [outcomes, times] =
+        [Difference::Outcome, Difference::Time].map(|difference| count(&|it| it.agrees(difference)));
+    let reads = match count(&|it| it.experiment.client.has_reader) {
+        0 => "-".to_owned(),
+        readers => format!("{} of {readers}", readers - count(&|it| !it.agrees(Difference::Reads))),
+    };
+    let (losses, races) = (count(&|it| it.experiment.runs.iter().any(|run| run.lost > 0)), count(&|it| it.is_race()));
+    let mut widths: Vec<u64> = comparisons.iter().map(|it| it.range_ms()).collect();
     widths.sort_unstable();
     let [median, widest] = [widths.len() / 2, widths.len() - 1].map(|rank| widths[rank] as f64 / 1e3);
-    format!("| {label} | {} | {outcomes} | {times} | {races} | {median:.1} s | {widest:.1} s |", comparisons.len())
+    format!(
+        "| {label} | {} | {outcomes} | {times} | {reads} | {losses} | {races} | {median:.1} s | {widest:.1} s |",
+        comparisons.len()
+    )
 }
 
 /// `HALAB_EXPERIMENTS` selects experiments by parts of their names.
@@ -61,21 +64,59 @@ fn only_the_known_differences_remain() {
             products.map(|own| result_row(&own[0].experiment.product, own)).chain([result_row("all", &all)]).collect();
         let table = rows.join("\n");
         println!(
-            "\n| product | experiments | same outcome | same times | races | median range | widest range |\n{table}"
+            "\n| product | experiments | same outcome | same times | same read times | lost writes | races | median range | widest range |\n{table}"
         );
         assert!(!filter.is_empty() || manual.contains(&table), "update the results in docs/experiments.md");
     }
-    let changed = all.iter().filter(|it| it.difference() != known_difference(&manual, &it.experiment.name));
+    let known = known_differences(&manual);
+    let changed = all.iter().filter(|it| !is_as_listed(&known, it));
     let changed: Vec<_> = changed.map(|comparison| &comparison.experiment.name).collect();
-    assert!(changed.is_empty(), "docs/experiments.md lists other differences for {changed:?}");
+    assert!(changed.is_empty(), "docs/experiments.md lists other differences or lower bounds for {changed:?}");
+}
+
+#[test]
+fn a_known_difference_fails_when_it_exceeds_its_bound() {
+    let mut experiment = experiments().into_iter().find(|it| it.name == "etcd/1-01").unwrap();
+    let is_allowed = |comparison: &Comparison<'_>, cells: &str| {
+        is_as_listed(&known_differences(&format!("| `etcd/1-01` | {cells} |")), comparison)
+    };
+    assert!(!is_allowed(&Comparison::of(&experiment, false), "time | 70 s"), "it agrees");
+
+    experiment.runs[0].requests.gap_ms += 60_000;
+    let slower = Comparison::of(&experiment, false);
+    assert!(is_allowed(&slower, "time | 70 s"));
+    assert!(!is_allowed(&slower, "time | 50 s"));
+    assert!(!is_allowed(&slower, "reads | 70 s"));
+
+    experiment.runs[0].lost = 1;
+    let lossy = Comparison::of(&experiment, false);
+    let outcomes = Vec::from_iter(lossy.lab_outcomes()).join("`, `");
+    assert!(is_allowed(&lossy, &format!("outcome | 70 s, `{outcomes}`")));
+    assert!(!is_allowed(&lossy, &format!("outcome | 50 s, `{outcomes}`")));
+    assert!(!is_allowed(&lossy, "outcome | 70 s, `[E] down`"));
+}
+
+#[test]
+fn every_data_store_has_six_experiments_that_read_and_can_lose_writes() {
+    let mut all = experiments();
+    all.retain(|experiment| {
+        let mut events = experiment.events.iter().map(|(_, line)| line);
+        experiment.runs.iter().all(|run| run.reads.is_some())
+            && events.any(|line| line.starts_with("cut A"))
+            && events.any(|line| line == "kill A" || line == "process_crash A")
+    });
+    for product in ["etcd", "mongodb", "mysql-group-replication", "patroni", "redis-sentinel", "zookeeper"] {
+        assert!(all.iter().filter(|it| it.product == product).count() >= 6, "{product}");
+    }
 }
 
 /// A setting is compared if the lab agrees with the real program under at least two of its values.
 #[test]
 fn the_tables_list_the_settings_that_were_compared() {
     let manual = manual();
+    let differing: BTreeSet<_> = known_differences(&manual).into_iter().flat_map(|row| row.experiments).collect();
     let mut values: BTreeMap<(&str, &str), BTreeSet<String>> = BTreeMap::new();
-    for experiment in experiments().iter().filter(|experiment| known_difference(&manual, &experiment.name).is_none()) {
+    for experiment in experiments().iter().filter(|experiment| !differing.contains(experiment.name.as_str())) {
         let scenario = experiment.scenario().unwrap();
         let table = tables_of(&scenario).into_iter().find(|table| table.name == experiment.product).unwrap();
         for reading in table.read(&to_value(&scenario)).into_iter().filter(|reading| reading.is_active) {

@@ -36,14 +36,26 @@ pub struct Client {
     pub last_ms: u64,
     pub is_poisson: bool,
     reads: bool,
+    /// Whether a second client reads, at the same interval.
+    #[serde(default)]
+    pub has_reader: bool,
 }
 
-/// What the client saw in one run.
+/// What the clients saw in one run.
 #[derive(Deserialize)]
 pub struct Observed {
     pub primaries: Vec<usize>,
-    pub resumes: bool,
     pub lost: usize,
+    /// A data store's writes, or a load balancer's requests.
+    #[serde(flatten)]
+    pub requests: Requests,
+    pub reads: Option<Requests>,
+}
+
+/// The results of one client's requests.
+#[derive(Clone, Copy, Deserialize)]
+pub struct Requests {
+    pub resumes: bool,
     pub gap_ms: u64,
     pub failed: u64,
     pub sent: u64,
@@ -83,7 +95,8 @@ impl Experiment {
         let clients = &mut scenario.clients;
         (clients.sites, clients.attempts, clients.timeout_us) = (1, 1, 1_000 * timeout_ms);
         clients.read_permille = if reads { 1_000 } else { 0 };
-        clients.mean_gap_us = is_poisson.then_some(1_000 * every_ms);
+        // Probes don't count as replication lag, so Patroni's lag limit needs users who write at the same rate.
+        clients.mean_gap_us = (is_poisson || self.product == "patroni").then_some(1_000 * every_ms);
         clients.canary_us = (!is_poisson).then_some(1_000 * every_ms);
         // A namespace doesn't boot, and the app servers do no work.
         scenario.machines.boot_us = 0;

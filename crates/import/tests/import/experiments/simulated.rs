@@ -1,6 +1,7 @@
 //! Runs an experiment in the lab, and observes it as `tools/fidelity/generated/observe.py` does.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 use ha_lab_engine::scenario::{Action, Run, Scenario, read_event};
 use ha_lab_sim::{Event, MachineId, SimTime, Sink};
@@ -9,7 +10,7 @@ use ha_lab_systems::ha::message::{Kind, OpKind, Pos};
 use ha_lab_systems::ha::note::{Note, Outcome};
 use ha_lab_systems::ha::{Ha, Node};
 
-use super::recorded::{Experiment, Observed, real_position};
+use super::recorded::{Experiment, Observed, Requests, real_position};
 
 /// An experiment that is ready to run.
 pub struct Simulation<'a> {
@@ -21,8 +22,12 @@ pub struct Simulation<'a> {
 #[derive(Default)]
 struct Log {
     nodes: Vec<MachineId>,
+    /// Whether probes, and not users, play the part of the real client.
+    observes_probes: bool,
     /// When each request was sent, in milliseconds.
     sent: BTreeMap<u32, u64>,
+    /// The same for the read probes, which play the part of the reader.
+    reads: BTreeMap<u32, u64>,
     /// When each successful request ended, and its position in the log.
     done: BTreeMap<u32, (u64, Pos)>,
     servers: BTreeMap<u32, MachineId>,
@@ -40,8 +45,12 @@ impl Sink<Ha> for Log {
         }
         let Event::Note { machine, note, .. } = event else { return };
         match *note {
+            Note::Issued { id, .. } | Note::Finished { id, .. } if id.canary != self.observes_probes => {}
             Note::Issued { id, kind, .. } if !id.canary || kind == OpKind::Write => {
                 self.sent.insert(id.ordinal, at.us() / 1_000);
+            }
+            Note::Issued { id, .. } => {
+                self.reads.insert(id.ordinal, at.us() / 1_000);
             }
             Note::Finished { id, outcome: Outcome::Done, version, .. } => {
                 self.done.insert(id.ordinal, (at.us() / 1_000, version));
@@ -57,6 +66,21 @@ impl Sink<Ha> for Log {
 }
 
 impl Log {
+    /// Returns the results of the requests in `sent` that were sent during `run_ms`.
+    fn results(&self, sent: &BTreeMap<u32, u64>, run_ms: Range<u64>, last_ms: u64) -> Requests {
+        let sent: Vec<_> = sent.iter().filter(|(_, ms)| run_ms.contains(ms)).collect();
+        let done: Vec<_> = sent.iter().filter_map(|(number, ms)| Some((**ms, self.done.get(number)?.0))).collect();
+        let mut times: Vec<_> =
+            done.iter().map(|(_, ms)| run_ms.end.min(*ms)).chain([run_ms.start, run_ms.end]).collect();
+        times.sort_unstable();
+        Requests {
+            resumes: done.iter().any(|(sent_ms, _)| sent_ms + last_ms >= run_ms.end),
+            gap_ms: times.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap_or(0),
+            failed: (sent.len() - done.len()) as u64,
+            sent: sent.len() as u64,
+        }
+    }
+
     /// Returns the master that committed a request, or else the machine that served it.
     fn server(&self, number: u32) -> MachineId {
         *self.masters.get(&self.done[&number].1.epoch).unwrap_or(&self.servers[&number])
@@ -93,7 +117,7 @@ impl<'a> Simulation<'a> {
         let start_ms = 12_000 + seed * 7_417 % 12_000;
         let time = |ms: u64| SimTime::from_us(1_000 * (start_ms + ms));
         let mut run = Run::new(&self.scenario, seed);
-        let mut log = Log { nodes: run.layout().data.clone(), ..Log::default() };
+        let mut log = Log { nodes: run.layout().data.clone(), observes_probes: !client.is_poisson, ..Log::default() };
         let mut sink: &mut dyn Sink<Ha> = &mut log;
         run.start(&mut sink);
         for (at_ms, action) in &self.actions {
@@ -104,19 +128,16 @@ impl<'a> Simulation<'a> {
         run.run_until(time(until_ms + client.timeout_ms), &mut sink);
 
         let end_ms = start_ms + until_ms;
+        let [requests, reads] = [&log.sent, &log.reads].map(|sent| log.results(sent, start_ms..end_ms, client.last_ms));
         log.sent.retain(|_, sent_ms| (start_ms..end_ms).contains(sent_ms));
         log.done.retain(|number, _| log.sent.contains_key(number));
         let last: Vec<_> = log.done.keys().filter(|number| log.sent[number] + client.last_ms >= end_ms).collect();
         let epoch = last.last().filter(|_| run.shape().stores_data).map(|number| log.done[number].1.epoch);
-        let mut times: Vec<_> = log.done.values().map(|(ms, _)| end_ms.min(*ms)).chain([start_ms, end_ms]).collect();
-        times.sort_unstable();
         Observed {
             primaries: self.primaries(&run, last.iter().map(|number| log.server(**number))),
-            resumes: !last.is_empty(),
             lost: epoch.map_or(0, |epoch| log.done.values().filter(|(_, write)| !log.contains(epoch, *write)).count()),
-            gap_ms: times.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap_or(0),
-            failed: (log.sent.len() - log.done.len()) as u64,
-            sent: log.sent.len() as u64,
+            requests,
+            reads: client.has_reader.then_some(reads),
         }
     }
 
