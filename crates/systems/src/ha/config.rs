@@ -105,7 +105,14 @@ impl Config {
             Decision::Sentinels(sentinels) => sentinels.min_replicas,
             _ => None,
         };
-        from_sentinels.or(self.nodes.min_replicas)
+        let mut min = from_sentinels.or(self.nodes.min_replicas)?;
+        // A Redis master disconnects a replica after `repl-timeout`, and then no longer counts it (`replicationCron`).
+        if let SilenceLimit::Missed { heartbeats } = self.nodes.detection.limit
+            && self.runs(Program::Redis)
+        {
+            min.max_lag_us = min.max_lag_us.min(u64::from(heartbeats) * self.nodes.detection.heartbeat_us);
+        }
+        Some(min)
     }
 
     /// Returns the options of the agent beside each database, if there is one.
