@@ -218,6 +218,7 @@ pub fn timer_among(lang: Lang, timer: Timer, names: &Names) -> String {
         }
         Timer::Passed => words!(lang, "timeout of the oldest forwarded write", "最早转发的写请求超时").into(),
         Timer::Shutdown => words!(lang, "shutdown timeout", "停止超时").into(),
+        Timer::PrimaryCatchUp => words!(lang, "end of the catch-up phase", "追赶阶段结束").into(),
         Timer::Agent => words!(lang, "end of the agent's wait", "守护进程等待结束").into(),
         Timer::DatabaseStart => words!(lang, "end of database startup", "数据库启动完成").into(),
         Timer::Vrrp(timer) => tiers::vrrp_timer(lang, timer).into(),

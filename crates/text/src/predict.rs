@@ -141,6 +141,9 @@ pub fn part(lang: Lang, part: &Part) -> String {
             words!(lang, "until a majority has timed out and an election succeeds", "直到多数派都已超时且选举成功")
                 .into()
         }
+        Term::MarkedDown => {
+            words!(lang, "until the members mark the old leader as down", "直到各成员把旧领导者标记为宕机").into()
+        }
         Term::NextCampaign => words!(lang, "until the next election attempt", "直到下一次发起选举").into(),
         Term::Trips { count, one_way_us } => {
             let each = duration(lang, one_way_us);

@@ -412,6 +412,7 @@ const TIMERS: [Timer; 36] = [
     Timer::Shutdown,
     Timer::DatabaseStart,
     Timer::Agent,
+    Timer::PrimaryCatchUp,
     Timer::Session(3),
 ];
 

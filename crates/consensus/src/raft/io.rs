@@ -50,6 +50,9 @@ pub enum Input<C: Command> {
     TakeOffice,
     /// Campaign now, without waiting for the timer.
     Campaign,
+    /// Step down, because the embedder's own failure detector no longer sees a majority.
+    #[doc(hidden)]
+    QuorumLost,
     /// Compact the log up to `index`, given the state after that entry (§5.1).
     Compact {
         /// The last entry in the state. It must be committed.

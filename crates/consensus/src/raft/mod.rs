@@ -154,6 +154,7 @@ impl<C: Command> Raft<C> {
             Input::TakeOffice => self.bootstrap_as_leader(out),
             Input::Campaign => self.campaign(RoleChangeReason::Told, out),
             Input::Compact { index, state } => self.compact(index, state, out),
+            Input::QuorumLost => self.become_follower(self.term, None, RoleChangeReason::NoQuorum, out),
         }
         self.persist_term(out);
     }

@@ -117,6 +117,7 @@ impl Scenario {
             ("mha", Decider::Majority) if !is_sync => Program::Mha,
             ("mysql-group-replication", Decider::Majority) if is_sync => Program::GroupReplication,
             ("redis-sentinel", Decider::Sentinels) => Program::Redis,
+            ("mongodb", Decider::Members) => Program::MongoDb,
             ("zookeeper", Decider::Members) => Program::ZooKeeper,
             _ => return None,
         })

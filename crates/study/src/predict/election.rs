@@ -5,6 +5,10 @@
 
 use ha_lab_engine::scenario::{Cluster, Etcd, Manager, ReadLevel, Scenario, Timing, Wire, Zookeeper};
 use ha_lab_sim::{Micros, limits};
+use ha_lab_systems::ha::manager::member::mongodb_heartbeats::{
+    HEARTBEAT_TIMEOUT_US, catch_up_us, sync_source_timeout_us,
+};
+use ha_lab_systems::ha::program::Program;
 use ha_lab_theory::models::Succession;
 
 use super::failover::{ClientPath, Latencies, probe_latency_us, write};
@@ -40,7 +44,10 @@ pub(super) fn ensemble(scenario: &Scenario, cluster: &Cluster, rates: Rates) -> 
     let members = u32::from(cluster.members.max(1));
     let traffic = client_traffic(scenario, cluster, &times);
     let election_with = |waiting: u32| {
-        election(&cluster.manager, (members, waiting), &times, traffic, scenario.network.connection_timeout_us)
+        let mut election =
+            election(&cluster.manager, (members, waiting), &times, traffic, scenario.network.connection_timeout_us);
+        election.promote.parts.extend(mongodb_wait(scenario, cluster, waiting));
+        election
     };
     let all_up = election_with(u32::from(cluster.data_members()).saturating_sub(1));
     let elapsed_us = all_up.total_us();
@@ -69,6 +76,34 @@ pub(super) fn ensemble(scenario: &Scenario, cluster: &Cluster, rates: Rates) -> 
         outages_per_hour,
         manager: None,
     }
+}
+
+/// Returns MongoDB's wait for a silent primary, averaged over the first election timeout and the heartbeats' phases.
+fn mongodb_wait(scenario: &Scenario, cluster: &Cluster, waiting: u32) -> Option<Part> {
+    const POINTS: u32 = 20;
+    let Manager::Etcd(Etcd { timing: Timing::Continuous(timing), .. }) = &cluster.manager else { return None };
+    if cluster.members < 3 || !scenario.config(scenario.seed).runs(Program::MongoDb) {
+        return None;
+    }
+    let (lo_us, hi_us, interval_us) = (timing.election_lo_us, timing.election_hi_us, timing.heartbeat_us);
+    let needs_arbiter = cluster.data_members() <= cluster.members / 2 + 1;
+    let replicates_us = if cluster.acknowledge_early { 0 } else { sync_source_timeout_us(lo_us) };
+    let quantiles = || (0..POINTS).map(|point| (f64::from(point) + 0.5) / f64::from(POINTS));
+    let phases_us = || quantiles().map(|quantile| (quantile * interval_us as f64) as Micros);
+    let mut total_us = 0;
+    for quantile in quantiles() {
+        let offset = 1.0 - libm::pow(quantile, 1.0 / f64::from(waiting.max(1)));
+        let first_us = lo_us + (offset * hi_us.saturating_sub(lo_us) as f64) as Micros;
+        for arbiter_us in phases_us() {
+            let votes_us = if needs_arbiter { HEARTBEAT_TIMEOUT_US + arbiter_us } else { 0 };
+            let retries_us = votes_us.saturating_sub(first_us).next_multiple_of(lo_us.midpoint(hi_us).max(1));
+            let silences_us = phases_us().map(|phase_us| (first_us + retries_us).saturating_sub(phase_us));
+            let fetch_us = replicates_us.saturating_sub(first_us + retries_us).next_multiple_of(interval_us.max(1));
+            total_us +=
+                silences_us.map(|us| retries_us + catch_up_us(us, interval_us, lo_us).max(fetch_us)).sum::<Micros>();
+        }
+    }
+    Some(Part { term: Term::MarkedDown, us: total_us as f64 / f64::from(POINTS.pow(3)) })
 }
 
 /// When clients that use discovery last return to the dead leader, counted from its failure; 0 if they never do.

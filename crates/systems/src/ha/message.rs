@@ -384,6 +384,9 @@ pub enum Timer {
     /// A wait of Patroni's agent ends.
     #[doc(hidden)]
     Agent,
+    /// MongoDB: a new primary stops waiting for silent members.
+    #[doc(hidden)]
+    PrimaryCatchUp,
 }
 
 /// An operator command, or a fault injected inside a process.
@@ -497,6 +500,7 @@ impl StableHash for Timer {
             Self::Shutdown => (60, 0),
             Self::DatabaseStart => (61, 0),
             Self::Agent => (62, 0),
+            Self::PrimaryCatchUp => (69, 0),
             Self::Vrrp(timer) => (70, timer as u64),
             Self::ReadOnly => (71, 0),
         };

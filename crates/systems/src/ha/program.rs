@@ -15,6 +15,8 @@ pub enum Program {
     Mha,
     Redis,
     ZooKeeper,
+    #[doc(hidden)]
+    MongoDb,
 }
 
 /// Why a program's own rules keep a node from becoming master.

@@ -11,12 +11,14 @@ mod monitors;
 mod patroni;
 mod patroni_modes;
 mod shutdown;
+mod zookeeper;
 
 use ha_lab_engine::scenario::timings::{set, timings};
 use ha_lab_engine::scenario::{Run, parse, to_text};
 use ha_lab_sim::{Event, SimTime, Sink};
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::message::OpKind;
+use ha_lab_systems::ha::note::{self, Note};
 use ha_lab_systems::measure::{Metrics, MetricsRecorder};
 use serde_json::{Value, json};
 
@@ -129,6 +131,16 @@ impl Outcome {
     /// Returns the time of the first matching note.
     fn first(&self, is_wanted: impl Fn(&Note) -> bool) -> Option<f64> {
         self.notes.iter().find(|(.., note)| is_wanted(note)).map(|(at, ..)| *at)
+    }
+
+    /// Returns the times at which reads succeeded, or at which they failed.
+    fn reads(&self, succeeded: bool) -> impl Iterator<Item = f64> {
+        self.notes.iter().filter_map(move |(at, _, note)| match *note {
+            Note::Finished { kind: OpKind::Read, outcome, .. } if (outcome == note::Outcome::Done) == succeeded => {
+                Some(*at)
+            }
+            _ => None,
+        })
     }
 
     /// Returns the time and node of each promotion after the start.

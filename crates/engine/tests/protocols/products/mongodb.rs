@@ -1,6 +1,68 @@
-//! MongoDB's arbiters and write concern.
+//! MongoDB's arbiters, read and write concerns, and failure detection.
 
-use super::database;
+use ha_lab_systems::ha::note::Note;
+
+use super::{Outcome, database};
+
+/// Returns the seconds from the election until the new primary serves.
+fn catch_up_s(run: &Outcome) -> f64 {
+    run.promotions().last().unwrap().0 - run.first(|note| matches!(note, Note::Decided { .. })).unwrap()
+}
+
+#[test]
+fn reads_succeed_while_majority_writes_time_out() {
+    let setup = database("mongodb, arbiters: 1, w: majority", "10s: kill -9 B");
+    let without_probes = setup.clone().set("clients.canary_us", ());
+    for setup in [setup.clone().set("clients.read_permille", 1_000), setup, without_probes] {
+        for run in setup.runs(60) {
+            let reads = run.metrics().reads;
+            assert!(reads.served > 0 && reads.failed == 0, "{reads:?}");
+        }
+    }
+}
+
+#[test]
+fn a_primary_without_a_majority_serves_reads_for_one_election_timeout() {
+    for (w, at) in [("majority", 10.0), ("1", 10.0), ("majority", 13.0)] {
+        for run in database(&format!("mongodb, w: {w}"), &format!("{at}s: kill -9 B C")).runs(40) {
+            let stepped_down = run.first(|note| matches!(note, Note::SteppedDown { .. })).unwrap();
+            for end in [stepped_down, run.reads(true).last().unwrap()] {
+                assert!((9.5..10.1).contains(&(end - at)), "w: {w}, from {at} s to {end} s");
+            }
+            assert!(run.reads(false).next().unwrap() >= stepped_down);
+        }
+    }
+}
+
+#[test]
+fn the_catch_up_phase_waits_only_for_silent_members() {
+    let settings = "mongodb, electionTimeoutMillis: 3000, heartbeatIntervalMillis: 500";
+    for (event, seconds) in [("kill A", 3.0), ("freeze A", 3.0), ("kill -9 A", 0.0), ("switchover", 0.0)] {
+        for run in database(settings, &format!("10s: {event}")).runs(30) {
+            assert!((catch_up_s(&run) - seconds).abs() < 0.1, "{event}: {} s", catch_up_s(&run));
+        }
+    }
+}
+
+#[test]
+fn an_arbiter_votes_only_after_its_heartbeat_to_the_primary_has_failed() {
+    let settings = "mongodb, arbiters: 1, electionTimeoutMillis: 3000, heartbeatIntervalMillis: 500";
+    for (event, seconds) in [("kill A", 20.0..24.0), ("kill -9 A", 12.5..14.0)] {
+        for run in database(settings, &format!("10s: {event}")).runs(30) {
+            let elected = run.first(|note| matches!(note, Note::Decided { .. })).unwrap();
+            assert!(seconds.contains(&elected), "{event}: {elected} s");
+        }
+    }
+}
+
+#[test]
+fn majority_writes_wait_until_a_secondary_leaves_its_silent_sync_source() {
+    for (event, seconds) in [("kill A", 16.5..23.0), ("kill -9 A", 9.5..12.5), ("switchover", 0.0..1.0)] {
+        for run in database("mongodb", &format!("10s: {event}")).runs(60) {
+            assert!(seconds.contains(&run.downtime()), "{event}: {} s", run.downtime());
+        }
+    }
+}
 
 #[test]
 fn an_arbiter_votes_but_confirms_no_write() {

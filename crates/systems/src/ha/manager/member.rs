@@ -24,6 +24,8 @@
 mod checks;
 mod forwarding;
 mod mongodb;
+#[doc(hidden)]
+pub mod mongodb_heartbeats;
 mod peers;
 mod raft;
 mod registry;
@@ -40,6 +42,7 @@ use std::rc::Rc;
 use forwarding::ForwardedWrite;
 use ha_lab_sim::{Input, LocalTime, MachineId, Outbox, Ticket};
 use litemap::LiteMap;
+use mongodb_heartbeats::Heartbeats;
 use raft::RaftCore;
 use registry::RegistryServer;
 use session::Session;
@@ -97,6 +100,8 @@ pub struct Member {
     sessions: LiteMap<MachineId, Session>,
     /// In a cluster's manager: the state of the workers and balancers that this member serves.
     registry_server: RegistryServer,
+    /// MongoDB: the liveness of the other members.
+    heartbeats: Heartbeats,
 }
 
 /// The protocol.
@@ -176,6 +181,7 @@ impl Member {
             admission: None,
             sessions: LiteMap::new(),
             registry_server: RegistryServer::default(),
+            heartbeats: Heartbeats::default(),
             config,
         }
     }
@@ -199,6 +205,9 @@ impl Member {
         match input {
             _ if self.is_jvm_exiting(&input, out) => {}
             Input::Start => self.start(now, first, out),
+            Input::Message { from, body: Message::Raft(body), .. } if self.is_mongodb() && !self.outside => {
+                self.step_replica_set(now, super::raft::Input::Message { from, body }, out);
+            }
             // This is the most frequent input, so avoid moving it around.
             Input::Message { from, body: Message::Raft(body), .. } if !self.outside => {
                 self.step_raft(now, super::raft::Input::Message { from, body }, None, out);
@@ -211,12 +220,14 @@ impl Member {
             }
             _ if self.outside => {}
             Input::Timer(Timer::Registry(timer)) => self.registry_timer(now, timer, out),
+            Input::Timer(Timer::PrimaryCatchUp) => self.continue_catch_up(now, out),
             Input::Timer(Timer::Passed) => self.expire_forwarded(now, out),
             Input::Timer(Timer::Session(client)) => {
                 self.session_opened(now, MachineId::from_index(client.into()), out);
             }
             input => {
-                if let Input::Closed { peer, .. } = input {
+                if let Input::Closed { peer, reason } = input {
+                    self.member_closed(now, peer, reason, out);
                     self.client_closed(peer);
                     self.sessions.remove(&peer);
                 }
@@ -232,8 +243,10 @@ impl Member {
                 if let Input::Closed { peer, .. } = input {
                     core.peers.closed(*peer);
                 }
-                if let Some(input) = core.input(input) {
-                    self.step_raft(now, input, None, out);
+                match core.input(input) {
+                    Some(input) if self.is_mongodb() => self.step_replica_set(now, input, out),
+                    Some(input) => self.step_raft(now, input, None, out),
+                    None => {}
                 }
             }
             Core::Zab(_) => {
@@ -416,7 +429,7 @@ impl Member {
             GrayFailure::Fails => return self.answer(request, Answer::Failed, out),
             GrayFailure::None => {}
         }
-        if self.outside || self.config.cluster().is_some() {
+        if self.outside || self.config.cluster().is_some() || self.is_catching_up() {
             // A cluster's data is on its workers.
             self.answer(request, Answer::NotMaster(None), out);
         } else if self.state.poisoned {
@@ -442,7 +455,7 @@ impl Member {
         if self.reads_uncommitted(request, out) {
             return;
         }
-        if self.options().reads == Reads::Local {
+        if self.options().reads == Reads::Local && !self.awaits_validation(request.from) {
             return if self.may_read() {
                 self.answer(request, Answer::Done(self.state.version(request.key)), out);
             } else {
@@ -466,6 +479,7 @@ impl Member {
         let Some(at) = self.reads.iter().position(|(waiting, _)| *waiting == number) else { return };
         let Some((_, request)) = self.reads.remove(at) else { return };
         let answer = if ready && !self.state.poisoned {
+            self.session_validated(request.from);
             Answer::Done(self.state.version(request.key))
         } else if ready {
             Answer::Failed
@@ -558,6 +572,7 @@ impl Member {
     fn stop_leading(&mut self, reason: StepDown, out: &mut Outbox<Ha>) -> bool {
         let Some(leadership) = self.leadership.take() else { return false };
         self.pending_change = None;
+        self.end_catch_up(out);
         if leadership.serves {
             out.note(Note::SteppedDown { epoch: leadership.epoch, why: reason });
         }

@@ -364,6 +364,7 @@ impl DataNode {
             | Timer::Shutdown
             | Timer::DatabaseStart
             | Timer::Agent
+            | Timer::PrimaryCatchUp
             | Timer::Vrrp(_)
             | Timer::ReadOnly
             | Timer::Session(_)

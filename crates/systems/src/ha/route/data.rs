@@ -8,8 +8,10 @@ use litemap::LiteMap;
 use super::Routing;
 use super::nearby::Nearby;
 use crate::ha::config::{Config, Dns, Router, SystemKind};
+use crate::ha::manager::Reads;
 use crate::ha::message::{Message, Op, OpKind, RequestId, Timer};
 use crate::ha::note::Note;
+use crate::ha::program::Program;
 use crate::ha::system::Ha;
 
 /// What a client group, app server or cache node knows about where the master is.
@@ -186,6 +188,16 @@ impl DataRoute {
         matches!(self.config.system, SystemKind::Ensemble(_))
     }
 
+    /// Whether the product's client stays with a member whose writes wait for a majority, so that reads still succeed.
+    fn stays_for_reads(&self) -> bool {
+        (self.config.runs(Program::MongoDb) || self.config.runs(Program::ZooKeeper))
+            && self.config.ensemble().is_some_and(|ensemble| ensemble.reads == Reads::Local)
+    }
+
+    fn is_mongodb_driver(&self) -> bool {
+        self.config.runs(Program::MongoDb) && self.config.router == Router::Discovery
+    }
+
     /// Avoids a member of an ensemble that doesn't respond. Its followers keep redirecting to it until their election
     /// timeouts, and twice the caller's timeout covers most of those.
     fn avoid_member(&mut self, now: LocalTime, node: MachineId, silent: bool) {
@@ -250,7 +262,10 @@ impl Routing for DataRoute {
             Input::Timer(Timer::Ttl) => self.expire(out),
             Input::Message { from, body: Message::Announce { asked }, .. } => self.announced(from, asked, out),
             Input::Message { body: Message::DnsAnswer { node, epoch }, .. } => return self.resolved(node, epoch, out),
-            Input::Message { from, body: Message::CheckReply { well: true, .. }, .. } => {
+            Input::Message { from, body: Message::CheckReply { well: true, master, epoch, .. }, .. } => {
+                if master && epoch >= self.newest_epoch && self.is_mongodb_driver() && self.leads_to(from) {
+                    self.set_route(from, epoch, out);
+                }
                 self.nearby.iter_mut().for_each(|nearby| nearby.passed_check(from));
             }
             _ => {}
@@ -298,6 +313,14 @@ impl Routing for DataRoute {
     fn timed_out(&mut self, now: LocalTime, server: MachineId, op: Op, is_silent: bool, out: &mut Outbox<Ha>) {
         if is_silent {
             self.leave_out(server);
+        }
+        if op.kind != OpKind::Read && self.stays_for_reads() && !is_silent {
+            return;
+        }
+        if op.kind != OpKind::Read && self.is_mongodb_driver() {
+            // The primary may be silent only because nobody reads. If so, its reply to `hello` restores the route.
+            out.datagram(server, Message::Check { round: 0, deep: false });
+            return self.reroute(server, None, out);
         }
         // Such a read says nothing about where writes should go.
         let is_ignored = self.targets_ensemble() && self.config.clients.reads_anywhere && op.kind == OpKind::Read;

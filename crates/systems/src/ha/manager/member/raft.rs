@@ -210,6 +210,7 @@ impl Member {
         }
         if let Some(Leadership { epoch, base, serves: false, .. }) = self.leadership
             && self.acknowledges_early()
+            && !self.is_catching_up()
         {
             self.start_serving(now, epoch, base, out);
         }
@@ -241,6 +242,8 @@ impl Member {
         match effect {
             Effect::Send(to, message) => self.send_raft(now, to, message, out),
             Effect::SetTimer(timer, lo, hi) => {
+                let lease_us = self.arbiter_lease_us().filter(|_| timer == RaftTimer::Lease);
+                let (lo, hi) = lease_us.map_or((lo, hi), |us| (us, us));
                 let Core::Raft(core) = &mut self.core else { return };
                 core.set_timer(now, self.config.seed, timer, (lo, hi), out);
             }
@@ -330,6 +333,7 @@ impl Member {
         // Committing the first entry of its own term commits everything that the leader inherited (Ongaro §3.6.2).
         if let Some(Leadership { epoch, base, serves: false, .. }) = self.leadership
             && epoch == pos.epoch
+            && !self.is_catching_up()
         {
             self.start_serving(now, epoch, base, out);
         }
@@ -383,6 +387,9 @@ impl Member {
                 let needed = self.quorum();
                 if before.stage != Stage::Follower {
                     out.note(Note::Decided { epoch: term, votes: needed, needed, logs_read: needed });
+                    if self.is_mongodb() {
+                        self.begin_catch_up(now);
+                    }
                 }
                 out.note(Note::Raft(note));
             }

@@ -7,6 +7,7 @@ use ha_lab_sim::{LocalTime, MachineId, Outbox};
 
 use super::{ClientRequest, Core, Member};
 use crate::ha::message::{Answer, Op, RequestId, Timer};
+use crate::ha::program::Program;
 use crate::ha::system::Ha;
 
 /// A request's ID, attempt number and operation.
@@ -19,6 +20,8 @@ pub(super) enum Session {
     Opening(Vec<QueuedRequest>),
     /// The session is open.
     Open,
+    /// The session is open, and the leader has confirmed it.
+    Validated,
 }
 
 impl Member {
@@ -29,7 +32,7 @@ impl Member {
             return false;
         }
         match self.sessions.get_mut(&from) {
-            Some(Session::Open) => return false,
+            Some(Session::Open | Session::Validated) => return false,
             Some(Session::Opening(waiting)) => waiting.push(request),
             None => {
                 self.sessions.insert(from, Session::Opening(vec![request]));
@@ -45,6 +48,20 @@ impl Member {
             for (id, attempt, op) in waiting {
                 self.request(now, client, id, attempt, op, out);
             }
+        }
+    }
+
+    /// Whether a local read has to wait for the leader, which a follower asks about each new client
+    /// (`Learner.validateSession`). A `sync` takes the same round trip.
+    pub(super) fn awaits_validation(&self, client: MachineId) -> bool {
+        self.config.runs(Program::ZooKeeper)
+            && self.leadership.is_none()
+            && self.sessions.get(&client) == Some(&Session::Open)
+    }
+
+    pub(super) fn session_validated(&mut self, client: MachineId) {
+        if let Some(session @ Session::Open) = self.sessions.get_mut(&client) {
+            *session = Session::Validated;
         }
     }
 
