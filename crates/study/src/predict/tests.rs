@@ -201,3 +201,14 @@ fn a_pool_needs_more_workers_under_a_rate_limit() {
     assert!(matches!(Prediction::of(&scenario, Rates::NEVER).model, Model::KOfN { nodes: 4, needed: 3 }));
     assert_eq!(crate::projection::shape(&scenario).needed, 3);
 }
+
+#[test]
+fn a_mongodb_failover_includes_its_waits_for_a_silent_primary() {
+    for settings in ["w: majority", "w: 1", "arbiters: 1", "w: 1, electionTimeoutMillis: 5000"] {
+        let scenario = ha_lab_engine::scenario::read(&format!("database: {{product: mongodb, {settings}}}")).unwrap();
+        let runs = crate::failover::measure_all(&scenario, 1..61, 1);
+        let mean_us = runs.iter().map(|run| run.outage_us.unwrap() as f64).sum::<f64>() / runs.len() as f64;
+        let predicted_us = Prediction::of(&scenario, Rates::NEVER).failover_us().unwrap();
+        assert!((predicted_us / mean_us - 1.0).abs() < 0.15, "{settings}: {predicted_us} and {mean_us}");
+    }
+}
