@@ -11,6 +11,7 @@ use super::App;
 use super::startup::{Restored, Start};
 use crate::browser::{self, Storage};
 use crate::core::Lab;
+use crate::features::LESSON_KEYS;
 
 // The storage keys.
 const SESSION: &str = "session";
@@ -18,6 +19,8 @@ const SUSPENDED: &str = "left";
 const BEFORE_LESSON: &str = "before-lesson";
 const PACE: &str = "pace";
 const VIEW_STATE: &str = "shown";
+/// Present if the session's system has been offered to Your systems. Earlier releases don't write it.
+const LISTED: &str = "session-listed";
 /// The user's choice after a panic: `1` to go back to just before it, `0` to start over.
 const AFTER_PANIC: &str = "resume";
 
@@ -82,6 +85,7 @@ impl SavedSession {
         let Pace { playing, speed_permille, slow_at_faults, .. } = *lab.pace();
         let values = [
             (SESSION, lab.session().to_json()),
+            (LISTED, "1".to_owned()),
             (PACE, format!("{} {speed_permille} {}", u8::from(playing), u8::from(slow_at_faults))),
             (SUSPENDED, lab.suspended().map_or_else(String::new, Session::to_json)),
             (BEFORE_LESSON, lab.before_lesson().map_or_else(String::new, Session::to_json)),
@@ -156,6 +160,14 @@ fn stored(key: &str) -> Option<Session> {
 pub fn restore_replaced(lab: &mut Lab, is_from_link: bool) {
     if lab.is_embedded() {
         return;
+    }
+    if Storage::Tab.get(LISTED).is_none() {
+        // During a lesson or an excursion, the session is not the user's own.
+        let is_lesson = LESSON_KEYS.iter().any(|key| Storage::Tab.get(key).is_some());
+        let own = [BEFORE_LESSON, SUSPENDED].into_iter().chain((!is_lesson).then_some(SESSION)).find_map(stored);
+        if let Some(session) = own {
+            lab.restored_unlisted(session);
+        }
     }
     if is_from_link {
         if let Some(previous) = [BEFORE_LESSON, SUSPENDED, SESSION].into_iter().find_map(stored) {

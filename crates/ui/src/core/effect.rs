@@ -148,6 +148,8 @@ pub enum Event {
     RunReplaced,
     /// The user has built, imported or changed the lab's system. Holds its earlier scenario, unless the system is new.
     SystemChanged(Option<Box<Scenario>>),
+    /// The tab has a session from an earlier release, whose system may be missing from Your systems.
+    UnlistedSession(Box<ha_lab_engine::player::Session>),
     /// A machine got another name.
     Renamed,
     /// A comparison started, ended or got another second run.

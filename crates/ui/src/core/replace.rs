@@ -72,6 +72,11 @@ impl Lab {
         }
     }
 
+    /// Reports a session that an earlier release has saved.
+    pub fn restored_unlisted(&mut self, session: Session) {
+        self.events.push(Event::UnlistedSession(Box::new(session)));
+    }
+
     /// Runs a change that replaces the run with one that has other settings, and records it for undo.
     pub(super) fn change_settings(&mut self, change: impl FnOnce(&mut Self)) {
         let (scenario, is_excursion) = (Box::new(self.player.scenario().clone()), self.suspended.is_some());

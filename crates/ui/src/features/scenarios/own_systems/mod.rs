@@ -73,13 +73,16 @@ impl OwnSystems {
     pub fn on_event(&mut self, event: &Event, lab: &mut Lab) {
         match event {
             _ if lab.is_embedded() => {}
-            Event::SystemChanged(earlier) => self.save(lab, earlier.as_deref()),
+            Event::SystemChanged(earlier) => self.save(&lab.player().session(), earlier.as_deref()),
+            Event::UnlistedSession(session) => self.save(session, None),
             Event::Applying(effect) if matches!(**effect, Effect::Act(_) | Effect::Undo | Effect::Redo) => {
-                self.added_before = (!lab.env().is_lesson).then(|| added_nodes(lab));
+                self.added_before = (!lab.env().is_lesson).then(|| added_nodes(lab.player().actions()));
             }
             Event::RunReplaced => self.added_before = None,
-            Event::Applied if self.added_before.take().is_some_and(|before| before != added_nodes(lab)) => {
-                self.save(lab, None);
+            Event::Applied
+                if self.added_before.take().is_some_and(|before| before != added_nodes(lab.player().actions())) =>
+            {
+                self.save(&lab.player().session(), None);
             }
             Event::DialogChanged if lab.dialog() == Some(Dialog::Scenarios) => {
                 self.rows =
@@ -91,9 +94,9 @@ impl OwnSystems {
         }
     }
 
-    fn save(&mut self, lab: &Lab, earlier: Option<&Scenario>) {
-        let actions = vec![(SimTime::ZERO, Action::AddNode); added_nodes(lab)];
-        let session = Session { seed: lab.player().seed(), actions, ..Session::of(lab.player().scenario().clone()) };
+    fn save(&mut self, run: &Session, earlier: Option<&Scenario>) {
+        let actions = vec![(SimTime::ZERO, Action::AddNode); added_nodes(&run.actions)];
+        let session = Session { seed: run.seed, actions, ..Session::of(run.scenario.clone()) };
         if !is_builtin(&session) {
             let loss = self.store.add(System { session, changed_ms: browser::unix_ms() }, earlier);
             self.loss = loss.or(self.loss.take());
@@ -135,6 +138,6 @@ fn name(system: &System, lang: Lang) -> &str {
 }
 
 /// Returns how many nodes the user has added to the running system.
-fn added_nodes(lab: &Lab) -> usize {
-    lab.player().actions().iter().filter(|(_, action)| action.adds_node()).count()
+fn added_nodes(actions: &[(SimTime, Action)]) -> usize {
+    actions.iter().filter(|(_, action)| action.adds_node()).count()
 }

@@ -217,3 +217,17 @@ fn the_list_of_a_later_release_is_not_overwritten() {
     assert_eq!(Storage::Local.get(KEY).as_deref(), Some(later));
     assert_eq!(tab.lab.notice(), Some(Lang::En.own_systems().cannot_store));
 }
+
+#[test]
+fn a_system_from_an_earlier_release_is_listed_once() {
+    let scenario = read("title: Shop\napp: 4\ndatabase: 2").unwrap();
+    let is_listed = || Store::default().list().any(|(system, _)| system.session.scenario == scenario);
+    Storage::Local.set("session", &Session::of(scenario.clone()).to_json());
+    let mut page = crate::headless::Headless::open_simple("?lang=en");
+    assert!(is_listed());
+
+    Store::default().remove(&scenario);
+    page.wait_ms(3_000);
+    page.visit("?lang=en");
+    assert!(*page.lab().player().scenario() == scenario && !is_listed());
+}
