@@ -115,5 +115,9 @@ texts! {
     postmortem: "Postmortem", "故障复盘报告";
     save_postmortem: "Save as Markdown", "保存为 Markdown";
     next: "Next drill", "下一次演练";
+    play_again: "Play it again", "重新演练";
+    your_drills: "Your drills", "你的演练";
+    unfinished: "not finished", "未完成";
+    homework: "Homework", "作业";
     hand_in_of: "Hand-in", "作业";
 }

@@ -9,7 +9,7 @@ use ha_lab_text::Lang;
 use yew::{Html, html};
 
 use super::lobby::{field, link_field};
-use super::{Fields, Msg, button, chart, heading, lines, paragraph, row, section};
+use super::{Fields, HAND_IN, Msg, attempts, button, chart, heading, lines, paragraph, row, section};
 use crate::browser;
 use crate::core::{Effect, Lab, Link, request};
 
@@ -65,11 +65,21 @@ pub fn view(debrief: &Debrief, author: Option<&Student>, fields: &Fields, lab: &
         html! { <details><summary>{ w.read_draft }</summary><pre>{ markdown }</pre></details> },
         row("d-buttons", vec![button("drill-postmortem-save", "", w.save_postmortem).html(&link.effects, save)]),
     ];
-    // The next number has another cause, which a random one may not.
-    let next = Ticket::new(debrief.drill.ticket.number.wrapping_add(1), debrief.drill.ticket.level);
-    let next = button("drill-next", "primary", w.next).html(link, Msg::Open(Address::Drill(next)));
+    // The next number has another cause, which a random one may not. It is never that of homework.
+    let next =
+        Ticket::new(debrief.drill.ticket.number.wrapping_add(1) % attempts::FIRST_HOMEWORK, debrief.drill.ticket.level);
+    let is_homework = author.is_none() && attempts::is_homework(&debrief.drill.ticket);
+    let mut buttons = Vec::new();
+    if is_homework {
+        buttons.push(button("drill-to-hand-in", "primary", lang.homework().hand_in).html(link, Msg::ShowHandIn));
+    } else if author.is_none() {
+        buttons.push(button("drill-again", "", w.play_again).html(link, Msg::PlayAgain));
+    }
+    let next = button("drill-next", if is_homework { "" } else { "primary" }, w.next)
+        .html(link, Msg::Open(Address::Drill(next)));
+    buttons.push(next);
     let mut content = vec![
-        row("d-top", vec![heading(&title), next]),
+        row("d-top", vec![heading(&title), row("d-buttons", buttons)]),
         score(debrief, lang),
         story(debrief, lang),
         evidence(debrief, lang),
@@ -193,5 +203,5 @@ fn hand_in(debrief: &Debrief, fields: &Fields, lab: &Lab, link: &Link<Msg>) -> H
         content.push(row("d-buttons", vec![button("drill-hand-in-save", "primary", w.save).html(&link.effects, save)]));
         content.push(link_field("drill-hand-in", w.link, &Address::HandIn(Box::new(hand_in)), lab, link));
     }
-    section("drill-hand-in", w.hand_in, content)
+    html! { <div id={HAND_IN}>{ section(HAND_IN, w.hand_in, content) }</div> }
 }

@@ -1,12 +1,12 @@
 //! The screens before a drill: choosing one, a teacher's link, and the student number for an assignment.
 
-use ha_lab_drill::{Address, Error, LEVELS, Ticket, text};
+use ha_lab_drill::{Address, Attempt, Error, LEVELS, Ticket, text};
 use ha_lab_engine::lesson::{Student, limits};
 use ha_lab_text::Lang;
 use web_sys::HtmlInputElement;
 use yew::{FocusEvent, Html, InputEvent, KeyboardEvent, TargetCast as _, html};
 
-use super::{Fields, Msg, button, heading, paragraph, row, section};
+use super::{Fields, Msg, attempts, button, heading, paragraph, row, section};
 use crate::browser;
 use crate::core::{Effect, Lab, Link};
 use crate::widgets::button::Button;
@@ -41,6 +41,7 @@ pub fn view(fields: &Fields, lab: &Lab, link: &Link<Msg>) -> Html {
         paragraph("d-intro", w.intro),
         row("d-buttons", vec![button("drill-guided", "primary", w.guided).html(link, Msg::Open(Address::Guided))]),
         row("d-levels", LEVELS.map(any).into()),
+        history(lang, link),
         html! {
             <details data-testid="drill-teachers">
                 <summary>{ w.for_teachers }</summary>
@@ -50,6 +51,27 @@ pub fn view(fields: &Fields, lab: &Lab, link: &Link<Msg>) -> Html {
             </details>
         },
     ])
+}
+
+/// Lists the drills that the player has begun.
+fn history(lang: Lang, link: &Link<Msg>) -> Html {
+    let w = text::page(lang);
+    let entry = |(attempt, score): (Attempt, Option<u64>)| {
+        let ticket = attempt.ticket;
+        let mut state = score.map_or_else(|| w.unfinished.to_owned(), |score| format!("{score} / 100"));
+        if attempts::is_homework(&ticket) {
+            state = text::labelled(lang, w.homework, &state);
+        }
+        let id = format!("drill-attempt-{}", ticket.number);
+        let (title, address) = if ticket == Ticket::guided() {
+            (w.guided_title.to_owned(), Address::Guided)
+        } else {
+            (text::title(lang, &ticket), Address::Drill(ticket))
+        };
+        row("d-buttons", vec![button(&id, "", &title).html(link, Msg::Open(address)), paragraph("", &state)])
+    };
+    let entries: Vec<Html> = attempts::list().into_iter().map(entry).collect();
+    html! { if !entries.is_empty() { { section("drill-history", w.your_drills, entries) } } }
 }
 
 pub fn assignment(ticket: &Ticket, fields: &Fields, lang: Lang, link: &Link<Msg>) -> Html {

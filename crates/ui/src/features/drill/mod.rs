@@ -1,8 +1,9 @@
 //! The On call page: choosing a drill, playing it, and its debrief.
 //!
-//! A drill has its own run and clock, so the lab's run stays as it is until a replay opens. The tab's storage keeps the attempt, so a
+//! A drill has its own run and clock, so the lab's run stays as it is until a replay opens. The browser keeps every attempt, so a
 //! reload continues it instead of rewinding it.
 
+mod attempts;
 mod chart;
 mod debrief;
 mod lobby;
@@ -11,7 +12,7 @@ mod monitor;
 mod page_tests;
 mod play;
 
-use ha_lab_drill::{Address, Attempt, Debrief, Error, Metric, Order, Shift, Ticket, text};
+use ha_lab_drill::{Address, Debrief, Error, Metric, Order, Shift, Ticket, text};
 use ha_lab_engine::lesson::Student;
 use ha_lab_text::Lang;
 use web_sys::Element;
@@ -29,13 +30,13 @@ use crate::widgets::{dialog, header};
 const STYLE: &str = include_str!("../../../../../assets/styles/drill.css");
 /// The keys in the tab's storage.
 const ADDRESS: &str = "drill-address";
-const ATTEMPT: &str = "drill-attempt";
 const STUDENT_NUMBER: &str = "drill-student";
 /// The id of the heading that gets the focus when the screen or the step changes.
 const HEADING: &str = "drill-heading";
 /// The ids of the selected machine's metrics and of the hints, which a small screen scrolls to when they change.
 const METRICS: &str = "drill-metrics";
 const HINTS: &str = "drill-hints";
+const HAND_IN: &str = "drill-hand-in";
 
 #[derive(Default)]
 pub struct OnCall {
@@ -79,6 +80,9 @@ pub enum Msg {
     /// Starts a drill with a random number, at this level.
     OpenAny(u8),
     Leave,
+    /// Discards the attempt of the debrief, and starts its drill again.
+    PlayAgain,
+    ShowHandIn,
     ToggleProjector,
     /// Goes to the side panel, which a phone has below the monitoring.
     ShowPanel,
@@ -103,9 +107,13 @@ impl Feature for OnCall {
             (Msg::OpenAny(level), _) => browser::set_hash(&Address::Drill(Ticket::new(any_number(), level)).fragment()),
             (Msg::Leave, _) => {
                 self.show(Screen::Lobby, "");
-                Storage::Tab.remove(ATTEMPT);
                 browser::set_hash(Page::Drill.hash());
             }
+            (Msg::PlayAgain, Screen::Debrief(debrief, _)) => {
+                attempts::remove(&debrief.drill.ticket);
+                self.screen = open(&self.address).unwrap_or_else(Screen::Failed);
+            }
+            (Msg::ShowHandIn, _) => self.scrolls_to = Some(HAND_IN),
             (Msg::ToggleProjector, _) => self.is_projected = !self.is_projected,
             (Msg::ShowPanel, _) => self.moves_focus = true,
             (Msg::Name(name), _) => self.fields.name = name,
@@ -124,15 +132,15 @@ impl Feature for OnCall {
                 }
                 play.update(if lab.page() == Page::Drill { msg } else { PlayMsg::Pause }, self.is_projected, link);
                 self.moves_focus |= play.step() != step;
-                store(&play.shift.attempt());
+                attempts::store(&play.shift.attempt(), None);
             }
-            (Msg::Finish, Screen::Playing(_)) => self.finish(),
+            (Msg::Finish, Screen::Playing(_)) => return self.finish(),
             (Msg::Replay(beside), Screen::Debrief(debrief, _)) => {
                 // On a phone, the lab would open as far down as the debrief was scrolled.
                 browser::root().set_scroll_top(0);
                 return vec![debrief::replay(debrief, beside)];
             }
-            (Msg::Play(_) | Msg::Finish | Msg::Replay(_), _) => {}
+            (Msg::Play(_) | Msg::Finish | Msg::PlayAgain | Msg::Replay(_), _) => {}
         }
         Vec::new()
     }
@@ -200,11 +208,12 @@ impl OnCall {
         Storage::Tab.set(ADDRESS, address);
     }
 
-    fn finish(&mut self) {
-        let Screen::Playing(play) = std::mem::take(&mut self.screen) else { return };
+    fn finish(&mut self) -> Vec<Effect> {
+        let Screen::Playing(play) = std::mem::take(&mut self.screen) else { return Vec::new() };
         let debrief = play.shift.finish(play.prevention.as_deref());
-        store(&debrief.attempt);
+        let is_stored = attempts::store(&debrief.attempt, Some(debrief.score().total()));
         (self.screen, self.moves_focus) = (Screen::Debrief(Box::new(debrief), None), true);
+        if is_stored { Vec::new() } else { vec![Effect::StorageFailed] }
     }
 
     fn page(&self, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
@@ -245,7 +254,7 @@ impl OnCall {
     }
 }
 
-/// Returns the screen for a fragment. A drill that this tab has begun continues.
+/// Returns the screen for a fragment. A drill that the player has begun continues.
 fn open(fragment: &str) -> Result<Screen, Error> {
     let (ticket, is_guided) = match Address::read(fragment)? {
         Address::Home => return Ok(Screen::Lobby),
@@ -254,10 +263,14 @@ fn open(fragment: &str) -> Result<Screen, Error> {
         Address::Guided => (Ticket::guided(), true),
         Address::Drill(ticket) => (ticket, false),
     };
-    let stored = Storage::Tab.get(ATTEMPT).and_then(|json| Attempt::from_json(&json)).filter(|it| it.ticket == ticket);
+    let stored = attempts::find(&ticket);
     let shift = stored.as_ref().map_or_else(|| Shift::start(&ticket), Shift::resume)?;
     Ok(match stored.and_then(|attempt| attempt.prevention) {
-        Some(prevention) => Screen::Debrief(Box::new(shift.finish(Some(&prevention))), None),
+        Some(prevention) => {
+            let debrief = shift.finish(Some(&prevention));
+            attempts::store(&debrief.attempt, Some(debrief.score().total()));
+            Screen::Debrief(Box::new(debrief), None)
+        }
         None => Screen::Playing(Box::new(Play::new(shift, ticket, is_guided))),
     })
 }
@@ -272,10 +285,6 @@ fn query_as_fragment() -> String {
 fn scroll_into_view(element: &Element) -> Result<JsValue, JsValue> {
     let method = Function::from(Reflect::get(element, &"scrollIntoView".into())?);
     method.call1(element, &JSON::parse(r#"{"block": "nearest"}"#)?)
-}
-
-fn store(attempt: &Attempt) {
-    Storage::Tab.set(ATTEMPT, &attempt.to_json());
 }
 
 fn any_number() -> u32 {

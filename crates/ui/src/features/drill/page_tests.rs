@@ -107,3 +107,28 @@ fn on_a_projector_the_clock_stops_after_an_action() {
     page.click("drill-skip");
     page.assert_says("drill-clock", "paused");
 }
+
+#[test]
+fn finished_homework_survives_the_next_drill_and_a_closed_tab() {
+    let ticket = Ticket::new(77, 1).for_student(&Student::new("", "2021007"));
+    let drill = Drill::generate(&ticket).unwrap();
+    let mut page = Headless::open_simple(&format!("?lang=en{}", Address::Drill(ticket.clone()).fragment()));
+    let (cause, place) = (format!("cause-{}", drill.cause.id), format!("place-{}", drill.places[0]));
+    let prevention = format!("prevention-{}", drill.preventions[0].0.id);
+    for id in ["diagnose", &cause, &place, "confirm", &prevention, "finish"] {
+        page.click(&format!("drill-{id}"));
+    }
+    let score = page.text("drill-score");
+    assert!(page.has("drill-to-hand-in") && !page.has("drill-again"));
+    page.click("drill-next");
+    page.click("drill-skip");
+
+    for key in ["drill-attempt", super::ADDRESS] {
+        browser::Storage::Tab.remove(key);
+    }
+    page.visit("?lang=en#drill");
+    page.assert_says("drill-history", &format!("Homework: {score} / 100"));
+    assert_eq!(page.text("drill-history").matches("Homework").count(), 1);
+    page.click(&format!("drill-attempt-{}", ticket.number));
+    assert_eq!(page.text("drill-score"), score);
+}
