@@ -223,8 +223,9 @@ impl Name {
             Column::Planned => self.only(PLANNED, 0).or_else(|| self.only(UNPLANNED, 0)).or_else(|| {
                 self.with(PLANNED, 0).filter(|_| self.unrelated(&[PLANNED, UNPLANNED, "not or flag work window"]) == 0)
             }),
+            // The reason for closing or locking a ticket is not a cause.
             Column::Cause => (self.with("cause causes rootcause", 0))
-                .or_else(|| self.with("reason why", 1))
+                .or_else(|| self.with("reason why", 1).filter(|_| !self.has(CLOSED) && !self.has("state closing lock")))
                 .or_else(|| self.only("category", 2)),
             Column::Service => self.with(SERVICE, 2).or_else(|| self.with(HOST, 3)),
             Column::State => self.only("state status event", 2),
@@ -354,7 +355,9 @@ mod tests {
             }
         }
         assert_eq!(Column::named("Users affected"), None);
-        for name in ["", "ID", "编号", "Summary", "Owner", "Resolution", "Created by"] {
+        for name in
+            ["", "ID", "编号", "Summary", "Owner", "state_reason", "active_lock_reason", "Resolution", "Created by"]
+        {
             assert_eq!(Column::named(name), None, "{name}");
         }
         for name in ["Customer category", "Assigned to", "Due date", "更新时间", "Time to acknowledge", "Downtime cost"]

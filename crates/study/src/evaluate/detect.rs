@@ -423,8 +423,10 @@ impl<'a> Detector<'a> {
             column.times.is_none()
                 && if column.is_number { column.is_boolean() } else { column.sample.iter().any(is_flag) }
         });
-        self.take_best(Column::Cause, Profile::is_text);
-        self.take_best(Column::Service, |column| !column.sample.is_empty() && !column.has_dates());
+        let has_names =
+            |column: &Profile| column.is_number || column.sample.iter().any(|cell| values::boolean(cell).is_none());
+        self.take_best(Column::Cause, |column| column.is_text() && has_names(column));
+        self.take_best(Column::Service, |column| has_names(column) && !column.has_dates());
         // A type or impact column can mark maintenance, in addition to any other role it has.
         let marks_maintenance = |column: &&Profile| {
             let is_planned =
