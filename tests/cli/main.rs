@@ -21,6 +21,7 @@ mod load_balancers;
 mod mdbook;
 mod overrides;
 mod products;
+mod results;
 mod serve;
 mod service;
 mod show;

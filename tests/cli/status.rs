@@ -21,7 +21,7 @@ fn a_degraded_run_reports_its_share_and_keeps_the_outage_fields() {
 fn a_flapping_service_prints_one_incident_with_one_breakdown() {
     let text = prints(&["run", "crash", "--timings", "kubernetes", "--until", "34s"]);
     let lines = |start: &str| text.lines().filter(|line| line.starts_with(start)).count();
-    assert_eq!((lines("incident "), lines("outage ")), (1, 1), "{text}");
+    assert_eq!((lines("incident "), lines("phases ")), (1, 1), "{text}");
 }
 
 fn run(name: &str, yaml: &str) -> Value {

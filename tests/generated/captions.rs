@@ -79,7 +79,9 @@ fn check_incidents(player: &Player, log: &Log, findings: &mut Findings) {
         started.us().saturating_sub(log.timeout_us)..ended.unwrap_or(now).us() + 1
     };
     for incident in incidents.iter().filter(|incident| incident.ended.is_some_and(|ended| ended.us() < settled_us)) {
-        let counts = log.count(period(incident.started, incident.ended));
+        let counts = log.count_at(period(incident.started, incident.ended), u64::MAX, |request| {
+            request.is_light_load || !request.is_probe
+        });
         findings.require(INCIDENT, counts.bad > 0, || format!("{incident:?} has {counts:?}"));
     }
     for from_us in (0..settled_us.saturating_sub(SECOND)).step_by(SECOND as usize) {

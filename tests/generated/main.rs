@@ -15,6 +15,7 @@ mod generator;
 mod naive;
 mod options;
 mod predictions;
+mod probes;
 mod search;
 mod status;
 mod weak_spots;

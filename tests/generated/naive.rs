@@ -1,4 +1,4 @@
-//! Availability by its definition in `docs/figures.md`, from a plain list of every request in the trace.
+//! Availability under a high load, by its definition in `docs/figures.md`, from a plain list of every request in the trace.
 //!
 //! It shares no code with the metrics recorder. It keeps everything, and computes its results afterwards, so it never has
 //! to guess.
@@ -16,8 +16,6 @@ pub const SECOND: Micros = 1_000_000;
 const SLICE_US: Micros = 100_000;
 /// The users' requests per second from which probes no longer count.
 const RATE_WITHOUT_PROBES: u64 = 40;
-/// How much it may change an outage that it counts from its fault to the first answer, and not by the times of sending.
-const OUTAGE_SLACK_US: f64 = 1e6;
 /// How much the wait for the first answer may add to an outage once probes no longer count.
 const DENSE_SHIFT_US: Micros = SLICE_US;
 
@@ -26,10 +24,8 @@ const DENSE_SHIFT_US: Micros = SLICE_US;
 pub struct Request {
     pub sent_us: Micros,
     pub is_probe: bool,
-    /// Whether it counts for the share, which a probe does only at a low load.
-    pub is_counted: bool,
     /// Whether the load was so low that probes counted.
-    is_light_load: bool,
+    pub is_light_load: bool,
     pub is_read: bool,
     /// When the client finished it, after all attempts, and whether it succeeded.
     pub end: Option<(Micros, bool)>,
@@ -107,11 +103,9 @@ impl Sink<Ha> for Log {
                 self.in_flight.insert((machine, id.canary, id.ordinal), self.requests.len());
                 let (is_probe, is_read) = (id.canary, kind == OpKind::Read);
                 let is_light_load = self.rate() < RATE_WITHOUT_PROBES;
-                let is_counted = !is_probe || is_light_load;
                 self.requests.push(Request {
                     sent_us: at.us(),
                     is_probe,
-                    is_counted,
                     is_light_load,
                     is_read,
                     end: None,
@@ -217,7 +211,7 @@ impl Log {
 
     /// Counts what makes up a period's share, by the final outcomes.
     pub fn count(&self, period: Range<Micros>) -> Counts {
-        self.count_at(period, Micros::MAX, |request| request.is_counted)
+        self.count_at(period, Micros::MAX, |request| !request.is_probe)
     }
 
     /// Whether no good answer arrived in a period.
@@ -228,10 +222,7 @@ impl Log {
 
     /// Returns how much longer an outage may count, because it lasts until its first good requests are answered.
     fn held_us(&self, period: Range<Micros>) -> Micros {
-        let waited_us = |request: &Request| {
-            let us = request.end?.0 - request.sent_us;
-            Some(if request.is_light_load { us } else { us.min(DENSE_SHIFT_US) })
-        };
+        let waited_us = |request: &Request| Some((request.end?.0 - request.sent_us).min(DENSE_SHIFT_US));
         self.sent_in(period).iter().filter(|request| !self.is_bad(request)).filter_map(waited_us).max().unwrap_or(0)
     }
 
@@ -252,8 +243,7 @@ impl Log {
                 }
                 let faults = self.faults_us.partition_point(|at_us| *at_us < from_us + self.timeout_us);
                 if next == 0.0 && share > 0.0 && faults > explained_faults {
-                    let is_light = self.sent_in(from_us..Micros::MAX).iter().any(|request| request.is_light_load);
-                    downtime.slack_us += if is_light { OUTAGE_SLACK_US } else { DENSE_SHIFT_US as f64 };
+                    downtime.slack_us += DENSE_SHIFT_US as f64;
                     explained_faults = faults;
                 }
                 (share, share_from_us) = (next, from_us);

@@ -1,4 +1,5 @@
-//! Compares the recorder's availability, status and chart with the naive calculation.
+//! Compares the recorder's availability, status and chart with the naive calculation. `probes` checks the availability
+//! under a light load.
 
 use ha_lab_engine::scenario::{Action, Run, Scenario};
 use ha_lab_sim::{Micros, SimTime, Sink};
@@ -56,8 +57,14 @@ fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
     // Only the naive calculation learns how the last requests end.
     run.run_until(run.now().after(log.timeout_us + 1), &mut (&mut log as &mut dyn Sink<Ha>));
 
+    let light_from_us =
+        log.requests.iter().find(|request| request.is_light_load).map_or(Micros::MAX, |request| request.sent_us);
     for (now_us, status) in statuses {
-        check_status(&log, now_us, status, findings);
+        if now_us < light_from_us {
+            check_status(&log, now_us, status, findings);
+        } else {
+            check_light_status(&log, now_us, status, findings);
+        }
     }
     check_chart(&log, &traffic, scenario.until_us, findings);
     let settled = traffic.iter().filter(|bucket| bucket.until.us() + log.timeout_us < scenario.until_us);
@@ -66,7 +73,13 @@ fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
     let has_pause = log.requests.windows(2).any(|pair| pair[1].sent_us - pair[0].sent_us > log.timeout_us + SECOND);
     let is_whole =
         |(end_us, availability): &&(Micros, Share)| !has_pause || log.sent_in(availability.all..*end_us).is_empty();
-    for (_, availability) in availabilities.iter().filter(is_whole).rev().step_by(10) {
+    for (_, availability) in availabilities
+        .iter()
+        .filter(is_whole)
+        .filter(|(end_us, _)| end_us + log.timeout_us < light_from_us)
+        .rev()
+        .step_by(10)
+    {
         // A period's availability ends with its last request.
         let until_us = availability.all;
         let (naive, downtime_us) = (log.downtime(until_us), (availability.all - availability.good) as f64);
@@ -110,6 +123,20 @@ fn check_status(log: &Log, now_us: Micros, status: Option<ServiceStatus>, findin
     }
 }
 
+/// Checks the status under a light load, if all requests and probes have fared alike since the 30th request before it.
+fn check_light_status(log: &Log, now_us: Micros, status: Option<ServiceStatus>, findings: &mut Findings) {
+    let settled = log.sent_in(0..now_us.saturating_sub(log.timeout_us + STEADY_US));
+    let Some(first) = settled.iter().filter(|request| !request.is_probe).nth_back(30) else { return };
+    let Some(status) = status.filter(|status| !status.is_provisional) else { return };
+    let all = log.count_at(first.sent_us..now_us + 1, Micros::MAX, |_| true);
+    let details = || format!("at {now_us} µs it is {status:?}, after {all:?} since {} µs", first.sent_us);
+    if all.bad == 0 {
+        findings.require(UP, status.level == Level::Up, details);
+    } else if all.good == 0 {
+        findings.require(DOWN, status.level == Level::Down, details);
+    }
+}
+
 /// Whether the window of the status has no bad request, given that there is none since `from_us`.
 ///
 /// The window is longer if requests are few, or if probes show that some kind of request still fails.
@@ -133,7 +160,7 @@ fn partial_shares(log: &Log, from_us: Micros, now_us: Micros) -> Option<(f64, f6
         let share = second
             .share()
             .filter(|share| (0.1..=0.9).contains(share) && second.sent() >= ENOUGH_OUTCOMES && !has_pause)?;
-        let known = log.count_at(start_us..end_us, now_us, |request| request.is_counted);
+        let known = log.count_at(start_us..end_us, now_us, |request| !request.is_probe);
         (lowest, highest) = (lowest.min(known.good as f64 / known.sent() as f64), highest.max(share));
     }
     Some((lowest, highest))
@@ -143,10 +170,13 @@ fn check_chart(log: &Log, traffic: &[TrafficBucket], now_us: Micros, findings: &
     // What is sent in the very last microsecond has no period of its own.
     for bucket in traffic.iter().filter(|bucket| bucket.until.us() < now_us) {
         let period = bucket.from.us()..bucket.until.us();
-        let naive = log.count_at(period.clone(), now_us, |request| request.is_counted);
-        let requests = log.sent_in(period).iter().filter(|request| !request.is_probe).count() as u64;
+        let naive = log.count_at(period.clone(), now_us, |request| !request.is_probe);
+        let requests = log.sent_in(period.clone()).iter().filter(|request| !request.is_probe).count() as u64;
+        let of_users =
+            (bucket.served_requests, bucket.failed_requests, bucket.requests) == (naive.good, naive.bad, requests);
         let shown = Counts { good: bucket.served, bad: bucket.failed, pending: bucket.pending };
-        findings.require(CHART, (shown, bucket.sent, bucket.requests) == (naive, naive.sent(), requests), || {
+        let has_probes = log.sent_in(period).iter().any(|request| request.is_probe && request.is_light_load);
+        findings.require(CHART, of_users && (has_probes || (shown, bucket.sent) == (naive, naive.sent())), || {
             format!("{bucket:?}, but {naive:?} and {requests} requests")
         });
     }

@@ -36,7 +36,8 @@ fn check_row(row: &FaultRun, replay: &Scenario, findings: &mut Findings) {
     let last_seconds = end_us.saturating_sub(log.timeout_us + 5 * SECOND).max(row.at_us)..end_us - log.timeout_us;
     let last = log.count(last_seconds.clone());
     let (Some(share), Some(usual_share)) = (last.share(), usual.share()) else { return };
-    let writes = log.count_at(last_seconds, u64::MAX, |request| request.is_counted && !request.is_read);
+    let writes = log
+        .count_at(last_seconds, u64::MAX, |request| (request.is_light_load || !request.is_probe) && !request.is_read);
     let agrees = match row.outcome {
         // "No impact" and "Recovers" would tell the reader that the service works.
         Outcome::Unaffected | Outcome::Recovers => share > 0.05 && share >= usual_share - (1.0 - usual_share) - 0.03,

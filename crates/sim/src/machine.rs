@@ -115,6 +115,8 @@ pub struct Machine<S: System> {
     pub(super) inbox: VecDeque<InboxItem<S>>,
     /// The number of messages (probes) spending their service time in parallel before they enter the inbox.
     pub(super) parallel_messages: u32,
+    /// The number of such messages in the inbox.
+    pub(super) weightless_messages: u32,
     /// The effects of the step in progress, and when it ends; they are kept while the machine is frozen.
     pub(super) held: Option<HeldEffects<S>>,
     pub(super) slow_permille: u32,
@@ -139,6 +141,7 @@ impl<S: System> Machine<S> {
             timers: Timers::new(),
             inbox: VecDeque::new(),
             parallel_messages: 0,
+            weightless_messages: 0,
             held: None,
             slow_permille: 1000,
             next_ticket: Ticket::FIRST,
@@ -219,9 +222,11 @@ impl<S: System> Machine<S> {
         self.inbox_room() == 0
     }
 
-    /// Returns how many more messages the inbox takes.
+    /// Returns how many more messages the inbox takes. A running machine has as much room again for probes.
     pub(super) fn inbox_room(&self) -> usize {
-        limits::INBOX.saturating_sub(self.inbox.len() + self.parallel_messages as usize)
+        let probes = if self.status == Status::Up { self.parallel_messages + self.weightless_messages } else { 0 };
+        (limits::INBOX + limits::INBOX.min(probes as usize))
+            .saturating_sub(self.inbox.len() + self.parallel_messages as usize)
     }
 
     /// Whether it can take a step now.
@@ -234,7 +239,7 @@ impl<S: System> Machine<S> {
         self.process = None;
         self.timers = Timers::new();
         self.inbox.clear();
-        self.parallel_messages = 0;
+        (self.parallel_messages, self.weightless_messages) = (0, 0);
         self.held = None;
         self.incarnation += 1;
     }

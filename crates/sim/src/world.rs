@@ -363,6 +363,7 @@ impl<S: System> World<S> {
         if machine.is_idle() && machine.inbox.is_empty() {
             self.step(id, input, cause, sink);
         } else {
+            machine.weightless_messages += u32::from(!Self::weighs(&input));
             machine.inbox.push_back(InboxItem::Input(input, cause));
         }
         if !self.machines[id.index()].inbox.is_empty() {
@@ -370,10 +371,16 @@ impl<S: System> World<S> {
         }
     }
 
+    fn weighs(input: &Input<S>) -> bool {
+        !matches!(input, Input::Message { wire: Wire::Connection, body, .. } if !S::weighs(body))
+    }
+
     /// Runs a machine's steps until one takes time or the inbox is empty.
     fn run_steps(&mut self, id: MachineId, sink: &mut impl Sink<S>) {
         while self.machines[id.index()].is_idle() {
             let Some(item) = self.machines[id.index()].inbox.pop_front() else { return };
+            let is_weightless = matches!(&item, InboxItem::Input(input, _) if !Self::weighs(input));
+            self.machines[id.index()].weightless_messages -= u32::from(is_weightless);
             self.handle_inbox_item(id, item, sink);
         }
     }
@@ -395,8 +402,7 @@ impl<S: System> World<S> {
     fn step(&mut self, id: MachineId, input: Input<S>, cause: u64, sink: &mut impl Sink<S>) {
         let items = self.effect_pool.pop().unwrap_or_default();
         let machine = &mut self.machines[id.index()];
-        let weighs = !matches!(&input, Input::Message { wire: Wire::Connection, body, .. } if !S::weighs(body));
-        let cost = if weighs { machine.cost_us(&input) } else { 0 };
+        let cost = if Self::weighs(&input) { machine.cost_us(&input) } else { 0 };
         let process = machine.process.as_mut().expect("a machine that is up has a process");
         let mut rng = machine.step_rng.rng(machine.steps);
         machine.steps += 1;

@@ -56,6 +56,14 @@ pub struct SideResult {
     pub downtime_us: Micros,
     /// The duration of the longest outage, or 0 if there was none.
     pub longest_outage_us: Micros,
+    /// The downtime of the users' requests. The two fields above are measured by probes.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub unavailable_us: Micros,
+    /// The downtime of the worst incident.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub worst_incident_us: Micros,
     /// Whether the service was down at the end.
     pub open: bool,
     /// Acknowledged writes that were lost.
@@ -178,12 +186,14 @@ pub(super) fn simulate(scenario: &Scenario, until: SimTime) -> (Run, MetricsReco
 fn measure(scenario: &Scenario, until_us: Micros) -> SideResult {
     let until = SimTime::from_us(until_us);
     let (_, recorder) = simulate(scenario, until);
-    let metrics = recorder.metrics(until);
+    let (metrics, of_users) = (recorder.metrics(until), recorder.user_metrics(until));
     let [write_response_us, read_response_us] = [metrics.write_response, metrics.read_response]
         .map(|response| response.map(|Response { median_us, p99_us }| [median_us, p99_us]));
     SideResult {
         downtime_us: metrics.downtime_us,
         longest_outage_us: metrics.achieved_recovery_us.unwrap_or(0),
+        unavailable_us: of_users.downtime_us,
+        worst_incident_us: of_users.achieved_recovery_us.unwrap_or(0),
         open: recorder.incidents().iter().any(|incident| incident.open()),
         lost: metrics.writes.lost,
         unserved: metrics.writes.failed + metrics.writes.unknown + metrics.reads.failed,

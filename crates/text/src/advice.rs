@@ -17,7 +17,7 @@ pub fn simulated_until(lang: Lang, until_us: Micros) -> String {
     say!(
         lang,
         "What helps, simulated with the same seed and faults over the first {until}:",
-        "用相同的随机种子和故障模拟前 {until}，以下修改有效："
+        "在相同条件下重跑前 {until}，以下修改有效："
     )
 }
 
@@ -75,9 +75,24 @@ pub fn not_in_challenge(lang: Lang) -> &'static str {
 /// Compares the unchanged run with the changed one. Split brain and lost writes are listed only if they differ.
 pub fn gain(lang: Lang, availability: [Option<Share>; 2], split_us: [Micros; 2], lost: [u64; 2]) -> String {
     let [before, after] = availability.map(|share| status::availability(lang, share));
-    let mut parts = vec![say!(lang, "Availability {before} → {after}", "可用性 {before} → {after}")];
+    with_data(lang, say!(lang, "Availability {before} → {after}", "可用性 {before} → {after}"), split_us, lost)
+}
+
+/// Like [`gain`], but with the downtime. That doesn't change after an outage, whereas the availability keeps rising.
+#[doc(hidden)]
+pub fn downtime_gain(lang: Lang, downtime_us: [Micros; 2], split_us: [Micros; 2], lost: [u64; 2]) -> String {
+    let [before, after] = downtime_us.map(|us| time(lang, us));
+    with_data(lang, say!(lang, "Downtime {before} → {after}", "停机时间 {before} → {after}"), split_us, lost)
+}
+
+fn time(lang: Lang, us: Micros) -> String {
+    if us == 0 { "0".to_owned() } else { duration(lang, us) }
+}
+
+fn with_data(lang: Lang, first: String, split_us: [Micros; 2], lost: [u64; 2]) -> String {
+    let mut parts = vec![first];
     if split_us[0] != split_us[1] {
-        let [before, after] = split_us.map(|us| if us == 0 { "0".to_owned() } else { duration(lang, us) });
+        let [before, after] = split_us.map(|us| time(lang, us));
         parts.push(say!(lang, "split brain {before} → {after}", "脑裂 {before} → {after}"));
     }
     if lost[0] != lost[1] {

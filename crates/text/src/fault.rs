@@ -62,7 +62,7 @@ labels! {
     promote: "Promote", "Forces this node to become master, without an election."; "升为主节点", "不经选举，强制把该节点升为主节点。";
     drain: "Drain", "The load balancer sends the node no new requests, and lets active ones finish."; "排空", "负载均衡器不再把新请求发给该节点；已在处理的请求继续完成。";
     leader_crash: "Crash the manager's leader", "Crashes the machine that runs the cluster manager's leader."; "领导者整机崩溃", "集群管理器的领导者所在的机器突然停止，没有任何通知。";
-    join: "Join the cluster", "The worker registers with the manager, and gets shards."; "加入集群", "工作节点到集群管理器注册，随后分得分片。";
+    join: "Join the cluster", "A worker registers with the manager, and gets shards. A master that MHA or orchestrator has replaced becomes a replica."; "加入集群", "工作节点到集群管理器注册，随后分得分片。被 MHA 或 orchestrator 替换的旧主节点则成为副本。";
     accept_loss: "Accept data loss in a shard", "Restarts an ownerless shard from the data that is left, when no live worker is known to have all of it. Acknowledged writes are lost."; "接受分片的数据丢失", "没有存活节点确定拥有分片的全部数据时，用剩余的数据恢复该分片；部分已确认的写入会丢失。";
     add_member: "Add a member", "The server catches up, and then counts towards the quorum."; "添加成员", "服务器先追上日志，然后计入多数派。";
     add_node: "Add a node", "Starts an empty standby, member or worker. It counts once it has caught up."; "添加节点", "启动一个空的备节点、成员或工作节点，追上数据后才计入。";

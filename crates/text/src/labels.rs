@@ -373,7 +373,7 @@ labels! {
     served_reads: "Successful reads", "Reads that got a response in time."; "成功的读", "及时得到响应的读请求。";
     failed_reads: "Failed reads", "Reads that timed out or returned an error."; "失败的读", "没有响应，或返回错误的读请求。";
     mttf: "MTTF", "Mean time to failure: the average uptime before an outage."; "平均无故障时间（MTTF）", "服务在发生故障之前平均正常运行的时长。";
-    mttr: "MTTR", "Mean time to repair: the average duration of the outages that have ended."; "MTTR", "平均修复时间：已结束的中断的平均时长。";
+    mttr: "MTTR", "Mean time to repair: the average downtime of the incidents that have ended."; "MTTR", "平均修复时间：已结束的故障的平均停机时间。";
     mttr_failover: "MTTR (failovers)", "Mean time to repair, counting only outages that ended with a failover. Repairs and planned changes are excluded."; "MTTR（故障转移）", "只统计由故障转移结束的中断的平均时长，不含维修和计划切换。";
     mttr_repair: "MTTR (repairs)", "Mean time to repair, counting only outages that lasted until the fault was repaired."; "MTTR（维修）", "只统计没有节点接管、直到故障修复才结束的中断的平均时长。";
     mttr_rerouting: "MTTR (rerouting)", "Mean time to repair, counting only outages that ended when requests were routed around a failed machine."; "MTTR（流量切换）", "只统计因请求绕开故障机器而结束的中断的平均时长。";

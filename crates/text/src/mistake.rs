@@ -131,6 +131,14 @@ fn unsupported(lang: Lang, reason: &Unsupported) -> String {
             "The lab doesn't model “{program}” as a program of its own on {machine}.",
             "本实验室没有把“{program}”模拟为 {machine} 上的独立进程。"
         ),
+        Unsupported::RedisCluster => crate::program::no_redis_cluster(lang).into(),
+        Unsupported::ClusterReadReplicas => say!(
+            lang,
+            "“read_replicas” is for a master with standbys. To read from every node of a cluster, write \
+             “clients: {{reads_anywhere: true}}”, and “reads: local” if the reads may be stale.",
+            "“read_replicas”只适用于主备架构。要从集群的每个节点读取，请写“clients: {{reads_anywhere: true}}”；\
+             允许读到旧数据时再加上“reads: local”。"
+        ),
         Unsupported::AgentCrash => say!(
             lang,
             "The lab doesn't model Patroni dying while PostgreSQL keeps running. “stop patroni on” shuts it down gracefully.",

@@ -133,14 +133,18 @@ impl Names {
         Self { own, zones, placement: config.placement.clone(), vocabulary, has_lock, ingress, ..names }
     }
 
-    /// Returns etcd1, etcd2 and so on for the manager of a product that uses etcd, unless the author has other names or words for it.
+    /// Returns etcd1, etcd2 and so on for a product's manager, or controller1 for Kafka's, unless the author has other names or words for it.
     fn etcd_members(&self, scenario: &Scenario) -> Vec<(Target, String)> {
         let (Some(_), Some((Terminology::Raft, count))) = (&scenario.product, self.manager) else { return Vec::new() };
         let is_renamed = scenario.words.iter().any(|(term, _)| term == Term::Manager);
         let is_free = |(on, name): &(Target, String)| {
             !is_renamed && scenario.machines.names.iter().all(|named| named.on != *on && named.name != *name)
         };
-        (0..count as u8).map(|index| (Target::Member(index), format!("etcd{}", index + 1))).filter(is_free).collect()
+        let prefix = if scenario.product.as_deref() == Some("kafka") { "controller" } else { "etcd" };
+        (0..count as u8)
+            .map(|index| (Target::Member(index), format!("{prefix}{}", index + 1)))
+            .filter(is_free)
+            .collect()
     }
 
     /// Whether the scenario's product or author replaces any of the lab's terms.

@@ -30,11 +30,37 @@ pub fn hold(lang: Lang, node: &str, hold: Hold, names: &Names) -> String {
             )
         }
         Hold::OutsideGroup => {
-            say!(lang, "it has restarted, and has to rejoin a working group", "它重启过，必须先重新加入正常运行的组")
+            say!(
+                lang,
+                "it has restarted, and has to join a working group or bootstrap a new one (promote)",
+                "它重启过，必须加入正常运行的组，或由运维人员引导（bootstrap）新组"
+            )
         }
+        Hold::NoGoodReplica => {
+            say!(lang, "the Sentinels found no replica that they may promote", "哨兵没有找到可以提升的副本")
+        }
+        Hold::Replaced => say!(
+            lang,
+            "it was replaced as master, and the operator has to rejoin it",
+            "它是被替换的旧主节点，需要运维人员将其重新加入"
+        ),
         Hold::Arbiter => say!(lang, "it is an arbiter, and has no data", "它是仲裁节点，不存数据"),
     };
     say!(lang, "{node} can't take over: {reason}.", "{node} 不能接管：{reason}。")
+}
+
+/// Returns the line on the card of a master that was replaced.
+pub fn replaced(lang: Lang) -> &'static str {
+    words!(lang, "not replicating: needs to rejoin", "未在复制：需要重新加入")
+}
+
+/// Says that Redis Cluster isn't modelled.
+pub fn no_redis_cluster(lang: Lang) -> &'static str {
+    words!(
+        lang,
+        "Redis Cluster isn't modelled. Its masters hold hash slots and vote on failovers, so Sentinel's results don't apply to it.",
+        "本实验室没有模拟 Redis Cluster。它的各个主节点分管哈希槽并投票决定故障转移，因此哨兵模式的结果对它不适用。"
+    )
 }
 
 /// Returns the line on an arbiter's card.

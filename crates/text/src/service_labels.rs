@@ -86,6 +86,7 @@ labels! {
     bulkhead_wait: "Maximum wait", "How long a further call waits for its turn. 0: it is rejected at once."; "最长等待", "超出上限的调用最多等待多久；0 表示立即拒绝。";
     rate_limit: "Rate limit", "A token bucket rejects the requests that exceed a rate."; "限流", "用令牌桶拒绝超出速率的请求。";
     per_second: "Requests per second", "The rate that each machine allows."; "每秒请求数", "每台机器允许的请求速率。";
+    per_minute: "Requests per minute", "For a finer rate. Unless it is 0, it replaces the requests per second."; "每分钟请求数", "用于更精细的速率；不为 0 时取代每秒请求数。";
     rate_limit_burst: "Burst", "The number of requests that may briefly exceed the rate."; "突发量", "允许短时间超出速率的请求数。";
     has_crash_after: "Crashes from overload", "The process runs out of memory if its queue overflows for too long."; "过载崩溃", "队列持续溢出时，进程因内存耗尽而崩溃。";
     crash_after: "Time until the crash", "How long the queue can overflow before the process crashes."; "崩溃前的过载时长", "队列溢出多久之后进程崩溃。";

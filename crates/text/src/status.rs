@@ -127,6 +127,17 @@ pub fn incident(lang: Lang, incident: &ServiceIncident) -> String {
     }
 }
 
+/// Says why the downtime is shorter than the incidents.
+#[doc(hidden)]
+pub fn degraded_time(lang: Lang, degraded_us: Micros) -> String {
+    let time = duration(lang, degraded_us);
+    say!(
+        lang,
+        "Degraded for {time}: only the share that failed counts as downtime.",
+        "部分可用 {time}：这段时间只按失败请求的比例计入停机时间。"
+    )
+}
+
 /// Like [`incident`], but with the incident's number: "Incident 2: down for 5.72 s".
 pub fn numbered_incident(lang: Lang, which: &ServiceIncident) -> String {
     let (number, what) = (which.number, incident(lang, which));
@@ -159,15 +170,15 @@ texts! {
         "在客户端超时之前成功的请求占比，按本次运行的时间取平均。";
     downtime_help: "The time for which the service was down, plus degraded time by the share of requests that failed.",
         "服务中断的时间，加上部分可用的时间（按失败请求的比例折算）。";
-    by_requests_help: "The share of all requests that succeeded within the client timeout. Below 40 requests a second, probes count too.",
-        "在客户端超时之前成功的请求占全部请求的比例。每秒请求少于 40 个时，探测也计入。";
+    by_requests_help: "The share of the users' requests that succeeded within the client timeout. Few requests hit or miss an outage by chance, so it can differ from the availability.",
+        "在客户端超时之前成功的请求占全部请求的比例。请求较少时，是否恰好遇上中断有随机性，因此可能与可用性略有出入。";
     incidents: "Incidents", "故障次数";
     incidents_help: "One fault and its aftermath count as one incident, however often the status changes.",
         "一个故障及其后续影响算作一次，无论状态变化多少次。";
     chart: "Chart", "图表";
     requests: "Requests/s", "每秒请求数";
-    requests_help: "The users' requests, at the time when they were first sent. An answer after the client timeout counts as failed.",
-        "用户的请求，按首次发出的时间统计。超过客户端超时才返回的算作失败。";
+    requests_help: "The users' requests. An answer after the client timeout counts as failed.",
+        "用户的请求。超过客户端超时才返回的算作失败。";
     probes: "Probes", "探测";
     latency: "Latency", "延迟";
     latency_help: "The mean latency of the requests that succeeded.", "成功请求的平均延迟。";

@@ -376,7 +376,7 @@ const KINDS: [Kind; 33] = [
     Kind::Promote,
 ];
 
-const TIMERS: [Timer; 36] = [
+const TIMERS: [Timer; 37] = [
     Timer::ReadOnly,
     Timer::Vrrp(VrrpTimer::Advert),
     Timer::Vrrp(VrrpTimer::MasterDown),

@@ -25,6 +25,17 @@ pub fn warning(lang: Lang, kind: &WarningKind) -> String {
             "“S{number}” is read as a Sentinel, not as a client group. Write “sentinel{number}” or “clients{number}” to say which.",
             "“S{number}”已按哨兵理解，而不是客户端组。写成“sentinel{number}”或“clients{number}”可以消除歧义。"
         ),
+        WarningKind::PoolWithLeader(product) => say!(
+            lang,
+            "“{product}” is read as a leader with standbys, as under “database”. For stateless servers that all take \
+             requests, leave the product out.",
+            "“{product}”已按一主多备理解，与写在“database”下相同。如果需要都能处理请求的无状态服务器，请去掉产品名。"
+        ),
+        WarningKind::ThousandsComma { found, rate } => say!(
+            lang,
+            "“{found}” is read as {rate}. Leave the comma out, or write a point for a fraction.",
+            "“{found}”已按 {rate} 理解。请去掉逗号；如果是小数，请用小数点。"
+        ),
         WarningKind::Clients(number) => say!(
             lang,
             "“S{number}” is read as a client group, because no Sentinel or server has that name. If you mean the clients, write \

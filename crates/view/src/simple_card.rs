@@ -82,6 +82,7 @@ impl SimpleCard {
             (None, Some((candidate, is_granted, term))) => gist::voted(lang, candidate, is_granted, term, names),
             _ if is_replaced => gist::replaced_in(lang, node.doing, names),
             _ if let Some(line) = is_cut.then(|| isolation(player.world(), node, lang)).flatten() => line.to_owned(),
+            _ if must_rejoin(player.world(), node) => program::replaced(lang).to_owned(),
             _ if is_gray_master => gist::gray_master(lang).to_owned(),
             _ if node.log.strays > 0 && node.role == Some(Role::Rejoining) => gist::diverged(lang).to_owned(),
             _ if let Some(line) = special_role(player.world(), node, lang) => line.to_owned(),
@@ -119,6 +120,11 @@ fn isolation(world: &World<Ha>, node: &NodeView, lang: Lang) -> Option<&'static 
     } else {
         None
     }
+}
+
+/// Whether a node is a former master that waits for the operator to rejoin it.
+pub(crate) fn must_rejoin(world: &World<Ha>, node: &NodeView) -> bool {
+    node.health == Health::Up && world.machine(node.machine).disk().image().replaced
 }
 
 /// Returns what sets a follower apart from the others: it is a MongoDB arbiter, or is or isn't in Patroni's `/sync` key.

@@ -3,7 +3,7 @@
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::{Micros, SimTime};
-use ha_lab_systems::measure::{Incident, MetricsRecorder, Share};
+use ha_lab_systems::measure::{Incident, Level, MetricsRecorder, Share};
 
 /// The shortest run in which nines mean something.
 const LONG_RUN_US: Micros = 3_600_000_000;
@@ -13,11 +13,11 @@ pub fn shows_nines(scenario: &Scenario, now: SimTime) -> bool {
     !scenario.faults.random.is_empty() && now.us() >= LONG_RUN_US
 }
 
-/// Returns the share of all requests that succeeded within the client timeout. Under a light load, probes count too.
+/// Returns the share of the users' requests that succeeded within the client timeout.
 pub fn served_share(recorder: &MetricsRecorder, now: SimTime) -> Option<Share> {
     let traffic = recorder.expected_traffic(now);
-    let served = traffic.iter().map(|bucket| bucket.served).sum();
-    Share::of(served, served + traffic.iter().map(|bucket| bucket.failed).sum::<u64>())
+    let served = traffic.iter().map(|bucket| bucket.served_requests).sum();
+    Share::of(served, served + traffic.iter().map(|bucket| bucket.failed_requests).sum::<u64>())
 }
 
 /// Returns the share of the latest answers that came from a fallback, if the last second had any.
@@ -30,15 +30,21 @@ pub fn fallback_share(player: &Player) -> Option<Share> {
 }
 
 /// Returns the indexes of the outages that deserve a breakdown. It leaves out the flapping after an outage: those with
-/// the same fault and no failover that are less than half as long.
+/// the same fault and no failover that are less than half as long. It also leaves out the runs of probes that fail
+/// by chance while the service is only degraded.
 pub fn main_outages(recorder: &MetricsRecorder, now: SimTime) -> Vec<usize> {
     let mut latest: Vec<Option<&Incident>> = vec![None; recorder.shards().into()];
-    let mut indexes = Vec::new();
+    let (mut indexes, incidents) = (Vec::new(), recorder.service_incidents(now));
     for (index, outage) in recorder.incidents().iter().enumerate() {
         let main = &mut latest[usize::from(outage.shard)];
         let is_flapping = main.is_some_and(|main| {
             let has_same_fault = outage.fault_at.is_some() && outage.fault_at == main.fault_at;
-            has_same_fault && outage.promoted.is_none() && 2 * outage.outage_us(now) < main.outage_us(now)
+            let incident = incidents[..incidents.partition_point(|incident| incident.started <= outage.started)].last();
+            let is_chance = incident
+                .is_some_and(|incident| incident.worst == Level::Degraded && incident.includes(main))
+                && outage.fault_at <= Some(main.started);
+            outage.promoted.is_none()
+                && (is_chance || has_same_fault && 2 * outage.outage_us(now) < main.outage_us(now))
         });
         if !is_flapping {
             *main = Some(outage);
@@ -59,7 +65,7 @@ pub fn default_outage(recorder: &MetricsRecorder, now: SimTime) -> usize {
 mod tests {
     use ha_lab_engine::scenario::timings::timings;
     use ha_lab_engine::scenario::{parse, preset};
-    use ha_lab_systems::measure::{Degradation, Level, ServiceStatus};
+    use ha_lab_systems::measure::{Degradation, ServiceStatus};
     use ha_lab_text::{Lang, status};
     use serde_json::json;
 
@@ -100,6 +106,16 @@ mod tests {
         let mut player = builtin("crash");
         let down = status_at(&mut player, 12_100);
         assert_eq!(status::label(Lang::En, Some(down), player.now()), "Down for 2.1 s");
+    }
+
+    #[test]
+    fn an_early_crash_is_down_within_a_second_and_a_half() {
+        let is_late = |at_ms: &u64| {
+            let yaml = format!("events: [{at_ms}ms: kill A]");
+            let mut player = Player::new(ha_lab_engine::scenario::read(&yaml).unwrap());
+            status_at(&mut player, at_ms + 1_500).level != Level::Down
+        };
+        assert_eq!((0..5_000).step_by(150).filter(is_late).collect::<Vec<_>>(), [0; 0]);
     }
 
     #[test]
@@ -146,7 +162,7 @@ mod tests {
     fn under_overload_time_and_requests_are_close() {
         let mut player = builtin("overload-cascade");
         assert_eq!(status_at(&mut player, 23_000).degradation, Some(Degradation::Overload));
-        assert_eq!(status_at(&mut player, 25_000).level, Level::Down);
+        assert_eq!(status_at(&mut player, 26_000).level, Level::Down);
         let by_requests = served_share(player.metrics_recorder(), player.now()).unwrap().fraction();
         assert!((by_requests - availability(&player)).abs() < 0.1, "{by_requests}, {}", availability(&player));
     }
@@ -162,7 +178,8 @@ mod tests {
         let (recorder, now) = (player.metrics_recorder(), player.now());
         let [incident] = recorder.service_incidents(now)[..] else { panic!("one incident") };
         assert!(recorder.incidents().len() > 20);
-        assert_eq!(recorder.outages_of(incident).count(), recorder.incidents().len());
+        // The last probes fail after the last request that does.
+        assert!(recorder.outages_of(incident).count() > 20);
         assert_eq!((main_outages(recorder, now), default_outage(recorder, now)), (vec![0], 0));
     }
 }

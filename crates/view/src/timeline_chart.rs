@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use ha_lab_sim::{Micros, SimTime};
-use ha_lab_systems::measure::{Share, TrafficBucket};
+use ha_lab_systems::measure::{Level, MetricsRecorder, Share, TrafficBucket};
 use ha_lab_text::{Lang, count, length, ppm};
 
 use crate::{Scale, fixed};
@@ -52,6 +52,16 @@ impl Column {
     fn sent(&self) -> f64 {
         self.value + self.failed + self.pending
     }
+
+    /// Returns the column as the status counts it. Only the `is_current` level can have pending requests.
+    fn at_level(self, level: Level, is_current: bool) -> Self {
+        let pending = if is_current { self.pending } else { 0.0 };
+        match level {
+            Level::Up => Self { value: (self.sent() - pending).max(0.0), failed: 0.0, pending, ..self },
+            Level::Degraded => self,
+            Level::Down => Self { value: 0.0, failed: self.sent(), pending: 0.0, fallbacks: 0.0, ..self },
+        }
+    }
 }
 
 /// The chart of one run.
@@ -99,6 +109,17 @@ impl TimelineChart {
             (0.0, round_up(heights.fold(0.0, f64::max)))
         };
         Self { kind, columns, range, has_only_probes }
+    }
+
+    /// Creates the chart of a run up to `now`. Failures are where the status has them, although the requests that a fault
+    /// breaks were sent a little before it.
+    #[doc(hidden)]
+    pub fn of(kind: ChartKind, recorder: &MetricsRecorder, now: SimTime) -> Self {
+        let mut chart = Self::new(kind, &recorder.traffic(now));
+        if kind == ChartKind::Requests {
+            chart.columns = follow_status(&chart.columns, &recorder.levels(now));
+        }
+        chart
     }
 
     /// Gives two charts the same vertical scale, so that they can be compared.
@@ -169,10 +190,13 @@ impl TimelineChart {
         (!self.has_only_probes).then_some(self.range.1)
     }
 
-    /// Returns each period's served, fallback, failed and pending requests per second, and its retries.
-    pub(crate) fn layers(&self) -> impl Iterator<Item = [f64; 5]> {
-        self.columns.iter().map(|column| {
-            [column.value - column.fallbacks, column.fallbacks, column.failed, column.pending, column.retries]
+    /// Returns each period with its served, fallback, failed and pending requests and its retries. They are shares of
+    /// `top_rate`, or else of the period's requests.
+    pub(crate) fn layers(&self, top_rate: Option<f64>) -> impl Iterator<Item = ([SimTime; 2], [f64; 5])> {
+        self.columns.iter().filter(|column| column.from < column.until && column.height() > 0.0).map(move |column| {
+            let Column { from, until, value, failed, pending, fallbacks, retries } = *column;
+            let whole = top_rate.unwrap_or(column.height());
+            ([from, until], [value - fallbacks, fallbacks, failed, pending, retries].map(|rate| rate / whole))
         })
     }
 
@@ -186,6 +210,29 @@ impl TimelineChart {
         let has_data = self.columns.iter().any(|column| column.height() > 0.0);
         [self.range.1, self.range.0].map(|value| (has_data && value > 0.0).then(|| label(value)))
     }
+}
+
+/// Splits the columns where the level changes, and makes each part agree with its level.
+fn follow_status(columns: &[Column], levels: &[(SimTime, Level)]) -> Vec<Column> {
+    let mut parts = Vec::new();
+    // The number of levels that have begun. In a long run, the earliest ones are no longer known.
+    let mut begun = levels.partition_point(|(since, _)| *since == SimTime::ZERO);
+    for column in columns {
+        let mut push = |from, until, begun: usize| {
+            let part = Column { from, until, ..*column };
+            parts.push(levels[..begun].last().map_or(part, |(_, level)| part.at_level(*level, begun == levels.len())));
+        };
+        let mut from = column.from;
+        while let Some(&(at, _)) = levels.get(begun).filter(|(at, _)| *at < column.until) {
+            push(from, at, begun);
+            // Two columns without a width make the edge vertical.
+            push(at, at, begun);
+            (from, begun) = (at, begun + 1);
+            push(at, at, begun);
+        }
+        push(from, column.until, begun);
+    }
+    parts
 }
 
 /// Returns the buckets within half a second of a bucket, and its index among them.
@@ -208,9 +255,11 @@ fn request_rates(traffic: &[TrafficBucket]) -> Vec<f64> {
 
 /// Returns the shares of each bucket's requests that were served, have failed and are pending. An empty bucket keeps the
 /// previous shares.
-pub(crate) fn outcome_shares(traffic: &[TrafficBucket]) -> Vec<[f64; 3]> {
+fn outcome_shares(traffic: &[TrafficBucket]) -> Vec<[f64; 3]> {
     let shares = traffic.iter().scan([0.0; 3], |shares, bucket| {
-        if bucket.sent > 0 {
+        if let Some(served) = bucket.share.map(Share::fraction) {
+            *shares = [served, 1.0 - served, 0.0];
+        } else if bucket.sent > 0 {
             *shares = [bucket.served, bucket.failed, bucket.pending].map(|count| count as f64 / bucket.sent as f64);
         }
         Some(*shares)
@@ -219,7 +268,7 @@ pub(crate) fn outcome_shares(traffic: &[TrafficBucket]) -> Vec<[f64; 3]> {
 }
 
 /// Returns the share of the answers within half a second of a bucket that came from fallbacks.
-pub(crate) fn fallback_share(traffic: &[TrafficBucket], index: usize) -> f64 {
+fn fallback_share(traffic: &[TrafficBucket], index: usize) -> f64 {
     let sum = |count: fn(&TrafficBucket) -> u64| second_around(traffic, index).0.iter().map(count).sum::<u64>();
     sum(|bucket| bucket.fallbacks) as f64 / sum(|bucket| bucket.served).max(1) as f64
 }
@@ -312,6 +361,21 @@ mod tests {
         );
         assert!(chart.columns.iter().all(|column| column.value + column.failed < chart.range.1));
         assert!(chart.failed_area(Scale::new(SimTime::ZERO)).is_some_and(|area| area.starts_with("polygon(0.00% ")));
+    }
+
+    #[test]
+    fn failures_are_drawn_from_the_fault_to_the_recovery() {
+        for (name, now_ms) in [("crash", 12_400), ("crash", 20_000), ("leader-crash", 18_000)] {
+            let mut player = Player::new(parse(preset(name).unwrap().json).unwrap());
+            let now = player.play(SimTime::from_us(now_ms * 1_000), || false);
+            let recorder = player.metrics_recorder();
+            let end = recorder.latest_incident(now).unwrap().ended.unwrap_or(now);
+            assert!(recorder.failovers().iter().all(|failover| failover.at <= end));
+            for ([from, _], [_, _, failed, ..]) in TimelineChart::of(ChartKind::Requests, recorder, now).layers(None) {
+                let is_down = (SimTime::from_us(10 * SECOND)..end).contains(&from);
+                assert!((failed - f64::from(is_down)).abs() < 1e-9, "{name}: {failed} at {from:?}");
+            }
+        }
     }
 
     #[test]

@@ -5,7 +5,7 @@ use std::iter::once;
 
 use clap::builder::{PossibleValue, TypedValueParser};
 use clap::{Arg, Command};
-use ha_lab_engine::scenario::products::product;
+use ha_lab_engine::scenario::products::{is_redis_cluster, product};
 
 use crate::values::keywords;
 
@@ -29,6 +29,10 @@ impl<T: Copy + Send + Sync + 'static> TypedValueParser for ProductParser<T> {
     type Value = T;
 
     fn parse_ref(&self, command: &Command, arg: Option<&Arg>, value: &OsStr) -> Result<T, clap::Error> {
+        if value.to_str().is_some_and(is_redis_cluster) {
+            let message = ha_lab_text::program::no_redis_cluster(crate::language::lang());
+            return Err(clap::Error::raw(clap::error::ErrorKind::InvalidValue, format!("{message}\n")));
+        }
         let name = value.to_str().and_then(|text| self.canonical_name(text)).map_or(value, OsStr::new);
         keywords(self.0.clone()).parse_ref(command, arg, name)
     }

@@ -1,11 +1,12 @@
 //! The results of a single run, as JSON. [`text`] prints them for people.
 
 mod applied;
+mod incidents;
 pub mod text;
 mod tiers;
 mod virtual_ip;
 
-use ha_lab_engine::scenario::{AppliedAction, Objective, Run, Scenario};
+use ha_lab_engine::scenario::{Action, AppliedAction, Objective, Run, Scenario};
 use ha_lab_sim::{MachineId, Micros, SimTime};
 use ha_lab_study::virtual_ip::VipRecorder;
 use ha_lab_systems::measure::{
@@ -25,6 +26,8 @@ pub struct Report<'a> {
     pub name: &'a str,
     pub scenario: &'a Scenario,
     pub run: &'a Run,
+    /// The manual actions of a link.
+    pub actions: &'a [(SimTime, Action)],
     pub applied: &'a [AppliedAction],
     pub names: &'a Names,
     pub seed: u64,

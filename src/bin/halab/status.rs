@@ -4,7 +4,7 @@ use std::io::{self, Write};
 
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::SimTime;
-use ha_lab_systems::measure::{Degradation, Level, Metrics, MetricsRecorder, ServiceStatus, TrafficBucket};
+use ha_lab_systems::measure::{Degradation, Level, MetricsRecorder, ServiceStatus, TrafficBucket};
 use ha_lab_text::{self as i18n, status};
 use serde_json::{Value, json};
 
@@ -47,13 +47,7 @@ pub fn incidents_json(recorder: &MetricsRecorder, now: SimTime) -> Value {
 }
 
 /// Prints the status at the end of the run, the availability and the downtime.
-pub fn print(
-    recorder: &MetricsRecorder,
-    scenario: &Scenario,
-    metrics: &Metrics,
-    now: SimTime,
-    out: &mut impl Write,
-) -> io::Result<()> {
+pub fn print(recorder: &MetricsRecorder, scenario: &Scenario, now: SimTime, out: &mut impl Write) -> io::Result<()> {
     let current = recorder.status(now);
     let label = status::label(lang(), current, now).to_lowercase();
     let reason = current
@@ -68,23 +62,22 @@ pub fn print(
     let nines = availability.nines().filter(|_| ha_lab_view::shows_nines(scenario, now));
     let nines = nines.map_or(String::new(), |nines| tr!(" ({})", "（{}）", i18n::nines(lang(), Some(nines))));
     let (share, length) = (status::availability(lang(), Some(availability)), i18n::length(lang(), availability.all));
-    let served = status::availability(lang(), ha_lab_view::served_share(recorder, now));
-    let has_probes = recorder.traffic(now).iter().any(|bucket| bucket.sent > bucket.requests);
-    let counted = if has_probes { pick("probes and requests", "探测和请求") } else { pick("requests", "请求") };
-    let text = tr!(
-        "{share} over {length}{nines}; {served} of the {counted}",
-        "{length}内为 {share}{nines}；{counted}的成功率为 {served}"
-    );
+    let text = tr!("{share} over {length}{nines}", "{length}内为 {share}{nines}");
+    let served = ha_lab_view::served_share(recorder, now).map(|share| {
+        let (served, all) = (i18n::count(share.good), i18n::count(share.all));
+        tr!("{served} of {all} requests served in time", "{all} 个请求中有 {served} 个按时成功")
+    });
     let late = Some(recorder.late_requests()).filter(|late| *late > 0).map(|late| status::late(lang(), late));
-    let failed = |traffic: Vec<TrafficBucket>| traffic.iter().map(|bucket| bucket.failed).sum::<u64>();
+    let failed = |traffic: Vec<TrafficBucket>| traffic.iter().map(|bucket| bucket.failed_requests).sum::<u64>();
     let guessed = failed(recorder.expected_traffic(now)).saturating_sub(failed(recorder.traffic(now)));
     let guessed = (guessed > 0)
         .then(|| tr!("{guessed} overdue at the end count as failed", "结束时逾期未响应的 {guessed} 个按失败计"));
-    row(out, heading, &clauses([text].into_iter().chain(late).chain(guessed)))?;
+    row(out, heading, &clauses([text].into_iter().chain(served).chain(late).chain(guessed)))?;
     let incidents = recorder.latest_incident(now).map_or(0, |incident| incident.number);
+    let metrics = recorder.user_metrics(now);
     let by = metrics.mttr_by;
     let means = [
-        (pick("time to failure", "无故障时间"), availability.good.checked_div(incidents)),
+        (pick("time to failure", "无故障时间"), metrics.mttf_us),
         (pick("failover", "故障转移耗时"), by.failover_us),
         (pick("rerouting", "流量切换耗时"), by.rerouting_us),
         (pick("planned change", "计划变更耗时"), by.planned_us),
@@ -93,7 +86,7 @@ pub fn print(
     let means = means
         .iter()
         .filter_map(|(label, us)| Some(tr!("mean {label} {}", "平均{label} {}", i18n::duration(lang(), (*us)?))));
-    let downtime = match availability.all - availability.good {
+    let downtime = match metrics.downtime_us {
         0 => i18n::length(lang(), 0),
         us => i18n::duration(lang(), us),
     };

@@ -53,9 +53,10 @@ pub use code::{Code, code_at};
 use ha_lab_sim::{Event, MachineId, Micros, SimTime, Status, World};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::cluster::registry::ttl_us;
-use ha_lab_systems::ha::config::Decision;
+use ha_lab_systems::ha::config::{Decision, SystemKind};
 use ha_lab_systems::ha::inspect::{best_standby, current_master};
 use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_systems::measure::{self, Degradation, Health, Level, MetricsRecorder, SplitBrain};
 #[doc(hidden)]
@@ -205,13 +206,25 @@ impl Explanation {
 /// Returns the [`conditions`] at the playhead. Overload is left out once the service is up and its queues are short.
 pub fn conditions_at(player: &Player) -> Vec<Condition> {
     let recorder = player.metrics_recorder();
-    let Some(traffic) = recorder.tiers() else { return Vec::new() };
+    let Some(traffic) = recorder.tiers() else { return limit_of_pool(player).into_iter().collect() };
     let mut found = conditions(player.world(), traffic);
     let is_up = recorder.status(player.now()).is_some_and(|status| status.level == Level::Up);
     if is_up && !tiers::has_queues(player.world()) {
         found.retain(|condition| condition.kind() != ConditionKind::Overload);
     }
     found
+}
+
+/// Returns the protection that rejects requests in a system without tiers.
+fn limit_of_pool(player: &Player) -> Option<Condition> {
+    player.metrics_recorder().status(player.now()).filter(|status| status.degradation == Some(Degradation::Limited))?;
+    let config = player.world().config();
+    Some(match &config.system {
+        SystemKind::Pool(pool) if pool.balancer.rate_limit.is_some() => Condition::RateLimited(Tier::LoadBalancers),
+        SystemKind::Pool(pool) if pool.worker.rate_limit.is_some() => Condition::RateLimited(Tier::Apps),
+        _ if config.clients.rate_limit.is_some() => Condition::RateLimited(Tier::Clients),
+        _ => Condition::Shedding,
+    })
 }
 
 /// Returns whether writes succeed. A service is judged by its status, because its single probes are often slow or rejected.

@@ -58,12 +58,14 @@ pub fn can_vote(world: &World<Ha>, id: MachineId) -> bool {
     let machine = world.machine(id);
     machine.status() == Status::Up
         && !member(machine).is_some_and(Member::is_outside)
-        && machine.process().and_then(super::obstacle::hold) != Some(Hold::OutsideGroup)
+        && !matches!(machine.process().and_then(super::obstacle::hold), Some(Hold::OutsideGroup | Hold::Replaced))
 }
 
-/// Whether the system votes, and no voter can reach a majority. MHA needs every replica instead.
+/// Whether the system votes, and no voter can reach a majority. MHA needs every replica instead, and orchestrator
+/// those that its proxy reaches.
 pub(super) fn lacks_majority(world: &World<Ha>) -> bool {
-    !world.config().runs(Program::Mha)
+    let config = world.config();
+    !(config.runs(Program::Mha) || config.runs(Program::Orchestrator) && !config.layout.proxies.is_empty())
         && voters(world).is_some_and(|voters| !voters.iter().any(|one| reaches_majority(world, *one, &voters)))
 }
 

@@ -235,6 +235,7 @@ impl Checker<'_> {
             Action::Drain { .. } | Action::Ready { .. } if shape.stores_data && !shape.is_managed() => {
                 Some(Rule::NeedsPool)
             }
+            Action::Join { .. } if matches!(self.scenario.product.as_deref(), Some("mha" | "orchestrator")) => None,
             Action::Join { .. } | Action::Leave { .. } if !shape.is_managed() => Some(Rule::NeedsManager),
             _ if action.adds_node() && shape.stores_data && shape.decider == Decider::Nobody => {
                 Some(Rule::NeedsStandby)

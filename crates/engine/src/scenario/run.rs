@@ -417,6 +417,7 @@ impl Run {
             Action::Ready { on } if self.shape().is_managed() => vec![send(worker(on)?, Command::Ready(worker(on)?))],
             Action::Drain { on } => self.command_each(&layout.balancers, Command::Drain(self.node(on)?))?,
             Action::Ready { on } => self.command_each(&layout.balancers, Command::Ready(self.node(on)?))?,
+            Action::Join { on } if self.world.config().rejoins_by_hand() => vec![send(worker(on)?, Command::Join)],
             Action::Join { .. } | Action::Leave { .. } if !self.shape().is_managed() => {
                 return Err(ActionError::NoManager);
             }

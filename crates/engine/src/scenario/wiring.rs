@@ -116,6 +116,7 @@ impl Scenario {
             ("kafka", Decider::Manager) => Program::Kafka,
             ("mha", Decider::Majority) if !is_sync => Program::Mha,
             ("mysql-group-replication", Decider::Majority) if is_sync => Program::GroupReplication,
+            ("orchestrator", Decider::Majority) if !is_sync => Program::Orchestrator,
             ("redis-sentinel", Decider::Sentinels) => Program::Redis,
             ("mongodb", Decider::Members) => Program::MongoDb,
             ("zookeeper", Decider::Members) => Program::ZooKeeper,

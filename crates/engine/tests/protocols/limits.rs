@@ -130,7 +130,7 @@ fn a_run_that_reaches_a_limit_records_it() {
     let cases = [
         ("database: 1\nevents: [1s: hang A]", Limit::ClientRequests),
         ("database: 1\nevents: [1s: kill A]", Limit::ConnectionBuffer),
-        ("database: {nodes: 3, write: 100us}\nevents: [1s: kill B C]", Limit::UnacknowledgedRequests),
+        ("database: {nodes: 3, write: 100us}\nevents: [1s: kill -9 B C]", Limit::UnacknowledgedRequests),
     ];
     for (system, limit) in cases {
         let observed = run(&format!("{system}\n{waiting}"), 10);

@@ -255,7 +255,7 @@ pub(super) fn busy(per_us: f64, worker: &WorkerConfig) -> f64 {
 
 /// Returns a load as a multiple of a rate limit, or 0 without a limit.
 fn limited(per_us: f64, limit: Option<RateLimit>) -> f64 {
-    limit.map_or(0.0, |limit| per_us * 1e6 / f64::from(limit.per_second.max(1)))
+    limit.map_or(0.0, |limit| per_us * 60e6 / limit.in_a_minute() as f64)
 }
 
 /// Returns the steady-state share of reads that hit. An item is cached from a miss until its TTL ends or it is written.

@@ -20,6 +20,9 @@ use super::service::{CallResult, Failure, Hop, Reporter};
 use super::slots::Slots;
 use super::system::Ha;
 
+/// The timer number at which the second ranges of the hops begin.
+const SECOND_RANGES: usize = 1 << 15;
+
 /// A call to make.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Call {
@@ -142,14 +145,17 @@ impl Caller {
         }
     }
 
-    /// Returns the number of a slot's timers. Each hop has its own range, since a process can call on several. A
-    /// client group has only one, so it can exceed that range.
+    /// Returns the number of a slot's timers. A server can call on several hops, so each has its own ranges: one for the first
+    /// [`CALLS`] slots, and one for the rest. A client group has only one hop.
     fn timer_number(&self, slot: usize) -> u16 {
-        (self.hop as usize * CALLS + slot) as u16
+        let offset = if self.hop == Hop::Service || slot < CALLS { 0 } else { SECOND_RANGES - CALLS };
+        (self.hop as usize * CALLS + offset + slot) as u16
     }
 
     fn slot_of(&self, timer_number: u16) -> Option<usize> {
-        timer_number.checked_sub(self.timer_number(0)).map(usize::from).filter(|slot| *slot < self.slots.end())
+        let offset = usize::from(timer_number.checked_sub(self.timer_number(0))?);
+        let slot = offset.checked_sub(SECOND_RANGES).map_or(offset, |rest| CALLS + rest);
+        (slot < self.slots.end() && self.timer_number(slot) == timer_number).then_some(slot)
     }
 
     /// Applies a policy to new attempts. The next step sends the calls that it admits.
@@ -166,7 +172,7 @@ impl Caller {
         self.guard.deposit(id.canary, out);
         let slot = self.slots.free();
         let limit = if self.hop == Hop::Service { Limit::ClientRequests } else { Limit::Calls };
-        if slot == limit.value() {
+        if self.slots.count_like(id) == limit.value() {
             out.note(Note::LimitReached(limit));
             self.reporter.rejected(id, Failure::BulkheadFull, out);
             return self.deliver(call, Answer::Failed, out);

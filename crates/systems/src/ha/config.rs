@@ -136,7 +136,7 @@ impl Config {
     }
 
     /// Returns the first probe key. The last keys, one per shard, are reserved for probes.
-    pub(in crate::ha) fn first_probe_key(&self) -> u8 {
+    pub(crate) fn first_probe_key(&self) -> u8 {
         limits::KEYS as u8 - self.shards()
     }
 

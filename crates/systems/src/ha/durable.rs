@@ -42,6 +42,9 @@ pub struct Durable {
     pub sentinel: Option<sentinel::SavedConfig>,
     /// For a data node: until when automatic failover is blocked, by its own clock.
     pub cooldown_until: LocalTime,
+    /// Whether a monitor has replaced this master, and the operator has not rejoined it.
+    #[doc(hidden)]
+    pub replaced: bool,
 }
 
 /// A change to the durable state.
@@ -96,6 +99,9 @@ pub enum Write {
     Sentinel(sentinel::SavedConfig),
     /// Until when automatic failover is blocked.
     Cooldown(LocalTime),
+    /// Sets [`Durable::replaced`].
+    #[doc(hidden)]
+    Replaced(bool),
 }
 
 impl Durable {
@@ -128,6 +134,7 @@ impl Durable {
             Write::Name(node, epoch) => self.name = Some((node, epoch)),
             Write::NewMember(disk) => self.member = Some(disk),
             Write::Sentinel(saved) => self.sentinel = Some(saved),
+            Write::Replaced(replaced) => self.replaced = replaced,
             Write::Cooldown(until) => self.cooldown_until = until,
             Write::Shard(shard, write) => {
                 if let Some(disk) = self.shards.get_mut(usize::from(shard)) {

@@ -69,6 +69,12 @@ pub struct Entry {
     pub op: Op,
 }
 
+impl Entry {
+    pub(in crate::ha) fn is_probe(&self) -> bool {
+        self.request.is_some_and(|id| id.canary)
+    }
+}
+
 /// The state of the data at one log position.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Snapshot {
@@ -78,6 +84,9 @@ pub struct Snapshot {
     pub versions: [Pos; KEYS],
     /// Whether the snapshot includes a poison write.
     pub poisoned: bool,
+    /// How many of the entries were probes, which don't count as replication lag.
+    #[doc(hidden)]
+    pub probes: u32,
 }
 
 /// An answer to a request.

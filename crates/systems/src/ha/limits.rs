@@ -1,10 +1,16 @@
 //! Every limit of the high-availability systems in one place.
 //!
 //! Validation enforces those on a scenario. One that a run can reach, and that changes its result, is a [`Limit`].
+//! Probes take no request's place, except on a connection or a disk.
 
 pub use ha_lab_consensus::zab::limits::{ENSEMBLE, FOLD_TRANSACTIONS, HISTORY_BATCH, OUTSTANDING, WAITING_SYNCS};
+use ha_lab_sim::Outbox;
 use ha_lab_sim::limits::{Buffer, DISK_QUEUE, INBOX, LANE};
 use serde::{Deserialize, Serialize};
+
+use super::message::RequestId;
+use super::note::Note;
+use super::system::Ha;
 
 /// Maximum number of data nodes: one master and four standbys.
 pub const DATA_NODES: usize = 5;
@@ -20,7 +26,7 @@ pub const KEYS: usize = 16;
 pub const LOG_TAIL: usize = 4_096;
 /// Entries in one replication message.
 pub const BATCH: usize = 64;
-/// Requests that one client group can have in flight, including probes.
+/// Requests that one client group can have in flight.
 pub const REQUESTS: usize = 8_192;
 /// Requests that one load balancer or proxy can have in flight.
 pub(crate) const FORWARDED: usize = REQUESTS * SITES;
@@ -73,7 +79,7 @@ pub const ZNODE_DEPTH: usize = 3;
 pub const SERVERS: u8 = 200;
 /// Maximum length of a worker's queue.
 pub const QUEUE: u16 = 1_000;
-/// Requests, probes and health checks that a worker serves concurrently.
+/// The slots of a worker that probes and health checks can use. Requests can use one more for each server.
 pub const WORK_SLOTS: usize = CALLS;
 /// Probes and health checks that can wait at a worker.
 pub const CANARIES_WAITING: usize = 2_000;
@@ -89,7 +95,7 @@ pub enum Limit {
     ClientRequests,
     /// The requests in flight at a load balancer or proxy. Further ones fail, or replace an older one.
     ForwardedRequests,
-    /// The requests and probes that a server works on. Further ones wait, and further calls fail.
+    /// The calls of a server on one hop, or the probes that it works on. Further ones fail.
     Calls,
     /// The probes and health checks in a queue. Further ones fail.
     WaitingProbes,
@@ -128,6 +134,29 @@ impl Limit {
             _ => Self::Inbox,
         }
     }
+}
+
+/// Whether a request may join those that wait for replication. If a user's request may not, the trace says so. A probe
+/// fails silently, because it would time out behind the others anyway.
+pub(super) fn may_wait(id: RequestId, waiting: impl ExactSizeIterator<Item = RequestId>, out: &mut Outbox<Ha>) -> bool {
+    let has_room =
+        waiting.len() < UNACKNOWLEDGED || waiting.filter(|other| other.canary == id.canary).count() < UNACKNOWLEDGED;
+    if !has_room && !id.canary {
+        out.note(Note::LimitReached(Limit::UnacknowledgedRequests));
+    }
+    has_room
+}
+
+/// Returns the attempt that a proxy forgets if it has forwarded too many: a probe, if there is one.
+pub(super) fn excess_forwarded<V>(
+    forwarded: &litemap::LiteMap<(RequestId, u8), V>,
+    out: &mut Outbox<Ha>,
+) -> Option<(RequestId, u8)> {
+    if forwarded.len() <= FORWARDED {
+        return None;
+    }
+    out.note(Note::LimitReached(Limit::ForwardedRequests));
+    forwarded.keys().find(|(id, _)| id.canary).or(forwarded.keys().next()).copied()
 }
 
 /// Whether a lease holder that remembers this many heartbeats forgets the oldest.

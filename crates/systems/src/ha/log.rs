@@ -16,7 +16,12 @@ pub struct Log {
 
 impl Default for Log {
     fn default() -> Self {
-        Self::from_snapshot(Snapshot { pos: Pos::default(), versions: [Pos::default(); limits::KEYS], poisoned: false })
+        Self::from_snapshot(Snapshot {
+            pos: Pos::default(),
+            versions: [Pos::default(); limits::KEYS],
+            poisoned: false,
+            probes: 0,
+        })
     }
 }
 
@@ -118,6 +123,12 @@ impl Log {
         snapshot
     }
 
+    /// Returns the number of entries up to `index` that aren't probes. It is too low for an index that has been compacted.
+    pub(in crate::ha) fn writes_until(&self, index: u32) -> u32 {
+        let probes = self.entries().filter(|(pos, entry)| pos.index <= index && entry.is_probe()).count() as u32;
+        index.saturating_sub(self.base.probes + probes)
+    }
+
     /// Returns the newest version of `key` among the entries up to `index`.
     pub fn version(&self, key: u8, index: u32) -> Pos {
         let writes_key = |entry: &Entry| entry.request.is_some() && entry.op.key == key;
@@ -146,6 +157,7 @@ fn apply(snapshot: &mut Snapshot, pos: Pos, entry: &Entry) {
         snapshot.versions[usize::from(entry.op.key)] = pos;
     }
     snapshot.poisoned |= entry.op.kind == OpKind::Poison;
+    snapshot.probes += u32::from(entry.is_probe());
 }
 
 #[cfg(test)]

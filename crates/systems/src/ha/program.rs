@@ -17,6 +17,7 @@ pub enum Program {
     ZooKeeper,
     #[doc(hidden)]
     MongoDb,
+    Orchestrator,
 }
 
 /// Why a program's own rules keep a node from becoming master.
@@ -30,6 +31,10 @@ pub enum Hold {
     OutsideGroup,
     /// A MongoDB arbiter has no data.
     Arbiter,
+    /// The Sentinels have aborted the failover, because no replica qualifies.
+    NoGoodReplica,
+    /// MHA or orchestrator has replaced this master, and the operator hasn't made it a replica yet.
+    Replaced,
 }
 
 impl Hold {
@@ -40,6 +45,8 @@ impl Hold {
             Self::DeadReplica(replica) => (1, replica.number().into()),
             Self::OutsideGroup => (2, 0),
             Self::Arbiter => (3, 0),
+            Self::NoGoodReplica => (4, 0),
+            Self::Replaced => (5, 0),
         }
     }
 }

@@ -11,7 +11,9 @@ use litemap::LiteMap;
 use super::config::{Config, Proxy as Options, Router};
 use super::durable::{Durable, Write};
 use super::link::confirm_refusal;
+use super::master_standby::report_reachable;
 use super::message::{Answer, Command, Message, Op, OpKind, RequestId, Timer};
+use super::node_set::bits;
 use super::note::{Note, Stale};
 use super::pool::{attempt_rng, crosses_threshold};
 use super::system::Ha;
@@ -104,6 +106,11 @@ impl Proxy {
                 Message::CheckReply { round, master, epoch, well: healthy } => {
                     self.checked(now, from, round, master, epoch, healthy, out);
                 }
+                Message::Stopping { .. } => {
+                    if let Some(index) = self.config.layout.data_index(from) {
+                        self.mark_down(index, out);
+                    }
+                }
                 Message::Accepted { round } => self.check_connected(from, round, out),
                 Message::Request { id, attempt, op, .. } => self.request(from, id, attempt, op, out),
                 Message::Response { id, attempt, answer, epoch } => {
@@ -148,6 +155,10 @@ impl Proxy {
         out.datagram(self.config.layout.data[index], Message::Check { round: backend.round, deep });
         let timeout_us = if super::haproxy::runs_on(&self.config, self.machine) { check_us } else { check_timeout_us };
         out.set_timer(Timer::CheckTimeout(index as u8), timeout_us, timeout_us);
+        if self.target.is_none() {
+            let up = bits((0..).zip(&self.backends).filter(|(_, backend)| backend.up).map(|(node, _)| node));
+            report_reachable(&self.config, index, up, out);
+        }
     }
 
     /// Starts HAProxy's `timeout check`, now that the check is connected.
@@ -207,16 +218,22 @@ impl Proxy {
                 self.schedule_check(index, Micros::MAX, out);
             }
             Some(0) => {
-                (backend.against, backend.master) = (0, false);
-                if std::mem::take(&mut backend.up) {
-                    self.health_changed(index, false, out);
-                }
-                self.choose(out);
+                self.mark_down(index, out);
                 self.schedule_check(index, Micros::MAX, out);
             }
             // A dead node can't report itself unhealthy. Schedule the last check for the end of its grace period.
             Some(left) => self.schedule_check(index, left, out),
         }
+    }
+
+    /// Stops using a node at once.
+    fn mark_down(&mut self, index: usize, out: &mut Outbox<Ha>) {
+        let backend = &mut self.backends[index];
+        (backend.against, backend.master) = (0, false);
+        if std::mem::take(&mut backend.up) {
+            self.health_changed(index, false, out);
+        }
+        self.choose(out);
     }
 
     /// Schedules the next check a full interval after the last one ended, as in HAProxy. The timeout may be longer than
@@ -287,9 +304,8 @@ impl Proxy {
             return out.stream(from, Message::Response { id, attempt, answer: Answer::Failed, epoch });
         };
         self.forwarded.insert((id, attempt), (from, target));
-        if self.forwarded.len() > super::limits::FORWARDED {
-            out.note(Note::LimitReached(super::limits::Limit::ForwardedRequests));
-            super::limits::drop_first(&mut self.forwarded);
+        if let Some(key) = super::limits::excess_forwarded(&self.forwarded, out) {
+            self.forwarded.remove(&key);
         }
         out.stream(self.config.layout.data[target], Message::Request { id, attempt, op, epoch, deadline_us: None });
     }

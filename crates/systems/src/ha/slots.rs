@@ -14,6 +14,8 @@ pub(super) struct Slots<T> {
     taken: Vec<u64>,
     /// The [`key`] of each taken slot, sorted.
     keys: Vec<u64>,
+    /// How many of the slots hold probes.
+    probes: usize,
 }
 
 /// Returns a number that sorts by request, then by slot.
@@ -23,11 +25,16 @@ fn key(id: RequestId, slot: usize) -> u64 {
 
 impl<T> Slots<T> {
     pub fn new() -> Self {
-        Self { items: Vec::new(), taken: Vec::new(), keys: Vec::new() }
+        Self { items: Vec::new(), taken: Vec::new(), keys: Vec::new(), probes: 0 }
     }
 
     pub fn is_empty(&self) -> bool {
         self.keys.is_empty()
+    }
+
+    /// Returns the number of probes if `id` is a probe, and otherwise the number of requests.
+    pub fn count_like(&self, id: RequestId) -> usize {
+        if id.canary { self.probes } else { self.keys.len() - self.probes }
     }
 
     /// Returns a number above every slot that is taken.
@@ -48,12 +55,14 @@ impl<T> Slots<T> {
             self.taken.resize(slot / 64 + 1, 0);
         }
         self.items[slot] = Some((id, item));
+        self.probes += usize::from(id.canary);
         self.taken[slot / 64] |= 1 << (slot % 64);
         self.keys.insert(self.rank(key(id, slot)), key(id, slot));
     }
 
     pub fn remove(&mut self, slot: usize) -> Option<T> {
         let (id, item) = self.items.get_mut(slot)?.take()?;
+        self.probes -= usize::from(id.canary);
         self.taken[slot / 64] &= !(1 << (slot % 64));
         self.keys.remove(self.rank(key(id, slot)));
         // Otherwise every checkpoint would copy the empty slots of the largest backlog so far.

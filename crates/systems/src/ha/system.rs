@@ -225,8 +225,7 @@ impl System for Ha {
             (Message::Append { entries, .. }, NodeKind::Storage(storage)) => {
                 // Probe writes are ordered with the others, so they can't be served in parallel; they cost no time
                 // instead.
-                let is_probe = |entry: &Entry| entry.request.is_some_and(|id| id.canary);
-                if entries.iter().all(is_probe) { 0 } else { storage.cost_us() }
+                if entries.iter().all(Entry::is_probe) { 0 } else { storage.cost_us() }
             }
             _ => 0,
         }

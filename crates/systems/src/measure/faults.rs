@@ -39,6 +39,8 @@ struct TrackedFault {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Faults {
     tracked: VecDeque<TrackedFault>,
+    /// When a rate limit, load shedding or a full queue last rejected a request.
+    pub(super) overloaded_at: Option<SimTime>,
 }
 
 impl TrackedFault {

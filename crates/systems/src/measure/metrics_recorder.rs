@@ -28,12 +28,13 @@ use super::responses::Responses;
 use super::service::{READS, Service, StateChange, WRITES};
 use super::shard::ShardRecorder;
 use super::split_brain::{self, SplitBrain};
-use super::status::{ServiceIncident, ServiceStatus, StatusRecorder, TrafficBucket};
+use super::status::{Level, ServiceIncident, ServiceStatus, StatusRecorder, TrafficBucket};
 use super::tiers::TierRecorder;
 use crate::ha::cluster::registry;
 use crate::ha::limits::KEYS;
 use crate::ha::message::{Command, Kind};
 use crate::ha::note::Note;
+use crate::ha::service::{self, Failure};
 use crate::ha::{Config, Ha, Part};
 
 /// The metrics recorder of a run. It is fed only by the trace, and is cheap to clone.
@@ -138,6 +139,15 @@ impl MetricsRecorder {
             (Part::Client(_), Note::Issued { key, .. } | Note::Finished { key, .. }) => {
                 self.shard_of[usize::from(*key)]
             }
+            (
+                _,
+                Note::Service(service::Note::Rejected {
+                    why: Failure::RateLimited | Failure::Shed | Failure::QueueFull,
+                    ..
+                }),
+            ) => {
+                return self.shards.iter_mut().for_each(|recorder| recorder.faults.overloaded_at = Some(at));
+            }
             // The tiers in front of the data system serve all shards.
             (Part::Ingress | Part::LoadBalancer(_), _) | (_, Note::Service(_)) if note.is_story() => {
                 return self.shards.iter_mut().for_each(|recorder| recorder.note(at, machine, note, &mut self.records));
@@ -231,6 +241,12 @@ impl MetricsRecorder {
     /// share of requests that succeeded within the client timeout, by the time at which they were sent.
     pub fn run_availability(&self, now: SimTime) -> Option<Share> {
         self.status.availability(now)
+    }
+
+    /// Returns the latest levels of the status, oldest first, each with its start.
+    #[doc(hidden)]
+    pub fn levels(&self, now: SimTime) -> Vec<(SimTime, Level)> {
+        self.status.levels(now)
     }
 
     /// Returns the incidents up to `now`, oldest first. Each is one fault and its aftermath.

@@ -106,6 +106,7 @@ mod status;
 #[cfg(test)]
 mod tests;
 mod tiers;
+mod user_metrics;
 
 pub use budget::Budget;
 pub use elections::{Election, Elections};

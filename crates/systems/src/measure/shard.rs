@@ -68,7 +68,7 @@ pub(super) struct ShardRecorder {
     vip_taken_at: Option<SimTime>,
     now: SimTime,
     statuses: Vec<Option<Status>>,
-    faults: Faults,
+    pub(super) faults: Faults,
     pub(super) groups: ClientGroups,
     promotions: Promotions,
     pub(super) nodes: NodeViews,

@@ -151,7 +151,7 @@ fn a_line_that_the_lab_cannot_run_says_why() {
         (with_event(PATRONI, "kill sync standby"), "No standby is synchronous"),
         (with_event(REDIS, "kill sentinel on A"), "doesn't model “sentinel” as a program of its own on A"),
         (with_event(NGINX, "stop keepalived on app-1"), "doesn't model “keepalived”"),
-        (with_event("database: keepalived", "kill mysql on A"), "doesn't model “mysql”"),
+        (with_event("database: patroni", "kill mysql on A"), "doesn't model “mysql”"),
         (
             with_event(ZOOKEEPER, "slow_disk leader 2.67s"),
             "takes 1ms here, and “slow_disk” can stretch it to at most 1s",

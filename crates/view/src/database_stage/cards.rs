@@ -7,6 +7,7 @@ use ha_lab_text::{MemberActivity, NodeActivity};
 use super::{Logs, Picture};
 use crate::cluster::{self, ShardView, WorkerStatus};
 use crate::pool::{self, Slot};
+use crate::simple_card::must_rejoin;
 use crate::simple_card::{Ballots, SimpleCard, timer_fill, worker_line};
 use crate::{CELLS, CardText, Cell, Density, Health, NodeView, Rect, cells, leading_log, nodes, window};
 
@@ -63,7 +64,7 @@ pub enum Gauge {
 pub enum Control {
     /// Freezing or thawing it.
     Freeze,
-    /// Adding a spare to the cluster.
+    /// Adding a spare, or a master that was replaced, to the cluster.
     Join,
     /// Giving this shard an owner, although writes may be lost.
     AcceptLoss(u8),
@@ -120,7 +121,7 @@ impl Picture<'_> {
         Card {
             election_timer: (is_candidate && !self.details).then(|| timer_fill(self.world, node.machine)),
             is_overdue: simple.is_overdue,
-            control: can_freeze.then_some(Control::Freeze),
+            control: must_rejoin(self.world, node).then_some(Control::Join).or(can_freeze.then_some(Control::Freeze)),
             ..self.card(node.machine, node.health, node.role_word(), text, gauge)
         }
     }

@@ -56,6 +56,8 @@ pub struct Offer {
     pub before: RunResult,
     /// The result with the change.
     pub after: RunResult,
+    /// Whether the runs end at the playhead, so that the unchanged one has the availability that the page shows.
+    ends_at_playhead: bool,
 }
 
 /// The metrics of a run, from its start to [`Advice::until`].
@@ -68,6 +70,12 @@ pub struct RunResult {
     pub lost_writes: u64,
     /// The time with a split brain.
     pub split_brain_us: Micros,
+}
+
+impl RunResult {
+    fn downtime_us(self) -> Micros {
+        self.availability.map_or(0, |share| share.all - share.good)
+    }
 }
 
 impl Advice {
@@ -97,7 +105,11 @@ impl Offer {
     pub fn gain(&self, lang: Lang) -> String {
         let both = [self.before, self.after];
         let (lost, split_us) = (both.map(|run| run.lost_writes), both.map(|run| run.split_brain_us));
-        say::gain(lang, both.map(|run| run.availability), split_us, lost)
+        if self.ends_at_playhead {
+            say::gain(lang, both.map(|run| run.availability), split_us, lost)
+        } else {
+            say::downtime_gain(lang, both.map(RunResult::downtime_us), split_us, lost)
+        }
     }
 }
 
@@ -247,11 +259,7 @@ impl AdviceSearch {
     }
 
     fn harm_us(&self, result: RunResult) -> Micros {
-        if self.is_split_brain {
-            result.split_brain_us
-        } else {
-            result.availability.map_or(0, |share| share.all - share.good)
-        }
+        if self.is_split_brain { result.split_brain_us } else { result.downtime_us() }
     }
 
     /// Records a finished run, and starts the next.
@@ -265,7 +273,8 @@ impl AdviceSearch {
             self.advice.simulated += 1;
             // An outage's edges lie between two requests, so they can move although no request fares better.
             if measured.is_better_than(&baseline) && (self.is_split_brain || measured.served > baseline.served) {
-                self.advice.offers.push(Offer { setting, before: baseline.result, after: result });
+                let ends_at_playhead = self.advice.until == self.session.now;
+                self.advice.offers.push(Offer { setting, before: baseline.result, after: result, ends_at_playhead });
             }
         } else {
             (self.baseline, self.advice.until) = (Some(measured), trial.player.now());

@@ -20,7 +20,7 @@ const ROW: f64 = 46.0;
 pub fn numbers(player: &Player, options: &FigureOptions) -> String {
     let (lang, t, f) = (options.lang, options.lang.texts(), options.lang.figures());
     let (recorder, now) = (player.metrics_recorder(), player.now());
-    let metrics = recorder.metrics(now);
+    let metrics = recorder.user_metrics(now);
     let rows = rows(player, &metrics, options);
     let share = recorder.run_availability(now);
     let availability_text = if share.is_some() { status::availability(lang, share) } else { t.not_measured.to_owned() };
@@ -93,7 +93,7 @@ fn rows(player: &Player, metrics: &Metrics, options: &FigureOptions) -> Vec<(Lab
         time(f.mttr_rerouting, by.rerouting_us),
         time(f.mttr_repair, by.repair_us),
         time(f.mttr_planned, by.planned_us),
-        time(f.mttf, recorder.run_availability(now).and_then(|share| share.good.checked_div(incidents))),
+        time(f.mttf, metrics.mttf_us),
         loss(f.lost_writes, writes.lost).or(shape.stores_data.then(|| plain(f.lost_writes, 0))),
         loss(f.conflicting_writes, writes.conflicting),
         loss(f.stale_reads, reads.stale),

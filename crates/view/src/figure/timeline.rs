@@ -4,11 +4,9 @@ use std::fmt::Write as _;
 
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Micros, SimTime};
-use ha_lab_systems::measure::TrafficBucket;
 use ha_lab_text::{Lang, Names, length};
 
 use super::svg::{Paint, Svg, TextStyle, width};
-use crate::timeline_chart::{fallback_share, outcome_shares};
 use crate::timeline_marks::{MarkKind, MarkWriter};
 use crate::{ChartKind, Point, Rect, TimelineChart, place_labels, rates, tenths};
 
@@ -67,7 +65,7 @@ impl Timeline {
         let for_rates = if self.top_rate.is_some() { (0.36 * w).min(RATES_WIDTH) } else { 0.0 };
         let (now, track) =
             (player.now(), Rect { x: at.x, y: at.y + ABOVE, w: w - for_rates, h: self.height() - ABOVE - BELOW });
-        self.chart(svg, track, &player.metrics_recorder().traffic(now));
+        self.chart(svg, track, &TimelineChart::of(ChartKind::Requests, player.metrics_recorder(), now));
         self.ticks(svg, track);
         self.marks(svg, track, now);
         let x = self.x(track, now);
@@ -93,21 +91,6 @@ impl Timeline {
         }
     }
 
-    /// Returns each bucket's served, fallback, failed and pending requests and its retries, as shares of the chart's height.
-    fn layers(&self, traffic: &[TrafficBucket]) -> Vec<[f64; 5]> {
-        if let Some(top_rate) = self.top_rate {
-            return TimelineChart::new(ChartKind::Requests, traffic)
-                .layers()
-                .map(|rates| rates.map(|rate| rate / top_rate))
-                .collect();
-        }
-        let layers = |(index, [served, failed, pending]): (usize, [f64; 3])| {
-            let fallbacks = served * fallback_share(traffic, index);
-            [served - fallbacks, fallbacks, failed, pending, 0.0]
-        };
-        outcome_shares(traffic).into_iter().enumerate().map(layers).collect()
-    }
-
     pub(super) fn stretch(&self) -> (SimTime, SimTime) {
         (self.from, self.to)
     }
@@ -121,12 +104,11 @@ impl Timeline {
     }
 
     /// Draws the layers, one on top of the other.
-    fn chart(&self, svg: &mut Svg, track: Rect, traffic: &[TrafficBucket]) {
+    fn chart(&self, svg: &mut Svg, track: Rect, chart: &TimelineChart) {
         svg.rect(track, 0.0, Paint::fill("--sunken"));
         let mut paths = [const { String::new() }; 5];
-        for (bucket, shares) in traffic.iter().zip(self.layers(traffic)).filter(|(bucket, _)| bucket.until > self.from)
-        {
-            let [left, right] = [bucket.from, bucket.until].map(|at| tenths(self.x(track, at.min(self.to))));
+        for (period, shares) in chart.layers(self.top_rate).filter(|([_, until], _)| *until > self.from) {
+            let [left, right] = period.map(|at| tenths(self.x(track, at.min(self.to))));
             let mut bottom = track.bottom();
             for (path, share) in paths.iter_mut().zip(shares).filter(|(_, share)| *share > 0.0) {
                 let top = (bottom - track.h * share).max(track.y);

@@ -123,8 +123,8 @@ type Extractor = fn(&SideResult) -> Option<u64>;
 
 /// The metrics of the summary, with their JSON names.
 const METRICS: [(&str, Metric, Extractor); 8] = [
-    ("downtime_us", Metric::Downtime, |side| Some(side.downtime_us)),
-    ("longest_outage_us", Metric::LongestOutage, |side| Some(side.longest_outage_us)),
+    ("unavailable_us", Metric::Downtime, |side| Some(side.unavailable_us)),
+    ("worst_incident_us", Metric::LongestOutage, |side| Some(side.worst_incident_us)),
     ("lost_writes", Metric::LostWrites, |side| Some(side.lost)),
     ("unserved_requests", Metric::Unserved, |side| Some(side.unserved)),
     ("write_median_us", Metric::WriteMedian, |side| side.write_response_us.map(|[median, _]| median)),
@@ -133,8 +133,10 @@ const METRICS: [(&str, Metric, Extractor); 8] = [
     ("read_p99_us", Metric::ReadSlowest, |side| side.read_response_us.map(|[_, slowest]| slowest)),
 ];
 
-/// Metrics that only JSON has: the latency of writes, or of reads if there are no writes.
-const JSON_ONLY_METRICS: [(&str, Extractor); 2] = [
+/// Metrics that only JSON has: the probes' outages, and the latency of writes, or of reads if there are no writes.
+const JSON_ONLY_METRICS: [(&str, Extractor); 4] = [
+    ("downtime_us", |side| Some(side.downtime_us)),
+    ("longest_outage_us", |side| Some(side.longest_outage_us)),
     ("response_median_us", |side| side.response_us.map(|[median, _]| median)),
     ("response_p99_us", |side| side.response_us.map(|[_, slowest]| slowest)),
 ];
@@ -172,6 +174,8 @@ fn side_json(side: &SideResult) -> Json {
     let json = json!({
         "downtime_us": side.downtime_us,
         "longest_outage_us": side.longest_outage_us,
+        "unavailable_us": side.unavailable_us,
+        "worst_incident_us": side.worst_incident_us,
         "open": side.open,
         "lost_writes": side.lost,
         "unserved_requests": side.unserved,

@@ -128,6 +128,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         name: &name,
         scenario: &scenario,
         run: &run,
+        actions: &session.actions,
         applied: &applied,
         names: &names,
         seed,

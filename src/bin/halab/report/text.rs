@@ -3,10 +3,10 @@
 use std::io::{self, Write};
 
 use ha_lab_sim::{MachineId, SimTime};
-use ha_lab_systems::measure::{Incident, Reads, Response, Writes};
+use ha_lab_systems::measure::{Reads, Response, Writes};
 use ha_lab_text as i18n;
 
-use super::{Report, phases};
+use super::Report;
 use crate::language::{lang, localized, pick, tr};
 use crate::output::row;
 use crate::{objective, status};
@@ -49,10 +49,6 @@ pub(super) fn clock(at: SimTime) -> String {
     i18n::clock_fine(at.us())
 }
 
-fn still_open(is_open: bool) -> &'static str {
-    if is_open { pick(", still open", "，尚未结束") } else { "" }
-}
-
 impl Report<'_> {
     pub fn print(&self, out: &mut impl Write) -> io::Result<()> {
         let metrics = self.recorder.metrics(self.until);
@@ -71,7 +67,7 @@ impl Report<'_> {
             row(out, pick("warning", "警告"), &i18n::limit::reached(lang(), reached, self.names))?;
         }
         crate::evidence::print(self.scenario, out)?;
-        status::print(self.recorder, self.scenario, &metrics, self.until, out)?;
+        status::print(self.recorder, self.scenario, self.until, out)?;
         let writes = metrics.writes;
         print_writes(&writes, out)?;
         if writes.repeated > 0 {
@@ -98,65 +94,8 @@ impl Report<'_> {
     }
 
     /// Returns the suffix that names a shard, if there are several shards.
-    fn shard_suffix(&self, shard: u8) -> String {
+    pub(super) fn shard_suffix(&self, shard: u8) -> String {
         if self.recorder.shards() > 1 { tr!("; shard {}", "；分片 {}", shard + 1) } else { String::new() }
-    }
-
-    /// Prints the incidents in order, each with the breakdown of its main outages.
-    fn print_incidents(&self, out: &mut impl Write) -> io::Result<()> {
-        let outages = self.recorder.incidents();
-        let mut main =
-            ha_lab_view::main_outages(self.recorder, self.until).into_iter().map(|index| &outages[index]).peekable();
-        for incident in self.recorder.service_incidents(self.until) {
-            while let Some(outage) = main.next_if(|outage| outage.ended.is_some_and(|ended| ended <= incident.started))
-            {
-                writeln!(out)?;
-                self.print_outage(outage, out)?;
-            }
-            let (started, what) = (clock(incident.started), i18n::status::incident(lang(), &incident));
-            writeln!(out)?;
-            row(out, pick("incident", "事故"), &format!("{started} {what}{}", still_open(incident.ended.is_none())))?;
-            while let Some(outage) = main.next_if(|outage| incident.includes(outage)) {
-                self.print_outage(outage, out)?;
-            }
-        }
-        main.try_for_each(|outage| writeln!(out).and_then(|()| self.print_outage(outage, out)))
-    }
-
-    fn print_outage(&self, outage: &Incident, out: &mut impl Write) -> io::Result<()> {
-        let time = |us| i18n::duration(lang(), us);
-        let text = tr!(
-            "{} for {}{}; cause: {}{}",
-            "{} 起持续 {}{}；原因：{}{}",
-            clock(outage.started),
-            time(outage.outage_us(self.until)),
-            still_open(outage.open()),
-            i18n::cause(lang(), outage.cause).name.to_lowercase(),
-            self.shard_suffix(outage.shard)
-        );
-        row(out, pick("outage", "中断"), &text)?;
-        for fault in &outage.faults {
-            row(
-                out,
-                "",
-                &format!("{} {}", clock(fault.at), i18n::fault(lang(), fault.origin, &fault.fault, self.names)),
-            )?;
-        }
-        let labels = lang().figures();
-        let labels = [
-            &labels.detect,
-            &labels.decide,
-            &labels.fence,
-            &labels.promote,
-            &labels.redirect,
-            &labels.resume,
-            &labels.repair,
-        ];
-        let parts =
-            labels.into_iter().zip(phases(self.recorder.phases(outage, self.until))).filter(|(_, (_, us))| *us > 0);
-        let parts: Vec<_> =
-            parts.map(|(label, (_, us))| format!("{} {}", label.name.to_lowercase(), time(us))).collect();
-        row(out, "", &parts.join(" + "))
     }
 
     fn print_lists(&self, out: &mut impl Write) -> io::Result<()> {

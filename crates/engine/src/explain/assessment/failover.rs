@@ -5,8 +5,9 @@ use ha_lab_systems::ha::cluster::registry;
 use ha_lab_systems::ha::inspect::{Role, current_master};
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::note::{Note, StepDown};
+use ha_lab_systems::ha::program::Hold;
 use ha_lab_systems::ha::shape::Decider;
-use ha_lab_systems::ha::{Ha, NodeKind};
+use ha_lab_systems::ha::{Ha, NodeKind, sentinel};
 use ha_lab_systems::measure::ServiceIncident;
 
 use super::Situation;
@@ -51,8 +52,20 @@ pub(super) fn progress(player: &Player, beliefs: &[Belief], incident: Option<Ser
     let undetected = beliefs.iter().find(is_undetected).cloned().map(Situation::Mistaken);
     let vacant =
         if world.config().agent().is_some() { Situation::LeaderRace } else { Situation::Vacant(shape.decider) };
-    let held = all_held(world).filter(|_| is_vacant).map(|(node, hold)| Situation::Held(node, hold));
+    let held = all_held(world)
+        .or_else(|| unfit_replica(player, open?.started))
+        .filter(|_| is_vacant)
+        .map(|(node, hold)| Situation::Held(node, hold));
     held.or(undetected).or(is_vacant.then_some(vacant))
+}
+
+/// Returns a replica that is running, if the Sentinels have found none to promote since `since`.
+fn unfit_replica(player: &Player, since: SimTime) -> Option<(MachineId, Hold)> {
+    let aborted = Note::Sentinel(sentinel::Note::Aborted { why: sentinel::Abort::NoGoodReplica });
+    events_after(player, since).find(|record| matches!(record.event, Event::Note { note, .. } if note == aborted))?;
+    let world = player.world();
+    let replica = world.config().layout.data.iter().find(|id| running(world, **id).is_some())?;
+    Some((*replica, Hold::NoGoodReplica))
 }
 
 /// Whether the change of master in progress was ordered: nothing has failed, and no master was suspected, since the one before it.

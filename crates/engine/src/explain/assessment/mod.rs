@@ -8,6 +8,7 @@ mod situation;
 use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::inspect::{Role, current_master};
+use ha_lab_systems::ha::program::Hold;
 use ha_lab_systems::ha::service::Hop;
 use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::measure::ServiceIncident;
@@ -16,6 +17,7 @@ pub use situation::Situation;
 use super::blocker::{Blocker, Group, lacks_master, with_role};
 use super::history::{before, harmed_since};
 use super::incident::{failing_us, main_incident, part_of};
+use super::obstacle::{all_held, hold};
 use super::{
     Belief, Condition, ConditionKind, Quorum, StopReason, Trouble, beliefs, conditions_at, configuration, troubles,
 };
@@ -100,6 +102,9 @@ impl Assessment {
 /// Describes a lost majority. While a master is running, its own wrong view may say more.
 fn no_majority(world: &World<Ha>, incident: Option<ServiceIncident>) -> Option<Situation> {
     let (quorum, is_vacant) = (Quorum::of(world)?, lacks_master(world));
+    if let Some((node, Hold::OutsideGroup)) = all_held(world) {
+        return Some(Situation::Held(node, Hold::OutsideGroup));
+    }
     if quorum.is_lost() {
         return is_vacant.then_some(Situation::NoMajority { up: quorum.up, voters: quorum.voters });
     }
@@ -152,6 +157,10 @@ fn recovery(player: &Player, incident: ServiceIncident) -> Option<Situation> {
 fn steady_state(world: &World<Ha>) -> Situation {
     if let Some(trouble) = troubles(world).into_iter().next() {
         return Situation::Trouble(trouble);
+    }
+    let is_replaced = |id: &&MachineId| world.machine(**id).process().and_then(hold) == Some(Hold::Replaced);
+    if let Some(node) = world.config().layout.data.iter().find(is_replaced) {
+        return Situation::Held(*node, Hold::Replaced);
     }
     match current_master(world).filter(|_| world.config().shape().masters == Masters::One) {
         Some(master) => {

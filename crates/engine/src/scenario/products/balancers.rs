@@ -125,13 +125,15 @@ pub(super) fn write_nginx(values: &Values<'_>) -> Option<Relative> {
         "only_failed_connections": false,
         "same_worker_after_us": null,
     });
-    let (max_fails, calls, rate) =
-        (values.number("max_fails")?, values.number("max_conns")?, values.number("limit_req")?);
+    let (max_fails, calls) = (values.number("max_fails")?, values.number("max_conns")?);
+    let per_minute =
+        values.get("limit_req")?.as_str().and_then(|rate| rate.strip_suffix("r/m")?.parse().ok()).unwrap_or(0_u64);
+    let rate = values.number("limit_req").unwrap_or(per_minute.div_ceil(60));
     let mut fields = vec![
         ("retries", unless_off(most, retries)),
         ("passive_check", unless_off(max_fails, json!({ "max_fails": max_fails }))),
         ("max_connections", unless_off(calls, json!({ "calls": calls, "wait_us": 0 }))),
-        ("rate_limit", unless_off(rate, json!({ "per_second": rate }))),
+        ("rate_limit", unless_off(rate, json!({ "per_second": rate, "per_minute": per_minute }))),
         ("connect_timeout_us", values.number("proxy_connect_timeout")?.into()),
     ];
     let (_, method) = NGINX_METHODS.iter().find(|(method, _)| values.get("method").is_some_and(|own| own == method))?;
@@ -160,6 +162,9 @@ pub(super) fn read_nginx(name: &str, balancer: &Value) -> Option<Value> {
         }
         "max_fails" => number_or_zero(balancer, "/passive_check/max_fails"),
         "max_conns" => number_or_zero(balancer, "/max_connections/calls"),
+        "limit_req" if let Some(rate @ 1..) = balancer["rate_limit"]["per_minute"].as_u64() => {
+            format!("{rate}r/m").into()
+        }
         "limit_req" => number_or_zero(balancer, "/rate_limit/per_second"),
         "weight" => balancer["weights"].clone(),
         "method" => {

@@ -229,3 +229,9 @@ fn is_same_name(first: &str, second: &str) -> bool {
 fn letters(name: &str) -> impl Iterator<Item = char> {
     name.chars().filter(|ch| ch.is_alphanumeric()).map(|ch| ch.to_ascii_lowercase())
 }
+
+/// Whether a name means Redis Cluster, which must not be taken for a misspelling of Redis Sentinel.
+#[doc(hidden)]
+pub fn is_redis_cluster(name: &str) -> bool {
+    ["redis-cluster", "valkey-cluster", "redis集群"].iter().any(|known| is_same_name(name, known))
+}

@@ -201,6 +201,16 @@ impl Setting {
                 }
                 Ok(numbers.into())
             }
+            // nginx's rate stays a text if it isn't a whole number per second.
+            Unit::Count if let Some(digits) = text.trim().strip_suffix("r/m").filter(|_| self.name == "limit_req") => {
+                let per_minute = self.number(digits)?;
+                let is_too_high = self.limits().is_some_and(|(_, max)| per_minute > 60 * max);
+                Ok(if per_minute % 60 == 0 || is_too_high {
+                    per_minute.div_ceil(60).into()
+                } else {
+                    format!("{per_minute}r/m").into()
+                })
+            }
             _ => self.number(text).map(Value::from),
         }
     }

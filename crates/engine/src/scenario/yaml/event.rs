@@ -52,6 +52,8 @@ const SYNONYMS: &[Verb] = &[
     ("shut_down", "stop", None),
     ("unfreeze", "thaw", None),
     ("unpause", "thaw", None),
+    ("bootstrap", "promote", None),
+    ("rejoin", "join", None),
     ("switch_over", "switchover", None),
     // `phrases` checks the form of these.
     ("failover", "switchover", None),

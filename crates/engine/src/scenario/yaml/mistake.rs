@@ -137,6 +137,10 @@ pub enum Unsupported {
         /// The machine.
         machine: String,
     },
+    /// Redis Cluster is not modelled.
+    RedisCluster,
+    /// Only a master with standbys has `read_replicas`, and this is a cluster.
+    ClusterReadReplicas,
     /// The agent can't die without its database.
     AgentCrash,
     /// The database can't be stopped without its agent.

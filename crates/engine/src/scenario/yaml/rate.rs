@@ -4,10 +4,11 @@ use std::fmt;
 
 use ha_lab_sim::Micros;
 use ha_lab_typed::json::shorten;
-use ha_lab_typed::{self as typed, Quantity, half_width};
+use ha_lab_typed::{self as typed, NumberError, Quantity, half_width};
 
 use super::mistake::{MistakeKind, Wanted};
 use super::units::Unit;
+use super::warning::WarningKind;
 use crate::scenario::{Scenario, range_of};
 
 /// A rate in thousandths, times the interval between two requests in microseconds.
@@ -32,6 +33,20 @@ impl Rate {
         let milli = number.and_then(|number| u64::try_from(number.shifted(places).whole()?).ok());
         let rate = milli.zip(seconds_in(unit)).map(|(milli, seconds)| Self(milli.div_ceil(seconds)));
         rate.ok_or_else(|| MistakeKind::value(key, text, Wanted::Rate))
+    }
+
+    /// Returns the requests per minute, if that is a whole number.
+    pub(super) fn per_minute(self) -> Option<u64> {
+        let per_minute = self.0.checked_mul(60)? / 1_000;
+        ((per_minute * 1_000).div_ceil(60) == self.0).then_some(per_minute)
+    }
+
+    /// Returns a warning if this rate was read from a text such as `1,500/s`, whose comma could be a decimal one.
+    pub(super) fn warning(self, text: &str) -> Option<WarningKind> {
+        let is_digit = |ch: &char| ch.is_numeric() || ".,".contains(*ch);
+        let digits: String = text.chars().map(half_width).skip_while(|ch| !is_digit(ch)).take_while(is_digit).collect();
+        matches!(typed::read(&digits, Quantity::Number), Err(NumberError::Ambiguous { .. }))
+            .then(|| WarningKind::ThousandsComma { found: shorten(text), rate: self.to_string() })
     }
 
     /// Returns the requests per second, if that is a whole number.

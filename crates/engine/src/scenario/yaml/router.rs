@@ -5,7 +5,7 @@ use ha_lab_typed::json::shorten;
 use ha_lab_typed::yaml::{Content, Entry, Node};
 
 use super::compile::Compiler;
-use super::mistake::{MistakeKind, Wanted, summary};
+use super::mistake::{MistakeKind, Unsupported, Wanted, summary};
 use super::schema::names_in;
 use super::tier::Nodes;
 use super::values::field_named;
@@ -59,6 +59,9 @@ impl Compiler {
         let is_on = self.check(*line, is_on.ok_or_else(|| MistakeKind::node(key, value, Wanted::Flag)))?;
         let mut scenario = self.scenario();
         scenario.set_read_replicas(is_on);
+        if is_on && scenario.system.name() == "cluster" {
+            return self.check(*line, Err(Unsupported::ClusterReadReplicas.into()));
+        }
         if scenario.has_read_replicas() != is_on {
             return self.check(*line, Err(MistakeKind::Needs(shorten(key), "database: {type: master_standby}")));
         }

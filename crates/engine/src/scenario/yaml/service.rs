@@ -175,6 +175,9 @@ impl Compiler {
     /// Compiles the request rate of all client groups together.
     pub(super) fn load(&mut self, Entry { line, key, value, .. }: &Entry) -> Option<()> {
         let rate = self.check(*line, Rate::read(key, summary(value)))?;
+        if let Some(warning) = rate.warning(summary(value)) {
+            self.warn(*line, warning);
+        }
         let workload = Workload::of(&self.scenario());
         let too_high = || MistakeKind::node(key, value, Wanted::Range("0/s".into(), workload.max_rate().to_string()));
         self.check(*line, if rate <= workload.max_rate() { Ok(()) } else { Err(too_high()) })?;

@@ -13,7 +13,8 @@ use super::router::READ_REPLICAS;
 use super::schema::names_in;
 use super::units::{Unit, field_of};
 use super::values::{field_named, keys_of};
-use crate::scenario::products::{Product, product, products};
+use super::warning::WarningKind;
+use crate::scenario::products::{Product, is_redis_cluster, product, products};
 use crate::scenario::systems::NodeOption;
 use crate::scenario::{Target, range_of};
 
@@ -133,6 +134,9 @@ impl Compiler {
             (Some(product), None) => self.deploy(tier, product, nodes.as_ref())?,
             (None, kind) => self.choose_kind(tier, kind, nodes.as_ref())?,
         }
+        if let Some(product) = product.filter(|_| tier == "pool" && self.scenario().shape().stores_data) {
+            self.warn(*line, WarningKind::PoolWithLeader(product.name.clone()));
+        }
         let mut others: Vec<Entry> =
             entries.iter().filter(|entry| field_named(&entry.key, &OWN_KEYS).is_none()).cloned().collect();
         // The nodes' names come first, so that the writer finds them together.
@@ -225,14 +229,14 @@ impl Compiler {
 
     pub(super) fn apply(&mut self, product: &Product, settings: &[&Entry]) {
         let text = |Entry { key, value, .. }: &Entry| {
-            // The table counts requests per second, which nginx writes as `10r/s`.
+            // The table reads nginx's `r/m`, and a scenario has more ways to write a rate.
             let is_rate = product.setting(key).is_some_and(|setting| setting.name == "limit_req");
-            match (&value.content, Rate::read(key, summary(value)).ok().and_then(Rate::whole)) {
+            match (&value.content, Rate::read(key, summary(value)).ok().and_then(Rate::per_minute)) {
                 (Content::List(items), _) if product.setting(key).is_some_and(|setting| setting.per_node) => {
                     format!("[{}]", items.iter().map(summary).collect::<Vec<_>>().join(", "))
                 }
                 (Content::List(items), _) => items.iter().map(summary).collect::<Vec<_>>().join(" "),
-                (_, Some(per_second)) if is_rate => per_second.to_string(),
+                (_, Some(per_minute)) if is_rate => format!("{per_minute}r/m"),
                 _ => summary(value).to_owned(),
             }
         };
@@ -289,6 +293,9 @@ fn own_entry<'a>(entries: &'a [Entry], name: &str) -> Option<&'a Entry> {
 
 fn product_named(name: &str) -> Result<&'static Product, MistakeKind> {
     product(name).ok_or_else(|| {
+        if is_redis_cluster(name) {
+            return Unsupported::RedisCluster.into();
+        }
         // MySQL has no failover of its own, and the closest name would be one for PostgreSQL.
         if name.eq_ignore_ascii_case("mysql") {
             return MistakeKind::unknown_among(

@@ -47,4 +47,13 @@ pub enum WarningKind {
     ZabSwitchover,
     /// The workers' `replication` lacks this field, which then has the general default and not the workers'.
     GeneralDefault(&'static str),
+    /// This product under `pool` is a leader with standbys, and not a pool.
+    PoolWithLeader(String),
+    /// The comma in a rate separates thousands, and isn't a decimal comma.
+    ThousandsComma {
+        /// The rate, as it was typed.
+        found: String,
+        /// The rate, as it was read.
+        rate: String,
+    },
 }

@@ -1,6 +1,7 @@
 //! Kafka: what `acks`, `min.insync.replicas`, unclean election and controlled shutdown trade for each other.
 
 use ha_lab_engine::scenario::products::product;
+use ha_lab_systems::ha::note::Note;
 use serde_json::json;
 
 use super::{Setup, node};
@@ -82,4 +83,31 @@ fn one_or_two_brokers_work() {
     assert_eq!(super::database("kafka, nodes: 2", "15s: stop A").run(60, 1).promoted_nodes(), [1]);
     let alone = super::database("kafka, nodes: 1", "15s: kill A for 10s").run(60, 1);
     assert!(alone.downtime() > 10.0 && !alone.is_down());
+}
+
+#[test]
+fn a_broker_halts_on_a_full_disk() {
+    for (broker, failovers) in [("A", 1), ("B", 0)] {
+        let run = super::database("kafka, min.insync.replicas: 2", &format!("10s: disk full {broker}")).run(60, 1);
+        assert!((6.0..11.0).contains(&run.downtime()), "{broker}: {:?}", run.outages());
+        assert_eq!((run.metrics().failovers, run.metrics().writes.lost), (failovers, 0));
+    }
+}
+
+#[test]
+fn consumers_read_only_what_the_whole_isr_has() {
+    let stale = |events| super::database("kafka, acks: 1", events).run(35, 1).metrics().reads.stale;
+    assert!(stale("5s: cut A B") > 10 && stale("5s: stop B") == 0);
+}
+
+#[test]
+fn a_follower_leaves_the_isr_after_one_to_one_and_a_half_lag_times() {
+    for acks in ["all", "1"] {
+        let delays = [5, 10, 15].map(|at: u8| {
+            let run = super::database(&format!("kafka, acks: {acks}"), &format!("{at}s: cut A B")).run(70, 1);
+            run.first(|note| matches!(note, Note::InSyncSet { set } if !set.has(1))).unwrap() - f64::from(at)
+        });
+        assert!(delays.iter().all(|delay| (29.5..46.0).contains(delay)), "acks={acks}: {delays:?}");
+        assert!(delays.iter().any(|delay| *delay > 39.0), "acks={acks}: {delays:?}");
+    }
 }

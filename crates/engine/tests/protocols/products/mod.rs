@@ -6,10 +6,12 @@
 mod deployments;
 mod group_replication;
 mod kafka;
+mod kubernetes;
 mod mongodb;
 mod monitors;
 mod patroni;
 mod patroni_modes;
+mod probes;
 mod shutdown;
 mod zookeeper;
 

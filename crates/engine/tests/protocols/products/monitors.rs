@@ -69,3 +69,31 @@ fn sentinels_promote_by_replica_priority() {
         assert!(setup.runs(70).all(|run| run.promoted_nodes() == expected), "{priorities}");
     }
 }
+
+#[test]
+fn the_old_master_stays_outside_until_the_operator_rejoins_it() {
+    for product in ["orchestrator, RecoveryPeriodBlockSeconds: 10", "mha, last_failover_minute: 0"] {
+        for (more, expected) in [("", &[1][..]), (", 100s: reboot A for 5s", &[1]), (", 70s: rejoin A", &[1, 0])] {
+            let events = format!("10s: stop A, 50s: start A, 90s: stop B{more}");
+            let run = super::database(&format!("{product}, nodes: 2"), &events).run(200, 1);
+            assert_eq!(run.promoted_nodes(), expected, "{product}{more}");
+        }
+        let planned = super::database(&format!("{product}, nodes: 2"), "10s: switchover, 60s: stop B");
+        assert!(!planned.run(120, 1).is_down(), "a switchover makes the old master a replica");
+    }
+}
+
+#[test]
+fn orchestrator_promotes_the_last_replica_but_not_one_that_is_cut_off() {
+    for (events, expected) in [
+        ("10s: kill -9 C, 30s: kill -9 A", &[1][..]),
+        ("10s: kill A C", &[1]),
+        ("10s: isolate B", &[]),
+        ("10s: kill C, 20s: cut A B", &[]),
+    ] {
+        assert!(
+            super::database("orchestrator", events).runs(150).all(|run| run.promoted_nodes() == expected),
+            "{events}"
+        );
+    }
+}

@@ -78,7 +78,7 @@ fn a_master_that_reboots_within_the_ttl_keeps_its_role() {
 }
 
 fn lagging_standby() -> Setup {
-    let setup = patroni().with("standbys", 1).at(10.0, "process_crash", node(1));
+    let setup = patroni().with("standbys", 1).set("clients.mean_gap_us", 200_000).at(10.0, "process_crash", node(1));
     setup.at(100.0, "machine_crash", node(0)).at(105.0, "restart", node(1))
 }
 

@@ -72,7 +72,9 @@ fn strict_mode_needs_only_one_replica() {
 
 #[test]
 fn a_manual_failover_ignores_the_lag_limit_and_the_sync_key() {
-    for (settings, faults) in [("nodes: 3", "10s: cut A C, 50s: kill A B"), ("synchronous_mode: on", "50s: kill A B")] {
+    for (settings, faults) in
+        [("nodes: 3", "0s: load 10x, 10s: cut A C, 50s: kill A B"), ("synchronous_mode: on", "50s: kill A B")]
+    {
         let run = patroni(settings, &format!("{faults}, 100s: promote C"));
         assert!(matches!(run.promotions()[..], [(at, 2)] if (100.0..104.0).contains(&at)), "{:?}", run.promotions());
     }

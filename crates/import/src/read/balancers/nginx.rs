@@ -338,10 +338,7 @@ fn record_limit(part: &mut Part, limit: &Statement<'_>, zones: &[&Statement<'_>]
         part.leave_out("limit_req", limit.place());
         return;
     };
-    match rate.strip_suffix("r/m").and_then(|rate| rate.parse::<u64>().ok()) {
-        Some(per_minute) => record::nearest(part, "limit_req", &per_minute.div_ceil(60).to_string(), zone.place()),
-        None => record::set(part, "limit_req", rate.trim_end_matches("r/s"), zone.place()),
-    }
+    record::set(part, "limit_req", rate.trim_end_matches("r/s"), zone.place());
     if let Some(burst) = option(limit, "burst=") {
         record::set(part, "burst", burst, limit.place());
         if !limit.words.iter().any(|word| word == "nodelay") {

@@ -64,7 +64,8 @@ fn only_the_known_differences_remain() {
             products.map(|own| result_row(&own[0].experiment.product, own)).chain([result_row("all", &all)]).collect();
         let table = rows.join("\n");
         println!(
-            "\n| product | experiments | same outcome | same times | same read times | lost writes | races | median range | widest range |\n{table}"
+            "\n| product | experiments | same outcome | same times | same read times | lost writes | races \
+             | median range | widest range |\n{table}"
         );
         assert!(!filter.is_empty() || manual.contains(&table), "update the results in docs/experiments.md");
     }

@@ -56,7 +56,7 @@ use super::service::{Cmd, State};
 use crate::ha::config::{Config, Router};
 use crate::ha::durable::{Durable, Write};
 use crate::ha::gray::{Gray, GrayFailure};
-use crate::ha::limits::{Limit, UNACKNOWLEDGED};
+use crate::ha::limits::{Limit, may_wait};
 use crate::ha::message::{Answer, Command, EnsembleStatus, Message, Op, OpKind, Pos, RequestId, Timer};
 use crate::ha::note::{Note, StepDown};
 use crate::ha::system::Ha;
@@ -438,10 +438,8 @@ impl Member {
             // The request is handled again once the session is open.
         } else if op.kind == OpKind::Read {
             self.read(now, request, out);
-        } else if self.no_space {
+        } else if self.no_space || !may_wait(id, self.writes.iter().map(|write| write.request.id), out) {
             self.answer(request, Answer::Failed, out);
-        } else if self.writes.len() >= UNACKNOWLEDGED {
-            self.reject_at_limit(request, out);
         } else {
             let cmd = Cmd::Write { request: Some(id), op };
             match self.core {
@@ -462,8 +460,8 @@ impl Member {
                 self.answer(request, Answer::NotMaster(None), out);
             };
         }
-        if self.reads.len() >= UNACKNOWLEDGED {
-            return self.reject_at_limit(request, out);
+        if !may_wait(request.id, self.reads.iter().map(|(_, read)| read.id), out) {
+            return self.answer(request, Answer::Failed, out);
         }
         let number = self.next_read;
         self.next_read += 1;
@@ -521,12 +519,6 @@ impl Member {
             out.note(Note::Repeated { id, first, pos, twice });
         }
         applied.version
-    }
-
-    /// Fails a request because too many others are waiting.
-    fn reject_at_limit(&self, request: ClientRequest, out: &mut Outbox<Ha>) {
-        out.note(Note::LimitReached(Limit::UnacknowledgedRequests));
-        self.answer(request, Answer::Failed, out);
     }
 
     /// Acknowledges a committed write to its client.

@@ -89,6 +89,7 @@ impl DataNode {
 
     /// Sends a vote request to every voter.
     pub(super) fn request_votes(&mut self, now: LocalTime, pre: bool, handover: u32, out: &mut Outbox<Ha>) {
+        self.topology.expire(now);
         let epoch = self.next_epoch();
         let last = self.log.last();
         let lease_left_us = if handover == 0 { self.voter.lease_left_us(now) } else { 0 };
@@ -119,7 +120,7 @@ impl DataNode {
         };
         out.set_timer(Timer::Canvass, lo, hi);
         self.end_election_if_complete(out);
-        if self.is_group_member() {
+        if self.is_group_member() || self.topology.reachable().is_some() {
             self.count_votes(now, out);
         }
     }

@@ -56,7 +56,11 @@ impl DataNode {
     /// Returns the number of votes that an election needs.
     #[doc(hidden)]
     pub fn majority(&self) -> usize {
-        if self.is_group_member() { majority_of(self.voter.in_sync.members) } else { self.config.layout.majority() }
+        match self.topology.reachable() {
+            Some(nodes) => nodes.count_ones() as usize,
+            None if self.is_group_member() => majority_of(self.voter.in_sync.members),
+            None => self.config.layout.majority(),
+        }
     }
 
     /// Whether this node counts a voter's vote.
@@ -67,8 +71,8 @@ impl DataNode {
 
     /// Returns how many votes a bit set of machines has.
     pub(super) fn count_voters(&self, machines: u32) -> usize {
-        let members = || (nodes_of(&self.config, machines) & self.voter.in_sync.members).into();
-        if self.is_group_member() { members() } else { machines }.count_ones() as usize
+        let members = self.topology.reachable().or(self.is_group_member().then_some(self.voter.in_sync.members));
+        members.map_or(machines, |members| (nodes_of(&self.config, machines) & members).into()).count_ones() as usize
     }
 
     /// Returns the confirmations that make a majority together with the primary.

@@ -1,11 +1,13 @@
-//! Kafka's in-sync replicas (ISR) while producers use `acks=1` or `acks=0` (`Partition.maybeShrinkIsr`, `maybeExpandIsr`).
+//! Kafka's in-sync replicas (ISR) and high watermark (`Partition.maybeShrinkIsr`, `maybeExpandIsr`, `maybeIncrementLeaderHW`).
 //!
-//! No write waits for the ISR, but the leader maintains it all the same, and the controller elects only its members.
+//! With `acks=1` or `acks=0`, no write waits for the ISR. The leader maintains it all the same: the controller elects only its
+//! members, and consumers read only what all of them have.
 
-use ha_lab_sim::{LocalTime, Outbox};
+use ha_lab_sim::{LocalTime, Micros, Outbox};
 
 use super::DataNode;
 use crate::ha::config::{Config, Fallback, ReplicationMode};
+use crate::ha::message::Timer;
 use crate::ha::node_set::{bits, indexes};
 use crate::ha::program::Program;
 use crate::ha::system::Ha;
@@ -18,6 +20,39 @@ impl Config {
 }
 
 impl DataNode {
+    /// Returns `replica.lag.time.max.ms`.
+    fn max_lag_us(&self) -> Micros {
+        match self.config.nodes.replication.fallback {
+            Fallback::Degrade { after_us } => after_us,
+            Fallback::Strict => self.silence_limit_us(),
+        }
+    }
+
+    /// Returns the time until the leader next looks for followers that lag, or `None` if it does in this heartbeat interval.
+    /// The `isr-expiration` task runs every half `replica.lag.time.max.ms`.
+    fn until_lag_check_us(&self, now: LocalTime) -> Option<Micros> {
+        let period_us = self.max_lag_us() / 2;
+        let since_us = now.us().checked_rem(period_us)?;
+        (since_us >= self.config.nodes.detection.heartbeat_us).then_some(period_us - since_us)
+    }
+
+    /// Postpones the replication timeout to the next check, and returns whether it did.
+    pub(super) fn awaits_lag_check(&self, now: LocalTime, out: &mut Outbox<Ha>) -> bool {
+        let wait_us = self.until_lag_check_us(now).filter(|_| self.config.runs(Program::Kafka));
+        wait_us.inspect(|us| out.set_timer(Timer::Degrade, *us, *us)).is_some()
+    }
+
+    /// Returns the last index that reads see, and advances the high watermark to it.
+    pub(super) fn readable_index(&mut self) -> u32 {
+        let Some(master) = self.as_master().filter(|_| self.config.has_unawaited_isr()) else {
+            return self.acknowledged();
+        };
+        let followers = indexes(master.in_sync.members & !(1 << self.index));
+        let replicated = followers.map(|node| master.peers[usize::from(node)].has).fold(self.acknowledged(), u32::min);
+        self.high_watermark = self.high_watermark.max(replicated);
+        self.high_watermark
+    }
+
     /// Removes the followers that have lagged for `replica.lag.time.max.ms`, and adds those that have caught up.
     pub(super) fn check_isr(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         let Some(master) =
@@ -25,10 +60,7 @@ impl DataNode {
         else {
             return;
         };
-        let max_lag_us = match self.config.nodes.replication.fallback {
-            Fallback::Degrade { after_us } => after_us,
-            Fallback::Strict => self.silence_limit_us(),
-        };
+        let max_lag_us = self.until_lag_check_us(now).map_or(self.max_lag_us(), |_| Micros::MAX);
         let heartbeat_us = self.config.nodes.detection.heartbeat_us;
         let is_in_sync = |node: &u8| {
             let peer = &master.peers[usize::from(*node)];

@@ -12,6 +12,7 @@ use super::super::system::Ha;
 use super::super::voter::AfterSync;
 use super::replication::{Waiting, WaitingRead};
 use super::shared_storage::Stored;
+use super::topology::Topology;
 use super::{DataNode, State};
 use crate::ha::config::{Decision, Fallback, ReplicationMode};
 use crate::ha::{Detector, ReplicationTimeout};
@@ -155,10 +156,10 @@ impl DataNode {
             self.pending.persist(Write::Provisioned, AfterSync::Remembers, out);
         }
         self.end_resync(out);
-        self.matched = base.index;
+        (self.matched, self.high_watermark) = (base.index, base.index);
         self.waits_for_all = false;
         self.votes_are_late = false;
-        self.hold = None;
+        (self.hold, self.topology) = (None, Topology::default());
         let lease = self.config.nodes.fencing.lease;
         self.state = State::Master(Box::new(Master {
             epoch,
@@ -443,6 +444,9 @@ impl DataNode {
 
     /// Handles the replication timeout: writes have waited too long for a standby.
     pub(super) fn degrade(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+        if self.awaits_lag_check(now, out) {
+            return;
+        }
         let me = self.index;
         let State::Master(master) = &mut self.state else { return };
         let Some(oldest) = master.waiting.front().map(|waiting| waiting.index) else { return };
@@ -529,6 +533,7 @@ impl DataNode {
             } else {
                 out.stream(to, Message::Handover { epoch, last });
             }
+            self.topology.may_follow = true;
             self.step_down(now, StepDown::Handover, out);
         }
     }

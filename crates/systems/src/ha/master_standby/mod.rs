@@ -19,6 +19,7 @@
 //! - `managed`: a cluster manager chooses the master, which replaces elections.
 //! - `sentinels`: Redis Sentinels choose the master, and the node obeys them.
 //! - `monitor`: the rules by which an external monitor holds a failover back.
+//! - `topology`: which nodes such a monitor counts.
 //! - `postgresql`, `group_replication`, `mha`, `kafka`, `redis`: the rules of those programs.
 //! - `shutdown`: an orderly stop, and how the other nodes react to it.
 //!
@@ -43,6 +44,7 @@ mod serve;
 mod shared_storage;
 mod shutdown;
 mod standby;
+mod topology;
 
 use std::rc::Rc;
 
@@ -55,6 +57,7 @@ pub use master::{Master, Peer};
 pub use promotion::{Fencing, Promotion, Stage};
 pub use resync::Rebuild;
 pub use shared_storage::Stored;
+pub(in crate::ha) use topology::report_reachable;
 
 use super::config::Config;
 use super::detector::Detector;
@@ -148,6 +151,9 @@ pub struct DataNode {
     was_last_owner: bool,
     /// Why the program's own rules keep this node from starting an election.
     hold: Option<Hold>,
+    topology: topology::Topology,
+    /// Under Kafka: the last index that consumers can read.
+    high_watermark: u32,
     /// Under Patroni: the confirmations that a write needs. The node then changes no in-sync set itself.
     standby_names: Option<super::write_quorum::Confirmations>,
 }
@@ -189,7 +195,9 @@ impl DataNode {
             link_reset: false,
             cooldown_until: durable.cooldown_until,
             standby_names: None,
-            hold: None,
+            hold: durable.replaced.then_some(Hold::Replaced),
+            topology: topology::Topology::default(),
+            high_watermark: 0,
             was_last_owner: durable.voted_for == Some(me),
             log,
         }
@@ -260,7 +268,10 @@ impl DataNode {
     }
 
     fn message(&mut self, now: LocalTime, from: MachineId, body: Message, out: &mut Outbox<Ha>) {
-        if self.ignores_message(from, &body) || self.is_outside_group(&body) {
+        if self.ignores_message(from, &body)
+            || self.is_outside_group(&body)
+            || self.handles_topology(now, from, &body, out)
+        {
             return;
         }
         match body {
@@ -375,7 +386,9 @@ impl DataNode {
     fn command(&mut self, now: LocalTime, command: Command, out: &mut Outbox<Ha>) {
         match command {
             Command::Promote if self.is_managed() => {}
+            Command::Join => self.rejoin(out),
             Command::Promote => {
+                self.rejoin(out);
                 self.bootstrap_group();
                 self.promote_manually(now, Decided::default(), out);
             }

@@ -8,7 +8,8 @@ use ha_lab_sim::{MachineId, Outbox};
 
 use super::{DataNode, State};
 use crate::ha::durable::Write;
-use crate::ha::message::{Message, Timer};
+use crate::ha::limits::LOG_TAIL;
+use crate::ha::message::{Message, Snapshot, Timer};
 use crate::ha::note::Note;
 use crate::ha::system::Ha;
 use crate::ha::voter::AfterSync;
@@ -44,6 +45,13 @@ impl DataNode {
             out.set_timer(Timer::Restore, copy_us, copy_us);
         }
         true
+    }
+
+    /// Whether the master would still have the entries that this node lacks, if probes hadn't filled its log.
+    pub(super) fn is_within_retention(&self, snapshot: &Snapshot) -> bool {
+        let last = self.log.last();
+        let missing = (snapshot.pos.index - snapshot.probes).saturating_sub(self.log.writes_until(last.index));
+        !self.is_outdated() && last.epoch == snapshot.pos.epoch && (missing as usize) < LOG_TAIL
     }
 
     /// Finishes copying the data as of the start of the resync. Normal replication sends the rest.

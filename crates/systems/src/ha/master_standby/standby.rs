@@ -298,7 +298,7 @@ impl DataNode {
         if self.rejects_stale_epoch(from, epoch, Stale::Append, out) || !self.may_follow(now, from, epoch, out) {
             return;
         }
-        if self.resync_if_needed(from, out) {
+        if !self.is_within_retention(snapshot) && self.resync_if_needed(from, out) {
             return;
         }
         self.end_resync(out);

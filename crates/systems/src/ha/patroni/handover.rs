@@ -45,7 +45,9 @@ impl Patroni<'_> {
     /// Returns the best replica of the last survey, if one could be promoted (`is_failover_possible`).
     pub(super) fn successor(&self, named: Option<u8>) -> Option<u8> {
         let healthy = self.agent.survey.answers.iter().filter_map(|(node, status)| match *status {
-            Status::Replica(end) if self.agent.excess_lag(end, self.keys()).is_none() => Some((end, Reverse(*node))),
+            Status::Replica(end) if self.agent.excess_lag(self.node.log(), end, self.keys()).is_none() => {
+                Some((end, Reverse(*node)))
+            }
             _ => None,
         });
         let quorum = self.keys().sync_key().filter(|_| named.is_none()).map_or(0, |key| key.quorum);

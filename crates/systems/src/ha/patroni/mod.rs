@@ -218,7 +218,8 @@ impl Patroni<'_> {
     fn record_position(&mut self) {
         let (token, index) = (self.lock().token, self.node.log_end().index);
         if index != self.keys().position() {
-            self.registrar.ask(RegistryCommand::Position { token, index }, self.out);
+            let writes = self.node.log().writes_until(index);
+            self.registrar.ask(RegistryCommand::Position { token, index, writes }, self.out);
         }
     }
 

@@ -8,6 +8,7 @@ use serde::Serialize;
 use super::rest::{Purpose, Status};
 use super::{Agent, Patroni, members};
 use crate::ha::config::ReplicationMode;
+use crate::ha::log::Log;
 use crate::ha::manager::registry::patroni::KeyWrite;
 use crate::ha::manager::registry::{Registry, Revision};
 use crate::ha::node_set::{bits, indexes};
@@ -31,9 +32,10 @@ pub enum Ineligible {
 }
 
 impl Agent {
-    /// Returns how many writes a position is behind the primary's last recorded one, if that exceeds the limit.
-    pub fn excess_lag(&self, position: u32, keys: &Registry) -> Option<u32> {
-        let (limit, behind) = (self.options.maximum_lag_on_failover, keys.position().saturating_sub(position));
+    /// Returns how many writes a position in `log` is behind the primary's last recorded one, if that exceeds the limit.
+    pub fn excess_lag(&self, log: &Log, position: u32, keys: &Registry) -> Option<u32> {
+        let limit = self.options.maximum_lag_on_failover;
+        let behind = keys.writes().saturating_sub(log.writes_until(position));
         (limit > 0 && behind > limit).then_some(behind)
     }
 }
@@ -73,8 +75,8 @@ impl Patroni<'_> {
         } else if self.config.nodes.replication.mode == ReplicationMode::Sync && !self.lock().in_sync.has(me.into()) {
             Some(Ineligible::NotSynchronous)
         } else {
-            let is_lagging =
-                self.keys().failover_key().is_none() && self.agent.excess_lag(position, self.keys()).is_some();
+            let is_lagging = self.keys().failover_key().is_none()
+                && self.agent.excess_lag(self.node.log(), position, self.keys()).is_some();
             is_lagging.then_some(Ineligible::Lagging)
         }
     }
@@ -112,8 +114,10 @@ impl Patroni<'_> {
     /// Stays a replica, and logs the reason if it is new.
     pub(super) fn decline(&mut self, why: Ineligible) {
         if self.agent.ineligible.replace(why) != Some(why) {
-            let lag =
-                self.agent.excess_lag(self.node.log_end().index, self.keys()).filter(|_| why == Ineligible::Lagging);
+            let lag = self
+                .agent
+                .excess_lag(self.node.log(), self.node.log_end().index, self.keys())
+                .filter(|_| why == Ineligible::Lagging);
             let limit = self.agent.options.maximum_lag_on_failover;
             self.out.note(
                 lag.map_or(Note::Held(Hold::Patroni(why)), |behind| Note::Agent(AgentNote::Lagging { behind, limit })),

@@ -242,27 +242,22 @@ impl Worker {
 
     /// Serves from the head of the queue as long as servers are free.
     fn serve(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
-        while let Some(slot) = self.free_slot() {
+        loop {
             self.shed(now, out);
             let Some(job) = self.admission.next() else { return };
+            let slot = self.running.iter().position(Option::is_none).unwrap_or(self.running.len());
+            if job.is_probe() && slot >= WORK_SLOTS {
+                out.note(Note::LimitReached(Limit::Calls));
+                job.answer(Answer::Failed, out);
+                continue;
+            }
+            if slot == self.running.len() {
+                self.running.push(None);
+            }
             let takes_us = self.service_time_us(now, job);
             self.running[slot] = Some(job);
             out.work(Timer::Work(slot as u16), takes_us);
         }
-        if !self.admission.is_empty() && self.busy() < self.options.servers {
-            out.note(Note::LimitReached(Limit::Calls));
-        }
-    }
-
-    fn free_slot(&mut self) -> Option<usize> {
-        if let Some(slot) = self.running.iter().position(Option::is_none) {
-            return Some(slot);
-        }
-        // Servers need only a few slots, and probes and checks use the rest.
-        (self.running.len() < WORK_SLOTS).then(|| {
-            self.running.push(None);
-            self.running.len() - 1
-        })
     }
 
     fn service_time_us(&mut self, now: LocalTime, job: Job) -> Micros {

@@ -4,7 +4,7 @@ use ha_lab_sim::Micros;
 use serde::{Deserialize, Serialize};
 
 use crate::ha::limits;
-use crate::ha::options::{Field, HOUR, HasOptions, MS, Unit, count, flag, ms, number, part, seconds, up_to};
+use crate::ha::options::{Field, HOUR, HasOptions, MS, Unit, count, flag, is_off, ms, number, part, seconds, up_to};
 use crate::ha::pool::RetryBudget;
 
 /// The value of a deadline when it is switched on.
@@ -136,16 +136,28 @@ impl HasOptions for Bulkhead {
 pub struct RateLimit {
     /// Requests per second, on each machine.
     pub per_second: u32,
+    /// Requests per minute, on each machine. Unless it is 0, it replaces `per_second`.
+    #[serde(skip_serializing_if = "is_off")]
+    pub per_minute: u32,
     /// The number of requests that may exceed the rate. The bucket holds one token more than this.
     pub burst: u16,
 }
 
+impl RateLimit {
+    /// Returns the requests that are allowed in a minute.
+    #[doc(hidden)]
+    pub fn in_a_minute(self) -> u64 {
+        if self.per_minute > 0 { self.per_minute.into() } else { 60 * u64::from(self.per_second.max(1)) }
+    }
+}
+
 impl Default for RateLimit {
     fn default() -> Self {
-        Self { per_second: 100, burst: 10 }
+        Self { per_second: 100, per_minute: 0, burst: 10 }
     }
 }
 
 impl HasOptions for RateLimit {
-    const OPTIONS: &'static [Field] = &[count("per_second", 1, 100_000), count("burst", 0, 10_000)];
+    const OPTIONS: &'static [Field] =
+        &[count("per_second", 1, 100_000), count("per_minute", 0, 6_000_000), count("burst", 0, 10_000)];
 }

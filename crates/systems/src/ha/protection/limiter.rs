@@ -6,14 +6,14 @@ use ha_lab_sim::LocalTime;
 
 use super::config::RateLimit;
 
-/// One token, in the millionths that a rate per second adds each microsecond.
-const TOKEN: u64 = 1_000_000;
+/// One token, in the parts that a rate per minute adds each microsecond.
+const TOKEN: u64 = 60_000_000;
 
 /// A token bucket, which starts full.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct TokenBucket {
     limit: RateLimit,
-    /// The tokens missing at `updated`, in millionths.
+    /// The tokens missing at `updated`, in those parts.
     missing: u64,
     updated: LocalTime,
 }
@@ -28,7 +28,7 @@ impl TokenBucket {
     }
 
     fn missing_at(&self, now: LocalTime) -> u64 {
-        self.missing.saturating_sub(now.since(self.updated).saturating_mul(self.limit.per_second.into()))
+        self.missing.saturating_sub(now.since(self.updated).saturating_mul(self.limit.in_a_minute()))
     }
 
     /// Returns the whole tokens in the bucket, and how many it can hold.
@@ -60,7 +60,7 @@ mod tests {
 
     #[test]
     fn a_burst_passes_at_once_and_its_slots_come_back_at_the_rate() {
-        let mut bucket = TokenBucket::new(RateLimit { per_second: 10, burst: 20 });
+        let mut bucket = TokenBucket::new(RateLimit { per_second: 10, per_minute: 0, burst: 20 });
         let batches = [0, 99, 101, 501, 60_000].map(|at_ms| (0..25).filter(|_| admits(&mut bucket, at_ms)).count());
         assert_eq!(batches, [21, 0, 1, 4, 21]);
     }
@@ -71,7 +71,7 @@ mod tests {
         let mut rejected = 0;
         for seed in 0..200 {
             let mut rng = Rng::keyed(seed, Domain::Step, 0, 0);
-            let limit = RateLimit { per_second: 1 + rng.below(200) as u32, burst: rng.below(30) as u16 };
+            let limit = RateLimit { per_second: 1 + rng.below(200) as u32, per_minute: 0, burst: rng.below(30) as u16 };
             let (mut bucket, mut admitted, mut at_ms) = (TokenBucket::new(limit), None::<(u64, u64)>, 0);
             for _ in 0..500 {
                 let longest_gap_ms = if rng.below(50) == 0 { 2_000 } else { 15 };

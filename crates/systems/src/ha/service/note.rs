@@ -191,7 +191,9 @@ impl Reporter {
     }
 
     pub fn rejected(self, id: RequestId, why: Failure, out: &mut Outbox<Ha>) {
-        self.write(id, Note::Rejected { id, why }, out);
+        // Nothing else in a pool's trace shows a rate limit or load shedding.
+        let is_on = self.is_on || matches!(why, Failure::RateLimited | Failure::Shed);
+        Self { is_on }.write(id, Note::Rejected { id, why }, out);
     }
 
     pub fn fell_back(self, id: RequestId, kind: FallbackKind, out: &mut Outbox<Ha>) {

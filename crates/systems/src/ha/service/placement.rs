@@ -75,7 +75,7 @@ impl Config {
     }
 
     /// Returns the first of `count` items, counting cyclically from `drawn`, that is in a shard that a client group uses.
-    pub(in crate::ha) fn item_of_group(&self, site: u8, drawn: u16, count: u16) -> u16 {
+    pub(crate) fn item_of_group(&self, site: u8, drawn: u16, count: u16) -> u16 {
         let is_used = |item: &u16| self.uses_shard(site, self.shard_of(self.key_of_item(*item)));
         (drawn..count).chain(0..drawn).find(is_used).unwrap_or(drawn)
     }

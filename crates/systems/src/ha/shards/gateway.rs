@@ -18,7 +18,7 @@ use litemap::LiteMap;
 
 use super::read_balancing::Readers;
 use crate::ha::config::Config;
-use crate::ha::limits::{FORWARDED, Limit};
+use crate::ha::limits::excess_forwarded;
 use crate::ha::link::confirm_refusal;
 use crate::ha::manager::registry::{Registrar, Registry};
 use crate::ha::message::{Answer, Message, Op, OpKind, Pos, RequestId, Timer};
@@ -238,10 +238,8 @@ impl Gateway {
             .insert((id, attempt), Forwarded { client: from, worker, shard, spread: anywhere, unawaited_key });
         self.deadlines.push_back((self.now.after(self.timeout_us()), (id, attempt)));
         self.readers.sent(self.index(worker), id.canary);
-        if self.forwarded.len() > FORWARDED {
-            out.note(Note::LimitReached(Limit::ForwardedRequests));
-            let oldest = self.find(|_| true);
-            oldest.and_then(|key| self.remove_forwarded(key));
+        if let Some(key) = excess_forwarded(&self.forwarded, out) {
+            self.remove_forwarded(key);
         }
         out.stream(worker, Message::Request { id, attempt, op, epoch: token, deadline_us: None });
     }

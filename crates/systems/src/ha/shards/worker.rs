@@ -27,8 +27,9 @@ use crate::ha::manager::registry::{
 use crate::ha::manager::tree::Contender;
 use crate::ha::master_standby::{DataNode, ManagerUpdate};
 use crate::ha::message::{Answer, Command, Message, NodeTimer, Pos, Timer};
-use crate::ha::note::StepDown;
+use crate::ha::note::{Note, StepDown};
 use crate::ha::patroni::Agent;
+use crate::ha::program::Program;
 use crate::ha::system::Ha;
 
 /// A worker of a sharded cluster.
@@ -221,6 +222,11 @@ impl Worker {
             Input::Timer(Timer::Registry(registry::Timer::Look)) => self.poll(now, out),
             Input::Timer(Timer::Shard(shard, timer)) => self.step_shard(shard, now, Input::Timer(timer.plain()), out),
             Input::Synced(ticket) => self.for_each_node(now, || Input::Synced(ticket), out),
+            // A broker halts when its only log directory fails (`LogManager.handleLogDirFailure`).
+            Input::WriteFailed(_) if self.config.runs(Program::Kafka) => {
+                out.note(Note::DiskFailed);
+                return out.exit();
+            }
             // The nodes share the disk, so a failed write affects all of them.
             Input::WriteFailed(ticket) => self.failed(now, ticket, out),
             Input::Closed { peer, reason } => self.for_each_node(now, || Input::Closed { peer, reason }, out),

@@ -197,6 +197,9 @@ impl ShardRecorder {
                 (Cause::FalseAlarm, None)
             }
             (Some(active), _) => (Cause::Fault, Some(active.at)),
+            (None, None) if self.faults.overloaded_at.is_some_and(|at| started.since(at) < limits::CAUSE_WINDOW_US) => {
+                (Cause::Overload, None)
+            }
             (None, None) => (Cause::Unknown, None),
         }
     }

@@ -1,16 +1,20 @@
 //! The status of the service as its clients see it: up, degraded or down. Availability, incidents and the traffic chart
 //! are derived from the same counts, so they agree with it.
 //!
-//! 1. `requests` counts every request once, in the `slice` of 100 ms in which it was sent.
-//! 2. `tracker` turns the slices into the status, the availability and the incidents.
+//! 1. `requests` counts every request once, in the `slice` of 100 ms in which it was sent. Under a light load it
+//!    also counts probes, each weighted by the part of the load that it represents.
+//! 2. `tracker` turns the slices into the status, the availability and the incidents. It leaves the probes out while
+//!    `scatter` says that requests fare differently.
 //! 3. `series` merges them into a bounded list of buckets.
 //!
 //! Only slices whose requests have all ended are fed to the stored tracker, so it is exact. A query feeds the remaining
 //! ones to a copy, with the guesses of `stream` for their pending requests.
 
+mod count;
 mod degradation;
+mod pooled;
 mod requests;
-mod second;
+mod scatter;
 mod series;
 mod slice;
 mod stream;
@@ -24,7 +28,7 @@ use self::requests::Requests;
 use self::series::Series;
 pub use self::series::TrafficBucket;
 use self::slice::Slice;
-use self::tracker::{Totals, Tracker};
+use self::tracker::Tracker;
 use super::capped::Capped;
 use super::incident::Incident;
 use super::limits;
@@ -162,17 +166,17 @@ impl StatusRecorder {
         self.requests.next_slice(now);
         while let Some(slice) = self.requests.take_final_slice() {
             self.tracker.add(&slice, &mut |incident| _ = self.incidents.push(incident));
-            self.series.add(&slice, self.tracker.totals());
+            self.series.add(&slice, &self.tracker);
         }
     }
 
     /// Returns the tracker at `now`, or `None` if no request has been sent. `on_incident` gets each incident that a
-    /// later one follows, and `on_slice` each slice that was still open, with the totals after it.
+    /// later one follows, and `on_slice` each slice that was still open, with the tracker after it.
     fn tracker_at(
         &self,
         now: SimTime,
         on_incident: &mut dyn FnMut(ServiceIncident),
-        on_slice: &mut dyn FnMut(&Slice, Totals),
+        on_slice: &mut dyn FnMut(&Slice, &Tracker),
     ) -> Option<Tracker> {
         let mut tracker = self.requests.has_traffic().then(|| self.tracker.clone())?;
         let mut is_complete = true;
@@ -185,7 +189,7 @@ impl StatusRecorder {
             } else {
                 tracker.extrapolate(slice.end());
             }
-            on_slice(slice, tracker.totals());
+            on_slice(slice, &tracker);
         }
         if is_complete {
             tracker.advance(Slice::start_of(now), on_incident);
@@ -221,6 +225,10 @@ impl StatusRecorder {
         self.tracker_at(now, &mut |_| (), &mut |_, _| ())?.latest_incident()
     }
 
+    pub(super) fn levels(&self, now: SimTime) -> Vec<(SimTime, Level)> {
+        self.tracker_at(now, &mut |_| (), &mut |_, _| ()).map_or_else(Vec::new, |tracker| tracker.levels())
+    }
+
     pub(super) fn traffic(&self, now: SimTime) -> Vec<TrafficBucket> {
         let mut known = self.requests.open_slices(now).into_iter();
         self.buckets(now, &mut |_| known.next())
@@ -237,9 +245,9 @@ impl StatusRecorder {
     /// Returns the buckets up to `now`. `counts_of` gets each open slice with its guesses, and returns what to count.
     fn buckets(&self, now: SimTime, counts_of: &mut dyn FnMut(&Slice) -> Option<Slice>) -> Vec<TrafficBucket> {
         let mut series = self.series.clone();
-        let tracker = self.tracker_at(now, &mut |_| (), &mut |guessed, totals| {
+        let tracker = self.tracker_at(now, &mut |_| (), &mut |guessed, tracker| {
             if let Some(slice) = counts_of(guessed) {
-                series.add(&slice, totals);
+                series.add(&slice, tracker);
             }
         });
         tracker.map_or_else(Vec::new, |tracker| series.buckets(now, tracker.decided_totals()))

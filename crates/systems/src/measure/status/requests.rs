@@ -7,6 +7,7 @@ use std::collections::VecDeque;
 
 use ha_lab_sim::{Event, Fault, MachineId, Micros, Origin, SimTime, Status};
 
+use super::count::{Count, UNIT};
 use super::slice::{Request, SLICE_US, Slice};
 use super::stream::{Guess, Stream, Trouble};
 use crate::ha::limits::{KEYS, SHARDS, SITES};
@@ -14,8 +15,7 @@ use crate::ha::message::{Command, Kind, OpKind, RequestId};
 use crate::ha::note::{Note, Outcome};
 use crate::ha::{Config, Ha, Impact, service};
 
-/// The users' requests per second from which probes don't count. Probes are never retried and half of them are writes,
-/// so they would distort a share that the requests can give alone.
+/// The users' requests per second from which they time an outage well enough, so that probes don't count.
 const DENSE_LOAD: u64 = 40;
 /// For how long after the client timeout a failure is a reason to expect more.
 const TROUBLE_US: Micros = 500_000;
@@ -41,6 +41,8 @@ pub(super) struct Requests {
     mean_gap_us: Option<Micros>,
     shard_of: [u8; KEYS],
     groups: Vec<Group>,
+    /// The weight of each stream's probes, if all client groups have the same load.
+    weights: Vec<u64>,
     streams: Vec<Stream>,
     /// The slices in which anything was sent, from the oldest one with a request in flight. The client timeout bounds them.
     slices: VecDeque<Slice>,
@@ -71,6 +73,7 @@ impl Requests {
             mean_gap_us: config.clients.mean_gap_us,
             shard_of: std::array::from_fn(|key| config.shard_of(key as u8)),
             groups: config.layout.clients.iter().map(group).collect(),
+            weights: probe_weights(config),
             streams: vec![Stream::default(); 8 * config.layout.clients.len()],
             slices: VecDeque::new(),
             slice_end: SimTime::from_us(SLICE_US),
@@ -114,20 +117,31 @@ impl Requests {
         usize::from(8 * id.site + 2 * self.shard_of[usize::from(key)] + u8::from(kind == OpKind::Read))
     }
 
-    fn is_load_dense(&self) -> bool {
-        let permille: u64 =
-            self.groups.iter().filter(|group| group.is_up).map(|group| u64::from(group.load_permille)).sum();
-        // The gap is rounded to microseconds.
-        self.mean_gap_us.is_some_and(|gap_us| permille * 1_000 >= DENSE_LOAD * (gap_us - 1))
+    /// Returns the loads of the running client groups, in thousandths of the usual.
+    fn loads(&self) -> impl Iterator<Item = u64> {
+        self.groups.iter().filter(|group| group.is_up).map(|group| group.load_permille.into())
+    }
+
+    fn probe_weight(&self, stream: usize) -> u64 {
+        let own = u64::from(self.groups[stream / 8].load_permille) * self.loads().count() as u64;
+        (self.weights[stream] * own).checked_div(self.loads().sum()).unwrap_or(self.weights[stream])
     }
 
     fn sent(&mut self, now: SimTime, index: usize, id: RequestId) {
-        let is_sparse = !self.is_load_dense();
-        let counts = !id.canary || is_sparse;
-        let stream = &mut self.streams[index];
-        let overdue_at = now.after(stream.overdue_after_us().map_or(self.timeout_us, |us| us.min(self.timeout_us)));
+        let permille: u64 = self.loads().sum();
+        // The gap is rounded to microseconds.
+        let is_sparse = self.mean_gap_us.is_none_or(|gap_us| permille * 1_000 < DENSE_LOAD * (gap_us - 1));
+        let gap_us = self.mean_gap_us.and_then(|gap_us| (gap_us * 1_000).checked_div(permille));
+        let count = match (id.canary, is_sparse) {
+            (false, _) => Count::REQUEST,
+            (true, true) => Count::probe(self.probe_weight(index)),
+            (true, false) => Count::default(),
+        };
+        // A stream that users never use is not a part of the service.
+        let stream = u32::from(!id.canary || self.weights[index] > 0) << index;
+        let overdue_at = now.after(self.streams[index].overdue_after_us().min(self.timeout_us));
         let (ordinal, injected_at) = (id.ordinal, self.injected_at);
-        stream.push(id, Request { ordinal, stream: 1 << index, counts, is_sparse, sent: now, overdue_at, injected_at });
+        self.streams[index].push(id, Request { ordinal, stream, count, is_sparse, sent: now, overdue_at, injected_at });
         if !id.canary {
             self.groups[usize::from(id.site)].first_request.get_or_insert(ordinal);
         }
@@ -135,8 +149,8 @@ impl Requests {
         let retries = self.retries.as_mut().map_or(0, std::mem::take);
         let slice = self.current_slice(now);
         slice.retries += retries;
-        slice.is_sparse = is_sparse;
-        slice.sent += u32::from(counts);
+        (slice.is_sparse, slice.gap_us) = (is_sparse, gap_us);
+        slice.sent += count.all;
         slice.requests += u32::from(!id.canary);
     }
 
@@ -155,11 +169,12 @@ impl Requests {
     fn count_success(&mut self, now: SimTime, index: usize, request: &Request) {
         let has_recovered = self.streams[index].served(now, request);
         if now > request.overdue_at {
-            self.longest_wait_us = self.longest_wait_us.max(now.since(request.sent));
+            self.longest_wait_us =
+                self.longest_wait_us.max(now.since(request.sent.max(self.injected_at.unwrap_or_default())));
         }
         let slice = slice_of(&mut self.slices, request).expect(OPEN);
         slice.serve(request, now.since(request.sent), self.is_fallback);
-        if has_recovered {
+        if has_recovered && request.stream != 0 {
             // Under a dense load, the availability must stay the share of requests that were served, however long they waited.
             let is_prompt = request.is_sparse || now <= request.overdue_at;
             slice.recovered_at = slice.recovered_at.max(if is_prompt { now } else { request.sent });
@@ -168,7 +183,7 @@ impl Requests {
 
     fn count_failure(&mut self, now: SimTime, index: usize, request: &Request) {
         self.streams[index].failed(request);
-        if request.counts {
+        if request.count.all > 0 {
             self.failed_at = Some(now);
         }
         slice_of(&mut self.slices, request).expect(OPEN).fail(request);
@@ -188,7 +203,7 @@ impl Requests {
             group.load_permille = 1_000;
         }
         for stream in &mut self.streams[8 * index..8 * (index + 1)] {
-            for request in std::mem::take(stream).in_flight().filter(|request| request.counts) {
+            for request in std::mem::take(stream).in_flight().filter(|request| request.count.all > 0) {
                 slice_of(&mut self.slices, request).expect(OPEN).sent -= 1;
             }
         }
@@ -292,6 +307,20 @@ impl Requests {
     pub(super) fn has_failed_since(&self, since: SimTime) -> bool {
         self.failed_at >= Some(since)
     }
+}
+
+/// Returns the weight of each stream's probes: the stream's part of its client group's load, relative to an equal part.
+fn probe_weights(config: &Config) -> Vec<u64> {
+    let keys = u16::from(config.first_probe_key());
+    let weight = |stream: u8| {
+        let (site, shard, is_read) = (stream / 8, stream % 8 / 2, stream % 2 == 1);
+        let shards = (0..config.shards()).filter(|shard| config.uses_shard(site, *shard)).count() as u64;
+        let is_in_shard = |drawn: &u16| config.shard_of(config.item_of_group(site, *drawn, keys) as u8) == shard;
+        let reads = u64::from(config.clients.read_permille);
+        let of_kind = 2 * UNIT * if is_read { reads } else { 1_000 - reads } / 1_000;
+        of_kind * shards * (0..keys).filter(is_in_shard).count() as u64 / u64::from(keys)
+    };
+    (0..8 * config.layout.clients.len() as u8).map(weight).collect()
 }
 
 fn slice_of<'a>(slices: &'a mut VecDeque<Slice>, request: &Request) -> Option<&'a mut Slice> {

@@ -7,7 +7,7 @@ use ha_lab_sim::{Micros, SimTime};
 use super::super::limits;
 use super::super::metrics::Share;
 use super::slice::{SLICE_US, Slice};
-use super::tracker::Totals;
+use super::tracker::{Totals, Tracker};
 
 /// The requests that were first sent in one period. While users send fewer than 40 a second, probes count as requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,6 +27,15 @@ pub struct TrafficBucket {
     pub pending: u64,
     /// How many the users sent, without any probes.
     pub requests: u64,
+    /// How many of the users' own requests succeeded within the client timeout.
+    #[doc(hidden)]
+    pub served_requests: u64,
+    /// How many of the users' own requests failed.
+    #[doc(hidden)]
+    pub failed_requests: u64,
+    /// The mean share of successes that the status has counted in the period, if it has counted any.
+    #[doc(hidden)]
+    pub share: Option<Share>,
     /// How many retries a service's clients sent in the period, also of earlier requests.
     #[doc(hidden)]
     pub retries: u64,
@@ -45,6 +54,10 @@ pub struct TrafficBucket {
 struct Counts {
     retries: u64,
     requests: u64,
+    served_requests: u64,
+    failed_requests: u64,
+    /// The sum of the slices' shares in thousandths, and the number of those slices.
+    shares: (u64, u64),
     changes_load: bool,
     sent: u64,
     served: u64,
@@ -59,6 +72,9 @@ impl Counts {
     fn then(self, later: Self) -> Self {
         Self {
             requests: self.requests + later.requests,
+            served_requests: self.served_requests + later.served_requests,
+            failed_requests: self.failed_requests + later.failed_requests,
+            shares: (self.shares.0 + later.shares.0, self.shares.1 + later.shares.1),
             retries: self.retries + later.retries,
             changes_load: self.changes_load || later.changes_load,
             sent: self.sent + later.sent,
@@ -86,17 +102,20 @@ impl Series {
         self.counts.capacity() * size_of::<Counts>()
     }
 
-    pub(super) fn add(&mut self, slice: &Slice, totals: Totals) {
+    pub(super) fn add(&mut self, slice: &Slice, tracker: &Tracker) {
         let counts = Counts {
             requests: slice.requests.into(),
             retries: slice.retries.into(),
             changes_load: slice.changes_load,
             sent: slice.sent.into(),
-            served: slice.served.into(),
-            failed: slice.failed.into(),
+            served: slice.served.all.into(),
+            failed: slice.failed.all.into(),
+            served_requests: slice.served.requests.into(),
+            failed_requests: slice.failed.requests.into(),
+            shares: tracker.share_in(slice).map_or((0, 0), |share| (1_000 * share.good / share.all, 1)),
             fallbacks: slice.fallbacks.into(),
             latency_us: slice.latency_us,
-            totals,
+            totals: tracker.totals(),
         };
         self.add_counts(slice.start, counts);
     }
@@ -129,6 +148,9 @@ impl Series {
             failed: counts.failed,
             pending: counts.sent - counts.served - counts.failed,
             requests: counts.requests,
+            served_requests: counts.served_requests,
+            failed_requests: counts.failed_requests,
+            share: Share::of(counts.shares.0, 1_000 * counts.shares.1),
             retries: counts.retries,
             changes_load: counts.changes_load,
             fallbacks: counts.fallbacks,

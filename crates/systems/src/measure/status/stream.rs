@@ -11,6 +11,8 @@ use crate::ha::message::RequestId;
 
 /// The minimum delay beyond the usual latency before a request is overdue. It covers one TCP retransmission.
 const MIN_SLACK_US: Micros = 250_000;
+/// The latency beyond which a request is overdue while the usual one isn't known. Slowed down, a write takes 0.9 s.
+const FIRST_OVERDUE_US: Micros = 1_250_000;
 
 /// What a request in flight is expected to do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -60,9 +62,9 @@ impl Stream {
         (self.usual_us / 2).max(MIN_SLACK_US)
     }
 
-    /// Returns the latency beyond which a request is overdue, if the usual one is known.
-    pub(super) fn overdue_after_us(&self) -> Option<Micros> {
-        (self.usual_us > 0).then(|| self.usual_us + self.slack_us())
+    /// Returns the latency beyond which a request is overdue.
+    pub(super) fn overdue_after_us(&self) -> Micros {
+        if self.usual_us > 0 { self.usual_us + self.slack_us() } else { FIRST_OVERDUE_US }
     }
 
     pub(super) fn push(&mut self, id: RequestId, request: Request) {

@@ -8,14 +8,18 @@
 //!
 //! An outage that begins and ends at once is timed as its users see it: from the fault to the first answer. That is later
 //! than the times of sending by one latency, which shows only in a system that is slowed down. Under a light load, requests
-//! that were held until the recovery don't shorten an outage, so that it agrees with its breakdown. Under a dense load, the
+//! that were held for up to two seconds don't shorten an outage, so that it agrees with its breakdown. Under a dense load, the
 //! availability has to stay the share of requests served, so this timing changes it by at most one slice for each incident.
+
+use std::collections::VecDeque;
+use std::rc::Rc;
 
 use ha_lab_sim::{Micros, SimTime};
 
 use super::super::metrics::Share;
 use super::degradation::failing_streams;
-use super::second::Second;
+use super::pooled::Pooled;
+use super::scatter::Scatter;
 use super::slice::{SLICE_US, Slice};
 use super::window::{WINDOW_US, Window};
 use super::{Level, ServiceIncident};
@@ -34,6 +38,8 @@ const FAILURES_IN_OUTAGE: u32 = 4;
 const MAX_SHIFT_US: Micros = 1_000_000;
 /// Failures that resume within this time, without another fault or command, belong to the same incident.
 const AFTERMATH_US: Micros = 30_000_000;
+/// The changes of level that are kept for the chart.
+const CHANGES: usize = 128;
 
 /// The time measured so far, and how much of it counts against availability.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -69,8 +75,17 @@ pub(super) struct Tracker {
     window: Window,
     now: SimTime,
     totals: Totals,
-    /// The second that contains `now`.
-    second: Second,
+    /// The period that contains `now`.
+    pooled: Pooled,
+    scatter: Scatter,
+    /// Whether the latest slice's probes were left out, because failures are scattered.
+    is_scattered: bool,
+    /// The share of the users' requests in the latest slice that had any.
+    last_users_share: Share,
+    /// The end of the latest slice with any outcome, also if its probes were left out.
+    last_outcome: SimTime,
+    /// The latest levels before the current one, each with its start.
+    earlier: Rc<VecDeque<(SimTime, Level)>>,
     /// The share of the latest slice with outcomes. Empty slices keep it.
     last_share: Share,
     /// Whether the load was light in that slice.
@@ -104,7 +119,12 @@ impl Tracker {
             window: Window::default(),
             now: SimTime::ZERO,
             totals: Totals::default(),
-            second: Second::default(),
+            pooled: Pooled::containing(SimTime::ZERO),
+            scatter: Scatter::default(),
+            is_scattered: false,
+            last_users_share: Share { good: 1, all: 1 },
+            last_outcome: SimTime::ZERO,
+            earlier: Rc::default(),
             last_share: Share { good: 1, all: 1 },
             is_sparse: true,
             level: Level::Up,
@@ -125,30 +145,53 @@ impl Tracker {
     pub(super) fn add(&mut self, slice: &Slice, on_incident: &mut dyn FnMut(ServiceIncident)) {
         self.failing = (self.failing | slice.failed_streams) & !slice.served_streams;
         self.recovered_at = self.recovered_at.max(slice.recovered_at);
-        let held = if self.level == Level::Down { slice.held } else { 0 };
-        let slice = &Slice { served: slice.served - held, ..*slice };
-        let Some(share) = slice.share() else { return };
+        if slice.share().is_none() {
+            return;
+        }
         self.advance(slice.start, on_incident);
+        self.last_outcome = slice.end();
+        let slice = &self.counted(slice);
+        let Some(share) = slice.share() else { return self.advance(slice.end(), on_incident) };
         let edge = Edge { slice: *slice, totals: self.totals, at: slice.start };
-        self.second.add(slice);
+        self.pooled.add(slice);
         self.measure(slice.end(), share);
         (self.last_share, self.is_sparse) = (share, slice.is_sparse);
-        self.failures_in_a_row = self.failures_in_a_row.saturating_add(slice.failed);
-        if slice.served > 0 {
+        self.failures_in_a_row = self.failures_in_a_row.saturating_add(slice.failed.all);
+        if slice.served.all > 0 {
             (self.last_served, self.failures_in_a_row) = (self.now, 0);
         }
-        if self.level == Level::Down && self.edge.is_none() && slice.served > 0 {
+        if self.level == Level::Down && self.edge.is_none() && slice.served.all > 0 {
             (self.edge, self.window) = (Some(Edge { at: edge.at.max(self.recovered_at), ..edge }), Window::default());
         }
-        self.window.push(slice, (self.level == Level::Degraded && self.failing != 0).then_some(self.since));
-        if slice.failed > 0 {
+        let keeps_failing = self.level == Level::Degraded && (self.failing != 0 || self.is_scattered);
+        self.window.push(slice, keeps_failing.then_some(self.since), self.is_scattered);
+        if slice.failed.all > 0 {
             self.last_failed = self.now;
-            self.pattern = failing_streams(self.window.slices());
+            self.pattern = failing_streams(self.window.slices()).filter(|_| !self.is_scattered);
             if self.level == Level::Up && self.edge.is_none() && !self.window.is_good() {
                 self.edge = Some(edge);
             }
         }
         self.decide(on_incident);
+    }
+
+    /// Returns the part of a slice that counts.
+    fn counted(&mut self, slice: &Slice) -> Slice {
+        let was_scattered = std::mem::replace(&mut self.is_scattered, self.scatter.add(slice));
+        if self.is_scattered && !was_scattered {
+            self.window.remove_probes();
+            (self.last_share, self.pattern) = (self.last_users_share, None);
+            if let Some(edge) = self.edge.take_if(|_| self.level == Level::Up && self.window.is_good()) {
+                self.totals.unavailable_us = edge.totals.unavailable_us;
+            }
+        }
+        let of_users = slice.without_probes();
+        self.last_users_share = of_users.share().unwrap_or(self.last_users_share);
+        match self.level {
+            _ if self.is_scattered => of_users,
+            Level::Down => Slice { served: slice.served - slice.held, ..*slice },
+            _ => *slice,
+        }
     }
 
     /// Lets time pass in which nothing was sent.
@@ -175,43 +218,48 @@ impl Tracker {
     fn skip_to(&mut self, at: SimTime) {
         if at > self.now {
             self.enter(Level::Up, self.now);
+            self.remember_level();
             (self.now, self.since, self.failing, self.window) = (at, at, 0, Window::default());
-            self.second = Second::containing(at);
+            self.pooled = Pooled::containing(at);
         }
     }
 
     fn stale_at(&self) -> SimTime {
-        self.last_served.max(self.last_failed).after(self.stale_us)
+        self.last_outcome.after(self.stale_us)
     }
 
     fn measure(&mut self, until: SimTime, share: Share) {
-        let end = self.second.end();
-        if until < end {
-            return self.measure_in_second(until, share);
+        if until < self.pooled.end {
+            return self.count_time(until, share);
         }
-        self.measure_in_second(end, share);
-        if self.level == Level::Degraded && self.since <= self.second.start {
-            self.totals.unavailable_us = self.totals.unavailable_us.saturating_add_signed(self.second.correction_us());
+        self.count_time(self.pooled.end, share);
+        let is_degraded = self.level == Level::Degraded && self.since <= self.pooled.start;
+        if is_degraded {
+            self.totals.unavailable_us = self.totals.unavailable_us.saturating_add_signed(self.pooled.correct());
         }
-        let next = Second::containing(until);
-        self.measure_in_second(next.start, share);
-        self.second = next;
-        self.measure_in_second(until, share);
+        let next = Pooled::containing(until);
+        self.count_time(next.start, share);
+        if is_degraded && self.pooled.needs_more() {
+            self.pooled.end = next.end;
+        } else {
+            self.pooled = next;
+        }
+        self.count_time(until, share);
     }
 
-    fn measure_in_second(&mut self, until: SimTime, share: Share) {
+    fn count_time(&mut self, until: SimTime, share: Share) {
         let us = until.since(self.now);
         let unavailable_us = us * (share.all - share.good) / share.all;
         self.now = self.now.after(us);
         self.totals.measured_us += us;
         self.totals.unavailable_us += unavailable_us;
-        self.second.add_unavailable(unavailable_us);
+        self.pooled.add_unavailable(unavailable_us);
     }
 
     /// Whether nothing has succeeded for `us`, and that is unlikely to be chance.
     fn is_silent_for(&self, us: Micros) -> bool {
         let has_failed = self.failures_in_a_row >= FAILURES_IN_OUTAGE || self.window.share().good == 0;
-        has_failed && self.now.since(self.last_served) >= us
+        has_failed && !self.is_scattered && self.now.since(self.last_served) >= us
     }
 
     /// Whether failures and successes have been mixed for too long to be the edge of an outage.
@@ -267,10 +315,9 @@ impl Tracker {
 
     /// Whether failures belong to the latest incident.
     fn is_aftermath(&self, edge: &Edge) -> bool {
-        let ended = self.incident.and_then(|(latest, _)| latest.ended);
-        ended.is_some_and(|ended| {
-            edge.slice.injected_at < Some(ended) && edge.slice.failing_since.since(ended) < AFTERMATH_US
-        })
+        let Some((ServiceIncident { started, ended: Some(ended), .. }, _)) = self.incident else { return false };
+        edge.slice.injected_at.is_none_or(|at| at < ended || at <= started)
+            && edge.slice.failing_since.since(ended) < AFTERMATH_US
     }
 
     /// Begins an incident, or continues the latest one if the failures are its aftermath.
@@ -312,7 +359,23 @@ impl Tracker {
                 *incident = ServiceIncident { ended, worst: updated.worst.max(level), ..updated };
             }
         }
+        self.remember_level();
         (self.level, self.since, self.edge) = (level, at, None);
+    }
+
+    fn remember_level(&mut self) {
+        if self.earlier.back().is_none_or(|(_, level)| *level != self.level) {
+            let earlier = Rc::make_mut(&mut self.earlier);
+            if earlier.len() == CHANGES {
+                earlier.pop_front();
+            }
+            earlier.push_back((self.since, self.level));
+        }
+    }
+
+    /// Returns the latest levels, oldest first, each with its start.
+    pub(super) fn levels(&self) -> Vec<(SimTime, Level)> {
+        self.earlier.iter().copied().chain([(self.since, self.level)]).collect()
     }
 
     /// Returns what to add to the unavailable time by times of sending, so that a sudden outage counts up to `end`.
@@ -360,6 +423,12 @@ impl Tracker {
             Level::Up if self.edge.is_some() => Share { good: share.all, ..share },
             _ => share,
         }
+    }
+
+    /// Returns the share of a slice, if it was the last to be added. Scattered requests are too few for one of their own.
+    pub(super) fn share_in(&self, slice: &Slice) -> Option<Share> {
+        (self.last_outcome == slice.end())
+            .then(|| if self.is_scattered { self.window.share() } else { self.last_share })
     }
 
     pub(super) fn totals(&self) -> Totals {

@@ -14,7 +14,8 @@ use crate::widgets::terms::terms;
 
 pub fn view(state: &Comparison, lab: &Lab, twin: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang().compare();
-    let rows = side_by_side([lab, twin].map(|run| run.player().metrics()).each_ref());
+    let metrics = [lab, twin].map(|run| run.player().metrics_recorder().user_metrics(run.player().now()));
+    let rows = side_by_side(metrics.each_ref());
     html! {
         <aside class="panel w-panel" tabindex="0" aria-label={t.panel}>
             // The stages include these styles too, but the space-time diagram may replace the stages.

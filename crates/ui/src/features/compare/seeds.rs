@@ -75,7 +75,7 @@ type ReadMetric = fn(&SideResult) -> Option<u64>;
 
 /// The metrics that get histograms.
 const METRICS: [(Metric, ReadMetric); 7] = [
-    (Metric::LongestOutage, |side| Some(side.longest_outage_us)),
+    (Metric::LongestOutage, |side| Some(side.worst_incident_us)),
     (Metric::LostWrites, |side| Some(side.lost)),
     (Metric::Unserved, |side| Some(side.unserved)),
     (Metric::WriteMedian, |side| side.write_response_us.map(|[median, _]| median)),

@@ -41,7 +41,7 @@ impl Feature for Metrics {
             return self.lesson_panel(panel, lab, link, slots);
         }
         (slot == Slot::Panel).then(|| {
-            let metrics = lab.player().metrics_recorder().metrics(lab.player().now());
+            let metrics = lab.player().metrics_recorder().user_metrics(lab.player().now());
             html! {
                 <aside class="panel" aria-label={lab.lang().texts().figures}>
                     { terms_style() }
@@ -60,7 +60,7 @@ impl Feature for Metrics {
 
 impl Metrics {
     fn lesson_panel(&self, panel: Panel, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
-        let metrics = || lab.player().metrics();
+        let metrics = || lab.player().metrics_recorder().user_metrics(lab.player().now());
         match panel {
             Panel::Outage => {
                 let has_outage = !lab.player().metrics_recorder().incidents().is_empty();

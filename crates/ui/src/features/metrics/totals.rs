@@ -40,7 +40,7 @@ pub fn tiles(lab: &Lab, metrics: &Metrics) -> Html {
     };
     let time = |us: Option<Micros>| us.map_or_else(|| "–".to_owned(), |us| duration(lab.lang(), us));
     let (recorder, now, s) = (lab.player().metrics_recorder(), lab.player().now(), status::texts(lab.lang()));
-    let downtime = match recorder.run_availability(now).map(|share| share.all - share.good) {
+    let downtime = match metrics.availability.time.map(|_| metrics.downtime_us) {
         Some(0) => length(lab.lang(), 0),
         us => time(us),
     };
@@ -62,29 +62,24 @@ pub fn tiles(lab: &Lab, metrics: &Metrics) -> Html {
     ];
     let (label, mean_us) = means.into_iter().find(|(_, us)| us.is_some()).unwrap_or((f.mttr, None));
     let mean = tile(label, time(mean_us), false);
-    if !lab.player().world().config().shape().has_roles() {
+    let middle = if lab.player().world().config().shape().has_roles() {
+        [third, fourth]
+    } else {
         // A pool has no failovers and stores no data.
         let w = lab.lang().cluster_texts();
         let plain = |name: &'static str, value: u64, bad: bool| tile(Label { name, explain: name }, count(value), bad);
         let incidents = recorder.latest_incident(now).map_or(0, |incident| incident.number);
         let failed = metrics.writes.failed + metrics.writes.unknown + metrics.reads.failed;
-        return html! {
-            <dl class="tiles">
-                { downtime }
-                { tile(Label { name: s.incidents, explain: s.incidents_help }, count(incidents), false) }
-                { plain(w.failed_requests, failed, failed > 0) }
-                { mean }
-            </dl>
-        };
-    }
-    html! {
-        <dl class="tiles">
-            { downtime }
-            { third }
-            { fourth }
-            { mean }
-        </dl>
-    }
+        let incidents = tile(Label { name: s.incidents, explain: s.incidents_help }, count(incidents), false);
+        [incidents, plain(w.failed_requests, failed, failed > 0)]
+    };
+    let degraded_us: Micros = recorder.service_incidents(now).iter().map(|incident| incident.degraded_us).sum();
+    html! { <>
+        <dl class="tiles">{ downtime }{ for middle }{ mean }</dl>
+        if degraded_us > 0 {
+            <p class="service" data-testid="degraded-time">{ status::degraded_time(lab.lang(), degraded_us) }</p>
+        }
+    </> }
 }
 
 /// Renders the response times, which show the cost of safer replication.

@@ -68,7 +68,7 @@ fn has_fallbacks(lab: &Lab) -> bool {
 
 /// Returns the chart of everything that has been simulated.
 pub fn of(lab: &Lab, kind: ChartKind) -> TimelineChart {
-    TimelineChart::new(kind, &lab.player().explored_metrics_recorder().traffic(lab.player().explored()))
+    TimelineChart::of(kind, lab.player().explored_metrics_recorder(), lab.player().explored())
 }
 
 pub fn view(lab: &Lab, kind: ChartKind, chart: &TimelineChart, axis: Axis) -> Html {

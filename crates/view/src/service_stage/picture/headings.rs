@@ -171,6 +171,7 @@ impl Source<'_> {
 
     fn ensemble_name(&self) -> Option<&'static str> {
         self.world.config().ensemble().map(|ensemble| match ensemble.protocol {
+            Protocol::Raft(_) if self.world.config().runs(ha_lab_systems::ha::program::Program::Kafka) => "KRaft",
             Protocol::Raft(_) => "etcd",
             Protocol::Zab(_) => "ZooKeeper",
         })

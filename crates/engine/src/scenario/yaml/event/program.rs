@@ -116,7 +116,10 @@ impl Line<'_> {
             _ => return Ok(()),
         };
         let is_balancer = BALANCERS.contains(&&*program);
-        let is_any = is_balancer || ANY_PROGRAM.contains(&&*program);
+        // keepalived can run beside any database.
+        let is_tracked = programs.product == Some("keepalived")
+            && DATABASES.iter().flat_map(|(words, _)| *words).chain(&ANY_DATABASE).any(|word| *word == program);
+        let is_any = is_balancer || is_tracked || ANY_PROGRAM.contains(&&*program);
         if !is_any && self.directory.find("on").is_some() {
             return Ok(());
         }

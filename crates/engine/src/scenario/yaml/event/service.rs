@@ -110,6 +110,9 @@ impl Line<'_> {
         let text = join(&self.words);
         match Rate::read("load", &text) {
             Ok(rate) if text != "0" => {
+                if let Some(warning) = rate.warning(&text) {
+                    self.directory.warn(warning);
+                }
                 let permille = self.directory.workload.permille_for(rate);
                 let permille = permille.ok_or_else(|| MistakeKind::Needs(shorten(self.text), "load: 50/s"))?;
                 Ok(Some(vec![json!({ "load": { "permille": permille } })]))

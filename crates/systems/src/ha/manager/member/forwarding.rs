@@ -9,7 +9,7 @@ use ha_lab_sim::{LocalTime, Micros, Outbox};
 use super::super::raft::{Config, Input};
 use super::super::service::Cmd;
 use super::{ClientRequest, Core, Member};
-use crate::ha::limits::UNACKNOWLEDGED;
+use crate::ha::limits::may_wait;
 use crate::ha::message::{Answer, Op, Pos, Timer};
 use crate::ha::system::Ha;
 
@@ -33,8 +33,8 @@ fn request_timeout_us(config: &Config) -> Micros {
 impl Member {
     /// Tracks a write that this member cannot propose. `sent` says whether it has been forwarded to a leader.
     pub(super) fn track_forwarded(&mut self, now: LocalTime, request: ClientRequest, sent: bool, out: &mut Outbox<Ha>) {
-        if self.forwarded.len() >= UNACKNOWLEDGED {
-            return self.reject_at_limit(request, out);
+        if !may_wait(request.id, self.forwarded.iter().map(|write| write.request.id), out) {
+            return self.answer(request, Answer::Failed, out);
         }
         if self.forwarded.is_empty() {
             let request_timeout_us = request_timeout_us(&self.raft_config());

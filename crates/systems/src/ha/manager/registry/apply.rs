@@ -125,9 +125,9 @@ impl Registry {
                 }
                 Some(())
             }
-            RegistryCommand::Position { token, index } => {
+            RegistryCommand::Position { token, index, writes } => {
                 self.shard(0).filter(|shard| shard.owner.is_some() && shard.token == token)?;
-                self.position = index;
+                (self.position, self.writes) = (index, writes);
                 Some(())
             }
         }

@@ -116,6 +116,8 @@ pub struct Registry {
     unfit: u8,
     /// The log index that the master's agent recorded last. Agents run one shard.
     position: u32,
+    /// How many entries up to that index aren't probes.
+    writes: u32,
     /// The number of workers that may register, including those that are added later.
     max_workers: u8,
     /// Whether an added worker gets a copy of every shard, as a standby does.
@@ -252,6 +254,9 @@ pub enum RegistryCommand {
         token: Revision,
         /// The log index.
         index: u32,
+        /// How many entries up to that index aren't probes.
+        #[doc(hidden)]
+        writes: u32,
     },
     /// A Patroni agent writes a key.
     #[doc(hidden)]
@@ -329,6 +334,7 @@ impl Registry {
             patroni: None,
             unfit: 0,
             position: 0,
+            writes: 0,
             max_workers: workers,
             copies_to_all: false,
             elects_unclean: false,
@@ -421,6 +427,11 @@ impl Registry {
     /// Returns the log index that the master's agent recorded last.
     pub(in crate::ha) fn position(&self) -> u32 {
         self.position
+    }
+
+    /// Returns how many entries up to [`position`](Self::position) aren't probes.
+    pub(in crate::ha) fn writes(&self) -> u32 {
+        self.writes
     }
 
     /// Whether a draining worker holds no more replicas, and can be removed safely.

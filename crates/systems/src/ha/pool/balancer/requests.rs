@@ -80,7 +80,7 @@ impl Balancer {
             link,
         };
         let slot = self.slots.free();
-        if slot == FORWARDED {
+        if self.slots.count_like(call.id) == FORWARDED {
             out.note(Note::LimitReached(Limit::ForwardedRequests));
             return self.reject(&forwarded, Failure::QueueFull, out);
         }

@@ -7,6 +7,7 @@
 use ha_lab_sim::{Input, LocalTime, MachineId, Outbox};
 
 use super::Worker;
+use crate::ha::config::Router;
 use crate::ha::manager::registry::{RegistryCommand, Revision};
 use crate::ha::message::{Answer, Message, Timer};
 use crate::ha::note::StepDown;
@@ -27,6 +28,12 @@ impl Worker {
             self.shutdown = Some(Shutdown::Flushing);
             for node in self.nodes_mut() {
                 node.begin_stop();
+            }
+            // Kubernetes takes a terminating pod out of its Service, whatever the readiness probe says.
+            if matches!(self.config.router, Router::Proxy(proxy) if proxy.node_grace_us.is_some()) {
+                for proxy in &self.config.layout.proxies {
+                    out.datagram(*proxy, Message::Stopping { epoch: 0 });
+                }
             }
             self.limit_wait(out);
         }

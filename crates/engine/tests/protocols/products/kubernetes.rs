@@ -1,0 +1,19 @@
+//! A workload that elects its leader with a Kubernetes Lease.
+
+use super::database;
+
+#[test]
+fn the_leader_needs_no_other_pod() {
+    for run in database("kubernetes, nodes: 2", "10s: power off A").runs(100) {
+        assert!(!run.is_down() && (15.0..35.0).contains(&run.outages()[0]), "{:?}", run.outages());
+    }
+    assert_eq!(database("kubernetes", "10s: kill B C").run(60, 1).metrics().outages, 0);
+}
+
+#[test]
+fn a_terminating_pod_gets_no_more_requests() {
+    for run in database("kubernetes", "10s: stop A").runs(60) {
+        let [incident] = run.recorder.service_incidents(run.end)[..] else { panic!("one incident") };
+        assert!(incident.degraded_us == 0 && incident.down_us < 11_000_000, "{incident:?}");
+    }
+}

@@ -1,0 +1,46 @@
+//! The metrics that people read. They come from the status, so that an outage has one length everywhere.
+
+use ha_lab_sim::SimTime;
+
+use super::metrics::mean;
+use super::{Availability, MeansByRemedy, Metrics, MetricsRecorder, Remedy, ServiceIncident};
+
+impl MetricsRecorder {
+    /// Like [`metrics`](Self::metrics), but the availability, the downtime, the longest outage, MTTF and MTTR are those of the
+    /// users' incidents, and not those of the probes' outages. An incident's length is its downtime.
+    #[doc(hidden)]
+    pub fn user_metrics(&self, now: SimTime) -> Metrics {
+        let (metrics, time, incidents) = (self.metrics(now), self.run_availability(now), self.service_incidents(now));
+        let (mut total_us, mut counts) = ([0; Remedy::KINDS.len()], [0; Remedy::KINDS.len()]);
+        for incident in incidents.iter().filter(|incident| incident.ended.is_some()) {
+            let remedy = self.remedy_of(incident) as usize;
+            total_us[remedy] += incident.unavailable_us;
+            counts[remedy] += 1;
+        }
+        let [failover_us, planned_us, repair_us, rerouting_us] =
+            Remedy::KINDS.map(|remedy| mean(total_us[remedy as usize], counts[remedy as usize]));
+        Metrics {
+            availability: Availability { time, ..metrics.availability },
+            downtime_us: time.map_or(0, |time| time.all - time.good),
+            achieved_recovery_us: incidents.iter().map(|incident| incident.unavailable_us).max(),
+            mttf_us: time.zip(incidents.last()).and_then(|(time, latest)| mean(time.good, latest.number)),
+            mttr_us: mean(total_us.iter().sum(), counts.iter().sum()),
+            mttr_by: MeansByRemedy { failover_us, planned_us, repair_us, rerouting_us },
+            ..metrics
+        }
+    }
+
+    /// Returns what ended an incident. Any other remedy says more than a repair.
+    fn remedy_of(&self, incident: &ServiceIncident) -> Remedy {
+        let (outages, failovers) = (self.incidents(), self.failovers());
+        let begun = &outages[..outages.partition_point(|outage| Some(outage.started) < incident.ended)];
+        let own = begun.iter().rev().take_while(|outage| incident.includes(outage));
+        let of_outages = own.filter_map(|outage| outage.remedy).filter(|remedy| *remedy != Remedy::Repair).min();
+        // Without probes, there are no outages.
+        let failover = failovers.get(failovers.partition_point(|failover| failover.at < incident.started));
+        let of_failover = failover
+            .filter(|failover| Some(failover.at) <= incident.ended && failover.from != Some(failover.to))
+            .map(|failover| if failover.planned { Remedy::Planned } else { Remedy::Failover });
+        of_outages.or(of_failover).unwrap_or(Remedy::Repair)
+    }
+}
