@@ -92,5 +92,15 @@ pub fn print(recorder: &MetricsRecorder, scenario: &Scenario, now: SimTime, out:
     };
     let noun = if incidents == 1 { "incident" } else { "incidents" };
     let total = tr!("{downtime} in {incidents} {noun}", "{downtime}，共 {incidents} 起事故");
-    row(out, pick("downtime", "停机时间"), &clauses([total].into_iter().chain(means)))
+    row(out, pick("downtime", "停机时间"), &clauses([total].into_iter().chain(means)))?;
+    let differs = ha_lab_view::served_share(recorder, now)
+        .is_some_and(|share| (share.fraction() - availability.fraction()).abs() > 0.01);
+    if differs || recorder.service_incidents(now).iter().any(|incident| incident.degraded_us > 0) {
+        let note = pick(
+            "Both count time, not requests. A degraded period counts by the share that failed.",
+            "两者都按时间而不是请求数计算；降级期间按失败比例折算。",
+        );
+        row(out, "", note)?;
+    }
+    Ok(())
 }

@@ -90,6 +90,8 @@ pub(super) struct Caller {
     route: Route,
     guard: Guard,
     reporter: Reporter,
+    /// Whether the users send no writes, so that a write's timeout must not change their connections and routes.
+    users_only_read: bool,
     slots: Slots<Pending>,
     /// The state of each connection.
     links: LiteMap<MachineId, Link>,
@@ -107,6 +109,7 @@ impl Caller {
             route,
             guard: Guard::new(policy, hop),
             reporter: Reporter::new(config),
+            users_only_read: config.clients.read_permille == 1_000 && config.clients.mean_gap_us.is_some(),
             slots: Slots::new(),
             links: LiteMap::new(),
             silent_since: LiteMap::new(),
@@ -305,7 +308,8 @@ impl Caller {
         let is_suspect = |target: &MachineId| {
             !has_passed(pending.deadline, now) || self.silent_since.get(target).is_some_and(is_overdue)
         };
-        if let Some(target) = pending.target.filter(is_suspect) {
+        let is_ignored = self.users_only_read && pending.id.canary && pending.op.kind != OpKind::Read;
+        if let Some(target) = pending.target.filter(|target| !is_ignored && is_suspect(target)) {
             self.silent_since.remove(&target);
             // If nothing has arrived on the connection since the request was sent, the peer may be dead, so later requests use a
             // new connection.

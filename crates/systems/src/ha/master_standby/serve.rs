@@ -16,6 +16,9 @@ use crate::ha::GrayFailure;
 use crate::ha::config::{ReplicationMode, Router};
 use crate::ha::log::Log;
 
+/// The heartbeat rounds within which a running standby connects to a new master.
+const LINK_ROUNDS: u32 = 2;
+
 impl DataNode {
     #[expect(clippy::too_many_arguments, reason = "the fields of the message")]
     pub(super) fn request(
@@ -102,9 +105,12 @@ impl DataNode {
         let committed = self.committed;
         match &mut self.state {
             State::Master(master) if is_synchronous && !master.degraded && version.index > committed => {
-                // The probes' key nearly always has such a write, and the users' keys rarely do. Without a standby, Patroni's
-                // strict mode would never commit it.
-                if read.id.canary && self.standby_names.is_some() && !master.peers.iter().any(|peer| peer.linked) {
+                // The probes' key nearly always has such a write, and the users' keys rarely do. Without a standby, it is
+                // never committed, and the probes' timeouts would close the users' connections.
+                // With fewer reads, blocked writes close them anyway, and stored links keep their traces.
+                let mostly_reads = self.config.clients.read_permille > 500;
+                let skips_wait = self.standby_names.is_some() || mostly_reads && master.round > LINK_ROUNDS;
+                if read.id.canary && skips_wait && !master.peers.iter().any(|peer| peer.linked) {
                     return Some(Answer::Done(self.log.version(read.key, committed)));
                 }
                 if !may_wait(read.id, master.reads.iter().map(|read| read.id), out) {
