@@ -12,11 +12,12 @@
 //! - Chinese uses full-width punctuation, and a space between Han characters and Latin letters or digits.
 //!
 //! ```
-//! use ha_lab_systems::ha::{Layout, note::Note};
+//! use ha_lab_engine::scenario::Scenario;
+//! use ha_lab_systems::ha::note::Note;
 //! use ha_lab_text::{Lang, Names, event};
 //! use ha_lab_sim::{Event, MachineId};
 //!
-//! let names = Names::new(&Layout::new(3, false, 0, false, false, false, 1));
+//! let names = Names::new(&Scenario::default().layout());
 //! let [a, b] = [0, 1].map(MachineId::from_index);
 //! let suspicion = Event::Note { machine: b, lane: 0, note: Note::Suspected { master: a, silent_us: 3_000_000 } };
 //! assert_eq!(event(Lang::En, &suspicion, &names), "B suspects A: no heartbeat for 3.00 s.");

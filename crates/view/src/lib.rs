@@ -4,113 +4,113 @@
 //! the origin at the top left.
 //!
 //! ```
-//! use ha_lab_systems::ha::Layout;
-//! use ha_lab_view::{Density, StageLayout, RouterKind};
+//! use ha_lab_engine::scenario::Scenario;
+//! use ha_lab_view::{Density, RouterKind, StageLayout};
 //!
-//! // One master, two standbys, two client groups: full cards fit on a projector.
-//! let stage = StageLayout::new(&Layout::new(3, false, 0, false, false, false, 2), RouterKind::Address, 896.0, 548.0);
+//! // The default scenario has a master and two standbys behind a proxy. Their full cards fit on a projector.
+//! let (width, height) = (896.0, 548.0);
+//! let stage = StageLayout::new(&Scenario::default().layout(), RouterKind::Proxy, width, height);
 //! assert_eq!(stage.density, Density::Full);
-//! assert!(stage.places.iter().all(|place| place.rect.right() <= 896.0));
+//! assert!(stage.places.iter().all(|place| place.rect.right() <= width));
 //! ```
 
-pub mod actions;
-#[doc(hidden)]
-pub mod assumed;
-pub mod blocks;
+mod analysis;
 pub mod calculator;
-#[doc(hidden)]
-pub mod captions;
-mod card;
-mod card_text;
-pub mod chart;
-pub mod cluster;
-mod cluster_form;
-pub mod compare;
 mod compat;
-#[doc(hidden)]
-pub mod database_stage;
-pub mod diagnosis;
+mod drawing;
 pub mod edit;
-pub mod embed;
-mod embed_code;
-pub mod evaluate;
-pub mod failed_requests;
-pub mod figure;
-pub mod file_name;
-mod fixed;
-pub mod form;
-pub mod formula;
-mod geometry;
+mod export;
+mod forms;
 pub mod guide;
-pub mod import;
-mod lease;
-#[doc(hidden)]
-pub mod legend;
+mod inspector;
 pub mod lesson;
-pub mod log_folding;
-mod machines_form;
-mod marks;
-mod member;
-pub mod messages;
-mod metrics;
-pub mod narration;
-mod network;
-mod node_state;
-pub mod noise;
-pub mod number_input;
-mod objective;
-mod outage_interval;
-pub mod partition;
+mod playback;
+mod results;
 #[doc(hidden)]
-pub mod pasted;
-pub mod pool;
-mod pool_form;
-pub mod public_address;
-pub mod qr;
-mod quorum;
-#[doc(hidden)]
-pub mod rates;
-pub mod review;
-mod scaling;
-pub mod scenario_text;
-mod schedule_form;
-pub mod schedule_marks;
-pub mod selection;
-mod service_form;
-pub mod service_stage;
-pub mod simple_card;
-pub mod spacetime;
-#[doc(hidden)]
-pub mod spotlight;
-mod stage_layout;
-mod state_diagram;
-mod state_machine;
-mod status;
-mod targets;
-pub mod tier_facts;
+pub mod stage;
 mod timeline;
-mod timeline_chart;
-pub mod timeline_marks;
-pub mod weak_spots;
 
-pub use card::{CELLS, Cell, LogView, cells, ring, window};
-pub use card_text::{Badge, CardFormatter, CardText, Flag, Icon, SLIM, Tone};
+pub use analysis::diagnosis;
+pub use analysis::review;
+pub use calculator::blocks;
+pub use calculator::evaluate;
+pub use calculator::formula;
 pub use compat::*;
-pub use embed_code::embed_code;
-pub use fixed::{Fixed, fixed, tenths, whole};
-pub use geometry::{Path, Point, Rect};
+pub use drawing::chart;
+pub use drawing::fixed::{Fixed, fixed, tenths, whole};
+pub use drawing::geometry::{Path, Point, Rect};
+pub use export::embed;
+pub use export::embed_code::embed_code;
+pub use export::figure;
+pub use export::file_name;
+pub use export::public_address;
+pub use export::qr;
+pub use forms::actions;
+pub use forms::number_input;
+pub use forms::outage_interval::{IntervalUnit, OutageInterval};
+#[doc(hidden)]
+pub use forms::pasted;
+pub use forms::scenario_text;
+pub use forms::settings as form;
 pub use ha_lab_systems::ha::{Impact, about};
-pub use marks::{Mark, Shape, Tint, is_crowded, mark, progress};
-pub use metrics::{AlignedPhase, NineBox, PhasePart, aligned, focused_outage, nine_boxes, nines_of, parts};
-pub use network::Network;
-pub use node_state::{Health, NodeView, countdown, current_routes, is_probe_message, leading_log, nodes, only_node};
-pub use objective::objective;
-pub use outage_interval::{IntervalUnit, OutageInterval};
-pub use quorum::{Quorum, configuration};
-pub use scaling::{Zoom, fit_stage, scale_to_fill, scale_to_fit};
-pub use stage_layout::{Area, AreaKind, Density, Hub, Link, Placement, RouterKind, StageLayout, StageOptions};
-pub use state_diagram::{Arrow, ArrowLabel, Diagram, State, diagram, raft_diagram, zab_diagram};
-pub use state_machine::StateMachine;
-pub use status::{default_outage, fallback_share, main_outages, served_share, shows_nines};
-pub use timeline::{Scale, Segment, Tick, spread};
-pub use timeline_chart::{ChartKind, MarkLabel, TimelineChart, place_labels};
+pub use inspector::log_folding;
+pub use inspector::selection;
+pub use inspector::spacetime;
+pub use inspector::state_diagram::{Arrow, ArrowLabel, Diagram, State, diagram, raft_diagram, zab_diagram};
+pub use inspector::state_machine::StateMachine;
+pub use inspector::tier_facts;
+#[doc(hidden)]
+pub use playback::captions;
+pub use playback::narration;
+pub use results::compare;
+pub use results::import;
+pub use results::metrics::{AlignedPhase, NineBox, PhasePart, aligned, focused_outage, nine_boxes, nines_of, parts};
+pub use results::noise;
+pub use results::objective::objective;
+pub use results::status::{default_outage, fallback_share, main_outages, served_share, shows_nines};
+pub use results::weak_spots;
+#[doc(hidden)]
+pub use stage::assumed;
+#[doc(inline)]
+pub use stage::card::cluster;
+#[doc(inline)]
+pub use stage::card::log::{CELLS, Cell, LogView, cells, ring, window};
+#[doc(inline)]
+pub use stage::card::node::{
+    Health, NodeView, countdown, current_routes, is_probe_message, leading_log, nodes, only_node,
+};
+#[doc(inline)]
+pub use stage::card::pool;
+#[doc(inline)]
+pub use stage::card::quorum::{Quorum, configuration};
+#[doc(inline)]
+pub use stage::card::simple as simple_card;
+#[doc(inline)]
+pub use stage::card::text::{Badge, CardFormatter, CardText, Flag, Icon, SLIM, Tone};
+#[doc(hidden)]
+pub use stage::database as database_stage;
+#[doc(inline)]
+pub use stage::failed_requests;
+#[doc(inline)]
+pub use stage::layout::network::Network;
+#[doc(inline)]
+pub use stage::layout::scaling::{Zoom, fit_stage, scale_to_fill, scale_to_fit};
+#[doc(inline)]
+pub use stage::layout::{Area, AreaKind, Density, Hub, Link, Placement, RouterKind, StageLayout, StageOptions};
+#[doc(hidden)]
+pub use stage::legend;
+#[doc(inline)]
+pub use stage::marks::{Mark, Shape, Tint, is_crowded, mark, progress};
+#[doc(inline)]
+pub use stage::messages;
+#[doc(inline)]
+pub use stage::partition;
+#[doc(hidden)]
+pub use stage::rates;
+pub use stage::service as service_stage;
+#[doc(hidden)]
+pub use stage::spotlight;
+pub use timeline::chart::{ChartKind, MarkLabel, TimelineChart, place_labels};
+pub use timeline::marks as timeline_marks;
+pub use timeline::scale::{Scale, Segment, Tick, spread};
+pub use timeline::schedule_marks;

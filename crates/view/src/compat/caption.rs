@@ -3,8 +3,8 @@
 
 use ha_lab_systems::ha::Part;
 
-use crate::geometry::Rect;
-use crate::stage_layout::StageLayout;
+use crate::drawing::geometry::Rect;
+use crate::stage::layout::StageLayout;
 
 /// The line height of a caption.
 pub const LINE: f64 = 18.0;

@@ -4,7 +4,7 @@ use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
 use ha_lab_text::{Lang, Names};
 
-use crate::database_stage::{self, Logs};
+use crate::stage::database::{self, Logs};
 use crate::{CardFormatter, Health, RouterKind, StageLayout, StageOptions, Zoom, fit_stage, service_stage};
 
 /// The space for the stage on a lesson's page: in a window of 1366×768, and on a phone.
@@ -27,7 +27,7 @@ pub fn card_texts(player: &Player, subject: &[MachineId], size: (f64, f64)) -> V
         }
     } else {
         let formatter = CardFormatter { world, names: &names, lang, density: stage.density };
-        let picture = database_stage::Picture::of(player, &stage, formatter, false);
+        let picture = database::Picture::of(player, &stage, formatter, false);
         for card in picture.cards(Logs::Hidden) {
             let flags = card.text.flags.into_iter().flatten().map(|flag| flag.word.to_owned());
             let own = [card.name, card.text.badge.word.to_owned(), card.text.line].into_iter().chain(flags);

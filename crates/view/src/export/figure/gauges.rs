@@ -1,0 +1,97 @@
+//! Draws the graphic on a card: a timer, votes, a log, a worker's load or its shards.
+
+use super::svg::{Paint, Svg, TextStyle};
+use crate::cluster::{ShardRole, ShardView};
+use crate::pool::Slot;
+use crate::simple_card::Ballots;
+use crate::stage::database::{Card, Gauge};
+use crate::{CELLS, Cell, Icon, Point, Rect};
+
+pub(super) fn draw(card: &Card, at: Rect, svg: &mut Svg) {
+    let timer = |share: f64, track: Rect, svg: &mut Svg| {
+        svg.rect(track, 2.5, Paint::fill("--line"));
+        svg.rect(
+            Rect { w: track.w * share, ..track },
+            2.5,
+            Paint::fill(if card.is_overdue { "--warn-line" } else { "--up" }),
+        );
+    };
+    if let Some(share) = card.election_timer {
+        timer(share, Rect { y: at.bottom() + 2.0, h: 3.0, ..at }, svg);
+    }
+    match &card.gauge {
+        Gauge::None => {}
+        Gauge::Timer(share) => timer(*share, timer_track(at), svg),
+        Gauge::Votes(votes) => ballots(*votes, at, svg),
+        Gauge::Log(cells) => bar(&cells.map(cell), at, svg),
+        Gauge::Load(slots) => bar(&slots.map(slot), at, svg),
+        Gauge::Shards(list) => shards(list, at, svg),
+    }
+}
+
+/// Returns the part of a gauge's space that a timer takes.
+pub(super) fn timer_track(at: Rect) -> Rect {
+    Rect { y: at.bottom() - 6.0, h: 5.0, ..at }
+}
+
+fn bar(paints: &[Paint; CELLS], at: Rect, svg: &mut Svg) {
+    let each = (at.w + 2.0) / CELLS as f64;
+    for (index, paint) in paints.iter().enumerate() {
+        svg.rect(Rect { x: at.x + index as f64 * each, w: each - 2.0, ..at }, 2.0, *paint);
+    }
+}
+
+fn cell(cell: Cell) -> Paint {
+    match cell {
+        Cell::Committed => Paint::fill("--repl"),
+        Cell::Pending => Paint::fill("--repl-soft"),
+        Cell::Diverged => Paint::fill("--down-soft").framed("--down-line", 1.5),
+        Cell::Missing => Paint::fill("--surface").framed("--edge", 1.0),
+        Cell::Empty => Paint::fill("--line"),
+    }
+}
+
+fn slot(slot: Slot) -> Paint {
+    match slot {
+        Slot::Busy => Paint::fill("--repl"),
+        Slot::Taken => Paint::fill("--warn-line"),
+        Slot::Idle => Paint::fill("--surface").framed("--edge", 1.0),
+        Slot::Free => Paint::fill("--line"),
+    }
+}
+
+fn shards(shards: &[ShardView], at: Rect, svg: &mut Svg) {
+    for (index, ShardView { shard, hold, .. }) in shards.iter().enumerate() {
+        let (round, paint, ink) = match hold {
+            ShardRole::Owner => (4.0, Paint::fill("--accent"), "--on-accent"),
+            ShardRole::Opening => (4.0, Paint::fill("--vote-soft").framed("--vote", 1.5), "--vote"),
+            ShardRole::HandingOver => (4.0, Paint::fill("--accent-soft").framed("--accent", 1.5), "--accent"),
+            ShardRole::Follower => (10.0, Paint::fill("--surface").framed("--up", 1.5), "--up"),
+            ShardRole::Behind => (10.0, Paint::fill("--surface").framed("--warn-line", 1.5).dashed("3 2"), "--warn"),
+            ShardRole::LostOwner => (4.0, Paint::fill("--down-soft").framed("--down-line", 1.5), "--down"),
+            ShardRole::LostCopy => (10.0, Paint::fill("--surface").framed("--edge", 1.5).dashed("3 2"), "--ink"),
+        };
+        let each = 26.0_f64.min(at.w / shards.len() as f64);
+        let rect = Rect { x: at.x + index as f64 * each, y: at.y - 4.0, w: each - 4.0, h: 20.0 };
+        svg.rect(rect, round, paint);
+        let middle = Point::new(rect.x + rect.w / 2.0, rect.y + 14.5);
+        svg.text(middle, 30.0, TextStyle::bold(12.5, ink).centred(), &(shard + 1).to_string());
+    }
+}
+
+/// Draws one box for each voter. Received votes are filled, and a line marks the majority.
+pub(super) fn ballots(Ballots { votes, needed, voters }: Ballots, at: Rect, svg: &mut Svg) {
+    let pitch = (at.w / f64::from(voters)).min(30.0);
+    let colour = if votes >= needed { "--up" } else { "--vote" };
+    for number in 1..=voters {
+        let ballot = Rect { x: at.x + f64::from(number - 1) * pitch, w: pitch - 5.0, ..at };
+        let (fill, edge) = if number <= votes { (colour, colour) } else { ("--surface", "--vote") };
+        svg.rect(ballot, 4.0, Paint::fill(fill).framed(edge, 1.3));
+        if number <= votes {
+            svg.icon(Point::new(ballot.centre().x - 5.0, ballot.centre().y - 5.0), 10.0, Icon::Check, "--surface");
+        }
+        if number == needed {
+            svg.rect(Rect { x: ballot.right() + 1.7, y: at.y - 2.0, w: 1.6, h: at.h + 4.0 }, 0.0, Paint::fill("--ink"));
+        }
+    }
+}

@@ -1,0 +1,8 @@
+//! What leaves the page: figures, clips, embedded labs, file names, links and QR codes.
+
+pub mod embed;
+pub(crate) mod embed_code;
+pub mod figure;
+pub mod file_name;
+pub mod public_address;
+pub mod qr;

@@ -1,0 +1,8 @@
+//! The views under Details: the space-time diagram, state machines, the log and the facts about a tier.
+
+pub mod log_folding;
+pub mod selection;
+pub mod spacetime;
+pub(crate) mod state_diagram;
+pub(crate) mod state_machine;
+pub mod tier_facts;

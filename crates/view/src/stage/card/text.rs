@@ -1,0 +1,377 @@
+//! The text of a node's card: its badge, status line, footer and flags. The page and the figures share it.
+
+use ha_lab_sim::{MachineId, World};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::config::Router;
+use ha_lab_systems::ha::inspect::Role;
+use ha_lab_systems::ha::pool::inspect::BackendStatus;
+use ha_lab_systems::ha::shape::Decider;
+use ha_lab_text::{
+    Lang, MemberActivity, Names, NodeActivity, Terminology, cluster as say, doing, doing_briefly, pool, role,
+    role_briefly, status, text,
+};
+
+use crate::cluster::{MemberView, ShardRole, WorkerStatus, WorkerView as ClusterWorkerView};
+use crate::pool::WorkerView;
+use crate::stage::card::lease::Lease;
+use crate::stage::card::node::{Health, NodeView};
+use crate::stage::layout::Density;
+
+/// The color scheme of a status.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tone {
+    /// Accepting writes.
+    Master,
+    /// Healthy.
+    Standby,
+    /// In transition.
+    Busy,
+    /// Suspecting that the master has failed.
+    Suspects,
+    /// Impaired.
+    Warn,
+    /// Down.
+    Down,
+    /// Frozen.
+    Frozen,
+    /// Not participating.
+    Spare,
+}
+
+impl Tone {
+    /// Returns the name used in style sheets.
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::Master => "master",
+            Self::Standby => "standby",
+            Self::Busy => "busy",
+            Self::Suspects => "suspects",
+            Self::Warn => "warn",
+            Self::Down => "down",
+            Self::Frozen => "frozen",
+            Self::Spare => "spare",
+        }
+    }
+}
+
+/// The icon of a badge.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Icon {
+    /// A master or leader.
+    Crown,
+    /// A standby or follower.
+    Shield,
+    /// Requesting votes.
+    Ballot,
+    /// Fencing another node.
+    Bolt,
+    /// Being promoted, or warming up.
+    Rise,
+    /// Starting, rejoining or draining.
+    Turn,
+    /// Down or removed.
+    Cross,
+    /// Frozen.
+    Snow,
+    /// A warning.
+    Alert,
+    /// Restoring a backup.
+    Disk,
+    /// A healthy worker.
+    Check,
+    /// A spare that hasn't joined.
+    Person,
+}
+
+impl Icon {
+    /// Returns the SVG path to stroke and the path to fill, in a square of 16 units.
+    #[inline]
+    pub const fn paths(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Crown => ("", "M1.5 4l3.5 3L8 2.5 11 7l3.5-3-1.2 9H2.7z"),
+            Self::Shield => ("M8 1.8l5 1.9v4c0 3-2.1 5-5 6.3-2.9-1.3-5-3.3-5-6.3v-4z", ""),
+            Self::Ballot => ("M8 1.5L14.5 8 8 14.5 1.5 8zM5.5 8l2 2 3-3.5", ""),
+            Self::Bolt => ("", "M9.5 1L3 9h4l-1 6 7-8.5H9z"),
+            Self::Rise => ("M8 14V3M3.5 7.2L8 2.7l4.5 4.5", ""),
+            Self::Turn => ("M2.5 8a5.5 5.5 0 0 1 9.5-3.8M13.5 8A5.5 5.5 0 0 1 4 11.8M12.2 1.5v3h-3M3.8 14.5v-3h3", ""),
+            Self::Cross => ("M3.5 3.5l9 9M12.5 3.5l-9 9", ""),
+            Self::Snow => ("M8 1.5v13M2.4 4.8l11.2 6.4M13.6 4.8L2.4 11.2M6 2.5l2 2 2-2M6 13.5l2-2 2 2", ""),
+            Self::Alert => ("M8 1.8l6.5 12h-13zM8 6.5v3.5M8 11.8v.4", ""),
+            Self::Disk => ("M2.5 4c0-2.5 11-2.5 11 0v8c0 2.5-11 2.5-11 0zM2.5 4c0 2.5 11 2.5 11 0", ""),
+            Self::Check => ("M2.5 8.5l3.5 3.5 7.5-8", ""),
+            Self::Person => ("M8 2a2.8 2.8 0 1 0 .01 0zM2.5 14c.5-6 10.5-6 11 0", ""),
+        }
+    }
+}
+
+/// A node's role or status, in one word.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Badge {
+    /// The icon.
+    pub sign: Icon,
+    /// The label.
+    pub word: &'static str,
+    /// The color scheme.
+    pub tone: Tone,
+}
+
+/// An extra tag on a card, such as "VIP" or a gray failure.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Flag {
+    /// The label.
+    pub word: &'static str,
+    /// Whether it is a warning.
+    pub is_bad: bool,
+}
+
+/// All text on a card, except the name.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CardText {
+    /// The role or status.
+    pub badge: Badge,
+    /// The current activity.
+    pub line: String,
+    /// The left and right text of the footer.
+    pub ends: [String; 2],
+    /// The extra tags.
+    pub flags: [Option<Flag>; 2],
+}
+
+/// Produces the text of the cards on one stage.
+#[derive(Clone, Copy)]
+pub struct CardFormatter<'a> {
+    /// The simulator's state.
+    pub world: &'a World<Ha>,
+    /// The machine names.
+    pub names: &'a Names,
+    /// The language.
+    pub lang: Lang,
+    /// How much the cards show.
+    pub density: Density,
+}
+
+fn badge(sign: Icon, word: &'static str, tone: Tone) -> Badge {
+    Badge { sign, word, tone }
+}
+
+/// Whether the system is one server that never gets a standby, and so has no roles.
+pub(crate) fn is_only_server(world: &World<Ha>) -> bool {
+    world.config().shape().decider == Decider::Nobody && world.config().layout.data.len() == 1
+}
+
+fn warning(applies: bool, word: &'static str) -> Option<Flag> {
+    applies.then_some(Flag { word, is_bad: true })
+}
+
+impl CardFormatter<'_> {
+    /// Returns the badge of a machine that isn't running, or `None` if it is up.
+    pub(crate) fn not_running_badge(&self, machine: MachineId, health: Health) -> Option<Badge> {
+        Some(match health {
+            Health::Down => badge(Icon::Cross, text!(self.lang, down_word), Tone::Down),
+            Health::Frozen => badge(Icon::Snow, text!(self.lang, frozen_word), Tone::Frozen),
+            Health::Starting => badge(Icon::Turn, self.status(machine), Tone::Busy),
+            Health::Up => return None,
+        })
+    }
+
+    fn status(&self, machine: MachineId) -> &'static str {
+        status(self.lang, self.world.machine(machine).status())
+    }
+
+    /// Returns the text for a master, a standby or an ensemble member that holds data.
+    pub fn node(&self, node: &NodeView) -> CardText {
+        let lang = self.lang;
+        let line = if self.density == Density::Full { doing } else { doing_briefly };
+        let log = if node.dataless { String::new() } else { format!("{} {}", text!(lang, log), node.log.last) };
+        let has_address = matches!(self.world.config().router, Router::Vip) && node.answers();
+        let lease = Lease::of(self.world, node);
+        // The line of a running master's full card has the lease already.
+        let progress = match lease {
+            Some(Lease::Left(left)) if self.density != Density::Full || !node.answers() => {
+                say::claim_left(lang, left, self.names)
+            }
+            _ => self.progress(node),
+        };
+        CardText {
+            badge: self.not_running_badge(node.machine, node.health).unwrap_or_else(|| self.role(node)),
+            line: line(lang, node.doing, self.names),
+            ends: [log, progress],
+            flags: [
+                has_address.then_some(Flag { word: "VIP", is_bad: false }),
+                warning(node.gray, text!(lang, gray))
+                    .or(warning(lease == Some(Lease::Failsafe), say::failsafe_flag(lang)))
+                    .or(warning(node.degraded, text!(lang, degraded_word))),
+            ],
+        }
+    }
+
+    fn role(&self, node: &NodeView) -> Badge {
+        let lang = self.lang;
+        match node.role {
+            _ if matches!(node.doing, NodeActivity::DatabaseDown { .. }) => {
+                badge(Icon::Cross, text!(lang, database_down), Tone::Warn)
+            }
+            _ if node.poisoned => badge(Icon::Alert, text!(lang, poisoned), Tone::Warn),
+            Some(role) if self.names.dialect != Terminology::Pair => self.member_role(role, node.doing),
+            Some(Role::Master) if is_only_server(self.world) => {
+                badge(Icon::Check, text!(lang, running_word), Tone::Standby)
+            }
+            Some(Role::Master) => badge(Icon::Crown, text!(lang, master), Tone::Master),
+            Some(Role::SteppingDown) => badge(Icon::Crown, text!(lang, role_stepping_down), Tone::Busy),
+            Some(Role::Suspecting) => badge(Icon::Alert, text!(lang, role_suspecting), Tone::Suspects),
+            Some(Role::Candidate) => badge(Icon::Ballot, text!(lang, candidate), Tone::Busy),
+            Some(Role::Fencing) => badge(Icon::Bolt, text!(lang, role_fencing), Tone::Busy),
+            Some(Role::Promoting) => badge(Icon::Rise, text!(lang, role_promoting), Tone::Busy),
+            Some(Role::Restoring) => badge(Icon::Disk, text!(lang, role_restoring), Tone::Busy),
+            // Without a master, such as after a demotion, there is nothing to catch up with.
+            Some(Role::Rejoining) if matches!(node.doing, NodeActivity::Alone { .. }) => {
+                badge(Icon::Shield, text!(lang, standby), Tone::Warn)
+            }
+            Some(Role::Rejoining) => badge(Icon::Turn, text!(lang, role_rejoining), Tone::Warn),
+            _ => badge(Icon::Shield, text!(lang, standby), Tone::Standby),
+        }
+    }
+
+    /// Returns the badge of an ensemble member.
+    fn member_role(&self, member_role: Role, doing: NodeActivity) -> Badge {
+        let w = self.lang.cluster_texts();
+        match doing {
+            NodeActivity::Member(MemberActivity::Spare) => return badge(Icon::Person, w.standing_spare, Tone::Spare),
+            NodeActivity::Member(MemberActivity::Removed) => return badge(Icon::Cross, w.removed, Tone::Spare),
+            _ => {}
+        }
+        let (sign, tone) = match member_role {
+            Role::Leader => (Icon::Crown, Tone::Master),
+            Role::SteppingDown => (Icon::Crown, Tone::Busy),
+            Role::Elected => (Icon::Rise, Tone::Busy),
+            Role::PreCandidate => (Icon::Alert, Tone::Suspects),
+            Role::Candidate | Role::Looking => (Icon::Ballot, Tone::Busy),
+            Role::Joining => (Icon::Turn, Tone::Warn),
+            Role::Outside | Role::Halted => (Icon::Cross, Tone::Warn),
+            _ => (Icon::Shield, Tone::Standby),
+        };
+        let word = if self.density == Density::Full { role } else { role_briefly };
+        badge(sign, word(self.lang, member_role), tone)
+    }
+
+    /// Returns the replication status: a standby's lag, or a master's unacknowledged or committed writes.
+    fn progress(&self, node: &NodeView) -> String {
+        let (lang, is_full, small) = (self.lang, self.density == Density::Full, self.density == Density::Chip);
+        let is_master = node.answers();
+        if node.dataless {
+            // Smaller cards have no space for this, and the storage is drawn right below.
+            if is_full { text!(lang, on_storage).to_owned() } else { String::new() }
+        } else if small && is_master {
+            // The log bar already shows the pending writes.
+            String::new()
+        } else if let (Some(_), false) = (node.log.diverged, small) {
+            if is_full { text!(lang, log_diverged) } else { text!(lang, log_forked) }.to_owned()
+        } else if is_master && node.unacknowledged > 0 {
+            let word = if is_full { text!(lang, unacknowledged) } else { text!(lang, waiting) };
+            format!("{} {word}", node.unacknowledged)
+        } else if is_master && is_full {
+            format!("{} {}", text!(lang, acknowledged), node.log.committed)
+        } else if is_master {
+            String::new()
+        } else {
+            format!("{} {}", text!(lang, lag), node.lag)
+        }
+    }
+
+    /// Returns the text for a pool worker.
+    pub fn worker(&self, worker: &WorkerView) -> CardText {
+        let (t, lang) = (self.lang.texts(), self.lang);
+        let status_badge = || match worker.standing {
+            _ if worker.overflows => badge(Icon::Alert, t.worker_overloaded, Tone::Warn),
+            BackendStatus::Draining(_) => badge(Icon::Turn, t.worker_draining, Tone::Busy),
+            BackendStatus::Ejected(_) => badge(Icon::Alert, t.worker_ejected, Tone::Warn),
+            BackendStatus::Out | BackendStatus::Regardless => badge(Icon::Alert, t.worker_out, Tone::Warn),
+            BackendStatus::Warming(_) => badge(Icon::Rise, t.worker_warming, Tone::Busy),
+            BackendStatus::In | BackendStatus::Unknown => badge(Icon::Check, t.worker_in, Tone::Standby),
+        };
+        let line = match worker.health {
+            Health::Up if self.density == Density::Full => pool::standing(lang, worker.standing),
+            Health::Up => pool::standing_briefly(lang, worker.standing),
+            _ => format!("{} · {}", self.status(worker.machine), pool::standing_briefly(lang, worker.standing)),
+        };
+        let ends = if self.density == Density::Chip {
+            [format!("{}/{}", worker.busy, worker.servers), format!("{}/{}", worker.queued, worker.queue)]
+        } else {
+            [pool::busy(lang, worker.busy, worker.servers), pool::waiting(lang, worker.queued, worker.queue)]
+        };
+        let cold = worker.cold_permille > 1_000 && !worker.gray;
+        CardText {
+            badge: self.not_running_badge(worker.machine, worker.health).unwrap_or_else(status_badge),
+            line,
+            ends,
+            flags: [cold.then_some(Flag { word: t.cold, is_bad: false }), warning(worker.gray, t.gray)],
+        }
+    }
+
+    /// Returns the text for a cluster worker.
+    pub fn holder(&self, worker: &ClusterWorkerView) -> CardText {
+        let (t, w, lang) = (self.lang.texts(), self.lang.cluster_texts(), self.lang);
+        let status_badge = || match worker.standing {
+            _ if worker.poisoned => badge(Icon::Alert, t.poisoned, Tone::Warn),
+            WorkerStatus::Claiming | WorkerStatus::Gone => badge(Icon::Alert, w.standing_claiming, Tone::Warn),
+            WorkerStatus::Failsafe => badge(Icon::Crown, w.standing_failsafe, Tone::Warn),
+            _ if worker.leaving => badge(Icon::Turn, t.worker_draining, Tone::Busy),
+            WorkerStatus::Owner => badge(Icon::Crown, w.standing_owner, Tone::Master),
+            WorkerStatus::Holder => badge(Icon::Shield, w.standing_holder, Tone::Standby),
+            WorkerStatus::Idle => badge(Icon::Check, w.standing_idle, Tone::Standby),
+            WorkerStatus::Spare => badge(Icon::Person, w.standing_spare, Tone::Spare),
+        };
+        let line = match worker.standing {
+            WorkerStatus::Gone => say::manager_waits(lang, worker.manager_left_us, worker.claimed, worker.shards.len()),
+            WorkerStatus::Claiming => w.asks_for_claim.to_owned(),
+            WorkerStatus::Failsafe => w.failsafe.to_owned(),
+            WorkerStatus::Spare => w.outside_cluster.to_owned(),
+            _ if !worker.ownerless.is_empty() => say::without_owner(lang, &worker.ownerless),
+            WorkerStatus::Owner | WorkerStatus::Holder | WorkerStatus::Idle => {
+                let is_owned = |hold| matches!(hold, ShardRole::Owner | ShardRole::Opening | ShardRole::HandingOver);
+                let shards_where = |owned: bool| -> Vec<u8> {
+                    let shards = worker.shards.iter().filter(|shard| is_owned(shard.hold) == owned);
+                    shards.map(|shard| shard.shard).collect()
+                };
+                say::owns(lang, &shards_where(true), &shards_where(false))
+            }
+        };
+        let small = self.density == Density::Chip;
+        let left = match (worker.claim_left_us, worker.standing) {
+            (Some(left), _) => say::claim_left(lang, left, self.names),
+            (None, WorkerStatus::Gone) if small => say::waits(lang, worker.manager_left_us),
+            _ => String::new(),
+        };
+        let via = worker.member.filter(|_| !small && worker.standing != WorkerStatus::Spare);
+        CardText {
+            badge: self.not_running_badge(worker.machine, worker.health).unwrap_or_else(status_badge),
+            line,
+            ends: [left, via.map_or_else(String::new, |member| say::via(lang, member, self.names))],
+            flags: [None, warning(worker.gray, t.gray)],
+        }
+    }
+
+    /// Returns the text for a manager member in a box of this width.
+    pub fn member(&self, machine: MachineId, view: &MemberView, width: f64) -> CardText {
+        let tier_names = self.names.spoken_by(machine);
+        let role_badge = || match view.role {
+            Some(role) => self.member_role(role, view.doing),
+            None => badge(Icon::Turn, self.status(machine), Tone::Busy),
+        };
+        let line = if view.health == Health::Up {
+            let line = if width < SLIM { say::member_line_briefly } else { say::member_line };
+            line(self.lang, (view.term, view.committed, view.last), &tier_names)
+        } else {
+            doing_briefly(self.lang, view.doing, &tier_names)
+        };
+        CardText {
+            badge: self.not_running_badge(machine, view.health).unwrap_or_else(role_badge),
+            line,
+            ends: [String::new(), String::new()],
+            flags: [None; 2],
+        }
+    }
+}
+
+/// Below this width, a member's box uses shorter text.
+pub const SLIM: f64 = 140.0;

@@ -1,0 +1,220 @@
+//! Tests of what a database's stage shows, and that figures show it too.
+
+use ha_lab_engine::player::Pace;
+use ha_lab_engine::scenario::{Action, Target, parse, preset};
+use ha_lab_sim::SimTime;
+use ha_lab_systems::ha::Part;
+
+use super::*;
+use crate::figure::{self, FigureOptions, Palette};
+use crate::{Health, Placement, Point, Rect, RouterKind, StageOptions, Tone};
+
+const STYLES: &str = include_str!("../../../../../assets/styles/main.css");
+/// The dashes of an impaired link in a figure.
+const IMPAIRED: &str = "stroke-dasharray=\"10 4\"";
+
+struct Run {
+    player: Player,
+    names: Names,
+    stage: StageLayout,
+}
+
+impl Run {
+    /// Returns a built-in scenario after this many milliseconds.
+    fn at(name: &str, ms: u64) -> Self {
+        let mut player = Player::new(parse(preset(name).unwrap().json).unwrap());
+        player.seek(SimTime::from_us(ms * 1_000));
+        let config = player.world().config();
+        let names = Names::of(config);
+        let options = StageOptions::of(&player, &names, false);
+        let stage =
+            StageLayout::with_options(&config.layout, RouterKind::from(&config.router), (960.0, 530.0), &options);
+        Self { player, names, stage }
+    }
+
+    fn act(&mut self, action: Action) {
+        self.player.act(action).unwrap();
+    }
+
+    /// Advances in steps of 20 ms until the condition holds.
+    fn until(&mut self, condition: impl Fn(&Self) -> bool) {
+        while !condition(self) {
+            assert!(self.player.now().us() < 40_000_000, "the condition never holds");
+            self.player.seek(self.player.now().after(20_000));
+        }
+    }
+
+    fn picture(&self, details: bool) -> Picture<'_> {
+        let (world, density) = (self.player.world(), self.stage.density);
+        Picture::of(
+            &self.player,
+            &self.stage,
+            CardFormatter { world, names: &self.names, lang: Lang::En, density },
+            details,
+        )
+    }
+
+    fn place(&self, part: Part) -> Placement {
+        *self.stage.places.iter().find(|place| place.part == part).unwrap()
+    }
+
+    fn small_card(&self, part: Part) -> SmallCard {
+        self.picture(true).small_card(&self.place(part)).unwrap()
+    }
+
+    /// Returns what `select` picks from the traffic at normal speed.
+    fn traffic<T>(&self, select: impl Fn(Traffic) -> Option<T>) -> Vec<T> {
+        let mut all = Vec::new();
+        self.picture(true).traffic(&Pace::new(1_000), false, &mut Paths::default(), |each| all.extend(select(each)));
+        all
+    }
+
+    fn figure(&self) -> String {
+        let palette = Palette::of(STYLES, false);
+        figure::stage(&self.player, &FigureOptions { lang: Lang::En, palette, width: 960.0, height: 600.0 })
+    }
+}
+
+#[test]
+fn a_link_to_the_shared_network_is_impaired_by_loss_but_not_by_a_cut_at_the_far_end() {
+    let mut run = Run::at("worker-crash", 2_000);
+    let states = |run: &Run| {
+        let links = run.stage.links.iter().filter(|link| link.net).take(3);
+        links.map(|link| run.picture(true).wire(link).state).collect::<Vec<_>>()
+    };
+    for (from, to) in run.stage.links.iter().find(|link| link.net).unwrap().pairs.clone() {
+        let [from, to] = [from, to].map(|id| Target::of(run.player.run().layout(), id));
+        run.act(Action::Cut { from, to, both_ways: true });
+    }
+    assert_eq!(states(&run), [LinkState::Cut, LinkState::Up, LinkState::Up]);
+    assert!(!run.figure().contains(IMPAIRED));
+    run.act(Action::Loss { between: (Target::Node(1), Target::Node(2)), ppm: 100_000 });
+    assert_eq!(states(&run), [LinkState::Cut, LinkState::Impaired, LinkState::Impaired]);
+    assert!(run.figure().contains(IMPAIRED));
+}
+
+#[test]
+fn a_link_to_a_dead_machine_still_shows_that_it_is_impaired() {
+    let mut run = Run::at("crash", 2_000);
+    run.act(Action::Loss { between: (Target::Node(1), Target::Node(2)), ppm: 100_000 });
+    run.act(Action::MachineCrash { on: Target::Node(2) });
+    let mut wires = run.stage.links.iter().map(|link| run.picture(true).wire(link));
+    assert!(wires.any(|wire| wire.is_dead && wire.state == LinkState::Impaired));
+    assert!(run.figure().contains(IMPAIRED));
+}
+
+#[test]
+fn a_balancer_warns_of_a_high_load() {
+    assert_eq!(Run::at("overload-cascade", 9_900).small_card(Part::Balancer(0)).tone, Tone::Warn);
+    assert_eq!(Run::at("worker-crash", 2_000).small_card(Part::Balancer(0)).tone, Tone::Standby);
+}
+
+#[test]
+fn a_starting_proxy_and_frozen_clients_are_not_highlighted() {
+    let mut run = Run::at("crash", 2_000);
+    run.act(Action::Freeze { on: Target::of(run.player.run().layout(), run.place(Part::Client(0)).machine) });
+    run.act(Action::MachineCrash { on: Target::Proxy(0) });
+    assert_eq!(run.small_card(Part::Proxy(0)).tone, Tone::Down);
+    run.act(Action::Restart { on: Target::Proxy(0) });
+    let shown = [Part::Proxy(0), Part::Client(0)].map(|part| run.small_card(part)).map(|card| (card.health, card.tone));
+    assert_eq!(shown, [(Health::Starting, Tone::Standby), (Health::Frozen, Tone::Standby)]);
+}
+
+#[test]
+fn a_narrow_balancer_lists_its_routes_without_spaces() {
+    let run = Run::at("worker-crash", 5_000);
+    let place = run.place(Part::Balancer(0));
+    let line = |w| run.picture(true).small_card(&Placement { rect: Rect { w, ..place.rect }, ..place }).unwrap().line;
+    assert_eq!([line(200.0), line(199.0)], ["1 → A · 2 → B · 3 → C", "1→A 2→B 3→C"]);
+}
+
+#[test]
+fn a_candidate_shows_its_votes_in_place_of_its_log() {
+    let mut run = Run::at("crash", 10_000);
+    let count = |run: &Run, logs, is_wanted: fn(&Gauge) -> bool| {
+        run.picture(true).cards(logs).iter().filter(|card| is_wanted(&card.gauge)).count()
+    };
+    run.until(|run| count(run, Logs::ExceptInElections, |gauge| matches!(gauge, Gauge::Votes(_))) == 1);
+    let is_log = |gauge: &Gauge| matches!(gauge, Gauge::Log(_));
+    assert_eq!([Logs::Hidden, Logs::ExceptInElections, Logs::Always].map(|logs| count(&run, logs, is_log)), [0, 2, 3]);
+    assert!(run.figure().contains(">vote?<"));
+}
+
+#[test]
+fn a_candidate_in_the_manager_shows_its_votes_under_details() {
+    let mut run = Run::at("worker-crash", 2_000);
+    run.act(Action::MachineCrash { on: Target::Leader });
+    let has_votes = |card: SmallCard| matches!(card.kind, Kind::Member(Member { ballots: Some(_), .. }));
+    run.until(|run| (0..3).map(|index| run.small_card(Part::Member(index))).any(has_votes));
+    assert!(run.figure().contains(crate::Icon::Check.paths().0), "a vote has a check mark");
+}
+
+#[test]
+fn only_a_simple_card_shows_the_timer_of_an_overdue_heartbeat() {
+    let mut run = Run::at("crash", 10_000);
+    let standby = |run: &Run, details| run.picture(details).cards(Logs::Hidden).swap_remove(1);
+    run.until(|run| standby(run, false).is_overdue);
+    let (simple, detailed) = (standby(&run, false), standby(&run, true));
+    assert!(matches!(simple.gauge, Gauge::Timer(share) if share > 0.0), "{simple:?}");
+    assert!(simple.text.line.starts_with("no heartbeat"), "{simple:?}");
+    assert_eq!((detailed.gauge, simple.control, detailed.control), (Gauge::None, None, Some(Control::Freeze)));
+}
+
+#[test]
+fn a_draining_worker_can_be_put_back_in_the_simple_view_too() {
+    for name in ["pool-crash", "worker-crash"] {
+        let mut run = Run::at(name, 2_000);
+        let control = |run: &Run, details| run.picture(details).cards(Logs::Hidden)[1].control;
+        assert_eq!([control(&run, false), control(&run, true)], [None, Some(Control::Drain)], "{name}");
+        run.act(Action::Drain { on: Target::Node(1) });
+        run.until(|run| control(run, false) == Some(Control::Undrain));
+    }
+}
+
+#[test]
+fn held_messages_queue_up() {
+    let mut run = Run::at("crash", 2_000);
+    run.act(Action::Cut { from: Target::Proxy(0), to: Target::Node(0), both_ways: true });
+    let held = |run: &Run| run.traffic(|each| if let Traffic::Held(at, _) = each { Some(at) } else { None });
+    run.until(|run| held(run).len() >= 2);
+    let held: Vec<Point> = held(&run);
+    assert!(held[0].distance(held[1]) > 5.0, "{held:?}");
+    assert!(run.figure().contains("<g opacity=\"0.55\">"));
+}
+
+#[test]
+fn a_message_is_lost_at_the_cut_and_its_cross_fades() {
+    let mut run = Run::at("crash", 2_000);
+    run.act(Action::Cut { from: Target::Node(0), to: Target::Node(1), both_ways: true });
+    let cut = run.stage.links.iter().find(|link| run.picture(true).wire(link).state == LinkState::Cut).unwrap().handle;
+    let oldest = |run: &Run| {
+        let crosses =
+            run.traffic(|each| if let Traffic::Lost(at, opacity) = each { Some((at, opacity)) } else { None });
+        crosses.first().copied()
+    };
+    run.until(|run| oldest(run).is_some());
+    let lost_at = run.player.losses().next().unwrap().at;
+    run.player.seek(lost_at.after(1_050_000));
+    let (at, opacity) = oldest(&run).unwrap();
+    assert!(at == cut && (opacity - 0.25).abs() < 1e-9, "{at:?} {opacity}");
+}
+
+#[test]
+fn messages_that_are_too_fast_to_follow_are_a_stream() {
+    let mut run = Run::at("crash", 2_000);
+    run.until(|run| !run.traffic(|each| matches!(each, Traffic::Moving(..)).then_some(())).is_empty());
+    let (mut streams, mut single) = (0, 0);
+    run.picture(false).traffic(&Pace::new(100_000), false, &mut Paths::default(), |each| match each {
+        Traffic::Stream(..) => streams += 1,
+        _ => single += 1,
+    });
+    assert!(streams > 0 && single == 0, "{streams} {single}");
+}
+
+#[test]
+fn a_figure_says_why_requests_fail() {
+    let mut run = Run::at("crash", 10_000);
+    run.until(|run| !run.picture(true).failures(1_000).is_empty());
+    let label = run.picture(true).failures(1_000).swap_remove(0);
+    assert!(run.figure().contains(&format!(">{}<", label.text)), "{label:?}");
+}

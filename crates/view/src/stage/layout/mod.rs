@@ -1,0 +1,288 @@
+//! The layout of the stage. From top to bottom: clients, the router, the data nodes, a cluster's manager, and helpers.
+//!
+//! The sides of a partition and the zones divide these bands into columns. Boxes never overlap or leave the stage. Link
+//! handles are kept far enough apart for touch wherever there is space.
+
+mod bands;
+mod columns;
+mod links;
+pub(crate) mod network;
+mod options;
+pub(crate) mod scaling;
+
+use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::config::Router;
+use ha_lab_systems::ha::{Layout, Part};
+use ha_lab_systems::sort;
+
+pub(crate) use self::links::Wiring;
+pub use self::options::StageOptions;
+use crate::drawing::geometry::{Path, Point, Rect};
+use crate::stage::layout::network::Network;
+use crate::stage::service::{self, ServiceStage};
+
+/// How much a node's card shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Density {
+    /// Everything: up to three in a row, if they are wide enough.
+    Full,
+    /// Shorter texts and icon-only buttons: up to five in a row.
+    Compact,
+    /// Only the name, role, status and one number.
+    Chip,
+}
+
+/// What routes requests from clients to nodes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RouterKind {
+    /// Proxy machines.
+    Proxy,
+    /// A virtual IP, which is not a machine.
+    Address,
+    /// A DNS name, with the DNS server beside it.
+    Name,
+    /// Service discovery: clients connect to nodes directly.
+    Discovery,
+    /// Load balancer machines, which spread requests over all nodes.
+    Balancer,
+}
+
+impl From<&Router> for RouterKind {
+    fn from(router: &Router) -> Self {
+        match router {
+            Router::Proxy { .. } => Self::Proxy,
+            Router::Vip => Self::Address,
+            Router::Dns { .. } => Self::Name,
+            Router::Discovery => Self::Discovery,
+            Router::Balancer => Self::Balancer,
+        }
+    }
+}
+
+/// A machine's position on the stage.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Placement {
+    /// The machine.
+    pub machine: MachineId,
+    /// Its function in the system.
+    pub part: Part,
+    /// Its bounds.
+    pub rect: Rect,
+}
+
+/// A network link that the user can cut.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Link {
+    /// A name that is unique within the layout.
+    pub name: String,
+    /// The machines at its ends. The second is `None` if the link ends at the hub or at the shared network.
+    pub ends: (MachineId, Option<MachineId>),
+    /// Every pair of machines that communicates over it.
+    pub pairs: Vec<(MachineId, MachineId)>,
+    /// The path to draw.
+    pub path: Path,
+    /// The position of the handle that cuts it.
+    pub handle: Point,
+    /// Whether it connects to the shared network of workers and manager.
+    pub net: bool,
+}
+
+/// The box of a virtual IP, a DNS name or service discovery.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Hub {
+    /// Its bounds.
+    pub rect: Rect,
+    /// The client groups that are drawn as going through it.
+    pub clients: Vec<MachineId>,
+}
+
+impl Hub {
+    /// Whether it is a plain dot, without a label.
+    #[doc(hidden)]
+    pub fn is_junction(&self) -> bool {
+        self.rect.w <= bands::JUNCTION
+    }
+
+    /// Returns the nodes to which its clients send requests, given the [`current_routes`](crate::current_routes).
+    pub fn targets(&self, routes: &[(MachineId, Option<MachineId>)]) -> Vec<MachineId> {
+        sort::distinct(routes.iter().filter(|(from, _)| self.clients.contains(from)).filter_map(|(_, to)| *to))
+    }
+}
+
+/// What the machines of an [`Area`] have in common.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AreaKind {
+    /// The side of a partition with this index.
+    Side(usize),
+    /// The zone with this index.
+    Zone(usize),
+}
+
+/// A box around a group of machines. Its top is kept free for a label.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Area {
+    /// What it stands for.
+    pub kind: AreaKind,
+    /// Its bounds.
+    pub rect: Rect,
+    /// The machines inside it. A zone that a partition divides has one area on each side.
+    pub machines: Vec<MachineId>,
+}
+
+/// The positions of all machines and links.
+#[derive(Clone, Debug, PartialEq)]
+pub struct StageLayout {
+    /// The requested width, or more if the sides and zones don't fit into it.
+    pub width: f64,
+    /// The actual height, which is at least the requested one.
+    pub height: f64,
+    /// The minimum height that the system needs.
+    pub least_height: f64,
+    /// How much the nodes' cards show.
+    pub density: Density,
+    /// All machines.
+    pub places: Vec<Placement>,
+    /// The box of the virtual IP, DNS name or service discovery. `None` with proxies or balancers. It is the first of `hubs`.
+    pub hub: Option<Rect>,
+    /// The shared network of workers and manager, if there is a manager band.
+    pub network: Option<Network>,
+    /// All links. A partition has none across its gap.
+    pub links: Vec<Link>,
+    /// One hub for the clients on each side of a partition, and otherwise at most one.
+    pub hubs: Vec<Hub>,
+    /// The sides of a partition from left to right, each followed by its zones. Without a partition, only the zones.
+    pub areas: Vec<Area>,
+    /// The tiers and zones of a service, which has no hubs, network or areas.
+    pub service: Option<Box<ServiceStage>>,
+}
+
+/// How far a message gets into the gap of a partition.
+const INTO_GAP: f64 = 10.0;
+
+impl StageLayout {
+    /// Lays out a system with detailed cards, on a stage of this width and at least this height.
+    pub fn new(layout: &Layout, router: RouterKind, width: f64, height: f64) -> Self {
+        Self::with_options(layout, router, (width, height), &StageOptions::default())
+    }
+
+    /// Like [`new`](Self::new), but also considers the style of the cards, names, zones and a partition.
+    pub fn with_options(layout: &Layout, router: RouterKind, size: (f64, f64), options: &StageOptions) -> Self {
+        match &options.service {
+            Some(plan) => service::fit(layout, plan, size, (1.0, 1.0)).0,
+            None => Self::build(layout, router, size, options, false),
+        }
+    }
+
+    /// Lays out a system. If it `may_shrink`, gaps and cards get smaller where the height would be exceeded.
+    pub(crate) fn build(
+        layout: &Layout,
+        router: RouterKind,
+        size: (f64, f64),
+        options: &StageOptions,
+        may_shrink: bool,
+    ) -> Self {
+        let (mut stage, wiring) = bands::place(layout, router, size, options, may_shrink);
+        stage.join(layout, &wiring);
+        stage
+    }
+
+    /// Returns a machine's bounds.
+    pub fn rect(&self, machine: MachineId) -> Rect {
+        self.places
+            .iter()
+            .find(|placement| placement.machine == machine)
+            .map_or_else(Rect::default, |placement| placement.rect)
+    }
+
+    /// Returns the sides of the partition from left to right, or nothing if there is none.
+    pub fn sides(&self) -> impl Iterator<Item = &Area> + Clone {
+        self.areas.iter().filter(|area| matches!(area.kind, AreaKind::Side(_)))
+    }
+
+    /// Returns the gaps between the sides of the partition.
+    pub fn gaps(&self) -> impl Iterator<Item = Rect> {
+        let gap = |(left, right): (&Area, &Area)| Rect {
+            x: left.rect.right(),
+            w: right.rect.x - left.rect.right(),
+            ..left.rect
+        };
+        self.sides().zip(self.sides().skip(1)).map(gap)
+    }
+
+    /// Returns the bounds of a machine's side, if it is on one.
+    pub(crate) fn side_of(&self, machine: MachineId) -> Option<Rect> {
+        self.sides().find(|side| side.machines.contains(&machine)).map(|side| side.rect)
+    }
+
+    /// Whether two machines are on different sides of a partition.
+    pub fn are_apart(&self, a: MachineId, b: MachineId) -> bool {
+        matches!((self.side_of(a), self.side_of(b)), (Some(a), Some(b)) if a != b)
+    }
+
+    /// Returns the path of a message, and whether the message travels along it in reverse. A path to another side of a
+    /// partition ends in the gap.
+    pub fn route(&self, from: MachineId, to: MachineId) -> (Path, bool) {
+        if let Some(service) = &self.service {
+            return service.route(from, to);
+        }
+        if self.are_apart(from, to) {
+            return (self.path_to_gap(from, to), false);
+        }
+        if let Some(route) = self.network.as_ref().and_then(|network| network.route(from, to)) {
+            return route;
+        }
+        let is_direct =
+            |link: &&Link| matches!(link.ends, (a, Some(b)) if (a, b) == (from, to) || (a, b) == (to, from));
+        if let Some(link) = self.links.iter().find(is_direct) {
+            return (link.path.clone(), link.ends.0 != from);
+        }
+        let is_client = |machine| self.hubs.iter().any(|hub| hub.clients.contains(&machine));
+        let (client, server) = if is_client(from) { (from, to) } else { (to, from) };
+        let to_hub = |machine, other| {
+            let is_wanted = |link: &&Link| link.ends.1.is_none() && !link.net && link.pairs.contains(&(machine, other));
+            self.links.iter().find(is_wanted).map(|link| &link.path)
+        };
+        match (to_hub(client, server), to_hub(server, client)) {
+            // Go through the hub: down the client's link, then along the other machine's link.
+            (Some(down), Some(on)) => (down.then(on), client != from),
+            _ => (Path::between(self.rect(from), self.rect(to)), false),
+        }
+    }
+
+    /// Returns the path from a machine into the gap that lies between it and a machine on another side.
+    fn path_to_gap(&self, from: MachineId, to: MachineId) -> Path {
+        let (sender, receiver, side) = (self.rect(from), self.rect(to), self.side_of(from).unwrap_or_default());
+        let (start, x) = if receiver.x > sender.x {
+            (sender.right_middle(), side.right() + INTO_GAP)
+        } else {
+            (sender.left_middle(), side.x - INTO_GAP)
+        };
+        let way = Rect { x: start.x.min(x), y: start.y - 1.0, w: (x - start.x).abs(), h: 2.0 };
+        if self.places.iter().any(|place| place.machine != from && place.rect.overlaps(way)) {
+            // Pass below the boxes that are in the way.
+            let start = sender.bottom_middle();
+            let end = Point::new(x, start.y + 12.0);
+            return Path::cubic(start, Point::new(start.x, end.y), Point::new(start.x, end.y), end);
+        }
+        let rise = (receiver.centre().y - start.y).clamp(-sender.h, sender.h) / 2.0;
+        Path::line(start, Point::new(x, start.y + rise))
+    }
+
+    /// Returns where traffic between two machines is stopped: in the gap of a partition, or else at the handle of a link
+    /// that carries it, preferring a cut link.
+    pub fn cut_point(&self, from: MachineId, to: MachineId, is_cut: impl Fn(&Link) -> bool) -> Option<Point> {
+        if self.are_apart(from, to) {
+            return Some(self.path_to_gap(from, to).at(1.0).0);
+        }
+        let carries = |link: &&Link| link.pairs.contains(&(from, to)) || link.pairs.contains(&(to, from));
+        let mut links = self.links.iter().filter(carries);
+        links.clone().find(|link| is_cut(link)).or_else(|| links.next()).map(|link| link.handle)
+    }
+}
+
+#[cfg(test)]
+mod scenario_tests;
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,90 @@
+//! What the layout depends on besides the machines: the style of the cards, names, zones and a partition.
+
+use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::Target;
+use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::config::Router;
+use ha_lab_systems::ha::shape::Decider;
+use ha_lab_text::Names;
+
+use crate::figure::{TextStyle, width};
+use crate::partition::Cuts;
+use crate::stage::service::Plan;
+
+/// The inputs of [`StageLayout::with_options`](super::StageLayout::with_options). The default is detailed cards with
+/// short names, without zones or a partition.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct StageOptions {
+    /// Whether the cards are those of the simple view.
+    pub(crate) simple: bool,
+    /// Whether the cards leave out the row of buttons, as in a clip.
+    pub(crate) without_buttons: bool,
+    /// Whether the data nodes are the members of an ensemble.
+    pub(super) ensemble: bool,
+    /// Whether the clients' routes meet in a plain dot, because how they find their server is beside the point.
+    pub(super) has_junction: bool,
+    /// The width of each machine's custom name, in units of the font size.
+    pub(super) name_widths: Vec<f64>,
+    /// The machines of each zone.
+    pub(super) zones: Vec<Vec<MachineId>>,
+    /// The machines on each side of a partition.
+    pub(super) sides: Vec<Vec<MachineId>>,
+    /// The tiers and zones, if the system is a service.
+    pub(crate) service: Option<Plan>,
+}
+
+impl StageOptions {
+    /// Returns the options for a run at its playhead, with simple or detailed cards.
+    pub fn of(player: &Player, names: &Names, simple: bool) -> Self {
+        let config = player.world().config();
+        let name_width = |machine| names.own(machine).map_or(0.0, |name| width(name, TextStyle::bold(1.0, "")));
+        let machines_of = |zone: &Vec<Target>| {
+            names.machines().filter(|machine| zone.contains(&Target::of(&config.layout, *machine))).collect()
+        };
+        let ensemble = config.shape().decider == Decider::Members;
+        Self {
+            simple,
+            without_buttons: false,
+            ensemble,
+            has_junction: simple
+                && matches!(config.router, Router::Discovery)
+                && (ensemble || config.layout.data.len() == 1),
+            name_widths: names.machines().map(name_width).collect(),
+            zones: player.scenario().network.zones.iter().map(machines_of).collect(),
+            sides: Cuts::of(player.world()).sides(config),
+            service: config.is_service().then(|| Plan::of(player, names)),
+        }
+    }
+
+    /// Gives these machines of a service a card of their own, even if their tier is collapsed.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_open(mut self, machines: &[MachineId]) -> Self {
+        if let Some(plan) = &mut self.service {
+            plan.open.extend(machines);
+        }
+        self
+    }
+
+    /// Sets whether a database's cards have their row of buttons.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_buttons(mut self, has_buttons: bool) -> Self {
+        self.without_buttons = !has_buttons;
+        self
+    }
+
+    /// Leaves no room for the buttons that add to a service.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn read_only(mut self) -> Self {
+        if let Some(plan) = &mut self.service {
+            plan.is_editable = false;
+        }
+        self
+    }
+
+    pub(crate) fn without_partition(self) -> Self {
+        Self { sides: Vec::new(), ..self }
+    }
+}

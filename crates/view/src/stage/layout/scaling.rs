@@ -1,0 +1,96 @@
+//! Scales the stage to fit a frame.
+
+use ha_lab_systems::ha::Layout;
+
+use crate::{RouterKind, StageLayout, StageOptions, service_stage};
+
+const STEP: f64 = 0.05;
+/// The height up to which a phone shows the whole picture at once.
+const PHONE_HEIGHT: f64 = 520.0;
+
+/// The scales at which a stage may be drawn.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Zoom {
+    least: f64,
+    most: f64,
+}
+
+impl Zoom {
+    /// Always the normal size, because link handles and small buttons can't get any smaller.
+    pub const NONE: Self = Self { least: 1.0, most: 1.0 };
+    /// A little smaller, for a page that can also scroll.
+    pub const SLIGHT: Self = Self { least: 0.8, most: 1.0 };
+    /// Down to the smallest scale at which text is legible.
+    pub const FIT: Self = Self { least: 0.6, most: 1.0 };
+    /// As small as it takes to show every machine, for a page that can't scroll.
+    pub const WHOLE: Self = Self { least: 0.2, ..Self::FIT };
+    /// Also larger, for a projector, until the smallest text is as large as a normal heading.
+    pub const FILL: Self = Self { most: 2.4, ..Self::FIT };
+    /// Larger if there is room, but never smaller, for a service. Its cells collapse or it scrolls instead.
+    #[doc(hidden)]
+    pub const ENLARGE: Self = Self { least: 1.0, most: 1.5 };
+}
+
+/// Returns the layout and the largest scale, at most 1, at which it fits the frame. At the minimum scale it may
+/// overflow.
+pub fn scale_to_fit(layout: &Layout, router: RouterKind, width: f64, height: f64) -> (StageLayout, f64) {
+    fit_stage(layout, router, (width, height), &StageOptions::default(), Zoom::FIT)
+}
+
+/// Like [`scale_to_fit`], but also enlarges the stage, for a projector.
+pub fn scale_to_fill(layout: &Layout, router: RouterKind, width: f64, height: f64) -> (StageLayout, f64) {
+    fit_stage(layout, router, (width, height), &StageOptions::default(), Zoom::FILL)
+}
+
+/// Returns the layout and the largest scale at which it fits the frame. A height of zero means any height, but
+/// the simple view still tries to stay on one screen.
+///
+/// Gaps and cards shrink before the scale does. The result may be too high at the minimum scale, but is never too wide.
+pub fn fit_stage(
+    layout: &Layout,
+    router: RouterKind,
+    (width, height): (f64, f64),
+    options: &StageOptions,
+    zoom: Zoom,
+) -> (StageLayout, f64) {
+    if let Some(plan) = &options.service {
+        return service_stage::fit(layout, plan, (width, height), (zoom.least, zoom.most));
+    }
+    let mut scale = zoom.most;
+    loop {
+        let may_shrink = height > 0.0 && scale < 1.0 + STEP / 2.0;
+        let stage = StageLayout::build(layout, router, (width / scale, height / scale), options, may_shrink);
+        if height <= 0.0 && options.simple && stage.height > PHONE_HEIGHT {
+            let zoom = Zoom { least: zoom.least.max(Zoom::SLIGHT.least), ..Zoom::SLIGHT };
+            return fit_stage(layout, router, (width, PHONE_HEIGHT), options, zoom);
+        }
+        let is_too_wide = stage.width * scale > width + 0.5;
+        let is_too_high = height > 0.0 && stage.height * scale > height + 0.5;
+        if scale < zoom.least + STEP / 2.0 || !(is_too_wide || is_too_high) {
+            let scale = if is_too_wide { width / stage.width } else { scale };
+            return (stage, scale);
+        }
+        scale -= STEP;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_small_system_fits_an_embedded_frame() {
+        let layout = Layout::new(3, false, 0, false, false, false, 2);
+        for (width, height) in [(640.0, 350.0), (800.0, 400.0), (1280.0, 670.0)] {
+            let (stage, scale) = scale_to_fit(&layout, RouterKind::Address, width, height);
+            assert!(stage.height * scale <= height + 0.5, "{width} × {height}: {scale}");
+            assert!((stage.width * scale - width).abs() < 0.5);
+        }
+    }
+
+    #[test]
+    fn a_stage_that_fits_is_not_scaled() {
+        let layout = Layout::new(2, false, 0, false, false, false, 1);
+        assert_eq!(scale_to_fit(&layout, RouterKind::Address, 896.0, 548.0).1.to_bits(), 1.0_f64.to_bits());
+    }
+}

@@ -1,0 +1,164 @@
+//! The legend of the colors and bars on the stage's cards. The page, figures and clips all draw it.
+
+use ha_lab_engine::player::Player;
+use ha_lab_sim::{MachineId, Micros, World};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::service::Hop;
+use ha_lab_systems::ha::shape::Decider;
+use ha_lab_text::{Lang, Names, legend as say, tiers};
+
+use crate::stage::service::ServiceStage;
+use crate::{Cell, StageLayout, cells, leading_log, nodes, window};
+
+/// The color of a worker that waits for nothing.
+pub(crate) const BUSY: &str = "--up";
+/// The color of a queued request whose caller no longer waits.
+pub(crate) const ABANDONED: &str = "--edge";
+
+// The symbols, as path data around the origin.
+const SQUARE: &str = "M-5 -5h10v10h-10z";
+const SLOTS: &str = "M-7 -4h6v8h-6zM1 -4h6v8h-6z";
+const DOT: &str = "M-4.5 0a4.5 4.5 0 1 0 9 0a4.5 4.5 0 1 0 -9 0z";
+const BAR: &str = "M-7 -2.5h14v5h-14z";
+const HATCHED: &str = "M-5 -5h10v10h-10zM-5 1l6 -6M-1 5l6 -6";
+
+/// An entry of the legend.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Key {
+    /// The symbol, as path data in a square of 14 around the origin.
+    pub d: &'static str,
+    /// Its fill, as a CSS custom property.
+    pub fill: &'static str,
+    /// Its outline, which may be empty.
+    pub stroke: &'static str,
+    /// What it means.
+    pub text: String,
+    /// Whether the stage shows it now. An unused key keeps its space, so that the stage doesn't change its size.
+    pub is_used: bool,
+}
+
+fn key(d: &'static str, fill: &'static str, text: impl Into<String>, is_used: bool) -> Key {
+    Key { d, fill, stroke: "", text: text.into(), is_used }
+}
+
+/// Returns the color of whatever waits for a call on this hop.
+pub(crate) fn hop_colour(hop: Hop) -> &'static str {
+    match hop {
+        Hop::Dependency => "--vote",
+        Hop::Database => "--accent",
+        _ => BUSY,
+    }
+}
+
+/// Returns the number of a server's queued requests for which nobody waits any more.
+pub(crate) fn abandoned(world: &World<Ha>, machine: MachineId) -> usize {
+    let (config, machine) = (world.config(), world.machine(machine));
+    let timeout_us =
+        config.load_balancers().map_or(Micros::MAX, |options| options.timeout_us).min(config.clients.timeout_us);
+    let worker = machine.process().and_then(ha_lab_systems::ha::Node::worker);
+    worker.map_or(0, |worker| worker.queued_for(machine.local(world.now()), timeout_us))
+}
+
+/// Returns the keys of a service's cards, or of a database's simple cards.
+pub fn of_cards(player: &Player, stage: &StageLayout, names: &Names, lang: Lang) -> Vec<Key> {
+    match stage.service.as_deref() {
+        Some(service) => of_service(player.world(), stage, service, names, lang),
+        None => timer(player.world(), lang).map(|text| key(BAR, "--up", text, true)).into_iter().collect(),
+    }
+}
+
+fn of_service(world: &World<Ha>, stage: &StageLayout, service: &ServiceStage, names: &Names, lang: Lang) -> Vec<Key> {
+    let (layout, t, mut keys) = (&world.config().layout, say::texts(lang), Vec::new());
+    if let Some(servers) = service.with_workers(stage) {
+        let is_used = !servers.is_empty();
+        let waits = |hop, callee: &str| key(SLOTS, hop_colour(hop), say::waits_for(lang, callee), is_used);
+        keys.push(key(SLOTS, BUSY, t.busy, is_used));
+        keys.extend(
+            (!layout.service.apps.is_empty()).then(|| waits(Hop::Database, tiers::callee(lang, Hop::Database))),
+        );
+        keys.extend(layout.service.dependency.map(|machine| waits(Hop::Dependency, &names.name(lang, machine))));
+    }
+    if let Some(servers) = service.with_queue(stage) {
+        keys.push(key(DOT, ABANDONED, t.abandoned, servers.iter().any(|machine| abandoned(world, *machine) > 0)));
+    }
+    keys
+}
+
+/// Returns the name of the timer that a system's simple cards show as a bar.
+fn timer(world: &World<Ha>, lang: Lang) -> Option<&'static str> {
+    let config = world.config();
+    match config.shape().decider {
+        _ if config.layout.data.len() < 2 || config.shards() > 1 || !config.shape().has_roles() => None,
+        Decider::Standby | Decider::Majority | Decider::Operator => Some(lang.edit().failure_timeout),
+        Decider::Members => Some(say::texts(lang).election_timeout),
+        Decider::Manager => Some(say::texts(lang).lease),
+        _ => None,
+    }
+}
+
+/// Returns the keys of cards that show their logs.
+pub fn of_logs(player: &Player, lang: Lang) -> Vec<Key> {
+    let (config, t) = (player.world().config(), say::texts(lang));
+    if config.shards() > 1 || !config.shape().has_roles() {
+        return Vec::new();
+    }
+    let window = window(leading_log(player.world()));
+    let all: Vec<Cell> = nodes(player).iter().flat_map(|node| cells(&window, node.log)).collect();
+    // Entries that were never acknowledged are discarded, but not lost.
+    let diverged = if player.metrics_recorder().lost() > 0 { t.lost } else { t.diverged };
+    let mut keys = vec![
+        key(SQUARE, "--repl", t.write, all.contains(&Cell::Committed)),
+        key(SQUARE, "--repl-soft", t.uncommitted, all.contains(&Cell::Pending)),
+        Key { stroke: "--edge", ..key(SQUARE, "--surface", t.missing, all.contains(&Cell::Missing)) },
+        Key { stroke: "--down-line", ..key(HATCHED, "--surface", diverged, all.contains(&Cell::Diverged)) },
+    ];
+    ha_lab_systems::sort::by_key(&mut keys, |key| !key.is_used);
+    keys
+}
+
+#[cfg(test)]
+mod tests {
+    use ha_lab_engine::scenario::{parse, preset};
+    use ha_lab_sim::SimTime;
+
+    use super::*;
+    use crate::{RouterKind, StageOptions};
+
+    fn at(name: &str, seconds: u64) -> Player {
+        let mut player = Player::new(parse(preset(name).unwrap().json).unwrap());
+        player.seek(SimTime::from_us(seconds * 1_000_000));
+        player
+    }
+
+    fn used(keys: Vec<Key>) -> Vec<String> {
+        keys.into_iter().filter(|key| key.is_used).map(|key| key.text).collect()
+    }
+
+    fn cards(player: &Player) -> Vec<String> {
+        let config = player.world().config();
+        let names = Names::of(config);
+        let options = StageOptions::of(player, &names, true);
+        let stage =
+            StageLayout::with_options(&config.layout, RouterKind::from(&config.router), (1366.0, 500.0), &options);
+        used(of_cards(player, &stage, &names, Lang::En))
+    }
+
+    #[test]
+    fn the_legend_names_only_what_the_cards_show() {
+        assert_eq!(cards(&at("traffic-spike", 5)), ["Busy worker", "Waits for the database"]);
+        assert_eq!(cards(&at("traffic-spike", 20))[2..], ["Queued, client gave up"]);
+        assert_eq!(cards(&at("slow-dependency", 5))[2..], ["Waits for the dependency"]);
+        assert_eq!(cards(&at("crash", 5)), ["Failure timeout"]);
+        assert_eq!(cards(&at("leader-crash", 5)), ["Election timeout"]);
+        assert!(cards(&at("single-node", 5)).is_empty());
+    }
+
+    #[test]
+    fn each_lost_write_has_a_square() {
+        let player = at("async-loss", 25);
+        assert!(used(of_logs(&player, Lang::En)).contains(&"Lost write".to_owned()));
+        let marked = cells(&[], nodes(&player)[0].log).into_iter().filter(|cell| *cell == Cell::Diverged).count();
+        assert_eq!((marked, player.metrics_recorder().lost()), (7, 7));
+    }
+}

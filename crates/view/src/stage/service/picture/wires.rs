@@ -1,0 +1,217 @@
+//! The links between machines, with a width that shows their measured traffic.
+
+use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::client::Client;
+use ha_lab_systems::ha::ingress::Ingress;
+use ha_lab_systems::ha::protection::{Breaker, BreakerState, Guard};
+use ha_lab_systems::ha::service::Hop;
+use ha_lab_systems::ha::{Node, Part};
+
+use super::{Source, ZoneLink};
+use crate::stage::service::ServiceStage;
+use crate::{Link, Path, Point, Rect, current_routes};
+
+/// The most idle links that are drawn. If there are more, none is. Those between zones never are.
+const MAX_IDLE: usize = 14;
+/// The most links between peers that are all drawn. If there are more, only those of a master or leader are.
+const MAX_PEERS: usize = 28;
+/// The length of the gap in a link that is cut, or whose breaker is open.
+const GAP: f64 = 22.0;
+
+/// What a link shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum WireState {
+    /// It carries no requests.
+    Idle,
+    /// It carries replication, heartbeats, votes or DNS lookups.
+    Peers,
+    /// It carries requests.
+    Used,
+    /// Most of its calls fail.
+    Failing,
+    /// The caller's circuit breaker is open.
+    BreakerOpen,
+    /// The caller's circuit breaker is half-open.
+    BreakerHalfOpen,
+    /// It loses or delays messages, or works for only some of its machines.
+    Impaired,
+    /// Nothing passes.
+    Cut,
+}
+
+impl WireState {
+    /// Returns the name used in tests, the color as a CSS custom property, and the `stroke-dasharray`.
+    pub fn style(self) -> (&'static str, &'static str, &'static str) {
+        match self {
+            Self::Idle => ("idle", "--wire", ""),
+            Self::Peers => ("peers", "--edge", "2 4"),
+            Self::Used => ("used", "--accent-line", ""),
+            Self::Failing => ("failing", "--down-line", "9 4"),
+            Self::BreakerOpen => ("breaker-open", "--warn-line", ""),
+            Self::BreakerHalfOpen => ("breaker-half-open", "--warn-line", "3 4"),
+            Self::Impaired => ("impaired", "--warn-line", "10 4"),
+            Self::Cut => ("cut", "--down-line", ""),
+        }
+    }
+}
+
+/// A link as it is drawn.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Wire {
+    /// Its index in [`StageLayout::links`](crate::StageLayout::links).
+    pub link: usize,
+    /// What it shows.
+    pub state: WireState,
+    /// The SVG path data, with a gap if it is cut or its breaker is open.
+    pub d: String,
+    /// The stroke width.
+    pub width: f64,
+    /// The position of the button that repairs it, if it is broken by itself and not by a partition.
+    pub handle: Option<Point>,
+}
+
+/// Returns the share of a path at which a cut is drawn: between two zones, or else in its last bend.
+pub(in crate::stage::service) fn barrier(service: &ServiceStage, path: &Path) -> f64 {
+    let gaps = || service.zone_links.iter().filter_map(|link| link.gap);
+    let is_in_gap = |share: &f64| {
+        let at = path.at(*share).0;
+        gaps().any(|gap| gap.overlaps(Rect::centred(at.x, at.y, 0.1, 0.1)))
+    };
+    let shares = (1..60).map(|step| f64::from(step) / 60.0);
+    let inside: Vec<f64> = shares.skip_while(|share| !is_in_gap(share)).take_while(is_in_gap).collect();
+    inside.get(inside.len() / 2).copied().unwrap_or_else(|| service.router.middle(path))
+}
+
+/// Returns the path data of a path with a gap at a share of its length.
+fn with_gap(path: &Path, share: f64) -> String {
+    let half = (GAP / 2.0 / path.length().max(1.0)).min(0.2);
+    let part = |from: f64, to: f64| {
+        let points: Vec<Point> = (0..=40).map(|step| path.at(from + (to - from) * f64::from(step) / 40.0).0).collect();
+        Path::through(&points).d
+    };
+    part(0.0, share - half) + &part(share + half, 1.0)
+}
+
+impl Source<'_> {
+    pub(super) fn wires(&self, zone_links: &[ZoneLink]) -> Vec<Wire> {
+        let (routes, links) = (current_routes(self.world), &self.stage.links);
+        let traffic: Vec<(WireState, u64)> = links.iter().map(|link| self.traffic(link, &routes)).collect();
+        let zone = |machine| self.service.zones.iter().position(|zone| zone.machines.contains(&machine));
+        let is_local = |link: &Link| zone(link.pairs[0].0).zip(zone(link.pairs[0].1)).is_none_or(|(a, b)| a == b);
+        let count = |wanted| {
+            let is_counted = |link: &Link| wanted != WireState::Idle || is_local(link);
+            links.iter().zip(&traffic).filter(|(link, (state, _))| *state == wanted && is_counted(link)).count()
+        };
+        let (are_few_idle, are_few_peers) = (count(WireState::Idle) <= MAX_IDLE, count(WireState::Peers) <= MAX_PEERS);
+        let is_partitioned = !self.sides.is_empty() || zone_links.iter().any(|link| link.is_cut);
+        let leads = |id: MachineId| self.process(id).is_some_and(|node| node.leads().or(node.masters()).is_some());
+        let is_leaders = |link: &Link| link.pairs.iter().any(|(a, b)| leads(*a) || leads(*b));
+        let wire = |(index, (link, (usual, sent))): (usize, (&Link, &(WireState, u64)))| {
+            let damage = self.damage(link);
+            let handle = damage.filter(|_| !is_partitioned).map(|_| link.handle);
+            let is_drawn = match usual {
+                WireState::Idle => are_few_idle && is_local(link) && !self.ends_at_stopped_node(link),
+                // The line between two zones shows that these are cut.
+                WireState::Peers if damage.is_some() && is_partitioned && !is_local(link) => is_leaders(link),
+                WireState::Peers => are_few_peers || is_leaders(link),
+                _ => true,
+            };
+            let state = damage.unwrap_or(*usual);
+            let d = match state {
+                WireState::Cut if is_partitioned => with_gap(&link.path, barrier(self.service, &link.path)),
+                WireState::Cut | WireState::BreakerOpen => with_gap(&link.path, self.service.router.middle(&link.path)),
+                _ => link.path.d.clone(),
+            };
+            // Callers that search for the master try every standby. At full width, those links would hide each other.
+            let is_search = *usual == WireState::Failing && self.ends_at_standby(link);
+            let width = if is_search || matches!(usual, WireState::Idle | WireState::Peers) {
+                1.3
+            } else {
+                1.8 + (*sent as f64).sqrt() / 2.6
+            };
+            (is_drawn || handle.is_some()).then_some(Wire { link: index, state, d, width: width.min(12.0), handle })
+        };
+        let mut wires: Vec<Wire> = links.iter().zip(&traffic).enumerate().filter_map(wire).collect();
+        // Where links share a lane, the one that carries requests is on top.
+        ha_lab_systems::sort::by_key(&mut wires, |wire| {
+            2 * traffic[wire.link].0 as u8 + u8::from(wire.state != WireState::Cut)
+        });
+        wires
+    }
+
+    fn ends_at_stopped_node(&self, link: &Link) -> bool {
+        link.pairs.iter().all(|(_, to)| matches!(self.part(*to), Part::Data(_)) && self.process(*to).is_none())
+    }
+
+    fn ends_at_standby(&self, link: &Link) -> bool {
+        let is_standby = |node: &Node| node.data_nodes().next().is_some() && node.masters().is_none();
+        link.pairs.iter().all(|(_, to)| self.process(*to).is_some_and(is_standby))
+    }
+
+    fn damage(&self, link: &Link) -> Option<WireState> {
+        let network = self.world.network();
+        let works = |a, b| network.passes(a, b) && !network.link(a, b).is_impaired();
+        if link.pairs.iter().all(|(a, b)| self.is_cut(*a, *b)) {
+            return Some(WireState::Cut);
+        }
+        link.pairs.iter().any(|(a, b)| !works(*a, *b) || !works(*b, *a)).then_some(WireState::Impaired)
+    }
+
+    /// Returns the state of an intact link, and the calls that were sent on it in the last second.
+    fn traffic(&self, link: &Link, routes: &[(MachineId, Option<MachineId>)]) -> (WireState, u64) {
+        let (from, to) = link.pairs[0];
+        let tier_of =
+            |id| self.service.columns.iter().find(|column| column.machines.contains(&id)).map(|column| column.tier);
+        let is_lookup = self.part(to) == Part::Dns
+            || self.part(to) == Part::Ingress && matches!(self.world.config().ingress, Some(Ingress::Dns(_)));
+        if tier_of(from) == tier_of(to) || is_lookup {
+            return (WireState::Peers, 0);
+        }
+        let (mut sent, mut answered, mut failed) = (0, 0, 0);
+        for (.., calls) in self.counts.links().filter(|(from, to, _)| link.pairs.contains(&(*from, *to))) {
+            (sent, answered, failed) =
+                (sent + calls.sent, answered + calls.served + calls.misses, failed + calls.failed);
+        }
+        let hop = tier_of(to).and_then(|tier| tier.descriptor().side_hop).unwrap_or(Hop::Database);
+        let is_route = |&(from, to): &(MachineId, MachineId)| {
+            let next = self
+                .process(from)
+                .and_then(|node| node.client().and_then(Client::next_hop).or_else(|| node.app()?.next_hop()));
+            next == Some(to) || routes.contains(&(from, Some(to)))
+        };
+        // Of the links to a database, only the one in use has the breaker.
+        let is_guarded = |pair: &&(MachineId, MachineId)| {
+            sent > 0 || is_route(pair) || hop != Hop::Database || matches!(self.part(pair.0), Part::LoadBalancer(_))
+        };
+        let breakers: Vec<BreakerState> =
+            link.pairs.iter().filter(is_guarded).filter_map(|(from, _)| breaker(self.process(*from)?, hop)).collect();
+        let state = if !breakers.is_empty() && breakers.iter().all(|state| *state == BreakerState::Open) {
+            WireState::BreakerOpen
+        } else if breakers.iter().any(|state| *state != BreakerState::Closed) {
+            WireState::BreakerHalfOpen
+        } else if failed > answered {
+            WireState::Failing
+        } else if sent > 0 || self.counts.links().next().is_none() && link.pairs.iter().any(is_route) {
+            WireState::Used
+        } else {
+            WireState::Idle
+        };
+        (state, sent)
+    }
+
+    pub(super) fn part(&self, machine: MachineId) -> Part {
+        self.stage.places[machine.index()].part
+    }
+}
+
+/// Returns the state of a caller's circuit breaker. Only an app server has one for each hop.
+fn breaker(node: &Node, hop: Hop) -> Option<BreakerState> {
+    let guard = match (node.app(), node.client()) {
+        (Some(app), _) => app.guard(hop),
+        (_, Some(client)) => Some(client.guard()),
+        _ => node.balancer().map(ha_lab_systems::ha::pool::Balancer::guard),
+    };
+    guard.and_then(Guard::breaker).map(Breaker::state)
+}
