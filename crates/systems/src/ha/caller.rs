@@ -76,6 +76,12 @@ pub struct Pending {
 }
 
 impl Pending {
+    /// Whether it has failed, and waits for its next attempt.
+    #[doc(hidden)]
+    pub fn is_backing_off(&self) -> bool {
+        self.attempt > 0 && self.started.is_none()
+    }
+
     /// Returns the attempt number that is sent, which is unique among all attempts of the request on this hop.
     fn sent_attempt(&self) -> u8 {
         self.call.attempt.wrapping_mul(self.attempt_numbers).wrapping_add(self.attempt)
@@ -90,8 +96,9 @@ pub(super) struct Caller {
     route: Route,
     guard: Guard,
     reporter: Reporter,
-    /// Whether the users send no writes, so that a write's timeout must not change their connections and routes.
-    users_only_read: bool,
+    /// Whether a write probe's timeout leaves the connections and routes alone, because the users only read. Where their requests
+    /// outnumber the probes, it doesn't: stored drills depend on those traces.
+    ignores_write_probes: bool,
     slots: Slots<Pending>,
     /// The state of each connection.
     links: LiteMap<MachineId, Link>,
@@ -109,7 +116,8 @@ impl Caller {
             route,
             guard: Guard::new(policy, hop),
             reporter: Reporter::new(config),
-            users_only_read: config.clients.read_permille == 1_000 && config.clients.mean_gap_us.is_some(),
+            ignores_write_probes: config.clients.read_permille == 1_000
+                && config.clients.mean_gap_us >= config.clients.canary_us,
             slots: Slots::new(),
             links: LiteMap::new(),
             silent_since: LiteMap::new(),
@@ -308,7 +316,7 @@ impl Caller {
         let is_suspect = |target: &MachineId| {
             !has_passed(pending.deadline, now) || self.silent_since.get(target).is_some_and(is_overdue)
         };
-        let is_ignored = self.users_only_read && pending.id.canary && pending.op.kind != OpKind::Read;
+        let is_ignored = self.ignores_write_probes && pending.id.canary && pending.op.kind != OpKind::Read;
         if let Some(target) = pending.target.filter(|target| !is_ignored && is_suspect(target)) {
             self.silent_since.remove(&target);
             // If nothing has arrived on the connection since the request was sent, the peer may be dead, so later requests use a
