@@ -10,6 +10,9 @@ use ha_lab_view::lesson::chapters;
 /// A line for each released lesson: its name, and the [`moments`] of its steps.
 const RELEASED: &str = include_str!("../data/released-steps.txt");
 
+/// The steps that show the same event at another time: the lesson, and the released and the current moment.
+const MOVED: [(&str, &str, &str); 1] = [("1-availability", " 25s", " 24.9s")];
+
 fn lesson(name: &str) -> Lesson {
     if let Some(built_in) = built_in_lessons().iter().find(|lesson| lesson.name == name) {
         return Lesson::parse(built_in.json).expect(name);
@@ -34,6 +37,8 @@ fn moments(lesson: &Lesson) -> Vec<String> {
 fn released_steps_keep_their_numbers() {
     assert_eq!(RELEASED.lines().count(), 17);
     for (name, released) in RELEASED.lines().filter_map(|line| line.split_once(' ')) {
+        let moved = MOVED.iter().filter(|(lesson, ..)| *lesson == name);
+        let released = moved.fold(released.to_owned(), |steps, (_, from, to)| steps.replacen(from, to, 1));
         let (released, mut current) = (released.split(' ').collect::<Vec<_>>(), moments(&lesson(name)));
         current.truncate(released.len());
         assert_eq!(current, released, "{name}: add steps at the end, or migrate saved progress and step links");

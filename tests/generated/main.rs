@@ -17,6 +17,7 @@ mod options;
 mod predictions;
 mod probes;
 mod search;
+mod stage;
 mod status;
 mod weak_spots;
 mod yaml;

@@ -115,6 +115,16 @@ pub fn added(lang: Lang, names: &str) -> String {
     say!(lang, "Added {names}.", "已添加：{names}。")
 }
 
+/// Explains a witness that was added.
+#[doc(hidden)]
+pub fn witness(lang: Lang, name: &str) -> String {
+    say!(
+        lang,
+        "{name} is a witness: it holds no data, and its vote breaks a tie.",
+        "{name} 是见证节点：不存数据，只参与投票，以凑成多数派。"
+    )
+}
+
 /// Returns the menu item that moves a machine.
 pub fn move_to(lang: Lang, zone: &str) -> String {
     say!(lang, "Move to {zone}", "移到 {zone}")

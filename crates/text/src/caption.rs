@@ -190,6 +190,11 @@ pub(super) fn transition(lang: Lang, situation: &Situation, names: &Names) -> St
                 "{node} 已停止工作，没有备节点可以接管。"
             )
         }
+        Situation::NoMajority { up, voters } if names.shards > 1 => say!(
+            lang,
+            "The manager has no majority ({up} of {voters} up), so the workers lose their shards.",
+            "集群管理器失去多数派（{voters} 个成员只剩 {up} 个），工作节点无法继续持有分片。"
+        ),
         Situation::NoMajority { up, voters } => say!(
             lang,
             "With {up} of {voters} voters up, no majority can elect a {word}.",

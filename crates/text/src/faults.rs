@@ -117,6 +117,13 @@ pub fn in_some_seeds(lang: Lang, outcome: &str, some: usize, all: usize) -> Stri
     say!(lang, "{outcome} ({some} of {all} seeds)", "{outcome}（{all} 个种子中的 {some} 个）")
 }
 
+/// Adds the identical machines that share a failure's row, if there are any.
+#[doc(hidden)]
+pub fn or_identical(lang: Lang, failure: String, others: &[String]) -> String {
+    let list = others.join(words!(lang, ", ", "、"));
+    if others.is_empty() { failure } else { say!(lang, "{failure} (or {list})", "{failure}（{list} 同理）") }
+}
+
 /// Lists the single points of failure. `is_complete`: every failure has been tried.
 pub fn single_points(lang: Lang, subjects: &[String], is_complete: bool) -> String {
     let (number, list) = (subjects.len(), subjects.join(words!(lang, ", ", "、")));

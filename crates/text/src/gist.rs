@@ -119,6 +119,32 @@ pub fn cannot_confirm(lang: Lang) -> &'static str {
     words!(lang, "cut off: can't confirm writes", "与备节点失联，无法确认写入")
 }
 
+super::texts::texts! {
+    /// The texts of a master while writes fail.
+    #[doc(hidden)]
+    BlockedWrites;
+    disk_full: "can't write: disk full", "磁盘已满，无法写入";
+    needs_standby: "writes wait for a standby", "写入在等备节点确认";
+    no_clients: "no requests arrive", "收不到请求";
+    none_completes: "no write completes", "暂无写入完成";
+}
+
+/// Returns the texts of a master while writes fail.
+#[doc(hidden)]
+pub fn blocked_writes(lang: Lang) -> &'static BlockedWrites {
+    match lang {
+        Lang::En => &BlockedWrites::EN,
+        Lang::Zh => &BlockedWrites::ZH,
+    }
+}
+
+/// Returns the text of a spare that the leader refuses while a member is down.
+#[doc(hidden)]
+pub fn cannot_join(lang: Lang, member: MachineId, names: &Names) -> String {
+    let member = names.name(lang, member);
+    say!(lang, "can't join until {member} is back or removed", "{member} 恢复或被移除后才能加入")
+}
+
 /// Returns the label that travels with a message of an election.
 pub fn vote_label(lang: Lang, kind: Kind) -> Option<&'static str> {
     match kind {
@@ -164,6 +190,8 @@ pub fn failure(lang: Lang, failure: Failure, names: &Names) -> String {
             return say!(lang, "can't reach {to}", "连不上 {to}");
         }
         Failure::Refused => words!(lang, "connection refused", "连接被拒绝"),
+        Failure::NotMaster if names.shards > 1 => words!(lang, "not the owner", "不是分片所有者"),
+        Failure::NoTarget if names.shards > 1 => words!(lang, "rejected: no owner", "拒绝：分片无主"),
         Failure::NotMaster if names.dialect == Terminology::Pair => words!(lang, "not the master", "不是主节点"),
         Failure::NotMaster => words!(lang, "not the leader", "不是领导者"),
         Failure::NoTarget if names.stateless => words!(lang, "no server available", "没有可用节点"),

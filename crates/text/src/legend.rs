@@ -9,6 +9,8 @@ texts! {
     LegendTexts;
 
     busy: "Busy worker", "工作线程：处理中";
+    retry: "Retry", "重试";
+    queued: "Queued", "排队中";
     abandoned: "Queued, client gave up", "仍在排队，客户端已放弃";
     write: "Write", "一条写入";
     uncommitted: "Not committed", "未提交";
@@ -25,12 +27,6 @@ pub fn texts(lang: Lang) -> &'static LegendTexts {
         Lang::En => &LegendTexts::EN,
         Lang::Zh => &LegendTexts::ZH,
     }
-}
-
-/// Explains the color of a worker that waits: "Waits for the database".
-pub fn waits_for(lang: Lang, callee: &str) -> String {
-    let gap = if callee.starts_with(|letter: char| letter.is_ascii()) { " " } else { "" };
-    say!(lang, "Waits for {callee}", "等待{gap}{callee}")
 }
 
 #[cfg(test)]

@@ -41,6 +41,11 @@ pub fn retries(lang: Lang, rate: f64) -> String {
     say!(lang, "+{rate} retries", "重试 +{rate}")
 }
 
+/// Tags clients whose requests wait for their next attempt: "12 backing off".
+pub fn backing_off(lang: Lang, requests: usize) -> String {
+    say!(lang, "{requests} backing off", "{requests} 个退避中")
+}
+
 /// Says how many requests a machine turns away: "rejects 80/s".
 pub fn rejects(lang: Lang, why: Failure, rate: f64) -> String {
     let rate = per_second(lang, rate);

@@ -45,6 +45,7 @@ texts! {
     unreachable: "unreachable", "网络不通";
     served: "all succeed", "全部成功";
     some_fail: "some fail", "部分失败";
+    requests_fail: "requests fail", "请求失败";
     all_fail: "all fail", "全部失败";
     overloaded: "overloaded", "过载";
     no_response: "no response", "无响应";

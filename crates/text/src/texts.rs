@@ -86,7 +86,14 @@ texts! {
     link_copied: "Link copied.", "链接已复制。";
     link_by_hand: "The browser blocked access to the clipboard. Select the link and copy it manually.", "此浏览器不允许页面写入剪贴板：请选中链接后手动复制。";
     link_long: "Some apps truncate links this long. If it doesn't open, save a snapshot file and send that instead.", "此链接较长，有些软件会把它截断。如果对方打不开，请保存为快照文件后发送。";
-    link_differs: "This link was made with another version of the lab. Its actions were replayed, but the results differ.", "此链接由其他版本的实验室生成。操作已重放，但结果有所不同。";
+    link_differs: "This link is from another version. Its actions were replayed, but the events differ. The outcome may too: a link doesn't store it.", "此链接来自其他版本。操作已重放，但事件序列不同；链接不保存结果，结果也可能不同。";
+    auto_speed: "Auto", "自动";
+    fast_forward: "fast-forward", "快进";
+    go_to_step: "Go to this step", "跳到这一步";
+    edited: "edited", "已修改";
+    edited_version: "This is your edited version.", "这是你修改过的版本。";
+    reset_scenario: "Open the original", "打开原始场景";
+    done_building: "Done", "完成";
     opened: "Scenario opened.", "场景已打开。";
 
     // Settings.

@@ -62,6 +62,8 @@ pub use inspector::tier_facts;
 #[doc(hidden)]
 pub use playback::captions;
 pub use playback::narration;
+#[doc(hidden)]
+pub use playback::{auto_speed, phases};
 pub use results::compare;
 pub use results::import;
 pub use results::metrics::{AlignedPhase, NineBox, PhasePart, aligned, focused_outage, nine_boxes, nines_of, parts};
@@ -87,8 +89,6 @@ pub use stage::card::quorum::{Quorum, configuration};
 pub use stage::card::simple as simple_card;
 #[doc(inline)]
 pub use stage::card::text::{Badge, CardFormatter, CardText, Flag, Icon, SLIM, Tone};
-#[doc(hidden)]
-pub use stage::database as database_stage;
 #[doc(inline)]
 pub use stage::failed_requests;
 #[doc(inline)]
@@ -107,7 +107,6 @@ pub use stage::messages;
 pub use stage::partition;
 #[doc(hidden)]
 pub use stage::rates;
-pub use stage::service as service_stage;
 #[doc(hidden)]
 pub use stage::spotlight;
 pub use timeline::chart::{ChartKind, MarkLabel, TimelineChart, place_labels};

@@ -112,6 +112,24 @@ impl Player {
         }
     }
 
+    /// Returns a cheap copy that plays on from the playhead. It can't seek back, and has no [`wire`](Self::wire).
+    #[doc(hidden)]
+    #[must_use]
+    pub fn scout(&self) -> Self {
+        let (run, instant) = (self.run.clone(), self.recorder.instant.clone());
+        let start = Checkpoint { run: run.clone(), instant: instant.clone(), lists: None, bytes: 0, done: self.done };
+        Self {
+            scenario: self.scenario.clone(),
+            run,
+            recorder: TraceRecorder { instant, memory: self.recorder.memory.without_ring(), ..self.recorder },
+            actions: self.actions.clone(),
+            undone: Vec::new(),
+            checkpoints: Checkpoints::new(start),
+            furthest: None,
+            ..*self
+        }
+    }
+
     /// Starts again from the beginning, with the same or another seed.
     ///
     /// Moves the user's actions to the redo stack and returns its length. The nodes that they added stay, and are added at

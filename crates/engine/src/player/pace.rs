@@ -28,6 +28,9 @@ pub struct Pace {
     pub slow_at_faults: bool,
     /// The scenario's recommended speed.
     pub calm_permille: u32,
+    /// The current speed, if the page chooses it for each frame: the speed Auto.
+    #[doc(hidden)]
+    pub auto_permille: Option<u32>,
     /// The time at which slow motion ends.
     slow_until: SimTime,
     /// The rounding remainder, in thousandths of a simulated microsecond.
@@ -45,6 +48,7 @@ impl Pace {
             speed_permille,
             slow_at_faults: false,
             calm_permille: speed_permille,
+            auto_permille: None,
             slow_until: SimTime::ZERO,
             remainder: 0,
             window: [0; 3],
@@ -65,7 +69,7 @@ impl Pace {
 
     /// Returns the target speed at `now`, taking slow motion into account.
     pub fn speed_now(&self, now: SimTime) -> u32 {
-        if self.is_calm(now) { self.slow_permille() } else { self.speed_permille }
+        if self.is_calm(now) { self.slow_permille() } else { self.auto_permille.unwrap_or(self.speed_permille) }
     }
 
     /// Returns the slow-motion speed: the recommended speed or a fraction of the requested one, whichever is lower.
@@ -118,8 +122,16 @@ impl Pace {
         self.set_speed(SPEEDS.into_iter().rev().find(|speed| *speed < self.speed_permille).unwrap_or(SPEEDS[0]));
     }
 
+    /// Switches to Auto, if the speed is the default one.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn or_auto(self) -> Self {
+        Self { auto_permille: Some(self.speed_permille).filter(|speed| *speed == 1_000), ..self }
+    }
+
     /// Sets the speed.
     pub fn set_speed(&mut self, permille: u32) {
+        self.auto_permille = None;
         self.speed_permille = permille.clamp(SPEEDS[0], SPEEDS[18]);
         self.window = [0; 3];
         self.reached_permille = None;

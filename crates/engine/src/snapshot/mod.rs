@@ -76,6 +76,9 @@ pub struct ViewState {
     /// The playback speed in thousandths of real time.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub speed_permille: Option<u32>,
+    /// Whether the speed is Auto.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub auto_speed: bool,
     /// The view: `stage` or `spacetime`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub view: Option<String>,

@@ -202,6 +202,31 @@ pub fn rows(runs: &[FaultRun]) -> Vec<Row> {
     rows
 }
 
+/// Like [`rows`], but identical app servers share a row if their outcomes differ, which is only chance.
+#[doc(hidden)]
+pub fn merged_rows(scenario: &Scenario, runs: &[FaultRun]) -> Vec<Row> {
+    let balancer = scenario.service.as_ref().and_then(|service| service.load_balancers.as_ref());
+    let is_even = balancer.is_some_and(|balancer| balancer.weights.is_empty());
+    let kind = |row: &Row| {
+        let app = row.worst().machine().filter(|machine| is_even && matches!(machine, Target::App(_)))?;
+        Some((
+            std::mem::discriminant(&row.worst().fault),
+            scenario.network.zones.iter().position(|zone| zone.contains(&app)),
+        ))
+    };
+    let mut merged: Vec<Row> = Vec::new();
+    for row in rows(runs) {
+        let is_twin = |worse: &&mut Row| {
+            kind(&row).is_some() && kind(worse) == kind(&row) && worse.worst().outcome != row.worst().outcome
+        };
+        match merged.iter_mut().find(is_twin) {
+            Some(worse) => worse.runs.extend(row.runs),
+            None => merged.push(row),
+        }
+    }
+    merged
+}
+
 /// Whether the rows allow a verdict on the whole system, which they don't if any of them is inconclusive.
 #[doc(hidden)]
 pub fn has_verdict(rows: &[Row]) -> bool {

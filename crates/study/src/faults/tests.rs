@@ -66,6 +66,16 @@ fn the_only_proxy_is_a_single_point_of_failure_and_the_master_is_not() {
 }
 
 #[test]
+fn identical_app_servers_get_one_verdict() {
+    let scenario = on_lan(json!({ "service": { "load_balancers": {}, "app": { "nodes": 2 } } }));
+    let mut runs = [Target::App(0), Target::App(1), Target::Node(2)].map(|on| crash(&scenario, on));
+    runs[1].outcome = Outcome::Degraded;
+    let sizes: Vec<_> =
+        merged_rows(&scenario, &runs).iter().map(|row| (row.worst().outcome, row.runs().len())).collect();
+    assert_eq!(sizes, [(Outcome::Degraded, 2), (Outcome::Unaffected, 1)]);
+}
+
+#[test]
 fn a_replay_shows_what_was_measured() {
     let scenario = built_in("async-loss");
     let runs = measure(&scenario, 1..3, 2, &Progress::default());

@@ -56,6 +56,7 @@ pub struct MetricsRecorder {
     overall: Overall,
     status: StatusRecorder,
     tiers: Option<Box<TierRecorder>>,
+    is_service: bool,
 }
 
 /// The archived lists of a metrics recorder. Archives of the same run share their common parts.
@@ -106,7 +107,8 @@ impl MetricsRecorder {
             reached_limits: Vec::new(),
             overall: Overall::new(shards.into(), primary_kind),
             status: StatusRecorder::new(config),
-            tiers: config.is_service().then(Box::default),
+            tiers: config.has_tiers().then(Box::default),
+            is_service: config.is_service(),
             parts,
         }
     }
@@ -286,6 +288,12 @@ impl MetricsRecorder {
 
     /// Returns the traffic between the tiers, if the system is a service.
     pub fn tiers(&self) -> Option<&TierRecorder> {
+        self.sent_calls().filter(|_| self.is_service)
+    }
+
+    /// Like [`Self::tiers`], and also for a pool, whose machines don't report how their calls end.
+    #[doc(hidden)]
+    pub fn sent_calls(&self) -> Option<&TierRecorder> {
         self.tiers.as_deref()
     }
 

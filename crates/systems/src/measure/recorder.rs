@@ -155,6 +155,13 @@ impl EventLog {
         }
     }
 
+    /// Returns a copy that has, and records, only the summary events.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn without_ring(&self) -> Self {
+        Self { ring: VecDeque::new(), ring_next: u64::MAX, key_events: self.key_events.clone(), ..*self }
+    }
+
     /// Whether the ring stays free of gaps if the run continues from event number `order`.
     pub fn reaches(&self, order: u64) -> bool {
         (self.ring_begin()..=self.ring_next).contains(&order)

@@ -42,6 +42,9 @@ impl App {
             Effect::StepBack(by) => lab.step_back(by),
             Effect::SeekEnd => lab.seek(lab.player().explored()),
             Effect::SetSpeed(permille) => lab.set_speed(permille),
+            Effect::ResetSpeed(permille) => lab.reset_speed(permille),
+            Effect::PauseAt(at) => lab.pause_at(at),
+            Effect::StopBuilding => lab.stop_building(),
             Effect::Faster => lab.speed_up(),
             Effect::Slower => lab.slow_down(),
             Effect::ToggleSlowAtFaults => lab.toggle_slow_at_faults(),
@@ -53,6 +56,10 @@ impl App {
             Effect::Redo => lab.redo(),
 
             Effect::Load(scenario) => self.navigate(|lab| lab.open_scenario(*scenario)),
+            Effect::Build(scenario) => {
+                self.apply(Effect::Load(scenario));
+                self.lab.start_building();
+            }
             Effect::LoadUndoably(scenario, title) => self.load_undoably(*scenario, title),
             Effect::LoadBuiltin(index) => {
                 if let Some(scenario) = presets().get(index).and_then(|builtin| parse(builtin.json).ok()) {

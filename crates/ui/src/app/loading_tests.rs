@@ -39,7 +39,8 @@ fn a_failed_group_is_retried_with_backoff_and_then_on_request() {
     reconnect(&mut page);
     page.click("loading-retry");
     assert_eq!((page.lab().dialog(), page.has("loading")), (Some(Dialog::Course), false));
-    assert_eq!((page.down(), page.lab().player().metrics().failovers), (vec![0], 1));
+    page.wait_until("the run has gone on", |page| page.lab().player().metrics().failovers == 1);
+    assert_eq!(page.down(), [0]);
 }
 
 #[test]

@@ -69,6 +69,35 @@ fn a_reload_resumes_the_run() {
 }
 
 #[test]
+fn auto_and_a_chosen_speed_survive_links_and_reloads() {
+    let is_auto = |page: &Headless| page.lab().pace().auto_permille.is_some();
+    let mut page = Headless::open("?lang=en");
+    page.click("kill-0");
+    page.wait_for("speed-note", "slowed");
+    page.visit("?lang=en");
+    let with_auto = page.lab().snapshot();
+    assert!(is_auto(&page));
+    page.apply(Effect::SetSpeed(1_000));
+    page.visit("?lang=en");
+    let with_speed = page.lab().snapshot();
+    assert!(!is_auto(&page));
+    for (snapshot, expected) in [(with_auto, true), (with_speed, false)] {
+        page.apply(Effect::OpenSnapshot(Box::new(snapshot), None));
+        assert_eq!(is_auto(&page), expected);
+    }
+}
+
+#[test]
+fn a_click_on_a_phase_goes_back_to_it() {
+    let mut page = Headless::open_simple("?lang=en&scenario=crash&at=20s");
+    for (step, caption) in [(5, "is becoming the master"), (1, "still believe")] {
+        page.click(&format!("failover-step-{step}"));
+        page.wait_for("caption", caption);
+        assert!(!page.is_playing());
+    }
+}
+
+#[test]
 fn a_session_saved_by_an_older_release_opens() {
     // Older releases kept one session for all tabs.
     Storage::Local.set("session", include_str!("../../../../tests/data/session.json").trim());

@@ -83,6 +83,8 @@ impl SavedSession {
         self.at_ms = browser::now_ms();
         self.version = Some(Box::new(version(lab)));
         let Pace { playing, speed_permille, slow_at_faults, .. } = *lab.pace();
+        // 0 stands for Auto.
+        let speed_permille = if lab.pace().auto_permille.is_some() { 0 } else { speed_permille };
         let values = [
             (SESSION, lab.session().to_json()),
             (LISTED, "1".to_owned()),
@@ -139,7 +141,10 @@ fn parse(text: &str) -> Option<Start> {
     let (player, mut to) = Session::from_json(text).ok()?.resume();
     let mut pace = Pace::new(player.scenario().view.speed_permille);
     if let Some([playing, speed_permille, slow_at_faults]) = Storage::Tab.get(PACE).and_then(|text| numbers(&text)) {
-        pace.set_speed(speed_permille);
+        match speed_permille {
+            0 => pace = Pace::new(1_000).or_auto(),
+            _ => pace.set_speed(speed_permille),
+        }
         (pace.playing, pace.slow_at_faults) = (playing == 1, slow_at_faults == 1);
     }
     if after_panic.is_some() {

@@ -37,7 +37,7 @@ impl Start {
     /// Returns a start that is paused at a snapshot.
     fn at(Snapshot { session, hash, shown }: Snapshot) -> Self {
         let (player, to) = session.resume();
-        let mut pace = Pace::new(player.scenario().view.speed_permille);
+        let mut pace = Pace::new(player.scenario().view.speed_permille).or_auto();
         pace.playing = false;
         let hash = hash.filter(|_| to > SimTime::ZERO);
         Self { player, to, hash, pace, suspended: None, restored: Some(Restored { shown, is_link: true }) }
@@ -63,12 +63,13 @@ pub fn lab() -> (Lab, Option<Restored>) {
 pub fn embedded_lab() -> Lab {
     let mut lab = default_lab();
     lab.pause();
+    lab.set_speed(lab.pace().speed_permille);
     lab
 }
 
 fn default_lab() -> Lab {
     let scenario = Scenario::default();
-    let pace = Pace::new(scenario.view.speed_permille);
+    let pace = Pace::new(scenario.view.speed_permille).or_auto();
     let mut player = Player::new(scenario);
     // `assets/opening.js` repeats the click as soon as the lab is ready.
     player.seek(if browser::root().has_attribute("data-early-kill") { EARLY_KILL } else { SimTime::ZERO });

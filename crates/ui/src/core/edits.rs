@@ -82,7 +82,7 @@ impl Lab {
                 let speed_permille = self.pace.speed_permille;
                 (self.pace, self.edits) = (pace, edits);
                 if starts_over {
-                    self.pace.set_speed(speed_permille);
+                    self.reset_speed(speed_permille);
                 }
                 Change::Run(Box::new(previous))
             }

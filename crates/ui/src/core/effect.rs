@@ -27,6 +27,14 @@ pub enum Effect {
     Scrub(bool),
     /// Sets the speed, in thousandths of real time.
     SetSpeed(u32),
+    /// Sets the speed that a scenario recommends, or Auto if that is the default one.
+    ResetSpeed(u32),
+    /// Pauses, and goes to a time that has been simulated.
+    PauseAt(SimTime),
+    /// Loads a scenario, and shows the controls for building.
+    Build(Box<Scenario>),
+    /// Hides the controls that Build has shown.
+    StopBuilding,
     Faster,
     Slower,
     ToggleSlowAtFaults,

@@ -50,8 +50,8 @@ impl Lab {
     }
 
     /// Returns the machines that a lesson's step is about.
-    pub fn subject(&self) -> &[MachineId] {
-        &self.subject
+    pub fn subject(&self) -> Vec<MachineId> {
+        self.subject.iter().map(|(machine, _)| *machine).collect()
     }
 
     pub fn highlight(&self) -> &Highlight {

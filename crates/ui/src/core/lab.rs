@@ -11,6 +11,7 @@ use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_text::{Lang, Names};
 use ha_lab_view as view;
 use ha_lab_view::StageLayout;
+use ha_lab_view::auto_speed::AutoSpeed;
 use ha_lab_view::guide::Glossary;
 use web_sys::Element;
 use yew::{Callback, Html};
@@ -29,6 +30,7 @@ use super::{Dialog, Event, Excursion, Loading, MainView, Menu, Mode, Page, Tab, 
 pub struct Lab {
     pub(super) player: Player,
     pub(super) pace: Pace,
+    pub(super) auto_speed: AutoSpeed,
     pub(super) names: Names,
     pub(super) twin: Option<Box<Twin>>,
     pub(super) suspended: Option<Box<Session>>,
@@ -48,7 +50,9 @@ pub struct Lab {
     pub(super) is_twin: bool,
 
     pub(super) selected: MachineId,
-    pub(super) subject: Vec<MachineId>,
+    pub(super) subject: Vec<(MachineId, String)>,
+    /// Whether the user has chosen Build.
+    pub(super) builds: bool,
     pub(super) highlight: Highlight,
     pub(super) outage: Option<usize>,
     pub(super) explains_split_brain: bool,
@@ -120,6 +124,7 @@ impl Lab {
         let (plan, scale) = plan_for(&player, &names, &env, env.details, false);
         Self {
             pace,
+            auto_speed: AutoSpeed::default(),
             names,
             twin: None,
             suspended: None,
@@ -134,6 +139,7 @@ impl Lab {
             is_twin: false,
             selected: config.layout.data[0],
             subject: Vec::new(),
+            builds: false,
             highlight: Highlight::default(),
             outage: None,
             explains_split_brain: false,
@@ -166,6 +172,7 @@ impl Lab {
 
     /// Starts a scenario, and forgets the current run.
     pub(super) fn load(&mut self, scenario: Scenario) {
+        self.builds = false;
         self.replace_run(Player::new(scenario));
         self.suspended = None;
     }
@@ -231,6 +238,9 @@ impl Lab {
         let slow_at_faults = self.pace.slow_at_faults;
         self.pace = Pace::new(self.player.scenario().view.speed_permille);
         self.pace.slow_at_faults = slow_at_faults;
+        if !self.is_embedded() {
+            self.reset_speed(self.pace.speed_permille);
+        }
         self.dismiss();
         self.outage = None;
         self.highlight.clear();

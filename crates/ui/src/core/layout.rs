@@ -7,12 +7,12 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Config;
 use ha_lab_text::Names;
 use ha_lab_view as view;
-use ha_lab_view::database_stage::Picture;
 use ha_lab_view::partition::Cuts;
-use ha_lab_view::service_stage::{Condition, conditions};
+use ha_lab_view::stage::service::{Condition, conditions};
+use ha_lab_view::stage::{Logs, View};
 use ha_lab_view::{RouterKind, StageLayout, StageOptions, Zoom};
 
-use super::{Controls, Environment, Event, Lab, Mode};
+use super::{Controls, Environment, Event, Lab, Menu, Mode};
 
 impl Mode {
     /// Whether the stage fills the window, without the header, panel and timeline.
@@ -40,6 +40,7 @@ struct ServiceInputs {
     config: Rc<Config>,
     conditions: Vec<Condition>,
     open: Vec<MachineId>,
+    is_building: bool,
 }
 
 /// Returns the plan of a run and its scale on the screen. `is_half` is true for each stage of a comparison.
@@ -51,8 +52,8 @@ pub(super) fn plan_for(
     is_half: bool,
 ) -> (StageLayout, f64) {
     let config = player.world().config();
-    if config.is_service() {
-        return service_plan(player, names, env, is_half, &[]);
+    if config.has_tiers() {
+        return service_plan(player, names, env, details && env.is_editable(is_half), &[]);
     }
     let zoom = if env.mode == Mode::Audience {
         Zoom::FILL
@@ -74,7 +75,7 @@ fn service_plan(
     player: &Player,
     names: &Names,
     env: &Environment,
-    is_half: bool,
+    is_building: bool,
     open: &[MachineId],
 ) -> (StageLayout, f64) {
     let zoom = match env.mode {
@@ -84,7 +85,7 @@ fn service_plan(
         _ => Zoom::ENLARGE,
     };
     let (config, options) = (player.world().config(), StageOptions::of(player, names, true).with_open(open));
-    let options = if env.is_editable(is_half) { options } else { options.read_only() };
+    let options = if is_building { options } else { options.read_only() };
     view::fit_stage(&config.layout, RouterKind::from(&config.router), env.available, &options, zoom)
 }
 
@@ -142,7 +143,7 @@ impl Lab {
     pub(super) fn update_plan(&mut self) {
         self.planned_for = self.plan_inputs();
         (self.plan, self.scale) = match &self.planned_for.service {
-            Some(service) => service_plan(&self.player, &self.names, &self.env, self.is_half(), &service.open),
+            Some(service) => service_plan(&self.player, &self.names, &self.env, service.is_building, &service.open),
             None => plan_for(&self.player, &self.names, &self.env, self.details, self.is_half()),
         };
         self.events.push(Event::LayoutChanged);
@@ -151,20 +152,24 @@ impl Lab {
 
     fn plan_inputs(&self) -> PlanInputs {
         let world = self.player.world();
-        let service = world.config().is_service().then(|| self.service_inputs());
+        let service = world.config().has_tiers().then(|| self.service_inputs());
         PlanInputs { cuts: Cuts::of(world), service, machines: world.config().layout.machines(), details: self.details }
     }
 
     fn service_inputs(&self) -> ServiceInputs {
         let world = self.player.world();
-        ServiceInputs { config: Rc::clone(world.config()), conditions: conditions(world), open: self.open_machines() }
+        ServiceInputs {
+            config: Rc::clone(world.config()),
+            conditions: conditions(world),
+            open: self.open_machines(),
+            is_building: self.is_building(),
+        }
     }
 
     /// Returns the machines of a service that need their own cards, even if their tier is collapsed.
     fn open_machines(&self) -> Vec<MachineId> {
-        self.subject
-            .iter()
-            .copied()
+        self.subject()
+            .into_iter()
             .chain([self.selected])
             .chain(view::captions::ever_highlighted(&self.player))
             .collect()
@@ -186,14 +191,32 @@ impl Lab {
         }
     }
 
-    /// Returns what a database's stage shows. The audience window has less text, in larger type.
-    pub fn picture(&self) -> Picture<'_> {
+    /// Returns the machines that are selected or pointed at, each with the words that a lesson wants it to show.
+    pub fn focus(&self) -> Vec<(MachineId, String)> {
+        let selected = if let Some(Menu::Machine(machine)) = self.menu { Some(machine) } else { None };
+        let others = view::captions::highlighted(&self.player).into_iter().chain(selected);
+        self.subject.iter().cloned().chain(others.map(|machine| (machine, String::new()))).collect()
+    }
+
+    /// Returns how much the stage shows. The audience window has less text, in larger type.
+    pub fn stage_view(&self) -> View<'_> {
         let density = match self.plan.density {
             view::Density::Full if self.is_audience() => view::Density::Compact,
             density => density,
         };
-        let formatter =
-            view::CardFormatter { world: self.player.world(), names: &self.names, lang: self.lang, density };
-        Picture::of(&self.player, &self.plan, formatter, self.details)
+        let logs = match (self.shows_logs, self.details) {
+            (true, _) => Logs::Always,
+            (false, true) => Logs::ExceptInElections,
+            _ => Logs::Hidden,
+        };
+        View {
+            density,
+            logs,
+            details: self.details,
+            has_buttons: self.has_controls(),
+            shows_settings: self.is_building(),
+            speed_permille: self.pace.speed_permille,
+            ..View::new(&self.player, &self.plan, &self.names, self.lang)
+        }
     }
 }

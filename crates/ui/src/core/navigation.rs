@@ -58,7 +58,7 @@ impl Lab {
     }
 
     /// Sets the machines that a lesson's step is about.
-    pub fn point_at(&mut self, subject: Vec<MachineId>) {
+    pub fn point_at(&mut self, subject: Vec<(MachineId, String)>) {
         self.subject = subject;
     }
 
@@ -90,6 +90,20 @@ impl Lab {
     /// Opens a menu, or closes it if it is open.
     pub fn toggle_menu(&mut self, menu: Menu) {
         self.menu = (self.menu != Some(menu)).then_some(menu);
+        self.builds |= menu == Menu::Build;
+    }
+
+    /// Whether the stage has the controls that change its tiers and zones.
+    pub fn is_building(&self) -> bool {
+        self.is_editable() && (self.builds || self.details)
+    }
+
+    pub fn start_building(&mut self) {
+        self.builds = true;
+    }
+
+    pub fn stop_building(&mut self) {
+        (self.builds, self.menu) = (false, None);
     }
 
     pub fn close_menu(&mut self) {

@@ -9,11 +9,16 @@ use ha_lab_text as i18n;
 use super::links::are_one_click;
 use super::{Dialog, Event, Lab};
 use crate::browser;
+use ha_lab_view::auto_speed::AutoSpeed;
+use ha_lab_view::narration::Narration;
 
 /// The time that the engine may use in one frame.
 const PLAY_BUDGET_MS: f64 = 8.0;
 /// The same during a seek, when the user is waiting for the result rather than watching.
 const SEEK_BUDGET_MS: f64 = 40.0;
+
+/// The time for which the speed Auto may look ahead in one frame.
+const LOOKAHEAD_BUDGET_MS: f64 = 2.0;
 
 /// A seek that takes several frames, because the run has to be simulated up to its target.
 pub(super) struct PendingSeek {
@@ -70,6 +75,36 @@ impl Lab {
         self.pace.set_speed(permille);
     }
 
+    /// Sets the speed that a scenario recommends, or Auto if that is the default one.
+    pub fn reset_speed(&mut self, permille: u32) {
+        self.pace.set_speed(permille);
+        (self.pace, self.auto_speed) = (self.pace.clone().or_auto(), AutoSpeed::default());
+    }
+
+    /// Returns the caption. At the speed Auto, a brief phase shares the one before it.
+    pub fn narration(&self) -> Narration {
+        let kept = self.auto_speed.narration().filter(|_| self.pace.playing && self.pace.auto_permille.is_some());
+        kept.cloned().unwrap_or_else(|| Narration::of(&self.player))
+    }
+
+    /// Chooses the speed of this frame if that is Auto, and returns the time that the frame must not pass.
+    fn choose_speed(&mut self, elapsed_us: u64) -> Option<SimTime> {
+        if !self.pace.playing || self.pace.auto_permille.is_none() {
+            self.auto_speed = AutoSpeed::default();
+            return None;
+        }
+        let deadline_ms = browser::now_ms() + LOOKAHEAD_BUDGET_MS;
+        let (speed, limit) =
+            self.auto_speed.next_frame(&self.player, &self.names, elapsed_us, &mut || browser::now_ms() > deadline_ms);
+        self.pace.auto_permille = Some(speed);
+        limit
+    }
+
+    pub fn pause_at(&mut self, at: SimTime) {
+        self.pause();
+        self.jump_to(at);
+    }
+
     pub fn speed_up(&mut self) {
         self.pace.faster();
     }
@@ -104,6 +139,7 @@ impl Lab {
         let now = self.player.now();
         // The run waits while its description is open, so that the reader doesn't miss what it describes.
         let is_held = self.scrubbing || self.dialog == Some(Dialog::Description);
+        let limit = limit.into_iter().chain(self.choose_speed(elapsed_us)).min();
         let wanted_us = if is_held { 0 } else { self.pace.want_us(now, elapsed_us) };
         if wanted_us == 0 {
             return Advance::None;
@@ -181,6 +217,7 @@ impl Lab {
         self.follow_machines();
         self.pending_seek = None;
         self.pace.hurry();
+        self.auto_speed = AutoSpeed::default();
         self.outage = None;
         self.hint = false;
         self.events.push(Event::Seeked);

@@ -36,6 +36,7 @@ impl Lab {
             select: Some(Target::of(&self.player.world().config().layout, self.selected)),
             tab: TABS.iter().find(|(tab, _)| *tab == self.tab).map(|(_, name)| (*name).to_owned()),
             speed_permille: Some(self.pace.speed_permille),
+            auto_speed: self.pace.auto_permille.is_some(),
             view: Some(if self.main_view == MainView::Spacetime { SPACETIME } else { STAGE }.to_owned()),
             event,
             why,
@@ -87,7 +88,7 @@ impl Lab {
             self.set_details(true);
         }
         if let Some(speed) = shown.speed_permille {
-            self.pace.set_speed(speed);
+            if shown.auto_speed && !self.is_small_frame() { self.reset_speed(speed) } else { self.set_speed(speed) }
         }
         if let Some(view) = &shown.view {
             let is_diagram = view == SPACETIME && !self.is_stage_only();

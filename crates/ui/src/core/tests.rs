@@ -2,7 +2,7 @@
 
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::SimTime;
-use ha_lab_view::database_stage::LinkState;
+use ha_lab_view::stage::LinkState;
 
 use super::{Advance, Dialog, Effect, Excursion, Lab, MainView, Tab, builtin_index, builtin_scenarios};
 

@@ -100,7 +100,6 @@ features! {
     STAGE: stage::Stage,
     LAB: upgrade::UpgradeBanner,
     LAB: stage::StageDetails,
-    STAGE: stage::FailedRequests,
     STAGE: captions::Captions,
     STAGE: announcer::Announcer,
     LAB: status::Status,

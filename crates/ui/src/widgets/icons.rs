@@ -16,8 +16,6 @@ pub enum Icon {
     Undo,
     Redo,
     Crown,
-    Shield,
-    Ballot,
     Bolt,
     ArrowUp,
     Refresh,
@@ -25,18 +23,14 @@ pub enum Icon {
     Power,
     Snowflake,
     Alert,
-    Router,
-    Eye,
     Person,
     Book,
-    Screen,
     More,
     Menu,
     Theme,
     Question,
     Scissors,
     Chain,
-    Disk,
     Route,
     Check,
     Left,
@@ -49,12 +43,14 @@ pub enum Icon {
     FitAll,
     Image,
     BarChart,
+    Card(CardIcon),
 }
 
 impl Icon {
     /// Returns the path to stroke and the path to fill.
     fn paths(self) -> (&'static str, &'static str) {
         match self {
+            Self::Card(icon) => icon.paths(),
             Self::Play => ("", "M4 2.5v11l10-5.5z"),
             Self::Pause => ("", "M3.5 2.5h3.2v11H3.5zM9.3 2.5h3.2v11H9.3z"),
             Self::Forward => ("M3 2.5v11", "M6 3v10l7.5-5z"),
@@ -67,8 +63,6 @@ impl Icon {
             Self::Undo => ("M3 6.5h6.5a3.5 3.5 0 0 1 0 7H6M6 3.5l-3 3 3 3", ""),
             Self::Redo => ("M13 6.5H6.5a3.5 3.5 0 0 0 0 7H10M10 3.5l3 3-3 3", ""),
             Self::Crown => CardIcon::Crown.paths(),
-            Self::Shield => CardIcon::Shield.paths(),
-            Self::Ballot => CardIcon::Ballot.paths(),
             Self::Bolt => CardIcon::Bolt.paths(),
             Self::ArrowUp => CardIcon::Rise.paths(),
             Self::Refresh => CardIcon::Turn.paths(),
@@ -76,11 +70,8 @@ impl Icon {
             Self::Power => ("M8 1.5v6M4.5 4a5.5 5.5 0 1 0 7 0", ""),
             Self::Snowflake => CardIcon::Snow.paths(),
             Self::Alert => CardIcon::Alert.paths(),
-            Self::Router => ("M1.5 8h4l3-4.5h5M5.5 8l3 4.5h5M11.5 1.5l2 2-2 2M11.5 10.5l2 2-2 2", ""),
-            Self::Eye => ("M1.5 8C4 4 12 4 14.5 8 12 12 4 12 1.5 8zM8 6.4a1.6 1.6 0 1 0 .01 0z", ""),
             Self::Person => CardIcon::Person.paths(),
-            Self::Book => ("M3 2.5h8.5a1.5 1.5 0 0 1 1.5 1.5v9.5H4.5A1.5 1.5 0 0 1 3 12zM6 6h4M6 9h4", ""),
-            Self::Screen => ("M1.5 3h13v8h-13zM5.5 14h5", ""),
+            Self::Book => CardIcon::Book.paths(),
             Self::Menu => ("M2.500 4h11M2.500 8h11M2.500 12h11", ""),
             Self::More => ("", "M2 6.7h2.6v2.6H2zM6.7 6.7h2.6v2.6H6.7zM11.4 6.7H14v2.6h-2.6z"),
             Self::Theme => ("M8 1.8a6.2 6.2 0 1 0 .01 0z", "M8 1.8a6.2 6.2 0 0 1 0 12.4z"),
@@ -89,7 +80,6 @@ impl Icon {
             }
             Self::Scissors => ("M4 2l7 9M12 2L5 11M3.8 11.2a1.6 1.6 0 1 0 .01 0zM12.2 11.2a1.6 1.6 0 1 0 .01 0z", ""),
             Self::Chain => ("M6.5 9.5l3-3M5 7L3.2 8.8a2.8 2.8 0 0 0 4 4L9 11M7 5l1.8-1.8a2.8 2.8 0 0 1 4 4L11 9", ""),
-            Self::Disk => CardIcon::Disk.paths(),
             Self::Route => ("M2 13c0-6 12-4 12-10M11.5 4.5L14 2l1 3", ""),
             Self::Check => CardIcon::Check.paths(),
             Self::Left => ("M10 3L5 8l5 5", ""),
@@ -125,19 +115,6 @@ impl Icon {
 
 impl From<CardIcon> for Icon {
     fn from(icon: CardIcon) -> Self {
-        match icon {
-            CardIcon::Crown => Self::Crown,
-            CardIcon::Shield => Self::Shield,
-            CardIcon::Ballot => Self::Ballot,
-            CardIcon::Bolt => Self::Bolt,
-            CardIcon::Rise => Self::ArrowUp,
-            CardIcon::Turn => Self::Refresh,
-            CardIcon::Cross => Self::Cross,
-            CardIcon::Snow => Self::Snowflake,
-            CardIcon::Alert => Self::Alert,
-            CardIcon::Disk => Self::Disk,
-            CardIcon::Check => Self::Check,
-            CardIcon::Person => Self::Person,
-        }
+        Self::Card(icon)
     }
 }

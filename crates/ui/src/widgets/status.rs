@@ -1,6 +1,6 @@
 //! The badge that says whether the service is up, degraded or down.
 
-use ha_lab_engine::scenario::products::tables_of;
+use ha_lab_engine::scenario::products::{Evidence, tables_of};
 use ha_lab_systems::measure::Level;
 use ha_lab_text::{about, evidence};
 use ha_lab_text::{limit, status};
@@ -48,6 +48,9 @@ pub fn badges(lab: &Lab) -> Html {
 pub fn evidence_note(lab: &Lab) -> Option<Html> {
     let tables = tables_of(lab.player().scenario());
     let weakest = tables.iter().rev().min_by_key(|product| product.evidence())?;
+    if !lab.details() && weakest.evidence() != Evidence::TimingsOnly {
+        return None;
+    }
     let help: Vec<String> = tables.iter().map(|product| evidence::summary(lab.lang(), product)).collect();
     Some(html! {
         <p class="evidence" data-testid={lab.id("evidence")} data-verbatim="" title={help.join("\n")}>

@@ -4,6 +4,7 @@
 
 pub mod caption;
 mod narration;
+pub mod service_stage;
 mod summary;
 
 pub use self::summary::summarize;

@@ -109,7 +109,7 @@ fn changes_caption(record: &RecordedEvent) -> bool {
 /// Returns the height that a legible stage of this width needs. A partition doesn't change it, so the frame keeps its size.
 pub fn stage_height(player: &Player, names: &Names, width: f64) -> f64 {
     let (config, options) = (player.world().config(), StageOptions::of(player, names, true).without_partition());
-    if config.is_service() {
+    if config.has_tiers() {
         let (stage, scale) =
             fit_stage(&config.layout, RouterKind::from(&config.router), (width, 0.0), &options.read_only(), Zoom::NONE);
         return stage.height * scale;

@@ -56,7 +56,7 @@ pub struct Position {
 pub struct Speed {
     /// Whether the run is playing.
     pub playing: bool,
-    /// The speed, in thousandths of real time.
+    /// The speed, in thousandths of real time, or 0 for Auto.
     pub permille: u32,
     /// Whether playback slows down at faults.
     pub slow_at_faults: bool,

@@ -7,13 +7,8 @@ use ha_lab_engine::scenario::{Cue, Scenario};
 use ha_lab_sim::{MachineId, Micros, SimTime};
 use ha_lab_text::Lang;
 
+use super::pacing::{reading_us, speed_permille};
 use crate::lesson::either;
-
-/// The reading time of a Latin letter and of a Han character: 20 and 9 a second, as is usual for subtitles.
-const LETTER_US: Micros = 50_000;
-const HAN_US: Micros = 110_000;
-/// The shortest time for which a caption is shown.
-const MIN_READING_US: Micros = 1_500_000;
 
 fn cues(player: &Player) -> &[Cue] {
     if player.actions_done() == 0 { &player.scenario().captions } else { &[] }
@@ -62,11 +57,6 @@ pub fn next_cue(player: &Player) -> Option<SimTime> {
     cues(player).iter().map(|cue| SimTime::from_us(cue.at_us)).filter(|at| *at > player.now()).min()
 }
 
-/// Returns the real time that it takes to read a text.
-pub(crate) fn reading_us(text: impl Iterator<Item = char>) -> Micros {
-    MIN_READING_US.max(text.map(|letter| if letter < '\u{2e80}' { LETTER_US } else { HAN_US }).sum())
-}
-
 /// Returns the highest speed that leaves time to read the caption and then look at the stage, in a run that plays over
 /// this stretch.
 pub fn speed_limit_permille(player: &Player, lang: Lang, (start, end): (SimTime, SimTime)) -> Option<u32> {
@@ -75,9 +65,7 @@ pub fn speed_limit_permille(player: &Player, lang: Lang, (start, end): (SimTime,
     let later = cues(player).iter().filter(|other| other.say.is_some() && other.at_us > cue.at_us);
     let until_us = later.map(|other| other.at_us).chain(cue.end_us()).fold(end.us(), u64::min);
     let length_us = until_us.checked_sub(cue.at_us.max(start.us())).filter(|_| (start..end).contains(&player.now()))?;
-    let permille = length_us * 1_000 / (reading_us(text.chars()) + LOOKING_US);
-    // One significant digit, because the speed is shown.
-    u32::try_from(permille - permille % 10_u64.pow(permille.max(1).ilog10())).ok()
+    Some(speed_permille(length_us, reading_us(text.chars()) + LOOKING_US))
 }
 
 #[cfg(test)]
@@ -125,6 +113,6 @@ mod tests {
             player.seek(at(seconds));
             speed_limit_permille(&player, Lang::En, (at(0), at(60)))
         });
-        assert_eq!(limits, [Some(400), None, Some(20_000)]);
+        assert_eq!(limits, [Some(300), None, Some(10_000)]);
     }
 }

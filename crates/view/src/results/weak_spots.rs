@@ -39,8 +39,13 @@ pub fn cells(lang: Lang, row: &Row, scenario: &Scenario, names: &Names) -> Cells
         if applies && is_known { growing(count(number), is_growing) } else { "–".into() }
     };
     let downtime = if worst.downtime_us == 0 { "0".to_owned() } else { duration(lang, worst.downtime_us) };
+    let others = row
+        .runs()
+        .iter()
+        .filter(|run| run.fault != worst.fault)
+        .filter_map(|run| Some(names.target(lang, run.machine()?)));
     [
-        i18n::failure(lang, &worst.fault, names),
+        i18n::or_identical(lang, i18n::failure(lang, &worst.fault, names), &ha_lab_systems::sort::distinct(others)),
         if alike < all { i18n::in_some_seeds(lang, &outcome, alike, all) } else { outcome },
         if is_known { growing(downtime, worst.outcome.is_lasting()) } else { "–".into() },
         number(scenario.clients.mean_gap_us.is_some(), worst.failed_requests, worst.outcome.is_lasting()),

@@ -2,15 +2,15 @@
 
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{MachineId, Micros, World};
-use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::service::Hop;
 use ha_lab_systems::ha::shape::Decider;
-use ha_lab_text::{Lang, Names, legend as say, tiers};
+use ha_lab_systems::ha::{Ha, Node};
+use ha_lab_text::{Lang, legend as say};
 
-use crate::stage::service::ServiceStage;
-use crate::{Cell, StageLayout, cells, leading_log, nodes, window};
+use crate::{Cell, StageLayout, Tint, cells, leading_log, nodes, window};
 
-/// The color of a worker that waits for nothing.
+/// The color of a queued request, and of the workers of an overloaded server.
+pub(crate) const SATURATED: &str = "--warn-line";
+/// The color of a busy worker.
 pub(crate) const BUSY: &str = "--up";
 /// The color of a queued request whose caller no longer waits.
 pub(crate) const ABANDONED: &str = "--edge";
@@ -42,45 +42,36 @@ fn key(d: &'static str, fill: &'static str, text: impl Into<String>, is_used: bo
     Key { d, fill, stroke: "", text: text.into(), is_used }
 }
 
-/// Returns the color of whatever waits for a call on this hop.
-pub(crate) fn hop_colour(hop: Hop) -> &'static str {
-    match hop {
-        Hop::Dependency => "--vote",
-        Hop::Database => "--accent",
-        _ => BUSY,
-    }
-}
-
-/// Returns the number of a server's queued requests for which nobody waits any more.
-pub(crate) fn abandoned(world: &World<Ha>, machine: MachineId) -> usize {
+/// Returns the color of each of a server's queued requests, the oldest first.
+pub(crate) fn queue_colours(world: &World<Ha>, machine: MachineId) -> Vec<&'static str> {
     let (config, machine) = (world.config(), world.machine(machine));
     let timeout_us =
         config.load_balancers().map_or(Micros::MAX, |options| options.timeout_us).min(config.clients.timeout_us);
-    let worker = machine.process().and_then(ha_lab_systems::ha::Node::worker);
-    worker.map_or(0, |worker| worker.queued_for(machine.local(world.now()), timeout_us))
+    let Some(worker) = machine.process().and_then(Node::worker) else { return Vec::new() };
+    let abandoned = worker.queued_for(machine.local(world.now()), timeout_us);
+    let colour = |(index, is_retry)| match is_retry {
+        _ if index < abandoned => ABANDONED,
+        true => Tint::Retry.property(),
+        false => SATURATED,
+    };
+    worker.queued_retries().enumerate().map(colour).collect()
 }
 
-/// Returns the keys of a service's cards, or of a database's simple cards.
-pub fn of_cards(player: &Player, stage: &StageLayout, names: &Names, lang: Lang) -> Vec<Key> {
-    match stage.service.as_deref() {
-        Some(service) => of_service(player.world(), stage, service, names, lang),
-        None => timer(player.world(), lang).map(|text| key(BAR, "--up", text, true)).into_iter().collect(),
+/// Returns the keys of the cards in tiers, or of a database's simple cards, and of retries.
+pub fn of_cards(player: &Player, stage: &StageLayout, lang: Lang) -> Vec<Key> {
+    let (world, t) = (player.world(), say::texts(lang));
+    let mut keys: Vec<Key> = timer(world, lang).map(|text| key(BAR, "--up", text, true)).into_iter().collect();
+    let servers = stage.service.as_deref().map(super::service::ServiceStage::with_workers).unwrap_or_default();
+    let queued: Vec<_> = servers.iter().flat_map(|server| queue_colours(world, *server)).collect();
+    keys.extend((!servers.is_empty()).then(|| key(SLOTS, BUSY, t.busy, true)));
+    if world.config().clients.attempts > 1 {
+        let mut clients = world.machines().filter_map(|(_, machine)| machine.process()?.client());
+        let is_used = clients.any(|client| client.pending().any(|request| request.attempt > 0));
+        keys.push(key(DOT, Tint::Retry.property(), t.retry, is_used || crate::rates::retries(player).is_some()));
     }
-}
-
-fn of_service(world: &World<Ha>, stage: &StageLayout, service: &ServiceStage, names: &Names, lang: Lang) -> Vec<Key> {
-    let (layout, t, mut keys) = (&world.config().layout, say::texts(lang), Vec::new());
-    if let Some(servers) = service.with_workers(stage) {
-        let is_used = !servers.is_empty();
-        let waits = |hop, callee: &str| key(SLOTS, hop_colour(hop), say::waits_for(lang, callee), is_used);
-        keys.push(key(SLOTS, BUSY, t.busy, is_used));
-        keys.extend(
-            (!layout.service.apps.is_empty()).then(|| waits(Hop::Database, tiers::callee(lang, Hop::Database))),
-        );
-        keys.extend(layout.service.dependency.map(|machine| waits(Hop::Dependency, &names.name(lang, machine))));
-    }
-    if let Some(servers) = service.with_queue(stage) {
-        keys.push(key(DOT, ABANDONED, t.abandoned, servers.iter().any(|machine| abandoned(world, *machine) > 0)));
+    if !servers.is_empty() {
+        keys.push(key(DOT, SATURATED, t.queued, queued.len() > servers.len()));
+        keys.push(key(DOT, ABANDONED, t.abandoned, queued.contains(&ABANDONED)));
     }
     keys
 }
@@ -137,18 +128,18 @@ mod tests {
 
     fn cards(player: &Player) -> Vec<String> {
         let config = player.world().config();
-        let names = Names::of(config);
+        let names = ha_lab_text::Names::of(config);
         let options = StageOptions::of(player, &names, true);
         let stage =
             StageLayout::with_options(&config.layout, RouterKind::from(&config.router), (1366.0, 500.0), &options);
-        used(of_cards(player, &stage, &names, Lang::En))
+        used(of_cards(player, &stage, Lang::En))
     }
 
     #[test]
     fn the_legend_names_only_what_the_cards_show() {
-        assert_eq!(cards(&at("traffic-spike", 5)), ["Busy worker", "Waits for the database"]);
-        assert_eq!(cards(&at("traffic-spike", 20))[2..], ["Queued, client gave up"]);
-        assert_eq!(cards(&at("slow-dependency", 5))[2..], ["Waits for the dependency"]);
+        assert_eq!(cards(&at("traffic-spike", 5)), ["Busy worker"]);
+        assert_eq!(cards(&at("traffic-spike", 20))[1..], ["Queued", "Queued, client gave up"]);
+        assert_eq!(cards(&at("retry-storm", 20))[2], "Retry");
         assert_eq!(cards(&at("crash", 5)), ["Failure timeout"]);
         assert_eq!(cards(&at("leader-crash", 5)), ["Election timeout"]);
         assert!(cards(&at("single-node", 5)).is_empty());

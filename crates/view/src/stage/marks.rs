@@ -1,7 +1,7 @@
 //! The marks that represent messages. Shapes differ as well as colors, so that color-blind users can tell them apart.
 
 use ha_lab_sim::SimTime;
-use ha_lab_systems::ha::message::Kind;
+use ha_lab_systems::ha::message::{Brief, Kind};
 
 /// The shape of a mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -85,10 +85,12 @@ pub enum Tint {
     Line,
     /// A healthy service.
     Up,
+    /// Retries.
+    Retry,
 }
 
 impl Tint {
-    /// All tints.
+    /// All tints except [`Self::Retry`].
     pub const ALL: [Self; 9] = [
         Self::Request,
         Self::Replication,
@@ -113,6 +115,7 @@ impl Tint {
             Self::Accent => "--accent",
             Self::Line => "--wire",
             Self::Up => "--up",
+            Self::Retry => "--p6",
         }
     }
 }
@@ -126,6 +129,12 @@ pub struct Mark {
     pub tint: Tint,
     /// Half the width.
     pub size: f64,
+}
+
+/// Returns the mark for a message. A request's `count` is its attempt number.
+pub(super) fn mark_of(brief: &Brief) -> Mark {
+    let is_retry = matches!(brief.kind, Kind::ReadRequest | Kind::WriteRequest) && brief.count > 0;
+    if is_retry { Mark { tint: Tint::Retry, ..mark(brief.kind) } } else { mark(brief.kind) }
 }
 
 /// Returns the mark for a kind of message.

@@ -5,7 +5,8 @@ use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::{MachineId, SimTime, World};
 use ha_lab_systems::ha::Ha;
 
-use crate::{Path, Point, StageLayout, current_routes, is_crowded, is_probe_message, progress, service_stage};
+use crate::stage::service;
+use crate::{Path, Point, StageLayout, current_routes, is_crowded, is_probe_message, progress};
 
 /// The distance between a link and the messages that travel along it.
 pub const LANE_OFFSET: f64 = 4.0;
@@ -44,8 +45,8 @@ pub fn nearest(
             .filter(|(_, at)| at.distance(point) <= radius)
             .min_by(|a, b| a.1.distance(point).total_cmp(&b.1.distance(point)))
     };
-    if plan.service.is_some() {
-        let drawn = service_stage::moving(player, plan, pace.speed_permille, reduced_motion).into_iter();
+    if player.world().config().is_service() {
+        let drawn = service::moving(player, plan, pace.speed_permille, reduced_motion).into_iter();
         let in_flight = drawn.filter(|message| !message.is_lost && message.flight.arrives > player.now());
         return nearest(&mut in_flight.map(|message| (message.flight, message.at)));
     }

@@ -1,14 +1,27 @@
-//! The stage.
+//! The stage: the drawn system.
+//!
+//! A [`StageLayout`](crate::StageLayout) places the machines: `layout` in bands for a database, and `service` in tiers for a
+//! service or a pool. A [`Picture`] says what they show at the playhead, with the same [`Card`] and [`Wire`] for every system,
+//! and [`View::traffic`] where the messages are. The page has one painter for these, and figures and clips have another.
 
 pub mod assumed;
 pub mod card;
-pub mod database;
+mod database;
 pub mod failed_requests;
 pub(crate) mod layout;
 pub mod legend;
 pub(crate) mod marks;
 pub mod messages;
 pub mod partition;
+mod picture;
 pub mod rates;
 pub mod service;
 pub mod spotlight;
+mod traffic;
+mod wire;
+
+pub use self::card::{Card, Control, Form, Gauge, Meter, Parts, Tag, TextBox};
+pub use self::database::{LinkState, is_cut_at_far_end, router_name};
+pub use self::picture::{FailureLabel, HubLabel, Logs, Picture, View};
+pub use self::traffic::{Paths, Traffic};
+pub use self::wire::{Wire, WireState};

@@ -1,4 +1,4 @@
-//! The request rates on a service's stage and chart.
+//! The request rates on the stage and chart of a service or a pool.
 //!
 //! Requests arrive at random, so one second of a load of 150/s can have 174. The users' rate is therefore the load that their
 //! clients are set to, and other rates are measured shares of it. They agree with the slider, the status and each other.
@@ -24,7 +24,7 @@ fn load(player: &Player) -> Option<f64> {
 
 /// Returns the rate of the first number, and the sums of both, over the latest seconds in which the first was steady.
 fn steady(player: &Player, select: &dyn Fn(&TierCounts) -> (u64, u64)) -> (u64, u64, u64) {
-    let Some(tiers) = player.metrics_recorder().tiers() else { return (0, 0, 0) };
+    let Some(tiers) = player.metrics_recorder().sent_calls() else { return (0, 0, 0) };
     let latest = std::cell::OnceCell::new();
     let as_calls = |counts: &TierCounts| {
         let mut calls = Calls::default();
@@ -47,14 +47,13 @@ pub(crate) fn calls(player: &Player, sent: Count) -> u64 {
     let (rate, calls, attempts) = steady(player, &|counts| (sent(counts), attempts(counts)));
     let gets_all = calls > 0 && 25 * calls.abs_diff(attempts) <= attempts;
     let expected = gets_all.then(|| with_retries(player).or_else(|| load(player))).flatten();
-    // Just after a change of the load, the measured rate is still the old one.
-    expected.filter(|expected| is_near(rate, *expected)).map_or(rate, |expected| expected.round() as u64)
+    expected.map_or(rate, |expected| expected.round() as u64)
 }
 
 /// Returns the rate of the calls to each machine of a tier: its share of the tier's rate in the last two seconds. The rates add up
 /// to the tier's. Separate means wouldn't, because each would notice a shift of the traffic at another time.
 pub(crate) fn by_machine(player: &Player, tier: Tier) -> Vec<(MachineId, u64)> {
-    let Some(tiers) = player.metrics_recorder().tiers() else { return Vec::new() };
+    let Some(tiers) = player.metrics_recorder().sent_calls() else { return Vec::new() };
     let machines = player.world().config().layout.machines_of(tier);
     if machines.is_empty() {
         return Vec::new();
@@ -90,7 +89,7 @@ fn is_near(rate: u64, expected: f64) -> bool {
 
 /// Returns the sums of `part` and `whole` over the latest seconds with a steady `part`, if the last one had any.
 pub(crate) fn share(player: &Player, part: Count, whole: Count) -> Option<(u64, u64)> {
-    if part(&player.metrics_recorder().tiers()?.last_second(player.now())) == 0 {
+    if part(&player.metrics_recorder().sent_calls()?.last_second(player.now())) == 0 {
         return None;
     }
     // The seconds before it began would dilute a small share.
@@ -116,6 +115,15 @@ pub(crate) fn retries(player: &Player) -> Option<f64> {
     // Retries belong to earlier requests, so a second with few new ones would overstate their share.
     let rate = of_requests(player, &retries)?.min(load * (f64::from(config.clients.attempts) - 1.0));
     (config.clients.attempts > 1 && 20.0 * rate >= load).then_some(rate)
+}
+
+/// Returns a client group's part of the [`retries`], by the calls that it has sent beyond its part of the requests.
+pub(crate) fn retries_of(player: &Player, group: MachineId) -> Option<f64> {
+    let groups = Some(&player.world().config().layout.clients).filter(|groups| groups.contains(&group))?;
+    let (rate, counts) = (retries(player)?, player.metrics_recorder().sent_calls()?.recent(player.now()));
+    let extra =
+        |group: &MachineId| counts.calls_from(&[*group]).sent.saturating_sub(counts.requests() / groups.len() as u64);
+    (extra(&group) > 0).then(|| rate * extra(&group) as f64 / groups.iter().map(extra).sum::<u64>() as f64)
 }
 
 /// Returns the rate of the clients' requests with their retries, if they retry.
@@ -158,9 +166,9 @@ pub struct RateLabel {
     pub text: String,
 }
 
-/// Returns the labels of a service's chart at the playhead, from top to bottom. Other systems have none.
+/// Returns the labels of the chart at the playhead, from top to bottom. A database has none.
 pub fn labels(player: &Player, lang: Lang) -> Vec<RateLabel> {
-    let sent = load(player).filter(|load| *load > 0.0 && player.world().config().is_service());
+    let sent = load(player).filter(|load| *load > 0.0 && player.world().config().has_tiers());
     let (Some(sent), Some(status)) = (sent, player.metrics_recorder().status(player.now())) else { return Vec::new() };
     let served = match status.level {
         Level::Up => sent,

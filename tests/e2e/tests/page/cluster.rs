@@ -82,8 +82,9 @@ fn the_largest_cluster_fits_a_projector_and_a_phone() {
         lab.get("restart-1").wait();
         // Find clipped text.
         let clipped = lab.browser.eval(
-            "return [...document.querySelectorAll('.worker .name span, .worker .badge span, .worker .ends span, .worker .acts, .member b, \
-               .member .who > span')].filter(e => e.offsetWidth > 0 && e.scrollWidth > e.clientWidth + 1 && e.clientWidth > 0)
+            "return [...document.querySelectorAll('.worker .name span, .worker .badge span, .worker .ends span, .worker .acts, \
+             .placed .name, \
+               .card-state')].filter(e => e.offsetWidth > 0 && e.scrollWidth > e.clientWidth + 1 && e.clientWidth > 0)
                .map(e => e.textContent).join(', ');",
         );
         assert_eq!(clipped, "", "cut off, {language}, {size:?}");

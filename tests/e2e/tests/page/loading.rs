@@ -160,7 +160,7 @@ fn another_address_shows_only_the_header_and_the_progress() {
     lab.css("#start progress").wait();
     assert!(lab.css(".head").is_shown() && lab.browser.find(".stage").is_none());
     host.withhold(all_but_the_main_module);
-    lab.css(".picture.service").wait();
+    lab.css(".picture.tiered").wait();
     assert_no_errors(&lab);
 }
 

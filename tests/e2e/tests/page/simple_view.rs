@@ -6,9 +6,7 @@ use ha_lab_test_support::sampling::sample_every;
 
 const LAPTOP: Size = Size { width: 1366, height: 768 };
 
-#[test]
-fn the_first_screen_has_few_controls_and_few_words() {
-    let lab = Lab::open_simple("?lang=en", LAPTOP);
+fn count_controls_and_words(lab: &Lab) -> [u32; 2] {
     lab.get("availability").wait();
     // A busy machine would add a note about its speed.
     lab.pause();
@@ -26,6 +24,24 @@ fn the_first_screen_has_few_controls_and_few_words() {
     );
     let [controls, words] = serde_json::from_value::<[u32; 2]>(counts).expect("two numbers");
     println!("{controls} controls, {words} words");
+    [controls, words]
+}
+
+#[test]
+fn a_service_has_few_controls_and_few_words_until_you_build() {
+    let lab = Lab::open_simple("?lang=en&scenario=web-service&at=3s", LAPTOP);
+    let [controls, words] = count_controls_and_words(&lab);
+    assert!((20..=35).contains(&controls) && (50..=120).contains(&words), "{controls} controls, {words} words");
+    lab.get("build-open").click();
+    lab.get("build-done").wait();
+    assert!(count_controls_and_words(&lab)[0] > controls + 8);
+    lab.close();
+}
+
+#[test]
+fn the_first_screen_has_few_controls_and_few_words() {
+    let lab = Lab::open_simple("?lang=en", LAPTOP);
+    let [controls, words] = count_controls_and_words(&lab);
     assert!((15..=25).contains(&controls) && (50..=100).contains(&words), "{controls} controls, {words} words");
     assert!(lab.get("tagline").text().starts_with("High availability"));
     lab.assert_accessible("the simple view");

@@ -143,7 +143,8 @@ pub fn conditions(world: &World<Ha>, traffic: &TierRecorder) -> Vec<Condition> {
     found.extend(entry::conditions(world));
     found.extend(load::conditions(world, &traffic.recent(world.now())));
     found.extend(missing_machines(world));
-    sort::by_key(&mut found, Condition::kind);
+    // A lost cache still moves load, unlike a virtual IP that has moved.
+    sort::by_key(&mut found, |condition| (condition.kind(), !matches!(condition, Condition::CacheLost(_))));
     found
 }
 

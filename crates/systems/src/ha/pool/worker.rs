@@ -130,6 +130,12 @@ impl Worker {
         self.admission.jobs().take_while(|job| now.since(job.arrived) > wait_us).count()
     }
 
+    /// Returns whether each queued request is a retry, starting with the oldest.
+    #[doc(hidden)]
+    pub fn queued_retries(&self) -> impl Iterator<Item = bool> {
+        self.admission.jobs().map(|job| matches!(job.kind, JobKind::Request(call) if call.attempt > 0))
+    }
+
     /// Whether nothing is queued or being served.
     pub(in crate::ha) fn is_idle(&self) -> bool {
         self.admission.is_empty() && self.running.iter().all(Option::is_none)

@@ -209,6 +209,12 @@ impl Config {
             || self.layout.service.dependency.is_some()
     }
 
+    /// Whether the system is a service or a pool, which are drawn as tiers.
+    #[doc(hidden)]
+    pub fn has_tiers(&self) -> bool {
+        self.is_service() || self.layout.is_pool()
+    }
+
     /// Returns the options of the dependency of a service or a pool.
     #[doc(hidden)]
     pub fn dependency(&self) -> Option<&DependencyConfig> {

@@ -50,7 +50,7 @@ pub(super) struct Requests {
     has_traffic: bool,
     /// The users' requests that succeeded after the client timeout.
     late: u64,
-    /// In a service: the clients' retries that the next request or probe adds to its slice.
+    /// In a service or a pool: the clients' retries that the next request or probe adds to its slice.
     retries: Option<u32>,
     /// When a request that counts last failed.
     failed_at: Option<SimTime>,
@@ -79,7 +79,7 @@ impl Requests {
             slice_end: SimTime::from_us(SLICE_US),
             has_traffic: false,
             late: 0,
-            retries: config.is_service().then_some(0),
+            retries: config.has_tiers().then_some(0),
             failed_at: None,
             injected_at: None,
             can_hang: false,

@@ -114,6 +114,7 @@ impl Feature for Builder {
         }
         let stage = lab.plan().service.as_deref();
         Some(match slot {
+            Slot::PictureTools | Slot::PictureMarks if !lab.is_building() => return None,
             Slot::PictureTools => marks::tools(lab, stage?, self.additions.get_or_init(|| Additions::of(lab)), link),
             Slot::PictureMarks => {
                 let (stage, additions) = (stage?, self.additions.get_or_init(|| Additions::of(lab)));
@@ -162,5 +163,5 @@ impl Builder {
 fn start_from(scenario: Scenario, lab: &mut Lab) -> Vec<Effect> {
     let speed = scenario.view.speed_permille;
     lab.play();
-    vec![Effect::Edit(Box::new(Edit::start_from(scenario, lab.lang()))), Effect::SetSpeed(speed)]
+    vec![Effect::Edit(Box::new(Edit::start_from(scenario, lab.lang()))), Effect::ResetSpeed(speed)]
 }

@@ -47,7 +47,7 @@ fn a_panel_changes_the_running_system_and_undo_takes_that_back() {
     }
     page.wait_ms(2_000);
     let (scenario, machines, now) = (page.lab().player().scenario().clone(), page.machines(&[]).len(), page.clock_ms());
-    for id in ["tier-open-apps", "tier-live", "more-0"] {
+    for id in ["build-open", "tier-open-apps", "tier-live", "more-0"] {
         page.click(id);
     }
     page.wait_ms(500);

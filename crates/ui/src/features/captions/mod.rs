@@ -3,7 +3,6 @@
 use std::convert::Infallible;
 
 use ha_lab_text::{text, unbroken};
-use ha_lab_view::narration::Narration;
 use ha_lab_view::{captions, spotlight};
 use yew::{Html, html};
 
@@ -35,7 +34,7 @@ impl Feature for Captions {
 fn caption(lab: &Lab, link: &Link<Infallible>) -> Html {
     let (player, lang) = (lab.player(), lab.lang());
     let authored = captions::caption(player, lang);
-    let own = || unbroken(&Narration::of(player).caption.text(lang, lab.names()));
+    let own = || unbroken(&lab.narration().caption.text(lang, lab.names()));
     let spacer = |text| html! { <p class="sentence spacer" data-verbatim="">{ unbroken(text) }</p> };
     let about = Button { test_id: "story".into(), class: "quiet", text: text!(lang, read_story), ..Button::default() };
     html! {

@@ -2,7 +2,6 @@
 
 use ha_lab_text::compare as i18n;
 use ha_lab_view::compare::changes;
-use ha_lab_view::narration::Narration;
 use yew::{Callback, Html, html};
 
 use super::{Comparison, STYLE};
@@ -48,7 +47,7 @@ pub fn view(state: &Comparison, lab: &Lab, twin: &Lab, effects: &Callback<Effect
 
 /// Returns the summary of a run so far.
 fn summary_text(run: &Lab) -> String {
-    Narration::of(run.player()).caption.text(run.lang(), run.names())
+    run.narration().caption.text(run.lang(), run.names())
 }
 
 /// Returns a short heading for each run: the scenarios' titles if they differ, and otherwise the changed settings.

@@ -107,7 +107,7 @@ impl Feature for Editor {
         }
         match slot {
             // A service has a "+" and a panel for each tier.
-            Slot::PictureMarks | Slot::StageTools if lab.plan().service.is_some() => {
+            Slot::PictureMarks | Slot::StageTools if lab.player().world().config().is_service() => {
                 (slot == Slot::PictureMarks).then(|| html! { <Styles css={STYLES} /> })
             }
             Slot::PictureMarks => Some(html! { <><Styles css={STYLES} />{ add_beside_cards(lab, link) }</> }),
@@ -159,7 +159,7 @@ fn quick_setting(index: usize, setting: &QuickSetting, link: &Link<Msg>) -> Html
 /// Returns the place of the add button to the right of the last data node, if it is free.
 fn space_beside_cards(lab: &Lab) -> Option<Rect> {
     let (size, gap) = ADD_BUTTON;
-    let last = *lab.player().run().layout().data.last()?;
+    let last = *lab.player().run().layout().data.last().filter(|_| lab.plan().service.is_none())?;
     let card = lab.plan().rect(last);
     let rect = Rect { x: card.right() + gap, y: card.y + (card.h - size) / 2.0, w: size, h: size };
     let overlaps = |other: Rect| {

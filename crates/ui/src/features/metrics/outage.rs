@@ -115,7 +115,8 @@ fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: 
                     { for bar.iter().map(|part| {
                         let style = format!("--c:var(--p{});flex:{}", part.phase, view::fixed(part.share, 4));
                         let label = shown[part.phase + 1].clone();
-                        html! { <i key={part.phase} style={style} title={phases[part.phase].1.name}><span>{ label }</span></i> }
+                        let name = phases[part.phase].1.name;
+                        html! { <i key={part.phase} {style} title={name} data-name={name}><span>{ label }</span></i> }
                     }) }
                 </div>
             }

@@ -94,7 +94,7 @@ fn groups(current: &Position, lab: &Lab, effects: &Callback<Effect>) -> Html {
 fn blank(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let t = lab.lang().edit();
     html! {
-        <button type="button" data-testid="blank-system" onclick={on(effects, Effect::Load(Box::new(blank_scenario())))}>
+        <button type="button" data-testid="blank-system" onclick={on(effects, Effect::Build(Box::new(blank_scenario())))}>
             <b>{ t.blank }</b><span>{ t.blank_explain }</span>
         </button>
     }

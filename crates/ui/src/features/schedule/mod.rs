@@ -4,8 +4,9 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use ha_lab_engine::scenario::ScheduleEntry;
-use ha_lab_text::action_among;
 use ha_lab_text::by_hand::{and_more, scheduled_at};
+use ha_lab_text::{action_among, action_label};
+use ha_lab_view::figure::{TextStyle, width};
 use ha_lab_view::schedule_marks::{ScheduleMark, min_mark_width, schedule_marks};
 use ha_lab_view::{Impact, fixed};
 use wasm_bindgen::JsCast as _;
@@ -133,7 +134,15 @@ impl Schedule {
         };
         let others = mark.entries.iter().filter(|entry| entry.is_cancelled == main.is_cancelled).count() - 1;
         let more = if others > 0 { and_more(lab.lang(), others) } else { String::new() };
-        let label = action_among(lab.lang(), &main.action, lab.names()) + &more;
+        // The widest label that fits, or only the icon. The chart is about this wide.
+        let room = mark.room
+            * if lab.env().narrow { lab.env().available.0 - 90.0 } else { 0.62 * lab.env().available.0 }
+            - 34.0;
+        let labels = [
+            action_among(lab.lang(), &main.action, lab.names()) + &more,
+            action_label(lab.lang(), &main.action).name.to_owned(),
+        ];
+        let label = labels.into_iter().find(|label| width(label, TextStyle::plain(12.5, "")) <= room);
         let state = if main.is_cancelled { t.cancelled } else { t.scheduled };
         let title = format!("{state}{}{}{more}", colon(lab.lang()), describe(lab, main));
         let class = class_list(&[
@@ -156,7 +165,7 @@ impl Schedule {
             <div {class} {style} key={index} onpointerdown={stop} onpointermove={stop} onpointerup={stop} {onkeydown}>
                 <button type="button" id={mark_id(index)} data-testid={mark_id(index)} data-cancelled={main.is_cancelled.to_string()}
                     title={title.clone()} aria-label={title} aria-expanded={is_open.to_string()} onclick={on(link, Msg::Toggle(index))}>
-                    { icon.sized(12) }<span>{ label }</span>
+                    { icon.sized(12) }if let Some(label) = label { <span>{ label }</span> }
                 </button>
                 if is_open { <ul data-testid="scheduled-list">{ for mark.entries.iter().map(|entry| row(lab, mark, entry, link)) }</ul> }
             </div>

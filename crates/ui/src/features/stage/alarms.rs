@@ -63,14 +63,8 @@ fn overload(lab: &Lab) -> Html {
         Pressure::Tight => "alarm pressure",
         Pressure::Over => "alarm pressure split",
     };
-    // The warning can stay for a long time, so it goes in the free space beside the last balancer if it fits.
-    let last = lab.player().world().config().layout.balancers.last();
-    let style = last
-        .map(|id| lab.plan().rect(*id))
-        .filter(|rect| !lab.env().narrow && rect.right() + 200.0 < lab.plan().width)
-        .map(|rect| format!("left:{}px;top:{}px;right:auto", whole(rect.right() + 14.0), whole(rect.y - 14.0)));
     html! {
-        <p {class} {style} role="status" data-testid="pressure">{ Icon::Alert.html() }{ pool::pressure(lab.lang(), now) }</p>
+        <p {class} role="status" data-testid="pressure">{ Icon::Alert.html() }{ pool::pressure(lab.lang(), now) }</p>
     }
 }
 

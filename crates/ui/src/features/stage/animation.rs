@@ -1,8 +1,7 @@
 //! The moving parts of the stage: messages on the canvas, and the countdown ring on each card.
 
 use ha_lab_view as view;
-use ha_lab_view::database_stage::{Paths, Traffic};
-use ha_lab_view::service_stage;
+use ha_lab_view::stage::{Paths, Traffic};
 
 use super::painter::Painter;
 use crate::browser::by_id;
@@ -30,28 +29,12 @@ impl Animation {
         self.painter.is_attached()
     }
 
-    fn paint_service(&self, lab: &Lab) {
-        self.painter.clear();
-        for message in
-            service_stage::moving(lab.player(), lab.plan(), lab.pace().speed_permille, lab.env().reduced_motion)
-        {
-            if message.is_lost {
-                self.painter.cross(message.at, 1.0);
-            } else {
-                self.painter.mark(message.at, message.mark, false);
-            }
-        }
-    }
-
     /// Paints the messages and the countdown rings at the playhead.
     pub fn paint(&mut self, lab: &Lab) {
-        if lab.plan().service.is_some() {
-            return self.paint_service(lab);
-        }
         update_rings(lab);
         let Self { painter, paths } = self;
         painter.clear();
-        lab.picture().traffic(lab.pace(), lab.env().reduced_motion, paths, |traffic| match traffic {
+        lab.stage_view().traffic(lab.pace(), lab.env().reduced_motion, paths, |traffic| match traffic {
             Traffic::Moving(at, mark, label) => {
                 painter.mark(at, mark, false);
                 if let Some(label) = label {
@@ -72,7 +55,7 @@ pub fn update_rings(lab: &Lab) {
     let members = layout.members.iter().filter(|_| world.config().shape().is_managed());
     for id in layout.data.iter().chain(members) {
         if let Some(ring) = by_id(&lab.id(&format!("ring-{}", id.number()))) {
-            let fill = view::simple_card::timer_fill(world, *id);
+            let fill = view::simple_card::timer_bar(world, *id);
             let dashes = format!("{} {}", view::tenths(fill * RING_LENGTH), view::tenths(RING_LENGTH));
             let _ = ring.set_attribute("stroke-dasharray", &dashes);
         }

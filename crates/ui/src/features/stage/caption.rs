@@ -1,16 +1,18 @@
 //! The caption above the picture, and below it the steps of a failover or a line about the scenario.
 
+use ha_lab_engine::snapshot::base_preset;
 use ha_lab_text::{text, unbroken};
 use ha_lab_view::narration::{Narration, Progress};
+use ha_lab_view::phases;
 use yew::{Callback, Html, html};
 
-use crate::core::{Dialog, Effect, Lab};
-use crate::widgets::button::Button;
+use crate::core::{Dialog, Effect, Lab, builtin_index};
+use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
 use crate::widgets::text::localized;
 
 pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let Narration { caption, progress, .. } = Narration::of(lab.player());
+    let Narration { caption, progress, .. } = lab.narration();
     let description = localized(lab.lang(), &lab.player().scenario().story);
     let is_introduction = lab.is_default_scenario() || description.is_empty();
     let is_blank = description.is_empty() && lab.player().world().config().layout.data.len() == 1;
@@ -28,14 +30,23 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     };
     let about =
         Button { test_id: "story".into(), class: "quiet", text: text!(lab.lang(), read_story), ..Button::default() };
+    let reset = Button {
+        test_id: "open-original".into(),
+        class: "quiet",
+        text: text!(lab.lang(), reset_scenario),
+        ..Button::default()
+    };
     html! {
         <section class="caption">
             <p class="sentence" data-testid="caption">{ unbroken(&caption.text(lab.lang(), lab.names())) }</p>
             if !lab.is_small_frame() {
                 <div class="below">
                     if let Some(progress) = progress {
-                        { steps(lab, &progress) }
-                    } else {
+                        { steps(lab, &progress, effects) }
+                    } else if let Some(index) = edited_builtin(lab) {
+                        <p data-testid="tagline">{ text!(lab.lang(), edited_version) }</p>
+                        { reset.html(effects, Effect::LoadBuiltin(index)) }
+                    } else if lab.player().actions_done() == 0 {
                         <p data-testid="tagline" data-verbatim={(!is_introduction).then_some("")}>
                             { if is_introduction { introduction } else { first_sentence(description) } }
                         </p>
@@ -49,13 +60,23 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     }
 }
 
-fn steps(lab: &Lab, progress: &Progress) -> Html {
+/// Returns the built-in scenario that the run is named after, if it has started with nodes that the user added.
+fn edited_builtin(lab: &Lab) -> Option<usize> {
+    lab.player().actions().iter().find(|(at, action)| at.us() == 0 && action.adds_node())?;
+    builtin_index(base_preset(lab.player().scenario())?)
+}
+
+fn steps(lab: &Lab, progress: &Progress, effects: &Callback<Effect>) -> Html {
     let steps = progress.steps.iter().map(|step| {
         let is_done = progress.current.is_none_or(|current| *step < current);
+        let at = phases::time_of(lab.player(), *step);
         html! {
             <li class={is_done.then_some("done")} aria-current={(progress.current == Some(*step)).then_some("step")}>
-                if is_done { { Icon::Check.sized(11) } }
-                { step.name(lab.lang()) }
+                <button type="button" data-testid={format!("failover-step-{}", *step as u8)} disabled={at.is_none()}
+                    title={at.map(|_| text!(lab.lang(), go_to_step))} onclick={at.map(|at| on(effects, Effect::PauseAt(at)))}>
+                    if is_done { { Icon::Check.sized(11) } }
+                    { step.name(lab.lang()) }
+                </button>
             </li>
         }
     });

@@ -1,65 +1,123 @@
-//! A data node's card, and the parts that all cards share.
+//! A machine's card, in each of its forms.
 
-use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::MachineId;
-use ha_lab_text::{node_name, text, unbroken};
-use ha_lab_view::database_stage::{Card, Control, Gauge};
+use ha_lab_systems::ha::Part;
+use ha_lab_text::{node_name, unbroken};
 use ha_lab_view::simple_card::name_width;
-use ha_lab_view::{Badge, CardText, Density, Flag, Health, tenths};
+use ha_lab_view::stage::{Card, Form, Gauge, TextBox};
+use ha_lab_view::{Badge, Density, Flag, Rect, tenths};
 use yew::{Callback, Html, html};
 
+use super::card_buttons::{click, control_button, faults_button, kill_button, name_button};
 use super::gauge::{self, ring};
-use crate::core::{Dialog, Effect, Lab, Menu};
-use crate::widgets::button::{Button, on};
+use crate::core::{Effect, Lab};
+use crate::widgets::button::on;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::{class_list, position_style};
 
 /// The width that a card's first row needs besides the name: its padding, the timer ring and the badge.
 const BESIDE_NAME: f64 = 122.0;
 
-/// Renders a card: detailed under Details, and otherwise simple.
-pub fn view(lab: &Lab, card: Card, effects: &Callback<Effect>) -> Html {
-    let Card { machine, rect, name, health, role, standing, .. } = card;
-    let CardText { badge: role_badge, line, ends: [left, right], flags: card_flags } = card.text;
-    let (width, density) = (name_width(&name), lab.plan().density);
-    let (has_shards, has_ring) = (matches!(card.gauge, Gauge::Shards(_)), !matches!(card.gauge, Gauge::Load(_)));
-    let classes = class_list(&[
-        ("box node card", true),
-        (role_badge.tone.word(), true),
+pub fn view(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
+    let (is_large, width, density) = (card.form == Form::Large, name_width(&card.name), lab.plan().density);
+    let has_shards = matches!(card.gauge, Gauge::Shards(_));
+    let (form, content) = match card.form {
+        Form::Large => ("box node card", large(lab, card, effects)),
+        Form::Compact => ("box node placed", compact(lab, card, effects)),
+        Form::Collapsed => ("box node placed collapsed", compact(lab, card, effects)),
+        Form::Bare => ("box site", name(lab, card, Some(Icon::from(card.icon).sized(24)), effects)),
+    };
+    let class = class_list(&[
+        (form, true),
+        (card.tone.word(), true),
         ("worker", has_shards),
         ("uneasy", card.is_overdue),
-        ("plain", !lab.details()),
-        ("selected", lab.details() && lab.selected() == machine),
-        ("compact", density == Density::Compact || density == Density::Full && has_shards),
-        ("chipped", density == Density::Chip),
-        ("long", width > 2.0 && width * 15.0 + BESIDE_NAME > rect.w),
+        ("selected", lab.details() && lab.selected() == card.machine),
+        ("plain", is_large && !lab.details()),
+        ("compact", is_large && (density == Density::Compact || density == Density::Full && has_shards)),
+        ("chipped", is_large && density == Density::Chip),
+        ("long", is_large && width > 2.0 && width * 15.0 + BESIDE_NAME > card.rect.w),
     ]);
+    let label = match card.badge.map_or(card.line.as_str(), |badge| badge.word) {
+        "" => card.name.clone(),
+        state => format!("{}: {state}", card.name),
+    };
     html! {
-        <article class={classes} style={format!("{};--name:{}", position_style(rect), tenths(width))} key={format!("m{machine:?}")}
-            data-testid={format!("node-{}", machine.number())} data-role={role} data-state={health.word()} data-standing={standing}
-            aria-label={format!("{name}: {}", role_badge.word)} onclick={on(effects, click(lab, machine))}>
-            <div class="top">
-                { name_button(lab, machine, "name", effects, html! { <>
-                    if lab.details() && has_ring { { ring(lab, machine) } }
-                    <span>{ name.clone() }</span>
-                </> }) }
-                if let Some(number) = card.sequence.filter(|_| lab.details()) { { sequence(lab, machine, number) } }
-                { badge(role_badge, 12) }
-            </div>
-            <p class="line">{ unbroken(&line) }</p>
-            { gauge::view(lab, machine, &card.gauge) }
-            if card.election_timer.is_some() { { gauge::timer_bar(lab, machine) } }
-            if lab.details() { <div class="ends"><span>{ left }</span><span>{ right }</span></div> }
-            <div class="acts">
-                { kill_button(lab, machine, health, effects) }
-                if let Some(control) = card.control {
-                    { control_button(lab, machine, health, control, effects) }
-                }
-                if lab.details() && card.has_faults_button { { faults_button(lab, machine, "menu", effects) } }
-            </div>
-            { flags(card_flags) }
+        <article {class} style={format!("{};--name:{}", position_style(card.rect), tenths(width))} key={card.machine.number()}
+            data-testid={format!("node-{}", card.machine.number())} data-role={card.role} data-state={card.health.word()}
+            data-standing={card.standing} aria-label={label} title={(!card.detail.is_empty()).then(|| card.detail.clone())}
+            onclick={is_clickable(lab, card).then(|| on(effects, click(lab, card)))}>
+            { content }
+            { flags(card.flags) }
+            if let Some(tag) = &card.tag {
+                <span class="edge-tag" style={format!("color:var({})", tag.ink)}>{ tag.text.clone() }</span>
+            }
         </article>
     }
+}
+
+/// Whether a card opens a menu or the inspector. Clients do only under Details and while you build.
+fn is_clickable(lab: &Lab, card: &Card) -> bool {
+    !matches!(lab.part(card.machine), Part::Client(_)) || lab.details() || lab.is_building() && card.form != Form::Bare
+}
+
+fn name(lab: &Lab, card: &Card, icon: Option<Html>, effects: &Callback<Effect>) -> Html {
+    let content = html! { <>{ icon }<span>{ card.name.clone() }</span></> };
+    if is_clickable(lab, card) {
+        name_button(lab, card, effects, content)
+    } else {
+        html! { <p class="name">{ content }</p> }
+    }
+}
+
+fn large(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
+    let (&Card { machine, health, .. }, [left, right]) = (card, card.footer.clone());
+    let has_room = name_width(&card.name) * 19.0 + BESIDE_NAME + 56.0 < card.rect.w;
+    let icon = if lab.details() { Some(ring(lab, machine)) } else { has_room.then(|| Icon::from(card.icon).sized(16)) };
+    html! { <>
+        <div class="top">
+            { name(lab, card, icon, effects) }
+            if let Some(number) = card.sequence.filter(|_| lab.details()) { { sequence(lab, machine, number) } }
+            { card.badge.map(badge) }
+        </div>
+        <p class="line">{ unbroken(&card.line) }</p>
+        { gauge::view(lab, machine, &card.gauge, card.rect) }
+        if card.election_timer.is_some() { { gauge::timer_bar(lab, machine) } }
+        if lab.details() { <div class="ends"><span>{ left }</span><span>{ right }</span></div> }
+        <div class="acts">
+            { kill_button(lab, machine, health, true, effects) }
+            { card.control.map(|control| control_button(lab, machine, health, control, effects)) }
+            if card.has_faults_button { { faults_button(lab, machine, "menu", effects) } }
+        </div>
+    </> }
+}
+
+fn compact(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
+    let (&Card { machine, health, .. }, parts) = (card, card.parts(lab.names(), lab.lang()));
+    let place = |class: &'static str, rect: Rect, content: Html| html! { <div {class} style={position_style(rect)}>{ content }</div> };
+    let text = |class: &'static str, TextBox { rect, size, wraps }, ink: &str, content: Html| {
+        let style = format!("{};font-size:{}px;color:var({ink})", position_style(rect), tenths(size));
+        html! { <div class={class_list(&[(class, true), ("wraps", wraps)])} {style}>{ content }</div> }
+    };
+    let button = |rect: Rect| {
+        if card.has_kill_button {
+            kill_button(lab, machine, health, rect.w > rect.h, effects)
+        } else {
+            faults_button(lab, machine, "menu quiet", effects)
+        }
+    };
+    let control = |(rect, control)| place("card-button", rect, control_button(lab, machine, health, control, effects));
+    let ink = if let Gauge::Meter(meter) = &card.gauge { meter.ink } else { "--muted" };
+    html! { <>
+        { parts.icon.map(|icon| Icon::from(icon).html()) }
+        { text("heading", parts.name, "--ink", name(lab, card, None, effects)) }
+        { parts.badge.zip(card.badge).map(|(rect, badge)| place("badge", rect, badge.word.into())) }
+        { parts.line.map(|at| text("card-state", at, "--state", card.line.clone().into())) }
+        { parts.reading.map(|at| text("card-state reading", at, ink, card.reading().to_owned().into())) }
+        { parts.gauge.map(|rect| place("gauge", rect, gauge::view(lab, machine, &card.gauge, rect))) }
+        { parts.control.zip(card.control).map(control) }
+        { parts.button.map(|rect| place("card-button", rect, button(rect))) }
+    </> }
 }
 
 /// Renders the sequence number of a worker's ephemeral node, and a mark if the worker is the coordinator.
@@ -78,105 +136,9 @@ fn sequence(lab: &Lab, machine: MachineId, (number, coordinates): (u32, bool)) -
     }
 }
 
-/// Returns the effect of a click on a machine: Details shows it in the inspector, and the simple view opens its menu.
-pub fn click(lab: &Lab, machine: MachineId) -> Effect {
-    if lab.details() || lab.is_stage_only() || lab.is_half() {
-        Effect::Select(machine)
-    } else {
-        Effect::ToggleMenu(Menu::Machine(machine))
-    }
-}
-
-/// Renders the button that a machine's name is.
-pub fn name_button(
-    lab: &Lab,
-    machine: MachineId,
-    class: &'static str,
-    effects: &Callback<Effect>,
-    content: Html,
-) -> Html {
-    let effect = click(lab, machine);
-    let opens_menu = matches!(effect, Effect::ToggleMenu(_));
-    let pressed = (!opens_menu).then(|| (lab.selected() == machine).to_string());
-    let expanded = opens_menu.then(|| (lab.menu() == Some(Menu::Machine(machine))).to_string());
-    html! {
-        <button type="button" {class} id={lab.id(&Menu::Machine(machine).opener())} tabindex={lab.tab_index()} aria-pressed={pressed}
-            aria-expanded={expanded} onclick={on(effects, effect)}>{ content }</button>
-    }
-}
-
-/// Renders a button that applies an action to a machine.
-fn action_button(
-    lab: &Lab,
-    machine: MachineId,
-    (id, class, text): (&str, &'static str, &'static str),
-    action: impl FnOnce(Target) -> Action,
-    effects: &Callback<Effect>,
-) -> Html {
-    let title = format!("{text}: {}", lab.names().heading(lab.lang(), machine));
-    let target = Target::of(&lab.player().world().config().layout, machine);
-    Button { test_id: format!("{id}-{}", machine.number()), class, text, title: &title, ..Button::default() }
-        .html(effects, Effect::Act(action(target)))
-}
-
-/// Renders Kill, or Restart if the machine is down.
-pub fn kill_button(lab: &Lab, machine: MachineId, health: Health, effects: &Callback<Effect>) -> Html {
-    if health == Health::Down {
-        action_button(
-            lab,
-            machine,
-            ("restart", "go", text!(lab.lang(), restart_node)),
-            |on| Action::Restart { on },
-            effects,
-        )
-    } else {
-        action_button(
-            lab,
-            machine,
-            ("kill", "kill", text!(lab.lang(), kill)),
-            |on| Action::MachineCrash { on },
-            effects,
-        )
-    }
-}
-
-/// Renders the button beside Kill.
-fn control_button(lab: &Lab, machine: MachineId, health: Health, control: Control, effects: &Callback<Effect>) -> Html {
-    let (t, w) = (lab.lang().texts(), lab.lang().cluster_texts());
-    match control {
-        Control::Freeze => freeze_button(lab, machine, health, effects),
-        Control::Join => action_button(lab, machine, ("join", "go", w.join), |on| Action::Join { on }, effects),
-        Control::AcceptLoss(shard) => {
-            action_button(lab, machine, ("accept", "kill", w.accept_loss), |_| Action::AcceptLoss { shard }, effects)
-        }
-        Control::Drain => action_button(lab, machine, ("drain", "", t.drain), |on| Action::Drain { on }, effects),
-        Control::Undrain => action_button(lab, machine, ("ready", "go", t.undrain), |on| Action::Ready { on }, effects),
-    }
-}
-
-/// Renders the button that freezes or thaws a running machine.
-pub fn freeze_button(lab: &Lab, machine: MachineId, health: Health, effects: &Callback<Effect>) -> Html {
-    match health {
-        Health::Down | Health::Starting => html! {},
-        Health::Frozen => {
-            action_button(lab, machine, ("thaw", "go", text!(lab.lang(), thaw)), |on| Action::Thaw { on }, effects)
-        }
-        Health::Up => {
-            action_button(lab, machine, ("freeze", "", text!(lab.lang(), freeze)), |on| Action::Freeze { on }, effects)
-        }
-    }
-}
-
-/// Renders the button that opens a machine's faults.
-pub fn faults_button(lab: &Lab, machine: MachineId, class: &'static str, effects: &Callback<Effect>) -> Html {
-    let title = format!("{}: {}", text!(lab.lang(), more_about), lab.names().heading(lab.lang(), machine));
-    Button { class, icon: Some(Icon::More), title: &title, ..Button::default() }
-        .html(effects, Effect::Open(Dialog::Faults(machine)))
-}
-
 /// Renders a card's badge: an icon and a label.
-pub fn badge(badge: Badge, size: u32) -> Html {
-    html! { <span class="badge">{ Icon::from(badge.sign).sized(size) }<span>{ badge.word }</span></span> }
+fn badge(badge: Badge) -> Html {
+    html! { <span class="badge">{ Icon::from(badge.sign).sized(12) }<span>{ badge.word }</span></span> }
 }
 
 /// Renders a card's notes and warnings.

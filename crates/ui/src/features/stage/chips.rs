@@ -6,7 +6,7 @@ use ha_lab_systems::ha::pool::inspect::options;
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_text::{cluster as i18n, option_name};
 use ha_lab_view::cluster::survives;
-use ha_lab_view::database_stage::router_name;
+use ha_lab_view::stage::router_name;
 use ha_lab_view::{Quorum, form};
 use yew::{Callback, Html, html};
 

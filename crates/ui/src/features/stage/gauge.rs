@@ -1,12 +1,11 @@
-//! The graphics on a card: a timer, votes, a log, a worker's load or its shards.
+//! The graphics on a card: a timer, votes, a log, a meter or shards.
 
 use ha_lab_sim::MachineId;
 use ha_lab_text::cluster as i18n;
-use ha_lab_view::Cell;
 use ha_lab_view::cluster::ShardView;
-use ha_lab_view::database_stage::Gauge;
-use ha_lab_view::pool::Slot;
 use ha_lab_view::simple_card::Ballots;
+use ha_lab_view::stage::Gauge;
+use ha_lab_view::{Cell, Rect};
 use yew::{Html, html};
 
 use crate::core::Lab;
@@ -14,7 +13,8 @@ use crate::widgets::icons::Icon;
 use crate::widgets::labels::shard_role;
 use crate::widgets::styles::class_list;
 
-pub fn view(lab: &Lab, machine: MachineId, gauge: &Gauge) -> Html {
+/// Renders a gauge. A meter has the size of `room`.
+pub fn view(lab: &Lab, machine: MachineId, gauge: &Gauge, room: Rect) -> Html {
     match gauge {
         Gauge::None => html! { <div class="bar"></div> },
         Gauge::Timer(_) => timer_bar(lab, machine),
@@ -26,12 +26,11 @@ pub fn view(lab: &Lab, machine: MachineId, gauge: &Gauge) -> Html {
             Cell::Missing => "missing",
             Cell::Empty => "empty",
         })),
-        Gauge::Load(slots) => bar(&slots.map(|slot| match slot {
-            Slot::Busy => "",
-            Slot::Taken => "queued",
-            Slot::Idle => "missing",
-            Slot::Free => "empty",
-        })),
+        Gauge::Meter(meter) => {
+            let areas = meter.marks.draw(Rect { x: 0.0, y: 0.0, ..room }).into_iter();
+            let paths = areas.map(|area| html! { <path d={area.d} fill={format!("var({})", area.colour)} /> });
+            html! { <svg class="meter" aria-hidden="true">{ for paths }</svg> }
+        }
         Gauge::Shards(shards) => shard_list(lab, shards),
     }
 }
@@ -60,7 +59,7 @@ pub fn timer_bar(lab: &Lab, machine: MachineId) -> Html {
 }
 
 /// Renders one box for each voter. Received votes are filled, and a line marks the majority.
-pub fn ballots(Ballots { votes, needed, voters, .. }: Ballots) -> Html {
+fn ballots(Ballots { votes, needed, voters, .. }: Ballots) -> Html {
     let ballot = |number: u32| {
         let class = class_list(&[("cast", number <= votes), ("majority", number == needed)]);
         html! { <i {class}>if number <= votes { { Icon::Check.sized(11) } }</i> }

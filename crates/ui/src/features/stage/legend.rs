@@ -21,10 +21,10 @@ pub fn view(lab: &Lab) -> Html {
     let keys = match (lab.shows_logs(), lab.details()) {
         (true, false) if !is_service => legend::of_logs(lab.player(), lab.lang()),
         (_, true) if !is_service => Vec::new(),
-        _ => legend::of_cards(lab.player(), lab.plan(), lab.names(), lab.lang()),
+        _ => legend::of_cards(lab.player(), lab.plan(), lab.lang()),
     };
     // A lesson has little room, and its text explains the messages that matter.
-    let is_brief = lab.env().is_lesson && !lab.details() && keys.len() > 1;
+    let is_brief = lab.env().is_lesson && !lab.details() && (is_service || lab.shows_logs());
     let several = config.layout.data.len() > 1 && config.shape().has_roles() && !is_brief;
     let managed = config.shape().is_managed() && !is_brief;
     let w = lab.lang().cluster_texts();

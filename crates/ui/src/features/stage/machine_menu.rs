@@ -5,7 +5,7 @@ use ha_lab_systems::ha::Part;
 use ha_lab_view::Health;
 use yew::{Callback, Html, html};
 
-use super::card::{freeze_button, kill_button};
+use super::card_buttons::{freeze_button, kill_button};
 use crate::core::{Dialog, Effect, Lab};
 use crate::widgets::button::Button;
 
@@ -20,7 +20,7 @@ pub fn items(lab: &Lab, machine: MachineId, effects: &Callback<Effect>) -> Html 
     };
     html! {
         <>
-            if !has_kill_button { { kill_button(lab, machine, health, effects) } }
+            if !has_kill_button { { kill_button(lab, machine, health, true, effects) } }
             { freeze_button(lab, machine, health, effects) }
             { item("menu-faults", t.more_faults).html(effects, Effect::Open(Dialog::Faults(machine))) }
             { item("menu-inspect", t.inspect).html(effects, Effect::Inspect(machine)) }

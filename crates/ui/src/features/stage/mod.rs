@@ -5,16 +5,15 @@ mod animation;
 mod assumed;
 mod caption;
 mod card;
+mod card_buttons;
 mod chips;
-mod failures;
 mod frame;
 mod gauge;
 mod legend;
 mod machine_menu;
 mod painter;
 mod picture;
-mod service;
-mod small_card;
+mod tiers;
 mod wires;
 
 use std::convert::Infallible;
@@ -83,7 +82,6 @@ fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
             if lab.details() {
                 <div class="above"><div class="chips">{ slots.top(Slot::Chips) }</div>{ slots.top(Slot::ViewSwitch) }</div>
             }
-            <div class="notices">{ notice(lab, effects) }</div>
             { picture::view(lab, effects, slots) }
             if !lab.is_stage_only() {
                 <div class="stage-tools">
@@ -92,20 +90,8 @@ fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
                     <ul class="legend" aria-label={text!(lab.lang(), legend)}>{ slots.top(Slot::Legend) }</ul>
                 </div>
             }
+            <div class="notices">{ notice(lab, effects) }</div>
         </main>
-    }
-}
-
-/// The labels that say why requests have failed.
-#[derive(Default)]
-pub struct FailedRequests;
-
-impl Feature for FailedRequests {
-    type Msg = Infallible;
-
-    fn view(&self, slot: Slot, lab: &Lab, _: &Link<Infallible>, _: Slots) -> Option<Html> {
-        // The cards of a service have their own labels.
-        (slot == Slot::PictureMarks && lab.plan().service.is_none()).then(|| failures::view(lab))
     }
 }
 

@@ -10,7 +10,7 @@ use crate::browser;
 pub struct Painter {
     context: CanvasRenderingContext2d,
     canvas: HtmlCanvasElement,
-    colours: [String; Tint::ALL.len()],
+    colours: Vec<String>,
     size: (f64, f64),
 }
 
@@ -19,7 +19,8 @@ impl Painter {
     pub fn new(id: &str) -> Option<Self> {
         let canvas: HtmlCanvasElement = browser::by_id(id)?.dyn_into().ok()?;
         let context = canvas.get_context("2d").ok()??.dyn_into().ok()?;
-        let colours = Tint::ALL.map(|tint| browser::style_property(tint.property()));
+        let colours =
+            Tint::ALL.iter().chain(&[Tint::Retry]).map(|tint| browser::style_property(tint.property())).collect();
         Some(Self { context, canvas, colours, size: (0.0, 0.0) })
     }
 

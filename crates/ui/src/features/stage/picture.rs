@@ -1,16 +1,17 @@
-//! The drawn system, as HTML and SVG. `view::database_stage` decides what it shows. Moving messages are on a canvas above.
+//! The drawn system, as HTML and SVG. `view::stage` decides what it shows. Moving messages are on a canvas above.
 
-use ha_lab_view::database_stage::Logs;
+use ha_lab_view::stage::{FailureLabel, HubLabel, Picture, View};
 use ha_lab_view::{fixed, whole};
 use yew::{Callback, Html, html};
 
 use super::alarms::{alarm, hint};
-use super::{card, frame, service, small_card, wires};
+use super::{card, frame, tiers, wires};
 use crate::core::{Effect, Lab, Slot, Slots};
+use crate::widgets::icons::Icon;
+use crate::widgets::styles::{class_list, position_style};
 
 /// Renders the system, and the canvas for its messages.
 pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
-    let picture = if lab.plan().service.is_some() { service::view } else { database };
     // Outside a lesson, a picture in a single column scrolls with the page.
     if lab.env().is_lesson || lab.plan().service.is_some() && !lab.env().narrow {
         return frame::view(lab, &|style| picture(lab, style, effects, slots));
@@ -29,28 +30,47 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     picture(lab, size, effects, slots)
 }
 
-fn database(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -> Html {
-    let picture = lab.picture();
-    let logs = match (lab.shows_logs(), lab.details()) {
-        (true, _) => Logs::Always,
-        (false, true) => Logs::ExceptInElections,
-        _ => Logs::Hidden,
-    };
+fn picture(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -> Html {
+    let Picture { cards, wires, failures, hubs, tiers } = View { focus: &lab.focus(), ..lab.stage_view() }.picture();
+    let tiers = lab.plan().service.as_deref().zip(tiers.as_ref());
+    let is_upright = tiers.is_some_and(|(service, _)| service.is_upright);
     html! {
-        <div class="picture" id={lab.id("picture")} {style}>
-            { slots.top(Slot::PictureGround).unwrap_or_default() }
-            { wires::view(lab, &picture, effects) }
+        <div class={class_list(&[("picture", true), ("tiered", tiers.is_some()), ("upright", is_upright)])} id={lab.id("picture")} {style}>
+            { slots.top(Slot::PictureTools) }
+            { tiers.map(|(service, picture)| tiers::ground(service, picture)) }
+            { slots.top(Slot::PictureGround) }
+            { wires::view(lab, &wires, effects) }
             <canvas id={lab.id("canvas")} aria-hidden="true"></canvas>
-            { for lab.plan().places.iter().filter_map(|place| picture.small_card(place))
-                .map(|each| small_card::view(lab, each, effects)) }
-            { for lab.plan().hubs.iter().map(|hub| small_card::hub(&picture, hub)) }
-            <>{ for picture.cards(logs).into_iter().map(|each| card::view(lab, each, effects)) }</>
+            { tiers.map(|(service, picture)| tiers::labels(lab, service, picture, effects)) }
+            <>{ for hubs.into_iter().map(hub) }</>
+            <>{ for cards.iter().map(|each| card::view(lab, each, effects)) }</>
+            <>{ for failures.into_iter().map(|each| failure(lab, each)) }</>
             { super::assumed::view(lab) }
             { slots.all(Slot::PictureMarks) }
             if !lab.env().narrow { { alarm(lab, effects) } }
-            { hint(lab) }
+            if tiers.is_none() { { hint(lab) } }
         </div>
     }
+}
+
+/// Renders the point where the clients' routes meet, such as a virtual IP.
+fn hub(HubLabel { rect, text }: HubLabel) -> Html {
+    let Some((name, targets)) = text else {
+        return html! { <div class="junction" style={position_style(rect)}></div> };
+    };
+    html! {
+        <div class="box hub" style={position_style(rect)}>
+            { Icon::Route.sized(16) }
+            <div class="who"><b>{ name }</b><span>{ targets }</span></div>
+        </div>
+    }
+}
+
+fn failure(lab: &Lab, FailureLabel { machine, at, text }: FailureLabel) -> Html {
+    let style = format!("left:{}px;top:{}px", whole(at.x), whole(at.y));
+    let is_above_card = lab.player().run().layout().data.contains(&machine) && at.y <= lab.plan().rect(machine).y;
+    let class = if is_above_card { "failed above-card" } else { "failed" };
+    html! { <span {class} {style} key={machine.number()} data-testid={format!("failed-{}", machine.number())}>{ text }</span> }
 }
 
 /// Returns the style of a picture that is scaled down within a page. Its margins take back the space that it doesn't fill.

@@ -1,7 +1,7 @@
 //! The links between machines, and the buttons that cut and repair them.
 
-use ha_lab_view::database_stage::{LinkState, Picture, Wire};
-use ha_lab_view::{Network, whole};
+use ha_lab_view::stage::{LinkState, Wire};
+use ha_lab_view::{Network, tenths, whole};
 use yew::{Callback, Html, html};
 
 use crate::core::{Effect, Lab};
@@ -11,28 +11,25 @@ use crate::widgets::styles::{Styles, class_list};
 
 const CLUSTER_STYLES: &str = include_str!("../../../../../assets/styles/cluster.css");
 
-pub fn view(lab: &Lab, picture: &Picture, effects: &Callback<Effect>) -> Html {
-    let (w, h) = (lab.plan().width, lab.plan().height);
-    let lines = lab.plan().links.iter().enumerate().map(|(index, link)| {
-        let Wire { state, is_used, is_dead } = picture.wire(link);
-        let class =
-            class_list(&[("wire", true), ("used", is_used), ("dead", is_dead), (state.word(), state != LinkState::Up)]);
+pub fn view(lab: &Lab, wires: &[Wire], effects: &Callback<Effect>) -> Html {
+    let line = |wire: &Wire| {
+        let (link, (state, colour, dashes)) = (&lab.plan().links[wire.link], wire.state.style());
         html! {
-            <g key={link.name.clone()}>
-                <path class={class} d={link.path.d.clone()} />
-                <path class="hit" d={link.path.d.clone()} onclick={on(effects, Effect::ToggleLink(index))} />
+            <g key={link.name.clone()} data-testid={format!("wire-{}", link.name)} data-state={state}>
+                <path class={class_list(&[("wire", true), (state, true)])} d={wire.d.clone()} stroke={format!("var({colour})")}
+                    stroke-width={tenths(wire.width).to_string()} stroke-dasharray={(!dashes.is_empty()).then_some(dashes)} />
+                <path class="hit" d={link.path.d.clone()} onclick={on(effects, Effect::ToggleLink(wire.link))} />
             </g>
         }
-    });
-    html! {
-        <>
-            <svg viewBox={format!("0 0 {} {}", whole(w), whole(h))} aria-hidden="true">
-                if let Some(shared) = &lab.plan().network { { network(shared) } }
-                { for lines }
-            </svg>
-            { handles(lab, effects) }
-        </>
-    }
+    };
+    html! { <>
+        <svg viewBox={format!("0 0 {} {}", whole(lab.plan().width), whole(lab.plan().height))} aria-hidden="true"
+            preserveAspectRatio={lab.plan().service.is_some().then_some("xMinYMin")}>
+            if let Some(shared) = &lab.plan().network { { network(shared) } }
+            <>{ for wires.iter().map(line) }</>
+        </svg>
+        <>{ for wires.iter().filter(|wire| wire.handle.is_some()).map(|wire| handle(lab, wire.link, effects)) }</>
+    </> }
 }
 
 /// Renders the network between the workers and the manager.
@@ -42,16 +39,8 @@ fn network(network: &Network) -> Html {
     html! { <><Styles css={CLUSTER_STYLES} /><g class="net">{ for lines }</g></> }
 }
 
-/// Renders a button on each link that cuts or repairs it.
-fn handles(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    // The simple view has handles only on broken links.
-    let links =
-        lab.plan().links.iter().enumerate().filter(|(_, link)| lab.details() || lab.link_state(link) != LinkState::Up);
-    html! { <>{ for links.map(|(index, _)| handle(lab, index, effects)) }</> }
-}
-
 /// Renders the button of the link with this index in the plan.
-pub fn handle(lab: &Lab, index: usize, effects: &Callback<Effect>) -> Html {
+fn handle(lab: &Lab, index: usize, effects: &Callback<Effect>) -> Html {
     let (t, link) = (lab.lang().texts(), &lab.plan().links[index]);
     let state = lab.link_state(link);
     let name = |id| lab.names().name(lab.lang(), id);

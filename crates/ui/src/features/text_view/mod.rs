@@ -168,7 +168,7 @@ impl TextView {
         let speed =
             Some(scenario.view.speed_permille).filter(|speed| *speed != lab.player().scenario().view.speed_permille);
         let edit = Effect::Edit(Box::new(Edit::typed(lab.player(), scenario, lab.lang())));
-        std::iter::once(edit).chain(speed.map(Effect::SetSpeed)).collect()
+        std::iter::once(edit).chain(speed.map(Effect::ResetSpeed)).collect()
     }
 }
 

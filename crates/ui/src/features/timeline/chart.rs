@@ -59,7 +59,7 @@ pub fn heading(kind: ChartKind, lab: &Lab, link: &Link<Msg>) -> Html {
 
 fn can_retry(lab: &Lab) -> bool {
     let config = lab.player().world().config();
-    config.is_service() && config.clients.attempts.max(lab.player().scenario().clients.attempts) > 1
+    config.has_tiers() && config.clients.attempts.max(lab.player().scenario().clients.attempts) > 1
 }
 
 fn has_fallbacks(lab: &Lab) -> bool {

@@ -85,18 +85,21 @@ fn speed_menu(lab: &Lab, effects: &Callback<Effect>) -> Html {
         sort::by_key(&mut speeds, |one| *one);
     }
     let options = speeds.clone();
-    let selected = speeds.iter().position(|option| *option == speed).unwrap_or(0);
+    let is_auto = lab.pace().auto_permille.is_some();
+    let selected = speeds.iter().position(|option| *option == speed).filter(|_| !is_auto).map_or(0, |index| index + 1);
     let effects = effects.clone();
     let onchange = move |event: Event| {
-        if let Some(speed) = speeds.get(selected_index(&event)) {
-            effects.emit(Effect::SetSpeed(*speed));
-        }
+        let speed = selected_index(&event).checked_sub(1).and_then(|index| speeds.get(index));
+        effects.emit(speed.map_or(Effect::ResetSpeed(1_000), |speed| Effect::SetSpeed(*speed)));
     };
+    let option =
+        |option: u32| html! { <option selected={option == speed && !is_auto}>{ times(option.into()) }</option> };
     html! {
         <label>
             if lab.details() { <span>{ t.speed }</span> }
             <select data-testid="speed" aria-label={t.speed} title={t.speed} data-index={selected.to_string()} {onchange}>
-                { for options.iter().map(|option| html! { <option selected={*option == speed}>{ times((*option).into()) }</option> }) }
+                <option selected={is_auto}>{ t.auto_speed }</option>
+                { for options.into_iter().map(option) }
             </select>
         </label>
     }
@@ -110,10 +113,13 @@ pub fn speed_note(lab: &Lab) -> Option<Html> {
         let step = if reached > 10_000 { 1_000 } else { 100 };
         if reached > step { reached / step * step } else { reached }
     };
-    let (label, speed) = if lab.pace().playing && lab.pace().is_calm(now) {
-        (t.slowed_to, lab.pace().speed_now(now))
+    let speed = lab.pace().speed_now(now);
+    let (label, speed) = if lab.pace().playing && speed != lab.pace().speed_permille {
+        (if speed > lab.pace().speed_permille { t.fast_forward } else { t.slowed_to }, speed)
     } else {
         (t.reaches, rounded(lab.pace().reached_permille()?))
     };
-    Some(html! { <span class="note">{ label }{ " " }{ times(speed.into()) }</span> })
+    Some(
+        html! { <span class="note speed-note" data-testid="speed-note">{ label }{ " " }{ times(speed.into()) }</span> },
+    )
 }

@@ -1,7 +1,7 @@
 //! A search for weak spots in Web Workers, and its results so far.
 
 use ha_lab_engine::scenario::{Action, Scenario};
-use ha_lab_study::faults::{Row, SEEDS, rows, single_failures};
+use ha_lab_study::faults::{Row, SEEDS, merged_rows, single_failures};
 use ha_lab_study::{MergedResults, Task};
 use ha_lab_text::Lang;
 use ha_lab_view::weak_spots::notes;
@@ -48,10 +48,10 @@ impl Search {
 
     /// Handles a worker's message.
     pub fn handle(&mut self, message: PoolMessage) {
-        self.handle_with(
-            message,
-            |results| if let MergedResults::Faults(runs) = results { rows(runs) } else { Vec::new() },
-        );
+        let scenario = self.scenario.clone();
+        self.handle_with(message, |results| {
+            if let MergedResults::Faults(runs) = results { merged_rows(&scenario, runs) } else { Vec::new() }
+        });
     }
 
     /// Handles a worker's message, and takes the rows from the task's results so far.

@@ -60,6 +60,7 @@ pub(super) fn describe(step: &Step, player: &Player, builder: &Builder) -> (Stri
         done,
         matches!(step, Step::AddZone).then(|| lang.build().drag.to_owned()),
         (!added.is_empty()).then(|| text::added(lang, &added)),
+        builder.added().contains(&Target::Witness).then(|| text::witness(lang, &after.target(lang, Target::Witness))),
         (!removed.is_empty()).then(|| edit::removed(lang, &removed)),
         (old.view.eye_times && !new.view.eye_times).then(|| lang.build().lan.to_owned()),
     ];

@@ -1,14 +1,14 @@
-//! Draws the cards of the data nodes.
+//! Draws a card.
 
 use ha_lab_text::{Names, unbroken};
 
 use super::gauges;
 use super::svg::{Paint, Svg, TextStyle, name_width};
-use crate::stage::database::{Card, Gauge};
-use crate::{Density, Point, Rect, Tone};
+use crate::stage::{Card, Form, Gauge, TextBox, View};
+use crate::{Badge, Density, Path, Point, Rect, Tone};
 
 /// Returns the colors of a card's border, its background, its badge and the badge's text.
-pub(super) fn colours(tone: Tone) -> [&'static str; 4] {
+fn colours(tone: Tone) -> [&'static str; 4] {
     match tone {
         Tone::Master => ["--accent", "--accent-soft", "--surface", "--accent"],
         Tone::Standby => ["--edge", "--surface", "--up-soft", "--up"],
@@ -20,20 +20,87 @@ pub(super) fn colours(tone: Tone) -> [&'static str; 4] {
     }
 }
 
-/// Draws a card as Details shows it.
-pub(super) fn detailed(card: &Card, density: Density, names: &Names, svg: &mut Svg) {
-    let Card { rect, name, text, .. } = card;
-    let Rect { x, y, w, h } = *rect;
-    let tone = text.badge.tone;
-    let [edge, fill, soft, ink] = colours(tone);
-    let frame = Paint::fill(fill).framed(edge, if tone == Tone::Master { 2.2 } else { 1.5 });
-    let is_broken = matches!(tone, Tone::Down | Tone::Spare);
-    svg.rect(*rect, 10.0, if is_broken { frame.dashed("7 4") } else { frame });
+pub(super) fn draw(card: &Card, view: View, svg: &mut Svg) {
+    if card.form == Form::Bare {
+        let (colour, Point { x, y }) =
+            (if card.tone == Tone::Down { "--down" } else { "--muted" }, card.rect.top_middle());
+        svg.icon(Point::new(x - 12.0, y + 1.0), 24.0, card.icon, colour);
+        return svg.name(Point::new(x, y + 40.0), card.rect.w, TextStyle::plain(13.0, colour).centred(), &card.name);
+    }
+    frame(card, svg);
+    match card.badge.filter(|_| card.form == Form::Large) {
+        Some(role) if view.details => detailed(card, role, view.density, view.names, svg),
+        Some(role) => simple(card, role, svg),
+        None => compact(card, view, svg),
+    }
+    flags(card, svg);
+}
+
+/// Draws a card's border and background, which is hatched if the machine is down.
+fn frame(card: &Card, svg: &mut Svg) {
+    let (Rect { x, y, w, h }, [edge, fill, ..]) = (card.rect, colours(card.tone));
+    let (edge, fill) = if card.is_overdue { ("--warn-line", "--warn-soft") } else { (edge, fill) };
+    let paint = Paint::fill(fill).framed(edge, if card.tone == Tone::Master { 2.2 } else { 1.5 });
+    if card.form == Form::Collapsed {
+        svg.rect(Rect { x: x + 3.0, y: y + 3.0, w, h }, 10.0, paint);
+    }
+    svg.rect(card.rect, 10.0, if card.tone == Tone::Spare { paint.dashed("7 4") } else { paint });
+    if card.tone == Tone::Down {
+        let (w, h) = (w - 8.0, h - 8.0);
+        let at = |across: f64, down: f64| Point::new(x + 4.0 + across, y + 4.0 + down);
+        let stripe = |sum: f64| Path::line(at(sum - sum.min(h), sum.min(h)), at(sum.min(w), sum - sum.min(w))).d;
+        let stripes: String =
+            (1..((w + h) / 20.0).ceil() as u32).map(|index| stripe(f64::from(index) * 20.0)).collect();
+        svg.path(&stripes, Paint::line("--down-soft", 3.0));
+    }
+}
+
+fn compact(card: &Card, view: View, svg: &mut Svg) {
+    let (parts, [.., soft, ink]) = (card.parts(view.names, view.lang), colours(card.tone));
+    let text = |place: Option<TextBox>, colour, text: &str, svg: &mut Svg| {
+        let Some(TextBox { rect, size, wraps }) = place else { return };
+        let (at, space, style) =
+            (Point::new(rect.x, rect.y + 11.5), (rect.w + 0.5, 1 + usize::from(wraps)), TextStyle::plain(size, colour));
+        if text.starts_with('→') {
+            svg.lines_in_full(at, space, style, text);
+        } else {
+            _ = svg.lines(at, space, style, text);
+        }
+    };
+    svg.open_group(card.rect.x, card.rect.y);
+    if let Some(icon) = parts.icon {
+        svg.icon(Point::new(7.0, 6.0), 14.0, icon, "--muted");
+    }
+    let TextBox { rect, size, .. } = parts.name;
+    svg.name(Point::new(rect.x, rect.centre().y + 4.8), rect.w, TextStyle::bold(size, "--ink"), &card.name);
+    if let Some((rect, badge)) = parts.badge.zip(card.badge) {
+        svg.rect(rect, 5.0, Paint::fill(soft));
+        svg.text(
+            Point::new(rect.centre().x, rect.centre().y + 4.0),
+            rect.w,
+            TextStyle::bold(11.0, ink).centred(),
+            badge.word,
+        );
+    }
+    text(parts.line, if card.tone == Tone::Standby { "--muted" } else { ink }, &card.line, svg);
+    if let Gauge::Meter(meter) = &card.gauge {
+        text(parts.reading, meter.ink, &meter.text, svg);
+    }
+    if let Some(rect) = parts.gauge {
+        gauges::draw(card, rect, svg);
+    }
+    svg.close_group();
+}
+
+/// Draws a large card's content as Details shows it.
+fn detailed(card: &Card, role: Badge, density: Density, names: &Names, svg: &mut Svg) {
+    let (Rect { x, y, w, h }, tone, name) = (card.rect, card.tone, &card.name);
+    let [.., soft, ink] = colours(tone);
     let (left, max_width) = (x + 11.0, w - 22.0);
     let bold = TextStyle::bold(if density == Density::Full { 18.0 } else { 16.0 }, "--ink");
     // The badge goes beside the name, or below it if the card is narrow or the name is long.
     let style = TextStyle::bold(12.5, ink);
-    let badge_width = svg.width(text.badge.word, style) + 14.0;
+    let badge_width = svg.width(role.word, style) + 14.0;
     let beside_badge = max_width - badge_width.min(max_width / 2.0) - 8.0;
     let is_stacked = density == Density::Chip || name_width(name, TextStyle { size: 13.0, ..bold }) > beside_badge;
     svg.name(Point::new(left, y + 26.0), if is_stacked { max_width } else { beside_badge }, bold, name);
@@ -45,19 +112,19 @@ pub(super) fn detailed(card: &Card, density: Density, names: &Names, svg: &mut S
     };
     svg.rect(badge, 5.0, Paint::fill(soft));
     let middle = Point::new(badge.x + badge.w / 2.0, badge.y + 14.5);
-    svg.text(middle, badge.w - 6.0, style.centred(), text.badge.word);
+    svg.text(middle, badge.w - 6.0, style.centred(), role.word);
     let line = TextStyle::plain(13.0, if tone == Tone::Down { "--ink" } else { "--muted" });
     let below = if is_stacked { 18.0 } else { 0.0 };
     let (baseline, space) = if density == Density::Full { (54.0, (max_width, 2)) } else { (50.0, (max_width, 1)) };
     let at = Point::new(left, y + baseline + below);
-    let line_has_name = names.machines().filter_map(|other| names.own(other)).any(|name| text.line.contains(name));
+    let line_has_name = names.machines().filter_map(|other| names.own(other)).any(|name| card.line.contains(name));
     match density {
         Density::Chip => {}
-        _ if line_has_name => svg.lines_in_full(at, space, line, &text.line),
-        _ => _ = svg.lines(at, space, line, &text.line),
+        _ if line_has_name => svg.lines_in_full(at, space, line, &card.line),
+        _ => _ = svg.lines(at, space, line, &card.line),
     }
     let end = TextStyle::plain(12.5, "--muted");
-    let [left_text, right_text] = &text.ends;
+    let [left_text, right_text] = &card.footer;
     let stacked = svg.width(left_text, end) + svg.width(right_text, end) + 8.0 > max_width;
     let bottom = y + h - 14.0;
     svg.text(Point::new(left, bottom - if stacked { 17.0 } else { 0.0 }), max_width, end, left_text);
@@ -68,27 +135,24 @@ pub(super) fn detailed(card: &Card, density: Density, names: &Names, svg: &mut S
     }
     let top = bottom - if density == Density::Full { 52.0 } else { 50.0 };
     gauges::draw(card, Rect { x: left, y: top, w: max_width, h: 14.0 }, svg);
-    flags(card, svg);
 }
 
-/// Draws a card as the simple view shows it.
-pub(super) fn simple(card: &Card, svg: &mut Svg) {
-    let Card { rect, name, text, .. } = card;
-    let tone = text.badge.tone;
-    let [edge, fill, soft, ink] = colours(tone);
-    let (fill, soft) = if tone == Tone::Down { (soft, fill) } else { (fill, soft) };
-    let (edge, fill) = if card.is_overdue { ("--warn-line", "--warn-soft") } else { (edge, fill) };
-    let frame = Paint::fill(fill).framed(edge, if tone == Tone::Master { 2.2 } else { 1.5 });
-    svg.rect(*rect, 10.0, if matches!(tone, Tone::Down | Tone::Spare) { frame.dashed("7 4") } else { frame });
+/// Draws a large card's content as the simple view shows it.
+fn simple(card: &Card, role: Badge, svg: &mut Svg) {
+    let (Card { rect, name, .. }, [.., soft, ink]) = (card, colours(card.tone));
     let padding = if rect.w < 140.0 { 7.0 } else { 11.0 };
     let (left, max_width) = (rect.x + padding, rect.w - 2.0 * padding);
 
     // The badge goes beside the name, or below it if a typical badge would leave the name too little space.
     let (bold, style) = (TextStyle::bold(18.0, "--ink"), TextStyle::bold(13.0, ink));
     let is_stacked = svg.widest(name, bold) + 120.0 > max_width;
-    svg.name(Point::new(left, rect.y + if is_stacked { 22.0 } else { 26.0 }), max_width, bold, name);
-    let space = if is_stacked { max_width } else { max_width - svg.widest(name, bold) - 6.0 };
-    let word_width = svg.widest(text.badge.word, style);
+    let icon_width = if svg.widest(name, bold) + 145.0 > max_width { 0.0 } else { 23.0 };
+    if icon_width > 0.0 {
+        svg.icon(Point::new(left, rect.y + 11.0), 17.0, card.icon, "--muted");
+    }
+    svg.name(Point::new(left + icon_width, rect.y + if is_stacked { 22.0 } else { 26.0 }), max_width, bold, name);
+    let space = if is_stacked { max_width } else { max_width - icon_width - svg.widest(name, bold) - 6.0 };
+    let word_width = svg.widest(role.word, style);
     let indent = if word_width + 24.0 <= space { 15.0 } else { 0.0 };
     let w = (word_width + indent + 9.0).min(space);
     let badge = if is_stacked {
@@ -98,13 +162,13 @@ pub(super) fn simple(card: &Card, svg: &mut Svg) {
     };
     svg.rect(badge, 5.0, Paint::fill(soft));
     if indent > 0.0 {
-        svg.icon(Point::new(badge.x + 5.0, badge.centre().y - 6.0), 12.0, text.badge.sign, ink);
+        svg.icon(Point::new(badge.x + 5.0, badge.centre().y - 6.0), 12.0, role.sign, ink);
     }
     svg.name(
         Point::new(badge.centre().x + indent / 2.0, badge.centre().y + 4.6),
         w - indent - 4.0,
         style.centred(),
-        text.badge.word,
+        role.word,
     );
 
     let bar = Rect { x: left, y: rect.bottom() - if is_stacked { 20.0 } else { 25.0 }, w: max_width, h: 14.0 };
@@ -118,15 +182,14 @@ pub(super) fn simple(card: &Card, svg: &mut Svg) {
     svg.paragraph(
         Rect { x: left, y: top, w: max_width, h: bottom - top },
         TextStyle::plain(14.0, "--ink"),
-        &unbroken(&text.line),
+        &unbroken(&card.line),
     );
-    flags(card, svg);
 }
 
 /// Draws the flags on a card's top edge. Warnings go on the left, and other flags on the right.
-fn flags(Card { rect, text, .. }: &Card, svg: &mut Svg) {
+fn flags(Card { rect, flags, .. }: &Card, svg: &mut Svg) {
     let (left, y, max_width) = (rect.x + 11.0, rect.y, rect.w - 22.0);
-    for flag in text.flags.into_iter().flatten() {
+    for flag in flags.iter().flatten() {
         let ink = if flag.is_bad { "--surface" } else { "--on-accent" };
         let style = TextStyle::bold(12.0, ink);
         let w = (svg.width(flag.word, style) + 14.0).min(max_width);

@@ -1,10 +1,9 @@
-//! Draws the graphic on a card: a timer, votes, a log, a worker's load or its shards.
+//! Draws the graphic on a card: a timer, votes, a log, a meter or shards.
 
 use super::svg::{Paint, Svg, TextStyle};
 use crate::cluster::{ShardRole, ShardView};
-use crate::pool::Slot;
 use crate::simple_card::Ballots;
-use crate::stage::database::{Card, Gauge};
+use crate::stage::{Card, Form, Gauge};
 use crate::{CELLS, Cell, Icon, Point, Rect};
 
 pub(super) fn draw(card: &Card, at: Rect, svg: &mut Svg) {
@@ -16,7 +15,7 @@ pub(super) fn draw(card: &Card, at: Rect, svg: &mut Svg) {
             Paint::fill(if card.is_overdue { "--warn-line" } else { "--up" }),
         );
     };
-    if let Some(share) = card.election_timer {
+    if let Some(share) = card.election_timer.filter(|_| card.form == Form::Large) {
         timer(share, Rect { y: at.bottom() + 2.0, h: 3.0, ..at }, svg);
     }
     match &card.gauge {
@@ -24,14 +23,14 @@ pub(super) fn draw(card: &Card, at: Rect, svg: &mut Svg) {
         Gauge::Timer(share) => timer(*share, timer_track(at), svg),
         Gauge::Votes(votes) => ballots(*votes, at, svg),
         Gauge::Log(cells) => bar(&cells.map(cell), at, svg),
-        Gauge::Load(slots) => bar(&slots.map(slot), at, svg),
+        Gauge::Meter(meter) => meter.marks.draw(at).iter().for_each(|area| svg.path(&area.d, Paint::fill(area.colour))),
         Gauge::Shards(list) => shards(list, at, svg),
     }
 }
 
 /// Returns the part of a gauge's space that a timer takes.
 pub(super) fn timer_track(at: Rect) -> Rect {
-    Rect { y: at.bottom() - 6.0, h: 5.0, ..at }
+    if at.h <= 6.0 { at } else { Rect { y: at.bottom() - 6.0, h: 5.0, ..at } }
 }
 
 fn bar(paints: &[Paint; CELLS], at: Rect, svg: &mut Svg) {
@@ -48,15 +47,6 @@ fn cell(cell: Cell) -> Paint {
         Cell::Diverged => Paint::fill("--down-soft").framed("--down-line", 1.5),
         Cell::Missing => Paint::fill("--surface").framed("--edge", 1.0),
         Cell::Empty => Paint::fill("--line"),
-    }
-}
-
-fn slot(slot: Slot) -> Paint {
-    match slot {
-        Slot::Busy => Paint::fill("--repl"),
-        Slot::Taken => Paint::fill("--warn-line"),
-        Slot::Idle => Paint::fill("--surface").framed("--edge", 1.0),
-        Slot::Free => Paint::fill("--line"),
     }
 }
 
@@ -80,14 +70,14 @@ fn shards(shards: &[ShardView], at: Rect, svg: &mut Svg) {
 }
 
 /// Draws one box for each voter. Received votes are filled, and a line marks the majority.
-pub(super) fn ballots(Ballots { votes, needed, voters }: Ballots, at: Rect, svg: &mut Svg) {
+fn ballots(Ballots { votes, needed, voters }: Ballots, at: Rect, svg: &mut Svg) {
     let pitch = (at.w / f64::from(voters)).min(30.0);
     let colour = if votes >= needed { "--up" } else { "--vote" };
     for number in 1..=voters {
         let ballot = Rect { x: at.x + f64::from(number - 1) * pitch, w: pitch - 5.0, ..at };
         let (fill, edge) = if number <= votes { (colour, colour) } else { ("--surface", "--vote") };
         svg.rect(ballot, 4.0, Paint::fill(fill).framed(edge, 1.3));
-        if number <= votes {
+        if number <= votes && at.h >= 10.0 {
             svg.icon(Point::new(ballot.centre().x - 5.0, ballot.centre().y - 5.0), 10.0, Icon::Check, "--surface");
         }
         if number == needed {

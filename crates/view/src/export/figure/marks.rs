@@ -1,7 +1,7 @@
 //! Message marks in a figure.
 
 use super::svg::{Paint, Svg, TextStyle};
-use crate::stage::database::Traffic;
+use crate::stage::Traffic;
 use crate::{Mark, Point, tenths};
 
 impl Svg<'_> {

@@ -27,12 +27,11 @@ mod metrics;
 mod outage;
 mod palette;
 mod plain;
-mod service;
-mod small_cards;
 mod spacetime;
 mod stage;
 mod state_machine;
 mod svg;
+mod tiers;
 mod timeline;
 
 pub(crate) use block_diagram::block_diagram;

@@ -28,8 +28,7 @@ pub fn plain(player: &Player, options: &FigureOptions) -> (String, String) {
     let mut paused = Pace::new(player.scenario().view.speed_permille);
     paused.playing = false;
     let scene = Scene { player, stage: &stage, names: &names, options };
-    scene.draw(&mut svg, &paused, false);
-    scene.spotlight(&mut svg, "--bg");
+    scene.draw(&mut svg, &paused, false, "--bg");
     svg.close_group();
     (svg.finish(), caption)
 }

@@ -7,9 +7,9 @@ use ha_lab_text::Names;
 use super::headline::Headline;
 use super::svg::{Paint, Svg, TextStyle};
 use super::timeline::Timeline;
-use super::{FigureOptions, caption, cards, legend, small_cards, title_and_time};
-use crate::stage::database::{FailureLabel, LinkState, Logs, Paths, Picture, Traffic, Wire};
-use crate::{CardFormatter, Link, Point, Rect, RouterKind, Shape, StageLayout, StageOptions, captions, spotlight};
+use super::{FigureOptions, caption, cards, legend, tiers, title_and_time};
+use crate::stage::{FailureLabel, HubLabel, Logs, Paths, Traffic, View, Wire, WireState};
+use crate::{Point, Rect, RouterKind, Shape, StageLayout, StageOptions, captions, spotlight};
 
 /// The heights of the title and the legend.
 const HEADER_HEIGHT: f64 = 40.0;
@@ -27,7 +27,7 @@ pub fn stage(player: &Player, options: &FigureOptions) -> String {
     let top = |width| HEADER_HEIGHT + headline(width).map_or(0.0, |headline| headline.height());
     let config = player.world().config();
     let names = Names::in_scenario(player.scenario(), config);
-    let has_timeline = config.is_service() && options.height >= TIMELINE_FROM_HEIGHT && player.now() > SimTime::ZERO;
+    let has_timeline = config.has_tiers() && options.height >= TIMELINE_FROM_HEIGHT && player.now() > SimTime::ZERO;
     let timeline = has_timeline.then(|| Timeline::new(player, (SimTime::ZERO, player.now()), options.lang));
     let below = timeline.as_ref().map_or(0.0, Timeline::height);
     let lay_out = |keys_height: f64| {
@@ -41,7 +41,7 @@ pub fn stage(player: &Player, options: &FigureOptions) -> String {
     };
     // A database's detailed cards have their own labels.
     let keys_of = |stage: &StageLayout| {
-        if config.is_service() { crate::legend::of_cards(player, stage, &names, options.lang) } else { Vec::new() }
+        if config.has_tiers() { crate::legend::of_cards(player, stage, options.lang) } else { Vec::new() }
     };
     let keys_height = legend::height(&keys_of(&lay_out(0.0)), options.width - 2.0 * MARGIN);
     let stage = lay_out(keys_height);
@@ -57,8 +57,7 @@ pub fn stage(player: &Player, options: &FigureOptions) -> String {
     let scene = Scene { player, stage: &stage, names: &names, options };
     let mut paused = Pace::new(player.scenario().view.speed_permille);
     paused.playing = false;
-    let shapes = scene.draw(&mut svg, &paused, true);
-    scene.spotlight(&mut svg, "--surface");
+    let shapes = scene.draw(&mut svg, &paused, !config.has_tiers(), "--surface");
     svg.close_group();
     let baseline = Point::new(MARGIN, height - below - 11.0);
     legend::keys(&keys, baseline, options.width - 2.0 * MARGIN, &mut svg);
@@ -78,8 +77,8 @@ pub(super) struct Scene<'a> {
 }
 
 impl Scene<'_> {
-    /// Outlines the machines that the author highlights, and fades the rest into the background.
-    pub(super) fn spotlight(&self, svg: &mut Svg, background: &'static str) {
+    /// Outlines the machines that the author highlights, and fades the wires and headings into the background.
+    fn spotlight(&self, svg: &mut Svg, background: &'static str) {
         let outlines = spotlight::outlines(self.stage, &captions::highlighted(self.player));
         if !outlines.is_empty() {
             svg.faded(0.4, |svg| svg.path(&spotlight::veil(self.stage, &outlines), Paint::fill(background)));
@@ -90,7 +89,7 @@ impl Scene<'_> {
     }
 
     /// Marks the machines that an import assumed.
-    pub(super) fn assumed(&self, svg: &mut Svg) {
+    fn assumed(&self, svg: &mut Svg) {
         let (text, style) = (self.options.lang.texts().assumed, TextStyle::plain(11.0, "--muted"));
         for rect in crate::assumed::outlines(self.player, self.stage) {
             svg.rect(rect, 12.0, Paint::line("--muted", 1.5).dashed("2 3"));
@@ -101,69 +100,86 @@ impl Scene<'_> {
     }
 
     /// Draws a run that plays at this pace, as Details or the simple view shows it. Returns the shapes of its messages.
-    pub(super) fn draw(&self, svg: &mut Svg, pace: &Pace, details: bool) -> Vec<Shape> {
+    pub(super) fn draw(&self, svg: &mut Svg, pace: &Pace, details: bool, background: &'static str) -> Vec<Shape> {
         let Self { player, stage, names, options } = *self;
-        if let Some(service) = &stage.service {
-            return self.service(service, svg, pace.speed_permille);
+        let focus: Vec<_> = captions::highlighted(player).into_iter().map(|machine| (machine, String::new())).collect();
+        let logs = if details { Logs::ExceptInElections } else { Logs::Hidden };
+        let view = View {
+            details,
+            logs,
+            has_buttons: false,
+            focus: &focus,
+            speed_permille: pace.speed_permille,
+            ..View::new(player, stage, names, options.lang)
+        };
+        let picture = view.picture();
+        let tiers = stage.service.as_deref().zip(picture.tiers.as_ref());
+        match tiers {
+            Some((service, tiers)) => tiers::ground(service, tiers, svg),
+            None => self.areas(svg),
         }
-        let formatter = CardFormatter { world: player.world(), names, lang: options.lang, density: stage.density };
-        let picture = Picture::of(player, stage, formatter, details);
-        self.areas(svg);
         for line in stage.network.iter().flat_map(|network| &network.lines) {
             svg.path(&line.d, Paint::line("--wire", 3.0));
         }
-        for link in &stage.links {
-            wire(link, picture.wire(link), svg);
-        }
-        self.headings(svg);
-        for card in stage.places.iter().filter_map(|place| picture.small_card(place)) {
-            small_cards::draw(&card, svg);
-        }
-        for hub in &stage.hubs {
-            if hub.is_junction() {
-                svg.circle(hub.rect.centre(), hub.rect.w / 2.0, Paint::fill("--accent-line"));
-            } else {
-                small_cards::hub(hub.rect, &picture.hub(hub), svg);
-            }
-        }
-        for card in picture.cards(if details { Logs::ExceptInElections } else { Logs::Hidden }) {
-            if details { cards::detailed(&card, stage.density, names, svg) } else { cards::simple(&card, svg) }
-        }
-        self.assumed(svg);
+        picture.wires.iter().for_each(|each| wire(each, svg));
         let mut shapes = Vec::new();
-        picture.traffic(pace, false, &mut Paths::default(), |traffic| {
+        view.traffic(pace, false, &mut Paths::default(), |traffic| {
             if let Traffic::Moving(_, mark, _) | Traffic::Held(_, mark) = traffic {
                 shapes.push(mark.shape);
             }
             svg.traffic(traffic);
         });
-        for label in picture.failures(pace.speed_permille) {
-            failure(&label, stage.width, svg);
+        match tiers {
+            Some((service, tiers)) => tiers::labels(service, tiers, !player.scenario().view.plain, svg),
+            None => self.headings(svg),
         }
+        self.spotlight(svg, background);
+        picture.hubs.iter().for_each(|each| hub(each, svg));
+        picture.cards.iter().for_each(|card| cards::draw(card, view, svg));
+        self.assumed(svg);
+        for (tag, rect) in picture.cards.iter().filter_map(|card| card.tag.as_ref().zip(card.tag_rect())) {
+            pill(rect, ["--surface", "--edge"], TextStyle::plain(11.0, tag.ink), &tag.text, svg);
+        }
+        picture.failures.iter().for_each(|label| failure(label, stage, svg));
         shapes
     }
 }
 
-fn wire(link: &Link, Wire { state, is_used, is_dead }: Wire, svg: &mut Svg) {
-    let intact = if is_used { Paint::line("--accent-line", 2.5) } else { Paint::line("--wire", 2.0) };
-    let paint = match state {
-        LinkState::Cut => Paint::line("--down-line", 2.0).dashed("6 6"),
-        LinkState::Impaired => Paint::line("--warn-line", 2.0).dashed("10 4"),
-        LinkState::Up if is_dead => intact.dashed("2 6"),
-        LinkState::Up => intact,
-    };
-    svg.path(&link.path.d, paint);
-    if state == LinkState::Cut {
-        svg.circle(link.handle, 10.0, Paint::fill("--down-soft").framed("--down-line", 1.0));
-        svg.cross(link.handle, 4.0);
+fn wire(wire: &Wire, svg: &mut Svg) {
+    let (_, colour, dashes) = wire.state.style();
+    svg.path(&wire.d, Paint::line(colour, wire.width).dashed(dashes));
+    if let Some(at) = wire.handle.filter(|_| wire.state == WireState::Cut) {
+        svg.circle(at, 10.0, Paint::fill("--down-soft").framed("--down-line", 1.0));
+        svg.cross(at, 4.0);
     }
 }
 
+fn hub(HubLabel { rect, text }: &HubLabel, svg: &mut Svg) {
+    let Some((name, targets)) = text else {
+        return svg.circle(rect.centre(), rect.w / 2.0, Paint::fill("--accent-line"));
+    };
+    svg.rect(*rect, rect.h / 2.0, Paint::fill("--surface").framed("--edge", 1.5));
+    let middle = Point::new(rect.centre().x, rect.centre().y + 4.8);
+    svg.name(middle, rect.w - 20.0, TextStyle::bold(13.5, "--ink").centred(), &format!("{name} {targets}"));
+}
+
 /// Draws a failure's label, within the stage's width.
-fn failure(FailureLabel { at, text, .. }: &FailureLabel, stage_width: f64, svg: &mut Svg) {
-    let style = TextStyle::bold(12.5, "--down");
-    let w = (svg.widest(text, style) + 14.0).min(stage_width);
-    let pill = Rect { x: (at.x - w / 2.0).min(stage_width - w).max(0.0), y: at.y - 24.0, w, h: 21.0 };
-    svg.rect(pill, pill.h / 2.0, Paint::fill("--down-soft").framed("--down-line", 1.0));
-    svg.text(Point::new(pill.centre().x, pill.y + 15.0), w, style.centred(), text);
+fn failure(label @ FailureLabel { at, text, .. }: &FailureLabel, stage: &StageLayout, svg: &mut Svg) {
+    let (colours, style) = (["--down-soft", "--down-line"], TextStyle::bold(12.5, "--down"));
+    if stage.service.is_some() {
+        return pill(label.small_rect(), colours, TextStyle::plain(11.0, "--down"), text, svg);
+    }
+    let w = (svg.widest(text, style) + 14.0).min(stage.width);
+    pill(
+        Rect { x: (at.x - w / 2.0).min(stage.width - w).max(0.0), y: at.y - 24.0, w, h: 21.0 },
+        colours,
+        style,
+        text,
+        svg,
+    );
+}
+
+fn pill(rect: Rect, [fill, edge]: [&'static str; 2], style: TextStyle, text: &str, svg: &mut Svg) {
+    svg.rect(rect, rect.h / 2.0, Paint::fill(fill).framed(edge, 1.0));
+    svg.text(Point::new(rect.centre().x, rect.centre().y + 0.36 * style.size), rect.w, style.centred(), text);
 }

@@ -52,7 +52,7 @@ impl Timeline {
             (mark.at, colour, mark.labels(lang))
         });
         let chart = || TimelineChart::new(ChartKind::Requests, &player.metrics_recorder().traffic(player.now()));
-        Self { from, to, marks: marks.collect(), top_rate: config.is_service().then(|| chart().top_rate()).flatten() }
+        Self { from, to, marks: marks.collect(), top_rate: config.has_tiers().then(|| chart().top_rate()).flatten() }
     }
 
     /// Returns the height with the marks and the ticks.

@@ -3,6 +3,7 @@
 use ha_lab_engine::explain::Quorum;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Event, MachineId, World};
+use ha_lab_systems::ha::cluster::Protocol;
 use ha_lab_systems::ha::config::ReplicationMode;
 use ha_lab_systems::ha::inspect::{Role, current_master};
 use ha_lab_systems::ha::message::Refusal;
@@ -10,6 +11,7 @@ use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::pool::inspect::BackendStatus;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Ha, Node};
+use ha_lab_systems::measure::{Degradation, Level};
 use ha_lab_text::{Lang, MemberActivity, Names, NodeActivity, gist, program};
 
 use crate::partition::Cuts;
@@ -84,6 +86,8 @@ impl SimpleCard {
             _ if let Some(line) = is_cut.then(|| isolation(player.world(), node, lang)).flatten() => line.to_owned(),
             _ if must_rejoin(player.world(), node) => program::replaced(lang).to_owned(),
             _ if is_gray_master => gist::gray_master(lang).to_owned(),
+            _ if let Some(line) = blocked_writes(player, node, lang) => line.to_owned(),
+            _ if let Some(member) = blocks_joining(player.world(), node) => gist::cannot_join(lang, member, names),
             _ if node.log.strays > 0 && node.role == Some(Role::Rejoining) => gist::diverged(lang).to_owned(),
             _ if let Some(line) = special_role(player.world(), node, lang) => line.to_owned(),
             _ => match Lease::of(player.world(), node) {
@@ -122,6 +126,45 @@ fn isolation(world: &World<Ha>, node: &NodeView, lang: Lang) -> Option<&'static 
     }
 }
 
+/// Says why a master completes no writes, if the status says that they fail.
+fn blocked_writes(player: &Player, node: &NodeView, lang: Lang) -> Option<&'static str> {
+    let NodeActivity::Master { lease_us: None, .. } = node.doing else { return None };
+    let (world, config) = (player.world(), player.world().config());
+    let status = player.metrics_recorder().status(player.now())?;
+    let has_writes = status.level != Level::Down && status.degradation != Some(Degradation::ReadsOnly);
+    if has_writes || matches!(Lease::of(world, node), Some(Lease::Failsafe)) {
+        return None;
+    }
+    let running = config.layout.data.iter().filter(|id| Health::of(world.machine(**id).status()) == Health::Up).count();
+    let needed = match config.nodes.replication.mode {
+        _ if node.degraded => 1,
+        ReplicationMode::SemiSync { standbys } => config.layout.data.len().min(usize::from(standbys) + 1),
+        ReplicationMode::Sync => config.layout.data.len().min(2),
+        _ => 1,
+    };
+    let t = gist::blocked_writes(lang);
+    Some(if world.machine(node.machine).disk().is_full() {
+        t.disk_full
+    } else if running < needed {
+        t.needs_standby
+    } else if config.is_service() {
+        // The cause may be in any tier.
+        ""
+    } else if crate::current_routes(world).iter().all(|(_, to)| *to != Some(node.machine)) {
+        t.no_clients
+    } else {
+        t.none_completes
+    })
+}
+
+/// Returns a member that is down, if etcd therefore refuses to add this spare (`--strict-reconfig-check`).
+fn blocks_joining(world: &World<Ha>, node: &NodeView) -> Option<MachineId> {
+    let Protocol::Raft(raft) = &world.config().ensemble()?.protocol else { return None };
+    let is_refused = raft.strict_reconfig_check && node.doing == NodeActivity::Member(MemberActivity::Spare);
+    let members = is_refused.then(|| crate::configuration(world))??;
+    members.into_iter().find(|id| Health::of(world.machine(*id).status()) != Health::Up)
+}
+
 /// Whether a node is a former master that waits for the operator to rejoin it.
 pub(crate) fn must_rejoin(world: &World<Ha>, node: &NodeView) -> bool {
     node.health == Health::Up && world.machine(node.machine).disk().image().replaced
@@ -142,7 +185,7 @@ fn special_role(world: &World<Ha>, node: &NodeView, lang: Lang) -> Option<&'stat
     ))
 }
 
-/// Returns the filled share of the timer on a machine's card. A timeout fills up, and the lease of a manager's worker drains.
+/// Returns the elapsed share of a machine's timer, or what is left of the lease of a manager's worker.
 pub fn timer_fill(world: &World<Ha>, id: MachineId) -> f64 {
     let machine = world.machine(id);
     if world.config().shape().is_managed() && world.config().layout.data.contains(&id) {
@@ -151,6 +194,22 @@ pub fn timer_fill(world: &World<Ha>, id: MachineId) -> f64 {
     }
     countdown(machine)
         .map_or(0.0, |armed| ring(machine.local(world.now()).us(), armed.set_at.us(), armed.deadline.us()).0)
+}
+
+/// Returns the filled share of a card's bar. A timeout or a lease drains, and work such as a promotion fills up.
+#[doc(hidden)]
+pub fn timer_bar(world: &World<Ha>, id: MachineId) -> f64 {
+    let (machine, config) = (world.machine(id), world.config());
+    let is_lease = config.shape().is_managed() && config.layout.data.contains(&id);
+    let is_work = machine
+        .process()
+        .and_then(Node::data)
+        .is_some_and(|node| node.is_copying() || matches!(node.role(), Role::Promoting | Role::Restoring));
+    if is_lease || is_work || countdown(machine).is_none() {
+        timer_fill(world, id)
+    } else {
+        1.0 - timer_fill(world, id)
+    }
 }
 
 /// Returns the line of a pool worker's simple card, given the text of its detailed card.

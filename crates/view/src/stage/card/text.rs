@@ -54,7 +54,7 @@ impl Tone {
     }
 }
 
-/// The icon of a badge.
+/// The icon of a badge or a machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Icon {
     /// A master or leader.
@@ -81,6 +81,16 @@ pub enum Icon {
     Check,
     /// A spare that hasn't joined.
     Person,
+    /// Clients.
+    Screen,
+    /// A proxy or a load balancer.
+    Router,
+    /// A machine that watches others.
+    Eye,
+    /// A DNS server.
+    Book,
+    /// An app server.
+    Server,
 }
 
 impl Icon {
@@ -99,6 +109,11 @@ impl Icon {
             Self::Alert => ("M8 1.8l6.5 12h-13zM8 6.5v3.5M8 11.8v.4", ""),
             Self::Disk => ("M2.5 4c0-2.5 11-2.5 11 0v8c0 2.5-11 2.5-11 0zM2.5 4c0 2.5 11 2.5 11 0", ""),
             Self::Check => ("M2.5 8.5l3.5 3.5 7.5-8", ""),
+            Self::Router => ("M1.5 8h4l3-4.5h5M5.5 8l3 4.5h5M11.5 1.5l2 2-2 2M11.5 10.5l2 2-2 2", ""),
+            Self::Eye => ("M1.5 8C4 4 12 4 14.5 8 12 12 4 12 1.5 8zM8 6.4a1.6 1.6 0 1 0 .01 0z", ""),
+            Self::Book => ("M3 2.5h8.5a1.5 1.5 0 0 1 1.5 1.5v9.5H4.5A1.5 1.5 0 0 1 3 12zM6 6h4M6 9h4", ""),
+            Self::Screen => ("M1.5 3h13v8h-13zM5.5 14h5", ""),
+            Self::Server => ("M2 2h12v4.5H2zM2 9.5h12V14H2zM4.6 4.2h.2M4.6 11.8h.2", ""),
             Self::Person => ("M8 2a2.8 2.8 0 1 0 .01 0zM2.5 14c.5-6 10.5-6 11 0", ""),
         }
     }

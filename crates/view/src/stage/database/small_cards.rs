@@ -2,62 +2,16 @@
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::config::Router;
-use ha_lab_systems::ha::inspect::Role;
-use ha_lab_systems::ha::pool::inspect::{Pressure, load};
 use ha_lab_systems::ha::{NodeKind, Part};
-use ha_lab_text::cluster::member_numbers;
-use ha_lab_text::{
-    Lang, cuts_power, doing, gist, holds, option_name, pool, sentinel_believes, status, text, was_called,
-};
+use ha_lab_text::{Lang, cuts_power, holds, option_name, sentinel_believes, status, text, was_called};
 
-use super::Picture;
-use crate::cluster::{member_view, routes};
-use crate::simple_card::{Ballots, ballots};
-use crate::{Badge, CardText, Health, Hub, Placement, Tone};
+use super::Source;
+use crate::cluster::routes;
+use crate::stage::{Card, Form, HubLabel};
+use crate::{Health, Hub, Placement};
 
 /// Below this width, a balancer's routes are written without spaces.
 const NARROW_BALANCER: f64 = 200.0;
-
-/// The card of a machine that isn't a data node.
-#[derive(Clone, Debug)]
-pub struct SmallCard {
-    /// The machine and its bounds.
-    pub place: Placement,
-    /// Its name.
-    pub name: String,
-    /// Whether it runs.
-    pub health: Health,
-    /// The color scheme. [`Tone::Standby`] is the neutral one.
-    pub tone: Tone,
-    /// What it is doing. Clients have no line.
-    pub line: String,
-    /// How it is drawn.
-    pub kind: Kind,
-}
-
-/// The kinds of small card.
-#[derive(Clone, Debug)]
-pub enum Kind {
-    /// A client group.
-    Clients,
-    /// A proxy, balancer, witness, Sentinel, DNS server, fencing device, storage or operator.
-    Device,
-    /// A member of the manager.
-    Member(Member),
-}
-
-/// What only the card of a manager's member has.
-#[derive(Clone, Debug)]
-pub struct Member {
-    /// Its role or status.
-    pub badge: Badge,
-    /// The votes of a candidate, which take the place of its line.
-    pub ballots: Option<Ballots>,
-    /// More about its state, for a tooltip.
-    pub detail: String,
-    /// Its role, for tests.
-    pub role: &'static str,
-}
 
 /// Returns a short name for how clients find the master.
 pub fn router_name(lang: Lang, router: Router) -> &'static str {
@@ -69,38 +23,20 @@ pub fn router_name(lang: Lang, router: Router) -> &'static str {
     }
 }
 
-impl Picture<'_> {
+impl Source<'_> {
     /// Returns the card of a machine on the stage, or `None` if it is a data node.
-    pub fn small_card(&self, place: &Placement) -> Option<SmallCard> {
-        let health = Health::of(self.world.machine(place.machine).status());
-        let name = self.names.heading(self.lang, place.machine);
-        let tone = if health == Health::Down { Tone::Down } else { Tone::Standby };
-        let mut card = SmallCard { place: *place, name, health, tone, line: String::new(), kind: Kind::Clients };
+    pub(super) fn small_card(&self, place: &Placement) -> Option<Card> {
         match place.part {
-            Part::Data(_) => return None,
-            Part::Client(_) => {}
-            Part::Member(_) => self.describe_member(&mut card),
-            _ => self.describe_device(&mut card),
+            Part::Data(_) => None,
+            Part::Client(_) => Some(Card { form: Form::Bare, ..self.view.card(place.machine) }),
+            Part::Member(_) => Some(self.view.member_card(place.machine)),
+            _ => Some(self.device(place)),
         }
-        Some(card)
     }
 
-    fn describe_member(&self, card: &mut SmallCard) {
-        let (lang, machine) = (self.lang, card.place.machine);
-        let (view, names) = (member_view(self.player, machine), self.names.spoken_by(machine));
-        let CardText { badge, line, .. } = self.formatter.member(machine, &view, card.place.rect.w);
-        let mut detail = doing(lang, view.doing, &names);
-        if view.health == Health::Up {
-            detail = format!("{detail} · {}", member_numbers(lang, (view.term, view.committed, view.last), &names));
-        }
-        let role = view.role.map_or("none", |role| if role == Role::Leader { "leader" } else { "member" });
-        card.line = if self.details || view.health != Health::Up { line } else { gist::term(lang, view.term, &names) };
-        card.tone = badge.tone;
-        card.kind = Kind::Member(Member { badge, ballots: ballots(self.player, machine, view.doing), detail, role });
-    }
-
-    fn describe_device(&self, card: &mut SmallCard) {
-        let (lang, Placement { machine, part, rect }) = (self.lang, card.place);
+    fn device(&self, &Placement { machine, part, rect }: &Placement) -> Card {
+        let (lang, has_faults_button) = (self.lang, self.details && self.view.has_buttons);
+        let mut card = Card { has_kill_button: false, has_faults_button, ..self.view.card(machine) };
         let kind = match part {
             Part::Witness => text!(lang, witness),
             Part::Proxy(_) => text!(lang, proxy),
@@ -110,24 +46,17 @@ impl Picture<'_> {
         if !kind.is_empty() && self.names.own(machine).is_none() {
             card.name = format!("{kind} {}", card.name);
         }
-        if card.health == Health::Frozen {
-            card.tone = Tone::Frozen;
-        }
         let line = match part {
-            _ if card.health != Health::Up => None,
+            _ if card.health != Health::Up => return card,
             Part::Proxy(_) => Some(match self.routes.iter().find(|(from, _)| *from == machine) {
                 Some((_, Some(to))) => self.towards(*to),
                 _ => text!(lang, no_target).to_owned(),
             }),
-            Part::Balancer(_) if self.world.config().shape().has_roles() => Some(self.shard_routes(machine, rect.w)),
-            Part::Balancer(_) => load(self.world).map(|load| {
-                card.tone = if load.pressure() > Pressure::Calm { Tone::Warn } else { Tone::Standby };
-                pool::load(lang, load)
-            }),
+            Part::Balancer(_) => Some(self.shard_routes(machine, rect.w)),
             _ => self.activity(machine),
         };
         card.line = line.unwrap_or_else(|| status(lang, self.world.machine(machine).status()).to_owned());
-        card.kind = Kind::Device;
+        card
     }
 
     fn towards(&self, target: MachineId) -> String {
@@ -161,12 +90,13 @@ impl Picture<'_> {
     }
 
     /// Returns the name of the point where the clients' routes meet, such as a virtual IP, and where it leads.
-    pub fn hub(&self, hub: &Hub) -> (&'static str, String) {
+    pub(super) fn hub(&self, hub: &Hub) -> HubLabel {
         let name = match self.world.config().router {
             Router::Vip => option_name!(self.lang, vip),
             other => router_name(self.lang, other),
         };
         let to = self.names.list(self.lang, hub.targets(&self.routes).into_iter());
-        (name, format!("→ {}", if to.is_empty() { "?" } else { &to }))
+        let to = format!("→ {}", if to.is_empty() { "?" } else { &to });
+        HubLabel { rect: hub.rect, text: (!hub.is_junction()).then_some((name, to)) }
     }
 }

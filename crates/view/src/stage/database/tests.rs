@@ -7,7 +7,8 @@ use ha_lab_systems::ha::Part;
 
 use super::*;
 use crate::figure::{self, FigureOptions, Palette};
-use crate::{Health, Placement, Point, Rect, RouterKind, StageOptions, Tone};
+use crate::stage::{Card, Control, Gauge, Logs, Paths, Traffic, WireState};
+use crate::{Health, Placement, Point, RouterKind, StageOptions, Tone};
 
 const STYLES: &str = include_str!("../../../../../assets/styles/main.css");
 /// The dashes of an impaired link in a figure.
@@ -44,28 +45,32 @@ impl Run {
         }
     }
 
-    fn picture(&self, details: bool) -> Picture<'_> {
-        let (world, density) = (self.player.world(), self.stage.density);
-        Picture::of(
-            &self.player,
-            &self.stage,
-            CardFormatter { world, names: &self.names, lang: Lang::En, density },
-            details,
-        )
+    fn view(&self, details: bool) -> View<'_> {
+        View { details, ..View::new(&self.player, &self.stage, &self.names, Lang::En) }
+    }
+
+    fn cards(&self, details: bool, logs: Logs) -> Vec<Card> {
+        let mut cards = View { logs, ..self.view(details) }.picture().cards;
+        cards.retain(|card| self.player.run().layout().data.contains(&card.machine));
+        cards
+    }
+
+    fn state(&self, link: &crate::Link) -> LinkState {
+        LinkState::of(self.player.world(), &self.stage, link)
     }
 
     fn place(&self, part: Part) -> Placement {
         *self.stage.places.iter().find(|place| place.part == part).unwrap()
     }
 
-    fn small_card(&self, part: Part) -> SmallCard {
-        self.picture(true).small_card(&self.place(part)).unwrap()
+    fn small_card(&self, part: Part) -> Card {
+        self.view(true).picture().cards.into_iter().find(|card| card.machine == self.place(part).machine).unwrap()
     }
 
     /// Returns what `select` picks from the traffic at normal speed.
     fn traffic<T>(&self, select: impl Fn(Traffic) -> Option<T>) -> Vec<T> {
         let mut all = Vec::new();
-        self.picture(true).traffic(&Pace::new(1_000), false, &mut Paths::default(), |each| all.extend(select(each)));
+        self.view(true).traffic(&Pace::new(1_000), false, &mut Paths::default(), |each| all.extend(select(each)));
         all
     }
 
@@ -80,7 +85,7 @@ fn a_link_to_the_shared_network_is_impaired_by_loss_but_not_by_a_cut_at_the_far_
     let mut run = Run::at("worker-crash", 2_000);
     let states = |run: &Run| {
         let links = run.stage.links.iter().filter(|link| link.net).take(3);
-        links.map(|link| run.picture(true).wire(link).state).collect::<Vec<_>>()
+        links.map(|link| run.state(link)).collect::<Vec<_>>()
     };
     for (from, to) in run.stage.links.iter().find(|link| link.net).unwrap().pairs.clone() {
         let [from, to] = [from, to].map(|id| Target::of(run.player.run().layout(), id));
@@ -98,8 +103,7 @@ fn a_link_to_a_dead_machine_still_shows_that_it_is_impaired() {
     let mut run = Run::at("crash", 2_000);
     run.act(Action::Loss { between: (Target::Node(1), Target::Node(2)), ppm: 100_000 });
     run.act(Action::MachineCrash { on: Target::Node(2) });
-    let mut wires = run.stage.links.iter().map(|link| run.picture(true).wire(link));
-    assert!(wires.any(|wire| wire.is_dead && wire.state == LinkState::Impaired));
+    assert!(run.view(true).picture().wires.iter().any(|wire| wire.state == WireState::Impaired));
     assert!(run.figure().contains(IMPAIRED));
 }
 
@@ -110,21 +114,23 @@ fn a_balancer_warns_of_a_high_load() {
 }
 
 #[test]
-fn a_starting_proxy_and_frozen_clients_are_not_highlighted() {
+fn a_starting_proxy_and_frozen_clients_do_not_look_healthy() {
     let mut run = Run::at("crash", 2_000);
     run.act(Action::Freeze { on: Target::of(run.player.run().layout(), run.place(Part::Client(0)).machine) });
     run.act(Action::MachineCrash { on: Target::Proxy(0) });
     assert_eq!(run.small_card(Part::Proxy(0)).tone, Tone::Down);
     run.act(Action::Restart { on: Target::Proxy(0) });
     let shown = [Part::Proxy(0), Part::Client(0)].map(|part| run.small_card(part)).map(|card| (card.health, card.tone));
-    assert_eq!(shown, [(Health::Starting, Tone::Standby), (Health::Frozen, Tone::Standby)]);
+    assert_eq!(shown, [(Health::Starting, Tone::Busy), (Health::Frozen, Tone::Frozen)]);
 }
 
 #[test]
 fn a_narrow_balancer_lists_its_routes_without_spaces() {
-    let run = Run::at("worker-crash", 5_000);
-    let place = run.place(Part::Balancer(0));
-    let line = |w| run.picture(true).small_card(&Placement { rect: Rect { w, ..place.rect }, ..place }).unwrap().line;
+    let mut run = Run::at("worker-crash", 5_000);
+    let mut line = |w| {
+        run.stage.places.iter_mut().find(|place| place.part == Part::Balancer(0)).unwrap().rect.w = w;
+        run.small_card(Part::Balancer(0)).line
+    };
     assert_eq!([line(200.0), line(199.0)], ["1 → A · 2 → B · 3 → C", "1→A 2→B 3→C"]);
 }
 
@@ -132,19 +138,20 @@ fn a_narrow_balancer_lists_its_routes_without_spaces() {
 fn a_candidate_shows_its_votes_in_place_of_its_log() {
     let mut run = Run::at("crash", 10_000);
     let count = |run: &Run, logs, is_wanted: fn(&Gauge) -> bool| {
-        run.picture(true).cards(logs).iter().filter(|card| is_wanted(&card.gauge)).count()
+        run.cards(true, logs).iter().filter(|card| is_wanted(&card.gauge)).count()
     };
     run.until(|run| count(run, Logs::ExceptInElections, |gauge| matches!(gauge, Gauge::Votes(_))) == 1);
     let is_log = |gauge: &Gauge| matches!(gauge, Gauge::Log(_));
     assert_eq!([Logs::Hidden, Logs::ExceptInElections, Logs::Always].map(|logs| count(&run, logs, is_log)), [0, 2, 3]);
-    assert!(run.figure().contains(">vote?<"));
+    // The label appears once it is clear of the cards.
+    run.until(|run| run.figure().contains(">vote?<"));
 }
 
 #[test]
 fn a_candidate_in_the_manager_shows_its_votes_under_details() {
     let mut run = Run::at("worker-crash", 2_000);
     run.act(Action::MachineCrash { on: Target::Leader });
-    let has_votes = |card: SmallCard| matches!(card.kind, Kind::Member(Member { ballots: Some(_), .. }));
+    let has_votes = |card: Card| matches!(card.gauge, Gauge::Votes(_));
     run.until(|run| (0..3).map(|index| run.small_card(Part::Member(index))).any(has_votes));
     assert!(run.figure().contains(crate::Icon::Check.paths().0), "a vote has a check mark");
 }
@@ -152,20 +159,20 @@ fn a_candidate_in_the_manager_shows_its_votes_under_details() {
 #[test]
 fn only_a_simple_card_shows_the_timer_of_an_overdue_heartbeat() {
     let mut run = Run::at("crash", 10_000);
-    let standby = |run: &Run, details| run.picture(details).cards(Logs::Hidden).swap_remove(1);
+    let standby = |run: &Run, details| run.cards(details, Logs::Hidden).swap_remove(1);
     run.until(|run| standby(run, false).is_overdue);
     let (simple, detailed) = (standby(&run, false), standby(&run, true));
     assert!(matches!(simple.gauge, Gauge::Timer(share) if share > 0.0), "{simple:?}");
-    assert!(simple.text.line.starts_with("no heartbeat"), "{simple:?}");
+    assert!(simple.line.starts_with("no heartbeat"), "{simple:?}");
     assert_eq!((detailed.gauge, simple.control, detailed.control), (Gauge::None, None, Some(Control::Freeze)));
 }
 
 #[test]
 fn a_draining_worker_can_be_put_back_in_the_simple_view_too() {
-    for name in ["pool-crash", "worker-crash"] {
+    for (name, detailed) in [("pool-crash", None), ("worker-crash", Some(Control::Drain))] {
         let mut run = Run::at(name, 2_000);
-        let control = |run: &Run, details| run.picture(details).cards(Logs::Hidden)[1].control;
-        assert_eq!([control(&run, false), control(&run, true)], [None, Some(Control::Drain)], "{name}");
+        let control = |run: &Run, details| run.cards(details, Logs::Hidden)[1].control;
+        assert_eq!([control(&run, false), control(&run, true)], [None, detailed], "{name}");
         run.act(Action::Drain { on: Target::Node(1) });
         run.until(|run| control(run, false) == Some(Control::Undrain));
     }
@@ -186,7 +193,7 @@ fn held_messages_queue_up() {
 fn a_message_is_lost_at_the_cut_and_its_cross_fades() {
     let mut run = Run::at("crash", 2_000);
     run.act(Action::Cut { from: Target::Node(0), to: Target::Node(1), both_ways: true });
-    let cut = run.stage.links.iter().find(|link| run.picture(true).wire(link).state == LinkState::Cut).unwrap().handle;
+    let cut = run.stage.links.iter().find(|link| run.state(link) == LinkState::Cut).unwrap().handle;
     let oldest = |run: &Run| {
         let crosses =
             run.traffic(|each| if let Traffic::Lost(at, opacity) = each { Some((at, opacity)) } else { None });
@@ -204,7 +211,7 @@ fn messages_that_are_too_fast_to_follow_are_a_stream() {
     let mut run = Run::at("crash", 2_000);
     run.until(|run| !run.traffic(|each| matches!(each, Traffic::Moving(..)).then_some(())).is_empty());
     let (mut streams, mut single) = (0, 0);
-    run.picture(false).traffic(&Pace::new(100_000), false, &mut Paths::default(), |each| match each {
+    run.view(false).traffic(&Pace::new(100_000), false, &mut Paths::default(), |each| match each {
         Traffic::Stream(..) => streams += 1,
         _ => single += 1,
     });
@@ -214,7 +221,33 @@ fn messages_that_are_too_fast_to_follow_are_a_stream() {
 #[test]
 fn a_figure_says_why_requests_fail() {
     let mut run = Run::at("crash", 10_000);
-    run.until(|run| !run.picture(true).failures(1_000).is_empty());
-    let label = run.picture(true).failures(1_000).swap_remove(0);
+    run.until(|run| !run.view(true).picture().failures.is_empty());
+    let label = run.view(true).picture().failures.swap_remove(0);
     assert!(run.figure().contains(&format!(">{}<", label.text)), "{label:?}");
+}
+
+#[test]
+fn a_timeouts_bar_drains() {
+    let bar = |ms| match Run::at("crash", ms).cards(false, Logs::Hidden)[1].gauge {
+        Gauge::Timer(share) => share,
+        ref other => panic!("{other:?}"),
+    };
+    assert!(bar(10_500) > bar(11_500) + 0.3);
+}
+
+#[test]
+fn a_master_without_a_standby_says_why_writes_fail() {
+    let mut run = Run::at("crash", 18_000);
+    run.act(Action::MachineCrash { on: Target::Node(2) });
+    run.player.seek(SimTime::from_us(22_000_000));
+    assert_eq!(run.cards(false, Logs::Hidden)[1].line, "writes wait for a standby");
+}
+
+#[test]
+fn a_spare_says_which_member_keeps_it_from_joining() {
+    let mut run = Run::at("leader-crash", 18_000);
+    run.act(Action::AddNode);
+    run.names.add_node();
+    run.player.seek(SimTime::from_us(29_000_000));
+    assert_eq!(run.cards(false, Logs::Hidden)[3].line, "can't join until A is back or removed");
 }

@@ -3,7 +3,8 @@
 use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::{Ha, Part};
 
-use super::Picture;
+use super::Source;
+use crate::stage::{Wire, WireState};
 use crate::{Link, StageLayout};
 
 /// Whether a link works.
@@ -44,7 +45,7 @@ impl LinkState {
     }
 }
 
-pub(super) fn is_cut(world: &World<Ha>, link: &Link) -> bool {
+pub(in crate::stage) fn is_cut(world: &World<Ha>, link: &Link) -> bool {
     let network = world.network();
     !link.pairs.iter().any(|(a, b)| network.passes(*a, *b) || network.passes(*b, *a))
 }
@@ -56,27 +57,22 @@ pub fn is_cut_at_far_end(world: &World<Ha>, stage: &StageLayout, link: &Link, (a
     link.net && far.is_some_and(|far| is_cut(world, far))
 }
 
-/// A link as it is drawn.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Wire {
-    /// Whether it works.
-    pub state: LinkState,
-    /// Whether requests are routed over it, and it isn't cut.
-    pub is_used: bool,
-    /// Whether a machine at one of its ends has no process.
-    pub is_dead: bool,
-}
-
-impl Picture<'_> {
-    /// Returns how one of the stage's links is drawn.
-    pub fn wire(&self, link: &Link) -> Wire {
-        let state = LinkState::of(self.world, self.stage, link);
+impl Source<'_> {
+    /// Returns how the link with this index is drawn. The simple view has handles only on broken links.
+    pub(super) fn wire(&self, index: usize) -> Wire {
+        let link = &self.stage.links[index];
+        let (health, is_used) = (LinkState::of(self.world, self.stage, link), self.is_routed_over(link));
         let is_dead = |id: MachineId| !self.world.machine(id).status().has_process();
-        Wire {
-            state,
-            is_used: state != LinkState::Cut && self.is_routed_over(link),
-            is_dead: is_dead(link.ends.0) || link.ends.1.is_some_and(is_dead),
-        }
+        let state = match (health, is_used, is_dead(link.ends.0) || link.ends.1.is_some_and(is_dead)) {
+            (LinkState::Cut, ..) => WireState::Cut,
+            (LinkState::Impaired, ..) => WireState::Impaired,
+            (_, true, true) => WireState::Failing,
+            (_, true, false) => WireState::Used,
+            (_, false, true) => WireState::Dead,
+            _ => WireState::Idle,
+        };
+        let handle = (self.details || health != LinkState::Up).then_some(link.handle);
+        Wire { link: index, state, d: link.path.d.clone(), width: if is_used { 2.5 } else { 2.0 }, handle }
     }
 
     fn is_routed_over(&self, link: &Link) -> bool {

@@ -52,7 +52,7 @@ impl StageOptions {
             name_widths: names.machines().map(name_width).collect(),
             zones: player.scenario().network.zones.iter().map(machines_of).collect(),
             sides: Cuts::of(player.world()).sides(config),
-            service: config.is_service().then(|| Plan::of(player, names)),
+            service: config.has_tiers().then(|| Plan::of(player, names)),
         }
     }
 

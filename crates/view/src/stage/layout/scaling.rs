@@ -2,7 +2,8 @@
 
 use ha_lab_systems::ha::Layout;
 
-use crate::{RouterKind, StageLayout, StageOptions, service_stage};
+use crate::stage::service;
+use crate::{RouterKind, StageLayout, StageOptions};
 
 const STEP: f64 = 0.05;
 /// The height up to which a phone shows the whole picture at once.
@@ -54,7 +55,7 @@ pub fn fit_stage(
     zoom: Zoom,
 ) -> (StageLayout, f64) {
     if let Some(plan) = &options.service {
-        return service_stage::fit(layout, plan, (width, height), (zoom.least, zoom.most));
+        return service::fit(layout, plan, (width, height), (zoom.least, zoom.most));
     }
     let mut scale = zoom.most;
     loop {

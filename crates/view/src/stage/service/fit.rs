@@ -6,7 +6,7 @@
 use ha_lab_systems::ha::Layout;
 
 use super::grid::{Cells, Grid};
-use super::measures::{Measures, TIGHT, UPRIGHT, UPRIGHT_WITH_GUTTER, WIDE};
+use super::measures::{DENSE, Measures, TIGHT, UPRIGHT, UPRIGHT_WITH_GUTTER, WIDE};
 use super::plan::Plan;
 use crate::StageLayout;
 
@@ -14,6 +14,8 @@ use crate::StageLayout;
 const MAX_ROWS: usize = 6;
 /// The number of machines up to which a system never collapses.
 const MAX_SMALL: usize = 10;
+/// The height that a phone shows between the caption and the status.
+const DENSE_HEIGHT: f64 = 390.0;
 /// The scale down to which a stage that may shrink stays wide.
 const LEAST_WIDE_SCALE: f64 = 0.75;
 
@@ -35,6 +37,18 @@ pub(crate) fn fit(layout: &Layout, plan: &Plan, (width, height): (f64, f64), zoo
     let all: &[&Measures] = if is_wide { &[&TIGHT, &WIDE] } else { &[&UPRIGHT, &UPRIGHT_WITH_GUTTER] };
     let (open, collapsed) = (room.best(plan, all, Cells::Open), room.best(plan, all, Cells::Collapsed));
     let fits = |size| room.scale_for(size) >= 1.0;
+    let needs_dense =
+        if height > 0.0 { !fits(open.size_with_mechanisms()) } else { may_collapse || !plan.zones.is_empty() };
+    if !is_wide && !plan.is_editable && needs_dense {
+        let grid = room.best(
+            plan,
+            &[&DENSE],
+            if may_collapse || plan.zones.len() > 1 { Cells::OpenIfNotable } else { Cells::Open },
+        );
+        let (scale, least) = (room.scale(&grid), grid.least_size().1);
+        let height = if height > 0.0 { height / scale } else { grid.roomy_height().min(DENSE_HEIGHT) };
+        return (grid.stage(layout, room.width / scale, height.max(least)), scale);
+    }
     let collapses = if plan.is_large() {
         !(is_wide && height > 0.0 && fits(open.size_with_mechanisms()))
     } else {
@@ -73,8 +87,8 @@ impl Room {
     /// Returns how well a grid suits the room: its class, and its merit within that class.
     fn rate(self, grid: &Grid) -> (u8, f64) {
         let (least, full) = (grid.least_size(), grid.size_with_mechanisms());
-        // Cards behind each other hide their links, and two mechanisms in a row have smaller marks.
-        let clarity = if grid.is_deep() { 0.75 } else { 1.0 } * if grid.mechanisms_per_row > 1 { 0.9 } else { 1.0 };
+        // Cards behind each other hide their links.
+        let clarity = if grid.is_deep() { 0.75 } else { 1.0 };
         if !self.is_wide_enough(grid) || grid.measures.is_upright && least.0 > self.width {
             (0, -least.0)
         } else if grid.measures.is_upright {
@@ -88,16 +102,14 @@ impl Room {
 
     /// Returns the grid that suits the room best. Among equals, it has the later measures and the most rows.
     fn best<'a>(self, plan: &'a Plan, all: &[&'static Measures], cells: Cells) -> Grid<'a> {
-        let mut best = Grid::new(plan, all[0], cells, (1, 1));
+        let mut best = Grid::new(plan, all[0], cells, 1);
         let mut rating = self.rate(&best);
         for measures in all {
             for rows in 1..=MAX_ROWS {
-                for per_row in 1..=if measures.is_upright { 1 } else { 2 } {
-                    let grid = Grid::new(plan, measures, cells, (rows, per_row));
-                    let own = self.rate(&grid);
-                    if own >= rating {
-                        (best, rating) = (grid, own);
-                    }
+                let grid = Grid::new(plan, measures, cells, rows);
+                let own = self.rate(&grid);
+                if own >= rating {
+                    (best, rating) = (grid, own);
                 }
             }
         }

@@ -13,6 +13,7 @@ use litemap::LiteMap;
 use super::ServiceStage;
 use super::picture::barrier;
 use crate::messages::LANE_OFFSET;
+use crate::stage::marks::mark_of;
 use crate::{Mark, Point, Shape, StageLayout, is_probe_message, mark, progress};
 
 /// The real time for which a sampled message travels.
@@ -72,7 +73,7 @@ pub fn moving(player: &Player, stage: &StageLayout, speed_permille: u32, reduced
         } else {
             f64::INFINITY
         };
-        let mark = mark(flight.brief.kind);
+        let mark = mark_of(&flight.brief);
         // Requests run on their link, and everything else beside it.
         let aside = if mark.shape == Shape::Dot { 0.0 } else { LANE_OFFSET };
         let at = path.lane(share.min(stop), is_reversed, aside);

@@ -7,13 +7,17 @@ use ha_lab_systems::ha::Layout;
 use ha_lab_systems::ha::service::Tier;
 
 use super::measures::{ADD_WIDTH, BUTTON, CARD_HEIGHT, LABEL_HEIGHT, Measures};
-use super::mechanism::{HEADER, Mechanism, ROW, TALL_ROW, WIDE_CARD, per_row};
+use super::mechanism::Mechanism;
 use super::placer;
 use super::plan::{ColumnPlan, Plan};
+use crate::stage::card::parts::HEIGHTS;
 use crate::{Density, Placement, Rect, StageLayout};
 
 /// The width of a card: the least, with mechanisms, and with a row of workers or a sentence.
-const CARD_WIDTHS: [f64; 3] = [106.0, 124.0, 156.0];
+const CARD_WIDTHS: [f64; 3] = [106.0, 132.0, 168.0];
+
+/// The width of a name that fits beside a button, in units of the font size.
+const MAX_SHORT_NAME: f64 = 6.5;
 
 /// Which cells have a card for each of their machines.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -60,7 +64,6 @@ pub(super) struct Grid<'a> {
     pub outside: usize,
     /// The number of rows in each band: one for each zone, and one for the machines in no zone, if there are any.
     pub rows: Vec<usize>,
-    pub mechanisms_per_row: usize,
     max_rows: usize,
     /// The number of cards in each column and band.
     cards: Vec<Vec<usize>>,
@@ -79,18 +82,12 @@ pub(super) struct Tracks {
 }
 
 impl<'a> Grid<'a> {
-    pub fn new(
-        plan: &'a Plan,
-        measures: &'static Measures,
-        cells: Cells,
-        (max_rows, mechanisms_per_row): (usize, usize),
-    ) -> Self {
+    pub fn new(plan: &'a Plan, measures: &'static Measures, cells: Cells, max_rows: usize) -> Self {
         let is_outside = |column: &&ColumnPlan| {
             column.tier == Tier::Clients || column.tier == Tier::Ingress && plan.band_of(column.machines[0]).is_none()
         };
         let outside = plan.columns.iter().take_while(is_outside).count();
-        let mut grid =
-            Self { plan, measures, outside, rows: Vec::new(), mechanisms_per_row, max_rows, cards: Vec::new() };
+        let mut grid = Self { plan, measures, outside, rows: Vec::new(), max_rows, cards: Vec::new() };
         let cards = |column: usize, band: usize| {
             let machines = grid.machines(column, band);
             let is_open = cells == Cells::Open || cells == Cells::OpenIfNotable && plan.is_notable(&machines);
@@ -140,13 +137,25 @@ impl<'a> Grid<'a> {
 
     /// Returns the distance between two cards that are behind each other. The database's have links between them.
     pub fn depth_gap(&self, column: usize) -> f64 {
+        if self.measures.is_dense() {
+            return self.measures.column_gap.0;
+        }
         if self.plan.columns[column].tier == Tier::Database || self.measures.is_upright { 20.0 } else { 10.0 }
+    }
+
+    fn is_subject(&self, column: usize) -> bool {
+        self.plan.columns[column].machines.iter().any(|machine| self.plan.open.contains(machine))
     }
 
     pub fn least_card(&self, column: usize) -> f64 {
         let plan = &self.plan.columns[column];
         match (self.measures.is_upright, plan.is_failover) {
             (true, true) => CARD_HEIGHT.1,
+            (true, false)
+                if self.measures.is_dense() && (plan.name_width < MAX_SHORT_NAME || column < self.outside) =>
+            {
+                HEIGHTS[usize::from(column == 0 || self.is_subject(column))]
+            }
             (true, false) => CARD_HEIGHT.0,
             (false, _) => (12.0 * plan.name_width + 38.0).clamp(CARD_WIDTHS[0], 200.0),
         }
@@ -177,10 +186,14 @@ impl<'a> Grid<'a> {
         }
     }
 
-    /// Returns the number of rows of zone links below the stage. Only an upright stage has them there, two in a row.
+    /// Returns the number of rows of zone links below the stage. Only an upright stage has them there.
     pub fn link_rows(&self) -> usize {
         let zones = self.plan.zones.len();
-        if self.measures.is_upright { (zones * zones.saturating_sub(1) / 2).div_ceil(2) } else { 0 }
+        if self.measures.is_upright { (zones * zones.saturating_sub(1) / 2).div_ceil(self.links_per_row()) } else { 0 }
+    }
+
+    pub fn links_per_row(&self) -> usize {
+        if self.measures.is_dense() && self.plan.zones.len() > 2 { 3 } else { 2 }
     }
 
     /// Returns the height of the buttons below the stage.
@@ -228,38 +241,28 @@ impl<'a> Grid<'a> {
         if self.measures.is_upright { (across, along) } else { (along, across) }
     }
 
-    /// Returns the height of each of the mechanisms of a column's cards, if there is room. A server's are the largest.
-    pub fn tall_row(&self, column: usize) -> f64 {
-        if self.plan.columns[column].mechanisms.contains(&Mechanism::Workers) { TALL_ROW } else { ROW }
-    }
-
-    /// Returns how much longer along the flow a column's cards need to be for their mechanisms and the word on their button.
+    /// Returns how much longer along the flow a column's cards need to be for their mechanism, icon and badge.
     fn wanted_growth(&self, column: usize) -> f64 {
         let plan = &self.plan.columns[column];
-        let count = plan.mechanisms.len();
-        if self.measures.is_upright {
-            let shows_them = |band: usize| self.cards[column][band] > 0 && !self.is_collapsed(column, band);
-            let has_any = count > 0 && (0..=self.plan.zones.len()).any(shows_them);
-            return if has_any { HEADER + count as f64 * ROW - self.least_card(column) } else { 0.0 };
-        }
-        let for_content = match count {
-            2.. if self.mechanisms_per_row > 1 => WIDE_CARD,
-            _ if plan.is_failover || plan.mechanisms.contains(&Mechanism::Workers) => CARD_WIDTHS[2],
-            _ => CARD_WIDTHS[count.min(1)],
+        let wanted = if self.measures.is_upright {
+            let is_open = |band: usize| self.cards[column][band] > 0 && !self.is_collapsed(column, band);
+            let has_any = !plan.mechanisms.is_empty() && (0..=self.plan.zones.len()).any(is_open);
+            if has_any { plan.card_height() } else { HEIGHTS[1] }
+        } else {
+            let is_wide = plan.is_failover || plan.mechanisms.contains(&Mechanism::Workers);
+            CARD_WIDTHS[1 + usize::from(is_wide)].max((13.0 * plan.name_width + 56.0).min(200.0))
         };
-        let for_button = if plan.tier == Tier::Clients { 0.0 } else { (13.0 * plan.name_width + 68.0).min(200.0) };
-        (for_content.max(for_button) - self.least_card(column)).max(0.0)
+        (wanted - self.least_card(column)).max(0.0)
     }
 
-    /// Returns how much higher a band of a wide stage needs to be for its cards' mechanisms. `card` gives the width of a column's
-    /// cards, and the height of each mechanism.
-    fn wanted_band_growth(&self, band: usize, card: &dyn Fn(usize) -> (f64, f64)) -> f64 {
+    /// Returns how much higher a band of a wide stage needs to be for its cards' mechanisms.
+    fn wanted_band_growth(&self, band: usize) -> f64 {
         let m = self.measures;
         let of_column = |column: usize| {
-            let (plan, (width, row)) = (&self.plan.columns[column], card(column));
-            let rows = if self.is_collapsed(column, band) { 0 } else { plan.mechanisms.len().div_ceil(per_row(width)) };
+            let plan = &self.plan.columns[column];
+            let card = if self.is_collapsed(column, band) { m.card.0 } else { plan.card_height() };
             let lane = if plan.is_aside { BUTTON } else { 0.0 };
-            run(self.cards[column][band].min(self.rows[band]), HEADER + rows as f64 * row, m.row_gap.0) + lane
+            run(self.cards[column][band].min(self.rows[band]), card, m.row_gap.0) + lane
         };
         let most = (self.outside..self.plan.columns.len()).map(of_column).fold(0.0, f64::max);
         if m.is_upright { 0.0 } else { (most - run(self.rows[band], m.card.0, m.row_gap.0)).max(0.0) }
@@ -269,8 +272,7 @@ impl<'a> Grid<'a> {
     pub fn size_with_mechanisms(&self) -> (f64, f64) {
         let along: f64 =
             (0..self.plan.columns.len()).map(|column| self.depth(column) as f64 * self.wanted_growth(column)).sum();
-        let card = |column| (self.least_card(column) + self.wanted_growth(column), ROW);
-        let across: f64 = (0..self.rows.len()).map(|band| self.wanted_band_growth(band, &card)).sum();
+        let across: f64 = (0..self.rows.len()).map(|band| self.wanted_band_growth(band)).sum();
         let (width, height) = self.least_size();
         if self.measures.is_upright { (width, height + along) } else { (width + along, height + across) }
     }
@@ -283,24 +285,25 @@ impl<'a> Grid<'a> {
     /// Returns the length of each column's cards, after they have taken what they need for their mechanisms from `spare`.
     fn card_lengths(&self, spare: &mut f64) -> Vec<f64> {
         let count = self.plan.columns.len();
+        let mut cards: Vec<f64> = (0..count).map(|column| self.least_card(column)).collect();
         let wanted: f64 = (0..count).map(|column| self.depth(column) as f64 * self.wanted_growth(column)).sum();
-        let share = (*spare / wanted.max(1.0)).clamp(0.0, 1.0);
-        let length = |column: usize| {
-            let (wanted, depth) = (self.wanted_growth(column), self.depth(column) as f64);
-            // A card gains nothing from a part of a row, but from any extra width.
-            let growth = match self.measures.is_upright {
-                true if wanted * depth > *spare + 0.01 => 0.0,
-                true => wanted,
-                false => wanted * share,
-            };
-            *spare -= growth * depth;
-            self.least_card(column) + growth
-        };
-        (0..count).map(length).collect()
+        // A card gains from any extra width, but nothing from a part of a row.
+        let share = if self.measures.is_upright { 1.0 } else { (*spare / wanted.max(1.0)).clamp(0.0, 1.0) };
+        for (most, only_subject) in [(HEIGHTS[1], false), (f64::INFINITY, true), (f64::INFINITY, false)] {
+            for column in (0..count).filter(|column| !only_subject || self.is_subject(*column)) {
+                let growth = (self.least_card(column) + share * self.wanted_growth(column)).min(most) - cards[column];
+                let total = growth * self.depth(column) as f64;
+                if (0.0..=*spare + 0.01).contains(&total) {
+                    cards[column] += growth;
+                    *spare -= total;
+                }
+            }
+        }
+        cards
     }
 
     /// Shares the space across the flow among the bands, and returns them with the size of a card without mechanisms.
-    fn bands(&self, across: f64, cards: &[f64]) -> (Vec<Span>, f64) {
+    fn bands(&self, across: f64) -> (Vec<Span>, f64) {
         let (m, count, (before, after)) = (self.measures, self.rows.len(), self.around_bands());
         let mut lengths: Vec<f64> = (0..count).map(|band| self.least_band(band, m.card.0)).collect();
         let mut spare = across - before - after - self.bands_length(m.card.0);
@@ -315,9 +318,8 @@ impl<'a> Grid<'a> {
             }
             share
         };
-        grow(&mut spare, &|band| self.wanted_band_growth(band, &|column| (cards[column], ROW)));
+        grow(&mut spare, &|band| self.wanted_band_growth(band));
         let share = grow(&mut spare, &|band| self.rows[band] as f64 * (m.card.1 - m.card.0));
-        grow(&mut spare, &|band| self.wanted_band_growth(band, &|column| (cards[column], self.tall_row(column))));
         let card = m.card.0 + share * (m.card.1 - m.card.0);
         let for_clients = (self.clients_length(card) - self.bands_length(m.card.0)).max(0.0);
         let growth = take(&mut spare, count, if m.is_upright { across } else { for_clients + 110.0 / count as f64 });
@@ -335,7 +337,7 @@ impl<'a> Grid<'a> {
         let mut spare = along - self.least_along();
         let cards = self.card_lengths(&mut spare);
         let depths = (0..count).map(|column| self.depth(column)).sum();
-        let mut column_gap = self.least_gap() + take(&mut spare, count, if m.is_upright { 0.0 } else { 12.0 });
+        let mut column_gap = self.least_gap() + take(&mut spare, count, if m.is_upright { 0.0 } else { 30.0 });
         let growth = take(&mut spare, depths, if m.is_upright { 4.0 } else { 24.0 });
         column_gap += take(&mut spare, count, m.column_gap.1 - m.column_gap.0);
         let cards: Vec<f64> = cards.into_iter().map(|card| card + growth).collect();
@@ -351,7 +353,7 @@ impl<'a> Grid<'a> {
         }
         let zones =
             Span { start: zones_start, length: at + if m.is_upright { 0.0 } else { self.label() } - zones_start };
-        let (bands, card_across) = self.bands(across, &cards);
+        let (bands, card_across) = self.bands(across);
         Tracks { columns, cards, bands, card_across, column_gap, zones }
     }
 

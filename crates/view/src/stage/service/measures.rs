@@ -1,12 +1,14 @@
 //! The measures of the forms that a service's stage can take.
 
+use crate::stage::card::parts::HEIGHTS;
+
 /// The side of a "+" button, and the height of other buttons (WCAG 2.5.8).
 pub(super) const BUTTON: f64 = 24.0;
 pub(super) const ADD_WIDTH: f64 = 80.0;
 /// The height of a zone's name, note and buttons, one below the other.
 pub(super) const LABEL_HEIGHT: f64 = 66.0;
 /// The height of a card without mechanisms: with its state on one line, and on two.
-pub(super) const CARD_HEIGHT: (f64, f64) = (48.0, 58.0);
+pub(super) const CARD_HEIGHT: (f64, f64) = (48.0, HEIGHTS[2]);
 
 /// The measures of one form. A pair is the least and the most.
 pub(super) struct Measures {
@@ -27,6 +29,13 @@ pub(super) struct Measures {
     pub label: f64,
     /// The space for them across the flow, if they are in a row at its top.
     pub label_row: f64,
+}
+
+impl Measures {
+    /// Whether this is [`DENSE`].
+    pub fn is_dense(&self) -> bool {
+        self.heading + self.gutter == 0.0
+    }
 }
 
 /// Tiers as columns, with each zone's name at its end.
@@ -63,3 +72,6 @@ pub(super) const UPRIGHT: Measures = Measures {
 /// Tiers as rows, each beside its heading.
 pub(super) const UPRIGHT_WITH_GUTTER: Measures =
     Measures { gutter: 116.0, heading: 0.0, label: LABEL_HEIGHT + 14.0, ..UPRIGHT };
+
+/// Tiers as rows without headings. A card can have a single row, so that whole zones fit a phone.
+pub(super) const DENSE: Measures = Measures { column_gap: (12.0, 30.0), heading: 0.0, label: 48.0, ..UPRIGHT };

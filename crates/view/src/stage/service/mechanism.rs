@@ -1,4 +1,4 @@
-//! Which mechanisms the cards of a tier show, and the room that they take.
+//! Which mechanisms the cards of a tier show.
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Config;
@@ -9,43 +9,12 @@ use ha_lab_systems::ha::protection::CallPolicy;
 use ha_lab_systems::ha::service::{Hop, Tier};
 
 use super::ServiceStage;
-use crate::{Rect, StageLayout};
-
-/// The height of a card's name and state, below which its mechanisms begin.
-pub(super) const HEADER: f64 = 43.0;
-/// The height of a mechanism: a line of text, and its marks.
-pub(super) const ROW: f64 = 31.0;
-/// The height to which the mechanisms of a server grow if there is room.
-pub(super) const TALL_ROW: f64 = 42.0;
-/// The width from which a card has two mechanisms in a row.
-pub(super) const WIDE_CARD: f64 = 236.0;
-
-/// Returns the number of mechanisms in a row of a card of this width.
-pub(super) fn per_row(width: f64) -> usize {
-    if width + 0.5 >= WIDE_CARD { 2 } else { 1 }
-}
-
-/// Returns the number of mechanisms that fit on a card.
-pub(super) fn room(card: Rect) -> usize {
-    per_row(card.w) * ((card.h - HEADER + 0.5) / ROW) as usize
-}
 
 impl ServiceStage {
-    /// Returns the machines whose cards show their workers, or `None` if no tier has any.
-    pub(crate) fn with_workers(&self, stage: &StageLayout) -> Option<Vec<MachineId>> {
-        self.showing(Mechanism::Workers, stage)
-    }
-
-    /// Returns the machines whose cards show their queue, or `None` if no tier has one.
-    pub(crate) fn with_queue(&self, stage: &StageLayout) -> Option<Vec<MachineId>> {
-        self.showing(Mechanism::Queue, stage)
-    }
-
-    fn showing(&self, wanted: Mechanism, stage: &StageLayout) -> Option<Vec<MachineId>> {
-        self.columns.iter().find_map(|column| {
-            let index = column.mechanisms.iter().position(|mechanism| *mechanism == wanted)?;
-            Some(column.machines.iter().copied().filter(|machine| index < room(stage.rect(*machine))).collect())
-        })
+    /// Returns the machines that have workers.
+    pub(crate) fn with_workers(&self) -> &[MachineId] {
+        let column = self.columns.iter().find(|column| column.mechanisms.contains(&Mechanism::Workers));
+        column.map_or(&[], |column| &column.machines)
     }
 }
 
@@ -60,6 +29,8 @@ pub(super) enum Mechanism {
     /// A bulkhead, or the connection pool.
     Bulkhead(Hop),
     RetryBudget,
+    /// What retries add to the load.
+    Retries,
     VrrpPriority,
     ArpEntry,
     DnsEntry,
@@ -71,6 +42,11 @@ pub(super) enum Mechanism {
 }
 
 impl Mechanism {
+    /// Whether it has shapes besides its text.
+    pub(super) fn has_marks(self) -> bool {
+        !matches!(self, Self::Retries | Self::VrrpPriority | Self::ArpEntry)
+    }
+
     /// Returns the mechanisms that a tier has, the most important first.
     pub(super) fn of(config: &Config, tier: Tier) -> Vec<Self> {
         let (layout, service) = (&config.layout, config.service.as_ref());
@@ -86,6 +62,7 @@ impl Mechanism {
             (Tier::Clients, ..) => {
                 all.extend(config.clients.retry_budget.map(|_| Self::RetryBudget));
                 all.extend(of_caller(Hop::Service, config.clients.call_policy()));
+                all.push(Self::Retries);
             }
             (Tier::LoadBalancers, ..) => all.extend(
                 config.load_balancers().into_iter().flat_map(|options| of_caller(Hop::Backends, options.call_policy())),

@@ -1,9 +1,7 @@
-//! The stage of a service: tiers as columns, and zones as boxes across them. On a phone, tiers are rows and zones are columns.
+//! The stage of a service or a pool: tiers as columns, and zones as boxes across them. On a phone, tiers are rows and zones are columns.
 //!
 //! A service's [`StageLayout`](crate::StageLayout) has its machines and links like any other, and a [`ServiceStage`] with the
 //! remaining boxes. Boxes never overlap or leave the stage, but the machines of a collapsed cell share one card.
-//! A [`Picture`] says what they show at the playhead, and [`moving`]
-//! where the messages are.
 
 mod fit;
 mod flow;
@@ -20,9 +18,8 @@ use ha_lab_systems::ha::service::Tier;
 
 pub(crate) use self::fit::fit;
 pub use self::flow::{Moving, moving};
-#[doc(hidden)]
-pub use self::picture::{Area, Meter, Summary};
-pub use self::picture::{Card, Gauge, Heading, Label, Load, Picture, Wire, WireState, Zone, ZoneLink};
+pub(super) use self::picture::picture;
+pub use self::picture::{Heading, Label, Load, Tiers, Zone, ZoneLink};
 pub(crate) use self::plan::Plan;
 #[doc(hidden)]
 pub use self::plan::{Condition, conditions};
@@ -64,7 +61,7 @@ pub struct Column {
     pub tier: Tier,
     /// Whether this is the database's second column, of the machines that take part in its failover but hold no data.
     pub is_failover: bool,
-    /// The bounds of its heading.
+    /// The bounds of its heading, which are empty on a small phone stage.
     pub heading: Rect,
     /// Its machines.
     pub machines: Vec<MachineId>,

@@ -4,8 +4,7 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::service::Tier;
 
 use super::grid::{Grid, Span, Tracks, run, take};
-use super::measures::{ADD_WIDTH, BUTTON, LABEL_HEIGHT};
-use super::mechanism::{HEADER, ROW, per_row};
+use super::measures::{ADD_WIDTH, BUTTON, CARD_HEIGHT, LABEL_HEIGHT};
 use super::plan::ColumnPlan;
 use super::wires::{Router, Seat};
 use super::{Cell, Column, ServiceStage, ZoneBox, ZoneLinkBox};
@@ -48,22 +47,27 @@ impl Placer<'_> {
         Rect { x: along + depth as f64 * (w + self.grid.depth_gap(column)), y, w, h }
     }
 
-    /// Returns the size across the flow of `count` cards that share `room`. On a wide stage, they grow by rows of mechanisms.
+    /// Returns the size across the flow of `count` cards that share `room`. On a wide stage, they grow for their mechanism.
     fn card_across(&self, column: usize, count: usize, room: f64) -> f64 {
         let m = self.grid.measures;
         let each = (room + m.row_gap.0) / count.max(1) as f64 - m.row_gap.0;
-        let wanted = self.grid.plan.columns[column].mechanisms.len().div_ceil(per_row(self.tracks.cards[column]));
-        match wanted.min(((each - HEADER + 0.01) / ROW) as usize) {
-            rows if rows == 0 || m.is_upright => self.tracks.card_across.min(each).max(m.card.0),
-            rows if rows < wanted => HEADER + rows as f64 * ROW,
-            rows => each.min(HEADER + rows as f64 * self.grid.tall_row(column)),
-        }
+        let wanted = self.grid.plan.columns[column].card_height();
+        if !m.is_upright && wanted <= each + 0.01 { wanted } else { self.tracks.card_across.min(each).max(m.card.0) }
     }
 
     fn seat(&mut self, machine: MachineId, column: usize, card: Rect, port: Rect) {
         let (m, span) = (self.grid.measures, self.tracks.columns[column]);
         let label = if m.is_upright && column == self.grid.outside { self.grid.label() } else { 0.0 };
-        self.seats.push(Seat { machine, column, card, port, entry: span.start - m.heading - label, exit: span.end() });
+        let band = self.grid.plan.band_of(machine);
+        self.seats.push(Seat {
+            machine,
+            column,
+            band,
+            card,
+            port,
+            entry: span.start - m.heading - label,
+            exit: span.end(),
+        });
     }
 
     /// Adds a cell. Its "+" button is at `add_y`, or else in the gap after the column.
@@ -103,7 +107,7 @@ impl Placer<'_> {
             let index = if is_collapsed { 0 } else { index };
             let mut card = self.card(column, start, index / rows, (top + (index % rows) as f64 * (card + gap), card));
             if is_collapsed && m.is_upright {
-                card.w = card.w.min(grid.least_card(column) + 4.0);
+                card.w = card.w.min(CARD_HEIGHT.0 + 4.0);
             }
             self.seat(*machine, column, card, if is_bundled { bundle } else { card });
         }
@@ -156,6 +160,9 @@ impl Placer<'_> {
 
     fn heading(&self, column: usize) -> Rect {
         let (m, span, all) = (self.grid.measures, self.tracks.columns[column], self.all_bands());
+        if m.is_dense() {
+            return Rect::default();
+        }
         if m.heading > 0.0 {
             return Span { start: span.start - m.heading, length: BUTTON }.by(all);
         }
@@ -171,6 +178,7 @@ impl Placer<'_> {
         let (m, plan, rect) =
             (self.grid.measures, &self.grid.plan.zones[band], self.tracks.zones.by(self.tracks.bands[band]));
         let label = match m.label {
+            w if m.is_dense() => Rect { w: w - 9.0, ..rect },
             _ if m.is_upright => Rect { w: LABEL_HEIGHT, ..rect },
             0.0 => Rect { x: rect.x + 4.0, y: rect.y + 2.0, w: rect.w - 8.0, h: BUTTON },
             w => Rect { x: rect.right() - w, w, ..rect },
@@ -223,9 +231,10 @@ impl Placer<'_> {
         let end = self.tracks.zones.end();
         let top = if is_upright { end } else { self.all_bands().end() } + 6.0;
         let footer = |index: usize| {
-            let w = (width / 2.0 - 8.0).min(if is_upright { 220.0 } else { 120.0 });
-            let x = width / 2.0 + if index.is_multiple_of(2) { -w - 3.0 } else { 3.0 };
-            Rect { x, y: top + (index / 2) as f64 * (BUTTON + 6.0), w, h: BUTTON }
+            let per_row = grid.links_per_row();
+            let w = ((width - 4.0) / per_row as f64 - 6.0).min(if is_upright { 220.0 } else { 120.0 });
+            let x = (width - run(per_row, w, 6.0)) / 2.0 + (index % per_row) as f64 * (w + 6.0);
+            Rect { x, y: top + (index / per_row) as f64 * (BUTTON + 6.0), w, h: BUTTON }
         };
         let corner = |row: usize| {
             let y = self.all_bands().start - grid.measures.gutter + row as f64 * BUTTON;

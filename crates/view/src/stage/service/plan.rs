@@ -12,9 +12,9 @@ use ha_lab_systems::sort;
 use ha_lab_text::{Lang, Names};
 
 use super::mechanism::Mechanism;
-use super::picture::widest;
 use crate::Health;
 use crate::figure::TextStyle;
+use crate::stage::card::parts::{HEIGHTS, widest};
 
 /// The number of machines above which a system is large.
 const MAX_MEDIUM: usize = 16;
@@ -27,6 +27,8 @@ pub(crate) struct Plan {
     pub(super) zones: Vec<ZonePlan>,
     /// The pairs of machines that are joined by a link, with the caller first.
     pub(super) pairs: Vec<(MachineId, MachineId)>,
+    /// Those whose link is cut.
+    pub(super) cut: Vec<(MachineId, MachineId)>,
     /// The machines that need a card of their own, even if their tier is collapsed.
     pub(crate) open: Vec<MachineId>,
     /// Whether the stage needs room for the buttons that add machines, tiers and zones.
@@ -72,6 +74,13 @@ pub(super) struct ColumnPlan {
     pub mechanisms: Vec<Mechanism>,
 }
 
+impl ColumnPlan {
+    /// Returns the height at which its cards show everything.
+    pub fn card_height(&self) -> f64 {
+        if self.mechanisms.iter().any(|mechanism| mechanism.has_marks()) { HEIGHTS[3] } else { HEIGHTS[2] }
+    }
+}
+
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct ZonePlan {
     pub zone: u8,
@@ -84,10 +93,12 @@ impl Plan {
     /// Returns the plan of a service at its playhead.
     pub(crate) fn of(player: &Player, names: &Names) -> Self {
         let config = player.world().config();
+        let (pairs, network) = (pairs(config), player.world().network());
         Self {
             columns: columns(config, names),
             zones: zones(player),
-            pairs: pairs(config),
+            cut: pairs.iter().copied().filter(|(a, b)| !network.passes(*a, *b) || !network.passes(*b, *a)).collect(),
+            pairs,
             open: crate::captions::ever_highlighted(player),
             is_editable: true,
             conditions: conditions(player.world()),

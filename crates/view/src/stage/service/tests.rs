@@ -98,7 +98,7 @@ pub(super) fn services() -> Vec<(String, Player)> {
 pub(super) fn built_in_services() -> Vec<(String, Player)> {
     let scenarios = ha_lab_engine::scenario::presets().iter().map(|preset| (preset.name, parse(preset.json).unwrap()));
     scenarios
-        .filter(|(_, scenario)| scenario.is_service())
+        .filter(|(_, scenario)| scenario.config(0).has_tiers())
         .map(|(name, scenario)| (name.to_owned(), Player::new(scenario)))
         .collect()
 }

@@ -14,6 +14,7 @@ const CLEARANCE: f64 = 4.0;
 pub(super) struct Seat {
     pub machine: MachineId,
     pub column: usize,
+    pub band: Option<usize>,
     pub card: Rect,
     /// The box at which its links to other columns end: its card, or its bundle.
     pub port: Rect,
@@ -36,6 +37,8 @@ pub(super) struct Router {
     failover: Option<usize>,
     /// Whether the links among peers, and those to the failover column, share one trunk in each gap.
     has_trunks: bool,
+    /// The pairs whose link is cut. Each has a path of its own, so that you can see which it is.
+    cut: Vec<(MachineId, MachineId)>,
 }
 
 impl Router {
@@ -46,7 +49,7 @@ impl Router {
         let buttons = cells.iter().filter(is_in_the_way).map(|cell| cell.add).collect();
         let failover = plan.columns.iter().position(|column| column.is_failover);
         let has_trunks = plan.zones.len() > 1 || failover.is_some_and(|column| plan.columns[column].machines.len() > 1);
-        Self { seats, buttons, column_gap, is_upright, failover, has_trunks }
+        Self { seats, buttons, column_gap, is_upright, failover, has_trunks, cut: plan.cut.clone() }
     }
 
     /// Returns the bounds of a machine's card on the stage.
@@ -130,12 +133,15 @@ impl Router {
         let between = || self.seats.iter().filter(|seat| a.column < seat.column && seat.column < b.column);
         let (exit, entry) = (Point::new(a.exit.max(from.x), from.y), Point::new(b.entry.min(to.x), to.y));
         let with_ends = |middle: Path| self.straight(&[from, exit]).then(&middle).then(&self.straight(&[entry, to]));
+        let junction = self.junction(a).filter(|_| !self.cut.contains(&(a.machine, b.machine)));
         let (Some(left), Some(right)) =
             (between().map(|seat| seat.entry).reduce(f64::min), between().map(|seat| seat.exit).reduce(f64::max))
         else {
-            return with_ends(self.bend(exit, entry));
+            let Some(y) = junction else { return with_ends(self.bend(exit, entry)) };
+            let middle = Point::new(f64::midpoint(exit.x, entry.x), y);
+            return with_ends(self.bend(exit, middle).then(&self.bend(middle, entry)));
         };
-        let mut y = from.y;
+        let mut y = junction.unwrap_or(from.y);
         let obstacle = |y: f64| {
             let lane = Rect { x: left, y: y - CLEARANCE + 0.5, w: right - left, h: 2.0 * CLEARANCE - 1.0 };
             between().map(|seat| seat.port).chain(self.buttons.iter().copied()).find(|other| other.overlaps(lane))
@@ -143,7 +149,21 @@ impl Router {
         while let Some(other) = obstacle(y) {
             y = other.bottom() + CLEARANCE;
         }
-        with_ends(self.bend(exit, Point::new(left, y)).then(&self.bend(Point::new(right, y), entry)))
+        let (lane, middle) = (Point::new(left, y), junction.map(|y| Point::new(f64::midpoint(exit.x, left), y)));
+        let first = middle.map_or_else(|| self.bend(exit, lane), |at| self.bend(exit, at).then(&self.bend(at, lane)));
+        with_ends(first.then(&self.bend(Point::new(right, y), entry)))
+    }
+
+    /// Returns where across the flow the links from a machine's cell join, if it has several cards. Separate links would cross.
+    fn junction(&self, from: &Seat) -> Option<f64> {
+        let cell = || {
+            self.seats
+                .iter()
+                .filter(|seat| (seat.column, seat.band) == (from.column, from.band))
+                .map(|seat| seat.port.centre().y)
+        };
+        let (first, last) = (cell().reduce(f64::min)?, cell().reduce(f64::max)?);
+        (first < last).then(|| f64::midpoint(first, last))
     }
 
     /// Returns a path that crosses the flow on the trunk in the gap that begins at `exit`.

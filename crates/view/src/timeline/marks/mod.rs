@@ -192,11 +192,22 @@ impl<'a> MarkWriter<'a> {
         scheduled: impl Iterator<Item = &'r ScheduleEntry>,
     ) -> Vec<TimelineMark> {
         let (mut marked, mut tiers) = (Vec::new(), service::Marker::default());
-        let mut sides = Sides::default();
+        let (mut sides, mut joining) = (Sides::default(), None);
         // A manager elects its leader and a first master while the system starts.
         let setup_ends = if self.names.manager.is_some() { setup_ends.max(crate::embed::START) } else { setup_ends };
         for record in events.filter(|record| !sides.places_added_node(record)) {
-            marked.extend(self.what(record, setup_ends));
+            // The request to add a member is repeated until the leader accepts it.
+            let is_repeated = match record.event {
+                Event::Fault { fault: Fault::Command(_, Command::AddMember(node)), .. } => {
+                    joining.replace(node) == Some(node)
+                }
+                Event::Fault { fault: Fault::Command(_, Command::RemoveMember(_)), .. } => {
+                    joining = None;
+                    false
+                }
+                _ => false,
+            };
+            marked.extend(self.what(record, setup_ends).filter(|_| !is_repeated));
             tiers.read(record, &mut marked);
         }
         let newest = marked[marked.len().saturating_sub(MAX_MARKS)..].iter().map(|marked| self.for_event(*marked));

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::lesson::{Panel, Step, Subject};
 use ha_lab_study::Progress;
-use ha_lab_view::lesson::subject::{STAGE_SIZES, card_texts};
+use ha_lab_view::lesson::subject::{STAGE_SIZES, texts_about};
 
 use super::lint::Finding;
 use crate::language::{pick, tr};
@@ -26,12 +26,16 @@ pub fn check(number: usize, step: &Step, progress: &Progress) -> Vec<Finding> {
     let (mut player, now) = step.moment.session.clone().resume();
     player.play(now, || progress.is_stopped());
     let machines: Vec<_> = step.subject.iter().map(|subject| player.run().resolve(subject.machine).ok()).collect();
-    let all: Vec<_> = machines.iter().copied().flatten().collect();
-    let [wide, narrow] = STAGE_SIZES.map(|size| card_texts(&player, &all, size));
+    let all: Vec<_> = machines
+        .iter()
+        .zip(&step.subject)
+        .filter_map(|(machine, subject)| Some(((*machine)?, subject.shows.clone())))
+        .collect();
+    let [wide, narrow] = STAGE_SIZES.map(|size| texts_about(&player, &all, size));
     let names = step.machines();
     let check_one = |(subject, machine): (&Subject, &Option<_>)| {
         let name = names.iter().find(|(target, _)| *target == subject.machine).map_or("", |(_, name)| name);
-        let cards = all.iter().position(|own| Some(*own) == *machine).map(|index| (&wide[index], &narrow[index]));
+        let cards = all.iter().position(|(own, _)| Some(*own) == *machine).map(|index| (&wide[index], &narrow[index]));
         let shows =
             |texts: &[String]| texts.iter().any(|text| text.to_lowercase().contains(&subject.shows.to_lowercase()));
         let (holds, found, place) = match cards {

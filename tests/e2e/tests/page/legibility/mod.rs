@@ -83,8 +83,8 @@ fn the_check_finds_scaled_clipped_and_overlapping_text() {
     lab.browser.eval(CHECK);
     for (style, problem) in [
         (".picture { transform: scale(.8) }", " px"),
-        (".s-name { width: 40px }", "\"Dependency\" is clipped"),
-        (".s-line { margin-top: -16px }", "overlaps"),
+        (".name span { width: 40px; overflow: hidden }", "\"Dependency\" is clipped"),
+        (".placed > .card-state { margin-top: -18px }", "overlaps"),
     ] {
         assert!(!problems(&lab).contains(problem));
         lab.browser

@@ -53,7 +53,7 @@ function hidden() {
   const found = [...parts].filter(([, part]) => !part || !isVisible(part)).map(([name]) => name);
   if (get("subject") && !isInside(get("subject"), get("subject").closest(".scrolls, main"))) found.push("the subject");
   if (!all("node-").every(isOnStage)) found.push("a machine");
-  for (const scroller of document.querySelectorAll(".scrolls:not(:has(.service, .l-subject))")) {
+  for (const scroller of document.querySelectorAll(".scrolls:not(:has(.tiered, .l-subject))")) {
     const cards = [...scroller.querySelectorAll(".card, .node:not([data-state='up'])")];
     if (!cards.some((card) => isInside(card, scroller))) found.push("every data node");
   }

@@ -41,5 +41,9 @@ pub fn position(lab: &Lab) -> Position {
 /// Returns whether the run is playing, and how fast.
 pub fn speed(lab: &Lab) -> Speed {
     let pace = lab.pace();
-    Speed { playing: pace.playing, permille: pace.speed_permille, slow_at_faults: pace.slow_at_faults }
+    Speed {
+        playing: pace.playing,
+        permille: pace.auto_permille.map_or(pace.speed_permille, |_| 0),
+        slow_at_faults: pace.slow_at_faults,
+    }
 }

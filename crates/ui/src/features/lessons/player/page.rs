@@ -44,12 +44,15 @@ impl LessonPlayer {
         if let Some(machine) = step.select.and_then(|target| lab.player().run().resolve(target).ok()) {
             lab.select_on_stage(machine);
         }
-        let subject = step.subject.iter().filter_map(|subject| lab.player().run().resolve(subject.machine).ok());
+        let subject = step
+            .subject
+            .iter()
+            .filter_map(|subject| Some((lab.player().run().resolve(subject.machine).ok()?, subject.shows.clone())));
         let (mut subject, config) = (subject.collect::<Vec<_>>(), lab.player().world().config());
         // The reader picks one of the data nodes, so none may be hidden in a collapsed card.
         let picks_machine = step.forecast().is_some_and(|forecast| forecast.of != ForecastKind::Availability);
-        if subject.is_empty() && picks_machine && config.is_service() {
-            subject.extend(config.layout.data.iter());
+        if subject.is_empty() && picks_machine && config.has_tiers() {
+            subject.extend(config.layout.data.iter().map(|node| (*node, String::new())));
         }
         lab.point_at(subject);
         self.seeks_subject = true;

@@ -1,4 +1,4 @@
-//! Pointing at a step's subject: outlining its machines, dimming the rest of the stage, and scrolling to them.
+//! Pointing at a step's subject: outlining its machines, dimming the wires and headings, and scrolling to them.
 
 use ha_lab_view::lesson::Playback;
 use ha_lab_view::lesson::subject::scroll_target;
@@ -17,7 +17,7 @@ pub fn overlay(playback: &Playback, lab: &Lab) -> Html {
     if !(is_at_moment && is_same_system || attempt.is_some()) {
         return html! {};
     }
-    let rects = spotlight::outlines(lab.plan(), lab.subject());
+    let rects = spotlight::outlines(lab.plan(), &lab.subject());
     if rects.is_empty() {
         return html! {};
     }
@@ -37,7 +37,7 @@ pub fn scroll_into_view(lab: &Lab) {
         let frame = browser::by_id(&run.id("picture")).and_then(|picture| picture.closest(".scrolls").ok()?);
         let Some(frame) = frame else { continue };
         let height = f64::from(frame.client_height());
-        if let Some(y) = scroll_target(run.player(), run.plan(), run.subject(), height / run.scale()) {
+        if let Some(y) = scroll_target(run.player(), run.plan(), &run.subject(), height / run.scale()) {
             frame.set_scroll_top((y * run.scale() - height / 2.0) as i32);
         }
     }

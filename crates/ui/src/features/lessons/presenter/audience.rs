@@ -5,7 +5,6 @@ use ha_lab_text::public_address::texts as address_texts;
 use ha_lab_text::{clock, unbroken};
 use ha_lab_view::fixed;
 use ha_lab_view::lesson::{MirrorKind, Playback, either};
-use ha_lab_view::narration::Narration;
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
 use yew::{Html, html};
@@ -104,7 +103,7 @@ fn caption(lab: &Lab, playback: Option<&Playback>) -> Html {
             html! { <div data-testid="lesson-text">{ text }</div> }
         }
         _ => {
-            let caption = Narration::of(lab.player()).caption.text(lab.lang(), lab.names());
+            let caption = lab.narration().caption.text(lab.lang(), lab.names());
             html! { <p class="h-caption" data-testid="hall-tale">{ unbroken(&caption) }</p> }
         }
     }

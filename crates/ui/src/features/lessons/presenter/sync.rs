@@ -452,8 +452,11 @@ fn set_speed(lab: &mut Lab, speed: Speed) {
     if lab.pace().slow_at_faults != speed.slow_at_faults {
         lab.toggle_slow_at_faults();
     }
-    if lab.pace().speed_permille != speed.permille {
-        lab.set_speed(speed.permille);
+    match (speed.permille, lab.pace().auto_permille) {
+        (0, None) => lab.reset_speed(1_000),
+        (0, Some(_)) => {}
+        (permille, None) if permille == lab.pace().speed_permille => {}
+        (permille, _) => lab.set_speed(permille),
     }
 }
 

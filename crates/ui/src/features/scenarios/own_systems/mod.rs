@@ -128,7 +128,13 @@ impl Row {
         system.session.actions.iter().for_each(|_| names.add_node());
         let is_server = |machine: &_| !matches!(names.part(*machine), Some(Part::Client(_) | Part::Operator));
         let machines = names.list(lang, names.machines().filter(is_server));
-        Self { system: system.clone(), name: name(system, lang).to_owned(), machines, is_stored, is_removed: false }
+        let is_edited = crate::core::builtin_scenarios().iter().any(|builtin| builtin.title == scenario.title);
+        let name = if is_edited {
+            format!("{} · {}", name(system, lang), lang.texts().edited)
+        } else {
+            name(system, lang).to_owned()
+        };
+        Self { system: system.clone(), name, machines, is_stored, is_removed: false }
     }
 }
 

@@ -76,7 +76,7 @@ impl Extent {
             (self.height, self.measured_for) = (self.height.max(height * scale + WIRE_HEIGHT), current);
             self.stage = Some(stage);
         }
-        for key in self.stage.iter().flat_map(|stage| crate::legend::of_cards(player, stage, names, lang)) {
+        for key in self.stage.iter().flat_map(|stage| crate::legend::of_cards(player, stage, lang)) {
             if key.is_used && !self.keys.contains(&key) {
                 self.keys.push(key);
             }
@@ -133,8 +133,7 @@ impl Canvas {
         let (stage, scale) = lay_out(player, &names, w, self.extent.height);
         svg.open_scaled_group(Point::new(0.0, self.caption_height + if is_plain { 0.0 } else { STEPS_HEIGHT }), scale);
         let scene = Scene { player, stage: &stage, names: &names, options };
-        scene.draw(&mut svg, &Pace::new(speed_permille), false);
-        scene.spotlight(&mut svg, "--bg");
+        scene.draw(&mut svg, &Pace::new(speed_permille), false, "--bg");
         svg.close_group();
         if is_plain {
             return svg.finish();

@@ -3,9 +3,8 @@
 use ha_lab_sim::{Micros, SimTime};
 
 use super::{Frame, MAX_FRAMES};
+use crate::playback::pacing;
 
-/// At the recommended speed, a caption that would stay longer than the first time is fast-forwarded to take the second.
-const LONG_WAIT_US: (Micros, Micros) = (7_000_000, 5_000_000);
 /// The shortest time between two frames.
 const MIN_FRAME_US: Micros = 50_000;
 /// The pause before the clip starts again, in hundredths of a second.
@@ -31,7 +30,7 @@ pub(super) enum Speed {
 /// Returns the time that it takes to read the sentences that a caption adds to the previous one.
 pub(super) fn reading_us(caption: &str, previous: &str) -> Micros {
     let added = caption.split_inclusive(['.', '。']).filter(|sentence| !previous.contains(sentence.trim()));
-    crate::captions::reading_us(added.flat_map(str::chars))
+    pacing::reading_us(added.flat_map(str::chars))
 }
 
 /// Returns at most [`MAX_FRAMES`] frames. `step_us` is the time between two of the spans' times.
@@ -40,7 +39,7 @@ pub(super) fn frames(spans: &[Span], step_us: Micros, speed: Speed) -> Vec<Frame
     let timing = |(index, span): (usize, &Span)| {
         let (Speed::Recommended(permille) | Speed::Requested(permille)) = speed;
         let playing_us = match (simulated_us(span) * 1_000 / u64::from(permille.max(1)), speed) {
-            (us, Speed::Recommended(_)) if us > LONG_WAIT_US.0 => LONG_WAIT_US.1,
+            (us, Speed::Recommended(_)) => pacing::hurried_us(us),
             (us, _) => us,
         };
         let previous = index.checked_sub(1).map_or("", |index| &spans[index].caption);

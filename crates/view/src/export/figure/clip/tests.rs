@@ -128,7 +128,7 @@ fn a_service_has_its_legend_and_the_rates_of_its_chart() {
     let mut clip = plan(builtin("retry-storm"), options(Some(14), Some(16))).unwrap();
     let last = clip.svg(clip.frames().len() - 1);
     let retries = format!("fill=\"{}\"/>", options(None, None).palette.get("--p6"));
-    for text in ["/s with retries<", ">50/s sent by users<", ">0/s served<", ">Waits for the database<", &retries] {
+    for text in ["/s with retries<", ">50/s sent by users<", ">0/s served<", ">Retry<", &retries] {
         assert!(last.contains(text), "no {text}");
     }
 }
@@ -185,7 +185,8 @@ fn a_clip_of_a_service_shows_its_tiers_and_zones() {
     for for_phones in [false, true] {
         let mut clip = plan(builtin("two-zones"), ClipOptions { for_phones, ..options(Some(1), Some(2)) }).unwrap();
         let svg = clip.svg(0);
-        assert!([">App servers<", ">Database<", " req/s<"].iter().all(|text| svg.contains(text)), "{svg}");
+        let tiers = if for_phones { [">app-1–3<", ">Master<"] } else { [">App servers<", ">Database<"] };
+        assert!(tiers.iter().chain(&[">Zone 2<", " req/s<"]).all(|text| svg.contains(text)), "{svg}");
         assert_eq!(clip.size().1 > clip.size().0, for_phones);
     }
 }

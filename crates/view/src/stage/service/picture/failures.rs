@@ -48,6 +48,12 @@ impl Source<'_> {
             let why = match (rejected[machine.index()], failed[machine.index()], precise) {
                 // The card has the breaker's state, which may be half-open by now.
                 (Some(Failure::BreakerOpen), ..) => return None,
+                // Without a cache node, the app server reads from the database instead.
+                (Some(Failure::NoBackend), ..)
+                    if layout.service.apps.contains(&machine) && !layout.service.caches.is_empty() =>
+                {
+                    return None;
+                }
                 // "Full" would contradict the queue's length, which drops whenever a worker takes a request.
                 (Some(Failure::QueueFull), ..)
                 | (None, None | Some((_, Failure::ErrorResponse)), Some(gist::Failure::QueueFull)) => {

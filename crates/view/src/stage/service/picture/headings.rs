@@ -7,13 +7,15 @@ use ha_lab_systems::ha::pool::{BalancerConfig, WorkerConfig};
 use ha_lab_systems::ha::protection::CallPolicy;
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::shape::Decider;
-use ha_lab_text::{length, rates, service_stage as say, tiers};
+use ha_lab_systems::measure::Level;
+use ha_lab_text::{length, service_stage as say, tiers};
 
 use super::{Label, Source, fits};
-use crate::Rect;
 use crate::figure::TextStyle;
+use crate::stage::Card;
 use crate::stage::service::Column;
 use crate::stage::service::measures::BUTTON;
+use crate::{Rect, Tone};
 
 /// The heading of a column.
 #[derive(Clone, Debug)]
@@ -49,7 +51,8 @@ fn those(texts: &[(bool, &str)]) -> Vec<String> {
 }
 
 impl Source<'_> {
-    pub(super) fn heading(&self, column: &Column) -> Heading {
+    /// Returns a heading. A healthy tier has only its name.
+    pub(super) fn heading(&self, column: &Column, cards: &[Card]) -> Heading {
         let (rect, lang) = (column.heading, self.lang);
         let (id, title) = match column.tier {
             _ if column.is_failover && self.world.config().shape().is_managed() => {
@@ -62,22 +65,14 @@ impl Source<'_> {
             tier => (tier.descriptor().id, tiers::heading(lang, tier, self.world.config())),
         };
         let (bold, small) = (TextStyle::bold(13.0, ""), TextStyle::plain(11.5, ""));
-        let (rate, calls) = self.steady_calls(&|counts| match column.tier {
-            Tier::Clients => counts.calls_from(&column.machines),
-            _ => counts.calls_to(&column.machines),
-        });
-        let ended = calls.served + calls.misses + calls.failed;
-        let mut metrics = Vec::new();
-        if calls.sent + ended > 0 && !self.player.scenario().view.plain {
-            let with_retries =
-                (column.tier == Tier::Clients).then(|| crate::rates::with_retries(self.player)).flatten();
-            metrics.push(with_retries.map_or_else(|| say::calls(lang, rate), |rate| rates::with_retries(lang, rate)));
-            // The clients' cards say how many requests succeed.
-            let failing = say::failing(lang, calls.failed, ended).filter(|_| column.tier != Tier::Clients);
-            metrics.extend(failing.map(str::to_owned));
-            metrics.extend(calls.mean_response_us().map(|us| say::latency(lang, us)));
-        }
-        let settings = if column.is_failover { self.failover_settings() } else { self.settings(column.tier) };
+        let is_notable = |card: &Card| card.tone == Tone::Warn || self.shows_numbers(card.machine);
+        let is_notable = cards.iter().any(|card| column.machines.contains(&card.machine) && is_notable(card));
+        let (metrics, is_failing) = if is_notable { self.metrics(column) } else { Default::default() };
+        let settings = match column.is_failover {
+            _ if !is_notable && !self.view.shows_settings => Vec::new(),
+            true => self.failover_settings(),
+            false => self.settings(column.tier),
+        };
         let is_too_long = !column.is_failover && !fits(title, rect.w, bold);
         let short = match (column.tier, column.machines.first()) {
             (Tier::Ingress, Some(ingress)) => self.names.heading(lang, *ingress),
@@ -87,7 +82,31 @@ impl Source<'_> {
         let beside = |used: f64| if rect.h <= BUTTON { rect.w - 28.0 - used } else { rect.w };
         let metrics = self.list(&metrics, beside(title.width(true)), small);
         let subtitle = self.list(&settings, beside(title.width(true) + metrics.width(false)), small);
-        Heading { id, tier: column.tier, rect, title, subtitle, metrics, is_failing: calls.failed * 100 > ended }
+        Heading { id, tier: column.tier, rect, title, subtitle, metrics, is_failing }
+    }
+
+    /// Returns a tier's load, failures and latency, and whether more than 1 % of its calls fail.
+    fn metrics(&self, column: &Column) -> (Vec<String>, bool) {
+        let (lang, is_clients) = (self.lang, column.tier == Tier::Clients);
+        let (rate, calls) = self.steady_calls(&|counts| {
+            if is_clients { counts.calls_from(&column.machines) } else { counts.calls_to(&column.machines) }
+        });
+        let ended = calls.served + calls.misses + calls.failed;
+        // The counts cover the last two seconds, so they outlast an outage.
+        let is_failing = calls.failed * 100 > ended && self.status.is_some_and(|status| status.level != Level::Up);
+        let mut metrics = Vec::new();
+        if calls.sent + ended > 0 && !self.player.scenario().view.plain {
+            let has_retries = is_clients && crate::rates::retries(self.player).is_some();
+            metrics.push(if has_retries { say::calls_with_retries(lang, rate) } else { say::calls(lang, rate) });
+            // The clients' cards say how many requests succeed.
+            metrics.extend(
+                say::failing(lang, calls.failed, ended)
+                    .filter(|_| is_failing && !is_clients && self.view.details)
+                    .map(str::to_owned),
+            );
+            metrics.extend(calls.mean_response_us().map(|us| say::latency(lang, us)));
+        }
+        (metrics, is_failing)
     }
 
     /// Returns a tier's main settings, the most important first.

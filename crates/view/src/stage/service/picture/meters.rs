@@ -2,39 +2,25 @@
 
 use ha_lab_sim::{MachineId, Micros};
 use ha_lab_systems::ha::action::USUAL;
-use ha_lab_systems::ha::ingress::Keepalived;
 use ha_lab_systems::ha::message::Timer;
 use ha_lab_systems::ha::protection::{BreakerState, Guard};
-use ha_lab_systems::ha::service::Hop;
+use ha_lab_systems::ha::service::{Failure, Hop};
 use ha_lab_systems::ha::{Node, Part};
-use ha_lab_text::{mechanism as say, service_stage};
+use ha_lab_text::{Lang, mechanism as say, rates, service_stage};
 
-use super::marks::{Area, Marks};
-use super::{Label, Source};
-use crate::Rect;
+use super::Source;
+use crate::Tint;
 use crate::figure::TextStyle;
-use crate::legend::{ABANDONED, BUSY, hop_colour};
-use crate::stage::service::mechanism::{HEADER, Mechanism, TALL_ROW, per_row, room};
+use crate::legend::{BUSY, SATURATED, queue_colours};
+use crate::stage::card::marks::Marks;
+use crate::stage::card::parts::PADDING;
+use crate::stage::service::mechanism::Mechanism;
+use crate::stage::{Card, Gauge, Meter};
 
-const PADDING: f64 = 8.0;
 /// The number of cache entries that are drawn.
 const CACHE_ENTRIES: usize = 20;
 /// The waiting messages from which a data node has a backlog. Fewer come and go too quickly to read.
 pub(super) const BACKLOG: usize = 8;
-
-/// A mechanism as it is drawn. Positions are relative to its card.
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct Meter {
-    /// Its bounds. The label is at the top.
-    pub rect: Rect,
-    /// What it is, and its state.
-    pub label: Label,
-    /// The label's color, as a CSS custom property.
-    pub ink: &'static str,
-    /// Its marks, from back to front.
-    pub areas: Vec<Area>,
-}
 
 /// The state of a mechanism.
 struct Reading {
@@ -66,51 +52,85 @@ pub(super) fn first_fitting(texts: &[String], max_width: f64) -> String {
 }
 
 impl Source<'_> {
-    /// Returns as many of a machine's mechanisms as its card has room for.
-    pub(super) fn meters(&self, machine: MachineId, mechanisms: &[Mechanism], card: Rect) -> Vec<Meter> {
-        let columns = per_row(card.w);
-        let row = ((card.h - HEADER) / mechanisms.len().min(room(card)).div_ceil(columns).max(1) as f64).min(TALL_ROW);
-        let w = (card.w - PADDING) / columns as f64 - PADDING;
-        let meter = |(index, reading): (usize, Reading)| {
-            let rect = Rect {
-                x: PADDING + (index % columns) as f64 * (w + PADDING),
-                y: HEADER - 3.0 + (index / columns) as f64 * row,
-                w,
-                h: row,
-            };
-            Meter {
-                rect,
-                label: self.label(&reading.text, w, TextStyle::plain(11.5, "")),
-                ink: if reading.is_alarming { "--down" } else { "--muted" },
-                areas: reading.marks.draw(Rect { y: rect.y + 16.0, h: row - 20.0, ..rect }),
-            }
-        };
-        mechanisms
-            .iter()
-            .filter_map(|mechanism| self.read(machine, *mechanism, w))
-            .take(room(card))
-            .enumerate()
-            .map(meter)
-            .collect()
+    /// Gives a card the mechanism that a lesson is about, or else the first that is in trouble, or else the first. The tooltip
+    /// has them all.
+    pub(super) fn add_meter(&self, card: &mut Card, mechanisms: &[Mechanism]) {
+        let (machine, width) = (card.machine, card.rect.w - 2.0 * PADDING);
+        let read = |mechanism: &Mechanism| Some((*mechanism, self.read(machine, *mechanism, width, self.lang)?));
+        let all: Vec<_> = mechanisms.iter().filter_map(read).collect();
+        let texts = all.iter().map(|(_, reading)| reading.text.as_str());
+        card.detail = [card.detail.as_str()]
+            .into_iter()
+            .chain(texts)
+            .filter(|text| !text.is_empty())
+            .collect::<Vec<_>>()
+            .join(" · ");
+        let subject = all.iter().find(|(mechanism, _)| self.is_subject(machine, *mechanism, width));
+        // The protection that is at work explains more than the queue does.
+        let alarming =
+            all.iter().filter(|(_, reading)| reading.is_alarming).min_by_key(|(mechanism, _)| match mechanism {
+                Mechanism::Workers => 2,
+                Mechanism::Queue => 1,
+                _ => 0,
+            });
+        // An author who points at a server with a breaker means the breaker.
+        let is_pointed_at = self.view.focus.iter().any(|(focus, _)| *focus == machine);
+        let breaker = all.iter().find(|(mechanism, _)| is_pointed_at && matches!(mechanism, Mechanism::Breaker(_)));
+        let Some((mechanism, reading)) = subject.or(alarming).or(breaker).or(all.first()) else { return };
+        let has_text = reading.is_alarming
+            || self.shows_numbers(machine)
+            || *mechanism == Mechanism::Backlog && self.lacks_cache()
+            || matches!(
+                mechanism,
+                Mechanism::Bucket(_) | Mechanism::Breaker(_) | Mechanism::RetryBudget | Mechanism::DnsEntry
+            );
+        card.gauge = Gauge::Meter(Meter {
+            text: if has_text { reading.text.clone() } else { String::new() },
+            ink: match mechanism {
+                Mechanism::Retries => Tint::Retry.property(),
+                _ if reading.is_alarming => "--warn",
+                _ => "--muted",
+            },
+            is_subject: subject.is_some(),
+            marks: reading.marks.clone(),
+        });
     }
 
-    fn read(&self, machine: MachineId, mechanism: Mechanism, max_width: f64) -> Option<Reading> {
-        let (lang, node, state) = (self.lang, self.process(machine)?, self.world.machine(machine));
+    fn is_subject(&self, machine: MachineId, mechanism: Mechanism, max_width: f64) -> bool {
+        let mut wanted = self.view.focus.iter().filter(|(focus, words)| *focus == machine && !words.is_empty());
+        wanted.any(|(_, words)| {
+            let reading = self.read(machine, mechanism, max_width, Lang::En);
+            reading.is_some_and(|reading| {
+                self.names.reword(Lang::En, &reading.text).to_ascii_lowercase().contains(&words.to_ascii_lowercase())
+            })
+        })
+    }
+
+    /// Whether a cache node is down, so that the database's load explains something.
+    fn lacks_cache(&self) -> bool {
+        self.world.config().layout.service.caches.iter().any(|cache| self.process(*cache).is_none())
+    }
+
+    /// Whether a machine has rejected a call for this reason in the last second.
+    fn rejects(&self, machine: MachineId, reason: Failure) -> bool {
+        self.counts.failures().any(|(at, why, _)| (at, why) == (machine, reason))
+    }
+
+    /// Says what a client group's retries add to the load.
+    pub(super) fn retries(&self, machine: MachineId) -> Option<String> {
+        crate::rates::retries_of(self.player, machine).map(|rate| rates::retries(self.lang, rate))
+    }
+
+    fn read(&self, machine: MachineId, mechanism: Mechanism, max_width: f64, lang: Lang) -> Option<Reading> {
+        let (node, state) = (self.process(machine)?, self.world.machine(machine));
         let (config, now) = (self.world.config(), state.local(self.world.now()));
         let guard = |hop| node.guards().find(|(own, _)| *own == hop).map(|(_, guard)| guard);
         let (text, marks, is_alarming) = match mechanism {
-            Mechanism::Workers => return self.workers(node),
-            Mechanism::Bulkhead(hop) => return self.bulkhead(hop, guard(hop)?),
-            Mechanism::ArpEntry => return self.arp_entry(node),
-            Mechanism::Queue => {
-                let worker = node.worker()?;
-                let abandoned = crate::legend::abandoned(self.world, machine);
-                let groups = vec![(abandoned, ABANDONED), (usize::from(worker.queued()) - abandoned, "--req")];
-                (
-                    say::queue(lang, worker.queued(), worker.options().queue),
-                    Marks::Dots(groups, worker.options().queue.into()),
-                    worker.overflows(),
-                )
+            Mechanism::Workers | Mechanism::Queue => return self.workers(machine, mechanism, lang),
+            Mechanism::Bulkhead(hop) => return self.bulkhead(machine, hop, guard(hop)?, lang),
+            Mechanism::ArpEntry => return self.arp_entry(node, lang),
+            Mechanism::Retries => {
+                (rates::retries(lang, crate::rates::retries_of(self.player, machine)?), Marks::None, true)
             }
             Mechanism::Bucket(hop) => {
                 let (tokens, size) = match hop {
@@ -119,15 +139,15 @@ impl Source<'_> {
                 }?;
                 (
                     say::tokens(lang, tokens, size),
-                    Marks::Slots(vec![(tokens as usize, "--warn-line")], size as usize),
-                    tokens == 0,
+                    Marks::Slots(vec![(tokens as usize, BUSY)], size as usize),
+                    tokens == 0 || self.rejects(machine, Failure::RateLimited),
                 )
             }
             Mechanism::RetryBudget => {
                 let (tokens, size) = (node.client()?.guard().tokens()?, config.clients.retry_budget?.burst);
                 (
                     say::retry_budget(lang, tokens.left()),
-                    Marks::Slots(vec![(tokens.left() as usize, "--p6")], size.into()),
+                    Marks::Slots(vec![(tokens.left() as usize, Tint::Retry.property())], size.into()),
                     tokens.is_spent(),
                 )
             }
@@ -136,13 +156,8 @@ impl Source<'_> {
                 (say::breaker(lang, state).to_owned(), Marks::Switch(state), state != BreakerState::Closed)
             }
             Mechanism::VrrpPriority => {
-                let peers = config.layout.entry_points().iter().filter_map(|peer| self.process(*peer)?.keepalived());
-                let (own, highest) = (node.keepalived()?.priority(), peers.map(Keepalived::priority).max()?);
-                (
-                    say::priority(lang, own),
-                    Marks::bar(own.into(), highest.into(), if own == highest { "--accent" } else { "--edge" }),
-                    false,
-                )
+                let keepalived = node.keepalived()?;
+                (say::priority(lang, keepalived.priority()), Marks::None, !keepalived.is_program_up())
             }
             Mechanism::DnsEntry => {
                 let (to, ttl_us) = (node.client()?.next_hop()?, config.ingress.as_ref()?.traffic_manager()?.ttl_us);
@@ -167,16 +182,20 @@ impl Source<'_> {
                 let (time, timeout_us) = (self.call_time(machine)?, config.dependency()?.call.timeout_us);
                 // The card's line has the time of a slow call.
                 let text = if time.is_slow() { say::usual_time } else { say::call_time }(lang, time.usual_us);
-                (text, Marks::bar(time.current_us, timeout_us, hop_colour(Hop::Dependency)), time.is_slow())
+                (
+                    text,
+                    Marks::bar(time.current_us, timeout_us, if time.is_slow() { SATURATED } else { BUSY }),
+                    time.is_slow(),
+                )
             }
-            Mechanism::Backlog => return self.backlog(machine, max_width),
+            Mechanism::Backlog => return self.backlog(machine, max_width, lang),
         };
         Some(Reading { text, marks, is_alarming })
     }
 
     /// Returns a data node's load and queue, unless it has neither.
-    fn backlog(&self, machine: MachineId, max_width: f64) -> Option<Reading> {
-        let (lang, rate, waiting) = (self.lang, self.rate_to(&[machine]), self.world.machine(machine).waiting());
+    fn backlog(&self, machine: MachineId, max_width: f64, lang: Lang) -> Option<Reading> {
+        let (rate, waiting) = (self.rate_to(&[machine]), self.world.machine(machine).waiting());
         let is_alarming = waiting >= BACKLOG;
         let text = if is_alarming {
             let queued = service_stage::queued(lang, waiting.try_into().unwrap_or(u16::MAX));
@@ -184,7 +203,7 @@ impl Source<'_> {
         } else {
             service_stage::rate(lang, rate)
         };
-        let marks = Marks::Dots(vec![(waiting, hop_colour(Hop::Database))], 0);
+        let marks = Marks::Queue(vec![if is_alarming { SATURATED } else { BUSY }; waiting.min(64)], 0);
         (rate > 0 || is_alarming).then_some(Reading { text, marks, is_alarming })
     }
 
@@ -199,32 +218,37 @@ impl Source<'_> {
         Some(CallTime { current_us, usual_us, is_slowed_down: permille > USUAL })
     }
 
-    fn workers(&self, node: &Node) -> Option<Reading> {
-        let worker = node.worker()?;
-        let (busy, all) = (worker.busy(), worker.options().servers);
-        let waiting = |hop| (node.app().map_or(0, |app| app.workers_waiting_on(hop)), hop_colour(hop));
-        let mut groups = vec![waiting(Hop::Dependency), waiting(Hop::Database)];
-        groups.push((usize::from(busy).saturating_sub(groups[0].0 + groups[1].0), BUSY));
-        let text = say::workers(self.lang, busy, all, self.names);
-        Some(Reading { text, marks: Marks::Slots(groups, all.into()), is_alarming: worker.queued() > u16::from(all) })
+    /// Returns a server's queue and workers, with the numbers of one of them.
+    fn workers(&self, machine: MachineId, mechanism: Mechanism, lang: Lang) -> Option<Reading> {
+        let (worker, is_alarming) = (self.process(machine)?.worker()?, self.is_overloaded(machine));
+        let (busy, options) = (worker.busy(), worker.options());
+        let queue = (options.queue > 0).then(|| Marks::Queue(queue_colours(self.world, machine), options.queue.into()));
+        let slots =
+            Marks::Slots(vec![(busy.into(), if is_alarming { SATURATED } else { BUSY })], options.servers.into());
+        let text = match mechanism {
+            Mechanism::Queue => say::queue(lang, worker.queued(), options.queue),
+            _ => say::workers(lang, busy, options.servers, self.names),
+        };
+        Some(Reading { text, marks: Marks::Row(queue.into_iter().chain([slots]).collect()), is_alarming })
     }
 
-    fn bulkhead(&self, hop: Hop, guard: &Guard) -> Option<Reading> {
+    fn bulkhead(&self, machine: MachineId, hop: Hop, guard: &Guard, lang: Lang) -> Option<Reading> {
         let (used, limit) = (guard.in_flight(), guard.policy().bulkhead?);
         let is_pool =
             hop == Hop::Database && self.world.config().service.as_ref()?.app.database.bulkhead != Some(limit);
-        let text = if is_pool { say::connections } else { say::bulkhead }(self.lang, used, limit.calls);
+        let text = if is_pool { say::connections } else { say::bulkhead }(lang, used, limit.calls);
+        let is_alarming = used >= limit.calls || !is_pool && self.rejects(machine, Failure::BulkheadFull);
         Some(Reading {
             text,
-            marks: Marks::Slots(vec![(used.into(), hop_colour(hop))], limit.calls.into()),
-            is_alarming: used >= limit.calls,
+            marks: Marks::Slots(vec![(used.into(), if is_alarming { SATURATED } else { BUSY })], limit.calls.into()),
+            is_alarming,
         })
     }
 
-    fn arp_entry(&self, node: &Node) -> Option<Reading> {
+    fn arp_entry(&self, node: &Node, lang: Lang) -> Option<Reading> {
         let to = node.client()?.next_hop()?;
         let is_stale = !self.holds_vip(to);
-        let text = say::arp_entry(self.lang, &self.names.name(self.lang, to), is_stale);
+        let text = say::arp_entry(lang, &self.names.name(lang, to), is_stale);
         Some(Reading { text, marks: Marks::None, is_alarming: is_stale })
     }
 }

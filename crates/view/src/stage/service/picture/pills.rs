@@ -1,8 +1,9 @@
 //! The places of the labels on a card's edges: why calls fail, and its tag.
 
-use super::{Card, MIN_FONT_SIZE, widest};
+use super::{MIN_FONT_SIZE, Source, widest};
 use crate::Rect;
 use crate::figure::TextStyle;
+use crate::stage::{Card, FailureLabel};
 
 const HEIGHT: f64 = 14.0;
 
@@ -10,35 +11,54 @@ fn width(text: &str) -> f64 {
     widest(text, TextStyle::plain(MIN_FONT_SIZE, "")) + 8.0
 }
 
-impl Card {
-    /// Returns the most room that [`Self::failure`] takes, on the upper edge.
-    pub(crate) fn failure_rect(&self) -> Option<Rect> {
-        Some(Rect { y: self.rect.y - 11.0, w: width(self.failure.as_ref()?), h: HEIGHT, ..self.rect })
-    }
-
-    /// Returns the most room that [`Self::tag`] takes, on the lower edge.
-    pub(crate) fn tag_rect(&self) -> Option<Rect> {
-        let w = width(self.tag.as_ref()?);
-        Some(Rect { x: self.rect.right() - 2.0 - w, y: self.rect.bottom() - 5.0, w, h: HEIGHT })
+impl FailureLabel {
+    /// Returns the most room that the label takes in a tier.
+    pub(crate) fn small_rect(&self) -> Rect {
+        Rect::centred(self.at.x, self.at.y - HEIGHT, width(&self.text), HEIGHT)
     }
 }
 
-/// Removes the labels that would overlap another. Failures take precedence, because they pass quickly.
-pub(super) fn thin_out(cards: &mut [Card]) {
-    let mut taken: Vec<Rect> = Vec::new();
-    let mut is_free = |place: Option<Rect>| {
-        let free = place.filter(|place| !taken.iter().any(|other| other.overlaps(*place)));
-        taken.extend(free);
-        free.is_some()
-    };
-    for card in &mut *cards {
-        if !is_free(card.failure_rect()) {
-            card.failure = None;
-        }
+impl Card {
+    /// Returns the most room that [`Self::tag`] takes, on the lower edge.
+    pub(crate) fn tag_rect(&self) -> Option<Rect> {
+        Some(Rect::centred(self.rect.centre().x, self.rect.bottom() - 4.0, width(&self.tag.as_ref()?.text), HEIGHT))
     }
-    for card in cards {
-        if !is_free(card.tag_rect()) {
-            card.tag = None;
+}
+
+impl Source<'_> {
+    /// Returns the labels of failures, and removes the tags that they would overlap, because failures pass quickly.
+    pub(super) fn place_labels(&self, cards: &mut [Card]) -> Vec<FailureLabel> {
+        let zone_names = self.service.zones.iter().map(|zone| zone.label);
+        let mut taken: Vec<Rect> = self
+            .service
+            .columns
+            .iter()
+            .map(|column| column.heading)
+            .filter(|rect| rect.w > 0.0)
+            .chain(zone_names)
+            .collect();
+        let mut is_free = |place: Rect| {
+            let is_free = !taken.iter().any(|other| other.overlaps(place));
+            taken.extend(is_free.then_some(place));
+            is_free
+        };
+        let label = |(machine, text): (_, String)| {
+            let card = cards.iter().find(|card| card.rect == self.stage.rect(machine) && card.line != text)?;
+            let half = width(&text) / 2.0;
+            let x = card.rect.centre().x.min(self.stage.width - half).max(half);
+            Some(FailureLabel { machine: card.machine, at: crate::Point::new(x, card.rect.y + 3.0), text })
+        };
+        let failures = self
+            .failures(self.view.speed_permille)
+            .into_iter()
+            .filter_map(label)
+            .filter(|label| is_free(label.small_rect()))
+            .collect();
+        for card in cards {
+            if !card.tag_rect().is_some_and(&mut is_free) {
+                card.tag = None;
+            }
         }
+        failures
     }
 }

@@ -6,13 +6,26 @@ use serde_json::json;
 
 use super::*;
 use crate::figure::{self, FigureOptions, Palette};
+use crate::service_stage::{Card, Picture, WireState};
+use crate::stage::card::marks::Marks;
 use crate::stage::service::moving;
 use crate::stage::service::tests::{HALF, LAPTOP, LESSON, PHONE, built_in_services, lay_out, service, services, start};
-use crate::{Shape, Tone};
+use crate::stage::{self, Form, Gauge};
+use crate::{Shape, Tint, Tone};
 
 fn picture_at(player: &Player, size: (f64, f64), lang: Lang) -> Picture {
     let names = Names::in_scenario(player.scenario(), player.world().config());
     Picture::of(player, &lay_out(player, size).0, (&names, lang), 1_000).unwrap()
+}
+
+/// Returns the simple view's picture on a laptop. [`picture`] has the released one, which shows all numbers.
+fn simple(player: &Player) -> stage::Picture {
+    let names = Names::in_scenario(player.scenario(), player.world().config());
+    View::new(player, &lay_out(player, LAPTOP).0, &names, Lang::En).picture()
+}
+
+fn simple_card(player: &Player, name: &str) -> stage::Card {
+    simple(player).cards.into_iter().find(|card| card.name == name).unwrap()
 }
 
 fn picture(player: &Player) -> Picture {
@@ -134,17 +147,28 @@ fn moving_marks_are_a_steady_sample_of_the_trace() {
 
 /// Returns the texts that are too small on the screen, too long for their place, or on top of another.
 fn illegible(player: &Player, size: (f64, f64), lang: Lang) -> Vec<String> {
-    let ((stage, scale), picture) = (lay_out(player, size), picture_at(player, size, lang));
+    let ((stage, scale), names) =
+        (lay_out(player, size), Names::in_scenario(player.scenario(), player.world().config()));
+    let stage::Picture { cards, failures, tiers, .. } =
+        View { details: true, ..View::new(player, &stage, &names, lang) }.picture();
+    let picture = tiers.unwrap();
     let mut found = Vec::new();
     let mut check = |label: &Label, is_bold: bool, max_width: f64| {
         if label.width(is_bold) > max_width + 0.01 || label.size * scale < MIN_FONT_SIZE {
             found.push(label.text.clone());
         }
     };
-    for card in &picture.cards {
-        check(&card.name, true, card.rect.w - if card.has_long_name() { 12.0 } else { 28.0 });
-        check(&card.line, false, (card.rect.w - 12.0) * if card.wraps() { 1.7 } else { 1.0 });
-        card.meters.iter().for_each(|meter| check(&meter.label, false, meter.rect.w));
+    for card in &cards {
+        let parts = card.parts(&names, lang);
+        for (place, text, is_bold) in [
+            (Some(parts.name), &*card.name, true),
+            (parts.line, &card.line, false),
+            (parts.reading, card.reading(), false),
+        ] {
+            let Some(place) = place else { continue };
+            let label = Label { text: names.reword(lang, text).into_owned(), size: place.size };
+            check(&label, is_bold, (place.rect.w + 2.0) * if place.wraps { 1.7 } else { 1.0 });
+        }
     }
     for heading in &picture.headings {
         check(&heading.title, true, heading.rect.w);
@@ -158,15 +182,12 @@ fn illegible(player: &Player, size: (f64, f64), lang: Lang) -> Vec<String> {
     picture.zone_links.iter().for_each(|link| check(&link.label, false, link.place.button.w - 30.0));
     let mut taken: Vec<Rect> = picture.headings.iter().map(|heading| heading.rect).collect();
     taken.extend(picture.zones.iter().map(|zone| zone.label));
-    for card in &picture.cards {
-        for (text, pill) in
-            [card.failure.clone().zip(card.failure_rect()), card.tag.clone().zip(card.tag_rect())].into_iter().flatten()
-        {
-            if pill.x < 0.0 || pill.right() > stage.width || taken.iter().any(|other| other.overlaps(pill)) {
-                found.push(text);
-            }
-            taken.push(pill);
+    let tags = cards.iter().filter_map(|card| Some((card.tag.clone()?.text, card.tag_rect()?)));
+    for (text, pill) in failures.iter().map(|label| (label.text.clone(), label.small_rect())).chain(tags) {
+        if pill.x < -0.01 || pill.right() > stage.width + 0.01 || taken.iter().any(|other| other.overlaps(pill)) {
+            found.push(text);
         }
+        taken.push(pill);
     }
     found
 }
@@ -208,7 +229,9 @@ fn a_collapsed_card_sums_up_its_machines() {
     let summary = |player: &Player| {
         let picture = picture(player);
         let card = picture.cards.iter().find(|card| card.detail.starts_with("app-1")).unwrap();
-        assert_eq!(picture.summary(card).unwrap().bars.len(), 3);
+        let collapsed = simple_card(player, "app-1–3");
+        let Gauge::Meter(meter) = collapsed.gauge else { panic!("{collapsed:?}") };
+        assert!(collapsed.form == Form::Collapsed && matches!(meter.marks, Marks::Row(bars) if bars.len() == 3));
         card.line.text.clone()
     };
     let mut player = built_in_at("three-zones", 9_000);
@@ -244,10 +267,11 @@ fn a_figure_has_the_texts_of_the_picture() {
     act(&mut player, Action::ZoneDown { zone: 1 }, 2_000);
     let palette = Palette::of(include_str!("../../../../../../assets/styles/main.css"), false);
     let svg = figure::stage(&player, &FigureOptions { lang: Lang::En, palette, width: 1366.0, height: 500.0 });
-    let Picture { cards, headings, zones, .. } = picture(&player);
-    let cards = cards.iter().flat_map(|card| [&card.name, &card.line]);
-    for label in cards.chain(headings.iter().map(|heading| &heading.title)).chain(zones.iter().map(|zone| &zone.note)) {
-        assert!(svg.contains(&format!(">{}<", label.text)), "{label:?}");
+    let Picture { headings, zones, .. } = picture(&player);
+    let cards = simple(&player).cards.into_iter().flat_map(|card| card.texts(&Names::PLAIN, Lang::En));
+    let labels = headings.into_iter().map(|heading| heading.title).chain(zones.into_iter().map(|zone| zone.note));
+    for text in cards.chain(labels.map(|label| label.text)) {
+        assert!(svg.contains(&format!(">{text}<")), "{text}");
     }
 }
 
@@ -260,7 +284,7 @@ fn built_in_at(name: &str, ms: u64) -> Player {
 #[test]
 fn the_mechanism_behind_an_incident_is_drawn_as_an_alarm_only_during_it() {
     for (scenario, ms, machine, words) in [
-        ("slow-dependency", 20_000, "app-1", "workers"),
+        ("slow-dependency", 20_000, "app-1", "queued"),
         ("slow-dependency", 20_000, "Dependency", "usually 30 ms"),
         ("slow-dependency-bulkhead", 20_000, "app-1", "bulkhead"),
         ("traffic-spike", 20_000, "app-1", "queued"),
@@ -271,7 +295,8 @@ fn the_mechanism_behind_an_incident_is_drawn_as_an_alarm_only_during_it() {
         ("vip-failover", 11_000, "Clients", "stale ARP"),
     ] {
         let is_alarming = |player: &Player| {
-            card(player, machine).meters.iter().any(|meter| meter.label.text.contains(words) && meter.ink == "--down")
+            let gauge = simple_card(player, machine).gauge;
+            matches!(gauge, Gauge::Meter(meter) if meter.text.contains(words) && meter.ink == "--warn")
         };
         assert!(!is_alarming(&built_in_at(scenario, 5_000)), "{scenario}: {words}");
         let mut player = built_in_at(scenario, ms);
@@ -311,4 +336,40 @@ fn an_added_app_server_is_drawn_in_its_zone() {
     let mut player = start(&service(2, 2, 1), 2);
     act(&mut player, Action::Scale { apps: 3 }, 100);
     assert!(picture(&player).zones.iter().any(|zone| zone.rect.overlaps(card(&player, "app-3").rect)));
+}
+
+#[test]
+fn retries_are_on_the_clients_card_and_on_the_wires_of_a_pool_too() {
+    for name in ["retry-storm", "overload-cascade"] {
+        let mut player = built_in_at(name, 45_000);
+        assert!(simple(&player).cards[0].reading().ends_with("/s retries"), "{name}");
+        let (stage, mut has_retry, mut backs_off) = (lay_out(&player, LAPTOP).0, false, false);
+        for _ in 0..10 {
+            wait(&mut player, 100);
+            backs_off |= simple(&player).cards[0].tag.as_ref().is_some_and(|tag| tag.text.ends_with("backing off"));
+            let mut pace = ha_lab_engine::player::Pace::new(1_000);
+            pace.playing = false;
+            View::new(&player, &stage, &Names::PLAIN, Lang::En).traffic(
+                &pace,
+                false,
+                &mut stage::Paths::default(),
+                |each| {
+                    has_retry |= matches!(each, stage::Traffic::Moving(_, mark, _) if mark.tint == Tint::Retry);
+                },
+            );
+        }
+        assert!(has_retry && backs_off, "{name}: {has_retry}, {backs_off}");
+    }
+}
+
+#[test]
+fn a_dead_cache_is_told_as_load_on_the_database() {
+    let mut player = built_in_at("web-service", 3_000);
+    assert_eq!(simple_card(&player, "A").reading(), "");
+    act(&mut player, Action::MachineCrash { on: Target::LoadBalancer(0) }, 9_000);
+    act(&mut player, Action::MachineCrash { on: Target::Cache(0) }, 6_000);
+    let caption = crate::narration::Narration::of(&player).caption.text(Lang::En, &Names::of(player.world().config()));
+    assert!(caption.contains("reads go to the database") && !caption.contains("virtual IP"), "{caption}");
+    assert!(simple(&player).failures.iter().all(|label| label.text != "no backend"));
+    assert!(simple_card(&player, "A").reading().ends_with("req/s"));
 }

@@ -3,74 +3,20 @@
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::client::Client;
 use ha_lab_systems::ha::ingress::Ingress;
+use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_systems::ha::protection::{Breaker, BreakerState, Guard};
 use ha_lab_systems::ha::service::Hop;
 use ha_lab_systems::ha::{Node, Part};
 
 use super::{Source, ZoneLink};
 use crate::stage::service::ServiceStage;
+use crate::stage::{Wire, WireState};
 use crate::{Link, Path, Point, Rect, current_routes};
 
 /// The most idle links that are drawn. If there are more, none is. Those between zones never are.
 const MAX_IDLE: usize = 14;
-/// The most links between peers that are all drawn. If there are more, only those of a master or leader are.
-const MAX_PEERS: usize = 28;
 /// The length of the gap in a link that is cut, or whose breaker is open.
 const GAP: f64 = 22.0;
-
-/// What a link shows.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum WireState {
-    /// It carries no requests.
-    Idle,
-    /// It carries replication, heartbeats, votes or DNS lookups.
-    Peers,
-    /// It carries requests.
-    Used,
-    /// Most of its calls fail.
-    Failing,
-    /// The caller's circuit breaker is open.
-    BreakerOpen,
-    /// The caller's circuit breaker is half-open.
-    BreakerHalfOpen,
-    /// It loses or delays messages, or works for only some of its machines.
-    Impaired,
-    /// Nothing passes.
-    Cut,
-}
-
-impl WireState {
-    /// Returns the name used in tests, the color as a CSS custom property, and the `stroke-dasharray`.
-    pub fn style(self) -> (&'static str, &'static str, &'static str) {
-        match self {
-            Self::Idle => ("idle", "--wire", ""),
-            Self::Peers => ("peers", "--edge", "2 4"),
-            Self::Used => ("used", "--accent-line", ""),
-            Self::Failing => ("failing", "--down-line", "9 4"),
-            Self::BreakerOpen => ("breaker-open", "--warn-line", ""),
-            Self::BreakerHalfOpen => ("breaker-half-open", "--warn-line", "3 4"),
-            Self::Impaired => ("impaired", "--warn-line", "10 4"),
-            Self::Cut => ("cut", "--down-line", ""),
-        }
-    }
-}
-
-/// A link as it is drawn.
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct Wire {
-    /// Its index in [`StageLayout::links`](crate::StageLayout::links).
-    pub link: usize,
-    /// What it shows.
-    pub state: WireState,
-    /// The SVG path data, with a gap if it is cut or its breaker is open.
-    pub d: String,
-    /// The stroke width.
-    pub width: f64,
-    /// The position of the button that repairs it, if it is broken by itself and not by a partition.
-    pub handle: Option<Point>,
-}
 
 /// Returns the share of a path at which a cut is drawn: between two zones, or else in its last bend.
 pub(in crate::stage::service) fn barrier(service: &ServiceStage, path: &Path) -> f64 {
@@ -104,7 +50,7 @@ impl Source<'_> {
             let is_counted = |link: &Link| wanted != WireState::Idle || is_local(link);
             links.iter().zip(&traffic).filter(|(link, (state, _))| *state == wanted && is_counted(link)).count()
         };
-        let (are_few_idle, are_few_peers) = (count(WireState::Idle) <= MAX_IDLE, count(WireState::Peers) <= MAX_PEERS);
+        let are_few_idle = count(WireState::Idle) <= MAX_IDLE;
         let is_partitioned = !self.sides.is_empty() || zone_links.iter().any(|link| link.is_cut);
         let leads = |id: MachineId| self.process(id).is_some_and(|node| node.leads().or(node.masters()).is_some());
         let is_leaders = |link: &Link| link.pairs.iter().any(|(a, b)| leads(*a) || leads(*b));
@@ -112,13 +58,17 @@ impl Source<'_> {
             let damage = self.damage(link);
             let handle = damage.filter(|_| !is_partitioned).map(|_| link.handle);
             let is_drawn = match usual {
-                WireState::Idle => are_few_idle && is_local(link) && !self.ends_at_stopped_node(link),
+                WireState::Idle => are_few_idle && is_local(link) && (self.view.details || !self.ends_at_standby(link)),
                 // The line between two zones shows that these are cut.
                 WireState::Peers if damage.is_some() && is_partitioned && !is_local(link) => is_leaders(link),
-                WireState::Peers => are_few_peers || is_leaders(link),
+                WireState::Peers => self.view.details || is_leaders(link) || !self.joins_followers(link),
                 _ => true,
             };
-            let state = damage.unwrap_or(*usual);
+            let state = damage.unwrap_or(match usual {
+                WireState::Idle | WireState::Peers if self.has_dead_end(link) => WireState::Dead,
+                WireState::Used | WireState::Failing if self.is_overloaded(link.pairs[0].1) => WireState::Saturated,
+                other => *other,
+            });
             let d = match state {
                 WireState::Cut if is_partitioned => with_gap(&link.path, barrier(self.service, &link.path)),
                 WireState::Cut | WireState::BreakerOpen => with_gap(&link.path, self.service.router.middle(&link.path)),
@@ -129,9 +79,9 @@ impl Source<'_> {
             let width = if is_search || matches!(usual, WireState::Idle | WireState::Peers) {
                 1.3
             } else {
-                1.8 + (*sent as f64).sqrt() / 2.6
+                1.8 + (*sent as f64).sqrt() / 4.0
             };
-            (is_drawn || handle.is_some()).then_some(Wire { link: index, state, d, width: width.min(12.0), handle })
+            (is_drawn || handle.is_some()).then_some(Wire { link: index, state, d, width: width.min(7.0), handle })
         };
         let mut wires: Vec<Wire> = links.iter().zip(&traffic).enumerate().filter_map(wire).collect();
         // Where links share a lane, the one that carries requests is on top.
@@ -141,8 +91,13 @@ impl Source<'_> {
         wires
     }
 
-    fn ends_at_stopped_node(&self, link: &Link) -> bool {
-        link.pairs.iter().all(|(_, to)| matches!(self.part(*to), Part::Data(_)) && self.process(*to).is_none())
+    fn has_dead_end(&self, link: &Link) -> bool {
+        link.pairs.iter().all(|(from, to)| self.process(*from).is_none() || self.process(*to).is_none())
+    }
+
+    /// Whether a link is within a database that has a master, so that the master's links say more.
+    fn joins_followers(&self, link: &Link) -> bool {
+        matches!(self.part(link.pairs[0].0), Part::Data(_) | Part::Member(_)) && current_master(self.world).is_some()
     }
 
     fn ends_at_standby(&self, link: &Link) -> bool {
@@ -187,13 +142,16 @@ impl Source<'_> {
         };
         let breakers: Vec<BreakerState> =
             link.pairs.iter().filter(is_guarded).filter_map(|(from, _)| breaker(self.process(*from)?, hop)).collect();
+        // Under a light load, many seconds pass without a call on a link.
+        let is_light = self.counts.links().next().is_none() || !self.world.config().is_service();
+        let is_used = sent > 0 || is_light && link.pairs.iter().any(is_route);
         let state = if !breakers.is_empty() && breakers.iter().all(|state| *state == BreakerState::Open) {
             WireState::BreakerOpen
         } else if breakers.iter().any(|state| *state != BreakerState::Closed) {
             WireState::BreakerHalfOpen
-        } else if failed > answered {
+        } else if failed > answered || is_used && link.pairs.iter().all(|(_, to)| self.process(*to).is_none()) {
             WireState::Failing
-        } else if sent > 0 || self.counts.links().next().is_none() && link.pairs.iter().any(is_route) {
+        } else if is_used {
             WireState::Used
         } else {
             WireState::Idle

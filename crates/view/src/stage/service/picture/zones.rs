@@ -9,7 +9,7 @@ use ha_lab_text::{length, service_stage as say, zone_choice};
 use super::{Label, Source, fits};
 use crate::figure::TextStyle;
 use crate::partition::Heading;
-use crate::stage::service::measures::BUTTON;
+use crate::stage::service::measures::{BUTTON, LABEL_HEIGHT};
 use crate::stage::service::{ZoneBox, ZoneLinkBox};
 use crate::{Health, Rect};
 
@@ -43,6 +43,16 @@ impl Zone {
     pub fn is_row(&self) -> bool {
         self.label.h <= BUTTON
     }
+
+    /// Whether its name shares a row with a small button, above its note.
+    #[doc(hidden)]
+    pub fn is_dense(&self) -> bool {
+        is_dense(self.label)
+    }
+}
+
+fn is_dense(label: Rect) -> bool {
+    BUTTON < label.h && label.h < LABEL_HEIGHT
 }
 
 /// The link between two zones.
@@ -94,12 +104,16 @@ impl Source<'_> {
             index: zone,
             rect: place.rect,
             label: place.label,
-            name: self.label(&self.zone_name(zone), max_width, TextStyle::bold(13.0, "")),
+            name: self.label(
+                &self.zone_name(zone),
+                max_width - if is_dense(place.label) { BUTTON } else { 0.0 },
+                TextStyle::bold(13.0, ""),
+            ),
             note: self.list(&notes, max_width, TextStyle::plain(11.5, "")),
             is_down,
             has_majority: votes.and_then(|votes| votes.is_viable),
             toggle: (!servers.is_empty()).then(|| (toggle, say::toggle_zone(lang, &name, is_down))),
-            traffic: has_all_traffic.map(traffic),
+            traffic: has_all_traffic.filter(|_| !is_dense(place.label) || place.label.w > 150.0).map(traffic),
         }
     }
 
@@ -154,7 +168,9 @@ impl Source<'_> {
             self.label(&state, max_width, style)
         } else {
             let with_names = format!("{} – {} · {state}", self.zone_name(a), self.zone_name(b));
-            let with_numbers = [format!("{} – {}", a + 1, b + 1), state];
+            let names = format!("{} – {}", self.zone_name(a), self.zone_name(b));
+            let short = format!("{} – {}", zone_choice(lang, usize::from(a) + 1, &[]), b + 1);
+            let with_numbers = [if fits(&names, max_width, style) { names } else { short }, state];
             self.list(
                 if fits(&with_names, max_width, style) { std::slice::from_ref(&with_names) } else { &with_numbers },
                 max_width,

@@ -11,17 +11,23 @@ const EMPTY: &str = "--wire";
 const MIN_PITCH: f64 = 4.0;
 
 /// A number of things, and their color.
-pub(super) type Group = (usize, &'static str);
+pub type Group = (usize, &'static str);
 
 /// What a mechanism looks like.
-pub(super) enum Marks {
+#[derive(Clone, Debug, PartialEq)]
+pub enum Marks {
+    /// Nothing.
     None,
     /// Groups of taken slots, and the number of all slots.
     Slots(Vec<Group>, usize),
-    /// Groups of requests, and the most that the queue holds. If that many don't fit, each dot stands for several.
-    Dots(Vec<Group>, usize),
+    /// The color of each queued request, the oldest first, and the most that the queue holds. If that many don't fit, each dot
+    /// stands for several.
+    Queue(Vec<&'static str>, usize),
+    /// Several marks side by side.
+    Row(Vec<Marks>),
     /// Upright bars, each with its filled share.
     Levels(Vec<f64>, &'static str),
+    /// A circuit breaker.
     Switch(BreakerState),
 }
 
@@ -59,16 +65,21 @@ fn ranges(groups: &[Group]) -> impl Iterator<Item = (usize, usize, &'static str)
 
 impl Marks {
     /// Returns a bar that is filled to `part` of `whole`.
-    pub(super) fn bar(part: u64, whole: u64, colour: &'static str) -> Self {
+    pub(crate) fn bar(part: u64, whole: u64, colour: &'static str) -> Self {
         Self::Slots(vec![((part.min(whole) * 1_000 / whole.max(1)) as usize, colour)], 1_000)
     }
 
     /// Returns the shapes within `area`, from back to front.
-    pub(super) fn draw(&self, area: Rect) -> Vec<Area> {
+    pub fn draw(&self, area: Rect) -> Vec<Area> {
         match self {
             Self::None => Vec::new(),
             Self::Slots(groups, all) => slots(groups, *all, area),
-            Self::Dots(groups, most) => dots(groups, *most, area),
+            Self::Queue(requests, most) => queue(requests, *most, area),
+            Self::Row(all) => {
+                let pitch = (area.w + 4.0) / all.len() as f64;
+                let part = |index: usize| Rect { x: area.x + index as f64 * pitch, w: pitch - 4.0, ..area };
+                all.iter().enumerate().flat_map(|(index, marks)| marks.draw(part(index))).collect()
+            }
             Self::Levels(shares, colour) => {
                 let pitch = area.w / shares.len().max(1) as f64;
                 let bar = |(index, share): (usize, f64)| Rect {
@@ -82,6 +93,7 @@ impl Marks {
                     boxes(shares.iter().copied().enumerate().map(bar), colour),
                 ]
             }
+            Self::Switch(_) if area.h < 10.0 => Vec::new(),
             Self::Switch(state) => switch(*state, area),
         }
     }
@@ -90,7 +102,7 @@ impl Marks {
 fn slots(groups: &[Group], all: usize, area: Rect) -> Vec<Area> {
     // Work that began before a limit was lowered can exceed it.
     let all = all.max(groups.iter().map(|(count, _)| count).sum()).max(1);
-    let pitch = (area.w / all as f64).min(area.h + 2.0);
+    let pitch = (area.w / all as f64).min(20.0);
     let part = |from: usize, to: usize, gap: f64| Rect {
         x: area.x + from as f64 * pitch,
         w: (to - from) as f64 * pitch - gap,
@@ -106,17 +118,19 @@ fn slots(groups: &[Group], all: usize, area: Rect) -> Vec<Area> {
     [(0, all, EMPTY)].into_iter().chain(ranges(groups)).map(group).collect()
 }
 
-fn dots(groups: &[Group], most: usize, area: Rect) -> Vec<Area> {
-    let (radius, y) = (area.h.min(16.0) / 2.0, area.centre().y);
+/// Draws a tube with the oldest request at its right end.
+fn queue(requests: &[&'static str], most: usize, area: Rect) -> Vec<Area> {
+    let (radius, y) = (area.h / 2.0, area.centre().y);
     let (length, pitch) = (area.w - 2.0 * radius, 1.45 * radius);
     let fitting = (length / pitch) as usize + 1;
-    let all = fitting.max(most).max(groups.iter().map(|(count, _)| count).sum());
-    let dot = |index: usize| capsule(area.x + radius + index as f64 * pitch, y, 0.0, 0.6 * radius);
-    let scaled = |count: usize| (count * fitting).div_ceil(all);
-    let group = |(from, to, colour)| Area { d: (scaled(from)..scaled(to)).map(dot).collect(), colour };
-    [Area { d: capsule(area.x + radius, y, length, radius), colour: "--line" }]
+    let dots = (requests.len() * fitting).div_ceil(fitting.max(most).max(requests.len()));
+    let dot = |index: usize| Area {
+        d: capsule(area.right() - radius - index as f64 * pitch, y, 0.0, 0.6 * radius),
+        colour: requests[(2 * index + 1) * requests.len() / (2 * dots)],
+    };
+    [Area { d: capsule(area.x + radius, y, length, radius), colour: "--sunken" }]
         .into_iter()
-        .chain(ranges(groups).map(group))
+        .chain((0..dots).map(dot))
         .collect()
 }
 

@@ -1,16 +1,13 @@
-//! The messages on the stage, and the labels that say why requests fail.
+//! The messages on the stage.
 
 use ha_lab_engine::player::{Flight, Pace};
 use ha_lab_sim::{Loss, MachineId};
-use ha_lab_systems::ha::Part;
-use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_text::gist;
 use litemap::LiteMap;
 
-use super::Picture;
-use super::wires::is_cut;
-use crate::failed_requests::{failed_requests, window_us};
-use crate::figure::{TextStyle, width};
+use super::database::is_cut;
+use super::marks::mark_of;
+use super::{View, service};
 use crate::messages::{LANE_OFFSET, held_position, position, shows_held, stream_rate, stream_width};
 use crate::{Mark, Path, Point, Rect, StageLayout, Tint, is_probe_message, mark, progress};
 
@@ -18,10 +15,6 @@ use crate::{Mark, Path, Point, Rect, StageLayout, Tint, is_probe_message, mark, 
 const CROSS_MS: f64 = 1_400.0;
 /// The most messages that are drawn waiting on one route.
 const MAX_HELD: usize = 6;
-/// The height of a failure's label, with its margin.
-const LABEL_HEIGHT: f64 = 26.0;
-/// The width of a failure's label without its text.
-const LABEL_PADDING: f64 = 21.0;
 /// The width and height of the longest label of a vote, with its message.
 const VOTE_LABEL: (f64, f64) = (44.0, 26.0);
 
@@ -49,17 +42,6 @@ impl Paths {
     }
 }
 
-/// A label that says why requests have just failed at a machine.
-#[derive(Clone, Debug, PartialEq)]
-pub struct FailureLabel {
-    /// The machine.
-    pub machine: MachineId,
-    /// The point above which the label is centered.
-    pub at: Point,
-    /// The reason.
-    pub text: String,
-}
-
 /// Adds a message to those with a label, unless its label would overlap one of theirs.
 fn claim_room(labelled: &mut Vec<Point>, at: Point) -> bool {
     let is_free =
@@ -68,10 +50,22 @@ fn claim_room(labelled: &mut Vec<Point>, at: Point) -> bool {
     is_free
 }
 
-impl Picture<'_> {
+impl View<'_> {
     /// Calls `paint` for the messages of a run that plays at this pace, and then for those that were lost. Probes are left out.
     pub fn traffic(&self, pace: &Pace, reduced_motion: bool, paths: &mut Paths, mut paint: impl FnMut(Traffic)) {
         let now = self.player.now();
+        if self.stage.service.is_some() {
+            for message in
+                service::moving(self.player, self.stage, pace.speed_permille.max(pace.speed_now(now)), reduced_motion)
+            {
+                paint(if message.is_lost {
+                    Traffic::Lost(message.at, 1.0)
+                } else {
+                    Traffic::Moving(message.at, message.mark, None)
+                });
+            }
+            return;
+        }
         let mut groups: LiteMap<(MachineId, MachineId), Vec<&Flight>> = LiteMap::new();
         for flight in self.player.flights().filter(|flight| !self.is_probe(flight)) {
             groups.entry((flight.from, flight.to)).or_default().push(flight);
@@ -86,13 +80,15 @@ impl Picture<'_> {
             } else {
                 for flight in moving {
                     let (at, kind) = (position(route, flight, now, reduced_motion), flight.brief.kind);
-                    let label = gist::vote_label(self.lang, kind).filter(|_| claim_room(&mut labelled, at));
-                    paint(Traffic::Moving(at, mark(kind), label));
+                    let label = gist::vote_label(self.lang, kind)
+                        .filter(|_| self.is_clear(at) && claim_room(&mut labelled, at));
+                    paint(Traffic::Moving(at, mark_of(&flight.brief), label));
                 }
             }
-            let held = flights.iter().filter(|flight| flight.held && (self.details || shows_held(self.world, to)));
+            let held =
+                flights.iter().filter(|flight| flight.held && (self.details || shows_held(self.player.world(), to)));
             for (place, flight) in held.take(MAX_HELD).enumerate() {
-                paint(Traffic::Held(held_position(route, self.cut_point(from, to), place), mark(flight.brief.kind)));
+                paint(Traffic::Held(held_position(route, self.cut_point(from, to), place), mark_of(&flight.brief)));
             }
         }
         let visible_us = (CROSS_MS * f64::from(pace.speed_now(now))).max(1.0);
@@ -109,52 +105,17 @@ impl Picture<'_> {
         }
     }
 
+    /// Whether the label above a message would cover no card.
+    fn is_clear(&self, at: Point) -> bool {
+        let label = Rect::centred(at.x, at.y - 22.0, 36.0, 13.0);
+        !self.stage.places.iter().any(|place| place.rect.overlaps(label))
+    }
+
     fn is_probe(&self, flight: &Flight) -> bool {
-        is_probe_message(self.world, flight.from, flight.to, &flight.brief)
+        is_probe_message(self.player.world(), flight.from, flight.to, &flight.brief)
     }
 
     fn cut_point(&self, from: MachineId, to: MachineId) -> Option<Point> {
-        self.stage.cut_point(from, to, |link| is_cut(self.world, link))
+        self.stage.cut_point(from, to, |link| is_cut(self.player.world(), link))
     }
-
-    /// Returns the labels that say why requests fail in a run that plays at this speed.
-    pub fn failures(&self, speed_permille: u32) -> Vec<FailureLabel> {
-        let label = |(machine, failure)| {
-            let rect = self.stage.rect(machine);
-            // There is no room above the clients, or between a machine and the heading of its side or zone.
-            let is_client = matches!(self.world.config().layout.part(machine), Part::Client(_));
-            let mut areas = self.stage.areas.iter().filter(|area| area.machines.contains(&machine));
-            let is_below = is_client || areas.any(|area| rect.y - area.rect.y < 1.5 * LABEL_HEIGHT);
-            let y = if is_below { (rect.bottom() + LABEL_HEIGHT).min(self.stage.height) } else { rect.y };
-            let at = Point::new(rect.centre().x, y);
-            FailureLabel { machine, at, text: gist::failure(self.lang, failure, self.names) }
-        };
-        let mut failures = failed_requests(self.player, window_us(self.player, speed_permille));
-        // The label would contradict the card of a node that has become master since.
-        failures
-            .retain(|(machine, why)| *why != gist::Failure::NotMaster || current_master(self.world) != Some(*machine));
-        ha_lab_systems::sort::by_key(&mut failures, |(machine, _)| *machine);
-        without_overlaps(failures.into_iter().map(label), self.stage.width)
-    }
-}
-
-/// Keeps labels on the stage and apart. Neighbours with the same text share a label, and another text moves up.
-fn without_overlaps(labels: impl Iterator<Item = FailureLabel>, stage_width: f64) -> Vec<FailureLabel> {
-    let bounds = |FailureLabel { at, text, .. }: &FailureLabel| {
-        Rect::centred(at.x, at.y, width(text, TextStyle::bold(12.5, "")) + LABEL_PADDING, LABEL_HEIGHT - 4.0)
-    };
-    let mut placed: Vec<FailureLabel> = Vec::new();
-    for mut label in labels {
-        let half = bounds(&label).w / 2.0;
-        label.at.x = label.at.x.min(stage_width - half).max(half);
-        match placed.iter_mut().find(|other| bounds(other).overlaps(bounds(&label))) {
-            Some(other) if other.text == label.text => other.at.x = f64::midpoint(other.at.x, label.at.x),
-            Some(other) => {
-                label.at.y = other.at.y - bounds(other).h;
-                placed.push(label);
-            }
-            None => placed.push(label),
-        }
-    }
-    placed
 }

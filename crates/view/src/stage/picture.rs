@@ -1,0 +1,113 @@
+//! What the stage shows at the playhead.
+
+use ha_lab_engine::player::Player;
+use ha_lab_sim::MachineId;
+use ha_lab_text::{Lang, Names};
+
+use super::service::Tiers;
+use super::{Card, Wire, database, service};
+use crate::{CardFormatter, Density, Point, Rect, StageLayout};
+
+/// When the cards show their logs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Logs {
+    /// Never.
+    Hidden,
+    /// Except on a candidate's card, which shows its votes.
+    ExceptInElections,
+    /// During an election too, for a lesson about the logs.
+    Always,
+}
+
+/// A run, its layout, and how much of it to show.
+#[derive(Clone, Copy)]
+pub struct View<'a> {
+    /// The run.
+    pub player: &'a Player,
+    /// Its layout.
+    pub stage: &'a StageLayout,
+    /// Its machines' names.
+    pub names: &'a Names,
+    /// The language.
+    pub lang: Lang,
+    /// How long the texts of large cards are.
+    pub density: Density,
+    /// Whether healthy machines show their numbers too.
+    pub details: bool,
+    /// When large cards show their logs.
+    pub logs: Logs,
+    /// Whether the cards have buttons.
+    pub has_buttons: bool,
+    /// Whether healthy tiers show their settings too.
+    pub shows_settings: bool,
+    /// The machines that are selected or pointed at. Each shows its numbers, and the mechanism that has these English words.
+    pub focus: &'a [(MachineId, String)],
+    /// The playback speed, which decides how long a failure stays labelled.
+    pub speed_permille: u32,
+}
+
+impl<'a> View<'a> {
+    /// Returns the simple view at normal speed.
+    pub fn new(player: &'a Player, stage: &'a StageLayout, names: &'a Names, lang: Lang) -> Self {
+        Self {
+            player,
+            stage,
+            names,
+            lang,
+            density: stage.density,
+            details: false,
+            logs: Logs::Hidden,
+            has_buttons: true,
+            shows_settings: false,
+            focus: &[],
+            speed_permille: 1_000,
+        }
+    }
+
+    /// Returns the picture at the playhead.
+    pub fn picture(self) -> Picture {
+        match &self.stage.service {
+            Some(tiers) => service::picture(self, tiers),
+            None => database::picture(self),
+        }
+    }
+
+    pub(super) fn formatter(self) -> CardFormatter<'a> {
+        CardFormatter { world: self.player.world(), names: self.names, lang: self.lang, density: self.density }
+    }
+}
+
+/// The stage at one time, without its moving messages.
+#[derive(Clone, Debug)]
+pub struct Picture {
+    /// The cards. A collapsed one stands for several machines.
+    pub cards: Vec<Card>,
+    /// The links that are worth drawing, from back to front.
+    pub wires: Vec<Wire>,
+    /// Why requests have just failed.
+    pub failures: Vec<FailureLabel>,
+    /// The points where the routes of a database's clients meet.
+    pub hubs: Vec<HubLabel>,
+    /// What surrounds the cards of a service or a pool.
+    pub tiers: Option<Tiers>,
+}
+
+/// A label that says why requests have just failed at a machine.
+#[derive(Clone, Debug, PartialEq)]
+pub struct FailureLabel {
+    /// The machine.
+    pub machine: MachineId,
+    /// The point above which the label is centered.
+    pub at: Point,
+    /// The reason.
+    pub text: String,
+}
+
+/// A virtual IP, a DNS name or service discovery.
+#[derive(Clone, Debug)]
+pub struct HubLabel {
+    /// Its bounds.
+    pub rect: Rect,
+    /// Its name and where it leads, or `None` for a plain dot.
+    pub text: Option<(&'static str, String)>,
+}

@@ -1,0 +1,63 @@
+//! A link between machines, as it is drawn.
+
+use crate::Point;
+
+/// What a link shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum WireState {
+    /// It carries no requests.
+    Idle,
+    /// It carries replication, heartbeats, votes or DNS lookups.
+    Peers,
+    /// It carries requests.
+    Used,
+    /// Most of its calls fail.
+    Failing,
+    /// The caller's circuit breaker is open.
+    BreakerOpen,
+    /// The caller's circuit breaker is half-open.
+    BreakerHalfOpen,
+    /// It loses or delays messages, or works for only some of its machines.
+    Impaired,
+    /// Nothing passes.
+    Cut,
+    /// It carries requests to an overloaded machine.
+    Saturated,
+    /// It is idle, and a machine at one of its ends is down.
+    Dead,
+}
+
+impl WireState {
+    /// Returns the name used in tests, the color as a CSS custom property, and the `stroke-dasharray`.
+    pub fn style(self) -> (&'static str, &'static str, &'static str) {
+        match self {
+            Self::Idle => ("idle", "--wire", ""),
+            Self::Peers => ("peers", "--edge", "2 4"),
+            Self::Used => ("used", "--accent-line", ""),
+            Self::Failing => ("failing", "--down-line", "9 4"),
+            Self::BreakerOpen => ("breaker-open", "--warn-line", ""),
+            Self::BreakerHalfOpen => ("breaker-half-open", "--warn-line", "3 4"),
+            Self::Impaired => ("impaired", "--warn-line", "10 4"),
+            Self::Cut => ("cut", "--down-line", "6 6"),
+            Self::Saturated => ("saturated", "--warn-line", ""),
+            Self::Dead => ("dead", "--wire", "2 6"),
+        }
+    }
+}
+
+/// A link as it is drawn.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Wire {
+    /// Its index in [`StageLayout::links`](crate::StageLayout::links).
+    pub link: usize,
+    /// What it shows.
+    pub state: WireState,
+    /// The SVG path data, between tiers with a gap if it is cut or its breaker is open.
+    pub d: String,
+    /// The stroke width.
+    pub width: f64,
+    /// The position of the button that repairs it, if it is broken by itself and not by a partition.
+    pub handle: Option<Point>,
+}
