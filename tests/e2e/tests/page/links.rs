@@ -168,7 +168,7 @@ fn thirty_actions_open_to_their_trace_and_a_wrong_hash_is_reported() {
     assert!(lab.browser.find(".notice").is_none());
     own["hash"] = "1".into();
     assert_eq!(follow(&lab, &packed(&lab.browser, &own))["did"], own["did"], "the same actions are replayed");
-    assert!(lab.css(".notice").text().contains("another version of the lab"));
+    assert!(lab.css(".notice").text().contains("from another version"));
     lab.close();
 }
 

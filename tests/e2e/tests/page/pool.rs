@@ -15,6 +15,8 @@ fn a_pool_warns_before_it_breaks_and_a_node_can_be_drained() {
     open(&lab, "overload-cascade");
     lab.wait_until("the overload warning is shown", || lab.get("pressure").is_shown());
     assert!(lab.get("node-6").text().contains("if one fails"), "{}", lab.get("node-6").text());
+    lab.get("details").click();
+    lab.css("[data-testid='node-1'] .name").click();
     lab.get("drain-1").click();
     lab.wait_until("the node is draining", || {
         lab.get("node-1").attribute("data-standing").as_deref() == Some("draining")

@@ -28,7 +28,7 @@ fn the_keyboard_opens_a_collapsed_card_and_kills_one_of_its_machines() {
     let lab = Lab::open_simple("?lang=en&scenario=three-zones&at=2s", PHONE);
     lab.pause();
     let cards = lab.machines("").len();
-    lab.browser.eval("document.querySelector('.s-card.collapsed button').focus()");
+    lab.browser.eval("document.querySelector('.placed.collapsed button').focus()");
     lab.browser.press(&[key::ENTER]);
     lab.wait_until("the card is open", || lab.machines("").len() > cards);
     lab.browser.press(&[key::TAB]);

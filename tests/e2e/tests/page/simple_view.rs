@@ -16,6 +16,7 @@ fn count_controls_and_words(lab: &Lab) -> [u32; 2] {
          let words = 0;
          for (const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT); texts.nextNode();) {
            const element = texts.currentNode.parentElement, select = element.closest('select');
+           if (getComputedStyle(element).visibility === 'hidden') continue;
            if (select ? element.selected : inView(element.getBoundingClientRect()) && !element.closest('.sr')) {
              words += texts.currentNode.data.split(/\\s+/).filter(word => /[\\p{L}\\d]/u.test(word)).length;
            }

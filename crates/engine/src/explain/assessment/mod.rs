@@ -11,7 +11,7 @@ use ha_lab_systems::ha::inspect::{Role, current_master};
 use ha_lab_systems::ha::program::Hold;
 use ha_lab_systems::ha::service::Hop;
 use ha_lab_systems::ha::shape::{Decider, Masters};
-use ha_lab_systems::measure::ServiceIncident;
+use ha_lab_systems::measure::{Level, ServiceIncident};
 pub use situation::Situation;
 
 use super::blocker::{Blocker, Group, lacks_master, with_role};
@@ -77,6 +77,10 @@ impl Assessment {
             (Some(Blocker::Stopped(_, mut machines)), Situation::Trouble(_)) => {
                 machines.retain(|id| StopReason::of(world, *id) == Some(StopReason::Starting));
                 (!machines.is_empty()).then_some(Condition::Starting(machines))
+            }
+            (_, Situation::Trouble(Trouble::Down(_))) => {
+                recorder.status(player.now()).filter(|status| status.level != Level::Up)?;
+                super::tiers::overload_of_pool(world, &recorder.sent_calls()?.recent(player.now()))
             }
             _ => None,
         });

@@ -34,6 +34,16 @@ pub(super) fn conditions(world: &World<Ha>, counts: &TierCounts) -> Vec<Conditio
     found
 }
 
+/// Returns why requests queue up at a pool's workers, if they do.
+pub(in crate::explain) fn overload_of_pool(world: &World<Ha>, counts: &TierCounts) -> Option<Condition> {
+    let is_storm = Traffic { world, counts, apps: apps_in_use(world) }.has_retry_storm();
+    (!world.config().is_service() && has_queues(world)).then_some(if is_storm {
+        Condition::RetryStorm
+    } else {
+        Condition::Overloaded
+    })
+}
+
 /// Returns the running app servers, without those that their load balancers have drained.
 fn apps_in_use(world: &World<Ha>) -> Vec<MachineId> {
     let is_drained = |app: MachineId| {

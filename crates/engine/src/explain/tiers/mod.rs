@@ -13,7 +13,7 @@ use ha_lab_systems::ha::service::{Cache, FallbackKind, Hop, Tier};
 use ha_lab_systems::ha::{Ha, Node};
 use ha_lab_systems::measure::TierRecorder;
 use ha_lab_systems::sort;
-pub(super) use load::has_queues;
+pub(super) use load::{has_queues, overload_of_pool};
 
 use super::quorum::running;
 

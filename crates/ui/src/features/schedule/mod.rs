@@ -135,9 +135,8 @@ impl Schedule {
         let others = mark.entries.iter().filter(|entry| entry.is_cancelled == main.is_cancelled).count() - 1;
         let more = if others > 0 { and_more(lab.lang(), others) } else { String::new() };
         // The widest label that fits, or only the icon. The chart is about this wide.
-        let room = mark.room
-            * if lab.env().narrow { lab.env().available.0 - 90.0 } else { 0.62 * lab.env().available.0 }
-            - 34.0;
+        let chart = lab.env().available.0 - if lab.env().narrow { 90.0 } else { 400.0 };
+        let room = mark.room * chart - 34.0;
         let labels = [
             action_among(lab.lang(), &main.action, lab.names()) + &more,
             action_label(lab.lang(), &main.action).name.to_owned(),

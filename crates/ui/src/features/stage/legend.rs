@@ -56,7 +56,7 @@ pub fn view(lab: &Lab) -> Html {
 
 fn key(Key { d, fill, stroke, text, is_used, .. }: Key) -> Html {
     html! {
-        <li class="key" style={(!is_used).then_some("visibility:hidden")} data-testid={is_used.then_some("legend-key")}>
+        <li class="key" style={(!is_used).then_some("visibility:hidden;order:-1")} data-testid={is_used.then_some("legend-key")}>
             <svg width="14" height="14" viewBox="-7 -7 14 14" aria-hidden="true">
                 <path {d} fill={format!("var({fill})")} stroke={(!stroke.is_empty()).then(|| format!("var({stroke})"))} />
             </svg>

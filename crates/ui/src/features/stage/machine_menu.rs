@@ -1,11 +1,13 @@
 //! The stage's items in a machine's menu.
 
+use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Part;
 use ha_lab_view::Health;
+use ha_lab_view::stage::Control;
 use yew::{Callback, Html, html};
 
-use super::card_buttons::{freeze_button, kill_button};
+use super::card_buttons::{control_button, freeze_button, kill_button};
 use crate::core::{Dialog, Effect, Lab};
 use crate::widgets::button::Button;
 
@@ -18,10 +20,14 @@ pub fn items(lab: &Lab, machine: MachineId, effects: &Callback<Effect>) -> Html 
         Part::Client(_) => false,
         _ => lab.plan().service.is_some(),
     };
+    let on = Target::of(&lab.player().world().config().layout, machine);
+    let can_drain =
+        lab.plan().service.is_some() && health == Health::Up && lab.player().run().can(&Action::Drain { on }).is_ok();
     html! {
         <>
             if !has_kill_button { { kill_button(lab, machine, health, true, effects) } }
             { freeze_button(lab, machine, health, effects) }
+            if can_drain { { control_button(lab, machine, health, Control::Drain, effects) } }
             { item("menu-faults", t.more_faults).html(effects, Effect::Open(Dialog::Faults(machine))) }
             { item("menu-inspect", t.inspect).html(effects, Effect::Inspect(machine)) }
         </>

@@ -104,7 +104,9 @@ impl Source<'_> {
                     .filter(|_| is_failing && !is_clients && self.view.details)
                     .map(str::to_owned),
             );
-            metrics.extend(calls.mean_response_us().map(|us| say::latency(lang, us)));
+            let is_down = self.status.is_some_and(|status| status.level == Level::Down);
+            metrics
+                .extend(calls.mean_response_us().filter(|_| !(is_clients && is_down)).map(|us| say::latency(lang, us)));
         }
         (metrics, is_failing)
     }

@@ -3,7 +3,7 @@
 use super::{MIN_FONT_SIZE, Source, widest};
 use crate::Rect;
 use crate::figure::TextStyle;
-use crate::stage::{Card, FailureLabel};
+use crate::stage::{Card, FailureLabel, Form};
 
 const HEIGHT: f64 = 14.0;
 
@@ -19,9 +19,10 @@ impl FailureLabel {
 }
 
 impl Card {
-    /// Returns the most room that [`Self::tag`] takes, on the lower edge.
+    /// Returns the most room that [`Self::tag`] takes, on the lower edge, or on the icon of a bare card.
     pub(crate) fn tag_rect(&self) -> Option<Rect> {
-        Some(Rect::centred(self.rect.centre().x, self.rect.bottom() - 4.0, width(&self.tag.as_ref()?.text), HEIGHT))
+        let top = if self.form == Form::Bare { self.rect.y + 4.0 } else { self.rect.bottom() - 4.0 };
+        Some(Rect::centred(self.rect.centre().x, top, width(&self.tag.as_ref()?.text), HEIGHT))
     }
 }
 

@@ -163,7 +163,10 @@ impl Source<'_> {
         let (is_calm, rect) = (load.pressure() == Pressure::Calm, self.stage.rect(machine));
         let whole = pool::load(self.lang, load);
         let first = whole.split([',', '，']).next().unwrap_or_default().to_owned();
-        let line = first_fitting(&[whole, first], (rect.w - 14.0) * if rect.h < HEIGHTS[2] { 1.0 } else { 1.7 });
+        // The load after one more failure says nothing new about a pool that is overloaded.
+        let skipped = usize::from(load.pressure() == Pressure::Over);
+        let line =
+            first_fitting(&[whole, first][skipped..], (rect.w - 14.0) * if rect.h < HEIGHTS[2] { 1.0 } else { 1.7 });
         (!is_calm || self.shows_numbers(machine)).then_some((line, if is_calm { Tone::Standby } else { Tone::Warn }))
     }
 
