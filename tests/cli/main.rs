@@ -20,6 +20,7 @@ mod links;
 mod load_balancers;
 mod mdbook;
 mod overrides;
+mod own_value;
 mod products;
 mod results;
 mod serve;

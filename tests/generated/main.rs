@@ -14,6 +14,7 @@ mod description;
 mod generator;
 mod naive;
 mod options;
+mod own_value;
 mod predictions;
 mod probes;
 mod search;

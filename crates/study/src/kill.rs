@@ -137,7 +137,7 @@ impl Sink<Ha> for Stopwatch {
         let Event::Note { machine, lane, note } = event else { return };
         match *note {
             _ if self.is_over => {}
-            Note::Issued { id, kind: OpKind::Write, .. } if at > self.fault_at => {
+            Note::Issued { id, kind: OpKind::Write, .. } if at > self.fault_at && id.own().is_none() => {
                 self.first_ordinals[usize::from(id.site)].get_or_insert(id.ordinal);
             }
             Note::Acknowledged { .. } if *lane == SHARD => {

@@ -47,6 +47,7 @@ pub(super) fn target_names(lang: Lang, targets: TargetsMut<'_>, names: &Names) -
         TargetsMut::Way(from, to, both_ways) => {
             format!("{} {} {}", name_of(from), if both_ways { "↔" } else { "→" }, name_of(to))
         }
+        TargetsMut::Request(from, on) => from.iter().chain(&*on).map(name_of).collect::<Vec<_>>().join(" → "),
         TargetsMut::Link((one, other)) => format!("{} ↔ {}", name_of(one), name_of(other)),
         TargetsMut::Groups(groups) => {
             let side = |group: &Vec<Target>| {
@@ -105,6 +106,13 @@ pub fn unable_among(lang: Lang, error: &ActionError, names: &Names) -> String {
         ActionError::NobodyIs(target) => {
             let target = name_of(*target);
             say!(lang, "No node is {target} right now.", "目前没有{target}。")
+        }
+        ActionError::NotAClient(target) => {
+            let target = name_of(*target);
+            say!(lang, "A write or read comes from clients, and not from {target}.", "读写请求只能由客户端发出，{target} 不是客户端。")
+        }
+        ActionError::TooManyOperations(most) => {
+            say!(lang, "One run can write x {most} times, and read it as often.", "一次运行最多写入 x {most} 次、读取 {most} 次。")
         }
         ActionError::NotADataNode(target) => {
             let target = name_of(*target);

@@ -6,6 +6,7 @@ use ha_lab_engine::explain::{Condition, ConditionKind};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::shape::Decider;
 
+use super::data::{DataNews, PartitionNews};
 use super::explain::{describe_belief, describe_trouble, list, master_word};
 use super::{Lang, Names, Terminology, condition, count, duration};
 
@@ -24,6 +25,12 @@ pub struct Caption {
     /// Whether some of the lost writes were lost before the incident that the caption describes.
     #[doc(hidden)]
     pub has_earlier_loss: bool,
+    /// What it says about the data, in place of the number of lost writes.
+    #[doc(hidden)]
+    pub data: Option<DataNews>,
+    /// What a partition has to do with the change of master.
+    #[doc(hidden)]
+    pub partition: Option<PartitionNews>,
 }
 
 /// How clients are affected.
@@ -91,7 +98,7 @@ impl Step {
 impl Caption {
     /// Creates a caption.
     pub fn new(situation: Situation, impact: Impact, lost: u64) -> Self {
-        Self { situation, impact, lost, also: None, has_earlier_loss: false }
+        Self { situation, impact, lost, also: None, has_earlier_loss: false, data: None, partition: None }
     }
 
     /// Returns the caption's sentences.
@@ -110,6 +117,7 @@ impl Caption {
 
     fn situation(&self, lang: Lang, names: &Names) -> String {
         match &self.situation {
+            _ if let Some(news) = self.partition => news.text(lang, names),
             Situation::Healthy(master, others) => healthy(lang, *master, others, names),
             Situation::Mistaken(belief) => describe_belief(lang, belief, names),
             Situation::Trouble(trouble) => describe_trouble(lang, trouble, names).unwrap_or_default(),
@@ -132,6 +140,7 @@ impl Caption {
     fn data(&self, lang: Lang, names: &Names) -> String {
         let lost = count(self.lost);
         match (self.lost, &self.situation) {
+            _ if let Some(news) = self.data => news.text(lang, names),
             (0, Situation::Recovered(_, Some(_))) if !names.stateless => {
                 words!(lang, "No acknowledged write was lost.", "已确认的写入没有丢失。").into()
             }

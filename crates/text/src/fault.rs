@@ -57,6 +57,8 @@ labels! {
     bad_canary: "Bad canary release", "Deploys a release that fails every request to this server only. A restart doesn't help."; "灰度发布缺陷版本", "只把有缺陷的版本发布到这一台服务器，它处理的请求都会失败，重启也无济于事。";
     roll_back: "Roll back", "Rolls all nodes back to the previous release."; "回滚版本", "所有节点恢复到上一个版本。";
     poison_write: "Poison write", "Writes corrupt data. It is replicated, and every node that applies it stops serving requests."; "毒丸写入", "写入损坏的数据。它会被复制到各节点，应用了它的节点都无法继续服务。";
+    write: "Write x", "Writes the next number to your own value x."; "写入 x", "把下一个数写入你自己的变量 x。";
+    read: "Read x", "Reads your own value x."; "读取 x", "读取你自己的变量 x。";
     restore_backup: "Restore the backup", "Restores the last good backup on the node. Later writes are lost."; "恢复备份", "节点恢复最近的完好备份；此后的写入会丢失。";
     load: "Change the load", "Clients send more or fewer requests than usual."; "改变负载", "客户端发送的请求比平时更多或更少。";
     promote: "Promote", "Forces this node to become master, without an election."; "升为主节点", "不经选举，强制把该节点升为主节点。";
@@ -120,6 +122,8 @@ pub fn action_label(lang: Lang, action: &Action) -> &'static Label {
         Action::BadRelease => &labels.bad_release,
         Action::BadCanary { .. } => &labels.bad_canary,
         Action::RollBack => &labels.roll_back,
+        Action::Write { .. } => &labels.write,
+        Action::Read { .. } => &labels.read,
         Action::PoisonWrite => &labels.poison_write,
         Action::RestoreBackup { .. } => &labels.restore_backup,
         Action::Load { .. } => &labels.load,
@@ -444,6 +448,10 @@ fn command(lang: Lang, actor: &str, order: Command, names: &Names) -> String {
         }
         Command::Join => say!(lang, "{actor} is told to join the cluster", "{actor} 申请加入集群"),
         Command::Leave => say!(lang, "{actor} is told to leave the cluster", "{actor} 开始退出集群"),
+        Command::Own(request) => {
+            let request = crate::data::request(lang, request);
+            say!(lang, "{actor} sends your request: {request}", "{actor} 发出你的请求：{request}")
+        }
         Command::SendPoison => {
             say!(lang, "{actor} sends a poison write with corrupt data", "{actor} 发出毒丸写入（损坏的数据）")
         }
@@ -501,6 +509,7 @@ fn command_briefly(lang: Lang, command: Command, names: &Names) -> String {
         Command::BadRelease => words!(lang, "bad release", "缺陷版本").into(),
         Command::Recover => words!(lang, "repaired", "已修复").into(),
         Command::Restore => words!(lang, "restore", "恢复备份").into(),
+        Command::Own(request) => crate::data::request(lang, request),
         Command::SendPoison => words!(lang, "poison write", "毒丸写入").into(),
         Command::Load(1000) => words!(lang, "normal load", "负载正常").into(),
         Command::Load(permille) => {

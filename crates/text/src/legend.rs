@@ -12,11 +12,6 @@ texts! {
     retry: "Retry", "重试";
     queued: "Queued", "排队中";
     abandoned: "Queued, client gave up", "仍在排队，客户端已放弃";
-    write: "Write", "一条写入";
-    uncommitted: "Not committed", "未提交";
-    missing: "Missing here", "本机缺少";
-    lost: "Lost write", "丢失的写入";
-    diverged: "Will be discarded", "将被丢弃";
     election_timeout: "Election timeout", "选举超时";
     lease: "Lease remaining", "租约剩余时间";
 }

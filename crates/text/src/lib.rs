@@ -82,6 +82,8 @@ pub mod cluster;
 pub mod compare;
 mod compat;
 mod condition;
+#[doc(hidden)]
+pub mod data;
 pub mod edit;
 pub mod embed;
 mod ensemble;

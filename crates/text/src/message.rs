@@ -65,6 +65,8 @@ pub fn message(lang: Lang, brief: &Brief, names: &Names) -> String {
         Kind::ReadRequest | Kind::WriteRequest | Kind::Done | Kind::NotMaster | Kind::Failed | Kind::Miss => {
             let no = if canary {
                 say!(lang, "probe {number}", "探测 {number}")
+            } else if let Some(request) = ha_lab_systems::ha::own_value::OwnRequest::of_ordinal(number) {
+                crate::data::request(lang, request)
             } else {
                 say!(lang, "no. {number}", "编号 {number}")
             };
@@ -195,6 +197,7 @@ pub fn timer_among(lang: Lang, timer: Timer, names: &Names) -> String {
         Timer::Switchover => words!(lang, "switchover timeout", "计划切换超时").into(),
         Timer::Backup => words!(lang, "next backup", "下一次备份").into(),
         Timer::Restore => words!(lang, "end of the restore", "备份恢复完成").into(),
+        Timer::DelayedWrite => words!(lang, "replication of your delayed write", "复制你的延迟写入").into(),
         Timer::DiskRetry => words!(lang, "next disk write retry", "下一次重试写盘").into(),
         Timer::Check(index) => {
             let node = node(index);

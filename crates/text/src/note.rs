@@ -92,6 +92,7 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Strin
         Note::FailoverDeferred { why, left_us } => agent::deferred(lang, actor, why, left_us),
         Note::LimitReached(limit) => crate::limit::note(lang, actor, limit),
         Note::Held(hold) => crate::program::hold(lang, actor, hold, names),
+        Note::Logged { id, pos } => requests::logged(lang, actor, id, pos.index),
         Note::Produced { version, .. } => crate::program::produced(lang, version.is_some()),
         Note::Agent(note) => agent::note(lang, actor, note),
         Note::Service(note) => tiers::note(lang, actor, note, names),

@@ -229,6 +229,7 @@ Rule::NeedsTrafficManager => "ingress 为 dns 或 global_balancer 的系统".int
         Rule::Exists { count: 0 } => "其他种类的机器：该系统中没有这一种".into(),
         Rule::Exists { count } => format!("从 0 到 {} 的编号：该系统中没有更大的编号", count - 1),
         Rule::Place => "具体的机器，如 {\"node\": 0}，而不是会变化的角色".into(),
+        Rule::ClientGroup => "客户端组，如 {\"site\": 0}".into(),
         Rule::DataNode => "数据节点，如 \"master\" 或 {\"node\": 0}".into(),
         Rule::NeedsStandby => "有备节点的系统：在 system 中选择 master_standby 或 cluster".into(),
         Rule::NeedsBackup => "有备份的系统：在 system 中设置 backup".into(),

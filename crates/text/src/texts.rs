@@ -64,7 +64,7 @@ texts! {
     skip_to_stage: "Skip to the stage", "跳到系统图";
 
     // First visit.
-    hint_kill: "Kill the master and watch.", "让主节点宕机，看看会发生什么。";
+    hint_kill: "Try killing the master.", "让主节点宕机，看看会发生什么。";
     eye_times: "Slowed down so you can watch: a message takes 150 ms, and heartbeats are sent every second.", "为便于观察，这里的时间已放慢：消息单程 150 毫秒，每秒一次心跳。";
     eye_times_short: "Slowed down so you can watch", "时间已放慢，便于观察";
     real_times: "Realistic timings, played in slow motion.", "时间参数与真实系统一致，以慢动作播放。";

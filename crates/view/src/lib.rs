@@ -17,6 +17,8 @@
 mod analysis;
 pub mod calculator;
 mod compat;
+#[doc(hidden)]
+pub mod data;
 mod drawing;
 pub mod edit;
 mod export;

@@ -2,6 +2,7 @@
 
 mod applied;
 mod incidents;
+mod operations;
 pub mod text;
 mod tiers;
 mod virtual_ip;
@@ -99,6 +100,12 @@ impl Report<'_> {
         self.names.identifier(machine)
     }
 
+    /// Returns the writes, without counting those as lost that are only at risk.
+    fn writes(&self) -> Writes {
+        let losses = self.recorder.losses();
+        Writes { lost: losses.lost, conflicting: losses.conflicting, ..self.recorder.metrics(self.until).writes }
+    }
+
     pub fn json(&self) -> Value {
         let metrics = self.recorder.metrics(self.until);
         let share = |share: Option<Share>| share.map(Share::fraction);
@@ -130,7 +137,7 @@ impl Report<'_> {
             "failovers": self.recorder.failovers().iter().map(|failover| self.failover(failover)).collect::<Vec<_>>(),
             "split_brains": self.recorder.split_brains().iter().map(|split| self.split(split)).collect::<Vec<_>>(),
             "split_brain_us": metrics.split_brain_us,
-            "writes": writes_json(&metrics.writes),
+            "writes": writes_json(&self.writes()),
             "reads": reads_json(&metrics.reads),
             "response_us": {
                 "writes": latency_json(metrics.write_response),
@@ -156,6 +163,8 @@ impl Report<'_> {
                 "why": skipped.why.to_string(),
             })).collect::<Vec<_>>(),
         });
+        report["writes"]["at_risk"] = self.recorder.losses().at_risk.into();
+        report["operations"] = self.operations_json().into();
         report["applied"] = self.applied_json();
         let limits = self.recorder.reached_limits().iter().map(|reached| {
             json!({

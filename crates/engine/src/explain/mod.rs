@@ -182,7 +182,7 @@ impl Explanation {
             conditions: conditions_at(player),
             obstacle: if has_roles && leader.is_none() { best_candidate() } else { None },
             write: oldest_write(world).filter(|_| !matches!(status, ServiceStatus::Served | ServiceStatus::Unknown)),
-            lost: player.metrics_recorder().lost(),
+            lost: player.metrics_recorder().losses().lost,
             forecast: forecast(world, now, outlook),
             situation: Assessment::of(player).situation,
             leader,

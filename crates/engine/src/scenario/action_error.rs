@@ -93,4 +93,10 @@ pub enum ActionError {
     /// No running load balancer is in front of the machines that are to be drained.
     #[error("no running load balancer sends requests to these machines")]
     NotBalanced,
+    /// A write or read must come from a client group.
+    #[error("{0:?} is not a client group")]
+    NotAClient(Target),
+    /// The run has reached its limit of writes, or of reads, of the user's own value.
+    #[error("one run can have at most {0} writes and {0} reads of x")]
+    TooManyOperations(u8),
 }

@@ -301,6 +301,9 @@ pub struct View {
     /// Whether embedded labs, figures and clips show only the caption and the system, without statistics and controls.
     #[serde(skip_serializing_if = "is_off")]
     pub plain: bool,
+    /// Whether the logs are shown side by side, with your writes and reads. By default they are if the run writes or reads `x`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub logs: Option<bool>,
 }
 
 impl Scenario {
@@ -428,7 +431,7 @@ impl HasOptions for Objective {
 
 impl Default for View {
     fn default() -> Self {
-        Self { speed_permille: 1000, eye_times: true, plain: false }
+        Self { speed_permille: 1000, eye_times: true, plain: false, logs: None }
     }
 }
 

@@ -321,6 +321,8 @@ pub enum Rule {
     OptionOfOwnTier,
     /// The action needs app servers.
     NeedsApps,
+    /// The machine must be a client group.
+    ClientGroup,
 }
 
 impl fmt::Display for Rule {
@@ -369,6 +371,7 @@ impl fmt::Display for Rule {
             Self::Exists { count: 0 } => write!(f, "another machine: this system has none of that kind"),
             Self::Exists { count } => write!(f, "a number from 0 to {}: this system has no more", count - 1),
             Self::Place => write!(f, "a place such as {{\"node\": 0}}, not a role, which changes hands"),
+            Self::ClientGroup => write!(f, "a client group, such as {{\"site\": 0}}"),
             Self::DataNode => write!(f, "a data node, such as \"master\" or {{\"node\": 0}}"),
             Self::NeedsStandby => write!(f, "a system with a standby: choose master_standby or cluster in system"),
             Self::NeedsBackup => write!(f, "a system that takes backups: set backup in system"),

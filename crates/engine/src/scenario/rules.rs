@@ -227,7 +227,12 @@ impl Checker<'_> {
                 Some(Rule::NeedsTrafficManager)
             }
             Action::MoveTraffic { .. } if self.layout.service.ingress.is_none() => Some(Rule::NeedsTrafficManager),
-            Action::PoisonWrite | Action::RestoreBackup { .. } | Action::Promote { .. } | Action::Switchover { .. }
+            Action::Write { .. }
+            | Action::Read { .. }
+            | Action::PoisonWrite
+            | Action::RestoreBackup { .. }
+            | Action::Promote { .. }
+            | Action::Switchover { .. }
                 if !shape.stores_data =>
             {
                 Some(Rule::PoolStoresNothing)
@@ -257,6 +262,14 @@ impl Checker<'_> {
             TargetsMut::ZoneLink(first, second) => self.zone_link((first, second), &field("between")),
             TargetsMut::Shard(shard) => self.shard(shard, at),
             TargetsMut::Heir(Some(to)) => self.data_node(*to, &field("to")),
+            TargetsMut::Request(from, on) => {
+                if let Some(from) = from {
+                    self.client_group(*from, &field("from"));
+                }
+                if let Some(on) = on {
+                    self.data_node(*on, &field("on"));
+                }
+            }
             TargetsMut::Manager if !shape.has_ensemble() => {
                 self.refuse(Rule::NeedsManager, Actual::literal(name), &[at, "system"]);
             }
@@ -282,6 +295,14 @@ impl Checker<'_> {
             !service.load_balancers.is_empty() && service.apps.contains(&machine)
                 || service.ingress.is_some() && self.layout.entry_points().contains(&machine)
         })
+    }
+
+    fn client_group(&mut self, from: Target, at: &str) {
+        if matches!(from, Target::Site(_)) {
+            self.exists(from, at);
+        } else {
+            self.refuse(Rule::ClientGroup, name(from), &[at]);
+        }
     }
 
     fn data_node(&mut self, on: Target, at: &str) {

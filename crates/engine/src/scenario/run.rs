@@ -3,6 +3,7 @@
 mod applied;
 mod growth;
 mod memory;
+mod own_value;
 mod settings;
 mod supervision;
 mod tiers;
@@ -52,6 +53,8 @@ pub struct Run {
     zones: Vec<Vec<MachineId>>,
     skipped: Vec<Skipped>,
     supervision: Option<Supervision>,
+    /// The number of writes and of reads of the user's own value.
+    own_requests: [u8; 2],
 }
 
 /// A planned action that could not be applied.
@@ -75,7 +78,15 @@ impl Run {
         let zones = scenario.network.zones.iter().map(find).collect();
         let roles = Roles::of(world.config());
         let supervision = scenario.machines.supervisor.map(Supervision::new);
-        Self { plan: Plan::new(scenario, seed), supervision, roles, zones, skipped: Vec::new(), world }
+        Self {
+            plan: Plan::new(scenario, seed),
+            supervision,
+            roles,
+            zones,
+            skipped: Vec::new(),
+            own_requests: [0; 2],
+            world,
+        }
     }
 
     /// Starts every machine that is initially up.
@@ -231,6 +242,10 @@ impl Run {
         }
         for fault in faults {
             match fault {
+                Fault::Command(_, Command::Own(request)) => {
+                    self.own_requests[usize::from(request.is_read)] = request.number;
+                    self.apply(origin, fault, sink);
+                }
                 Fault::Command(_, Command::AddApp(app)) => self.add_app(origin, app, sink),
                 Fault::Command(_, Command::AddNode(node)) => {
                     let beside = if let Action::AddNodeBeside { on } = *action { Some(self.node(on)?) } else { None };
@@ -269,7 +284,7 @@ impl Run {
             action,
             Action::PoisonWrite | Action::RestoreBackup { .. } | Action::Promote { .. } | Action::Switchover { .. }
         );
-        if needs_data && !self.shape().stores_data {
+        if (needs_data || action.is_operation()) && !self.shape().stores_data {
             return Err(ActionError::Stateless);
         }
         if let Some(faults) = self.service_faults(action)? {
@@ -279,6 +294,9 @@ impl Run {
             Action::DropMessage { from, to, position } => {
                 let fault = self.world.drop_fault(self.resolve(from)?, self.resolve(to)?, position.into());
                 return Ok(vec![fault.ok_or(ActionError::NoMessage)?]);
+            }
+            Action::Write { from, on, .. } | Action::Read { from, on } => {
+                return Ok(vec![self.own_request(action, from, on)?]);
             }
             Action::FireTimer { on } => {
                 let machine = self.running(on, self.resolve(on)?)?;
@@ -357,6 +375,7 @@ impl Run {
             | TargetsMut::Heir(_)
             | TargetsMut::Shard(_)
             | TargetsMut::Schedule
+            | TargetsMut::Request(..)
             | TargetsMut::ZoneLink(..) => {
                 vec![(ANY, ANY)]
             }

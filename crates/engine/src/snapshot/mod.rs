@@ -79,6 +79,9 @@ pub struct ViewState {
     /// Whether the speed is Auto.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub auto_speed: bool,
+    /// Whether the logs are shown, if the user has opened or closed them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub logs: Option<bool>,
     /// The view: `stage` or `spacetime`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub view: Option<String>,

@@ -330,6 +330,27 @@ pub enum Action {
         /// The zone's index in `network.zones`.
         zone: u8,
     },
+    /// Writes the next number to your own value `x`: 1, 2, 3 and so on.
+    Write {
+        /// The client group. The default is the first.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        from: Option<Target>,
+        /// The data node that gets the request directly, without retries. By default, it takes the clients' route.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        on: Option<Target>,
+        /// Whether an asynchronous master waits 2 s before it replicates this write and those after it.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        delayed: bool,
+    },
+    /// Reads your own value `x`.
+    Read {
+        /// The client group. The default is the first.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        from: Option<Target>,
+        /// The data node that gets the request directly, without retries. By default, it takes the clients' route.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        on: Option<Target>,
+    },
 }
 
 /// The maximum number of zones.
@@ -428,6 +449,8 @@ pub enum TargetsMut<'a> {
     Schedule,
     /// Every link between two zones.
     ZoneLink(u8, u8),
+    /// The client group and the data node of a write or read, if they are given.
+    Request(&'a mut Option<Target>, &'a mut Option<Target>),
 }
 
 impl<'a> TargetsMut<'a> {
@@ -438,6 +461,7 @@ impl<'a> TargetsMut<'a> {
             Self::Way(from, to, _) => vec![from, to],
             Self::Link((first, second)) => vec![first, second],
             Self::Groups(groups) => groups.iter_mut().flatten().collect(),
+            Self::Request(from, on) => from.iter_mut().chain(on).collect(),
             Self::Heir(to) => to.iter_mut().collect(),
             Self::Zone(_)
             | Self::Shard(_)
@@ -560,6 +584,9 @@ impl Action {
             Self::Promote { on } | Self::Ready { on } | Self::Join { on } | Self::AddNodeBeside { on } => {
                 operator_command(None, Node(on))
             }
+            Self::Write { from, on, .. } | Self::Read { from, on } => {
+                operator_command(None, TargetsMut::Request(from, on))
+            }
             Self::AddNode => operator_command(None, Nodes),
             Self::Switchover { to } => operator_command(None, Heir(to)),
             Self::Drain { on } => operator_command(Self::Ready { on: *on }, Node(on)),
@@ -568,6 +595,12 @@ impl Action {
             Self::AddMember { on } | Self::ForceNewCluster { on } => operator_command(None, Server(on)),
             Self::RemoveMember { on } => operator_command(Self::AddMember { on: *on }, Server(on)),
         }
+    }
+
+    /// Whether the action writes or reads the user's own value.
+    #[doc(hidden)]
+    pub fn is_operation(&self) -> bool {
+        matches!(self, Self::Write { .. } | Self::Read { .. })
     }
 
     /// Whether the action adds a data node.
@@ -687,6 +720,8 @@ impl Action {
             (Group::Service, vec![Self::PoisonWrite]),
             (Group::Service, [2_000, 10_000, 100_000, 500, 0, USUAL].map(|permille| Self::Load { permille }).into()),
             (Group::Service, [true, false].map(|full| Self::ManagerFull { full }).into()),
+            (Group::Service, vec![Self::Write { from: None, on: None, delayed: false }]),
+            (Group::Service, vec![Self::Read { from: None, on: None }]),
             (Group::Orders, vec![Self::RestoreBackup { on: node }]),
             (Group::Orders, vec![Self::Promote { on: node }]),
             (Group::Orders, vec![Self::Switchover { to: successor }]),

@@ -140,7 +140,7 @@ impl Caller {
 
     /// Returns the machine to which a call would go now.
     pub fn target(&mut self, now: LocalTime, call: Call, out: &mut Outbox<Ha>) -> Option<MachineId> {
-        self.route.target(now, call.id, call.op, out)
+        call.id.direct_node().or_else(|| self.route.target(now, call.id, call.op, out))
     }
 
     /// Returns the oldest call that has ended. A client group has none, because its calls end with a note in the trace.
@@ -215,6 +215,11 @@ impl Caller {
             Input::Timer(Timer::Retry(number)) => {
                 self.slot_of(number).into_iter().for_each(|slot| self.attempt(now, slot, out));
             }
+            Input::Message { body: Message::Response { id, attempt, answer, .. }, .. }
+                if id.direct_node().is_some() =>
+            {
+                self.answered(now, id, attempt, answer, out);
+            }
             Input::Message { from, body: Message::Response { id, attempt, answer, epoch }, .. }
                 if self.route.leads_to(from) =>
             {
@@ -284,22 +289,26 @@ impl Caller {
     fn answered(&mut self, now: LocalTime, id: RequestId, attempt: u8, answer: Answer, out: &mut Outbox<Ha>) {
         let Some(slot) = self.slots.find(id, |pending| pending.sent_attempt() == attempt) else { return };
         let Some(Pending { op, target: Some(target), .. }) = self.slots.get(slot).copied() else { return };
+        // What the user asks one node says nothing about the group's route.
+        let is_routed = id.direct_node().is_none();
         match answer {
             Answer::Done(_) | Answer::Fallback(..) | Answer::Miss(_) => {
-                self.route.succeeded(target, op, out);
+                if is_routed {
+                    self.route.succeeded(target, op, out);
+                }
                 let result = if matches!(answer, Answer::Miss(_)) { CallResult::Miss } else { CallResult::Served };
                 self.attempt_ended(now, slot, result, out);
                 self.finish(slot, answer, out);
             }
-            Answer::NotMaster(hint) => {
+            Answer::NotMaster(hint) if is_routed => {
                 self.route.refused(now, target, hint, out);
                 self.failed(now, slot, Failure::ErrorResponse, false, out);
             }
-            Answer::Refused => {
+            Answer::Refused if is_routed => {
                 self.route.refused(now, target, None, out);
                 self.failed(now, slot, Failure::Refused, false, out);
             }
-            Answer::Failed | Answer::Unknown => {
+            Answer::Failed | Answer::Unknown | Answer::NotMaster(_) | Answer::Refused => {
                 self.failed(now, slot, Failure::ErrorResponse, answer == Answer::Unknown, out);
             }
         }
@@ -327,7 +336,9 @@ impl Caller {
                 link.closed();
                 out.close(target);
             }
-            self.route.timed_out(now, target, pending.op, is_silent, out);
+            if pending.id.direct_node().is_none() {
+                self.route.timed_out(now, target, pending.op, is_silent, out);
+            }
         }
         self.failed(now, slot, Failure::TimedOut, pending.target.is_some(), out);
     }
@@ -364,6 +375,7 @@ impl Caller {
         let Pending { id, call, .. } = *pending;
         // A client group doesn't retry probes. Further in, they are treated like any request.
         let is_last = id.canary && self.hop == Hop::Service
+            || id.direct_node().is_some()
             || pending.attempt + 1 >= self.guard.policy().attempts.min(pending.attempt_numbers);
         if is_last {
             return self.finish(slot, Answer::Failed, out);

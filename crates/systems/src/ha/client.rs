@@ -110,6 +110,14 @@ impl Client {
                 self.load_permille = permille;
                 self.schedule_arrival(out);
             }
+            Input::Command(Command::Own(request)) => {
+                self.issue(
+                    now,
+                    RequestId { site: self.site, ordinal: request.ordinal(), canary: false },
+                    request.op(),
+                    out,
+                );
+            }
             Input::Command(Command::SendPoison) => {
                 self.poison_next = true;
                 self.arrive(now, out);

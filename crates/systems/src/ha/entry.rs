@@ -87,6 +87,9 @@ pub struct Snapshot {
     /// How many of the entries were probes, which don't count as replication lag.
     #[doc(hidden)]
     pub probes: u32,
+    /// The newest version of the user's own value.
+    #[doc(hidden)]
+    pub own_version: Pos,
 }
 
 /// An answer to a request.

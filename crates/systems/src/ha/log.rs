@@ -21,6 +21,7 @@ impl Default for Log {
             versions: [Pos::default(); limits::KEYS],
             poisoned: false,
             probes: 0,
+            own_version: Pos::default(),
         })
     }
 }
@@ -136,7 +137,7 @@ impl Log {
             .rev()
             .find(|index| self.get(*index).is_some_and(writes_key))
             .and_then(|index| self.pos(index))
-            .unwrap_or(self.base.versions[usize::from(key)])
+            .unwrap_or(*self.base.versions.get(usize::from(key)).unwrap_or(&self.base.own_version))
     }
 
     /// Returns the first poison write up to `index`, if there is one. The position is exact only until it is compacted.
@@ -154,7 +155,7 @@ impl Log {
 /// Applies one entry to the data.
 fn apply(snapshot: &mut Snapshot, pos: Pos, entry: &Entry) {
     if entry.request.is_some() {
-        snapshot.versions[usize::from(entry.op.key)] = pos;
+        *snapshot.versions.get_mut(usize::from(entry.op.key)).unwrap_or(&mut snapshot.own_version) = pos;
     }
     snapshot.poisoned |= entry.op.kind == OpKind::Poison;
     snapshot.probes += u32::from(entry.is_probe());

@@ -387,6 +387,9 @@ pub enum Timer {
     /// MongoDB: a new primary stops waiting for silent members.
     #[doc(hidden)]
     PrimaryCatchUp,
+    /// A master replicates the user's delayed write.
+    #[doc(hidden)]
+    DelayedWrite,
 }
 
 /// An operator command, or a fault injected inside a process.
@@ -456,6 +459,9 @@ pub enum Command {
     Set(Setting, SettingValue),
     /// An app server has been added.
     AddApp(MachineId),
+    /// A client group writes or reads the user's own value.
+    #[doc(hidden)]
+    Own(super::own_value::OwnRequest),
 }
 
 impl StableHash for Timer {
@@ -503,6 +509,7 @@ impl StableHash for Timer {
             Self::PrimaryCatchUp => (69, 0),
             Self::Vrrp(timer) => (70, timer as u64),
             Self::ReadOnly => (71, 0),
+            Self::DelayedWrite => (80, 0),
         };
         sink(tag << 32 | detail);
     }
@@ -538,6 +545,7 @@ impl StableHash for Command {
             Self::CrashLoop => (70, 0),
             Self::BackOff(delay_ms) => (71, delay_ms.into()),
             Self::GiveUp => (72, 0),
+            Self::Own(request) => (80, request.ordinal().into()),
             Self::AddApp(app) => (73, app.number().into()),
             Self::Set(setting, value) => {
                 setting.words(sink);

@@ -32,6 +32,8 @@ mod node_set;
 mod node_timer;
 pub mod note;
 pub mod options;
+#[doc(hidden)]
+pub mod own_value;
 mod part;
 #[doc(hidden)]
 pub mod patroni;

@@ -23,10 +23,11 @@ pub enum NodeTimer {
     Backup,
     Restore,
     DiskRetry,
+    DelayedWrite,
 }
 
 impl NodeTimer {
-    const ALL: [(Timer, Self); 13] = [
+    const ALL: [(Timer, Self); 14] = [
         (Timer::Heartbeat, Self::Heartbeat),
         (Timer::Silence, Self::Silence),
         (Timer::Canvass, Self::Canvass),
@@ -40,6 +41,7 @@ impl NodeTimer {
         (Timer::Backup, Self::Backup),
         (Timer::Restore, Self::Restore),
         (Timer::DiskRetry, Self::DiskRetry),
+        (Timer::DelayedWrite, Self::DelayedWrite),
     ];
 
     /// Converts a data node's plain timer.

@@ -540,6 +540,9 @@ pub enum Note {
     Service(service::Note),
     /// The machine has run into a limit of the simulator. There is a note for each request, message or write that it affects.
     LimitReached(Limit),
+    /// A write of the user's own value is at this position of the node's log.
+    #[doc(hidden)]
+    Logged { id: RequestId, pos: Pos },
 }
 
 impl Note {
@@ -550,6 +553,7 @@ impl Note {
             | Self::Finished { .. }
             | Self::Acknowledged { .. }
             | Self::Produced { .. }
+            | Self::Logged { .. }
             | Self::Tries { .. }
             | Self::LimitReached(_) => false,
             Self::Raft(note) => note.is_story(),
@@ -673,6 +677,7 @@ impl StableHash for Note {
             Self::Produced { key, version, .. } => {
                 (121, key.into(), version.map_or(0, |pos| pair(pos.epoch, pos.index.into())))
             }
+            Self::Logged { id, pos } => (122, request(id), at(pos)),
             Self::Agent(AgentNote::Started) => (102, 2, 0),
             Self::Agent(AgentNote::ReleasesLock) => (102, 3, 0),
             Self::Agent(AgentNote::Lagging { behind, limit }) => (102, 4, pair(behind, limit.into())),

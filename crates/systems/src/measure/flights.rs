@@ -6,7 +6,7 @@ use ha_lab_sim::{Event, Fault, Loss, MachineId, SimTime, Wire};
 
 use super::limits;
 use crate::ha::Ha;
-use crate::ha::message::Brief;
+use crate::ha::message::{Brief, Kind};
 
 /// A message in flight. Its progress is (now − sent) / (arrives − sent).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,6 +46,14 @@ pub struct Flights {
     /// The oldest usually arrive first, so removal from the front must be cheap.
     in_flight: VecDeque<Flight>,
     lost: VecDeque<Lost>,
+    /// Bit *i*: the last input that can make machine *i* confirm a read was a probe's.
+    serving_probes: u64,
+}
+
+/// Whether a linearizable read causes messages of this kind. They don't name their request, so a probe's are known by their cause.
+fn confirms_read(kind: Kind) -> bool {
+    use Kind::{Heartbeat, HeartbeatReply, ReadIndex, ReadIndexReply, SyncReply, SyncRequest};
+    matches!(kind, Heartbeat | HeartbeatReply | ReadIndex | ReadIndexReply | SyncRequest | SyncReply)
 }
 
 impl Flights {
@@ -66,7 +74,8 @@ impl Flights {
     /// Records an event. Returns whether it concerns a probe's message.
     pub fn event(&mut self, at: SimTime, event: &Event<Ha>) -> bool {
         match *event {
-            Event::Sent { id, from, to, wire, arrives, brief } => {
+            Event::Sent { id, from, to, wire, arrives, mut brief } => {
+                brief.canary |= confirms_read(brief.kind) && self.serving_probes >> from.index() & 1 == 1;
                 if self.in_flight.len() < limits::FLIGHTS {
                     self.in_flight.push_back(Flight { id, from, to, wire, sent: at, arrives, held: false, brief });
                 }
@@ -81,9 +90,20 @@ impl Flights {
                 flight.sent = at;
                 flight.arrives = arrives;
             }),
-            Event::Arrived { id, brief, .. } => {
-                self.find(id).and_then(|index| self.in_flight.remove(index));
-                brief.canary
+            Event::Arrived { id, to, brief, .. } => {
+                let flight = self.find(id).and_then(|index| self.in_flight.remove(index));
+                let is_probe = flight.map_or(brief, |flight| flight.brief).canary;
+                if matches!(
+                    brief.kind,
+                    Kind::ReadRequest | Kind::ReadIndex | Kind::SyncRequest | Kind::Heartbeat | Kind::VoteGranted
+                ) {
+                    self.serving_probes = self.serving_probes & !(1 << to.index()) | u64::from(is_probe) << to.index();
+                }
+                is_probe
+            }
+            Event::Fired { machine, .. } => {
+                self.serving_probes &= !(1 << machine.index());
+                false
             }
             Event::Lost { id, why, .. } => {
                 let Some(flight) = self.find(id).and_then(|index| self.in_flight.remove(index)) else { return false };

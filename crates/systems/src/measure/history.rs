@@ -199,6 +199,16 @@ impl History {
         branch < self.first || at.is_some() && index <= last
     }
 
+    /// Whether the entry that a node has at this position is on the surviving log.
+    pub(super) fn keeps(&self, pos: Pos, node: MachineId) -> bool {
+        self.find(pos.epoch, Some(node)).is_none_or(|branch| self.is_kept(branch, pos.index))
+    }
+
+    /// Returns the number of writes that the [`leader`](Self::leader) has acknowledged.
+    pub(super) fn written_by_leader(&self) -> u64 {
+        self.current.and_then(|number| self.branch(number)).map_or(0, |branch| branch.written.upto(0, u32::MAX))
+    }
+
     /// Returns the number of lost writes, and how many of them were acknowledged while another node was also master.
     pub(super) fn lost(&self) -> (u64, u64) {
         (self.lost, self.conflicting)

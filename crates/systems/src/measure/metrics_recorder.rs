@@ -19,6 +19,7 @@ use super::capped::Archive;
 use super::incident::Incident;
 use super::metrics::{Availability, MeansByRemedy, Metrics, Reads, Share, Writes, mean};
 use super::nodes::NodeTally;
+use super::operations::Operation;
 use super::overall::{AffectedShards, Overall};
 use super::phases::Phases;
 use super::probe::Health;
@@ -26,14 +27,15 @@ use super::reached_limits::{self, ReachedLimit};
 use super::records::{self, Failover, Records};
 use super::responses::Responses;
 use super::service::{READS, Service, StateChange, WRITES};
-use super::shard::ShardRecorder;
+use super::shard::{Losses, ShardRecorder};
 use super::split_brain::{self, SplitBrain};
 use super::status::{Level, ServiceIncident, ServiceStatus, StatusRecorder, TrafficBucket};
 use super::tiers::TierRecorder;
 use crate::ha::cluster::registry;
 use crate::ha::limits::KEYS;
-use crate::ha::message::{Command, Kind};
+use crate::ha::message::{Brief, Command, Kind, Pos};
 use crate::ha::note::Note;
+use crate::ha::own_value::{KEY as OWN_KEY, OwnRequest};
 use crate::ha::service::{self, Failure};
 use crate::ha::{Config, Ha, Part};
 
@@ -118,6 +120,37 @@ impl MetricsRecorder {
         self.shards.iter().map(|recorder| recorder.writes().lost).sum()
     }
 
+    /// Returns the lost writes as people read them. While two masters disagree, [`Self::lost`] assumes that the newer one wins.
+    #[doc(hidden)]
+    pub fn losses(&self) -> Losses {
+        Losses {
+            lost: self.sum(|recorder| recorder.losses().lost),
+            conflicting: self.sum(|recorder| recorder.losses().conflicting),
+            at_risk: self.sum(|recorder| recorder.losses().at_risk),
+        }
+    }
+
+    /// Returns the number of stale reads and the time of the last one, if there were any.
+    #[doc(hidden)]
+    pub fn stale_reads(&self) -> Option<(u64, SimTime)> {
+        Some((
+            self.sum(|recorder| recorder.reads.stale),
+            self.shards.iter().filter_map(|recorder| recorder.last_stale_read).max()?,
+        ))
+    }
+
+    /// Returns the user's writes and reads of their own value, oldest first.
+    #[doc(hidden)]
+    pub fn operations(&self) -> &[Operation] {
+        &self.shards[0].operations.0
+    }
+
+    /// Returns the user's own value in one of its versions.
+    #[doc(hidden)]
+    pub fn own_value(&self, version: Pos) -> u8 {
+        self.shards[0].operations.value_at(version)
+    }
+
     // ---- input ---------------------------------------------------------------------------------------
 
     #[cold]
@@ -139,7 +172,7 @@ impl MetricsRecorder {
             (Part::Member(_), _) => return,
             (Part::Sentinel(_), note) => return self.on_sentinel_note(at, machine, note),
             (Part::Client(_), Note::Issued { key, .. } | Note::Finished { key, .. }) => {
-                self.shard_of[usize::from(*key)]
+                self.shard_of.get(usize::from(*key)).copied().unwrap_or(0)
             }
             (
                 _,
@@ -160,6 +193,16 @@ impl MetricsRecorder {
             recorder.note(at, machine, note, &mut self.records);
             recorder.record_split_brain(&mut self.records);
         }
+    }
+
+    #[cold]
+    fn own_message(&mut self, from: MachineId, to: MachineId, brief: &Brief) {
+        let node = match (brief.kind, self.parts[from.index()], self.parts[to.index()]) {
+            (Kind::ReadRequest | Kind::WriteRequest, _, Part::Data(_)) => to,
+            (Kind::Done | Kind::NotMaster, Part::Data(_), _) | (Kind::Done, Part::Cache(_), _) => from,
+            _ => return,
+        };
+        self.shards[0].operations.message(node, brief);
     }
 
     /// Handles a registry note. Notes about leases concern every shard.
@@ -474,7 +517,12 @@ impl Sink<Ha> for MetricsRecorder {
     #[inline(always)]
     fn event(&mut self, at: SimTime, _: u64, event: &Event<Ha>) {
         self.now = at;
-        self.status.event(at, event);
+        match event {
+            // The user's own requests are neither faults nor a part of the load that the status measures.
+            Event::Fault { fault: Fault::Command(_, Command::Own(_)), .. } => return,
+            Event::Note { note: Note::Issued { key: OWN_KEY, .. } | Note::Finished { key: OWN_KEY, .. }, .. } => {}
+            _ => self.status.event(at, event),
+        }
         if let Some(tiers) = &mut self.tiers {
             tiers.record(at, event);
         }
@@ -486,10 +534,15 @@ impl Sink<Ha> for MetricsRecorder {
                     recorder.record_split_brain(&mut self.records);
                 }
             }
+            Event::Sent { from, to, brief, .. } if OwnRequest::of_ordinal(brief.number).is_some() => {
+                return self.own_message(*from, *to, brief);
+            }
             Event::Machine { machine, status, .. } => {
                 self.nodes[machine.index()].record_status(at, *status);
                 for recorder in &mut self.shards {
                     recorder.machine(at, *machine, *status);
+                    recorder.set_outranked(*machine, false);
+                    recorder.update_losses(true);
                     recorder.record_split_brain(&mut self.records);
                 }
             }
@@ -501,6 +554,7 @@ impl Sink<Ha> for MetricsRecorder {
                 }
                 for recorder in &mut self.shards {
                     recorder.fault(at, *origin, fault, &mut self.records);
+                    recorder.update_losses(true);
                     recorder.record_split_brain(&mut self.records);
                 }
             }

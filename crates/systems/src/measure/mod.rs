@@ -90,6 +90,7 @@ mod metrics;
 mod metrics_recorder;
 mod nodes;
 mod objective;
+mod operations;
 mod overall;
 mod ownership;
 mod phases;
@@ -118,6 +119,8 @@ pub use metrics::{Availability, MeansByRemedy, Metrics, Reads, Share, Writes};
 pub use metrics_recorder::{ArchivedLists, MetricsRecorder};
 pub use nodes::NodeMetrics;
 pub use objective::{Attainment, Attainments};
+#[doc(hidden)]
+pub use operations::{Operation, OperationState};
 pub use phases::Phases;
 pub use probe::Health;
 #[doc(hidden)]
@@ -125,6 +128,8 @@ pub use reached_limits::ReachedLimit;
 pub use records::Failover;
 pub use responses::{Response, Responses};
 pub use service::{Service, State, StateChange};
+#[doc(hidden)]
+pub use shard::Losses;
 pub use split_brain::SplitBrain;
 pub use status::{Degradation, Level, ServiceIncident, ServiceStatus, TrafficBucket};
 pub use tiers::{Calls, TierCounts, TierRecorder};

@@ -4,6 +4,7 @@
 //! replicas, client requests for its keys, and the balancers' routes to it. A system that is not a cluster has one
 //! shard. Lists of events go into the [`Records`] that all shards share.
 
+mod losses;
 mod notes;
 mod outages;
 
@@ -11,12 +12,14 @@ use std::rc::Rc;
 
 use ha_lab_sim::{Micros, SimTime, Status};
 
+pub use self::losses::Losses;
 use super::faults::Faults;
 use super::history::History;
 use super::incident::Incident;
 #[cfg(doc)]
 use super::incident::Remedy;
 use super::metrics::{Reads, Writes};
+use super::operations::Operations;
 use super::ownership::Ownership;
 use super::probe::Health;
 use super::promotions::Promotions;
@@ -88,6 +91,14 @@ pub(super) struct ShardRecorder {
     /// Writes lost with the current log. `worst_loss` is the maximum over the earlier logs.
     lost_now: u64,
     worst_loss: u64,
+    /// Whether two masters have disagreed, and it is still open whose log survives.
+    is_disputed: bool,
+    /// Bit *i*: machine *i* has stepped down for another master, and may outrank it in a new epoch at once.
+    outranked: u32,
+    /// The lost and the conflicting writes before that.
+    undisputed_losses: (u64, u64),
+    pub(super) last_stale_read: Option<SimTime>,
+    pub(super) operations: Operations,
 }
 
 impl ShardRecorder {
@@ -122,6 +133,11 @@ impl ShardRecorder {
             responses: Default::default(),
             lost_now: 0,
             worst_loss: 0,
+            is_disputed: false,
+            outranked: 0,
+            undisputed_losses: (0, 0),
+            last_stale_read: None,
+            operations: Operations::default(),
         }
     }
     /// Starts tracking a data node that was added, which is the last of `parts`.

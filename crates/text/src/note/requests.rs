@@ -10,6 +10,11 @@ pub(super) fn issued(lang: Lang, actor: &str, id: RequestId, kind: OpKind, key: 
     say!(lang, "{actor} issues {subject}: {op}.", "{actor} 发出{subject}：{op}。")
 }
 
+pub(super) fn logged(lang: Lang, actor: &str, id: RequestId, at: u32) -> String {
+    let subject = request(lang, id);
+    say!(lang, "{actor} has {subject} at log index {at}.", "{actor} 把{subject}记在日志索引 {at} 处。")
+}
+
 pub(super) fn finished(
     lang: Lang,
     actor: &str,
@@ -118,12 +123,16 @@ fn request(lang: Lang, id: RequestId) -> String {
     let number = id.ordinal;
     if id.canary {
         say!(lang, "probe {number}", "探测 {number}")
+    } else if let Some(own) = id.own() {
+        let request = crate::data::request(lang, own);
+        say!(lang, "your request ({request})", "你的请求（{request}）")
     } else {
         say!(lang, "request {number}", "请求 {number}")
     }
 }
 
 fn operation(lang: Lang, kind: OpKind, key: u8) -> String {
+    let key = if key == ha_lab_systems::ha::own_value::KEY { "x".to_owned() } else { key.to_string() };
     match kind {
         OpKind::Read => say!(lang, "read of key {key}", "读取键 {key}"),
         OpKind::Write => say!(lang, "write of key {key}", "写入键 {key}"),

@@ -38,6 +38,7 @@ fn fixed_texts_are_well_formed() {
             choose::ChooseTexts::ALL,
             partition::PartitionTexts::ALL,
             service_stage::ServiceStageTexts::ALL,
+            crate::data::DataTexts::ALL,
             crate::gist::BlockedWrites::ALL,
             forecast::ForecastTexts::ALL,
             faults::FaultTexts::ALL,

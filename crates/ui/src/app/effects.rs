@@ -56,10 +56,7 @@ impl App {
             Effect::Redo => lab.redo(),
 
             Effect::Load(scenario) => self.navigate(|lab| lab.open_scenario(*scenario)),
-            Effect::Build(scenario) => {
-                self.apply(Effect::Load(scenario));
-                self.lab.start_building();
-            }
+            Effect::Build(scenario) => self.build(scenario),
             Effect::LoadUndoably(scenario, title) => self.load_undoably(*scenario, title),
             Effect::LoadBuiltin(index) => {
                 if let Some(scenario) = presets().get(index).and_then(|builtin| parse(builtin.json).ok()) {
@@ -128,6 +125,11 @@ impl App {
                 browser::dispatch_event("ha-lab-renew");
             }
         }
+    }
+
+    fn build(&mut self, scenario: Box<Scenario>) {
+        self.apply(Effect::Load(scenario));
+        self.lab.start_building();
     }
 
     fn retry_loading(&mut self) {

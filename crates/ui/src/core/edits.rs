@@ -48,6 +48,7 @@ impl Lab {
 
     /// Applies an edit.
     pub fn edit(&mut self, Edit { change, title, notice, starts_over, .. }: Edit) {
+        self.keep_logs();
         let now = self.player.now();
         let record = self.apply_change(change, title, starts_over);
         self.events.extend(starts_over.then_some(Event::SystemChanged(None)));

@@ -131,6 +131,8 @@ pub enum Slot {
     AboveMain,
     /// The main area.
     Main,
+    /// The logs and the user's own value, beside the picture.
+    Data,
     /// The whole side panel.
     Panel,
     /// The scenario as text, in place of the side panel.

@@ -100,11 +100,6 @@ impl Lab {
         self.details
     }
 
-    /// Whether simple cards show their logs, which detailed cards always do.
-    pub fn shows_logs(&self) -> bool {
-        self.shows_logs
-    }
-
     pub fn main_view(&self) -> MainView {
         self.main_view
     }

@@ -16,6 +16,7 @@ use ha_lab_view::guide::Glossary;
 use web_sys::Element;
 use yew::{Callback, Html};
 
+use super::data::DataView;
 use super::edits::Edits;
 use super::highlight::Highlight;
 use super::layout::{PlanInputs, plan_for};
@@ -65,7 +66,8 @@ pub struct Lab {
     pub(super) planned_for: PlanInputs,
     pub(super) page: Page,
     pub(super) details: bool,
-    pub(super) shows_logs: bool,
+    pub(super) data: DataView,
+    pub(super) step_data: Option<super::StepData>,
     pub(super) main_view: MainView,
     pub(super) tab: Tab,
     pub(super) dialog: Option<Dialog>,
@@ -151,7 +153,8 @@ impl Lab {
             scale,
             page: Page::Lab,
             details: env.details,
-            shows_logs: false,
+            data: DataView::of(player.scenario()),
+            step_data: None,
             main_view: MainView::Stage,
             tab: Tab::Log,
             dialog: None,
@@ -172,13 +175,14 @@ impl Lab {
 
     /// Starts a scenario, and forgets the current run.
     pub(super) fn load(&mut self, scenario: Scenario) {
-        self.builds = false;
+        (self.builds, self.data.chosen) = (false, None);
         self.replace_run(Player::new(scenario));
         self.suspended = None;
     }
 
     /// Restarts with changed settings, and repeats those of the user's actions that still apply.
     pub fn reconfigure(&mut self, scenario: Scenario) {
+        self.keep_logs();
         let CarriedOver { player, kept, dropped } = self.player.carry_over(scenario);
         self.change_settings(|lab| lab.replace_run(player));
         if kept + dropped.len() > 0 {
@@ -227,6 +231,7 @@ impl Lab {
     }
 
     pub(super) fn replace_run(&mut self, player: Player) {
+        self.data.replace_scenario(player.scenario());
         self.player = player;
         self.edits = Edits::default();
         // The dialog refers to a machine that the new run may not have.

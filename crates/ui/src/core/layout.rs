@@ -8,8 +8,8 @@ use ha_lab_systems::ha::Config;
 use ha_lab_text::Names;
 use ha_lab_view as view;
 use ha_lab_view::partition::Cuts;
+use ha_lab_view::stage::View;
 use ha_lab_view::stage::service::{Condition, conditions};
-use ha_lab_view::stage::{Logs, View};
 use ha_lab_view::{RouterKind, StageLayout, StageOptions, Zoom};
 
 use super::{Controls, Environment, Event, Lab, Menu, Mode};
@@ -204,14 +204,8 @@ impl Lab {
             view::Density::Full if self.is_audience() => view::Density::Compact,
             density => density,
         };
-        let logs = match (self.shows_logs, self.details) {
-            (true, _) => Logs::Always,
-            (false, true) => Logs::ExceptInElections,
-            _ => Logs::Hidden,
-        };
         View {
             density,
-            logs,
             details: self.details,
             has_buttons: self.has_controls(),
             shows_settings: self.is_building(),

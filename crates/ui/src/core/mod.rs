@@ -2,6 +2,7 @@
 
 mod builtin;
 mod click;
+mod data;
 mod edits;
 mod effect;
 mod feature;
@@ -30,7 +31,7 @@ pub use feature::{Feature, Key, Link, Shortcut, Slot};
 pub use highlight::Why;
 pub use lab::{Environment, Lab, TermLinks};
 pub use loading::Loading;
-pub use navigation::LessonLayout;
+pub use navigation::{LessonLayout, StepData};
 pub use place::{CalculatorTab, Controls, Dialog, MainView, Menu, Mode, Page, Tab};
 pub use playback::{Advance, Replay};
 pub use registry::{Envelope, Registry, Slots};

@@ -12,8 +12,15 @@ pub struct LessonLayout {
     pub is_lesson: bool,
     /// See [`Lab::hides_schedule`].
     pub hides_schedule: bool,
-    /// See [`Lab::shows_logs`].
+    pub data: Option<StepData>,
+}
+
+/// What a lesson's step shows of the data.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct StepData {
     pub shows_logs: bool,
+    /// Whether the reader controls playback.
+    pub can_play: bool,
 }
 
 impl Lab {
@@ -143,8 +150,11 @@ impl Lab {
     }
 
     /// Adapts the page to a lesson's step, or to the lack of one.
-    pub fn apply_lesson_layout(&mut self, LessonLayout { is_lesson, hides_schedule, shows_logs }: LessonLayout) {
-        (self.hides_schedule, self.shows_logs) = (hides_schedule, shows_logs);
+    pub fn apply_lesson_layout(&mut self, LessonLayout { is_lesson, hides_schedule, data }: LessonLayout) {
+        if self.step_data != data {
+            self.data.chosen = None;
+        }
+        (self.hides_schedule, self.step_data) = (hides_schedule, data);
         if std::mem::replace(&mut self.env.is_lesson, is_lesson) != is_lesson {
             self.update_plan();
         }

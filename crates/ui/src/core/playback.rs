@@ -10,6 +10,7 @@ use super::links::are_one_click;
 use super::{Dialog, Event, Lab};
 use crate::browser;
 use ha_lab_view::auto_speed::AutoSpeed;
+use ha_lab_view::data;
 use ha_lab_view::narration::Narration;
 
 /// The time that the engine may use in one frame.
@@ -96,7 +97,7 @@ impl Lab {
         let deadline_ms = browser::now_ms() + LOOKAHEAD_BUDGET_MS;
         let (speed, limit) =
             self.auto_speed.next_frame(&self.player, &self.names, elapsed_us, &mut || browser::now_ms() > deadline_ms);
-        self.pace.auto_permille = Some(speed);
+        self.pace.auto_permille = Some(data::slow_motion_permille(&self.player).map_or(speed, |slow| slow.min(speed)));
         limit
     }
 
@@ -146,7 +147,10 @@ impl Lab {
         }
         let until = now.after(wanted_us);
         let until = limit.map_or(until, |limit| until.min(limit).max(now));
-        if self.pace.slow_at_faults && self.player.play_to_trouble(until, out_of_time) {
+        if (self.is_stepwise() || self.pace.auto_permille.is_some()) && data::is_following(&self.player) {
+            self.pace.playing = !(data::follow(&mut self.player, until, out_of_time) && self.is_stepwise());
+            self.dirty |= !self.pace.playing;
+        } else if self.pace.slow_at_faults && self.player.play_to_trouble(until, out_of_time) {
             self.pace.ease(self.player.now());
         } else {
             if !self.pace.slow_at_faults {
@@ -262,6 +266,7 @@ impl Lab {
         let for_twin =
             (self.twin.is_some() && !matches!(action, Action::RestoreScheduled { .. })).then(|| action.clone());
         self.dismiss();
+        let plays = action.is_operation() || self.is_stepwise() && data::is_following(&self.player);
         match self.player.act(action) {
             Ok(acted) if acted.moved_to_redo > 0 => self.notify(i18n::moved_to_redo(self.lang, acted.moved_to_redo)),
             Ok(_) => {}
@@ -270,7 +275,7 @@ impl Lab {
         }
         self.pending_seek = None;
         // An embedded lab starts paused, and its reader wants to see what the action does.
-        self.pace.playing |= self.is_embedded();
+        self.pace.playing |= plays || self.is_embedded();
         self.pace.ease(self.player.now());
     }
 

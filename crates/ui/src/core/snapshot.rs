@@ -36,6 +36,7 @@ impl Lab {
             select: Some(Target::of(&self.player.world().config().layout, self.selected)),
             tab: TABS.iter().find(|(tab, _)| *tab == self.tab).map(|(_, name)| (*name).to_owned()),
             speed_permille: Some(self.pace.speed_permille),
+            logs: self.data.chosen,
             auto_speed: self.pace.auto_permille.is_some(),
             view: Some(if self.main_view == MainView::Spacetime { SPACETIME } else { STAGE }.to_owned()),
             event,
@@ -81,6 +82,7 @@ impl Lab {
             self.lang = Lang::from_tag(lang);
         }
         self.restore_selection(shown);
+        self.data.chosen = shown.logs;
         if let Some((tab, _)) = TABS.iter().find(|(_, name)| shown.tab.as_deref() == Some(*name)) {
             self.tab = *tab;
         }

@@ -5,6 +5,7 @@ mod builder;
 mod calculator;
 mod captions;
 mod compare;
+mod data;
 mod drill;
 mod drop_message;
 mod edit;
@@ -114,6 +115,7 @@ features! {
     LAB: edit::Editor,
     LAB: builder::BuildButton,
     TOOLS: builder::Builder,
+    STAGE: data::Data,
     STAGE: partition::Partition,
     TOOLS: weak_spots::WeakSpots,
     TOOLS: schedule::Schedule,

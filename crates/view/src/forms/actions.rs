@@ -30,7 +30,9 @@ impl ActionButton {
 pub(crate) fn is_offered(action: &Action, layout: &Layout) -> bool {
     let (has_balancers, has_members) = (layout.is_pool() || !layout.balancers.is_empty(), !layout.members.is_empty());
     match action {
-        Action::PoisonWrite | Action::FireTimer { .. } => !layout.is_pool(),
+        Action::Write { .. } | Action::Read { .. } | Action::PoisonWrite | Action::FireTimer { .. } => {
+            !layout.is_pool()
+        }
         Action::Switchover { .. } => layout.data.len() > 1 && !has_balancers,
         Action::Promote { .. } => layout.data.len() > 1 && !has_balancers && !has_members,
         Action::Drain { .. } | Action::Ready { .. } => !drainable(layout).is_empty(),

@@ -117,6 +117,14 @@ fn action(form: &mut Form, at: &str, targets: &Targets, is_allowed: impl Fn(&Act
             target(form, "between/0", s.one_end, &targets.all_targets());
             target(form, "between/1", s.other_end, &targets.all_targets());
         }
+        Some(TargetsMut::Request(..)) => {
+            let clients = targets.machines().into_iter().filter(|machine| matches!(machine, Target::Site(_))).collect();
+            for (field, label, candidates) in [("from", s.from, clients), ("on", s.on, targets.data())] {
+                if !form.value(&format!("{base}/{field}")).is_null() {
+                    target(form, field, label, &candidates);
+                }
+            }
+        }
         Some(TargetsMut::Heir(_)) => {
             switchover_target(form, &format!("{base}/to"), targets, lang);
             summary.extend(

@@ -25,8 +25,8 @@ pub struct Chapter {
 }
 
 /// The chapters that every reader should take, after "The first ten minutes".
-const CORE_PATH: [&str; 6] =
-    ["1-availability", "2-master-and-standbys", "raft-election", "service", "overload", "zones"];
+const CORE_PATH: [&str; 7] =
+    ["1-availability", "2-master-and-standbys", "raft-election", "your-write", "service", "overload", "zones"];
 
 impl Chapter {
     /// Whether it is on the core path.

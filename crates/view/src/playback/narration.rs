@@ -8,6 +8,8 @@ use ha_lab_systems::ha::Config;
 use ha_lab_systems::measure::{Degradation, Level, ServiceStatus};
 use ha_lab_text::caption::{Caption, Impact, Situation, Step};
 
+use crate::data::news;
+
 /// The caption and the failover's progress.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -42,9 +44,12 @@ impl Narration {
             Impact::Up if is_early => Impact::Unknown,
             impact => impact,
         };
-        let mut caption = Caption::new(situation, impact, recorder.lost());
+        let mut caption = Caption::new(situation, impact, recorder.losses().lost);
+        (caption.data, caption.partition) =
+            (news::of_data(player, &caption.situation), news::of_partition(player, &caption.situation));
         (caption.also, caption.has_earlier_loss) = (also, has_earlier_loss);
-        Self { caption, progress }
+        // Waiting doesn't help clients that are cut off, and the master that is left after a split brain isn't new.
+        Self { progress: progress.filter(|_| caption.partition.is_none()), caption }
     }
 }
 

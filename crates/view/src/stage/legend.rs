@@ -6,7 +6,7 @@ use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Ha, Node};
 use ha_lab_text::{Lang, legend as say};
 
-use crate::{Cell, StageLayout, Tint, cells, leading_log, nodes, window};
+use crate::{StageLayout, Tint};
 
 /// The color of a queued request, and of the workers of an overloaded server.
 pub(crate) const SATURATED: &str = "--warn-line";
@@ -16,11 +16,9 @@ pub(crate) const BUSY: &str = "--up";
 pub(crate) const ABANDONED: &str = "--edge";
 
 // The symbols, as path data around the origin.
-const SQUARE: &str = "M-5 -5h10v10h-10z";
 const SLOTS: &str = "M-7 -4h6v8h-6zM1 -4h6v8h-6z";
 const DOT: &str = "M-4.5 0a4.5 4.5 0 1 0 9 0a4.5 4.5 0 1 0 -9 0z";
 const BAR: &str = "M-7 -2.5h14v5h-14z";
-const HATCHED: &str = "M-5 -5h10v10h-10zM-5 1l6 -6M-1 5l6 -6";
 
 /// An entry of the legend.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -88,26 +86,6 @@ fn timer(world: &World<Ha>, lang: Lang) -> Option<&'static str> {
     }
 }
 
-/// Returns the keys of cards that show their logs.
-pub fn of_logs(player: &Player, lang: Lang) -> Vec<Key> {
-    let (config, t) = (player.world().config(), say::texts(lang));
-    if config.shards() > 1 || !config.shape().has_roles() {
-        return Vec::new();
-    }
-    let window = window(leading_log(player.world()));
-    let all: Vec<Cell> = nodes(player).iter().flat_map(|node| cells(&window, node.log)).collect();
-    // Entries that were never acknowledged are discarded, but not lost.
-    let diverged = if player.metrics_recorder().lost() > 0 { t.lost } else { t.diverged };
-    let mut keys = vec![
-        key(SQUARE, "--repl", t.write, all.contains(&Cell::Committed)),
-        key(SQUARE, "--repl-soft", t.uncommitted, all.contains(&Cell::Pending)),
-        Key { stroke: "--edge", ..key(SQUARE, "--surface", t.missing, all.contains(&Cell::Missing)) },
-        Key { stroke: "--down-line", ..key(HATCHED, "--surface", diverged, all.contains(&Cell::Diverged)) },
-    ];
-    ha_lab_systems::sort::by_key(&mut keys, |key| !key.is_used);
-    keys
-}
-
 #[cfg(test)]
 mod tests {
     use ha_lab_engine::scenario::{parse, preset};
@@ -143,13 +121,5 @@ mod tests {
         assert_eq!(cards(&at("crash", 5)), ["Failure timeout"]);
         assert_eq!(cards(&at("leader-crash", 5)), ["Election timeout"]);
         assert!(cards(&at("single-node", 5)).is_empty());
-    }
-
-    #[test]
-    fn each_lost_write_has_a_square() {
-        let player = at("async-loss", 25);
-        assert!(used(of_logs(&player, Lang::En)).contains(&"Lost write".to_owned()));
-        let marked = cells(&[], nodes(&player)[0].log).into_iter().filter(|cell| *cell == Cell::Diverged).count();
-        assert_eq!((marked, player.metrics_recorder().lost()), (7, 7));
     }
 }

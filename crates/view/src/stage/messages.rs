@@ -45,7 +45,7 @@ pub fn nearest(
             .filter(|(_, at)| at.distance(point) <= radius)
             .min_by(|a, b| a.1.distance(point).total_cmp(&b.1.distance(point)))
     };
-    if player.world().config().is_service() {
+    if plan.service.is_some() {
         let drawn = service::moving(player, plan, pace.speed_permille, reduced_motion).into_iter();
         let in_flight = drawn.filter(|message| !message.is_lost && message.flight.arrives > player.now());
         return nearest(&mut in_flight.map(|message| (message.flight, message.at)));

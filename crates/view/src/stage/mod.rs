@@ -22,6 +22,6 @@ mod wire;
 
 pub use self::card::{Card, Control, Form, Gauge, Meter, Parts, Tag, TextBox};
 pub use self::database::{LinkState, is_cut_at_far_end, router_name};
-pub use self::picture::{FailureLabel, HubLabel, Logs, Picture, View};
+pub use self::picture::{FailureLabel, HubLabel, Picture, View};
 pub use self::traffic::{Paths, Traffic};
 pub use self::wire::{Wire, WireState};

@@ -8,17 +8,6 @@ use super::service::Tiers;
 use super::{Card, Wire, database, service};
 use crate::{CardFormatter, Density, Point, Rect, StageLayout};
 
-/// When the cards show their logs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Logs {
-    /// Never.
-    Hidden,
-    /// Except on a candidate's card, which shows its votes.
-    ExceptInElections,
-    /// During an election too, for a lesson about the logs.
-    Always,
-}
-
 /// A run, its layout, and how much of it to show.
 #[derive(Clone, Copy)]
 pub struct View<'a> {
@@ -34,8 +23,6 @@ pub struct View<'a> {
     pub density: Density,
     /// Whether healthy machines show their numbers too.
     pub details: bool,
-    /// When large cards show their logs.
-    pub logs: Logs,
     /// Whether the cards have buttons.
     pub has_buttons: bool,
     /// Whether healthy tiers show their settings too.
@@ -56,7 +43,6 @@ impl<'a> View<'a> {
             lang,
             density: stage.density,
             details: false,
-            logs: Logs::Hidden,
             has_buttons: true,
             shows_settings: false,
             focus: &[],

@@ -5,9 +5,12 @@ use ha_lab_sim::{Loss, MachineId};
 use ha_lab_text::gist;
 use litemap::LiteMap;
 
+use super::card::parts::widest;
 use super::database::is_cut;
 use super::marks::mark_of;
 use super::{View, service};
+use crate::data::messages::OwnMessage;
+use crate::figure::TextStyle;
 use crate::messages::{LANE_OFFSET, held_position, position, shows_held, stream_rate, stream_width};
 use crate::{Mark, Path, Point, Rect, StageLayout, Tint, is_probe_message, mark, progress};
 
@@ -29,6 +32,8 @@ pub enum Traffic<'a> {
     Stream(&'a Path, Tint, f64),
     /// The cross for a lost message, and its opacity.
     Lost(Point, f64),
+    /// A message with the user's own write or read, as a label in these bounds.
+    Own(Rect, &'a str, Tint),
 }
 
 /// The path from one machine to another, and whether it is travelled in reverse. Each is computed on first use, and is valid
@@ -53,6 +58,21 @@ fn claim_room(labelled: &mut Vec<Point>, at: Point) -> bool {
 impl View<'_> {
     /// Calls `paint` for the messages of a run that plays at this pace, and then for those that were lost. Probes are left out.
     pub fn traffic(&self, pace: &Pace, reduced_motion: bool, paths: &mut Paths, mut paint: impl FnMut(Traffic)) {
+        self.marks(pace, reduced_motion, paths, &mut paint);
+        for flight in self.player.flights().filter(|flight| !flight.held) {
+            if let Some((text, tint)) = OwnMessage::of(self.player, flight).map(|message| message.label(self.lang)) {
+                let at =
+                    position(paths.get(self.stage, flight.from, flight.to), flight, self.player.now(), reduced_motion);
+                paint(Traffic::Own(
+                    Rect::centred(at.x, at.y - 10.0, widest(&text, TextStyle::bold(13.0, "")) + 10.0, 20.0),
+                    &text,
+                    tint,
+                ));
+            }
+        }
+    }
+
+    fn marks(&self, pace: &Pace, reduced_motion: bool, paths: &mut Paths, mut paint: impl FnMut(Traffic)) {
         let now = self.player.now();
         if self.stage.service.is_some() {
             for message in

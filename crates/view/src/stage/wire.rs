@@ -1,6 +1,11 @@
 //! A link between machines, as it is drawn.
 
+use ha_lab_sim::{MachineId, World};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::config::ReplicationMode;
+
 use crate::Point;
+use crate::data::replicas::replication;
 
 /// What a link shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,6 +31,10 @@ pub enum WireState {
     Saturated,
     /// It is idle, and a machine at one of its ends is down.
     Dead,
+    /// A master replicates over it, and waits for the standby.
+    Synchronous,
+    /// A master replicates over it, without waiting.
+    Asynchronous,
 }
 
 impl WireState {
@@ -41,9 +50,18 @@ impl WireState {
             Self::Impaired => ("impaired", "--warn-line", "10 4"),
             Self::Cut => ("cut", "--down-line", "6 6"),
             Self::Saturated => ("saturated", "--warn-line", ""),
+            Self::Synchronous => ("synchronous", "--repl", ""),
+            Self::Asynchronous => ("asynchronous", "--repl", "3 5"),
             Self::Dead => ("dead", "--wire", "2 6"),
         }
     }
+}
+
+/// Returns the state of an intact link, if it joins a master and its standby.
+pub(super) fn replication_state(world: &World<Ha>, (a, b): (MachineId, MachineId)) -> Option<WireState> {
+    let mode =
+        replication(world, a, b).or_else(|| replication(world, b, a)).filter(|_| world.config().shards() == 1)?;
+    Some(if mode == ReplicationMode::Async { WireState::Asynchronous } else { WireState::Synchronous })
 }
 
 /// A link as it is drawn.

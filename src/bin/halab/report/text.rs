@@ -68,8 +68,15 @@ impl Report<'_> {
         }
         crate::evidence::print(self.scenario, out)?;
         status::print(self.recorder, self.scenario, self.until, out)?;
-        let writes = metrics.writes;
+        let writes = self.writes();
         print_writes(&writes, out)?;
+        if let at_risk @ 1.. = self.recorder.losses().at_risk {
+            row(
+                out,
+                "",
+                &tr!("{at_risk} at risk, because two masters disagree", "两个主节点不一致，{at_risk} 次写入有丢失风险"),
+            )?;
+        }
         if writes.repeated > 0 {
             row(out, "", &tr!("{} applied twice", "重复执行 {} 次", writes.repeated))?;
         }
@@ -84,6 +91,7 @@ impl Report<'_> {
         self.prediction.print(out)?;
         self.tiers().map_or(Ok(()), |tiers| tiers.print(out))?;
         self.print_applied(out)?;
+        self.print_operations(out)?;
         self.print_incidents(out)?;
         self.print_virtual_ip(out)?;
         self.print_lists(out)

@@ -3,6 +3,7 @@
 //! The verb is an action's name, and the action's fields determine what follows it. A group of machines gives one action each.
 
 pub(super) mod cue;
+mod own_value;
 mod phrases;
 mod program;
 mod service;
@@ -106,6 +107,9 @@ pub(super) fn parse(text: &str, directory: &Directory) -> Result<Event, MistakeK
         return Ok(Event { actions: setting::parse(text, directory.is_pool)?, end: None, without_roles: None });
     }
     let mut line = Line { text, verb, fields: fields_of(verb), words, roles: Vec::new(), directory };
+    if matches!(verb.1, "write" | "read") {
+        return Ok(Event { actions: vec![line.own_request()?], end: None, without_roles: None });
+    }
     let duration = line.take_option("for", Unit::Microseconds)?;
     line.take_signal();
     line.take_program()?;

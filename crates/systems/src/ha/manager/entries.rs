@@ -9,6 +9,7 @@ use super::service::{Cmd, Ensemble};
 use super::{raft, zab};
 use crate::ha::entry::{Entry, Op, OpKind, Pos};
 use crate::ha::log::Log;
+use crate::ha::own_value;
 
 /// A reference to any protocol's log.
 #[derive(Clone, Copy, Debug)]
@@ -80,6 +81,16 @@ impl<'a> LogRef<'a> {
             let entry = self.get(index)?;
             Some((Pos { epoch: entry.epoch, index }, entry))
         })
+    }
+
+    /// Returns the version of the user's own value in the snapshot that precedes the entries.
+    #[doc(hidden)]
+    pub fn compacted_own_version(self) -> Pos {
+        match self {
+            Self::Data(log) => log.version(own_value::KEY, 0),
+            Self::Raft(log) => log.snapshot().state.version(own_value::KEY),
+            Self::Zab(log) => log.snapshot().state.version(own_value::KEY),
+        }
     }
 
     /// Returns the registry command in the entry at `index`, if it has one.

@@ -59,6 +59,7 @@ use crate::ha::gray::{Gray, GrayFailure};
 use crate::ha::limits::{Limit, may_wait};
 use crate::ha::message::{Answer, Command, EnsembleStatus, Message, Op, OpKind, Pos, RequestId, Timer};
 use crate::ha::note::{Note, StepDown};
+use crate::ha::own_value;
 use crate::ha::system::Ha;
 
 /// A member of the ensemble.
@@ -446,6 +447,12 @@ impl Member {
                 Core::Raft(_) => self.step_raft(now, super::raft::Input::Propose(cmd), Some(request), out),
                 Core::Zab(_) => self.step_zab(now, super::zab::Input::Propose(cmd), Some(request), out),
             }
+            // A follower forwards the write, and notes it when it is applied.
+            if op.key == own_value::KEY
+                && self.log().newest_first().next().is_some_and(|(_, last)| last.request == Some(id))
+            {
+                out.note(Note::Logged { id, pos: self.log().last() });
+            }
         }
     }
 
@@ -505,6 +512,9 @@ impl Member {
                 return pos;
             }
         };
+        if let Some(id) = request.filter(|_| op.key == own_value::KEY) {
+            out.note(Note::Logged { id, pos });
+        }
         let is_idempotent = self.options().idempotence;
         let poisoned = self.state.poisoned;
         if self.leadership.is_some() && request.is_some_and(|id| self.state.may_have_forgotten(id)) {

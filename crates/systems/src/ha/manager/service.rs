@@ -15,6 +15,7 @@ use super::{raft, zab};
 use crate::ha::config::Config;
 use crate::ha::entry::{Op, OpKind, Pos, RequestId};
 use crate::ha::limits::{KEYS, REMEMBERED, SITES};
+use crate::ha::own_value;
 
 /// The command in a log entry.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -82,6 +83,8 @@ pub struct State {
     versions: [Pos; KEYS],
     /// Where each client group's recent requests were first applied. Probes are never retried.
     seen: [LiteMap<u32, Pos>; SITES],
+    /// Where each write of the user's own value was applied, oldest first. These are always idempotent.
+    own_writes: Vec<(RequestId, Pos)>,
     /// Whether a poison write has been applied, which prevents the member from serving.
     pub poisoned: bool,
     /// The cluster's registry. Empty if the ensemble holds the data itself.
@@ -136,6 +139,11 @@ impl State {
     pub fn apply(&mut self, pos: Pos, request: Option<RequestId>, op: Op, is_idempotent: bool) -> Applied {
         self.applied = pos.index;
         let Some(id) = request else { return Applied { version: pos, before: None } };
+        if op.key == own_value::KEY {
+            let before = self.own_writes.iter().find(|(known, _)| *known == id).map(|(_, first)| *first);
+            self.own_writes.extend(before.is_none().then_some((id, pos)));
+            return Applied { version: before.unwrap_or(pos), before };
+        }
         let seen = self.seen.get(usize::from(id.site)).filter(|_| !id.canary);
         let before = seen.and_then(|site| site.get(&id.ordinal)).copied();
         if let (Some(first), true) = (before, is_idempotent) {
@@ -156,7 +164,7 @@ impl State {
 
     /// Returns the position of a key's newest version.
     pub fn version(&self, key: u8) -> Pos {
-        self.versions[usize::from(key)]
+        self.versions.get(usize::from(key)).or(self.own_writes.last().map(|(_, pos)| pos)).copied().unwrap_or_default()
     }
 
     /// Whether a request is older than all that are remembered, so that it may have been applied before.

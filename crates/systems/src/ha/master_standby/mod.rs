@@ -154,6 +154,8 @@ pub struct DataNode {
     topology: topology::Topology,
     /// Under Kafka: the last index that consumers can read.
     high_watermark: u32,
+    /// The user's delayed write. Its master replicates nothing from there on, until the delay is over.
+    delayed_write: Option<Pos>,
     /// Under Patroni: the confirmations that a write needs. The node then changes no in-sync set itself.
     standby_names: Option<super::write_quorum::Confirmations>,
 }
@@ -198,6 +200,7 @@ impl DataNode {
             hold: durable.replaced.then_some(Hold::Replaced),
             topology: topology::Topology::default(),
             high_watermark: 0,
+            delayed_write: None,
             was_last_owner: durable.voted_for == Some(me),
             log,
         }
@@ -354,6 +357,7 @@ impl DataNode {
             Timer::Restore if self.state == State::Standby => self.resync_copied(out),
             Timer::Restore => self.restored(now, out),
             Timer::DiskRetry => self.retry_disk(out),
+            Timer::DelayedWrite => self.end_delay(out),
             Timer::Operator
             | Timer::FenceDone(_)
             | Timer::Check(_)

@@ -4,12 +4,13 @@ use std::rc::Rc;
 
 use ha_lab_sim::{LocalTime, MachineId, Outbox};
 
-use super::super::message::{Answer, Entry, Message, Op, Pos, RequestId};
+use super::super::message::{Answer, Entry, Message, Op, Pos, RequestId, Timer};
 use super::super::note::{Note, StepDown};
 use super::super::system::Ha;
 use super::{DataNode, Master, Peer, State};
 use crate::ha::config::{Config, Decision, Durability, Fallback, MinReplicas, ReplicationMode};
 use crate::ha::limits::BATCH;
+use crate::ha::own_value;
 use crate::ha::program::Program;
 use crate::ha::write_quorum::{Confirmations, QuorumState};
 
@@ -73,6 +74,9 @@ impl DataNode {
         let first = master.waiting.is_empty();
         master.waiting.push_back(Waiting { index: before + 1, id, attempt, from });
         self.write_log(before, [Entry { epoch, request: Some(id), op }].into(), out);
+        if op.key == own_value::KEY {
+            self.own_write_logged(id, out);
+        }
         if first {
             self.arm_degrade(false, out);
         }
@@ -86,6 +90,27 @@ impl DataNode {
         self.commit(now, out);
     }
 
+    fn own_write_logged(&mut self, id: RequestId, out: &mut Outbox<Ha>) {
+        let pos = self.log.last();
+        out.note(Note::Logged { id, pos });
+        let is_async = self.config.nodes.replication.mode == ReplicationMode::Async;
+        if is_async && self.delayed_write.is_none() && id.own().is_some_and(|request| request.is_delayed) {
+            self.delayed_write = Some(pos);
+            out.set_timer(Timer::DelayedWrite, own_value::DELAY_US, own_value::DELAY_US);
+        }
+    }
+
+    /// Whether this master hasn't sent the user's delayed write to its standbys yet.
+    #[doc(hidden)]
+    pub fn delays_replication(&self) -> bool {
+        self.delayed_write.is_some() && self.as_master().is_some()
+    }
+
+    pub(super) fn end_delay(&mut self, out: &mut Outbox<Ha>) {
+        self.delayed_write = None;
+        (0..self.config.layout.data.len()).for_each(|index| self.send_log(index, out));
+    }
+
     /// Sends a standby the entries that it lacks.
     fn send_log(&mut self, index: usize, out: &mut Outbox<Ha>) {
         let committed = self.committed;
@@ -93,15 +118,18 @@ impl DataNode {
         let to = self.config.layout.data[index];
         let epoch = master.epoch;
         let peer = &mut master.peers[index];
-        while index != self.index && peer.linked && peer.next <= self.log.last_index() {
+        let last =
+            self.delayed_write.filter(|pos| pos.epoch == epoch).map_or(self.log.last_index(), |pos| pos.index - 1);
+        while index != self.index && peer.linked && peer.next <= last {
             let before = self.log.pos(peer.next - 1);
-            let (Some(before), Some(entries)) = (before, self.log.batch_after(peer.next - 1)) else {
+            let (Some(before), Some(mut entries)) = (before, self.log.batch_after(peer.next - 1)) else {
                 // The entries are already compacted, so send a snapshot.
                 let snapshot = Rc::new(self.log.snapshot(committed.max(self.log.base_index())));
                 peer.next = snapshot.pos.index + 1;
                 out.stream(to, Message::Copy { epoch, snapshot, committed });
                 continue;
             };
+            entries.truncate((last - before.index) as usize);
             peer.next += entries.len() as u32;
             out.stream(to, Message::Append { epoch, before, entries: entries.into(), committed });
         }
@@ -314,7 +342,8 @@ impl DataNode {
     }
 
     /// Returns the last index that may have been acknowledged. A new master doesn't know which inherited entries were.
-    pub(in crate::ha) fn acknowledged(&self) -> u32 {
+    #[doc(hidden)]
+    pub fn acknowledged(&self) -> u32 {
         self.committed.max(self.as_master().map_or(0, |master| master.base))
     }
 

@@ -32,7 +32,13 @@ impl DataNode {
         out: &mut Outbox<Ha>,
     ) {
         let answer = match self.gray.trouble {
-            _ if self.config.router == Router::Vip && !self.has_address() && !self.reads_here(op) => return,
+            _ if self.config.router == Router::Vip
+                && !self.has_address()
+                && !self.reads_here(id, op)
+                && id.direct_node().is_none() =>
+            {
+                return;
+            }
             GrayFailure::Hangs => return,
             GrayFailure::Fails => Some(Answer::Failed),
             GrayFailure::None => self.try_request(now, from, id, attempt, op, epoch, out),
@@ -44,8 +50,10 @@ impl DataNode {
     }
 
     /// Whether clients send `op` directly to this node rather than to the master's address.
-    fn reads_here(&self, op: Op) -> bool {
-        self.config.nodes.standby.serves_reads && self.config.clients.reads_anywhere && op.kind == OpKind::Read
+    fn reads_here(&self, id: RequestId, op: Op) -> bool {
+        self.config.nodes.standby.serves_reads
+            && (self.config.clients.reads_anywhere || id.direct_node().is_some())
+            && op.kind == OpKind::Read
     }
 
     /// Returns the answer to a request, or `None` if the request has to wait.
@@ -69,7 +77,7 @@ impl DataNode {
                 self.lease_timer(now, out);
             }
         }
-        let State::Master(master) = &self.state else { return Some(self.answer_as_standby(op)) };
+        let State::Master(master) = &self.state else { return Some(self.answer_as_standby(id, op)) };
         if self.poisoned {
             return Some(Answer::Failed);
         }
@@ -123,10 +131,10 @@ impl DataNode {
         }
     }
 
-    fn answer_as_standby(&self, op: Op) -> Answer {
+    fn answer_as_standby(&self, id: RequestId, op: Op) -> Answer {
         // An agent demotes its database to a read-only standby, and clients that are still connected can read from it.
         let is_demoted = self.config.agent().is_some() && self.voter.master.is_none() && self.voter.master_epoch > 0;
-        if (self.reads_here(op) || is_demoted && op.kind == OpKind::Read)
+        if (self.reads_here(id, op) || is_demoted && op.kind == OpKind::Read)
             && self.state == State::Standby
             && self.voter.remembers
         {

@@ -27,7 +27,7 @@ pub struct Cache {
     machine: MachineId,
     worker: Worker,
     popularity: Popularity,
-    /// The entry of each item.
+    /// The entry of each item, and then that of the user's own value.
     entries: Vec<Option<Entry>>,
     /// The items that the warm-up has yet to load. The last is being read.
     to_load: Vec<u16>,
@@ -52,7 +52,7 @@ impl Cache {
             machine,
             worker: Worker::new(&config, options.worker(), Hop::Cache, durable),
             popularity,
-            entries: vec![None; options.items.into()],
+            entries: vec![None; usize::from(options.items) + 1],
             to_load: Vec::new(),
             database: Caller::new(&config, Hop::Database, policy, route),
             config,
@@ -73,6 +73,12 @@ impl Cache {
     #[doc(hidden)]
     pub fn times_to_live(&self, now: LocalTime) -> impl Iterator<Item = ha_lab_sim::Micros> {
         self.entries.iter().flatten().map(move |entry| entry.expires.since(now))
+    }
+
+    /// Returns the cached version of the user's own value, unless it has expired.
+    #[doc(hidden)]
+    pub fn own_version(&self, now: LocalTime) -> Option<Pos> {
+        self.entries.last()?.filter(|entry| entry.expires > now).map(|entry| entry.version)
     }
 
     /// Whether the node is loading items, and refuses lookups.

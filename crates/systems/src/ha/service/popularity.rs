@@ -37,7 +37,11 @@ impl Popularity {
         Some(Self { seed: config.seed, cumulative: sums.collect(), at_home: (0..groups).flat_map(of_group).collect() })
     }
 
+    /// Returns a request's item. The user's own value comes after all others.
     pub fn item(&self, id: RequestId) -> u16 {
+        if id.own().is_some() {
+            return self.cumulative.len() as u16;
+        }
         let total = self.cumulative.last().copied().unwrap_or(1);
         let drawn = id.rng(self.seed, Domain::Item, 0).below(total);
         let item = self.cumulative.partition_point(|sum| *sum <= drawn);

@@ -11,11 +11,20 @@ use crate::ha::ingress::VrrpState;
 use crate::ha::limits::SEATS;
 use crate::ha::message::{OpKind, Pos, Refusal, RequestId};
 use crate::ha::note::{AgentNote, Note, Outcome, StepDown};
-use crate::ha::{Part, service};
+use crate::ha::{Part, own_value, service};
 
 impl ShardRecorder {
     pub(in super::super) fn note(&mut self, at: SimTime, machine: MachineId, note: &Note, records: &mut Records) {
         self.now = at;
+        self.operations.note(at, machine, note);
+        self.apply_note(at, machine, note, records);
+        self.update_losses(note.is_story());
+        if let Note::Finished { key: own_value::KEY, .. } | Note::Produced { key: own_value::KEY, .. } = note {
+            self.update_operations();
+        }
+    }
+
+    fn apply_note(&mut self, at: SimTime, machine: MachineId, note: &Note, records: &mut Records) {
         match *note {
             Note::Issued { id, kind, key } => self.issued(at, id, kind, key),
             Note::Finished { id, kind, key, outcome, version } => {
@@ -155,6 +164,9 @@ impl ShardRecorder {
 
     fn data_note(&mut self, at: SimTime, machine: MachineId, node: usize, note: &Note, records: &mut Records) {
         self.update_ownership(node, note);
+        if let Note::SteppedDown { .. } | Note::Follows { .. } | Note::BecameMaster { .. } = note {
+            self.set_outranked(machine, matches!(note, Note::SteppedDown { why: StepDown::Outranked, .. }));
+        }
         match *note {
             // A master that suspects and fences a standby is not starting a promotion.
             Note::Suspected { .. } if self.nodes.is_master(node) => {}
@@ -340,7 +352,11 @@ impl ShardRecorder {
         if outcome == Outcome::Done {
             self.answered(id, READS);
             self.reads.served += 1;
-            self.reads.stale += u64::from(self.history.read(id, version));
+            let is_older = self.history.read(id, version);
+            if self.operations.is_stale(id).unwrap_or(is_older) {
+                self.reads.stale += 1;
+                self.last_stale_read = Some(self.now);
+            }
         } else {
             self.reads.failed += 1;
             self.history.forget(id);

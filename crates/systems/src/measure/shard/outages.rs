@@ -54,6 +54,7 @@ impl ShardRecorder {
                 self.groups.drop_pending(site);
                 if !status.has_process() {
                     self.history.drop_requests_of(site);
+                    self.operations.abandon(at, site);
                 }
             }
             Part::Storage => self.nodes.storage_status(at, status),

@@ -1,5 +1,6 @@
 //! The page of a small frame: the title and description, the stage with its caption, the timeline and the playback bar.
 
+use ha_lab_systems::measure::Losses;
 use ha_lab_text::{clock, embed as say, status, text, times, unbroken};
 use ha_lab_view::embed::stage_height;
 use yew::{Html, MouseEvent, html};
@@ -72,7 +73,7 @@ pub fn preferred_height(lab: &Lab) -> f64 {
         return FULL_LAB_HEIGHT;
     }
     let about = find(".embed-about").map(|about| about.scroll_height());
-    let fixed = [".caption", ".time"].map(|selector| find(selector).map(|element| element.client_height()));
+    let fixed = [".caption", ".time", ".data"].map(|selector| find(selector).map(|element| element.client_height()));
     let around: i32 = fixed.into_iter().chain([about]).flatten().sum();
     (stage_height(lab.player(), lab.names(), browser::viewport().0) + f64::from(around)).ceil()
 }
@@ -109,7 +110,8 @@ fn bar(embed: &Embed, lab: &Lab, link: &Link<Msg>) -> Html {
     }
     let time = clock(now.us());
     let availability = lab.player().metrics_recorder().run_availability(now);
-    let lost = lab.player().metrics().writes.lost;
+    let losses = lab.player().metrics_recorder().losses();
+    let lost = ha_lab_text::data::losses(lang, Losses { conflicting: 0, ..losses }).pop();
     html! {
         <div class="embed-bar">
             { buttons }
@@ -120,7 +122,7 @@ fn bar(embed: &Embed, lab: &Lab, link: &Link<Msg>) -> Html {
             }
             <p class="guest-figure" title={status::texts(lang).availability_help}>
                 { badges(lab) }
-                if lost > 0 { <span class="lost"><b>{ lost }</b>{ " " }{ status::lost_writes(lang, lost, 0) }</span> }
+                if let Some((number, words)) = lost { <span class="lost"><b>{ number }</b>{ " " }{ words }</span> }
                 <b data-testid="availability">{ status::availability(lang, availability) }</b>
                 if let Some(availability) = availability { <span class="window">{ status::window(lang, availability.all) }</span> }
             </p>

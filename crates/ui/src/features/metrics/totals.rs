@@ -45,7 +45,7 @@ pub fn tiles(lab: &Lab, metrics: &Metrics) -> Html {
         us => time(us),
     };
     let downtime = tile(Label { explain: s.downtime_help, ..f.downtime }, downtime, false);
-    let lost = metrics.writes.lost;
+    let lost = lab.player().metrics_recorder().losses().lost;
     let third = if metrics.split_brains > 0 {
         tile(f.split_brains, count(metrics.split_brains.into()), true)
     } else {
@@ -104,7 +104,7 @@ pub fn hazards(lab: &Lab, metrics: &Metrics) -> Html {
     let anywhere = config.clients.reads_anywhere && shape.stores_data || !config.layout.service.caches.is_empty();
     let repeats = !shape.is_managed() && config.ensemble().is_some_and(|ensemble| !ensemble.idempotence);
     let all = [
-        (f.conflicting_writes, metrics.writes.conflicting, false),
+        (f.conflicting_writes, lab.player().metrics_recorder().losses().conflicting, false),
         (f.stale_reads, metrics.reads.stale, anywhere),
         (f.repeated_writes, metrics.writes.repeated, repeats),
         (f.stale_holders, metrics.stale_holders.into(), false),

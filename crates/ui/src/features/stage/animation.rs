@@ -41,6 +41,7 @@ impl Animation {
                     painter.label(at, label, mark.tint);
                 }
             }
+            Traffic::Own(rect, text, tint) => painter.pill(rect, text, tint),
             Traffic::Held(at, mark) => painter.mark(at, mark, true),
             Traffic::Stream(path, tint, width) => painter.stream(path, tint, width),
             Traffic::Lost(at, opacity) => painter.cross(at, opacity),

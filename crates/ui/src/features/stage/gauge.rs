@@ -1,11 +1,11 @@
-//! The graphics on a card: a timer, votes, a log, a meter or shards.
+//! The graphics on a card: a timer, votes, a meter or shards.
 
 use ha_lab_sim::MachineId;
 use ha_lab_text::cluster as i18n;
+use ha_lab_view::Rect;
 use ha_lab_view::cluster::ShardView;
 use ha_lab_view::simple_card::Ballots;
 use ha_lab_view::stage::Gauge;
-use ha_lab_view::{Cell, Rect};
 use yew::{Html, html};
 
 use crate::core::Lab;
@@ -19,13 +19,6 @@ pub fn view(lab: &Lab, machine: MachineId, gauge: &Gauge, room: Rect) -> Html {
         Gauge::None => html! { <div class="bar"></div> },
         Gauge::Timer(_) => timer_bar(lab, machine),
         Gauge::Votes(votes) => ballots(*votes),
-        Gauge::Log(cells) => bar(&cells.map(|cell| match cell {
-            Cell::Committed => "",
-            Cell::Pending => "pending",
-            Cell::Diverged => "diverged",
-            Cell::Missing => "missing",
-            Cell::Empty => "empty",
-        })),
         Gauge::Meter(meter) => {
             let areas = meter.marks.draw(Rect { x: 0.0, y: 0.0, ..room }).into_iter();
             let paths = areas.map(|area| html! { <path d={area.d} fill={format!("var({})", area.colour)} /> });
@@ -33,11 +26,6 @@ pub fn view(lab: &Lab, machine: MachineId, gauge: &Gauge, room: Rect) -> Html {
         }
         Gauge::Shards(shards) => shard_list(lab, shards),
     }
-}
-
-/// Renders a row of cells with these classes.
-fn bar(classes: &[&'static str]) -> Html {
-    html! { <div class="bar" aria-hidden="true">{ for classes.iter().map(|class| html! { <i class={*class}></i> }) }</div> }
 }
 
 /// Renders a machine's timer as a ring. The animation fills it.

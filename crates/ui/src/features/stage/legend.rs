@@ -18,11 +18,8 @@ pub fn view(lab: &Lab) -> Html {
     let times = if scenario.view.eye_times { t.eye_times_short } else { t.real_times };
     let config = lab.player().world().config();
     let is_service = lab.plan().service.is_some();
-    let keys = match (lab.shows_logs(), lab.details()) {
-        (true, false) if !is_service => legend::of_logs(lab.player(), lab.lang()),
-        (_, true) if !is_service => Vec::new(),
-        _ => legend::of_cards(lab.player(), lab.plan(), lab.lang()),
-    };
+    let keys =
+        if lab.details() && !is_service { Vec::new() } else { legend::of_cards(lab.player(), lab.plan(), lab.lang()) };
     // A lesson has little room, and its text explains the messages that matter.
     let is_brief = lab.env().is_lesson && !lab.details() && (is_service || lab.shows_logs());
     let several = config.layout.data.len() > 1 && config.shape().has_roles() && !is_brief;

@@ -1,6 +1,6 @@
 //! Draws messages on the canvas that lies above the static parts of the stage.
 
-use ha_lab_view::{Mark, Path, Point, Tint};
+use ha_lab_view::{Mark, Path, Point, Rect, Tint};
 use wasm_bindgen::JsCast as _;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 
@@ -11,6 +11,7 @@ pub struct Painter {
     context: CanvasRenderingContext2d,
     canvas: HtmlCanvasElement,
     colours: Vec<String>,
+    surface: String,
     size: (f64, f64),
 }
 
@@ -21,7 +22,7 @@ impl Painter {
         let context = canvas.get_context("2d").ok()??.dyn_into().ok()?;
         let colours =
             Tint::ALL.iter().chain(&[Tint::Retry]).map(|tint| browser::style_property(tint.property())).collect();
-        Some(Self { context, canvas, colours, size: (0.0, 0.0) })
+        Some(Self { context, canvas, colours, surface: browser::style_property("--surface"), size: (0.0, 0.0) })
     }
 
     /// Fits the canvas to the stage, at the resolution of the screen.
@@ -69,11 +70,26 @@ impl Painter {
 
     /// Draws a word above a message.
     pub fn label(&self, at: Point, label: &str, tint: Tint) {
+        self.text(Point::new(at.x, at.y - 11.0), label, self.colour(tint));
+    }
+
+    fn text(&self, at: Point, text: &str, colour: &str) {
         let c = &self.context;
         c.set_font("600 13px system-ui, sans-serif");
         c.set_text_align("center");
+        c.set_fill_style_str(colour);
+        let _ = c.fill_text(text, at.x, at.y);
+    }
+
+    /// Draws a text on a colored pill.
+    pub fn pill(&self, rect: Rect, text: &str, tint: Tint) {
+        let (c, radius, quarter) = (&self.context, rect.h / 2.0, std::f64::consts::FRAC_PI_2);
+        c.begin_path();
+        let _ = c.arc(rect.x + radius, rect.y + radius, radius, quarter, 3.0 * quarter);
+        let _ = c.arc(rect.right() - radius, rect.y + radius, radius, -quarter, quarter);
         c.set_fill_style_str(self.colour(tint));
-        let _ = c.fill_text(label, at.x, at.y - 11.0);
+        c.fill();
+        self.text(Point::new(rect.centre().x, rect.y + 14.5), text, &self.surface);
     }
 
     fn polygon(&self, at: Point, corners: &[(f64, f64)], size: f64) {

@@ -10,8 +10,17 @@ use crate::core::{Effect, Lab, Slot, Slots};
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::{class_list, position_style};
 
-/// Renders the system, and the canvas for its messages.
+/// Renders the system, with its logs if they are shown.
 pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
+    let system = system(lab, effects, slots);
+    if !lab.shows_logs() {
+        return system;
+    }
+    html! { <div class="with-data" key="with-data"><div class="scene">{ system }</div>{ slots.top(Slot::Data) }</div> }
+}
+
+/// Renders the system, and the canvas for its messages.
+fn system(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     // Outside a lesson, a picture in a single column scrolls with the page.
     if lab.env().is_lesson || lab.plan().service.is_some() && !lab.env().narrow {
         return frame::view(lab, &|style| picture(lab, style, effects, slots));

@@ -37,10 +37,9 @@ impl Feature for Status {
 }
 
 fn summary(lab: &Lab, why: Option<Html>) -> Html {
-    let (t, f) = (lab.lang().texts(), lab.lang().figures());
+    let t = lab.lang().texts();
     let (recorder, now) = (lab.player().metrics_recorder(), lab.player().now());
     let availability = recorder.run_availability(now);
-    let writes = recorder.metrics(now).writes;
     let is_split = recorder.split_brain_now().is_some();
     html! { <>
         <p class="badges">
@@ -57,12 +56,9 @@ fn summary(lab: &Lab, why: Option<Html>) -> Html {
             </b>
             if let Some(availability) = availability { <span>{ status::window(lab.lang(), availability.all) }</span> }
         </p>
-        if writes.lost > 0 {
-            <p class="big lost" data-testid={lab.id("status-lost")} title={f.lost_writes.explain}>
-                <b class="number">{ count(writes.lost) }</b>
-                <span>{ status::lost_writes(lab.lang(), writes.lost, writes.conflicting) }</span>
-            </p>
-        }
+        <>{ for view::data::counts(lab.player(), lab.lang()).into_iter().map(|(number, words)| html! {
+            <p class="big lost" data-testid={lab.id("status-lost")}><b class="number">{ count(number) }</b><span>{ words }</span></p>
+        }) }</>
         if let Some(availability) = availability.filter(|_| lab.details() && view::shows_nines(lab.player().scenario(), now)) {
             { nine_boxes(lab, availability.nines()) }
         }

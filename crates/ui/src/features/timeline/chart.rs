@@ -38,12 +38,20 @@ pub fn heading(kind: ChartKind, lab: &Lab, link: &Link<Msg>) -> Html {
             link.emit(Msg::ShowChart(*kind));
         }
     };
+    // The other charts are flat until something happens, and the first screen has few controls.
+    let (player, recorder) = (lab.player(), lab.player().metrics_recorder());
+    let has_choice =
+        index > 0 || lab.details() || !player.actions().is_empty() || recorder.latest_incident(player.now()).is_some();
     html! {
         <div class="chart-head">
             if !lab.details() { { transport::clock_view(lab) }{ transport::speed_note(lab) } }
-            <select data-testid="chart-kind" aria-label={s.chart} title={texts(kind).1} data-index={index.to_string()} {onchange}>
-                { for ChartKind::ALL.iter().map(|option| html! { <option selected={*option == kind}>{ texts(*option).0 }</option> }) }
-            </select>
+            if has_choice {
+                <select data-testid="chart-kind" aria-label={s.chart} title={texts(kind).1} data-index={index.to_string()} {onchange}>
+                    { for ChartKind::ALL.iter().map(|it| html! { <option selected={*it == kind}>{ texts(*it).0 }</option> }) }
+                </select>
+            } else {
+                <span class="chart-name" title={texts(kind).1}>{ texts(kind).0 }</span>
+            }
             if kind == ChartKind::Requests {
                 <span class="chart-key"><i class="served"></i>{ s.served }</span>
                 if has_fallbacks(lab) {

@@ -1,10 +1,10 @@
-//! Draws the graphic on a card: a timer, votes, a log, a meter or shards.
+//! Draws the graphic on a card: a timer, votes, a meter or shards.
 
 use super::svg::{Paint, Svg, TextStyle};
 use crate::cluster::{ShardRole, ShardView};
 use crate::simple_card::Ballots;
 use crate::stage::{Card, Form, Gauge};
-use crate::{CELLS, Cell, Icon, Point, Rect};
+use crate::{Icon, Point, Rect};
 
 pub(super) fn draw(card: &Card, at: Rect, svg: &mut Svg) {
     let timer = |share: f64, track: Rect, svg: &mut Svg| {
@@ -22,7 +22,6 @@ pub(super) fn draw(card: &Card, at: Rect, svg: &mut Svg) {
         Gauge::None => {}
         Gauge::Timer(share) => timer(*share, timer_track(at), svg),
         Gauge::Votes(votes) => ballots(*votes, at, svg),
-        Gauge::Log(cells) => bar(&cells.map(cell), at, svg),
         Gauge::Meter(meter) => meter.marks.draw(at).iter().for_each(|area| svg.path(&area.d, Paint::fill(area.colour))),
         Gauge::Shards(list) => shards(list, at, svg),
     }
@@ -31,23 +30,6 @@ pub(super) fn draw(card: &Card, at: Rect, svg: &mut Svg) {
 /// Returns the part of a gauge's space that a timer takes.
 pub(super) fn timer_track(at: Rect) -> Rect {
     if at.h <= 6.0 { at } else { Rect { y: at.bottom() - 6.0, h: 5.0, ..at } }
-}
-
-fn bar(paints: &[Paint; CELLS], at: Rect, svg: &mut Svg) {
-    let each = (at.w + 2.0) / CELLS as f64;
-    for (index, paint) in paints.iter().enumerate() {
-        svg.rect(Rect { x: at.x + index as f64 * each, w: each - 2.0, ..at }, 2.0, *paint);
-    }
-}
-
-fn cell(cell: Cell) -> Paint {
-    match cell {
-        Cell::Committed => Paint::fill("--repl"),
-        Cell::Pending => Paint::fill("--repl-soft"),
-        Cell::Diverged => Paint::fill("--down-soft").framed("--down-line", 1.5),
-        Cell::Missing => Paint::fill("--surface").framed("--edge", 1.0),
-        Cell::Empty => Paint::fill("--line"),
-    }
 }
 
 fn shards(shards: &[ShardView], at: Rect, svg: &mut Svg) {

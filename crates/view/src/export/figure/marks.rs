@@ -15,6 +15,14 @@ impl Svg<'_> {
                     self.text(Point::new(at.x, at.y - 11.0), 120.0, style, label);
                 }
             }
+            Traffic::Own(rect, text, tint) => {
+                self.rect(rect, 10.0, Paint::fill(tint.property()));
+                self.verbatim(
+                    Point::new(rect.centre().x, rect.y + 14.5),
+                    TextStyle::bold(13.0, "--surface").centred(),
+                    text,
+                );
+            }
             Traffic::Held(at, mark) => self.faded(0.55, |svg| svg.mark(at, mark)),
             Traffic::Stream(path, tint, width) => {
                 let points: Vec<String> =

@@ -70,7 +70,7 @@ pub fn numbers(player: &Player, options: &FigureOptions) -> String {
 fn rows(player: &Player, metrics: &Metrics, options: &FigureOptions) -> Vec<(Label, String, bool)> {
     let (lang, f) = (options.lang, options.lang.figures());
     let shape = player.world().config().shape();
-    let (writes, reads, by) = (metrics.writes, metrics.reads, metrics.mttr_by);
+    let (losses, reads, by) = (player.metrics_recorder().losses(), metrics.reads, metrics.mttr_by);
     let time = |label: Label, us: Option<Micros>| us.map(|us| (label, duration(lang, us), false));
     let plain = |label: Label, number: u64| (label, count(number), false);
     let loss = |label: Label, number: u64| (number > 0).then(|| (label, count(number), true));
@@ -94,8 +94,8 @@ fn rows(player: &Player, metrics: &Metrics, options: &FigureOptions) -> Vec<(Lab
         time(f.mttr_repair, by.repair_us),
         time(f.mttr_planned, by.planned_us),
         time(f.mttf, metrics.mttf_us),
-        loss(f.lost_writes, writes.lost).or(shape.stores_data.then(|| plain(f.lost_writes, 0))),
-        loss(f.conflicting_writes, writes.conflicting),
+        loss(f.lost_writes, losses.lost).or(shape.stores_data.then(|| plain(f.lost_writes, 0))),
+        loss(f.conflicting_writes, losses.conflicting),
         loss(f.stale_reads, reads.stale),
         loss(f.split_brains, metrics.split_brains.into()),
     ];

@@ -22,6 +22,7 @@ pub mod clip;
 mod gauges;
 mod headline;
 mod legend;
+mod logs;
 mod marks;
 mod metrics;
 mod outage;

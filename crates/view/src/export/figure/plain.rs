@@ -21,8 +21,9 @@ pub fn plain(player: &Player, options: &FigureOptions) -> (String, String) {
     let (top, stage_height) = (headline.height(), least.height * scale + WIRE_HEIGHT);
     let (stage, scale) = lay_out(player, &names, w, stage_height);
 
-    let mut svg = Svg::new(Some(player), options, w, top + stage_height, &super::title_and_time(player, options));
-    svg.rect(Rect { x: 0.0, y: 0.0, w, h: top + stage_height }, 0.0, Paint::fill("--bg"));
+    let h = top + stage_height + super::logs::height(player, w);
+    let mut svg = Svg::new(Some(player), options, w, h, &super::title_and_time(player, options));
+    svg.rect(Rect { x: 0.0, y: 0.0, w, h }, 0.0, Paint::fill("--bg"));
     headline.draw(&mut svg, 0.0, top);
     svg.open_scaled_group(Point::new(0.0, top), scale);
     let mut paused = Pace::new(player.scenario().view.speed_permille);
@@ -30,6 +31,7 @@ pub fn plain(player: &Player, options: &FigureOptions) -> (String, String) {
     let scene = Scene { player, stage: &stage, names: &names, options };
     scene.draw(&mut svg, &paused, false, "--bg");
     svg.close_group();
+    super::logs::draw(player, &names, top + stage_height, w, &mut svg);
     (svg.finish(), caption)
 }
 

@@ -7,8 +7,8 @@ use ha_lab_text::Names;
 use super::headline::Headline;
 use super::svg::{Paint, Svg, TextStyle};
 use super::timeline::Timeline;
-use super::{FigureOptions, caption, cards, legend, tiers, title_and_time};
-use crate::stage::{FailureLabel, HubLabel, Logs, Paths, Traffic, View, Wire, WireState};
+use super::{FigureOptions, caption, cards, legend, logs, tiers, title_and_time};
+use crate::stage::{FailureLabel, HubLabel, Paths, Traffic, View, Wire, WireState};
 use crate::{Point, Rect, RouterKind, Shape, StageLayout, StageOptions, captions, spotlight};
 
 /// The heights of the title and the legend.
@@ -29,7 +29,8 @@ pub fn stage(player: &Player, options: &FigureOptions) -> String {
     let names = Names::in_scenario(player.scenario(), config);
     let has_timeline = config.has_tiers() && options.height >= TIMELINE_FROM_HEIGHT && player.now() > SimTime::ZERO;
     let timeline = has_timeline.then(|| Timeline::new(player, (SimTime::ZERO, player.now()), options.lang));
-    let below = timeline.as_ref().map_or(0.0, Timeline::height);
+    let timeline_height = timeline.as_ref().map_or(0.0, Timeline::height);
+    let below = timeline_height + logs::height(player, options.width);
     let lay_out = |keys_height: f64| {
         let size = (options.width, options.height - top(options.width) - keys_height - FOOTER_HEIGHT - below);
         StageLayout::with_options(
@@ -62,8 +63,9 @@ pub fn stage(player: &Player, options: &FigureOptions) -> String {
     let baseline = Point::new(MARGIN, height - below - 11.0);
     legend::keys(&keys, baseline, options.width - 2.0 * MARGIN, &mut svg);
     legend::messages(&shapes, baseline, stage.width, &mut svg);
+    logs::draw(player, &names, height - below, options.width, &mut svg);
     if let Some(timeline) = timeline {
-        timeline.draw(&mut svg, Point::new(MARGIN, height - below), stage.width - 2.0 * MARGIN, player);
+        timeline.draw(&mut svg, Point::new(MARGIN, height - timeline_height), stage.width - 2.0 * MARGIN, player);
     }
     svg.finish()
 }
@@ -103,10 +105,8 @@ impl Scene<'_> {
     pub(super) fn draw(&self, svg: &mut Svg, pace: &Pace, details: bool, background: &'static str) -> Vec<Shape> {
         let Self { player, stage, names, options } = *self;
         let focus: Vec<_> = captions::highlighted(player).into_iter().map(|machine| (machine, String::new())).collect();
-        let logs = if details { Logs::ExceptInElections } else { Logs::Hidden };
         let view = View {
             details,
-            logs,
             has_buttons: false,
             focus: &focus,
             speed_permille: pace.speed_permille,

@@ -8,21 +8,19 @@ use ha_lab_text::{MemberActivity, NodeActivity, doing, gist};
 use super::{Card, Control, Form, Gauge};
 use crate::cluster::{self, WorkerStatus, member_view};
 use crate::simple_card::{SimpleCard, ballots, must_rejoin, timer_bar};
-use crate::stage::{Logs, View};
-use crate::{CardText, Density, Health, NodeView, cells, leading_log, nodes, window};
+use crate::stage::View;
+use crate::{CardText, Density, Health, NodeView, nodes};
 
 impl View<'_> {
     /// Returns the cards of all data nodes. A pool has none.
     pub(in crate::stage) fn data_cards(&self) -> Vec<Card> {
-        let logs = self.logs;
         if !self.player.world().config().shape().has_roles() {
             return Vec::new();
         }
         if self.player.world().config().shards() > 1 {
             return self.cluster_cards();
         }
-        let window = (logs != Logs::Hidden).then(|| window(leading_log(self.player.world())));
-        nodes(self.player).iter().map(|node| self.node_card(node, logs, window.as_deref())).collect()
+        nodes(self.player).iter().map(|node| self.node_card(node)).collect()
     }
 
     fn large_card(&self, machine: MachineId, role: &'static str, text: CardText, gauge: Gauge) -> Card {
@@ -41,19 +39,16 @@ impl View<'_> {
         }
     }
 
-    fn node_card(&self, node: &NodeView, logs: Logs, window: Option<&[u32]>) -> Card {
+    fn node_card(&self, node: &NodeView) -> Card {
         let (mut text, simple) =
             (self.formatter().node(node), SimpleCard::of(self.player, node, self.lang, self.names));
         if !self.details {
             text.line = simple.line;
         }
-        let gauge = match (simple.ballots, window) {
-            (Some(votes), _) if logs != Logs::Always => Gauge::Votes(votes),
-            (_, Some(window)) => Gauge::Log(cells(window, node.log)),
-            (_, None) if simple.has_timer && !self.details => {
-                Gauge::Timer(timer_bar(self.player.world(), node.machine))
-            }
-            (_, None) => Gauge::None,
+        let gauge = match simple.ballots {
+            Some(votes) => Gauge::Votes(votes),
+            None if simple.has_timer && !self.details => Gauge::Timer(timer_bar(self.player.world(), node.machine)),
+            None => Gauge::None,
         };
         let can_freeze = self.stage.density != Density::Chip && (self.details || node.health == Health::Frozen);
         let is_candidate = matches!(node.doing, NodeActivity::Member(MemberActivity::Stands { .. }));

@@ -22,7 +22,8 @@ use self::marks::Marks;
 pub use self::parts::{Parts, TextBox};
 use self::simple::Ballots;
 use super::View;
-use crate::{Badge, CELLS, Cell, Flag, Health, Icon, Rect, Tint, Tone};
+use crate::data::replicas::value_tag;
+use crate::{Badge, Flag, Health, Icon, Rect, Tint, Tone};
 
 /// A machine's card.
 #[derive(Clone, Debug)]
@@ -117,8 +118,6 @@ pub enum Gauge {
     Timer(f64),
     /// The votes of a candidate.
     Votes(Ballots),
-    /// The newest log entries, aligned with those of the other nodes.
-    Log([Cell; CELLS]),
     /// A mechanism in a tier.
     Meter(Meter),
     /// A cluster worker's shards.
@@ -171,7 +170,7 @@ impl View<'_> {
             line: String::new(),
             detail: String::new(),
             gauge: Gauge::None,
-            tag: self.backoff_tag(machine),
+            tag: self.backoff_tag(machine).or_else(|| value_tag(self.player, machine)),
             flags: [None; 2],
             footer: Default::default(),
             election_timer: None,

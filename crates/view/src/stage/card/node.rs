@@ -65,7 +65,7 @@ pub struct NodeView {
     pub log: LogView,
     /// The number of client writes in its log that aren't committed yet.
     pub unacknowledged: u32,
-    /// The number of entries by which it trails the [`leading_log`].
+    /// The number of client writes by which it trails the [`leading_log`].
     pub lag: u32,
     /// Whether it has no data of its own, because it is a standby and the data is on shared storage.
     pub dataless: bool,
@@ -149,6 +149,8 @@ pub fn is_probe_message(world: &World<Ha>, from: MachineId, to: MachineId, brief
     let Brief { kind, canary, number, count, .. } = *brief;
     match kind {
         Kind::Append if count > 0 => (number + 1..=number + count).all(|index| is_probe_write(from, index)),
+        // It only announces a commit.
+        Kind::Append => is_probe_write(from, number),
         Kind::AppendReply => is_probe_write(to, number),
         Kind::Ack | Kind::Commit => is_zab_probe(world, if kind == Kind::Ack { to } else { from }, brief),
         _ => canary,
@@ -192,7 +194,7 @@ fn node(player: &Player, id: MachineId, master: Option<LogRef<'_>>) -> NodeView 
         doing,
         log: LogView { last, committed, diverged, strays: diverged.map_or(0, |first| client_writes(log, first)) },
         unacknowledged: machine.process().map_or(0, |_| client_writes(log, committed + 1)),
-        lag: if dataless { 0 } else { leading_log(world).last_index().saturating_sub(last) },
+        lag: if dataless { 0 } else { writes_behind(log, leading_log(world)) },
         dataless,
         gray: data
             .map(DataNode::trouble)
@@ -214,8 +216,15 @@ pub(crate) fn client_writes(log: LogRef<'_>, from: u32) -> u32 {
     newest.filter(|(_, entry)| entry.request.is_some_and(|id| !id.canary)).count() as u32
 }
 
+/// Counts the client writes that `leading` has and `log` lacks, as far as they aren't compacted.
+pub(crate) fn writes_behind(log: LogRef<'_>, leading: LogRef<'_>) -> u32 {
+    let lacking =
+        leading.newest_first().take_while(|(pos, _)| pos.index > log.base_index() && log.pos(pos.index) != Some(*pos));
+    lacking.filter(|(_, entry)| entry.request.is_some_and(|id| !id.canary)).count() as u32
+}
+
 /// Returns the index of the first entry in which `log` differs from `reference`.
-fn diverged(log: LogRef<'_>, reference: LogRef<'_>) -> Option<u32> {
+pub(crate) fn diverged(log: LogRef<'_>, reference: LogRef<'_>) -> Option<u32> {
     let first = log.base_index().max(reference.base_index()) + 1;
     (first..=log.last_index()).find(|index| match (log.pos(*index), reference.pos(*index)) {
         (Some(own), Some(other)) => own != other,

@@ -14,6 +14,7 @@ use ha_lab_systems::ha::{Ha, Node};
 use ha_lab_systems::measure::{Degradation, Level};
 use ha_lab_text::{Lang, MemberActivity, Names, NodeActivity, gist, program};
 
+use crate::data::replicas;
 use crate::partition::Cuts;
 use crate::pool::WorkerView;
 use crate::stage::card::lease::Lease;
@@ -80,6 +81,7 @@ impl SimpleCard {
         let is_gray_master = matches!(node.doing, NodeActivity::Master { .. })
             && player.world().machine(node.machine).process().is_some_and(Node::is_gray);
         let line = match (ballots, vote_of(player, node.machine)) {
+            _ if !has_won && let Some(line) = replicas::read_line(player, node, lang) => line,
             (Some(Ballots { votes, voters, .. }), _) if has_won => gist::elected(lang, votes, voters),
             (None, Some((candidate, is_granted, term))) => gist::voted(lang, candidate, is_granted, term, names),
             _ if is_replaced => gist::replaced_in(lang, node.doing, names),
@@ -90,6 +92,12 @@ impl SimpleCard {
             _ if let Some(member) = blocks_joining(player.world(), node) => gist::cannot_join(lang, member, names),
             _ if node.log.strays > 0 && node.role == Some(Role::Rejoining) => gist::diverged(lang).to_owned(),
             _ if let Some(line) = special_role(player.world(), node, lang) => line.to_owned(),
+            _ if let NodeActivity::Follows { master, .. } = node.doing
+                && let Some(mode) =
+                    replicas::replication_word(player, master, node.machine, lang).filter(|_| !is_overdue) =>
+            {
+                format!("{} · {mode}", gist::activity(lang, node.doing, false, names))
+            }
             _ => match Lease::of(player.world(), node) {
                 Some(Lease::Left(left)) => gist::lease(lang, left),
                 Some(Lease::Failsafe) => gist::failsafe(lang).to_owned(),

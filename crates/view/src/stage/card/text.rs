@@ -277,7 +277,7 @@ impl CardFormatter<'_> {
             // Smaller cards have no space for this, and the storage is drawn right below.
             if is_full { text!(lang, on_storage).to_owned() } else { String::new() }
         } else if small && is_master {
-            // The log bar already shows the pending writes.
+            // The card is too narrow for a second number.
             String::new()
         } else if let (Some(_), false) = (node.log.diverged, small) {
             if is_full { text!(lang, log_diverged) } else { text!(lang, log_forked) }.to_owned()

@@ -7,7 +7,7 @@ use ha_lab_systems::ha::Part;
 
 use super::*;
 use crate::figure::{self, FigureOptions, Palette};
-use crate::stage::{Card, Control, Gauge, Logs, Paths, Traffic, WireState};
+use crate::stage::{Card, Control, Gauge, Paths, Traffic, WireState};
 use crate::{Health, Placement, Point, RouterKind, StageOptions, Tone};
 
 const STYLES: &str = include_str!("../../../../../assets/styles/main.css");
@@ -49,8 +49,8 @@ impl Run {
         View { details, ..View::new(&self.player, &self.stage, &self.names, Lang::En) }
     }
 
-    fn cards(&self, details: bool, logs: Logs) -> Vec<Card> {
-        let mut cards = View { logs, ..self.view(details) }.picture().cards;
+    fn cards(&self, details: bool) -> Vec<Card> {
+        let mut cards = View { ..self.view(details) }.picture().cards;
         cards.retain(|card| self.player.run().layout().data.contains(&card.machine));
         cards
     }
@@ -135,14 +135,9 @@ fn a_narrow_balancer_lists_its_routes_without_spaces() {
 }
 
 #[test]
-fn a_candidate_shows_its_votes_in_place_of_its_log() {
+fn a_candidate_shows_its_votes_under_details() {
     let mut run = Run::at("crash", 10_000);
-    let count = |run: &Run, logs, is_wanted: fn(&Gauge) -> bool| {
-        run.cards(true, logs).iter().filter(|card| is_wanted(&card.gauge)).count()
-    };
-    run.until(|run| count(run, Logs::ExceptInElections, |gauge| matches!(gauge, Gauge::Votes(_))) == 1);
-    let is_log = |gauge: &Gauge| matches!(gauge, Gauge::Log(_));
-    assert_eq!([Logs::Hidden, Logs::ExceptInElections, Logs::Always].map(|logs| count(&run, logs, is_log)), [0, 2, 3]);
+    run.until(|run| run.cards(true).iter().filter(|card| matches!(card.gauge, Gauge::Votes(_))).count() == 1);
     // The label appears once it is clear of the cards.
     run.until(|run| run.figure().contains(">vote?<"));
 }
@@ -159,7 +154,7 @@ fn a_candidate_in_the_manager_shows_its_votes_under_details() {
 #[test]
 fn only_a_simple_card_shows_the_timer_of_an_overdue_heartbeat() {
     let mut run = Run::at("crash", 10_000);
-    let standby = |run: &Run, details| run.cards(details, Logs::Hidden).swap_remove(1);
+    let standby = |run: &Run, details| run.cards(details).swap_remove(1);
     run.until(|run| standby(run, false).is_overdue);
     let (simple, detailed) = (standby(&run, false), standby(&run, true));
     assert!(matches!(simple.gauge, Gauge::Timer(share) if share > 0.0), "{simple:?}");
@@ -171,7 +166,7 @@ fn only_a_simple_card_shows_the_timer_of_an_overdue_heartbeat() {
 fn a_draining_worker_can_be_put_back_in_the_simple_view_too() {
     for (name, detailed) in [("pool-crash", None), ("worker-crash", Some(Control::Drain))] {
         let mut run = Run::at(name, 2_000);
-        let control = |run: &Run, details| run.cards(details, Logs::Hidden)[1].control;
+        let control = |run: &Run, details| run.cards(details)[1].control;
         assert_eq!([control(&run, false), control(&run, true)], [None, detailed], "{name}");
         run.act(Action::Drain { on: Target::Node(1) });
         run.until(|run| control(run, false) == Some(Control::Undrain));
@@ -228,7 +223,7 @@ fn a_figure_says_why_requests_fail() {
 
 #[test]
 fn a_timeouts_bar_drains() {
-    let bar = |ms| match Run::at("crash", ms).cards(false, Logs::Hidden)[1].gauge {
+    let bar = |ms| match Run::at("crash", ms).cards(false)[1].gauge {
         Gauge::Timer(share) => share,
         ref other => panic!("{other:?}"),
     };
@@ -240,7 +235,7 @@ fn a_master_without_a_standby_says_why_writes_fail() {
     let mut run = Run::at("crash", 18_000);
     run.act(Action::MachineCrash { on: Target::Node(2) });
     run.player.seek(SimTime::from_us(22_000_000));
-    assert_eq!(run.cards(false, Logs::Hidden)[1].line, "writes wait for a standby");
+    assert_eq!(run.cards(false)[1].line, "writes wait for a standby");
 }
 
 #[test]
@@ -249,5 +244,5 @@ fn a_spare_says_which_member_keeps_it_from_joining() {
     run.act(Action::AddNode);
     run.names.add_node();
     run.player.seek(SimTime::from_us(29_000_000));
-    assert_eq!(run.cards(false, Logs::Hidden)[3].line, "can't join until A is back or removed");
+    assert_eq!(run.cards(false)[3].line, "can't join until A is back or removed");
 }

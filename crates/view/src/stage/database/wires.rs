@@ -4,6 +4,7 @@ use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::{Ha, Part};
 
 use super::Source;
+use crate::stage::wire::replication_state;
 use crate::stage::{Wire, WireState};
 use crate::{Link, StageLayout};
 
@@ -24,7 +25,9 @@ impl LinkState {
         let network = world.network();
         let works = |a, b| network.passes(a, b) && !network.link(a, b).is_impaired();
         let is_intact = |&(a, b): &(MachineId, MachineId)| {
-            works(a, b) && works(b, a) || is_cut_at_far_end(world, stage, link, (a, b))
+            works(a, b) && works(b, a)
+                || link.net && stage.direct_link(a, b).is_some()
+                || is_cut_at_far_end(world, stage, link, (a, b))
         };
         if is_cut(world, link) {
             Self::Cut
@@ -69,7 +72,11 @@ impl Source<'_> {
             (_, true, true) => WireState::Failing,
             (_, true, false) => WireState::Used,
             (_, false, true) => WireState::Dead,
-            _ => WireState::Idle,
+            _ => link
+                .ends
+                .1
+                .and_then(|other| replication_state(self.world, (link.ends.0, other)))
+                .unwrap_or(WireState::Idle),
         };
         let handle = (self.details || health != LinkState::Up).then_some(link.handle);
         Wire { link: index, state, d: link.path.d.clone(), width: if is_used { 2.5 } else { 2.0 }, handle }

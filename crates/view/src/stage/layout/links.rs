@@ -2,6 +2,7 @@
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Layout;
+use ha_lab_systems::ha::limits::DATA_NODES;
 
 use super::{Hub, Link, StageLayout};
 use crate::drawing::geometry::{Path, Point, Rect};
@@ -37,8 +38,9 @@ impl StageLayout {
         }
         if !layout.deciders().is_empty() {
             self.network = Some(Network::join(self, layout, wiring));
-        } else if !layout.is_pool() {
-            // The workers of a pool don't communicate with each other.
+        }
+        // The workers of a pool don't communicate with each other, and those of a large cluster replicate over its network.
+        if !layout.is_pool() && (self.network.is_none() || layout.data.len() <= DATA_NODES) {
             for (a, b, path) in self.peer_paths(&layout.data, wiring) {
                 self.pair(a, b, path, 0.5);
             }

@@ -230,13 +230,11 @@ impl StageLayout {
         if self.are_apart(from, to) {
             return (self.path_to_gap(from, to), false);
         }
+        if let Some(link) = self.direct_link(from, to) {
+            return (link.path.clone(), link.ends.0 != from);
+        }
         if let Some(route) = self.network.as_ref().and_then(|network| network.route(from, to)) {
             return route;
-        }
-        let is_direct =
-            |link: &&Link| matches!(link.ends, (a, Some(b)) if (a, b) == (from, to) || (a, b) == (to, from));
-        if let Some(link) = self.links.iter().find(is_direct) {
-            return (link.path.clone(), link.ends.0 != from);
         }
         let is_client = |machine| self.hubs.iter().any(|hub| hub.clients.contains(&machine));
         let (client, server) = if is_client(from) { (from, to) } else { (to, from) };
@@ -249,6 +247,11 @@ impl StageLayout {
             (Some(down), Some(on)) => (down.then(on), client != from),
             _ => (Path::between(self.rect(from), self.rect(to)), false),
         }
+    }
+
+    /// Returns the link that joins just these two machines.
+    pub(crate) fn direct_link(&self, a: MachineId, b: MachineId) -> Option<&Link> {
+        self.links.iter().find(|link| link.ends == (a, Some(b)) || link.ends == (b, Some(a)))
     }
 
     /// Returns the path from a machine into the gap that lies between it and a machine on another side.

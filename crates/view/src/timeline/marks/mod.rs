@@ -8,7 +8,7 @@ use ha_lab_sim::{Event, Fault, MachineId, Origin, SimTime};
 use ha_lab_systems::ha::action::{ANY, Row};
 use ha_lab_systems::ha::inspect::short_name;
 use ha_lab_systems::ha::message::Command;
-use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::note::{Note, StepDown};
 use ha_lab_systems::ha::protection::BreakerState;
 use ha_lab_systems::ha::service::CacheStart;
 use ha_lab_systems::ha::{DefaultName, Ha, Impact, Layout, about};
@@ -45,6 +45,8 @@ pub enum MarkKind {
 enum What {
     Fault(Origin, Fault<Ha>),
     Promotion,
+    /// One of two masters has won, and starts a new epoch.
+    Survivor,
     /// The only data node serves again.
     Recovery,
     /// A scheduled command, by its name.
@@ -87,7 +89,7 @@ pub struct TimelineMark {
 impl TimelineMark {
     fn new(at: SimTime, order: Option<u64>, what: What, names: Vec<String>) -> Self {
         let kind = match what {
-            What::Promotion | What::Vip => MarkKind::Promotion,
+            What::Promotion | What::Survivor | What::Vip => MarkKind::Promotion,
             What::Breaker(true) => MarkKind::Breaker,
             What::Breaker(false) | What::Recovery => MarkKind::Repair,
             What::Command(_) => MarkKind::Order,
@@ -112,6 +114,7 @@ impl TimelineMark {
         let words = match &self.what {
             What::Fault(origin, fault) => fault_mark(lang, *origin, fault, &names),
             What::Promotion => promotion_mark(lang, &names),
+            What::Survivor => ha_lab_text::data::survivor_mark(lang, &names),
             What::Recovery => recovery_mark(lang, &names),
             What::Command(name) => (*name).to_owned(),
             What::Expiry => return expiry_mark(lang).map(str::to_owned),
@@ -191,8 +194,8 @@ impl<'a> MarkWriter<'a> {
         setup_ends: SimTime,
         scheduled: impl Iterator<Item = &'r ScheduleEntry>,
     ) -> Vec<TimelineMark> {
-        let (mut marked, mut tiers) = (Vec::new(), service::Marker::default());
-        let (mut sides, mut joining) = (Sides::default(), None);
+        let (mut marked, mut tiers) = (Vec::<Marked>::new(), service::Marker::default());
+        let (mut sides, mut joining, mut outranked) = (Sides::default(), None, 0_u32);
         // A manager elects its leader and a first master while the system starts.
         let setup_ends = if self.names.manager.is_some() { setup_ends.max(crate::embed::START) } else { setup_ends };
         for record in events.filter(|record| !sides.places_added_node(record)) {
@@ -208,6 +211,18 @@ impl<'a> MarkWriter<'a> {
                 _ => false,
             };
             marked.extend(self.what(record, setup_ends).filter(|_| !is_repeated));
+            if let Event::Note { machine, note, .. } = record.event {
+                let bit = 1 << machine.index();
+                let own_mark = marked.last_mut().filter(|mark| mark.order == record.order && outranked & bit != 0);
+                if let Some(mark) = own_mark {
+                    mark.what = What::Survivor;
+                }
+                match note {
+                    Note::SteppedDown { why: StepDown::Outranked, .. } => outranked |= bit,
+                    Note::Follows { .. } | Note::BecameMaster { .. } | Note::Canvassing { .. } => outranked &= !bit,
+                    _ => {}
+                }
+            }
             tiers.read(record, &mut marked);
         }
         let newest = marked[marked.len().saturating_sub(MAX_MARKS)..].iter().map(|marked| self.for_event(*marked));

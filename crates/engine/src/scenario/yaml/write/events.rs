@@ -162,6 +162,13 @@ fn operands(actions: &[Action], directory: &Directory) -> String {
         }
     }
     let separator = match &actions[0] {
+        action @ (Action::Write { from, on, .. } | Action::Read { from, on }) => {
+            let part = |keyword, machine: &Option<Target>| {
+                machine.map(|it| format!(" {keyword} {}", list(&[it]))).unwrap_or_default()
+            };
+            let delayed = if matches!(action, Action::Write { delayed: true, .. }) { " delayed" } else { "" };
+            return format!("x{}{}{delayed}", part("from", from), part("on", on));
+        }
         Action::Partition { groups } => return groups.iter().map(|group| list(group)).collect::<Vec<_>>().join(" | "),
         Action::Cut { both_ways: false, .. } | Action::Mend { both_ways: false, .. } | Action::DropMessage { .. } => {
             " -> "

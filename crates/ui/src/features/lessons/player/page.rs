@@ -9,7 +9,7 @@ use ha_lab_view::lesson::Playback;
 use yew::{Callback, Html, html};
 
 use super::{LessonPlayer, Msg, STYLE, card, has_reader};
-use crate::core::{Dialog, Effect, Event, Lab, LessonLayout, Link, MainView, Mode, Page, Slot, Slots};
+use crate::core::{Dialog, Effect, Event, Lab, LessonLayout, Link, MainView, Mode, Page, Slot, Slots, StepData};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
 use crate::widgets::notice::notice;
@@ -23,12 +23,14 @@ impl LessonPlayer {
     /// Tells the lab what the lesson hides.
     pub fn apply_layout(&self, lab: &mut Lab) {
         let step = self.playback.as_ref().map(Playback::step);
-        // Lost writes show in the machines' logs. Lessons without declarations were written for cards that have them.
-        let needs_logs = |step: &Step| step.show.as_ref().is_none_or(|show| show.contains(&Panel::Writes));
+        let data = |step: &Step| {
+            let panels = step.panels();
+            StepData { shows_logs: panels.contains(&Panel::Writes), can_play: panels.contains(&Panel::Timeline) }
+        };
         lab.apply_lesson_layout(LessonLayout {
             is_lesson: step.is_some() && has_reader(lab) && lab.page() == Page::Lab,
             hides_schedule: lab.env().mode != Mode::Presenter && step.is_some_and(|step| step.challenge.is_none()),
-            shows_logs: step.is_some_and(needs_logs),
+            data: step.map(data),
         });
     }
 

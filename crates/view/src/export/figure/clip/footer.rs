@@ -41,18 +41,18 @@ fn badges(svg: &mut Svg, row: Rect, player: &Player) {
         Some(Level::Down) => (Some(Icon::Cross), "--down-soft", "--down"),
         None => (None, "--sunken", "--muted"),
     };
-    let writes = recorder.metrics(now).writes;
-    let lost = || format!("{} {}", count(writes.lost), status::lost_writes(lang, writes.lost, writes.conflicting));
+    let counts = crate::data::counts(player, lang).into_iter();
+    let counts = counts
+        .map(|(number, words)| (format!("{} {words}", count(number)), Some(Icon::Alert), "--down-soft", "--down"));
     let badges = [
         Some((status::label(lang, current, now), icon, fill, ink)),
         crate::fallback_share(player).map(|share| (status::fallbacks(lang, share), None, "--warn-soft", "--warn")),
         recorder
             .split_brain_now()
             .map(|_| (lang.texts().split_brain_now.to_owned(), Some(Icon::Alert), "--down", "--surface")),
-        (writes.lost > 0).then(|| (lost(), Some(Icon::Alert), "--down-soft", "--down")),
     ];
     let mut x = row.x;
-    for (label, icon, fill, ink) in badges.into_iter().flatten() {
+    for (label, icon, fill, ink) in badges.into_iter().flatten().chain(counts) {
         let (style, indent) = (TextStyle::bold(14.0, ink), if icon.is_some() { 16.0 } else { 0.0 });
         let pill = Rect { x, w: svg.widest(&label, style) + indent + 18.0, ..row };
         if x > row.x && pill.right() > row.right() {

@@ -12,7 +12,7 @@ use crate::figure::plain::{WIRE_HEIGHT, lay_out};
 use crate::figure::stage::Scene;
 use crate::figure::svg::{Paint, Svg, TextStyle};
 use crate::figure::timeline::Timeline;
-use crate::figure::{FigureOptions, heading, legend};
+use crate::figure::{FigureOptions, heading, legend, logs};
 use crate::legend::Key;
 use crate::narration::{Narration, Progress};
 use crate::partition::Cuts;
@@ -43,6 +43,7 @@ const SERVICE_HEIGHT: f64 = 360.0;
 pub(super) struct Extent {
     format: Format,
     height: f64,
+    logs_height: f64,
     /// The cuts and the machines' conditions at the last measurement. The layout changes only with these.
     measured_for: (Cuts, Vec<Condition>),
     shapes: BTreeSet<Shape>,
@@ -57,6 +58,7 @@ impl Extent {
         Self {
             format: if is_narrow { NARROW } else { WIDE },
             height: 0.0,
+            logs_height: 0.0,
             measured_for: Default::default(),
             shapes: BTreeSet::new(),
             stage: None,
@@ -67,6 +69,7 @@ impl Extent {
     /// Makes space for the stage at the playhead.
     pub(super) fn include(&mut self, player: &Player, names: &Names, lang: Lang) {
         let world = player.world();
+        self.logs_height = self.logs_height.max(logs::height(player, self.format.width));
         let current = (Cuts::of(world), conditions(world));
         if current != self.measured_for {
             let (stage, scale) = lay_out(player, names, self.format.width, 0.0);
@@ -84,7 +87,7 @@ impl Extent {
         let flights = player.flights().filter(|flight| !is_probe_message(world, flight.from, flight.to, &flight.brief));
         let shapes = flights.map(|flight| mark(flight.brief.kind).shape);
         // A service's sample of messages has no responses.
-        self.shapes.extend(shapes.filter(|shape| *shape != Shape::Ring || !world.config().is_service()));
+        self.shapes.extend(shapes.filter(|shape| *shape != Shape::Ring || !world.config().has_tiers()));
     }
 }
 
@@ -111,7 +114,7 @@ impl Canvas {
         let caption_height = captions.map(|caption| Headline::new(caption, format.width).height()).fold(0.0, f64::max);
         let legend_height = LEGEND_HEIGHT + legend::height(&extent.keys, format.width - 2.0 * MARGIN);
         let details_height = STEPS_HEIGHT + legend_height + footer::STATUS_HEIGHT + timeline.height();
-        let height = caption_height + extent.height + if is_plain { 0.0 } else { details_height };
+        let height = caption_height + extent.height + extent.logs_height + if is_plain { 0.0 } else { details_height };
         let width = f64::from(options.width.unwrap_or(format.default_pixels).clamp(*WIDTHS.start(), *WIDTHS.end()));
         let options =
             FigureOptions { lang, palette: options.palette, width, height: (height * width / format.width).ceil() };
@@ -131,10 +134,12 @@ impl Canvas {
 
         Headline::new(&headline::text(player, options.lang, &names), w).draw(&mut svg, 0.0, self.caption_height);
         let (stage, scale) = lay_out(player, &names, w, self.extent.height);
-        svg.open_scaled_group(Point::new(0.0, self.caption_height + if is_plain { 0.0 } else { STEPS_HEIGHT }), scale);
+        let top = self.caption_height + if is_plain { 0.0 } else { STEPS_HEIGHT };
+        svg.open_scaled_group(Point::new(0.0, top), scale);
         let scene = Scene { player, stage: &stage, names: &names, options };
         scene.draw(&mut svg, &Pace::new(speed_permille), false, "--bg");
         svg.close_group();
+        logs::draw(player, &names, top + self.extent.height, w, &mut svg);
         if is_plain {
             return svg.finish();
         }

@@ -9,7 +9,7 @@ use ha_lab_text::{mechanism, partition};
 use super::Source;
 use crate::pool::{self, WorkerView};
 use crate::stage::service::mechanism::Mechanism;
-use crate::stage::{Card, Control, Form, Gauge, Logs, Tag, View};
+use crate::stage::{Card, Control, Form, Gauge, Tag, View};
 use crate::{Badge, Health, Icon, Tint, Tone};
 
 fn note(text: impl Into<String>) -> Tag {
@@ -19,7 +19,7 @@ fn note(text: impl Into<String>) -> Tag {
 impl Source<'_> {
     /// Returns all cards. If the network `is_split`, each is tagged with its side.
     pub(super) fn cards(&self, is_split: bool) -> Vec<Card> {
-        let data = View { details: false, logs: Logs::Hidden, ..self.view }.data_cards();
+        let data = View { details: false, ..self.view }.data_cards();
         let workers = if self.world.config().layout.is_direct_pool { Vec::new() } else { pool::workers(self.world) };
         let card = |(machine, mechanisms): (MachineId, &[Mechanism])| {
             let mut card = match self.part(machine) {
@@ -44,9 +44,11 @@ impl Source<'_> {
     /// Returns the compact form of a data node's card. The badge says enough about a healthy one.
     fn data_node(&self, mut card: Card, mechanisms: &[Mechanism]) -> Card {
         (card.form, card.detail) = (Form::Compact, card.line.clone());
-        card.tag = std::mem::take(&mut card.flags).into_iter().flatten().last().map(|flag| note(flag.word));
+        card.tag =
+            card.tag.or(std::mem::take(&mut card.flags).into_iter().flatten().last().map(|flag| note(flag.word)));
         card.control = card.control.filter(|control| *control == Control::Join);
-        if card.tone == Tone::Standby && !card.is_overdue && !self.shows_numbers(card.machine) {
+        let serves_reads = self.world.config().clients.reads_anywhere;
+        if card.tone == Tone::Standby && !card.is_overdue && !serves_reads && !self.shows_numbers(card.machine) {
             card.line.clear();
         }
         if card.health != Health::Up {

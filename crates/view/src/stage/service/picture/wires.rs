@@ -10,6 +10,7 @@ use ha_lab_systems::ha::{Node, Part};
 
 use super::{Source, ZoneLink};
 use crate::stage::service::ServiceStage;
+use crate::stage::wire::replication_state;
 use crate::stage::{Wire, WireState};
 use crate::{Link, Path, Point, Rect, current_routes};
 
@@ -67,6 +68,7 @@ impl Source<'_> {
             let state = damage.unwrap_or(match usual {
                 WireState::Idle | WireState::Peers if self.has_dead_end(link) => WireState::Dead,
                 WireState::Used | WireState::Failing if self.is_overloaded(link.pairs[0].1) => WireState::Saturated,
+                WireState::Peers => replication_state(self.world, link.pairs[0]).unwrap_or(WireState::Peers),
                 other => *other,
             });
             let d = match state {

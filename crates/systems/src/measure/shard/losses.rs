@@ -1,0 +1,57 @@
+//! Tells lost writes from those that are only at risk, because two masters disagree about them.
+
+use ha_lab_sim::MachineId;
+
+use super::ShardRecorder;
+use crate::measure::OperationState;
+
+/// The acknowledged writes that may not survive.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Losses {
+    /// Those that the only master lacks.
+    pub lost: u64,
+    /// The lost ones that were acknowledged while another node was master too.
+    pub conflicting: u64,
+    /// Those about which two masters disagree.
+    pub at_risk: u64,
+}
+
+impl ShardRecorder {
+    pub(in super::super) fn losses(&self) -> Losses {
+        let (lost, conflicting) = self.undisputed_losses;
+        let newer = if self.is_disputed && !self.by_epoch { self.history.written_by_leader() } else { 0 };
+        Losses {
+            lost: lost + self.writes.lost,
+            conflicting,
+            at_risk: self.history.lost().0.saturating_sub(lost) + newer,
+        }
+    }
+
+    pub(in super::super) fn set_outranked(&mut self, machine: MachineId, is_outranked: bool) {
+        self.outranked = self.outranked & !(1 << machine.index()) | u32::from(is_outranked) << machine.index();
+    }
+
+    /// Follows a change of the masters or of the history. A dispute lasts until the surviving log's master is the only one.
+    pub(in super::super) fn update_losses(&mut self, may_change_masters: bool) {
+        if may_change_masters {
+            let is_settled = || self.nodes.newest_master().is_some_and(|master| Some(master) == self.history.leader());
+            self.is_disputed = self.nodes.is_dual() || self.is_disputed && (self.outranked != 0 || !is_settled());
+        }
+        if !self.is_disputed {
+            self.undisputed_losses = self.history.lost();
+        }
+        if may_change_masters {
+            self.update_operations();
+        }
+    }
+
+    pub(super) fn update_operations(&mut self) {
+        let may_lose_leader = self.is_disputed && !self.by_epoch;
+        self.operations.update(|pos, node| match self.history.keeps(pos, node) {
+            true if may_lose_leader && self.history.leader() == Some((node, pos.epoch)) => OperationState::Disputed,
+            true => OperationState::Acknowledged,
+            false if self.is_disputed => OperationState::Disputed,
+            false => OperationState::Lost,
+        });
+    }
+}

@@ -1,0 +1,63 @@
+//! Whether the logs are shown, and how playback follows the user's own writes and reads.
+
+use ha_lab_engine::scenario::Scenario;
+use ha_lab_view::data::{is_about_data, wants_logs};
+
+use super::Lab;
+
+/// What the page shows of the data.
+#[derive(Clone, Copy, Default)]
+pub(super) struct DataView {
+    /// Whether the user has opened or closed the logs.
+    pub chosen: Option<bool>,
+    is_about_data: bool,
+    /// Whether playback pauses at each step of a write or read.
+    pub is_stepwise: bool,
+}
+
+impl DataView {
+    pub fn of(scenario: &Scenario) -> Self {
+        Self { is_about_data: is_about_data(scenario), ..Self::default() }
+    }
+
+    pub fn replace_scenario(&mut self, scenario: &Scenario) {
+        self.is_about_data = is_about_data(scenario);
+    }
+}
+
+impl Lab {
+    /// Whether the logs are shown beside the stage.
+    pub fn shows_logs(&self) -> bool {
+        let by_default = match self.step_data {
+            Some(step) => step.shows_logs && !self.player.world().config().has_tiers(),
+            None => self.data.is_about_data && !self.is_stage_only(),
+        };
+        let has_room = self.player.run().shape().stores_data && !self.is_half();
+        has_room && self.data.chosen.or_else(|| wants_logs(&self.player)).unwrap_or(by_default)
+    }
+
+    pub fn show_logs(&mut self, is_shown: bool) {
+        self.data.chosen = Some(is_shown);
+    }
+
+    /// Keeps the logs open through an edit, after which the scenario is no longer a built-in one.
+    pub(super) fn keep_logs(&mut self) {
+        if self.shows_logs() && self.step_data.is_none() {
+            self.show_logs(true);
+        }
+    }
+
+    /// Whether the logs come with Write and Read.
+    pub fn can_write(&self) -> bool {
+        let is_invited = |step: super::StepData| step.can_play && wants_logs(&self.player) == Some(true);
+        self.has_controls() && (!self.env.is_lesson || self.details || self.step_data.is_some_and(is_invited))
+    }
+
+    pub fn is_stepwise(&self) -> bool {
+        self.data.is_stepwise && self.shows_logs()
+    }
+
+    pub fn toggle_stepwise(&mut self) {
+        self.data.is_stepwise ^= true;
+    }
+}

@@ -1,0 +1,92 @@
+//! The data beside the stage: Write and Read, the logs side by side, and "What you saw".
+
+mod buttons;
+mod grid;
+#[cfg(test)]
+mod page_tests;
+
+use ha_lab_text::data::texts;
+use ha_lab_view::data::{HistoryLine, history};
+use yew::{Html, html};
+
+use crate::core::{Effect, Feature, Lab, Link, Slot, Slots};
+use crate::widgets::button::Button;
+use crate::widgets::icons::Icon;
+use crate::widgets::styles::Styles;
+
+const STYLES: &str = include_str!("../../../../../assets/styles/data.css");
+
+/// The panel, and the button that opens it.
+#[derive(Default)]
+pub struct Data {
+    /// Whether an asynchronous master replicates the user's writes at once.
+    skips_delay: bool,
+}
+
+#[derive(Clone, Copy)]
+pub enum Msg {
+    /// Opens or closes the panel.
+    Toggle,
+    Stepwise,
+    Delay,
+}
+
+impl Feature for Data {
+    type Msg = Msg;
+
+    fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        match msg {
+            Msg::Toggle => lab.show_logs(!lab.shows_logs()),
+            Msg::Stepwise => lab.toggle_stepwise(),
+            Msg::Delay => self.skips_delay ^= true,
+        }
+        Vec::new()
+    }
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
+        let t = texts(lab.lang());
+        match slot {
+            _ if !lab.player().run().shape().stores_data => None,
+            Slot::StageTools => {
+                let (icon, pressed) = (Some(Icon::from(ha_lab_view::Icon::Disk)), Some(lab.shows_logs()));
+                let button = Button {
+                    test_id: "data".into(),
+                    icon,
+                    text: t.data,
+                    title: t.data_explain,
+                    pressed,
+                    ..Button::default()
+                };
+                Some(button.html(link, Msg::Toggle))
+            }
+            Slot::MachineMenu(machine) => buttons::for_node(lab, machine, !self.skips_delay, link),
+            Slot::Data => Some(html! {
+                <section class="data" data-testid="data-panel" aria-label={t.data}>
+                    <Styles css={STYLES} />
+                    if lab.can_write() { { buttons::view(lab, !self.skips_delay, link) } }
+                    { grid::view(lab) }
+                    { operations(lab) }
+                </section>
+            }),
+            _ => None,
+        }
+    }
+}
+
+/// Renders "What you saw". Its box is laid out in reverse, so it stays scrolled to the newest line.
+fn operations(lab: &Lab) -> Option<Html> {
+    let t = texts(lab.lang());
+    let lines = history(lab.player().world(), lab.player().metrics_recorder().operations(), lab.lang(), lab.names());
+    let line = |HistoryLine { time, request, outcome }| {
+        let style = format!("color:var({})", outcome.ink);
+        html! { <li><span>{ time }</span>{ " " }{ request }{ " " }<b {style}>{ outcome.text }</b></li> }
+    };
+    (lab.can_write() || !lines.is_empty()).then(|| html! {
+        <div class="data-history">
+            <h2>{ t.history }</h2>
+            <div role="log" aria-label={t.history} tabindex="0" data-testid="operations">
+                if lines.is_empty() { <p>{ t.invitation }</p> } else { <ol>{ for lines.into_iter().map(line) }</ol> }
+            </div>
+        </div>
+    })
+}

@@ -1,0 +1,167 @@
+use ha_lab_engine::scenario::{parse, read};
+use ha_lab_sim::SimTime;
+use ha_lab_text::{Lang, Names};
+
+use super::*;
+use crate::narration::Narration;
+use crate::stage::{Picture, View, WireState};
+use crate::{RouterKind, StageLayout, StageOptions, is_probe_message};
+
+const ASYNC_LOSS: &str = "database: {nodes: 3, replication: {mode: async}}
+events: [2s: write x, 5s: write x delayed, 6s: kill A, 15s: read x, 20s: restart A]";
+
+fn at(yaml: &str, ms: u64) -> Player {
+    let mut player = Player::new(read(yaml).unwrap());
+    player.seek(SimTime::from_us(ms * 1_000));
+    player
+}
+
+fn names(player: &Player) -> Names {
+    Names::in_scenario(player.scenario(), player.world().config())
+}
+
+fn caption(player: &Player) -> String {
+    Narration::of(player).caption.text(Lang::En, &names(player))
+}
+
+fn picture(player: &Player) -> (Picture, StageLayout) {
+    let (config, names) = (player.world().config(), names(player));
+    let options = StageOptions::of(player, &names, true);
+    let stage = StageLayout::with_options(&config.layout, RouterKind::from(&config.router), (1366.0, 500.0), &options);
+    (View::new(player, &stage, &names, Lang::En).picture(), stage)
+}
+
+fn card(player: &Player, index: usize) -> String {
+    let card = picture(player).0.cards.into_iter().find(|card| card.machine.index() == index).unwrap();
+    card.texts(&names(player), Lang::En).join(" | ")
+}
+
+fn states(player: &Player, row: usize) -> Vec<CellState> {
+    LogGrid::of(player, Lang::En).rows[row].cells.iter().map(|cell| cell.state).collect()
+}
+
+#[test]
+fn a_write_is_at_risk_then_lost_then_truncated() {
+    use CellState::{Committed, Diverged, Missing, Truncated};
+    let player = at(ASYNC_LOSS, 5_900);
+    assert!(
+        caption(&player).ends_with("You were told that x = 2 is saved, but only A has it."),
+        "{}",
+        caption(&player)
+    );
+    assert_eq!([states(&player, 0), states(&player, 1)], [[Committed, Committed], [Committed, Missing]]);
+    assert_eq!(
+        [card(&player, 0), card(&player, 1)],
+        ["A | Master | accepts writes | x = 2", "B | Standby | follows A · async | x = 1"]
+    );
+
+    let player = at(ASYNC_LOSS, 19_000);
+    assert!(caption(&player).ends_with("Your acknowledged write x = 2 is lost."), "{}", caption(&player));
+    assert_eq!(states(&player, 0), [Committed, Diverged]);
+    let lines = history(player.world(), player.metrics_recorder().operations(), Lang::En, &names(&player));
+    assert_eq!(lines[1].outcome.text, "acknowledged by A, then lost");
+    assert!(lines[2].outcome.text.starts_with("1, from ") && lines[2].outcome.text.contains("stale"), "{lines:?}");
+
+    assert_eq!(states(&at(ASYNC_LOSS, 40_000), 0), [Committed, Truncated]);
+}
+
+#[test]
+fn the_value_outlasts_the_compaction_of_its_entry() {
+    for database in ["3", "etcd", "zookeeper"] {
+        let player = at(&format!("database: {database}\nevents: [2s: write x, 300s: read x]"), 303_000);
+        assert_eq!(states(&player, 1), [CellState::Snapshot], "{database}");
+        assert!(card(&player, 1).contains("x = 1"), "{database}");
+        assert_eq!(player.metrics_recorder().operations()[1].value, Some(1), "{database}");
+    }
+}
+
+#[test]
+fn each_lost_write_has_a_cell() {
+    let player = at("scenario: async-loss", 25_000);
+    let marked = states(&player, 0).into_iter().filter(|state| *state == CellState::Diverged).count();
+    assert_eq!((marked, player.metrics_recorder().lost()), (7, 7));
+}
+
+#[test]
+fn in_a_split_brain_writes_are_at_risk_until_one_side_is_discarded() {
+    let mut player = at("scenario: split-brain", 22_000);
+    assert_eq!((counts(&player, Lang::En)[0].1.as_str(), senders(&player).len()), ("writes at risk", 2));
+    while player.now().us() < 33_000_000 {
+        let before = player.metrics_recorder().losses().lost;
+        player.play(player.now().after(1_000), || false);
+        assert!(player.metrics_recorder().losses().lost >= before, "{:?}", player.now());
+    }
+    assert_eq!(caption(&player), "B stepped down, and A is the only master. 4 acknowledged writes were lost.");
+}
+
+#[test]
+fn the_cap_scenarios_differ_on_the_isolated_card() {
+    let [available, consistent] =
+        ["stale-reads", "no-stale-reads"].map(|name| at(&format!("scenario: {name}"), 26_000));
+    assert!(card(&available, 0).contains("serves old data") && card(&consistent, 0).contains("refuses reads"));
+    assert!(caption(&available).contains("stale data") && !caption(&consistent).contains("stale"));
+    assert!(caption(&consistent).contains("some clients are cut off"), "{}", caption(&consistent));
+    assert_eq!([&available, &consistent].map(|player| counts(player, Lang::En).len()), [1, 0]);
+}
+
+#[test]
+fn a_standby_that_serves_reads_says_how_far_it_lags() {
+    let lagging = card(&at("scenario: standby-reads", 20_000), 2);
+    assert!(lagging.contains("serves reads · ") && lagging.contains("writes behind"), "{lagging}");
+    assert!(caption(&at("scenario: standby-reads", 50_000)).ends_with("6 reads returned stale data."));
+}
+
+#[test]
+fn under_patroni_a_cut_of_replication_is_on_its_own_link() {
+    let (picture, stage) = picture(&at("database: patroni\nevents: [5s: cut A B]", 8_000));
+    let with = |state| {
+        picture.wires.iter().filter(|it| it.state == state).map(|it| &*stage.links[it.link].name).collect::<Vec<_>>()
+    };
+    assert_eq!(
+        [WireState::Cut, WireState::Asynchronous, WireState::Impaired].map(with),
+        [vec!["0-1"], vec!["0-2"], vec![]]
+    );
+}
+
+#[test]
+fn probes_add_almost_nothing_to_the_messages_that_are_drawn() {
+    for name in ["crash", "leader-crash", "leader-crash-zookeeper", "no-stale-reads", "manager-lease"] {
+        let [with, without] = ["50ms", "off"].map(|probes| {
+            let mut player = at(&format!("scenario: {name}\nclients: {{canary: {probes}}}"), 3_000);
+            let mut drawn = 0;
+            for _ in 0..60 {
+                player.play(player.now().after(100_000), || false);
+                drawn +=
+                    player.flights().filter(|it| !is_probe_message(player.world(), it.from, it.to, &it.brief)).count();
+            }
+            drawn
+        });
+        assert!(with < without * 3 / 2, "{name}: {with} with probes, {without} without");
+    }
+}
+
+#[test]
+fn a_write_on_a_lan_is_slowed_down_and_has_a_step_for_each_copy() {
+    let mut player = at("database: etcd\nevents: [2s: write x]", 2_000);
+    let (end, mut plain, mut steps, mut speeds) = (SimTime::from_us(3_000_000), player.clone(), 0, Vec::new());
+    while player.now() < end {
+        steps += usize::from(follow(&mut player, end, || false));
+        speeds.extend(slow_motion_permille(&player));
+    }
+    plain.seek(end);
+    assert_eq!((steps, player.hash()), (4, plain.hash()), "three logs and the acknowledgement");
+    assert!(speeds.len() >= 3 && speeds.iter().all(|speed| *speed < 20), "{speeds:?}");
+}
+
+#[test]
+fn the_logs_open_for_scenarios_about_data() {
+    let is_listed = |name: &str| is_about_data(&parse(preset(name).unwrap().json).unwrap());
+    assert!(
+        ABOUT_DATA.into_iter().all(is_listed) && !is_listed("crash") && !is_about_data(&read("database: 3").unwrap())
+    );
+    let hidden = format!("{ASYNC_LOSS}\nview: {{logs: false}}");
+    assert_eq!(
+        ["database: 3", ASYNC_LOSS, &hidden].map(|yaml| wants_logs(&at(yaml, 0))),
+        [None, Some(true), Some(false)]
+    );
+}

@@ -1,0 +1,50 @@
+//! The writes and reads of the user's own value.
+
+use std::io::{self, Write};
+
+use ha_lab_systems::measure::{Operation, OperationState};
+use serde_json::{Value, json};
+
+use super::Report;
+use super::text::clock;
+use crate::language::{lang, pick, tr};
+use crate::output::row;
+
+impl Report<'_> {
+    pub(super) fn operations_json(&self) -> Vec<Value> {
+        let entry = |operation: &Operation| {
+            let outcome = match operation.state {
+                OperationState::Pending => "pending",
+                OperationState::Failed => "failed",
+                OperationState::Unknown => "unknown",
+                OperationState::Acknowledged | OperationState::Disputed | OperationState::Restored => "acknowledged",
+                OperationState::Lost => "lost",
+                OperationState::Served => "served",
+                OperationState::Stale => "stale",
+            };
+            json!({
+                "at_us": operation.at.us(),
+                "ended_us": operation.ended.map(ha_lab_sim::SimTime::us),
+                "kind": if operation.request.is_read { "read" } else { "write" },
+                "value": operation.value,
+                "node": operation.node.map(|node| self.machine(node)),
+                "outcome": outcome,
+            })
+        };
+        self.recorder.operations().iter().map(entry).collect()
+    }
+
+    pub(super) fn print_operations(&self, out: &mut impl Write) -> io::Result<()> {
+        let operations = self.recorder.operations();
+        if !operations.is_empty() {
+            writeln!(out)?;
+        }
+        for (operation, line) in
+            operations.iter().zip(ha_lab_view::data::history(self.run.world(), operations, lang(), self.names))
+        {
+            let text = tr!("{} {}: {}", "{} {}：{}", clock(operation.at), line.request, line.outcome.text);
+            row(out, pick("operation", "你的操作"), &text)?;
+        }
+        Ok(())
+    }
+}

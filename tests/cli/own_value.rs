@@ -1,0 +1,66 @@
+//! `write x` and `read x` on the command line.
+
+use ha_lab_test_support::cli::{prints, refuses};
+use serde_json::{Value, json};
+
+fn file(name: &str, yaml: &str) -> String {
+    let path = format!("{}/own-value-{name}.yaml", env!("CARGO_TARGET_TMPDIR"));
+    std::fs::write(&path, yaml).unwrap();
+    path
+}
+
+fn operations(path: &str, fields: &[&str]) -> Value {
+    let report: Value = serde_json::from_str(&prints(&["run", path, "--until", "25s", "--json"])).unwrap();
+    let row = |operation: &Value| fields.iter().map(|field| operation[field].clone()).collect::<Value>();
+    report["operations"].as_array().unwrap().iter().map(row).collect()
+}
+
+#[test]
+fn run_lists_every_outcome_and_a_figure_shows_the_logs() {
+    let events = "[2s: write x, 3s: read x from clients2, 4s: write x on B, 5s: write x delayed, 6s: kill A, 7s: write x on A, \
+                  20s: read x, 24.9s: read x]";
+    let path = file("loss", &format!("database: {{nodes: 3, replication: {{mode: async}}}}\nevents: {events}"));
+    let expected = json!([
+        [2_000_000, "write", 1, "acknowledged"],
+        [3_000_000, "read", 1, "served"],
+        [4_000_000, "write", 2, "failed"],
+        [5_000_000, "write", 3, "lost"],
+        [7_000_000, "write", 4, "unknown"],
+        [20_000_000, "read", 1, "stale"],
+        [24_900_000, "read", null, "pending"],
+    ]);
+    assert_eq!(operations(&path, &["at_us", "kind", "value", "outcome"]), expected);
+    assert!(prints(&["run", &path]).contains("acknowledged by A, then lost"));
+    let svg = prints(&["figure", &path, "--at", "22s"]);
+    assert!([">x=3<", ">lost<", ">What you saw<"].iter().all(|text| svg.contains(text)), "{svg}");
+}
+
+#[test]
+fn every_system_that_stores_data_returns_the_write() {
+    let products =
+        ["1", "etcd", "zookeeper", "patroni", "redis-sentinel", "mongodb", "kafka"].map(|it| format!("database: {it}"));
+    let built_in = ["worker-crash", "shared-storage", "split-brain", "three-zones"].map(|it| format!("scenario: {it}"));
+    for system in products.iter().chain(&built_in) {
+        let path =
+            file("systems", &format!("{system}\nevents: [3s: read x, 5s: write x, 7s: read x, 8s: read x on master]"));
+        let expected = json!([[0, "served"], [1, "acknowledged"], [1, "served"], [1, "served"]]);
+        assert_eq!(operations(&path, &["value", "outcome"]), expected, "{system}");
+    }
+}
+
+#[test]
+fn a_read_fills_the_cache_and_a_write_clears_it() {
+    let path =
+        file("cache", "scenario: web-service\nevents: [1s: write x, 2s: read x, 3s: read x, 4s: write x, 5s: read x]");
+    assert_eq!(operations(&path, &["value", "node"]), json!([[1, "A"], [1, "A"], [1, "cache-1"], [2, "A"], [2, "A"]]));
+}
+
+#[test]
+fn another_key_a_value_or_the_wrong_machine_is_refused() {
+    for (event, hint) in
+        [("write y", "write x"), ("write x = 5", "write x"), ("read x on Z", "Z"), ("read x on P1", "data node")]
+    {
+        let error = refuses(&["run", &file("refused", &format!("events:\n  - 5s: {event}"))]);
+        assert!(error.contains(hint), "{event}: {error}");
+    }
+}
