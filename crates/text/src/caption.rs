@@ -117,6 +117,10 @@ impl Caption {
 
     fn situation(&self, lang: Lang, names: &Names) -> String {
         match &self.situation {
+            Situation::Recovered(us, _) if let Some(news) = self.partition => {
+                let (news, time) = (news.text(lang, names), duration(lang, *us));
+                say!(lang, "{news} Requests failed for {time}.", "{news}请求失败了 {time}。")
+            }
             _ if let Some(news) = self.partition => news.text(lang, names),
             Situation::Healthy(master, others) => healthy(lang, *master, others, names),
             Situation::Mistaken(belief) => describe_belief(lang, belief, names),

@@ -27,6 +27,7 @@ texts! {
     next_step: "Next step", "下一步";
     delay: "2 s replication lag", "复制延迟 2 秒";
     delay_explain: "The master waits 2 s before it copies your write, so you have time to kill it.", "主节点等 2 秒才复制你的写入，你可以趁机让它宕机。";
+    waits: "Writes are copied first, and then acknowledged.", "写入先复制，再确认。";
     committed: "committed", "已提交";
     on_disk: "on its disk", "在磁盘上";
     uncommitted: "not committed", "未提交";
@@ -34,7 +35,7 @@ texts! {
     missing: "missing", "缺少";
     truncated: "truncated", "已截断";
     snapshot: "in a snapshot", "已并入快照";
-    other_entry: "another entry", "其他条目";
+    other_entry: "a different entry", "其他条目";
     lost: "lost", "已丢失";
     at_risk: "at risk", "有丢失风险";
     writes_at_risk: "Writes at risk", "有丢失风险的写入";
@@ -116,7 +117,7 @@ pub fn outcome(lang: Lang, operation: &Operation, only_copy: Option<MachineId>, 
     let (saved, value) = match (&node, operation.value.unwrap_or(0)) {
         (Some(node), value) => (
             say!(lang, "acknowledged by {node}", "{node} 已确认"),
-            say!(lang, "{value}, from {node}", "{node} 返回 {value}"),
+            say!(lang, "got {value}, from {node}", "{node} 返回 {value}"),
         ),
         (None, value) => (words!(lang, "acknowledged", "已确认").to_owned(), value.to_string()),
     };
@@ -130,7 +131,7 @@ pub fn outcome(lang: Lang, operation: &Operation, only_copy: Option<MachineId>, 
             None => texts(lang).refused.to_owned(),
         },
         OperationState::Unknown => {
-            words!(lang, "no answer: it may or may not be saved", "没有响应，不确定是否已保存").to_owned()
+            words!(lang, "never acknowledged: it may or may not be saved", "未得到确认，不确定是否已保存").to_owned()
         }
         OperationState::Acknowledged => match only_copy.map(|node| names.name(lang, node)) {
             Some(node) => {

@@ -112,6 +112,7 @@ pub fn short_fault_mark(lang: Lang, fault: &Fault<Ha>) -> &'static str {
     match (fault, Impact::of(fault)) {
         (Fault::Command(_, Command::Load(_)), _) => words!(lang, "load", "负载"),
         (Fault::Command(_, Command::Set(..)), _) => words!(lang, "setting", "设置"),
+        (Fault::Command(_, Command::Own(_)), _) => "x",
         (_, Impact::Repair) => words!(lang, "repair", "恢复"),
         (Fault::Cut(..) | Fault::CutBetween(..) | Fault::Partition(_), _) => words!(lang, "cut", "断开"),
         (_, Impact::Harm) => words!(lang, "fault", "故障"),

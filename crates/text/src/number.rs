@@ -240,7 +240,12 @@ pub fn unbroken(text: &str) -> String {
     let mut before = ' ';
     for (at, letter) in text.char_indices() {
         let next = || text[at + 1..].chars().next().is_some_and(|next| next.is_alphabetic() || next == '%');
-        kept.push(if letter == ' ' && before.is_ascii_digit() && next() { '\u{a0}' } else { letter });
+        let is_in_value = || before == 'x' && text[at..].starts_with(" = ") || text[..at].ends_with("x =");
+        kept.push(if letter == ' ' && (before.is_ascii_digit() && next() || is_in_value()) {
+            '\u{a0}'
+        } else {
+            letter
+        });
         before = letter;
     }
     kept

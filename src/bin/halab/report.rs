@@ -163,7 +163,7 @@ impl Report<'_> {
                 "why": skipped.why.to_string(),
             })).collect::<Vec<_>>(),
         });
-        report["writes"]["at_risk"] = self.recorder.losses().at_risk.into();
+        report["writes_at_risk"] = self.recorder.losses().at_risk.into();
         report["operations"] = self.operations_json().into();
         report["applied"] = self.applied_json();
         let limits = self.recorder.reached_limits().iter().map(|reached| {

@@ -57,6 +57,8 @@ mod tests {
             let mut complete = to_value_with_omitted(&scenario);
             // The vocabulary is not an option that a form switches on.
             complete.as_object_mut().unwrap().retain(|name, _| !["product", "words"].contains(&name.as_str()));
+            // Without `logs`, the run decides, so it isn't off.
+            complete["view"].as_object_mut().unwrap().remove("logs");
             assert_eq!(count_fields(&document), count_fields(&complete), "{}", preset.name);
         }
     }

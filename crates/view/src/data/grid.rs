@@ -144,7 +144,9 @@ impl LogGrid {
     pub fn keys(&self, lang: Lang, names: &Names) -> Vec<(Cell, String)> {
         let cells = || self.rows.iter().flat_map(|row| &row.cells);
         let sample = |state, epoch| Cell { state, epoch, value: None };
-        let epochs = sort::distinct(cells().filter_map(|cell| cell.epoch)).into_iter();
+        let epochs =
+            sort::distinct(cells().filter(|cell| cell.state != CellState::Diverged).filter_map(|cell| cell.epoch))
+                .into_iter();
         let states =
             sort::distinct(cells().map(|cell| cell.state).filter(|state| *state > CellState::OnDisk)).into_iter();
         (epochs.map(|epoch| (sample(CellState::Committed, Some(epoch)), say::epoch(lang, epoch, names))))
@@ -222,8 +224,9 @@ impl Logs<'_> {
             self.writes.iter().any(|write| write.state == state && cells.iter().any(|cell| cell.value == write.value))
         };
         let leading = self.master.or_else(|| self.replicas.iter().copied().max_by_key(|other| other.log.last()))?.log;
-        let behind =
-            if self.writes.is_empty() || has(CellState::Missing) { writes_behind(replica.log, leading) } else { 0 };
+        let lacking = leading.newest_first().take_while(|(pos, _)| pos.index > replica.log.last_index());
+        let own = lacking.filter(|(_, entry)| entry.own_value().is_some());
+        let behind = if self.writes.is_empty() { writes_behind(replica.log, leading) } else { own.count() as u32 };
         // Even a gap of probes decides a vote.
         let is_ahead = |other: &Replica| other.committed.is_some() && other.log.last() > replica.log.last();
         let (text, ink) = match () {

@@ -15,6 +15,7 @@ pub use self::grid::{Cell, CellState, LogGrid, Row};
 pub use self::history::{HistoryLine, history, senders};
 pub use self::messages::{follow, is_following, slow_motion_permille};
 pub use self::news::counts;
+pub use self::replicas::waits_for_standby;
 
 /// The built-in scenarios about data. Links refer to their files, so those don't say it.
 const ABOUT_DATA: [&str; 11] = [

@@ -107,6 +107,13 @@ pub(crate) fn replication(world: &World<Ha>, master: MachineId, standby: Machine
     })
 }
 
+/// Whether there is a master that acknowledges a write only once a standby has it.
+pub fn waits_for_standby(world: &World<Ha>) -> bool {
+    let Some(master) = current_master(world) else { return false };
+    let standbys = world.config().layout.data.iter().filter(|node| **node != master);
+    standbys.filter_map(|node| replication(world, master, *node)).any(|mode| mode != ReplicationMode::Async)
+}
+
 /// Names a standby's replication. The default mode is named only once the user has written.
 pub(crate) fn replication_word(
     player: &Player,

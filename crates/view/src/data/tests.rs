@@ -1,3 +1,5 @@
+//! Tests of the grid, the cards and the captions on runs that write, lose and read data.
+
 use ha_lab_engine::scenario::{parse, read};
 use ha_lab_sim::SimTime;
 use ha_lab_text::{Lang, Names};
@@ -60,7 +62,7 @@ fn a_write_is_at_risk_then_lost_then_truncated() {
     assert_eq!(states(&player, 0), [Committed, Diverged]);
     let lines = history(player.world(), player.metrics_recorder().operations(), Lang::En, &names(&player));
     assert_eq!(lines[1].outcome.text, "acknowledged by A, then lost");
-    assert!(lines[2].outcome.text.starts_with("1, from ") && lines[2].outcome.text.contains("stale"), "{lines:?}");
+    assert!(lines[2].outcome.text.starts_with("got 1, from ") && lines[2].outcome.text.contains("stale"), "{lines:?}");
 
     assert_eq!(states(&at(ASYNC_LOSS, 40_000), 0), [Committed, Truncated]);
 }
@@ -91,7 +93,10 @@ fn in_a_split_brain_writes_are_at_risk_until_one_side_is_discarded() {
         player.play(player.now().after(1_000), || false);
         assert!(player.metrics_recorder().losses().lost >= before, "{:?}", player.now());
     }
-    assert_eq!(caption(&player), "B stepped down, and A is the only master. 4 acknowledged writes were lost.");
+    assert_eq!(
+        caption(&player),
+        "B stepped down, and A is the only master. Requests failed for 6.90 s. 4 acknowledged writes were lost."
+    );
 }
 
 #[test]

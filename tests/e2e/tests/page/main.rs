@@ -10,6 +10,7 @@ mod calculator;
 mod cluster;
 mod compare;
 mod course;
+mod data;
 mod drills;
 mod edit;
 mod embed;

@@ -5,7 +5,7 @@ use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::config::ReplicationMode;
 use ha_lab_text::data::{self as say, texts};
-use ha_lab_view::data::{is_following, senders};
+use ha_lab_view::data::{is_following, senders, waits_for_standby};
 use yew::{Html, html};
 
 use super::Msg;
@@ -51,7 +51,11 @@ pub fn view(lab: &Lab, delays: bool, link: &Link<Msg>) -> Html {
             <>{ for senders.iter().enumerate().map(side) }</>
             if lab.is_stepwise() { { next.html(&link.effects, Effect::TogglePlay) } }
             { switch("data-stepwise", t.stepwise, None, lab.is_stepwise(), Msg::Stepwise) }
-            if is_asynchronous(lab) { { switch("data-delay", t.delay, Some(t.delay_explain), delays, Msg::Delay) } }
+            if is_asynchronous(lab) {
+                { switch("data-delay", t.delay, Some(t.delay_explain), delays, Msg::Delay) }
+            } else if waits_for_standby(lab.player().world()) {
+                <p>{ t.waits }</p>
+            }
         </div>
     }
 }

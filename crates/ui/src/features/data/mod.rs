@@ -51,6 +51,7 @@ impl Feature for Data {
                 let (icon, pressed) = (Some(Icon::from(ha_lab_view::Icon::Disk)), Some(lab.shows_logs()));
                 let button = Button {
                     test_id: "data".into(),
+                    class: "text",
                     icon,
                     text: t.data,
                     title: t.data_explain,

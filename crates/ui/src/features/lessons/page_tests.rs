@@ -152,6 +152,11 @@ fn the_core_path_takes_about_an_hour_and_leaves_out_the_other_chapters() {
     let mut page = Headless::open_simple("?lang=en&lesson=raft-election&step=8");
     page.assert_says("lesson-optional", "Two candidates at once");
     page.click("lesson-next");
+    page.assert_says("lesson-text", "Write a value");
+    page.click("write-0");
+    page.wait_for("operations", "acknowledged by A");
+    page.visit("?lang=en&lesson=your-write&step=7");
+    page.click("lesson-next");
     page.assert_says("lesson-text", "One machine");
     page.click("course-open");
     assert!(!page.text("core-path").contains("Clusters"));

@@ -367,7 +367,8 @@ mod tests {
         );
         assert_eq!(after.iter().filter(|node| node.role_word() == "master").count(), 1);
         let master = after.iter().find(|node| node.role_word() == "master").unwrap();
-        assert_eq!(after[0].lag, master.log.last - after[0].log.last, "the other nodes have moved ahead");
+        let newer = client_writes(log_of(player.world().machine(master.machine)), after[0].log.last + 1);
+        assert!(newer > 0 && after[0].lag == newer, "the other nodes have moved ahead");
     }
 
     #[test]

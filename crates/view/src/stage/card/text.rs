@@ -265,7 +265,7 @@ impl CardFormatter<'_> {
             Role::Outside | Role::Halted => (Icon::Cross, Tone::Warn),
             _ => (Icon::Shield, Tone::Standby),
         };
-        let word = if self.density == Density::Full { role } else { role_briefly };
+        let word = if self.density == Density::Full && member_role != Role::PreCandidate { role } else { role_briefly };
         badge(sign, word(self.lang, member_role), tone)
     }
 

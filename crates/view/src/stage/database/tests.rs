@@ -94,8 +94,10 @@ fn a_link_to_the_shared_network_is_impaired_by_loss_but_not_by_a_cut_at_the_far_
     assert_eq!(states(&run), [LinkState::Cut, LinkState::Up, LinkState::Up]);
     assert!(!run.figure().contains(IMPAIRED));
     run.act(Action::Loss { between: (Target::Node(1), Target::Node(2)), ppm: 100_000 });
-    assert_eq!(states(&run), [LinkState::Cut, LinkState::Impaired, LinkState::Impaired]);
+    assert_eq!(states(&run), [LinkState::Cut, LinkState::Up, LinkState::Up], "replication has its own link");
     assert!(run.figure().contains(IMPAIRED));
+    run.act(Action::Loss { between: (Target::Node(1), Target::Member(0)), ppm: 100_000 });
+    assert_eq!(states(&run), [LinkState::Cut, LinkState::Impaired, LinkState::Up]);
 }
 
 #[test]

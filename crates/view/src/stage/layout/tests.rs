@@ -151,7 +151,7 @@ fn messages_follow_the_network_lines() {
         let on_net: Vec<_> = stage.links.iter().filter(|link| link.net).collect();
         for (a, b) in on_net.iter().flat_map(|a| on_net.iter().map(move |b| (a, b))) {
             let (path, reversed) = stage.route(a.ends.0, b.ends.0);
-            if a.ends.0 == b.ends.0 || stage.links.iter().any(|link| link.ends == (a.ends.0, Some(b.ends.0))) {
+            if a.ends.0 == b.ends.0 || stage.direct_link(a.ends.0, b.ends.0).is_some() {
                 continue;
             }
             assert!(!reversed, "{name}");

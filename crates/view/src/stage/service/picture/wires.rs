@@ -35,7 +35,7 @@ pub(in crate::stage::service) fn barrier(service: &ServiceStage, path: &Path) ->
 fn with_gap(path: &Path, share: f64) -> String {
     let half = (GAP / 2.0 / path.length().max(1.0)).min(0.2);
     let part = |from: f64, to: f64| {
-        let points: Vec<Point> = (0..=40).map(|step| path.at(from + (to - from) * f64::from(step) / 40.0).0).collect();
+        let points: Vec<Point> = (0..=20).map(|step| path.at(from + (to - from) * f64::from(step) / 20.0).0).collect();
         Path::through(&points).d
     };
     part(0.0, share - half) + &part(share + half, 1.0)
