@@ -19,6 +19,10 @@ pub fn run(args: &[&str]) -> Result<()> {
             system::require_python()?;
             cmd(&format!("python3 -B {FOLDER}/defects.py")).args(args).run()
         }
+        ["kubernetes", args @ ..] => {
+            system::require_python()?;
+            cmd("python3 -B -m kube.record").current_dir(FOLDER).args(args).run()
+        }
         ["compare", names @ ..] => cargo_test("--test import experiments::only -- --nocapture")
             .env("HALAB_TIMES", "1")
             .env("HALAB_EXPERIMENTS", names.join(" "))

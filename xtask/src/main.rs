@@ -59,6 +59,8 @@ const USAGE: &str = "\
 ./dev prove FILTER       the native tests whose names contain FILTER, with 40 times as many seeds
 ./dev fidelity record|compare|defects [NAME...]
                          run generated experiments on the real programs, or the recorded ones in the lab
+./dev fidelity kubernetes [--seed N] [--count N] [--jobs N]
+                         record generated experiments on a real Kubernetes control plane (Debian, as root)
 ./dev fidelity [--runs N] [--record] [PRODUCT...]
                          time failovers of the real programs, and compare them with the predictions (Debian, as root)
 ./dev e2e [--firefox|--webkit] [FILTER]
