@@ -255,6 +255,7 @@ impl Transcript {
             Note::Ready { node } => format!("uses {} again", n(node)),
             Note::LimitReached(limit) => format!("reaches the limit {limit:?}"),
             Note::ShuttingDown => "shuts down gracefully".to_owned(),
+            Note::Kubernetes(note) => self.with_names(&format!("{note:?}")),
             Note::Service(note) => self.with_names(&format!("{note:?}")),
             Note::NobodyIn => "has nobody to send requests to".to_owned(),
             Note::RetriesStopped { on: true } => "STOPS RETRYING: its budget is used up".to_owned(),

@@ -38,6 +38,8 @@ pub struct Network {
     machines: usize,
     links: Vec<Link>,
     groups: u64,
+    /// For each machine, the one whose links it uses: its host, or itself.
+    hosts: [MachineId; crate::limits::MACHINES],
 }
 
 /// Whether a datagram arrives, and with what latency.
@@ -62,7 +64,7 @@ impl Network {
             }
         };
         let links = (0..machines * machines).map(link).collect();
-        Self { machines, links, groups: 0 }
+        Self { machines, links, groups: 0, hosts: std::array::from_fn(MachineId::from_index) }
     }
 
     /// Adds a machine whose links have the same configuration as those of `like`.
@@ -72,11 +74,21 @@ impl Network {
         for (new, old) in grown.links.chunks_mut(self.machines + 1).zip(self.links.chunks(self.machines)) {
             new[..old.len()].copy_from_slice(old);
         }
-        *self = Self { groups: self.groups, ..grown };
+        *self = Self { groups: self.groups, hosts: self.hosts, ..grown };
     }
 
     fn index(&self, from: MachineId, to: MachineId) -> usize {
-        from.index() * self.machines + to.index()
+        self.hosts[from.index()].index() * self.machines + self.hosts[to.index()].index()
+    }
+
+    /// Returns the machine on which a guest runs, or last ran.
+    #[doc(hidden)]
+    pub fn host(&self, guest: MachineId) -> Option<MachineId> {
+        Some(self.hosts[guest.index()]).filter(|host| *host != guest)
+    }
+
+    pub(super) fn set_host(&mut self, guest: MachineId, host: MachineId) {
+        self.hosts[guest.index()] = host;
     }
 
     /// The link from one machine to another.
@@ -91,7 +103,7 @@ impl Network {
 
     /// The partition group (0 to 3) of a machine.
     pub fn group(&self, machine: MachineId) -> u8 {
-        (self.groups >> (2 * machine.index()) & 3) as u8
+        (self.groups >> (2 * self.hosts[machine.index()].index()) & 3) as u8
     }
 
     /// Whether anything passes from one machine to the other now.

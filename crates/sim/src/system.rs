@@ -88,6 +88,18 @@ pub trait System: Copy + Eq + Hash + Debug + 'static {
     fn is_turn(_: &Self::Note) -> bool {
         false
     }
+
+    /// Returns the machine on which a machine runs at the start, if it is a guest.
+    #[doc(hidden)]
+    fn host(_: &Self::Durable) -> Option<MachineId> {
+        None
+    }
+
+    /// Returns the message that a host's process gets when the process of one of its guests has ended.
+    #[doc(hidden)]
+    fn exit_notice() -> Option<Self::Message> {
+        None
+    }
 }
 
 /// The short form of a message.
@@ -178,6 +190,20 @@ pub enum Output<S: System> {
     /// End a process that has answered every request it accepted. Its peers see their connections refused rather than
     /// reset, so they can tell that unanswered requests were not executed.
     ExitIdle,
+    /// Make another machine a guest of this one, and start or stop its process.
+    #[doc(hidden)]
+    Guest(MachineId, Box<GuestOrder<S>>),
+}
+
+/// What a host does with a guest. Each way of stopping it is answered with [`System::exit_notice`] once it has no process.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum GuestOrder<S: System> {
+    /// Apply the write to its disk and start its process, unless that is running or starting.
+    Start(S::Write),
+    /// Give its process a command to stop. A process that is still starting ends at once.
+    Signal(S::Command),
+    /// End its process.
+    Kill,
 }
 
 /// A component of a process. Maps the component's messages, timers and writes to those of the whole process.
@@ -249,6 +275,7 @@ impl<S: System> Outbox<S> {
                 | Output::PowerOff(_)
                 | Output::PowerOn(_)
                 | Output::Exit
+                | Output::Guest(..)
                 | Output::ExitIdle => inner,
             };
         }
@@ -321,6 +348,12 @@ impl<S: System> Outbox<S> {
     /// Restores power to another machine.
     pub fn power_on(&mut self, target: MachineId) {
         self.put(|| Output::PowerOn(target));
+    }
+
+    /// Starts or stops the process of a machine that runs on this one.
+    #[doc(hidden)]
+    pub fn order_guest(&mut self, guest: MachineId, order: GuestOrder<S>) {
+        self.put(|| Output::Guest(guest, Box::new(order)));
     }
 
     /// Ends the process. Later effects of the same step are discarded.

@@ -4,6 +4,7 @@ mod connections;
 mod drop_message;
 mod fault;
 mod growth;
+mod guests;
 mod machines;
 
 pub use fault::{Detail, Fault, Origin, Scope};
@@ -168,7 +169,7 @@ impl<S: System> World<S> {
         let count = spec.machines.len();
         assert!(count <= limits::MACHINES, "a world supports at most {} machines", limits::MACHINES);
         assert_eq!(spec.links.len(), count * count, "one link for each ordered pair of machines");
-        let machines = spec
+        let machines: Vec<Machine<S>> = spec
             .machines
             .iter()
             .enumerate()
@@ -177,13 +178,18 @@ impl<S: System> World<S> {
                 Machine::new(seed, id, *machine, S::provision(&spec.config, id))
             })
             .collect();
-        let links = spec.links;
+        let mut network = Network::new(seed, count, |from, to| spec.links[from.index() * count + to.index()]);
+        for (index, machine) in machines.iter().enumerate() {
+            if let Some(host) = S::host(machine.disk.image()) {
+                network.set_host(MachineId::from_index(index), host);
+            }
+        }
         Self {
             seed,
             now: SimTime::ZERO,
             config: spec.config,
             machines,
-            network: Network::new(seed, count, |from, to| links[from.index() * count + to.index()]),
+            network,
             connections: Connections::new(count),
             queue: Queue::new(),
             connection_timeout_us: spec.connection_timeout_us,
@@ -473,6 +479,7 @@ impl<S: System> World<S> {
                     self.crash_process(id, sink);
                     break;
                 }
+                Output::Guest(guest, order) => self.order_guest(id, guest, *order, sink),
                 Output::Note(lane, note) => self.emit(sink, Event::Note { machine: id, lane, note }),
             }
         }

@@ -26,7 +26,7 @@ pub fn action(lang: Lang, action: &Action) -> String {
 
 /// Like [`action`], but uses the system's machine names.
 pub fn action_among(lang: Lang, action: &Action, names: &Names) -> String {
-    if matches!(action, Action::Set { .. } | Action::Scale { .. }) {
+    if matches!(action, Action::Set { .. } | Action::Scale { .. } | Action::Rollout { .. }) {
         return about(lang, action_label(lang, action).name, &super::choice(lang, action));
     }
     let mut copy = action.clone();
@@ -132,6 +132,14 @@ pub fn unable_among(lang: Lang, error: &ActionError, names: &Names) -> String {
                 "A run can have at most {max} manual actions. Undo some, or restart the run.",
                 "一次运行最多保留 {max} 个手动操作：请撤销一些，或重新开始。"
             )
+        }
+        ActionError::Kubernetes(rule) => {
+            let rule = crate::kubernetes::rule(lang, *rule);
+            say!(lang, "This action needs {rule}.", "此操作需要{rule}。")
+        }
+        ActionError::NoSuchPod(target) => {
+            let target = name_of(*target);
+            say!(lang, "There is no pod {target} right now.", "目前没有名为 {target} 的 Pod。")
         }
         ActionError::TooManyApps(max) => say!(lang, "This system can't have more than {max} app servers.", "该系统最多只能有 {max} 台应用服务器。"),
         ActionError::NotBalanced => words!(

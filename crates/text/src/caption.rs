@@ -69,6 +69,14 @@ pub enum Step {
     Redirect,
     /// The first request succeeds again.
     Resume,
+    /// A failed node's pods leave the Service.
+    RemoveEndpoints,
+    /// Kubernetes waits for the toleration, and then evicts them.
+    Evict,
+    /// Their replacements get nodes.
+    Schedule,
+    /// Their replacements start, and become ready.
+    Ready,
 }
 
 impl Step {
@@ -85,6 +93,10 @@ impl Step {
         match self {
             Self::Failure => words!(lang, "Failure", "故障"),
             Self::Handover => words!(lang, "Step down", "主动让位"),
+            Self::RemoveEndpoints => words!(lang, "Remove endpoints", "摘除端点"),
+            Self::Evict => words!(lang, "Evict", "驱逐"),
+            Self::Schedule => words!(lang, "Schedule", "调度"),
+            Self::Ready => words!(lang, "Ready", "就绪"),
             Self::Detect => phase!(detect),
             Self::Elect => phase!(decide),
             Self::Fence => phase!(fence),

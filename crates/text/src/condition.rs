@@ -30,6 +30,7 @@ pub(super) fn describe(lang: Lang, condition: &Condition, names: &Names) -> Stri
                 say!(lang, "{cut}.", "{cut}。")
             }
         }
+        Condition::Kubernetes(state, _) => crate::kubernetes::caption(lang, state, names),
         Condition::TrafficMoved(zone) => {
             let zone = names.zone(lang, zone);
             say!(lang, "All traffic is directed to {zone}.", "流量已全部切到 {zone}。")

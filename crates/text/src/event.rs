@@ -3,6 +3,7 @@
 use ha_lab_sim::{CloseReason, Event, Loss, Status};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::cluster::registry;
+use ha_lab_systems::ha::kubernetes;
 use ha_lab_systems::ha::note::{FencedBy, Note, Stale};
 
 use super::{Lang, Names, clock, cluster, fault, message_between, note, timer_among};
@@ -140,6 +141,11 @@ pub fn announcement(lang: Lang, candidate: &Event<Ha>, names: &Names) -> Option<
                 | Note::FailoverDeferred { .. }
                 | Note::Agent(_)
                 | Note::Held(_)
+                | Note::Kubernetes(
+                    kubernetes::Note::NodeNotReady { .. }
+                        | kubernetes::Note::TaintEviction { .. }
+                        | kubernetes::Note::RolledOut { .. }
+                )
                 | Note::Decided { .. }
                 | Note::CanvassFailed { .. }
                 | Note::OperatorCalled { .. }

@@ -1,6 +1,7 @@
 //! Labels and log messages for faults, repairs and operator commands.
 
 use ha_lab_engine::scenario::Action;
+use ha_lab_engine::scenario::Target;
 use ha_lab_sim::{Fault, MachineId, Origin};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::action::{ANY, TargetsMut};
@@ -129,6 +130,11 @@ pub fn action_label(lang: Lang, action: &Action) -> &'static Label {
         Action::Load { .. } => &labels.load,
         Action::Promote { .. } => &labels.promote,
         Action::Switchover { .. } => &labels.switchover,
+        Action::Rollout { .. } => &lang.kubernetes_options().rollout,
+        Action::Cordon { .. } => &lang.kubernetes_options().cordon,
+        Action::DeletePod { .. } => &lang.kubernetes_options().delete_pod,
+        Action::Drain { on: Target::KubernetesNode(_) } => &lang.kubernetes_options().drain_node,
+        Action::Ready { on: Target::KubernetesNode(_) } => &lang.kubernetes_options().uncordon,
         Action::Drain { .. } => &labels.drain,
         Action::Ready { .. } => &labels.ready,
         Action::Join { .. } => &labels.join,
@@ -160,6 +166,7 @@ pub fn choice_among(lang: Lang, action: &Action, names: &Names) -> String {
         }
         (Action::Gray { hang: false, .. }, ..) => words!(lang, "requests fail", "请求失败").into(),
         (Action::Gray { hang: true, .. }, ..) => words!(lang, "requests hang", "请求挂起").into(),
+        (Action::Rollout { release }, ..) => crate::kubernetes::release(lang, *release).to_owned(),
         (Action::Scale { apps }, ..) => apps.to_string(),
         (Action::Set { option, to }, ..) => setting::change(lang, *option, *to),
         (Action::MoveTraffic { zone: None }, ..) => words!(lang, "all zones", "全部可用区").into(),
@@ -419,6 +426,7 @@ fn command(lang: Lang, actor: &str, order: Command, names: &Names) -> String {
         Command::CrashLoop => {
             say!(lang, "the process on {actor} starts to crash at every start", "{actor} 的进程开始反复崩溃")
         }
+        Command::Kubernetes(command) => crate::kubernetes::command(lang, command, names),
         Command::BackOff(delay_ms) => {
             let delay = length(lang, u64::from(delay_ms) * 1_000);
             say!(
@@ -537,6 +545,7 @@ fn command_briefly(lang: Lang, command: Command, names: &Names) -> String {
         Command::AddNode(_) | Command::AddApp(_) => words!(lang, "added", "已添加").into(),
         Command::BecomeVoter => words!(lang, "becomes a voter", "参与投票").into(),
         Command::CrashLoop => words!(lang, "crash loop", "反复崩溃").into(),
+        Command::Kubernetes(command) => crate::kubernetes::command(lang, command, names),
         Command::BackOff(_) => words!(lang, "restart delayed", "推迟重启").into(),
         Command::GiveUp => words!(lang, "restarts given up", "放弃重启").into(),
         Command::ServiceCrash => words!(lang, "service killed", "服务进程崩溃").into(),

@@ -1,6 +1,7 @@
 //! The names and one-sentence explanations of options and metrics.
 
 use super::{Lang, ScheduleOptions, ServiceOptions};
+use crate::kubernetes::KubernetesOptions;
 
 /// A name with a one-sentence explanation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -413,7 +414,14 @@ pub fn option(lang: Lang, part: &str, field: &str) -> Option<Label> {
         .find_map(|unit| field.strip_suffix(unit))
         .unwrap_or(field);
     let find = |name: &str| {
-        let all = [Options::ALL, PoolOptions::ALL, ClusterOptions::ALL, ScheduleOptions::ALL, ServiceOptions::ALL];
+        let all = [
+            Options::ALL,
+            PoolOptions::ALL,
+            ClusterOptions::ALL,
+            ScheduleOptions::ALL,
+            ServiceOptions::ALL,
+            KubernetesOptions::ALL,
+        ];
         let (.., labels) = all
             .into_iter()
             .flatten()

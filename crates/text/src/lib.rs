@@ -101,6 +101,8 @@ pub mod homework;
 pub mod import;
 pub mod import_dialog;
 mod invariant;
+#[doc(hidden)]
+pub mod kubernetes;
 mod labels;
 #[doc(hidden)]
 pub mod legend;

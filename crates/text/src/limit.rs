@@ -16,6 +16,7 @@ pub(super) fn allowed(lang: Lang, limit: Limit) -> String {
         Limit::WaitingProbes => words!(lang, "queued probes", "个排队的探测请求"),
         Limit::UnacknowledgedRequests => words!(lang, "requests waiting for replication", "个等待复制的请求"),
         Limit::RememberedWrites => words!(lang, "writes remembered to detect duplicates", "条用于去重的写入记录"),
+        Limit::Pods => words!(lang, "pods", "个 Pod"),
         Limit::Inbox => words!(lang, "unread messages", "条未处理的消息"),
         Limit::ConnectionBuffer => words!(lang, "unsent messages on a connection", "条在同一连接上等待发送的消息"),
         Limit::DiskQueue => words!(lang, "queued disk writes", "次排队的磁盘写入"),

@@ -188,7 +188,7 @@ impl Names {
             alone_is_recorded: false,
             decides_alone: false,
             dialect: Terminology::Pair,
-            stateless: layout.is_pool(),
+            stateless: layout.is_stateless(),
             sessions: false,
             shards: 1,
             manager: None,
@@ -355,6 +355,9 @@ impl Names {
     /// Returns a machine's name in JSON output. It is the English name, except that a client group is "site 1".
     pub fn identifier(&self, machine: MachineId) -> String {
         match self.part(machine) {
+            Some(part @ (Part::ControlPlane | Part::KubernetesService)) if self.own(machine).is_none() => {
+                ha_lab_systems::ha::inspect::short_name(part)
+            }
             Some(Part::Client(_) | Part::Ingress) => self.identifiers().name(Lang::En, machine),
             _ => self.name(Lang::En, machine).replace(LITERAL, ""),
         }

@@ -95,6 +95,7 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Strin
         Note::Logged { id, pos } => requests::logged(lang, actor, id, pos.index),
         Note::Produced { version, .. } => crate::program::produced(lang, version.is_some()),
         Note::Agent(note) => agent::note(lang, actor, note),
+        Note::Kubernetes(note) => crate::kubernetes::note(lang, actor, note, names),
         Note::Service(note) => tiers::note(lang, actor, note, names),
         Note::Registry(note) => registry::note(lang, actor, &note, names),
         Note::Sentinel(note) => sentinel::note(lang, actor, note, names),

@@ -18,6 +18,7 @@ fn names(tier: Tier) -> [&'static str; 3] {
         Tier::Dependency => ["Dependency", "the dependency", "非核心依赖"],
         Tier::Cache => ["Cache", "the cache", "缓存"],
         Tier::Router => ["Database router", "the database", "数据库路由"],
+        Tier::Kubernetes => ["Kubernetes nodes", "the cluster", "Kubernetes 节点"],
         Tier::Database => ["Database", "the database", "数据库"],
     }
 }
@@ -32,6 +33,8 @@ pub fn tier(lang: Lang, tier: Tier) -> &'static str {
 #[doc(hidden)]
 pub fn heading(lang: Lang, which: Tier, config: &Config) -> &'static str {
     match (which, &config.ingress) {
+        (Tier::Apps, _) if config.layout.is_on_kubernetes() => words!(lang, "Nodes and pods", "节点与 Pod"),
+        (Tier::LoadBalancers, _) if config.layout.service.kubernetes_service.is_some() => "Service",
         (Tier::Ingress, Some(Ingress::Dns(_))) => "DNS",
         (Tier::Ingress, Some(Ingress::GlobalBalancer(_))) => words!(lang, "Global load balancer", "全局负载均衡"),
         _ => tier(lang, which),
@@ -55,7 +58,10 @@ pub(super) fn machine(lang: Lang, part: Part) -> String {
         | Part::Member(_)
         | Part::LoadBalancer(_)
         | Part::App(_)
+        | Part::KubernetesNode(_)
         | Part::Cache(_) => short_name(part),
+        Part::ControlPlane => words!(lang, "the control plane", "控制平面").into(),
+        Part::KubernetesService => words!(lang, "the Service", "Service").into(),
         Part::Client(_) => say!(lang, "Clients {number}", "客户端 {number}"),
         Part::Sentinel(_) => say!(lang, "Sentinel {number}", "哨兵 {number}"),
         Part::Dns => words!(lang, "the name server", "域名服务器").into(),

@@ -12,6 +12,7 @@ use ha_lab_study::years::YEAR_US;
 use ha_lab_text::{self as i18n, Lang};
 use serde_json::{Value, json};
 
+use crate::error::Error;
 use crate::language::{clauses, items, lang, pick, tr};
 use crate::output::{left, right, row, widest};
 
@@ -287,5 +288,14 @@ impl PredictedVsObserved {
             row(out, "", &i18n::predict::conclusion(lang(), *verdict, observed.outages, reason))?;
         }
         Ok(())
+    }
+}
+
+/// Refuses a scenario that the formulas don't describe.
+pub fn require_formulas(scenario: &Scenario) -> Result<(), Error> {
+    if Prediction::covers(scenario) {
+        Ok(())
+    } else {
+        Err(Error::Usage(i18n::kubernetes::no_formula(lang()).to_owned()))
     }
 }

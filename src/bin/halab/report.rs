@@ -2,6 +2,7 @@
 
 mod applied;
 mod incidents;
+pub mod kubernetes;
 mod operations;
 pub mod text;
 mod tiers;
@@ -37,7 +38,9 @@ pub struct Report<'a> {
     pub events: u64,
     pub recorder: &'a MetricsRecorder,
     pub virtual_ip: Option<&'a VipRecorder>,
-    pub prediction: &'a PredictedVsObserved,
+    /// `None` if no formula covers the scenario.
+    pub prediction: Option<&'a PredictedVsObserved>,
+    pub cluster_events: &'a kubernetes::ClusterEvents,
 }
 
 /// The phases of an outage with their names, in order. They add up to the outage, also while it is open.
@@ -155,7 +158,7 @@ impl Report<'_> {
             "achieved_recovery_us": metrics.achieved_recovery_us,
             "achieved_loss": metrics.achieved_loss,
             "objective": objective::run_json(&self.scenario.objective, self.attainments()),
-            "predicted": self.prediction.json(),
+            "predicted": self.prediction.map(PredictedVsObserved::json),
             "nodes": self.nodes(&metrics),
             "skipped": self.run.skipped().iter().map(|skipped| json!({
                 "at_us": skipped.at.us(),
@@ -182,6 +185,9 @@ impl Report<'_> {
             report["any_down_us"] = json!(metrics.any_down_us);
             report["stale_holders"] = json!(metrics.stale_holders);
             report["writes"]["by_stale_holders"] = json!(metrics.writes.by_stale_holders);
+        }
+        if let Some(kubernetes) = self.kubernetes_json() {
+            report["kubernetes"] = kubernetes;
         }
         if let Some(virtual_ip) = self.virtual_ip_json() {
             report["virtual_ip"] = virtual_ip;

@@ -345,7 +345,7 @@ fn misrouted_requests(world: &World<Ha>) -> Vec<Belief> {
     let shape = config.shape();
     // An ensemble member forwards requests to the leader.
     let must_lead = shape.masters == Masters::One && shape.decider != Decider::Members;
-    let calls_apps = !layout.service.apps.is_empty() && layout.service.load_balancers.is_empty();
+    let calls_apps = !layout.service.apps.is_empty() && layout.entry_points() == layout.service.apps;
     let mut mistaken = Vec::new();
     let mut check = |sender: MachineId, target: MachineId, leads: bool| {
         if let Some(state) = actual_state(world, sender, target, leads)
@@ -408,7 +408,7 @@ fn gets_requests(world: &World<Ha>, balancer: MachineId) -> bool {
 /// Finds nodes with a gray failure.
 fn gray_failures(world: &World<Ha>) -> Vec<Belief> {
     let gray = |id: MachineId| {
-        let process = running(world, id).filter(|process| process.is_gray())?;
+        let process = running(world, id).filter(|process| process.is_gray() && !world.config().layout.is_pod(id))?;
         Some(Belief::Healthy { who: id, hangs: hangs(process) })
     };
     world.machines().filter_map(|(id, _)| gray(id)).collect()

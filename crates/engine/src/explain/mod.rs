@@ -34,6 +34,7 @@ mod blocker;
 mod code;
 mod history;
 mod incident;
+mod kubernetes;
 pub mod limits;
 mod manager;
 mod obstacle;
@@ -63,6 +64,8 @@ use ha_lab_systems::measure::{self, Degradation, Health, Level, MetricsRecorder,
 pub use history::key_events;
 #[doc(hidden)]
 pub use incident::{failing_us, main_incident};
+#[doc(hidden)]
+pub use kubernetes::{ClusterState, Silence, cluster_state, pod_serves};
 pub use manager::{manager, member, registry, session_time_left};
 pub use obstacle::{Obstacle, Votes, why_not_master};
 #[doc(hidden)]

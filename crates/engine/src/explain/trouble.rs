@@ -53,7 +53,9 @@ pub fn troubles(world: &World<Ha>) -> Vec<Trouble> {
     let mut found = vec![
         Trouble::Poisoned(matching(&|id| world.machine(id).process().is_some_and(poisoned))),
         Trouble::DiskFull(matching(&|id| world.machine(id).disk().is_full())),
-        Trouble::Down(matching(&|id| matches!(status(id), Status::Down | Status::Crashed))),
+        Trouble::Down(matching(&|id| {
+            matches!(status(id), Status::Down | Status::Crashed) && !world.config().layout.is_pod(id)
+        })),
         Trouble::DatabaseDown(matching(&|id| world.machine(id).process().is_some_and(database_is_down))),
         Trouble::Frozen(matching(&|id| status(id) == Status::Frozen)),
         Trouble::Slow(matching(&|id| status(id) == Status::Up && world.machine(id).slow_permille() > USUAL)),
@@ -80,7 +82,12 @@ pub(super) fn lossy_link(world: &World<Ha>) -> Option<[MachineId; 2]> {
 
 /// Returns the first two running machines whose link matches the predicate.
 fn first_link(world: &World<Ha>, matches: fn(&Link) -> bool) -> Option<[MachineId; 2]> {
-    let running = || world.machines().filter(|(_, machine)| machine.status() == Status::Up).map(|(id, _)| id);
+    let running = || {
+        world
+            .machines()
+            .filter(|(id, machine)| machine.status() == Status::Up && world.network().host(*id).is_none())
+            .map(|(id, _)| id)
+    };
     let mut pairs = running().flat_map(|first| running().map(move |second| [first, second]));
     pairs.find(|[first, second]| first != second && matches(world.network().link(*first, *second)))
 }

@@ -99,4 +99,10 @@ pub enum ActionError {
     /// The run has reached its limit of writes, or of reads, of the user's own value.
     #[error("one run can have at most {0} writes and {0} reads of x")]
     TooManyOperations(u8),
+    /// The action or its target doesn't suit Kubernetes.
+    #[error("this action needs {0}")]
+    Kubernetes(super::KubernetesRule),
+    /// No pod has this name now.
+    #[error("there is no pod {0:?} now")]
+    NoSuchPod(Target),
 }

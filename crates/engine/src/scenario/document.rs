@@ -225,6 +225,8 @@ pub enum Class {
     Apps,
     /// The cache nodes.
     Caches,
+    /// The Kubernetes nodes.
+    KubernetesNodes,
 }
 
 impl Class {
@@ -243,6 +245,7 @@ impl Class {
             Self::Sentinels => matches!(part, Part::Sentinel(_)),
             Self::LoadBalancers => matches!(part, Part::LoadBalancer(_)),
             Self::Apps => matches!(part, Part::App(_)),
+            Self::KubernetesNodes => matches!(part, Part::KubernetesNode(_)),
             Self::Caches => matches!(part, Part::Cache(_)),
         }
     }

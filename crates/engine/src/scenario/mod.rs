@@ -15,6 +15,7 @@ mod cue;
 mod database_access;
 mod document;
 mod geography;
+mod kubernetes;
 mod omitted;
 mod options;
 mod parse;
@@ -63,6 +64,7 @@ pub use ha_lab_systems::ha::pool::{
     BalancerConfig as Balancer, BalancerProduct, Check, Ejection, PassiveCheck, PoolConfig as Pool, Retries,
     RetryBudget, Service, Strategy, WarmUp, WorkerConfig as Worker,
 };
+pub use kubernetes::KubernetesRule;
 pub use omitted::add_omitted_options;
 pub use options::{ClockOf, Latency, Machines, NameOf, Network, Router};
 pub(crate) use parse::parse_object;
@@ -79,7 +81,7 @@ pub use schedule::{Schedule, ScheduleEntry};
 pub use spelling::closest;
 pub(crate) use spelling::edit_distance;
 pub use supervisor::{LivenessProbe, StartLimit, Supervisor};
-pub use systems::{Redundancy, Setup, SingleNode, Theory};
+pub use systems::{Redundancy, Setup, SingleNode, Stateless, Theory};
 pub use words::{Term, Word, Words};
 pub use write::{to_text, to_value};
 pub use yaml::{

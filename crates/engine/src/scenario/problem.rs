@@ -323,6 +323,8 @@ pub enum Rule {
     NeedsApps,
     /// The machine must be a client group.
     ClientGroup,
+    /// A rule of Kubernetes, or of its model.
+    Kubernetes(super::KubernetesRule),
 }
 
 impl fmt::Display for Rule {
@@ -443,6 +445,7 @@ impl fmt::Display for Rule {
             }
             Self::IngressNeedsEntryPoints => write!(f, "null, or a system with load balancers, app servers or proxies"),
             Self::OptionOfOwnTier => write!(f, "an option of a tier that this system has"),
+            Self::Kubernetes(rule) => rule.fmt(f),
             Self::NeedsApps => write!(f, "a system with app servers"),
             Self::NeedsTrafficManager => write!(f, "a system with dns or global_balancer as its ingress"),
             Self::OnePriorityEach { count } => {

@@ -28,6 +28,7 @@ pub(super) fn check(scenario: &Scenario) -> Vec<Violation> {
     let mut checker = Checker { scenario, layout: scenario.layout(), added: 0, scaled: 0, violations: Vec::new() };
     scenario.system.options().check(&mut checker);
     checker.tiers();
+    checker.kubernetes();
     checker.geography();
     checker.traffic();
     checker.machine_lists();
@@ -81,7 +82,9 @@ impl Checker<'_> {
         let mut seen = Vec::new();
         for (index, zone) in self.scenario.network.zones.iter().enumerate() {
             for (position, target) in zone.iter().enumerate() {
-                self.specific_machine(*target, &format!("network.zones[{index}][{position}]"), &mut seen);
+                let at = format!("network.zones[{index}][{position}]");
+                self.specific_machine(*target, &at, &mut seen);
+                self.physical(*target, &at);
             }
         }
         seen.clear();
@@ -94,9 +97,11 @@ impl Checker<'_> {
         }
         seen.clear();
         for (index, target) in self.scenario.machines.down.iter().enumerate() {
-            self.specific_machine(*target, &format!("machines.down[{index}]"), &mut seen);
+            let at = format!("machines.down[{index}]");
+            self.specific_machine(*target, &at, &mut seen);
+            self.physical(*target, &at);
         }
-        if (0..self.layout.data.len()).all(|index| seen.contains(&Target::Node(index as u8))) {
+        if (0..self.layout.data.len().max(1)).all(|index| seen.contains(&Target::Node(index as u8))) {
             self.refuse(Rule::SomebodyUp, Actual::EveryDataNode, &["machines.down"]);
         }
     }
@@ -206,6 +211,14 @@ impl Checker<'_> {
         let shape = self.scenario.shape();
         let field = |field: &str| format!("{at}.{name}.{field}");
         let violated = match action {
+            _ if let Some(rule) = super::kubernetes::broken_by(action, &self.layout) => Some(rule.into()),
+            Action::Cordon { on }
+            | Action::DeletePod { on }
+            | Action::Drain { on: on @ Target::KubernetesNode(_) }
+            | Action::Ready { on: on @ Target::KubernetesNode(_) } => {
+                self.exists(*on, &field("on"));
+                return;
+            }
             Action::Gray { on, .. } | Action::BadCanary { on } | Action::CrashLoop { on } | Action::Recover { on }
                 if on.part().is_some_and(Part::is_tier_server) =>
             {

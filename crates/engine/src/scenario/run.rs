@@ -2,6 +2,7 @@
 
 mod applied;
 mod growth;
+mod kubernetes;
 mod memory;
 mod own_value;
 mod settings;
@@ -12,6 +13,7 @@ use ha_lab_sim::{Fault, MachineId, Origin, SimTime, Sink, Status, TraceHash, Wor
 use ha_lab_systems::ha::cluster::EnsembleConfig;
 use ha_lab_systems::ha::cluster::registry::UNHEARD;
 use ha_lab_systems::ha::inspect::best_standby;
+use ha_lab_systems::ha::kubernetes::inspect::is_free_slot;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::roles::{Roles, Watch};
 use ha_lab_systems::ha::shape::Decider;
@@ -190,7 +192,12 @@ impl Run {
 
     fn next_planned(&mut self, sink: &mut impl Sink<Ha>) {
         match self.plan.pop() {
-            Some(Planned::Random(fault)) => self.apply(Origin::Random, fault, sink),
+            Some(Planned::Random(fault)) => {
+                let is_on_free_slot = fault.machine().is_some_and(|machine| is_free_slot(&self.world, machine));
+                if let Some(fault) = self.on_kubernetes(fault).filter(|_| !is_on_free_slot) {
+                    self.apply(Origin::Random, fault, sink);
+                }
+            }
             Some(Planned::Recurring(index, action)) => {
                 let undo = self.apply_recurring(action, sink).and_then(|done| done.undo());
                 self.plan.done(index, undo);
@@ -263,7 +270,7 @@ impl Run {
         if let Some(changes) = self.plan.schedule.is_changed_by(action) {
             return if changes { Ok(Vec::new()) } else { Err(ActionError::SoAlready) };
         }
-        let faults = self.faults(action)?;
+        let faults: Vec<_> = self.faults(action)?.into_iter().filter_map(|fault| self.on_kubernetes(fault)).collect();
         let changes = |fault: &Fault<Ha>| match *fault {
             Fault::Command(on, Command::Recover) => {
                 let machine = self.world.machine(on);
@@ -286,6 +293,9 @@ impl Run {
         );
         if (needs_data || action.is_operation()) && !self.shape().stores_data {
             return Err(ActionError::Stateless);
+        }
+        if let Some(commands) = self.kubernetes_commands(action)? {
+            return Ok(commands);
         }
         if let Some(faults) = self.service_faults(action)? {
             return Ok(faults);

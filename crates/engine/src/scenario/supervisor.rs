@@ -1,6 +1,7 @@
 //! Options of the supervisor that restarts a machine's process, such as systemd or the kubelet.
 
 use ha_lab_sim::Micros;
+use ha_lab_systems::ha::kubernetes::{Probe, restart};
 use ha_lab_systems::ha::options::{Field, HOUR, HasOptions, MS, count, part, seconds};
 use serde::{Deserialize, Serialize};
 
@@ -35,19 +36,16 @@ impl Supervisor {
 
     /// The kubelet's defaults, with a liveness probe.
     pub const KUBERNETES: Self = Self {
-        restart_delay_us: 10_000_000,
-        max_restart_delay_us: Some(300_000_000),
+        restart_delay_us: restart::FIRST_BACK_OFF_US,
+        max_restart_delay_us: Some(restart::MAX_BACK_OFF_US),
         start_limit: None,
         liveness_probe: Some(LivenessProbe::KUBERNETES),
     };
 
     /// Returns the delay before a restart that follows `earlier` others. With a backoff, the first is immediate, as in Kubernetes.
     pub(super) fn delay_us(&self, earlier: u8) -> Micros {
-        match (self.max_restart_delay_us, earlier) {
-            (None, _) => self.restart_delay_us,
-            (Some(_), 0) => 0,
-            (Some(max_us), _) => max_us.min(self.restart_delay_us << (earlier - 1).min(20)),
-        }
+        self.max_restart_delay_us
+            .map_or(self.restart_delay_us, |max_us| restart::back_off_us(earlier, self.restart_delay_us, max_us))
     }
 }
 
@@ -60,7 +58,7 @@ impl Default for Supervisor {
 impl HasOptions for Supervisor {
     const OPTIONS: &'static [Field] = &[
         seconds("restart_delay_us", 0, HOUR),
-        seconds("max_restart_delay_us", MS, HOUR).or_none(300_000_000),
+        seconds("max_restart_delay_us", MS, HOUR).or_none(restart::MAX_BACK_OFF_US),
         part::<StartLimit>("start_limit"),
         part::<LivenessProbe>("liveness_probe"),
     ];
@@ -105,7 +103,8 @@ pub struct LivenessProbe {
 }
 
 impl LivenessProbe {
-    const KUBERNETES: Self = Self { period_us: 10_000_000, failures: 3 };
+    const KUBERNETES: Self =
+        Self { period_us: Probe::DEFAULT.period_us, failures: Probe::DEFAULT.failure_threshold as u8 };
 }
 
 impl Default for LivenessProbe {

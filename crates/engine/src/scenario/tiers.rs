@@ -55,7 +55,7 @@ impl Checker<'_> {
         let Some(service) = &scenario.service else {
             return self.attempts(["system.pool.balancer.retries.most", "system.pool.dependency.call.attempts"]);
         };
-        if !scenario.shape().stores_data {
+        if matches!(scenario.system, Setup::Pool(_)) {
             self.refuse(Rule::ServiceNeedsData, Actual::literal("service"), &["service", "system"]);
         }
         if let Some(balancers) = &service.load_balancers {

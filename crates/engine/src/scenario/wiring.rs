@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use ha_lab_sim::{LinkSpec, MachineId, MachineSpec, Micros, WorldSpec};
+use ha_lab_systems::ha::kubernetes::Cluster;
 use ha_lab_systems::ha::master_standby::expel_detection;
 use ha_lab_systems::ha::pool::BalancerProduct;
 use ha_lab_systems::ha::program::Program;
@@ -15,6 +16,9 @@ use super::action::Target;
 use super::document::{Class, Scenario};
 use super::options::Router;
 use super::systems::{ProcessConfig, Surroundings};
+
+/// The link between a kubelet and its pods.
+const LOOPBACK: LinkSpec = LinkSpec { latency_lo_us: 50, latency_hi_us: 50, loss_ppm: 0 };
 
 impl Scenario {
     /// Returns the machine layout.
@@ -136,27 +140,35 @@ impl Scenario {
         let config = self.config(seed);
         let parts = config.layout.parts();
         WorldSpec {
-            machines: parts.iter().map(|(id, _)| self.machine(&config.layout, *id)).collect(),
+            machines: parts.iter().map(|(id, _)| self.machine(&config, *id)).collect(),
             links: parts.iter().flat_map(|from| parts.iter().map(|to| self.link(&config, *from, *to))).collect(),
             connection_timeout_us: self.network.connection_timeout_us,
             config: Rc::new(config),
         }
     }
 
-    fn machine(&self, layout: &Layout, id: MachineId) -> MachineSpec {
+    fn machine(&self, config: &Config, id: MachineId) -> MachineSpec {
+        let layout = &config.layout;
         let is = |target: &Target| layout.machine(*target) == Some(id);
         let clock = self.machines.clocks.iter().find(|clock| is(&clock.on));
+        let deployment = self.kubernetes().map(|cluster| cluster.deployment).filter(|_| layout.is_pod(id));
+        // A pod is up if it has a node that is.
+        let hardware =
+            if deployment.is_some() { Cluster::initial(config).pod(id).and_then(|pod| pod.node) } else { Some(id) };
         MachineSpec {
             boot_us: self.machines.boot_us,
-            start_us: self.machines.start_us,
+            start_us: deployment.and_then(|deployment| deployment.startup_us).unwrap_or(self.machines.start_us),
             sync_us: self.machines.sync_us,
             clock_offset_us: clock.map_or(0, |clock| clock.offset_us),
             clock_rate_ppb: clock.map_or(0, |clock| clock.rate_ppb),
-            up: !self.machines.down.iter().any(is),
+            up: hardware.is_some() && self.machines.down.iter().all(|target| layout.machine(*target) != hardware),
         }
     }
 
     fn link(&self, config: &Config, from: (MachineId, Part), to: (MachineId, Part)) -> LinkSpec {
+        if from == to && matches!(from.1, Part::KubernetesNode(_)) {
+            return LOOPBACK;
+        }
         let client = |part| matches!(part, Part::Client(_));
         let latency = if client(from.1) || client(to.1) { self.network.to_clients } else { self.network.between_nodes };
         let added_us = config.placement.as_ref().and_then(|placement| placement.latency_us(from.0, to.0)).unwrap_or(0);
@@ -170,7 +182,9 @@ impl Scenario {
 
 /// Returns the machines of a class, sorted by ID.
 pub(super) fn members(layout: &Layout, class: Class) -> Vec<MachineId> {
-    layout.parts().into_iter().filter(|(_, part)| class.has(*part)).map(|(id, _)| id).collect()
+    let is_member =
+        |(id, part): &(MachineId, Part)| class.has(*part) && (class != Class::All || layout.is_physical(*id));
+    layout.parts().into_iter().filter(is_member).map(|(id, _)| id).collect()
 }
 
 fn router(router: &Router) -> config::Router {

@@ -24,6 +24,7 @@ pub(super) enum TimerKind {
 
 impl TimerKind {
     pub(super) fn of(timer: Timer) -> Self {
+        use ha_lab_systems::ha::kubernetes::Timer as K;
         use raft::Timer as R;
         use registry::Timer as G;
         use zab::Timer as Z;
@@ -37,6 +38,7 @@ impl TimerKind {
             | Timer::Ttl
             | Timer::Tally
             | Timer::Sentinel
+            | Timer::Kubernetes(K::Monitor | K::Lease | K::Probe(..))
             | Timer::Vrrp(VrrpTimer::Advert | VrrpTimer::Script)
             | Timer::Raft(R::Heartbeat)
             | Timer::Zab(Z::HalfTick | Z::Notify)
@@ -137,6 +139,11 @@ impl Walk<'_> {
 
     fn machine(&self, replayed: &Replayed, machine: MachineId, status: Status) -> Link {
         let record = &replayed.record;
+        if self.config.layout.is_pod(machine)
+            && let Some(cause) = self.pod_status_cause(machine, status, record.order)
+        {
+            return Link::by(CauseKind::Machine, Some(cause));
+        }
         let mut earlier = self.story(record.order);
         let is_own = |event: &Event<Ha>| match event {
             Event::Fault { fault, .. } => fault.machine() == Some(machine) && !matches!(fault, Fault::Command(..)),

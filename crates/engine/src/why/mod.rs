@@ -25,6 +25,7 @@
 
 mod boundaries;
 mod direct;
+mod kubernetes;
 mod limits;
 mod protocol;
 mod shorten;

@@ -95,6 +95,7 @@ impl Walk<'_> {
             }
             // The request that finds the queue full is not what has filled it.
             Note::QueueFull { .. } if self.config.is_service() => self.unrepaired_fault(&[], before),
+            Note::Kubernetes(emitted) => return self.kubernetes_cause(replayed, machine, emitted),
             Note::Sentinel(emitted) => return self.sentinel(replayed, machine, &emitted),
             _ => None,
         };

@@ -144,7 +144,11 @@ impl Walk<'_> {
             Event::Machine { machine, status: Status::Up, .. }
             | Event::Note {
                 machine,
-                note: Note::BecameMaster { .. } | Note::Routed { .. } | Note::Health { up: true, .. },
+                note:
+                    Note::BecameMaster { .. }
+                    | Note::Routed { .. }
+                    | Note::Health { up: true, .. }
+                    | Note::Kubernetes(ha_lab_systems::ha::kubernetes::Note::Endpoint { .. }),
                 ..
             } => path.contains(machine),
             Event::Fault { fault, .. } => Impact::of(fault) == Impact::Repair && concerns(fault, &path),

@@ -279,13 +279,13 @@ impl<S: System> World<S> {
                 }
                 self.restart(m, sink);
             }
-            Fault::Freeze(m) => {
-                if self.machines[m.index()].status == Status::Up {
-                    self.set_status(m, Status::Frozen, 0, sink);
+            Fault::Freeze(m) => self.freeze(m, sink),
+            Fault::Thaw(m) => self.with_guests(m).into_iter().for_each(|id| self.thaw(id, sink)),
+            Fault::Slow(m, permille) => {
+                for id in self.with_guests(m) {
+                    self.machines[id.index()].slow_permille = permille.max(1);
                 }
             }
-            Fault::Thaw(m) => self.thaw(m, sink),
-            Fault::Slow(m, permille) => self.machines[m.index()].slow_permille = permille.max(1),
             Fault::SlowDisk(m, permille) => self.machines[m.index()].disk.set_slow(permille),
             Fault::DiskFull(m, full) => self.machines[m.index()].disk.set_full(full),
             Fault::Cut(from, to) => self.network.link_mut(from, to).cut = true,

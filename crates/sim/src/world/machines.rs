@@ -19,6 +19,9 @@ impl<S: System> World<S> {
         machine.process = Some(S::boot(&self.config, id, machine.disk.image(), first));
         self.set_status(id, Status::Up, 0, sink);
         self.deliver(id, Input::Start, sink);
+        if self.network.host(id).is_some_and(|host| self.machines[host.index()].status == Status::Frozen) {
+            self.freeze(id, sink);
+        }
     }
 
     pub(super) fn finish_start(&mut self, id: MachineId, incarnation: u32, sink: &mut impl Sink<S>) {
@@ -76,6 +79,7 @@ impl<S: System> World<S> {
         machine.disk.flush();
         machine.clear_volatile_state();
         self.set_status(id, Status::Crashed, 0, sink);
+        self.report_exit(id, sink);
     }
 
     pub(super) fn crash_machine(
@@ -88,13 +92,28 @@ impl<S: System> World<S> {
             drop_writes(&mut self.machines[id.index()]);
             return;
         }
-        for (pair, _) in self.connections_of(id) {
-            self.discard_end(pair, pair.side(id), sink);
+        for stopped in self.with_guests(id) {
+            // A guest that has exited has nothing left to lose, but it no longer refuses connections.
+            if stopped != id && matches!(self.machines[stopped.index()].status, Status::Crashed | Status::Down) {
+                self.machines[stopped.index()].status = Status::Down;
+                continue;
+            }
+            for (pair, _) in self.connections_of(stopped) {
+                self.discard_end(pair, pair.side(stopped), sink);
+            }
+            let machine = &mut self.machines[stopped.index()];
+            let lost = drop_writes(machine);
+            machine.clear_volatile_state();
+            self.set_status(stopped, Status::Down, lost, sink);
         }
-        let machine = &mut self.machines[id.index()];
-        let lost = drop_writes(machine);
-        machine.clear_volatile_state();
-        self.set_status(id, Status::Down, lost, sink);
+    }
+
+    pub(super) fn freeze(&mut self, machine: MachineId, sink: &mut impl Sink<S>) {
+        for id in self.with_guests(machine) {
+            if self.machines[id.index()].status == Status::Up {
+                self.set_status(id, Status::Frozen, 0, sink);
+            }
+        }
     }
 
     pub(super) fn thaw(&mut self, id: MachineId, sink: &mut impl Sink<S>) {

@@ -253,7 +253,9 @@ pub fn single_failures(scenario: &Scenario) -> Vec<Action> {
         let on = Target::of(&layout, machine);
         // Such a proxy only stands in for the way in which clients find the master.
         let is_stand_in = layout.proxies == [machine] && scenario.machines.assumed.contains(&on);
-        if Class::All.has(part) && part != Part::Ingress && !is_stand_in {
+        // The pods are all alike, so the first stands for them.
+        let is_tried = layout.is_physical(machine) || part == Part::App(0);
+        if is_tried && Class::All.has(part) && part != Part::Ingress && !is_stand_in {
             faults.extend([Action::MachineCrash { on }, Action::Freeze { on }]);
         }
         if has_keepalived && layout.entry_points().contains(&machine) {

@@ -39,7 +39,8 @@ impl Window {
         let delay_us = longest_expiry_us(&config).max(failover_us as Micros);
         // The steps of a recovery can follow each other, and each may take longer than its mean.
         let recovery_us = delay_us + rerouting_us(scenario, &config) + longest_pause_us(&config);
-        let timeout_us = 2 * (recovery_us + quiet_us) + scenario.network.connection_timeout_us;
+        let timeout_us =
+            2 * (recovery_us + quiet_us) + scenario.network.connection_timeout_us + replacement_us(scenario);
         let timeout_us = timeout_us.clamp(MIN_TIMEOUT_US, RECOVERY_TIMEOUT_US);
         let has_backlog =
             scenario.shape().stores_data && overloaded(scenario).is_some_and(|tier| tier.part == Series::Nodes);
@@ -100,4 +101,24 @@ pub(crate) fn longest_pause_us(config: &Config) -> Micros {
     ];
     let breakers = policies.into_iter().filter_map(|policy| Some(policy?.circuit_breaker?.open_us));
     breakers.chain(service.and_then(|service| service.app.fallbacks.read_only_us)).max().unwrap_or(0)
+}
+
+/// Returns the longest time that Kubernetes takes to replace a failed node's pods, or to restart a frozen one.
+fn replacement_us(scenario: &Scenario) -> Micros {
+    let Some(cluster) = scenario.kubernetes() else { return 0 };
+    let pod = &cluster.deployment;
+    let eviction_us =
+        cluster.node_monitor_grace_period_us + 2 * cluster.node_monitor_period_us + pod.toleration_us.unwrap_or(0);
+    let kill_us = pod
+        .liveness_probe
+        .map_or(0, |probe| probe.period_us * u64::from(probe.failure_threshold) + pod.termination_grace_period_us);
+    let probes_us: Micros = [pod.startup_probe, pod.readiness_probe]
+        .iter()
+        .flatten()
+        .map(|probe| probe.initial_delay_us + probe.period_us * u64::from(probe.success_threshold))
+        .sum();
+    eviction_us.max(kill_us)
+        + pod.startup_us.unwrap_or(scenario.machines.start_us)
+        + probes_us
+        + cluster.endpoint_delay_us
 }

@@ -105,7 +105,13 @@ impl<'a> Load<'a> {
                 let lookups = self.reads_per_us * cache.service_us as f64;
                 Some((Series::Cache, lookups.max(limited(self.reads_per_us, cache.rate_limit)) / caches as f64))
             }
-            Tier::Clients | Tier::Ingress | Tier::LoadBalancers | Tier::Apps | Tier::Router | Tier::Database => None,
+            Tier::Clients
+            | Tier::Ingress
+            | Tier::LoadBalancers
+            | Tier::Apps
+            | Tier::Router
+            | Tier::Database
+            | Tier::Kubernetes => None,
         }
     }
 

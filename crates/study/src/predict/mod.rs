@@ -153,6 +153,17 @@ pub(super) struct SystemPrediction {
 }
 
 impl SystemPrediction {
+    /// That of a service without a data system.
+    const ABSENT: Self = Self {
+        model: Model::KOfN { nodes: 0, needed: 0 },
+        failover: Vec::new(),
+        again: Vec::new(),
+        unseen_us: 0.0,
+        share: Share { up: 1.0, down: 0.0 },
+        outages_per_hour: 0.0,
+        manager: None,
+    };
+
     /// Removes nodes that never run. The quorums keep their size.
     fn remove_nodes(&mut self, absent: u32) {
         let (Model::Failover(succession) | Model::Quorum(succession)) = &mut self.model else { return };
@@ -185,6 +196,11 @@ fn permanently_down(scenario: &Scenario) -> u32 {
 }
 
 impl Prediction {
+    /// Whether the formulas describe a scenario. They leave out Kubernetes, so only a database's failover time holds there.
+    pub fn covers(scenario: &Scenario) -> bool {
+        scenario.kubernetes().is_none()
+    }
+
     /// Predicts a scenario. If it has no random faults, its nodes get the `assumed` rates, and in a service all machines do.
     pub fn of(scenario: &Scenario, assumed: Rates) -> Self {
         Self::assuming(scenario, assumed, scenario.is_service())
@@ -215,6 +231,7 @@ impl Prediction {
             Theory::Quorum(cluster) => election::ensemble(scenario, cluster, rates),
             Theory::Shards(cluster, workers) => cluster::shards(scenario, cluster, workers, rates, others),
             Theory::KOfN(pool) => pool::pool(scenario, pool, rates),
+            Theory::None => SystemPrediction::ABSENT,
         };
         if by_hand {
             system.remove_nodes(permanently_down(scenario));

@@ -177,7 +177,13 @@ fn side_tier(tier: Tier, scenario: &Scenario, machines: &ServiceLayout, load: &L
             let needed = load.caches_needed();
             (needed > 0).then(|| TierModel::new(Series::Cache, &machines.caches, needed))
         }
-        Tier::Clients | Tier::Ingress | Tier::LoadBalancers | Tier::Apps | Tier::Router | Tier::Database => None,
+        Tier::Clients
+        | Tier::Ingress
+        | Tier::LoadBalancers
+        | Tier::Apps
+        | Tier::Router
+        | Tier::Database
+        | Tier::Kubernetes => None,
     }
 }
 

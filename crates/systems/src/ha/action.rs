@@ -12,6 +12,7 @@
 use ha_lab_sim::{Fault, MachineId};
 use serde::{Deserialize, Serialize};
 
+use super::kubernetes::Release;
 use super::limits;
 use super::message::{Command, Timer};
 use super::options::{DAY, Field, SECOND, Unit, fields, length, ms, number, seconds, up_to};
@@ -163,7 +164,7 @@ pub enum Action {
     },
     /// A release that fails every request is deployed to all app servers, or without them to all data nodes.
     BadRelease,
-    /// The bad release is rolled back everywhere.
+    /// The bad release is rolled back everywhere. On Kubernetes, the last rollout is undone.
     RollBack,
     /// A client writes bad data, which is replicated to every standby.
     PoisonWrite,
@@ -188,12 +189,12 @@ pub enum Action {
         #[serde(default)]
         to: Option<Target>,
     },
-    /// The balancers send a worker no new requests. Requests in flight may finish.
+    /// The balancers send a worker no new requests. Requests in flight may finish. A Kubernetes node is cordoned and emptied.
     Drain {
         /// The target worker.
         on: Target,
     },
-    /// The balancers send a drained worker requests again.
+    /// The balancers send a drained worker requests again. A Kubernetes node is uncordoned.
     Ready {
         /// The target worker.
         on: Target,
@@ -350,6 +351,22 @@ pub enum Action {
         /// The data node that gets the request directly, without retries. By default, it takes the clients' route.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         on: Option<Target>,
+    },
+    /// Kubernetes rolls out a new version of the app. `roll_back` undoes that.
+    Rollout {
+        /// How the new version behaves.
+        #[serde(default)]
+        release: Release,
+    },
+    /// A Kubernetes node gets no new pods. `ready` undoes that.
+    Cordon {
+        /// The target node.
+        on: Target,
+    },
+    /// A pod is deleted, whatever its disruption budget says. Its replica set replaces it.
+    DeletePod {
+        /// The target pod.
+        on: Target,
     },
 }
 
@@ -581,15 +598,18 @@ impl Action {
             Self::CancelScheduled { .. } | Self::RestoreScheduled { .. } => {
                 operator_command(None, TargetsMut::Schedule)
             }
-            Self::Promote { on } | Self::Ready { on } | Self::Join { on } | Self::AddNodeBeside { on } => {
-                operator_command(None, Node(on))
-            }
+            Self::Promote { on }
+            | Self::Ready { on }
+            | Self::Join { on }
+            | Self::DeletePod { on }
+            | Self::AddNodeBeside { on } => operator_command(None, Node(on)),
             Self::Write { from, on, .. } | Self::Read { from, on } => {
                 operator_command(None, TargetsMut::Request(from, on))
             }
+            Self::Rollout { .. } => operator_command(Self::RollBack, Nodes),
             Self::AddNode => operator_command(None, Nodes),
             Self::Switchover { to } => operator_command(None, Heir(to)),
-            Self::Drain { on } => operator_command(Self::Ready { on: *on }, Node(on)),
+            Self::Drain { on } | Self::Cordon { on } => operator_command(Self::Ready { on: *on }, Node(on)),
             Self::Leave { on } => operator_command(Self::Join { on: *on }, Node(on)),
             Self::AcceptLoss { shard } => operator_command(None, Shard(*shard)),
             Self::AddMember { on } | Self::ForceNewCluster { on } => operator_command(None, Server(on)),
@@ -727,6 +747,12 @@ impl Action {
             (Group::Orders, vec![Self::Switchover { to: successor }]),
             (Group::Orders, vec![Self::Drain { on: node }]),
             (Group::Orders, vec![Self::Ready { on: node }]),
+            (Group::Orders, vec![Self::Cordon { on: node }]),
+            (Group::Orders, vec![Self::DeletePod { on: node }]),
+            (
+                Group::Orders,
+                [Release::Working, Release::Crashing, Release::Failing].map(|release| Self::Rollout { release }).into(),
+            ),
             (Group::Orders, (0..zones).map(Some).chain([None]).map(|zone| Self::MoveTraffic { zone }).collect()),
             (Group::Orders, (0..zones).map(|zone| Self::DrainZone { zone }).collect()),
             (Group::Orders, (0..zones).map(|zone| Self::ReadyZone { zone }).collect()),

@@ -116,6 +116,11 @@ pub enum Kind {
     CacheUpdate,
     Miss,
     Accepted,
+    NodeLease,
+    PodStatus,
+    Pods,
+    Endpoints,
+    Exited,
 }
 
 impl StableHash for Brief {
@@ -152,6 +157,10 @@ impl MessageBrief<Brief> for Message {
                 summary(Kind::CheckReply, 0, *round, status.is_some().into())
             }
             Self::Accepted { round } => summary(Kind::Accepted, 0, *round, 0),
+            Self::Kubernetes(message) => {
+                let (kind, number) = message.summary();
+                summary(kind, 0, number, 0)
+            }
             Self::WhoHas => summary(Kind::WhoHas, 0, 0, 0),
             Self::DnsUpdate { epoch } => summary(Kind::DnsUpdate, *epoch, 0, 0),
             Self::DnsQuery => summary(Kind::DnsQuery, 0, 0, 0),

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use ha_lab_sim::{LocalTime, MachineId};
 
 use super::entry::{Entry, InSync, Pos, Snapshot};
+use super::kubernetes::{Cluster, PodSpec, Release};
 use super::log::Log;
 use super::manager::{Cmd, Ensemble, MemberDisk, raft, zab};
 use super::sentinel;
@@ -45,6 +46,12 @@ pub struct Durable {
     /// Whether a monitor has replaced this master, and the operator has not rejoined it.
     #[doc(hidden)]
     pub replaced: bool,
+    /// The objects of the Kubernetes control plane. They have a backup, so they outlast a lost disk.
+    #[doc(hidden)]
+    pub cluster: Option<Rc<Cluster>>,
+    /// The pod that an app machine runs, and its node.
+    #[doc(hidden)]
+    pub pod: Option<(PodSpec, MachineId)>,
 }
 
 /// A change to the durable state.
@@ -102,6 +109,12 @@ pub enum Write {
     /// Sets [`Durable::replaced`].
     #[doc(hidden)]
     Replaced(bool),
+    /// Replaces the objects of the Kubernetes control plane.
+    #[doc(hidden)]
+    Cluster(Rc<Cluster>),
+    /// Installs a pod on this node, unless the machine has it already.
+    #[doc(hidden)]
+    Pod(PodSpec, MachineId),
 }
 
 impl Durable {
@@ -125,6 +138,13 @@ impl Durable {
                 self.voted_for = voted_for;
             }
             Write::InSync(set) => self.in_sync = self.in_sync.max(set),
+            Write::Cluster(cluster) => self.cluster = Some(cluster),
+            Write::Pod(spec, node) => {
+                if self.pod.replace((spec, node)) != self.pod {
+                    self.bad_release = spec.release == Release::Failing;
+                    self.crashes_at_start = spec.release == Release::Crashing;
+                }
+            }
             Write::Provisioned => self.provisioned = true,
             Write::Outdated(outdated) => self.outdated = outdated,
             Write::Release { bad } => self.bad_release = bad,

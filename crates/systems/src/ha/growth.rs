@@ -27,6 +27,7 @@ impl Config {
     pub fn max_nodes(&self) -> usize {
         let shape = self.shape();
         let of_system = match shape.decider {
+            _ if self.layout.data.is_empty() => 0,
             _ if shape.masters != Masters::One => limits::POOL,
             Decider::Nobody => 1,
             Decider::Members => limits::ENSEMBLE,
@@ -121,7 +122,7 @@ impl Node {
                 (None, SystemKind::Pool(pool)) => pool.worker,
                 (None, _) => return,
             }),
-            NodeKind::Dns(_) => {}
+            NodeKind::Dns(_) | NodeKind::Kubelet(_) | NodeKind::ControlPlane(_) => {}
         }
     }
 }

@@ -5,6 +5,7 @@ use std::mem::discriminant;
 use ha_lab_sim::{Fault, MachineId, Scope};
 
 use super::action::{ANY, Action, Kind, Menu, Row, Target, USUAL};
+use super::kubernetes::{self, Release};
 use super::message::Command;
 use super::system::Ha;
 
@@ -24,7 +25,15 @@ fn look_up(fault: &Fault<Ha>) -> Option<(Kind, Option<Fault<Ha>>)> {
     // The table has no entries for these, whose machines are only known at run time.
     match *fault {
         Fault::CutBetween(first, second) => return Some((Kind::Stroke, Some(Fault::MendBetween(first, second)))),
-        Fault::MendBetween(..) | Fault::Command(_, Command::ServiceStart) => return Some((Kind::Repair, None)),
+        Fault::Command(on, Command::Kubernetes(kubernetes::Command::Rollout(release)))
+            if release != Release::Working =>
+        {
+            return Some((Kind::Stroke, Some(Fault::Command(on, Command::Kubernetes(kubernetes::Command::Undo)))));
+        }
+        Fault::MendBetween(..)
+        | Fault::Command(_, Command::ServiceStart | Command::Kubernetes(kubernetes::Command::Undo)) => {
+            return Some((Kind::Repair, None));
+        }
         _ => {}
     }
     let (m, n) = match fault.scope() {
@@ -45,6 +54,9 @@ fn look_up(fault: &Fault<Ha>) -> Option<(Kind, Option<Fault<Ha>>)> {
 /// Whether two faults differ only in their target and amount.
 fn is_same_kind(first: &Fault<Ha>, second: &Fault<Ha>) -> bool {
     match (first, second) {
+        (Fault::Command(_, Command::Kubernetes(first)), Fault::Command(_, Command::Kubernetes(second))) => {
+            discriminant(first) == discriminant(second)
+        }
         (Fault::Command(_, first), Fault::Command(_, second)) => discriminant(first) == discriminant(second),
         _ => discriminant(first) == discriminant(second),
     }
@@ -69,6 +81,7 @@ impl Action {
     /// Classifies an action as a fault, a repair or a command.
     pub fn impact(&self) -> Impact {
         match self.clone().row(ANY, ANY) {
+            _ if matches!(self, Self::Rollout { release } if *release != Release::Working) => Impact::Harm,
             Row { kind: Kind::Order, .. } => Impact::Order,
             Row { fault, .. } => fault.map_or(Impact::Harm, |fault| Impact::of(&fault)),
         }
@@ -104,6 +117,7 @@ pub fn about(fault: &Fault<Ha>) -> Option<MachineId> {
         ) => Some(machine),
         // A shard is not a machine, and load concerns all clients.
         Fault::Command(_, Command::AcceptLoss(_) | Command::Load(_) | Command::Own(_)) => None,
+        Fault::Command(_, Command::Kubernetes(command)) => command.subject(),
         _ => fault.machine(),
     }
 }

@@ -77,6 +77,8 @@ pub enum Role {
     Owner,
     /// Monitors a master and its replicas.
     Sentinel,
+    /// The Kubernetes control plane.
+    ControlPlane,
 }
 
 impl DataNode {
@@ -294,6 +296,7 @@ impl Note {
             | Self::Outside
             | Self::Registry(_)
             | Self::Sentinel(_)
+            | Self::Kubernetes(_)
             | Self::QueueFull { .. }
             | Self::QueueEased { .. }
             | Self::RetriesStopped { .. }

@@ -55,6 +55,9 @@ pub const BALANCERS: usize = 2;
 pub const LOAD_BALANCERS: usize = 6;
 /// Maximum number of app servers.
 pub const APPS: usize = 12;
+/// Maximum number of nodes in a Kubernetes cluster.
+#[doc(hidden)]
+pub const KUBERNETES_NODES: usize = 6;
 /// Maximum number of cache nodes.
 pub const CACHES: usize = 6;
 /// Maximum number of items in a service with a cache.
@@ -109,6 +112,8 @@ pub enum Limit {
     ConnectionBuffer,
     /// The writes that wait for a disk. Further ones fail.
     DiskQueue,
+    /// The pods of a Deployment, including pending and terminating ones. A further one is created only when one is gone.
+    Pods,
 }
 
 impl Limit {
@@ -122,6 +127,7 @@ impl Limit {
             Self::UnacknowledgedRequests => UNACKNOWLEDGED,
             Self::RememberedWrites => REMEMBERED,
             Self::Inbox => INBOX,
+            Self::Pods => APPS,
             Self::ConnectionBuffer => LANE,
             Self::DiskQueue => DISK_QUEUE,
         }

@@ -301,6 +301,9 @@ pub enum Message {
     /// The operating system has accepted the connection of a health check.
     #[doc(hidden)]
     Accepted { round: u32 },
+    /// A message of Kubernetes.
+    #[doc(hidden)]
+    Kubernetes(super::kubernetes::Message),
 }
 
 /// A timer of a process.
@@ -390,6 +393,9 @@ pub enum Timer {
     /// A master replicates the user's delayed write.
     #[doc(hidden)]
     DelayedWrite,
+    /// A timer of Kubernetes.
+    #[doc(hidden)]
+    Kubernetes(super::kubernetes::Timer),
 }
 
 /// An operator command, or a fault injected inside a process.
@@ -462,6 +468,9 @@ pub enum Command {
     /// A client group writes or reads the user's own value.
     #[doc(hidden)]
     Own(super::own_value::OwnRequest),
+    /// A command to the control plane of Kubernetes.
+    #[doc(hidden)]
+    Kubernetes(super::kubernetes::Command),
 }
 
 impl StableHash for Timer {
@@ -510,6 +519,7 @@ impl StableHash for Timer {
             Self::Vrrp(timer) => (70, timer as u64),
             Self::ReadOnly => (71, 0),
             Self::DelayedWrite => (80, 0),
+            Self::Kubernetes(timer) => (90, timer.code()),
         };
         sink(tag << 32 | detail);
     }
@@ -545,6 +555,7 @@ impl StableHash for Command {
             Self::CrashLoop => (70, 0),
             Self::BackOff(delay_ms) => (71, delay_ms.into()),
             Self::GiveUp => (72, 0),
+            Self::Kubernetes(command) => (90, command.code()),
             Self::Own(request) => (80, request.ordinal().into()),
             Self::AddApp(app) => (73, app.number().into()),
             Self::Set(setting, value) => {

@@ -21,6 +21,7 @@ mod haproxy;
 mod impact;
 pub mod ingress;
 pub mod inspect;
+pub mod kubernetes;
 mod lease;
 pub mod limits;
 mod link;

@@ -543,6 +543,9 @@ pub enum Note {
     /// A write of the user's own value is at this position of the node's log.
     #[doc(hidden)]
     Logged { id: RequestId, pos: Pos },
+    /// An event of Kubernetes.
+    #[doc(hidden)]
+    Kubernetes(super::kubernetes::Note),
 }
 
 impl Note {
@@ -653,6 +656,10 @@ impl StableHash for Note {
             }
             Self::Service(note) => {
                 sink(48 << 56);
+                return note.words(sink);
+            }
+            Self::Kubernetes(note) => {
+                sink(123 << 56);
                 return note.words(sink);
             }
             Self::ShortOfStandbys { on } => (47, on.into(), 0),

@@ -44,6 +44,12 @@ pub enum Part {
     Dependency,
     /// The DNS service or global balancer in front of all tiers.
     Ingress,
+    /// A Kubernetes node, by index.
+    KubernetesNode(u8),
+    /// The Kubernetes control plane.
+    ControlPlane,
+    /// The Kubernetes Service, which stands for kube-proxy on all nodes, and can't fail.
+    KubernetesService,
 }
 
 /// The general properties of one kind of machine.
@@ -107,6 +113,8 @@ pub enum Function {
     Decider,
     /// Takes part in a failover: a witness, fencing device or operator.
     Helper,
+    /// Runs other machines: a Kubernetes node.
+    Host,
 }
 
 static DATA: MachineDescriptor = MachineDescriptor {
@@ -317,6 +325,45 @@ static INGRESS: MachineDescriptor = MachineDescriptor {
     has_timeout: false,
 };
 
+static KUBERNETES_SERVICE: MachineDescriptor = MachineDescriptor {
+    role: "service",
+    name: DefaultName::Fixed("Service"),
+    part: |_| Part::KubernetesService,
+    target: |_| Target::KubernetesService,
+    machines: |layout| layout.service.kubernetes_service.as_slice(),
+    tier: Tier::LoadBalancers,
+    function: Function::Forwarder,
+    rank: 2,
+    has_disk: false,
+    has_timeout: false,
+};
+
+static KUBERNETES_NODE: MachineDescriptor = MachineDescriptor {
+    role: "node",
+    name: DefaultName::Host("node-"),
+    part: Part::KubernetesNode,
+    target: Target::KubernetesNode,
+    machines: |layout| &layout.service.kubernetes_nodes,
+    tier: Tier::Kubernetes,
+    function: Function::Host,
+    rank: 12,
+    has_disk: false,
+    has_timeout: false,
+};
+
+static CONTROL_PLANE: MachineDescriptor = MachineDescriptor {
+    role: "control-plane",
+    name: DefaultName::Noun("control-plane"),
+    part: |_| Part::ControlPlane,
+    target: |_| Target::ControlPlane,
+    machines: |layout| layout.service.control_plane.as_slice(),
+    tier: Tier::Kubernetes,
+    function: Function::Helper,
+    rank: 13,
+    has_disk: false,
+    has_timeout: false,
+};
+
 /// All kinds, in the order of their machines' IDs.
 pub static MACHINE_KINDS: &[&MachineDescriptor] = &[
     &DATA,
@@ -335,6 +382,9 @@ pub static MACHINE_KINDS: &[&MachineDescriptor] = &[
     &CACHE,
     &DEPENDENCY,
     &INGRESS,
+    &KUBERNETES_SERVICE,
+    &KUBERNETES_NODE,
+    &CONTROL_PLANE,
 ];
 
 impl Part {
@@ -356,6 +406,9 @@ impl Part {
             Self::Cache(index) => (&CACHE, index),
             Self::Dependency => (&DEPENDENCY, 0),
             Self::Ingress => (&INGRESS, 0),
+            Self::KubernetesService => (&KUBERNETES_SERVICE, 0),
+            Self::KubernetesNode(index) => (&KUBERNETES_NODE, index),
+            Self::ControlPlane => (&CONTROL_PLANE, 0),
         }
     }
 

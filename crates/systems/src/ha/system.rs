@@ -13,6 +13,7 @@ use super::durable::{Durable, Write};
 use super::fencing::{Fencer, Operator};
 use super::ingress::Keepalived;
 use super::inspect::Role;
+use super::kubernetes::{self, Cluster, ControlPlane, Kubelet, ProbeTarget};
 use super::limits::Limit;
 use super::manager::{self, ClusterConfig, EnsembleConfig, Member, MemberDisk};
 use super::master_standby::{self, DataNode};
@@ -43,6 +44,8 @@ pub enum SystemKind {
     /// Workers that hold the data in shards, and a manager ensemble that says which worker owns which shard. With one
     /// shard it is a master with its standbys under the manager's lease.
     Cluster(ClusterConfig),
+    /// No data system: a service's app servers answer by themselves.
+    Stateless,
 }
 
 impl Config {
@@ -52,7 +55,7 @@ impl Config {
             SystemKind::MasterStandby if self.layout.data.len() < 2 => master_standby::shape(Decider::Nobody),
             SystemKind::MasterStandby => master_standby::shape(Decider::from(&self.nodes.decision)),
             SystemKind::Ensemble(_) => manager::ENSEMBLE,
-            SystemKind::Pool(_) => pool::SHAPE,
+            SystemKind::Pool(_) | SystemKind::Stateless => pool::SHAPE,
             SystemKind::Cluster(_) if self.router == Router::Balancer => shards::SHAPE,
             SystemKind::Cluster(_) => master_standby::shape(Decider::Manager),
         }
@@ -109,6 +112,12 @@ pub enum NodeKind {
     App(Box<App>),
     /// A cache node.
     Cache(Box<Cache>),
+    /// The kubelet of a Kubernetes node.
+    #[doc(hidden)]
+    Kubelet(Box<Kubelet>),
+    /// The Kubernetes control plane.
+    #[doc(hidden)]
+    ControlPlane(Box<ControlPlane>),
 }
 
 impl System for Ha {
@@ -133,6 +142,7 @@ impl System for Ha {
                 SystemKind::Cluster(_) => {
                     NodeKind::Holder(Box::new(shards::Worker::new(shared, machine, index, durable)))
                 }
+                SystemKind::Stateless => unreachable!("a stateless service has no data nodes"),
                 SystemKind::Pool(ref pool) if pool.dependency.is_some() => {
                     NodeKind::App(Box::new(App::new(shared, machine, index, durable)))
                 }
@@ -152,11 +162,13 @@ impl System for Ha {
             Part::Balancer(_) if config.cluster().is_some() => {
                 NodeKind::Gateway(Box::new(Gateway::new(shared, machine)))
             }
-            Part::Balancer(_) | Part::LoadBalancer(_) | Part::Ingress => {
-                NodeKind::Balancer(Box::new(Balancer::new(shared, machine)))
+            Part::Balancer(_) | Part::LoadBalancer(_) | Part::Ingress | Part::KubernetesService => {
+                NodeKind::Balancer(Box::new(Balancer::new(shared, machine, first)))
             }
             Part::App(index) => NodeKind::App(Box::new(App::new(shared, machine, index, durable))),
             Part::Cache(index) => NodeKind::Cache(Box::new(Cache::new(shared, machine, index, durable))),
+            Part::KubernetesNode(_) => NodeKind::Kubelet(Box::new(Kubelet::new(shared, machine))),
+            Part::ControlPlane => NodeKind::ControlPlane(Box::new(ControlPlane::new(shared, durable))),
             Part::Dependency => {
                 let options = config.dependency().copied().unwrap_or_default();
                 NodeKind::Worker(Box::new(Worker::new(config, options.worker, Hop::Dependency, durable)))
@@ -178,8 +190,11 @@ impl System for Ha {
         });
         let all_nodes = ((1_u16 << config.layout.data.len()) - 1) as u8;
         let votes = matches!(config.layout.part(machine), Part::Data(_) | Part::Witness);
+        let cluster = config.kubernetes().map(|_| Cluster::initial(config));
         Durable {
             provisioned: true,
+            pod: cluster.as_ref().and_then(|cluster| cluster.pod(machine)).and_then(|pod| Some((pod.spec, pod.node?))),
+            cluster: cluster.filter(|_| config.layout.service.control_plane == Some(machine)).map(Rc::new),
             // The cluster was set up with its first data node as master of epoch 1.
             epoch: u32::from(!config.cold_start),
             voted_for: config.layout.data.first().copied().filter(|_| votes && !config.cold_start),
@@ -192,9 +207,9 @@ impl System for Ha {
 
     fn wipe(durable: &Durable) -> Durable {
         // A new disk makes a new member, which must never reuse an epoch of the one that it replaces.
-        let Durable { epoch, backup, bad_release, shards, .. } = durable.clone();
+        let Durable { epoch, backup, bad_release, shards, cluster, .. } = durable.clone();
         let shards = shards.iter().map(Self::wipe).collect();
-        Durable { epoch, backup, bad_release, shards, ..Durable::default() }
+        Durable { epoch, backup, bad_release, shards, cluster, ..Durable::default() }
     }
 
     fn write(durable: &mut Durable, write: Write) {
@@ -239,7 +254,9 @@ impl System for Ha {
     /// HAProxy.
     fn refusal(message: &Message) -> Option<Message> {
         match *message {
-            Message::Check { round, .. } => Some(Message::CheckReply { round, master: false, epoch: 0, well: false }),
+            Message::Check { round, .. } | Message::Kubernetes(kubernetes::Message::Probe { round, .. }) => {
+                Some(Message::CheckReply { round, master: false, epoch: 0, well: false })
+            }
             Message::Patroni(Call::Request { round, .. }) => {
                 Some(Message::Patroni(Call::Response { round, status: None }))
             }
@@ -248,7 +265,18 @@ impl System for Ha {
     }
 
     fn acceptance(config: &Rc<Config>, from: MachineId, message: &Message, is_frozen: bool) -> Option<Message> {
+        if let Message::Kubernetes(kubernetes::Message::Probe { round, target: ProbeTarget::Port }) = *message {
+            return Some(Message::CheckReply { round, master: false, epoch: 0, well: true });
+        }
         super::haproxy::acceptance(config, from, message, is_frozen)
+    }
+
+    fn host(durable: &Durable) -> Option<MachineId> {
+        durable.pod.map(|(_, node)| node)
+    }
+
+    fn exit_notice() -> Option<Message> {
+        Some(kubernetes::Message::Exited.into())
     }
 
     fn overflow(buffer: Buffer) -> Option<Note> {
@@ -289,7 +317,12 @@ impl Node {
             NodeKind::Storage(_) => Role::Storage,
             NodeKind::Balancer(_) | NodeKind::Gateway(_) => Role::Balancer,
             NodeKind::Holder(worker) if worker.owns().next().is_some() => Role::Owner,
-            NodeKind::Holder(_) | NodeKind::Worker(_) | NodeKind::App(_) | NodeKind::Cache(_) => Role::Worker,
+            NodeKind::Holder(_)
+            | NodeKind::Worker(_)
+            | NodeKind::App(_)
+            | NodeKind::Cache(_)
+            | NodeKind::Kubelet(_) => Role::Worker,
+            NodeKind::ControlPlane(_) => Role::ControlPlane,
         }
     }
 
@@ -356,6 +389,8 @@ impl Process<Ha> for Node {
             NodeKind::Sentinel(sentinel) => sentinel.step(now, &input, first, rng, out),
             NodeKind::App(app) => app.step(now, &input, first, out),
             NodeKind::Cache(cache) => cache.step(now, &input, first, out),
+            NodeKind::Kubelet(kubelet) => kubelet.step(now, &input, first, out),
+            NodeKind::ControlPlane(control_plane) => control_plane.step(now, &input, first, out),
         }
         self.shutdown.exit_if_idle(&self.kind, out);
     }

@@ -50,6 +50,12 @@ pub enum Target {
     Dependency,
     /// The DNS service or global balancer in front of all tiers.
     Ingress,
+    /// A Kubernetes node, by index.
+    KubernetesNode(u8),
+    /// The Kubernetes control plane.
+    ControlPlane,
+    /// The Kubernetes Service, which stands for kube-proxy on all nodes, and can't fail.
+    KubernetesService,
 }
 
 impl Target {
@@ -79,6 +85,9 @@ impl Target {
             Self::Cache(index) => Part::Cache(index),
             Self::Dependency => Part::Dependency,
             Self::Ingress => Part::Ingress,
+            Self::KubernetesNode(index) => Part::KubernetesNode(index),
+            Self::ControlPlane => Part::ControlPlane,
+            Self::KubernetesService => Part::KubernetesService,
         })
     }
 

@@ -184,7 +184,9 @@ impl MetricsRecorder {
                 return self.shards.iter_mut().for_each(|recorder| recorder.faults.overloaded_at = Some(at));
             }
             // The tiers in front of the data system serve all shards.
-            (Part::Ingress | Part::LoadBalancer(_), _) | (_, Note::Service(_)) if note.is_story() => {
+            (Part::Ingress | Part::LoadBalancer(_), _) | (_, Note::Service(_) | Note::Kubernetes(_))
+                if note.is_story() =>
+            {
                 return self.shards.iter_mut().for_each(|recorder| recorder.note(at, machine, note, &mut self.records));
             }
             _ => lane,

@@ -38,6 +38,7 @@ fn fixed_texts_are_well_formed() {
             choose::ChooseTexts::ALL,
             partition::PartitionTexts::ALL,
             service_stage::ServiceStageTexts::ALL,
+            crate::kubernetes::KubernetesTexts::ALL,
             crate::data::DataTexts::ALL,
             crate::gist::BlockedWrites::ALL,
             forecast::ForecastTexts::ALL,
@@ -69,6 +70,7 @@ fn every_label_has_a_name_and_one_sentence_that_explains_it() {
         .chain(ClusterOptions::ALL)
         .chain(ScheduleOptions::ALL)
         .chain(ServiceOptions::ALL)
+        .chain(crate::kubernetes::KubernetesOptions::ALL)
         .chain(Actions::ALL)
         .chain(MetricLabels::ALL)
     {

@@ -139,7 +139,7 @@ impl Lab {
         let machines = layout.machines();
         let has_shrunk = machines < self.known_nodes.0;
         if self.selected.index() >= machines {
-            self.selected = layout.data[0];
+            self.selected = layout.first_node();
         }
         self.menu.take_if(|menu| matches!(menu, Menu::Machine(machine) if machine.index() >= machines));
         if has_shrunk && matches!(self.dialog, Some(Dialog::Faults(_))) {

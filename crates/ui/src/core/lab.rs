@@ -139,7 +139,7 @@ impl Lab {
             before_lesson: None,
             known_nodes: (config.layout.machines(), config.layout.learners),
             is_twin: false,
-            selected: config.layout.data[0],
+            selected: config.layout.first_node(),
             subject: Vec::new(),
             builds: false,
             highlight: Highlight::default(),
@@ -252,7 +252,7 @@ impl Lab {
         let config = self.player.world().config();
         self.names = Names::in_scenario(self.player.scenario(), config);
         self.known_nodes = (config.layout.machines(), config.layout.learners);
-        self.selected = config.layout.data[0];
+        self.selected = config.layout.first_node();
         self.events.push(Event::RunReplaced);
         self.set_twin(None);
     }

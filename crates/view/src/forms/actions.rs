@@ -2,6 +2,7 @@
 
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::{MachineId, Status, World};
+use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::action::{ANY, Menu, TargetsMut, USUAL};
 use ha_lab_systems::ha::cluster::EnsembleConfig;
 use ha_lab_systems::ha::ingress::Ingress;
@@ -31,8 +32,10 @@ pub(crate) fn is_offered(action: &Action, layout: &Layout) -> bool {
     let (has_balancers, has_members) = (layout.is_pool() || !layout.balancers.is_empty(), !layout.members.is_empty());
     match action {
         Action::Write { .. } | Action::Read { .. } | Action::PoisonWrite | Action::FireTimer { .. } => {
-            !layout.is_pool()
+            !layout.is_stateless()
         }
+        Action::Rollout { .. } | Action::Cordon { .. } | Action::DeletePod { .. } => layout.is_on_kubernetes(),
+        Action::BadRelease => !layout.is_on_kubernetes(),
         Action::Switchover { .. } => layout.data.len() > 1 && !has_balancers,
         Action::Promote { .. } => layout.data.len() > 1 && !has_balancers && !has_members,
         Action::Drain { .. } | Action::Ready { .. } => !drainable(layout).is_empty(),
@@ -54,7 +57,8 @@ pub(crate) fn drainable(layout: &Layout) -> Vec<MachineId> {
     let service = &layout.service;
     let groups = [
         (service.ingress.is_some(), layout.entry_points()),
-        (!service.load_balancers.is_empty(), &service.apps),
+        (!service.load_balancers.is_empty() && !layout.is_on_kubernetes(), &service.apps),
+        (true, &service.kubernetes_nodes),
         (!layout.balancers.is_empty(), &layout.data),
     ];
     groups.into_iter().filter(|(has_balancer, _)| *has_balancer).flat_map(|(_, machines)| machines).copied().collect()
@@ -86,7 +90,12 @@ pub fn shortcuts(world: &World<Ha>, machine: MachineId, lang: Lang) -> Vec<(Stri
     let mut balancers = world.machines().filter_map(|(_, other)| other.process().and_then(Node::balancer));
     let backend = balancers
         .find_map(|balancer| Some(balancer.backends()[balancer.nodes().iter().position(|id| *id == machine)?]));
-    actions.extend(backend.map(|backend| if backend.draining { Action::Ready { on } } else { Action::Drain { on } }));
+    actions.extend(layout.is_pod(machine).then_some(Action::DeletePod { on }));
+    actions.extend(
+        backend
+            .filter(|_| layout.is_physical(machine))
+            .map(|backend| if backend.draining { Action::Ready { on } } else { Action::Drain { on } }),
+    );
     let name = |action: &Action| {
         let amount = if matches!(action, Action::Slow { .. }) {
             choice_among(lang, action, &Names::PLAIN)
@@ -120,6 +129,15 @@ pub fn on_machine(config: &Config, machine: MachineId, lang: Lang) -> Vec<Action
     let part = config.layout.part(machine);
     let kind = part.descriptor();
     buttons(menu, &config.layout, (lang, &Names::PLAIN), |action, targets| match (action, targets) {
+        _ if part == Part::KubernetesService => false,
+        (Action::Cordon { .. }, _) => matches!(part, Part::KubernetesNode(_)),
+        (Action::Rollout { .. } | Action::RollBack, _) => part == Part::ControlPlane,
+        (Action::DeletePod { .. }, _) => config.layout.is_pod(machine),
+        (Action::MachineCrash { .. } | Action::PowerLoss { .. } | Action::Restart { .. }, _)
+            if config.layout.is_pod(machine) =>
+        {
+            false
+        }
         (Action::ServiceCrash { .. }, _) => with_keepalived(config).contains(&machine),
         (Action::Drain { .. } | Action::Ready { .. }, _) => drainable(&config.layout).contains(&machine),
         (Action::Gray { .. } | Action::Recover { .. }, _) if part.is_tier_server() => true,
@@ -143,6 +161,9 @@ pub fn on_machine(config: &Config, machine: MachineId, lang: Lang) -> Vec<Action
 
 /// Returns the buttons for the link between two machines.
 pub fn between(layout: &Layout, from: MachineId, to: MachineId, names: &Names, lang: Lang) -> Vec<ActionButton> {
+    if layout.is_pod(from) || layout.is_pod(to) {
+        return Vec::new();
+    }
     let menu = Menu { other: Target::of(layout, to), ..Menu::of(Target::of(layout, from)) };
     buttons(menu, layout, (lang, names), |_, targets| matches!(targets, TargetsMut::Way(..) | TargetsMut::Link(_)))
 }
@@ -185,7 +206,7 @@ pub fn on_system(layout: &Layout, zones: usize, names: &Names, lang: Lang) -> Ve
 
 /// Returns the partitions on offer. Each isolates the leader, the master, the master with a client group, or one node.
 fn partitions(layout: &Layout, names: &Names, lang: Lang) -> Vec<(String, Action)> {
-    if layout.data.len() < 2 {
+    if layout.data.len() < 2 && !layout.is_on_kubernetes() {
         return Vec::new();
     }
     let master = lang.texts().target_master;
@@ -200,7 +221,7 @@ fn partitions(layout: &Layout, names: &Names, lang: Lang) -> Vec<(String, Action
         let leader = ha_lab_text::target(lang, Target::Leader);
         sides.push((format!("{leader} | {rest}"), vec![Target::Leader]));
     }
-    let has_master = layout.balancers.is_empty() && !layout.is_pool();
+    let has_master = layout.balancers.is_empty() && !layout.is_stateless();
     if !has_master {
         sides.extend(
             layout
@@ -208,7 +229,7 @@ fn partitions(layout: &Layout, names: &Names, lang: Lang) -> Vec<(String, Action
                 .first()
                 .map(|client| (format!("{} | {rest}", names.name(lang, *client)), vec![Target::of(layout, *client)])),
         );
-    } else if let Some(caller) = layout.database_callers().next() {
+    } else if let Some(caller) = layout.database_callers().find(|caller| !layout.is_pod(*caller)) {
         let group = vec![Target::Master, Target::of(layout, caller)];
         let name = format!("{master} + {} | {rest}", names.name(lang, caller));
         sides.push((name, group));
@@ -216,7 +237,7 @@ fn partitions(layout: &Layout, names: &Names, lang: Lang) -> Vec<(String, Action
     if has_master {
         sides.push((format!("{master} | {rest}"), vec![Target::Master]));
     }
-    for node in &layout.data {
+    for node in layout.data.iter().chain(&layout.service.kubernetes_nodes) {
         sides.push((format!("{} | {rest}", names.name(lang, *node)), vec![Target::of(layout, *node)]));
     }
     sides

@@ -159,6 +159,7 @@ pub(crate) fn random_failures(form: &mut Form, lang: Lang) {
             (Class::LoadBalancers, lang.service_options().load_balancers),
             (Class::Apps, lang.service_options().tiers),
             (Class::Caches, lang.service_options().cache),
+            (Class::KubernetesNodes, lang.kubernetes_options().kubernetes_nodes),
         ];
         let on = format!("{at}/on");
         let is_offered = |class: Class| targets.has(class) || form.value(&on) == &to_value(&class);

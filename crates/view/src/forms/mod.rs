@@ -2,6 +2,7 @@
 
 pub mod actions;
 pub(crate) mod cluster;
+pub(crate) mod kubernetes;
 pub(crate) mod machines;
 pub mod number_input;
 pub(crate) mod outage_interval;

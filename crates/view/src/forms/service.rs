@@ -74,8 +74,15 @@ pub(crate) fn ingress(form: &mut Form, lang: Lang) {
 
 /// Adds the fields of the page of the app servers.
 pub(crate) fn apps(form: &mut Form, lang: Lang) {
-    form.options("/service/app", Which::Only(&["nodes"]));
+    let is_on_kubernetes = form.value("/service/kubernetes").is_object();
+    if let ([count], true) = (form.options("/service/app", Which::Only(&["nodes"])), is_on_kubernetes) {
+        count.label.name = lang.kubernetes().replicas;
+    }
     pool_form::worker(form, "/service/app/worker", lang);
+    if form.value("/system/stateless").is_object() {
+        form.options("/service/app/fallbacks", Which::Only(&["skip_dependency"]));
+        return;
+    }
     form.options("/service/app", Which::AllBut(&["nodes"]));
     call_policy(form, "/service/app/database", lang);
     form.options("/service/app/fallbacks", ALL);

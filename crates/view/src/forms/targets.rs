@@ -70,13 +70,15 @@ impl Targets {
     pub(crate) fn subjects_of(&self, action: &str) -> Vec<Target> {
         let layout = &self.layout;
         let (mut targets, mut servers) = match action {
-            "gray" | "recover" => (
+            "gray" | "recover" | "crash_loop" | "bad_canary" => (
                 self.data(),
                 layout.parts().into_iter().filter(|(_, part)| part.is_tier_server()).map(|(id, _)| id).collect(),
             ),
             "drain" | "ready" => {
                 (if layout.balancers.is_empty() { Vec::new() } else { self.data() }, drainable(layout))
             }
+            "cordon" => (Vec::new(), layout.service.kubernetes_nodes.clone()),
+            "delete_pod" => (Vec::new(), layout.service.apps.clone()),
             "service_crash" => (Vec::new(), with_keepalived(&self.scenario.config(0)).to_vec()),
             _ => (self.data(), Vec::new()),
         };

@@ -48,6 +48,10 @@ impl Said {
     /// Whether the system waits for a timeout or for a machine to start.
     fn is_wait(&self) -> bool {
         let Narration { caption, progress } = &self.0;
+        // Kubernetes has long waits in which the service is up.
+        if let Situation::Tiers(Condition::Kubernetes(state, _)) = caption.situation {
+            return state.ends_with_timer();
+        }
         caption.impact != Impact::Up
             && match &caption.situation {
                 Situation::NoMajority { .. }

@@ -3,6 +3,7 @@
 //! Both are mappings of the engine's assessment and of the service's status, so they hold for any settings.
 
 use ha_lab_engine::explain::Assessment;
+use ha_lab_engine::explain::{ClusterState, Condition};
 use ha_lab_engine::player::Player;
 use ha_lab_systems::ha::Config;
 use ha_lab_systems::measure::{Degradation, Level, ServiceStatus};
@@ -39,7 +40,11 @@ impl Narration {
         let has_failed_over = matches!(situation, Situation::Recovered(_, Some(_)));
         let progress = (current.is_some() || has_failed_over)
             .then(|| Progress { steps: steps(player.world().config(), current, is_planned), current });
-        let is_early = (current.is_some() || has_recent_fault) && !has_failed_over;
+        let progress = progress.or_else(|| replacement(&situation, also.as_ref()));
+        let is_early = (current.is_some()
+            || has_recent_fault
+            || matches!(situation, Situation::Tiers(Condition::Kubernetes(_, true))))
+            && !has_failed_over;
         let impact = match impact(recorder.status(player.now())) {
             Impact::Up if is_early => Impact::Unknown,
             impact => impact,
@@ -51,6 +56,28 @@ impl Narration {
         // Waiting doesn't help clients that are cut off, and the master that is left after a split brain isn't new.
         Self { progress: progress.filter(|_| caption.partition.is_none()), caption }
     }
+}
+
+/// Returns how far Kubernetes has come in replacing a failed node's pods.
+fn replacement(situation: &Situation, also: Option<&Condition>) -> Option<Progress> {
+    let ((Situation::Tiers(Condition::Kubernetes(state, _)), _) | (_, Some(Condition::Kubernetes(state, _)))) =
+        (situation, also)
+    else {
+        return None;
+    };
+    let current = match state {
+        ClusterState::Undetected(..) => Some(Step::Detect),
+        ClusterState::RemovingEndpoints(_) => Some(Step::RemoveEndpoints),
+        ClusterState::Tolerating(..) | ClusterState::EvictionsPaused => Some(Step::Evict),
+        ClusterState::Pending(_, Some(_)) => Some(Step::Schedule),
+        ClusterState::Starting(Some(_)) => Some(Step::Ready),
+        ClusterState::Replaced(_) => None,
+        _ => return None,
+    };
+    Some(Progress {
+        steps: vec![Step::Detect, Step::RemoveEndpoints, Step::Evict, Step::Schedule, Step::Ready],
+        current,
+    })
 }
 
 fn impact(status: Option<ServiceStatus>) -> Impact {

@@ -1,11 +1,21 @@
 //! Finds the time of a failover's step, so that a click on the step can go there.
 
 use ha_lab_engine::player::Player;
+use ha_lab_sim::Event;
 use ha_lab_sim::SimTime;
+use ha_lab_systems::ha::kubernetes::Note;
+use ha_lab_systems::ha::note;
 use ha_lab_text::caption::Step;
 
 /// Returns the middle of a step in the latest outage up to the playhead, if the run has got that far.
 pub fn time_of(player: &Player, step: Step) -> Option<SimTime> {
+    if step >= Step::RemoveEndpoints
+        || step == Step::Detect
+            && player.scenario().kubernetes().is_some()
+            && player.metrics_recorder().failovers().is_empty()
+    {
+        return of_replacement(player, step);
+    }
     let recorder = player.explored_metrics_recorder();
     let outage = recorder.incidents().iter().rfind(|outage| outage.started <= player.now())?;
     let phases = recorder.phases(outage, recorder.counted_until(outage, player.explored()));
@@ -17,6 +27,28 @@ pub fn time_of(player: &Player, step: Step) -> Option<SimTime> {
         .iter()
         .any(|us| *us > 0)
         .then(|| outage.started.after(lengths[..index].iter().sum::<u64>() + lengths[index] / 2))
+}
+
+/// Returns a time within a step of the replacement of a failed node's pods.
+fn of_replacement(player: &Player, step: Step) -> Option<SimTime> {
+    let notes = || {
+        player.story().iter().chain(player.story_ahead()).filter_map(|record| match record.event {
+            Event::Note { note: note::Note::Kubernetes(note), .. } => Some((record.at, note)),
+            _ => None,
+        })
+    };
+    let (not_ready, _) = notes().rfind(|(_, note)| matches!(note, Note::NodeNotReady { .. }))?;
+    let next =
+        |matches: fn(&Note) -> bool| notes().find(|(at, note)| *at >= not_ready && matches(note)).map(|(at, _)| at);
+    match step {
+        Step::Detect => Some(SimTime::from_us(
+            not_ready.us().saturating_sub(player.scenario().kubernetes()?.node_monitor_grace_period_us / 2),
+        )),
+        Step::RemoveEndpoints => Some(not_ready),
+        Step::Evict => next(|note| matches!(note, Note::Endpoint { on: false, .. })),
+        Step::Schedule => next(|note| matches!(note, Note::TaintEviction { .. })),
+        _ => next(|note| matches!(note, Note::Started { .. })),
+    }
 }
 
 #[cfg(test)]

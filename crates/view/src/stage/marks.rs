@@ -145,9 +145,15 @@ pub fn mark(kind: Kind) -> Mark {
         Kind::WriteRequest => new_mark(Shape::Dot, Tint::Request, 5.5),
         Kind::Done | Kind::Miss => new_mark(Shape::Ring, Tint::Request, 4.5),
         Kind::NotMaster | Kind::Failed => new_mark(Shape::NoEntry, Tint::Down, 5.0),
-        Kind::Check | Kind::CheckReply | Kind::Accepted | Kind::HeartbeatReply => {
-            new_mark(Shape::Ringlet, Tint::Heartbeat, 2.6)
-        }
+        Kind::Check
+        | Kind::CheckReply
+        | Kind::Accepted
+        | Kind::NodeLease
+        | Kind::PodStatus
+        | Kind::Pods
+        | Kind::Endpoints
+        | Kind::Exited
+        | Kind::HeartbeatReply => new_mark(Shape::Ringlet, Tint::Heartbeat, 2.6),
         Kind::Heartbeat => new_mark(Shape::Speck, Tint::Heartbeat, 3.2),
         Kind::WhoHas | Kind::Announce | Kind::DnsUpdate | Kind::DnsQuery | Kind::DnsAnswer => {
             new_mark(Shape::Flag, Tint::Accent, 6.0)

@@ -125,7 +125,7 @@ fn machine(player: &Player, name: Option<&str>, selected: Option<Target>) -> Res
     let config = player.world().config();
     let Some(wanted) = name else {
         let selected = selected.and_then(|target| player.run().resolve(target).ok());
-        return Ok(selected.unwrap_or(config.layout.data[0]));
+        return Ok(selected.unwrap_or(config.layout.first_node()));
     };
     let names = Names::in_scenario(player.scenario(), config);
     let has_name = |machine: &MachineId| {

@@ -46,6 +46,7 @@ pub struct Args {
 
 pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let Loaded { scenario, name, preset_report } = load(&args.scenario, &args.overrides)?;
+    prediction::require_formulas(&scenario)?;
     let rates = Rates {
         mttf_us: args.mttf_us.map_or(DEFAULT_RATES.mttf_us, |us| us as f64),
         mttr_us: args.mttr_us.map_or(DEFAULT_RATES.mttr_us, |us| us as f64),

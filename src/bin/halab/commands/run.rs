@@ -22,6 +22,7 @@ use crate::output::{write_json, write_reworded};
 use crate::overrides::Overrides;
 use crate::prediction::{DEFAULT_RATES, PredictedVsObserved};
 use crate::report::Report;
+use crate::report::kubernetes::ClusterEvents;
 use crate::{progress, trace, values};
 
 /// Run a scenario and print its metrics
@@ -54,6 +55,7 @@ struct Sinks {
     recorder: MetricsRecorder,
     virtual_ip: Option<VipRecorder>,
     trace: Option<trace::Writer>,
+    cluster: ClusterEvents,
     events: u64,
 }
 
@@ -64,6 +66,7 @@ impl Sink<Ha> for Sinks {
         if let Some(virtual_ip) = &mut self.virtual_ip {
             virtual_ip.event(at, order, event);
         }
+        self.cluster.event(at, order, event);
         self.events += 1;
         if let Some(trace) = &mut self.trace {
             trace.event(at, order, event);
@@ -97,13 +100,19 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         }
     };
     let recorder = MetricsRecorder::new(run.world().config());
-    let mut sinks =
-        Sinks { hash: TraceHash::new(seed), recorder, virtual_ip: VipRecorder::of(&scenario), trace, events: 0 };
+    let mut sinks = Sinks {
+        hash: TraceHash::new(seed),
+        recorder,
+        virtual_ip: VipRecorder::of(&scenario),
+        trace,
+        cluster: ClusterEvents::default(),
+        events: 0,
+    };
     run.start(&mut sinks);
     let label = i18n::length(lang(), until.us());
     let (reached, applied) =
         progress::track(&label, |progress| advance(&mut run, until, &session.actions, &mut sinks, progress));
-    let Sinks { hash, recorder, virtual_ip, trace, events } = sinks;
+    let Sinks { hash, recorder, virtual_ip, trace, cluster, events } = sinks;
     trace.map_or(Ok(()), trace::Writer::finish).map_err(|error| match &args.trace {
         Some(path) if !traces_to_stdout => Error::File(path.display().to_string(), error),
         _ => Error::Output(error),
@@ -137,7 +146,8 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         events,
         recorder,
         virtual_ip: virtual_ip.as_ref(),
-        prediction: &prediction,
+        prediction: Prediction::covers(&scenario).then_some(&prediction),
+        cluster_events: &cluster,
     };
     if args.json {
         let mut json = report.json();

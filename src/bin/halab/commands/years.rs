@@ -182,6 +182,7 @@ fn is_scenario(text: &str) -> bool {
 
 /// Converts a scenario to a system model, with failover times that are measured by crashing the master in the simulation.
 fn model_of_scenario(args: &Args, scenario: &Scenario, name: &str, threads: usize) -> Result<SystemModel, Error> {
+    crate::prediction::require_formulas(scenario)?;
     let shape = shape(scenario);
     let defaults = ReliabilityAssumptions::usual(scenario);
     let assumed = ReliabilityAssumptions {

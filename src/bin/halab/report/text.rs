@@ -88,10 +88,11 @@ impl Report<'_> {
         print_reads(&metrics.reads, out)?;
         print_latency([metrics.write_response, metrics.read_response], out)?;
         objective::print_run(&self.scenario.objective, self.attainments(), out)?;
-        self.prediction.print(out)?;
+        self.prediction.map_or(Ok(()), |prediction| prediction.print(out))?;
         self.tiers().map_or(Ok(()), |tiers| tiers.print(out))?;
         self.print_applied(out)?;
         self.print_operations(out)?;
+        self.print_kubernetes(out)?;
         self.print_incidents(out)?;
         self.print_virtual_ip(out)?;
         self.print_lists(out)

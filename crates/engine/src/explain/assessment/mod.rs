@@ -15,6 +15,7 @@ use ha_lab_systems::measure::{Level, ServiceIncident};
 pub use situation::Situation;
 
 use super::blocker::{Blocker, Group, lacks_master, with_role};
+use super::cluster_state;
 use super::history::{before, harmed_since};
 use super::incident::{failing_us, main_incident, part_of};
 use super::obstacle::{all_held, hold};
@@ -70,6 +71,7 @@ impl Assessment {
         let mistaken = || beliefs.first().cloned().map(Situation::Mistaken);
         let situation = (split.or_else(of_blocker).or_else(of_data).or_else(mistaken))
             .or_else(|| harmless(&conditions).map(Situation::Tiers))
+            .or_else(|| of_cluster(world, false))
             .or_else(|| recovery(player, incident?))
             .unwrap_or_else(|| steady_state(world));
         let (situation, also) = with_context(player, situation, &conditions, incident);
@@ -162,6 +164,9 @@ fn steady_state(world: &World<Ha>) -> Situation {
     if let Some(trouble) = troubles(world).into_iter().next() {
         return Situation::Trouble(trouble);
     }
+    if let Some(situation) = of_cluster(world, true) {
+        return situation;
+    }
     let is_replaced = |id: &&MachineId| world.machine(**id).process().and_then(hold) == Some(Hold::Replaced);
     if let Some(node) = world.config().layout.data.iter().find(is_replaced) {
         return Situation::Held(*node, Hold::Replaced);
@@ -190,6 +195,11 @@ fn with_context(
     let fallback = find(&|condition| matches!(condition, Condition::Fallback(_) | Condition::ReadOnly));
     let held_twice = find(&|condition| matches!(condition, Condition::VipHeldTwice(_)));
     match situation {
+        situation @ Situation::Recovered(..)
+            if let Some(cluster) = find(&|it| matches!(it, Condition::Kubernetes(..))) =>
+        {
+            (situation, Some(cluster))
+        }
         Situation::Tiers(condition) if condition.kind() > ConditionKind::Blocked => {
             let also = zone.or(fallback).filter(|also| *also != condition);
             (Situation::Tiers(condition), also)
@@ -223,4 +233,10 @@ fn with_context(
             (situation, held_twice.or(zone).or(fallback).or_else(effect))
         }
     }
+}
+
+/// Returns the state of the Kubernetes cluster, if it is settled, or if it isn't.
+fn of_cluster(world: &World<Ha>, is_settled: bool) -> Option<Situation> {
+    let (state, fails) = cluster_state(world).filter(|(state, _)| state.is_settled() == is_settled)?;
+    Some(Situation::Tiers(Condition::Kubernetes(state, fails)))
 }

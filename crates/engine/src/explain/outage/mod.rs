@@ -9,6 +9,7 @@ use std::rc::Rc;
 
 use ha_lab_sim::{Event, Fault, MachineId, Micros, SimTime, Status, World};
 use ha_lab_systems::ha::action::USUAL;
+use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::patroni::Ineligible;
 use ha_lab_systems::ha::program::Hold;
@@ -155,6 +156,8 @@ impl Outage {
         let until = ended.unwrap_or(now);
         let is_cause = |(at, fault): &(SimTime, Fault<Ha>)| match Impact::of(fault) {
             Impact::Harm => true,
+            // A rollout or a drain takes effect long after its command.
+            Impact::Order if matches!(fault, Fault::Command(_, Command::Kubernetes(_))) => true,
             Impact::Order => started.since((*at).min(started)) <= COMMAND_US,
             Impact::Repair => false,
         };

@@ -10,6 +10,7 @@ use ha_lab_systems::measure::TierRecorder;
 use super::waits::Period;
 use super::{Outage, Wait};
 use crate::explain::blocker::{Blocker, Group, tier_of};
+use crate::explain::cluster_state;
 use crate::explain::history::key_events;
 use crate::explain::{Belief, Condition, ConditionKind, beliefs, conditions};
 use crate::player::{Player, RecordedEvent};
@@ -35,14 +36,40 @@ enum Sample {
 
 /// Returns the periods in which no failover could restore the service.
 pub(super) fn blocked_periods(player: &Player, outage: &Outage) -> Vec<Period> {
-    if player.world().config().is_service() { at_intervals(player, outage) } else { at_changes(player, outage) }
+    if player.world().config().is_service() {
+        return of_cluster(player, outage).unwrap_or_else(|| at_intervals(player, outage));
+    }
+    at_changes(player, outage, &|world| match sample(world, &[], outage) {
+        // The recorded phases already tell whether a pool waited for a health check or for a repair.
+        Sample::Of(wait @ (Wait::NoRouter | Wait::NoStorage | Wait::NoNode | Wait::NoMajority)) => Some(wait),
+        _ => None,
+    })
+}
+
+/// Returns the periods of an outage that is mostly due to Kubernetes. Its waits are too long to sample at intervals.
+fn of_cluster(player: &Player, outage: &Outage) -> Option<Vec<Period>> {
+    player.scenario().kubernetes()?;
+    let mut periods = at_changes(player, outage, &|world| {
+        cluster_state(world).filter(|(_, fails)| *fails).map(|(state, _)| state.wait())
+    });
+    let blocked_us: Micros = periods.iter().map(|(from, until, _)| until.since(*from)).sum();
+    // Requests go on failing until their timeouts and retries are over, so each period lasts until the next.
+    periods.first_mut()?.0 = outage.started;
+    periods.iter_mut().rfold(outage.until, |next, period| {
+        period.1 = next;
+        period.0
+    });
+    (2 * blocked_us >= outage.length_us().min(MAX_SAMPLED_US)).then_some(periods)
 }
 
 /// Samples a system without tiers whenever a machine, a link or a role changes.
-fn at_changes(player: &Player, outage: &Outage) -> Vec<Period> {
+fn at_changes(player: &Player, outage: &Outage, wait_at: &dyn Fn(&World<Ha>) -> Option<Wait>) -> Vec<Period> {
     let is_change = |record: &&RecordedEvent| match record.event {
         Event::Note { note, .. } => {
-            matches!(note, Note::Decided { .. } | Note::BecameMaster { .. } | Note::SteppedDown { .. })
+            matches!(
+                note,
+                Note::Decided { .. } | Note::BecameMaster { .. } | Note::SteppedDown { .. } | Note::Kubernetes(_)
+            )
         }
         event => matches!(event, Event::Fault { .. } | Event::Machine { .. }),
     };
@@ -56,13 +83,7 @@ fn at_changes(player: &Player, outage: &Outage) -> Vec<Period> {
             replay = player.replay(pair[0]);
         }
         replay.run_until(pair[0], &mut ());
-        match sample(replay.world(), &[], outage) {
-            // The recorded phases already tell whether a pool waited for a health check or for a repair.
-            Sample::Of(wait @ (Wait::NoRouter | Wait::NoStorage | Wait::NoNode | Wait::NoMajority)) => {
-                Some((pair[0], pair[1], wait))
-            }
-            _ => None,
-        }
+        Some((pair[0], pair[1], wait_at(replay.world())?))
     };
     times.windows(2).take(MAX_SAMPLES).filter_map(period).collect()
 }
@@ -133,6 +154,7 @@ fn wait_for_detection(world: &World<Ha>, belief: &Belief, outage: &Outage) -> Wa
 /// Returns what the service waits for under a condition, if that makes requests fail.
 fn wait_of(condition: &Condition) -> Option<Wait> {
     Some(match condition {
+        Condition::Kubernetes(state, _) => state.wait(),
         Condition::TierDown(Tier::Apps) => Wait::NoApp,
         Condition::TierDown(_) => Wait::NoRouter,
         Condition::VipVacant(_) => Wait::Vrrp,

@@ -91,4 +91,24 @@ pub enum Wait {
     ZoneMajority,
     /// A whole tier was in a failed zone.
     Zone,
+    /// For Kubernetes to mark a silent node as `NotReady`.
+    NodeNotReady,
+    /// For a change of the endpoints to reach the proxies.
+    Endpoints,
+    /// For the eviction of a failed node's pods.
+    Toleration,
+    /// For a node that can take a pod.
+    Scheduling,
+    /// For a new pod to start and become an endpoint.
+    PodStart,
+    /// For a pod that fails its requests to stop being ready.
+    FailingPod,
+    /// For the end of a crash loop.
+    CrashLoop,
+    /// For containers that a probe keeps restarting.
+    Liveness,
+    /// For running pods to pass their readiness probe.
+    Readiness,
+    /// For the Kubernetes control plane.
+    ControlPlane,
 }

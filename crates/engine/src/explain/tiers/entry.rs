@@ -20,7 +20,9 @@ pub(super) fn conditions(world: &World<Ha>) -> Vec<Condition> {
         let machines = config.layout.machines_of(*tier);
         // Clients keep their last answer while DNS is down.
         let is_needed = *tier != Tier::Ingress || !matches!(config.ingress, Some(Ingress::Dns(_)));
-        is_needed && !machines.is_empty() && !machines.iter().any(|id| serves(world, *id))
+        is_needed
+            && machines.iter().any(|id| config.layout.is_physical(*id))
+            && !machines.iter().any(|id| serves(world, *id))
     };
     let down = [Tier::Ingress, Tier::LoadBalancers, Tier::Apps].into_iter().find(is_down);
     let mut found: Vec<_> = down.map(Condition::TierDown).into_iter().collect();

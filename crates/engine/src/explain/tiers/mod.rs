@@ -16,6 +16,7 @@ use ha_lab_systems::sort;
 pub(super) use load::{has_queues, overload_of_pool};
 
 use super::quorum::running;
+use super::{ClusterState, cluster_state};
 
 /// Something that is happening in a service.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -86,6 +87,9 @@ pub enum Condition {
         /// Whether they have running voters that can't reach a majority.
         is_minority: bool,
     },
+    /// The state of the Kubernetes cluster, and whether it makes requests fail.
+    #[doc(hidden)]
+    Kubernetes(ClusterState, bool),
 }
 
 /// The kinds of condition, most important first.
@@ -113,6 +117,7 @@ impl Condition {
             | Self::VipStuck(_)
             | Self::StaleArp(..)
             | Self::DnsUnaware(_)
+            | Self::Kubernetes(_, true)
             | Self::DnsCached(_) => ConditionKind::Blocked,
             Self::SlowDependency
             | Self::Stampede
@@ -132,6 +137,7 @@ impl Condition {
             | Self::Starting(_)
             | Self::OutOfRotation(_)
             | Self::CacheLost(_)
+            | Self::Kubernetes(_, false)
             | Self::ProgramDown(_) => ConditionKind::Changed,
         }
     }
@@ -141,6 +147,8 @@ impl Condition {
 pub fn conditions(world: &World<Ha>, traffic: &TierRecorder) -> Vec<Condition> {
     let mut found = zones::conditions(world);
     found.extend(entry::conditions(world));
+    let cluster = cluster_state(world).filter(|(state, _)| !matches!(state, ClusterState::Healthy(..)));
+    found.extend(cluster.map(|(state, fails)| Condition::Kubernetes(state, fails)));
     found.extend(load::conditions(world, &traffic.recent(world.now())));
     found.extend(missing_machines(world));
     // A lost cache still moves load, unlike a virtual IP that has moved.
@@ -161,7 +169,7 @@ fn missing_machines(world: &World<Ha>) -> Vec<Condition> {
         balancers.iter().filter_map(is_used).any(|is_used| !is_used)
     };
     let matching = |matches: &dyn Fn(MachineId) -> bool| {
-        Some(world.machines().map(|(id, _)| id).filter(|id| matches(*id)).collect::<Vec<_>>())
+        Some(world.machines().map(|(id, _)| id).filter(|id| !layout.is_pod(*id) && matches(*id)).collect::<Vec<_>>())
             .filter(|ids| !ids.is_empty())
     };
     let is_lost_cache = |id| {

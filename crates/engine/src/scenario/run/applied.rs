@@ -47,7 +47,8 @@ impl Run {
         let candidates: Vec<MachineId> = match (resolved.row(ANY, ANY).whom, &faults[..]) {
             (TargetsMut::Groups(groups), [partition]) => {
                 let first = self.resolve(*groups.first()?.first()?).ok()?;
-                let others = all().filter(|machine| !partition.separates(first, *machine));
+                let others =
+                    all().filter(|machine| !partition.separates(first, *machine) && !self.layout().is_pod(*machine));
                 groups[0] = others.map(|machine| Target::of(self.layout(), machine)).collect();
                 all().filter(|machine| partition.separates(first, *machine)).collect()
             }

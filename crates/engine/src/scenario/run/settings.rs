@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use ha_lab_sim::{Fault, MachineId, Origin, Sink, System as _};
 use ha_lab_systems::ha::ingress::Ingress;
+use ha_lab_systems::ha::kubernetes::inspect::cluster;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::roles::Watch;
 use ha_lab_systems::ha::service::Tier;
@@ -26,19 +27,19 @@ impl Run {
         value: SettingValue,
     ) -> Result<Vec<Fault<Ha>>, ActionError> {
         let config = self.config_with(setting, value)?;
-        // A global balancer waits as long as the clients do.
-        let ingress = config
-            .layout
-            .service
-            .ingress
-            .filter(|_| config.clients.timeout_us != self.world.config().clients.timeout_us);
-        let machines = config.layout.machines_of(setting.tier()).into_iter().chain(ingress);
+        // A global balancer and a Service wait as long as the clients do.
+        let waiting = config.layout.service.ingress.into_iter().chain(config.layout.service.kubernetes_service);
+        let waiting = waiting.filter(|_| config.clients.timeout_us != self.world.config().clients.timeout_us);
+        let machines = config.layout.machines_of(setting.tier()).into_iter().chain(waiting);
         Ok(machines.map(|machine| Fault::Command(machine, Command::Set(setting, value))).collect())
     }
 
     /// Returns the number of app servers up to the last one that isn't drained.
     #[doc(hidden)]
     pub fn apps_in_use(&self) -> u8 {
+        if let Some(cluster) = cluster(&self.world) {
+            return cluster.replicas;
+        }
         let is_in_use = |app: &MachineId| self.drain_commands(&[*app], false).unwrap_or_default().is_empty();
         self.layout().machines_of(Tier::Apps).iter().rposition(is_in_use).map_or(0, |last| last as u8 + 1)
     }

@@ -2,7 +2,8 @@
 //!
 //! A supervisor is local to its machine, so it looks at the process directly instead of sending messages.
 
-use ha_lab_sim::{Fault, Machine, MachineId, Micros, Origin, SimTime, Sink, Status};
+use ha_lab_sim::{Fault, Machine, MachineId, Origin, SimTime, Sink, Status};
+use ha_lab_systems::ha::kubernetes::restart::STABLE_US;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::pool::Worker;
 use ha_lab_systems::ha::{Ha, Node};
@@ -11,9 +12,6 @@ use super::super::document::Class;
 use super::super::supervisor::Supervisor;
 use super::super::wiring;
 use super::Run;
-
-/// A process that has run for this long is no longer in a crash loop.
-const STABLE_US: Micros = 600_000_000;
 
 /// The state of all supervisors.
 #[derive(Clone, Debug)]

@@ -8,6 +8,7 @@ mod cluster;
 mod master_standby;
 mod pool;
 mod single_node;
+mod stateless;
 
 use ha_lab_systems::ha::cluster::{Cluster, Jvm, LeaseConfig, Manager, Workers};
 use ha_lab_systems::ha::config::{ClientConfig as Clients, MasterStandby, NodeConfig, SystemKind};
@@ -16,6 +17,7 @@ use ha_lab_systems::ha::pool::PoolConfig as Pool;
 use ha_lab_systems::ha::{Layout, Shape, limits};
 use serde::{Deserialize, Serialize};
 pub use single_node::SingleNode;
+pub use stateless::Stateless;
 
 use super::action::Target;
 use super::document::Scenario;
@@ -85,7 +87,9 @@ macro_rules! systems {
         impl Setup {
             /// Returns every architecture with its default options.
             pub fn all() -> Vec<Self> {
-                vec![$(Self::$name(<$options>::default())),+]
+                // Without a service, a stateless system is not a valid scenario.
+                let all = [$(Self::$name(<$options>::default())),+];
+                all.into_iter().filter(|setup| !matches!(setup, Self::Stateless(_))).collect()
             }
 
             /// Returns the architecture's name in scenario files.
@@ -124,6 +128,8 @@ systems! {
     Cluster(Cluster) = "cluster";
     /// Stateless workers behind a balancer: any of them answers any request.
     Pool(Pool) = "pool";
+    /// No database: the pods of a service on Kubernetes answer by themselves.
+    Stateless(Stateless) = "stateless";
 }
 
 impl Default for Setup {
@@ -253,6 +259,8 @@ pub enum Theory<'a> {
     Shards(&'a Cluster, &'a Workers),
     /// A leaderless k-of-n system.
     KOfN(&'a Pool),
+    /// No model applies.
+    None,
 }
 
 #[cfg(test)]

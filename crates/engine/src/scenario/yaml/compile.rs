@@ -31,7 +31,8 @@ const OWN_KEYS: [&str; 5] = ["scenario", "database", "pool", "names", "events"];
 /// Those that it has for a service, besides the tiers and the ingress.
 const SERVICE_KEYS: [&str; 4] = ["zones", "latency", "load", "supervisor"];
 /// Other spellings of keys.
-const SYNONYMS: [(&str, &[&str]); 4] = [
+const SYNONYMS: [(&str, &[&str]); 5] = [
+    ("kubernetes", &["k8s"]),
     ("story", &["description"]),
     ("load_balancers", &["load_balancer", "lb"]),
     ("app", &["apps", "app_servers"]),
@@ -343,7 +344,7 @@ pub(super) fn is_service_path(path: &str) -> bool {
 /// Whether two keys describe the same thing.
 fn exclude_each_other(first: (&str, &Entry), second: (&str, &Entry)) -> bool {
     let is_pair = |(one, entry): (&str, &Entry), (other, other_entry): (&str, &Entry)| match one {
-        "pool" => ["database", "app", "load_balancers"].contains(&other),
+        "pool" => ["database", "app", "load_balancers", "kubernetes"].contains(&other),
         "zones" => other == "network" && other_entry.value.get("zones").is_some(),
         _ if is_off(&entry.value) || is_off(&other_entry.value) => false,
         _ => INGRESSES.contains(&one) && (INGRESSES.contains(&other) || other == "ingress"),

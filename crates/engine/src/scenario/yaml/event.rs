@@ -45,6 +45,11 @@ const SYNONYMS: &[Verb] = &[
     ("resume", "thaw", None),
     ("wipe", "wipe_disk", None),
     ("rollback", "roll_back", None),
+    ("rollout_undo", "roll_back", None),
+    ("rollout_restart", "rollout", None),
+    ("roll_out", "rollout", None),
+    ("uncordon", "ready", None),
+    ("delete", "delete_pod", None),
     (ISOLATE, "partition", None),
     ("power_off", "power_loss", None),
     ("poweroff", "power_loss", None),
@@ -386,7 +391,12 @@ impl Line<'_> {
 
     /// Returns the mistake that the line doesn't have its verb's form, with an example of that form.
     fn usage(&self) -> MistakeKind {
-        let [a, b] = [0, 1].map(|index| self.directory.name(Target::Node(index)));
+        let machine = match self.verb.1 {
+            "delete_pod" => Target::App,
+            _ if self.directory.is_on_kubernetes => Target::KubernetesNode,
+            _ => Target::Node,
+        };
+        let [a, b] = [0, 1].map(|index| self.directory.name(machine(index)));
         let mut example = vec![self.verb.0.to_owned()];
         example.extend(self.fields.iter().filter_map(|field| {
             Some(match *field {
@@ -395,6 +405,7 @@ impl Line<'_> {
                 "between" => format!("{a} {b}"),
                 "groups" if self.verb.0 == ISOLATE => a.clone(),
                 "groups" => format!("{a} | {b}"),
+                "release" => "crashing".to_owned(),
                 "permille" => "5x".to_owned(),
                 "apps" => "app to 4".to_owned(),
                 "ppm" | "ppb" => "10%".to_owned(),

@@ -48,6 +48,7 @@ pub(super) struct Directory {
     /// Whether the app servers are the workers of a pool.
     pub(super) is_pool: bool,
     is_kafka: bool,
+    pub(super) is_on_kubernetes: bool,
     /// The second meanings of the names and events that were read since [`Self::take_warnings`].
     warnings: RefCell<Vec<WarningKind>>,
 }
@@ -83,6 +84,7 @@ impl Directory {
             (Target::Witness, &["witness", "arbiter"][..]),
             (Target::Fencer, &["fencer", "fencing device"]),
             (Target::Operator, &["operator"]),
+            (Target::ControlPlane, &["control-plane", "控制平面"]),
             (Target::Storage, &["storage", "shared storage"]),
             (Target::Dns, &["DNS", "name server"]),
         ];
@@ -105,6 +107,7 @@ impl Directory {
             programs: Programs::of(scenario, &layout),
             has_known_master: has_known_master(scenario),
             is_pool: layout.is_pool(),
+            is_on_kubernetes: layout.is_on_kubernetes(),
             is_kafka: is_kafka(scenario),
             warnings: RefCell::default(),
         }
@@ -416,6 +419,15 @@ fn groups(scenario: &Scenario, layout: &Layout) -> Vec<Group> {
             group(&["controllers"], &["controller"], all(members)),
         ];
         groups.splice(..0, own);
+    }
+    if layout.is_on_kubernetes() {
+        groups.splice(
+            ..0,
+            [
+                group(&["nodes"], &["node", "节点"], all(Class::KubernetesNodes)),
+                group(&["pods"], &["pod"], all(Class::Apps)),
+            ],
+        );
     }
     let product = scenario.product.as_deref().and_then(product);
     groups.extend(

@@ -8,6 +8,7 @@ mod balancer_product;
 mod compile;
 mod config_file;
 mod event;
+mod kubernetes;
 mod machine_lists;
 mod machines;
 mod mistake;

@@ -10,7 +10,7 @@ use super::values::{ALIASES, field_named};
 use crate::scenario::Target;
 
 /// The keys of the tiers in front of the database, in the order in which they are compiled.
-pub(super) const SERVICE_TIERS: [&str; 4] = ["app", "load_balancers", "cache", "dependency"];
+pub(super) const SERVICE_TIERS: [&str; 5] = ["kubernetes", "app", "load_balancers", "cache", "dependency"];
 /// The keys of the ingress. A scenario has at most one.
 pub(super) const INGRESSES: [&str; 3] = ["keepalived", "dns", "global_balancer"];
 
@@ -63,6 +63,7 @@ impl Section {
                     |_| Target::Dependency,
                 )
             },
+            ("kubernetes", _) => section("service.kubernetes", Some("nodes"), &[], Target::KubernetesNode),
             ("supervisor", _) => section("machines.supervisor", None, &[], Target::Node),
             _ => section(&format!("ingress.{key}"), None, &[], |_| Target::Ingress),
         }
@@ -110,7 +111,7 @@ impl Section {
     pub(super) fn options(&self) -> Vec<(&'static str, Path)> {
         let mut options = Vec::new();
         // A pool's balancer and dependency have sections of their own.
-        let others = [self.count.unwrap_or_default(), "product", "balancer", "dependency"];
+        let others = [self.count.unwrap_or_default(), "product", "balancer", "dependency", "deployment"];
         for field in names_in(&self.path).iter().filter(|field| !others.contains(field)) {
             let (object, fields) = if self.parts.contains(field) {
                 (self.path.key(field), names_in(&self.path.key(field)))
@@ -119,7 +120,8 @@ impl Section {
             };
             for field in fields {
                 let alias = ALIASES.iter().find(|(_, known)| known == field);
-                options.push((alias.map_or_else(|| short_key(field, fields), |(alias, _)| alias), object.key(field)));
+                let name = alias.map(|(alias, _)| *alias).or_else(|| super::kubernetes::name_of(&object, field));
+                options.push((name.unwrap_or_else(|| short_key(field, fields)), object.key(field)));
             }
         }
         options.retain(|(key, path)| self.field(key).as_ref() == Some(path));

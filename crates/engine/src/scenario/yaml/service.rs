@@ -4,14 +4,18 @@ use ha_lab_typed::Path;
 use ha_lab_typed::json::shorten;
 use ha_lab_typed::yaml::{Content, Entry, Node};
 use serde_json::Value;
+use serde_json::json;
 
 use super::balancer_product::{load_balancer_named, load_balancers};
 use super::compile::{Compiler, Keys, top_level_name};
+use super::kubernetes::{self, deployment_field};
 use super::mistake::{MistakeKind, Noun, Wanted, summary};
 use super::rate::{Rate, Workload};
 use super::section::{INGRESSES, SERVICE_TIERS, Section, places_of};
 use super::tier::Nodes;
+use super::values::keys_at;
 use super::values::{field_named, is_off};
+use crate::scenario::Setup;
 use crate::scenario::products::Product;
 use crate::scenario::{Latency, Scenario, Supervisor, to_value};
 
@@ -35,18 +39,27 @@ impl Compiler {
             self.replace_default("clients.mean_gap_us", 20_000.into());
             self.replace_default("clients.read_permille", 800.into());
             let scenario = self.scenario();
-            if keys.get("database").is_none() && !has_system {
+            if is_on(&"kubernetes") {
+                self.replace_default("until_us", kubernetes::UNTIL_US.into());
+            }
+            if keys.get("database").is_none() && !has_system && is_on(&"kubernetes") {
+                self.set(&Path::of("system.stateless"), json!({}));
+            } else if keys.get("database").is_none() && !has_system {
                 self.add(&Section::of("app", true), true);
             } else if keys.get("database").is_some() && scenario.product.is_none() && !scenario.shape().has_balancers {
                 // A single proxy would be a single point of failure that the author didn't ask for.
                 self.replace_default("router", "discovery".into());
             }
         }
-        if self.scenario().shape().stores_data {
+        if !self.is_pool() {
+            let is_new_deployment = is_on(&"kubernetes") && self.scenario().service.is_none();
             self.add(&Section::of("app", false), false);
+            if is_new_deployment {
+                self.set(&Path::of("service.app.nodes"), 1.into());
+            }
         }
         // A virtual IP needs a second machine to move to.
-        let balancers = Section::of("load_balancers", !self.scenario().shape().stores_data);
+        let balancers = Section::of("load_balancers", self.is_pool());
         if ["keepalived", "load_balancers"].iter().all(is_on)
             && balancers.path.get(&self.document).is_none_or(Value::is_null)
         {
@@ -80,7 +93,7 @@ impl Compiler {
 
     /// Compiles a tier, the ingress or the supervisor. Returns `None` if its machines are unknown.
     pub(super) fn section(&mut self, name: &'static str, Entry { line, key, value, .. }: &Entry) -> Option<()> {
-        let is_pool = !self.scenario().shape().stores_data;
+        let is_pool = self.is_pool();
         let section = Section::of(name, is_pool);
         let is_ingress = INGRESSES.contains(&name);
         if is_off(value) && name != "app" && !(is_pool && name == "load_balancers") {
@@ -97,8 +110,16 @@ impl Compiler {
         if is_ingress {
             self.record(&section.path.parent(), *line, key, "{…}");
         }
-        let entries = value.entries().unwrap_or_default();
-        let own = |entry: &Entry| field_named(&entry.key, section.own_keys());
+        let (entries, is_deployment) = (value.entries().unwrap_or_default(), self.is_deployment(&section));
+        let entries = if is_deployment { kubernetes::flattened(entries) } else { entries.to_vec() };
+        let is_replicas = |entry: &Entry| is_deployment && entry.key.eq_ignore_ascii_case("replicas");
+        let own = |entry: &Entry| {
+            if is_replicas(entry) { Some("nodes") } else { field_named(&entry.key, section.own_keys()) }
+        };
+        if let Some(replicas) = entries.iter().find(|entry| is_replicas(entry)).filter(|_| value.get("nodes").is_some())
+        {
+            return self.check(replicas.line, Err(MistakeKind::Conflict("nodes".into(), replicas.key.clone())));
+        }
         let find = |name| entries.iter().find(|entry| own(entry) == Some(name));
         // A section can be just its product, its name or its nodes.
         let short = Some(value).filter(|value| value.entries().is_none() && value.content != Content::Empty);
@@ -119,7 +140,7 @@ impl Compiler {
             }
             None => {}
         }
-        let nodes = find("nodes").map(|entry| ("nodes", &entry.value));
+        let nodes = find("nodes").map(|entry| (entry.key.as_str(), &entry.value));
         if let Some((key, nodes)) = nodes.or(short.filter(|_| word.is_none()).map(|nodes| (key.as_str(), nodes))) {
             self.count(&section, key, nodes)?;
         }
@@ -158,9 +179,10 @@ impl Compiler {
             self.apply_in_service(section, product, &settings);
         }
         let mut seen: Vec<(Path, &str)> = Vec::new();
+        let is_deployment = self.is_deployment(section);
         for Entry { line, key, value, .. } in options {
-            let Some(path) = section.field(key) else {
-                self.report(*line, || unknown_key(section, product, key));
+            let Some(path) = section.field(key).or_else(|| deployment_field(key).filter(|_| is_deployment)) else {
+                self.report(*line, || unknown_key(section, product, key, is_deployment));
                 continue;
             };
             if let Some((_, first)) = seen.iter().find(|(other, _)| *other == path) {
@@ -183,6 +205,14 @@ impl Compiler {
         self.check(*line, if rate <= workload.max_rate() { Ok(()) } else { Err(too_high()) })?;
         self.set(&Path::of("clients.mean_gap_us"), workload.gap_us_for(rate).into());
         Some(())
+    }
+
+    fn is_pool(&self) -> bool {
+        matches!(self.scenario().system, Setup::Pool(_))
+    }
+
+    fn is_deployment(&self, section: &Section) -> bool {
+        section.key == "app" && self.scenario().kubernetes().is_some()
     }
 }
 
@@ -214,7 +244,7 @@ fn supervisor_named(name: &str) -> Result<Supervisor, MistakeKind> {
     found.map(|(_, supervisor)| supervisor).ok_or_else(|| MistakeKind::unknown(Noun::Choice, name, &names))
 }
 
-fn unknown_key(section: &Section, product: Option<&Product>, key: &str) -> MistakeKind {
+fn unknown_key(section: &Section, product: Option<&Product>, key: &str, is_deployment: bool) -> MistakeKind {
     let places = places_of(key);
     let owner = load_balancers().find(|other| other.setting(key).is_some());
     if places
@@ -224,6 +254,10 @@ fn unknown_key(section: &Section, product: Option<&Product>, key: &str) -> Mista
     {
         // Only a pool lacks some of its section's keys.
         MistakeKind::needs_database(key)
+    } else if section.key == "kubernetes" && (key == "replicas" || deployment_field(key).is_some()) {
+        MistakeKind::Elsewhere(shorten(key), vec!["app".into()])
+    } else if section.key == "app" && places.is_empty() && deployment_field(key).is_some() {
+        MistakeKind::needs_kubernetes(key)
     } else if section.count.is_some() && ["count", "replicas", "instances"].contains(&key) {
         MistakeKind::Unknown {
             noun: Noun::Key,
@@ -241,6 +275,9 @@ fn unknown_key(section: &Section, product: Option<&Product>, key: &str) -> Mista
         let settings = product.iter().flat_map(|product| &product.settings).map(|setting| setting.name.as_str());
         let options = section.options().into_iter().map(|(key, _)| key);
         let mut known: Vec<&str> = section.own_keys().to_vec();
+        if is_deployment {
+            known = [vec!["replicas"], keys_at(&Path::of(kubernetes::DEPLOYMENT))].concat();
+        }
         for name in settings.chain(options) {
             known.extend(Some(name).filter(|name| !known.contains(name)));
         }

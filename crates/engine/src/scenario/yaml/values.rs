@@ -6,6 +6,7 @@ use serde_json::{Map, Value, json};
 
 use super::compile::Compiler;
 use super::event;
+use super::kubernetes;
 use super::machines::normalized;
 use super::mistake::{MistakeKind, Noun, Unsupported, Wanted, summary};
 use super::schema::{Names, Type, is_optional, names_in, type_of, when_on};
@@ -56,7 +57,12 @@ pub(super) fn field_named(key: &str, fields: Names) -> Option<&'static str> {
     let by_alias = || fields.iter().find(|field| ALIASES.contains(&(key.as_str(), field)));
     let by_other_name = || fields.iter().find(|field| OTHER_NAMES.contains(&(normalized(&key).as_str(), field)));
     let short = || fields.iter().find(|field| without_unit(field) == key);
-    exact.or_else(short).or_else(by_alias).or_else(by_other_name).copied()
+    exact
+        .or_else(short)
+        .or_else(by_alias)
+        .or_else(by_other_name)
+        .copied()
+        .or_else(|| kubernetes::field_called(&key, fields))
 }
 
 /// Whether a key counts retries, and its field the attempts, which include the first one.
@@ -68,13 +74,27 @@ pub(super) fn counts_retries(key: &str, path: &Path) -> bool {
 fn number(key: &str, text: &str, path: &Path) -> Result<i64, MistakeKind> {
     // Resilience4j takes a percentage from 1 to 100, without its sign.
     let is_percent = normalized(key) == FAILURE_RATE && text.parse::<f32>().is_ok_and(|percent| percent >= 1.0);
-    let number = Unit::of(field_of(path)).read(key, &format!("{text}{}", if is_percent { "%" } else { "" }))?;
+    let is_seconds = kubernetes::is_in_seconds(key) && text.ends_with(|ch: char| ch.is_numeric());
+    let suffix = if is_percent {
+        "%"
+    } else if is_seconds {
+        "s"
+    } else {
+        ""
+    };
+    let number = Unit::of(field_of(path)).read(key, &format!("{text}{suffix}"))?;
     Ok(number.saturating_add(counts_retries(key, path).into()))
 }
 
 /// Returns the keys for these fields.
 pub(super) fn keys_of(fields: Names) -> Vec<&'static str> {
     fields.iter().map(|field| short_key(field, fields)).collect()
+}
+
+/// Returns the keys of the object at `path`, in the order of its fields.
+pub(super) fn keys_at(path: &Path) -> Vec<&'static str> {
+    let fields = names_in(path);
+    fields.iter().map(|field| kubernetes::name_of(path, field).unwrap_or_else(|| short_key(field, fields))).collect()
 }
 
 impl Compiler {
@@ -98,7 +118,7 @@ impl Compiler {
                 return Some(json!({ field: self.value(key, node, &path.key(field))? }));
             }
             (Type::Number, ..) if let Some(us) = when_on(path).filter(|_| node.flag() == Some(true)) => Ok(us.into()),
-            (Type::Fields(fields), ..) => wrong(Wanted::Keys(keys_of(fields).first().map_or("", |key| key).to_owned())),
+            (Type::Fields(_), ..) => wrong(Wanted::Keys(keys_at(path).first().map_or("", |key| key).to_owned())),
             (Type::Flag, ..) if key.eq_ignore_ascii_case("jitter") && is_off(node) => Err(Unsupported::NoJitter.into()),
             (Type::Flag, ..) => node.flag().map_or_else(|| wrong(Wanted::Flag), |flag| Ok(flag.into())),
             (Type::Number, ..) => number(key, summary(node), path).map(Value::from),
@@ -115,6 +135,11 @@ impl Compiler {
                     _ => wrong(Wanted::OneAction),
                 })
             }
+            (Type::Choice(kubernetes::POD_COUNT), _, Some(_)) => return self.pod_count(key, node, path),
+            (Type::Choice(["node", "zone"]), _, Some("required" | "true" | "hostname" | "kubernetes.io/hostname")) => {
+                Ok("node".into())
+            }
+            (Type::Choice(["node", "zone"]), _, Some("topology.kubernetes.io/zone")) => Ok("zone".into()),
             (Type::Choice(_) | Type::Machine | Type::Action, ..) => return self.choice(key, node, path),
             (Type::Nothing, ..) => Ok(Value::Null),
         };
@@ -127,7 +152,7 @@ impl Compiler {
         let (fields, mut object) = (names_in(path), Map::new());
         for Entry { line, key, value, .. } in entries {
             let Some(field) = field_named(key, fields) else {
-                self.report(*line, || MistakeKind::unknown(Noun::Key, key, &keys_of(fields)));
+                self.report(*line, || MistakeKind::unknown(Noun::Key, key, &keys_at(path)));
                 continue;
             };
             let path = path.key(field);

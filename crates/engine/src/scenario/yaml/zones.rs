@@ -165,7 +165,8 @@ impl Compiler {
         let mut placed = Vec::new();
         for (machine, part) in layout.parts() {
             let position = match part {
-                Part::Ingress | Part::Operator => continue,
+                Part::Ingress | Part::Operator | Part::ControlPlane => continue,
+                _ if !layout.is_physical(machine) => continue,
                 Part::Client(_) if !has_clients => continue,
                 Part::Witness => layout.data.len(),
                 _ => placed.iter().filter(|kind| **kind == discriminant(&part)).count(),

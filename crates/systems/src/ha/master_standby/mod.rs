@@ -332,6 +332,7 @@ impl DataNode {
             | Message::Page { .. }
             | Message::Advert { .. }
             | Message::CacheUpdate { .. }
+            | Message::Kubernetes(_)
             | Message::Patroni(_)
             | Message::Accepted { .. }
             | Message::Raft(_)
@@ -382,6 +383,7 @@ impl DataNode {
             | Timer::PrimaryCatchUp
             | Timer::Vrrp(_)
             | Timer::ReadOnly
+            | Timer::Kubernetes(_)
             | Timer::Session(_)
             | Timer::Shard(..) => {}
         }

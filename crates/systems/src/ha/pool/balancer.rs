@@ -11,6 +11,7 @@
 
 mod backends;
 mod choice;
+mod endpoints;
 mod passive_check;
 mod requests;
 
@@ -28,6 +29,7 @@ use super::strategy::Picker;
 use crate::ha::caller::Call;
 use crate::ha::config::Config;
 use crate::ha::ingress::{Ingress, TrafficManager};
+use crate::ha::kubernetes::{EndpointWatch, kube_proxy};
 use crate::ha::link::Link;
 use crate::ha::message::{Command, Message, Timer};
 use crate::ha::protection::Guard;
@@ -67,6 +69,8 @@ pub struct Balancer {
     no_worker_available: bool,
     /// Whether the balancer is in panic mode: so few workers are healthy that it uses all of them.
     panic_mode: bool,
+    /// Which workers are endpoints, if they are pods.
+    endpoints: Option<EndpointWatch>,
 }
 
 /// What a balancer knows of one worker.
@@ -106,13 +110,20 @@ impl Backend {
 
 impl Balancer {
     #[inline(never)]
-    pub(in crate::ha) fn new(config: Rc<Config>, machine: MachineId) -> Self {
+    pub(in crate::ha) fn new(config: Rc<Config>, machine: MachineId, first: bool) -> Self {
         let options = options_of(&config, machine);
         let nodes = workers_of(&config, machine).to_vec();
         let picker = Picker::new(options.strategy, nodes.len());
+        let endpoints =
+            nodes.iter().any(|node| config.layout.is_pod(*node)).then(|| EndpointWatch::new(&config, first));
+        let backend = |node: &MachineId| Backend {
+            draining: endpoints.as_ref().is_some_and(|endpoints| endpoints.node_of(*node).is_none()),
+            ..Backend::default()
+        };
         Self {
             machine,
-            backends: vec![Backend::default(); nodes.len()],
+            backends: nodes.iter().map(backend).collect(),
+            endpoints,
             nodes,
             pickers: [picker.clone(), picker],
             slots: Slots::new(),
@@ -205,6 +216,9 @@ impl Balancer {
     }
 
     pub(in crate::ha) fn step(&mut self, now: LocalTime, input: &Input<Ha>, out: &mut Outbox<Ha>) {
+        if self.endpoints.as_mut().is_some_and(|endpoints| endpoints.step(now, input, &self.config, out)) {
+            self.apply_endpoints(now, out);
+        }
         match *input {
             Input::Start => {
                 for index in 0..self.backends.len() {
@@ -280,7 +294,7 @@ impl Balancer {
 fn options_of(config: &Config, machine: MachineId) -> BalancerConfig {
     match traffic_manager(config, machine) {
         Some(manager) => manager.balancer(config.clients.timeout_us),
-        None => config.load_balancers().expect("a pool or service has load balancers").clone(),
+        None => config.load_balancers().cloned().unwrap_or_else(|| kube_proxy(config)),
     }
 }
 

@@ -6,6 +6,8 @@
 //! Invariants: every request that has a worker waits for exactly one call, its own or the one it is coalesced with. Probes read
 //! the cache but never change it.
 
+mod probes;
+
 use std::rc::Rc;
 
 use ha_lab_sim::{Domain, Input, LocalTime, MachineId, Outbox};
@@ -18,6 +20,7 @@ use super::tier::Hop;
 use crate::ha::caller::{Call, Caller, Ended, Pending};
 use crate::ha::config::{Config, SystemKind};
 use crate::ha::durable::Durable;
+use crate::ha::kubernetes::{self, PodSpec};
 use crate::ha::message::{Answer, Command, Message, OpKind, Pos, Timer};
 use crate::ha::pool::{Worker, WorkerConfig};
 use crate::ha::protection::Guard;
@@ -38,6 +41,8 @@ pub struct App {
     /// With coalescing: the items that are being read from the data system, each with the slots that wait for that read.
     fetching: LiteMap<u16, Vec<u16>>,
     is_read_only: bool,
+    /// The pod that it runs in, and its node.
+    pod: Option<(PodSpec, MachineId)>,
 }
 
 /// What a request has found out so far.
@@ -58,8 +63,9 @@ impl App {
         let popularity = Popularity::of(&config);
         Self {
             worker: Worker::new(&config, worker_options(&config), Hop::Backends, durable),
-            database: service.map(|ServiceConfig { app, .. }| {
-                let route = DataRoute::new(Rc::clone(&config), machine, index, app.database.timeout_us);
+            database: service.filter(|_| !config.layout.data.is_empty()).map(|ServiceConfig { app, .. }| {
+                let location = durable.pod.map_or(machine, |(_, node)| node);
+                let route = DataRoute::new(Rc::clone(&config), location, index, app.database.timeout_us);
                 caller(Hop::Database, app.database_policy(), Route::Data(route))
             }),
             cache: service.and_then(|service| service.cache).zip(popularity.clone()).map(|(cache, popularity)| {
@@ -71,6 +77,7 @@ impl App {
             tasks: Vec::new(),
             fetching: LiteMap::new(),
             is_read_only: false,
+            pod: durable.pod,
             config,
         }
     }
@@ -137,7 +144,7 @@ impl App {
     fn apply_policies(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         let service = self.config.service.as_ref();
         let policies = [
-            service.map(|service| service.app.database_policy()),
+            service.map(|service| service.app.database_policy()).filter(|_| self.database.is_some()),
             service.and_then(|service| service.cache).map(|cache| cache.call),
             self.config.dependency().map(|dependency| dependency.call),
         ];
@@ -152,6 +159,9 @@ impl App {
 
     pub(in crate::ha) fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
         match input {
+            Input::Message { body: Message::Kubernetes(kubernetes::Message::Probe { round, target }), .. } => {
+                self.probe(now, *round, *target, out)
+            }
             Input::Timer(Timer::ReadOnly) => self.set_read_only(false, out),
             Input::Command(Command::Set(..)) => self.apply_policies(now, out),
             _ => {}
@@ -165,6 +175,7 @@ impl App {
         loop {
             let Some(ended) = self.callers().find_map(Caller::take_ended) else { return };
             match ended.hop {
+                _ if ended.call.owner == probes::NO_WORKER => self.probe_returned(ended, out),
                 Hop::Dependency => self.dependency_returned(now, ended, out),
                 Hop::Cache => self.cache_returned(now, ended, out),
                 Hop::Database if ended.call.op.kind == OpKind::Read => self.read_returned(now, ended, out),

@@ -4,6 +4,7 @@ use ha_lab_sim::Micros;
 use serde::{Deserialize, Serialize};
 
 use super::tier::Tier;
+use crate::ha::kubernetes::KubernetesConfig;
 use crate::ha::limits;
 use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, SECOND, Unit, flag, ms, number, part, seconds, up_to};
 use crate::ha::pool::{BalancerConfig, Service, WorkerConfig};
@@ -23,6 +24,9 @@ pub struct ServiceConfig {
     pub cache: Option<CacheConfig>,
     /// A non-critical service that the app servers call; `null`: none.
     pub dependency: Option<DependencyConfig>,
+    /// The Kubernetes cluster on which the app servers run as pods; `null`: they are machines of their own.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub kubernetes: Option<KubernetesConfig>,
 }
 
 impl HasOptions for ServiceConfig {
@@ -31,6 +35,7 @@ impl HasOptions for ServiceConfig {
         part::<AppConfig>("app"),
         part::<CacheConfig>("cache"),
         part::<DependencyConfig>("dependency"),
+        part::<KubernetesConfig>("kubernetes"),
     ];
 }
 
@@ -39,6 +44,8 @@ impl ServiceConfig {
     pub(super) fn machines(&self, tier: Tier) -> usize {
         let (count, most) = match tier {
             Tier::LoadBalancers => (self.load_balancers.as_ref().map(|tier| tier.balancers), limits::LOAD_BALANCERS),
+            Tier::Kubernetes => (self.kubernetes.map(|cluster| cluster.nodes), limits::KUBERNETES_NODES),
+            Tier::Apps if self.kubernetes.is_some() => return limits::APPS,
             Tier::Apps => (Some(self.app.nodes), limits::APPS),
             Tier::Dependency => (self.dependency.map(|_| 1), 1),
             Tier::Cache => (self.cache.map(|cache| cache.nodes), limits::CACHES),
@@ -52,6 +59,7 @@ impl ServiceConfig {
     pub fn count_mut(&mut self, tier: Tier) -> Option<(&mut u8, usize)> {
         match tier {
             Tier::LoadBalancers => Some((&mut self.load_balancers.as_mut()?.balancers, limits::LOAD_BALANCERS)),
+            Tier::Kubernetes => Some((&mut self.kubernetes.as_mut()?.nodes, limits::KUBERNETES_NODES)),
             Tier::Apps => Some((&mut self.app.nodes, limits::APPS)),
             Tier::Cache => Some((&mut self.cache.as_mut()?.nodes, limits::CACHES)),
             Tier::Clients | Tier::Ingress | Tier::Dependency | Tier::Router | Tier::Database => None,
@@ -65,7 +73,7 @@ impl ServiceConfig {
             Tier::Dependency => Some(self.dependency?.call),
             Tier::Cache => Some(self.cache?.call),
             Tier::Database => Some(self.app.database_policy()),
-            Tier::Clients | Tier::Ingress | Tier::LoadBalancers | Tier::Apps | Tier::Router => None,
+            Tier::Clients | Tier::Ingress | Tier::LoadBalancers | Tier::Apps | Tier::Router | Tier::Kubernetes => None,
         }
     }
 }

@@ -28,6 +28,8 @@ pub enum Tier {
     Router,
     /// The data nodes, and all that takes part in their failover.
     Database,
+    /// The nodes and the control plane of Kubernetes, which get no requests themselves.
+    Kubernetes,
 }
 
 /// Who calls whom.
@@ -56,7 +58,7 @@ pub struct TierDescriptor {
 }
 
 impl Tier {
-    /// All tiers, in order.
+    /// All tiers that requests pass, in order.
     #[doc(hidden)]
     pub const ALL: &[Self] = &[
         Self::Clients,
@@ -81,6 +83,7 @@ impl Tier {
             Self::Cache => ("cache", Some(Hop::Cache)),
             Self::Router => ("router", None),
             Self::Database => ("database", None),
+            Self::Kubernetes => ("kubernetes", None),
         };
         TierDescriptor { id, side_hop }
     }
@@ -118,6 +121,12 @@ pub struct ServiceLayout {
     pub dependency: Option<MachineId>,
     /// The DNS service or global balancer.
     pub ingress: Option<MachineId>,
+    /// The Kubernetes Service, unless load balancers take its place.
+    pub kubernetes_service: Option<MachineId>,
+    /// The Kubernetes nodes. With them, `apps` has a machine for every possible pod.
+    pub kubernetes_nodes: Vec<MachineId>,
+    /// The Kubernetes control plane.
+    pub control_plane: Option<MachineId>,
 }
 
 impl ServiceLayout {
@@ -128,20 +137,28 @@ impl ServiceLayout {
         mut take: impl FnMut(usize) -> Vec<MachineId>,
     ) -> Self {
         let count = |tier| service.map_or(0, |service| service.machines(tier));
+        let is_on_kubernetes = count(Tier::Kubernetes) > 0;
         Self {
             load_balancers: take(count(Tier::LoadBalancers)),
             apps: take(count(Tier::Apps)),
             caches: take(count(Tier::Cache)),
             dependency: take(count(Tier::Dependency)).pop(),
             ingress: take(ingress.is_some_and(Ingress::has_machine).into()).pop(),
+            kubernetes_service: take((is_on_kubernetes && count(Tier::LoadBalancers) == 0).into()).pop(),
+            kubernetes_nodes: take(count(Tier::Kubernetes)),
+            control_plane: take(is_on_kubernetes.into()).pop(),
         }
     }
 
     /// Returns how many machines the options ask for, even if a world can't hold them.
     #[doc(hidden)]
     pub fn wanted(service: Option<&ServiceConfig>, ingress: Option<&Ingress>) -> usize {
-        let in_tiers = service.map_or(0, |service| Tier::ALL.iter().map(|tier| service.machines(*tier)).sum());
-        in_tiers + usize::from(ingress.is_some_and(Ingress::has_machine))
+        let mut wanted = 0;
+        Self::new(service, ingress, |count| {
+            wanted += count;
+            Vec::new()
+        });
+        wanted
     }
 
     /// Returns how many load balancers, app servers, cache nodes, dependencies and ingress machines the options ask for.
@@ -172,6 +189,36 @@ impl Layout {
         self.with_service(Some(&service), ingress)
     }
 
+    /// Whether the app servers are pods.
+    #[doc(hidden)]
+    pub fn is_on_kubernetes(&self) -> bool {
+        self.service.control_plane.is_some()
+    }
+
+    /// Whether a machine is one of those that pods use.
+    #[doc(hidden)]
+    pub fn is_pod(&self, machine: MachineId) -> bool {
+        self.is_on_kubernetes() && self.service.apps.contains(&machine)
+    }
+
+    /// Whether a machine has a power supply and a place of its own, unlike a pod or a Service.
+    #[doc(hidden)]
+    pub fn is_physical(&self, machine: MachineId) -> bool {
+        !self.is_pod(machine) && self.service.kubernetes_service != Some(machine)
+    }
+
+    /// Whether no machine stores the clients' data.
+    #[doc(hidden)]
+    pub fn is_stateless(&self) -> bool {
+        self.is_pool() || self.data.is_empty()
+    }
+
+    /// Returns the machine that is selected at first: the first Kubernetes node, or else the first data node.
+    #[doc(hidden)]
+    pub fn first_node(&self) -> MachineId {
+        self.service.kubernetes_nodes.first().map_or_else(|| self.data[0], |node| *node)
+    }
+
     /// Returns a machine's tier.
     pub fn tier(&self, part: Part) -> Tier {
         match part {
@@ -186,11 +233,11 @@ impl Layout {
         self.parts().into_iter().filter(|(_, part)| self.tier(*part) == tier).map(|(id, _)| id).collect()
     }
 
-    /// Returns the machines that take the clients' requests: the load balancers, else the app servers, else the proxies.
+    /// Returns the machines that take the clients' requests: the load balancers or the Service, else the app servers, else the proxies.
     pub fn entry_points(&self) -> &[MachineId] {
-        let ServiceLayout { load_balancers, apps, .. } = &self.service;
+        let ServiceLayout { load_balancers, kubernetes_service, apps, .. } = &self.service;
         let last = if self.is_direct_pool { &self.data } else { self.fronts() };
-        [load_balancers, apps].into_iter().find(|tier| !tier.is_empty()).map_or(last, Vec::as_slice)
+        [load_balancers, kubernetes_service.as_slice(), apps].into_iter().find(|tier| !tier.is_empty()).unwrap_or(last)
     }
 
     /// Returns the machines that call the data system: the app servers and cache nodes, or else the client groups.

@@ -8,6 +8,7 @@ use super::super::service::{READS, WRITES};
 use super::ShardRecorder;
 use crate::ha::cluster::{raft, zab};
 use crate::ha::ingress::VrrpState;
+use crate::ha::kubernetes;
 use crate::ha::limits::SEATS;
 use crate::ha::message::{OpKind, Pos, Refusal, RequestId};
 use crate::ha::note::{AgentNote, Note, Outcome, StepDown};
@@ -59,6 +60,10 @@ impl ShardRecorder {
                 Part::Client(site) => self.promotions.routed_by_client(at, to, site, self.groups.count()),
                 _ => {}
             },
+            Note::Kubernetes(kubernetes::Note::PodReady { on: false, .. }) => {
+                self.promotions.problem_detected(at);
+                self.outage_detected(at, records);
+            }
             // A pool has no failover, so detection is when the balancer takes a worker out.
             Note::Health { up: false, .. } | Note::Ejected { .. }
                 if matches!(self.parts[machine.index()], Part::Balancer(_) | Part::LoadBalancer(_) | Part::Ingress) =>

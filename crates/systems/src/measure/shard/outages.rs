@@ -13,6 +13,7 @@ use super::super::probe::{Failure, Transition};
 use super::super::records::Records;
 use super::super::service::{Onset, ServiceTransition};
 use super::{OpenOutage, ShardRecorder};
+use crate::ha::Impact;
 use crate::ha::config::ReplicationMode;
 use crate::ha::message::Command;
 use crate::ha::{Function, Ha, Part};
@@ -104,8 +105,10 @@ impl ShardRecorder {
             | Command::Drain(_)
             | Command::Leave
             | Command::RemoveMember(_)
-            | Command::Stop,
+            | Command::Stop
+            | Command::Kubernetes(_),
         ) = fault
+            && !matches!(fault, Fault::Command(_, Command::Kubernetes(_)) if Impact::of(fault) == Impact::Harm)
         {
             self.promotions.record_request(at);
         }
@@ -138,7 +141,8 @@ impl ShardRecorder {
             | Function::Forwarder
             | Function::App
             | Function::SideServer
-            | Function::Storage => true,
+            | Function::Storage
+            | Function::Host => true,
         }
     }
 
@@ -226,7 +230,7 @@ impl ShardRecorder {
         let hit = causes.filter_map(|cause| cause.fault.machine()).filter(|machine| is_faulty(*machine));
         self.is_service
             && hit.map(|machine| self.parts[machine.index()]).any(|part| {
-                matches!(part.descriptor().function, Function::Forwarder | Function::App)
+                matches!(part.descriptor().function, Function::Forwarder | Function::App | Function::Host)
                     && (0..self.parts.len()).any(|other| can_replace(other, part))
             })
     }

@@ -1,5 +1,7 @@
 //! Shows the lab's system as a block diagram. It replaces the user's own inputs or diagram only when they ask for it.
 
+use ha_lab_study::predict::Prediction;
+use ha_lab_text::kubernetes::no_formula;
 use ha_lab_text::series;
 use ha_lab_theory::blocks::Block;
 use ha_lab_view::blocks::of_scenario;
@@ -39,6 +41,9 @@ impl LabSystem {
 
     /// Shows the lab's system. If that replaces a diagram of the user's, they can undo it.
     pub fn show(&mut self, calculator: &mut Calculator, lab: &Lab) {
+        if !Prediction::covers(lab.player().scenario()) {
+            return;
+        }
         let root = of_scenario(lab.player().scenario(), lab.lang());
         let (was_shown, has_own) = (self.is_shown(calculator), calculator.has_board() || editor::has_stored());
         editor::open(calculator, lab.lang());
@@ -55,7 +60,9 @@ impl LabSystem {
         let w = lab.lang().numbers();
         html! {
             <div class="n-lab">
-                if self.is_shown(calculator) {
+                if !Prediction::covers(lab.player().scenario()) {
+                    <p data-testid="no-formula">{ no_formula(lab.lang()) }</p>
+                } else if self.is_shown(calculator) {
                     <p data-testid="n-is-lab">{ with_note(lab, w.b_is_lab) }</p>
                     if let Some(overload) = series::overload_warning(lab.lang(), lab.player().scenario()) {
                         <p data-testid="n-overload">{ overload }</p>

@@ -4,6 +4,7 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Part;
 use ha_lab_text::{node_name, unbroken};
 use ha_lab_view::simple_card::name_width;
+use ha_lab_view::stage::card::Inset;
 use ha_lab_view::stage::{Card, Form, Gauge, TextBox};
 use ha_lab_view::{Badge, Density, Flag, Rect, tenths};
 use yew::{Callback, Html, html};
@@ -11,6 +12,7 @@ use yew::{Callback, Html, html};
 use super::card_buttons::{click, control_button, faults_button, kill_button, name_button};
 use super::gauge::{self, ring};
 use crate::core::{Effect, Lab};
+use crate::widgets::button::Button;
 use crate::widgets::button::on;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::{class_list, position_style};
@@ -32,6 +34,7 @@ pub fn view(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
         (card.tone.word(), true),
         ("worker", has_shards),
         ("uneasy", card.is_overdue),
+        ("host", matches!(lab.part(card.machine), Part::KubernetesNode(_))),
         ("selected", lab.details() && lab.selected() == card.machine),
         ("plain", is_large && !lab.details()),
         ("compact", is_large && (density == Density::Compact || density == Density::Full && has_shards)),
@@ -117,6 +120,7 @@ fn compact(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
         { parts.gauge.map(|rect| place("gauge", rect, gauge::view(lab, machine, &card.gauge, rect))) }
         { parts.control.zip(card.control).map(control) }
         { parts.button.map(|rect| place("card-button", rect, button(rect))) }
+            <>{ for card.insets.iter().map(|(rect, each)| inset(*rect, each, effects)) }</>
     </> }
 }
 
@@ -151,4 +155,22 @@ fn flags(flags: [Option<Flag>; 2]) -> Html {
         }
     };
     html! { <>{ for flags.into_iter().flatten().map(flag) }</> }
+}
+
+fn inset(rect: Rect, inset: &Inset, effects: &Callback<Effect>) -> Html {
+    let (class, colours, content) = match inset {
+        Inset::Chip(text, ink, fill) => {
+            ("badge", format!(";color:var({ink});background:var({fill})"), text.clone().into())
+        }
+        Inset::Row(name, value, ink) => {
+            ("card-row", format!(";color:var({ink})"), html! { <><b>{ name.clone() }</b>{ value.clone() }</> })
+        }
+        Inset::Marks(marks) => ("gauge", String::new(), gauge::marks(marks, rect)),
+        Inset::Button(id, text, action) => (
+            "card-button",
+            String::new(),
+            Button { test_id: (*id).to_owned(), text, ..Button::default() }.html(effects, Effect::Act(action.clone())),
+        ),
+    };
+    html! { <div {class} style={position_style(rect) + &colours}>{ content }</div> }
 }

@@ -76,6 +76,13 @@ pub fn control_button(
             action_button(lab, machine, ("accept", "kill", w.accept_loss), |_| Action::AcceptLoss { shard }, effects)
         }
         Control::Drain => action_button(lab, machine, ("drain", "", t.drain), |on| Action::Drain { on }, effects),
+        Control::Uncordon => action_button(
+            lab,
+            machine,
+            ("ready", "go", lab.lang().kubernetes_options().uncordon.name),
+            |on| Action::Ready { on },
+            effects,
+        ),
         Control::Undrain => action_button(lab, machine, ("ready", "go", t.undrain), |on| Action::Ready { on }, effects),
     }
 }

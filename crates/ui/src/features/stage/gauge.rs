@@ -6,6 +6,7 @@ use ha_lab_view::Rect;
 use ha_lab_view::cluster::ShardView;
 use ha_lab_view::simple_card::Ballots;
 use ha_lab_view::stage::Gauge;
+use ha_lab_view::stage::card::marks::Marks;
 use yew::{Html, html};
 
 use crate::core::Lab;
@@ -19,13 +20,15 @@ pub fn view(lab: &Lab, machine: MachineId, gauge: &Gauge, room: Rect) -> Html {
         Gauge::None => html! { <div class="bar"></div> },
         Gauge::Timer(_) => timer_bar(lab, machine),
         Gauge::Votes(votes) => ballots(*votes),
-        Gauge::Meter(meter) => {
-            let areas = meter.marks.draw(Rect { x: 0.0, y: 0.0, ..room }).into_iter();
-            let paths = areas.map(|area| html! { <path d={area.d} fill={format!("var({})", area.colour)} /> });
-            html! { <svg class="meter" aria-hidden="true">{ for paths }</svg> }
-        }
+        Gauge::Meter(meter) => marks(&meter.marks, room),
         Gauge::Shards(shards) => shard_list(lab, shards),
     }
+}
+
+pub fn marks(marks: &Marks, room: Rect) -> Html {
+    let areas = marks.draw(Rect { x: 0.0, y: 0.0, ..room }).into_iter();
+    let paths = areas.map(|area| html! { <path d={area.d} fill={format!("var({})", area.colour)} /> });
+    html! { <svg class="meter" aria-hidden="true">{ for paths }</svg> }
 }
 
 /// Renders a machine's timer as a ring. The animation fills it.

@@ -18,15 +18,18 @@ pub fn items(lab: &Lab, machine: MachineId, effects: &Callback<Effect>) -> Html 
     let has_kill_button = match lab.part(machine) {
         Part::Data(_) | Part::Member(_) => true,
         Part::Client(_) => false,
+        Part::App(_) if lab.player().run().layout().is_pod(machine) => health != Health::Up,
         _ => lab.plan().service.is_some(),
     };
     let on = Target::of(&lab.player().world().config().layout, machine);
     let can_drain =
         lab.plan().service.is_some() && health == Health::Up && lab.player().run().can(&Action::Drain { on }).is_ok();
+    let can_uncordon = matches!(on, Target::KubernetesNode(_)) && lab.player().run().can(&Action::Ready { on }).is_ok();
     html! {
         <>
             if !has_kill_button { { kill_button(lab, machine, health, true, effects) } }
-            { freeze_button(lab, machine, health, effects) }
+            if on != Target::KubernetesService { { freeze_button(lab, machine, health, effects) } }
+            if can_uncordon { { control_button(lab, machine, health, Control::Uncordon, effects) } }
             if can_drain { { control_button(lab, machine, health, Control::Drain, effects) } }
             { item("menu-faults", t.more_faults).html(effects, Effect::Open(Dialog::Faults(machine))) }
             { item("menu-inspect", t.inspect).html(effects, Effect::Inspect(machine)) }

@@ -10,6 +10,8 @@ mod page_tests;
 mod study;
 mod view;
 
+use ha_lab_study::predict::Prediction;
+use ha_lab_text::kubernetes::no_formula;
 use yew::{Callback, Html, html};
 
 use self::study::Study;
@@ -71,7 +73,7 @@ impl Feature for YearsDialog {
             let scenario = lab.player().scenario();
             match (lab.dialog(), &mut self.study) {
                 (Some(Dialog::Years), study) if study.as_ref().is_none_or(|study| study.scenario != *scenario) => {
-                    *study = Some(Study::new(scenario.clone()));
+                    *study = Prediction::covers(scenario).then(|| Study::new(scenario.clone()));
                 }
                 (None, Some(study)) => study.stop(),
                 _ => {}
@@ -84,7 +86,11 @@ impl Feature for YearsDialog {
         match slot {
             Slot::PanelSections => Some(buttons(lab, &link.effects)),
             Slot::Dialog(Dialog::Years) => {
-                let (t, body) = (lab.lang().years(), view::body(self.study.as_ref()?, lab, link));
+                let t = lab.lang().years();
+                let body = self
+                    .study
+                    .as_ref()
+                    .map_or_else(|| html! { <p>{ no_formula(lab.lang()) }</p> }, |study| view::body(study, lab, link));
                 let description = &with_note(lab, t.lab_explain);
                 let content = dialog::Content { title: t.lab_title, description, body, ..Default::default() };
                 Some(content.html(lab, &link.effects, slots))

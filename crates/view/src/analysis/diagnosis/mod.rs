@@ -20,6 +20,7 @@ mod advice;
 pub(crate) mod allowed;
 mod chain;
 mod in_force;
+mod kubernetes;
 mod settings;
 #[cfg(test)]
 mod tests;

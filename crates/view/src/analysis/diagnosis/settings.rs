@@ -47,6 +47,7 @@ pub(super) enum Change {
     Add(i64),
     /// Raises a number to this value.
     AtLeast(u64),
+    AtMost(u64),
     /// Raises a count to the next odd number, which tolerates one more failure.
     NextOdd,
     Zero,
@@ -292,7 +293,9 @@ impl<'a> Form<'a> {
 
     /// Returns the rules of a wait, the most important first.
     pub(super) fn rules(&self, wait: Wait, outage: &Outage) -> Vec<Rule> {
-        service_rules(wait, outage, self.scenario).map_or_else(|| rules(wait, outage, self), <[Rule]>::to_vec)
+        super::kubernetes::rules(wait, self.scenario)
+            .or_else(|| service_rules(wait, outage, self.scenario))
+            .map_or_else(|| rules(wait, outage, self), <[Rule]>::to_vec)
     }
 
     /// Returns the setting of each rule that applies.
@@ -316,7 +319,10 @@ impl<'a> Form<'a> {
 
     /// Returns `None` if the system has no such setting, or if the change does nothing, is invalid or isn't allowed.
     fn setting(&self, (ending, change): Rule) -> Option<Setting> {
-        let (page, field) = self.fields.iter().find(|(_, field)| field.pointer.ends_with(ending))?;
+        let (page, field) = self.fields.iter().find(|(_, field)| {
+            field.pointer.ends_with(ending)
+                && !(matches!(change, Change::AtMost(_)) && matches!(field.control, Control::Present(_)))
+        })?;
         let upper = RANGES.iter().find_map(|(lo, hi)| Some(format!("{}{hi}", field.pointer.strip_suffix(lo)?)));
         let mut changed = self.document.clone();
         for pointer in std::iter::once(&field.pointer).chain(&upper) {
@@ -390,6 +396,7 @@ impl Change {
             (WithinClientTimeout(parts), _) => json!(value.as_u64()?.min(client_timeout_us / parts)),
             (Times(factor), _) => json!(value.as_u64()?.checked_mul(factor)?),
             (Add(more), _) => json!(value.as_u64()?.checked_add_signed(more)?),
+            (Self::AtMost(most), _) => json!(value.as_u64()?.min(most)),
             (AtLeast(least), _) => json!(value.as_u64()?.max(least)),
             (NextOdd, _) => json!((value.as_u64()? + 1) | 1),
             (SwitchOn | SwitchOff | Choose(_), _) => return None,

@@ -11,10 +11,14 @@ use ha_lab_text::build as text;
 use super::super::names::set_name;
 use super::super::nodes::{drop_addition, pair, shrink};
 use super::super::renumber::{index_of, is_same_kind, machines, with_index, without};
+use super::zones::is_physical;
 use super::{Builder, Outcome};
 
 /// Returns the number of machines of a target's kind.
 pub(super) fn count(scenario: &Scenario, kind: Target) -> u8 {
+    if let (Target::App(_), Some(service)) = (kind, &scenario.service) {
+        return service.app.nodes;
+    }
     machines(scenario).into_iter().filter(|target| is_same_kind(*target, kind)).count() as u8
 }
 
@@ -95,7 +99,7 @@ impl Builder {
             let is_spare = is_same_kind(target, kind) && (index..present).contains(&index_of(target));
             Some(with_index(target, index_of(target) + u8::from(is_spare)))
         });
-        if zone.is_some() {
+        if zone.is_some() && is_physical(self.scenario(), kind) {
             self.move_machine(with_index(kind, index), zone);
         }
         Ok(())
@@ -108,6 +112,13 @@ impl Builder {
         let Some((machine, part)) = parts.find(|(id, _)| Target::of(&layout, *id) == target) else { return Ok(()) };
         let tier = layout.tier(part);
         match target {
+            _ if present == 1 && (tier == Tier::Kubernetes || !layout.is_physical(machine)) => {
+                return Err(self.lang.kubernetes().is_fixed.to_owned());
+            }
+            _ if layout.is_pod(machine) => {
+                self.decrement(target);
+                return Ok(());
+            }
             _ if present == 1 && tier == Tier::Database && !matches!(target, Target::Node(_)) => {
                 return Err(t.set_by_database.to_owned());
             }

@@ -3,6 +3,7 @@
 //! Invariant: a [`Step`] gives a valid scenario, or is refused with a reason. It brings along what it needs, and keeps the names,
 //! zones and faults of the other machines.
 
+mod kubernetes;
 mod machines;
 mod offers;
 mod panel_area;

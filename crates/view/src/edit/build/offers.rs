@@ -40,7 +40,10 @@ pub fn tiers_to_add(scenario: &Scenario, lang: Lang) -> Vec<Offer> {
     let (t, layout) = (lang.build(), scenario.layout());
     let lacks = |tier| layout.machines_of(tier).is_empty();
     let mut offers = Vec::new();
-    for product in balancer_products().into_iter().filter(|_| lacks(Tier::LoadBalancers)) {
+    for product in balancer_products()
+        .into_iter()
+        .filter(|_| lacks(Tier::LoadBalancers) || layout.service.kubernetes_service.is_some())
+    {
         let entries = [
             ("alone", t.alone, Entry::Direct),
             ("keepalived", t.keepalived_pair, Entry::Keepalived),
@@ -55,6 +58,12 @@ pub fn tiers_to_add(scenario: &Scenario, lang: Lang) -> Vec<Offer> {
     for (tier, explain) in addable(lang).into_iter().filter(|(tier, _)| lacks(*tier)) {
         offers.push(Offer::new(tier.descriptor().id, tiers::tier(lang, tier), explain, Step::AddTier(tier)));
     }
+    let (k, run) = (lang.kubernetes(), lang.kubernetes_options().kubernetes);
+    offers.push(if layout.is_on_kubernetes() {
+        Offer::new("leave-kubernetes", k.leave, k.leave_explain, Step::RemoveTier(Tier::Kubernetes))
+    } else {
+        Offer::new("kubernetes", run.name, run.explain, Step::AddTier(Tier::Kubernetes))
+    });
     if lacks(Tier::Router) && !scenario.shape().has_balancers {
         offers.push(Offer::new(
             "database-haproxy",
@@ -72,7 +81,9 @@ pub fn tiers_to_add(scenario: &Scenario, lang: Lang) -> Vec<Offer> {
 /// Returns the first machine of each kind of which a tier can have several.
 fn kinds(scenario: &Scenario, tier: Tier) -> Vec<Target> {
     let layout = scenario.layout();
-    let targets = layout.machines_of(tier).into_iter().map(|machine| Target::of(&layout, machine));
+    // Nodes and pods share a column.
+    let nodes = layout.service.kubernetes_nodes.iter().copied().filter(|_| tier == Tier::Apps);
+    let targets = nodes.chain(layout.machines_of(tier)).map(|machine| Target::of(&layout, machine));
     targets.filter(|target| *target == with_index(*target, 0) && *target != with_index(*target, 1)).collect()
 }
 
@@ -90,9 +101,11 @@ pub fn moves(scenario: &Scenario, names: &Names, target: Target, lang: Lang) -> 
         let name = text::move_to(lang, &names.zone(lang, zone));
         Offer::new(&format!("move-{zone}"), &name, "", Step::Move(target, Some(zone)))
     };
-    let mut offers: Vec<Offer> =
-        zones().filter(|(_, zone)| !zone.contains(&target)).map(|(zone, _)| to(zone)).collect();
-    if !super::zones::belongs_in_zone(target) && zones().any(|(_, zone)| zone.contains(&target)) {
+    let mut offers: Vec<Offer> = zones()
+        .filter(|(_, zone)| !zone.contains(&target) && super::zones::is_physical(scenario, target))
+        .map(|(zone, _)| to(zone))
+        .collect();
+    if !super::zones::belongs_in_zone(scenario, target) && zones().any(|(_, zone)| zone.contains(&target)) {
         offers.push(Offer::new("move-out", lang.build().leave_zones, "", Step::Move(target, None)));
     }
     offers
@@ -166,12 +179,15 @@ impl TierPanel {
     /// Returns the panel of one of a scenario's tiers.
     pub fn of(scenario: &Scenario, tier: Tier, lang: Lang) -> Self {
         let t = lang.build();
-        let (page, base) = options(scenario, tier);
+        let subject = if tier == Tier::Apps && scenario.kubernetes().is_some() { Tier::Kubernetes } else { tier };
+        let (page, base) = options(scenario, subject);
         let counter = |kind: Target| {
             let name = match kind {
                 Target::Site(_) => t.client_groups,
                 Target::Member(_) => t.manager_members,
                 Target::Sentinel(_) => t.sentinels,
+                Target::KubernetesNode(_) => lang.kubernetes_options().kubernetes_nodes.name,
+                _ if subject == Tier::Kubernetes => lang.kubernetes().replicas,
                 _ => t.machines,
             };
             let count = count(scenario, kind);
@@ -183,7 +199,7 @@ impl TierPanel {
             }
         };
         let counters = kinds(scenario, tier).into_iter().map(counter).collect();
-        Self { pickers: pickers(scenario, tier, lang), counters, page, base, shown: main_settings(tier) }
+        Self { pickers: pickers(scenario, tier, lang), counters, page, base, shown: main_settings(subject) }
     }
 
     /// Returns those of the [`fields`](Self::fields) that can change while the system runs.
@@ -215,6 +231,9 @@ impl TierPanel {
 fn pickers(scenario: &Scenario, tier: Tier, lang: Lang) -> Vec<Picker> {
     let (t, o, layout) = (lang.build(), lang.options(), scenario.layout());
     let mut pickers = Vec::new();
+    if tier == Tier::LoadBalancers && layout.service.kubernetes_service.is_some() {
+        return pickers;
+    }
     if tier == Tier::LoadBalancers {
         let own = balancers(&mut scenario.clone()).map(|balancers| to_value(balancers)["product"].clone());
         let current = own.as_ref().and_then(Value::as_str).or(scenario.product.as_deref());

@@ -23,7 +23,7 @@ pub(super) fn addable(lang: Lang) -> Vec<(Tier, &'static str)> {
 
 /// Returns the page of the settings dialog that has a tier's options, and their JSON pointer.
 pub(super) fn options(scenario: &Scenario, tier: Tier) -> (Page, &'static str) {
-    let is_pool = !scenario.shape().stores_data;
+    let is_pool = scenario.layout().is_pool();
     match tier {
         Tier::Clients => (Page::Clients, "/clients"),
         Tier::Ingress if scenario.service.is_none() && !is_pool => (Page::Router, "/ingress"),
@@ -35,6 +35,7 @@ pub(super) fn options(scenario: &Scenario, tier: Tier) -> (Page, &'static str) {
         Tier::Dependency if is_pool => (Page::Dependency, "/system/pool/dependency"),
         Tier::Dependency => (Page::Dependency, "/service/dependency"),
         Tier::Cache => (Page::Cache, "/service/cache"),
+        Tier::Kubernetes => (Page::Kubernetes, "/service/kubernetes/deployment"),
         Tier::Router => (Page::Router, "/router"),
         Tier::Database => (Page::System, "/system"),
     }
@@ -97,12 +98,23 @@ pub(super) fn main_settings(tier: Tier) -> &'static [&'static str] {
         ],
         Tier::Router => &["proxy/check_us", "proxy/fall", "dns/ttl_us"],
         Tier::Database => &[SUPERVISOR],
+        Tier::Kubernetes => &[
+            "startup_us",
+            "readiness_probe",
+            "readiness_probe/depends_on",
+            "liveness_probe",
+            "startup_probe",
+            "pre_stop_us",
+            "toleration_us",
+            "pod_anti_affinity",
+            "disruption_budget",
+        ],
     }
 }
 
 impl Builder {
     pub(super) fn add_tier(&mut self, tier: Tier) -> Outcome {
-        if tier == Tier::Dependency && !self.scenario().shape().stores_data {
+        if matches!(tier, Tier::Dependency | Tier::Kubernetes) && !self.scenario().shape().stores_data {
             use_real_timings(self.scenario());
         } else {
             self.service();
@@ -120,6 +132,7 @@ impl Builder {
                 (worker.service_us, worker.servers, worker.queue, call.timeout_us) = (20_000, 16, 16, dependency_us);
             }
             Tier::Database => return self.set_database(Database::Replicated),
+            Tier::Kubernetes => self.run_on_kubernetes(),
             Tier::Clients | Tier::Ingress | Tier::LoadBalancers | Tier::Apps | Tier::Router => {}
         }
         Ok(())
@@ -127,8 +140,9 @@ impl Builder {
 
     pub(super) fn remove_tier(&mut self, tier: Tier) -> Outcome {
         let (t, scenario) = (self.lang.build(), &mut self.session.scenario);
-        let is_pool = !scenario.shape().stores_data;
+        let is_pool = scenario.layout().is_pool();
         match (tier, &mut scenario.service) {
+            (Tier::Kubernetes, _) => return self.leave_kubernetes(),
             (Tier::Clients, _) => return Err(t.last_clients.to_owned()),
             (Tier::LoadBalancers, _) if is_pool => return Err(t.needs_balancer.to_owned()),
             (Tier::Apps | Tier::Database, None) => return Err(t.last_tier.to_owned()),

@@ -83,7 +83,7 @@ impl Database {
     pub(super) fn of(scenario: &Scenario) -> Option<Self> {
         match (&scenario.system, database_product(scenario)) {
             (_, Some(product)) => Some(Self::Product(product)),
-            (Setup::Pool(_), _) => Some(Self::None),
+            (Setup::Pool(_) | Setup::Stateless(_), _) => Some(Self::None),
             (Setup::SingleNode(_), _) => Some(Self::Single),
             (Setup::MasterStandby(_), _) => Some(Self::Replicated),
             (Setup::Cluster(_), _) => None,
@@ -192,7 +192,9 @@ impl Builder {
     }
 
     pub(super) fn add_balancers(&mut self, product: &Product, entry: Entry) -> Outcome {
-        if balancers(self.scenario()).is_none() {
+        if let Some(service) = &mut self.scenario().service {
+            service.load_balancers.get_or_insert_default();
+        } else if balancers(self.scenario()).is_none() {
             self.service().load_balancers = Some(Balancer::default());
         }
         self.set_balancer_product(product);
@@ -214,7 +216,7 @@ impl Builder {
         if let Some(installed) = parse_lenient(&document).service.and_then(|service| service.load_balancers) {
             *current = installed;
         }
-        if !scenario.shape().stores_data {
+        if scenario.layout().is_pool() {
             scenario.product = Some(product.name.clone());
         }
     }
@@ -284,6 +286,9 @@ impl Builder {
     /// Turns a pool into a service with a single database server.
     fn add_database(&mut self) {
         let scenario = self.scenario();
+        if matches!(scenario.system, Setup::Stateless(_)) {
+            (scenario.system, scenario.router) = (Setup::SingleNode(database_server()), Router::Discovery);
+        }
         let Setup::Pool(Pool { nodes, balancer, worker, dependency, skip_dependency }) = scenario.system.clone() else {
             return;
         };
@@ -305,6 +310,10 @@ impl Builder {
     /// Turns a service into a pool, which has no cache.
     fn remove_database(&mut self) -> Outcome {
         if !self.scenario().shape().stores_data {
+            return Ok(());
+        }
+        if self.service().kubernetes.is_some() {
+            self.make_stateless();
             return Ok(());
         }
         if self.service().load_balancers.is_none() {

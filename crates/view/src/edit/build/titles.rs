@@ -16,13 +16,21 @@ pub(super) fn describe(step: &Step, player: &Player, builder: &Builder) -> (Stri
     let existing = machines(new);
     let is_gone = |(_, new): &&(Target, Option<Target>)| new.is_none_or(|new| !existing.contains(&new));
     let list = |names: &Names, targets: Vec<Target>| {
-        let names: Vec<String> = targets.into_iter().map(|target| names.target(lang, target)).collect();
+        let is_pod =
+            |target: &Target| matches!(target, Target::App(_)) && old.kubernetes().or(new.kubernetes()).is_some();
+        let names: Vec<String> =
+            targets.into_iter().filter(|target| !is_pod(target)).map(|target| names.target(lang, target)).collect();
         names.join(if lang == Lang::En { ", " } else { "、" })
     };
     let added = list(&after, builder.added());
     let removed = list(&before, builder.old.iter().filter(is_gone).map(|(old, _)| *old).collect());
     let choice = |name: &str, value: &str| (about(lang, name, value), None);
     let (title, done) = match step {
+        Step::AddMachine(Target::App(_), _) | Step::RemoveMachine(Target::App(_)) if new.kubernetes().is_some() => {
+            let title =
+                about(lang, lang.kubernetes().replicas, &super::machines::count(new, Target::App(0)).to_string());
+            (title.clone(), Some(title))
+        }
         Step::AddTier(_) | Step::AddBalancers(..) | Step::AddMachine(..) => (text::addition(lang, &added), None),
         Step::RemoveTier(_) | Step::RemoveMachine(_) => (edit::removal(lang, &removed), None),
         Step::Database(database) => choice(tiers::tier(lang, Tier::Database), database.name(lang)),

@@ -1,5 +1,6 @@
 //! Adding, removing and naming zones, and placing machines in them.
 
+use ha_lab_engine::scenario::Scenario;
 use ha_lab_engine::scenario::{Action, Geography, Target, Zone};
 use ha_lab_systems::ha::action::ZONES;
 use ha_lab_text::{Lang, Names, build as text, edit};
@@ -9,8 +10,15 @@ use super::super::renumber::{is_same_kind, machines, retain_actions};
 use super::{Builder, Outcome};
 
 /// Whether a new machine goes into a zone. Clients, global DNS and people are outside them until you move them.
-pub(super) fn belongs_in_zone(target: Target) -> bool {
-    !matches!(target, Target::Site(_) | Target::Ingress | Target::Operator)
+pub(super) fn belongs_in_zone(scenario: &Scenario, target: Target) -> bool {
+    is_physical(scenario, target)
+        && !matches!(target, Target::Site(_) | Target::Ingress | Target::Operator | Target::ControlPlane)
+}
+
+/// Whether a machine can be put in a zone, unlike a pod or a Service.
+pub(super) fn is_physical(scenario: &Scenario, target: Target) -> bool {
+    let layout = scenario.layout();
+    layout.machine(target).is_none_or(|machine| layout.is_physical(machine))
 }
 
 impl Builder {
@@ -38,7 +46,8 @@ impl Builder {
         if self.scenario().network.geography.is_none() {
             return;
         }
-        for target in self.added().into_iter().filter(|target| belongs_in_zone(*target)) {
+        let scenario = self.scenario().clone();
+        for target in self.added().into_iter().filter(|target| belongs_in_zone(&scenario, *target)) {
             let zones = &self.session.scenario.network.zones;
             let load =
                 |zone: &Vec<Target>| (zone.iter().filter(|other| is_same_kind(**other, target)).count(), zone.len());
@@ -51,13 +60,14 @@ impl Builder {
 
     /// Adds an empty zone. A system without zones is put into a zone of its own first.
     pub(super) fn add_zone(&mut self) -> Outcome {
-        let all = machines(self.scenario());
+        let scenario = self.scenario().clone();
+        let all = machines(&scenario);
         let zones = &mut self.session.scenario.network.zones;
         if zones.len() == ZONES {
             return Err(text::most_zones(self.lang, ZONES));
         }
         if zones.is_empty() {
-            zones.push(all.into_iter().filter(|target| belongs_in_zone(*target)).collect());
+            zones.push(all.into_iter().filter(|target| belongs_in_zone(&scenario, *target)).collect());
         }
         zones.push(Vec::new());
         // The new zone is in the region of the one before it.
@@ -75,7 +85,8 @@ impl Builder {
         }
         let tier = |target: Target| target.part().map(|part| layout.tier(part));
         let mut zones: Vec<Vec<Target>> = vec![Vec::new(); count];
-        for target in machines(self.scenario()).into_iter().filter(|target| belongs_in_zone(*target)) {
+        let scenario = self.scenario().clone();
+        for target in machines(&scenario).into_iter().filter(|target| belongs_in_zone(&scenario, *target)) {
             let load = |zone: &[Target]| {
                 let of_kind = zone.iter().filter(|other| is_same_kind(**other, target)).count();
                 (of_kind, zone.iter().filter(|other| tier(**other) == tier(target)).count())

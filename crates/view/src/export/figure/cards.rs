@@ -4,6 +4,7 @@ use ha_lab_text::{Names, unbroken};
 
 use super::gauges;
 use super::svg::{Paint, Svg, TextStyle, name_width};
+use crate::stage::card::Inset;
 use crate::stage::{Card, Form, Gauge, TextBox, View};
 use crate::{Badge, Density, Path, Point, Rect, Tone};
 
@@ -89,7 +90,25 @@ fn compact(card: &Card, view: View, svg: &mut Svg) {
     if let Some(rect) = parts.gauge {
         gauges::draw(card, rect, svg);
     }
+    card.insets.iter().for_each(|(rect, each)| inset(*rect, each, svg));
     svg.close_group();
+}
+
+fn inset(rect: Rect, inset: &Inset, svg: &mut Svg) {
+    let at = |x| Point::new(x, rect.centre().y + 4.0);
+    match inset {
+        Inset::Chip(text, ink, fill) => {
+            svg.rect(rect, 5.0, Paint::fill(fill));
+            svg.text(at(rect.centre().x), rect.w, TextStyle::bold(11.0, ink).centred(), text);
+        }
+        Inset::Row(name, value, ink) => {
+            let style = TextStyle::bold(11.0, ink);
+            svg.text(at(rect.x), rect.w - svg.width(value, style) - 4.0, TextStyle::bold(11.0, "--ink"), name);
+            svg.text(at(rect.right()), rect.w, style.to_the_left(), value);
+        }
+        Inset::Marks(marks) => marks.draw(rect).iter().for_each(|area| svg.path(&area.d, Paint::fill(area.colour))),
+        Inset::Button(..) => {}
+    }
 }
 
 /// Draws a large card's content as Details shows it.

@@ -16,6 +16,7 @@ mod unit;
 use std::borrow::Cow;
 
 pub use draft::Draft;
+use ha_lab_engine::scenario::Stateless;
 use ha_lab_engine::scenario::{
     Backup, Decision, Dns, Fallback, LENGTHS, Lease, MinReplicas, Proxy, Replication, RetryBudget, Router, Setup,
     SilenceLimit, Stonith, parse_lenient, to_value,
@@ -72,6 +73,8 @@ pub enum Page {
     Cache,
     /// A service's non-critical dependency.
     Dependency,
+    /// The Kubernetes cluster and its Deployment.
+    Kubernetes,
 }
 
 impl Page {
@@ -82,6 +85,7 @@ impl Page {
         Self::Failover,
         Self::Balancer,
         Self::Apps,
+        Self::Kubernetes,
         Self::Cache,
         Self::Dependency,
         Self::Router,
@@ -103,6 +107,7 @@ impl Page {
         Self::Router,
         Self::Clients,
         Self::Apps,
+        Self::Kubernetes,
         Self::Cache,
         Self::Dependency,
     ];
@@ -132,6 +137,7 @@ impl Page {
             Self::Failover => t.tab_failover,
             Self::Balancer => t.tab_balancer,
             Self::Apps => t.tab_apps,
+            Self::Kubernetes => "Kubernetes",
             Self::Cache => t.tab_cache,
             Self::Dependency => t.tab_dependency,
             Self::Router => t.tab_router,
@@ -360,6 +366,7 @@ pub fn fields(document: &Value, page: Page, lang: Lang) -> Vec<Field> {
             return system_fields(document, page, lang);
         }
         Page::Apps => service_form::apps(&mut form, lang),
+        Page::Kubernetes => super::kubernetes::fields(&mut form, lang),
         Page::Cache => service_form::cache(&mut form, lang),
         Page::Dependency => service_form::dependency(&mut form, lang),
         Page::Router => router(&mut form, lang),
@@ -417,6 +424,9 @@ fn system(form: &mut Form, lang: Lang) {
     let setup = setup(form.document);
     // The default system comes first.
     let mut systems = Setup::all();
+    if form.value("/service/kubernetes").is_object() || setup == "/system/stateless" {
+        systems.push(Setup::Stateless(Stateless::default()));
+    }
     sort::by_key(&mut systems, |system| *system != Setup::default());
     form.choice(
         "/system",

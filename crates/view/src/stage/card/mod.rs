@@ -2,6 +2,7 @@
 
 pub mod cluster;
 mod data;
+mod inset;
 pub(crate) mod lease;
 pub(crate) mod log;
 pub mod marks;
@@ -18,6 +19,7 @@ use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::{Layout, Node, Part};
 
 use self::cluster::ShardView;
+pub use self::inset::Inset;
 use self::marks::Marks;
 pub use self::parts::{Parts, TextBox};
 use self::simple::Ballots;
@@ -72,6 +74,10 @@ pub struct Card {
     pub control: Option<Control>,
     /// Whether it has the button that opens the faults. The toolbar opens the same dialog.
     pub has_faults_button: bool,
+    /// The width and height of the corner that has all of the above, if the rest holds pods or insets.
+    pub header: Option<(f64, f64)>,
+    /// Its further content, with bounds relative to the card.
+    pub insets: Vec<(Rect, Inset)>,
 }
 
 /// The forms of a card.
@@ -137,12 +143,14 @@ pub enum Control {
     Drain,
     /// Putting it back into service.
     Undrain,
+    /// Letting a Kubernetes node take pods again.
+    Uncordon,
 }
 
 fn icon(layout: &Layout, part: Part) -> Icon {
     match (part, layout.tier(part)) {
         (Part::Client(_), _) => Icon::Screen,
-        (Part::Witness | Part::Sentinel(_) | Part::Member(_), _) => Icon::Eye,
+        (Part::Witness | Part::Sentinel(_) | Part::Member(_) | Part::ControlPlane, _) => Icon::Eye,
         (Part::Dns, _) => Icon::Book,
         (Part::Operator, _) => Icon::Person,
         (Part::Fencer, _) | (_, Tier::Cache) => Icon::Bolt,
@@ -181,6 +189,8 @@ impl View<'_> {
             has_kill_button: self.has_buttons && (health == Health::Down || !matches!(part, Part::Client(_))),
             control: None,
             has_faults_button: false,
+            header: None,
+            insets: Vec::new(),
         }
     }
 

@@ -74,6 +74,9 @@ struct Widths {
 impl Card {
     /// Returns the places of the content, for the scenario's words.
     pub fn parts(&self, names: &Names, lang: Lang) -> Parts {
+        if let Some((w, h)) = self.header {
+            return Self { rect: Rect { w, h, ..self.rect }, header: None, ..self.clone() }.parts(names, lang);
+        }
         let of = |text: &str, bold| {
             widest(&names.reword(lang, text), TextStyle { bold, ..TextStyle::plain(MIN_FONT_SIZE, "") })
         };

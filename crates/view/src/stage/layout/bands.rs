@@ -40,7 +40,7 @@ impl Band {
             Function::Locator | Function::Forwarder | Function::App => Self::Routers,
             Function::Data => Self::Data,
             Function::Decider => Self::Deciders,
-            Function::Helper | Function::Storage | Function::SideServer => Self::Helpers,
+            Function::Helper | Function::Storage | Function::SideServer | Function::Host => Self::Helpers,
         }
     }
 }

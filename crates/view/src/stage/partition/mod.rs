@@ -29,7 +29,10 @@ impl Cuts {
             let b = MachineId::from_index(index);
             cuts.is_partition |= network.group(b) != 0;
             for a in (0..index).map(MachineId::from_index) {
-                if !network.passes(a, b) && !network.passes(b, a) {
+                if [a, b].iter().all(|id| !world.config().layout.is_pod(*id))
+                    && !network.passes(a, b)
+                    && !network.passes(b, a)
+                {
                     cuts.pairs.push((a, b));
                 }
             }
@@ -49,9 +52,12 @@ impl Cuts {
         }
         let layout = &config.layout;
         // The machines that replicate or vote define the sides. The others follow what they reach.
-        let core = [&layout.data[..], layout.witness.as_slice(), layout.deciders()].concat();
+        let core =
+            [&layout.data[..], layout.witness.as_slice(), layout.deciders(), layout.service.control_plane.as_slice()]
+                .concat();
         let others = layout.parts().into_iter().map(|(machine, _)| machine);
-        let others = others.filter(|machine| !core.contains(machine) && !layout.clients.contains(machine));
+        let others = others
+            .filter(|machine| !core.contains(machine) && !layout.is_pod(*machine) && !layout.clients.contains(machine));
         let mut sides = self.components(&core);
         let mut reached: Vec<(MachineId, Vec<usize>)> = Vec::new();
         let mut cut_off = Vec::new();
@@ -164,7 +170,7 @@ impl Heading {
 /// that leaves one of each for the other side.
 pub fn suggestion(world: &World<Ha>) -> Vec<MachineId> {
     let layout = &world.config().layout;
-    let mut side = vec![current_master(world).unwrap_or(layout.data[0])];
+    let mut side = vec![current_master(world).unwrap_or(layout.first_node())];
     if layout.clients.len() > 1 && layout.fronts().len() != 1 {
         side.push(layout.clients[0]);
         side.extend(layout.fronts().first());
@@ -178,7 +184,7 @@ pub fn split_by_line(stage: &StageLayout, from: Point, to: Point) -> Option<[Vec
     let is_left = |at: Point| (to.x - from.x) * (at.y - from.y) < (to.y - from.y) * (at.x - from.x);
     let first = is_left(stage.rect(MachineId::from_index(0)).centre());
     let sides = [first, !first].map(|wanted| {
-        let places = stage.places.iter().filter(|place| is_left(place.rect.centre()) == wanted);
+        let places = stage.places.iter().filter(|place| is_left(place.rect.centre()) == wanted && place.rect.w > 0.0);
         places.map(|place| place.machine).collect::<Vec<_>>()
     });
     sides.iter().all(|side| !side.is_empty()).then_some(sides)

@@ -31,6 +31,11 @@ struct Room {
 /// any height.
 pub(crate) fn fit(layout: &Layout, plan: &Plan, (width, height): (f64, f64), zoom: (f64, f64)) -> (StageLayout, f64) {
     let room = Room { width: width.max(1.0), height, zoom };
+    let mut with_panel = plan.clone();
+    with_panel.cluster.iter_mut().for_each(|cluster| cluster.is_beside = true);
+    let has_room =
+        plan.cluster.is_some() && room.scale_for(room.best(&with_panel, &[&TIGHT], Cells::Open).least_size()) >= 1.0;
+    let plan = if has_room { &with_panel } else { plan };
     let may_collapse = plan.machines() > MAX_SMALL;
     let is_wide =
         room.is_wide_enough(&room.best(plan, &[&TIGHT], if may_collapse { Cells::Collapsed } else { Cells::Open }));

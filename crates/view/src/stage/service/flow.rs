@@ -54,7 +54,8 @@ pub fn moving(player: &Player, stage: &StageLayout, speed_permille: u32, reduced
         .filter(|flight| is_slow(flight) && !is_probe_message(world, flight.from, flight.to, &flight.brief));
     let flights = sample(player, service, travel_us).into_iter().chain(slow.copied());
     let place = |flight: Flight| {
-        let Flight { from, to, sent, arrives, .. } = flight;
+        let Flight { sent, arrives, .. } = flight;
+        let [from, to] = [flight.from, flight.to].map(|machine| world.network().host(machine).unwrap_or(machine));
         let share = progress(now, sent, arrives.max(sent.after(travel_us)));
         let share = if reduced_motion { ((share * 3.0).floor().min(2.0) + 0.5) / 3.0 } else { share };
         let link =

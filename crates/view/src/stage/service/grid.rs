@@ -4,8 +4,10 @@
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Layout;
+use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::service::Tier;
 
+use super::cluster::ClusterPlan;
 use super::measures::{ADD_WIDTH, BUTTON, CARD_HEIGHT, LABEL_HEIGHT, Measures};
 use super::mechanism::Mechanism;
 use super::placer;
@@ -84,7 +86,9 @@ pub(super) struct Tracks {
 impl<'a> Grid<'a> {
     pub fn new(plan: &'a Plan, measures: &'static Measures, cells: Cells, max_rows: usize) -> Self {
         let is_outside = |column: &&ColumnPlan| {
-            column.tier == Tier::Clients || column.tier == Tier::Ingress && plan.band_of(column.machines[0]).is_none()
+            column.tier == Tier::Clients
+                || column.part == Part::KubernetesService
+                || column.tier == Tier::Ingress && plan.band_of(column.machines[0]).is_none()
         };
         let outside = plan.columns.iter().take_while(is_outside).count();
         let mut grid = Self { plan, measures, outside, rows: Vec::new(), max_rows, cards: Vec::new() };
@@ -150,6 +154,8 @@ impl<'a> Grid<'a> {
     pub fn least_card(&self, column: usize) -> f64 {
         let plan = &self.plan.columns[column];
         match (self.measures.is_upright, plan.is_failover) {
+            _ if let Some((least, _)) = self.node_lengths(column) => least,
+            (true, _) if plan.part == Part::KubernetesService => CARD_HEIGHT.0,
             (true, true) => CARD_HEIGHT.1,
             (true, false)
                 if self.measures.is_dense() && (plan.name_width < MAX_SHORT_NAME || column < self.outside) =>
@@ -238,18 +244,25 @@ impl<'a> Grid<'a> {
 
     pub fn least_size(&self) -> (f64, f64) {
         let (along, across) = (self.least_along(), self.least_across());
-        if self.measures.is_upright { (across, along) } else { (along, across) }
+        let (width, height) = if self.measures.is_upright { (across, along) } else { (along, across) };
+        let panel =
+            self.plan.cluster.as_ref().filter(|cluster| cluster.is_beside).map_or(0.0, ClusterPlan::panel_height);
+        (width + self.extra().0, (height + self.extra().1).max(panel))
     }
 
     /// Returns how much longer along the flow a column's cards need to be for their mechanism, icon and badge.
     fn wanted_growth(&self, column: usize) -> f64 {
         let plan = &self.plan.columns[column];
-        let wanted = if self.measures.is_upright {
+        let wanted = if let Some((_, wanted)) = self.node_lengths(column) {
+            wanted
+        } else if self.measures.is_upright {
             let is_open = |band: usize| self.cards[column][band] > 0 && !self.is_collapsed(column, band);
             let has_any = !plan.mechanisms.is_empty() && (0..=self.plan.zones.len()).any(is_open);
             if has_any { plan.card_height() } else { HEIGHTS[1] }
         } else {
-            let is_wide = plan.is_failover || plan.mechanisms.contains(&Mechanism::Workers);
+            let is_wide = plan.is_failover
+                || plan.part == Part::KubernetesService
+                || plan.mechanisms.contains(&Mechanism::Workers);
             CARD_WIDTHS[1 + usize::from(is_wide)].max((13.0 * plan.name_width + 56.0).min(200.0))
         };
         (wanted - self.least_card(column)).max(0.0)
@@ -292,6 +305,12 @@ impl<'a> Grid<'a> {
         for (most, only_subject) in [(HEIGHTS[1], false), (f64::INFINITY, true), (f64::INFINITY, false)] {
             for column in (0..count).filter(|column| !only_subject || self.is_subject(*column)) {
                 let growth = (self.least_card(column) + share * self.wanted_growth(column)).min(most) - cards[column];
+                // Pods gain from any extra room.
+                let growth = if self.plan.columns[column].has_pods() {
+                    growth.min(*spare / self.depth(column) as f64)
+                } else {
+                    growth
+                };
                 let total = growth * self.depth(column) as f64;
                 if (0.0..=*spare + 0.01).contains(&total) {
                     cards[column] += growth;
@@ -360,8 +379,9 @@ impl<'a> Grid<'a> {
     /// Lays out a stage of this size, which is at least [`Self::least_size`].
     pub fn stage(&self, layout: &Layout, width: f64, height: f64) -> StageLayout {
         let (is_upright, least_height) = (self.measures.is_upright, self.least_size().1);
-        let tracks = if is_upright { self.tracks(height, width) } else { self.tracks(width, height) };
-        let service = placer::place(self, &tracks, width);
+        let size = (width - self.extra().0, height - self.extra().1);
+        let tracks = if is_upright { self.tracks(size.1, size.0) } else { self.tracks(size.0, size.1) };
+        let service = placer::place(self, &tracks, size);
         let place = |(machine, part)| Placement { machine, part, rect: service.router.card(machine) };
         StageLayout {
             width,
@@ -376,5 +396,20 @@ impl<'a> Grid<'a> {
             areas: Vec::new(),
             service: Some(Box::new(service)),
         }
+    }
+
+    fn node_lengths(&self, column: usize) -> Option<(f64, f64)> {
+        Some(
+            self.plan
+                .cluster
+                .as_ref()
+                .filter(|_| self.plan.columns[column].has_pods())?
+                .node_lengths(self.measures.is_upright),
+        )
+    }
+
+    /// Returns the width and height of what is outside the grid.
+    fn extra(&self) -> (f64, f64) {
+        self.plan.cluster.as_ref().map_or((0.0, 0.0), ClusterPlan::extra)
     }
 }

@@ -3,6 +3,7 @@
 //! A service's [`StageLayout`](crate::StageLayout) has its machines and links like any other, and a [`ServiceStage`] with the
 //! remaining boxes. Boxes never overlap or leave the stage, but the machines of a collapsed cell share one card.
 
+mod cluster;
 mod fit;
 mod flow;
 mod grid;

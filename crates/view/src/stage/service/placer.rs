@@ -1,6 +1,7 @@
 //! Places the cards, headings and buttons of a service in its grid.
 
 use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::service::Tier;
 
 use super::grid::{Grid, Span, Tracks, run, take};
@@ -14,7 +15,7 @@ use crate::Rect;
 const LINK_WIDTH: f64 = 116.0;
 
 /// Returns the boxes of a stage of this width.
-pub(super) fn place(grid: &Grid, tracks: &Tracks, width: f64) -> ServiceStage {
+pub(super) fn place(grid: &Grid, tracks: &Tracks, size: (f64, f64)) -> ServiceStage {
     let mut placer = Placer { grid, tracks, seats: Vec::new(), cells: Vec::new(), slider: Rect::default() };
     for column in 0..grid.plan.columns.len() {
         if column < grid.outside {
@@ -23,7 +24,7 @@ pub(super) fn place(grid: &Grid, tracks: &Tracks, width: f64) -> ServiceStage {
             (0..grid.rows.len()).for_each(|band| placer.place_cell(column, band));
         }
     }
-    placer.finish(width)
+    placer.finish(size)
 }
 
 /// Collects the boxes of a grid.
@@ -52,7 +53,15 @@ impl Placer<'_> {
         let m = self.grid.measures;
         let each = (room + m.row_gap.0) / count.max(1) as f64 - m.row_gap.0;
         let wanted = self.grid.plan.columns[column].card_height();
-        if !m.is_upright && wanted <= each + 0.01 { wanted } else { self.tracks.card_across.min(each).max(m.card.0) }
+        if !m.is_upright && wanted <= each + 0.01 {
+            wanted
+        } else if !m.is_upright && self.grid.plan.columns[column].has_pods()
+            || m.is_upright && self.grid.plan.columns[column].part == Part::KubernetesService
+        {
+            each.min(300.0)
+        } else {
+            self.tracks.card_across.min(each).max(m.card.0)
+        }
     }
 
     fn seat(&mut self, machine: MachineId, column: usize, card: Rect, port: Rect) {
@@ -67,6 +76,7 @@ impl Placer<'_> {
             port,
             entry: span.start - m.heading - label,
             exit: span.end(),
+            is_pod: false,
         });
     }
 
@@ -101,7 +111,8 @@ impl Placer<'_> {
         let top = across.start + m.padding + if plan.is_aside { 0.0 } else { (spare / 2.0).min(spare - for_add) };
         let length = run(depth, self.tracks.cards[column], grid.depth_gap(column));
         let start = self.tracks.columns[column].start + (self.tracks.columns[column].length - length) / 2.0;
-        let is_bundled = plan.tier != Tier::Database && (depth > 1 || grid.plan.is_large() && rows > 1);
+        let is_bundled =
+            plan.tier != Tier::Database && (depth > 1 || grid.plan.is_large() && rows > 1 && !plan.has_pods());
         let bundle = Rect { x: start - 3.0, y: top - 3.0, w: length + 6.0, h: run(rows, card, gap) + 6.0 };
         for (index, machine) in machines.iter().enumerate() {
             let index = if is_collapsed { 0 } else { index };
@@ -225,7 +236,7 @@ impl Placer<'_> {
         if regions.len() > 1 { regions } else { Vec::new() }
     }
 
-    fn finish(self, width: f64) -> ServiceStage {
+    fn finish(self, size @ (width, _): (f64, f64)) -> ServiceStage {
         let (grid, is_upright) = (self.grid, self.grid.measures.is_upright);
         let turn = |rect: Rect| rect.transposed_if(is_upright);
         let end = self.tracks.zones.end();
@@ -255,6 +266,8 @@ impl Placer<'_> {
         let mut bundles: Vec<Rect> =
             self.seats.iter().filter(|seat| seat.port != seat.card).map(|seat| turn(seat.port)).collect();
         bundles.dedup();
+        let mut seats = self.seats.clone();
+        grid.plan.cluster.iter().for_each(|cluster| cluster.add_seats(&mut seats, size, is_upright));
         ServiceStage {
             is_upright,
             columns: grid.plan.columns.iter().enumerate().map(column).collect(),
@@ -266,7 +279,7 @@ impl Placer<'_> {
             slider: turn(self.slider),
             add_tier,
             add_zone,
-            router: Router::new(self.seats, &self.cells, self.tracks.column_gap, grid),
+            router: Router::new(seats, &self.cells, self.tracks.column_gap, grid),
         }
     }
 }

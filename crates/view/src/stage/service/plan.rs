@@ -6,11 +6,13 @@ use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::action::USUAL;
 use ha_lab_systems::ha::config::Router;
 use ha_lab_systems::ha::ingress::Ingress;
+use ha_lab_systems::ha::kubernetes::inspect;
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::{Config, Ha, Node, Part};
 use ha_lab_systems::sort;
 use ha_lab_text::{Lang, Names};
 
+use super::cluster::{ClusterPlan, NODE_HEIGHT};
 use super::mechanism::Mechanism;
 use crate::Health;
 use crate::figure::TextStyle;
@@ -34,6 +36,7 @@ pub(crate) struct Plan {
     /// Whether the stage needs room for the buttons that add machines, tiers and zones.
     pub(crate) is_editable: bool,
     conditions: Vec<Condition>,
+    pub(super) cluster: Option<ClusterPlan>,
 }
 
 /// What faults have done to a machine. It changes seldom, unlike the machine's load, so the layout can depend on it.
@@ -43,6 +46,8 @@ pub struct Condition {
     is_impaired: bool,
     /// The first machine on its side of a partition.
     side: MachineId,
+    /// Its node, if it is a pod.
+    node: Option<MachineId>,
 }
 
 /// Returns the condition of each machine.
@@ -55,6 +60,7 @@ pub fn conditions(world: &World<Ha>) -> Vec<Condition> {
             health: Health::of(machine.status()),
             is_impaired: machine.slow_permille() > USUAL || machine.process().is_some_and(Node::is_gray),
             side: all().find(|other| group(*other) == group(id)).unwrap_or(id),
+            node: inspect::cluster(world).and_then(|cluster| cluster.pod(id)?.node),
         }
     };
     all().map(condition).collect()
@@ -72,12 +78,26 @@ pub(super) struct ColumnPlan {
     /// The width of the longest name in any language, in units of the font size.
     pub name_width: f64,
     pub mechanisms: Vec<Mechanism>,
+    /// The kind of its machines.
+    pub part: Part,
 }
 
 impl ColumnPlan {
+    /// Whether its machines are Kubernetes nodes.
+    pub fn has_pods(&self) -> bool {
+        matches!(self.part, Part::KubernetesNode(_))
+    }
+
     /// Returns the height at which its cards show everything.
     pub fn card_height(&self) -> f64 {
-        if self.mechanisms.iter().any(|mechanism| mechanism.has_marks()) { HEIGHTS[3] } else { HEIGHTS[2] }
+        if self.has_pods() {
+            NODE_HEIGHT
+        } else if self.part == Part::KubernetesService || self.mechanisms.iter().any(|mechanism| mechanism.has_marks())
+        {
+            HEIGHTS[3]
+        } else {
+            HEIGHTS[2]
+        }
     }
 }
 
@@ -102,6 +122,7 @@ impl Plan {
             open: crate::captions::ever_highlighted(player),
             is_editable: true,
             conditions: conditions(player.world()),
+            cluster: ClusterPlan::of(player.world()),
         }
     }
 
@@ -127,8 +148,12 @@ impl Plan {
 }
 
 fn columns(config: &Config, names: &Names) -> Vec<ColumnPlan> {
-    let (layout, parts) = (&config.layout, config.layout.parts());
-    let key = |part: Part| (layout.tier(part), layout.tier(part) == Tier::Database && !matches!(part, Part::Data(_)));
+    let (layout, mut parts) = (&config.layout, config.layout.parts());
+    parts.retain(|(machine, part)| !layout.is_pod(*machine) && *part != Part::ControlPlane);
+    let key = |part: Part| match layout.tier(part) {
+        Tier::Kubernetes => (Tier::Apps, false),
+        tier => (tier, tier == Tier::Database && !matches!(part, Part::Data(_))),
+    };
     let column = |(tier, is_failover)| {
         let machines = parts.iter().filter(|(_, part)| key(*part) == (tier, is_failover));
         let machines: Vec<MachineId> = machines.map(|(machine, _)| *machine).collect();
@@ -140,9 +165,10 @@ fn columns(config: &Config, names: &Names) -> Vec<ColumnPlan> {
             _ => tier.is_side(),
         };
         let mechanisms = if is_failover { Vec::new() } else { Mechanism::of(config, tier) };
-        let is_uniform =
-            !matches!(tier, Tier::Clients | Tier::Database) && !mechanisms.contains(&Mechanism::VrrpPriority);
-        ColumnPlan { tier, is_failover, is_aside, is_uniform, machines, name_width, mechanisms }
+        let part = layout.part(machines[0]);
+        let is_uniform = !matches!(layout.tier(part), Tier::Clients | Tier::Database | Tier::Kubernetes)
+            && !mechanisms.contains(&Mechanism::VrrpPriority);
+        ColumnPlan { tier, is_failover, is_aside, is_uniform, machines, name_width, mechanisms, part }
     };
     sort::distinct(parts.iter().map(|(_, part)| key(*part))).into_iter().map(column).collect()
 }
@@ -172,16 +198,25 @@ fn pairs(config: &Config) -> Vec<(MachineId, MachineId)> {
     let (layout, service) = (&config.layout, &config.layout.service);
     let is_forwarded = matches!(config.ingress, Some(Ingress::GlobalBalancer(_)));
     let global_balancer = if is_forwarded { service.ingress.as_slice() } else { &[] };
-    let chain =
-        [&layout.clients, global_balancer, &service.load_balancers, &service.apps, layout.fronts(), &layout.data];
+    // A pod uses the links of its node.
+    let hosts = if layout.is_on_kubernetes() { &service.kubernetes_nodes } else { &service.apps };
+    let chain = [
+        &layout.clients,
+        global_balancer,
+        &service.load_balancers,
+        service.kubernetes_service.as_slice(),
+        hosts,
+        layout.fronts(),
+        &layout.data,
+    ];
     let chain: Vec<&[MachineId]> = chain.into_iter().filter(|tier| !tier.is_empty()).collect();
-    let database_callers = if service.apps.is_empty() { &layout.clients } else { &service.apps };
+    let database_callers = if service.apps.is_empty() { &layout.clients } else { hosts };
     let mut helpers = layout.machines_of(Tier::Database);
     helpers.retain(|machine| !layout.data.contains(machine));
     let warms_up =
         config.service.as_ref().and_then(|service| service.cache).is_some_and(|cache| cache.warm_up_items > 0);
     let database_entry = if layout.fronts().is_empty() { &layout.data } else { layout.fronts() };
-    let apps = layout.machines_of(Tier::Apps);
+    let apps = if layout.is_pool() { &layout.data } else { hosts };
     let sides: Vec<_> = Tier::sides().map(|tier| layout.machines_of(tier)).collect();
     let sides = sides.iter().map(|machines| (apps.as_slice(), machines.as_slice()));
     let lookups = (layout.clients.as_slice(), if is_forwarded { &[] } else { service.ingress.as_slice() });

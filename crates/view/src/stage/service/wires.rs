@@ -22,6 +22,8 @@ pub(super) struct Seat {
     pub entry: f64,
     /// Where the gap after its column begins.
     pub exit: f64,
+    /// Whether it is inside a node's card, and has that node's links.
+    pub is_pod: bool,
 }
 
 /// Finds the paths between machines.
@@ -60,7 +62,7 @@ impl Router {
     /// Returns the first machine of a machine's bundle, or else the machine.
     pub fn first_of_bundle(&self, machine: MachineId) -> MachineId {
         let port = self.seats.get(machine.index()).map(|seat| seat.port);
-        self.seats.iter().find(|seat| Some(seat.port) == port).map_or(machine, |seat| seat.machine)
+        self.seats.iter().find(|seat| Some(seat.port) == port && !seat.is_pod).map_or(machine, |seat| seat.machine)
     }
 
     /// Returns one link for all pairs that have the same path.

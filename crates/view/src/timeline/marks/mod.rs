@@ -12,6 +12,7 @@ use ha_lab_systems::ha::note::{Note, StepDown};
 use ha_lab_systems::ha::protection::BreakerState;
 use ha_lab_systems::ha::service::CacheStart;
 use ha_lab_systems::ha::{DefaultName, Ha, Impact, Layout, about};
+use ha_lab_text::kubernetes;
 use ha_lab_text::{
     Lang, Names, action_label, breaker_mark, expiry_mark, fault_mark, promotion_mark, recovery_mark, short_fault_mark,
     tiers, traffic_mark, vip_mark, zone_mark,
@@ -57,6 +58,7 @@ enum What {
     Breaker(bool),
     /// The entries with which the cache started expired together.
     Expiry,
+    Kubernetes(ha_lab_systems::ha::kubernetes::Note),
 }
 
 /// An event that gets a mark.
@@ -89,7 +91,7 @@ pub struct TimelineMark {
 impl TimelineMark {
     fn new(at: SimTime, order: Option<u64>, what: What, names: Vec<String>) -> Self {
         let kind = match what {
-            What::Promotion | What::Survivor | What::Vip => MarkKind::Promotion,
+            What::Promotion | What::Survivor | What::Vip | What::Kubernetes(_) => MarkKind::Promotion,
             What::Breaker(true) => MarkKind::Breaker,
             What::Breaker(false) | What::Recovery => MarkKind::Repair,
             What::Command(_) => MarkKind::Order,
@@ -118,6 +120,7 @@ impl TimelineMark {
             What::Recovery => recovery_mark(lang, &names),
             What::Command(name) => (*name).to_owned(),
             What::Expiry => return expiry_mark(lang).map(str::to_owned),
+            What::Kubernetes(note) => return kubernetes::mark(lang, *note, &names).unwrap_or_default(),
             What::Vip => vip_mark(lang, &names),
             What::Breaker(is_open) => breaker_mark(lang, *is_open).to_owned(),
         };
@@ -272,6 +275,9 @@ impl<'a> MarkWriter<'a> {
             Event::Fault { origin, fault } => (What::Fault(origin, fault), about(&fault)),
             Event::Note { machine, note: Note::BecameMaster { .. }, .. } if record.at > setup_ends => {
                 (if self.layout.data == [machine] { What::Recovery } else { What::Promotion }, Some(machine))
+            }
+            Event::Note { note: Note::Kubernetes(note), .. } if kubernetes::mark(self.lang, note, "").is_some() => {
+                (What::Kubernetes(note), note.object())
             }
             _ => return None,
         };

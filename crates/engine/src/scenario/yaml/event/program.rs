@@ -83,6 +83,7 @@ impl Programs {
         };
         match program {
             "keepalived" => self.keepalived.contains(&target) || is_data && self.product == Some("keepalived"),
+            "kubelet" => matches!(target, Target::KubernetesNode(_)),
             "patroni" => is_data && self.has_agent,
             "sentinel" | "redis-sentinel" => matches!(target, Target::Sentinel(_)),
             "redis" | "redis-server" | "memcached" if matches!(target, Target::Cache(_)) => true,
@@ -150,6 +151,7 @@ impl Line<'_> {
             "stop" if is_any && self.peek_names()?.concat().iter().any(|it| programs.keepalived.contains(it)) => {
                 "service_crash"
             }
+            "stop" if program == "kubelet" => "process_crash",
             "stop" if is_under_agent && program != "patroni" => return Err(Unsupported::StopUnderAgent.into()),
             "stop" | "restart" => action,
             _ => return Err(self.usage()),

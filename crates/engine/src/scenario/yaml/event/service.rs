@@ -14,6 +14,7 @@ impl Line<'_> {
     pub(super) fn service_actions(&mut self) -> Result<Option<Vec<Value>>, MistakeKind> {
         let (action, scope) = match self.verb.1 {
             "load" => return self.load(),
+            "rollout" => return Ok(Some(vec![self.rollout()])),
             "scale" => return self.scale().map(Some),
             "move_traffic" => return self.move_traffic().map(Some),
             action @ ("zone_down" | "zone_up" | "cut_zones" | "mend_zones" | "drain_zone" | "ready_zone") => {
@@ -97,7 +98,11 @@ impl Line<'_> {
     }
 
     fn scale(&mut self) -> Result<Vec<Value>, MistakeKind> {
-        self.words.retain(|word| !["the", "app", "apps", "servers", "to"].iter().any(|filler| word.is(filler)));
+        self.words.retain(|word| {
+            !["the", "app", "apps", "servers", "deployment", "pods", "replicas", "to"]
+                .iter()
+                .any(|filler| word.is(filler))
+        });
         let count = join(&self.words);
         // `+2` would be read as 2.
         let apps = count.parse::<u32>().ok().filter(|_| !count.starts_with('+')).ok_or_else(|| self.usage())?;
@@ -123,5 +128,12 @@ impl Line<'_> {
             }
             _ => Ok(None),
         }
+    }
+
+    /// Reads `rollout`, or `rollout crashing`.
+    fn rollout(&mut self) -> Value {
+        self.skip("app");
+        let release = if self.words.is_empty() { "working".to_owned() } else { join(&self.words).to_lowercase() };
+        json!({ "rollout": { "release": release } })
     }
 }

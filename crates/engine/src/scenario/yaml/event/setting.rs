@@ -69,8 +69,8 @@ fn path_of(keys: &str, is_pool: bool) -> Option<Path> {
     let first = top_level_name(keys.next()?)?;
     let start = if SERVICE_TIERS.contains(&first) {
         let section = Section::of(first, is_pool);
-        let key = keys.next().filter(|key| *key != "nodes").or(section.count)?;
-        section.field(key)?
+        let key = keys.next().filter(|key| !["nodes", "replicas"].contains(key)).or(section.count)?;
+        section.field(key).or_else(|| super::super::kubernetes::deployment_field(key).filter(|_| first == "app"))?
     } else {
         Path::default().key(field_named(first, names_in(&Path::default()))?)
     };

@@ -98,13 +98,15 @@ pub(super) fn line(actions: &[Action], end: Option<(u64, Vec<Action>)>, director
     let verb = VERBS
         .iter()
         .find(|(_, action, flag)| *action == name && flag.is_none_or(|(flag, value)| options[flag] == value));
-    let verb = if name == "service_crash" && directory.programs.has_keepalived() {
-        "kill process on"
-    } else {
-        verb.map_or(name, |verb| verb.0)
+    let verb = match actions[0] {
+        Action::ServiceCrash { .. } if directory.programs.has_keepalived() => "kill process on",
+        Action::Ready { on: Target::KubernetesNode(_) } => "uncordon",
+        Action::RollBack if directory.is_on_kubernetes => "rollout undo",
+        _ => verb.map_or(name, |verb| verb.0),
     };
     let mut words = vec![verb.to_owned(), operands(actions, directory)];
     words.extend(actions.iter().flat_map(|action| zones(action, directory)));
+    words.extend(options["release"].as_str().filter(|release| *release != "working").map(str::to_owned));
     let number = |field: &str| Some(Unit::of(field).write(options[field].as_i64()?));
     for field in INDEXES.into_iter().filter(|field| *field != "zone") {
         let indexes = options[field].as_array().map_or(std::slice::from_ref(&options[field]), Vec::as_slice);

@@ -14,6 +14,7 @@ use serde_json::{Map, Value};
 use self::service::Sections;
 use self::text::Item;
 use super::compile::Compiler;
+use super::kubernetes;
 use super::machines::Directory;
 use super::router::{HAPROXY, READ_REPLICAS};
 use super::schedule::implied_until_us;
@@ -43,7 +44,10 @@ pub fn to_yaml(scenario: &Scenario) -> String {
     let product = scenario.product.as_deref().and_then(product);
     let mut names = &scenario.machines.names[..];
     let (mut settings, mut sections) = (Entries::new(), Sections::default());
-    if service::is_pool_of_tiers(scenario) || system(scenario, product, &mut names, &mut settings) {
+    if service::is_pool_of_tiers(scenario)
+        || matches!(scenario.system, Setup::Stateless(_))
+        || system(scenario, product, &mut names, &mut settings)
+    {
         sections = Sections::of(scenario, &mut names);
     }
     let tier = if scenario.shape().stores_data { "database" } else { "pool" };
@@ -207,7 +211,8 @@ impl Writer {
     fn fields(&self, object: &Map<String, Value>, path: &Path) -> Entries {
         let fields = names_in(path);
         let entry = |field: &&'static str| {
-            Some((short_key(field, fields).to_owned(), self.value(object.get(*field)?, &path.key(field))))
+            let key = kubernetes::name_of(path, field).unwrap_or_else(|| short_key(field, fields));
+            Some((key.to_owned(), self.value(object.get(*field)?, &path.key(field))))
         };
         fields.iter().filter_map(entry).collect()
     }
@@ -221,6 +226,20 @@ impl Writer {
         match (value, kind) {
             (Value::Null, Type::Machine) => Item::Word("null".to_owned()),
             (Value::Null, _) => Item::Word("off".to_owned()),
+            (Value::Number(number), _)
+                if kubernetes::name_of(path, field_of(path)).is_some_and(kubernetes::is_in_seconds)
+                    && let Some(us) = number.as_u64().filter(|us| us.is_multiple_of(1_000_000)) =>
+            {
+                Item::Word((us / 1_000_000).to_string())
+            }
+            (Value::String(variant), _) if let Some(name) = kubernetes::name_of(path, variant) => {
+                Item::Word(name.to_owned())
+            }
+            (Value::Object(count), Type::Choice(kubernetes::POD_COUNT))
+                if let Some((variant, number)) = count.iter().next() =>
+            {
+                self.value(number, &path.key(variant))
+            }
             (Value::Number(number), _) => {
                 Item::Word(Unit::of(field_of(path)).write(number.as_i64().unwrap_or_default()))
             }

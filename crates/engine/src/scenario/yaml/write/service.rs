@@ -8,15 +8,17 @@ use super::super::section::{INGRESSES, SERVICE_TIERS, Section};
 use super::super::service::LAN;
 use super::text::Item;
 use super::{Entries, Writer, take_nodes};
+use crate::scenario::Setup;
 use crate::scenario::products::Product;
+use crate::scenario::yaml::kubernetes::DEPLOYMENT;
 use crate::scenario::{NameOf, Scenario, to_value};
 
 /// The sections up to the app servers, in the order in which requests pass them.
-const FRONT: [&str; 5] = ["dns", "global_balancer", "keepalived", "load_balancers", "app"];
+const FRONT: [&str; 6] = ["dns", "global_balancer", "keepalived", "load_balancers", "kubernetes", "app"];
 
 /// Whether a pool is written as `load_balancers` and `app`.
 pub(super) fn is_pool_of_tiers(scenario: &Scenario) -> bool {
-    !scenario.shape().stores_data
+    matches!(scenario.system, Setup::Pool(_))
         && scenario.product.is_none()
         && (scenario.is_service() || scenario.network.between_nodes == LAN)
 }
@@ -53,7 +55,8 @@ impl Sections {
             };
             entries.extend(name.map(|name| ("product".to_owned(), Item::Word(name.to_owned()))));
             if let Some(count) = section.count.and_then(|field| object[field].as_u64()) {
-                entries.push(("nodes".to_owned(), take_nodes(names, count as u8, section.machine)));
+                let key = if section.key == "app" && scenario.kubernetes().is_some() { "replicas" } else { "nodes" };
+                entries.push((key.to_owned(), take_nodes(names, count as u8, section.machine)));
             } else if let [first, others @ ..] = *names
                 && first.on == (section.machine)(0)
                 && section.own_keys().contains(&"name")
@@ -71,6 +74,11 @@ impl Sections {
     /// Moves the fields that have a key in a section from `rest` to that section.
     pub(super) fn take_options(&mut self, rest: &mut Value, writer: &Writer) {
         for Block { section, product, entries } in &mut self.0 {
+            let deployment = Path::of(DEPLOYMENT);
+            if let Some(Value::Object(fields)) = deployment.get(rest).filter(|_| section.key == "app") {
+                entries.extend(writer.fields(fields, &deployment));
+                remove(deployment, rest);
+            }
             let parts = section.parts.iter().map(|part| (*part, section.path.key(part)));
             for (key, path) in section.options().into_iter().chain(parts) {
                 let is_setting = product.is_some_and(|product| product.setting(key).is_some());

@@ -12,7 +12,7 @@ use crate::ha::system::Ha;
 
 impl Balancer {
     pub(super) fn check(&mut self, index: usize, out: &mut Outbox<Ha>) {
-        let Some(check) = self.options.check else { return };
+        let Some(check) = self.options.check.filter(|_| !self.is_unlisted(index)) else { return };
         let round = self.backends[index].checks.begin();
         out.datagram(self.nodes[index], Message::Check { round, deep: check.deep });
         let timeout_us = if self.is_haproxy() {
@@ -126,7 +126,7 @@ impl Balancer {
     }
 
     pub(super) fn check_drained(&self, index: usize, out: &mut Outbox<Ha>) {
-        if self.backends[index].draining && self.backends[index].active == [0, 0] {
+        if self.backends[index].draining && self.backends[index].active == [0, 0] && self.endpoints.is_none() {
             out.note(Note::Drained { node: self.nodes[index] });
         }
     }

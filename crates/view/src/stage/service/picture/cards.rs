@@ -63,7 +63,7 @@ impl Source<'_> {
         card
     }
 
-    fn server(&self, machine: MachineId, mechanisms: &[Mechanism]) -> Card {
+    pub(super) fn server(&self, machine: MachineId, mechanisms: &[Mechanism]) -> Card {
         let mut card = self.view.card(machine);
         let Some(node) = self.process(machine).filter(|_| card.health == Health::Up) else { return card };
         if node.keepalived().is_some_and(|keepalived| !keepalived.is_program_up()) {
@@ -89,7 +89,7 @@ impl Source<'_> {
     }
 
     /// Marks a machine that is overloaded, slow, or has a gray failure.
-    fn add_trouble(&self, card: &mut Card) {
+    pub(super) fn add_trouble(&self, card: &mut Card) {
         let is_overloaded = card.health == Health::Up && self.is_overloaded(card.machine);
         if is_overloaded && card.badge.is_none() {
             card.badge = Some(Badge { sign: Icon::Alert, word: self.lang.texts().worker_overloaded, tone: Tone::Warn });
@@ -111,7 +111,7 @@ impl Source<'_> {
     }
 
     /// Returns the most important of a card's tags.
-    fn tag(&self, card: &Card, is_split: bool) -> Option<Tag> {
+    pub(super) fn tag(&self, card: &Card, is_split: bool) -> Option<Tag> {
         let (machine, lang) = (card.machine, self.lang);
         let side = self.sides.iter().position(|side| side.contains(&machine)).filter(|_| is_split);
         let is_client = matches!(self.part(machine), Part::Client(_));

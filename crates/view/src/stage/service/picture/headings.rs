@@ -88,8 +88,13 @@ impl Source<'_> {
     /// Returns a tier's load, failures and latency, and whether more than 1 % of its calls fail.
     fn metrics(&self, column: &Column) -> (Vec<String>, bool) {
         let (lang, is_clients) = (self.lang, column.tier == Tier::Clients);
+        let servers = if column.tier == Tier::Apps {
+            self.world.config().layout.machines_of(Tier::Apps)
+        } else {
+            column.machines.clone()
+        };
         let (rate, calls) = self.steady_calls(&|counts| {
-            if is_clients { counts.calls_from(&column.machines) } else { counts.calls_to(&column.machines) }
+            if is_clients { counts.calls_from(&column.machines) } else { counts.calls_to(&servers) }
         });
         let ended = calls.served + calls.misses + calls.failed;
         // The counts cover the last two seconds, so they outlast an outage.

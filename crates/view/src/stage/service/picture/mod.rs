@@ -1,11 +1,13 @@
 //! The picture of a service or a pool.
 
 mod cards;
+mod cluster;
 mod failures;
 mod headings;
 mod load;
 mod meters;
 mod pills;
+mod pods;
 mod states;
 mod summaries;
 #[cfg(test)]
@@ -67,7 +69,8 @@ pub(in crate::stage) fn picture(view: View, service: &ServiceStage) -> Picture {
         Source { view, player, world, stage, service, names, lang, status, counts, rates: OnceCell::new(), sides };
     let zone_links = source.zone_links();
     let is_split = !source.sides.is_empty() && !zone_links.iter().any(|link| link.is_cut);
-    let cards = source.cards(is_split);
+    let mut cards = source.cards(is_split);
+    source.add_cluster(&mut cards);
     let headings = service
         .columns
         .iter()

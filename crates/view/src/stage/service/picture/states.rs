@@ -69,7 +69,9 @@ impl Source<'_> {
     /// Returns the state of a machine that has a process, and is neither a data node nor a member. Trouble comes first.
     pub(super) fn running(&self, card: &Card, node: &Node) -> State {
         let (t, machine) = (self.lang.service_stage(), card.machine);
-        let backends = self.as_backend(machine);
+        let mut backends = self.as_backend(machine);
+        // A pod's badge says why it isn't an endpoint.
+        backends.retain(|backend| !backend.draining || !self.world.config().layout.is_pod(machine));
         let mechanism = (self.breaker_line(machine, node, card))
             .or_else(|| self.blocked_line(machine, node))
             .or_else(|| self.rejection_line(machine));
@@ -118,6 +120,13 @@ impl Source<'_> {
         let line = match &node.kind {
             NodeKind::Client(_) => return self.client(machine),
             NodeKind::Balancer(_) if let Some(state) = self.pool_load(machine) => return state,
+            NodeKind::Balancer(balancer) if balancer.nodes().iter().any(|node| config.layout.is_pod(*node)) => {
+                let used = balancer.backends().iter().filter(|backend| backend.is_in()).count();
+                return state(
+                    ha_lab_text::kubernetes::endpoints(lang, used),
+                    if used == 0 { Tone::Warn } else { Tone::Standby },
+                );
+            }
             NodeKind::Balancer(balancer) => {
                 let (used, all) =
                     (balancer.backends().iter().filter(|backend| backend.is_in()).count(), balancer.nodes().len());

@@ -126,8 +126,9 @@ impl Source<'_> {
         if tier_of(from) == tier_of(to) || is_lookup {
             return (WireState::Peers, 0);
         }
+        let host = |machine| self.world.network().host(machine).unwrap_or(machine);
         let (mut sent, mut answered, mut failed) = (0, 0, 0);
-        for (.., calls) in self.counts.links().filter(|(from, to, _)| link.pairs.contains(&(*from, *to))) {
+        for (.., calls) in self.counts.links().filter(|(from, to, _)| link.pairs.contains(&(host(*from), host(*to)))) {
             (sent, answered, failed) =
                 (sent + calls.sent, answered + calls.served + calls.misses, failed + calls.failed);
         }
@@ -151,7 +152,7 @@ impl Source<'_> {
             WireState::BreakerOpen
         } else if breakers.iter().any(|state| *state != BreakerState::Closed) {
             WireState::BreakerHalfOpen
-        } else if failed > answered || is_used && link.pairs.iter().all(|(_, to)| self.process(*to).is_none()) {
+        } else if failed > answered || is_used && link.pairs.iter().all(|(_, to)| self.is_stopped(*to)) {
             WireState::Failing
         } else if is_used {
             WireState::Used
@@ -163,6 +164,12 @@ impl Source<'_> {
 
     pub(super) fn part(&self, machine: MachineId) -> Part {
         self.stage.places[machine.index()].part
+    }
+
+    /// Whether nothing answers on a machine. A node's pods outlive its kubelet.
+    fn is_stopped(&self, machine: MachineId) -> bool {
+        let status = self.world.machine(machine).status();
+        !if matches!(self.part(machine), Part::KubernetesNode(_)) { status.has_os() } else { status.has_process() }
     }
 }
 

@@ -1,0 +1,82 @@
+//! A node's kubelet: renews the Lease, runs the pods that are assigned to the node, and reports their status.
+//!
+//! Without the control plane, it keeps probing and restarting the containers that it has.
+
+mod container;
+
+use std::rc::Rc;
+
+use ha_lab_sim::{Input, LocalTime, MachineId, Outbox};
+
+pub use self::container::{Container, ContainerState};
+use super::message::{Assigned, PodStatus};
+use super::{Cluster, Message, RECONNECT_US, Timer, options, set_timer};
+use crate::ha::{Config, Ha, message};
+
+/// A kubelet.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Kubelet {
+    config: Rc<Config>,
+    node: MachineId,
+    containers: Vec<Container>,
+}
+
+impl Kubelet {
+    pub(in crate::ha) fn new(config: Rc<Config>, node: MachineId) -> Self {
+        Self { config, node, containers: Vec::new() }
+    }
+
+    /// Returns a pod's container.
+    pub fn container(&self, pod: MachineId) -> Option<&Container> {
+        self.containers.iter().find(|container| container.spec.machine == pod)
+    }
+
+    #[inline(never)]
+    pub(in crate::ha) fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
+        let (options, before) = (*options(&self.config), self.statuses());
+        match *input {
+            Input::Start if first => {
+                for pod in Cluster::initial(&self.config).pods_on(self.node) {
+                    self.containers.push(Container::running(pod.spec, self.node, options.deployment, out));
+                }
+                return out.set_timer(Timer::Lease.into(), 0, options.lease_renewal_us());
+            }
+            Input::Start | Input::Timer(message::Timer::Kubernetes(Timer::Lease)) => {
+                set_timer(out, Timer::Lease, options.lease_renewal_us());
+                return self.report(true, out);
+            }
+            Input::Closed { .. } => set_timer(out, Timer::Lease, RECONNECT_US.min(options.lease_renewal_us())),
+            Input::Message { body: message::Message::Kubernetes(Message::Pods(ref pods)), .. } => {
+                self.sync(now, pods, out)
+            }
+            _ => self.containers.iter_mut().for_each(|container| container.step(now, input, out)),
+        }
+        if self.statuses().iter().any(|status| !before.contains(status)) {
+            self.report(false, out);
+        }
+    }
+
+    /// Starts the new pods, and stops the deleted ones.
+    fn sync(&mut self, now: LocalTime, pods: &[Assigned], out: &mut Outbox<Ha>) {
+        self.containers.retain(|container| pods.iter().any(|pod| pod.spec == container.spec));
+        for pod in pods {
+            match self.containers.iter_mut().find(|container| container.spec == pod.spec) {
+                Some(container) if pod.is_deleted => container.delete(out),
+                Some(_) => {}
+                None => {
+                    self.containers.push(Container::admit(now, *pod, self.node, options(&self.config).deployment, out))
+                }
+            }
+        }
+    }
+
+    fn statuses(&self) -> Vec<PodStatus> {
+        self.containers.iter().map(Container::status).collect()
+    }
+
+    fn report(&self, renews_lease: bool, out: &mut Outbox<Ha>) {
+        if let Some(control_plane) = self.config.layout.service.control_plane {
+            out.stream(control_plane, Message::Report { renews_lease, pods: self.statuses().into() }.into());
+        }
+    }
+}

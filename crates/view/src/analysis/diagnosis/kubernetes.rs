@@ -1,0 +1,50 @@
+//! The settings behind each wait of Kubernetes.
+
+use ha_lab_engine::explain::Wait;
+use ha_lab_engine::scenario::Scenario;
+
+use super::settings::Change::{Add, AtLeast, AtMost, Choose, Halve, SwitchOn, Times};
+use super::settings::Rule;
+
+const MORE_REPLICAS: Rule = ("/app/nodes", Add(1));
+const READINESS: Rule = ("/deployment/readiness_probe", SwitchOn);
+const RETRY: Rule = ("/clients/attempts", Add(1));
+
+pub(super) fn rules(wait: Wait, scenario: &Scenario) -> Option<&'static [Rule]> {
+    scenario.kubernetes()?;
+    Some(match wait {
+        Wait::NodeNotReady => &[("/node_monitor_grace_period_us", Halve), RETRY, MORE_REPLICAS],
+        Wait::Endpoints => &[("/pre_stop_us", AtLeast(5_000_000)), ("/endpoint_delay_us", Halve), RETRY],
+        Wait::Toleration => {
+            &[("/toleration_us", AtMost(30_000_000)), ("/pod_anti_affinity", Choose("node")), MORE_REPLICAS]
+        }
+        Wait::Scheduling => &[("/kubernetes/nodes", Add(1))],
+        Wait::PodStart => &[
+            READINESS,
+            ("/deployment/strategy", Choose("rolling_update")),
+            MORE_REPLICAS,
+            ("/disruption_budget", SwitchOn),
+            ("/readiness_probe/period_us", Halve),
+        ],
+        Wait::FailingPod => &[
+            READINESS,
+            ("/readiness_probe/depends_on", Choose("app")),
+            ("/readiness_probe/period_us", Halve),
+            ("/deployment/liveness_probe", SwitchOn),
+        ],
+        Wait::CrashLoop => {
+            &[READINESS, ("/min_ready_us", AtLeast(30_000_000)), ("/deployment/strategy", Choose("rolling_update"))]
+        }
+        Wait::Liveness => &[
+            ("/startup_probe/failure_threshold", Times(10)),
+            ("/liveness_probe/depends_on", Choose("app")),
+            ("/liveness_probe/initial_delay_us", AtLeast(120_000_000)),
+            ("/liveness_probe/failure_threshold", Times(4)),
+        ],
+        Wait::Readiness => {
+            &[("/readiness_probe/depends_on", Choose("app")), ("/readiness_probe/failure_threshold", Times(4))]
+        }
+        Wait::ControlPlane => &[RETRY],
+        _ => return None,
+    })
+}
