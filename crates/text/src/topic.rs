@@ -18,6 +18,7 @@ pub fn topic(lang: Lang, topic: Topic) -> &'static str {
         Topic::Service => words!(lang, "A whole service", "完整的服务"),
         Topic::Overload => words!(lang, "Overload and cascading failure", "过载与级联故障"),
         Topic::Zones => words!(lang, "Zones and disaster recovery", "可用区与容灾"),
+        Topic::Kubernetes => words!(lang, "Kubernetes", "Kubernetes 与云原生"),
         Topic::Published => words!(lang, "Reproducing published results", "复现论文中的实验"),
     }
 }

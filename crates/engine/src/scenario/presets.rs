@@ -38,6 +38,8 @@ pub enum Topic {
     Overload,
     /// Zones, regions and disaster recovery.
     Zones,
+    /// A Deployment on Kubernetes.
+    Kubernetes,
 }
 
 macro_rules! presets {
@@ -162,6 +164,16 @@ pub fn presets() -> &'static [Preset] {
             "three-zones"
             "two-cities"
             "active-active";
+        Kubernetes:
+            "kubernetes"
+            "kubernetes-node-failure"
+            "kubernetes-one-node"
+            "kubernetes-rollout"
+            "kubernetes-bad-release"
+            "kubernetes-slow-start"
+            "kubernetes-readiness"
+            "kubernetes-drain"
+            "kubernetes-control-plane";
         Published:
             "elections-lan-150-155"
             "elections-lan-150-200"
