@@ -63,7 +63,7 @@ impl ControlPlane {
             Input::Timer(message::Timer::Kubernetes(timer)) => self.timer(now, timer, out),
             Input::Command(message::Command::Kubernetes(command)) => self.command(command, out),
             Input::Message { from, body: message::Message::Kubernetes(ref body), .. } => {
-                self.message(now, from, body, out)
+                self.message(now, from, body, out);
             }
             Input::Synced(ticket) => self.publish(ticket, out),
             // The next check of the nodes writes again.
@@ -134,7 +134,7 @@ impl ControlPlane {
             Message::Report { renews_lease, pods } => {
                 if *renews_lease {
                     self.lifecycle.renewed(&mut self.cluster, from, out);
-                    out.stream(from, Message::Pods(assigned(&self.published, from).into()).into());
+                    self.send_pods(from, out);
                 }
                 pods.iter().for_each(|status| self.record_status(now, *status, out));
             }
@@ -183,14 +183,20 @@ impl ControlPlane {
         let Some((_, written)) = self.writing.take_if(|(ticket, _)| *ticket <= synced) else { return };
         let before = std::mem::replace(&mut self.published, written);
         for node in &self.config.layout.service.kubernetes_nodes {
-            let pods = assigned(&self.published, *node);
-            if pods != assigned(&before, *node) {
-                out.stream(*node, Message::Pods(pods.into()).into());
+            if assigned(&self.published, *node) != assigned(&before, *node) {
+                self.send_pods(*node, out);
             }
         }
         if self.published.endpoints() != before.endpoints() {
             self.config.layout.entry_points().iter().for_each(|proxy| self.send_endpoints(*proxy, out));
         }
+    }
+
+    fn send_pods(&self, node: MachineId, out: &mut Outbox<Ha>) {
+        let mut pods = assigned(&self.published, node);
+        // A restarted kubelet must not stop a removed pod again, because its machine may have another one by then.
+        pods.retain(|assigned| self.cluster.pods.iter().any(|pod| pod.spec == assigned.spec));
+        out.stream(node, Message::Pods(pods.into()).into());
     }
 
     fn send_endpoints(&self, proxy: MachineId, out: &mut Outbox<Ha>) {

@@ -4,6 +4,7 @@ use ha_lab_sim::Outbox;
 
 use super::{Cluster, Deployment, Note, Release, ReplicaSet, Strategy};
 use crate::ha::Ha;
+use crate::sort;
 
 /// How many old replica sets are kept once they are empty (`revisionHistoryLimit`).
 const HISTORY: usize = 10;
@@ -39,19 +40,28 @@ pub(super) fn undo(cluster: &mut Cluster) {
 
 /// Changes the replicas. During a rolling update, each replica set keeps its proportion, and the largest gets the remainder.
 pub(super) fn scale(cluster: &mut Cluster, options: &Deployment, replicas: u8, out: &mut Outbox<Ha>) {
-    let [before, after] = [cluster.replicas, replicas].map(|replicas| u16::from(replicas + options.surge(replicas)));
+    let [before, after] = [cluster.replicas, replicas].map(|replicas| i32::from(replicas + options.surge(replicas)));
     cluster.replicas = replicas;
-    let size = |index: &usize| u16::from(cluster.replica_sets[*index].replicas);
-    let active: Vec<usize> = (0..cluster.replica_sets.len()).filter(|index| size(index) > 0).collect();
-    let Some(largest) = active.iter().copied().max_by_key(size) else { return };
-    let mut left = if active.len() == 1 { replicas } else { after as u8 };
-    for index in active.into_iter().filter(|index| *index != largest) {
-        let share = (u16::from(cluster.replica_sets[index].replicas) * after + before / 2) / before;
-        let share = share.min(left.into()) as u8;
-        resize(cluster, index, share, out);
-        left -= share;
+    let sizes = cluster.replica_sets.iter().map(|set| i32::from(set.replicas));
+    let mut active: Vec<(usize, i32)> = sizes.enumerate().filter(|(_, size)| *size > 0).collect();
+    if let [(only, _)] = active[..] {
+        return resize(cluster, only, replicas, out);
     }
-    resize(cluster, largest, left, out);
+    let mut left = after - active.iter().map(|(_, size)| size).sum::<i32>();
+    // The largest comes first. Between equals, the newer one grows first, and the older one shrinks first.
+    sort::by_key(&mut active, |(index, size)| (-size, if left > 0 { usize::MAX - index } else { *index }));
+    for (_, size) in &mut active {
+        let wanted = (*size * after + before / 2) / before - *size;
+        let change = match left {
+            0 => 0,
+            1.. => wanted.min(left),
+            _ => wanted.max(left),
+        };
+        (*size, left) = (*size + change, left - change);
+    }
+    for (index, size) in active {
+        resize(cluster, index, u8::try_from(size + std::mem::take(&mut left)).unwrap_or(0), out);
+    }
 }
 
 /// Takes the next step of a rollout, if one is possible.

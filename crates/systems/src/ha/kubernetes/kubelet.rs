@@ -6,12 +6,15 @@ mod container;
 
 use std::rc::Rc;
 
-use ha_lab_sim::{Input, LocalTime, MachineId, Outbox};
+use ha_lab_sim::{Input, LocalTime, MachineId, Micros, Outbox};
 
 pub use self::container::{Container, ContainerState};
 use super::message::{Assigned, PodStatus};
 use super::{Cluster, Message, RECONNECT_US, Timer, options, set_timer};
 use crate::ha::{Config, Ha, message};
+
+/// The time after which an unanswered renewal makes the kubelet open a new connection (`OnHeartbeatFailure`).
+const HEARTBEAT_TIMEOUT_US: Micros = 10_000_000;
 
 /// A kubelet.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -19,11 +22,13 @@ pub struct Kubelet {
     config: Rc<Config>,
     node: MachineId,
     containers: Vec<Container>,
+    /// When the oldest unanswered renewal was sent.
+    unanswered_since: Option<LocalTime>,
 }
 
 impl Kubelet {
     pub(in crate::ha) fn new(config: Rc<Config>, node: MachineId) -> Self {
-        Self { config, node, containers: Vec::new() }
+        Self { config, node, containers: Vec::new(), unanswered_since: None }
     }
 
     /// Returns a pod's container.
@@ -43,17 +48,28 @@ impl Kubelet {
             }
             Input::Start | Input::Timer(message::Timer::Kubernetes(Timer::Lease)) => {
                 set_timer(out, Timer::Lease, options.lease_renewal_us());
-                return self.report(true, out);
+                return self.renew_lease(now, out);
             }
             Input::Closed { .. } => set_timer(out, Timer::Lease, RECONNECT_US.min(options.lease_renewal_us())),
             Input::Message { body: message::Message::Kubernetes(Message::Pods(ref pods)), .. } => {
-                self.sync(now, pods, out)
+                self.unanswered_since = None;
+                self.sync(now, pods, out);
             }
             _ => self.containers.iter_mut().for_each(|container| container.step(now, input, out)),
         }
         if self.statuses().iter().any(|status| !before.contains(status)) {
             self.report(false, out);
         }
+    }
+
+    fn renew_lease(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+        if self.unanswered_since.take_if(|since| now.since(*since) >= HEARTBEAT_TIMEOUT_US).is_some()
+            && let Some(control_plane) = self.config.layout.service.control_plane
+        {
+            out.close(control_plane);
+        }
+        self.unanswered_since.get_or_insert(now);
+        self.report(true, out);
     }
 
     /// Starts the new pods, and stops the deleted ones.
@@ -64,7 +80,7 @@ impl Kubelet {
                 Some(container) if pod.is_deleted => container.delete(out),
                 Some(_) => {}
                 None => {
-                    self.containers.push(Container::admit(now, *pod, self.node, options(&self.config).deployment, out))
+                    self.containers.push(Container::admit(now, *pod, self.node, options(&self.config).deployment, out));
                 }
             }
         }

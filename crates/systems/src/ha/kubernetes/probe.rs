@@ -36,6 +36,8 @@ pub(super) struct Prober {
     pub passes: bool,
     /// The number of the probe that hasn't been answered yet.
     pub awaits: Option<u32>,
+    /// Whether the next probe became due meanwhile. It then starts as soon as that one ends.
+    pub is_overdue: bool,
     /// The consecutive failures.
     pub failures: u16,
     successes: u16,

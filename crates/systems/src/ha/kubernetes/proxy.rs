@@ -43,7 +43,7 @@ impl EndpointWatch {
                 out.stream(control_plane, Message::Watch.into());
             }
             Input::Closed { peer, .. } if *peer == control_plane => {
-                set_timer(out, Timer::Reconnect(*peer), RECONNECT_US)
+                set_timer(out, Timer::Reconnect(*peer), RECONNECT_US);
             }
             Input::Message { body: message::Message::Kubernetes(Message::Endpoints(endpoints)), .. } => {
                 let delay_us = options(config).endpoint_delay_us;

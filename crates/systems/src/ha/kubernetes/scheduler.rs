@@ -12,7 +12,7 @@ pub(super) fn schedule(cluster: &mut Cluster, options: &KubernetesConfig, out: &
         match choice {
             Ok(node) => out.note(Note::Scheduled { pod: spec.machine, node }.into()),
             Err(why) if unschedulable != Some(why) => {
-                out.note(Note::FailedScheduling { pod: spec.machine, why }.into())
+                out.note(Note::FailedScheduling { pod: spec.machine, why }.into());
             }
             Err(_) => {}
         }

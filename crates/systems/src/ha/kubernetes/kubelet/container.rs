@@ -90,7 +90,8 @@ impl Container {
             container.delete(out);
         } else {
             container.start(now, out);
-            ProbeKind::ALL.into_iter().for_each(|kind| container.schedule_probe(kind, out));
+            container.schedule_probe(ProbeKind::Startup, out);
+            container.schedule_probe(ProbeKind::Liveness, out);
         }
         container
     }
@@ -123,7 +124,7 @@ impl Container {
         let own = self.spec.machine;
         match *input {
             Input::Message { from, body: message::Message::Kubernetes(Message::Exited), .. } if from == own => {
-                self.exited(now, out)
+                self.exited(now, out);
             }
             Input::Message { from, body: message::Message::CheckReply { round, well, .. }, .. } if from == own => {
                 if let Some(kind) =
@@ -133,10 +134,7 @@ impl Container {
                 }
             }
             Input::Timer(message::Timer::Kubernetes(timer)) => match timer {
-                Timer::Probe(pod, kind) if pod == own => {
-                    self.schedule_probe(kind, out);
-                    self.probe(now, kind, out);
-                }
+                Timer::Probe(pod, kind) if pod == own => self.tick(now, kind, out),
                 Timer::ProbeTimeout(pod, kind) if pod == own => self.probed(now, kind, false, out),
                 Timer::Restart(pod) if pod == own => {
                     self.restarts = self.restarts.saturating_add(1);
@@ -155,10 +153,15 @@ impl Container {
         self.probers = ProbeKind::ALL.map(|kind| Prober::new(kind.of(&self.options).is_none()));
         out.note(Note::Started { pod: self.spec.machine }.into());
         out.order_guest(self.spec.machine, GuestOrder::Start(Write::Pod(self.spec, self.node)));
-        self.probe(now, ProbeKind::Readiness, out);
+        self.tick(now, ProbeKind::Readiness, out);
     }
 
-    /// Probes follow a fixed ticker from the pod's admission, whatever their results.
+    /// Probes now, and again after a period. Readiness also gets a tick when the container has started (`manualTriggerCh`).
+    fn tick(&mut self, now: LocalTime, kind: ProbeKind, out: &mut Outbox<Ha>) {
+        self.schedule_probe(kind, out);
+        self.probe(now, kind, out);
+    }
+
     fn schedule_probe(&self, kind: ProbeKind, out: &mut Outbox<Ha>) {
         if let Some(probe) = kind.of(&self.options) {
             set_timer(out, Timer::Probe(self.spec.machine, kind), probe.period_us);
@@ -173,7 +176,8 @@ impl Container {
     fn probe(&mut self, now: LocalTime, kind: ProbeKind, out: &mut Outbox<Ha>) {
         let Some(probe) = kind.of(&self.options).filter(|_| self.is_probed(kind)) else { return };
         let prober = &mut self.probers[kind as usize];
-        if prober.awaits.is_none() && self.started.is_none_or(|started| now.since(started) >= probe.initial_delay_us) {
+        prober.is_overdue = prober.awaits.is_some();
+        if !prober.is_overdue && self.started.is_none_or(|started| now.since(started) >= probe.initial_delay_us) {
             self.probes_sent += 1;
             prober.awaits = Some(self.probes_sent);
             out.datagram(
@@ -188,15 +192,23 @@ impl Container {
         out.cancel_timer(Timer::ProbeTimeout(self.spec.machine, kind).into());
         let Some(probe) = kind.of(&self.options).filter(|_| self.is_probed(kind)) else { return };
         self.has_answered |= passed;
-        if !self.probers[kind as usize].record(passed, probe) {
-            return;
+        if self.probers[kind as usize].record(passed, probe) {
+            if !passed {
+                out.note(
+                    Note::Unhealthy { pod: self.spec.machine, probe: kind, failures: probe.failure_threshold }.into(),
+                );
+            }
+            self.reached_threshold(now, kind, passed, out);
         }
-        if !passed {
-            out.note(Note::Unhealthy { pod: self.spec.machine, probe: kind, failures: probe.failure_threshold }.into());
+        if self.probers[kind as usize].is_overdue {
+            self.probe(now, kind, out);
         }
+    }
+
+    fn reached_threshold(&mut self, now: LocalTime, kind: ProbeKind, passed: bool, out: &mut Outbox<Ha>) {
         match (kind, passed) {
             (ProbeKind::Readiness, true) => self.was_ready = true,
-            (ProbeKind::Startup, true) => self.probe(now, ProbeKind::Readiness, out),
+            (ProbeKind::Startup, true) => self.tick(now, ProbeKind::Readiness, out),
             (ProbeKind::Startup | ProbeKind::Liveness, false) => {
                 self.killed_by = Some(kind);
                 self.stop(out);
@@ -223,8 +235,12 @@ impl Container {
         let (pod, sigterm_us) = (self.spec.machine, pre_stop_us.min(grace_us));
         self.state = ContainerState::Stopping;
         out.note(Note::Killing { pod }.into());
-        set_timer(out, Timer::Stop(pod), sigterm_us + shutdown_delay_us);
-        set_timer(out, Timer::Kill(pod), grace_us.max(sigterm_us + MIN_GRACE_US));
+        let (stop_us, kill_us) = (sigterm_us + shutdown_delay_us, grace_us.max(sigterm_us + MIN_GRACE_US));
+        // Both at once would report two exits.
+        if stop_us < kill_us {
+            set_timer(out, Timer::Stop(pod), stop_us);
+        }
+        set_timer(out, Timer::Kill(pod), kill_us);
     }
 
     fn exited(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
