@@ -21,7 +21,8 @@ pub fn run(args: &[&str]) -> Result<()> {
         }
         ["kubernetes", args @ ..] => {
             system::require_python()?;
-            cmd("python3 -B -m kube.record").current_dir(FOLDER).args(args).run()
+            cmd("python3 -B -m kube.record").current_dir(FOLDER).args(args).run()?;
+            if runs_nothing(args) { Ok(()) } else { compare_kubernetes() }
         }
         ["compare", names @ ..] => cargo_test("--test import experiments::only -- --nocapture")
             .env("HALAB_TIMES", "1")
@@ -40,9 +41,19 @@ fn time_failovers(args: &[&str]) -> Result<()> {
         command
     };
     measure().arg("--check").run()?;
-    if args.iter().any(|arg| matches!(*arg, "--help" | "-h" | "--check")) {
+    if runs_nothing(args) {
         return Ok(());
     }
     cmd("cargo build --locked --profile checked --bin halab").run()?;
-    measure().run()
+    measure().run()?;
+    let names_a_product = args.iter().any(|arg| arg.starts_with(char::is_alphabetic));
+    if names_a_product { Ok(()) } else { compare_kubernetes() }
+}
+
+fn runs_nothing(args: &[&str]) -> bool {
+    args.iter().any(|arg| matches!(*arg, "--help" | "-h" | "--check"))
+}
+
+fn compare_kubernetes() -> Result<()> {
+    cargo_test("--test protocols kubernetes::experiments::only -- --nocapture").run()
 }

@@ -60,7 +60,7 @@ const USAGE: &str = "\
 ./dev fidelity record|compare|defects [NAME...]
                          run generated experiments on the real programs, or the recorded ones in the lab
 ./dev fidelity kubernetes [--seed N] [--count N] [--jobs N]
-                         record generated experiments on a real Kubernetes control plane (Debian, as root)
+                         compare the lab with a real control plane; a new seed records more experiments (Debian, as root)
 ./dev fidelity [--runs N] [--record] [PRODUCT...]
                          time failovers of the real programs, and compare them with the predictions (Debian, as root)
 ./dev e2e [--firefox|--webkit] [FILTER]

@@ -65,8 +65,8 @@ class Cluster:
                 self.kubelets[node].restart()
             case ["rollout"]:
                 self.roll_out(f"working:{revision}")
-            case ["rollout", "crashing"]:
-                self.roll_out(f"crashing:{revision}")
+            case ["rollout", "failing"]:
+                self.roll_out(f"failing:{revision}")
             case ["rollout", "undo"]:
                 self.roll_out(self.images[-2])
             case ["scale", "app", "to", replicas]:

@@ -100,8 +100,8 @@ class Kubelet:
                 del self.pods[name]
                 self.api.request("DELETE", f"{PODS}/{name}?gracePeriodSeconds=0")
         elif not container:
-            is_crashing = objects.image_of(pod).startswith("crashing")
-            self.containers[name] = Container(math.inf if is_crashing else now + self.scenario.ready_after_s())
+            is_failing = objects.image_of(pod).startswith("failing")
+            self.containers[name] = Container(math.inf if is_failing else now + self.scenario.ready_after_s())
             self.report_pod(name, is_ready=False)
         elif now >= container.ready_at and not objects.is_ready(pod):
             self.report_pod(name, is_ready=True)

@@ -57,7 +57,7 @@ def name_of(item: Object) -> str:
 
 
 def image_of(pod: Object) -> str:
-    """Returns the image of a pod or a template: `working:N` or `crashing:N`, where N counts the templates."""
+    """Returns the image of a pod or a template: `working:N` or `failing:N`, where N counts the templates."""
     return str(pod["spec"]["containers"][0]["image"])
 
 

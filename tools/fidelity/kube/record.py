@@ -92,10 +92,11 @@ class Batch:
 
 def main() -> None:
     args = parse_arguments()
-    check_machine((KUBE_APISERVER,), packages="openssl")
     batch = Batch(args.seed, args.jobs)
     missing = [number for number in range(1, args.count + 1) if not batch.is_recorded(number)]
-    asyncio.run(batch.record_all(missing))
+    if missing:
+        check_machine((KUBE_APISERVER,), packages="openssl")
+        asyncio.run(batch.record_all(missing))
     if not all(map(batch.is_recorded, missing)):
         sys.exit("fidelity: some experiments were not recorded. Repeat the command to try them again.")
     print(f"{batch.path.relative_to(ROOT)} has {len(batch.records)} experiments.")

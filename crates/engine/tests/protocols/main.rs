@@ -6,6 +6,7 @@ mod built_in_scenarios;
 mod cluster;
 mod ensemble;
 mod grow;
+mod kubernetes;
 mod limits;
 mod malformed_input;
 mod master_standby;

@@ -33,10 +33,10 @@ def recreate_then_scale(scenario: Scenario, rng: Random) -> None:
     scenario.events = [(FIRST_EVENT_S, "rollout"), (rng.randint(11, 14), f"scale app to {replicas}")]
 
 
-def crashing_then_undo(scenario: Scenario, rng: Random) -> None:
+def failing_then_undo(scenario: Scenario, rng: Random) -> None:
     limits = NUMBERS + PERCENTAGES
     scenario.max_surge, scenario.max_unavailable = limits[rng.randrange(len(limits))]
-    scenario.events = [(FIRST_EVENT_S, "rollout crashing"), (rng.randint(7, 10), "rollout undo")]
+    scenario.events = [(FIRST_EVENT_S, "rollout failing"), (rng.randint(7, 10), "rollout undo")]
 
 
 def scale_during_rollout(scenario: Scenario, rng: Random) -> None:
@@ -50,4 +50,4 @@ def scale_during_rollout(scenario: Scenario, rng: Random) -> None:
     scenario.until_s = 28
 
 
-CASES = (min_ready_seconds, percentages, recreate_then_scale, crashing_then_undo, scale_during_rollout)
+CASES = (min_ready_seconds, percentages, recreate_then_scale, failing_then_undo, scale_during_rollout)
