@@ -1,6 +1,7 @@
 //! How we know that the lab behaves like a product.
 
-use ha_lab_engine::scenario::products::{Evidence, Product};
+use ha_lab_engine::scenario::Scenario;
+use ha_lab_engine::scenario::products::{Evidence, Product, tables_of};
 
 use super::Lang;
 
@@ -11,6 +12,31 @@ pub fn label(lang: Lang, evidence: Evidence) -> &'static str {
         Evidence::FromSource => words!(lang, "modelled from source", "按源码建模"),
         Evidence::TimingsOnly => words!(lang, "generic model, its timings only", "通用模型，仅采用其时间参数"),
     }
+}
+
+/// Returns one sentence on each of a scenario's products, and on its Kubernetes cluster.
+#[doc(hidden)]
+pub fn summaries(lang: Lang, scenario: &Scenario) -> Vec<String> {
+    let cluster = scenario.kubernetes().map(|_| kubernetes_summary(lang).to_owned());
+    cluster.into_iter().chain(tables_of(scenario).into_iter().map(|product| summary(lang, product))).collect()
+}
+
+/// Returns a few words on the model of Kubernetes.
+#[doc(hidden)]
+pub fn kubernetes_label(lang: Lang) -> &'static str {
+    words!(
+        lang,
+        "Control plane compared with the real one; kubelet and proxies from source",
+        "控制平面已与真实程序对比；kubelet 和代理按源码建模"
+    )
+}
+
+fn kubernetes_summary(lang: Lang) -> &'static str {
+    words!(
+        lang,
+        "Kubernetes: control plane compared with the real one; kubelet and proxies modelled from source.",
+        "Kubernetes：控制平面已与真实程序对比；kubelet 和代理按源码建模。"
+    )
 }
 
 /// Returns one sentence on a product.

@@ -44,17 +44,23 @@ pub fn badges(lab: &Lab) -> Html {
     </> }
 }
 
-/// Returns a few words on what the result rests on: the weakest evidence among the scenario's products.
+/// Returns a few words on what the result rests on: the weakest evidence among the scenario's products and its cluster.
 pub fn evidence_note(lab: &Lab) -> Option<Html> {
-    let tables = tables_of(lab.player().scenario());
-    let weakest = tables.iter().rev().min_by_key(|product| product.evidence())?;
-    if !lab.details() && weakest.evidence() != Evidence::TimingsOnly {
+    let (lang, scenario) = (lab.lang(), lab.player().scenario());
+    let weakest = tables_of(scenario).into_iter().rev().min_by_key(|product| product.evidence());
+    let is_generic = weakest.is_some_and(|product| product.evidence() == Evidence::TimingsOnly);
+    if !lab.details() && !is_generic {
         return None;
     }
-    let help: Vec<String> = tables.iter().map(|product| evidence::summary(lab.lang(), product)).collect();
+    let note = if scenario.kubernetes().is_some() && !is_generic {
+        evidence::kubernetes_label(lang).to_owned()
+    } else {
+        weakest.map(|product| about(lang, &product.title, evidence::label(lang, product.evidence())))?
+    };
+    let help = evidence::summaries(lang, scenario);
     Some(html! {
         <p class="evidence" data-testid={lab.id("evidence")} data-verbatim="" title={help.join("\n")}>
-            { about(lab.lang(), &weakest.title, evidence::label(lab.lang(), weakest.evidence())) }
+            { note }
         </p>
     })
 }

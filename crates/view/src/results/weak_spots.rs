@@ -126,11 +126,7 @@ pub fn summary(lang: Lang, rows: &[Row], scenario: &Scenario, names: &Names) -> 
     lines.extend(series::overload(lang, scenario));
     let limit = rows.iter().flat_map(Row::runs).find_map(|run| run.limit_reached);
     lines.extend(limit.map(|limit| ha_lab_text::limit::in_some_runs(lang, limit)));
-    lines.extend(
-        ha_lab_engine::scenario::products::tables_of(scenario)
-            .into_iter()
-            .map(|product| ha_lab_text::evidence::summary(lang, product)),
-    );
+    lines.extend(ha_lab_text::evidence::summaries(lang, scenario));
     lines
 }
 
