@@ -13,6 +13,7 @@ mod figures;
 mod guide;
 mod homework;
 mod import;
+mod kubernetes;
 mod languages;
 mod lessons;
 mod limits;

@@ -321,7 +321,7 @@ fn clock_rate(lang: Lang, actor: &str, ppb: i64) -> String {
 
 /// Lists the sides of a partition: "A, P1 | B, C".
 fn sides(lang: Lang, groups: u64, names: &Names) -> String {
-    let members = |side| names.machines().filter(move |machine| groups >> (2 * machine.index()) & 3 == side);
+    let members = |side| names.hosts().filter(move |machine| groups >> (2 * machine.index()) & 3 == side);
     let mut sides: Vec<String> = (0..4).map(|side| names.list(lang, members(side))).collect();
     // A node that didn't exist at the time of the partition also appears to be on the first side.
     if groups != 0 && members(0).any(|machine| names.was_added(machine)) {

@@ -242,6 +242,13 @@ impl Names {
         (0..self.parts.len()).map(MachineId::from_index)
     }
 
+    /// Returns the machines without the pods, which share the network of their nodes.
+    #[doc(hidden)]
+    pub fn hosts(&self) -> impl Iterator<Item = MachineId> {
+        let has_pods = self.parts.contains(&Part::ControlPlane);
+        self.machines().filter(move |machine| !(has_pods && matches!(self.part(*machine), Some(Part::App(_)))))
+    }
+
     /// Appends the next data node to the [machines](Self::machines).
     pub fn add_node(&mut self) {
         if let Some(index) = &mut self.next_node {

@@ -6,7 +6,7 @@
 //!
 //! Identifiers such as `master-1`, and the scenario's names, title and description, are never changed.
 
-mod english;
+pub(crate) mod english;
 
 use std::borrow::Cow;
 

@@ -15,6 +15,9 @@ use super::{Lang, Names, Terminology, about, clock, cluster, duration, event, on
 
 mod wait;
 
+#[doc(hidden)]
+pub use wait::wait_label;
+
 texts! {
     /// The fixed texts of the dialog that explains an outage.
     #[non_exhaustive]

@@ -66,6 +66,8 @@ pub use playback::captions;
 pub use playback::narration;
 #[doc(hidden)]
 pub use playback::{auto_speed, phases};
+#[doc(hidden)]
+pub use results::breakdown;
 pub use results::compare;
 pub use results::import;
 pub use results::metrics::{AlignedPhase, NineBox, PhasePart, aligned, focused_outage, nine_boxes, nines_of, parts};

@@ -69,7 +69,7 @@ pub use kubernetes::{ClusterState, Silence, cluster_state, pod_serves};
 pub use manager::{manager, member, registry, session_time_left};
 pub use obstacle::{Obstacle, Votes, why_not_master};
 #[doc(hidden)]
-pub use outage::{Outage, Wait};
+pub use outage::{Outage, Wait, WaitSamples};
 pub use outlook::Outlook;
 pub use pending_write::{LagReason, PendingWrite, WriteBlocker, oldest_write, oldest_write_of};
 pub use quorum::{Quorum, can_communicate, can_vote, configuration, voters};

@@ -37,7 +37,7 @@ pub(crate) fn caption(lang: Lang, state: ClusterState, names: &Names) -> String 
         S::ReadyTooEarly => words!(lang, "Without a readiness probe, a pod gets requests while it is still starting.", "没有就绪探针，Pod 还在启动就收到了请求。").into(),
         S::FailingPod(_, true) => say!(lang, "{name} isn't serving, but it stays in the Service until enough probes have failed.", "{name} 无法服务，但要等探针连续失败后才会从 Service 摘除。"),
         S::FailingPod(_, false) => say!(lang, "{name} isn't serving, but no probe notices, so it stays in the Service.", "{name} 无法服务，但没有探针能发现，它仍留在 Service 中。"),
-        S::CrashLoop(version, true) => say!(lang, "v{version} keeps crashing. Without a readiness probe, its pods count as ready whenever they start.", "v{version} 反复崩溃。没有就绪探针，它的 Pod 一启动就被当作就绪。"),
+        S::CrashLoop(version, true) => say!(lang, "The pods of v{version} keep crashing. Without a readiness probe, they count as ready whenever they start.", "v{version} 反复崩溃。没有就绪探针，它的 Pod 一启动就被当作就绪。"),
         S::CrashLoop(_, false) => words!(lang, "A pod keeps crashing, and its kubelet waits longer before each restart.", "有 Pod 反复崩溃，kubelet 每次重启前等得越来越久。").into(),
         S::KilledByProbe(kind, true) => {
             let probe = probe(lang, kind);
@@ -50,7 +50,7 @@ pub(crate) fn caption(lang: Lang, state: ClusterState, names: &Names) -> String 
         S::Unready(ProbeTarget::Database) => words!(lang, "The readiness probe queries the database and has failed, so running pods are taken out of the Service.", "就绪探针要查询数据库且已失败，仍在运行的 Pod 被从 Service 摘除。").into(),
         S::Unready(_) => words!(lang, "A pod has failed its readiness probe, and gets no requests until it passes.", "有 Pod 的就绪探针失败，通过之前不会收到请求。").into(),
         S::Recreating => words!(lang, "With Recreate, all old pods stop before the new ones start.", "Recreate 策略先停掉所有旧 Pod，再启动新 Pod。").into(),
-        S::RollingOut(version) => say!(lang, "v{version} is rolling out: old pods stop as new ones become ready.", "正在滚动更新到 v{version}：新 Pod 就绪一批，旧 Pod 停止一批。"),
+        S::RollingOut(version) => say!(lang, "Rolling out v{version}: old pods stop as new ones become ready.", "正在滚动更新到 v{version}：新 Pod 就绪一批，旧 Pod 停止一批。"),
         S::RolloutStuck(version) => say!(lang, "The pods of v{version} don't become ready, so the rollout has stopped and the remaining old pods serve.", "v{version} 的 Pod 无法就绪，滚动更新因此停住，剩下的旧 Pod 继续服务。"),
         S::DrainBlocked(_) => say!(lang, "The drain of {name} is blocked: the disruption budget allows no eviction.", "{name} 的排空被阻塞：中断预算（PDB）不允许驱逐。"),
         S::Draining(_) => say!(lang, "{name} is being drained: its pods are evicted, and replaced on other nodes.", "正在排空 {name}：它的 Pod 被驱逐，并在其他节点上重建。"),

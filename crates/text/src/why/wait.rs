@@ -2,10 +2,16 @@
 
 use super::Wait;
 use crate::Lang;
+use crate::vocabulary::english::capitalized;
 
 /// Returns the phase's name, and a clause that says why it takes time.
 pub(super) fn describe(wait: Wait, lang: Lang) -> (&'static str, &'static str) {
     (name(wait, lang), reason(wait, lang))
+}
+
+/// Returns the phase's name and its reason, for a legend.
+pub fn wait_label(wait: Wait, lang: Lang) -> [String; 2] {
+    [capitalized(name(wait, lang)), capitalized(reason(wait, lang)) + words!(lang, ".", "。")]
 }
 
 fn name(wait: Wait, lang: Lang) -> &'static str {

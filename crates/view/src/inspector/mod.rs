@@ -1,5 +1,6 @@
 //! The views under Details: the space-time diagram, state machines, the log and the facts about a tier.
 
+mod kubernetes;
 pub mod log_folding;
 pub mod selection;
 pub mod spacetime;

@@ -4,6 +4,7 @@ use ha_lab_engine::player::Player;
 use ha_lab_sim::{MachineId, Status};
 use ha_lab_systems::ha::Node;
 use ha_lab_systems::ha::ingress::Ingress;
+use ha_lab_systems::ha::kubernetes::inspect::is_free_slot;
 use ha_lab_systems::ha::pool::inspect::backend_status;
 use ha_lab_systems::ha::protection::Guard;
 use ha_lab_systems::ha::service::{Hop, Tier};
@@ -26,22 +27,25 @@ pub struct MachineFacts {
 }
 
 impl MachineFacts {
-    /// Returns the state of a machine at the playhead. It is empty without a process, and outside services.
+    /// Returns the state of a machine at the playhead. It is empty outside services. Without a process, only Kubernetes' records remain.
     pub fn of(player: &Player, machine: MachineId, names: &Names, lang: Lang) -> Self {
         let world = player.world();
+        let recorded = super::kubernetes::facts(world, machine, names, lang);
         let Some(process) = world.machine(machine).process().filter(|_| world.config().is_service()) else {
-            return Self::default();
+            return Self { own: recorded, ..Self::default() };
         };
         let backends =
             process.balancer().into_iter().flat_map(|balancer| balancer.nodes().iter().zip(balancer.backends()));
-        let backends = backends.enumerate().map(|(index, (node, backend))| {
-            let status = pool::standing(lang, backend_status(world, machine, index));
-            [names.name(lang, *node), status, backend.active[0].to_string()]
-        });
+        let backends = backends.enumerate().filter(|(_, (node, _))| !is_free_slot(world, **node)).map(
+            |(index, (node, backend))| {
+                let status = pool::standing(lang, backend_status(world, machine, index));
+                [names.name(lang, *node), status, backend.active[0].to_string()]
+            },
+        );
         let calls =
             process.guards().map(|(hop, guard)| (words::calls_heading(lang, hop), guard_facts(hop, guard, lang)));
         Self {
-            own: own_facts(player, machine, process, names, lang),
+            own: [recorded, own_facts(player, machine, process, names, lang)].concat(),
             calls: calls.collect(),
             backends: backends.collect(),
         }
@@ -153,5 +157,10 @@ pub fn tier_rows(player: &Player, lang: Lang) -> Vec<TierRow> {
             has_errors: calls.failed > 0,
         })
     };
-    Tier::ALL.iter().copied().filter(|tier| !matches!(tier, Tier::Clients | Tier::Router)).filter_map(row).collect()
+    Tier::ALL
+        .iter()
+        .copied()
+        .filter(|tier| !matches!(tier, Tier::Clients | Tier::Router | Tier::Kubernetes))
+        .filter_map(row)
+        .collect()
 }

@@ -1,5 +1,6 @@
 //! The results of runs, comparisons and imports, as numbers, tables and sentences.
 
+pub mod breakdown;
 pub mod compare;
 pub mod import;
 pub(crate) mod metrics;

@@ -61,7 +61,11 @@ pub fn of_cards(player: &Player, stage: &StageLayout, lang: Lang) -> Vec<Key> {
     let mut keys: Vec<Key> = timer(world, lang).map(|text| key(BAR, "--up", text, true)).into_iter().collect();
     let servers = stage.service.as_deref().map(super::service::ServiceStage::with_workers).unwrap_or_default();
     let queued: Vec<_> = servers.iter().flat_map(|server| queue_colours(world, *server)).collect();
-    keys.extend((!servers.is_empty()).then(|| key(SLOTS, BUSY, t.busy, true)));
+    // A pod shows its workers only with a label, or with a queue.
+    keys.extend(
+        (!servers.is_empty())
+            .then(|| key(SLOTS, BUSY, t.busy, !world.config().layout.is_on_kubernetes() || !queued.is_empty())),
+    );
     if world.config().clients.attempts > 1 {
         let mut clients = world.machines().filter_map(|(_, machine)| machine.process()?.client());
         let is_used = clients.any(|client| client.pending().any(|request| request.attempt > 0));
@@ -78,6 +82,7 @@ pub fn of_cards(player: &Player, stage: &StageLayout, lang: Lang) -> Vec<Key> {
 fn timer(world: &World<Ha>, lang: Lang) -> Option<&'static str> {
     let config = world.config();
     match config.shape().decider {
+        _ if config.layout.is_on_kubernetes() && config.layout.data.len() < 2 => Some(lang.kubernetes().grace_left),
         _ if config.layout.data.len() < 2 || config.shards() > 1 || !config.shape().has_roles() => None,
         Decider::Standby | Decider::Majority | Decider::Operator => Some(lang.edit().failure_timeout),
         Decider::Members => Some(say::texts(lang).election_timeout),

@@ -39,9 +39,10 @@ fn steady(player: &Player, select: &dyn Fn(&TierCounts) -> (u64, u64)) -> (u64, 
 
 /// Returns the rate of some calls. If there is one for each of the clients' attempts, that is the load with its retries.
 pub(crate) fn calls(player: &Player, sent: Count) -> u64 {
-    let config = player.world().config();
+    let (config, is_retrying) = (player.world().config(), retries(player).is_some());
     let attempts = |counts: &TierCounts| match config.clients.attempts {
         1 => counts.requests(),
+        _ if is_retrying => counts.calls_from(&config.layout.clients).sent,
         _ => counts.calls_from(&config.layout.clients).sent.max(counts.requests()),
     };
     let (rate, calls, attempts) = steady(player, &|counts| (sent(counts), attempts(counts)));

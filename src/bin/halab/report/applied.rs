@@ -42,7 +42,9 @@ impl Report<'_> {
         let mut written = applied.action.clone();
         let targets = written.row(ANY, ANY).whom.targets();
         if targets.is_empty() {
-            return self.names.list(lang(), applied.machines.iter().copied());
+            // The control plane only carries out a rollout or a scaling.
+            let control_plane = self.run.layout().service.control_plane.filter(|_| applied.machines.len() == 1);
+            return self.names.list(lang(), applied.machines.iter().copied().filter(|id| Some(*id) != control_plane));
         }
         let roles = targets.iter().filter(|target| !target.is_place()).map(|role| self.names.target(lang(), **role));
         roles.collect::<Vec<_>>().join(pick(", ", "、"))

@@ -2,12 +2,13 @@
 
 use std::io::{self, Write};
 
-use ha_lab_engine::explain::oldest_write;
+use ha_lab_engine::explain::{Outage, WaitSamples, oldest_write};
 use ha_lab_engine::player::{Player, Session};
 use ha_lab_sim::SimTime;
 use ha_lab_systems::measure::{Degradation, Incident, ServiceIncident};
 use ha_lab_text::caption::{Impact, Situation};
 use ha_lab_text::{self as i18n, status};
+use ha_lab_view::breakdown::Breakdown;
 use ha_lab_view::narration::Narration;
 
 use super::text::clock;
@@ -31,10 +32,15 @@ impl Report<'_> {
             writeln!(out)?;
             row(out, pick("incident", "事故"), &format!("{started} {what}{open}"))?;
             self.print_faults(&outages, out)?;
-            if let Some(reason) = self.reason(&mut player, self.typical_time(&incident, &outages)) {
+            let in_cluster = self.in_cluster(&mut player, incident);
+            let at = in_cluster.as_ref().map_or_else(|| self.typical_time(&incident, &outages), |(at, _)| *at);
+            if let Some(reason) = self.reason(&mut player, at) {
                 row(out, pick("reason", "原因"), &reason)?;
             }
-            outages.iter().try_for_each(|outage| self.print_phases(outage, out))?;
+            match in_cluster {
+                Some((_, breakdown)) => row(out, pick("phases", "阶段"), &sum(&breakdown))?,
+                None => outages.iter().try_for_each(|outage| self.print_phases(outage, out))?,
+            }
         }
         Ok(())
     }
@@ -65,8 +71,24 @@ impl Report<'_> {
         longest.1.clamp(incident.started, ended)
     }
 
+    /// Returns the start of the longest wait and all phases, if an incident is due to Kubernetes.
+    fn in_cluster(&self, player: &mut Player, incident: ServiceIncident) -> Option<(SimTime, Breakdown)> {
+        let until = incident.ended.unwrap_or(self.until);
+        self.scenario.kubernetes().filter(|_| self.can_replay(until))?;
+        player.seek(until);
+        let (outage, mut known) =
+            (Outage::of_incident(player, self.recorder, incident, self.until), WaitSamples::default());
+        let periods = outage.cluster_periods(player, &mut known)?;
+        let (from, ..) = periods.into_iter().max_by_key(|(from, until, _)| until.since(*from))?;
+        Some((from, Breakdown::of_cluster_in(player, &outage, &mut known, lang())?))
+    }
+
+    fn can_replay(&self, at: SimTime) -> bool {
+        u128::from(self.events) * u128::from(at.us()) <= u128::from(REPLAY_EVENTS) * u128::from(self.until.us())
+    }
+
     fn reason(&self, player: &mut Player, at: SimTime) -> Option<String> {
-        if u128::from(self.events) * u128::from(at.us()) > u128::from(REPLAY_EVENTS) * u128::from(self.until.us()) {
+        if !self.can_replay(at) {
             return Some(tr!("not determined this late in a long run", "运行太长，未分析此处的原因"));
         }
         player.seek(at);
@@ -86,15 +108,18 @@ impl Report<'_> {
 
     /// Prints the phases of an outage, unless it only waited for a repair.
     fn print_phases(&self, outage: &Incident, out: &mut impl Write) -> io::Result<()> {
-        let (f, times) = (lang().figures(), self.recorder.phases(outage, self.until));
+        let times = self.recorder.phases(outage, self.until);
         if times.sum_us() == times.repair_us {
             return Ok(());
         }
-        let labels = [f.detect, f.decide, f.fence, f.promote, f.redirect, f.resume, f.repair];
-        let parts = labels.into_iter().zip(phases(times)).filter(|(_, (_, us))| *us > 0);
-        let parts: Vec<_> = parts
-            .map(|(label, (_, us))| format!("{} {}", label.name.to_lowercase(), i18n::duration(lang(), us)))
-            .collect();
-        row(out, pick("phases", "阶段"), &(parts.join(" + ") + &self.shard_suffix(outage.shard)))
+        let breakdown = Breakdown::recorded(self.recorder, outage, self.until, lang());
+        row(out, pick("phases", "阶段"), &(sum(&breakdown) + &self.shard_suffix(outage.shard)))
     }
+}
+
+/// Writes the phases as a sum.
+fn sum(breakdown: &Breakdown) -> String {
+    let phases = breakdown.phases.iter().filter(|phase| phase.us > 0);
+    let parts = phases.map(|phase| format!("{} {}", phase.name.to_lowercase(), i18n::duration(lang(), phase.us)));
+    parts.collect::<Vec<_>>().join(" + ")
 }

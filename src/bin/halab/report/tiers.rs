@@ -17,6 +17,7 @@ use crate::output::{left, right, row, widest};
 /// What one tier did.
 struct TierResult {
     tier: Tier,
+    name: &'static str,
     machines: Vec<MachineId>,
     /// The calls to the tier. For the clients, the calls that they made.
     calls: Calls,
@@ -57,11 +58,17 @@ impl Tiers {
             for (_, why, count) in counts.failures().filter(|(machine, ..)| machines.contains(machine)) {
                 *errors.entry(why).or_default() += count;
             }
-            TierResult { tier, machines, calls, errors }
+            let name = match tier {
+                Tier::LoadBalancers if layout.service.kubernetes_service.is_some() => "Service",
+                Tier::Apps if layout.is_on_kubernetes() => pick("Pods", "Pod"),
+                _ => i18n::tiers::tier(lang(), tier),
+            };
+            TierResult { tier, name, machines, calls, errors }
         });
-        // DNS answers lookups, not requests.
-        let has_requests =
-            |result: &TierResult| result.calls.sent > 0 || !matches!(result.tier, Tier::Ingress | Tier::Router);
+        // DNS and Kubernetes' own machines get no requests.
+        let has_requests = |result: &TierResult| {
+            result.calls.sent > 0 || !matches!(result.tier, Tier::Ingress | Tier::Router | Tier::Kubernetes)
+        };
         Self { results: results.filter(has_requests).collect(), counts, seconds: until.us().max(1) as f64 / 1e6 }
     }
 
@@ -99,7 +106,7 @@ impl Tiers {
         rows.extend(self.results.iter().map(|result| {
             let errors = result.errors.iter().map(|(why, count)| (i18n::tiers::failure(lang(), *why), *count));
             [
-                i18n::tiers::tier(lang(), result.tier).to_owned(),
+                result.name.to_owned(),
                 format!("{:.1}", self.per_second(result)),
                 result.failed().map_or("–".to_owned(), i18n::count),
                 result.calls.mean_response_us().map_or("–".to_owned(), |us| i18n::duration(lang(), us)),

@@ -22,6 +22,7 @@ mod guide;
 mod homework;
 mod hosts;
 mod import;
+mod kubernetes;
 mod languages;
 mod layout;
 mod legibility;

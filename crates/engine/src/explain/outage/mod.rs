@@ -15,6 +15,7 @@ use ha_lab_systems::ha::patroni::Ineligible;
 use ha_lab_systems::ha::program::Hold;
 use ha_lab_systems::ha::{Ha, Impact};
 use ha_lab_systems::measure::{Cause, Incident, MetricsRecorder, Phases, ServiceIncident, SplitBrain};
+pub use replay::WaitSamples;
 pub use wait::Wait;
 
 use super::can_communicate;
@@ -109,7 +110,7 @@ impl Outage {
     }
 
     /// Returns the longest outage of an incident's last fault, preferring ongoing ones and those with a failover.
-    fn of_incident(player: &Player, recorder: &MetricsRecorder, incident: ServiceIncident, now: SimTime) -> Self {
+    pub fn of_incident(player: &Player, recorder: &MetricsRecorder, incident: ServiceIncident, now: SimTime) -> Self {
         let outages = || recorder.outages_of(incident).map(|(_, outage)| outage);
         let rank = |outage: &&Incident| {
             (outage.open(), outage.outage_us(now) / SAME_LENGTH_US, Reverse(recorder.phases(outage, now).repair_us))
@@ -207,6 +208,11 @@ impl Outage {
     /// Returns what the service waited for, longest first. There is at least one wait, and their durations add up to the outage.
     pub fn waits(&self, player: &Player) -> Vec<(Wait, Micros)> {
         waits::of(player, self)
+    }
+
+    /// Returns the start, end and wait of each period, if the outage is mostly due to Kubernetes. They cover the outage, in order.
+    pub fn cluster_periods(&self, player: &Player, known: &mut WaitSamples) -> Option<Vec<(SimTime, SimTime, Wait)>> {
+        replay::of_cluster(player, self, known)
     }
 
     /// Returns a node and what excludes it, if the outage goes on because the real program's rules exclude every candidate.

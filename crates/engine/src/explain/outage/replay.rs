@@ -34,12 +34,16 @@ enum Sample {
     Of(Wait),
 }
 
+/// The times of one run that have been inspected, so that a growing outage isn't replayed again and again.
+#[derive(Debug, Default)]
+pub struct WaitSamples(Vec<(SimTime, Option<Wait>)>);
+
 /// Returns the periods in which no failover could restore the service.
 pub(super) fn blocked_periods(player: &Player, outage: &Outage) -> Vec<Period> {
     if player.world().config().is_service() {
-        return of_cluster(player, outage).unwrap_or_else(|| at_intervals(player, outage));
+        return of_cluster(player, outage, &mut WaitSamples::default()).unwrap_or_else(|| at_intervals(player, outage));
     }
-    at_changes(player, outage, &|world| match sample(world, &[], outage) {
+    at_changes(player, outage, &mut WaitSamples::default(), &|world| match sample(world, &[], outage) {
         // The recorded phases already tell whether a pool waited for a health check or for a repair.
         Sample::Of(wait @ (Wait::NoRouter | Wait::NoStorage | Wait::NoNode | Wait::NoMajority)) => Some(wait),
         _ => None,
@@ -47,9 +51,9 @@ pub(super) fn blocked_periods(player: &Player, outage: &Outage) -> Vec<Period> {
 }
 
 /// Returns the periods of an outage that is mostly due to Kubernetes. Its waits are too long to sample at intervals.
-fn of_cluster(player: &Player, outage: &Outage) -> Option<Vec<Period>> {
+pub(super) fn of_cluster(player: &Player, outage: &Outage, known: &mut WaitSamples) -> Option<Vec<Period>> {
     player.scenario().kubernetes()?;
-    let mut periods = at_changes(player, outage, &|world| {
+    let mut periods = at_changes(player, outage, known, &|world| {
         cluster_state(world).filter(|(_, fails)| *fails).map(|(state, _)| state.wait())
     });
     let blocked_us: Micros = periods.iter().map(|(from, until, _)| until.since(*from)).sum();
@@ -63,7 +67,12 @@ fn of_cluster(player: &Player, outage: &Outage) -> Option<Vec<Period>> {
 }
 
 /// Samples a system without tiers whenever a machine, a link or a role changes.
-fn at_changes(player: &Player, outage: &Outage, wait_at: &dyn Fn(&World<Ha>) -> Option<Wait>) -> Vec<Period> {
+fn at_changes(
+    player: &Player,
+    outage: &Outage,
+    known: &mut WaitSamples,
+    wait_at: &dyn Fn(&World<Ha>) -> Option<Wait>,
+) -> Vec<Period> {
     let is_change = |record: &&RecordedEvent| match record.event {
         Event::Note { note, .. } => {
             matches!(
@@ -77,13 +86,20 @@ fn at_changes(player: &Player, outage: &Outage, wait_at: &dyn Fn(&World<Ha>) -> 
     let mut times: Vec<SimTime> = std::iter::once(outage.started).chain(changes.map(|record| record.at)).collect();
     times.dedup();
     times.push(outage.until);
-    let mut replay = player.replay(outage.started);
+    known.0.retain(|(at, _)| (outage.started..outage.until).contains(at));
+    let mut replay = None;
     let period = |pair: &[SimTime]| {
+        if let Some((_, wait)) = known.0.iter().find(|(at, _)| *at == pair[0]) {
+            return Some((pair[0], pair[1], (*wait)?));
+        }
+        let replay = replay.get_or_insert_with(|| player.replay(pair[0]));
         if pair[0].since(replay.world().now()) > MAX_REPLAY_US {
-            replay = player.replay(pair[0]);
+            *replay = player.replay(pair[0]);
         }
         replay.run_until(pair[0], &mut ());
-        Some((pair[0], pair[1], wait_at(replay.world())?))
+        let wait = wait_at(replay.world());
+        known.0.push((pair[0], wait));
+        Some((pair[0], pair[1], wait?))
     };
     times.windows(2).take(MAX_SAMPLES).filter_map(period).collect()
 }

@@ -2,6 +2,7 @@
 
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::kubernetes::inspect::is_free_slot;
 use ha_lab_systems::ha::timer_to_fire;
 use ha_lab_view::actions;
 use ha_lab_view::actions::ActionButton;
@@ -107,7 +108,12 @@ fn view(state: &Faults, lab: &Lab, machine: MachineId, link: &Link<Msg>) -> Html
     let other = state.other(lab);
     let config = lab.player().world().config().clone();
     let layout = &config.layout;
-    let machines: Vec<_> = layout.parts().into_iter().map(|(id, _)| id).collect();
+    let machines: Vec<_> = layout
+        .parts()
+        .into_iter()
+        .map(|(id, _)| id)
+        .filter(|id| *id == machine || !is_free_slot(lab.player().world(), *id))
+        .collect();
     let pick = |label: &'static str,
                 selected: MachineId,
                 choices: Vec<MachineId>,

@@ -5,16 +5,22 @@ mod tiers;
 mod totals;
 mod writes;
 
+use std::cell::RefCell;
+
+use ha_lab_engine::explain::WaitSamples;
 use ha_lab_engine::lesson::Panel;
+use ha_lab_view::breakdown::Breakdown;
 use yew::{Html, html};
 
-use crate::core::{Effect, Feature, Lab, Link, Slot, Slots};
+use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};
 use crate::widgets::terms::terms_style;
 
 #[derive(Default)]
 pub struct Metrics {
     /// Whether the breakdown compares the outage with earlier ones.
     compares_outages: bool,
+    /// Filled while rendering, so that a hidden breakdown replays nothing.
+    samples: RefCell<WaitSamples>,
 }
 
 #[derive(Clone, Copy)]
@@ -32,6 +38,13 @@ impl Feature for Metrics {
             Msg::EarlierOutage => outage::neighbours(lab).0.into_iter().for_each(|index| lab.choose_outage(index)),
             Msg::LaterOutage => outage::neighbours(lab).1.into_iter().for_each(|index| lab.choose_outage(index)),
             Msg::ToggleComparison => self.compares_outages ^= true,
+        }
+        Vec::new()
+    }
+
+    fn on_event(&mut self, event: &Event, _: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        if matches!(event, Event::RunReplaced | Event::Applied) {
+            self.samples.take();
         }
         Vec::new()
     }
@@ -59,11 +72,16 @@ impl Feature for Metrics {
 }
 
 impl Metrics {
+    fn cluster_outage(&self, lab: &Lab) -> Option<Breakdown> {
+        Breakdown::of_cluster(lab.player(), &mut self.samples.borrow_mut(), lab.lang())
+    }
+
     fn lesson_panel(&self, panel: Panel, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
         let metrics = || lab.player().metrics_recorder().user_metrics(lab.player().now());
         match panel {
             Panel::Outage => {
-                let has_outage = !lab.player().metrics_recorder().incidents().is_empty();
+                let has_outage =
+                    !lab.player().metrics_recorder().incidents().is_empty() || self.cluster_outage(lab).is_some();
                 has_outage.then(|| outage::view(self, lab, link, slots))
             }
             Panel::Writes => Some(writes::view(lab, &metrics())),

@@ -1,9 +1,9 @@
 //! The outage breakdown: the phases of one outage, alone or below the outages before it.
 
-use ha_lab_sim::Micros;
-use ha_lab_systems::measure::{Phases, ServiceIncident};
-use ha_lab_text::{Label, cause, clock, duration, parts, status};
+use ha_lab_systems::measure::{Incident, ServiceIncident};
+use ha_lab_text::{cause, clock, duration, parts, status};
 use ha_lab_view as view;
+use ha_lab_view::breakdown::Breakdown;
 use yew::{Html, html};
 
 use super::{Metrics, Msg};
@@ -17,32 +17,23 @@ use crate::widgets::text::colon;
 /// The width of the bar of phases.
 const BAR_WIDTH: f64 = 352.0;
 
-/// Returns the id, label and duration of each phase, in order.
-fn phases(lab: &Lab, phases: &Phases) -> [(&'static str, Label, Micros); 7] {
-    let f = lab.lang().figures();
-    [
-        ("detect", f.detect, phases.detect_us),
-        ("decide", f.decide, phases.decide_us),
-        ("fence", f.fence, phases.fence_us),
-        ("promote", f.promote, phases.promote_us),
-        ("redirect", f.redirect, phases.redirect_us),
-        ("resume", f.resume, phases.resume_us),
-        ("repair", f.repair, phases.repair_us),
-    ]
-}
-
 pub fn view(state: &Metrics, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
     let t = lab.lang().texts();
     let incidents = lab.player().metrics_recorder().incidents();
+    let latest = || lab.player().metrics_recorder().latest_incident(lab.player().now());
+    if let Some(outage) = state.cluster_outage(lab) {
+        let title = if outage.is_ongoing { t.this_outage } else { t.latest_outage };
+        let footer = incident_line(lab, latest()).unwrap_or_default();
+        return card(lab, &outage, [title.into(), html! {}, bar(lab, &outage), footer], link);
+    }
     if !incidents.is_empty() {
         return breakdown(state, lab, lab.shown_outage(), link, slots);
     }
-    let latest = lab.player().metrics_recorder().latest_incident(lab.player().now());
     html! {
         <section class="outage" data-testid="incident-card">
             <h2>{ t.last_outage }</h2>
             <div class="phases"></div>
-            { incident_line(lab, latest).unwrap_or_else(|| html! { <p class="fine">{ t.no_outage }</p> }) }
+            { incident_line(lab, latest()).unwrap_or_else(|| html! { <p class="fine">{ t.no_outage }</p> }) }
             { budget(lab) }
         </section>
     }
@@ -59,9 +50,14 @@ fn incident_line(lab: &Lab, incident: Option<ServiceIncident>) -> Option<Html> {
     Some(html! { <p class="fine" data-testid="incident" title={status::texts(lab.lang()).incidents_help}>{ text }</p> })
 }
 
-/// Renders an outage with its phases.
+fn recorded(lab: &Lab, outage: &Incident) -> Breakdown {
+    let recorder = lab.player().metrics_recorder();
+    Breakdown::recorded(recorder, outage, recorder.counted_until(outage, lab.player().now()), lab.lang())
+}
+
+/// Renders a recorded outage, with a pager for the others.
 fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: Slots) -> Html {
-    let (t, f) = (lab.lang().texts(), lab.lang().figures());
+    let t = lab.lang().texts();
     let incidents = lab.player().metrics_recorder().incidents();
     let main = view::main_outages(lab.player().metrics_recorder(), lab.player().now());
     let (earlier, later) = neighbours(lab);
@@ -69,10 +65,7 @@ fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: 
     let dropped = (lab.player().metrics().outages as usize).saturating_sub(incidents.len());
     let position = format!("{}/{}", dropped + main.partition_point(|main| *main <= index), dropped + main.len());
     let incident = &incidents[index];
-    let until = lab.player().metrics_recorder().counted_until(incident, lab.player().now());
-    let phases = phases(lab, &lab.player().metrics_recorder().phases(incident, until));
-    let shown = parts(lab.lang(), &phases.map(|(_, _, us)| us));
-    let bar = view::parts(&phases.map(|(_, _, us)| us), BAR_WIDTH);
+    let outage = recorded(lab, incident);
     let pager = (earlier.is_some() || later.is_some()).then(|| {
         let button = |icon, title, msg, disabled| {
             Button { class: "quiet", icon: Some(icon), title, disabled, ..Button::default() }.html(link, msg)
@@ -90,7 +83,6 @@ fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: 
     // An incident that was only this outage needs no line of its own.
     let all = lab.player().metrics_recorder().service_incidents(lab.player().now());
     let whole = all.into_iter().rfind(|whole| whole.includes(incident)).filter(|whole| whole.degraded_us > 0);
-    let cause = cause(lab.lang(), incident.cause);
     let title = if incident.open() { t.this_outage } else { t.latest_outage };
     // The shard's name says more than the title, and there is no room for both.
     let shard = lab.has_shards().then(|| ha_lab_text::cluster::shard(lab.lang(), incident.shard));
@@ -100,40 +92,47 @@ fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: 
         None if pager.is_some() => html! { { t.one_outage } },
         None => html! { { title } },
     };
+    let picture = if state.compares_outages && index > 0 { comparison(lab, index) } else { bar(lab, &outage) };
+    let footer = html! { <>{ incident_line(lab, whole) }{ slots.top(Slot::OutageFooter) }</> };
+    card(lab, &outage, [heading, pager.unwrap_or_default(), picture, footer], link)
+}
+
+fn card(lab: &Lab, outage: &Breakdown, [heading, pager, picture, footer]: [Html; 4], link: &Link<Msg>) -> Html {
+    let (notice, cause) = (lab.lang().figures().notice, cause(lab.lang(), outage.cause));
+    let shown = parts(lab.lang(), &outage.lengths());
     html! {
-        <section class={class_list(&[("outage", true), ("open", incident.open())])} data-testid="incident-card">
+        <section class={class_list(&[("outage", true), ("open", outage.is_ongoing)])} data-testid="incident-card">
             <h2>
                 <span>{ heading }{ colon(lab.lang()) }</span><b>{ shown[0].clone() }</b>
                 <span class="cause" title={cause.explain}>{ cause.name }</span>
                 { why_button(lab, &link.effects, "why-outage", Why::Outage) }
                 { pager }
             </h2>
-            if state.compares_outages && index > 0 {
-                { comparison(lab, index) }
-            } else {
-                <div class="phases" aria-hidden="true">
-                    { for bar.iter().map(|part| {
-                        let style = format!("--c:var(--p{});flex:{}", part.phase, view::fixed(part.share, 4));
-                        let label = shown[part.phase + 1].clone();
-                        let name = phases[part.phase].1.name;
-                        html! { <i key={part.phase} {style} title={name} data-name={name}><span>{ label }</span></i> }
-                    }) }
-                </div>
-            }
+            { picture }
             <ul class="parts">
-                { for phases.iter().enumerate().filter(|(_, (_, _, us))| *us > 0).map(|(index, (name, label, _))| html! {
-                    <li key={*name} style={format!("--c:var(--p{index})")} data-testid={format!("phase-{name}")} title={label.explain}>
-                        { terms(lab, label.name) }<b>{ shown[index + 1].clone() }</b>
+                { for outage.phases.iter().enumerate().filter(|(_, phase)| phase.us > 0).map(|(index, phase)| html! {
+                    <li key={index} style={format!("--c:var({})", phase.colour)} data-testid={format!("phase-{}", phase.id)}
+                        title={phase.explain.clone()}>
+                        { terms(lab, &phase.name) }<b>{ shown[index + 1].clone() }</b>
                     </li>
                 }) }
-                if let Some(us) = incident.notice_us().filter(|us| *us > 0) {
-                    <li class="before" title={f.notice.explain}>{ f.notice.name }<b>{ duration(lab.lang(), us) }</b></li>
+                if let Some(us) = outage.notice_us {
+                    <li class="before" title={notice.explain}>{ notice.name }<b>{ duration(lab.lang(), us) }</b></li>
                 }
             </ul>
-            { incident_line(lab, whole) }
-            { slots.top(Slot::OutageFooter) }
+            { footer }
         </section>
     }
+}
+
+fn bar(lab: &Lab, outage: &Breakdown) -> Html {
+    let shown = parts(lab.lang(), &outage.lengths());
+    let segments = view::parts(&outage.lengths(), BAR_WIDTH).into_iter().map(|part| {
+        let (phase, label) = (&outage.phases[part.phase], shown[part.phase + 1].clone());
+        let style = format!("--c:var({});flex:{}", phase.colour, view::fixed(part.share, 4));
+        html! { <i key={part.phase} {style} title={phase.name.clone()} data-name={phase.name.clone()}><span>{ label }</span></i> }
+    });
+    html! { <div class="phases" aria-hidden="true">{ for segments }</div> }
 }
 
 /// The maximum number of outages in a comparison.
@@ -147,11 +146,8 @@ fn comparison(lab: &Lab, index: usize) -> Html {
     indexes.push(index);
     let shown = indexes[indexes.len().saturating_sub(MAX_COMPARED)..].iter().map(|index| &recorder.incidents()[*index]);
     let shown: Vec<_> = shown.collect();
-    let named: Vec<_> = shown
-        .iter()
-        .map(|incident| phases(lab, &recorder.phases(incident, recorder.counted_until(incident, now))))
-        .collect();
-    let lengths: Vec<_> = named.iter().map(|phases| phases.map(|(_, _, us)| us)).collect();
+    let named: Vec<_> = shown.iter().map(|outage| recorded(lab, outage).phases).collect();
+    let lengths: Vec<[_; 7]> = named.iter().map(|phases| std::array::from_fn(|index| phases[index].us)).collect();
     let rows = shown.iter().zip(&named).zip(view::aligned(&lengths)).map(|((outage, phases), bar)| {
         // Several shards can go down at the same time.
         let shard = lab.has_shards().then(|| ha_lab_text::cluster::shard(lab.lang(), outage.shard) + " · ");
@@ -160,10 +156,10 @@ fn comparison(lab: &Lab, index: usize) -> Html {
                 <time>{ shard }{ clock(outage.started.us()) }</time>
                 <span>
                     { for bar.iter().map(|part| {
-                        let (_, label, us) = phases[part.phase];
+                        let phase = &phases[part.phase];
                         let [from, share] = [part.from, part.share].map(|share| view::fixed(share * 100.0, 2));
-                        let text = format!("{} {}", label.name, duration(lab.lang(), us));
-                        let style = format!("--c:var(--p{});left:{from}%;width:{share}%", part.phase);
+                        let text = format!("{} {}", phase.name, duration(lab.lang(), phase.us));
+                        let style = format!("--c:var({});left:{from}%;width:{share}%", phase.colour);
                         html! { <i key={part.phase} {style} title={text.clone()}><span class="sr">{ text }</span></i> }
                     }) }
                 </span>

@@ -26,7 +26,7 @@ pub fn view(sides: &[Vec<MachineId>; 2], lab: &Lab, link: &Link<Msg>, slots: Slo
         }
     });
     // A button changes only its place in the grid, so it keeps the focus.
-    let buttons = lab.names().machines().map(|machine| {
+    let buttons = lab.names().hosts().map(|machine| {
         let side = usize::from(sides[1].contains(&machine));
         let row = sides[side].iter().take_while(|other| **other != machine).count();
         let name = lab.names().heading(lab.lang(), machine);

@@ -51,7 +51,7 @@ pub enum Msg {
 impl Partition {
     /// Returns the two sides that the dialog shows.
     fn chosen(&self, lab: &Lab) -> [Vec<MachineId>; 2] {
-        let side = |is_first| lab.names().machines().filter(|id| self.first_side.contains(id) == is_first).collect();
+        let side = |is_first| lab.names().hosts().filter(|id| self.first_side.contains(id) == is_first).collect();
         [true, false].map(side)
     }
 

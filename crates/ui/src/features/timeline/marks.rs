@@ -47,6 +47,7 @@ fn marks(lab: &Lab, scale: Scale) -> Vec<TimelineMark> {
 fn look(kind: MarkKind) -> (&'static str, Icon) {
     match kind {
         MarkKind::Promotion => ("rise", Icon::Crown),
+        MarkKind::Kubernetes => ("rise", Icon::Route),
         MarkKind::Repair => ("", Icon::Refresh),
         MarkKind::Order => ("", Icon::Person),
         MarkKind::Freeze => ("fault", Icon::Snowflake),

@@ -1,12 +1,14 @@
 //! The outage breakdown figure: a bar of the outage's phases, with a legend.
 
+use ha_lab_engine::explain::WaitSamples;
 use ha_lab_engine::player::Player;
-use ha_lab_sim::{Micros, SimTime};
-use ha_lab_systems::measure::Phases;
-use ha_lab_text::{Label, cause, clock, duration, parts};
+use ha_lab_sim::SimTime;
+use ha_lab_text::{cause, clock, duration, parts};
 
 use super::svg::{Paint, Svg, TextStyle};
 use super::{FigureOptions, caption, title_and_time};
+use crate::breakdown::Breakdown;
+use crate::stage::card::parts::widest;
 use crate::{self as view, Point, Rect};
 
 /// The width of the view box. The figure is scaled to the requested size.
@@ -15,27 +17,27 @@ const MARGIN: f64 = 18.0;
 /// The height of a legend row.
 const ROW: f64 = 30.0;
 const BAR: Rect = Rect { x: MARGIN, y: 112.0, w: WIDTH - 2.0 * MARGIN, h: 52.0 };
-/// The colours of the phases.
-const COLOURS: [&str; 7] = ["--p0", "--p1", "--p2", "--p3", "--p4", "--p5", "--p6"];
 
 /// Draws the ongoing outage, or else the last one.
 pub fn outage(player: &Player, options: &FigureOptions) -> String {
     let t = options.lang.texts();
     let (recorder, now, lang) = (player.metrics_recorder(), player.now(), options.lang);
     let title = title_and_time(player, options);
-    let Some(incident) = recorder.incidents().get(view::default_outage(recorder, player.now())) else {
+    let recorded = || {
+        let outage = recorder.incidents().get(view::default_outage(recorder, now))?;
+        Some(Breakdown::recorded(recorder, outage, recorder.counted_until(outage, now), lang))
+    };
+    let Some(incident) = Breakdown::of_cluster(player, &mut WaitSamples::default(), lang).or_else(recorded) else {
         let mut svg = Svg::new(Some(player), options, WIDTH, 110.0, &format!("{title}: {}", t.no_outage));
         caption(&mut svg, player, WIDTH, 1.0);
         svg.text(Point::new(MARGIN, 76.0), BAR.w, TextStyle::plain(16.0, "--muted"), t.no_outage);
         return svg.finish();
     };
-    let until = recorder.counted_until(incident, now);
-    let phases = phases(options, &recorder.phases(incident, until));
-    let us = phases.map(|(_, us)| us);
+    let (until, phases, us) = (incident.until, &incident.phases, incident.lengths());
     let shown = parts(lang, &us);
-    let named = phases.iter().filter(|(_, us)| *us > 0).count() as f64;
+    let named = phases.iter().filter(|phase| phase.us > 0).count() as f64;
     let height = BAR.bottom() + 46.0 + named * ROW;
-    let heading = if incident.open() { t.this_outage } else { t.last_outage };
+    let heading = if incident.is_ongoing { t.this_outage } else { t.last_outage };
     let mut svg = Svg::new(Some(player), options, WIDTH, height, &format!("{title}. {heading}, {}", shown[0]));
     caption(&mut svg, player, WIDTH, 1.0);
     svg.text(Point::new(MARGIN, 70.0), BAR.w - 320.0, TextStyle::bold(20.0, "--ink"), heading);
@@ -50,42 +52,35 @@ pub fn outage(player: &Player, options: &FigureOptions) -> String {
     let mut x = BAR.x;
     for part in view::parts(&us, BAR.w) {
         let w = part.share * BAR.w;
-        svg.rect(Rect { x, w: (w - 2.0).max(1.0), ..BAR }, 3.0, Paint::fill(COLOURS[part.phase]));
+        svg.rect(Rect { x, w: (w - 2.0).max(1.0), ..BAR }, 3.0, Paint::fill(phases[part.phase].colour));
         let middle = Point::new(x + w / 2.0, BAR.y + BAR.h / 2.0);
         // A narrow segment is labeled only in the legend.
         if w > 74.0 {
             let style = TextStyle::bold(14.0, "--on-phase").centred();
-            svg.text(Point::new(middle.x, middle.y - 3.0), w - 8.0, style, phases[part.phase].0.name);
+            svg.text(Point::new(middle.x, middle.y - 3.0), w - 8.0, style, &phases[part.phase].name);
             svg.text(Point::new(middle.x, middle.y + 15.0), w - 8.0, style, &shown[part.phase + 1]);
         }
         x += w;
     }
     let mut y = BAR.bottom() + 34.0;
-    for (index, (label, _)) in phases.iter().enumerate().filter(|(_, (_, us))| *us > 0) {
-        svg.rect(Rect { x: BAR.x, y: y - 12.0, w: 14.0, h: 14.0 }, 3.0, Paint::fill(COLOURS[index]));
-        svg.text(Point::new(BAR.x + 24.0, y), 130.0, TextStyle::bold(15.0, "--ink"), label.name);
-        svg.text(Point::new(BAR.x + 250.0, y), 100.0, TextStyle::bold(15.0, "--ink").to_the_left(), &shown[index + 1]);
-        svg.text(Point::new(BAR.x + 270.0, y), BAR.w - 270.0, TextStyle::plain(14.0, "--muted"), label.explain);
+    let name = TextStyle::bold(15.0, "--ink");
+    let names_w = phases.iter().map(|phase| widest(&phase.name, name)).fold(130.0, f64::max);
+    for (index, phase) in phases.iter().enumerate().filter(|(_, phase)| phase.us > 0) {
+        svg.rect(Rect { x: BAR.x, y: y - 12.0, w: 14.0, h: 14.0 }, 3.0, Paint::fill(phase.colour));
+        svg.text(Point::new(BAR.x + 24.0, y), names_w, name, &phase.name);
+        svg.text(Point::new(BAR.x + names_w + 120.0, y), 100.0, name.to_the_left(), &shown[index + 1]);
+        svg.text(
+            Point::new(BAR.x + names_w + 140.0, y),
+            BAR.w - names_w - 140.0,
+            TextStyle::plain(14.0, "--muted"),
+            &phase.explain,
+        );
         y += ROW;
     }
-    if let Some(us) = incident.notice_us().filter(|us| *us > 0) {
+    if let Some(us) = incident.notice_us {
         let notice = lang.figures().notice;
         let text = format!("{} {}", notice.name, duration(lang, us));
         svg.text(Point::new(BAR.x, y - 4.0), BAR.w, TextStyle::plain(13.0, "--muted"), &text);
     }
     svg.finish()
-}
-
-/// The phases with their labels, in order.
-fn phases(options: &FigureOptions, phases: &Phases) -> [(Label, Micros); 7] {
-    let f = options.lang.figures();
-    [
-        (f.detect, phases.detect_us),
-        (f.decide, phases.decide_us),
-        (f.fence, phases.fence_us),
-        (f.promote, phases.promote_us),
-        (f.redirect, phases.redirect_us),
-        (f.resume, phases.resume_us),
-        (f.repair, phases.repair_us),
-    ]
 }

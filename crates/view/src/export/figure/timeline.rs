@@ -45,7 +45,7 @@ impl Timeline {
         let marks = MarkWriter::new(lang, &names, &config.layout).marks(events, SimTime::ZERO, std::iter::empty());
         let marks = marks.iter().map(|mark| {
             let colour = match mark.kind {
-                MarkKind::Promotion => "--accent",
+                MarkKind::Promotion | MarkKind::Kubernetes => "--accent",
                 MarkKind::Repair | MarkKind::Order => "--muted",
                 MarkKind::Freeze | MarkKind::Breaker | MarkKind::Cut | MarkKind::Fault => "--down",
             };

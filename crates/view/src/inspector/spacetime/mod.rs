@@ -128,7 +128,7 @@ impl Spacetime {
         Self {
             tape: MessageLog::default(),
             spells: StateHistory::default(),
-            lanes: Lanes::new(&player.world().config().layout, width),
+            lanes: Lanes::of(player, width),
             axis,
             folds,
             query: Query::default(),
@@ -143,7 +143,7 @@ impl Spacetime {
 
     /// Changes the size.
     pub fn resize(&mut self, player: &Player, width: f64, height: f64) {
-        self.lanes = Lanes::new(&player.world().config().layout, width);
+        self.lanes = Lanes::of(player, width);
         self.available_width = width;
         self.axis.resize(height);
     }
@@ -152,7 +152,7 @@ impl Spacetime {
     pub fn follow(&mut self, player: &Player) {
         let layout = player.run().layout();
         if self.lanes.machines.len() != layout.machines() {
-            self.lanes = Lanes::new(layout, self.available_width);
+            self.lanes = Lanes::of(player, self.available_width);
         }
         let has_new = self.tape.follow(player);
         self.spells.follow(player);

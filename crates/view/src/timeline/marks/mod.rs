@@ -40,6 +40,8 @@ pub enum MarkKind {
     Promotion,
     /// A circuit breaker opened.
     Breaker,
+    /// Kubernetes marked a node `NotReady`, evicted its pods, or finished a drain or a rollout.
+    Kubernetes,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -91,7 +93,8 @@ pub struct TimelineMark {
 impl TimelineMark {
     fn new(at: SimTime, order: Option<u64>, what: What, names: Vec<String>) -> Self {
         let kind = match what {
-            What::Promotion | What::Survivor | What::Vip | What::Kubernetes(_) => MarkKind::Promotion,
+            What::Promotion | What::Survivor | What::Vip => MarkKind::Promotion,
+            What::Kubernetes(_) => MarkKind::Kubernetes,
             What::Breaker(true) => MarkKind::Breaker,
             What::Breaker(false) | What::Recovery => MarkKind::Repair,
             What::Command(_) => MarkKind::Order,

@@ -240,7 +240,7 @@ pub fn stage_overlay(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html 
             </div>
         };
     }
-    let last = data.len() - 1;
+    let last = data.len().saturating_sub(1);
     let button = |(index, machine): (usize, &MachineId)| {
         let name = lab.names().heading(lab.lang(), *machine);
         let id = |index: usize| format!("pick-{index}");

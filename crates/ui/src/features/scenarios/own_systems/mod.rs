@@ -127,7 +127,7 @@ impl Row {
         let mut names = Names::in_scenario(scenario, &scenario.config(system.session.seed));
         system.session.actions.iter().for_each(|_| names.add_node());
         let is_server = |machine: &_| !matches!(names.part(*machine), Some(Part::Client(_) | Part::Operator));
-        let machines = names.list(lang, names.machines().filter(is_server));
+        let machines = names.list(lang, names.hosts().filter(is_server));
         let is_edited = crate::core::builtin_scenarios().iter().any(|builtin| builtin.title == scenario.title);
         let name = if is_edited {
             format!("{} · {}", name(system, lang), lang.texts().edited)
