@@ -4,8 +4,14 @@ use std::path::Path;
 use std::{env, fs};
 
 /// The sort keys of the chapters without a number. A name is part of an address, so chapters can't be renumbered.
-const POSITIONS: [(&str, &str); 5] =
-    [("raft-election", "2a"), ("your-write", "2b"), ("service", "5a"), ("overload", "5b"), ("zones", "5c")];
+const POSITIONS: [(&str, &str); 6] = [
+    ("raft-election", "2a"),
+    ("your-write", "2b"),
+    ("service", "5a"),
+    ("overload", "5b"),
+    ("zones", "5c"),
+    ("kubernetes", "5d"),
+];
 
 /// The pace behind a chapter's time: of reading its English text, and of watching a step and answering its question.
 const WORDS_PER_MINUTE: usize = 200;

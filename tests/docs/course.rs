@@ -36,7 +36,7 @@ fn check(path: &str) -> (Option<i32>, String) {
 
 #[test]
 fn claims_numbers_links_and_translations_of_every_chapter_hold() {
-    assert!(chapters().len() >= 17, "eleven chapters, the challenges and five outages");
+    assert!(chapters().len() >= 18, "twelve chapters, the challenges and five outages");
     let mut computed = 0;
     for entry in chapters() {
         let (status, output) = check(&format!("assets/course/{}", entry.en));
@@ -156,12 +156,31 @@ fn a_chapter_that_is_saved_keeps_its_comparison() {
 
 #[test]
 fn the_chapters_on_services_point_at_their_subjects_and_keep_their_turns_when_saved() {
-    for name in ["service", "overload", "zones"] {
+    for name in ["service", "overload", "zones", "kubernetes"] {
         let lesson = chapter(name);
         let without_subject = lesson.steps.iter().filter(|step| step.subject.is_empty()).count();
         assert!(without_subject <= 3, "{name}: {without_subject} steps have no subject");
         assert!(lesson.steps.iter().filter(|step| step.turn.is_some()).count() >= 3, "{name}");
         assert!(Lesson::parse(&lesson.to_json()) == Ok(lesson), "{name}");
+    }
+}
+
+/// `halab check` compares the chapter's times with its runs. This test compares the settings that it quotes.
+#[test]
+fn the_chapter_on_kubernetes_quotes_the_settings_of_its_scenarios() {
+    let steps = chapter("kubernetes").steps;
+    for (number, setting) in [
+        (2, "node_monitor_grace_period_us"),
+        (3, "deployment/toleration_us"),
+        (12, "deployment/startup_us"),
+        (12, "deployment/liveness_probe/period_us"),
+    ] {
+        let step = &steps[number - 1];
+        let scenario: Value = serde_json::from_str(&step.moment.session.scenario.to_json()).unwrap();
+        let us = scenario.pointer(&format!("/service/kubernetes/{setting}")).and_then(Value::as_u64).expect(setting);
+        for (text, unit) in [(&step.text.en, "seconds"), (&step.text.zh, "秒")] {
+            assert!(text.contains(&format!(" {} {unit}", us / 1_000_000)), "{setting}: {text}");
+        }
     }
 }
 

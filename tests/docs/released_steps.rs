@@ -79,6 +79,6 @@ fn the_chapters_on_elections_and_data_come_right_before_clusters() {
 #[test]
 fn the_chapters_on_services_come_right_before_the_cloud() {
     let names: Vec<_> = chapters().iter().map(|chapter| chapter.name).collect();
-    let expected = ["5-code", "service", "overload", "zones", "6-where-it-goes"];
-    assert!(names.windows(5).any(|run| run == expected), "{names:?}");
+    let expected = ["5-code", "service", "overload", "zones", "kubernetes", "6-where-it-goes"];
+    assert!(names.windows(6).any(|run| run == expected), "{names:?}");
 }

@@ -102,7 +102,7 @@ pub fn search(scenarios: &[Scenario]) -> Index {
 
 #[cfg(test)]
 mod tests {
-    use ha_lab_engine::scenario::parse;
+    use ha_lab_engine::scenario::{Topic, parse};
 
     use super::*;
 
@@ -184,6 +184,18 @@ mod tests {
         ("deploy without downtime", "rolling-restart"),
         ("负载均衡器宕机", "only-balancer"),
     ];
+
+    #[test]
+    fn the_common_words_for_kubernetes_find_all_its_scenarios() {
+        let scenarios: Vec<Scenario> = presets().iter().map(|preset| parse(preset.json).unwrap()).collect();
+        let index = search(&scenarios);
+        for query in ["pod", "k8s", "kubernetes", "云原生"] {
+            let found = index.find(query);
+            for (position, preset) in presets().iter().enumerate() {
+                assert!(preset.topic != Topic::Kubernetes || found.contains(&position), "{query}: {}", preset.name);
+            }
+        }
+    }
 
     #[test]
     fn typical_queries_find_their_scenario_in_the_top_three() {

@@ -24,7 +24,7 @@ fn a_variant_is_handed_in_from_a_phone_graded_and_opened() {
     let lab = Lab::open_simple("?lang=en&lesson=8-challenges&challenge=5", PHONE);
     lab.get("student-number").wait().type_text("２０２１ 000");
     lab.wait_until("the text has the variant's numbers", || lab.get("lesson-text").text().contains("twice for 6"));
-    assert_eq!([lab.get("variant").text(), lab.get("lesson-step").text()], ["Variant 1", "Challenge 5 of 22"]);
+    assert_eq!([lab.get("variant").text(), lab.get("lesson-step").text()], ["Variant 1", "Challenge 5 of 24"]);
     lab.get("challenge-switch").click();
     set_timeout_of_variant_1(&lab);
     lab.get("hand-in").click();

@@ -177,7 +177,7 @@ fn progress_from_an_earlier_release_is_on_the_map() {
     Storage::Local.set("solved", r#"["One door"]"#);
     let mut page = Headless::open_simple("?lang=en");
     page.click("course-open");
-    page.assert_says("chapter-8-challenges", "1 of 22 solved");
+    page.assert_says("chapter-8-challenges", "1 of 24 solved");
     assert!(page.get("map-challenge-4").has_class("done"));
     page.click("chapter-3-clusters");
     page.assert_says("lesson-step", "Step 4 of");
