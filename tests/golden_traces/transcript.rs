@@ -161,6 +161,7 @@ impl Transcript {
         machines.fold(text.to_owned(), |text, machine| text.replace(&format!("{machine:?}"), &self.name(machine)))
     }
 
+    #[expect(clippy::too_many_lines, reason = "a flat table with one phrase for each note")]
     fn note(&self, note: &Note) -> String {
         let n = |m: MachineId| self.name(m);
         match *note {

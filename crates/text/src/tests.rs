@@ -340,7 +340,7 @@ fn every_message_and_wire_event_is_a_sentence_in_both_languages() {
     }
 }
 
-const KINDS: [Kind; 33] = [
+const KINDS: [Kind; 38] = [
     Kind::Advert,
     Kind::CacheUpdate,
     Kind::Miss,

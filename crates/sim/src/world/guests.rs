@@ -34,7 +34,7 @@ impl<S: System> World<S> {
                 self.restart(guest, &mut sink);
             }
             GuestOrder::Signal(command) if status.has_process() => {
-                self.deliver(guest, Input::Command(command), &mut sink)
+                self.deliver(guest, Input::Command(command), &mut sink);
             }
             _ if status.has_process() => self.crash_process(guest, &mut sink),
             GuestOrder::Signal(_) | GuestOrder::Kill => {

@@ -29,7 +29,7 @@ texts! {
     protected: "eviction refused", "驱逐被拒绝";
     no_endpoints: "no endpoints", "没有端点";
     replaces_nothing: "nothing is replaced", "不会替换任何 Pod";
-    grace_left: "Time left until NotReady", "距 NotReady 的剩余时间";
+    grace_left: "Lease grace period", "Lease 宽限期";
     undo: "Roll back", "回滚";
     replicas: "Replicas", "副本数";
     leave: "Leave Kubernetes", "不再使用 Kubernetes";

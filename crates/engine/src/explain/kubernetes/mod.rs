@@ -70,7 +70,7 @@ impl Facts<'_> {
         let node = self.cluster.node(pod.node?)?;
         Some(match self.status(machine) {
             _ if !node.is_ready => ClusterState::RemovingEndpoints(node.machine),
-            _ if let Some(state) = self.undetected(node).or_else(|| self.restarts_of(pod)) => state,
+            _ if let Some(state) = self.undetected(*node).or_else(|| self.restarts_of(pod)) => state,
             Status::Starting if self.is_unprobed() => ClusterState::ReadyTooEarly,
             Status::Up | Status::Frozen if pod.is_healthy() => {
                 ClusterState::FailingPod(machine, self.will_notice(machine))
@@ -87,7 +87,7 @@ impl Facts<'_> {
         is_broken && probes.iter().flatten().any(|probe| probe.depends_on != ProbeTarget::Port)
     }
 
-    fn undetected(&self, node: &ClusterNode) -> Option<ClusterState> {
+    fn undetected(&self, node: ClusterNode) -> Option<ClusterState> {
         let silence = match self.status(node.machine) {
             _ if !node.is_ready || inspect::can_report(self.world, node.machine) => return None,
             Status::Up => Silence::CutOff,
@@ -145,7 +145,7 @@ impl Facts<'_> {
                 ClusterState::Tolerating(node.machine, self.deployment.toleration_us)
             }
         };
-        self.cluster.nodes.iter().find_map(|node| self.undetected(node)).or(holding.map(waiting))
+        self.cluster.nodes.iter().find_map(|node| self.undetected(*node)).or(holding.map(waiting))
     }
 
     /// Returns a failed node whose pods have been evicted.

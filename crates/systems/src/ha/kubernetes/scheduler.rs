@@ -22,22 +22,23 @@ pub(super) fn schedule(cluster: &mut Cluster, options: &KubernetesConfig, out: &
 
 fn choose(cluster: &Cluster, options: &KubernetesConfig, version: u32) -> Result<MachineId, Unschedulable> {
     // The default constraints spread each replica set on its own. Between equals, the emptier node wins.
-    let crowding = |node: &&ClusterNode| {
+    let crowding = |&node: &ClusterNode| {
         let siblings =
             |topology| cluster.count(&|pod| pod.spec.version == version && is_beside(cluster, pod, node, topology));
         (siblings(Topology::Node) + siblings(Topology::Zone), cluster.pods_on(node.machine).count())
     };
-    let best = cluster.nodes.iter().filter(|node| obstacle(cluster, options, node).is_none()).min_by_key(crowding);
-    let last_filter = || cluster.nodes.iter().filter_map(|node| obstacle(cluster, options, node)).max();
+    let best =
+        cluster.nodes.iter().copied().filter(|node| obstacle(cluster, options, *node).is_none()).min_by_key(crowding);
+    let last_filter = || cluster.nodes.iter().filter_map(|node| obstacle(cluster, options, *node)).max();
     best.map(|node| node.machine).ok_or_else(|| last_filter().unwrap_or(Unschedulable::NoNode))
 }
 
 /// Returns the first filter that rules a node out.
-fn obstacle(cluster: &Cluster, options: &KubernetesConfig, node: &ClusterNode) -> Option<Unschedulable> {
+fn obstacle(cluster: &Cluster, options: &KubernetesConfig, node: ClusterNode) -> Option<Unschedulable> {
     let is_taken = |topology| cluster.pods.iter().any(|pod| is_beside(cluster, pod, node, topology));
     let is_skewed = |TopologySpread { topology, max_skew }| {
         let pods = |node| cluster.count(&|pod| is_beside(cluster, pod, node, topology));
-        cluster.nodes.iter().any(|other| pods(node) >= pods(other) + max_skew)
+        cluster.nodes.iter().any(|other| pods(node) >= pods(*other) + max_skew)
     };
     if !node.is_ready || node.is_cordoned {
         Some(Unschedulable::NoNode)
@@ -51,7 +52,7 @@ fn obstacle(cluster: &Cluster, options: &KubernetesConfig, node: &ClusterNode) -
 }
 
 /// Whether a pod is on a node, or in its zone.
-fn is_beside(cluster: &Cluster, pod: &Pod, node: &ClusterNode, topology: Topology) -> bool {
+fn is_beside(cluster: &Cluster, pod: &Pod, node: ClusterNode, topology: Topology) -> bool {
     match topology {
         Topology::Node => pod.node == Some(node.machine),
         Topology::Zone => pod.node.and_then(|own| cluster.node(own)).is_some_and(|own| own.zone == node.zone),

@@ -160,7 +160,7 @@ impl App {
     pub(in crate::ha) fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
         match input {
             Input::Message { body: Message::Kubernetes(kubernetes::Message::Probe { round, target }), .. } => {
-                self.probe(now, *round, *target, out)
+                self.probe(now, *round, *target, out);
             }
             Input::Timer(Timer::ReadOnly) => self.set_read_only(false, out),
             Input::Command(Command::Set(..)) => self.apply_policies(now, out),

@@ -40,7 +40,7 @@ impl Source<'_> {
         let (control_plane, endpoints) = (self.control_plane(cluster, control_plane), inspect::endpoints(self.world));
         for card in cards.iter_mut() {
             if let Some(node) = cluster.node(card.machine) {
-                self.describe_node(card, cluster, node, !is_panel(&control_plane));
+                self.describe_node(card, cluster, *node, !is_panel(&control_plane));
             } else if layout.entry_points().contains(&card.machine) {
                 self.describe_proxy(card, &endpoints);
             }
@@ -51,16 +51,15 @@ impl Source<'_> {
         cards.push(control_plane);
     }
 
-    fn describe_node(&self, card: &mut Card, cluster: &Cluster, node: &ClusterNode, shows_belief: bool) {
+    fn describe_node(&self, card: &mut Card, cluster: &Cluster, node: ClusterNode, shows_belief: bool) {
         let t = self.lang.kubernetes();
         match self.world.machine(node.machine).status() {
-            Status::Down | Status::Booting | Status::Starting | Status::Frozen => {}
             Status::Crashed => set_badge(card, t.no_kubelet, Tone::Warn),
             Status::Up if !inspect::can_report(self.world, node.machine) => set_badge(card, t.cut_off, Tone::Warn),
             Status::Up if node.is_cordoned => {
-                set_badge(card, if node.is_draining { t.draining } else { t.cordoned }, Tone::Warn)
+                set_badge(card, if node.is_draining { t.draining } else { t.cordoned }, Tone::Warn);
             }
-            Status::Up => {}
+            _ => {}
         }
         card.line = self.belief(node).filter(|_| shows_belief).map(|belief| belief.text).unwrap_or_default();
         card.header = Some(node_header(card.rect, cluster.pods_on(node.machine).count(), self.service.is_upright));
@@ -68,7 +67,7 @@ impl Source<'_> {
             .map(|_| if node.is_cordoned { Control::Uncordon } else { Control::Drain });
     }
 
-    fn belief(&self, node: &ClusterNode) -> Option<NodeBelief> {
+    fn belief(&self, node: ClusterNode) -> Option<NodeBelief> {
         let (world, options) = (self.world, self.world.config().kubernetes()?);
         inspect::control_plane(world)?;
         let eviction =
@@ -150,7 +149,7 @@ impl Source<'_> {
     fn panel_rows(&self, cluster: &Cluster, w: f64) -> Vec<(Rect, Inset)> {
         let (mut row, mut insets) = (Rect { x: PADDING, y: HEIGHTS[1] + 5.0, w, h: 15.0 }, Vec::new());
         for (node, NodeBelief { text, ink, bar }) in
-            cluster.nodes.iter().filter_map(|node| Some((node, self.belief(node)?)))
+            cluster.nodes.iter().filter_map(|node| Some((node, self.belief(*node)?)))
         {
             insets.push((row, Inset::Row(self.names.name(self.lang, node.machine), text, ink)));
             insets.push((Rect { y: row.bottom() + 1.0, h: 5.0, ..row }, Inset::Marks(bar)));

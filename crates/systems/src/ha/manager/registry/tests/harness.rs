@@ -123,6 +123,7 @@ impl Process<TestSystem> for Actor {
                 | Output::TimeOutIfStalled(_)
                 | Output::PowerOff(_)
                 | Output::PowerOn(_)
+                | Output::Guest(..)
                 | Output::Exit
                 | Output::ExitIdle => {
                     panic!("{item:?}")
