@@ -2,7 +2,7 @@
 
 #[doc(inline)]
 pub use ha_lab_engine::explain::Situation;
-use ha_lab_engine::explain::{Condition, ConditionKind};
+use ha_lab_engine::explain::{ClusterState, Condition, ConditionKind};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::shape::Decider;
 
@@ -132,6 +132,13 @@ impl Caption {
             Situation::Recovered(us, _) if let Some(news) = self.partition => {
                 let (news, time) = (news.text(lang, names), duration(lang, *us));
                 say!(lang, "{news} Requests failed for {time}.", "{news}请求失败了 {time}。")
+            }
+            // The requests usually recover minutes before the pods are replaced.
+            Situation::Recovered(us, None)
+                if matches!(self.also, Some(Condition::Kubernetes(ClusterState::Replaced(_), _))) =>
+            {
+                let time = duration(lang, *us);
+                say!(lang, "In all, requests failed for {time}.", "请求共失败了 {time}。")
             }
             _ if let Some(news) = self.partition => news.text(lang, names),
             Situation::Healthy(master, others) => healthy(lang, *master, others, names),

@@ -16,7 +16,7 @@ pub(crate) fn caption(lang: Lang, state: ClusterState, names: &Names) -> String 
             let (fault, share) = (silent(lang, &name, silence), share(lang, failing, all));
             say!(lang, "{fault}, but Kubernetes doesn't know yet.{share}", "{fault}，但 Kubernetes 还不知道。{share}")
         }
-        S::RemovingEndpoints(_) => say!(lang, "{name} didn't renew its Lease in time, and is NotReady. Its pods are leaving the Service.", "{name} 未按时续约（Lease），被标记为 NotReady，它的 Pod 正在从 Service 摘除。"),
+        S::RemovingEndpoints(_) => say!(lang, "{name} is NotReady, so its pods leave the Service.", "{name} 被标记为 NotReady，它的 Pod 正在从 Service 摘除。"),
         S::Tolerating(_, Some(us)) => {
             let time = length(lang, us);
             say!(lang, "{name} is NotReady. It may come back, so Kubernetes waits {time} (tolerationSeconds) before it replaces its pods.", "{name} 处于 NotReady。它可能还会恢复，所以 Kubernetes 要等 {time}（tolerationSeconds）才替换它的 Pod。")
@@ -32,7 +32,7 @@ pub(crate) fn caption(lang: Lang, state: ClusterState, names: &Names) -> String 
         S::Starting(None) => words!(lang, "A pod is starting, and gets requests once it is ready.", "有 Pod 正在启动，就绪后才会收到请求。").into(),
         S::Replaced(_) => say!(lang, "The pods of {name} have been replaced.", "{name} 上的 Pod 已被替换。"),
         S::NoControlPlane(None) => words!(lang, "The control plane is down. Running pods keep serving, but nothing is replaced.", "控制平面已宕机。运行中的 Pod 继续服务，但故障的 Pod 不会被替换。").into(),
-        S::NoControlPlane(Some(_)) => say!(lang, "{name} has failed. Without the control plane, it stays in the Service and isn't replaced.", "{name} 已故障。控制平面不可用，它不会从 Service 摘除，也不会被替换。"),
+        S::NoControlPlane(Some(_)) => say!(lang, "{name} has failed. Without the control plane, failed pods stay in the Service and aren't replaced.", "{name} 已故障。控制平面不可用，故障的 Pod 不会从 Service 摘除，也不会被替换。"),
         S::StaleEndpoint => words!(lang, "A pod has stopped serving, but its removal from the Service hasn't reached the proxies yet.", "有 Pod 已停止服务，但摘除它的消息还没传到代理。").into(),
         S::ReadyTooEarly => words!(lang, "Without a readiness probe, a pod gets requests while it is still starting.", "没有就绪探针，Pod 还在启动就收到了请求。").into(),
         S::FailingPod(_, true) => say!(lang, "{name} isn't serving, but it stays in the Service until enough probes have failed.", "{name} 无法服务，但要等探针连续失败后才会从 Service 摘除。"),

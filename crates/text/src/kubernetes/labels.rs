@@ -27,7 +27,7 @@ labels! {
         "可用区不健康阈值", "可用区内 NotReady 的节点达到该比例（至少三个，且不是全部）时停止驱逐。";
     endpoint_delay: "Endpoint delay", "The time until a change of the ready pods takes effect in the proxies.";
         "端点生效延迟", "就绪 Pod 的变化经过多久才在代理上生效。";
-    deployment_has_startup: "Own start-up time", "Otherwise a pod starts as fast as any other process.";
+    deployment_has_startup: "Set the app's start-up time", "If this is off, pods use the process start time in the machines' settings.";
         "单独的启动时间", "关闭时，Pod 的启动时间与其他进程相同。";
     deployment_startup: "App start-up time", "The time from a container's start until the app accepts connections.";
         "应用启动时间", "从容器启动到应用开始接受连接的时间。";
@@ -87,10 +87,10 @@ labels! {
         "从故障节点驱逐", "关闭时，Pod 会一直留在 NotReady 的节点上。";
     toleration: "Toleration", "How long a pod stays on a NotReady node before it is replaced (tolerationSeconds).";
         "容忍时间", "Pod 在 NotReady 的节点上停留多久才被替换（tolerationSeconds）。";
-    pod_anti_affinity: "Required anti-affinity", "No two pods may share a node or a zone. A pod that finds no place stays Pending.";
+    pod_anti_affinity: "Required anti-affinity", "If set, no two pods may share a node or a zone. A pod that finds no place stays Pending.";
         "强制反亲和性", "两个 Pod 不能在同一节点或可用区；找不到位置的 Pod 保持 Pending。";
-    unset: "Not set", "There is no such limit.";
-        "不设置", "没有这项限制。";
+    unset: "Not set", "It is off now.";
+        "不设置", "当前未启用。";
     by_node: "By node", "Each node is one place.";
         "按节点", "每个节点算一个位置。";
     by_zone: "By zone", "Each zone is one place.";

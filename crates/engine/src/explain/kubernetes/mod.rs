@@ -61,7 +61,8 @@ impl Facts<'_> {
 
     fn without_control_plane(&self) -> Option<ClusterState> {
         let is_down = self.status(self.world.config().layout.service.control_plane?) != Status::Up;
-        is_down.then(|| ClusterState::NoControlPlane(self.failing.first().copied()))
+        let dead_node = |pod| self.world.network().host(pod).filter(|node| self.status(*node) == Status::Down);
+        is_down.then(|| ClusterState::NoControlPlane(self.failing.first().map(|pod| dead_node(*pod).unwrap_or(*pod))))
     }
 
     fn of_failing_endpoint(&self) -> Option<ClusterState> {
@@ -96,6 +97,8 @@ impl Facts<'_> {
             Status::Down | Status::Booting => Silence::Dead,
         };
         let failing = self.cluster.pods_on(node.machine).filter(|pod| self.failing.contains(&pod.spec.machine)).count();
+        // A load balancer has checks and retries of its own, so only the Service gives each endpoint the same share.
+        let failing = self.world.config().layout.service.kubernetes_service.map_or(0, |_| failing);
         Some(ClusterState::Undetected(node.machine, silence, [failing as u8, self.endpoints.len() as u8]))
     }
 

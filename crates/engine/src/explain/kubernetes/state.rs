@@ -37,7 +37,7 @@ pub enum ClusterState {
     Starting(Option<MachineId>),
     /// This failed node's pods have been replaced.
     Replaced(MachineId),
-    /// The control plane isn't running. This pod has failed, and stays an endpoint.
+    /// The control plane isn't running. This pod or node has failed, and still gets requests.
     NoControlPlane(Option<MachineId>),
     /// The proxies still use a pod that has stopped, or isn't ready.
     StaleEndpoint,

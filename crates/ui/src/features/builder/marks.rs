@@ -54,8 +54,8 @@ impl Additions {
 pub fn view(lab: &Lab, stage: &ServiceStage, additions: &Additions, link: &Link<Msg>) -> Html {
     let add_machine = |cell: &Cell| {
         let addition = additions.machines.iter().find(|addition| addition.column == (cell.tier, cell.is_failover))?;
-        let what =
-            if cell.is_failover { addition_name(lab, addition.kind) } else { tiers::tier(lab.lang(), cell.tier) };
+        let tier = if matches!(addition.kind, Target::KubernetesNode(_)) { Tier::Kubernetes } else { cell.tier };
+        let what = if cell.is_failover { addition_name(lab, addition.kind) } else { tiers::tier(lab.lang(), tier) };
         let label =
             text::add_machine(lab.lang(), what, cell.zone.map(|zone| lab.names().zone(lab.lang(), zone)).as_deref());
         let column = if cell.is_failover { "failover".to_owned() } else { format!("{:?}", cell.tier).to_lowercase() };

@@ -83,7 +83,8 @@ pub fn machine(lab: &Lab, machine: MachineId, link: &Link<Msg>) -> Html {
     html! {
         <>
             { for moves.into_iter().map(|offer| item(&offer.id, &offer.name, offer.step)) }
-            { item("remove", lab.lang().build().remove, Step::RemoveMachine(target)) }
+            // Kubernetes chooses which pod goes when the replicas are reduced.
+            if !lab.player().run().layout().is_pod(machine) { { item("remove", lab.lang().build().remove, Step::RemoveMachine(target)) } }
         </>
     }
 }

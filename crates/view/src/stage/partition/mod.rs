@@ -170,6 +170,15 @@ impl Heading {
 /// that leaves one of each for the other side.
 pub fn suggestion(world: &World<Ha>) -> Vec<MachineId> {
     let layout = &world.config().layout;
+    if layout.data.is_empty() {
+        // The stage numbers the control plane's side first.
+        return layout
+            .parts()
+            .into_iter()
+            .map(|(machine, _)| machine)
+            .filter(|id| *id != layout.first_node())
+            .collect();
+    }
     let mut side = vec![current_master(world).unwrap_or(layout.first_node())];
     if layout.clients.len() > 1 && layout.fronts().len() != 1 {
         side.push(layout.clients[0]);

@@ -12,7 +12,7 @@ use super::pods::set_badge;
 use crate::figure::TextStyle;
 use crate::stage::card::marks::Marks;
 use crate::stage::card::parts::{HEIGHTS, MIN_FONT_SIZE, PADDING, widest};
-use crate::stage::card::{Card, Control, Inset};
+use crate::stage::card::{Card, Control, Inset, Tag};
 use crate::stage::service::cluster::{ROW_HEIGHT, node_header};
 use crate::stage::service::measures::BUTTON;
 use crate::stage::service::mechanism::Mechanism;
@@ -65,6 +65,9 @@ impl Source<'_> {
         card.header = Some(node_header(card.rect, cluster.pods_on(node.machine).count(), self.service.is_upright));
         card.control = inspect::control_plane(self.world)
             .map(|_| if node.is_cordoned { Control::Uncordon } else { Control::Drain });
+        if !card.line.is_empty() && card.parts(self.names, self.lang).line.is_none() {
+            card.tag = Some(Tag { text: card.line.clone(), ink: "--warn" });
+        }
     }
 
     fn belief(&self, node: ClusterNode) -> Option<NodeBelief> {

@@ -191,7 +191,11 @@ impl Source<'_> {
             (worker.rate_limit.is_some(), t.rate_limit),
             (database.is_some_and(|policy| policy.circuit_breaker.is_some()), t.breaker),
             (worker.shed_after_us.is_some(), t.shedding),
-            (true, &self.names.literal(self.lang, say::workers(self.lang, worker.servers))),
+            // Above Kubernetes nodes, "workers" would read as their number.
+            (
+                !self.world.config().layout.is_on_kubernetes(),
+                &self.names.literal(self.lang, say::workers(self.lang, worker.servers)),
+            ),
         ])
     }
 

@@ -47,7 +47,10 @@ impl Source<'_> {
             let card = cards.iter().find(|card| card.rect == self.stage.rect(machine) && card.line != text)?;
             let half = width(&text) / 2.0;
             let x = card.rect.centre().x.min(self.stage.width - half).max(half);
-            Some(FailureLabel { machine: card.machine, at: crate::Point::new(x, card.rect.y + 3.0), text })
+            // Stacked pods have no room between them, so the label goes above their node.
+            let node = self.world.network().host(machine).filter(|_| self.service.is_upright);
+            let top = node.map_or(card.rect, |node| self.stage.rect(node)).y;
+            Some(FailureLabel { machine: card.machine, at: crate::Point::new(x, top + 3.0), text })
         };
         let failures = self
             .failures(self.view.speed_permille)
