@@ -126,11 +126,14 @@ impl Batch {
         if !is_settled && watched_us < self.extension_us() + self.window.timeout_us {
             return None;
         }
+        // Probes are never retried and have a key of their own, so they can fail while the users' requests succeed.
+        let is_noticed = excess.users_failed > 0 || watch.has_incident_since(self.at_us);
+        let is_down = recent.failing_ppm() >= DOWN_PPM && recent.users_failing_ppm().is_none_or(|ppm| ppm >= DOWN_PPM);
         let outcome = match () {
             () if is_inconclusive => Outcome::Inconclusive,
-            () if is_up && is_affected => Outcome::Recovers,
+            () if is_up && is_affected && is_noticed => Outcome::Recovers,
             () if is_up => Outcome::Unaffected,
-            () if recent.failing_ppm() >= DOWN_PPM => Outcome::Down,
+            () if is_down => Outcome::Down,
             () if writes_fail => Outcome::WritesFail,
             () => Outcome::Degraded,
         };

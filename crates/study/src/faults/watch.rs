@@ -21,6 +21,9 @@ pub(super) struct Totals {
     served: u64,
     /// Probes and requests that failed.
     pub(super) failed: u64,
+    /// The users' requests among those served, and among those that failed.
+    users_served: u64,
+    pub(super) users_failed: u64,
     /// The sum of the latencies of those served.
     latency_us: Micros,
     /// Writes that succeeded, including probes.
@@ -41,6 +44,8 @@ impl Totals {
         Self {
             served: self.served.saturating_sub(other.served),
             failed: self.failed.saturating_sub(other.failed),
+            users_served: self.users_served.saturating_sub(other.users_served),
+            users_failed: self.users_failed.saturating_sub(other.users_failed),
             latency_us: self.latency_us.saturating_sub(other.latency_us),
             writes: self.writes.saturating_sub(other.writes),
             downtime_us: self.downtime_us.saturating_sub(other.downtime_us),
@@ -55,6 +60,11 @@ impl Totals {
     /// Returns the share of probes and requests that failed, in parts per million.
     pub(super) fn failing_ppm(self) -> u32 {
         (self.failed * 1_000_000).checked_div(self.served + self.failed).unwrap_or(0) as u32
+    }
+
+    /// Returns the share of the users' requests that failed, in parts per million, if there were any.
+    pub(super) fn users_failing_ppm(self) -> Option<u32> {
+        (self.users_failed * 1_000_000).checked_div(self.users_served + self.users_failed).map(|ppm| ppm as u32)
     }
 
     pub(super) fn mean_latency_us(self) -> Micros {
@@ -143,6 +153,12 @@ impl Watch {
         self.recorder.metrics.latest_incident(self.run.now())?.ended
     }
 
+    /// Whether the status has been anything but up since a time.
+    pub(super) fn has_incident_since(&self, at_us: Micros) -> bool {
+        let latest = self.recorder.metrics.latest_incident(self.run.now());
+        latest.is_some_and(|incident| incident.ended.is_none_or(|ended| ended.us() > at_us))
+    }
+
     /// Returns the first limit of the simulator that the run has reached.
     pub(super) fn limit_reached(&self) -> Option<Limit> {
         self.recorder.metrics.reached_limits().first().map(|reached| reached.limit)
@@ -164,6 +180,8 @@ impl Watch {
         for bucket in recorder.expected_traffic(now) {
             totals.served += bucket.served;
             totals.failed += bucket.failed;
+            totals.users_served += bucket.served_requests;
+            totals.users_failed += bucket.failed_requests;
             totals.latency_us += bucket.served * bucket.latency_us.unwrap_or(0);
         }
         self.totals.push(totals);
