@@ -147,3 +147,15 @@ fn no_message_quotes_a_password_whether_or_not_the_product_is_known() {
         }
     }
 }
+
+#[test]
+fn a_deployment_takes_its_nodes_and_its_start_up_time() {
+    let manifest = file("import-shop.yaml", include_str!("../../crates/import/tests/import/deployments/shop.yaml"));
+    assert_eq!(json(&["import", &manifest, "--json"])["startup_assumed"], true);
+    let report = json(&["import", &manifest, "--nodes", "2", "--startup", "8s", "--review", "--json"]);
+    let cluster = &report["scenario"]["service"]["kubernetes"];
+    assert_eq!([&cluster["nodes"], &cluster["deployment"]["startup_us"]], [2, 8_000_000]);
+    assert_eq!(report["review"]["disruptions"][1]["worst"]["completion"], "unfinished");
+    assert!(refuses(&["import", &manifest, "--nodes", "7"]).contains("1 to 6 nodes, not 7"));
+    assert!(refuses(&["import", &file("import-startup.yml", PATRONI), "--startup", "8s"]).contains("Deployment"));
+}

@@ -64,6 +64,9 @@ pub enum Problem {
     /// This file is of a kind that can't be imported.
     #[doc(hidden)]
     Foreign(String, crate::Foreign),
+    /// A Kubernetes Deployment can't be imported.
+    #[doc(hidden)]
+    Deployment(crate::DeploymentProblem),
 }
 
 impl Problem {

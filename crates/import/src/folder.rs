@@ -25,7 +25,10 @@ pub fn select(files: Vec<File>) -> (Vec<File>, Vec<String>) {
             named.push(kind);
             is_first || recognize(&file.text).is_some()
         }
-        _ => paths::base_name(&file.name) == ".env" || is_configuration(&file.text),
+        _ => {
+            [".env", "kustomization.yaml", "kustomization.yml"].contains(&paths::base_name(&file.name))
+                || is_configuration(&file.text)
+        }
     };
     let (mut kept, rest): (Vec<File>, Vec<File>) = files.into_iter().partition(is_wanted);
     let is_mentioned = |file: &File| {

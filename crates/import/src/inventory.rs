@@ -69,7 +69,7 @@ impl Inventory {
 }
 
 /// Whether a file usually repeats those beside it, as a README, a playbook or a backup does.
-fn is_secondary(file: &Source) -> bool {
+pub(crate) fn is_secondary(file: &Source) -> bool {
     const EXTENSIONS: [&str; 9] = ["md", "rst", "adoc", "html", "log", "bak", "orig", "default", "rpmsave"];
     // Redis for Windows has a second file for running as a service.
     let is_variant = file.name.ends_with("service.conf")

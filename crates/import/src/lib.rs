@@ -4,6 +4,8 @@
 //! 2. `read` turns the configurations of one product into a `Part`, and records their defects.
 //! 3. `assemble` applies the parts to the product tables, and joins them into one system.
 //!
+//! Files without such a system may have an ordinary Kubernetes Deployment, which `deployment` imports on its own.
+//!
 //! Invariants: the only text that gets from a file into the scenario is a machine name that has no address in it. Every
 //! setting of a product is listed as used or as assumed. Nothing but the given files is read.
 //!
@@ -19,6 +21,7 @@
 mod assemble;
 mod containers;
 mod defect;
+mod deployment;
 mod document;
 mod error;
 #[doc(hidden)]
@@ -43,15 +46,17 @@ use std::sync::Arc;
 
 #[doc(hidden)]
 pub use defect::{Defect, DefectKind};
+#[doc(hidden)]
+pub use deployment::{DeploymentNote, DeploymentProblem};
 pub use error::{ImportError, Problem};
 #[doc(hidden)]
 pub use foreign::Foreign;
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_engine::scenario::products::Product;
 pub use read::{BalancerNote, DatabaseNote};
-#[doc(hidden)]
-pub use report::ScopeNote;
 pub use report::{Assumed, Choice, CountSource, NodeCount, Note, Place, Reason, Unmodelled, Used};
+#[doc(hidden)]
+pub use report::{ScopeNote, Startup};
 
 use self::inventory::{Inventory, Remarks};
 use self::part::{Part, Script, table};
@@ -78,7 +83,7 @@ impl File {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Options {
-    /// The number of data nodes, or of backends if there is no database. It overrides the files.
+    /// The number of data nodes or Kubernetes nodes, or else of backends. It overrides the files.
     pub nodes: Option<usize>,
     /// The number of Redis Sentinels. It overrides the files.
     pub sentinels: Option<usize>,
@@ -90,6 +95,9 @@ pub struct Options {
     pub script_stops_keepalived: Option<bool>,
     /// The names of the machines on each host that has several.
     pub same_host: Vec<Vec<String>>,
+    /// The start-up time of a Deployment's app.
+    #[doc(hidden)]
+    pub startup_us: Option<ha_lab_sim::Micros>,
     /// Whether keepalived has a program beside it even if it tracks none, so that the review can crash that program.
     has_program: bool,
 }
@@ -122,6 +130,7 @@ pub struct Import {
     #[doc(hidden)]
     pub defects: Vec<Defect>,
     parts: Vec<Part>,
+    workload: Option<deployment::Workload>,
     inputs: Inputs,
     options: Options,
 }
@@ -161,7 +170,19 @@ impl Import {
     /// Returns the import with another number of nodes, or `None` if the system can't have that many.
     pub fn with_nodes(&self, nodes: usize) -> Option<Self> {
         let options = Options { nodes: Some(nodes), ..self.options.clone() };
+        if self.workload.is_some() {
+            return deployment::import(&self.inputs.files, &options).ok()?;
+        }
         assemble::assemble(self.parts.clone(), &self.inputs, &options).ok()
+    }
+
+    /// Returns the app's start-up time, if the system is a Deployment.
+    #[doc(hidden)]
+    pub fn startup(&self) -> Option<Startup> {
+        Some(Startup {
+            us: self.scenario.kubernetes()?.deployment.startup_us?,
+            is_assumed: self.options.startup_us.is_none(),
+        })
     }
 
     /// Whether the result depends on a check script that wasn't given, or on the user's answer about it.
@@ -184,14 +205,17 @@ impl Import {
 /// Returns the product whose configuration a text is, or `None` for anything else, such as a scenario.
 pub fn recognize(text: &str) -> Option<&'static Product> {
     let sources = Inventory::of(&[File::new("", text)], &[]).ok()?.sources;
-    sources.iter().find(|source| source.is_for("patroni")).or(sources.first())?.product
+    let source = sources.iter().find(|source| source.is_for("patroni")).or(sources.first());
+    source.map_or_else(|| deployment::is_in(text).then(deployment::product), |source| source.product)
 }
 
 /// Whether a text is for [`import`], which either reads it or says what to bring instead.
 #[doc(hidden)]
 pub fn is_configuration(text: &str) -> bool {
     let source = Source::new("", text);
-    !read::is_lab_file(&source) && foreign::recognize(&source).is_some() || recognize(text).is_some()
+    !read::is_lab_file(&source) && foreign::recognize(&source).is_some()
+        || deployment::is_manifest(text)
+        || recognize(text).is_some()
 }
 
 /// Reads the files as one system. A file that isn't recognized is skipped, as long as another one is.
@@ -206,7 +230,13 @@ pub fn import(files: &[File], options: &Options) -> Result<Import, ImportError> 
     if let Some(file) = files.iter().find(|file| file.text.len() > limits::MAX_FILE_BYTES) {
         return Err(Problem::TooLarge(file.name.clone()).into());
     }
-    let mut imported = read_files(files, options)?;
+    let mut imported = match read_files(files, options) {
+        Ok(imported) => imported,
+        Err(error) => return deployment_instead(files, options, error),
+    };
+    if options.startup_us.is_some() {
+        return Err(Problem::Deployment(DeploymentProblem::NoDeployment).into());
+    }
     for index in 0..imported.defects.len() {
         let Defect { kind, product, fix, .. } = &imported.defects[index];
         let is_fixed = |(after, _): &(Import, String)| {
@@ -215,6 +245,22 @@ pub fn import(files: &[File], options: &Options) -> Result<Import, ImportError> 
         imported.defects[index].diff = imported.patched(fix).filter(is_fixed).map(|(_, diff)| diff);
     }
     Ok(imported)
+}
+
+/// Imports a Deployment if the error means that the files have no other system, or that the user picked none of its parts.
+fn deployment_instead(files: &[File], options: &Options, error: ImportError) -> Result<Import, ImportError> {
+    match error.problem {
+        Problem::NotRecognized(_) | Problem::Foreign(..) | Problem::NothingToSimulate(_) => {
+            deployment::import(files, options)?.ok_or(error)
+        }
+        Problem::NoSuchSection(..) => deployment::import(files, options).ok().flatten().ok_or(error),
+        // The files may have another system, so only a more exact cause replaces these.
+        Problem::TooManyConfigurations | Problem::Yaml(_) => {
+            let cause = deployment::import(files, options).err();
+            Err(cause.filter(|cause| matches!(cause.problem, Problem::Deployment(_))).unwrap_or(error))
+        }
+        _ => Err(error),
+    }
 }
 
 fn read_files(files: &[File], options: &Options) -> Result<Import, ImportError> {

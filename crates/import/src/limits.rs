@@ -12,3 +12,5 @@ pub const MAX_FOLDER_FILES: usize = 1_000;
 pub const MAX_FOLDER_BYTES: usize = 16 << 20;
 /// The maximum number of containers, and of configurations in all files together.
 pub const MAX_CONFIGURATIONS: usize = 128;
+/// The maximum number of Kubernetes resources beside a Deployment.
+pub(crate) const MAX_RESOURCES: usize = 1_000;

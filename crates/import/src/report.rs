@@ -126,6 +126,16 @@ pub struct NodeCount {
     pub source: CountSource,
 }
 
+/// The time from a container's start until its app accepts connections.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Startup {
+    /// The time.
+    pub us: ha_lab_sim::Micros,
+    /// Whether the user has yet to give it.
+    pub is_assumed: bool,
+}
+
 /// Where a number of nodes came from.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CountSource {
@@ -197,6 +207,9 @@ pub enum Note {
     /// A remark on which files, containers and sections were read.
     #[doc(hidden)]
     Scope(ScopeNote),
+    /// A remark on a Kubernetes Deployment.
+    #[doc(hidden)]
+    Deployment(crate::DeploymentNote),
 }
 
 /// A remark on which files, containers and sections were read.

@@ -54,6 +54,13 @@ fn without_numbers(source: &Source) -> Source {
     source.map(|line| split(line).and_then(|(_, text)| text.get(margin..)).unwrap_or_default().to_owned())
 }
 
+/// Whether a line separates YAML documents, or opens or closes a here-document for `kubectl`.
+pub(crate) fn separates_manifests(line: &str) -> bool {
+    line.starts_with("---")
+        || line == "EOF"
+        || line.starts_with(char::is_alphabetic) && line.contains("<<") && line.contains("kubectl")
+}
+
 /// Returns the bodies of a script's here-documents.
 pub(crate) fn here_documents(script: &Source) -> Vec<Source> {
     let (mut documents, mut lines) = (Vec::new(), script.lines());

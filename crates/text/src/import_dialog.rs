@@ -14,9 +14,9 @@ texts! {
     drop_here: "Drop your configuration files or their folder here", "把配置文件或所在文件夹拖到这里";
     add_yours: "Add your configuration files", "添加你的配置文件";
     products: "Patroni, Redis Sentinel, ZooKeeper, etcd, keepalived, HAProxy or nginx, also in Docker Compose and Kubernetes. \
-        Several files make one system.",
+        Or your app's Deployment, with its Service and PodDisruptionBudget. Several files make one system.",
         "支持 Patroni、Redis Sentinel、ZooKeeper、etcd、keepalived、HAProxy 和 nginx，也支持 Docker Compose 和 Kubernetes。\
-        多个文件会组合成一个系统。";
+        还可以导入应用的 Deployment 及其 Service 和 PodDisruptionBudget。多个文件会组合成一个系统。";
     choose: "Open files", "打开文件";
     add: "Add files", "添加文件";
     paste: "Paste text", "粘贴文本";
@@ -37,6 +37,7 @@ texts! {
     unknown_program: "The files don't describe the program behind the virtual IP, so the lab treats it as stateless. \
         If it is a database, its replication and lost writes aren't simulated.",
         "文件没有描述虚拟 IP 后面的程序，实验室按无状态服务处理。如果它是数据库，其复制和写入丢失都未模拟。";
+    ask_startup: "How long does your app take to start, until it accepts connections?", "你的应用从启动到能接受连接需要多久？";
     ask_redis_nodes: "How many Redis servers do you have, counting the master?", "你有几个 Redis 节点（含主节点）？";
     ask_sentinels: "How many Sentinels do you have?", "你有几个哨兵？";
     ask_members: "How many members does Patroni's DCS, such as etcd, have?", "Patroni 的 DCS（如 etcd）有几个成员？";

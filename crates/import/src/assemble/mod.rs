@@ -75,6 +75,7 @@ pub(crate) fn assemble(parts: Vec<Part>, inputs: &Inputs, options: &Options) -> 
         unmodelled,
         notes,
         parts,
+        workload: None,
         options: options.clone(),
     })
 }

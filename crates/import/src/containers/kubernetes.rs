@@ -58,7 +58,7 @@ fn documents(file: &Source) -> Vec<Source> {
     let mut documents = vec![Source::empty(&file.name)];
     for (line, text) in file.lines() {
         match documents.last_mut() {
-            Some(document) if !text.starts_with("---") => document.push(text, file.place(line)),
+            Some(document) if !crate::transcript::separates_manifests(text) => document.push(text, file.place(line)),
             _ => documents.push(Source::empty(&file.name)),
         }
     }

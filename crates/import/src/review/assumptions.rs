@@ -30,6 +30,12 @@ pub enum Assumption {
     HasProgram,
     /// The container doesn't end with its load balancer.
     ContainerSurvives,
+    /// The app takes this long to start.
+    Startup(ha_lab_sim::Micros),
+    /// The app refuses connections from SIGTERM on.
+    StopsAtSigterm,
+    /// There are this many zones.
+    Zones(usize),
 }
 
 pub(super) fn of(import: &Import, part: &Part, topic: Topic, changes: &[Change]) -> Vec<Assumption> {

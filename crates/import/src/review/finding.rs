@@ -6,6 +6,7 @@ use ha_lab_sim::Micros;
 use ha_lab_study::faults::{FaultRun, FollowUp, Outcome, SEEDS};
 use ha_lab_systems::sort;
 
+use super::DeploymentTopic;
 use crate::Place;
 
 /// The load with which lost writes are counted.
@@ -50,6 +51,9 @@ pub enum Topic {
     NoRedispatch,
     /// `min-replicas-to-write` needs every replica.
     NeedsAllReplicas,
+    /// A setting of a Kubernetes Deployment.
+    #[doc(hidden)]
+    Deployment(DeploymentTopic),
 }
 
 /// A change to the files.
@@ -131,7 +135,15 @@ impl Topic {
         match self {
             _ if [before, after].iter().any(|run| run.outcome == Outcome::Inconclusive) => false,
             Self::AsyncReplication | Self::IsolatedMaster | Self::NopreemptIgnored => harm > 0 && 2 * rest <= harm,
-            Self::Timeout(_) | Self::NoRedispatch | Self::NoHealthCheck => {
+            Self::Deployment(_) if after.is_unfinished() => false,
+            Self::Deployment(DeploymentTopic::DrainBlocked | DeploymentTopic::RolloutBlocked) => {
+                recovers && before.is_unfinished()
+            }
+            Self::Deployment(DeploymentTopic::SlowStart) if before.is_unfinished() => recovers,
+            Self::Deployment(_) if before.outcome.is_lasting() => recovers,
+            // Retries hide most of what a rollout drops, but the rest recurs with every release.
+            Self::Deployment(_) if after.outcome == Outcome::Unaffected => before.outcome == Outcome::Recovers,
+            Self::Deployment(_) | Self::Timeout(_) | Self::NoRedispatch | Self::NoHealthCheck => {
                 recovers && harm.saturating_sub(rest) >= NOTICEABLE_US.max(harm / 5)
             }
             // A second server helps even if the balancer's timeouts keep it from ejecting the first.

@@ -2,11 +2,13 @@
 //!
 //! 1. `rules` proposes changes, each with the fault that should show its effect.
 //!    `changes` makes them in the files, and the changed files are imported again.
+//!    For a Kubernetes Deployment, `deployment` does both.
 //! 2. A [`Plan`] turns them into one study task, which tries each fault with and without the change, with the same seeds.
 //! 3. A proposal becomes a [`Finding`] only if the change helps with most seeds. Its numbers are those of one such seed.
 
 mod assumptions;
 mod changes;
+mod deployment;
 mod finding;
 mod rules;
 #[cfg(test)]
@@ -17,9 +19,11 @@ use std::ops::Range;
 
 #[doc(hidden)]
 pub use assumptions::Assumption;
+#[doc(hidden)]
+pub use deployment::DeploymentTopic;
 pub use finding::{Edit, Experiment, Finding, LAG_S, Topic, WRITES_PER_SECOND};
-use ha_lab_engine::scenario::Scenario;
-use ha_lab_study::faults::{self, FaultRun, Row, SEEDS};
+use ha_lab_engine::scenario::{Action, Scenario};
+use ha_lab_study::faults::{self, FaultRun, FollowUp, Row, SEEDS};
 use ha_lab_study::{Job, MergedResults, Progress, Scheduler, Task};
 use ha_lab_systems::sort;
 
@@ -36,6 +40,9 @@ pub struct Review {
     pub rows: Vec<Row>,
     /// The findings, worst first.
     pub findings: Vec<Finding>,
+    /// For a Deployment, the worst run of a node failure, of a drain and of a rollout.
+    #[doc(hidden)]
+    pub disruptions: Vec<FaultRun>,
 }
 
 /// The runs that a review needs.
@@ -46,6 +53,8 @@ pub struct Plan {
     table_jobs: usize,
     /// Each experiment, with the indices of its two jobs for each seed.
     experiments: Vec<(Experiment, Vec<[usize; 2]>)>,
+    /// The indices of the jobs for each of a Deployment's disruptions.
+    disruptions: Vec<Vec<usize>>,
 }
 
 impl Plan {
@@ -55,22 +64,31 @@ impl Plan {
         let mut table =
             Scheduler::new(Task::Faults { scenario: Box::new(import.scenario.clone()), seeds: seeds.clone() });
         let jobs: Vec<Job> = std::iter::from_fn(|| Some(table.hand_out()?.1)).collect();
-        let mut plan = Self { table_jobs: jobs.len(), jobs, experiments: Vec::new() };
-        for experiment in rules::experiments(import) {
+        let mut plan = Self { table_jobs: jobs.len(), jobs, ..Self::default() };
+        for fault in deployment::DISRUPTIONS.iter().filter(|_| import.workload.is_some()) {
+            let jobs = seeds.clone().map(|seed| plan.add_job(fault, &[], &import.scenario, seed)).collect();
+            plan.disruptions.push(jobs);
+        }
+        for experiment in deployment::experiments(import).unwrap_or_else(|| rules::experiments(import)) {
             plan.add(experiment, seeds.clone());
         }
         plan
     }
 
     fn add(&mut self, experiment: Experiment, seeds: Range<u64>) {
-        let pair = |seed| experiment.systems.each_ref().map(|system| self.add_job(&experiment, system, seed));
+        let pair = |seed| {
+            experiment
+                .systems
+                .each_ref()
+                .map(|system| self.add_job(&experiment.fault, &experiment.follow_ups, system, seed))
+        };
         let pairs = seeds.map(pair).collect();
         self.experiments.push((experiment, pairs));
     }
 
     /// Returns the index of a run's job. Experiments with the same fault share the run of the unchanged system.
-    fn add_job(&mut self, experiment: &Experiment, system: &Scenario, seed: u64) -> usize {
-        let (fault, follow_ups) = (experiment.fault.clone(), experiment.follow_ups.clone());
+    fn add_job(&mut self, fault: &Action, follow_ups: &[FollowUp], system: &Scenario, seed: u64) -> usize {
+        let (fault, follow_ups) = (fault.clone(), follow_ups.to_vec());
         let job = Job::Experiment { scenario: system.to_json(), seed, fault, follow_ups };
         self.jobs.iter().position(|known| *known == job).unwrap_or_else(|| {
             self.jobs.push(job);
@@ -88,7 +106,12 @@ impl Plan {
         let MergedResults::Batches(batches) = results else { return Review::default() };
         let rows = faults::rows(&batches[..self.table_jobs.min(batches.len())].concat());
         let findings = if batches.len() == self.jobs.len() { self.findings(batches) } else { Vec::new() };
-        Review { rows, findings }
+        let worst = |jobs: &Vec<usize>| {
+            let runs: Vec<FaultRun> =
+                jobs.iter().map(|job| batches.get(*job)?.first().cloned()).collect::<Option<_>>()?;
+            Some(faults::rows(&runs).first()?.worst().clone())
+        };
+        Review { rows, findings, disruptions: self.disruptions.iter().filter_map(worst).collect() }
     }
 
     /// Runs the task on `threads` threads, and returns the review.

@@ -4,6 +4,7 @@
 mod balancers;
 mod containers;
 mod defects;
+mod deployments;
 mod experiments;
 mod pasted;
 mod random;

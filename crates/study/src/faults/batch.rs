@@ -4,8 +4,8 @@ use ha_lab_engine::scenario::{Action, Scenario};
 use ha_lab_sim::{Micros, SimTime};
 
 use super::watch::{STEP_US, Totals, Watch};
-use super::window::Window;
-use super::{FaultRun, FollowUp, Outcome, healthy};
+use super::window::{Window, maintenance_us};
+use super::{Completion, FaultRun, FollowUp, Outcome, healthy};
 use crate::failover::crash_at_us;
 
 /// The share of failures up to which a service counts as up, as in its status.
@@ -42,6 +42,8 @@ struct Trial {
     fault: Action,
     watch: Watch,
     shortest_us: Micros,
+    /// The last step after which a drain or a rollout was in progress.
+    busy_steps: usize,
 }
 
 impl Batch {
@@ -74,7 +76,8 @@ impl Batch {
         let Some(mut trial) = self.current.take() else {
             let Some(fault) = self.faults.pop() else { return Some(std::mem::take(&mut self.measured)) };
             let shortest_us = self.extension_us() + self.window.shortest_us(&self.scenario, &fault);
-            self.current = self.warm.with_fault(&fault).ok().map(|watch| Trial { fault, watch, shortest_us });
+            self.current =
+                self.warm.with_fault(&fault).ok().map(|watch| Trial { fault, watch, shortest_us, busy_steps: 0 });
             return None;
         };
         let now_us = trial.watch.steps() as Micros * STEP_US;
@@ -82,6 +85,9 @@ impl Batch {
             trial.watch.act(&due.action).ok()?;
         }
         trial.watch.step();
+        if trial.watch.is_in_maintenance() {
+            trial.busy_steps = trial.watch.steps();
+        }
         if self.baseline.steps() < trial.watch.steps() {
             self.baseline.step();
         }
@@ -102,7 +108,7 @@ impl Batch {
     }
 
     /// Returns the result of a trial, or `None` if it has to continue.
-    fn result(&self, Trial { fault, watch, shortest_us }: &Trial) -> Option<FaultRun> {
+    fn result(&self, Trial { fault, watch, shortest_us, busy_steps }: &Trial) -> Option<FaultRun> {
         let steps = watch.steps();
         let watched_us = steps as Micros * STEP_US;
         let usual = self.baseline.between(0, steps);
@@ -123,7 +129,11 @@ impl Batch {
         } else {
             is_up && !is_slow && watched_us >= quiet_us.max(*shortest_us)
         };
-        if !is_settled && watched_us < self.extension_us() + self.window.timeout_us {
+        // A drain or a rollout can fail requests long after its start, and until its last pod has started.
+        let (maintenance, busy_us) = (maintenance_us(&self.scenario, fault), (*busy_steps as Micros + 1) * STEP_US);
+        let (earliest_us, timeout_us) =
+            maintenance.map_or((0, self.window.timeout_us), |(one_us, all_us)| (busy_us + one_us, all_us));
+        if (!is_settled || watched_us < earliest_us) && watched_us < self.extension_us() + timeout_us {
             return None;
         }
         // Probes are never retried and have a key of their own, so they can fail while the users' requests succeed.
@@ -156,6 +166,9 @@ impl Batch {
             baseline_failing_ppm: usual.failing_ppm().max(if is_inconclusive { usual_recent.failing_ppm() } else { 0 }),
             takeovers: excess.takeovers,
             limit_reached: watch.limit_reached(),
+            completion: maintenance.map(|_| {
+                if *busy_steps == steps { Completion::Unfinished } else { Completion::FinishedAfterUs(busy_us) }
+            }),
         })
     }
 

@@ -125,6 +125,22 @@ pub struct FaultRun {
     /// The first limit of the simulator that the run reached. If there is one, a real system's result may differ.
     #[serde(default)]
     pub limit_reached: Option<ha_lab_systems::ha::limits::Limit>,
+    /// Whether it finished, if the fault is a drain or a rollout on Kubernetes.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub completion: Option<Completion>,
+}
+
+/// How a drain or a rollout ended, from best to worst.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Completion {
+    /// It took this long, rounded up to a second.
+    FinishedAfterUs(Micros),
+    /// It was still in progress at the end of the run.
+    Unfinished,
 }
 
 /// An action that follows a fault, such as a second fault or the repair.
@@ -163,11 +179,18 @@ impl FaultRun {
         replay
     }
 
+    /// Whether the fault is a drain or a rollout that didn't finish.
+    #[doc(hidden)]
+    pub fn is_unfinished(&self) -> bool {
+        self.completion == Some(Completion::Unfinished)
+    }
+
     /// Returns the sort key: a lasting outage is worst, then a run that may hide one, then lost data, then downtime.
     fn severity(&self) -> impl Ord + use<> {
         let lasting = self.outcome.is_lasting().then_some(self.outcome);
         let data = (self.master_split_brain, self.lost_writes, self.vip_split_brain);
-        (lasting, self.outcome == Outcome::Inconclusive, data, self.downtime_us, self.failed_requests, self.outcome)
+        let open = (self.outcome == Outcome::Inconclusive, self.is_unfinished());
+        (lasting, open, data, self.downtime_us, self.failed_requests, self.outcome)
     }
 }
 

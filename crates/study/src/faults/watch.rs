@@ -3,6 +3,7 @@
 use ha_lab_engine::scenario::{Action, ActionError, Run, Scenario};
 use ha_lab_sim::{Event, Micros, SimTime, Sink};
 use ha_lab_systems::ha::ingress::VrrpState;
+use ha_lab_systems::ha::kubernetes::inspect;
 use ha_lab_systems::ha::limits::Limit;
 use ha_lab_systems::ha::message::OpKind;
 use ha_lab_systems::ha::note::{Note, Outcome};
@@ -162,6 +163,12 @@ impl Watch {
     /// Returns the first limit of the simulator that the run has reached.
     pub(super) fn limit_reached(&self) -> Option<Limit> {
         self.recorder.metrics.reached_limits().first().map(|reached| reached.limit)
+    }
+
+    /// Whether Kubernetes is draining a node or rolling out a version.
+    pub(super) fn is_in_maintenance(&self) -> bool {
+        inspect::cluster(self.run.world())
+            .is_some_and(|cluster| cluster.is_rolling_out || cluster.nodes.iter().any(|node| node.is_draining))
     }
 
     fn record(&mut self) {

@@ -112,13 +112,28 @@ fn replacement_us(scenario: &Scenario) -> Micros {
     let kill_us = pod
         .liveness_probe
         .map_or(0, |probe| probe.period_us * u64::from(probe.failure_threshold) + pod.termination_grace_period_us);
+    eviction_us.max(kill_us) + pod_start_us(scenario)
+}
+
+/// Returns the longest times that a drain or a rollout takes to replace one pod, and all pods. Other faults have none.
+pub(super) fn maintenance_us(scenario: &Scenario, fault: &Action) -> Option<(Micros, Micros)> {
+    /// Covers the interval at which a drain retries an eviction.
+    const MARGIN_US: Micros = 5_000_000;
+    let is_maintenance = matches!(fault, Action::Rollout { .. } | Action::Drain { on: Target::KubernetesNode(_) });
+    let pod = &scenario.kubernetes().filter(|_| is_maintenance)?.deployment;
+    let one_us = pod_start_us(scenario) + pod.min_ready_us + pod.pre_stop_us + pod.shutdown_delay_us + MARGIN_US;
+    let rounds = Micros::from(scenario.service.as_ref()?.app.nodes) + 1;
+    Some((one_us, (rounds * one_us + MIN_TIMEOUT_US).min(RECOVERY_TIMEOUT_US)))
+}
+
+/// Returns the longest time from a pod's creation until it serves requests.
+fn pod_start_us(scenario: &Scenario) -> Micros {
+    let Some(cluster) = scenario.kubernetes() else { return 0 };
+    let pod = &cluster.deployment;
     let probes_us: Micros = [pod.startup_probe, pod.readiness_probe]
         .iter()
         .flatten()
         .map(|probe| probe.initial_delay_us + probe.period_us * u64::from(probe.success_threshold))
         .sum();
-    eviction_us.max(kill_us)
-        + pod.startup_us.unwrap_or(scenario.machines.start_us)
-        + probes_us
-        + cluster.endpoint_delay_us
+    pod.startup_us.unwrap_or(scenario.machines.start_us) + probes_us + cluster.endpoint_delay_us
 }

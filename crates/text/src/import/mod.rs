@@ -4,6 +4,8 @@ mod balancers;
 mod databases;
 #[doc(hidden)]
 pub mod defects;
+#[doc(hidden)]
+pub mod deployment;
 mod scope;
 
 use ha_lab_import::limits::{
@@ -67,8 +69,9 @@ fn problem(lang: Lang, problem: &Problem) -> String {
             let files = list(files);
             say!(
                 lang,
-                "{files}: no settings of Patroni, Redis Sentinel, ZooKeeper, etcd, keepalived, HAProxy or nginx were found.",
-                "{files}：没有找到 Patroni、Redis Sentinel、ZooKeeper、etcd、keepalived、HAProxy 或 nginx 的配置。"
+                "{files}: no settings of Patroni, Redis Sentinel, ZooKeeper, etcd, keepalived, HAProxy or nginx were found, \
+                 and no Kubernetes Deployment.",
+                "{files}：没有找到 Patroni、Redis Sentinel、ZooKeeper、etcd、keepalived、HAProxy 或 nginx 的配置，也没有 Kubernetes Deployment。"
             )
         }
         Problem::UnclosedBlock => {
@@ -143,7 +146,7 @@ fn problem(lang: Lang, problem: &Problem) -> String {
             "没有 Patroni 的配置文件，所以这个系统没有 DCS。"
         ),
         Problem::Foreign(file, kind) => scope::foreign(lang, file, *kind),
-
+        Problem::Deployment(problem) => deployment::problem(lang, problem),
         Problem::Count(product, count, range) => {
             let (title, min, max) = (&product.title, range.start(), range.end());
             say!(
@@ -323,6 +326,7 @@ pub fn note(lang: Lang, note: &Note) -> String {
                 "{title} 的配置中有 {listed} 台机器，本实验室最多模拟 {count} 台。"
             )
         }
+        Note::Deployment(note) => deployment::note(lang, note),
         Note::Scope(note) => scope::note(lang, note),
         Note::Database(note) => databases::note(lang, note),
         Note::Balancer(note) => balancers::note(lang, note),

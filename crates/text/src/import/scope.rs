@@ -29,9 +29,10 @@ pub(super) fn foreign(lang: Lang, file: &str, kind: Foreign) -> String {
         Foreign::Containers => say!(
             lang,
             "{file} describes containers, but has no configuration of Patroni, Redis Sentinel, ZooKeeper, etcd, \
-             keepalived, HAProxy or nginx. Add the files that the containers mount, or import the whole folder.",
+             keepalived, HAProxy or nginx. Add the files that the containers mount, or import the whole folder. \
+             Any other app needs a Kubernetes Deployment: StatefulSets, DaemonSets and bare pods aren't simulated.",
             "{file} 描述的是容器，但没有 Patroni、Redis Sentinel、ZooKeeper、etcd、keepalived、HAProxy 或 nginx 的配置。\
-             请补上容器挂载的文件，或导入整个文件夹。"
+             请补上容器挂载的文件，或导入整个文件夹。其他应用需要提供 Kubernetes Deployment，本实验室不模拟 StatefulSet、DaemonSet 和独立的 Pod。"
         ),
         Foreign::Operator(operator) => say!(
             lang,

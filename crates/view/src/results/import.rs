@@ -80,6 +80,7 @@ pub fn choices(lang: Lang, import: &Import) -> Vec<String> {
     let sections = import.choices.iter().map(|choice| i18n::choice(lang, choice));
     let sentinels = import.sentinels.as_ref().map(|sentinels| i18n::sentinel_count(lang, sentinels));
     std::iter::once(i18n::node_count(lang, &import.nodes))
+        .chain(import.startup().map(|startup| i18n::deployment::startup(lang, startup)))
         .chain(sentinels)
         .chain(import.dcs_members.as_ref().map(|members| i18n::member_count(lang, members)))
         .chain(sections)

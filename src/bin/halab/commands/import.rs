@@ -21,16 +21,19 @@ use crate::output::{left, widest, write_json};
 /// Turn the configuration files of a real system into a scenario
 ///
 /// Reads the files of Patroni, Redis Sentinel, ZooKeeper, etcd, keepalived, HAProxy and nginx, also in Docker Compose and
-/// Kubernetes, and prints one scenario in YAML. The settings that were used, assumed and not modelled are listed on standard
-/// error. Passwords and addresses are left out, and includes are not followed. See docs/importing.md.
+/// Kubernetes, or an app's Deployment, and prints one scenario in YAML. The settings that were used, assumed and not modelled
+/// are listed on standard error. Passwords and addresses are left out, and includes are not followed. See docs/importing.md.
 #[derive(clap::Args)]
 pub struct Args {
     /// The configuration files of one system, their folder, or - for standard input
     #[arg(value_name = "FILE", required = true, num_args = 1..=MAX_FILES)]
     files: Vec<String>,
-    /// Number of data nodes, or of backends if there is no database [default: the number in the files]
+    /// Number of data nodes or Kubernetes nodes, or else of backends [default: the number in the files]
     #[arg(long, value_name = "N")]
     nodes: Option<usize>,
+    /// Time that a Deployment's app takes to start, such as 20s [default: 5s]
+    #[arg(long, value_name = "TIME", value_parser = startup_us)]
+    startup: Option<u64>,
     /// Number of Redis Sentinels [default: the number in the files]
     #[arg(long, value_name = "N")]
     sentinels: Option<usize>,
@@ -43,7 +46,7 @@ pub struct Args {
     /// Whether keepalived's check script stops keepalived [default: read from the script, if it is among the files]
     #[arg(long, value_name = "ANSWER", value_parser = ["yes", "no"])]
     script_stops_keepalived: Option<String>,
-    /// The product, Compose file, upstream, backend, VRRP instance or monitored master to import, where there are several
+    /// The product, Compose file, Deployment, upstream, backend, VRRP instance or monitored master to import, where there are several
     #[arg(long, value_name = "NAME")]
     pick: Vec<String>,
     /// Print the scenario and the lists as JSON
@@ -80,6 +83,7 @@ fn read(args: &Args) -> Result<Import, Error> {
     let (files, skipped) = files::read(&args.files)?;
     let mut options = Options::default();
     (options.nodes, options.sentinels, options.pick) = (args.nodes, args.sentinels, args.pick.clone());
+    options.startup_us = args.startup;
     options.dcs_members = args.dcs_members;
     options.script_stops_keepalived = args.script_stops_keepalived.as_ref().map(|answer| answer == "yes");
     let names =
@@ -89,6 +93,10 @@ fn read(args: &Args) -> Result<Import, Error> {
     let can_ask = io::stdin().is_terminal() && io::stderr().is_terminal() && !args.files.iter().any(|path| path == "-");
     if can_ask && imported.nodes.source == CountSource::Assumed {
         options.nodes = ask_for_nodes(&imported)?;
+        imported = configuration::read(&files, &options)?;
+    }
+    if let Some(startup) = imported.startup().filter(|startup| can_ask && startup.is_assumed) {
+        options.startup_us = ask_for_startup(startup.us)?;
         imported = configuration::read(&files, &options)?;
     }
     imported.files.extend(skipped.into_iter().map(|name| (name, None)));
@@ -112,6 +120,25 @@ fn ask_for_nodes(imported: &Import) -> Result<Option<usize>, Error> {
         }
         if let Some(changed) = answer.trim().parse().ok().and_then(|nodes| imported.with_nodes(nodes)) {
             return Ok(Some(changed.nodes.count));
+        }
+    }
+}
+
+fn startup_us(text: &str) -> Result<u64, String> {
+    crate::values::duration_us(text, ("0s", 0), 1)
+}
+
+fn ask_for_startup(default_us: u64) -> Result<Option<u64>, Error> {
+    loop {
+        eprint!("{} [{}] ", lang().import_dialog().ask_startup, ha_lab_text::length(lang(), default_us));
+        let mut answer = String::new();
+        io::stdin().read_line(&mut answer)?;
+        if answer.trim().is_empty() {
+            return Ok(None);
+        }
+        match startup_us(answer.trim()) {
+            Ok(us) => return Ok(Some(us)),
+            Err(expected) => eprintln!("{expected}"),
         }
     }
 }
@@ -143,6 +170,10 @@ fn print_questions(imported: &Import, out: &mut impl Write) -> io::Result<()> {
     let questions = [
         (is_open(&imported.nodes), pick("Set the number of nodes with --nodes N.", "可用 --nodes N 指定节点数量。")),
         (
+            imported.startup().is_some_and(|startup| startup.is_assumed),
+            pick("Set the app's start-up time with --startup TIME.", "可用 --startup TIME 指定应用的启动时间。"),
+        ),
+        (
             imported.sentinels.as_ref().is_some_and(is_open),
             pick("Set the number of Sentinels with --sentinels N.", "可用 --sentinels N 指定哨兵数量。"),
         ),
@@ -158,7 +189,7 @@ fn print_questions(imported: &Import, out: &mut impl Write) -> io::Result<()> {
             ),
         ),
         (
-            imported.scenario.network.zones.is_empty(),
+            imported.scenario.network.zones.is_empty() && imported.scenario.kubernetes().is_none(),
             pick(
                 "If machines share a host, name them with --same-host NAME,NAME.",
                 "如果有机器共用主机，可用 --same-host NAME,NAME 指明。",
@@ -203,6 +234,8 @@ fn to_json(imported: &Import) -> Value {
         "scenario": to_value(&imported.scenario),
         "nodes": imported.nodes.count,
         "nodes_assumed": imported.nodes.source == CountSource::Assumed,
+        "startup_us": imported.startup().map(|startup| startup.us),
+        "startup_assumed": imported.startup().map(|startup| startup.is_assumed),
         "sentinels": imported.sentinels.as_ref().map(|sentinels| sentinels.count),
         "dcs_members": imported.dcs_members.as_ref().map(|members| members.count),
         "broken": broken.collect::<Vec<_>>(),

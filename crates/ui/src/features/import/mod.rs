@@ -65,6 +65,7 @@ pub enum Msg {
     Typed(String),
     AddPasted,
     Nodes(usize),
+    Startup(Option<ha_lab_sim::Micros>),
     Sentinels(usize),
     DcsMembers(usize),
     ScriptStops(Option<bool>),
@@ -115,6 +116,10 @@ impl Feature for Importer {
             Msg::Nodes(count) => {
                 self.options.nodes = Some(count);
                 return self.answered(lab, link);
+            }
+            Msg::Startup(us) => {
+                self.options.startup_us = us;
+                return self.import(lab, link);
             }
             Msg::Sentinels(count) => {
                 self.options.sentinels = Some(count);

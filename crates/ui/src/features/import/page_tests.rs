@@ -38,3 +38,16 @@ fn pasted_helm_values_get_advice() {
     page.paste("replicaCount: 3\nsentinel:\n  quorum: 2\n");
     page.wait_for("import-error", "helm template");
 }
+
+#[test]
+fn a_deployment_is_reviewed_with_the_start_up_time_that_is_given() {
+    let mut page = Headless::open_simple("?lang=en");
+    page.paste(include_str!("../../../../import/tests/import/deployments/shop.yaml"));
+    page.wait_for("dialog", "How long does your app take to start");
+    assert!(page.has("import-nodes") && !page.has("import-hosts"));
+    page.send(Msg::Startup(Some(60_000_000)));
+    page.wait_for("dialog", "startupProbe:");
+    assert!(page.text("disruptions").contains("Still not finished"));
+    page.send(Msg::Open(super::Run::Disruption(1)));
+    assert!(!page.has("disruptions"));
+}

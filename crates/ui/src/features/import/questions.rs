@@ -2,8 +2,8 @@
 
 use std::ops::RangeInclusive;
 
-use ha_lab_import::{Choice, CountSource, Import, NodeCount, Options};
-use ha_lab_text::{Lang, import, import_dialog};
+use ha_lab_import::{Choice, CountSource, Import, NodeCount, Options, Startup};
+use ha_lab_text::{Lang, import, import_dialog, length};
 use yew::{Callback, Event, Html, html};
 
 use super::Msg;
@@ -15,6 +15,8 @@ pub const NODES: &str = "import-nodes";
 /// The most questions above the findings.
 const MAX_ABOVE: usize = 2;
 const MAX_SHARED_HOSTS: usize = 8;
+/// The start-up times to choose from.
+const STARTUP_S: [u64; 13] = [1, 2, 3, 5, 10, 15, 20, 30, 45, 60, 90, 120, 300];
 
 /// Renders the questions that go above the findings, and those that go below. A question stays in its place once it is answered.
 pub fn all(imported: &Import, options: &Options, lang: Lang, link: &Link<Msg>) -> [Html; 2] {
@@ -49,6 +51,7 @@ pub fn all(imported: &Import, options: &Options, lang: Lang, link: &Link<Msg>) -
     let counts = [
         imported.asks_about_script().then(|| (true, script(options.script_stops_keepalived, lang, link))),
         Some(count(NODES, &imported.nodes, ask_nodes, import::node_count, Msg::Nodes)),
+        imported.startup().map(|time| (true, startup(time, lang, link))),
         imported
             .sentinels
             .as_ref()
@@ -58,16 +61,31 @@ pub fn all(imported: &Import, options: &Options, lang: Lang, link: &Link<Msg>) -
             .as_ref()
             .map(|all| count("import-members", all, t.ask_members, import::member_count, Msg::DcsMembers)),
     ];
+    // Every result of a Deployment depends on all of its answers, and its scheduler decides what shares a host.
+    let is_deployment = imported.scenario.kubernetes().is_some();
     let (mut above, mut below) = (Vec::new(), Vec::new());
     for (is_urgent, html) in imported.choices.iter().enumerate().map(section).chain(counts.into_iter().flatten()) {
-        if is_urgent && above.len() < MAX_ABOVE {
+        if is_deployment || is_urgent && above.len() < MAX_ABOVE {
             above.push(html);
         } else {
             below.push(html);
         }
     }
-    above.push(hosts(imported, &options.same_host, lang, link));
+    if !is_deployment {
+        above.push(hosts(imported, &options.same_host, lang, link));
+    }
     [above, below].map(Html::from_iter)
+}
+
+fn startup(time: Startup, lang: Lang, link: &Link<Msg>) -> Html {
+    let answers: Vec<_> = std::iter::once(None).chain(STARTUP_S.map(|seconds| Some(seconds * 1_000_000))).collect();
+    let options: Vec<_> =
+        answers.iter().map(|answer| answer.map_or_else(|| "?".into(), |us| length(lang, us))).collect();
+    let chosen = answers.iter().position(|answer| !time.is_assumed && *answer == Some(time.us)).unwrap_or(0);
+    let label =
+        if time.is_assumed { lang.import_dialog().ask_startup.into() } else { import::deployment::startup(lang, time) };
+    let choose = link.reform(move |index: usize| Msg::Startup(answers[index]));
+    question("import-startup", label, time.is_assumed, &options, chosen, &choose)
 }
 
 fn script(answer: Option<bool>, lang: Lang, link: &Link<Msg>) -> Html {

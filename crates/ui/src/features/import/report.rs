@@ -5,7 +5,7 @@ use ha_lab_text::import::defects;
 use ha_lab_text::import_dialog::labelled;
 use ha_lab_text::unbroken;
 use ha_lab_view::import::{List, choices, lists, other_notes};
-use ha_lab_view::review::{Card, card, summary};
+use ha_lab_view::review::{Card, card, disruption, summary};
 use yew::{Callback, Html, html};
 
 use super::review::{Reviewed, Run};
@@ -75,6 +75,7 @@ fn results(reviewed: &Reviewed, lab: &Lab, open: Option<&Callback<Run>>) -> Html
                 <h3>{ lab.lang().review().defects }</h3>
                 { for reviewed.import.defects.iter().map(|each| defect(each, lab)) }
             }
+            if !reviewed.review.disruptions.is_empty() { { disruptions(reviewed, lab, open) } }
             <h3>{ lab.lang().review().findings }</h3>
             <div>
                 { for findings.iter().enumerate().map(finding) }
@@ -91,6 +92,39 @@ fn results(reviewed: &Reviewed, lab: &Lab, open: Option<&Callback<Run>>) -> Html
             <h3>{ t.failures }</h3>
             { table.sentences(lab, &verdict.unwrap_or_default()) }
             { table.rows(lab) }
+        </>
+    }
+}
+
+/// Renders what a node failure, a drain and a rollout cost.
+fn disruptions(reviewed: &Reviewed, lab: &Lab, open: Option<&Callback<Run>>) -> Html {
+    let t = lab.lang().review();
+    let run = |(index, run)| {
+        let outcome = disruption(lab.lang(), run);
+        let title = &labelled(lab.lang(), outcome.label, t.watch);
+        let watch = Button {
+            test_id: "disruption-watch".into(),
+            icon: Some(Icon::Play),
+            text: t.watch,
+            title,
+            ..Button::default()
+        };
+        let id = (open.is_some() && reviewed.opened() == Some(&Run::Disruption(index))).then_some(OPENED);
+        html! {
+            <div {id} tabindex="-1">
+                <b>{ outcome.label }</b>
+                <p>{ unbroken(&outcome.text) }</p>
+                if let Some(open) = open { { watch.html(open, Run::Disruption(index)) } }
+            </div>
+        }
+    };
+    html! {
+        <>
+            <h3>{ t.disruptions }</h3>
+            <div class="im-runs im-disruptions" data-testid="disruptions">
+                { for reviewed.review.disruptions.iter().enumerate().map(run) }
+            </div>
+            <p class="fine">{ t.disruptions_method }</p>
         </>
     }
 }

@@ -16,6 +16,8 @@ use crate::widgets::weak_spots::{Search, Table};
 pub enum Run {
     /// The row of this fault in the table of failures.
     Row(Action),
+    /// The node failure, the drain or the rollout of a Deployment, by its index.
+    Disruption(usize),
     /// A finding's run: 0 as configured, and 1 with the change.
     Finding { index: usize, side: usize },
 }
@@ -69,6 +71,7 @@ impl Reviewed {
     pub fn open(&mut self, run: Run) -> Option<Excursion> {
         let (scenario, at) = match &run {
             Run::Row(fault) => weak_spots::replay(self.search.row(fault)?.worst(), &self.import.scenario),
+            Run::Disruption(index) => review::disruption_replay(self.review.disruptions.get(*index)?, &self.import),
             Run::Finding { index, side } => {
                 review::replays(self.review.findings.get(*index)?).into_iter().nth(*side)?
             }
@@ -94,6 +97,7 @@ impl Reviewed {
                 let run = self.search.row(fault)?.runs().iter().find(|run| run.seed == scenario.seed)?;
                 Some(self.names.reword(lang, &ha_lab_text::faults::outcome(lang, run)).into_owned())
             }
+            (Run::Disruption(index), _) => Some(review::disruption(lang, self.review.disruptions.get(*index)?).text),
             (Run::Finding { index, side }, _) => {
                 let run = &review::card(lang, self.review.findings.get(*index)?).runs[*side];
                 Some(ha_lab_text::import_dialog::labelled(lang, run.label, &run.text))

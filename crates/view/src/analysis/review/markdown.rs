@@ -7,7 +7,7 @@ use ha_lab_study::faults::{Row, SEEDS};
 use ha_lab_text::import::defects;
 use ha_lab_text::{Lang, review as i18n};
 
-use super::{card, names, no_findings, replays};
+use super::{card, disruption, disruption_replay, names, no_findings, replays};
 use crate::{import, weak_spots};
 
 /// A report that is being written.
@@ -25,7 +25,8 @@ pub fn markdown(lang: Lang, imported: &Import, review: &Review, page: Option<&st
     let mut report = Report { lang, page, blocks: Vec::new(), links: Vec::new() };
     report.heading(1, &i18n::labelled(lang, t.title, &scenario.title.en));
     let machines = i18n::labelled(lang, t.machines, &imported.machine_names().join(", "));
-    report.list(import::choices(lang, imported).iter().chain([&machines]).map(|choice| escape(choice)));
+    let machines = imported.scenario.kubernetes().is_none().then_some(machines);
+    report.list(import::choices(lang, imported).iter().chain(&machines).map(|choice| escape(choice)));
     if !imported.defects.is_empty() {
         report.heading(2, t.defects);
     }
@@ -35,6 +36,7 @@ pub fn markdown(lang: Lang, imported: &Import, review: &Review, page: Option<&st
         report.blocks.extend(defect.diff.as_deref().map(fenced));
     }
 
+    report.disruptions(imported, review);
     report.heading(2, t.findings);
     report.paragraph(if review.findings.is_empty() { no_findings(lang, imported, review) } else { t.method });
     for (number, finding) in (1..).zip(&review.findings) {
@@ -67,6 +69,21 @@ pub fn markdown(lang: Lang, imported: &Import, review: &Review, page: Option<&st
 }
 
 impl Report<'_> {
+    fn disruptions(&mut self, imported: &Import, review: &Review) {
+        if review.disruptions.is_empty() {
+            return;
+        }
+        let (lang, mut items) = (self.lang, Vec::new());
+        for run in &review.disruptions {
+            let outcome = disruption(lang, run);
+            let label = self.link(outcome.label, disruption_replay(run, imported).0);
+            items.push(i18n::labelled(lang, &label, &escape(&outcome.text)));
+        }
+        self.heading(2, lang.review().disruptions);
+        self.list(items.into_iter());
+        self.paragraph(lang.review().disruptions_method);
+    }
+
     fn finding(&mut self, number: usize, finding: &Finding) {
         let (lang, card) = (self.lang, card(self.lang, finding));
         self.heading(3, &format!("{number}. {}", card.title));

@@ -4,9 +4,9 @@ mod markdown;
 
 use ha_lab_engine::scenario::{Scenario, Text};
 use ha_lab_import::Import;
-use ha_lab_import::review::{Finding, Review};
+use ha_lab_import::review::{DeploymentTopic, Finding, Review, Topic};
 use ha_lab_sim::SimTime;
-use ha_lab_study::faults::{Row, has_verdict};
+use ha_lab_study::faults::{FaultRun, Row, has_verdict};
 use ha_lab_text::{Lang, Names, review as i18n};
 pub use markdown::markdown;
 
@@ -72,10 +72,25 @@ pub fn card(lang: Lang, finding: &Finding) -> Card {
     }
 }
 
+/// Returns the name and the cost of one of a Deployment's disruptions.
+#[doc(hidden)]
+pub fn disruption(lang: Lang, run: &FaultRun) -> Outcome {
+    Outcome { label: i18n::deployment::disruption(lang, &run.fault), text: i18n::deployment::cost(lang, run) }
+}
+
+/// Returns the scenario that replays one of a Deployment's disruptions, and the time at which to open it.
+#[doc(hidden)]
+pub fn disruption_replay(run: &FaultRun, imported: &Import) -> (Scenario, SimTime) {
+    let [en, zh] = Lang::ALL.map(|lang| disruption(lang, run));
+    let (title, story) = (Text { en: en.label.into(), zh: zh.label.into() }, Text { en: en.text, zh: zh.text });
+    (Scenario { title, story, ..run.scenario(&imported.scenario) }, SimTime::from_us(run.at_us.saturating_sub(LEAD_US)))
+}
+
 fn listings(lang: Lang, finding: &Finding) -> Vec<(&'static str, String)> {
     let (t, experiment) = (lang.review(), &finding.experiment);
     let is_patroni = experiment.product.name == "patroni";
-    let diff = experiment.diff.clone().map(|diff| (if is_patroni { "" } else { t.all_nodes }, diff));
+    let sentence = if experiment.product.name == "kubernetes" { t.manifest } else { t.all_nodes };
+    let diff = experiment.diff.clone().map(|diff| (if is_patroni { "" } else { sentence }, diff));
     let command = experiment
         .command
         .clone()
@@ -86,6 +101,10 @@ fn listings(lang: Lang, finding: &Finding) -> Vec<(&'static str, String)> {
 /// Whether the review has found an outage that the table of single failures doesn't show.
 fn is_broken(imported: &Import, review: &Review) -> bool {
     imported.defects.iter().any(|defect| defect.kind.rules_out_verdict())
+        || review
+            .findings
+            .iter()
+            .any(|finding| finding.experiment.topic == Topic::Deployment(DeploymentTopic::OneReplica))
         || review
             .findings
             .iter()
@@ -104,6 +123,7 @@ fn rests_on_assumption(review: &Review) -> bool {
 #[doc(hidden)]
 pub fn verdict_name(imported: &Import, review: &Review) -> &'static str {
     let is_conditional = rests_on_assumption(review)
+        || imported.startup().is_some_and(|startup| startup.is_assumed)
         || !imported.scenario.machines.assumed.is_empty()
         || imported.defects.iter().any(|defect| !defect.kind.is_simulated());
     if has_verdict(&review.rows) && is_conditional { "conditional" } else { weak_spots::verdict_name(&review.rows) }

@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use ha_lab_import::Import;
 use ha_lab_import::review::{Edit, Finding, Plan, Review};
 use ha_lab_study::faults::Row;
-use ha_lab_view::review::{card, markdown, replays};
+use ha_lab_view::review::{card, disruption, disruption_replay, markdown, replays};
 use ha_lab_view::weak_spots;
 use serde_json::{Value, json};
 
@@ -62,8 +62,14 @@ impl Args {
             let (replay, _) = weak_spots::replay(row.worst(), &imported.scenario);
             json!({ "description": replay.title.en, "worst": row.worst(), "link": weak_spots::link(replay, self.page()) })
         };
+        let cost = |run| {
+            let outcome = disruption(ha_lab_text::Lang::En, run);
+            let link = weak_spots::link(disruption_replay(run, imported).0, self.page());
+            json!({ "title": outcome.label, "description": outcome.text, "worst": run, "link": link })
+        };
         json!({
             "verdict": ha_lab_view::review::verdict_name(imported, review),
+            "disruptions": review.disruptions.iter().map(cost).collect::<Vec<_>>(),
             "findings": review.findings.iter().map(|finding| self.finding(finding)).collect::<Vec<_>>(),
             "failures": review.rows.iter().map(failure).collect::<Vec<_>>(),
         })

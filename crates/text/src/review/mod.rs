@@ -1,11 +1,14 @@
 //! Texts for the review of an imported configuration.
 
+#[doc(hidden)]
+pub mod deployment;
+
 use ha_lab_engine::scenario::Action;
 use ha_lab_import::review::{Assumption, Edit, Finding, LAG_S, Topic, WRITES_PER_SECOND};
 use ha_lab_study::faults::FaultRun;
 
 use super::texts::texts;
-use super::{Lang, Names, count, duration, faults};
+use super::{Lang, Names, count, duration, faults, length};
 
 texts! {
     /// The fixed texts of the review.
@@ -14,6 +17,11 @@ texts! {
     title: "Review", "配置评审";
     system: "System", "系统";
     findings: "Findings", "发现的问题";
+    disruptions: "What a node failure, a drain and a rollout cost", "节点宕机、排空和发布的影响";
+    disruptions_method: "Each is the worst of three seeds, with the lab's load and clients. The node is the one with the most pods. \
+        Downtime counts degraded time by the share of the requests that failed.",
+        "每项取三个随机种子中最差的一次，负载和客户端为实验室的默认设置，节点取 Pod 最多的那个。部分失败的时段按失败比例折算为停机时间。";
+    manifest: "Change your manifest like this:", "请对清单做如下修改：";
     defects: "Problems in the configuration itself", "配置本身的问题";
     patroni_command: "Editing a file doesn't change a running cluster. Use this command:", "只改文件不会影响运行中的集群，请执行以下命令：";
     redis_command: "To apply it until the next restart, run this on every Redis server:", "如需立即生效（重启后失效），请在每个 Redis 节点上执行：";
@@ -65,6 +73,12 @@ pub fn title(lang: Lang, finding: &Finding) -> String {
         Assumption::OnlyBalancer => say!(lang, "no other machine runs {product}", "没有其他机器运行 {product}"),
         Assumption::OneAddress => say!(lang, "the server's name stands for one machine", "该服务器名只对应一台机器"),
         Assumption::ContainerSurvives => say!(lang, "its container keeps running", "容器仍继续运行"),
+        Assumption::Startup(us) => {
+            let time = length(lang, *us);
+            say!(lang, "the app starts in {time}", "应用启动需要 {time}")
+        }
+        Assumption::StopsAtSigterm => say!(lang, "SIGTERM closes the app's port", "应用收到 SIGTERM 后立即关闭端口"),
+        Assumption::Zones(count) => say!(lang, "there are {count} zones", "共有 {count} 个可用区"),
         Assumption::HasProgram => say!(lang, "a program serves the VIP", "有进程通过 VIP 提供服务"),
     };
     let conditions =
@@ -80,6 +94,7 @@ fn problem(lang: Lang, finding: &Finding) -> String {
     let ([before, after], product) = (&finding.runs, product(finding));
     let lost = count(before.lost_writes);
     match finding.experiment.topic {
+        Topic::Deployment(topic) => deployment::problem(lang, topic).into(),
         Topic::Timeout(timeout) if matches!(finding.experiment.fault, Action::Freeze { .. }) => say!(
             lang,
             "Requests to a frozen server wait for {product}'s {timeout}",
@@ -181,6 +196,7 @@ pub fn experiment(lang: Lang, finding: &Finding, names: &Names) -> String {
     let seconds = experiment.follow_ups.last().map_or(0, |last| last.after_s);
     let crashes = experiment.follow_ups.len() + 1;
     match experiment.topic {
+        Topic::Deployment(_) => deployment::experiment(lang, experiment),
         Topic::AsyncReplication => say!(
             lang,
             "The primary crashes while its replicas are {LAG_S} s behind. \
@@ -236,7 +252,9 @@ pub fn result(lang: Lang, finding: &Finding, run: &FaultRun) -> String {
     let downtime =
         if run.downtime_us == 0 { words!(lang, "0 s", "0 秒").into() } else { duration(lang, run.downtime_us) };
     let (lost, moves) = (count(run.lost_writes), run.takeovers);
-    if finding.experiment.topic.counts_lost_writes() {
+    if matches!(finding.experiment.topic, Topic::Deployment(_)) {
+        deployment::cost(lang, run)
+    } else if finding.experiment.topic.counts_lost_writes() {
         say!(
             lang,
             "Acknowledged writes lost: {lost}. Downtime: {downtime}.",
@@ -264,7 +282,9 @@ pub fn edit(lang: Lang, finding: &Finding, edit: &Edit) -> (String, Option<Strin
                 ("haproxy", Topic::Timeout(_)) => {
                     say!(lang, "In {place}, for every server, set", "在 {place} 处，将每台服务器都改为")
                 }
-                ("haproxy" | "nginx" | "patroni", _) => say!(lang, "In {place}, set", "将 {place} 的设置改为"),
+                ("haproxy" | "nginx" | "patroni" | "kubernetes", _) => {
+                    say!(lang, "In {place}, set", "将 {place} 的设置改为")
+                }
                 _ => say!(lang, "In {place}, and on the other nodes too, set", "将 {place} 及其他节点的设置改为"),
             };
             (text, Some(line.clone()))
@@ -317,6 +337,7 @@ pub fn edit(lang: Lang, finding: &Finding, edit: &Edit) -> (String, Option<Strin
 /// Returns the drawback of a finding's change, if it has one.
 pub fn price(lang: Lang, finding: &Finding) -> Option<String> {
     let price = match (finding.experiment.topic, finding.experiment.product.name.as_str()) {
+        (Topic::Deployment(topic), _) => deployment::price(lang, topic),
         (Topic::Timeout(_), "nginx") => words!(
             lang,
             "a healthy server that takes longer than this counts as failed.",
