@@ -54,11 +54,10 @@ fn without_numbers(source: &Source) -> Source {
     source.map(|line| split(line).and_then(|(_, text)| text.get(margin..)).unwrap_or_default().to_owned())
 }
 
-/// Whether a line separates YAML documents, or opens or closes a here-document for `kubectl`.
+/// Whether a line separates YAML documents, or opens or closes a here-document.
 pub(crate) fn separates_manifests(line: &str) -> bool {
-    line.starts_with("---")
-        || line == "EOF"
-        || line.starts_with(char::is_alphabetic) && line.contains("<<") && line.contains("kubectl")
+    let is_command = ["cat", "tee ", "sudo ", "kubectl "].iter().any(|command| line.starts_with(command));
+    line.starts_with("---") || line == "EOF" || is_command && line.contains("<<")
 }
 
 /// Returns the bodies of a script's here-documents.

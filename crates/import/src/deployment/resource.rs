@@ -178,8 +178,14 @@ pub(super) fn is_json(text: &str) -> bool {
 fn is_resource(text: &str) -> bool {
     let keys = || text.lines().filter_map(|line| Some((indent(line), key(line)?.trim_matches('"'))));
     let margin = keys().filter(|(_, key)| !key.starts_with('#')).map(|(depth, _)| depth).min().unwrap_or(0);
+    let flow = text.lines().find(|line| line.starts_with('{') && !is_json(text));
     ["apiVersion", "kind"].iter().all(|wanted| {
-        if is_json(text) { text.contains(&format!("\"{wanted}\"")) } else { keys().any(|own| own == (margin, wanted)) }
+        flow.is_some_and(|line| line.contains(&format!("{wanted}: ")))
+            || if is_json(text) {
+                text.contains(&format!("\"{wanted}\""))
+            } else {
+                keys().any(|own| own == (margin, wanted))
+            }
     })
 }
 

@@ -73,7 +73,7 @@ impl Record {
                 .any(|key| term.stated(key).is_some());
             match topology(term) {
                 Some(topology) if !is_narrowed && self.selects_own_pods(deployment, term) => {
-                    terms.push((topology, term))
+                    terms.push((topology, term));
                 }
                 _ => self.unmodelled(NAME, term),
             }

@@ -87,6 +87,15 @@ fn damaged_files_give_a_valid_scenario_or_an_error() {
 }
 
 #[test]
+fn a_damaged_deployment_gives_a_plan_or_an_error() {
+    for seed in seeds(sample_or(300, 3_000)) {
+        let text = damage(include_str!("deployments/shop.yaml"), &mut Rng::keyed(seed, Domain::Schedule, 0, 0));
+        let plan = || check(&[File::new("f", &text)]).as_ref().map(ha_lab_import::review::Plan::new);
+        assert!(std::panic::catch_unwind(plan).is_ok(), "seed {seed}: {text}");
+    }
+}
+
+#[test]
 fn line_breaks_comments_and_the_file_name_change_nothing() {
     for file in files() {
         let expected = check(std::slice::from_ref(&file)).expect(&file.name).scenario;

@@ -21,7 +21,8 @@ pub(super) fn problem(lang: Lang, problem: &DeploymentProblem) -> String {
         ),
         DeploymentProblem::Incomplete => say!(
             lang,
-            "This Deployment has no image under spec.template.spec.containers. If it is a patch, import the output of: kubectl kustomize",
+            "This Deployment has no image under spec.template.spec.containers. \
+             If it is a patch, import the output of: kubectl kustomize",
             "这个 Deployment 的 spec.template.spec.containers 下没有镜像。如果它是补丁，请导入这条命令的输出：kubectl kustomize"
         ),
         DeploymentProblem::Invalid(field) => match field.split_once(" + ") {
@@ -72,7 +73,8 @@ pub(super) fn note(lang: Lang, note: &DeploymentNote) -> String {
         ),
         DeploymentNote::UnknownHook(place) => say!(
             lang,
-            "{place}: this preStop hook was not understood, and is simulated as taking no time. If it waits, set preStop in the scenario.",
+            "{place}: this preStop hook was not understood, and is simulated as taking no time. \
+             If it waits, set preStop in the scenario.",
             "{place}：无法识别这个 preStop 钩子，按不耗时模拟。如果它会等待，请在场景中设置 preStop。"
         ),
         DeploymentNote::CommandsAfterSleep(place) => say!(

@@ -71,6 +71,8 @@ fn lists_json_and_pasted_text_give_the_same_scenario() {
         format!("{:#}", json_list()),
         format!("$ kubectl get deploy -o json\n{:#}", json_list()),
         format!("$ kubectl get deploy -o yaml\n{list}"),
+        format!("cat > shop.yaml <<'EOF'\n{plain}EOF\nkubectl create -f shop.yaml\n"),
+        json_list().to_string().replace('"', "").replace(':', ": "),
         format!("kubectl apply -f - <<EOF\n{plain}EOF\n"),
         format!("\u{feff}{}", plain.replace('\n', "\r\n")),
         list,
@@ -205,6 +207,18 @@ fn an_app_is_not_mistaken_for_a_product_that_it_uses() {
             "{container}"
         );
     }
+}
+
+#[test]
+fn an_nginx_is_an_app_unless_it_has_backends() {
+    let with = |configuration: &str| {
+        let map = format!(
+            "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {{name: site}}\ndata:\n  a.conf: |\n    {configuration}\n"
+        );
+        of(&(manifest("", "volumes: [{name: site, configMap: {name: site}}]", "") + &map)).scenario
+    };
+    assert!(with("server { listen 80; location / { root /www; } }").kubernetes().is_some());
+    assert!(with("upstream app { server a:80; server b:80; }").kubernetes().is_none());
 }
 
 #[test]
