@@ -87,7 +87,9 @@ fn mongodb_wait(scenario: &Scenario, cluster: &Cluster, waiting: u32) -> Option<
     }
     let (lo_us, hi_us, interval_us) = (timing.election_lo_us, timing.election_hi_us, timing.heartbeat_us);
     let needs_arbiter = cluster.data_members() <= cluster.members / 2 + 1;
-    let replicates_us = if cluster.acknowledge_early { 0 } else { sync_source_timeout_us(lo_us) };
+    // Local reads don't wait for the secondaries to replicate from the new primary.
+    let only_reads_locally = scenario.clients.read_permille == 1_000 && cluster.reads == ReadLevel::Local;
+    let replicates_us = if cluster.acknowledge_early || only_reads_locally { 0 } else { sync_source_timeout_us(lo_us) };
     let quantiles = || (0..POINTS).map(|point| (f64::from(point) + 0.5) / f64::from(POINTS));
     let phases_us = || quantiles().map(|quantile| (quantile * interval_us as f64) as Micros);
     let mut total_us = 0;

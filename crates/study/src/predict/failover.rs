@@ -80,7 +80,7 @@ fn mean_distance_us(scenario: &Scenario) -> f64 {
     let zones: Vec<u8> = config.layout.data.iter().filter_map(|node| config.placement.as_ref()?.zone(*node)).collect();
     let sum_us: Micros = zones.iter().flat_map(|from| zones.iter().map(|to| geography.latency_us(*from, *to))).sum();
     let nodes = config.layout.data.len();
-    sum_us as f64 / (nodes * (nodes - 1)).max(1) as f64
+    sum_us as f64 / (nodes * nodes.saturating_sub(1)).max(1) as f64
 }
 
 /// How clients reach the new master once it serves: the time until requests are routed to it (the `Redirect` phase),
