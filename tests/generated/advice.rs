@@ -9,7 +9,7 @@ use ha_lab_view::diagnosis::Advice;
 use crate::description::Description;
 use crate::generator::generate;
 use crate::naive::Log;
-use crate::search::{Findings, search};
+use crate::search::{Findings, check_seeds, search};
 
 const VALID: &str = "an offered change is a valid scenario";
 const HELPS: &str = "an offered change helps";
@@ -19,20 +19,31 @@ fn generated_outages_get_advice_that_helps() {
     search(26, generate, check, &[VALID, HELPS]);
 }
 
+/// In this seed, the users stop sending during the outage.
+#[test]
+fn a_generated_outage_without_requests_gets_advice_that_helps() {
+    check_seeds(&[44], generate, check, &[HELPS]);
+}
+
 fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
     let mut player = Player::new(scenario.clone());
     player.seek(SimTime::from_us(scenario.until_us));
     let Some(advice) = Advice::of(&player, Lang::En).filter(|advice| !advice.offers.is_empty()) else { return };
     let until_us = advice.until.us();
-    let downtime = |scenario: &Scenario| Log::of(&Scenario { until_us, ..scenario.clone() }).downtime(until_us);
-    let before = downtime(scenario);
+    // Under a light load, no user may send a request in the time that a change gains. The failed probes break that tie.
+    let harm = |scenario: &Scenario| {
+        let log = Log::of(&Scenario { until_us, ..scenario.clone() });
+        let probes = log.count_at(0..until_us, u64::MAX, |request| request.is_probe && request.is_light_load);
+        (log.downtime(until_us).us, probes.bad)
+    };
+    let before = harm(scenario);
     for offer in &advice.offers {
         let (name, changed) = (&offer.setting.alternative.name, &offer.setting.alternative.scenario);
         findings.require(VALID, changed.validate().is_ok(), || format!("{name}: {:?}", changed.validate()));
         // The cure for a split brain may cost availability.
         if offer.after.split_brain_us >= offer.before.split_brain_us {
-            let after = downtime(changed);
-            findings.require(HELPS, after.us < before.us, || format!("{name}: {before:.0?} becomes {after:.0?}"));
+            let after = harm(changed);
+            findings.require(HELPS, after < before, || format!("{name}: {before:.0?} becomes {after:.0?}"));
         }
     }
 }

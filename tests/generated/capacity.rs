@@ -6,7 +6,7 @@ use serde_json::Value;
 use crate::description::Description;
 use crate::generator::generate_healthy;
 use crate::naive::{Log, SECOND};
-use crate::search::{Findings, search};
+use crate::search::{Findings, check_seeds, search};
 
 const SERVED: &str = "without a fault and below capacity, every request is served";
 
@@ -23,7 +23,7 @@ fn generated_systems_without_faults_serve_everything() {
 /// The master of this seed has `min-replicas-to-write`, and counts its replicas before those in another zone have connected.
 #[test]
 fn a_generated_master_does_not_miss_its_replicas_at_the_start() {
-    search(1, |_| generate_healthy(946), check, &[SERVED]);
+    check_seeds(&[946], generate_healthy, check, &[SERVED]);
 }
 
 fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
@@ -73,7 +73,10 @@ fn has_room(scenario: &Scenario) -> bool {
     };
     let none = Latency { mean_us: 0.0, longest_us: 0.0 };
     let (options, is_pool) = (system_options(&document), !scenario.shape().stores_data);
-    let mut latency = if is_pool {
+    let has_no_database = scenario.layout().data.is_empty();
+    let mut latency = if has_no_database {
+        none
+    } else if is_pool {
         serve(&options["worker"], f64::MAX, none)
     } else {
         // A write waits for the master's disk and a standby's, and passes a router.
@@ -83,8 +86,10 @@ fn has_room(scenario: &Scenario) -> bool {
     };
     let mut balancer = &options["balancer"];
     if !service.is_null() {
-        latency = call(latency);
-        waits.push((&service["app"]["database"], latency));
+        if !has_no_database {
+            latency = call(latency);
+            waits.push((&service["app"]["database"], latency));
+        }
         for (tier, policy) in [("dependency", &service["dependency"]["call"]), ("cache", &service["cache"]["call"])] {
             if !policy.is_null() {
                 let worker = &service[tier]["worker"];
@@ -97,6 +102,10 @@ fn has_room(scenario: &Scenario) -> bool {
             }
         }
         latency = serve(&service["app"]["worker"], number(&service["app"]["connections"]), latency);
+        if scenario.kubernetes().is_some() {
+            // The Service is one more hop.
+            latency = call(latency);
+        }
         balancer = &service["load_balancers"];
     }
     if !balancer.is_null() {

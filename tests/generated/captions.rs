@@ -11,7 +11,7 @@ use ha_lab_view::narration::Narration;
 use crate::description::Description;
 use crate::generator::generate;
 use crate::naive::{Log, SECOND};
-use crate::search::{Findings, search};
+use crate::search::{Findings, check_seeds, search};
 
 /// The time between two captions. It doesn't divide the usual intervals.
 const STEP_US: usize = 730_000;
@@ -30,7 +30,7 @@ fn generated_captions_agree_with_their_incidents() {
 /// In this seed, a stale cache ends the incident long before the failover.
 #[test]
 fn a_generated_caption_leaves_out_a_failover_after_its_incident() {
-    search(1, |_| generate(664), check, &[IMPACT]);
+    check_seeds(&[664], generate, check, &[IMPACT]);
 }
 
 fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
@@ -79,9 +79,7 @@ fn check_incidents(player: &Player, log: &Log, findings: &mut Findings) {
         started.us().saturating_sub(log.timeout_us)..ended.unwrap_or(now).us() + 1
     };
     for incident in incidents.iter().filter(|incident| incident.ended.is_some_and(|ended| ended.us() < settled_us)) {
-        let counts = log.count_at(period(incident.started, incident.ended), u64::MAX, |request| {
-            request.is_light_load || !request.is_probe
-        });
+        let counts = log.count_with_probes(period(incident.started, incident.ended));
         findings.require(INCIDENT, counts.bad > 0, || format!("{incident:?} has {counts:?}"));
     }
     for from_us in (0..settled_us.saturating_sub(SECOND)).step_by(SECOND as usize) {

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use crate::description::Description;
 use crate::generator::generate;
-use crate::search::{Findings, save, search};
+use crate::search::{Findings, check_seeds, save, search};
 
 const JSON: &str = "the page has the numbers of halab run --json";
 const TEXT: &str = "halab run prints the availability as the page does";
@@ -21,6 +21,11 @@ const SHOW: &str = "halab show prints the same scenario";
 #[test]
 fn generated_runs_are_the_same_on_the_page_and_the_command_line() {
     search(26, generate, check, &[JSON, TEXT, SHOW]);
+}
+
+#[test]
+fn a_generated_run_that_ends_with_two_masters_has_the_same_writes_at_risk() {
+    check_seeds(&[452], generate, check, &[JSON]);
 }
 
 fn check(description: &Description, scenario: &Scenario, findings: &mut Findings) {
@@ -46,7 +51,8 @@ fn check(description: &Description, scenario: &Scenario, findings: &mut Findings
         ("/status/level".to_owned(), json!(current.map(|status| status.level.name()))),
         ("/status/share".to_owned(), json!(current.map(|status| status.share.fraction()))),
         ("/status/since_us".to_owned(), json!(current.map(|status| status.since.us()))),
-        ("/writes/lost".to_owned(), json!(metrics.writes.lost)),
+        ("/writes/lost".to_owned(), json!(recorder.losses().lost)),
+        ("/writes_at_risk".to_owned(), json!(recorder.losses().at_risk)),
         ("/reads/stale".to_owned(), json!(metrics.reads.stale)),
         ("/downtime_us".to_owned(), json!(metrics.downtime_us)),
         (format!("/service_incidents/{}", incidents.len()), Value::Null),

@@ -1,7 +1,7 @@
 //! Generates a valid scenario from a seed: a system, its tiers, its clients, its zones, and then its faults.
 //!
 //! Consecutive seeds take the systems in turn, so even a small sample has them all. A setting or an event that makes the
-//! scenario invalid is left out.
+//! scenario invalid is left out. Services on Kubernetes have their own range of seeds.
 
 use std::collections::BTreeSet;
 
@@ -12,10 +12,14 @@ use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::short_name;
 
 use crate::description::{Description, EVENT};
+use crate::kubernetes;
 use crate::options::{
     APP_CALLS, APPS, CACHE, CHANGES, Choice, DATABASES, DEPENDENCY, ENVIRONMENT, EVENTS, INGRESSES, LAN,
     LOAD_BALANCERS, RANDOM_FAULTS, ROUTERS,
 };
+
+/// The seeds from this one on generate services on Kubernetes.
+pub const FIRST_KUBERNETES_SEED: u64 = 1_000_000;
 
 const ZONES: [&str; 3] = ["east", "north", "west"];
 
@@ -105,6 +109,9 @@ impl Generator {
     }
 
     fn system(&mut self, seed: u64) {
+        if seed >= FIRST_KUBERNETES_SEED {
+            return self.service_on_kubernetes(seed);
+        }
         // A pool takes two turns with each load balancer, because it has no other way into the sample.
         let turn = seed as usize % (DATABASES.len() + 2 * LOAD_BALANCERS.len());
         let database = DATABASES.get(turn);
@@ -135,6 +142,30 @@ impl Generator {
         }
     }
 
+    fn service_on_kubernetes(&mut self, seed: u64) {
+        let has_database = seed % 5 < 2;
+        if has_database {
+            let database = self.pick(DATABASES);
+            self.draw("database/", database);
+            self.draw("", ROUTERS);
+        }
+        self.draw("", kubernetes::CLUSTER);
+        self.draw("", APPS);
+        if self.chance(35) {
+            let balancers = self.pick(LOAD_BALANCERS);
+            self.draw("load_balancers/", balancers);
+        }
+        let ingress = self.pick(INGRESSES);
+        for (percent, table) in [(100, APP_CALLS), (30, CACHE), (25, DEPENDENCY), (60, ingress), (100, ENVIRONMENT)] {
+            if self.chance(percent) {
+                self.draw("", table);
+            }
+        }
+        if seed.is_multiple_of(3) {
+            self.zones();
+        }
+    }
+
     /// Spreads the machines over zones: evenly, or at random with some left out.
     fn zones(&mut self) {
         let zones = &ZONES[..self.pick(&[2, 3])];
@@ -143,7 +174,11 @@ impl Generator {
             settings.push(("zones".to_owned(), format!("[{}]", zones.join(", "))));
         } else {
             let mut members = vec![Vec::new(); zones.len() + 1];
-            for (_, name) in machines(&self.scenario()) {
+            let scenario = self.scenario();
+            // A pod is in its node's zone.
+            let has_zone =
+                |part| scenario.kubernetes().is_none() || !matches!(part, Part::App(_) | Part::KubernetesService);
+            for (_, name) in machines(&scenario).into_iter().filter(|(part, _)| has_zone(*part)) {
                 members[self.rng.below(zones.len() as u64 + 1) as usize].push(name);
             }
             for (zone, members) in zones.iter().zip(members) {
@@ -158,13 +193,16 @@ impl Generator {
     }
 
     fn faults(&mut self) {
-        let machines = machines(&self.scenario());
+        let scenario = self.scenario();
+        let machines = machines(&scenario);
         let mut at_ms: Vec<u64> =
             (0..self.pick(&[1, 1, 2, 2, 3, 4])).map(|_| self.rng.between(2_000, self.until_s * 700)).collect();
         at_ms.sort_unstable();
         for at_ms in at_ms {
             loop {
-                let template = self.pick(EVENTS);
+                let events =
+                    if scenario.kubernetes().is_some() && self.chance(60) { kubernetes::EVENTS } else { EVENTS };
+                let template = self.pick(events);
                 let words: Vec<_> = template.split(' ').map(|word| self.fill(word, &machines)).collect();
                 if self.add(&[(EVENT.to_owned(), format!("{at_ms}ms: {}", words.join(" ").trim_end()))]) {
                     break;
@@ -188,11 +226,13 @@ impl Generator {
             "MACHINE" => names(|_| true),
             "SERVER" => names(|part| !matches!(part, Part::Client(_) | Part::Operator)),
             "NODE" => names(|part| matches!(part, Part::Data(_))),
+            "HOST" => names(|part| matches!(part, Part::KubernetesNode(_))),
+            "POD" => names(|part| matches!(part, Part::App(_))),
             "ZONE" if !self.zones.is_empty() => self.zones.to_vec(),
             "FOR" => vec!["", "", "for 700ms", "for 3s", "for 8s"],
             _ => vec![word],
         };
-        self.pick(&choices).to_owned()
+        if choices.is_empty() { "no-such-machine" } else { self.pick(&choices) }.to_owned()
     }
 }
 
@@ -200,7 +240,7 @@ impl Generator {
 #[test]
 fn every_product_option_and_event_can_be_generated() {
     let service = [("load_balancers/nodes", "2"), ("app/nodes", "3"), ("database/standby/serves_reads", "true")];
-    let tables = [ROUTERS, APPS, APP_CALLS, CACHE, DEPENDENCY, ENVIRONMENT, LAN, RANDOM_FAULTS];
+    let tables = [ROUTERS, APPS, APP_CALLS, CACHE, DEPENDENCY, ENVIRONMENT, LAN, RANDOM_FAULTS, kubernetes::CLUSTER];
     let tables = (tables.iter().chain(INGRESSES).map(|table| ("", *table, &service[..])))
         .chain(DATABASES.iter().map(|table| ("database/", *table, &[][..])))
         .chain(LOAD_BALANCERS.iter().map(|table| ("load_balancers/", *table, &[][..])));
@@ -225,14 +265,16 @@ fn every_product_option_and_event_can_be_generated() {
     let systems = [
         "load_balancers: {product: nginx, keepalived: true}\ndatabase: {backup: on}\ncache: on\ndependency: on\n",
         "dns: true\napp: 2\ndatabase: patroni\nzones: [east, west]\n",
+        "kubernetes: 3\napp: 2\nzones: [east, west]\n",
     ];
-    for template in EVENTS.iter().chain(CHANGES) {
+    for template in EVENTS.iter().chain(CHANGES).chain(kubernetes::EVENTS) {
         let fill = |server| {
             let names = [("SERVER", server), ("SERVER", "B"), ("NODE", "A"), ("MACHINE", "C"), ("MACHINE", "B")];
             let others = [("ZONE", "east"), ("ZONE", "west"), ("FOR", "for 1s")];
             names
                 .iter()
                 .chain(&others)
+                .chain(&[("HOST", "node-1"), ("HOST", "node-2"), ("POD", "app-1")])
                 .fold((*template).to_owned(), |event, (word, name)| event.replacen(word, name, 1))
         };
         let is_valid =

@@ -12,6 +12,7 @@ mod captions;
 mod command_line;
 mod description;
 mod generator;
+mod kubernetes;
 mod naive;
 mod options;
 mod own_value;

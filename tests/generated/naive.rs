@@ -214,6 +214,31 @@ impl Log {
         self.count_at(period, Micros::MAX, |request| !request.is_probe)
     }
 
+    /// Counts the requests of a period, and the probes that were sent under a light load.
+    pub fn count_with_probes(&self, period: Range<Micros>) -> Counts {
+        self.count_at(period, Micros::MAX, |request| request.is_light_load || !request.is_probe)
+    }
+
+    /// Returns the most downtime that the users' requests leave room for. Around each failed request or probe, that is the
+    /// time from the sending of the last good request to the answer to the next one.
+    pub fn longest_downtime_us(&self, until_us: Micros) -> Micros {
+        let (mut total_us, mut from_us, mut has_failed) = (0, 0, false);
+        for request in self.sent_in(0..until_us) {
+            match request.end {
+                _ if self.is_bad(request) => has_failed = true,
+                Some((answered_us, true)) if !request.is_probe => {
+                    if std::mem::take(&mut has_failed) {
+                        total_us += answered_us.saturating_sub(from_us);
+                        from_us = from_us.max(answered_us);
+                    }
+                    from_us = from_us.max(request.sent_us);
+                }
+                _ => {}
+            }
+        }
+        total_us + if has_failed { until_us.saturating_sub(from_us) } else { 0 }
+    }
+
     /// Whether no good answer arrived in a period.
     pub fn is_silent(&self, period: Range<Micros>) -> bool {
         let candidates = self.sent_in(period.start.saturating_sub(self.timeout_us)..period.end);

@@ -3,7 +3,8 @@
 
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, Scenario, Target, read};
-use ha_lab_sim::{Domain, Rng, SimTime};
+use ha_lab_sim::{Domain, Rng, SimTime, Status};
+use ha_lab_systems::ha::Node;
 use ha_lab_systems::ha::inspect::{current_master, log_of};
 use ha_lab_systems::measure::{Operation, OperationState};
 use ha_lab_test_support::linearizability::{Event, Op, What, is_linearizable};
@@ -13,7 +14,7 @@ use ha_lab_view::data::{CellState, LogGrid};
 
 use crate::description::Description;
 use crate::generator::generate;
-use crate::search::{Findings, search};
+use crate::search::{Findings, check_seeds, search};
 
 const CELLS: &str = "every cell of the grid matches its node's log";
 const LOST: &str = "an acknowledged write is lost if and only if the only master lacks it";
@@ -22,6 +23,11 @@ const STALE: &str = "a history with a stale read is not linearizable";
 #[test]
 fn generated_grids_match_the_logs() {
     search(52, generate, check, &[CELLS, LOST]);
+}
+
+#[test]
+fn a_generated_write_outlives_a_frozen_former_leader() {
+    check_seeds(&[351], generate, check, &[CELLS]);
 }
 
 /// Writes or reads, from any client group, and sometimes on one node.
@@ -60,6 +66,11 @@ fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
         if let [(_, master)] = masters[..]
             && write.entries.iter().any(|(pos, _)| pos.index > log_of(master).base_index())
         {
+            // A master that was replaced while it was frozen hasn't noticed, and its log isn't the surviving one.
+            let epoch = master.process().and_then(Node::masters);
+            if master.status() == Status::Frozen && write.entries.iter().all(|(pos, _)| Some(pos.epoch) > epoch) {
+                continue;
+            }
             let has_it = log_of(master).newest_first().any(|(_, entry)| entry.own_value() == write.value);
             findings.require(LOST, has_it != (write.state == OperationState::Lost), || format!("{write:?}"));
         }

@@ -9,7 +9,7 @@ use ha_lab_study::predict::{Assumption, Prediction, Rates};
 use crate::description::Description;
 use crate::generator::generate_healthy;
 use crate::naive::{Log, SECOND};
-use crate::search::{Findings, search};
+use crate::search::{Findings, check_seeds, search};
 
 const SERVES: &str = "a system with a predicted availability of 99 % serves its load";
 const FAILOVER: &str = "the predicted failover time is the simulated one";
@@ -91,9 +91,15 @@ fn a_generated_outage_that_nginx_prolongs_breaks_a_premise() {
     assert!(is_broken(&ejecting) && !is_broken(&not_ejecting));
 }
 
-/// The seeds have a timeout below the latency, a rate limit behind a virtual IP, a fencing delay, and a retry storm.
+/// The premises hold for few of the services on Kubernetes, so a small sample may have none.
+#[test]
+fn generated_databases_behind_kubernetes_fail_over_as_predicted() {
+    check_seeds(&[1_000_020, 1_000_030], generate_healthy, check, &[FAILOVER, NO_FAILOVER]);
+}
+
+/// The seeds have a timeout below the latency, a rate limit behind a virtual IP, a fencing delay, a retry storm, and
+/// MongoDB with users who only read.
 #[test]
 fn generated_systems_with_rare_features_are_as_predicted() {
-    const SEEDS: [u64; 4] = [469, 509, 44, 456];
-    search(SEEDS.len() as u64, |index| generate_healthy(SEEDS[index as usize % SEEDS.len()]), check, &[FAILOVER]);
+    check_seeds(&[469, 509, 44, 456, 274, 378], generate_healthy, check, &[FAILOVER]);
 }

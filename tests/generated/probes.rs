@@ -11,7 +11,7 @@ use ha_lab_systems::measure::MetricsRecorder;
 
 use crate::description::Description;
 use crate::generator::generate;
-use crate::search::{Findings, search};
+use crate::search::{Findings, check_seeds, search};
 
 const TOLERANCE: f64 = 0.03;
 /// The requests after which the first comparison is made. One run with a race can still decide it, so a comparison that
@@ -50,8 +50,7 @@ fn generated_probes_only_measure() {
 /// A new master without a standby, and write probes that time out while the users only read.
 #[test]
 fn generated_probes_leave_the_connections_of_readers_open() {
-    search(1, |_| with_light_load(443), check, &[SAME_SERVICE]);
-    search(1, |_| with_light_load(875), check, &[SAME_SERVICE]);
+    check_seeds(&[443, 875, 56], with_light_load, check, &[SAME_SERVICE]);
 }
 
 fn with_light_load(seed: u64) -> Description {

@@ -10,6 +10,7 @@ use ha_lab_engine::scenario::Scenario;
 use ha_lab_test_support::sampling::{on_all_cores, seeds};
 
 use crate::description::Description;
+use crate::generator::FIRST_KUBERNETES_SEED;
 
 /// The most scenarios that are tried to shrink one failure.
 const MAX_SHRINK_ATTEMPTS: usize = 150;
@@ -42,24 +43,37 @@ impl Findings {
 
 const NO_PANIC: &str = "nothing panics";
 
-/// Checks the scenarios of `count` seeds, and panics with a shrunk scenario for each rule that failed.
+/// Calls [`check_seeds`] with `count` seeds, and a third as many more for services on Kubernetes.
+pub fn search(count: u64, generate: fn(u64) -> Description, check: Check, rules: &[&str]) {
+    let mut seeds: Vec<_> = seeds(count).collect();
+    // `HALAB_SEED` selects one scenario, to which not every rule applies.
+    let rules = if seeds.len() == 1 { &[] } else { rules };
+    seeds.extend((FIRST_KUBERNETES_SEED..).take(seeds.len() / 3));
+    check_seeds(&seeds, generate, check, rules);
+}
+
+/// Checks the scenarios of some seeds, and panics with a shrunk scenario for each rule that failed.
 ///
 /// `rules` have to apply to at least one scenario, so that a premise can't switch a rule off unnoticed.
-pub fn search(count: u64, generate: fn(u64) -> Description, check: Check, rules: &[&str]) {
-    let seeds = seeds(count);
-    let results = Mutex::new(BTreeMap::<&str, (u64, BTreeMap<u64, String>)>::new());
-    on_all_cores(seeds.clone(), |seed| {
+pub fn check_seeds(seeds: &[u64], generate: fn(u64) -> Description, check: Check, rules: &[&str]) {
+    let results = Mutex::new(BTreeMap::<&str, (Vec<u64>, BTreeMap<u64, String>)>::new());
+    on_all_cores(seeds, |&seed| {
         for (rule, violation) in Findings::of(&generate(seed), check).0 {
             let mut results = results.lock().expect("the lock is not poisoned");
             let (applied, violations) = results.entry(rule).or_default();
-            *applied += 1;
+            applied.push(seed);
             violations.extend(violation.map(|details| (seed, details)));
         }
     });
     let results = results.into_inner().expect("the lock is not poisoned");
     let mut report = String::new();
     for (rule, (applied, violations)) in &results {
-        println!("{rule}: failed in {} of {applied} scenarios", violations.len());
+        let on_kubernetes = applied.iter().filter(|seed| **seed >= FIRST_KUBERNETES_SEED).count();
+        println!(
+            "{rule}: failed in {} of {} scenarios ({on_kubernetes} on Kubernetes)",
+            violations.len(),
+            applied.len()
+        );
         for (seed, details) in violations {
             println!("  seed {seed}: {details}");
         }
@@ -74,7 +88,7 @@ pub fn search(count: u64, generate: fn(u64) -> Description, check: Check, rules:
     }
     assert!(report.is_empty(), "{report}");
     let unused: Vec<_> = rules.iter().filter(|rule| !results.contains_key(**rule)).collect();
-    assert!(unused.is_empty() || seeds.count() == 1, "these rules applied to no scenario: {unused:?}");
+    assert!(unused.is_empty(), "these rules applied to no scenario: {unused:?}");
 }
 
 /// Simplifies a scenario for as long as it violates the rule. Returns it with the details of its violation.

@@ -9,7 +9,7 @@ use ha_lab_systems::measure::{Level, MetricsRecorder, ServiceStatus, Share, Traf
 use crate::description::Description;
 use crate::generator::generate;
 use crate::naive::{Counts, Log, SECOND};
-use crate::search::{Findings, search};
+use crate::search::{Findings, check_seeds, search};
 
 /// The time between two looks at the status. It doesn't divide the usual intervals.
 const STEP_US: usize = 370_000;
@@ -39,8 +39,7 @@ fn generated_runs_match_a_naive_calculation() {
 /// failures at a high load.
 #[test]
 fn generated_runs_with_rare_features_match_a_naive_calculation() {
-    const SEEDS: [u64; 6] = [509, 1_902, 243, 809, 876, 664];
-    search(SEEDS.len() as u64, |index| generate(SEEDS[index as usize % SEEDS.len()]), check, &[TWO_POINTS, NOT_UP]);
+    check_seeds(&[509, 1_902, 243, 809, 876, 664], generate, check, &[TWO_POINTS, NOT_UP]);
 }
 
 fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
