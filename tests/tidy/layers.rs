@@ -9,7 +9,7 @@ use crate::source::{code, files, is_identifier_char, relative, rust_files};
 /// Each top-level module of a crate, and the modules that it may use. The permission is transitive.
 type Dependencies = &'static [(&'static str, &'static [&'static str])];
 
-const SYSTEMS: Dependencies = &[("measure", &["ha", "sort"]), ("ha", &[]), ("sort", &[])];
+const SYSTEMS: Dependencies = &[("measure", &["ha", "sort"]), ("ha", &["sort"]), ("sort", &[])];
 
 /// Includes the modules of `ha-lab-systems`, which the engine uses.
 const ENGINE: Dependencies = &[

@@ -110,6 +110,10 @@ pub fn voting_witness(scenario: &Scenario, assumptions: &ReliabilityAssumptions)
 }
 
 /// Builds a scenario's system model with the measured failover times. `measured` is empty if there is no failover.
+///
+/// # Panics
+///
+/// If the scenario has no nodes to model, as on Kubernetes without a database.
 pub fn system_model_of(
     scenario: &Scenario,
     measured: &[Measurement],
@@ -404,6 +408,10 @@ mod tests {
         for preset in presets() {
             let scenario = parse(preset.json).expect("a valid scenario");
             let shape = shape(&scenario);
+            if shape.nodes == 0 {
+                assert!(!crate::predict::Prediction::covers(&scenario), "{}", preset.name);
+                continue;
+            }
             for (all_fail, common_cause_ppm) in [(false, 0), (true, 0), (true, 50_000)] {
                 let assumptions = ReliabilityAssumptions { all_fail, common_cause_ppm, ..assumed(shape.needed) };
                 for measured in [&[][..], &measured] {

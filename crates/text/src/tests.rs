@@ -83,7 +83,7 @@ fn check_sentence(context: &str, render: impl Fn(Lang) -> String) {
         if lang == Lang::En {
             assert!(
                 !text.starts_with(|c: char| c.is_ascii_lowercase())
-                    || ["lb-", "app-", "cache-"].iter().any(|name| text.starts_with(name)),
+                    || ["lb-", "app-", "cache-", "node-"].iter().any(|name| text.starts_with(name)),
                 "{context} starts with a lowercase letter: {text}"
             );
         }

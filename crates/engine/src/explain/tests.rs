@@ -9,6 +9,7 @@ mod situations;
 use std::collections::BTreeSet;
 
 use ha_lab_sim::{Domain, Origin, Rng};
+use ha_lab_systems::ha::kubernetes::inspect::is_free_slot;
 
 use super::outlook::is_key_event;
 use super::*;
@@ -111,7 +112,10 @@ fn reported_beliefs_are_false_and_forecasts_come_true() {
             let network = player.world().network();
             assert!(!network.passes(first, second) || !network.passes(second, first), "{label}: {trouble:?}");
         }
-        let all_up = player.world().machines().all(|(_, machine)| machine.status() == Status::Up);
+        let all_up = player
+            .world()
+            .machines()
+            .all(|(id, machine)| machine.status() == Status::Up || is_free_slot(player.world(), id));
         assert!(all_up || !explanation.is_calm(), "{label}: reported as calm while a machine is down");
         predictions += check_forecast(label, player, &outlook, explanation.forecast);
     });

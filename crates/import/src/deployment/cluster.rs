@@ -57,7 +57,7 @@ pub(super) fn scenario(spec: &mut Spec, nodes: &NodeCount, options: &Options) ->
     }
     // Reading it again checks the values.
     let scenario = scenario::read(&scenario.to_json()).map_err(Problem::Scenario)?;
-    let pending = Cluster::initial(&scenario.config(scenario.seed)).count(&|pod| pod.node.is_none());
+    let pending = Cluster::initial(&scenario.config(scenario.seed)).count(|pod| pod.node.is_none());
     if pending > 0 {
         record.note(DeploymentNote::Pending(pending));
     }

@@ -19,7 +19,7 @@ impl<S: System> World<S> {
         host: MachineId,
         guest: MachineId,
         order: GuestOrder<S>,
-        mut sink: &mut dyn Sink<S>,
+        sink: &mut impl Sink<S>,
     ) {
         self.network.set_host(guest, host);
         let status = self.machines[guest.index()].status;
@@ -31,18 +31,18 @@ impl<S: System> World<S> {
                 S::write(machine.disk.image_mut(), write);
                 // A guest has no operating system to boot.
                 (machine.status, machine.slow_permille) = (Status::Crashed, slow_permille);
-                self.restart(guest, &mut sink);
+                self.restart(guest, sink);
             }
             GuestOrder::Signal(command) if status.has_process() => {
-                self.deliver(guest, Input::Command(command), &mut sink);
+                self.deliver(guest, Input::Command(command), sink);
             }
-            _ if status.has_process() => self.crash_process(guest, &mut sink),
+            _ if status.has_process() => self.crash_process(guest, sink),
             GuestOrder::Signal(_) | GuestOrder::Kill => {
                 if status != Status::Crashed {
                     self.machines[guest.index()].clear_volatile_state();
-                    self.set_status(guest, Status::Crashed, 0, &mut sink);
+                    self.set_status(guest, Status::Crashed, 0, sink);
                 }
-                self.report_exit(guest, &mut sink);
+                self.report_exit(guest, sink);
             }
         }
     }

@@ -483,7 +483,7 @@ mod tests {
     fn the_tier_and_hop_of_each_kind_are_listed() {
         for kind in MACHINE_KINDS {
             let hop = kind.tier.descriptor().side_hop;
-            assert!(Tier::ALL.contains(&kind.tier), "{:?}", kind.tier);
+            assert_eq!(Tier::ALL.contains(&kind.tier), kind.tier != Tier::Kubernetes, "{:?}", kind.tier);
             assert!(hop.is_none_or(|hop| Hop::ALL.contains(&hop)), "{hop:?}");
             assert_eq!(hop.is_some(), kind.function == Function::SideServer, "{:?}", kind.tier);
         }
@@ -500,11 +500,19 @@ mod tests {
         let system = Layout::new(2, true, 2, true, true, true, 2).with_storage().with_balancers(2);
         let ingress = Ingress::Dns(TrafficManager::default());
         let layout = system.with_members(2).with_sentinels(2).with_service(Some(&service), Some(&ingress));
+        // Kubernetes' Service takes the place of the load balancers.
+        let pods = ServiceConfig {
+            kubernetes: Some(crate::ha::kubernetes::KubernetesConfig::default()),
+            ..ServiceConfig::default()
+        };
+        let layouts = [layout, Layout::new(1, false, 0, false, false, false, 1).with_service(Some(&pods), None)];
         for kind in MACHINE_KINDS {
-            assert!(!(kind.machines)(&layout).is_empty(), "{:?}", (kind.part)(0));
+            assert!(layouts.iter().any(|layout| !(kind.machines)(layout).is_empty()), "{:?}", (kind.part)(0));
         }
-        for (index, (machine, part)) in layout.parts().into_iter().enumerate() {
-            assert_eq!((machine.index(), layout.machine(part.target())), (index, Some(machine)), "{part:?}");
+        for layout in layouts {
+            for (index, (machine, part)) in layout.parts().into_iter().enumerate() {
+                assert_eq!((machine.index(), layout.machine(part.target())), (index, Some(machine)), "{part:?}");
+            }
         }
     }
 }

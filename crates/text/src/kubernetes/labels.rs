@@ -67,9 +67,9 @@ labels! {
         "重建（Recreate）", "先停掉所有旧 Pod，再启动新 Pod。";
     max_surge: "Extra pods (maxSurge)", "How many pods a rolling update may add to the replicas.";
         "最大超出数（maxSurge）", "滚动更新时最多比副本数多出几个 Pod。";
-    max_unavailable: "Unavailable pods (maxUnavailable)", "How many replicas may be unavailable.";
+    max_unavailable: "Pods down (maxUnavailable)", "How many replicas may be unavailable.";
         "最大不可用数（maxUnavailable）", "最多允许几个副本不可用。";
-    min_available: "Available pods (minAvailable)", "How many pods must stay ready.";
+    min_available: "Pods ready (minAvailable)", "How many pods must stay ready.";
         "最少可用数（minAvailable）", "至少要有几个 Pod 保持就绪。";
     pods: "Number of pods", "A fixed number.";
         "Pod 个数", "固定的个数。";

@@ -10,41 +10,41 @@ use crate::{Lang, Names, length};
 pub fn note(lang: Lang, actor: &str, note: Note, names: &Names) -> String {
     let name = note.object().map(|object| names.name(lang, object)).unwrap_or_default();
     match note {
-        Note::NodeNotReady { .. } => say!(lang, "{name} hasn't renewed its Lease within the grace period, and is NotReady.", "{name} 在宽限期内没有续约，被标记为 NotReady。"),
-        Note::NodeReady { .. } => say!(lang, "{name} reports again, and is Ready.", "{name} 恢复上报，状态变为 Ready。"),
-        Note::Tainted { on: true, .. } => say!(lang, "{name} is tainted as unreachable, which starts its pods' toleration.", "{name} 被打上 unreachable 污点，Pod 的容忍时间开始计时。"),
-        Note::Tainted { on: false, .. } => say!(lang, "{name} is no longer tainted.", "{name} 的污点已移除。"),
-        Note::Cordoned { on: true, .. } => say!(lang, "{name} gets no new pods.", "{name} 不再接收新的 Pod。"),
-        Note::Cordoned { on: false, .. } => say!(lang, "{name} can get new pods again.", "{name} 可以重新接收 Pod。"),
-        Note::Drained { .. } => say!(lang, "{name} is drained.", "{name} 已排空。"),
+        Note::NodeNotReady { .. } => say!(lang, "{actor} marks {name} NotReady: it hasn't renewed its Lease within the grace period.", "{actor} 把 {name} 标记为 NotReady：它在宽限期内没有续约。"),
+        Note::NodeReady { .. } => say!(lang, "{actor} hears from {name} again, and marks it Ready.", "{actor} 重新收到 {name} 的上报，将其标记为 Ready。"),
+        Note::Tainted { on: true, .. } => say!(lang, "{actor} taints {name} as unreachable, which starts its pods' toleration.", "{actor} 给 {name} 打上 unreachable 污点，Pod 的容忍时间开始计时。"),
+        Note::Tainted { on: false, .. } => say!(lang, "{actor} removes the taint from {name}.", "{actor} 移除了 {name} 的污点。"),
+        Note::Cordoned { on: true, .. } => say!(lang, "{actor} gives {name} no new pods.", "{actor} 不再向 {name} 调度新的 Pod。"),
+        Note::Cordoned { on: false, .. } => say!(lang, "{actor} can give {name} new pods again.", "{actor} 可以重新向 {name} 调度 Pod。"),
+        Note::Drained { .. } => say!(lang, "{actor} has drained {name}.", "{actor} 已排空 {name}。"),
         Note::TaintEviction { node, .. } => {
             let node = names.name(lang, node);
-            say!(lang, "{name} is evicted from {node}, because its toleration has ended.", "{name} 的容忍时间已到，被从 {node} 驱逐。")
+            say!(lang, "{actor} evicts {name} from {node}, because its toleration has ended.", "{actor} 把 {name} 从 {node} 驱逐：容忍时间已到。")
         }
         Note::Evicted { node, .. } => {
             let node = names.name(lang, node);
-            say!(lang, "The drain evicts {name} from {node}.", "排空操作把 {name} 从 {node} 驱逐。")
+            say!(lang, "{actor} evicts {name} to drain {node}.", "{actor} 为排空 {node} 而驱逐 {name}。")
         }
-        Note::EvictionRefused { .. } => say!(lang, "The disruption budget refuses the eviction of {name}.", "中断预算拒绝驱逐 {name}。"),
-        Note::Scaled { version, from, to } => say!(lang, "The Deployment scales v{version} from {from} to {to}.", "Deployment 把 v{version} 的副本数从 {from} 调整为 {to}。"),
-        Note::RolledOut { version } => say!(lang, "The rollout of v{version} is complete.", "v{version} 发布完成。"),
-        Note::Created { version, .. } => say!(lang, "{name} is created with v{version}.", "创建了 {name}，版本为 v{version}。"),
-        Note::Deleted { .. } => say!(lang, "{name} is deleted by its ReplicaSet.", "ReplicaSet 删除了 {name}。"),
-        Note::Removed { .. } => say!(lang, "{name} has terminated, and is gone.", "{name} 已终止并被移除。"),
+        Note::EvictionRefused { .. } => say!(lang, "{actor} refuses to evict {name}, because of the disruption budget.", "{actor} 因中断预算拒绝驱逐 {name}。"),
+        Note::Scaled { version, from, to } => say!(lang, "{actor} scales v{version} from {from} to {to}.", "{actor} 把 v{version} 的副本数从 {from} 调整为 {to}。"),
+        Note::RolledOut { version } => say!(lang, "{actor} has rolled out v{version}.", "{actor} 已完成 v{version} 的发布。"),
+        Note::Created { version, .. } => say!(lang, "{actor} creates {name} with v{version}.", "{actor} 创建了 {name}，版本为 v{version}。"),
+        Note::Deleted { .. } => say!(lang, "{actor} deletes {name}, which its ReplicaSet no longer needs.", "{actor} 删除了 ReplicaSet 不再需要的 {name}。"),
+        Note::Removed { .. } => say!(lang, "{actor} removes {name}, which has terminated.", "{actor} 移除了已终止的 {name}。"),
         Note::Scheduled { node, .. } => {
             let node = names.name(lang, node);
-            say!(lang, "{name} is scheduled on {node}.", "{name} 被调度到 {node}。")
+            say!(lang, "{actor} schedules {name} on {node}.", "{actor} 把 {name} 调度到 {node}。")
         }
         Note::FailedScheduling { why, .. } => {
             let why = unschedulable(lang, why);
-            say!(lang, "{name} stays Pending: {why}.", "{name} 保持 Pending：{why}。")
+            say!(lang, "{actor} leaves {name} Pending: {why}.", "{actor} 无法调度 {name}：{why}。")
         }
-        Note::PodReady { on: true, .. } => say!(lang, "{name} is ready.", "{name} 已就绪。"),
-        Note::PodReady { on: false, .. } => say!(lang, "{name} is no longer ready.", "{name} 变为未就绪。"),
+        Note::PodReady { on: true, .. } => say!(lang, "{actor} records that {name} is ready.", "{actor} 记录 {name} 已就绪。"),
+        Note::PodReady { on: false, .. } => say!(lang, "{actor} records that {name} is no longer ready.", "{actor} 记录 {name} 变为未就绪。"),
         Note::Started { .. } => say!(lang, "{actor} starts the container of {name}.", "{actor} 启动 {name} 的容器。"),
         Note::Unhealthy { probe: kind, failures, .. } => {
             let probe = probe(lang, kind);
-            say!(lang, "The {probe} of {name} has reached its failure threshold of {failures}.", "{name} 的{probe}连续失败 {failures} 次，达到阈值。")
+            say!(lang, "{actor} finds that the {probe} of {name} has reached its failure threshold of {failures}.", "{actor} 发现 {name} 的{probe}连续失败 {failures} 次，达到阈值。")
         }
         Note::Killing { .. } => say!(lang, "{actor} begins to stop the container of {name}.", "{actor} 开始停止 {name} 的容器。"),
         Note::BackOff { for_us, .. } => {

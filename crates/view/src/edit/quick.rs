@@ -72,6 +72,7 @@ fn candidates(scenario: &Scenario, lang: Lang) -> Vec<Candidate> {
         "/boot_us",
         "/durability",
     ];
+    all.splice(..0, ["/node_monitor_grace_period_us", "/toleration_us", "/endpoint_delay_us"].map(plain));
     all.extend(others.map(plain));
     all
 }
@@ -83,7 +84,11 @@ pub(crate) fn quick_names(scenario: &Scenario, lang: Lang) -> Vec<(&'static str,
 
 /// Returns the quick settings of a scenario.
 pub fn quick_settings(scenario: &Scenario, lang: Lang) -> Vec<QuickSetting> {
-    on_pages(scenario, &[Page::System, Page::Replication, Page::Failover, Page::Balancer, Page::Machines], lang)
+    on_pages(
+        scenario,
+        &[Page::Kubernetes, Page::System, Page::Replication, Page::Failover, Page::Balancer, Page::Machines],
+        lang,
+    )
 }
 
 /// Returns the quick settings among the fields of some pages.
@@ -92,7 +97,9 @@ pub(super) fn on_pages(scenario: &Scenario, pages: &[Page], lang: Lang) -> Vec<Q
     let document = draft.document();
     let fields: Vec<Field> = pages.iter().flat_map(|page| form::system_fields(document, *page, lang)).collect();
     let setting = |candidate: Candidate| {
-        let field = fields.iter().find(|field| field.pointer.ends_with(candidate.pointer))?;
+        let field = fields.iter().find(|field| {
+            field.pointer.ends_with(candidate.pointer) && !matches!(field.control, Control::Present(_))
+        })?;
         let current = document.pointer(&field.pointer)?;
         let values = match &field.control {
             Control::Number(unit) => numbers(document, field, (*unit, candidate.period), lang),

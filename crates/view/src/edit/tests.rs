@@ -178,7 +178,8 @@ fn every_built_in_scenario_can_lose_a_node_or_says_why_not() {
     for preset in presets() {
         let player = Player::new(built_in(preset.name));
         let nodes = player.run().layout().data.len();
-        match remove_node(&player, nodes as u8 - 1, &names(&player), Lang::En).map(|edit| edit.change) {
+        let Some(last) = nodes.checked_sub(1) else { continue };
+        match remove_node(&player, last as u8, &names(&player), Lang::En).map(|edit| edit.change) {
             Ok(Change::Run(session)) => assert_eq!(session.scenario.layout().data.len(), nodes - 1, "{}", preset.name),
             Ok(Change::Names(_)) => unreachable!("removing a node replaces the run"),
             Err(why) => assert!(why.starts_with("You can't remove"), "{}: {why}", preset.name),

@@ -46,7 +46,16 @@ pub(crate) fn fields(form: &mut Form, lang: Lang) {
     optional(form, DEPLOYMENT, "topology_spread", to_value(&TopologySpread::default()), lang);
     form.add(&at("topology_spread/topology"), k.topology, Control::Choice(topologies()), true);
     optional(form, DEPLOYMENT, "disruption_budget", to_value(&DisruptionBudget::default()), lang);
-    pod_count(form, "disruption_budget/min_available", k.min_available, true);
-    pod_count(form, "disruption_budget/max_unavailable", k.max_unavailable, true);
+    // A budget has only one of its two limits.
+    let limits = [
+        ("disruption_budget/min_available", k.min_available),
+        ("disruption_budget/max_unavailable", k.max_unavailable),
+    ];
+    let has_none = limits.iter().all(|(field, _)| form.value(&at(field)).is_null());
+    for (field, label) in limits {
+        if has_none || !form.value(&at(field)).is_null() {
+            pod_count(form, field, label, true);
+        }
+    }
     form.options(CLUSTER, Which::AllBut(&["nodes", "max_pods"]));
 }

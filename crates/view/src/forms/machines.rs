@@ -144,7 +144,11 @@ fn clocks(form: &mut Form, targets: &Targets, lang: Lang) {
 pub(crate) fn random_failures(form: &mut Form, lang: Lang) {
     let (o, a) = (lang.options(), lang.actions());
     let targets = Targets::of(form.document(), lang);
-    form.list("/faults/random", o.random_failures, to_value(&RandomFaults::default()), &mut |form, at, _| {
+    let mut first = RandomFaults::default();
+    if targets.has(Class::KubernetesNodes) {
+        first.on = Class::KubernetesNodes;
+    }
+    form.list("/faults/random", o.random_failures, to_value(&first), &mut |form, at, _| {
         let classes = [
             (Class::Data, o.data_nodes),
             (Class::All, o.every_machine),

@@ -157,10 +157,5 @@ pub fn tier_rows(player: &Player, lang: Lang) -> Vec<TierRow> {
             has_errors: calls.failed > 0,
         })
     };
-    Tier::ALL
-        .iter()
-        .copied()
-        .filter(|tier| !matches!(tier, Tier::Clients | Tier::Router | Tier::Kubernetes))
-        .filter_map(row)
-        .collect()
+    Tier::ALL.iter().copied().filter(|tier| !matches!(tier, Tier::Clients | Tier::Router)).filter_map(row).collect()
 }

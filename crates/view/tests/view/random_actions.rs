@@ -84,7 +84,7 @@ fn check_caption(player: &Player) {
     let caption = Narration::of(player).caption;
     let names = Names::in_scenario(player.scenario(), player.world().config());
     let [english, chinese] = [Lang::En, Lang::Zh].map(|lang| caption.text(lang, &names));
-    let lost = player.metrics_recorder().metrics(player.now()).writes.lost;
+    let lost = player.metrics_recorder().losses().lost;
     let context = format!("at {} µs, with {lost} lost writes: {english:?} {chinese:?}", player.now().us());
     assert!(!english.is_empty() && !chinese.is_empty(), "no caption {context}");
     assert_eq!(caption.lost, lost, "{context}");

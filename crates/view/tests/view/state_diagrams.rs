@@ -94,6 +94,10 @@ fn transitions_of(seed: u64) -> Transitions {
                 1 => actions::on_system(&config.layout, scenario.network.zones.len(), &names, Lang::En),
                 _ => actions::on_machine(&config, on, Lang::En),
             };
+            // Kubernetes' Service has no faults of its own.
+            if list.is_empty() {
+                continue;
+            }
             let amounts = &list[rng.below(list.len() as u64) as usize].amounts;
             // Ignore actions that don't apply in the current state.
             let _ = run.act(&amounts[rng.below(amounts.len() as u64) as usize].1, &mut recorder);

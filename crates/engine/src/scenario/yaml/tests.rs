@@ -175,7 +175,10 @@ fn every_action_has_a_line() {
 
 #[test]
 fn the_examples_in_the_manual_are_valid() {
-    let manual = include_str!("../../../../../docs/scenario-format.md");
+    let manual = concat!(
+        include_str!("../../../../../docs/scenario-format.md"),
+        include_str!("../../../../../docs/kubernetes.md")
+    );
     let blocks = |fence: &'static str| manual.split(fence).skip(1).filter_map(|rest| rest.split("```").next());
     assert_eq!(blocks("```yaml\n").next(), Some(FAILSAFE));
     let json = blocks("```json\n").filter(|block| block.starts_with('{'));
@@ -184,6 +187,7 @@ fn the_examples_in_the_manual_are_valid() {
     let mut documented = Vec::new();
     for (heading, scenario) in [
         ("| event | what it does |", valid("database: patroni")),
+        ("| event on Kubernetes |", valid("kubernetes: 3")),
         (
             "| event in a service |",
             valid("database: 3\nload_balancers: 2\ncache: on\ndependency: on\nzones: [east, west]"),

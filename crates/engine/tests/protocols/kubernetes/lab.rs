@@ -81,7 +81,7 @@ impl Lab {
         while self.run.next_at().is_some_and(|at| at <= end) {
             self.run.advance(&mut self.trace);
             self.least_ready = self.least_ready.min(self.ready());
-            self.most_pods = self.most_pods.max(self.cluster().count(&|_| true));
+            self.most_pods = self.most_pods.max(self.cluster().count(|_| true));
             check(self);
         }
         self.run.run_until(end, &mut self.trace);
@@ -110,11 +110,11 @@ impl Lab {
     }
 
     pub fn ready(&self) -> u8 {
-        self.cluster().count(&Pod::is_healthy)
+        self.cluster().count(Pod::is_healthy)
     }
 
     pub fn unscheduled(&self) -> u8 {
-        self.cluster().count(&|pod| pod.node.is_none())
+        self.cluster().count(|pod| pod.node.is_none())
     }
 
     pub fn terminating(&self) -> u8 {
@@ -123,13 +123,13 @@ impl Lab {
 
     /// Returns the number of pods on each node, without terminating ones.
     pub fn per_node(&self) -> Vec<u8> {
-        self.cluster().nodes.iter().map(|node| self.cluster().count(&|pod| pod.node == Some(node.machine))).collect()
+        self.cluster().nodes.iter().map(|node| self.cluster().count(|pod| pod.node == Some(node.machine))).collect()
     }
 
     /// Returns the number of pods of each version, without terminating ones.
     pub fn per_version(&self) -> Vec<u8> {
         let cluster = self.cluster();
-        cluster.replica_sets.iter().map(|set| cluster.count(&|pod| pod.spec.version == set.version)).collect()
+        cluster.replica_sets.iter().map(|set| cluster.count(|pod| pod.spec.version == set.version)).collect()
     }
 
     /// Returns the second of each event with this reason.

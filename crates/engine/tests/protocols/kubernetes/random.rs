@@ -94,7 +94,7 @@ fn a_repaired_cluster_converges_and_serves() {
             assert!(machines_match_pods(lab), "seed {seed}, at {:?}\n{text}", lab.run.now());
         });
         let cluster = lab.cluster();
-        let updated = cluster.count(&|pod| pod.is_available && pod.spec.version == cluster.current().version);
+        let updated = cluster.count(|pod| pod.is_available && pod.spec.version == cluster.current().version);
         let counts = [updated.into(), cluster.pods.len(), inspect::endpoints(lab.run.world()).len()];
         assert_eq!(counts, [usize::from(cluster.replicas); 3], "seed {seed}\n{text}\n{:?}", cluster.pods);
         assert!(cluster.nodes.iter().all(|node| node.is_ready && !node.is_tainted), "seed {seed}\n{text}");

@@ -152,7 +152,7 @@ impl Cluster {
     }
 
     /// Returns the number of pods that match and aren't terminating.
-    pub fn count(&self, matches: &dyn Fn(&Pod) -> bool) -> u8 {
+    pub fn count(&self, matches: impl Fn(&Pod) -> bool) -> u8 {
         self.pods.iter().filter(|pod| !pod.is_terminating && matches(pod)).count() as u8
     }
 

@@ -71,7 +71,7 @@ pub(super) fn reconcile(cluster: &mut Cluster, options: &Deployment, out: &mut O
         Strategy::Recreate => recreate(cluster, out),
     }
     let current = cluster.current();
-    if cluster.is_rolling_out && [available(cluster, current), cluster.count(&|_| true)] == [cluster.replicas; 2] {
+    if cluster.is_rolling_out && [available(cluster, current), cluster.count(|_| true)] == [cluster.replicas; 2] {
         cluster.is_rolling_out = false;
         out.note(Note::RolledOut { version: current.version }.into());
     }
@@ -89,7 +89,7 @@ fn roll(cluster: &mut Cluster, options: &Deployment, out: &mut Outbox<Ha>) {
     if removable > 0 {
         // Unavailable pods go first, so that they can't block the rollout.
         shrink_old(cluster, removable, unavailable, out);
-        let spare = cluster.count(&|pod| pod.is_available).saturating_sub(min_available);
+        let spare = cluster.count(|pod| pod.is_available).saturating_sub(min_available);
         shrink_old(cluster, spare, |_, set| set.replicas, out);
     }
 }
@@ -113,7 +113,7 @@ fn shrink_old(cluster: &mut Cluster, mut total: u8, most: fn(&Cluster, ReplicaSe
 }
 
 fn available(cluster: &Cluster, set: ReplicaSet) -> u8 {
-    cluster.count(&|pod| pod.spec.version == set.version && pod.is_available)
+    cluster.count(|pod| pod.spec.version == set.version && pod.is_available)
 }
 
 fn unavailable(cluster: &Cluster, set: ReplicaSet) -> u8 {

@@ -46,7 +46,7 @@ pub(super) fn finish(cluster: &mut Cluster, out: &mut Outbox<Ha>) {
 impl Cluster {
     /// Whether a budget allows the eviction of a pod.
     pub fn may_evict(&self, budget: DisruptionBudget, pod: &Pod) -> bool {
-        let (healthy, desired) = (self.count(&Pod::is_healthy), budget.desired_healthy(self.replicas));
+        let (healthy, desired) = (self.count(Pod::is_healthy), budget.desired_healthy(self.replicas));
         let is_harmless = !pod.is_healthy() && (budget.always_evict_unhealthy || healthy >= desired && desired > 0);
         !pod.has_started || is_harmless || healthy > desired
     }

@@ -16,7 +16,7 @@ pub(super) fn reconcile(cluster: &mut Cluster, slots: &[MachineId], out: &mut Ou
             out.note(Note::Deleted { pod }.into());
             cluster.delete(pod);
         }
-        for _ in cluster.count(&|pod| pod.spec.version == set.version)..set.replicas {
+        for _ in cluster.count(|pod| pod.spec.version == set.version)..set.replicas {
             is_out_of_slots |= create(cluster, set, slots, out).is_none();
         }
     }
@@ -49,7 +49,7 @@ fn surplus(cluster: &Cluster, set: ReplicaSet) -> Vec<MachineId> {
     let mut pods: Vec<&Pod> =
         cluster.pods.iter().filter(|pod| pod.spec.version == set.version && !pod.is_terminating).collect();
     sort::by_key(&mut pods, |pod| {
-        let on_node = cluster.count(&|other| other.node == pod.node);
+        let on_node = cluster.count(|other| other.node == pod.node);
         (
             pod.node.is_some(),
             pod.has_started,

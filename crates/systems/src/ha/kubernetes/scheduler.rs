@@ -24,7 +24,7 @@ fn choose(cluster: &Cluster, options: &KubernetesConfig, version: u32) -> Result
     // The default constraints spread each replica set on its own. Between equals, the emptier node wins.
     let crowding = |&node: &ClusterNode| {
         let siblings =
-            |topology| cluster.count(&|pod| pod.spec.version == version && is_beside(cluster, pod, node, topology));
+            |topology| cluster.count(|pod| pod.spec.version == version && is_beside(cluster, pod, node, topology));
         (siblings(Topology::Node) + siblings(Topology::Zone), cluster.pods_on(node.machine).count())
     };
     let best =
@@ -37,7 +37,7 @@ fn choose(cluster: &Cluster, options: &KubernetesConfig, version: u32) -> Result
 fn obstacle(cluster: &Cluster, options: &KubernetesConfig, node: ClusterNode) -> Option<Unschedulable> {
     let is_taken = |topology| cluster.pods.iter().any(|pod| is_beside(cluster, pod, node, topology));
     let is_skewed = |TopologySpread { topology, max_skew }| {
-        let pods = |node| cluster.count(&|pod| is_beside(cluster, pod, node, topology));
+        let pods = |node| cluster.count(|pod| is_beside(cluster, pod, node, topology));
         cluster.nodes.iter().any(|other| pods(node) >= pods(*other) + max_skew)
     };
     if !node.is_ready || node.is_cordoned {

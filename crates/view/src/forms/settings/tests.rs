@@ -86,9 +86,13 @@ fn test_documents() -> impl Iterator<Item = (&'static str, Value)> {
 /// JVM options apply only to ZooKeeper, a TTL only to DNS, and announcements only to a virtual IP.
 fn is_offered(document: &Value, leaf: &str) -> bool {
     let ensembles = ["/system/cluster/manager/zookeeper", "/system/master_standby/decision/manager/ensemble/zookeeper"];
+    let for_database = ["/router/proxy", "/service/app/connections", "/service/app/database", "/service/app/fallbacks"];
     match leaf {
         _ if leaf.starts_with("/machines/jvm") => ensembles.iter().any(|path| document.pointer(path).is_some()),
         "/ingress/global_balancer/ttl_us" => false,
+        _ if for_database.iter().any(|root| leaf.starts_with(root)) => variant(&document["system"]) != "stateless",
+        // A budget offers only the limit that it has.
+        _ if leaf.contains("/disruption_budget/") => document.pointer(leaf) != Some(&Value::Null),
         _ if leaf.ends_with("/announce_again_us") => document["router"] == "vip",
         _ => true,
     }
@@ -297,7 +301,8 @@ fn every_choice_in_a_schedule_is_valid() {
     for (name, document) in sample_every(5, test_documents()) {
         let mut draft = document.clone();
         if draft["network"]["zones"] == json!([]) {
-            draft["network"]["zones"] = json!([[{ "node": 0 }]]);
+            let kind = if variant(&draft["system"]) == "stateless" { "kubernetes_node" } else { "node" };
+            draft["network"]["zones"] = json!([[{ kind: 0 }]]);
         }
         for field in fields(&draft, Page::Schedule, Lang::En) {
             let Control::Choice(choices) = &field.control else { continue };

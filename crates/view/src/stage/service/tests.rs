@@ -140,6 +140,19 @@ fn cards(stage: &StageLayout) -> Vec<Rect> {
     cards
 }
 
+/// Removes the places of the pods and counts them, after checking that they are side by side within their nodes.
+fn take_pods(stage: &mut StageLayout, player: &Player) -> usize {
+    let (pods, others): (Vec<_>, Vec<_>) =
+        stage.places.clone().into_iter().partition(|place| player.run().layout().is_pod(place.machine));
+    for (index, pod) in pods.iter().enumerate() {
+        let Some(node) = player.world().network().host(pod.machine) else { continue };
+        assert!(pod.rect.w > 0.0 && contains(stage.rect(node), pod.rect), "{pod:?}");
+        assert!(!pods[..index].iter().any(|other| other.rect.overlaps(pod.rect)), "{pod:?}");
+    }
+    stage.places = others;
+    pods.len()
+}
+
 fn contains(outer: Rect, inner: Rect) -> bool {
     outer.x <= inner.x + 0.01
         && outer.y <= inner.y + 0.01
@@ -153,8 +166,9 @@ fn boxes_never_overlap_and_machines_are_in_their_zones() {
         let sizes = [LAPTOP, LAPTOP_WITH_DETAILS, PHONE, (320.0, 0.0), (800.0, 0.0), (480.0, 300.0), (1920.0, 900.0)];
         let all: Vec<MachineId> = player.world().machines().map(|(machine, _)| machine).collect();
         for (size, open) in sizes.into_iter().flat_map(|size| [(size, &[][..]), (size, &all)]) {
-            let (stage, scale) = lay_out_with(&player, size, open);
-            assert!(open.is_empty() || cards(&stage).len() == all.len());
+            let (mut stage, scale) = lay_out_with(&player, size, open);
+            let pods = take_pods(&mut stage, &player);
+            assert!(open.is_empty() || cards(&stage).len() + pods == all.len());
             let case = format!("{document} at {size:?}");
             assert!(stage.width * scale <= size.0 + 0.5, "{case}");
             let boxes = boxes(&stage);

@@ -70,7 +70,7 @@ impl Outcome {
             least_ready: lab.least_ready,
             most_pods: lab.most_pods,
             counts: Counts {
-                pods: lab.cluster().count(&|_| true),
+                pods: lab.cluster().count(|_| true),
                 ready: lab.ready(),
                 unscheduled: lab.unscheduled(),
                 terminating: lab.terminating(),

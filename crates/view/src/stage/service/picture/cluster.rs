@@ -130,7 +130,7 @@ impl Source<'_> {
         if card.health != Health::Up {
             return Card { line: t.replaces_nothing.to_owned(), ..card };
         }
-        card.line = say::believes(self.lang, cluster.count(&Pod::is_healthy), cluster.replicas);
+        card.line = say::believes(self.lang, cluster.count(Pod::is_healthy), cluster.replicas);
         let mut buttons = Rect { x: PADDING, y: h - BUTTON - PADDING, w: w - 2.0 * PADDING, h: BUTTON };
         if is_panel(&card) {
             (card.header, card.insets) = (Some((w, HEIGHTS[1])), self.panel_rows(cluster, buttons.w));

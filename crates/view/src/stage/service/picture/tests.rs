@@ -213,7 +213,8 @@ fn services_of_any_shape_are_legible_during_a_failure() {
     let mut found = std::collections::BTreeSet::new();
     for (_, mut player) in services() {
         wait(&mut player, 300);
-        act(&mut player, Action::MachineCrash { on: Target::Node(0) }, 900);
+        let on = Target::of(player.run().layout(), player.run().layout().first_node());
+        act(&mut player, Action::MachineCrash { on }, 900);
         // More zones than three are wider than a phone, and scaled down.
         let sizes = if player.scenario().network.zones.len() > 3 { &[LAPTOP][..] } else { &[LAPTOP, PHONE] };
         for (size, lang) in sizes.iter().flat_map(|size| Lang::ALL.map(|lang| (*size, lang))) {
