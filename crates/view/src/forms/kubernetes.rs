@@ -59,3 +59,9 @@ pub(crate) fn fields(form: &mut Form, lang: Lang) {
     }
     form.options(CLUSTER, Which::AllBut(&["nodes", "max_pods"]));
 }
+
+/// Adds only the numbers, among which are the quick settings.
+pub(crate) fn numbers(form: &mut Form) {
+    form.options(CLUSTER, ALL);
+    form.options(DEPLOYMENT, ALL);
+}

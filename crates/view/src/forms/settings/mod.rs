@@ -388,6 +388,7 @@ pub(crate) fn system_fields(document: &Value, page: Page, lang: Lang) -> Vec<Fie
         Page::Failover => failover(&mut form, lang),
         Page::Balancer => pool_form::fields(&mut form, lang),
         Page::Machines => machines_form::fields(&mut form, lang),
+        Page::Kubernetes => super::kubernetes::numbers(&mut form),
         _ => unreachable!("{page:?} has no quick settings"),
     }
     form.fields
