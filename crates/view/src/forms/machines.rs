@@ -49,7 +49,7 @@ pub(crate) fn fields(form: &mut Form, lang: Lang) {
     geography(form, &targets, lang);
     clocks(form, &targets, lang);
     let down = "/machines/down";
-    let choices = targets.members(&targets.machines(), form.value(down));
+    let choices = targets.members(&targets.physical(), form.value(down));
     form.add(down, lang.schedule_options().down, Control::Set(choices, None), false);
     let assumed = "/machines/assumed";
     if form.value(assumed).as_array().is_some_and(|machines| !machines.is_empty()) {
@@ -83,7 +83,7 @@ fn zones(form: &mut Form, targets: &Targets, lang: Lang) {
     let s = lang.schedule_options();
     let all = "/network/zones";
     form.list(all, s.zones, json!([]), &mut |form, at, index| {
-        let choices = targets.members(&targets.machines(), form.value(at));
+        let choices = targets.members(&targets.physical(), form.value(at));
         form.add(at, s.zone_of, Control::Set(choices, Some(all.to_owned())), true);
         let (place, labels) = (format!("/network/geography/zones/{index}"), lang.service_options());
         form.add(&format!("{place}/name"), labels.zone_name, Control::Text(false), true);

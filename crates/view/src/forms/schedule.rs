@@ -5,6 +5,7 @@
 
 use ha_lab_engine::scenario::{Action, RandomFaults, Setting, Target, to_value};
 use ha_lab_systems::ha::action::{ANY, Group, Menu, TargetsMut};
+use ha_lab_systems::ha::kubernetes::Release;
 use ha_lab_systems::ha::options::FieldType;
 use ha_lab_text::{Label, Lang, about, action_label, length, within, zone_choice};
 use serde_json::{Value, json};
@@ -25,7 +26,7 @@ pub(crate) fn fields(form: &mut Form, lang: Lang) {
     let scheduled = form.document().pointer(ALL).and_then(Value::as_array);
     let last = scheduled.into_iter().flatten().filter_map(|entry| times(entry).1.as_u64()).max();
     let at_us = last.map_or(FIRST_US, |last| last.saturating_add(DEFAULT_GAP_US));
-    let first = targets.data().first().map(to_value).unwrap_or_default();
+    let first = targets.first();
     let item = json!({ "at_us": at_us, "do": { "machine_crash": { "on": first } } });
     form.list(ALL, lang.options().schedule, item, &mut |form, at, _| entry(form, at, &targets, lang));
 }
@@ -34,7 +35,7 @@ pub(crate) fn fields(form: &mut Form, lang: Lang) {
 pub(crate) fn recurring(form: &mut Form, lang: Lang) {
     let o = lang.options();
     let targets = Targets::of(form.document(), lang);
-    let first = targets.data().first().map(to_value).unwrap_or_default();
+    let first = targets.first();
     let RandomFaults { mttf_us, mttr_us, distribution, .. } = RandomFaults::default();
     let item = json!({
         "do": { "slow": { "on": first, "permille": 10_000 } },
@@ -106,16 +107,16 @@ fn action(form: &mut Form, at: &str, targets: &Targets, is_allowed: impl Fn(&Act
     };
     match template.as_mut().map(|action| action.row(ANY, ANY).whom) {
         Some(TargetsMut::Machine(_)) if tag == "service_crash" => target(form, "on", s.on, &targets.subjects_of(&tag)),
-        Some(TargetsMut::Machine(_)) => target(form, "on", s.on, &targets.all_targets()),
+        Some(TargetsMut::Machine(_)) => target(form, "on", s.on, &targets.fallible()),
         Some(TargetsMut::Node(_)) => target(form, "on", s.on, &targets.subjects_of(&tag)),
         Some(TargetsMut::Server(_)) => target(form, "on", s.on, &targets.servers()),
         Some(TargetsMut::Way(..)) => {
-            target(form, "from", s.from, &targets.all_targets());
-            target(form, "to", s.to, &targets.all_targets());
+            target(form, "from", s.from, &targets.linked());
+            target(form, "to", s.to, &targets.linked());
         }
         Some(TargetsMut::Link(_)) => {
-            target(form, "between/0", s.one_end, &targets.all_targets());
-            target(form, "between/1", s.other_end, &targets.all_targets());
+            target(form, "between/0", s.one_end, &targets.linked());
+            target(form, "between/1", s.other_end, &targets.linked());
         }
         Some(TargetsMut::Request(..)) => {
             let clients = targets.machines().into_iter().filter(|machine| matches!(machine, Target::Site(_))).collect();
@@ -163,6 +164,13 @@ fn amounts(form: &mut Form, base: &str, tag: &str, lang: Lang) {
     form.add(&at("both_ways"), s.both_ways, Control::Flag, true);
     form.add(&at("full"), s.disk, Control::Choice(one_of_two(s.has_room, s.is_full)), true);
     form.add(&at("hang"), s.requests, Control::Choice(one_of_two(s.requests_fail, s.requests_hang)), true);
+    let releases = [Release::Working, Release::Crashing, Release::Failing].map(|release| Choice {
+        group: "",
+        name: ha_lab_text::kubernetes::release(lang, release).into(),
+        explain: "",
+        contents: to_value(&release),
+    });
+    form.add(&at("release"), lang.kubernetes_options().rollout, Control::Choice(releases.into()), true);
     let permille = if tag == "load" { s.load } else { s.takes };
     form.inner(
         base,
@@ -218,14 +226,14 @@ fn partition(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> String
     let s = lang.schedule_options();
     let groups = form.value(at).as_array().cloned().unwrap_or_default();
     let with_groups =
-        |count: usize| resized(&groups, count, &targets.machines().iter().map(to_value).collect::<Vec<_>>());
+        |count: usize| resized(&groups, count, &targets.physical().iter().map(to_value).collect::<Vec<_>>());
     let counts = [s.two_groups, s.three_groups, s.four_groups];
     let counts = counts.iter().zip(2..).map(|(label, count)| Choice::new(*label, with_groups(count))).collect();
     form.add(at, s.groups, Control::Choice(counts), true);
     let labels = [s.first_group, s.second_group, s.third_group, s.fourth_group];
     let mut sides = Vec::new();
     for (index, group) in groups.iter().enumerate() {
-        let choices = targets.members(&targets.all_targets(), group);
+        let choices = targets.members(&targets.linked(), group);
         let label = labels[index.min(labels.len() - 1)];
         form.add(&format!("{at}/{index}"), label, Control::Set(choices, Some(at.to_owned())), true);
         let names: Vec<String> = targets.names(group).iter().map(|name| within(lang, name)).collect();
@@ -304,9 +312,9 @@ fn kinds(current: &Value, targets: &Targets, lang: Lang) -> Vec<(Action, Choice)
         let kept = target_of(current).and_then(|current| among.iter().find(|target| to_value(*target) == *current));
         kept.or(among.first()).copied().unwrap_or(Target::Master)
     };
-    let on = keep(&targets.all_targets());
-    // The other end of a link defaults to the last machine that isn't `on`.
-    let other = targets.machines().into_iter().rev().find(|machine| *machine != on).unwrap_or(on);
+    let (on, end) = (keep(&targets.fallible()), keep(&targets.linked()));
+    // The other end of a link defaults to the last machine that isn't `end`.
+    let other = targets.physical().into_iter().rev().find(|machine| *machine != end).unwrap_or(on);
     let (node, server) = (keep(&targets.data()), keep(&targets.servers()));
     let menu = Menu { on, other, node, server, heir: None, zones: 2, shards: 1 };
     let is_offered = |action: &Action| match action {
@@ -338,7 +346,10 @@ fn kinds(current: &Value, targets: &Targets, lang: Lang) -> Vec<(Action, Choice)
         let choice = Choice::new(*action_label(lang, &action), if is_current { current.clone() } else { contents });
         (is_current || is_offered(&action)).then(|| (action, choice.under(group_name(group, lang))))
     };
-    Action::listed(menu).into_iter().filter_map(entry).collect()
+    let both = Action::listed(Menu { on: end, ..menu }).into_iter().zip(Action::listed(menu));
+    both.map(|(on_link, on_machine)| if on_link.0 == Group::Network { on_link } else { on_machine })
+        .filter_map(entry)
+        .collect()
 }
 
 fn group_name(group: Group, lang: Lang) -> &'static str {

@@ -60,6 +60,28 @@ impl Targets {
         all
     }
 
+    /// Returns the targets that can fail. Kubernetes' Service runs on every node, so it can't.
+    pub(crate) fn fallible(&self) -> Vec<Target> {
+        self.all_targets().into_iter().filter(|target| *target != Target::KubernetesService).collect()
+    }
+
+    /// Returns the targets that have network links. A pod uses its node's.
+    pub(crate) fn linked(&self) -> Vec<Target> {
+        let is_pod = |target: &Target| self.layout.is_on_kubernetes() && matches!(target, Target::App(_));
+        self.all_targets().into_iter().filter(|target| !is_pod(target)).collect()
+    }
+
+    /// Returns the machines that can be in a zone, or down at the start.
+    pub(crate) fn physical(&self) -> Vec<Target> {
+        let is_physical = |target: &Target| self.layout.machine(*target).is_none_or(|id| self.layout.is_physical(id));
+        self.machines().into_iter().filter(is_physical).collect()
+    }
+
+    /// Returns the target of a new fault.
+    pub(crate) fn first(&self) -> Value {
+        to_value(self.data().first().unwrap_or(&Target::KubernetesNode(0)))
+    }
+
     /// Returns the data nodes' roles, then the data nodes.
     pub(crate) fn data(&self) -> Vec<Target> {
         let is_data = |target: &Target| !matches!(target, Target::Leader) && (!target.is_place() || is_node(*target));

@@ -14,7 +14,7 @@ pub(super) fn facts(world: &World<Ha>, machine: MachineId, names: &Names, lang: 
     if let Some(node) = cluster.node(machine) {
         vec![
             ("Ready", if node.is_ready { "True" } else { "Unknown" }.into()),
-            ("taints", if node.is_tainted { "unreachable:NoExecute" } else { "–" }.into()),
+            ("taints", if node.is_tainted { "unreachable" } else { "–" }.into()),
             ("unschedulable", node.is_cordoned.to_string()),
             ("pods", or_dash(names.list(lang, cluster.pods_on(machine).map(|pod| pod.spec.machine)))),
         ]
