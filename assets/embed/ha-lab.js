@@ -1,4 +1,4 @@
-// The <ha-lab> element, which shows HA Lab in a frame of any page. See docs/embedding.md.
+// The <ha-lab> element. See docs/embedding.md.
 if (!customElements.get('ha-lab')) {
   /** @typedef {Record<string, any>} Fields The options of a lab, or the fields of a message. */
 
@@ -13,13 +13,13 @@ if (!customElements.get('ha-lab')) {
 
   const OPTIONS = ['scenario', 'seed', 'start', 'end', 'controls', 'autoplay', 'loop'];
   const SOURCES = ['scenario', 'moment', 'yaml', 'src', 'lesson'];
-  // The text travels in the frame's URL, where escaping can triple it, and Firefox allows 1 MB.
+  // Escaping in the frame's URL can triple the text, and Firefox allows 1 MB.
   const MAX_BYTES = 256 * 1024;
-  // The width that A4 and Letter have between their margins, in pixels.
+  // Between the margins of A4 and Letter, in pixels.
   const PAPER_WIDTH = 640;
 
   const styles = new CSSStyleSheet();
-  // The frame's transition turns a change of the inherited colour or visibility into an event.
+  // The frame's transition reports changes of the inherited colour or visibility.
   styles.replaceSync(`:host, iframe, img { display: block } :host([hidden]) { display: none }
     iframe { width: 100%; border: 0; transition: color 1ms, visibility 1ms }
     slot { color: color-mix(in srgb, currentColor, currentColor) }
@@ -28,8 +28,10 @@ if (!customElements.get('ha-lab')) {
     .poster > :is(a, pre), .own:not(.runs) > [name=poster] { display: none }
     @media screen {
       .runs > :is(slot, a) { display: none }
-      .poster.waits { display: grid; grid-template-columns: 100% } .poster.waits > iframe { grid-area: 1 / 1; opacity: 0 }
-      .poster.waits > [name=poster] { display: block; grid-area: 1 / 1 }
+      .poster.runs { display: grid; grid-template-columns: 100% } .poster.waits > iframe { opacity: 0 }
+      .poster.runs > :is(iframe, [name=poster]) { display: block; grid-area: 1 / 1; min-height: 100% }
+      .poster.runs:not(.waits) > [name=poster] { visibility: hidden }
+      .sized.runs > [name=poster] { contain: size; overflow: clip }
       .dark > [name=poster] { filter: invert(.95) hue-rotate(180deg) }
     }
     @media print {
@@ -44,12 +46,12 @@ if (!customElements.get('ha-lab')) {
   /** @type {(isDone: () => boolean) => Promise<void>} */
   const until = async (isDone) => isDone() ? undefined : new Promise((done) => setTimeout(done, 10)).then(() => until(isDone));
 
-  /** Fetches a file. Returns its text as `yaml`, or the reason for the failure as `unread`. @param {string} src */
+  /** Returns a file's text as `yaml`, or the error as `unread`. @param {string} src */
   const fetchFile = async (src) => {
     try {
       const response = await fetch(src);
       if (!response.ok || !response.body) return { src, unread: String(response.status) };
-      // Single-page sites answer a request for a missing file with their start page.
+      // Single-page sites return their start page for a missing file.
       if (response.headers.get('content-type')?.startsWith('text/html')) return { src, unread: 'html' };
       const reader = response.body.getReader(), chunks = [];
       for (let chunk, bytes = 0; (chunk = (await reader.read()).value); chunks.push(chunk)) {
@@ -62,7 +64,7 @@ if (!customElements.get('ha-lab')) {
     }
   };
 
-  /** Returns the address of the lab with these options. @param {Fields} fields */
+  /** @param {Fields} fields */
   const address = (fields) => {
     // `data-page` is for hosts that redirect `index.html` and lose the query.
     const url = new URL(script.dataset.page ?? 'index.html', home);
@@ -70,12 +72,12 @@ if (!customElements.get('ha-lab')) {
     if (fields.yaml != null) url.hash = String(new URLSearchParams({ yaml: fields.yaml }));
     else if (fields.moment) url.hash = 'm=' + fields.moment.split('#m=').pop();
     else if (fields.lesson?.includes('#lesson=')) url.hash = 'lesson=' + fields.lesson.split('#lesson=').pop();
-    // A file is relative to this page. The lab checks that it is on the lab's own host.
+    // A file is relative to this page. The lab accepts only its own host.
     else if (fields.lesson) url.searchParams.set('lesson', /[./]/.test(fields.lesson) ? make('a', { href: fields.lesson }).href : fields.lesson);
     return url;
   };
 
-  /** Removes the first line break, and the indentation of the surrounding HTML. @param {string} text */
+  /** Removes the first line break, and the HTML's indentation. @param {string} text */
   const dedent = (text) => {
     const indent = (text.match(/^[ \t]*(?=\S)/gm) ?? []).reduce((least, { length }) => Math.min(least, length), text.length);
     return text.replace(/^[ \t]*\n/, '').split('\n').map((line) => line.slice(indent)).join('\n');
@@ -89,13 +91,13 @@ if (!customElements.get('ha-lab')) {
     #source = make('pre');
     /** @type {HTMLIFrameElement | undefined} */
     #frame;
-    /** Stops the listeners and observers. It exists while the element is in a document. @type {AbortController | undefined} */
+    /** Stops the listeners and observers on removal. @type {AbortController | undefined} */
     #connection;
-    /** The commands that wait for the lab to be ready, or null once it is. @type {Fields[] | null} */
+    /** The commands that wait until the lab is ready, or null. @type {Fields[] | null} */
     #queue = [];
     /** Keeps commands in order while one of them fetches a file. */
     #sent = Promise.resolve();
-    /** The inline text that the frame was opened with. @type {string | undefined} */
+    /** The frame's inline text. @type {string | undefined} */
     #yaml;
     /** Loads a lab that is waiting behind its poster. @type {((_?: unknown) => void) | undefined} */
     #wake;
@@ -112,7 +114,7 @@ if (!customElements.get('ha-lab')) {
 
     connectedCallback() {
       const { signal } = this.#connection = new AbortController();
-      // Themes and slides change without events of their own: through an ancestor's attributes, a media query or a transition.
+      // Themes and slides have no events: they change an ancestor's attributes, a media query or a transition.
       const mutations = new MutationObserver(this.#watch), sizes = new ResizeObserver(this.#watch);
       mutations.observe(this, { attributes: true, childList: true, characterData: true, subtree: true });
       for (let above = this.parentElement; above; above = above.parentElement) mutations.observe(above, { attributes: true });
@@ -124,7 +126,7 @@ if (!customElements.get('ha-lab')) {
       addEventListener('message', this.#hear, { signal });
       addEventListener('beforeprint', this.#fitPaper, { signal });
 
-      // The parser connects the element before it has read the content.
+      // The parser connects the element before reading its content.
       const waits = document.readyState === 'loading' && !SOURCES.some((name) => this.hasAttribute(name));
       if (waits) document.addEventListener('DOMContentLoaded', () => this.#open(), { signal });
       else this.#open();
@@ -171,7 +173,7 @@ if (!customElements.get('ha-lab')) {
       return this.getAttribute('yaml') ?? (text == null ? undefined : dedent(text));
     }
 
-    // Shows what the attributes and the content ask for, in a new frame.
+    // Opens the attributes and the content in a new frame.
     async #open() {
       /** @type {Fields} */
       const fields = Object.fromEntries([...OPTIONS, ...SOURCES].map((name) => [name, this.getAttribute(name)]));
@@ -193,11 +195,11 @@ if (!customElements.get('ha-lab')) {
       if (isUnparsed()) await until(() => !isUnparsed());
       if (this.#hasPoster()) {
         // Browsers load a lazy frame when it is still several screens away.
-        // scrollMargin covers scrolling containers as well as the viewport, where the two margins would add up.
+        // scrollMargin also covers the viewport, where two margins would add up.
         const margin = 'scrollMargin' in IntersectionObserver.prototype ? 'scrollMargin' : 'rootMargin';
         const nearby = new IntersectionObserver((all) => all.pop()?.isIntersecting && this.#wake?.(), { [margin]: '100% 0px' });
         nearby.observe(frame);
-        this.#size(360);
+        this.#size();
         if (!this.#queue?.length) await woken;
         nearby.disconnect();
         frame.loading = 'eager';
@@ -206,14 +208,14 @@ if (!customElements.get('ha-lab')) {
       if (fields.yaml != null) fields.src = null;
       else if (fields.src != null) Object.assign(fields, await fetchFile(fields.src));
       if (new Blob([fields.yaml ?? '']).size > MAX_BYTES) Object.assign(fields, { yaml: null, src: 'YAML', unread: 'size' });
-      // The lab warns of attributes that neither it nor HTML knows.
+      // The lab warns of unknown attributes.
       const isOther = (/** @type {string} */ name) =>
         !(name in fields || name in this || /^(data-|aria-|on|(theme|height|poster|class|tabindex|markdown)$)/.test(name));
       const url = address(fields), unknown = this.getAttributeNames().filter(isOther).join();
       url.search += '&embed&' + new URLSearchParams({ origin, ...this.#looks(), ...(unknown && { unknown }) });
       frame.src = url.href;
 
-      // Printing doesn't wait for a frame to load, so a lab that is further down loads when the page is idle.
+      // Printing doesn't wait for frames, so a lab further down loads when the page is idle.
       const loadForPrint = () => (window.requestIdleCallback ?? setTimeout)(() => {
         if (!this.#box.matches('.own') && !Reflect.get(navigator, 'connection')?.saveData) frame.loading = 'eager';
       });
@@ -221,7 +223,7 @@ if (!customElements.get('ha-lab')) {
       else addEventListener('load', loadForPrint);
     }
 
-    /** Updates what is shown in print, and without WebAssembly. @param {Fields} fields */
+    /** Updates the fallback for print and old browsers. @param {Fields} fields */
     #point(fields) {
       const url = address(fields).href;
       this.#source.textContent = fields.yaml ?? fields.src ?? '';
@@ -262,10 +264,19 @@ if (!customElements.get('ha-lab')) {
       const own = this.getAttribute('height'), length = own && !isNaN(Number(own)) ? own + 'px' : own;
       const isValid = length !== null && CSS.supports('height', length);
       if (own !== null && !isValid) console.warn(`<ha-lab>: height="${own}" is not a length. Try height="560".`);
+      this.#box.classList.toggle('sized', isValid);
+      if (this.#hasPoster()) wanted = this.#reservedHeight();
       if (this.#frame && (isValid || wanted)) this.#frame.style.height = isValid ? length : wanted + 'px';
     }
 
-    // The lab can't lay itself out again during printing, so the frame keeps its size and is scaled to the paper.
+    // The least height of a poster and its lab, so that the page doesn't jump.
+    #reservedHeight() {
+      if (this.getAttribute('controls') === 'all' || this.hasAttribute('lesson')) return 680;
+      const [wide, narrow] = this.querySelector('[data-heights]')?.getAttribute('data-heights')?.split(' ') ?? [440, 560];
+      return Number(this.offsetWidth > 520 ? wide : narrow);
+    }
+
+    // The lab can't redo its layout during printing, so the frame is scaled to the paper.
     #fitPaper = () => {
       const { offsetWidth: width = 0, offsetHeight: height = 0 } = this.#frame ?? {}, scale = Math.min(1, PAPER_WIDTH / width);
       this.#box.style.cssText = width ? `--width: ${width}px; --scale: ${scale}; --saved: ${height * (scale - 1)}px` : '';
@@ -273,21 +284,24 @@ if (!customElements.get('ha-lab')) {
 
     // Dark theme for light text. The slot's color-mix() gives sRGB.
     #looks() {
-      const { color } = getComputedStyle(this.#slot);
+      const style = getComputedStyle(this.#slot), { color } = style;
       const [r, g, b] = color.match(/-?\d[\d.e-]*/g)?.map(Number) ?? [];
       const light = r + g + b > (color.startsWith('rgb') ? 382 : 1.5);
       const lang = this.closest('[lang]')?.getAttribute('lang') || navigator.language;
-      return { theme: this.getAttribute('theme') ?? (light ? 'dark' : 'light'), lang };
+      const own = (/** @type {string} */ name) => style.getPropertyValue('--ha-lab-' + name).trim();
+      const theme = this.getAttribute('theme') ?? (light ? 'dark' : 'light');
+      return { theme, lang, background: own('background'), accent: own('accent'), font: own('font') };
     }
 
-    // Follows the element's content, and the page's theme, language and visibility.
+    // Follows the content, and the page's theme, language and visibility.
     #watch = () => {
       const isOwn = (/** @type {Node} */ node) =>
         node instanceof Element ? !node.matches('script, [slot]') : node instanceof Text && node.data.trim() !== '';
       this.#box.classList.toggle('own', [...this.childNodes].some(isOwn));
       if (this.#frame && this.#inlineYaml() !== this.#yaml) this.#open();
-      const looks = this.#looks(), look = looks.theme + looks.lang;
+      const looks = this.#looks(), look = JSON.stringify(looks);
       this.#box.classList.toggle('poster', this.#hasPoster());
+      if (this.#hasPoster() && !this.hasAttribute('height')) this.#size();
       this.#box.classList.toggle('dark', looks.theme === 'dark');
       if (this.#queue) return;
       if (look !== this.#look) this.#ask('look', looks);

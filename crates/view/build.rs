@@ -4,18 +4,21 @@ use std::path::Path;
 use std::{env, fs};
 
 /// The sort keys of the chapters without a number. A name is part of an address, so chapters can't be renumbered.
-const POSITIONS: [(&str, &str); 6] = [
+const POSITIONS: [(&str, &str); 7] = [
     ("raft-election", "2a"),
     ("your-write", "2b"),
     ("service", "5a"),
     ("overload", "5b"),
     ("zones", "5c"),
     ("kubernetes", "5d"),
+    ("summary", "7a"),
 ];
 
 /// The pace behind a chapter's time: of reading its English text, and of watching a step and answering its question.
 const WORDS_PER_MINUTE: usize = 200;
 const SECONDS_PER_STEP: usize = 20;
+/// What a task on the stage adds to its step.
+const SECONDS_PER_TASK: usize = 30;
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
@@ -28,8 +31,26 @@ fn main() {
         POSITIONS.iter().find(|(own, _)| own == name).map_or(name.as_str(), |(_, key)| key).to_owned()
     });
     let chapters: String = names.iter().map(|name| chapter(course, name)).collect();
-    let list = Path::new(&env::var("OUT_DIR").expect("Cargo sets OUT_DIR")).join("chapters.rs");
-    fs::write(list, format!("&[{chapters}]")).expect("the list can be written");
+    for (file, items) in [("chapters.rs", chapters), ("topics.rs", topics(course))] {
+        let list = Path::new(&env::var("OUT_DIR").expect("Cargo sets OUT_DIR")).join(file);
+        fs::write(list, format!("&[{items}]")).expect("the list can be written");
+    }
+}
+
+/// The source code of each `Topic` in the table that ends the chapter on choosing.
+fn topics(course: &Path) -> String {
+    let [en, zh] = ["en", "zh"].map(|lang| {
+        let text = fs::read_to_string(course.join(format!("7-choosing.{lang}.md"))).unwrap_or_default();
+        let row = |line: &str| {
+            let (topic, link) = line.strip_prefix("| ")?.split_once(" | ")?;
+            let (chapter, step) = link.split_once("?lesson=")?.1.split_once(')')?.0.split_once("&step=")?;
+            Some((topic.to_owned(), chapter.to_owned(), step.parse::<usize>().ok()? - 1))
+        };
+        text.lines().filter_map(row).collect::<Vec<_>>()
+    });
+    let rows: Vec<String> =
+        en.iter().zip(&zh).map(|((en, chapter, step), (zh, ..))| format!("{:?}", ([en, zh], chapter, step))).collect();
+    rows.join(",")
 }
 
 /// The source code of a `Chapter`, for `src/lesson/course.rs`.
@@ -40,16 +61,18 @@ fn chapter(course: &Path, name: &str) -> String {
     let sections = texts.each_ref().map(|text| text.split("\n## ").skip(1).collect::<Vec<_>>());
     let steps = sections[0].len();
     let heading = |sections: &[&str], step: usize| Some(sections.get(step)?.lines().next()?.trim().to_owned());
-    let challenges: Vec<_> = (0..steps)
-        .filter(|step| sections[0][*step].contains("\"challenge\""))
+    let headings: Vec<_> = (0..steps)
+        .filter(|step| !sections[0][*step].contains("\"unlisted\""))
         .map(|step| (step, sections.each_ref().map(|sections| heading(sections, step).unwrap_or_default())))
         .collect();
+    let challenges: Vec<_> = headings.iter().filter(|(step, _)| sections[0][*step].contains("\"challenge\"")).collect();
     let core: Vec<usize> = (0..steps).filter(|step| !sections[0][*step].contains("\"importance\"")).collect();
     let prose = core.iter().flat_map(|step| sections[0][*step].split("```").step_by(2));
     let words = prose.flat_map(str::split_whitespace).count();
-    let minutes = (60 * words / WORDS_PER_MINUTE + SECONDS_PER_STEP * core.len()).div_ceil(60);
+    let tasks = core.iter().filter(|step| sections[0][**step].contains("\"task\"")).count();
+    let minutes = (60 * words / WORDS_PER_MINUTE + SECONDS_PER_STEP * core.len() + SECONDS_PER_TASK * tasks + 30) / 60;
     format!(
         "Chapter {{ name: {name:?}, en: {en:?}, zh: {zh:?}, title: {title:?}, steps: {steps}, challenges: &{challenges:?}, \
-         core_steps: &{core:?}, minutes: {minutes} }},\n"
+         core_steps: &{core:?}, minutes: {minutes}, headings: &{headings:?} }},\n"
     )
 }

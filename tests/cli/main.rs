@@ -3,6 +3,7 @@
 
 mod advise;
 mod arguments;
+mod authoring;
 mod clips;
 mod commands;
 mod drills;

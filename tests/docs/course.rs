@@ -158,7 +158,7 @@ fn a_chapter_that_is_saved_keeps_its_comparison() {
 fn the_chapters_on_services_point_at_their_subjects_and_keep_their_turns_when_saved() {
     for name in ["service", "overload", "zones", "kubernetes"] {
         let lesson = chapter(name);
-        let without_subject = lesson.steps.iter().filter(|step| step.subject.is_empty()).count();
+        let without_subject = lesson.steps.iter().filter(|step| step.subject.is_empty() && step.task.is_none()).count();
         assert!(without_subject <= 3, "{name}: {without_subject} steps have no subject");
         assert!(lesson.steps.iter().filter(|step| step.turn.is_some()).count() >= 3, "{name}");
         assert!(Lesson::parse(&lesson.to_json()) == Ok(lesson), "{name}");
@@ -202,4 +202,20 @@ fn workers_and_the_command_line_judge_alike() {
         }
         assert_eq!(*scheduler.sum(), MergedResults::Judged(vec![submission.world(0), submission.world(1)]));
     }
+}
+
+#[test]
+fn every_core_chapter_has_a_task_and_no_position_of_a_button_usually_wins() {
+    let (mut first, mut last, mut turns) = (0, 0, 0);
+    for entry in chapters().iter().filter(|chapter| chapter.is_core()) {
+        let steps = chapter(entry.name).steps;
+        let core = || entry.core_steps.iter().map(|index| &steps[*index]);
+        assert!(core().any(|step| step.task.is_some()), "{}", entry.name);
+        for turn in core().flat_map(|step| &step.turn) {
+            first += usize::from(turn.options[0].choice.right);
+            last += usize::from(turn.options.last().unwrap().choice.right);
+            turns += 1;
+        }
+    }
+    assert!(2 * first.max(last) <= turns, "of {turns}, the first wins {first} and the last {last}");
 }

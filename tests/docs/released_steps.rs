@@ -10,8 +10,9 @@ use ha_lab_view::lesson::chapters;
 /// A line for each released lesson: its name, and the [`moments`] of its steps.
 const RELEASED: &str = include_str!("../data/released-steps.txt");
 
-/// The steps that show the same event at another time: the lesson, and the released and the current moment.
-const MOVED: [(&str, &str, &str); 1] = [("1-availability", " 25s", " 24.9s")];
+/// The steps that have the same subject at another moment: the lesson, and the released and the current moment.
+const MOVED: [(&str, &str, &str); 2] =
+    [("first-ten-minutes", "30s 30s", "30s /3s"), ("1-availability", " 25s", " 24.9s")];
 
 fn lesson(name: &str) -> Lesson {
     if let Some(built_in) = built_in_lessons().iter().find(|lesson| lesson.name == name) {
@@ -45,15 +46,15 @@ fn released_steps_keep_their_numbers() {
     }
 }
 
-/// A word from the heading of each step of the chapters whose moments follow their evidence.
+/// A word from the heading or the remedy of each step of the chapters whose moments follow their evidence.
 const TOPICS: [(&str, &str); 3] = [
     (
         "service",
-        "machine nginx Passive balancer keepalived Takeover crashes weight blocked address returns stale setting whole tier",
+        "machine nginx passive balancer keepalived Takeover crashes weight blocked address returns stale setting whole tier",
     ),
     (
         "overload",
-        "spike useless limiting shedding dependency cascading bulkhead fallbacks failover metastable breaker closes key stampede \
+        "spike useless limit shedding dependency cascading bulkhead database failover metastable breaker closes key stampede \
          coalescing avalanche jitter remedies",
     ),
     ("zones", "One RTO Two enough Three majority distance cities another Active-active Half compared zone"),
@@ -64,7 +65,11 @@ fn the_steps_on_services_keep_their_topics() {
     for (name, topics) in TOPICS {
         let steps = lesson(name).steps;
         for (index, topic) in topics.split(' ').enumerate() {
-            let heading = steps[index].text.en.lines().next().unwrap();
+            // A remedy is named in the explanation of the right choice, so that the heading doesn't give it away.
+            let right = steps[index].turn.iter().flat_map(|turn| &turn.options).filter(|option| option.choice.right);
+            let heading = right.fold(steps[index].text.en.lines().next().unwrap().to_owned(), |text, option| {
+                text + &option.choice.why.en
+            });
             assert!(heading.contains(topic), "{name}, step {}: {heading}", index + 1);
         }
     }

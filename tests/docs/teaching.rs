@@ -51,7 +51,8 @@ fn every_challenge_has_hints_and_a_solution() {
 fn every_ending_links_to_another_lesson() {
     for (name, mut lesson) in all() {
         let last = lesson.steps.pop().expect("a lesson has steps");
-        let text = last.challenge.map_or(last.text, |challenge| challenge.solution);
+        let solution = last.challenge.map(|challenge| challenge.solution).or(last.task.map(|task| task.why));
+        let text = solution.unwrap_or(last.text);
         let is_link = |span: &Span| matches!(span, Span::Link(_, to) if to.starts_with("?lesson="));
         let has_link = |line: &Line| matches!(line, Line::Words(spans) if spans.iter().any(is_link));
         assert!(lines(&text.en).iter().any(has_link), "{name}");

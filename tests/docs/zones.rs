@@ -83,8 +83,9 @@ fn the_table_in_the_chapter_has_the_results_of_its_runs() {
         let scenario = built_in(name);
         let (count, [latency, recovery, lost]) = (machines(&scenario.config(0)), measure(&scenario, scenario.seed));
         for (text, ms, s) in [(&text.en, "ms", "s"), (&text.zh, "毫秒", "秒")] {
-            let row = format!("={name}&at=8s) | {count} | {latency:.0} {ms} | {recovery:.0} {s} | {lost} |");
-            assert!(text.contains(&row), "{row}");
+            let results = format!(" | {count} | {latency:.0} {ms} | {recovery:.0} {s} | {lost} |");
+            let is_row = |line: &str| line.contains(&format!("={name}&at=8s)")) && line.ends_with(&results);
+            assert!(text.lines().any(is_row), "{name}{results}");
         }
     }
 }

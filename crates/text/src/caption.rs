@@ -131,7 +131,7 @@ impl Caption {
         match &self.situation {
             Situation::Recovered(us, _) if let Some(news) = self.partition => {
                 let (news, time) = (news.text(lang, names), duration(lang, *us));
-                say!(lang, "{news} Requests failed for {time}.", "{news}请求失败了 {time}。")
+                say!(lang, "{news} Requests failed for {time}.", "{news}服务中断了 {time}。")
             }
             // The requests usually recover minutes before the pods are replaced.
             Situation::Recovered(us, None)
@@ -343,11 +343,11 @@ fn outcome(lang: Lang, situation: &Situation, names: &Names) -> String {
     match situation {
         Situation::Recovered(us, Some(node)) => {
             let (node, time) = (name(node), duration(lang, *us));
-            say!(lang, "{node} took over. Requests failed for {time}.", "{node} 已接管，请求失败了 {time}。")
+            say!(lang, "{node} took over. Requests failed for {time}.", "{node} 已接管，服务中断了 {time}。")
         }
         Situation::Recovered(us, None) => {
             let time = duration(lang, *us);
-            say!(lang, "The service is up again. Requests failed for {time}.", "服务已恢复，请求失败了 {time}。")
+            say!(lang, "The service is up again. Requests failed for {time}.", "服务已恢复，服务中断了 {time}。")
         }
         Situation::Failsafe(node, missing) if missing.is_empty() => {
             let node = name(node);

@@ -146,7 +146,7 @@ pub fn replayed(lang: Lang, has_fault: bool, outage_us: Option<Micros>) -> Strin
         Some(outage) => say!(
             lang,
             "Replaying the same fault. Last time, requests failed for {outage}.",
-            "正在重放同一故障，上次请求失败了 {outage}。"
+            "正在重放同一故障，上次服务中断了 {outage}。"
         ),
         None if has_fault => words!(lang, "Replaying the same fault.", "正在重放同一故障。").into(),
         None => words!(lang, "The run was simulated again from the start.", "已从头重新模拟。").into(),

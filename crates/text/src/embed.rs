@@ -53,3 +53,35 @@ pub fn unread(lang: Lang, src: &str, reason: Option<&str>) -> String {
     };
     say!(lang, "“{src}” can't be loaded: {reason}.", "无法加载“{src}”：{reason}。")
 }
+
+/// Says that a control's value can't be set.
+#[doc(hidden)]
+pub fn bad_control(lang: Lang, setting: &str, value: &str, why: &str) -> String {
+    say!(
+        lang,
+        "view.control can't set {setting} to {value}. {why}",
+        "view.control 无法把 {setting} 设为 {value}。{why}"
+    )
+}
+
+/// Says what a control's lists need.
+#[doc(hidden)]
+pub fn control_lists(lang: Lang) -> &'static str {
+    words!(
+        lang,
+        "view.control needs at least two values, and either no labels or one for each value.",
+        "view.control 至少需要两个取值；labels 要么不写，要么与取值一一对应。"
+    )
+}
+
+/// Returns the badge of a machine that is starting, on a minimal card.
+#[doc(hidden)]
+pub fn starting(lang: Lang) -> &'static str {
+    words!(lang, "Starting", "启动中")
+}
+
+/// Says that a value is no amount.
+#[doc(hidden)]
+pub fn needs_amount(lang: Lang) -> &'static str {
+    words!(lang, "It needs a number with its unit.", "这里需要带单位的数值。")
+}

@@ -23,8 +23,8 @@ labels! {
     cut_zones: "Cut the zone link", "Blocks all traffic between two zones. Both keep running."; "断开可用区间链路", "两个可用区之间无法通信，但各自仍在运行。";
     mend_zones: "Reconnect the zones", "Traffic flows between the two zones again."; "恢复可用区间链路", "两个可用区恢复通信。";
     move_traffic: "Move the traffic", "DNS or the global load balancer sends all clients to one zone, or to all zones again."; "切换流量", "让 DNS 或全局负载均衡把所有客户端切到一个可用区，或恢复到全部可用区。";
-    drain_zone: "Drain a zone", "The zone gets no new requests, and the other zones share its load."; "排空可用区", "该可用区不再接收新请求，负载由其他可用区分担。";
-    ready_zone: "Put a zone back", "The drained zone gets requests again."; "恢复可用区流量", "被排空的可用区重新接收请求。";
+    drain_zone: "Drain a zone", "The zone gets no new requests, and the other zones share its load."; "摘除可用区流量", "该可用区不再接收新请求，负载由其他可用区分担。";
+    ready_zone: "Put a zone back", "The drained zone gets requests again."; "恢复可用区流量", "已摘除流量的可用区重新接收请求。";
     scale: "Scale the app servers", "Starts more app servers, or drains the last ones."; "应用服务器扩缩容", "启动更多应用服务器，或排空最后几台。";
     set: "Change a setting", "Changes a timeout, retries or overload protection while the system runs."; "修改配置", "在系统运行时修改超时、重试或过载保护。";
     machine_crash: "Crash the machine", "The whole machine stops suddenly. Other nodes are not notified."; "整机崩溃", "整台机器突然停止，没有任何通知。";

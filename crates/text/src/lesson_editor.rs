@@ -13,8 +13,10 @@ pub fn text_only(lang: Lang) -> &'static str {
 pub fn markup_help(lang: Lang) -> &'static str {
     words!(
         lang,
-        "Start a line with ## for a heading, or with - or 1. for a list. A table row is | a | b |.",
-        "行首写 ## 是标题，写 - 或 1. 是列表（后面加空格）。表格的一行写成 | 甲 | 乙 |。"
+        "Start a line with ## for a heading, or with - or 1. for a list. A table row is | a | b |. You can also write \
+         **bold**, *italic*, $\\frac{a}{b}$, and code between lines of ```.",
+        "行首写 ## 是标题，写 - 或 1. 是列表（后面加空格）。表格的一行写成 | 甲 | 乙 |。还支持 **粗体**、*斜体*、公式 $\\frac{a}{b}$ \
+         和用 ``` 包围的代码块。"
     )
 }
 
@@ -56,5 +58,25 @@ pub fn no_solution(lang: Lang, tried: usize) -> String {
         "Found no solution ({tried} tried), but there may be one. Solve the challenge in Preview, relax its goal, or \
          let students change more settings.",
         "没有找到解法（已试 {tried} 种），但不代表一定无解。请在预览中做一遍，或者放宽目标、开放更多设置。"
+    )
+}
+
+pub fn literal_marks(lang: Lang) -> &'static str {
+    words!(
+        lang,
+        "This lesson has an older format, which shows *, $ and ``` as they are typed.",
+        "这门课程使用旧格式，*、$ 和 ``` 会原样显示。"
+    )
+}
+
+pub fn use_full_markup(lang: Lang) -> &'static str {
+    words!(lang, "Use italics, formulas and code blocks", "启用斜体、公式和代码块")
+}
+
+pub fn bad_formula(lang: Lang, tex: &str, cause: &str) -> String {
+    say!(
+        lang,
+        "The formula {tex} is shown as code, because {cause} is unsupported or incomplete.",
+        "公式 {tex} 会显示为代码：{cause} 不受支持或不完整。"
     )
 }

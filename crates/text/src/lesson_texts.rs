@@ -41,7 +41,7 @@ texts! {
     course_explain: "Read, predict, and watch what happens. Your progress is saved in this browser.", "先阅读，再预测，然后看实际结果。学习进度保存在当前浏览器中。";
     course: "Chapters", "章节";
     more_chapters: "More chapters", "进阶章节";
-    core_done: "The core path ends with your first on-call drill.", "核心路线的最后一站是你的第一次值班演练。";
+    core_done: "Your first on-call drill and a summary end the core path.", "核心路线还剩一次值班演练和总结。";
     go_on_call: "Go on call", "开始值班";
     famous: "Famous outages", "著名故障案例";
     challenges: "Challenges", "挑战";

@@ -143,6 +143,8 @@ mod registry;
 pub mod released_log;
 pub mod review;
 mod schedule;
+#[doc(hidden)]
+pub mod search;
 mod sentinel;
 pub mod series;
 mod service_labels;
@@ -152,6 +154,8 @@ pub mod setting;
 mod share;
 pub mod spacetime;
 pub mod status;
+#[doc(hidden)]
+pub mod task;
 pub mod text_view;
 mod texts;
 pub mod tier_facts;

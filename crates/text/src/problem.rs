@@ -181,6 +181,7 @@ fn chinese_advice(advice: Advice) -> String {
         Advice::ClosestPanel { name } => format!("面板的名称，可能是 \"{name}\""),
         Advice::CalculatorModel => "框图，或计算器中已有的架构（只能使用计算器提供的参数）".into(),
         Advice::Goal => "至少含一项要求的目标，如 {\"lost_writes\": 0}".into(),
+        Advice::TaskAlone => "不含 question、turn 和 challenge 的步骤".into(),
         Advice::OneRight => "至少有一个选项带有 \"right\": true".into(),
     }
 }

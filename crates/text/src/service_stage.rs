@@ -52,7 +52,7 @@ texts! {
     idle: "idle", "空闲";
     probes_only: "probes only", "仅探测";
 
-    zone_drained: "drained", "已排空";
+    zone_drained: "drained", "已摘流";
     servers: "Servers", "服务器";
     zone_down: "down", "故障";
     fail: "Kill", "模拟故障";

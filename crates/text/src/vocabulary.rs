@@ -76,6 +76,15 @@ fn spellings(term: Term, lang: Lang, scenario: &Scenario) -> Vec<&'static str> {
         Term::Lease => (&["lease", "leader lock"], &["租约", "主节点锁"]),
         Term::Epoch => (&["epoch"], &["任期"]),
         Term::Heartbeat => (&["heartbeat"], &["心跳"]),
+        Term::Candidate => (&["Candidate"], &["候选节点"]),
+        Term::Down => (&["Down"], &["已宕机"]),
+        Term::Frozen => (&["Frozen"], &["已冻结"]),
+        Term::Starting => (&["Starting"], &["启动中"]),
+        Term::Zone => (&["zone"], &["可用区"]),
+        Term::Play => (&["Play"], &["播放"]),
+        Term::Pause => (&["Pause"], &["暂停"]),
+        Term::Replay => (&["Replay"], &["重播"]),
+        Term::FullLab => (&["Open in the full lab"], &["在完整实验室中打开"]),
         _ => (&[], &[]),
     };
     if lang == Lang::En { en } else { zh }.to_vec()

@@ -41,6 +41,8 @@ pub use compat::*;
 pub use drawing::chart;
 pub use drawing::fixed::{Fixed, fixed, tenths, whole};
 pub use drawing::geometry::{Path, Point, Rect};
+#[doc(hidden)]
+pub use export::control;
 pub use export::embed;
 pub use export::embed_code::embed_code;
 pub use export::figure;

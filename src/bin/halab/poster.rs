@@ -42,9 +42,19 @@ pub fn elements(mut scenario: Scenario, options: &[(String, String)], page: &str
     let lang = option("lang").map_or_else(|| language_of(page), Lang::from_tag);
     let [(wide, caption), (narrow, _)] = WIDTHS
         .map(|width| plain(&player, &FigureOptions { lang, palette: Theme::Light.palette(), width, height: f64::MAX }));
+    let heights =
+        WIDTHS.map(|width| embed::frame_height(&player, width, option("controls") != Some("none")).to_string());
     vec![
         ("source", vec![("media", "screen and (max-width: 520px)".to_owned()), ("srcset", data_url(&narrow))]),
-        ("img", vec![("alt", caption), ("width", "100%".to_owned()), ("src", data_url(&wide))]),
+        (
+            "img",
+            vec![
+                ("alt", caption),
+                ("width", "100%".to_owned()),
+                ("src", data_url(&wide)),
+                ("data-heights", heights.join(" ")),
+            ],
+        ),
     ]
 }
 

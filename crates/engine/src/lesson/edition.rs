@@ -28,8 +28,9 @@ impl Lesson {
             lesson.steps.iter_mut().for_each(remove_answers);
             // Without choices the flag isn't needed, and earlier releases can open the lesson.
             lesson.without_answers = lesson.steps.iter().flat_map(|step| &step.question).any(Question::is_open)
-                || lesson.steps.iter().any(|step| step.turn.is_some());
+                || lesson.steps.iter().any(|step| step.turn.is_some() || step.task.is_some());
         }
+        lesson.has_literal_marks &= lesson.has_marks();
         lesson
     }
 
@@ -60,6 +61,9 @@ fn remove_answers(step: &mut Step) {
     }
     for option in step.turn.iter_mut().flat_map(|turn| &mut turn.options) {
         (option.choice.right, option.choice.why) = (false, Text::default());
+    }
+    if let Some(task) = &mut step.task {
+        (task.solution, task.why) = (Vec::new(), Text::default());
     }
     if let Some(challenge) = &mut step.challenge {
         challenge.solution = Text::default();

@@ -35,3 +35,6 @@ pub const NAME: usize = 60;
 /// The maximum number of machines in a step's subject.
 #[doc(hidden)]
 pub const SUBJECTS: usize = 12;
+
+/// The maximum number of actions that a task allows, and of events in its solution.
+pub(super) const TASK_ACTIONS: u8 = 16;

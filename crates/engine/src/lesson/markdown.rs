@@ -12,14 +12,16 @@ use ha_lab_typed::json::shorten;
 use ha_lab_typed::{Path, Problem};
 use serde_json::{Map, Value, json};
 
-use super::VERSION;
 use super::markup::{is_table_rule, list_item};
 use crate::scenario::{Actual, Advice, Expected, Mismatch, Problems, parse_object};
 
 /// The prefixes that mark a choice, and whether each marks a correct one.
 const CHOICES: [(&str, bool); 3] = [("- [ ] ", false), ("- [x] ", true), ("- [X] ", true)];
-/// The prefix that replaces the choices in a prediction question. The explanation follows it.
+/// The prefix that replaces the choices in a prediction question or a task. The explanation follows it.
 const FORECAST: &str = "- [?]";
+
+/// The version of a lesson that names none.
+const DEFAULT_VERSION: u64 = 4;
 
 /// A lesson in one language.
 #[derive(Default)]
@@ -27,6 +29,8 @@ struct MarkdownLesson {
     title: String,
     notes: String,
     steps: Vec<Section>,
+    /// The value of `lesson` in a `lab` block before the first step.
+    version: Option<Value>,
 }
 
 /// A step in one language.
@@ -106,7 +110,7 @@ pub(super) fn document(en: &str, zh: &str) -> Result<Value, Problems> {
     });
     let steps = steps.collect::<Result<Vec<Value>, Problems>>()?;
     Ok(json!({
-        "lesson": VERSION,
+        "lesson": en.version.or(zh.version).unwrap_or(DEFAULT_VERSION.into()),
         "title": bilingual(&en.title, &zh.title),
         "notes": bilingual(&en.notes, &zh.notes),
         "steps": steps,
@@ -147,7 +151,8 @@ fn step(path: &str, en: &Section, zh: &Section) -> Result<Value, Problems> {
             return Err(language_mismatch(&format!("{path}.question"), &en.prompt, &zh.prompt));
         }
         let why = |section: &Section| section.why.as_ref().map(|why| why.join("\n")).unwrap_or_default();
-        let question = step.entry("question").or_insert_with(|| json!({}));
+        let field = if step.contains_key("task") { "task" } else { "question" };
+        let question = step.entry(field).or_insert_with(|| json!({}));
         if let Some(question) = question.as_object_mut() {
             question.insert("ask".into(), bilingual(&en.prompt, &zh.prompt));
             question.insert("why".into(), bilingual(&why(en), &why(zh)));
@@ -257,7 +262,11 @@ impl MarkdownLesson {
                 continue;
             } else if let Some(kind) = line.strip_prefix("```") {
                 let block: Vec<&str> = lines.by_ref().take_while(|line| !line.starts_with("```")).collect();
-                let Some(section) = lesson.steps.last_mut() else { continue };
+                let Some(section) = lesson.steps.last_mut() else {
+                    let fields = lab("lesson", &block.join("\n")).ok().filter(|_| kind.trim() == "lab");
+                    lesson.version = fields.and_then(|mut fields| fields.remove("lesson")).or(lesson.version);
+                    continue;
+                };
                 match kind.trim() {
                     "lab" => section.lab = Some(block.join("\n")),
                     "ha-lab" => section.scenario = Some(block.join("\n")),

@@ -44,6 +44,7 @@ pub mod markup;
 mod panel;
 mod read;
 mod student;
+mod task;
 mod turn;
 mod variant;
 mod warning;
@@ -65,6 +66,8 @@ pub use link::{LINK_PREFIX, LinkError, is_link};
 pub use panel::Panel;
 pub use student::Student;
 #[doc(hidden)]
+pub use task::{Task, TaskEvent, TaskState};
+#[doc(hidden)]
 pub use turn::{Turn, TurnOption};
 pub use variant::Variant;
 #[doc(hidden)]
@@ -75,7 +78,7 @@ use crate::scenario::{Problems, Scenario, Target, Text};
 use crate::snapshot::{Snapshot, ViewState};
 
 /// The highest format version that can be read. A lesson is written in the lowest version that can hold it.
-pub const VERSION: u64 = 4;
+pub const VERSION: u64 = 5;
 
 /// A lesson.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -88,6 +91,9 @@ pub struct Lesson {
     pub steps: Vec<Step>,
     /// Whether the answers have been removed, so that a question may have no correct choice.
     pub without_answers: bool,
+    /// Whether the texts have signs that version 5 would read as markup, but that are plain text in this older lesson.
+    #[doc(hidden)]
+    pub has_literal_marks: bool,
 }
 
 /// One step of a lesson.
@@ -122,6 +128,9 @@ pub struct Step {
     /// The change that the reader tries.
     #[doc(hidden)]
     pub turn: Option<Turn>,
+    /// The goal that the reader reaches on the stage.
+    #[doc(hidden)]
+    pub task: Option<Task>,
     /// Whether the text takes the place of the stage. The step then has its neighbour's snapshot.
     #[doc(hidden)]
     pub is_text_only: bool,
@@ -211,6 +220,13 @@ impl Lesson {
         write::lesson(self)
     }
 
+    /// Whether a text may have italics, a formula or a code fence.
+    #[doc(hidden)]
+    pub fn has_marks(&self) -> bool {
+        let mut texts = self.steps.iter().flat_map(Step::texts).chain([&self.notes]);
+        texts.any(|text| markup::has_marks(&text.en) || markup::has_marks(&text.zh))
+    }
+
     /// Gives each text-only step the snapshot of the step before it, so that it doesn't interrupt a run. Those at the
     /// start get the lesson's first snapshot.
     #[doc(hidden)]
@@ -244,6 +260,7 @@ impl Step {
             subject: Vec::new(),
             importance: Importance::Core,
             turn: None,
+            task: None,
             is_text_only: false,
         }
     }
@@ -253,6 +270,22 @@ impl Step {
     pub fn text_only() -> Self {
         let session = read::start(Scenario::default());
         Self { is_text_only: true, ..Self::of(Snapshot { session, hash: None, shown: ViewState::default() }) }
+    }
+
+    fn texts(&self) -> Vec<&Text> {
+        let mut texts = vec![&self.text, &self.notes];
+        let options = self.turn.iter().flat_map(|turn| &turn.options).map(|option| &option.choice);
+        for choice in self.question.iter().flat_map(|question| &question.choices).chain(options) {
+            texts.extend([&choice.text, &choice.why]);
+        }
+        texts.extend(
+            self.question.iter().map(|question| &question.ask).chain(self.forecast().map(|forecast| &forecast.why)),
+        );
+        texts.extend(
+            self.turn.iter().map(|turn| &turn.ask).chain(self.task.iter().flat_map(|task| [&task.ask, &task.why])),
+        );
+        texts.extend(self.challenge.iter().flat_map(|challenge| challenge.hints.iter().chain([&challenge.solution])));
+        texts
     }
 
     /// Returns the machines that the step can select, with their names.

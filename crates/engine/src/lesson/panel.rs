@@ -86,7 +86,9 @@ impl Step {
             return Vec::new();
         }
         if let Some(declared) = &self.show {
-            return declared.clone();
+            // A task needs the playback controls.
+            let timeline = self.task.as_ref().map(|_| Panel::Timeline).filter(|panel| !declared.contains(panel));
+            return declared.iter().copied().chain(timeline).collect();
         }
         if self.calculator.is_some() {
             return vec![Panel::Calculator];

@@ -1,6 +1,7 @@
 //! Parses a lesson and reports all errors in one pass.
 
 mod guidance;
+mod task;
 mod text_step;
 
 use ha_lab_sim::SimTime;
@@ -68,7 +69,8 @@ pub(super) fn document(document: &Value) -> Result<Lesson, Problems> {
         reader.default_forecast_times(&mut steps);
     }
     Problems::check(reader.problems)?;
-    let mut lesson = Lesson { title, notes, steps, without_answers: reader.without_answers };
+    let mut lesson = Lesson { title, notes, steps, without_answers: reader.without_answers, has_literal_marks: false };
+    lesson.has_literal_marks = reader.version < 5 && lesson.has_marks();
     lesson.align_text_steps();
     Ok(lesson)
 }
@@ -229,6 +231,7 @@ impl Reader {
             "importance",
             "turn",
             "stage",
+            "task",
         ];
         if !self.object(node, &known) {
             return (None, None);
@@ -248,6 +251,13 @@ impl Reader {
         let subject = self.field_since(4, node, "subject").and_then(|_| Some(self.subject(node, snapshot.as_ref()?)));
         let importance = self.field_since(4, node, "importance").map(|field| self.importance(&field));
         let turn = self.field_since(4, node, "turn").and_then(|turn| self.turn(&turn, snapshot.as_ref()?));
+        let task = self.field_since(5, node, "task").and_then(|task| {
+            // Each of these takes control of the run.
+            if question.is_some() || turn.is_some() || challenge.is_some() {
+                self.advise(&task, Advice::TaskAlone);
+            }
+            self.task(&task, snapshot.as_ref()?)
+        });
         let step = snapshot.clone().map(|snapshot| Step {
             moment: snapshot,
             beside: compared,
@@ -261,6 +271,7 @@ impl Reader {
             calculator,
             subject: subject.unwrap_or_default(),
             importance: importance.unwrap_or_default(),
+            task,
             turn,
             is_text_only: false,
         });

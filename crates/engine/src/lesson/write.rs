@@ -7,7 +7,7 @@ use serde::Serialize;
 use serde_json::{Map, Value, json};
 
 use super::assertion::{Assertion, Condition, Master, Metric, MetricUnit};
-use super::{Challenge, Importance, Lesson, Question, Step, Subject, Turn, TurnOption, Variant, limits};
+use super::{Challenge, Importance, Lesson, Question, Step, Subject, Task, Turn, TurnOption, Variant, limits};
 use crate::scenario::{Target, Text, parse, presets, time_text, to_text, to_value};
 use crate::snapshot::{Snapshot, ViewState};
 
@@ -54,6 +54,8 @@ struct StepEntry<'a> {
     challenge: Value,
     #[serde(skip_serializing_if = "Value::is_null")]
     turn: Value,
+    #[serde(skip_serializing_if = "Value::is_null")]
+    task: Value,
 }
 
 #[derive(Serialize)]
@@ -89,6 +91,8 @@ pub(super) fn lesson(lesson: &Lesson) -> String {
     let version = if lesson.steps.iter().any(needs_version_2) { 2 } else { 1 };
     let (version, answers) = if lesson.without_answers { (3, Some(false)) } else { (version, None) };
     let version = if lesson.steps.iter().any(needs_version_4) { 4 } else { version };
+    let has_markup = !lesson.has_literal_marks && lesson.has_marks();
+    let version = if has_markup || lesson.steps.iter().any(|step| step.task.is_some()) { 5 } else { version };
     let mut text = to_text(&Document { lesson: version, answers, title: &lesson.title, notes: &lesson.notes, steps });
     text.push('\n');
     text
@@ -122,6 +126,7 @@ fn entry<'a>(step: &'a Step, previous: Option<&Snapshot>) -> StepEntry<'a> {
         subject: step.subject.iter().filter_map(subject).collect(),
         importance: (step.importance != Importance::Core).then(|| step.importance.name()),
         turn: step.turn.as_ref().map_or(Value::Null, |own| turn(own, &step.moment)),
+        task: step.task.as_ref().map_or(Value::Null, task),
         calculator: step.calculator.as_ref().map(|model| &model.0),
         text: &step.text,
         notes: &step.notes,
@@ -141,6 +146,13 @@ fn turn(turn: &Turn, step: &Snapshot) -> Value {
     };
     let choices: Vec<Value> = turn.options.iter().map(choice).collect();
     json!({ "ask": turn.ask, "goal": assertion(&turn.goal), "choices": choices })
+}
+
+fn task(task: &Task) -> Value {
+    let solution: Vec<String> =
+        task.solution.iter().map(|event| format!("{}: {}", time_text(event.after_us), event.line)).collect();
+    let (goal, within) = (assertion(&task.goal), time_text(task.within_us));
+    json!({ "ask": task.ask, "goal": goal, "actions": task.actions, "within": within, "solution": solution, "why": task.why })
 }
 
 fn challenge(challenge: &Challenge, text: &Text) -> Value {

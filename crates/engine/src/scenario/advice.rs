@@ -75,6 +75,8 @@ pub enum Advice {
     },
     /// A model that the calculator can show.
     CalculatorModel,
+    /// A task needs a step of its own.
+    TaskAlone,
 }
 
 impl fmt::Display for Advice {
@@ -111,6 +113,7 @@ impl fmt::Display for Advice {
                 write!(f, "no such claim: in this system nobody is master, or each shard has a master of its own")
             }
             Self::Choices { least, most } => write!(f, "from {least} to {most} choices"),
+            Self::TaskAlone => write!(f, "a step without a question, a turn or a challenge"),
             Self::OneRight => write!(f, "at least one choice with \"right\": true"),
             Self::SameInBoth => write!(f, "the same in both languages, one for one"),
             Self::LessonVersion { version } => {

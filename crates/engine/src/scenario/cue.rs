@@ -11,14 +11,55 @@ use super::{Target, Text};
 /// The most cues in a scenario.
 pub(super) const MAX_CUES: usize = 64;
 
+/// An event of a run that a cue can wait for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Trigger {
+    /// A machine or a process crashes.
+    Crash,
+    /// A machine is restarted.
+    Restart,
+    /// The network is partitioned, or a link is cut.
+    Partition,
+    /// The network or a link is repaired.
+    Heal,
+    /// Another node becomes master or leader.
+    Promotion,
+    /// A master or leader gives up its role.
+    Demotion,
+    /// The service is down or degraded.
+    Outage,
+    /// The service is up again.
+    Recovery,
+    /// Two masters accept writes.
+    SplitBrain,
+    /// A node is promoted that lacks acknowledged writes.
+    LostWrite,
+    /// A read misses an acknowledged write.
+    StaleRead,
+}
+
+impl Trigger {
+    /// Returns its key in YAML, such as `on split brain`.
+    #[doc(hidden)]
+    pub fn key(self) -> String {
+        format!("on {}", super::to_value(&self).as_str().unwrap_or_default().replace('_', " "))
+    }
+}
+
 /// A caption, a highlight or both, and when they are shown.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Cue {
-    /// The time at which it appears.
+    /// The time at which it appears. With `on`, the time from which it waits.
     pub at_us: Micros,
+    /// The event at which it appears. Several captions for one event take turns, and the last one repeats.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub on: Option<Trigger>,
     /// The caption, which stays until the next one. An empty text brings back the lab's own captions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub say: Option<Text>,

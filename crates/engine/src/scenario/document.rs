@@ -17,7 +17,9 @@ use ha_lab_systems::ha::options::{
 use ha_lab_systems::ha::service::ServiceConfig;
 use serde::{Deserialize, Serialize};
 
+use super::Target;
 use super::action::Action;
+use super::controls::{Cards, EventButton, MAX_BUTTONS, SettingControl};
 use super::cue::{Cue, MAX_CUES};
 use super::options::{Machines, Network, Router};
 use super::parse::parse;
@@ -307,6 +309,32 @@ pub struct View {
     /// Whether the logs are shown side by side, with your writes and reads. By default they are if the run writes or reads `x`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub logs: Option<bool>,
+    /// The machines that embedded labs, figures and clips leave out. They still run.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub hide: Vec<Target>,
+    /// How much the cards show in embedded labs, figures and clips.
+    #[serde(skip_serializing_if = "Cards::is_full")]
+    pub cards: Cards,
+    /// The buttons of an embedded lab.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub buttons: Vec<EventButton>,
+    /// The switch or the slider of an embedded lab.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub control: Option<SettingControl>,
+}
+
+impl View {
+    /// Whether the scenario has the plain look.
+    #[doc(hidden)]
+    pub fn is_plain(&self) -> bool {
+        self.plain || self.is_minimal()
+    }
+
+    /// Whether the cards show only the name and the role.
+    #[doc(hidden)]
+    pub fn is_minimal(&self) -> bool {
+        self.cards == Cards::Minimal
+    }
 }
 
 impl Scenario {
@@ -434,13 +462,29 @@ impl HasOptions for Objective {
 
 impl Default for View {
     fn default() -> Self {
-        Self { speed_permille: 1000, eye_times: true, plain: false, logs: None }
+        Self {
+            speed_permille: 1000,
+            eye_times: true,
+            plain: false,
+            logs: None,
+            hide: Vec::new(),
+            cards: Cards::Full,
+            buttons: Vec::new(),
+            control: None,
+        }
     }
 }
 
 impl HasOptions for View {
-    const OPTIONS: &'static [Field] =
-        &[number("speed_permille", 1, 1_000_000, Unit::Times), flag("eye_times"), flag("plain")];
+    const OPTIONS: &'static [Field] = &[
+        number("speed_permille", 1, 1_000_000, Unit::Times),
+        flag("eye_times"),
+        flag("plain"),
+        length("hide", ha_lab_sim::limits::MACHINES),
+        length("buttons", MAX_BUTTONS),
+        part::<EventButton>("buttons[]"),
+        part::<SettingControl>("control"),
+    ];
 }
 
 impl Scheduled {

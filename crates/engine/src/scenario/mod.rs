@@ -11,6 +11,7 @@ mod action_error;
 mod advice;
 mod changes;
 mod compat;
+mod controls;
 mod cue;
 mod database_access;
 mod document;
@@ -44,7 +45,8 @@ pub use action_error::ActionError;
 pub use advice::{Advice, time_text};
 pub use changes::{Change, changes};
 pub use compat::{Problem, Problems};
-pub use cue::Cue;
+pub use controls::{Cards, EventButton, SettingControl};
+pub use cue::{Cue, Trigger};
 pub use document::{
     Class, Distribution, Faults, Objective, RandomFaults, RandomKind, Recurring, Scenario, Scheduled, Text, VERSION,
     View,

@@ -59,6 +59,7 @@ mod tests {
             complete.as_object_mut().unwrap().retain(|name, _| !["product", "words"].contains(&name.as_str()));
             // Without `logs`, the run decides, so it isn't off.
             complete["view"].as_object_mut().unwrap().remove("logs");
+            complete["view"].as_object_mut().unwrap().remove("control");
             assert_eq!(count_fields(&document), count_fields(&complete), "{}", preset.name);
         }
     }

@@ -46,11 +46,29 @@ pub enum Term {
     Epoch,
     /// The periodic message that shows that a node is alive.
     Heartbeat,
+    /// A node that is being elected or promoted.
+    Candidate,
+    /// The badge of a machine that has crashed.
+    Down,
+    /// The badge of a frozen machine.
+    Frozen,
+    /// The badge of a machine that is starting.
+    Starting,
+    /// A data centre.
+    Zone,
+    /// The button that starts playback.
+    Play,
+    /// The button that pauses it.
+    Pause,
+    /// The button that starts an embedded lab again.
+    Replay,
+    /// The link from an embedded lab to the full one.
+    FullLab,
 }
 
 impl Term {
     /// The names of all terms, in the order of the variants.
-    pub(super) const NAMES: [&str; 12] = [
+    pub(super) const NAMES: [&str; 21] = [
         "master",
         "standby",
         "leader",
@@ -63,9 +81,18 @@ impl Term {
         "lease",
         "epoch",
         "heartbeat",
+        "candidate",
+        "down",
+        "frozen",
+        "starting",
+        "zone",
+        "play",
+        "pause",
+        "replay",
+        "full_lab",
     ];
 
-    /// Returns the term's key in a file, which is also the lab's English word for it.
+    /// Returns the term's key in a file.
     pub fn name(self) -> &'static str {
         Self::NAMES[self as usize]
     }

@@ -31,6 +31,8 @@ fn fixed_texts_are_well_formed() {
             crate::public_address::AddressTexts::ALL,
             crate::clip::ClipTexts::ALL,
             LessonTexts::ALL,
+            task::TaskTexts::ALL,
+            search::SearchTexts::ALL,
             compare::CompareTexts::ALL,
             tier_facts::TierTexts::ALL,
             crate::why::WhyTexts::ALL,

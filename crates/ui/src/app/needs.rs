@@ -15,9 +15,12 @@ pub fn of_effect(effect: &Effect, lab: &Lab) -> Option<Group> {
         | Effect::ToggleMenu(Menu::Machine(_))
         | Effect::Publish(Event::SystemChanged(_)) => None,
         Effect::Open(Dialog::Import)
-        | Effect::Publish(Event::ConfigurationOpened(_) | Event::ConfigurationPasted(_) | Event::ModelShown(_)) => {
-            Some(Group::Pages)
-        }
+        | Effect::Publish(
+            Event::ConfigurationOpened(_)
+            | Event::ConfigurationPasted(_)
+            | Event::ModelShown(_)
+            | Event::ArchitectureChosen(_),
+        ) => Some(Group::Pages),
         Effect::ToggleDetails if !lab.details() => Some(Group::Tools),
         Effect::Open(_)
         | Effect::ToggleMenu(_)

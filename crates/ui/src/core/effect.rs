@@ -188,8 +188,10 @@ pub enum Event {
     FilesChosen(Rc<[web_sys::File]>),
     /// The user pasted this text outside a field.
     TextPasted(Rc<str>),
-    /// The user chose a built-in lesson by its name.
-    LessonChosen(&'static str),
+    /// The user chose a built-in lesson or a chapter, by its name and the index of a step.
+    LessonChosen(&'static str, usize),
+    /// The user typed this into a search field.
+    Searched(Rc<str>),
     /// The user opened a file that contains a lesson.
     LessonOpened(Rc<Lesson>),
     /// The JSON or the link of that file. It has the lesson's scenarios as the author wrote them.
@@ -204,6 +206,8 @@ pub enum Event {
     ConfigurationPasted(Rc<str>),
     /// A lesson's step shows this model in the calculator.
     ModelShown(CalculatorModel),
+    /// The user wants to calculate this architecture.
+    ArchitectureChosen(ha_lab_theory::explore::Architecture),
     /// The user wants to change the setting at this JSON pointer.
     SettingChosen(String),
     /// The user wants to export this figure.

@@ -156,6 +156,10 @@ pub enum Slot {
     Dialog(Dialog),
     /// Why a file couldn't be opened, in the list of scenarios.
     FileErrors,
+    /// The results of the last [`Event::Searched`], as the body of a dialog.
+    SearchResults,
+    /// The picture of the featured scenario with this position.
+    Thumbnail(usize),
     /// The open [`Menu`].
     Menu,
     /// A card above the page or the open dialog.

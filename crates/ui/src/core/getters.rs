@@ -10,6 +10,11 @@ use super::highlight::Highlight;
 use super::{Dialog, Environment, Lab, MainView, Menu, Page, Tab, TermLinks, Twin};
 
 impl Lab {
+    /// Returns the markup of the lesson that is playing.
+    pub fn lesson_markup(&self) -> ha_lab_view::lesson::Markup {
+        self.step_data.map(|step| step.markup).unwrap_or_default()
+    }
+
     /// The simulation: its scenario, machines, trace and metrics.
     pub fn player(&self) -> &Player {
         &self.player

@@ -21,7 +21,7 @@ impl Mode {
     }
 
     fn is_plain(self, player: &Player) -> bool {
-        player.scenario().view.plain && self.is_stage_only() && self != Self::Audience
+        player.scenario().view.is_plain() && self.is_stage_only() && self != Self::Audience
     }
 }
 
@@ -41,6 +41,11 @@ struct ServiceInputs {
     conditions: Vec<Condition>,
     open: Vec<MachineId>,
     is_building: bool,
+}
+
+fn options(player: &Player, names: &Names, env: &Environment, is_simple: bool) -> StageOptions {
+    let options = StageOptions::of(player, names, is_simple);
+    if env.mode.is_stage_only() && env.mode != Mode::Audience { options.as_authored(player, names) } else { options }
 }
 
 /// Returns the plan of a run and its scale on the screen. `is_half` is true for each stage of a comparison.
@@ -66,7 +71,7 @@ pub(super) fn plan_for(
     } else {
         Zoom::SLIGHT
     };
-    let options = StageOptions::of(player, names, !details).with_buttons(!env.mode.is_plain(player));
+    let options = options(player, names, env, !details).with_buttons(!env.mode.is_plain(player));
     view::fit_stage(&config.layout, RouterKind::from(&config.router), env.available, &options, zoom)
 }
 
@@ -81,10 +86,12 @@ fn service_plan(
     let zoom = match env.mode {
         // An audience can't scroll.
         Mode::Audience => Zoom::FILL,
+        // Scrolling inside a frame would trap the reader of the page around it.
+        mode if mode.is_stage_only() => Zoom::FIT,
         _ if env.narrow => Zoom::NONE,
         _ => Zoom::ENLARGE,
     };
-    let (config, options) = (player.world().config(), StageOptions::of(player, names, true).with_open(open));
+    let (config, options) = (player.world().config(), options(player, names, env, true).with_open(open));
     let options = if is_building { options } else { options.read_only() };
     view::fit_stage(&config.layout, RouterKind::from(&config.router), env.available, &options, zoom)
 }

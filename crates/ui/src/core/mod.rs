@@ -3,6 +3,7 @@
 mod builtin;
 mod click;
 mod data;
+pub mod drill_attempts;
 mod edits;
 mod effect;
 mod feature;

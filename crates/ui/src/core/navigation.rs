@@ -15,9 +15,10 @@ pub struct LessonLayout {
     pub data: Option<StepData>,
 }
 
-/// What a lesson's step shows of the data.
+/// What a lesson's step shows of the data, and how its texts are read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct StepData {
+    pub markup: ha_lab_view::lesson::Markup,
     pub shows_logs: bool,
     /// Whether the reader controls playback.
     pub can_play: bool,

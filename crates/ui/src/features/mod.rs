@@ -23,6 +23,7 @@ mod partition;
 mod predict;
 mod scenarios;
 mod schedule;
+mod search;
 mod settings;
 mod share;
 mod spacetime;
@@ -110,6 +111,8 @@ features! {
     TOOLS: glossary::Glossary,
     LAB: scenarios::Scenarios,
     TOOLS: scenarios::FileOpener,
+    TOOLS: scenarios::Thumbnails,
+    TOOLS: search::Search,
     TOOLS: compare::Compare,
     LAB: faults::Faults,
     LAB: edit::Editor,

@@ -17,6 +17,7 @@ pub mod number_field;
 pub mod progress;
 pub mod public_address;
 pub mod qr_code;
+pub mod search_field;
 pub mod status;
 pub mod styles;
 pub mod terms;

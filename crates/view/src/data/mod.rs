@@ -45,5 +45,8 @@ pub fn wants_logs(player: &Player) -> Option<bool> {
     }
     let scheduled = player.scenario().faults.scheduled.iter().map(|entry| &entry.action);
     let mut actions = scheduled.chain(player.actions().iter().map(|(_, action)| action));
-    player.scenario().view.logs.or_else(|| actions.any(ha_lab_engine::scenario::Action::is_operation).then_some(true))
+    let view = &player.scenario().view;
+    view.logs
+        .or(view.is_minimal().then_some(false))
+        .or_else(|| actions.any(ha_lab_engine::scenario::Action::is_operation).then_some(true))
 }

@@ -48,6 +48,9 @@ pub(super) fn retain_actions(session: &mut Session, keep: &dyn Fn(&mut Action) -
 pub(super) fn renumber(session: &mut Session, new: Renumbering) {
     let keep = |target: &mut Target| new(*target).map(|new| *target = new).is_some();
     retain_in_lists(&mut session.scenario, &keep);
+    session.scenario.view.hide.retain_mut(keep);
+    // Their labels may name a machine that is gone.
+    session.scenario.view.buttons.clear();
     for cue in &mut session.scenario.captions {
         cue.highlight.retain_mut(keep);
     }

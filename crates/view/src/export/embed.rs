@@ -23,13 +23,18 @@ const OVERVIEW_US: Micros = 20_000_000;
 const SCALES: [f64; 4] = [1.0, 0.95, 0.9, 0.85];
 const ROW_HEIGHT: f64 = 46.0;
 
+/// The width of a phone, and the height that its screen has for the tiers of a service.
+const PHONE_WIDTH: f64 = 440.0;
+const PHONE_STAGE_HEIGHT: f64 = 400.0;
+
 /// The options that authors write, as attributes or in the URL.
 const OPTIONS: [&str; 14] = [
     "scenario", "yaml", "src", "moment", "lesson", "seed", "start", "end", "loop", "autoplay", "controls", "theme",
     "lang", "height",
 ];
 /// The other fields of an embedded lab's URL. `<ha-lab>` lists the attributes that it doesn't know in `unknown`.
-const OTHER_FIELDS: [&str; 8] = ["step", "challenge", "embed", "origin", "at", "details", "unread", "unknown"];
+const OTHER_FIELDS: [&str; 11] =
+    ["background", "accent", "font", "step", "challenge", "embed", "origin", "at", "details", "unread", "unknown"];
 const OFF: [&str; 4] = ["false", "0", "no", "off"];
 const ON: [&str; 5] = ["", "true", "1", "yes", "on"];
 
@@ -108,13 +113,15 @@ fn changes_caption(record: &RecordedEvent) -> bool {
 
 /// Returns the height that a legible stage of this width needs. A partition doesn't change it, so the frame keeps its size.
 pub fn stage_height(player: &Player, names: &Names, width: f64) -> f64 {
-    let (config, options) = (player.world().config(), StageOptions::of(player, names, true).without_partition());
-    if config.has_tiers() {
+    let (config, options) =
+        (player.world().config(), StageOptions::of(player, names, true).as_authored(player, names).without_partition());
+    if config.has_tiers() || options.reduced.is_some() {
         let (stage, scale) =
             fit_stage(&config.layout, RouterKind::from(&config.router), (width, 0.0), &options.read_only(), Zoom::NONE);
-        return stage.height * scale;
+        let most = if width <= PHONE_WIDTH { PHONE_STAGE_HEIGHT } else { f64::INFINITY };
+        return (stage.height * scale).min(most);
     }
-    let options = options.with_buttons(!player.scenario().view.plain);
+    let options = options.with_buttons(!player.scenario().view.is_plain());
     let heights = SCALES.map(|scale| {
         let (stage, own) =
             fit_stage(&config.layout, RouterKind::from(&config.router), (width / scale, 0.0), &options, Zoom::FIT);
@@ -123,6 +130,25 @@ pub fn stage_height(player: &Player, names: &Names, width: f64) -> f64 {
     let (height, scale) =
         heights.into_iter().fold(heights[0], |best, next| if next.0 < best.0 - ROW_HEIGHT { next } else { best });
     height * scale
+}
+
+/// Estimates the height of a whole lab of this width, so that its poster can reserve that before the lab has loaded.
+#[doc(hidden)]
+pub fn frame_height(player: &Player, width: f64, has_controls: bool) -> f64 {
+    let (scenario, is_phone) = (player.scenario(), width <= PHONE_WIDTH);
+    let is_full = has_controls && !scenario.view.is_plain();
+    let own_controls = scenario.view.buttons.len() + 2 * usize::from(scenario.view.control.is_some());
+    let rows = [
+        // The caption, the playback bar, the title with the timeline, the description, the logs, and the author's controls.
+        (has_controls || !scenario.captions.is_empty(), if is_phone { 70.0 } else { 48.0 }),
+        (has_controls, 36.0),
+        (is_full, 96.0),
+        (is_full && !scenario.story.en.is_empty(), 56.0),
+        (crate::data::wants_logs(player) == Some(true), 180.0),
+        (true, 40.0 * own_controls.div_ceil(if is_phone { 2 } else { 4 }) as f64),
+    ];
+    let around: f64 = rows.iter().filter(|(is_shown, _)| *is_shown).map(|(_, height)| height).sum();
+    (stage_height(player, &Names::in_scenario(scenario, player.world().config()), width) + around).ceil()
 }
 
 #[cfg(test)]

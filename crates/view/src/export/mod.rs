@@ -1,5 +1,6 @@
 //! What leaves the page: figures, clips, embedded labs, file names, links and QR codes.
 
+pub mod control;
 pub mod embed;
 pub(crate) mod embed_code;
 pub mod figure;

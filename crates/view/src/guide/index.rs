@@ -95,18 +95,18 @@ impl Index {
     }
 }
 
-fn is_han(letter: char) -> bool {
+pub(super) fn is_han(letter: char) -> bool {
     letter >= '\u{2e80}'
 }
 
 /// Converts text to lowercase half-width characters, and replaces everything but letters and digits with spaces.
-fn normalize(text: &str) -> String {
+pub(super) fn normalize(text: &str) -> String {
     let narrow = text.chars().map(ha_lab_typed::half_width);
     narrow.flat_map(char::to_lowercase).map(|letter| if letter.is_alphanumeric() { letter } else { ' ' }).collect()
 }
 
 /// Splits a text into search tokens.
-fn tokenize(text: &str) -> Vec<String> {
+pub(super) fn tokenize(text: &str) -> Vec<String> {
     let mut text = normalize(text);
     for stop_word in STOP_WORDS_ZH {
         text = text.replace(stop_word, " ");

@@ -1,9 +1,13 @@
-//! Help for visitors: the glossary, the scenario catalog and its search, and the demo runs.
+//! Help for visitors: the glossary, the scenario catalog, the search, and the demo runs.
 
 mod catalog;
 mod demos;
 mod glossary;
 mod index;
+#[doc(hidden)]
+pub mod site_search;
+#[doc(hidden)]
+pub mod thumbnail;
 
 pub use catalog::{CatalogEntry, Question, catalog_entry, minutes, next, questions, search};
 pub use demos::{Demo, DemoResult, Demos, observe};

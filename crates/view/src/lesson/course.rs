@@ -22,11 +22,36 @@ pub struct Chapter {
     /// An estimate of the time that those steps take.
     #[doc(hidden)]
     pub minutes: usize,
+    /// The steps that aren't unlisted.
+    #[doc(hidden)]
+    pub headings: &'static [Heading],
 }
 
+/// A step's index, and its heading in English and in Chinese.
+pub type Heading = (usize, [&'static str; 2]);
+
+/// A topic in English and in Chinese, with the name of its chapter and the index of its step.
+pub type Topic = ([&'static str; 2], &'static str, usize);
+
+/// Returns the index of topics.
+pub fn topics() -> &'static [Topic] {
+    include!(concat!(env!("OUT_DIR"), "/topics.rs"))
+}
+
+/// The name of the chapter that follows the guided drill, and ends the core path. Its optional steps are the FAQ.
+pub const SUMMARY: &str = "summary";
+
 /// The chapters that every reader should take, after "The first ten minutes".
-const CORE_PATH: [&str; 7] =
-    ["1-availability", "2-master-and-standbys", "raft-election", "your-write", "service", "overload", "zones"];
+const CORE_PATH: [&str; 8] = [
+    "1-availability",
+    "2-master-and-standbys",
+    "raft-election",
+    "your-write",
+    "3-clusters",
+    "service",
+    "overload",
+    "zones",
+];
 
 impl Chapter {
     /// Whether it is on the core path.

@@ -84,7 +84,9 @@ impl CourseProgress {
     #[doc(hidden)]
     pub fn resume_among(&self, name: &str, core: &[usize]) -> usize {
         let last = self.lessons.get(name).map(|lesson| lesson.last).filter(|last| Some(last) < core.last());
-        last.or_else(|| core.iter().copied().find(|step| !self.is_done(name, *step))).unwrap_or(0)
+        last.or_else(|| core.iter().copied().find(|step| !self.is_done(name, *step)))
+            .or(core.first().copied())
+            .unwrap_or(0)
     }
 }
 

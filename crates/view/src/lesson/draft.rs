@@ -91,6 +91,9 @@ pub enum Edit {
     Challenge(usize, ChallengeEdit),
     /// Sets the only language, or with `None`, shows both.
     Language(Option<Lang>),
+    /// Reads the `*` and `$` of an older lesson as markup.
+    #[doc(hidden)]
+    UseFullMarkup,
 }
 
 /// A change to what a step shows.
@@ -133,6 +136,7 @@ fn texts(lesson: &mut Lesson) -> Vec<&mut Text> {
             texts.push(&mut turn.ask);
             texts.extend(turn.options.iter_mut().flat_map(|option| [&mut option.choice.text, &mut option.choice.why]));
         }
+        texts.extend(step.task.iter_mut().flat_map(|task| [&mut task.ask, &mut task.why]));
         if let Some(challenge) = &mut step.challenge {
             texts.extend(challenge.hints.iter_mut().chain([&mut challenge.solution]));
         }
@@ -349,6 +353,7 @@ impl Draft {
             Edit::Challenge(step_index, edit) if step_index < steps => {
                 challenge::apply(&mut self.lesson.steps[step_index], edit);
             }
+            Edit::UseFullMarkup => self.lesson.has_literal_marks = false,
             Edit::Language(language) => self.language = language,
             Edit::Drop(_) | Edit::Challenge(..) => {}
         }

@@ -1,6 +1,8 @@
 //! Parses the Markdown subset of lesson texts: `## ` headings, code indented by four spaces, lists, tables,
-//! `**strong**`, `` `code` `` and `[links](https://…)`. Everything else is plain text.
+//! `**strong**`, `` `code` `` and `[links](https://…)`. Version 5 adds `*italics*`, code fences and `$formulas$`.
+//! Everything else is plain text.
 
+use ha_lab_engine::lesson::Lesson;
 use ha_lab_engine::lesson::markup::{is_table_rule, list_item};
 
 const CODE_INDENT: &str = "    ";
@@ -18,6 +20,8 @@ pub enum Line<'a> {
     Table(Vec<Vec<Vec<Span<'a>>>>),
     /// A list. It has at least one item, and the first is not nested.
     List(Vec<ListItem<'a>>),
+    /// A formula on a line of its own, in TeX.
+    Formula(String),
 }
 
 /// An item of a list.
@@ -50,10 +54,37 @@ pub enum Span<'a> {
     Code(&'a str),
     /// A link's text and target. The target is an HTTPS URL, or a query or fragment of this page.
     Link(&'a str, &'a str),
+    /// Italic text.
+    Emphasis(&'a str),
+    /// A formula, in TeX.
+    Formula(&'a str),
 }
 
-/// Parses a text into blocks, skipping empty lines.
+/// The markup that a text may use.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Markup {
+    /// That of lessons up to version 4.
+    Basic,
+    /// Also italics, code fences and formulas.
+    #[default]
+    Full,
+}
+
+impl Markup {
+    /// Returns the markup of a lesson's texts.
+    pub fn of(lesson: &Lesson) -> Self {
+        if lesson.has_literal_marks { Self::Basic } else { Self::Full }
+    }
+}
+
+/// Parses a text of a lesson up to version 4 into blocks, skipping empty lines.
 pub fn lines(text: &str) -> Vec<Line<'_>> {
+    blocks(text, Markup::Basic)
+}
+
+/// Like [`lines`], for any version.
+pub fn blocks(text: &str, markup: Markup) -> Vec<Line<'_>> {
     let all: Vec<&str> = text.lines().collect();
     let (mut lines, mut rest) = (Vec::new(), &all[..]);
     while let Some(line) = rest.first() {
@@ -65,19 +96,35 @@ pub fn lines(text: &str) -> Vec<Line<'_>> {
             }
         } else if let Some(heading) = line.strip_prefix("## ") {
             lines.push(Line::Heading(heading.trim()));
-        } else if let Some((block, count)) = table(rest).or_else(|| list(rest)) {
+        } else if let Some((block, count)) =
+            fenced(rest, markup).or_else(|| table(rest, markup)).or_else(|| list(rest, markup))
+        {
             lines.push(block);
             used = count;
         } else if !line.trim().is_empty() {
-            lines.push(Line::Words(spans(line.trim())));
+            lines.push(Line::Words(spans(line.trim(), markup)));
         }
         rest = &rest[used..];
     }
     lines
 }
 
+/// Returns the code between fences, or the formula between `$$`, that these lines begin with, and the number of its lines.
+fn fenced<'a>(lines: &[&'a str], markup: Markup) -> Option<(Line<'a>, usize)> {
+    let first = Some(lines[0].trim()).filter(|_| markup == Markup::Full)?;
+    if first.strip_prefix("```").is_some_and(|language| !language.contains('`')) {
+        let count = lines[1..].iter().take_while(|line| line.trim() != "```").count();
+        return Some((Line::Code(lines[1..=count].join("\n")), lines.len().min(count + 2)));
+    }
+    let is_one_line = first.strip_prefix("$$")?.contains("$$");
+    let count = if is_one_line { 1 } else { lines[1..].iter().position(|line| line.contains("$$"))? + 2 };
+    let all = lines[..count].join(" ");
+    let (tex, rest) = all.trim()[2..].split_once("$$")?;
+    rest.is_empty().then(|| (Line::Formula(tex.trim().to_owned()), count))
+}
+
 /// Returns the list that these lines begin with, and the number of its lines.
-fn list<'a>(lines: &[&'a str]) -> Option<(Line<'a>, usize)> {
+fn list<'a>(lines: &[&'a str], markup: Markup) -> Option<(Line<'a>, usize)> {
     list_item(lines[0])?;
     let is_part =
         |line: &&&str| !line.starts_with(CODE_INDENT) && (line.trim().is_empty() || list_item(line).is_some());
@@ -85,7 +132,7 @@ fn list<'a>(lines: &[&'a str]) -> Option<(Line<'a>, usize)> {
     let indent = |line: &str| line.len() - line.trim_start().len();
     let item = |line: &&'a str| {
         let (marker, text) = list_item(line)?;
-        Some(ListItem { marker, is_nested: indent(line) > indent(lines[0]), spans: spans(text) })
+        Some(ListItem { marker, is_nested: indent(line) > indent(lines[0]), spans: spans(text, markup) })
     };
     let items: Vec<ListItem> = lines[..count].iter().filter_map(item).collect();
     // A single numbered line is usually a question or an exercise.
@@ -93,13 +140,13 @@ fn list<'a>(lines: &[&'a str]) -> Option<(Line<'a>, usize)> {
 }
 
 /// Returns the table that these lines begin with, and the number of its lines.
-fn table<'a>(lines: &[&'a str]) -> Option<(Line<'a>, usize)> {
+fn table<'a>(lines: &[&'a str], markup: Markup) -> Option<(Line<'a>, usize)> {
     let is_framed = |line: &str| line.trim().strip_prefix('|').is_some_and(|rest| rest.ends_with('|'));
     let is_header = |at: usize| lines[at].contains('|') && lines.get(at + 1).is_some_and(|next| is_table_rule(next));
     if !is_framed(lines[0]) && !is_header(0) {
         return None;
     }
-    let (mut rows, mut count) = (vec![cells(lines[0])], 1);
+    let (mut rows, mut count) = (vec![cells(lines[0], markup)], 1);
     for (at, line) in lines.iter().enumerate().skip(1).filter(|(_, line)| !line.trim().is_empty()) {
         let is_row = if at == count {
             is_framed(line) || !is_framed(lines[0]) && line.contains('|')
@@ -110,7 +157,7 @@ fn table<'a>(lines: &[&'a str]) -> Option<(Line<'a>, usize)> {
             break;
         }
         if !(is_table_rule(line) || count == 1 && line.chars().all(|sign| "|-: ".contains(sign))) {
-            rows.push(cells(line));
+            rows.push(cells(line, markup));
         }
         count = at + 1;
     }
@@ -118,12 +165,14 @@ fn table<'a>(lines: &[&'a str]) -> Option<(Line<'a>, usize)> {
 }
 
 /// Splits a row at each `|` that has no backslash before it.
-fn cells(row: &str) -> Vec<Vec<Span<'_>>> {
+fn cells(row: &str, markup: Markup) -> Vec<Vec<Span<'_>>> {
     let row = row.trim();
     let row = row.strip_prefix('|').unwrap_or(row);
     let mut previous = ' ';
     let is_border = move |ch| std::mem::replace(&mut previous, ch) != '\\' && ch == '|';
-    row.split_terminator(is_border).map(|cell| spans(cell.trim()).into_iter().flat_map(unescaped).collect()).collect()
+    row.split_terminator(is_border)
+        .map(|cell| spans(cell.trim(), markup).into_iter().flat_map(unescaped).collect())
+        .collect()
 }
 
 /// Splits a span so that it loses the backslash before each `|`.
@@ -132,7 +181,8 @@ fn unescaped<'a>(span: Span<'a>) -> Vec<Span<'a>> {
         Span::Plain(text) => (text, Span::Plain),
         Span::Strong(text) => (text, Span::Strong),
         Span::Code(text) => (text, Span::Code),
-        Span::Link(..) => return vec![span],
+        Span::Emphasis(text) => (text, Span::Emphasis),
+        Span::Formula(_) | Span::Link(..) => return vec![span],
     };
     let mut parts = Vec::new();
     while let Some(at) = text.find("\\|") {
@@ -143,11 +193,18 @@ fn unescaped<'a>(span: Span<'a>) -> Vec<Span<'a>> {
     parts
 }
 
-fn spans(mut line: &str) -> Vec<Span<'_>> {
+fn spans(mut line: &str, markup: Markup) -> Vec<Span<'_>> {
     let mut spans = Vec::new();
     let mut from = 0;
-    while let Some(at) = line[from..].find(['*', '`', '[']).map(|at| at + from) {
-        let Some((span, rest)) = strong(&line[at..]).or_else(|| code(&line[at..])).or_else(|| link(&line[at..])) else {
+    while let Some(at) = line[from..].find(['*', '`', '[', '$', '\\']).map(|at| at + from) {
+        let (before, text) = line.split_at(at);
+        let newer = || {
+            escaped(text)
+                .or_else(|| formula(text))
+                .or_else(|| emphasis(before, text))
+                .filter(|_| markup == Markup::Full)
+        };
+        let Some((span, rest)) = strong(text).or_else(|| code(text)).or_else(|| link(text)).or_else(newer) else {
             from = at + 1;
             continue;
         };
@@ -175,11 +232,55 @@ fn link(text: &str) -> Option<(Span<'_>, &str)> {
     (to.starts_with("https://") || to.starts_with(['?', '#'])).then_some((Span::Link(words, to), rest))
 }
 
+fn escaped(text: &str) -> Option<(Span<'_>, &str)> {
+    let (sign, rest) = text.strip_prefix('\\').filter(|rest| rest.starts_with(['$', '*']))?.split_at(1);
+    Some((Span::Plain(sign), rest))
+}
+
+/// Returns the text between two signs, if no space follows the first or precedes the second, and the rest of the line.
+fn enclosed<'a>(text: &'a str, sign: &str) -> Option<(&'a str, &'a str)> {
+    text.strip_prefix(sign)?.split_once(sign).filter(|(inner, _)| !inner.is_empty() && inner.trim() == *inner)
+}
+
+/// Reads a formula. As in Pandoc, no digit may follow it, so that "$5-$6" stays text.
+fn formula(text: &str) -> Option<(Span<'_>, &str)> {
+    let (tex, rest) = enclosed(text, "$$").or_else(|| enclosed(text, "$"))?;
+    (!rest.starts_with(|ch: char| ch.is_ascii_digit())).then_some((Span::Formula(tex), rest))
+}
+
+/// Reads italics. They don't start inside a word or a number, so that "2*3*4" stays text.
+fn emphasis<'a>(before: &str, text: &'a str) -> Option<(Span<'a>, &'a str)> {
+    let (words, rest) = enclosed(text, "*").filter(|(_, rest)| !rest.starts_with('*'))?;
+    (!before.ends_with(|ch: char| ch.is_ascii_alphanumeric() || "*)".contains(ch)))
+        .then_some((Span::Emphasis(words), rest))
+}
+
+/// Returns the formulas of a text in version 5.
+pub fn formulas(text: &str) -> Vec<String> {
+    let mut formulas = Vec::new();
+    for block in blocks(text, Markup::Full) {
+        let spans = match &block {
+            Line::Formula(tex) => vec![Span::Formula(tex)],
+            Line::Words(spans) => spans.clone(),
+            Line::Table(rows) => rows.concat().concat(),
+            Line::List(items) => items.iter().flat_map(|item| item.spans.clone()).collect(),
+            Line::Heading(_) | Line::Code(_) => Vec::new(),
+        };
+        formulas.extend(
+            spans
+                .into_iter()
+                .filter_map(|span| if let Span::Formula(tex) = span { Some(tex.to_owned()) } else { None }),
+        );
+    }
+    formulas
+}
+
 #[cfg(test)]
 mod tests {
     use super::Line::{Code, Heading, Words};
     use super::Span::{Code as InlineCode, Link, Plain, Strong};
     use super::lines;
+    use super::{Line, Markup, Span, blocks};
 
     #[test]
     fn headings_code_bold_text_and_links_are_parsed() {
@@ -247,5 +348,35 @@ mod tests {
         }
         let image = [Words(vec![Plain("!"), Link("x", "https://example.org/a.png")])];
         assert_eq!(lines("![x](https://example.org/a.png)"), image, "an image is not loaded");
+    }
+
+    #[test]
+    fn only_version_5_has_italics_formulas_and_fences() {
+        let text = "*so* $a_1$\n```sh\n- *x*\n\n## y\n```\n$$\nA = 1\n$$";
+        let words = Line::Words(vec![Span::Emphasis("so"), Span::Plain(" "), Span::Formula("a_1")]);
+        assert_eq!(
+            blocks(text, Markup::Full),
+            [words, Line::Code("- *x*\n\n## y".into()), Line::Formula("A = 1".into())]
+        );
+        assert_eq!(lines(text)[0], Line::Words(vec![Span::Plain("*so* $a_1$")]));
+    }
+
+    #[test]
+    fn prices_products_and_html_stay_text() {
+        for text in ["$5 or $6", "$5-$6", "从$5涨到$6", "2*3*4", "a * b * c", "(1-p)*(1-q)*r", "<i>x</i>", "$$"] {
+            assert_eq!(blocks(text, Markup::Full), [Line::Words(vec![Span::Plain(text)])]);
+        }
+    }
+
+    #[test]
+    fn a_text_without_marks_reads_the_same_in_every_version() {
+        let signs = ["*", "$", "`", "\\", "a", " ", "\n"];
+        for number in 0..7_usize.pow(6) {
+            let text: String = (0..6).map(|place| signs[number / 7_usize.pow(place) % 7]).collect();
+            assert!(
+                ha_lab_engine::lesson::markup::has_marks(&text) || lines(&text) == blocks(&text, Markup::Full),
+                "{text:?}"
+            );
+        }
     }
 }

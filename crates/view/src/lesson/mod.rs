@@ -22,6 +22,8 @@ mod source;
 #[doc(hidden)]
 pub mod subject;
 mod sync;
+#[doc(hidden)]
+pub mod tex;
 mod url;
 
 pub use answers::{Advice, Answers, MOST_HANDS};
@@ -29,6 +31,8 @@ pub use answers::{Advice, Answers, MOST_HANDS};
 pub use attempt::replay_start;
 pub use attempt::{Attempt, failure_time};
 pub use course::{CHALLENGES, Chapter, challenge_key, chapters, is_own_heading};
+#[doc(hidden)]
+pub use course::{Heading, SUMMARY, Topic, topics};
 pub use course_progress::CourseProgress;
 pub use draft::{ChallengeEdit, Declaration, Draft, Edit, Field, GoalLimit, Setting, settings, unused_metrics};
 pub use drawing::{Drawing, Grid, PenInput, curve_of};
@@ -37,6 +41,8 @@ use ha_lab_text::Lang;
 #[doc(hidden)]
 pub use handout_links::{Codes, HandoutLinks};
 pub use markdown::{Line, ListItem, Span, lines};
+#[doc(hidden)]
+pub use markdown::{Markup, blocks, formulas};
 pub use missing::MissingPart;
 pub use pictures::Pictures;
 #[doc(hidden)]

@@ -33,7 +33,7 @@ pub struct Progress {
     pub on_the_way: bool,
     /// The answers, by step.
     pub answers: BTreeMap<usize, Answers>,
-    /// The last attempt at the current step's turn.
+    /// The last attempt at the current step's turn. At a task, the attempt that has met the goal.
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attempt: Option<TurnAttempt>,
@@ -90,7 +90,8 @@ impl Playback {
             let fits_grid = |drawn| grid.is_some_and(|grid| super::Drawing::fits(drawn, &grid));
             step.is_some_and(|step| answers.fit(step.answers())) && answers.drawn.as_ref().is_none_or(fits_grid)
         });
-        let options = self.lesson.steps[progress.step].turn.as_ref().map_or(0, |turn| turn.options.len());
+        let step = &self.lesson.steps[progress.step];
+        let options = step.turn.as_ref().map_or(step.task.is_some().into(), |turn| turn.options.len());
         progress.attempt.take_if(|attempt| attempt.option >= options);
         self.progress = progress;
         self.progress.on_the_way &= self.ahead().is_some_and(|next| next.is_ahead_of(self.step()));
@@ -136,15 +137,23 @@ impl Playback {
         let next_step = self.ahead()?;
         // After a prediction, the run has advanced beyond the step's snapshot.
         let answered = current.forecast().filter(|_| self.has_outcome()).map(|forecast| forecast.until);
-        Some(if self.progress.on_the_way || self.progress.attempt.is_some() {
-            Move::Show(next)
-        } else if next_step.moment == current.moment && answered.is_none() {
-            Move::Stay(next)
-        } else if next_step.is_ahead_of(current) && answered.is_none_or(|until| until < next_step.moment.session.now) {
-            Move::Play(next)
-        } else {
-            Move::Show(next)
-        })
+        Some(
+            if self.progress.on_the_way
+                || current.task.is_some()
+                || next_step.task.is_some()
+                || self.progress.attempt.is_some()
+            {
+                Move::Show(next)
+            } else if next_step.moment == current.moment && answered.is_none() {
+                Move::Stay(next)
+            } else if next_step.is_ahead_of(current)
+                && answered.is_none_or(|until| until < next_step.moment.session.now)
+            {
+                Move::Play(next)
+            } else {
+                Move::Show(next)
+            },
+        )
     }
 
     /// Returns the transition for "Back". If the run is playing, it returns to the start of the current step.
@@ -154,7 +163,8 @@ impl Playback {
             return Some(Move::Show(step));
         }
         let before = (0..step).rfind(|index| self.is_on_path(*index))?;
-        let is_same = self.lesson.steps[before].moment == self.step().moment && !self.has_outcome();
+        let is_same =
+            self.lesson.steps[before].moment == self.step().moment && !self.has_outcome() && self.step().task.is_none();
         Some(if is_same { Move::Stay(before) } else { Move::Show(before) })
     }
 
@@ -204,10 +214,11 @@ impl Playback {
         self.step().question.is_some() && !self.answered().is_some_and(is_answered)
     }
 
-    /// Whether the current step has a turn whose goal hasn't been met.
+    /// Whether the current step has a turn or a task whose goal hasn't been met.
     #[doc(hidden)]
     pub fn has_open_turn(&self) -> bool {
-        self.step().turn.is_some() && !self.progress.attempt.as_ref().is_some_and(TurnAttempt::is_met)
+        (self.step().turn.is_some() || self.step().task.is_some())
+            && !self.progress.attempt.as_ref().is_some_and(TurnAttempt::is_met)
     }
 
     /// Returns the option that the reader has picked, and its turn, until it has its result.

@@ -1,6 +1,6 @@
 //! The author's caption and highlight at the playhead.
 //!
-//! They describe the scenario's own run, so they stop at the reader's first action.
+//! Those with a time describe the scenario's own run, so they stop at the reader's first action. Those with an event go on.
 
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Cue, Scenario};
@@ -8,21 +8,44 @@ use ha_lab_sim::{MachineId, Micros, SimTime};
 use ha_lab_text::Lang;
 
 use super::pacing::{reading_us, speed_permille};
+pub use super::triggers::appearances;
 use crate::lesson::either;
 
-fn cues(player: &Player) -> &[Cue] {
-    if player.actions_done() == 0 { &player.scenario().captions } else { &[] }
+/// How far ahead [`Timetable`] looks for events.
+const FORESIGHT_US: Micros = 600_000_000;
+
+/// One appearance of a cue.
+#[derive(Clone, Copy)]
+struct Shown<'a> {
+    at_us: Micros,
+    cue: &'a Cue,
 }
 
-fn started(player: &Player) -> impl Iterator<Item = &Cue> {
-    cues(player).iter().filter(|cue| cue.at_us <= player.now().us())
+impl Shown<'_> {
+    fn end_us(&self) -> Option<Micros> {
+        self.cue.for_us.map(|us| self.at_us.saturating_add(us))
+    }
+}
+
+/// Returns the cues that have a time, and those whose event has happened.
+fn known(player: &Player) -> Vec<Shown<'_>> {
+    let mut all = Vec::new();
+    for (index, cue) in player.scenario().captions.iter().enumerate() {
+        let timed = (cue.on.is_none() && player.actions_done() == 0).then_some(cue.at_us);
+        all.extend(timed.into_iter().chain(appearances(player, index)).map(|at_us| Shown { at_us, cue }));
+    }
+    all
+}
+
+fn started(player: &Player) -> impl Iterator<Item = Shown<'_>> {
+    known(player).into_iter().filter(|shown| shown.at_us <= player.now().us())
 }
 
 /// Returns the cue whose caption is shown, and its text.
-fn current(player: &Player, lang: Lang) -> Option<(&Cue, &str)> {
-    let cue = started(player).filter(|cue| cue.say.is_some()).max_by_key(|cue| cue.at_us)?;
-    let text = either(lang, cue.say.as_ref()?).trim();
-    (!text.is_empty() && cue.end_us().is_none_or(|end_us| player.now().us() < end_us)).then_some((cue, text))
+fn current(player: &Player, lang: Lang) -> Option<(Shown<'_>, &str)> {
+    let shown = started(player).filter(|shown| shown.cue.say.is_some()).max_by_key(|shown| shown.at_us)?;
+    let text = either(lang, shown.cue.say.as_ref()?).trim();
+    (!text.is_empty() && shown.end_us().is_none_or(|end_us| player.now().us() < end_us)).then_some((shown, text))
 }
 
 /// Returns the author's caption, in the other language if it has only that.
@@ -38,9 +61,9 @@ pub fn all(scenario: &Scenario, lang: Lang) -> impl Iterator<Item = &str> {
 /// Returns the highlighted machines. A role stands for the machine that has it now.
 pub fn highlighted(player: &Player) -> Vec<MachineId> {
     let latest_us = started(player).map(|cue| cue.at_us).max();
-    let is_shown = |cue: &&Cue| cue.end_us().map_or(Some(cue.at_us) == latest_us, |us| player.now().us() < us);
+    let is_shown = |cue: &Shown| cue.end_us().map_or(Some(cue.at_us) == latest_us, |us| player.now().us() < us);
     let mut machines = Vec::new();
-    for target in started(player).filter(is_shown).flat_map(|cue| &cue.highlight) {
+    for target in started(player).filter(is_shown).flat_map(|shown| &shown.cue.highlight) {
         machines.extend(player.run().resolve(*target).ok().filter(|machine| !machines.contains(machine)));
     }
     machines
@@ -52,20 +75,42 @@ pub fn ever_highlighted(player: &Player) -> Vec<MachineId> {
     targets.filter_map(|target| player.run().resolve(*target).ok()).collect()
 }
 
-/// Returns the time of the next cue.
-pub fn next_cue(player: &Player) -> Option<SimTime> {
-    cues(player).iter().map(|cue| SimTime::from_us(cue.at_us)).filter(|at| *at > player.now()).min()
-}
+/// The times at which cues appear if the reader takes no further action, and whether each has a caption.
+#[derive(Default)]
+pub struct Timetable(Vec<(Micros, bool)>);
 
-/// Returns the highest speed that leaves time to read the caption and then look at the stage, in a run that plays over
-/// this stretch.
-pub fn speed_limit_permille(player: &Player, lang: Lang, (start, end): (SimTime, SimTime)) -> Option<u32> {
-    const LOOKING_US: Micros = 1_000_000;
-    let (cue, text) = current(player, lang)?;
-    let later = cues(player).iter().filter(|other| other.say.is_some() && other.at_us > cue.at_us);
-    let until_us = later.map(|other| other.at_us).chain(cue.end_us()).fold(end.us(), u64::min);
-    let length_us = until_us.checked_sub(cue.at_us.max(start.us())).filter(|_| (start..end).contains(&player.now()))?;
-    Some(speed_permille(length_us, reading_us(text.chars()) + LOOKING_US))
+impl Timetable {
+    /// Returns the timetable of a run up to `end`. If a cue waits for an event, this simulates ahead.
+    pub fn of(player: &Player, end: SimTime) -> Self {
+        let ahead = player.scenario().captions.iter().any(|cue| cue.on.is_some()).then(|| {
+            let mut scout = player.scout();
+            scout.play(end.clamp(player.now(), player.now().after(FORESIGHT_US)), || false);
+            scout
+        });
+        Self(
+            known(ahead.as_ref().unwrap_or(player))
+                .iter()
+                .map(|shown| (shown.at_us, shown.cue.say.is_some()))
+                .collect(),
+        )
+    }
+
+    /// Returns the time of the next cue.
+    pub fn next(&self, now: SimTime) -> Option<SimTime> {
+        self.0.iter().map(|(at_us, _)| SimTime::from_us(*at_us)).filter(|at| *at > now).min()
+    }
+
+    /// Returns the highest speed that leaves time to read the caption and then look at the stage, in a run that plays over
+    /// this stretch.
+    pub fn speed_limit_permille(&self, player: &Player, lang: Lang, (start, end): (SimTime, SimTime)) -> Option<u32> {
+        const LOOKING_US: Micros = 1_000_000;
+        let (shown, text) = current(player, lang)?;
+        let later = self.0.iter().filter(|(at_us, has_caption)| *has_caption && *at_us > player.now().us());
+        let until_us = later.map(|(at_us, _)| *at_us).chain(shown.end_us()).fold(end.us(), u64::min);
+        let length_us =
+            until_us.checked_sub(shown.at_us.max(start.us())).filter(|_| (start..end).contains(&player.now()))?;
+        Some(speed_permille(length_us, reading_us(text.chars()) + LOOKING_US))
+    }
 }
 
 #[cfg(test)]
@@ -111,7 +156,7 @@ mod tests {
         let mut player = Player::new(read(STORY).unwrap());
         let limits = [3, 4, 5].map(|seconds| {
             player.seek(at(seconds));
-            speed_limit_permille(&player, Lang::En, (at(0), at(60)))
+            Timetable::of(&player, at(60)).speed_limit_permille(&player, Lang::En, (at(0), at(60)))
         });
         assert_eq!(limits, [Some(300), None, Some(10_000)]);
     }

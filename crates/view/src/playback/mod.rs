@@ -5,3 +5,4 @@ pub mod captions;
 pub mod narration;
 pub(crate) mod pacing;
 pub mod phases;
+mod triggers;

@@ -15,6 +15,7 @@ pub mod messages;
 pub mod partition;
 mod picture;
 pub mod rates;
+pub mod reduced;
 pub mod service;
 pub mod spotlight;
 mod traffic;

@@ -54,6 +54,7 @@ impl<'a> View<'a> {
     pub fn picture(self) -> Picture {
         match &self.stage.service {
             Some(tiers) => service::picture(self, tiers),
+            None if let Some(own) = &self.stage.reduced => super::reduced::picture(self, own),
             None => database::picture(self),
         }
     }

@@ -59,7 +59,9 @@ impl View<'_> {
     /// Calls `paint` for the messages of a run that plays at this pace, and then for those that were lost. Probes are left out.
     pub fn traffic(&self, pace: &Pace, reduced_motion: bool, paths: &mut Paths, mut paint: impl FnMut(Traffic)) {
         self.marks(pace, reduced_motion, paths, &mut paint);
-        for flight in self.player.flights().filter(|flight| !flight.held) {
+        for flight in
+            self.player.flights().filter(|flight| !flight.held && !self.stage.is_minimal() && self.has_route(flight))
+        {
             if let Some((text, tint)) = OwnMessage::of(self.player, flight).map(|message| message.label(self.lang)) {
                 let at =
                     position(paths.get(self.stage, flight.from, flight.to), flight, self.player.now(), reduced_motion);
@@ -87,7 +89,7 @@ impl View<'_> {
             return;
         }
         let mut groups: LiteMap<(MachineId, MachineId), Vec<&Flight>> = LiteMap::new();
-        for flight in self.player.flights().filter(|flight| !self.is_probe(flight)) {
+        for flight in self.player.flights().filter(|flight| self.is_drawn(flight)) {
             groups.entry((flight.from, flight.to)).or_default().push(flight);
         }
         let mut labelled = Vec::new();
@@ -101,7 +103,7 @@ impl View<'_> {
                 for flight in moving {
                     let (at, kind) = (position(route, flight, now, reduced_motion), flight.brief.kind);
                     let label = gist::vote_label(self.lang, kind)
-                        .filter(|_| self.is_clear(at) && claim_room(&mut labelled, at));
+                        .filter(|_| !self.stage.is_minimal() && self.is_clear(at) && claim_room(&mut labelled, at));
                     paint(Traffic::Moving(at, mark_of(&flight.brief), label));
                 }
             }
@@ -114,7 +116,7 @@ impl View<'_> {
         let visible_us = (CROSS_MS * f64::from(pace.speed_now(now))).max(1.0);
         for lost in self.player.losses() {
             let opacity = 1.0 - now.since(lost.at) as f64 / visible_us;
-            if opacity <= 0.0 || self.is_probe(&lost.flight) {
+            if opacity <= 0.0 || !self.is_drawn(&lost.flight) {
                 continue;
             }
             let Flight { from, to, sent, arrives, .. } = lost.flight;
@@ -131,8 +133,15 @@ impl View<'_> {
         !self.stage.places.iter().any(|place| place.rect.overlaps(label))
     }
 
-    fn is_probe(&self, flight: &Flight) -> bool {
-        is_probe_message(self.player.world(), flight.from, flight.to, &flight.brief)
+    /// Whether both ends of a message are on the stage.
+    fn has_route(&self, flight: &Flight) -> bool {
+        self.stage.reduced.is_none()
+            || self.stage.direct_link(flight.from, flight.to).is_some()
+            || self.stage.are_apart(flight.from, flight.to)
+    }
+
+    fn is_drawn(&self, flight: &Flight) -> bool {
+        self.has_route(flight) && !is_probe_message(self.player.world(), flight.from, flight.to, &flight.brief)
     }
 
     fn cut_point(&self, from: MachineId, to: MachineId) -> Option<Point> {

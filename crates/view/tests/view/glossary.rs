@@ -29,7 +29,7 @@ fn links(glossary: &Glossary, step: &Step, lang: Lang) -> Vec<(String, String)> 
                 Line::Words(spans) => spans,
                 Line::List(items) => items.into_iter().flat_map(|item| item.spans).collect(),
                 Line::Table(rows) => rows.concat().concat(),
-                Line::Heading(_) | Line::Code(_) => Vec::new(),
+                Line::Heading(_) | Line::Code(_) | Line::Formula(_) => Vec::new(),
             },
         );
     let mut links = Vec::new();

@@ -4,7 +4,9 @@ mod challenge;
 mod drill;
 mod lint;
 mod panels;
+mod story;
 mod subject;
+mod task;
 mod turn;
 
 use std::io::{self, Write};
@@ -28,7 +30,8 @@ const AFTER_HELP: &str = "\
 Exit status:
   0  everything is valid
   1  a claim does not hold, a question has no answer, a link gives a different run than when it was made,
-     a step's panels, subject or turn don't match its run or its text, a kind of drill gives an unfair drill,
+     a step's panels, subject, turn or task don't match its run or its text, a caption's event
+     never happens, a control or a formula has a mistake, a kind of drill gives an unfair drill,
      or a Markdown lesson has a dead link, a missing translation or a wrong number
   2  a document is not valid";
 
@@ -123,6 +126,8 @@ struct Check<'a> {
     /// The result of each step. After Ctrl-C, there are fewer results than steps.
     results: Vec<StepResult>,
     findings: Vec<Finding>,
+    /// Whether Ctrl-C came before the first step.
+    is_stopped: bool,
 }
 
 impl<'a> Check<'a> {
@@ -132,13 +137,17 @@ impl<'a> Check<'a> {
             Content::Snapshot(snapshot) => (Kind::Snapshot, vec![Step::of((**snapshot).clone())], Vec::new()),
             Content::Lesson(lesson) => (Kind::Lesson, lesson.steps.clone(), lint::check_texts(lesson)),
         };
-        let mut results = Vec::new();
+        let (mut results, mut is_stopped) = (Vec::new(), false);
         progress::track(&steps_label(steps.len() as u64), |progress| {
             progress.expect(steps.len() as u64);
+            if let Content::Scenario(scenario) = &document.content {
+                findings = story::check(scenario, progress);
+            }
+            is_stopped = progress.is_stopped();
             for step in &steps {
                 let Some(result) = step.play(|| progress.is_stopped()) else { break };
                 let from_blocks = lint::check_blocks(results.len() + 1, step, &document.markdown, progress);
-                let checks = [panels::check, subject::check, turn::check];
+                let checks = [panels::check, subject::check, turn::check, task::check];
                 let from_fields = checks.map(|check| check(results.len() + 1, step, progress));
                 let from_challenge = challenge::check(results.len() + 1, step, progress);
                 if progress.is_stopped() {
@@ -150,19 +159,21 @@ impl<'a> Check<'a> {
             }
         });
         findings.sort_by_key(|finding| finding.step);
-        Self { document, kind, steps, results, findings }
+        Self { document, kind, steps, results, findings, is_stopped }
     }
 
     /// Whether a finding fails the check. Most do only in Markdown, because a JSON lesson may omit a language in any text.
     fn fails(&self, finding: &Finding) -> bool {
         !finding.holds
-            && ![challenge::KIND, lint::TABLE].contains(&finding.kind)
-            && ([panels::KIND, subject::KIND, turn::KIND].contains(&finding.kind) || !self.document.markdown.is_empty())
+            && ![challenge::KIND, lint::TABLE, lint::MARKUP].contains(&finding.kind)
+            && ([panels::KIND, subject::KIND, turn::KIND, task::KIND, lint::FORMULA, story::KIND]
+                .contains(&finding.kind)
+                || !self.document.markdown.is_empty())
     }
 
     /// Returns the status, and reports an interruption on standard error.
     fn finish(&self) -> Status {
-        if self.results.len() < self.steps.len() {
+        if self.results.len() < self.steps.len() || self.is_stopped {
             progress::finish(self.results.len() as u64, self.steps.len() as u64, steps_label);
             return Status::Interrupted;
         }
@@ -182,7 +193,7 @@ impl<'a> Check<'a> {
             report["steps"] =
                 self.steps.iter().zip(&self.results).map(|(step, result)| step_json(step, result)).collect();
         }
-        if self.kind == Kind::Lesson {
+        if self.kind == Kind::Lesson || !self.findings.is_empty() {
             let to_json = |finding: &Finding| {
                 let Finding { step, kind, message, holds } = finding;
                 json!({ "step": step, "of": kind, "said": message, "holds": holds })
@@ -248,6 +259,7 @@ fn print_findings(check: &Check, out: &mut impl Write) -> io::Result<()> {
     for group in check.findings.chunk_by(|a, b| a.step == b.step) {
         match group[0].step {
             Some(step) => writeln!(out, "{}", step_heading(step, pick("its text", "正文")))?,
+            None if check.kind == Kind::Scenario => {}
             None => writeln!(out, "{}", pick("before the first step", "第一步之前"))?,
         }
         for finding @ Finding { message, holds, .. } in group {

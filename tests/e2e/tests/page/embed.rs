@@ -5,7 +5,7 @@ use std::fs;
 use ha_lab_browser::{Browser, key};
 use ha_lab_e2e::lab::{page_folder, repository};
 use ha_lab_e2e::server::{POLICY, with_policy};
-use ha_lab_e2e::{DESKTOP, FRAME, Lab, Size};
+use ha_lab_e2e::{DESKTOP, FRAME, Lab, PHONE, Size};
 use ha_lab_serve::{Body, Server, folder};
 use ha_lab_test_support::sampling::sample_every;
 use serde_json::{Value, json};
@@ -372,14 +372,48 @@ fn a_poster_stands_in_until_the_reader_comes_near_and_on_paper() {
         until(&browser, "the poster is shown", "poster.checkVisibility()");
         browser.eval_async("await new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
         assert_eq!(browser.eval(&format!("return {frame}.src")), "");
+        let height = browser.eval("return a.offsetHeight");
         browser.eval(wake);
         until(&browser, "the lab loads", &format!("{frame}.src !== ''"));
         browser.eval("a.scrollIntoView()");
-        until(&browser, "the lab has replaced it", "events.ready.length === 1 && !poster.checkVisibility()");
+        let is_replaced = "events.ready.length === 1 && !poster.checkVisibility({ visibilityProperty: true })";
+        until(&browser, "the lab has replaced it", is_replaced);
+        assert_eq!(browser.eval("return a.offsetHeight"), height, "the page doesn't jump");
         browser.emulate_print(true);
         until(&browser, "the poster is printed", &format!("poster.checkVisibility() && !{frame}.checkVisibility()"));
         browser.emulate_print(false);
     }
+}
+
+#[test]
+fn a_minimal_lab_has_only_the_authors_words_and_colours() {
+    let yaml = "<script type=text/yaml>
+database: {nodes: [eins, zwei, drei]}
+words: {master: Leiter, standby: Reserve, down: Defekt, play: Start, pause: Halt, replay: Nochmal, full_lab: Labor}
+view: {cards: minimal, hide: [clients, proxy], buttons: [{label: Ausfall, do: kill eins}]}
+events:
+  - on crash: say \"Weg.\"
+</script>";
+    let server = element_with("lang=de style='--ha-lab-background: #fbf6ea; --ha-lab-font: Georgia'", yaml);
+    let browser = open_browser(&server, DESKTOP);
+    wait_for_text(&browser, ".embed", "Leiter");
+    browser.eval("inside('.embed-controls button').click()");
+    wait_for_text(&browser, "[data-testid=authored-caption]", "Weg.");
+    let text = browser.eval("return inside('main').innerText");
+    let mut words = text.as_str().expect("a text").split(|sign: char| !sign.is_alphabetic());
+    assert!(words.all(|word| yaml.contains(word) && word.len() != 1), "{text}");
+    let style =
+        "return getComputedStyle(inside('.embed')).fontFamily + getComputedStyle(inside('body')).backgroundColor";
+    assert_eq!(browser.eval(style), "Georgia, sans-serifrgb(251, 246, 234)");
+}
+
+#[test]
+fn five_tiers_fit_the_screen_of_a_phone() {
+    let server = element("scenario=web-service");
+    let browser = open_browser(&server, PHONE);
+    until(&browser, "the lab has its height", "events.ready.length === 1 && events.size.length > 0");
+    let fits = "a.offsetHeight <= innerHeight && inside('html').scrollHeight <= inside('html').clientHeight";
+    until(&browser, "it fits", fits);
 }
 
 #[test]

@@ -59,7 +59,7 @@ fn a_long_description_can_be_read_whole_on_every_screen() {
         lab.get("scenario-open").click();
         let words = |text: String| text.split_whitespace().map(str::to_owned).collect::<Vec<_>>();
         lab.get("scenario-search").type_text("no stale reads");
-        let story = words(lab.css("[data-testid='preset-no-stale-reads'] span").text());
+        let story = words(lab.css("[data-testid='preset-no-stale-reads'] > span:last-child").text());
         lab.get("preset-no-stale-reads").click();
         // The button moves with the caption during the first election, so a click can miss it.
         lab.wait_until("the dialog opens", || {

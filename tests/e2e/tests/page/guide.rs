@@ -117,6 +117,7 @@ fn a_search_field_has_the_focus_when_it_opens() {
 fn on_a_phone_the_questions_are_opened_one_by_one() {
     let lab = Lab::open("?lang=zh", PHONE);
     lab.get("scenario-open").click();
+    lab.get("all-scenarios").click();
     lab.css("[data-testid='question-3'] summary").click();
     lab.get("preset-async-loss").click();
     lab.get("dialog").wait_gone();
@@ -138,6 +139,7 @@ fn five_runs_side_by_side_are_accessible() {
     let lab = Lab::open("?lang=en", DESKTOP);
     in_sampled_languages(&lab, [(), ()], |()| {
         lab.get("scenario-open").click();
+        lab.get("all-scenarios").click();
         lab.get("runs-open").click();
         lab.wait_until("all runs have finished", || lab.browser.find_all("[data-testid='downtime']").len() == 5);
         lab.assert_accessible("runs side by side");

@@ -120,6 +120,7 @@ fn a_long_run_keeps_elements_and_memory_bounded() {
     if file.is_file() {
         lab.get("file-input").type_text(&file.canonicalize().expect("it exists").to_string_lossy());
     } else {
+        lab.get("all-scenarios").click();
         lab.get(&format!("preset-{scenario}")).click();
     }
     lab.get("dialog").wait_gone();

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::compile::Compiler;
 use super::event;
-use super::mistake::{MistakeKind, Wanted};
+use super::mistake::{MistakeKind, Noun, Wanted, summary};
 use super::schema::names_in;
 use super::units::Unit;
 use super::values::field_named;
@@ -48,6 +48,22 @@ impl Time {
             Self::Between(from_us, to_us) => json!({ "between_us": [from_us, to_us], "do": action }),
         }
     }
+}
+
+/// Reads the key of an event: a time, `on promotion`, or `on promotion after 20s`.
+fn read_key(key: &str) -> Result<(Time, Option<&'static str>), MistakeKind> {
+    let lowercase = key.to_ascii_lowercase();
+    let Some(rest) = lowercase.strip_prefix("on ") else { return Ok((Time::read(key)?, None)) };
+    let (name, time) = rest.split_once(" after ").unwrap_or((rest, "0s"));
+    let name = match name.trim() {
+        "failover" => "promotion",
+        "kill" => "crash",
+        other => other,
+    };
+    let triggers = names_in(&Path::of("captions[0].on"));
+    let trigger = field_named(name.trim_end_matches('s'), triggers)
+        .ok_or_else(|| MistakeKind::unknown(Noun::Choice, name, triggers))?;
+    Ok((Time::At(Unit::Microseconds.read("events", time.trim())?), Some(trigger)))
 }
 
 /// The events that were compiled so far.
@@ -122,7 +138,7 @@ impl Compiler {
 
     /// Compiles `TIME: ACTION`, or a time with a list of actions.
     fn timed(&mut self, line: usize, key: &str, value: &Node, schedule: &mut Schedule) {
-        let Some(time) = self.check(line, Time::read(key)) else { return };
+        let Some((time, trigger)) = self.check(line, read_key(key)) else { return };
         let actions =
             if let Content::List(actions) = &value.content { &actions[..] } else { std::slice::from_ref(value) };
         for action in actions {
@@ -130,8 +146,12 @@ impl Compiler {
             if schedule.entries.len() > SCHEDULED || schedule.cues.len() > MAX_CUES || self.is_full() {
                 return;
             }
-            if self.cue((line, key), time, action, &mut schedule.cues) {
+            if self.cue((line, key), (time, trigger), action, &mut schedule.cues) {
                 continue;
+            }
+            if trigger.is_some() {
+                let (found, example) = (format!("{key}: {}", summary(action)), format!("{key}: say \"…\""));
+                return self.report(action.line, || MistakeKind::Usage { found, example });
             }
             let entries = self.entries(key, time, action, schedule);
             self.warn_of_names(action.line);
@@ -147,7 +167,13 @@ impl Compiler {
     }
 
     /// Compiles a caption or a highlight, as a line or a mapping. Returns false if the event is neither.
-    fn cue(&mut self, (line, key): (usize, &str), time: Time, event: &Node, cues: &mut Vec<Value>) -> bool {
+    fn cue(
+        &mut self,
+        (line, key): (usize, &str),
+        (time, trigger): (Time, Option<&str>),
+        event: &Node,
+        cues: &mut Vec<Value>,
+    ) -> bool {
         let path = Path::of("captions").index(cues.len());
         let text = event.text().unwrap_or_default();
         let cue = if let Some(cue) = event::cue::parse(text, &self.directory) {
@@ -162,6 +188,9 @@ impl Compiler {
         if let Some(mut cue) = cue {
             let (Time::At(at_us) | Time::Between(at_us, _)) = time;
             cue["at_us"] = at_us.into();
+            if let Some(trigger) = trigger {
+                cue["on"] = trigger.into();
+            }
             self.record(&path.key("at_us"), line, "events", key);
             if let Time::Between(_, end_us) = time {
                 if cue.get("for_us").is_some() {

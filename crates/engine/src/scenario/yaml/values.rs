@@ -124,7 +124,7 @@ impl Compiler {
             (Type::Number, ..) => number(key, summary(node), path).map(Value::from),
             (Type::List, Content::List(items), _) => Ok(self.items(key, items, path)),
             (Type::List, Content::Empty, _) => Ok(Value::Array(Vec::new())),
-            (Type::List, _, Some(_)) if type_of(&path.index(0)) == Type::Machine => {
+            (Type::List, _, Some(_)) if matches!(type_of(&path.index(0)), Type::Machine | Type::Action) => {
                 Ok(self.items(key, std::slice::from_ref(node), path))
             }
             (Type::List, ..) => wrong(Wanted::List),
@@ -167,16 +167,23 @@ impl Compiler {
     }
 
     fn items(&mut self, key: &str, items: &[Node], path: &Path) -> Value {
-        let holds_machines = type_of(&path.index(0)) == Type::Machine;
+        let item_type = type_of(&path.index(0));
         let mut list = Vec::new();
         for item in items {
-            match item.text().filter(|_| holds_machines).and_then(|name| self.directory.find(name)) {
+            match item.text().filter(|_| item_type == Type::Machine).and_then(|name| self.directory.find(name)) {
                 Some(machines) => {
                     self.warn_of_names(item.line);
                     for machine in machines {
                         self.record(&path.index(list.len()), item.line, key, summary(item));
                         list.push(to_value(&machine));
                     }
+                }
+                // An event on a group of machines is one action for each.
+                None if let Some(text) = item.text().filter(|_| item_type == Type::Action) => {
+                    let event = event::parse(text, &self.directory).and_then(|event| {
+                        if event.end.is_some() { Err(MistakeKind::DurationWithoutTime) } else { Ok(event.actions) }
+                    });
+                    list.extend(self.check(item.line, event).iter().flatten().map(to_value));
                 }
                 None => list.extend(self.value(key, item, &path.index(list.len()))),
             }

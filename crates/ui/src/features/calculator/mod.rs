@@ -38,6 +38,8 @@ pub struct CalculatorPage {
     /// The inputs and results, once the page has been opened.
     state: Option<State>,
     is_open: bool,
+    /// The architecture that the page is about to open with.
+    wanted: Option<Architecture>,
 }
 
 struct State {
@@ -110,6 +112,11 @@ impl Feature for CalculatorPage {
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match (event, &mut self.state) {
+            (Event::ArchitectureChosen(architecture), _) => {
+                self.wanted = Some(*architecture);
+                self.change_page(lab);
+                return vec![Effect::CloseDialog, Effect::Navigate(Page::CALCULATOR)];
+            }
             (Event::PageChanged, _) => self.change_page(lab),
             (Event::LanguageChanged, Some(state)) if state.lab_system.is_shown(&state.calculator) => {
                 state.lab_system.show(&mut state.calculator, lab);
@@ -157,7 +164,9 @@ impl CalculatorPage {
         if std::mem::take(&mut state.is_diagram_hidden) {
             calculator.compose(lab.lang());
         }
-        if is_from_lab {
+        if let Some(architecture) = self.wanted.take() {
+            calculator.choose(architecture);
+        } else if is_from_lab {
             state.lab_system.arrive(calculator, lab);
         }
         // The adviser needs the MTTF and MTTR of a node, and not those of the selected block.

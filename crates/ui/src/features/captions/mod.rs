@@ -41,7 +41,7 @@ fn caption(lab: &Lab, link: &Link<Infallible>) -> Html {
         <section class="caption authored">
             <Styles css={STYLES} />
             <p class="sentence" data-testid="authored-caption" data-verbatim="" aria-live="polite">{ authored.map(unbroken) }</p>
-            if authored.is_none() { <p class="sentence" data-testid="caption">{ own() }</p> }
+            if authored.is_none() && !lab.plan().is_minimal() { <p class="sentence" data-testid="caption">{ own() }</p> }
             <>{ for captions::all(player.scenario(), lang).map(spacer) }</>
             if !lab.is_small_frame() {
                 <div class="below">

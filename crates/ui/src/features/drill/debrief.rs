@@ -11,7 +11,7 @@ use yew::{Html, html};
 use super::lobby::{field, link_field};
 use super::{Fields, HAND_IN, Msg, attempts, button, chart, heading, lines, paragraph, row, section};
 use crate::browser;
-use crate::core::{Effect, Lab, Link, request};
+use crate::core::{Effect, Event, Lab, Link, request};
 
 /// How long before the fault the charts and the replay begin.
 const CHART_LEAD_S: u32 = 20;
@@ -75,9 +75,17 @@ pub fn view(debrief: &Debrief, author: Option<&Student>, fields: &Fields, lab: &
     } else if author.is_none() {
         buttons.push(button("drill-again", "", w.play_again).html(link, Msg::PlayAgain));
     }
-    let next = button("drill-next", if is_homework { "" } else { "primary" }, w.next)
+    let ends_course = author.is_none() && debrief.drill.ticket == Ticket::guided() && !lab.is_embedded();
+    let next = button("drill-next", if is_homework || ends_course { "" } else { "primary" }, w.next)
         .html(link, Msg::Open(Address::Drill(next)));
     buttons.push(next);
+    if ends_course {
+        let summary = Effect::Publish(Event::LessonChosen(ha_lab_view::lesson::SUMMARY, 0));
+        buttons.push(
+            button("drill-to-summary", "primary", ha_lab_text::task::texts(lang).to_summary)
+                .html(&link.effects, summary),
+        );
+    }
     let mut content = vec![
         row("d-top", vec![heading(&title), row("d-buttons", buttons)]),
         score(debrief, lang),

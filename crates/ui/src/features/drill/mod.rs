@@ -3,7 +3,6 @@
 //! A drill has its own run and clock, so the lab's run stays as it is until a replay opens. The browser keeps every attempt, so a
 //! reload continues it instead of rewinding it.
 
-mod attempts;
 mod chart;
 mod debrief;
 mod lobby;
@@ -22,7 +21,7 @@ use yew::{Html, html};
 
 use self::play::{Play, PlayMsg};
 use crate::browser::{self, Storage};
-use crate::core::{Effect, Event, Feature, Key, Lab, Link, Page, Shortcut, Slot, Slots};
+use crate::core::{Effect, Event, Feature, Key, Lab, Link, Page, Shortcut, Slot, Slots, drill_attempts as attempts};
 use crate::widgets::button::Button;
 use crate::widgets::styles::{Styles, class_list};
 use crate::widgets::{dialog, header};

@@ -57,11 +57,13 @@ fn execute(embed: &mut Embed, lab: &mut Lab, command: &Value) -> Result<(), Stri
         "act" => act(lab, actions(lab, &command["action"])?)?,
         "load" => load(embed, lab, command)?,
         "look" => {
+            super::look::apply(&|name| command[name].as_str().map(str::to_owned));
             if let Some(theme) = command["theme"].as_str() {
                 lab.switch_theme(theme == "dark");
             }
             if let Some(lang) = command["lang"].as_str() {
                 lab.switch_language(Lang::from_tag(lang));
+                embed.page_language = Some(lang.to_owned());
             }
         }
         other => return Err(format!("there is no command '{other}'")),
@@ -129,7 +131,7 @@ fn event(lab: &Lab, text: &str) -> Result<Vec<Action>, String> {
 }
 
 /// Applies the actions that are possible. It fails only if none is, because a group may have a machine that is down already.
-fn act(lab: &mut Lab, actions: Vec<Action>) -> Result<(), String> {
+pub fn act(lab: &mut Lab, actions: Vec<Action>) -> Result<(), String> {
     let mut results = Vec::new();
     for action in actions {
         let result = lab.player().can(&action).map(drop).map_err(|why| unable_among(lab.lang(), &why, lab.names()));

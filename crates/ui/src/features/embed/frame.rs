@@ -25,10 +25,13 @@ pub fn view(embed: &Embed, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
     let (has_controls, has_bar) = (lab.has_controls(), lab.env().mode == Mode::Embedded(Controls::Few));
     let scenario = lab.player().scenario();
     let title = Some(localized(lab.lang(), &scenario.title)).filter(|title| !title.is_empty());
-    let title = html! { <h1 data-verbatim="">{ title.unwrap_or(text!(lab.lang(), own_system)) }</h1> };
+    let is_minimal = scenario.view.is_minimal();
+    let title = title.unwrap_or(if is_minimal { "HA Lab" } else { text!(lab.lang(), own_system) });
+    let title = html! { <h1 data-verbatim="">{ title }</h1> };
     let description = localized(lab.lang(), &scenario.story);
     html! {
-        <div class={class_list(&[("guest embed", true), ("bare", !has_controls), ("plain-look", lab.is_plain())])}>
+        <div class={class_list(&[("guest embed", true), ("bare", !has_controls), ("plain-look", lab.is_plain())])}
+            lang={embed.page_language.clone().filter(|_| is_minimal)}>
             <Styles css={STYLES} />
             if has_controls {
                 // It scrolls if the frame is too short.
@@ -43,10 +46,11 @@ pub fn view(embed: &Embed, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
                 <header class="sr">{ title }</header>
             }
             { slots.top(Slot::Main) }
+            { super::controls::view(lab, embed.source.as_ref().map_or(0, |source| source.position), link) }
             if has_bar {
                 <footer class="time">if has_controls { { slots.top(Slot::Footer) } }{ bar(embed, lab, link) }</footer>
             }
-            <div class="sr" role="status" aria-live="polite">{ slots.top(Slot::Announcement) }</div>
+            if !is_minimal { <div class="sr" role="status" aria-live="polite">{ slots.top(Slot::Announcement) }</div> }
         </div>
     }
 }
@@ -73,7 +77,8 @@ pub fn preferred_height(lab: &Lab) -> f64 {
         return FULL_LAB_HEIGHT;
     }
     let about = find(".embed-about").map(|about| about.scroll_height());
-    let fixed = [".caption", ".time", ".data"].map(|selector| find(selector).map(|element| element.client_height()));
+    let fixed = [".caption", ".time", ".data", ".embed-controls"]
+        .map(|selector| find(selector).map(|element| element.client_height()));
     let around: i32 = fixed.into_iter().chain([about]).flatten().sum();
     (stage_height(lab.player(), lab.names(), browser::viewport().0) + f64::from(around)).ceil()
 }
@@ -102,7 +107,11 @@ fn bar(embed: &Embed, lab: &Lab, link: &Link<Msg>) -> Html {
     let restart = if is_over {
         Button { class: "primary", text: say::replay(lang), ..restart }
     } else {
-        Button { class: "icon", title: text!(lang, restart_same), ..restart }
+        Button {
+            class: "icon",
+            title: if lab.is_plain() { say::replay(lang) } else { text!(lang, restart_same) },
+            ..restart
+        }
     };
     let buttons = html! { <>{ play.html(&link.effects, Effect::TogglePlay) }{ restart.html(link, Msg::Restart) }</> };
     if lab.is_plain() {

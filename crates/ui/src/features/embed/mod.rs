@@ -3,8 +3,12 @@
 //! An embedded lab stores nothing, doesn't write its address, and shows what the embedding page requests, or else an error.
 
 mod commands;
+mod controls;
 mod frame;
 mod host;
+mod look;
+#[cfg(test)]
+mod page_tests;
 mod source;
 
 use ha_lab_sim::SimTime;
@@ -34,6 +38,10 @@ pub struct Embed {
     host: Option<Host>,
     /// The time of the playhead in the last frame.
     last_frame: SimTime,
+    /// When the captions appear, and the branch and the number of actions of the run that this is for.
+    timetable: Option<((u32, usize), captions::Timetable)>,
+    /// The language tag of the embedding page.
+    page_language: Option<String>,
 }
 
 #[derive(Clone)]
@@ -41,6 +49,10 @@ pub enum Msg {
     /// A message from another window.
     Received(MessageEvent),
     Restart,
+    /// Presses the author's button with this index.
+    Press(usize),
+    /// Sets the author's control to the value with this index.
+    Choose(usize),
     /// Opens the current state in a new tab.
     OpenFullLab,
 }
@@ -59,6 +71,8 @@ impl Feature for Embed {
         let switch = |name: &str| fields.iter().find(|(key, _)| key == name).map(|(_, value)| embed::is_on(value));
         (self.loops, self.autoplay) = (switch("loop").unwrap_or(false), switch("autoplay"));
         self.end = browser::query("end").and_then(|text| NumberInput::TIME.read(&text)).map(SimTime::from_us);
+        look::apply(&browser::query);
+        self.page_language = browser::query("lang");
         self.host = browser::query("origin").map(Host::new);
         if self.host.is_some() {
             let link = link.clone();
@@ -78,6 +92,16 @@ impl Feature for Embed {
                 }
             }
             Msg::Restart => self.restart(lab),
+            Msg::Press(index) => {
+                let actions = lab.player().scenario().view.buttons.get(index).map(|button| button.actions.clone());
+                if let Err(why) = commands::act(lab, actions.unwrap_or_default()) {
+                    warn(&why);
+                }
+            }
+            Msg::Choose(position) => {
+                self.source.iter_mut().for_each(|source| source.choose(position));
+                self.restart(lab);
+            }
             Msg::OpenFullLab => browser::open(&lab.url()),
         }
         Vec::new()
@@ -92,6 +116,7 @@ impl Feature for Embed {
                 self.open_address(lab);
                 return request::query_notice(lab.lang()).map(Effect::Notify).into_iter().collect();
             }
+            Event::RunReplaced => self.timetable = None,
             Event::Frame { .. } => self.follow_playhead(lab),
             Event::Tick { is_moving, .. } if *is_moving || lab.dirty() => self.report(lab),
             _ => {}
@@ -113,7 +138,7 @@ impl Feature for Embed {
 
     fn play_limit(&self, lab: &Lab) -> Option<SimTime> {
         // A frame at a high speed could skip a brief caption.
-        let cue = captions::next_cue(lab.player()).filter(|_| lab.is_small_frame());
+        let cue = self.timetable.as_ref().and_then(|(_, timetable)| timetable.next(lab.player().now()));
         self.seek_limit(lab).into_iter().chain(cue).min()
     }
 
@@ -186,9 +211,13 @@ impl Embed {
         if lab.is_small_frame() {
             let horizon = end.unwrap_or_else(|| embed::end(lab.player()));
             lab.end_timeline_at(horizon);
+            let run = (lab.player().branch(), lab.player().actions_done());
+            self.timetable.take_if(|(earlier, _)| *earlier != run);
+            let (_, timetable) =
+                self.timetable.get_or_insert_with(|| (run, captions::Timetable::of(lab.player(), horizon)));
             if let Some(source) = self.source.as_ref().filter(|source| source.plays_until.is_some()) {
                 let stretch = (source.snapshot.session.now, horizon);
-                let limit = captions::speed_limit_permille(lab.player(), lab.lang(), stretch);
+                let limit = timetable.speed_limit_permille(lab.player(), lab.lang(), stretch);
                 lab.set_speed(embed::speed_permille(lab.player(), horizon).min(limit.unwrap_or(u32::MAX)));
             }
         }

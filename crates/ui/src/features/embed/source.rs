@@ -1,10 +1,10 @@
 //! Reading the run that an embedded lab is asked to show, from its address or from a `load` command.
 
-use ha_lab_engine::scenario::{self, Warning, closest, presets};
+use ha_lab_engine::scenario::{self, Scenario, Warning, closest, presets};
 use ha_lab_engine::snapshot::{Snapshot, SnapshotError};
 use ha_lab_sim::SimTime;
 use ha_lab_text::{Lang, embed as say, no_moment, read_error, warning_with_line};
-use ha_lab_view::embed;
+use ha_lab_view::{control, embed};
 use serde_json::Value;
 
 use crate::browser;
@@ -18,6 +18,34 @@ pub struct Source {
     pub plays_until: Option<SimTime>,
     /// The messages about the lines that have a second meaning. They are for the author, so they go to the console.
     pub warnings: Vec<String>,
+    /// The scenario for each value of the author's control, and the index of the current one.
+    pub positions: Vec<Scenario>,
+    pub position: usize,
+}
+
+impl Source {
+    fn new(
+        lang: Lang,
+        snapshot: Snapshot,
+        plays_until: Option<SimTime>,
+        warnings: Vec<String>,
+    ) -> Result<Self, String> {
+        let positions = control::positions(&snapshot.session.scenario, lang)?;
+        let position = positions.iter().position(|scenario| *scenario == snapshot.session.scenario).unwrap_or(0);
+        let mut source = Self { snapshot, plays_until, warnings, positions, position };
+        source.choose(position);
+        Ok(source)
+    }
+
+    /// Sets the author's control to the value with this index.
+    pub fn choose(&mut self, position: usize) {
+        let (Some(scenario), session) = (self.positions.get(position), &mut self.snapshot.session) else { return };
+        if scenario.seed != session.scenario.seed {
+            session.seed = scenario.seed;
+        }
+        session.actions.retain(|_| scenario.layout() == session.scenario.layout());
+        (session.scenario, self.snapshot.hash, self.position) = (scenario.clone(), None, position);
+    }
 }
 
 /// Returns a field of the page's address. The fragment holds the long ones.
@@ -37,7 +65,7 @@ pub fn read(lang: Lang, field: &dyn Fn(&str) -> Option<String>) -> Result<Source
     }
     let Some(text) = field("yaml") else {
         let snapshot = request::from_fields(field).map_err(|why| explain(lang, &why))?;
-        return Ok(Source { snapshot, plays_until: None, warnings: Vec::new() });
+        return Source::new(lang, snapshot, None, Vec::new());
     };
     let (mut snapshot, warnings) = read_document(lang, &text)?;
     let warnings = warnings.iter().map(|warning| warning_with_line(lang, warning)).collect();
@@ -46,7 +74,7 @@ pub fn read(lang: Lang, field: &dyn Fn(&str) -> Option<String>) -> Result<Source
     let start = embed::start(&session.scenario, session.actions.iter().map(|(at, _)| *at));
     let plays_until = Some(std::mem::replace(&mut session.now, start));
     (snapshot.hash, snapshot.shown.event, snapshot.shown.outage) = (None, None, None);
-    Ok(Source { snapshot: request::with_overrides(snapshot, field), plays_until, warnings })
+    Source::new(lang, request::with_overrides(snapshot, field), plays_until, warnings)
 }
 
 /// Reads a scenario as YAML or JSON, or a saved run as JSON or as a link.
@@ -74,7 +102,6 @@ fn explain(lang: Lang, why: &SnapshotError) -> String {
 #[cfg(test)]
 pub mod tests {
     use ha_lab_engine::player::Player;
-    use ha_lab_engine::scenario::Scenario;
 
     use super::*;
 

@@ -81,7 +81,7 @@ impl Feature for Lessons {
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
         if !lab.is_small_frame() {
-            self.player.on_event(event, lab);
+            self.player.on_event(event, lab, &link.map(Msg::Player));
             self.relay_changes(lab);
             match event {
                 Event::AddressRead => self.read_address(lab, link),

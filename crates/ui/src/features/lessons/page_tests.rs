@@ -329,3 +329,53 @@ fn the_lecturers_handout_has_the_answers_of_the_runs() {
     page.click("hand-out-lecturer");
     assert!(marked(&page)[0].text().contains('B'));
 }
+
+#[test]
+fn a_task_is_judged_by_the_run_and_any_way_counts() {
+    let mut page = Headless::open_simple("?lang=en&lesson=first-ten-minutes&step=13");
+    page.wait_for("task", "0 of 2");
+    for id in ["kill-0", "kill-1", "kill-2"] {
+        page.click(id);
+    }
+    page.wait_for("task-result", "too many");
+    page.click("task-again");
+    page.wait_for("task", "0 of 2");
+    // The author's solution kills B and C.
+    for id in ["kill-0", "kill-1"] {
+        page.click(id);
+    }
+    assert!(!course_map::load_progress().is_done("first-ten-minutes", 12));
+    page.wait_for("task-result", "Goal met");
+    assert!(!page.is_playing() && course_map::load_progress().is_done("first-ten-minutes", 12));
+}
+
+#[test]
+fn the_map_leads_to_steps_topics_and_search_results() {
+    let mut page = Headless::open_simple("?lang=en");
+    for id in ["course-open", "steps-1-availability", "step-1-availability-2"] {
+        page.click(id);
+    }
+    assert_eq!(page.get("lesson-text").first("mfrac").first("mtext").text(), "MTTF");
+    page.click("lesson-place");
+    page.assert_says("topics", "Edge computing");
+    page.click_on(page.get("faq").first("button"));
+    page.assert_says("lesson-text", "fault-tolerant");
+    page.click("course-open");
+    page.send(Msg::Player(player::Msg::Search("kafka".into())));
+    page.wait_for("found", "Consumer groups");
+    page.click_on(page.get("found").first("button"));
+    assert!(!page.has("lesson") && page.lab().player().scenario().product.as_deref() == Some("kafka"));
+}
+
+#[test]
+fn a_stored_lesson_keeps_its_version_and_its_signs() {
+    let steps = json!([{ "stage": false, "text": { "en": "*a* $b$ <i>c</i>" } }]);
+    for (version, formulas) in [(4, 0), (5, 1)] {
+        let lesson =
+            ha_lab_engine::lesson::Lesson::parse(&json!({ "lesson": version, "steps": steps }).to_string()).unwrap();
+        assert!(lesson.to_json().contains(&format!("\"lesson\": {version}")));
+        let text = Headless::open_simple(&format!("?lang=en{}", lesson.to_link())).get("lesson-text");
+        assert_eq!(text.all(|element| element.tag() == "math").len(), formulas);
+        assert!(text.text().contains("<i>c</i>") && text.text().contains("*a* $b$") == (version == 4));
+    }
+}

@@ -23,7 +23,7 @@ fn step(lessons: &Lessons) -> usize {
 fn a_lesson_shows_its_first_step_and_continues_after_a_reload() {
     let mut lab = Lab::with_builtin("split-brain");
     let mut lessons = started(&lab);
-    let effects = lessons.on_event(&Event::LessonChosen("first-ten-minutes"), &mut lab, &Link::noop());
+    let effects = lessons.on_event(&Event::LessonChosen("first-ten-minutes", 0), &mut lab, &Link::noop());
     assert!(matches!(effects[..], [Effect::CloseDialog]));
     assert_eq!(*lab.player().scenario(), lessons.player.playback().unwrap().step().moment.session.scenario);
 

@@ -1,61 +1,61 @@
-//! The built-in scenarios, grouped by question, with a search in both languages.
+//! The built-in scenarios: a featured dozen with pictures, and all of them grouped by question.
 
 use ha_lab_engine::scenario::{Scenario, presets};
 use ha_lab_text::guide::{level, minutes};
+use ha_lab_text::search;
 use ha_lab_view::edit::blank_scenario;
+use ha_lab_view::guide::thumbnail::FEATURED;
 use ha_lab_view::guide::{CatalogEntry, catalog_entry, minutes as minutes_of, questions};
-use yew::{Callback, Html, InputEvent, html};
+use yew::{Callback, Html, html};
 
 use super::next_step::Position;
 use super::{Msg, Scenarios, own_systems};
-use crate::core::{Dialog, Effect, Lab, Link, builtin_index, builtin_scenarios};
-use crate::widgets::button::on;
-use crate::widgets::dialog;
-use crate::widgets::form::input_value;
+use crate::core::{Dialog, Effect, Lab, Link, Slot, Slots, builtin_index, builtin_scenarios};
+use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
+use crate::widgets::search_field;
 use crate::widgets::text::localized;
 
-/// The maximum number of search results. Beyond that, a more specific query is the better way to find one.
-const MAX_RESULTS: usize = 12;
-
-/// Renders the dialog's body. `errors` lists the problems of the last opened file.
-pub fn view(state: &Scenarios, lab: &Lab, errors: Html, link: &Link<Msg>) -> Html {
-    let w = lab.lang().guide();
-    let effects = &link.effects;
-    let on_search = link.clone();
-    let oninput = move |event: InputEvent| on_search.emit(Msg::Search(input_value(&event)));
-    let has_query = !state.query.trim().is_empty();
+/// Renders the dialog's body.
+pub fn view(state: &Scenarios, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
+    let (lang, effects) = (lab.lang(), &link.effects);
+    let text = if state.shows_all {
+        search::texts(lang).featured.to_owned()
+    } else {
+        search::all_scenarios(lang, presets().len())
+    };
+    let toggle = Button { test_id: "all-scenarios".into(), class: "w-all", text: &text, ..Button::default() };
     html! {
         <>
-            <div class="w-seek">
-                <input type="text" id={dialog::SEARCH} data-testid="scenario-search" autocomplete="off" spellcheck="false"
-                    value={state.query.clone()} placeholder={w.find_scenario} aria-label={w.find_scenario} {oninput} />
-            </div>
-            <div class="body w-ways" data-testid="scenarios">
-                { errors }
-                if has_query {
-                    { search_results(state, lab, effects) }
-                } else {
+            { search_field::view(lab, "scenario-search", &state.query, link.reform(Msg::Search)) }
+            if state.query.trim().is_empty() {
+                <div class="body w-ways" data-testid="scenarios">
+                    { slots.all(Slot::FileErrors) }
                     { own_systems::view(&state.own, lab, &link.reform(Msg::Own)) }
-                    { groups(state.position(lab), lab, effects) }
-                }
-            </div>
+                    <div class="w-start">{ toggle.html(link, Msg::ToggleAll) }{ blank(lab, effects) }</div>
+                    if state.shows_all { { groups(state.position(lab), lab, effects) } } else { { featured(lab, effects, slots) } }
+                </div>
+            } else {
+                { slots.all(Slot::FileErrors) }
+                { slots.top(Slot::SearchResults) }
+            }
         </>
     }
 }
 
-/// Renders the best matches, with their descriptions to help the user choose.
-fn search_results(state: &Scenarios, lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let w = lab.lang().guide();
-    let found = state.index.as_ref().map(|index| index.find(&state.query)).unwrap_or_default();
-    html! {
-        <>
-            <h3><span role="status">{ if found.is_empty() { w.no_scenario } else { w.found } }</span></h3>
-            <div class="cards w-told" data-testid="found">
-                { for found.into_iter().take(MAX_RESULTS).map(|index| card(lab, index, true, effects)) }
-            </div>
-        </>
-    }
+fn featured(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
+    let card = |(position, (name, _)): (usize, &(&str, u64))| {
+        let index = builtin_index(name)?;
+        let scenario = &builtin_scenarios()[index];
+        Some(html! {
+            <button type="button" data-testid={format!("preset-{name}")} title={localized(lab.lang(), &scenario.story).to_owned()}
+                aria-current={(scenario == lab.player().scenario()).then_some("true")} onclick={on(effects, Effect::LoadBuiltin(index))}>
+                <span class="w-thumbnail">{ slots.top(Slot::Thumbnail(position)) }</span>
+                <b>{ localized(lab.lang(), &scenario.title).to_owned() }</b>
+            </button>
+        })
+    };
+    html! { <div class="cards w-featured" data-testid="featured">{ for FEATURED.iter().enumerate().filter_map(card) }</div> }
 }
 
 fn groups(current: &Position, lab: &Lab, effects: &Callback<Effect>) -> Html {
@@ -64,7 +64,6 @@ fn groups(current: &Position, lab: &Lab, effects: &Callback<Effect>) -> Html {
     let current_name = current.index.map(|index| presets()[index].name);
     html! {
         <>
-            <div class="cards w-told">{ blank(lab, effects) }</div>
             if let Some(next) = next {
                 <h3>{ w.next_up }</h3>
                 <div class="cards w-told">{ card(lab, next, true, effects) }</div>
@@ -93,11 +92,8 @@ fn groups(current: &Position, lab: &Lab, effects: &Callback<Effect>) -> Html {
 /// Renders the button that starts a blank system.
 fn blank(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let t = lab.lang().edit();
-    html! {
-        <button type="button" data-testid="blank-system" onclick={on(effects, Effect::Build(Box::new(blank_scenario())))}>
-            <b>{ t.blank }</b><span>{ t.blank_explain }</span>
-        </button>
-    }
+    Button { test_id: "blank-system".into(), text: t.blank, title: t.blank_explain, ..Button::default() }
+        .html(effects, Effect::Build(Box::new(blank_scenario())))
 }
 
 /// Renders the button that opens the comparison of five designs.

@@ -8,25 +8,26 @@ mod opener;
 mod own_systems;
 #[cfg(test)]
 mod page_tests;
+mod thumbnails;
 mod transfer;
 
 use std::cell::OnceCell;
 
-use ha_lab_view::guide::{Index, search};
 use yew::Html;
 
 use self::next_step::Position;
 pub use self::opener::FileOpener;
 use self::own_systems::OwnSystems;
-use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots, builtin_scenarios};
+pub use self::thumbnails::Thumbnails;
+use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots};
 use crate::widgets::dialog;
 
 #[derive(Default)]
 pub struct Scenarios {
     /// The text of the search field.
     query: String,
-    /// The search index, which is built on first use.
-    index: Option<Index>,
+    /// Whether all scenarios are listed, instead of the featured ones.
+    shows_all: bool,
     position: OnceCell<Position>,
     own: OwnSystems,
 }
@@ -34,6 +35,7 @@ pub struct Scenarios {
 #[derive(Clone)]
 pub enum Msg {
     Search(String),
+    ToggleAll,
     /// The user dropped or chose these files.
     Files(Vec<web_sys::File>),
     Pasted(String),
@@ -54,8 +56,11 @@ impl Feature for Scenarios {
     fn update(&mut self, msg: Msg, _: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match msg {
             Msg::Search(query) => {
-                self.index.get_or_insert_with(|| search(builtin_scenarios()));
                 self.query = query;
+                vec![Effect::Publish(Event::Searched(self.query.as_str().into()))]
+            }
+            Msg::ToggleAll => {
+                self.shows_all ^= true;
                 Vec::new()
             }
             Msg::Files(files) => vec![Effect::Publish(Event::FilesChosen(files.into()))],
@@ -67,7 +72,7 @@ impl Feature for Scenarios {
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         self.own.on_event(event, lab);
         match event {
-            Event::DialogChanged => self.query.clear(),
+            Event::DialogChanged => (self.query, self.shows_all) = (String::new(), false),
             Event::RunReplaced => _ = self.position.take(),
             _ => {}
         }
@@ -79,7 +84,7 @@ impl Feature for Scenarios {
             Slot::NextStep => Some(next_step::view(self.position(lab), lab, &link.effects)),
             Slot::Dialog(Dialog::Scenarios) => {
                 let t = lab.lang().texts();
-                let body = catalog::view(self, lab, slots.all(Slot::FileErrors), link);
+                let body = catalog::view(self, lab, link, slots);
                 let footer = files::buttons(lab, link);
                 let content = dialog::Content {
                     title: t.choose_scenario,

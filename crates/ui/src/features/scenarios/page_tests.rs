@@ -27,9 +27,11 @@ fn scenarios_are_found_by_a_symptom_in_the_other_language() {
         [["when the master crashes?", "双主", "Split brain"], ["主节点宕机后", "two masters", "脑裂"]]
     {
         page.click("scenario-open");
+        page.click("all-scenarios");
         page.assert_says("question-0", question);
         page.send(Msg::Search(symptom.into()));
-        assert_eq!(page.get("found").first("button").attribute("data-testid"), Some("preset-split-brain"));
+        page.wait_for("found", title);
+        assert!(page.get("found").first("b").text().eq_ignore_ascii_case(title));
         page.click("preset-split-brain");
         assert!(page.text("scenario-open").starts_with(title));
         page.click("lang");

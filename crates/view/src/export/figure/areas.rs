@@ -20,8 +20,10 @@ impl Scene<'_> {
     /// Draws the boxes of the sides and zones.
     pub(super) fn areas(&self, svg: &mut Svg) {
         for area in &self.stage.areas {
-            let [fill, edge, _] =
-                colours(area.kind, Heading::of(self.player.world(), area, self.options.lang).is_viable);
+            let [fill, edge, _] = colours(
+                area.kind,
+                Heading::on_stage(self.player.world(), self.stage, area, self.options.lang).is_viable,
+            );
             let paint = Paint::fill(fill).framed(edge, 1.0);
             svg.rect(area.rect, 12.0, if matches!(area.kind, AreaKind::Zone(_)) { paint.dashed("5 4") } else { paint });
         }
@@ -30,7 +32,7 @@ impl Scene<'_> {
     /// Draws their headings, which hide the wires behind them.
     pub(super) fn headings(&self, svg: &mut Svg) {
         for area in &self.stage.areas {
-            let heading = Heading::of(self.player.world(), area, self.options.lang);
+            let heading = Heading::on_stage(self.player.world(), self.stage, area, self.options.lang);
             let [fill, _, ink] = colours(area.kind, heading.is_viable);
             let (style, Rect { x, y, w, .. }) = (TextStyle::bold(13.0, ink), area.rect);
             let text = heading.fitting(w);

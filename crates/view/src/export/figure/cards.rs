@@ -9,7 +9,7 @@ use crate::stage::{Card, Form, Gauge, TextBox, View};
 use crate::{Badge, Density, Path, Point, Rect, Tone};
 
 /// Returns the colors of a card's border, its background, its badge and the badge's text.
-fn colours(tone: Tone) -> [&'static str; 4] {
+pub(crate) fn colours(tone: Tone) -> [&'static str; 4] {
     match tone {
         Tone::Master => ["--accent", "--accent-soft", "--surface", "--accent"],
         Tone::Standby => ["--edge", "--surface", "--up-soft", "--up"],

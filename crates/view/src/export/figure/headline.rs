@@ -14,7 +14,7 @@ const MAX_LINES: usize = 14;
 /// Returns the caption at the playhead. Only the lab's own is put into the scenario's words.
 pub(super) fn text(player: &Player, lang: Lang, names: &Names) -> String {
     let own = || names.reword(lang, &unbroken(&Narration::of(player).caption.text(lang, names))).into_owned();
-    captions::caption(player, lang).map_or_else(own, unbroken)
+    captions::caption(player, lang).or(player.scenario().view.is_minimal().then_some("")).map_or_else(own, unbroken)
 }
 
 /// A caption, wrapped to the width of a figure.

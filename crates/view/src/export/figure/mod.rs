@@ -36,6 +36,7 @@ mod tiers;
 mod timeline;
 
 pub(crate) use block_diagram::block_diagram;
+pub(crate) use cards::colours as card_colours;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
 use ha_lab_text::{Lang, clock};

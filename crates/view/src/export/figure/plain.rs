@@ -37,8 +37,9 @@ pub fn plain(player: &Player, options: &FigureOptions) -> (String, String) {
 
 /// Lays out the system with simple cards, and returns the scale at which it fits `width`.
 pub(super) fn lay_out(player: &Player, names: &Names, width: f64, height: f64) -> (StageLayout, f64) {
-    let (config, options) = (player.world().config(), StageOptions::of(player, names, true).with_buttons(false));
-    if options.service.is_some() {
+    let (config, options) =
+        (player.world().config(), StageOptions::of(player, names, true).with_buttons(false).as_authored(player, names));
+    if options.service.is_some() || options.reduced.is_some() {
         let (size, zoom) = ((width, height), Zoom::WHOLE);
         return fit_stage(&config.layout, RouterKind::from(&config.router), size, &options.read_only(), zoom);
     }

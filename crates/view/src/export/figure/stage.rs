@@ -20,7 +20,7 @@ const TIMELINE_FROM_HEIGHT: f64 = 560.0;
 
 /// Draws the stage. A service also gets its timeline, if the figure is high enough.
 pub fn stage(player: &Player, options: &FigureOptions) -> String {
-    if player.scenario().view.plain {
+    if player.scenario().view.is_plain() || !player.scenario().view.hide.is_empty() {
         return super::plain(player, options).0;
     }
     let headline = |width| captions::caption(player, options.lang).map(|text| Headline::new(text, width));
@@ -130,7 +130,7 @@ impl Scene<'_> {
             svg.traffic(traffic);
         });
         match tiers {
-            Some((service, tiers)) => tiers::labels(service, tiers, !player.scenario().view.plain, svg),
+            Some((service, tiers)) => tiers::labels(service, tiers, !player.scenario().view.is_plain(), svg),
             None => self.headings(svg),
         }
         self.spotlight(svg, background);

@@ -33,6 +33,9 @@ struct StoredDraft {
     /// Whether the secrets in pasted text have been masked. Earlier releases stored every text as it was.
     #[serde(default)]
     is_masked: bool,
+    /// Whether the texts use the markup of version 5. The lesson alone doesn't say, because it lacks the questions.
+    #[serde(default)]
+    has_full_markup: bool,
 }
 
 impl Draft {
@@ -52,8 +55,15 @@ impl Draft {
             (until.map(SimTime::us), facts)
         });
         let (goals, language) = (goals.collect(), self.language.map(|lang| lang.tag().to_owned()));
-        serde_json::to_string(&StoredDraft { lesson: lesson.to_json(), questions, goals, language, is_masked: true })
-            .expect("texts can be written")
+        serde_json::to_string(&StoredDraft {
+            lesson: lesson.to_json(),
+            questions,
+            goals,
+            language,
+            is_masked: true,
+            has_full_markup: !lesson.has_literal_marks,
+        })
+        .expect("texts can be written")
     }
 
     /// Parses a stored draft. Returns `None` if it is invalid. The secrets in a draft of an earlier release are masked.
@@ -92,7 +102,9 @@ impl Draft {
         has_secrets
     }
 
-    fn from_stored(StoredDraft { lesson, questions, goals, language, .. }: StoredDraft) -> Option<Self> {
+    fn from_stored(
+        StoredDraft { lesson, questions, goals, language, has_full_markup, .. }: StoredDraft,
+    ) -> Option<Self> {
         let mut lesson = Lesson::parse(&lesson).ok()?;
         for (step, question) in lesson.steps.iter_mut().zip(questions) {
             step.question = question.map(|StoredQuestion { ask, choices, forecast }| {
@@ -101,6 +113,7 @@ impl Draft {
                 Question { ask, choices, forecast }
             });
         }
+        lesson.has_literal_marks = !has_full_markup && lesson.has_marks();
         for (challenge, (until_us, facts)) in lesson.steps.iter_mut().flat_map(|step| &mut step.challenge).zip(goals) {
             challenge.goal = Assertion { until: until_us.map(SimTime::from_us), facts };
         }

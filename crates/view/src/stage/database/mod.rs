@@ -14,7 +14,7 @@ use ha_lab_text::{Lang, Names};
 pub use self::small_cards::router_name;
 pub(super) use self::wires::is_cut;
 pub use self::wires::{LinkState, is_cut_at_far_end};
-use super::{Picture, View};
+use super::{Picture, View, Wire};
 use crate::{StageLayout, current_routes};
 
 /// What a picture is read from.
@@ -30,12 +30,26 @@ struct Source<'a> {
     routes: Vec<(MachineId, Option<MachineId>)>,
 }
 
+impl<'a> Source<'a> {
+    fn of(view: View<'a>) -> Self {
+        let (View { player, stage, names, lang, details, .. }, world) = (view, view.player.world());
+        Self { view, player, world, stage, names, lang, details, routes: current_routes(world) }
+    }
+
+    fn wires(&self) -> Vec<Wire> {
+        (0..self.stage.links.len()).map(|index| self.wire(index)).collect()
+    }
+}
+
+pub(super) fn wires(view: View) -> Vec<Wire> {
+    Source::of(view).wires()
+}
+
 pub(super) fn picture(view: View) -> Picture {
-    let (View { player, stage, names, lang, details, .. }, world) = (view, view.player.world());
-    let source = Source { view, player, world, stage, names, lang, details, routes: current_routes(world) };
+    let (source, stage) = (Source::of(view), view.stage);
     Picture {
         cards: stage.places.iter().filter_map(|place| source.small_card(place)).chain(view.data_cards()).collect(),
-        wires: (0..stage.links.len()).map(|index| source.wire(index)).collect(),
+        wires: source.wires(),
         failures: source.failures(view.speed_permille),
         hubs: stage.hubs.iter().map(|hub| source.hub(hub)).collect(),
         tiers: None,

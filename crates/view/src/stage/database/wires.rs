@@ -86,7 +86,9 @@ impl Source<'_> {
         match link.ends {
             (from, Some(to)) => {
                 let next_hop = self.world.machine(from).process().and_then(|node| node.client()?.next_hop());
-                next_hop == Some(to) || self.routes.contains(&(from, Some(to)))
+                // A link past a hidden proxy stands for the route through it.
+                let hidden_hop = next_hop.filter(|hop| self.stage.rect(*hop).w == 0.0);
+                next_hop == Some(to) || self.routes.contains(&(hidden_hop.unwrap_or(from), Some(to)))
             }
             _ if link.net => false,
             (end, None) => {

@@ -180,6 +180,7 @@ pub(super) fn place(
         hubs: Vec::new(),
         areas: grid.areas(&stack),
         service: None,
+        reduced: None,
     };
     let mut wiring = Wiring { simple: options.simple, tap: stack.tap, anchors: Vec::new() };
     for item in &root.items {

@@ -125,7 +125,7 @@ impl StageLayout {
         }
     }
 
-    fn pair(&mut self, a: MachineId, b: MachineId, path: Path, share: f64) {
+    pub(crate) fn pair(&mut self, a: MachineId, b: MachineId, path: Path, share: f64) {
         self.link(format!("{}-{}", a.number(), b.number()), (a, Some(b)), vec![(a, b)], path, share);
     }
 

@@ -156,6 +156,9 @@ pub struct StageLayout {
     pub areas: Vec<Area>,
     /// The tiers and zones of a service, which has no hubs, network or areas.
     pub service: Option<Box<ServiceStage>>,
+    /// Present if an author has reduced the stage. It then has no hubs, network or `service`.
+    #[doc(hidden)]
+    pub reduced: Option<Box<super::reduced::Reduced>>,
 }
 
 /// How far a message gets into the gap of a partition.
@@ -186,6 +189,12 @@ impl StageLayout {
         let (mut stage, wiring) = bands::place(layout, router, size, options, may_shrink);
         stage.join(layout, &wiring);
         stage
+    }
+
+    /// Whether the stage has no words but names and roles.
+    #[doc(hidden)]
+    pub fn is_minimal(&self) -> bool {
+        self.reduced.as_ref().is_some_and(|reduced| reduced.is_minimal)
     }
 
     /// Returns a machine's bounds.

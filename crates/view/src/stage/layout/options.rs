@@ -9,6 +9,7 @@ use ha_lab_text::Names;
 
 use crate::figure::{TextStyle, width};
 use crate::partition::Cuts;
+use crate::stage::reduced;
 use crate::stage::service::Plan;
 
 /// The inputs of [`StageLayout::with_options`](super::StageLayout::with_options). The default is detailed cards with
@@ -31,6 +32,8 @@ pub struct StageOptions {
     pub(super) sides: Vec<Vec<MachineId>>,
     /// The tiers and zones, if the system is a service.
     pub(crate) service: Option<Plan>,
+    /// The rows, if the author has reduced the stage. Only [`fit_stage`](crate::fit_stage) uses them.
+    pub(crate) reduced: Option<reduced::Plan>,
 }
 
 impl StageOptions {
@@ -45,6 +48,7 @@ impl StageOptions {
         Self {
             simple,
             without_buttons: false,
+            reduced: None,
             ensemble,
             has_junction: simple
                 && matches!(config.router, Router::Discovery)
@@ -54,6 +58,13 @@ impl StageOptions {
             sides: Cuts::of(player.world()).sides(config),
             service: config.has_tiers().then(|| Plan::of(player, names)),
         }
+    }
+
+    /// Leaves out what the scenario's author has hidden, for an embedded lab, a figure or a clip.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn as_authored(self, player: &Player, names: &Names) -> Self {
+        Self { reduced: reduced::Plan::of(player, names), ..self }
     }
 
     /// Gives these machines of a service a card of their own, even if their tier is collapsed.

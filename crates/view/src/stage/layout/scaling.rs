@@ -2,7 +2,7 @@
 
 use ha_lab_systems::ha::Layout;
 
-use crate::stage::service;
+use crate::stage::{reduced, service};
 use crate::{RouterKind, StageLayout, StageOptions};
 
 const STEP: f64 = 0.05;
@@ -54,6 +54,9 @@ pub fn fit_stage(
     options: &StageOptions,
     zoom: Zoom,
 ) -> (StageLayout, f64) {
+    if let Some(plan) = &options.reduced {
+        return reduced::fit(layout, plan, [&options.sides, &options.zones], (width, height));
+    }
     if let Some(plan) = &options.service {
         return service::fit(layout, plan, (width, height), (zoom.least, zoom.most));
     }

@@ -140,6 +140,24 @@ impl Heading {
         if width(&self.text, TextStyle::bold(14.0, "")) + 24.0 <= box_width { &self.text } else { &self.short }
     }
 
+    /// Like [`Self::of`], but also right for a reduced stage, whose areas lack the hidden machines.
+    #[doc(hidden)]
+    pub fn on_stage(world: &World<Ha>, stage: &crate::StageLayout, area: &Area, lang: Lang) -> Self {
+        let whole = match area.kind {
+            AreaKind::Side(index) if stage.reduced.is_some() => {
+                Cuts::of(world).sides(world.config()).get(index).map(|side| Self::of_side(world, index, side, lang))
+            }
+            _ => None,
+        };
+        let heading = whole.unwrap_or_else(|| Self::of(world, area, lang));
+        let text = match area.kind {
+            _ if !stage.is_minimal() => return heading,
+            AreaKind::Zone(index) => i18n::zone(lang, index + 1, false),
+            AreaKind::Side(_) => heading.is_viable.map_or("", |is_viable| if is_viable { "✓" } else { "✗" }).to_owned(),
+        };
+        Self { short: text.clone(), text, ..heading }
+    }
+
     /// Returns the heading of an area on the stage.
     pub fn of(world: &World<Ha>, area: &Area, lang: Lang) -> Self {
         match area.kind {

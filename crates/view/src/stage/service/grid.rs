@@ -384,6 +384,7 @@ impl<'a> Grid<'a> {
         let service = placer::place(self, &tracks, size);
         let place = |(machine, part)| Placement { machine, part, rect: service.router.card(machine) };
         StageLayout {
+            reduced: None,
             width,
             height,
             least_height,

@@ -13,11 +13,11 @@ use ha_lab_systems::ha::Ha;
 use ha_lab_text::{self as i18n, Lang, Names};
 use ha_lab_theory as theory;
 use ha_lab_typed::{Quantity, read};
-use ha_lab_view::lesson::{Line, chapters, is_file_address, lines};
+use ha_lab_view::lesson::{Line, chapters, formulas, is_file_address, lines, tex};
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
-use crate::language::{clauses, pick, tr};
+use crate::language::{clauses, lang, pick, tr};
 use crate::problems::Localized;
 
 /// Parts of the page that a link can name.
@@ -25,6 +25,10 @@ const VIEWS: [&str; 3] = ["#numbers", "#evaluate", "#choose"];
 
 /// The kind of the findings about tables. They are notes, and never fail the check.
 pub const TABLE: &str = "table";
+
+/// The kind of the findings about formulas in version 5, which fail the check, and in earlier versions, which are notes.
+pub const FORMULA: &str = "formula";
+pub const MARKUP: &str = "markup";
 
 /// The result of one check.
 pub struct Finding {
@@ -63,6 +67,19 @@ pub fn check_texts(lesson: &Lesson) -> Vec<Finding> {
                 "{name}中有表格各行的列数不一致。"
             );
             report(TABLE, message);
+        }
+        for formula in formulas(&text.en).into_iter().chain(formulas(&text.zh)) {
+            if lesson.has_literal_marks {
+                report(
+                    MARKUP,
+                    tr!(
+                        "${formula}$ is shown as typed. Formulas need \"lesson\": 5.",
+                        "${formula}$ 会原样显示。公式需要 \"lesson\": 5。"
+                    ),
+                );
+            } else if let Err(cause) = tex::parse(&formula) {
+                report(FORMULA, i18n::lesson_editor::bad_formula(lang(), &formula, &cause));
+            }
         }
         let language_name = |english: bool| if english { pick("English", "英文") } else { pick("Chinese", "中文") };
         if has_both && is_blank(&text.en) != is_blank(&text.zh) {
@@ -106,6 +123,9 @@ pub fn texts(step: &Step) -> Vec<(&'static str, &Text)> {
         texts.extend(question.forecast.iter().map(|forecast| (pick("The explanation", "解释"), &forecast.why)));
     }
     texts.extend(step.turn.iter().map(|turn| (pick("The task", "任务"), &turn.ask)));
+    if let Some(task) = &step.task {
+        texts.extend([(pick("The task", "任务"), &task.ask), (pick("The explanation", "解释"), &task.why)]);
+    }
     let options = step.turn.iter().flat_map(|turn| &turn.options).map(|option| &option.choice);
     for choice in step.question.iter().flat_map(|question| &question.choices).chain(options) {
         texts.extend([
@@ -122,7 +142,11 @@ pub fn texts(step: &Step) -> Vec<(&'static str, &Text)> {
 
 /// Returns the parts of a text that are not code.
 pub fn prose(text: &str) -> impl Iterator<Item = &str> {
-    text.lines().filter(|line| !line.starts_with("    ")).flat_map(|line| line.split('`').step_by(2))
+    text.split("```")
+        .step_by(2)
+        .flat_map(str::lines)
+        .filter(|line| !line.starts_with("    "))
+        .flat_map(|line| line.split('`').step_by(2))
 }
 
 /// Returns the targets of the Markdown links in a text. Code is skipped, because `calls[0](x)` is not a link.

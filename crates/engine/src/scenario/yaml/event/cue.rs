@@ -31,7 +31,7 @@ pub(in crate::scenario::yaml) fn parse(text: &str, directory: &Directory) -> Opt
         let for_us = for_us.transpose().map_err(|_| usage())?;
         let highlight = if say.is_none() { line.names(false)?.concat() } else { Vec::new() };
         let is_complete = line.words.is_empty() && (say.is_some() || !highlight.is_empty());
-        is_complete.then_some(Cue { at_us: 0, say, highlight, for_us }).ok_or_else(usage)
+        is_complete.then_some(Cue { at_us: 0, on: None, say, highlight, for_us }).ok_or_else(usage)
     };
     Some(read())
 }
@@ -58,7 +58,9 @@ pub(in crate::scenario::yaml) fn repair(text: &str) -> String {
     let repaired = |line: &str| {
         let (head, event) = line.split_at(line.find("say ")?);
         let key = head.trim_matches([' ', '-']);
-        let is_time = key.starts_with(|ch: char| ch.is_ascii_digit()) && key.ends_with(':') && !key.contains('{');
+        let is_time = (key.starts_with(|ch: char| ch.is_ascii_digit()) || key.starts_with("on "))
+            && key.ends_with(':')
+            && !key.contains('{');
         let (_, rest) = quoted(event[SAY.len()..].trim_start())?;
         let comment = rest.find(" #").map_or(0, |at| rest.len() - at);
         let event = event[..event.len() - comment].replace('\'', "''");

@@ -20,8 +20,13 @@ pub(super) fn write(scenario: &Scenario, writer: &Writer) -> Vec<Item> {
     let mut items = Vec::new();
     let (mut schedule, mut cues) = (&scenario.faults.scheduled[..], scenario.captions.iter().peekable());
     let cue_item = |cue: &Cue| {
+        let key = match cue.on {
+            Some(trigger) if cue.at_us > 0 => format!("{} after {}", trigger.key(), time(cue.at_us)),
+            Some(trigger) => trigger.key(),
+            None => time(cue.at_us),
+        };
         let item = cue_line(cue, &writer.directory).map_or_else(|| cue_mapping(cue, writer), Item::Text);
-        Item::Block(vec![(time(cue.at_us), item)])
+        Item::Block(vec![(key, item)])
     };
     while let Some(first) = schedule.first() {
         while let Some(cue) = cues.next_if(|cue| cue.at_us < first.span_us().0) {
@@ -53,7 +58,7 @@ fn cue_line(cue: &Cue, directory: &Directory) -> Option<String> {
         None => format!("highlight {}", machine_list(&cue.highlight, directory)),
     };
     line.extend(cue.for_us.map(|us| format!(" for {}", time(us))));
-    let read = Cue { at_us: cue.at_us, ..event::cue::parse(&line, directory)?.ok()? };
+    let read = Cue { at_us: cue.at_us, on: cue.on, ..event::cue::parse(&line, directory)?.ok()? };
     (read == *cue && !line.contains(": ") && !line.contains(" #")).then_some(line)
 }
 

@@ -7,7 +7,7 @@ use ha_lab_engine::lesson::{ForecastKind, Question, Step, limits};
 use ha_lab_engine::scenario::time_text;
 use ha_lab_sim::SimTime;
 use ha_lab_text::{Lang, clock, lesson_editor as i18n};
-use ha_lab_view::lesson::{ChallengeEdit, Draft, Edit, Field, either};
+use ha_lab_view::lesson::{ChallengeEdit, Draft, Edit, Field, either, formulas, tex};
 use ha_lab_view::number_input::NumberInput;
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlTextAreaElement;
@@ -226,7 +226,7 @@ fn step_item(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<
             if is_open {
                 { field(lab, editor, Field::Text(index),
                     if step.challenge.is_some() { w.task } else { w.text }, 2, link) }
-                <p class="fine">{ i18n::markup_help(lab.lang()) }</p>
+                { markup_help(lab, &draft.lesson, step, link) }
                 { field(lab, editor, Field::Notes(index), w.notes, 2, link) }
                 if !step.is_text_only { { declarations::view(lab, draft, index, step, link) } }
                 if let Some(question) = &step.question { { question_fields(lab, editor, index, question, link) } }
@@ -324,4 +324,16 @@ fn kind_selector(lab: &Lab, draft: &Draft, index: usize, question: &Question, li
 
 fn edit(edit: Edit) -> Msg {
     Msg::Draft(DraftMsg::Edit(edit))
+}
+
+/// Renders the markup that a step's text can use, and the formulas in it that can't be typeset.
+fn markup_help(lab: &Lab, lesson: &ha_lab_engine::lesson::Lesson, step: &Step, link: &Link<Msg>) -> Html {
+    let lang = lab.lang();
+    if lesson.has_literal_marks {
+        let button = Button { test_id: "full-markup".into(), text: i18n::use_full_markup(lang), ..Button::default() };
+        return html! { <p class="fine">{ i18n::literal_marks(lang) }{ " " }{ button.html(link, edit(Edit::UseFullMarkup)) }</p> };
+    }
+    let all = formulas(&step.text.en).into_iter().chain(formulas(&step.text.zh));
+    let mistakes = all.filter_map(|formula| Some(i18n::bad_formula(lang, &formula, &tex::parse(&formula).err()?)));
+    html! { <><p class="fine">{ i18n::markup_help(lang) }</p>{ for mistakes.map(|text| html! { <p class="m-check">{ text }</p> }) }</> }
 }

@@ -154,6 +154,13 @@ fn card(handout: &Handout, lab: &Lab, lesson: &Lesson, index: usize, base: &str)
                         multiple_choice(lab, question, edition)
                     } }
                 }
+                if let Some(task) = &step.task {
+                    { paragraphs(lab, &task.ask) }
+                    if edition == Edition::Lecturer {
+                        <p><code>{ task.solution.iter().map(|event| event.line.as_str()).collect::<Vec<_>>().join("; ") }</code></p>
+                        { paragraphs(lab, &task.why) }
+                    }
+                }
                 if let Some(turn) = &step.turn { { multiple_choice(lab, &turn.as_question(), edition) } }
                 if let Some(task) = &step.challenge { { challenge(lab, task, edition) } }
                 if edition == Edition::Lecturer {

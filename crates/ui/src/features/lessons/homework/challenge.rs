@@ -32,6 +32,8 @@ pub enum ChallengeMsg {
     ShowHint,
     Grade,
     ShowWorstRun,
+    /// Jumps to the end of the graded run.
+    SkipToVerdict,
     /// Switches between the system and the settings, on a phone.
     ToggleSettings,
     /// The student's name, as it is typed.
@@ -143,8 +145,24 @@ impl OpenChallenge {
         shown == self.attempt.scenario() || Some(shown) == self.graded_run.as_ref()
     }
 
-    /// Whether the current settings have met the goal in all runs.
+    /// Whether the verdict waits for the end of the graded run.
+    pub fn awaits_verdict(&self) -> bool {
+        self.plays_until.is_some()
+    }
+
+    /// Whether the reader has been told that the current settings meet the goal.
     pub fn has_passed(&self) -> bool {
+        self.meets_goal() && !self.awaits_verdict()
+    }
+
+    fn show_verdict(&mut self) {
+        self.plays_until = None;
+        if self.has_passed() && self.author.is_none() {
+            self.wanted_focus = Some("solution");
+        }
+    }
+
+    fn meets_goal(&self) -> bool {
         matches!(self.grading, Some(Ok(Grading { finished: RUNS, failed: 0, .. })))
     }
 
@@ -163,7 +181,8 @@ impl OpenChallenge {
         if worst.is_some() {
             self.last_failure = Some((index, session.now));
         }
-        (self.graded_run, self.plays_until, self.shows_settings) = (Some(session.scenario.clone()), Some(end), false);
+        (self.graded_run, self.plays_until, self.shows_settings) =
+            (Some(session.scenario.clone()), Some(end).filter(|_| !lab.env().reduced_motion), false);
         lab.open_session(session);
         lab.set_playing(!lab.env().reduced_motion);
     }
@@ -206,11 +225,13 @@ pub fn on_event(state: &mut Homework, event: &Event, lab: &mut Lab, effects: &mu
     let Some(open) = &mut state.challenge else { return };
     match event {
         Event::Rendered => open.wanted_focus.take().into_iter().for_each(browser::focus),
-        Event::Frame { .. } if open.plays_until.is_some_and(|end| lab.player().now() >= end) => {
-            open.plays_until = None;
+        Event::Frame { .. }
+            if open.plays_until.is_some_and(|end| lab.player().now() >= end || !open.is_on_stage(lab)) =>
+        {
+            open.show_verdict();
+            lab.request_render();
             if open.is_on_stage(lab) {
                 lab.pause();
-                lab.request_render();
             }
         }
         Event::DialogChanged if matches!(lab.dialog(), Some(Dialog::Settings(_))) => {
@@ -234,6 +255,11 @@ pub fn update(
         ChallengeMsg::Field(fields::Msg::OpenItem(pointer)) => return open.open_item = pointer,
         ChallengeMsg::Return => return open.show(lab),
         ChallengeMsg::ShowWorstRun => return show_worst(open, lab),
+        ChallengeMsg::SkipToVerdict => {
+            lab.pause();
+            open.plays_until.into_iter().for_each(|end| lab.seek_far(end));
+            return open.show_verdict();
+        }
         ChallengeMsg::ToggleSettings => return open.shows_settings ^= true,
         ChallengeMsg::Name(name) => {
             state.session.name = name;
@@ -305,10 +331,12 @@ pub fn on_worker_message(state: &mut Homework, player: &mut LessonPlayer, lab: &
     if matches!(grading.pool, Ok(None)) && open.is_on_stage(lab) && lab.dialog().is_none() {
         open.play_result(lab);
     }
-    if !open.has_passed() || open.author.is_some() {
+    if !open.meets_goal() || open.author.is_some() {
         return;
     }
-    open.wanted_focus = Some("solution");
+    if !open.awaits_verdict() {
+        open.show_verdict();
+    }
     let keys = [name(playback), variant_name(playback, open.variant)];
     let task = task_key(playback.step()).filter(|_| playback.name.is_none());
     if let Some(scorm) = state.session.scorm_for(&open.task) {
@@ -351,6 +379,9 @@ fn variant_name(playback: &Playback, variant: Option<usize>) -> String {
 
 /// Whether the current step's challenge has ever been solved. Each variant, and the original, counts separately.
 pub fn is_solved(state: &Homework, player: &LessonPlayer, playback: &Playback) -> bool {
+    if state.challenge.as_ref().is_some_and(OpenChallenge::awaits_verdict) {
+        return false;
+    }
     // On a learning platform, a student has only one variant.
     if state.session.scorm.is_some() {
         return player.solved().contains(&name(playback));

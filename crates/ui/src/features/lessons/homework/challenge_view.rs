@@ -115,11 +115,13 @@ fn task(state: &Homework, player: &LessonPlayer, lab: &Lab, playback: &Playback,
     // After an error, the user can submit again.
     let error = grading.and_then(|grading| grading.pool.as_ref().err());
     let grading = grading.filter(|_| error.is_none());
-    let finished = grading.filter(|grading| grading.finished == RUNS);
+    let finished = grading.filter(|grading| grading.finished == RUNS && !open.awaits_verdict());
     let verdicts = finished.map(|grading| grading.worst.as_ref().map_or(&[][..], |worst| worst.verdicts.as_slice()));
     let (obstacle, homework) = (obstacle(open, lab), lab.lang().homework());
     let (test_id, text, msg) = if !open.is_on_stage(lab) {
         ("challenge-return", w.back, ChallengeMsg::Return)
+    } else if open.awaits_verdict() {
+        ("verdict-now", lab.lang().lesson().skip, ChallengeMsg::SkipToVerdict)
     } else if finished.is_some() && !open.has_passed() {
         ("worst", w.worst, ChallengeMsg::ShowWorstRun)
     } else {
@@ -140,6 +142,8 @@ fn task(state: &Homework, player: &LessonPlayer, lab: &Lab, playback: &Playback,
                 <div role="status">
                     if let Some(obstacle) = obstacle {
                         <p class="ch-unfit" data-testid="unfit">{ obstacle }</p>
+                    } else if open.awaits_verdict() {
+                        <p data-testid="judged">{ ha_lab_text::task::texts(lab.lang()).verdict_follows }</p>
                     } else {
                         <p data-testid="judged">{ finished.map(|grading| i18n::judged(lab.lang(), grading.failed, RUNS)) }</p>
                         if let Some(warning) = finished.and_then(|grading| first_in_runs(lab.lang(), &grading.limits)) {
@@ -147,7 +151,7 @@ fn task(state: &Homework, player: &LessonPlayer, lab: &Lab, playback: &Playback,
                         }
                     }
                 </div>
-                if let Some(grading) = grading.filter(|_| finished.is_none()) {
+                if let Some(grading) = grading.filter(|grading| grading.finished < RUNS) {
                     { progress::bar(grading.finished, RUNS, ha_lab_text::compare::played(lab.lang(), grading.finished, RUNS)) }
                 }
                 { Button { test_id: "challenge-switch".into(), class: "ch-switch",

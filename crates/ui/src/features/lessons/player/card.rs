@@ -9,9 +9,9 @@ use ha_lab_view::lesson::{Line, Move, Playback, either, lines};
 use yew::{Html, html};
 
 use super::prose::{paragraphs, with_terms};
-use super::{LessonPlayer, Msg, course_map, program, question, turn};
+use super::{LessonPlayer, Msg, course_map, program, question, task, turn};
 use crate::core::{Dialog, Effect, Lab, Link};
-use crate::widgets::button::Button;
+use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::class_list;
 
@@ -72,6 +72,7 @@ pub fn view(state: &LessonPlayer, lab: &Lab, playback: &Playback, extras: Extras
                 { program }
                 { challenge.map(|open| open.task.clone()).unwrap_or_default() }
                 if let Some(question) = &step.question { { question::view(lab, playback, question, mode, link) } }
+                if let Some(own) = &step.task { { task::view(lab, playback, own, link) } }
                 if let Some(own) = &step.turn { { turn::view(lab, playback, own, link) } }
             </div>
             if playback.ahead().is_none() && is_done && challenge.is_none_or(|open| open.is_solved) {
@@ -114,6 +115,7 @@ pub fn navigation(
             Err(_) => lab.lang().lesson().optional.to_owned(),
         },
     };
+    let is_on_map = lab.env().is_lesson && course_map::name_of(playback).is_some();
     let segment = |step: usize| {
         let is_done = state.course.is_done(&playback.key, step);
         html! { <i class={class_list(&[("done", is_done), ("here", step == current)])}></i> }
@@ -122,11 +124,11 @@ pub fn navigation(
         <div class="l-bar">
             { Button { test_id: "lesson-back".into(), class: "icon", icon: Some(Icon::Left), title: lab.lang().lesson().back,
                 disabled: playback.back().is_none(), ..Button::default() }.html(link, Msg::Back) }
-            <div class="l-place">
+            <button type="button" class="l-place" data-testid="lesson-place" disabled={!is_on_map} onclick={on(link, Msg::ListSteps)}>
                 <span data-testid="lesson-step" data-step={(current + 1).to_string()} data-steps={steps.to_string()}
                     data-next={playback.next_index().map(|next| (next + 1).to_string())}>{ position }</span>
                 <span class="l-steps" aria-hidden="true">{ for core.iter().copied().map(segment) }</span>
-            </div>
+            </button>
             { main_button(state, lab, playback, challenge, link) }
         </div>
     }
@@ -166,7 +168,8 @@ fn main_button(
             button(w.go_on_call, !playback.has_open_turn()).html(link, Msg::OpenDrill)
         }
         None => match course_map::next_chapter(playback) {
-            Some(chapter) => button(w.next_chapter, !playback.has_open_turn()).html(link, Msg::OpenChapter(chapter, 0)),
+            Some(chapter) => button(w.next_chapter, !playback.has_open_turn())
+                .html(link, Msg::OpenChapter(chapter, chapter.core_steps[0])),
             None => button(w.course_map, true).html(&link.effects, Effect::Open(Dialog::Course)),
         },
         Some(_) if playback.is_asking() => next(w.skip_question, false),

@@ -1,16 +1,17 @@
 //! The course map, with the reader's progress, and what the last step of a lesson leads to.
 
-use ha_lab_text::{Lang, chapter_time, core_path, read_of, solved_of, up_next};
-use ha_lab_view::lesson::{CHALLENGES, Chapter, CourseProgress, Playback, challenge_key, chapters, either};
+use ha_lab_engine::lesson::built_in_lessons;
+use ha_lab_text::{Lang, chapter_time, core_path, read_of, solved_of, task, up_next};
+use ha_lab_view::lesson::{CHALLENGES, Chapter, CourseProgress, Playback, SUMMARY, challenge_key, chapters, either};
 use yew::{Html, html};
 
-use super::{LessonPlayer, Msg, builtin};
+use super::{LessonPlayer, Msg, builtin, chapter, course_index};
 use crate::browser::Storage;
-use crate::core::{Dialog, Effect, Lab, Link, Slots};
+use crate::core::{Dialog, Effect, Lab, Link, Slot, Slots, drill_attempts};
 use crate::widgets::button::{Button, on};
-use crate::widgets::dialog;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::{Styles, class_list};
+use crate::widgets::{dialog, search_field};
 
 const MAP_STYLE: &str = include_str!("../../../../../../assets/styles/course-map.css");
 /// The local storage key of the progress.
@@ -37,18 +38,32 @@ pub fn record_progress(playback: &Playback) -> CourseProgress {
     progress
 }
 
-fn translated(lang: Lang, texts: [&'static str; 2]) -> &'static str {
+pub(super) fn translated(lang: Lang, texts: [&'static str; 2]) -> &'static str {
     texts[usize::from(lang == Lang::Zh)]
+}
+
+/// Returns the message that opens a chapter or a built-in lesson at a step.
+pub(super) fn open(name: &'static str, step: usize) -> Msg {
+    chapter::find(name).map_or(Msg::OpenBuiltin(name, step), |chapter| Msg::OpenChapter(chapter, step))
+}
+
+/// Returns the name of the lesson that is playing, if it is on the map.
+pub(super) fn name_of(playback: &Playback) -> Option<&'static str> {
+    let mut names =
+        chapters().iter().map(|chapter| chapter.name).chain(built_in_lessons().iter().map(|lesson| lesson.name));
+    names.find(|name| Some(*name) == playback.name.as_deref())
 }
 
 /// Returns the chapter that follows the lesson that is playing. On the core path, that is the next one on the path.
 pub fn next_chapter(playback: &Playback) -> Option<&'static Chapter> {
     match playback.name.as_deref()? {
         INTRODUCTION => chapters().first(),
+        SUMMARY => None,
         name => {
             let (current, later) =
                 chapters()[chapters().iter().position(|chapter| chapter.name == name)?..].split_first()?;
-            later.iter().find(|chapter| current.is_core() && chapter.is_core()).or(later.first())
+            let mut later = later.iter().filter(|chapter| chapter.name != SUMMARY);
+            later.clone().find(|chapter| current.is_core() && chapter.is_core()).or(later.next())
         }
     }
 }
@@ -105,13 +120,21 @@ struct Entry<'a> {
     title: &'a str,
     /// The indexes of its core steps.
     steps: Vec<usize>,
+    /// The index and the heading of each step that is listed.
+    headings: Vec<(usize, &'a str)>,
     minutes: Option<usize>,
     chapter: Option<&'static Chapter>,
 }
 
 /// Renders the course dialog.
 pub fn view(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
-    let (w, body, footer) = (lab.lang().lesson(), body(state, lab, link), footer(state, lab, link));
+    let (w, footer) = (lab.lang().lesson(), footer(state, lab, link));
+    let body = html! {
+        <>
+            if !state.is_package { { search_field::view(lab, "course-search", &state.query, link.reform(Msg::Search)) } }
+            if state.query.trim().is_empty() { { body(state, lab, link) } } else { { slots.top(Slot::SearchResults) } }
+        </>
+    };
     let content =
         dialog::Content { title: w.course_map, description: w.course_explain, body, footer, ..Default::default() };
     content.html(lab, &link.effects, slots)
@@ -119,10 +142,11 @@ pub fn view(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>, slots: Slots) -> 
 
 fn body(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html {
     let w = lab.lang().lesson();
-    let built_in = builtin::summaries().iter().map(|(name, title, steps)| Entry {
+    let built_in = builtin::summaries().iter().map(|builtin::Summary { name, title, core, steps }| Entry {
         name,
         title: either(lab.lang(), title),
-        steps: steps.clone(),
+        steps: core.clone(),
+        headings: steps.iter().map(|(index, text)| (*index, first_line(either(lab.lang(), text)))).collect(),
         minutes: (*name == INTRODUCTION).then_some(INTRODUCTION_MINUTES),
         chapter: None,
     });
@@ -131,15 +155,19 @@ fn body(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html {
         name: chapter.name,
         title: translated(lab.lang(), chapter.title),
         steps: chapter.core_steps.to_vec(),
+        headings: chapter.headings.iter().map(|(index, heading)| (*index, translated(lab.lang(), *heading))).collect(),
         minutes: chapter.challenges.is_empty().then_some(chapter.minutes),
         chapter: Some(chapter),
     });
     let (outages, course): (Vec<_>, Vec<_>) = entries.partition(|entry| entry.name.starts_with(OUTAGE_PREFIX));
     let (core, more): (Vec<_>, Vec<_>) =
         introduction.into_iter().chain(course).partition(|entry| entry.chapter.is_none_or(Chapter::is_core));
+    let (summary, more): (Vec<_>, Vec<_>) = more.into_iter().partition(|entry| entry.name == SUMMARY);
     // The sum is an estimate, so it is rounded to five minutes.
-    let minutes = (core.iter().filter_map(|entry| entry.minutes).sum::<usize>() + DRILL_MINUTES + 2) / 5 * 5;
-    let suggested = core.iter().chain(&more).find(|entry| !progress(state, entry).1).map(|entry| entry.name);
+    let minutes =
+        (core.iter().chain(&summary).filter_map(|entry| entry.minutes).sum::<usize>() + DRILL_MINUTES + 2) / 5 * 5;
+    let suggested =
+        core.iter().chain(&summary).chain(&more).find(|entry| !progress(state, entry).1).map(|entry| entry.name);
     let list = |entries: &[Entry]| -> Html {
         entries.iter().map(|entry| row(state, lab, entry, suggested == Some(entry.name), link)).collect()
     };
@@ -158,11 +186,12 @@ fn body(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html {
             <section>
                 <div data-testid="course">
                     <h3 class="c-core">{ core_path(lab.lang(), minutes) }</h3>
-                    <ol class="c-list c-path" data-testid="core-path">{ list(&core) }{ drill_row(lab, link) }</ol>
+                    <ol class="c-list c-path" data-testid="core-path">{ list(&core) }{ drill_row(lab, link) }{ list(&summary) }</ol>
                     <h3>{ w.more_chapters }</h3><ul class="c-list">{ list(&more) }</ul>
                 </div>
             </section>
             <section>
+                { course_index::view(lab, link) }
                 <h3>{ w.challenges }</h3>
                 <ul class="c-challenges" data-testid="challenges">{ for challenges(state).zip(1..).map(challenge) }</ul>
                 <h3>{ w.famous }</h3><ul class="c-list" data-testid="famous">{ list(&outages) }</ul>
@@ -190,15 +219,14 @@ fn row(state: &LessonPlayer, lab: &Lab, entry: &Entry, is_suggested: bool, link:
     let has_challenges = entry.chapter.is_some_and(|chapter| !chapter.challenges.is_empty());
     let label = if has_challenges { solved_of } else { read_of }(lab.lang(), count, done.len());
     let step = state.course.resume_among(entry.name, &entry.steps);
-    let (kind, open) = match entry.chapter {
-        Some(chapter) => ("chapter", Msg::OpenChapter(chapter, step)),
-        None => ("lesson", Msg::OpenBuiltin(entry.name, step)),
-    };
+    let kind = if entry.chapter.is_some() { "chapter" } else { "lesson" };
+    let is_expanded = state.expanded == Some(entry.name);
     let is_open = state.playback.as_ref().is_some_and(|playback| playback.name.as_deref() == Some(entry.name));
     html! {
         <li key={entry.name}>
             <button type="button" class={class_list(&[("done", is_complete), ("begun", count > 0)])}
-                data-testid={format!("{kind}-{}", entry.name)} aria-current={is_open.then_some("true")} onclick={on(link, open)}>
+                data-testid={format!("{kind}-{}", entry.name)} aria-current={is_open.then_some("true")}
+                onclick={on(link, open(entry.name, step))}>
                 <i class="c-mark">if is_complete { { Icon::Check.sized(12) } }</i>
                 <b>{ entry.title.to_owned() }</b>
                 if is_suggested { <em>{ if count == 0 { w.start_here } else { w.continue_here } }</em> }
@@ -208,16 +236,42 @@ fn row(state: &LessonPlayer, lab: &Lab, entry: &Entry, is_suggested: bool, link:
                     <span aria-hidden="true">{ for done.iter().map(|is_done| html! { <i class={is_done.then_some("done")}></i> }) }</span>
                 </span>
             </button>
+            <button type="button" class="c-toggle" data-testid={format!("steps-{}", entry.name)} aria-expanded={is_expanded.to_string()}
+                aria-label={format!("{}: {}", task::texts(lab.lang()).all_steps, entry.title)} title={task::texts(lab.lang()).all_steps}
+                onclick={on(link, Msg::ToggleSteps(entry.name))}>{ Icon::Right.sized(12) }</button>
+            if is_expanded { { steps(state, lab, entry, link) } }
         </li>
     }
 }
 
-/// Renders the guided drill, which ends the core path.
+fn first_line(text: &str) -> &str {
+    text.lines().next().unwrap_or_default().trim_start_matches("## ")
+}
+
+fn steps(state: &LessonPlayer, lab: &Lab, entry: &Entry, link: &Link<Msg>) -> Html {
+    let current =
+        state.playback.as_ref().filter(|playback| playback.key == entry.name).map(|playback| playback.progress.step);
+    let step = |&(index, heading): &(usize, &str)| {
+        html! {
+            <li><button type="button" data-testid={format!("step-{}-{}", entry.name, index + 1)} onclick={on(link, open(entry.name, index))}
+                aria-current={(current == Some(index)).then_some("step")}>
+                { heading.to_owned() }
+                if !entry.steps.contains(&index) { <small>{ lab.lang().lesson().optional }</small> }
+                if state.course.is_done(entry.name, index) { { Icon::Check.sized(12) } }
+            </button></li>
+        }
+    };
+    html! { <ol class="c-steps">{ for entry.headings.iter().map(step) }</ol> }
+}
+
+/// Renders the guided drill, which follows the chapters of the core path.
 fn drill_row(lab: &Lab, link: &Link<Msg>) -> Html {
+    let is_done = drill_attempts::has_finished_guided();
     html! {
         <li key="drill">
-            <button type="button" class="c-drill" data-testid="map-drill" onclick={on(link, Msg::OpenDrill)}>
-                <i class="c-mark"></i>
+            <button type="button" class={class_list(&[("c-drill", true), ("begun done", is_done)])} data-testid="map-drill"
+                onclick={on(link, Msg::OpenDrill)}>
+                <i class="c-mark">if is_done { { Icon::Check.sized(12) } }</i>
                 <b>{ ha_lab_drill::text::page(lab.lang()).guided_title }</b>
                 <span class="c-time">{ chapter_time(lab.lang(), DRILL_MINUTES) }</span>
                 <span class="c-progress"></span>

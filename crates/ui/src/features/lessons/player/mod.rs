@@ -7,8 +7,10 @@ mod builtin;
 pub mod card;
 mod change;
 pub mod chapter;
+mod course_index;
 pub mod course_map;
 pub mod drawing;
+mod formula;
 pub mod goal;
 pub mod page;
 mod playback;
@@ -19,6 +21,7 @@ pub mod question;
 pub mod solved;
 pub mod stored_progress;
 pub mod subject;
+pub mod task;
 pub mod turn;
 mod update;
 
@@ -53,7 +56,12 @@ pub struct LessonPlayer {
     details_before: Option<bool>,
     /// Whether the address asks for Details, which a lesson then leaves open.
     keeps_details: bool,
+    /// Whether the run has already paused for missing the step's task.
+    has_missed_task: bool,
     course: CourseProgress,
+    /// The text of the course map's search field, and the lesson whose steps it lists.
+    query: String,
+    expanded: Option<&'static str>,
     /// Whether the teachers' controls are shown.
     is_teaching: bool,
     /// Whether the lesson is the editor's draft.
@@ -99,6 +107,14 @@ pub enum Msg {
     Show(usize),
     /// Tries the option of the step's turn with this index.
     Attempt(usize),
+    /// Plays the solution of the step's task.
+    ShowSolution,
+    /// The text of the course map's search field.
+    Search(String),
+    /// Lists or hides the steps of a lesson on the course map.
+    ToggleSteps(&'static str),
+    /// Opens the course map with the steps of the current lesson.
+    ListSteps,
     /// The clicker's key for a blank screen was pressed in a field. It has an effect only in a presentation.
     Blank,
     /// Shows or hides the teachers' controls.

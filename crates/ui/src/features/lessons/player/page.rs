@@ -2,10 +2,10 @@
 //!
 //! The page doesn't scroll. When space runs out, the step's text and the picture do.
 
-use ha_lab_engine::lesson::{ForecastKind, Panel, Step};
+use ha_lab_engine::lesson::{ForecastKind, Panel};
 use ha_lab_text::lesson::panel_name;
 use ha_lab_text::text;
-use ha_lab_view::lesson::Playback;
+use ha_lab_view::lesson::{Markup, Playback};
 use yew::{Callback, Html, html};
 
 use super::{LessonPlayer, Msg, STYLE, card, has_reader};
@@ -23,14 +23,18 @@ impl LessonPlayer {
     /// Tells the lab what the lesson hides.
     pub fn apply_layout(&self, lab: &mut Lab) {
         let step = self.playback.as_ref().map(Playback::step);
-        let data = |step: &Step| {
-            let panels = step.panels();
-            StepData { shows_logs: panels.contains(&Panel::Writes), can_play: panels.contains(&Panel::Timeline) }
+        let data = |playback: &Playback| {
+            let panels = playback.step().panels();
+            StepData {
+                markup: Markup::of(&playback.lesson),
+                shows_logs: panels.contains(&Panel::Writes),
+                can_play: panels.contains(&Panel::Timeline),
+            }
         };
         lab.apply_lesson_layout(LessonLayout {
             is_lesson: step.is_some() && has_reader(lab) && lab.page() == Page::Lab,
             hides_schedule: lab.env().mode != Mode::Presenter && step.is_some_and(|step| step.challenge.is_none()),
-            data: step.map(data),
+            data: self.playback.as_ref().map(data),
         });
     }
 

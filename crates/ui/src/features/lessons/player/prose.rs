@@ -1,40 +1,47 @@
-//! Renders a lesson's text: paragraphs, headings, code, lists and tables.
+//! Renders a lesson's text: paragraphs, headings, code, lists, tables and formulas.
 
 use ha_lab_engine::scenario::Text;
 use ha_lab_text::unbroken;
-use ha_lab_view::lesson::{Line, ListItem, Span, either, lines};
+use ha_lab_view::lesson::{Line, ListItem, Span, blocks, either};
 use yew::{Html, html};
 
+use super::formula;
 use crate::core::Lab;
 use crate::widgets::terms::lesson_terms;
 use crate::widgets::text::localized;
 
+fn lines<'a>(lab: &Lab, text: &'a Text) -> Vec<Line<'a>> {
+    blocks(either(lab.lang(), text), lab.lesson_markup())
+}
+
 /// Renders a text as one line without links, so that it can be the label of a choice.
 pub fn inline(lab: &Lab, text: &Text) -> Html {
-    let spans = lines(either(lab.lang(), text)).into_iter().filter_map(|line| match line {
-        Line::Words(spans) => Some(spans),
-        Line::List(items) => {
-            Some(items.into_iter().flat_map(|item| [Span::Plain(item.marker)].into_iter().chain(item.spans)).collect())
-        }
-        Line::Heading(_) | Line::Code(_) | Line::Table(_) => None,
-    });
-    let spans = spans.flatten().map(|span| match span {
-        Span::Plain(text) | Span::Link(text, _) => html! { { unbroken(text) } },
-        Span::Strong(text) => html! { <strong>{ unbroken(text) }</strong> },
-        Span::Code(text) => html! { <code>{ text.to_owned() }</code> },
-    });
-    html! { <>{ for spans }</> }
+    let render = |span| match span {
+        Span::Link(text, _) => html! { { unbroken(text) } },
+        other => render_span(other, &Html::from),
+    };
+    let line = |line| match line {
+        Line::Words(spans) => spans.into_iter().map(render).collect(),
+        Line::List(items) => items
+            .into_iter()
+            .flat_map(|item| [Span::Plain(item.marker)].into_iter().chain(item.spans))
+            .map(render)
+            .collect(),
+        Line::Formula(tex) => formula::view(&tex),
+        Line::Heading(_) | Line::Code(_) | Line::Table(_) => Html::default(),
+    };
+    lines(lab, text).into_iter().map(line).collect()
 }
 
 /// Renders a text as paragraphs.
 pub fn paragraphs(lab: &Lab, text: &Text) -> Html {
     let lang = fallback(lab, text);
-    html! { <>{ for lines(either(lab.lang(), text)).into_iter().map(|line| render_line(line, lang, &|text| html! { { text } })) }</> }
+    html! { <>{ for lines(lab, text).into_iter().map(|line| render_line(line, lang, &|text| html! { { text } })) }</> }
 }
 
 /// Renders a text as paragraphs with glossary terms. It omits the code block of `program`, which has its own editor.
 pub fn with_terms(lab: &Lab, text: &Text, program: Option<&str>) -> Html {
-    let lines = lines(either(lab.lang(), text)).into_iter();
+    let lines = lines(lab, text).into_iter();
     let lines = lines
         .filter(|line| !matches!(line, Line::Code(code) if program.is_some_and(|program| code.starts_with(program))));
     html! { <>{ for lines.map(|line| render_line(line, fallback(lab, text), &|text| lesson_terms(lab, &text))) }</> }
@@ -50,6 +57,7 @@ fn render_line(line: Line, lang: Option<&'static str>, render_text: &impl Fn(Str
     match line {
         Line::Heading(title) => html! { <h3 aria-level="2" {lang}>{ title.to_owned() }</h3> },
         Line::Code(code) => html! { <pre tabindex="0"><code>{ code }</code></pre> },
+        Line::Formula(tex) => html! { <div class="l-formula" tabindex="0">{ formula::view(&tex) }</div> },
         Line::Words(spans) => html! { <p {lang}>{ render_spans(&spans) }</p> },
         Line::List(items) => render_list(&items, lang, &render_spans),
         Line::Table(rows) => html! {
@@ -89,6 +97,8 @@ fn render_span(span: Span, render_text: &impl Fn(String) -> Html) -> Html {
         Span::Plain(text) => render_text(unbroken(text)),
         Span::Strong(text) => html! { <strong>{ render_text(unbroken(text)) }</strong> },
         Span::Code(text) => html! { <code>{ text.to_owned() }</code> },
+        Span::Emphasis(text) => html! { <em class="l-italic">{ render_text(unbroken(text)) }</em> },
+        Span::Formula(tex) => formula::view(tex),
         Span::Link(text, url) => {
             html! { <a href={url.to_owned()} target="_blank" rel="noopener">{ text.to_owned() }</a> }
         }

@@ -95,9 +95,7 @@ pub fn choice_item(
     let w = lab.lang().lesson();
     let is_chosen = mode == Mode::Solo && answers.chosen == Some(index);
     let is_marked = is_answered && (choice.right || is_chosen);
-    // A single reader gets the explanation of their own choice, and can pick the others to read theirs.
-    let is_explained =
-        if mode == Mode::Solo && answers.chosen.is_some() { is_answered && is_chosen } else { is_marked };
+
     let name = letter(index).to_string();
     let text = inline(lab, &choice.text);
     let label = html! { <>{ badge(index) }<span>{ text }</span></> };
@@ -110,7 +108,6 @@ pub fn choice_item(
                     <button type="button" data-testid={format!("choice-{name}")} aria-pressed={is_chosen.to_string()}
                         onclick={on(link, Msg::Question(QuestionMsg::Choose(index)))}>
                         { label }
-                        if is_marked && !is_explained { { icon.html() }<span class="sr">{ w.right }</span> }
                     </button>
                 } else {
                     <p>{ label }</p>
@@ -118,7 +115,7 @@ pub fn choice_item(
                 if mode == Mode::Polling { { votes_input(lab, index, answers, link) } }
             </div>
             { vote_bars(lab, index, answers) }
-            if is_explained {
+            if is_marked {
                 <div class="l-why" role="status" data-testid={format!("why-{name}")}>
                     { icon.html() }
                     <div><b>{ if choice.right { w.right } else { w.wrong } }</b>{ paragraphs(lab, &choice.why) }</div>

@@ -81,6 +81,7 @@ pub fn view(lab: &Lab, playback: &Playback, turn: &Turn, link: &Link<Msg>) -> Ht
             </li>
         }
     };
+    let right = turn.options.iter().position(|option| option.choice.right).filter(|_| !is_met && !lab.is_audience());
     let why = attempt.and_then(|attempt| turn.options.get(attempt.option)).map(|option| &option.choice.why);
     html! {
         <div class={class_list(&[("l-turn", true), ("judged", verdicts.is_some()), ("met", is_met)])}
@@ -93,6 +94,11 @@ pub fn view(lab: &Lab, playback: &Playback, turn: &Turn, link: &Link<Msg>) -> Ht
             <div class="l-result" role="status" data-testid="turn-result">
                 if let Some(why) = why.filter(|_| verdicts.is_some()) {
                     <b>{ if is_met { w.goal_met } else { w.goal_missed } }</b>{ paragraphs(lab, why) }
+                    if let Some(right) = right {
+                        <button type="button" class="l-reveal" data-testid="turn-answer" onclick={on(link, Msg::Attempt(right))}>
+                            { w.reveal }
+                        </button>
+                    }
                 } else if attempt.is_some() {
                     <p aria-hidden="true">{ running_for(lang, turn.until().us().saturating_sub(lab.destination().us())) }</p>
                 }

@@ -4,8 +4,8 @@ use ha_lab_engine::lesson::Lesson;
 use ha_lab_view::lesson::{Answers, Move, Playback};
 
 use super::{
-    LessonPlayer, Msg, QuestionMsg, TEACHING_KEY, builtin, chapter, playback, prediction, program, question, subject,
-    turn,
+    LessonPlayer, Msg, QuestionMsg, TEACHING_KEY, builtin, chapter, course_map, playback, prediction, program,
+    question, subject, task, turn,
 };
 use crate::browser;
 use crate::core::{Dialog, Effect, Event, Lab, Link};
@@ -27,6 +27,16 @@ impl LessonPlayer {
             Msg::Back => self.previous_step(lab),
             Msg::Show(step) => self.go_to_and_sync(lab, Move::Show(step)),
             Msg::Attempt(option) => turn::attempt(self, lab, option),
+            Msg::ShowSolution => task::show_solution(self, lab),
+            Msg::Search(query) => {
+                self.effects.push(Effect::Publish(Event::Searched(query.as_str().into())));
+                self.query = query;
+            }
+            Msg::ToggleSteps(name) => self.expanded = Some(name).filter(|name| self.expanded != Some(name)),
+            Msg::ListSteps => {
+                self.expanded = self.playback.as_ref().and_then(course_map::name_of);
+                self.effects.push(Effect::Open(Dialog::Course));
+            }
             Msg::Blank => {}
             Msg::ToggleTeaching => {
                 self.is_teaching ^= true;
@@ -42,7 +52,8 @@ impl LessonPlayer {
         }
     }
 
-    pub fn on_event(&mut self, event: &Event, lab: &mut Lab) {
+    pub fn on_event(&mut self, event: &Event, lab: &mut Lab, link: &Link<Msg>) {
+        task::on_event(self, event, lab);
         match event {
             Event::Frame { played } => {
                 if *played && self.pause_at.is_some_and(|pause_at| pause_at <= lab.player().now()) {
@@ -52,13 +63,23 @@ impl LessonPlayer {
             }
             // A link to another snapshot leaves the lesson that this tab was in.
             Event::LoadedFromLink => playback::clear_storage(),
-            Event::LessonChosen(name) => self.open_builtin(lab, name, 0),
+            Event::LessonChosen(name, step) => self.update(course_map::open(name, *step), lab, link),
+
+            // A search result on the course map.
+            Event::Applying(effect)
+                if matches!(**effect, Effect::Load(_) | Effect::LoadBuiltin(_))
+                    && lab.dialog() == Some(Dialog::Course) =>
+            {
+                self.leave(lab);
+            }
             Event::LessonOpened(lesson) => self.open(lab, Lesson::clone(lesson), None, 0),
             // The user's own system needs the lab's page, and the lesson's text doesn't describe it.
             Event::Applying(effect) if matches!(**effect, Effect::LoadUndoably(..)) && lab.env().is_lesson => {
                 self.leave(lab);
             }
-            Event::DialogChanged if lab.dialog() != Some(Dialog::LessonError) => self.failure = None,
+            Event::DialogChanged if lab.dialog() != Some(Dialog::LessonError) => {
+                (self.failure, self.query) = (None, String::new());
+            }
             // Another run has another selection.
             Event::RunReplaced => self.applied_step = None,
             // A running service changes its layout often, and the reader may have scrolled to another tier.

@@ -132,13 +132,14 @@ fn below_stage(lab: &Lab, playback: Option<&Playback>, panels: &[Panel], slots: 
 /// Renders the question or the challenge's goal. The QR code gets only the space that they leave.
 fn task(lab: &Lab, playback: &Playback, voting_address: Option<&String>, link: &Link<player::Msg>) -> Option<Html> {
     let step = playback.step();
-    (step.question.is_some() || step.challenge.is_some() || step.turn.is_some()).then(|| html! {
+    (step.question.is_some() || step.challenge.is_some() || step.turn.is_some() || step.task.is_some()).then(|| html! {
         <aside class="h-side">
             <div class="h-task" id="hall-task">
                 if let Some(challenge) = &step.challenge {
                     <div data-testid="challenge"><b>{ lab.lang().challenge().goal }</b>{ goal::view(lab, challenge, None) }</div>
                 }
                 if let Some(asked) = &step.question { { question::view(lab, playback, asked, question::Mode::Audience, link) } }
+                if let Some(task) = &step.task { { player::task::view(lab, playback, task, link) } }
                 if let Some(turn) = &step.turn { { player::turn::view(lab, playback, turn, link) } }
             </div>
             <div class="h-phones">{ voting_address.and_then(|address| qr_code::view(address, lab.lang().share().code)) }</div>

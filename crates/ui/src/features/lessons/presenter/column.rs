@@ -95,6 +95,7 @@ fn step_and_notes(lab: &Lab, playback: &Playback, link: &Link<player::Msg>) -> H
                 if let Some(question) = &step.question {
                     { question::view(lab, playback, question, question::Mode::Polling, link) }
                 }
+                if let Some(task) = &step.task { { player::task::view(lab, playback, task, link) } }
                 if let Some(turn) = &step.turn { { player::turn::view(lab, playback, turn, link) } }
                 <div class="l-seen" data-testid="lesson-text">{ with_terms(lab, &step.text, None) }</div>
                 { card::optional_offer(lab, playback, link) }

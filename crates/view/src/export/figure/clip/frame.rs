@@ -126,7 +126,7 @@ impl Canvas {
         let (options, format) = (&self.options, self.extent.format);
         let (w, h) = (format.width, options.height * format.width / options.width);
         let names = Names::in_scenario(player.scenario(), player.world().config());
-        let (title, is_plain) = (heading(player, options), player.scenario().view.plain);
+        let (title, is_plain) = (heading(player, options), player.scenario().view.is_plain());
         let mut svg = Svg::new(Some(player), options, w, h, &title);
         let footer_height = if is_plain { 0.0 } else { footer::STATUS_HEIGHT + self.timeline.height() };
         let footer = Rect { x: 0.0, y: h - footer_height, w, h: footer_height };

@@ -64,7 +64,13 @@ impl ClipPlanner {
             SimTime::us,
         );
         // The default stretch includes all of the author's captions.
-        let first_cue = scenario.captions.iter().map(|cue| cue.at_us).min().filter(|_| options.from.is_none());
+        let first_cue = scenario
+            .captions
+            .iter()
+            .filter(|cue| cue.on.is_none())
+            .map(|cue| cue.at_us)
+            .min()
+            .filter(|_| options.from.is_none());
         let from =
             first_cue.map_or(from, |us| from.min(us.max(crate::embed::start(&scenario, std::iter::empty()).us())));
         let last_fault = scenario.captions.iter().map(Cue::needed_until_us).fold(last_fault, u64::max);
@@ -151,7 +157,7 @@ impl ClipPlanner {
         let timeline =
             Timeline::new(&self.player, (self.samples[0], self.samples[self.samples.len() - 1]), self.options.lang);
         let captions = self.spans.iter().map(|span| span.caption.as_str());
-        let canvas = Canvas::new(self.options, self.extent, captions, timeline, self.player.scenario().view.plain);
+        let canvas = Canvas::new(self.options, self.extent, captions, timeline, self.player.scenario().view.is_plain());
         Clip { player: self.player, frames, canvas }
     }
 }

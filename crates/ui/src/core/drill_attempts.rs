@@ -68,3 +68,11 @@ pub fn remove(ticket: &Ticket) {
 fn split(ticket: &Ticket) -> (Vec<Value>, Vec<Value>) {
     entries().into_iter().partition(|entry| read(entry).is_some_and(|attempt| attempt.ticket == *ticket))
 }
+
+/// Whether the guided drill has a score. The course asks this, so it reads no attempt, which would need the code of the drills.
+pub fn has_finished_guided() -> bool {
+    let guided = Ticket::guided();
+    let finished = entries().into_iter().filter(|entry| entry["score"].is_u64());
+    let mut attempts = finished.filter_map(|entry| serde_json::from_str::<Value>(entry["attempt"].as_str()?).ok());
+    attempts.any(|attempt| attempt["ticket"]["number"] == guided.number && attempt["ticket"]["level"] == guided.level)
+}

@@ -1,0 +1,78 @@
+//! What an author gives the reader of an embedded lab: buttons for events, and one control for a setting.
+
+use ha_lab_sim::limits::MACHINES;
+use ha_lab_systems::ha::options::{Field, HasOptions, length, part};
+use serde::{Deserialize, Serialize};
+
+use super::{Action, Text};
+
+/// The most buttons in a scenario.
+pub(super) const MAX_BUTTONS: usize = 6;
+
+/// The most values of a control.
+const MAX_VALUES: usize = 12;
+
+/// How much the cards show in embedded labs, figures and clips.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Cards {
+    /// The name, the role, the state and a mechanism.
+    #[default]
+    Full,
+    /// Only the name and the role. It implies the plain look, without the lab's own captions.
+    Minimal,
+}
+
+impl Cards {
+    #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
+    pub(super) fn is_full(&self) -> bool {
+        *self == Self::Full
+    }
+}
+
+/// A button of an embedded lab.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct EventButton {
+    /// Its text.
+    pub label: Text,
+    /// What it does. It is disabled while none of this is possible.
+    #[serde(rename = "do")]
+    pub actions: Vec<Action>,
+}
+
+/// A switch or a slider of an embedded lab. Changing it starts the run again.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct SettingControl {
+    /// Its text.
+    pub label: Text,
+    /// The key of the setting in YAML, such as `database.synchronous_mode`.
+    pub setting: String,
+    /// Its values, as in YAML. Two make a switch, and more a slider.
+    pub values: Vec<String>,
+    /// The texts that are shown in place of the values.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub labels: Vec<Text>,
+}
+
+impl HasOptions for EventButton {
+    const OPTIONS: &'static [Field] = &[part::<Text>("label"), length("do", MACHINES)];
+}
+
+impl HasOptions for SettingControl {
+    const OPTIONS: &'static [Field] = &[
+        part::<Text>("label"),
+        length("setting", 200),
+        length("values", MAX_VALUES),
+        length("values[]", 200),
+        length("labels", MAX_VALUES),
+        part::<Text>("labels[]"),
+    ];
+}

@@ -1,0 +1,70 @@
+//! Tests of the search, on the lab's real texts.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::sync::LazyLock;
+
+use ha_lab_engine::scenario::products::products;
+use ha_lab_engine::scenario::{parse, presets, read};
+
+use super::*;
+
+fn file(name: &str) -> String {
+    let in_folder = |folder| fs::read_to_string(format!("{}/../../assets/{folder}/{name}", env!("CARGO_MANIFEST_DIR")));
+    in_folder("texts").or_else(|_| in_folder("course")).unwrap()
+}
+
+static SEARCH: LazyLock<SiteSearch> = LazyLock::new(|| {
+    let scenarios: Vec<_> = presets().iter().map(|preset| parse(preset.json).unwrap()).collect();
+    let texts: BTreeMap<_, _> = files().map(|name| (name, file(name))).collect();
+    SiteSearch::new(&scenarios, &|name| texts.get(name).map(String::as_str))
+});
+
+#[test]
+fn each_query_finds_its_answer() {
+    let mut misses = Vec::new();
+    for line in file("../../tests/data/search-queries.txt").lines().filter(|line| !line.starts_with('#')) {
+        let [query, places, title] = line.split(" | ").collect::<Vec<_>>()[..] else { panic!("{line}") };
+        let hits = SEARCH.find(query, Lang::En);
+        if !hits.iter().take(places.parse().unwrap()).any(|hit| hit.entry.title.en.eq_ignore_ascii_case(title)) {
+            misses.push(format!(
+                "{query}: {:?}",
+                hits.iter().take(4).map(|hit| (hit.entry.kind, &hit.entry.title.en)).collect::<Vec<_>>()
+            ));
+        }
+    }
+    assert!(misses.is_empty(), "{}", misses.join("\n"));
+}
+
+#[test]
+fn what_is_not_modelled_comes_first_and_makes_the_rest_loose() {
+    let hits = SEARCH.find("How does Redis Cluster fail over?", Lang::En);
+    assert!(hits[0].entry.kind == ResultKind::NotModelled && hits[0].excerpt.contains("Sentinel"));
+    assert!(hits.len() > 1 && hits[1..].iter().all(|hit| hit.is_loose));
+}
+
+#[test]
+fn a_result_that_lacks_a_rare_word_is_loose() {
+    assert!(!SEARCH.find("heartbeat", Lang::En)[0].is_loose);
+    assert!(SEARCH.find("heartbeat of a giraffe", Lang::En)[0].is_loose);
+    assert!(["giraffe", " ", "the ?"].iter().all(|query| SEARCH.find(query, Lang::En).is_empty()));
+}
+
+#[test]
+fn every_entry_leads_somewhere() {
+    let extras: sources::Extras = serde_json::from_str(&file("search.json")).unwrap();
+    let opened = extras.pages.iter().chain(&extras.not_modelled).map(|extra| &extra.opens);
+    for address in opened {
+        assert!(sources::destination(address).is_some(), "{address}");
+    }
+    for (address, names) in &extras.names {
+        assert!(SEARCH.entries.iter().any(|entry| entry.names.contains(&names[0])), "{address}");
+    }
+    // The product `kubernetes` is only leader election, so it has a page under that name.
+    assert_eq!(SEARCH.entries.iter().filter(|entry| entry.kind == ResultKind::Product).count(), products().len() - 1);
+    for entry in &SEARCH.entries {
+        if let Destination::Yaml(text) = &entry.destination {
+            assert!(read(text).is_ok(), "{text}");
+        }
+    }
+}

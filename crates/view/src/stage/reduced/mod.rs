@@ -1,0 +1,69 @@
+//! The stage as an author has reduced it, with `view.hide` or `view.cards`.
+//!
+//! Any system gets a row for each tier that is left. Its cards are those of the whole stage, moved and cut down.
+
+mod layout;
+mod plan;
+#[cfg(test)]
+mod tests;
+
+use ha_lab_systems::ha::Node;
+use ha_lab_systems::ha::inspect::Role;
+use ha_lab_text::{embed, text};
+
+pub(crate) use self::layout::fit;
+pub(crate) use self::plan::Plan;
+use super::{Card, Form, Gauge, Picture, View, database};
+use crate::data::replicas::value_tag;
+use crate::{Badge, Health, Icon, Placement, StageLayout, Tone};
+
+/// What a reduced stage has besides its machines and links.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Reduced {
+    /// The layout of all machines, which the cards are made for.
+    whole: StageLayout,
+    pub(crate) is_minimal: bool,
+}
+
+pub(super) fn picture(view: View, reduced: &Reduced) -> Picture {
+    let whole = View { stage: &reduced.whole, ..view }.picture().cards;
+    let card = |place: &Placement| {
+        let full = whole
+            .iter()
+            .find(|card| card.machine == place.machine)
+            .cloned()
+            .unwrap_or_else(|| view.card(place.machine));
+        if reduced.is_minimal {
+            return minimal(view, &full);
+        }
+        let gauge = if matches!(full.gauge, Gauge::Shards(_)) { Gauge::None } else { full.gauge.clone() };
+        Card { rect: place.rect, form: Form::Compact, gauge, control: None, header: None, insets: Vec::new(), ..full }
+    };
+    let cards = view.stage.places.iter().map(card).collect();
+    Picture { cards, wires: database::wires(view), failures: Vec::new(), hubs: Vec::new(), tiers: None }
+}
+
+/// Returns a card with only the name and the role. Each of its words is a `Term`, which the author can replace.
+fn minimal(view: View, full: &Card) -> Card {
+    let (lang, &Card { machine, health, tone, role, .. }) = (view.lang, full);
+    let of_member = |role| ha_lab_text::role(lang, role);
+    let is_member = view.player.world().machine(machine).process().and_then(Node::member).is_some();
+    let badge = match (health, role) {
+        (Health::Down, _) => Some((Icon::Cross, text!(lang, down_word))),
+        (Health::Frozen, _) => Some((Icon::Snow, text!(lang, frozen_word))),
+        (Health::Starting, _) => Some((Icon::Turn, embed::starting(lang))),
+        (_, "candidate" | "pre-candidate" | "looking" | "elected" | "fencing" | "promoting") => {
+            Some((Icon::Ballot, text!(lang, candidate)))
+        }
+        (_, "leader" | "stepping-down") if is_member => Some((Icon::Crown, of_member(Role::Leader))),
+        (_, "follower" | "joining" | "member") => Some((Icon::Shield, of_member(Role::Follower))),
+        (_, "master" | "stepping-down") => Some((Icon::Crown, text!(lang, master))),
+        (_, "standby" | "rejoining") => Some((Icon::Shield, text!(lang, standby))),
+        _ => None,
+    };
+    let card = view.card(machine);
+    // Without a word for it, an icon marks a warning.
+    let icon = if tone == Tone::Warn { Icon::Alert } else { card.icon };
+    let (badge, tag) = (badge.map(|(sign, word)| Badge { sign, word, tone }), value_tag(view.player, machine));
+    Card { icon, badge, tone, health, role, tag, has_kill_button: false, ..card }
+}

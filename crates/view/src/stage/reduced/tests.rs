@@ -1,0 +1,64 @@
+//! Tests of the reduced stage, on every built-in scenario.
+
+use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::{presets, read};
+use ha_lab_sim::SimTime;
+use ha_lab_text::{Lang, Names};
+
+use crate::figure::{FigureOptions, Palette, plain};
+use crate::{RouterKind, StageOptions, Zoom, fit_stage};
+
+const WORDS: &str =
+    "{master: Ω, standby: Ω, leader: Ω, follower: Ω, candidate: Ω, down: Ω, frozen: Ω, starting: Ω, zone: Ω}";
+
+fn during_failure(yaml: &str) -> (Player, Names) {
+    let mut player = Player::new(read(yaml).unwrap());
+    player.seek(SimTime::from_secs(13));
+    let names = Names::in_scenario(player.scenario(), player.world().config());
+    (player, names)
+}
+
+#[test]
+fn hidden_machines_are_left_out_and_the_others_neither_overlap_nor_leave_the_frame() {
+    for (preset, cards) in presets().iter().zip(["minimal", "full"].iter().cycle()) {
+        let (player, names) =
+            during_failure(&format!("scenario: {}\nview: {{hide: clients, cards: {cards}}}", preset.name));
+        let (layout, options) =
+            (player.run().layout(), StageOptions::of(&player, &names, true).as_authored(&player, &names));
+        for width in [343.0, 760.0] {
+            let (stage, scale) = fit_stage(layout, RouterKind::Proxy, (width, 420.0), &options, Zoom::WHOLE);
+            assert!(layout.data.iter().all(|node| stage.rect(*node).w > 0.0), "{}", preset.name);
+            for (index, place) in stage.places.iter().enumerate() {
+                let is_inside =
+                    place.rect.x >= 0.0 && place.rect.right() * scale <= width && place.rect.bottom() * scale <= 420.0;
+                let is_clear = stage.places[..index].iter().all(|other| !other.rect.overlaps(place.rect));
+                assert!(
+                    is_inside && is_clear && !layout.clients.contains(&place.machine),
+                    "{} at {width}: {place:?}",
+                    preset.name
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn every_word_of_a_minimal_stage_is_a_name_or_can_be_replaced() {
+    let options = FigureOptions { lang: Lang::En, palette: Palette::of("", false), width: 760.0, height: 600.0 };
+    for preset in presets() {
+        let (player, names) =
+            during_failure(&format!("scenario: {}\nview: {{cards: minimal}}\nwords: {WORDS}", preset.name));
+        let (svg, _) = plain(&player, &options);
+        let all_names: String = names.machines().map(|machine| names.heading(Lang::En, machine)).collect();
+        let texts: Vec<&str> =
+            svg.split("</text>").filter_map(|before| Some(before.rsplit_once('>')?.1.trim())).collect();
+        assert!(texts.len() > 2);
+        for text in texts {
+            assert!(
+                all_names.contains(text) || !text.contains(|ch: char| ch.is_ascii_alphabetic()),
+                "{}: {text}",
+                preset.name
+            );
+        }
+    }
+}
