@@ -103,3 +103,43 @@ faster-script:
   en: Run keepalived's check script every 500 ms
   zh: 每 500 毫秒运行一次 keepalived 的检测脚本
   set: [ingress.keepalived.track_script.interval=500ms]
+automatic-failover:
+  en: Fail over automatically, by a majority with a witness and with a lease
+  zh: 增加见证节点，按多数派自动故障转移，并用租约隔离旧主节点
+  set: [database.decision=majority, database.fencing.lease=on]
+fence-and-promote:
+  en: Fence the master automatically if most queries fail for 10 s, and promote its standby
+  zh: 多数查询连续失败 10 秒，就自动隔离主节点并提升备节点
+  events: [10s: power_loss master, 11s: promote standby]
+shed-later:
+  en: Shed only the requests that have waited for 500 ms
+  zh: 只丢弃排队超过 500 毫秒的请求
+  events: [1s: set app.shed_after=500ms]
+no-shedding:
+  en: Never shed load, so that every request gets its turn
+  zh: 从不丢弃请求，让每个请求都能排到
+  events: [1s: set app.shed_after=off]
+optional-dependency:
+  en: Serve the page without recommendations if their call fails
+  zh: 推荐服务调用失败时，返回不含推荐的页面
+  set: [app.fallbacks.skip_dependency=true]
+proxy-checks:
+  en: Let the load balancer check the health of each pod itself
+  zh: 让负载均衡器自己检查每个 Pod 的健康状况
+  set: [load_balancers.check=on]
+app-readiness:
+  en: Let the readiness probe request a page, instead of only opening the port
+  zh: 让就绪探针请求一个页面，而不是只检查端口
+  set: [app.readinessProbe.dependsOn=app]
+faster-readiness:
+  en: Run the readiness probe every second
+  zh: 每秒执行一次就绪探针
+  set: [app.readinessProbe.periodSeconds=1]
+longer-pre-stop:
+  en: Let pods wait for 15 s before they stop
+  zh: 让 Pod 在停止前等待 15 秒
+  set: [app.preStop=15s]
+disruption-budget:
+  en: Add a disruption budget that keeps all but one pod available
+  zh: 增加中断预算，最多只允许一个 Pod 不可用
+  set: ["app.podDisruptionBudget={maxUnavailable: 1}"]

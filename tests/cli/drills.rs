@@ -17,7 +17,23 @@ fn drill_prints_the_answer() {
     assert!(failed("nothing") > 2 * failed("reference") && answer["reference"]["lost_writes"].is_u64(), "{answer}");
     let text = prints(&["drill", "4821", "--level", "2"]);
     assert!(text.contains(answer["kind"].as_str().unwrap()) && text.contains("#drill=4821&level=2&v=1"), "{text}");
+    assert!(text.contains("--generator 2"), "{text}");
+    assert!(prints(&["drill", "4821", "--generator", "2"]).contains("#drill=4821&level=1&v=2"));
     assert!(refuses(&["drill", "1", "--level", "4"]).contains("--level"));
+}
+
+#[test]
+fn judge_grades_a_class_with_one_cause() {
+    let student = Student::new("Ada", "7");
+    let ticket = Ticket::newest(77, 1).for_student_with_same_cause(&student);
+    assert_ne!(ticket, Ticket::newest(77, 1).for_student(&student));
+    let hand_in =
+        file("drill-same.json", &HandIn::new(student, &Shift::start(&ticket).unwrap().finish(None)).to_json());
+    let judge =
+        |flags: &[&str]| halab(&[&["judge", "drill", &hand_in, "--assignment", "77", "--level", "1"], flags].concat());
+    let flags: [&[&str]; 4] =
+        [&["--same-cause"], &["--same-cause", "--generator", "2"], &["--same-cause", "--generator", "1"], &[]];
+    assert_eq!(flags.map(|flags| judge(flags).status.code().unwrap()), [0, 0, 1, 1]);
 }
 
 #[test]
@@ -28,7 +44,7 @@ fn judge_replays_hand_ins_and_flags_an_edited_one() {
     let output = halab(&["judge", "drill", &files[0], &files[1], &files[2], "--csv"]);
     let table = String::from_utf8(output.stdout).unwrap();
     assert_eq!(output.status.code(), Some(1));
-    for row in [",1,graded,95,60,15,10,15,5,gray-failure,", ",1,flagged,,", ",unreadable,,"] {
+    for row in [",1,graded,95,60,15,10,15,1,gray-failure,", ",1,flagged,,", ",unreadable,,"] {
         assert!(table.contains(row), "{row}: {table}");
     }
     let other = halab(&["judge", "drill", &files[0], "--assignment", "77", "--level", "1"]).stdout;

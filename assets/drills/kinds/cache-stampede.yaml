@@ -6,7 +6,7 @@ title:
 levels: [2, 3]
 systems: [shop]
 set:
-  - clients.read=100%
+  - clients.read=95%
   - cache.items=3
   - database.read=80ms
   - app.workers=30
@@ -17,7 +17,7 @@ events:
   - 3s: restart cache-1
 place: [cache-1, $primary]
 response: [coalesce]
-prevention: [coalescing, longer-cache-ttl, more-connections, one-more-server]
+prevention: [coalescing, longer-cache-ttl, more-connections, faster-checks]
 clues: [cache-1 hit_ratio < 50, $primary queue > 10]
 hints:
   - en: The database gets more queries than before, although the traffic is normal.

@@ -3,8 +3,10 @@
 use ha_lab_engine::scenario::{Action, Scenario};
 use ha_lab_sim::SimTime;
 
-use crate::simulation::{Entry, Simulation};
-use crate::{Attempt, Choice, Drill, LENGTH_S, Monitoring, Order};
+use crate::clue::Signature;
+use crate::review::Runs;
+use crate::simulation::{Hazard, Simulation};
+use crate::{Attempt, Choice, Contradiction, Drill, Entry, LENGTH_S, Leftover, Monitoring, Order, Review, Risk};
 
 /// A lost write counts as this many failed requests, because its client was told that it had succeeded.
 pub const LOST_WRITE_WEIGHT: u64 = 20;
@@ -16,6 +18,11 @@ pub const REACTION_S: u32 = 5;
 pub struct Outcome {
     pub failed_requests: u64,
     pub lost_writes: u64,
+    /// The writes that were lost up to each second.
+    pub lost_by_second: Vec<u32>,
+    pub leftovers: Vec<Leftover>,
+    /// The dangerous orders, by their index in the journal.
+    pub hazards: Vec<(usize, Hazard)>,
     pub monitoring: Monitoring,
     pub journal: Vec<Entry>,
     /// The scenario and the actions with which the lab replays the run.
@@ -27,12 +34,13 @@ pub struct Outcome {
 impl Outcome {
     /// Runs a drill with orders that are all given `after_s` seconds after the alert. Impossible ones are left out.
     pub fn of_response(drill: &Drill, alert_s: u32, after_s: u32, orders: &[Order]) -> Self {
-        let mut simulation = Simulation::new(&drill.scenario, &drill.changes);
+        Self::of_orders(Simulation::new(drill, &drill.scenario), alert_s, after_s, orders)
+    }
+
+    fn of_orders(mut simulation: Simulation, alert_s: u32, after_s: u32, orders: &[Order]) -> Self {
         simulation.run_until(alert_s + after_s);
         for order in orders {
-            if order.is_possible(simulation.monitoring()) {
-                simulation.give(order.clone());
-            }
+            simulation.give(order.clone());
         }
         simulation.finish(alert_s + LENGTH_S)
     }
@@ -56,14 +64,16 @@ pub struct Score {
     pub prevention: u32,
     /// The points that hints have cost.
     pub hints: u32,
+    /// The points that [risks](Risk) have cost.
+    pub safety: u32,
 }
 
 impl Score {
     /// The most points for each part, and the cost of one hint.
-    pub const FULL: Self = Self { response: 60, cause: 15, place: 10, prevention: 15, hints: 5 };
+    pub const FULL: Self = Self { response: 60, cause: 15, place: 10, prevention: 15, hints: 5, safety: 0 };
 
     pub fn total(self) -> u32 {
-        (self.response + self.cause + self.place + self.prevention).saturating_sub(self.hints)
+        (self.response + self.cause + self.place + self.prevention).saturating_sub(self.hints + self.safety)
     }
 }
 
@@ -77,17 +87,26 @@ pub struct Debrief {
     pub reference: Outcome,
     /// The chosen change to the design, and the same fault's run with it and without a response.
     pub prevented: Option<(Choice, Outcome)>,
+    pub review: Review,
+    /// What rules out the cause that the player named, if that is wrong and its clues don't fit.
+    pub contradiction: Option<Contradiction>,
 }
 
 impl Debrief {
-    pub(crate) fn new(drill: Drill, alert_s: u32, attempt: Attempt, player: Outcome) -> Self {
-        let end_s = alert_s + LENGTH_S;
-        let start = |scenario| Simulation::new(scenario, &drill.changes);
-        let nothing = if player.journal.is_empty() { player.clone() } else { start(&drill.scenario).finish(end_s) };
-        let reference = Outcome::of_response(&drill, alert_s, REACTION_S, &drill.response);
+    pub(crate) fn new(drill: Drill, at_alert: &Simulation, attempt: Attempt, player: Outcome) -> Self {
+        let (alert_s, end_s) = (at_alert.now_s(), at_alert.now_s() + LENGTH_S);
+        let nothing = if player.journal.is_empty() { player.clone() } else { at_alert.clone().finish(end_s) };
+        let reference = Outcome::of_orders(at_alert.clone(), alert_s, REACTION_S, &drill.response);
         let chosen = drill.preventions.iter().find(|(choice, _)| Some(&choice.id) == attempt.prevention.as_ref());
-        let prevented = chosen.map(|(choice, scenario)| (choice.clone(), start(scenario).finish(end_s)));
-        Self { drill, alert_s, attempt, player, nothing, reference, prevented }
+        let prevented =
+            chosen.map(|(choice, scenario)| (choice.clone(), Simulation::new(&drill, scenario).finish(end_s)));
+        let review =
+            Runs { drill: &drill, at_alert, player: &player, nothing: &nothing, reference: &reference }.review();
+        let named = attempt.diagnosis.as_ref().map(|it| &it.cause).filter(|cause| **cause != drill.cause.id);
+        let named = drill.ticket.possible_answers().into_iter().find(|kind| Some(&kind.name) == named);
+        let contradiction =
+            named.and_then(Signature::of).and_then(|it| it.contradiction(&nothing.monitoring, alert_s + REACTION_S));
+        Self { drill, alert_s, attempt, player, nothing, reference, prevented, review, contradiction }
     }
 
     /// Returns the points for a run's response: none for the harm of doing nothing, and all for that of the reference.
@@ -111,6 +130,11 @@ impl Debrief {
                 self.prevented.as_ref().is_some_and(|(_, run)| run.halves(&self.nothing)),
             ),
             hints: full.hints * self.attempt.hints as u32,
+            safety: if self.drill.ticket.scores_safety() {
+                self.review.risks.iter().map(Risk::points).sum()
+            } else {
+                0
+            },
         }
     }
 

@@ -1,11 +1,12 @@
 //! Reads the values of the YAML files that describe drills, and fills in their variables.
 
-use ha_lab_engine::scenario::Text;
+use ha_lab_engine::scenario::{self, ReadError, Scenario, Text};
 use ha_lab_sim::Rng;
 use ha_lab_text::Lang;
 use ha_lab_typed::yaml::{self, Content, Node};
 
 use crate::MAX_KIND_BYTES;
+use crate::monitoring::DEPLOYMENT;
 
 /// Why a drill can't be generated, opened or replayed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,6 +21,10 @@ impl Error {
     pub(crate) fn new(line: usize, message: &dyn Fn(Lang) -> String) -> Self {
         Self { line, message: Text { en: message(Lang::En), zh: message(Lang::Zh) } }
     }
+}
+
+pub fn in_scenario(line: usize, error: &ReadError) -> Error {
+    Error::new(line, &|lang| ha_lab_text::mistake(lang, &error.mistakes[0].kind))
 }
 
 pub fn parse(source: &str) -> Result<Node, Error> {
@@ -63,10 +68,26 @@ pub fn list<'a>(node: &'a Node, key: &str) -> &'a [Node] {
     node.get(key).map_or(&[], items)
 }
 
-/// Reads one text for both languages, or `{en: …, zh: …}`.
+/// Reads one text for both languages, or `{en: …, zh: …}`, where one language stands in for the other.
 pub fn text(node: &Node) -> Result<Text, Error> {
-    let in_language = |key| Ok(node.text().map_or_else(|| scalar(required(node, key)?), Ok)?.trim().to_owned());
-    Ok(Text { en: in_language("en")?, zh: in_language("zh")? })
+    let in_language = |key, other| {
+        let value = if node.text().is_some() { Ok(node) } else { required(node, key) };
+        Ok(scalar(value.or_else(|error| required(node, other).map_err(|_| error))?)?.trim().to_owned())
+    };
+    Ok(Text { en: in_language("en", "zh")?, zh: in_language("zh", "en")? })
+}
+
+pub fn is_on_kubernetes(scenario: &Scenario) -> bool {
+    scenario.service.as_ref().is_some_and(|service| service.kubernetes.is_some())
+}
+
+/// Reads the name of one of the scenario's machines, or of its Deployment.
+pub fn machine(node: &Node, scenario: &Scenario) -> Result<String, Error> {
+    let name = scalar(node)?;
+    if name != DEPLOYMENT || !is_on_kubernetes(scenario) {
+        scenario::read_machine(name, scenario).map_err(|error| in_scenario(node.line, &error))?;
+    }
+    Ok(name.to_owned())
 }
 
 /// Reads `-15s: VALUE`, and returns the seconds and the value.
@@ -84,6 +105,12 @@ pub fn timed(node: &Node) -> Result<(i32, &Node), Error> {
 
 pub fn pick<'a, T>(rng: &mut Rng, among: &'a [T]) -> &'a T {
     &among[rng.below(among.len() as u64) as usize]
+}
+
+pub fn shuffle<T>(items: &mut [T], rng: &mut Rng) {
+    for last in (1..items.len()).rev() {
+        items.swap(last, rng.below(last as u64 + 1) as usize);
+    }
 }
 
 /// The values that were drawn for the `$names` in a drill's files.

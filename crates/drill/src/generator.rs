@@ -1,52 +1,17 @@
 //! Generates a drill from its number: the system, the cause, its place and time, and the distractions.
 
-use ha_lab_engine::lesson::Student;
-use ha_lab_engine::scenario::{self, ReadError, Scenario, Scheduled, SetError, Text};
+use ha_lab_engine::scenario::{self, Scenario, Scheduled, SetError, Text};
 use ha_lab_sim::{Domain, Rng};
 use ha_lab_typed::yaml::Node;
-use serde::{Deserialize, Serialize};
 
-use crate::file::{self, Error, Variables, list, pick, required, scalar};
-use crate::kind::{DESIGN_CHANGES, DISTRACTIONS, Kind, SYSTEMS};
+use crate::catalog::{self, DESIGN_CHANGES, DISTRACTIONS, KUBERNETES_DISTRACTIONS, SYSTEMS};
+use crate::file::{self, Error, Variables, in_scenario, list, pick, required, scalar, shuffle};
 use crate::simulation::SECOND_US;
-use crate::{Change, Clue, Order};
+use crate::{Change, Clue, Kind, NEWEST_GENERATOR, Order, OwnAction, Ticket, Verb};
 
-/// The generator's version. Links and hand-ins store it, so raise it whenever a number gives another drill than before.
-pub const GENERATOR: u32 = 1;
-pub const LEVELS: [u8; 3] = [1, 2, 3];
 /// The number of causes to choose from at level 1. The other levels list all.
 const EASY_CAUSES: usize = 5;
 const MAX_HINTS: usize = 3;
-
-/// Everything that determines a drill.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Ticket {
-    pub generator: u32,
-    pub number: u32,
-    pub level: u8,
-    /// The file of a teacher's own kind, in place of the built-in ones.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub kind: Option<String>,
-}
-
-impl Ticket {
-    pub fn new(number: u32, level: u8) -> Self {
-        Self { generator: GENERATOR, number, level, kind: None }
-    }
-
-    /// Returns the guided first drill, whose instructions assume a gray failure.
-    pub fn guided() -> Self {
-        Self::new(1, 1)
-    }
-
-    /// Returns a student's drill in the assignment that has this ticket's number.
-    #[must_use]
-    pub fn for_student(&self, student: &Student) -> Self {
-        let mix = |state, byte: u8| Rng::keyed(state, Domain::Schedule, byte.into(), 0).word();
-        let state = student.number.bytes().fold(self.number.into(), mix);
-        Self { number: 100_000 + (state % 900_000) as u32, ..self.clone() }
-    }
-}
 
 /// An answer that the player can choose.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -65,8 +30,17 @@ pub struct Drill {
     pub scenario: Scenario,
     /// The second in which the cause starts.
     pub fault_s: u32,
+    /// The events that cause the outage.
+    pub trigger: Vec<Scheduled>,
     /// The deployments and other changes that the team has recorded, harmless or not.
     pub changes: Vec<Change>,
+    /// The changes that didn't cause the outage, each with the reason.
+    pub harmless: Vec<(Change, Text)>,
+    /// The kind's own log lines.
+    pub logs: Vec<Change>,
+    pub actions: Vec<OwnAction>,
+    /// The machine whose network path the monitoring shares. Without one, it reaches every machine.
+    pub monitored_from: Option<String>,
     /// The causes to choose from.
     pub causes: Vec<Choice>,
     /// The changes to the design to choose from, each with the scenario that it gives.
@@ -86,34 +60,27 @@ pub struct Drill {
 
 impl Drill {
     pub fn generate(ticket: &Ticket) -> Result<Self, Error> {
-        let Ticket { generator, number, level, .. } = *ticket;
-        if generator != GENERATOR {
-            return Err(error!(
-                0,
-                "This drill is from version {generator} of the generator, and this release has version {GENERATOR}.",
-                "这次演练由第 {generator} 版生成器生成，而当前版本的生成器是第 {GENERATOR} 版。"
-            ));
-        }
-        let rng = &mut Rng::keyed(number.into(), Domain::Schedule, level.into(), GENERATOR.into());
-        let built_in = Kind::built_in();
-        let own = ticket.kind.as_deref().map(Kind::read).transpose()?;
-        let kinds = own.as_ref().map_or(&built_in[..], std::slice::from_ref);
-        let kinds: Vec<&Kind> = kinds.iter().filter(|kind| kind.levels.contains(&level)).collect();
-        if kinds.is_empty() {
-            return Err(error!(0, "There is no drill of level {level}.", "没有难度为 {level} 的演练。"));
-        }
-        let kind = kinds[kind_index(ticket, kinds.len())];
-        let (mut scenario, variables) = draw_system(kind, rng)?;
+        let kind = kind_of(ticket)?;
+        let rng = &mut Rng::keyed(ticket.number.into(), Domain::Schedule, ticket.level.into(), ticket.generator.into());
+        let (mut system, variables) = draw_system(&kind, rng)?;
         let root = file::parse(&variables.fill(&kind.source))?;
-        scenario.seed = rng.below(1 << 32);
+        system.seed = rng.below(1 << 32);
         let fault_s = 30 + rng.below(15) as u32;
-        let mut changes = Vec::new();
-        let mut scenario = apply(&scenario, &root, fault_s, &mut changes)?;
+        let mut scenario = apply(&system, &root, fault_s)?;
+        let trigger = scenario.faults.scheduled.get(system.faults.scheduled.len()..).unwrap_or_default().to_vec();
+        let mut changes = timed_texts(&root, "changes", &scenario, fault_s)?;
         let places = read_all(&root, "place", &|node| Ok(scalar(node)?.to_owned()))?;
-        for (distraction, before_s) in
-            distractions(&variables, &places, rng).iter().zip([12, 24]).take(usize::from(level) - 1)
-        {
-            scenario = apply(&scenario, distraction, fault_s - before_s + rng.below(4) as u32, &mut changes)?;
+        let drawn = distractions(&scenario, &variables, &places, rng);
+        let drawn = drawn.iter().zip([12, 24]).take(usize::from(ticket.level) - 1);
+        let drawn: Vec<_> = drawn.map(|(node, before_s)| (node, fault_s - before_s + rng.below(4) as u32)).collect();
+        let mut harmless = Vec::new();
+        for (node, start_s) in list(&root, "distractions").iter().map(|node| (node, fault_s)).chain(drawn) {
+            file::check_keys(node, &["changes", "events", "why"])?;
+            scenario = apply(&scenario, node, start_s)?;
+            let (listed, why) =
+                (timed_texts(node, "changes", &scenario, start_s)?, file::text(required(node, "why")?)?);
+            harmless.extend(listed.iter().map(|change| (change.clone(), why.clone())));
+            changes.extend(listed);
         }
         let mut preventions = preventions(&root, &scenario, fault_s)?;
         let prevention = preventions[0].0.id.clone();
@@ -121,17 +88,23 @@ impl Drill {
         let cause = Choice { id: kind.name.clone(), text: kind.title.clone() };
         let mut hints = read_all(&root, "hints", &file::text)?;
         hints.truncate(MAX_HINTS);
+        let actions = OwnAction::read_all(&root, &scenario)?;
         Ok(Self {
             ticket: ticket.clone(),
-            causes: causes(&cause, built_in, level, rng),
+            causes: causes(&cause, ticket, rng),
             cause,
             places,
-            scenario,
             fault_s,
+            trigger,
             changes,
+            harmless,
+            logs: timed_texts(&root, "logs", &scenario, fault_s)?,
+            monitored_from: root.get("monitored_from").map(|node| file::machine(node, &scenario)).transpose()?,
+            scenario,
             preventions,
             prevention,
-            response: read_all(&root, "response", &|node| Order::read(scalar(node)?, node.line))?,
+            response: read_all(&root, "response", &|node| order(node, &actions))?,
+            actions,
             clues: read_all(&root, "clues", &|node| Clue::read(scalar(node)?, node.line))?,
             hints,
             story: file::text(required(&root, "story")?)?,
@@ -142,33 +115,41 @@ impl Drill {
     }
 }
 
-/// Returns which of `count` kinds a drill has.
-///
-/// The numbers from 1 on go through all kinds in rounds. Each half of a round is shuffled on its own, so a kind can't
-/// end one round and start the next: at least `count / 2` other kinds come before it repeats.
-fn kind_index(ticket: &Ticket, count: usize) -> usize {
-    let position = ticket.number.wrapping_sub(1) as usize;
-    let rng = &mut Rng::keyed((position / count) as u64, Domain::Schedule, ticket.level.into(), GENERATOR.into());
-    let halves = [0, 1].map(|first| {
-        let mut half: Vec<usize> = (first..count).step_by(2).collect();
-        shuffle(&mut half, rng);
-        half
-    });
-    halves.concat()[position % count]
+fn kind_of(ticket: &Ticket) -> Result<Kind, Error> {
+    let Ticket { generator, level, .. } = *ticket;
+    if catalog::kinds(generator).is_empty() {
+        return Err(error!(
+            0,
+            "This drill is from version {generator} of the generator, and this release has versions 1 to {NEWEST_GENERATOR}.",
+            "这次演练由第 {generator} 版生成器生成，而当前版本只有第 1 至 {NEWEST_GENERATOR} 版。"
+        ));
+    }
+    let own = ticket.kind.as_deref().map(Kind::read).transpose()?;
+    let kind = own.filter(|kind| kind.levels.contains(&level)).or_else(|| ticket.built_in_kind().cloned());
+    kind.ok_or_else(|| error!(0, "There is no drill of level {level}.", "没有难度为 {level} 的演练。"))
+}
+
+/// Reads an order of the reference response, which may be one of the kind's own actions.
+fn order(node: &Node, actions: &[OwnAction]) -> Result<Order, Error> {
+    let text = scalar(node)?;
+    let (name, on) = text.split_once(' ').unwrap_or((text, ""));
+    let is_own = Verb::named(name).is_none() && actions.iter().any(|action| action.name == name);
+    if is_own { Ok(Order::own(name, on.trim())) } else { Order::read(text, node.line) }
+}
+
+/// Reads a list of texts that each have a machine, and a time that counts from `start_s`.
+fn timed_texts(node: &Node, key: &str, scenario: &Scenario, start_s: u32) -> Result<Vec<Change>, Error> {
+    let read = |item: &Node| {
+        let (offset_s, item) = file::timed(item)?;
+        file::check_keys(item, &["machine", "en", "zh"])?;
+        let machine = file::machine(required(item, "machine")?, scenario)?;
+        Ok(Change { at_s: start_s.saturating_add_signed(offset_s), machine, text: file::text(item)? })
+    };
+    list(node, key).iter().map(read).collect()
 }
 
 fn read_all<T>(root: &Node, key: &str, read: &dyn Fn(&Node) -> Result<T, Error>) -> Result<Vec<T>, Error> {
     file::items(required(root, key)?).iter().map(read).collect()
-}
-
-fn shuffle<T>(items: &mut [T], rng: &mut Rng) {
-    for last in (1..items.len()).rev() {
-        items.swap(last, rng.below(last as u64 + 1) as usize);
-    }
-}
-
-fn in_scenario(line: usize, error: &ReadError) -> Error {
-    Error::new(line, &|lang| ha_lab_text::mistake(lang, &error.mistakes[0].kind))
 }
 
 /// Draws one of a kind's systems, and the variables of both.
@@ -181,8 +162,8 @@ fn draw_system(kind: &Kind, rng: &mut Rng) -> Result<(Scenario, Variables), Erro
             let unknown = || {
                 error!(
                     chosen.line,
-                    "There is no system “{name}”; use shop or two-zones.",
-                    "没有“{name}”这个系统，请用 shop 或 two-zones。"
+                    "There is no system “{name}”; use shop, two-zones or kubernetes.",
+                    "没有“{name}”这个系统，请用 shop、two-zones 或 kubernetes。"
                 )
             };
             file::parse(SYSTEMS.iter().find(|(known, _)| *known == name).ok_or_else(unknown)?.1)?
@@ -204,8 +185,8 @@ fn draw_system(kind: &Kind, rng: &mut Rng) -> Result<(Scenario, Variables), Erro
     Ok((scenario, variables))
 }
 
-/// Returns the scenario with the `set` and `events` of a node, and collects its `changes`. Their times count from `start_s`.
-fn apply(scenario: &Scenario, node: &Node, start_s: u32, changes: &mut Vec<Change>) -> Result<Scenario, Error> {
+/// Returns the scenario with the `set` and `events` of a node. Their times count from `start_s`.
+fn apply(scenario: &Scenario, node: &Node, start_s: u32) -> Result<Scenario, Error> {
     let mut scenario = scenario.clone();
     for setting in list(node, "set") {
         let (line, text) = (setting.line, scalar(setting)?);
@@ -229,19 +210,13 @@ fn apply(scenario: &Scenario, node: &Node, start_s: u32, changes: &mut Vec<Chang
             action,
         }));
     }
-    for change in list(node, "changes") {
-        let (offset_s, change) = file::timed(change)?;
-        file::check_keys(change, &["machine", "en", "zh"])?;
-        let machine = scalar(required(change, "machine")?)?.to_owned();
-        scenario::read_machine(&machine, &scenario).map_err(|error| in_scenario(change.line, &error))?;
-        changes.push(Change { at_s: start_s.saturating_add_signed(offset_s), machine, text: file::text(change)? });
-    }
     scenario::read(&scenario.to_json()).map_err(|error| in_scenario(node.line, &error))
 }
 
 /// Returns the distractions in a random order, without those at the place of the cause, which would make it ambiguous.
-fn distractions(variables: &Variables, places: &[String], rng: &mut Rng) -> Vec<Node> {
-    let root = file::parse(&variables.fill(DISTRACTIONS)).expect("the distractions are valid");
+fn distractions(scenario: &Scenario, variables: &Variables, places: &[String], rng: &mut Rng) -> Vec<Node> {
+    let source = if file::is_on_kubernetes(scenario) { KUBERNETES_DISTRACTIONS } else { DISTRACTIONS };
+    let root = file::parse(&variables.fill(source)).expect("the distractions are valid");
     let is_elsewhere = |distraction: &&Node| {
         let mut machines =
             list(distraction, "changes").iter().filter_map(|it| file::timed(it).ok()?.1.get("machine")?.text());
@@ -260,18 +235,18 @@ fn preventions(root: &Node, scenario: &Scenario, fault_s: u32) -> Result<Vec<(Ch
         let unknown = || error!(node.line, "There is no design change “{id}”.", "没有“{id}”这项设计改动。");
         let change = if node.text().is_some() { shared.get(&id).ok_or_else(unknown)? } else { node };
         file::check_keys(change, &["en", "zh", "set", "events"])?;
-        let changed = apply(scenario, change, fault_s, &mut Vec::new());
+        let changed = apply(scenario, change, fault_s);
         let changed = changed.map_err(|error| Error { line: node.line, ..error })?;
         Ok((Choice { text: file::text(change)?, id }, changed))
     })
 }
 
-fn causes(cause: &Choice, built_in: Vec<Kind>, level: u8, rng: &mut Rng) -> Vec<Choice> {
-    // At level 1, a cause that occurs only at other levels could be ruled out without looking.
-    let others = built_in.into_iter().filter(|kind| kind.name != cause.id && (level > 1 || kind.levels.contains(&1)));
-    let mut causes: Vec<Choice> = others.map(|kind| Choice { id: kind.name, text: kind.title }).collect();
+fn causes(cause: &Choice, ticket: &Ticket, rng: &mut Rng) -> Vec<Choice> {
+    let others = ticket.possible_answers().into_iter().filter(|kind| kind.name != cause.id);
+    let mut causes: Vec<Choice> =
+        others.map(|kind| Choice { id: kind.name.clone(), text: kind.title.clone() }).collect();
     shuffle(&mut causes, rng);
-    if level == 1 {
+    if ticket.level == 1 {
         causes.truncate(EASY_CAUSES - 1);
     }
     causes.push(cause.clone());

@@ -1,27 +1,13 @@
-//! Kinds of cause, and the files that they are built from.
+//! Kinds of cause.
 
 use ha_lab_engine::scenario::Text;
+use ha_lab_typed::yaml::Node;
 
 use crate::file::{self, Error};
-use crate::generator::LEVELS;
+use crate::{GENERATOR, LEVELS, NEWEST_GENERATOR, catalog};
 
 /// The maximum size of a kind's file.
 pub const MAX_KIND_BYTES: usize = 32 << 10;
-
-macro_rules! files {
-    ($folder:literal: $($name:literal),*) => {
-        &[$(($name, include_str!(concat!("../../../assets/drills/", $folder, "/", $name, ".yaml")))),*]
-    };
-}
-
-/// A drill number selects by position, so a change to these lists or their files needs a new [`GENERATOR`](crate::GENERATOR).
-const KINDS: &[(&str, &str)] = files!("kinds":
-    "gray-failure", "bad-release", "slow-dependency", "traffic-spike", "retry-storm", "cache-stampede", "full-disk", "slow-disk",
-    "lost-majority", "one-way-partition", "split-brain", "stuck-virtual-ip", "zone-loss"
-);
-pub const SYSTEMS: &[(&str, &str)] = files!("systems": "shop", "two-zones");
-pub const DESIGN_CHANGES: &str = include_str!("../../../assets/drills/design-changes.yaml");
-pub const DISTRACTIONS: &str = include_str!("../../../assets/drills/distractions.yaml");
 
 const KEYS: &[&str] = &[
     "drill",
@@ -43,6 +29,8 @@ const KEYS: &[&str] = &[
     "evidence",
     "chapter",
 ];
+/// The keys that the release with generator 1 refuses.
+const NEWER_KEYS: &[&str] = &["logs", "actions", "distractions", "monitored_from"];
 
 /// A kind of cause. The rest of its file is read when a drill is generated, because it has variables.
 #[derive(Clone, Debug)]
@@ -54,8 +42,22 @@ pub struct Kind {
 }
 
 impl Kind {
+    /// Returns the kinds of generator 1.
     pub fn built_in() -> Vec<Self> {
-        KINDS.iter().map(|(_, source)| Self::read(source).expect("the built-in kinds are valid")).collect()
+        catalog::kinds(GENERATOR).to_vec()
+    }
+
+    /// Returns the generator that the file was written for: the newest if it uses a newer key or Kubernetes.
+    pub fn generator(&self) -> u32 {
+        let is_newer = |root: Node| {
+            let is_kubernetes = |system: &Node| {
+                let text = system.get("scenario").unwrap_or(system).text();
+                text.is_some_and(|text| text.lines().any(|line| line.starts_with("kubernetes")))
+            };
+            NEWER_KEYS.iter().any(|key| root.get(key).is_some())
+                || file::list(&root, "systems").iter().any(is_kubernetes)
+        };
+        if file::parse(&self.source).is_ok_and(is_newer) { NEWEST_GENERATOR } else { GENERATOR }
     }
 
     /// Whether a text is meant as a kind, rather than as a scenario or a lesson.
@@ -69,7 +71,7 @@ impl Kind {
         if format.text() != Some("1") {
             return Err(error!(format.line, "This release reads only “drill: 1”.", "当前版本只能读取“drill: 1”。"));
         }
-        file::check_keys(&root, KEYS)?;
+        file::check_keys(&root, &[KEYS, NEWER_KEYS].concat())?;
         let mut levels = Vec::new();
         for node in file::items(file::required(&root, "levels")?) {
             let level = file::scalar(node)?.parse().ok().filter(|level| LEVELS.contains(level));

@@ -36,30 +36,43 @@ macro_rules! error {
     };
 }
 
+mod catalog;
 mod clue;
 mod debrief;
 mod exporter;
 mod file;
 mod generator;
 mod hand_in;
+mod journal;
 mod kind;
+mod leftover;
 mod link;
+mod metric;
 mod monitoring;
 mod order;
+mod own_action;
+mod review;
 mod shift;
 mod simulation;
 pub mod text;
+mod ticket;
 mod verify;
 
-pub use clue::Clue;
+pub use clue::{Clue, Contradiction};
 pub use debrief::{Debrief, LOST_WRITE_WEIGHT, Outcome, REACTION_S, Score};
 pub use file::Error;
-pub use generator::{Choice, Drill, GENERATOR, LEVELS, Ticket};
+pub use generator::{Choice, Drill};
 pub use hand_in::{Attempt, Diagnosis, HandIn};
+pub use journal::{Entry, Progress, Refusal};
 pub use kind::{Kind, MAX_KIND_BYTES};
+pub use leftover::Leftover;
 pub use link::Address;
-pub use monitoring::{Alert, Change, Check, Group, LogLine, Machine, Message, Metric, Monitoring, Series};
+pub use metric::{Metric, Series};
+pub use monitoring::{Alert, Change, Check, Group, LogLine, Machine, Message, Monitoring, OwnButton, Phase, Pod};
 pub use order::{Order, Verb};
+pub use own_action::OwnAction;
+pub use review::{Cost, Effect, Review, Risk, Verdict};
 pub use shift::{LENGTH_S, Shift};
-pub use simulation::{Entry, Progress};
+pub use simulation::Hazard;
+pub use ticket::{GENERATOR, LEVELS, NEWEST_GENERATOR, Ticket};
 pub use verify::verify;

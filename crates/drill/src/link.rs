@@ -18,6 +18,8 @@ pub enum Address {
     /// A drill for each student, who [gets it by their number](Ticket::for_student).
     Assignment(Ticket),
     HandIn(Box<HandIn>),
+    /// Like `Assignment`, but [with one cause for all](Ticket::for_student_with_same_cause).
+    SameCause(Ticket),
 }
 
 impl Address {
@@ -39,7 +41,11 @@ impl Address {
         match field("drill") {
             None | Some("") => Ok(Self::Home),
             Some("guided") => Ok(Self::Guided),
-            Some("class") => ticket(field("assignment").unwrap_or_default()).map(Self::Assignment),
+            Some("class") => ticket(field("assignment").unwrap_or_default()).map(if field("same") == Some("1") {
+                Self::SameCause
+            } else {
+                Self::Assignment
+            }),
             Some("hand-in") => {
                 let document = serde_json::from_str(&unpacked(field("data").unwrap_or_default())?).unwrap_or_default();
                 Ok(Self::HandIn(Box::new(HandIn::from_value(&document).ok_or_else(damaged)??)))
@@ -52,7 +58,7 @@ impl Address {
     pub fn of_file(text: &str) -> Option<Self> {
         if Kind::is_kind(text) {
             let level = Kind::read(text).map_or(1, |kind| kind.levels[0]);
-            return Some(Self::Drill(Ticket { kind: Some(text.to_owned()), ..Ticket::new(1, level) }));
+            return Some(Self::Drill(Ticket { kind: Some(text.to_owned()), ..Ticket::newest(1, level) }));
         }
         Some(Self::HandIn(Box::new(HandIn::from_value(&serde_json::from_str(text).ok()?)?.ok()?)))
     }
@@ -67,6 +73,7 @@ impl Address {
             Self::Guided => "#drill=guided".to_owned(),
             Self::Drill(ticket) => format!("#drill={}", fields(ticket)),
             Self::Assignment(ticket) => format!("#drill=class&assignment={}", fields(ticket)),
+            Self::SameCause(ticket) => format!("#drill=class&same=1&assignment={}", fields(ticket)),
             Self::HandIn(hand_in) => format!("#drill=hand-in&data={}", pack(&hand_in.to_json())),
         }
     }

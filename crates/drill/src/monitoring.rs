@@ -6,116 +6,18 @@ use ha_lab_engine::scenario::Text;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::service::Failure;
+use ha_lab_systems::sort;
 use ha_lab_text::Names;
 
-/// The period over which the current value of a metric is averaged.
-const WINDOW_S: u32 = 5;
+use crate::{Metric, Order, Series, Verb};
+
+/// The place of all pods, in diagnoses and changes.
+pub(crate) const DEPLOYMENT: &str = "deployment";
+
 /// The error rate from which the alert fires.
-const ALERT_PERCENT: u32 = 5;
+pub(crate) const ALERT_PERCENT: u32 = 5;
 
-/// A measured quantity. Those from `Reporting` on are states, which are 1 or 0.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Metric {
-    Requests,
-    Retries,
-    Errors,
-    Latency,
-    LatencyP99,
-    Queries,
-    Busy,
-    Queue,
-    FailedCalls,
-    HitRatio,
-    Unsynced,
-    Lag,
-    Reporting,
-    Running,
-    Master,
-    HoldsAddress,
-    DiskErrors,
-    Changed,
-}
-
-impl Metric {
-    /// Each metric with its name in a kind's `clues`.
-    pub(crate) const ALL: [(Self, &'static str); 18] = [
-        (Self::Requests, "requests"),
-        (Self::Retries, "retries"),
-        (Self::Errors, "errors"),
-        (Self::Latency, "latency"),
-        (Self::LatencyP99, "latency_p99"),
-        (Self::Queries, "queries"),
-        (Self::Busy, "busy"),
-        (Self::Queue, "queue"),
-        (Self::FailedCalls, "failed_calls"),
-        (Self::HitRatio, "hit_ratio"),
-        (Self::Unsynced, "unsynced"),
-        (Self::Lag, "lag"),
-        (Self::Reporting, "reporting"),
-        (Self::Running, "running"),
-        (Self::Master, "master"),
-        (Self::HoldsAddress, "holds_address"),
-        (Self::DiskErrors, "disk_errors"),
-        (Self::Changed, "changed"),
-    ];
-
-    /// The metrics of the whole service.
-    pub const DASHBOARD: [Self; 4] = [Self::Errors, Self::LatencyP99, Self::Requests, Self::Queries];
-
-    pub fn is_state(self) -> bool {
-        self as usize >= Self::Reporting as usize
-    }
-}
-
-/// One second of all metrics, each as a sum and a count, so that a mean over several seconds has the right weights.
-#[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Sample([(u32, u32); Metric::ALL.len()]);
-
-impl Sample {
-    pub fn add(&mut self, metric: Metric, sum: u32, count: u32) {
-        let total = &mut self.0[metric as usize];
-        *total = (total.0.saturating_add(sum), total.1 + count);
-    }
-
-    pub fn set(&mut self, metric: Metric, value: u32) {
-        self.0[metric as usize] = (value, 1);
-    }
-
-    pub fn sum(&self, metric: Metric) -> u32 {
-        self.0[metric as usize].0
-    }
-}
-
-/// The metrics of a machine or of the service, for each second since the start.
-#[derive(Clone, Debug, Default)]
-pub struct Series(pub(crate) Vec<Sample>);
-
-impl Series {
-    /// Returns the mean over the `length_s` seconds before `end_s`, or `None` without data.
-    pub fn mean(&self, metric: Metric, end_s: u32, length_s: u32) -> Option<u32> {
-        let samples = self.0.get(end_s.saturating_sub(length_s) as usize..end_s as usize)?;
-        let pairs = samples.iter().map(|sample| sample.0[metric as usize]);
-        let (sum, count) = pairs.fold((0, 0), |total, pair| (total.0 + u64::from(pair.0), total.1 + u64::from(pair.1)));
-        (sum + count / 2).checked_div(count).map(|mean| mean as u32)
-    }
-
-    /// Returns the value that a chart shows at a time. It is `None` as soon as a machine stops reporting.
-    pub fn at(&self, metric: Metric, at_s: u32) -> Option<u32> {
-        let is_silent = self.mean(Metric::Reporting, at_s, 1) == Some(0) && metric != Metric::Reporting;
-        self.mean(metric, at_s, if metric.is_state() { 1 } else { WINDOW_S }).filter(|_| !is_silent)
-    }
-
-    pub fn latest(&self, metric: Metric) -> Option<u32> {
-        self.at(metric, self.0.len() as u32)
-    }
-
-    /// Whether a state holds now.
-    pub fn is(&self, state: Metric) -> bool {
-        self.latest(state) == Some(1)
-    }
-}
-
-/// The function of a machine, in the order of a request.
+/// The function of a machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Group {
     Clients,
@@ -128,20 +30,47 @@ pub enum Group {
     Witness,
     /// Any other machine, such as a fencing device.
     Other,
+    /// A proxy in front of the database.
+    Proxy,
+    /// A server that chooses the database's master, such as etcd.
+    Manager,
+    Pod,
+    /// A Kubernetes node.
+    Node,
+    ControlPlane,
 }
 
 impl Group {
+    /// All groups, in the order of a request.
+    const ORDER: [Self; 14] = [
+        Self::Clients,
+        Self::Ingress,
+        Self::Balancer,
+        Self::App,
+        Self::Pod,
+        Self::Node,
+        Self::ControlPlane,
+        Self::Cache,
+        Self::Dependency,
+        Self::Proxy,
+        Self::Database,
+        Self::Witness,
+        Self::Manager,
+        Self::Other,
+    ];
+
     /// Returns the metrics that are charted for such a machine.
     pub fn metrics(self) -> &'static [Metric] {
         use Metric::{Busy, Errors, FailedCalls, HitRatio, Lag, Latency, Queue, Requests, Retries, Unsynced};
         match self {
             Self::Clients => &[Requests, Retries, Errors],
             Self::Balancer => &[Requests, Errors, Latency, FailedCalls],
-            Self::App => &[Requests, Errors, Latency, Busy, Queue, FailedCalls],
+            Self::App | Self::Pod => &[Requests, Errors, Latency, Busy, Queue, FailedCalls],
+            Self::Proxy => &[Requests, Errors, Latency],
             Self::Cache => &[Requests, HitRatio, Latency],
             Self::Dependency => &[Requests, Errors, Latency, Busy],
             Self::Database => &[Requests, Errors, Latency, Queue, Unsynced, Lag],
-            Self::Ingress | Self::Witness | Self::Other => &[],
+            Self::Ingress | Self::Witness | Self::Other | Self::Manager | Self::Node | Self::ControlPlane => &[],
         }
     }
 }
@@ -162,6 +91,11 @@ pub enum Message {
     Rejected(Failure),
     /// A note that the real program would log too.
     Note(Note),
+    /// A request was answered with this HTTP status code.
+    Answered(u16),
+    QueryFailed,
+    /// The line with this index in [`Monitoring::own_lines`].
+    Own(usize),
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -180,6 +114,37 @@ pub struct Change {
     pub text: Text,
 }
 
+/// The status of a pod.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Phase {
+    Pending,
+    NotReady,
+    Ready,
+    Terminating,
+}
+
+/// What the control plane reports about a pod.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Pod {
+    pub phase: Phase,
+    pub node: Option<String>,
+    pub version: u32,
+    pub restarts: u16,
+}
+
+/// What the player sees of a teacher's [own action](crate::OwnAction).
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct OwnButton {
+    pub name: String,
+    pub label: Text,
+    pub takes_s: u32,
+    /// The machines that have the button, or none for an action on the whole service.
+    pub group: Option<Group>,
+}
+
 #[derive(Clone, Debug)]
 pub struct Machine {
     pub id: MachineId,
@@ -192,12 +157,18 @@ pub struct Machine {
     pub check: Option<Check>,
     /// For a load balancer: how many backends get requests, and how many it has.
     pub backends: Option<(usize, usize)>,
+    /// The pod that has this name now.
+    pub pod: Option<Pod>,
 }
 
 impl Machine {
-    /// Returns its name in a diagnosis, where all client groups are one place.
+    /// Returns its name in a diagnosis, where all client groups are one place, and so are all pods.
     pub fn place(&self) -> &str {
-        if self.group == Group::Clients { "clients" } else { &self.name }
+        match self.group {
+            Group::Clients => "clients",
+            Group::Pod => DEPLOYMENT,
+            _ => &self.name,
+        }
     }
 }
 
@@ -207,6 +178,8 @@ pub enum Alert {
     Errors(u32),
     /// Several database nodes take writes.
     Divergence,
+    /// No database node reports that it is master, or answers queries.
+    NoMaster,
 }
 
 #[derive(Clone, Debug)]
@@ -220,6 +193,9 @@ pub struct Monitoring {
     /// The changes so far, the oldest first.
     pub changes: Vec<Change>,
     pub failed_requests: u64,
+    /// The texts of the teacher's own log lines so far.
+    pub own_lines: Vec<Text>,
+    pub own_buttons: Vec<OwnButton>,
 }
 
 impl Monitoring {
@@ -245,19 +221,45 @@ impl Monitoring {
 
     /// Returns the machines by their function and name. The order of their IDs would show which node started as master.
     pub fn in_order(&self) -> Vec<&Machine> {
-        let key = |machine: &Machine| (machine.group as u8, machine.name.len(), machine.name.clone());
+        let rank = |machine: &Machine| Group::ORDER.iter().position(|group| *group == machine.group);
+        let key = |machine: &Machine| (rank(machine), machine.name.len(), machine.name.clone());
         let mut ordered: Vec<&Machine> = Vec::new();
-        for machine in &self.machines {
+        for machine in self.machines.iter().filter(|machine| machine.group != Group::Pod || machine.pod.is_some()) {
             ordered.insert(ordered.partition_point(|other| key(other) < key(machine)), machine);
         }
         ordered
+    }
+
+    /// Returns the log lines of all machines, the newest first.
+    pub fn feed(&self) -> Vec<(&Machine, &LogLine)> {
+        let mut lines: Vec<_> = self
+            .machines
+            .iter()
+            .flat_map(|machine| machine.log.iter().map(move |line| (machine, line)))
+            .enumerate()
+            .collect();
+        sort::by_key(&mut lines, |(index, (_, line))| (line.at_s, *index));
+        lines.into_iter().rev().map(|(_, line)| line).collect()
+    }
+
+    /// Returns the teacher's button or label for an order.
+    pub fn own_button(&self, order: &Order) -> Option<&OwnButton> {
+        let name = if order.verb == Verb::Own { &order.own } else { order.verb.name() };
+        self.own_buttons.iter().find(|button| button.name == name)
+    }
+
+    /// Returns how long an order takes once it has started.
+    pub fn takes_s(&self, order: &Order) -> u32 {
+        let own = self.own_button(order).filter(|_| order.verb == Verb::Own);
+        own.map_or(order.verb.takes_s(), |button| button.takes_s)
     }
 
     /// Returns what is wrong with the service at a time.
     pub fn alert_at(&self, at_s: u32) -> Option<Alert> {
         let errors = self.service.at(Metric::Errors, at_s).filter(|percent| *percent >= ALERT_PERCENT);
         let masters = self.group(Group::Database).filter(|node| node.series.at(Metric::Master, at_s) == Some(1));
-        errors.map(Alert::Errors).or((masters.count() > 1).then_some(Alert::Divergence))
+        let no_master = (self.service.at(Metric::Master, at_s) == Some(0)).then_some(Alert::NoMaster);
+        errors.map(Alert::Errors).or((masters.count() > 1).then_some(Alert::Divergence)).or(no_master)
     }
 
     pub fn alert(&self) -> Option<Alert> {

@@ -7,18 +7,15 @@ use crate::clue::Signature;
 use crate::debrief::REACTION_S;
 use crate::file::Error;
 use crate::simulation::Simulation;
-use crate::{Debrief, Drill, Group, Kind, LENGTH_S, Shift, Ticket};
+use crate::{Debrief, Group, LENGTH_S, Message, NEWEST_GENERATOR, Shift, Ticket, catalog};
 
 /// For how long the service must have been healthy at the end of the reference run.
 const HEALTHY_S: u32 = 30;
 
-/// The signature of each built-in kind, by its name.
-static KNOWN: LazyLock<Vec<(String, Signature)>> = LazyLock::new(|| {
-    let known = |kind: Kind| {
-        let drill = Drill::generate(&Ticket { kind: Some(kind.source), ..Ticket::new(0, kind.levels[0]) }).ok()?;
-        Some((kind.name, Signature::new(&drill.clues, Simulation::new(&drill.scenario, &[]).monitoring())))
-    };
-    Kind::built_in().into_iter().filter_map(known).collect()
+/// The signature of each built-in kind, by its name. A kind has the same clues in every generator.
+static KNOWN: LazyLock<Vec<(&str, Signature)>> = LazyLock::new(|| {
+    let kinds = catalog::kinds(NEWEST_GENERATOR).iter();
+    kinds.filter_map(|kind| Some((kind.name.as_str(), Signature::of(kind)?))).collect()
 });
 
 /// Plays a drill without a response, and returns its debrief and everything that makes it unfair.
@@ -76,8 +73,11 @@ fn clue_problems(Debrief { drill, alert_s, nothing, .. }: &Debrief) -> Vec<Error
             )),
         }
     }
-    for (other, signature) in KNOWN.iter() {
-        if *other != drill.cause.id && signature.fits(seen, at_s) {
+    // No built-in kind has a teacher's log line.
+    let has_own_line = seen.feed().iter().any(|(_, line)| matches!(line.message, Message::Own(_)) && line.at_s <= at_s);
+    let answers = drill.ticket.possible_answers();
+    for (other, signature) in KNOWN.iter().filter(|(name, _)| answers.iter().any(|kind| kind.name == *name)) {
+        if *other != drill.cause.id && !has_own_line && signature.contradiction(seen, at_s).is_none() {
             problems.push(error!(0, "The clues of “{other}” fit this outage too.", "“{other}”的线索也符合这次故障。"));
         }
     }
@@ -87,7 +87,7 @@ fn clue_problems(Debrief { drill, alert_s, nothing, .. }: &Debrief) -> Vec<Error
 fn prevention_problems(Debrief { drill, alert_s, nothing, .. }: &Debrief) -> Vec<Error> {
     let mut problems = Vec::new();
     for (choice, scenario) in &drill.preventions {
-        let outcome = Simulation::new(scenario, &[]).finish(alert_s + LENGTH_S);
+        let outcome = Simulation::new(drill, scenario).finish(alert_s + LENGTH_S);
         let (id, with, without) = (&choice.id, outcome.harm(), nothing.harm());
         if outcome.halves(nothing) != (*id == drill.prevention) {
             problems.push(error!(

@@ -31,7 +31,39 @@ pub fn group(lang: Lang, group: Group) -> &'static str {
             "Votes when the database elects a master, but stores no data.",
             "在数据库选主时投票，但不存储数据。"
         ),
+        Group::Proxy => words!(lang, "Forwards queries to the database's master.", "把查询转发给数据库的主节点。"),
+        Group::Manager => words!(lang, "Helps to choose the database's master.", "参与决定数据库的主节点。"),
+        Group::Pod => words!(lang, "A pod: one replica of the app.", "Pod：应用的一个副本。"),
+        Group::Node => {
+            words!(lang, "A Kubernetes node: a machine that runs pods.", "Kubernetes 节点：运行 Pod 的机器。")
+        }
+        Group::ControlPlane => words!(lang, "Watches the nodes, and places the pods.", "监视各节点，并调度 Pod。"),
         Group::Other => "",
+    }
+}
+
+/// Names several machines of a group.
+pub(super) fn machines(lang: Lang, group: Group, count: usize) -> String {
+    match group {
+        Group::App => say!(lang, "at least {count} app servers", "至少 {count} 台应用服务器"),
+        Group::Database => say!(lang, "at least {count} database nodes", "至少 {count} 个数据库节点"),
+        Group::Pod => say!(lang, "at least {count} pods", "至少 {count} 个 Pod "),
+        _ => say!(lang, "at least {count} machines of one tier", "同一层的至少 {count} 台机器"),
+    }
+}
+
+/// Names any one machine of a group.
+pub(super) fn kind_of_machine(lang: Lang, group: Group) -> &'static str {
+    match group {
+        Group::Clients => words!(lang, "the clients", "客户端"),
+        Group::Balancer => words!(lang, "a load balancer", "一台负载均衡器"),
+        Group::App => words!(lang, "an app server", "一台应用服务器"),
+        Group::Cache => words!(lang, "the cache", "缓存"),
+        Group::Dependency => words!(lang, "the dependency", "依赖服务"),
+        Group::Database => words!(lang, "a database node", "一个数据库节点"),
+        Group::Pod => words!(lang, "a pod", "一个 Pod "),
+        Group::Node => words!(lang, "a Kubernetes node", "一个 Kubernetes 节点"),
+        _ => words!(lang, "a machine", "一台机器"),
     }
 }
 

@@ -1,21 +1,26 @@
 //! The texts of drills, in English and Chinese. They follow the rules of `ha-lab-text`.
 
 pub mod glossary;
+mod orders;
 mod page;
 mod postmortem;
+pub mod review;
+mod trigger;
 
 use ha_lab_engine::scenario::Text;
 use ha_lab_text::{Lang, count, tiers};
 
+pub use self::orders::{action, action_description, order, order_description, progress};
 pub use self::page::{PageTexts, page};
-pub use self::postmortem::postmortem;
-use crate::{Alert, Check, Entry, Group, LogLine, Machine, Message, Metric, Monitoring, Order, Progress, Ticket, Verb};
+pub use self::postmortem::{postmortem, still_broken};
+use crate::monitoring::DEPLOYMENT;
+use crate::{Alert, Check, Group, LogLine, Machine, Message, Metric, Monitoring, Phase, Ticket};
 
 pub fn localized(lang: Lang, text: &Text) -> &str {
     if lang == Lang::En { &text.en } else { &text.zh }
 }
 
-/// Formats a time relative to the alert: `1:05`, or `−0:12` before it.
+/// Formats a time from `alert_s` on: `1:05`, or `−0:12` before it. The page counts from 0, as the lab does in a replay.
 pub fn clock(at_s: u32, alert_s: u32) -> String {
     let seconds = at_s.abs_diff(alert_s);
     format!("{}{}:{:02}", if at_s < alert_s { "−" } else { "" }, seconds / 60, seconds % 60)
@@ -34,13 +39,13 @@ pub fn level_description(lang: Lang, level: u8) -> &'static str {
         1 => words!(lang, "One fault, and five possible causes.", "只有一个故障，候选原因有五个。"),
         2 => words!(
             lang,
-            "Any cause, and a harmless change that looks suspicious.",
-            "各种原因都有可能，还有一次看似可疑的无害变更。"
+            "More causes, and a harmless change that looks suspicious.",
+            "候选原因更多，还有一次看似可疑的无害变更。"
         ),
         _ => words!(
             lang,
-            "A latent defect meets a trigger, among several harmless changes.",
-            "潜在缺陷遇上触发事件，还夹杂着几次无害变更。"
+            "Outages that look alike but need opposite responses, among several harmless changes.",
+            "现象相似、处置却相反的故障，还夹杂着几次无害变更。"
         ),
     }
 }
@@ -58,6 +63,7 @@ pub fn alert(lang: Lang, alert: Option<Alert>) -> String {
         Some(Alert::Divergence) => {
             say!(lang, "Alert: the database nodes hold different data.", "告警：各数据库节点的数据不一致。")
         }
+        Some(Alert::NoMaster) => say!(lang, "Alert: the database has no master.", "告警：数据库没有主节点。"),
         None => say!(lang, "Resolved: requests are succeeding.", "告警已恢复：请求处理正常。"),
     }
 }
@@ -71,6 +77,27 @@ pub fn elapsed(lang: Lang, elapsed_s: u32, is_running: bool) -> String {
     let (elapsed, length) = (clock(elapsed_s, 0), clock(crate::LENGTH_S, 0));
     let state = if is_running { "" } else { words!(lang, ", paused", "，已暂停") };
     say!(lang, "{elapsed} of {length}{state}", "{elapsed} / {length}{state}")
+}
+
+/// Shows the time, and how much of the drill is left.
+pub fn time_left(lang: Lang, now_s: u32, elapsed_s: u32, is_running: bool) -> String {
+    let (now, left_s) = (clock(now_s, 0), crate::LENGTH_S.saturating_sub(elapsed_s));
+    let state = if is_running { "" } else { words!(lang, ", paused", "，已暂停") };
+    say!(lang, "{now} · {left_s} s left{state}", "{now} · 剩余 {left_s} 秒{state}")
+}
+
+/// Warns that a new order has to wait.
+pub fn queue(lang: Lang, wait_s: u32) -> String {
+    say!(
+        lang,
+        "Actions run one at a time. A new one starts in {wait_s} s.",
+        "操作依次执行，新的操作将在 {wait_s} 秒后开始。"
+    )
+}
+
+/// Says how many of a level's causes the player has met.
+pub fn causes_met(lang: Lang, met: usize, all: usize) -> String {
+    say!(lang, "You have met {met} of {all} causes.", "共 {all} 种原因，你已遇到 {met} 种。")
 }
 
 pub fn seconds(lang: Lang, seconds: u32) -> String {
@@ -97,6 +124,10 @@ pub fn metric(lang: Lang, metric: Metric) -> &'static str {
         Metric::HoldsAddress => words!(lang, "Holds the virtual IP", "持有虚拟 IP"),
         Metric::DiskErrors => words!(lang, "Disk errors in the log", "日志中有磁盘错误"),
         Metric::Changed => words!(lang, "Changed recently", "最近有变更"),
+        Metric::Shedding => words!(lang, "Load shedding in the log", "日志中有过载丢弃"),
+        Metric::Limiting => words!(lang, "Concurrency limit in the log", "日志中有并发已满"),
+        Metric::Ready => words!(lang, "Ready", "已就绪"),
+        Metric::Cordoned => words!(lang, "Cordoned", "已禁止调度"),
     }
 }
 
@@ -128,6 +159,7 @@ pub fn place(lang: Lang, monitoring: &Monitoring, place: &str) -> String {
     match monitoring.machine(place) {
         Some(machine) => name(lang, monitoring, machine),
         None if place == "clients" => say!(lang, "Clients", "客户端"),
+        None if place == DEPLOYMENT => say!(lang, "Deployment (the pods)", "Deployment（各 Pod）"),
         None => say!(lang, "Zone {place}", "可用区 {place}"),
     }
 }
@@ -135,6 +167,13 @@ pub fn place(lang: Lang, monitoring: &Monitoring, place: &str) -> String {
 /// Returns what monitoring reports about a machine, in a few words.
 pub fn status(lang: Lang, machine: &Machine) -> String {
     let is = |state| machine.series.is(state);
+    if let Some(status) = on_kubernetes(machine) {
+        return if is(Metric::Reporting) || status.starts_with("Pending") {
+            status
+        } else {
+            say!(lang, "{status}, no data", "{status}，无数据")
+        };
+    }
     let status = match (machine.group, machine.check, machine.backends) {
         _ if !is(Metric::Reporting) => say!(lang, "no data", "无数据"),
         _ if !is(Metric::Running) => say!(lang, "process not running", "进程未运行"),
@@ -148,6 +187,18 @@ pub fn status(lang: Lang, machine: &Machine) -> String {
         _ => say!(lang, "running", "运行中"),
     };
     if is(Metric::HoldsAddress) { say!(lang, "{status}, virtual IP", "{status}，虚拟 IP") } else { status }
+}
+
+/// Returns the status of a pod or a node, in the words of `kubectl`.
+fn on_kubernetes(machine: &Machine) -> Option<String> {
+    let ready = if machine.series.is(Metric::Ready) { "Ready" } else { "NotReady" };
+    Some(match &machine.pod {
+        Some(pod) if pod.phase == Phase::Pending => "Pending".to_owned(),
+        Some(pod) if pod.phase == Phase::Terminating => "Terminating".to_owned(),
+        None if machine.group != Group::Node => return None,
+        None if machine.series.is(Metric::Cordoned) => format!("{ready}, SchedulingDisabled"),
+        _ => ready.to_owned(),
+    })
 }
 
 pub fn errors(lang: Lang, machine: &Machine) -> String {
@@ -167,107 +218,24 @@ pub fn log_line(lang: Lang, monitoring: &Monitoring, machine: &Machine, line: &L
             let why = tiers::failure(lang, why);
             say!(lang, "Rejected a request or call: {why}.", "拒绝了一个请求或调用：{why}。")
         }
+        Message::Answered(status) => {
+            let phrase = match status {
+                200 => "OK",
+                429 => "Too Many Requests",
+                502 => "Bad Gateway",
+                503 => "Service Unavailable",
+                504 => "Gateway Timeout",
+                _ => "Internal Server Error",
+            };
+            say!(lang, "Answered {status} {phrase}.", "返回 {status} {phrase}。")
+        }
+        Message::QueryFailed => say!(lang, "A query failed.", "查询失败。"),
+        Message::Own(index) => localized(lang, &monitoring.own_lines[index]).to_owned(),
         Message::Note(note) => ha_lab_text::note(lang, machine.id, &note, &monitoring.names),
     };
     match line.repeats {
         0 => text,
         repeats => say!(lang, "{text} ({repeats} more like it)", "{text}（另有 {repeats} 条相同记录）"),
-    }
-}
-
-/// Returns the label of an order's button, and what the order does.
-fn verb(lang: Lang, verb: Verb) -> (&'static str, &'static str) {
-    let (en, zh) = match verb {
-        Verb::Restart => (
-            ("Restart", "Kills the process and starts it again. Its memory is lost."),
-            ("重启", "杀掉进程再启动，内存中的数据会丢失。"),
-        ),
-        Verb::Drain => {
-            (("Drain", "The load balancers send it no new requests."), ("排空", "负载均衡器不再给它分配新请求。"))
-        }
-        Verb::Undrain => {
-            (("Put back", "The load balancers send it requests again."), ("恢复", "负载均衡器重新给它分配请求。"))
-        }
-        Verb::RollBack => {
-            (("Roll back", "Installs the previous version, and restarts."), ("回滚", "装回上一个版本并重启。"))
-        }
-        Verb::Switchover => (
-            ("Switch over to", "The master hands over without losing writes. It must be reachable."),
-            ("切换到", "主节点交出角色，不丢数据。要求主节点可以访问。"),
-        ),
-        Verb::Promote => (
-            ("Promote", "Makes it master without a vote. Writes that it lacks are lost."),
-            ("强制提升", "不经投票直接升为主节点，它缺少的写入会丢失。"),
-        ),
-        Verb::Fence => (
-            ("Fence (power off)", "Cuts its power, so that another machine can safely take over. Restart turns it on."),
-            ("断电隔离", "切断它的电源，让其他机器可以安全接管。重启可以重新开机。"),
-        ),
-        Verb::FreeDisk => (("Free disk space on", "Deletes old logs."), ("清理磁盘", "删除旧日志。")),
-        Verb::MoveTraffic => {
-            (("Move traffic to", "DNS answers only with this zone."), ("把流量切到", "DNS 只返回这个可用区的地址。"))
-        }
-        Verb::MoveTrafficBack => (
-            ("Move traffic back", "DNS answers with all zones again."),
-            ("把流量切回", "DNS 重新返回所有可用区的地址。"),
-        ),
-        Verb::AddServers => (
-            ("Add 3 app servers", "Adds capacity for more requests."),
-            ("增加 3 台应用服务器", "扩容，以便处理更多请求。"),
-        ),
-        Verb::ShedLoad => (
-            ("Shed load", "App servers reject requests that have waited for 200 ms."),
-            ("开启过载丢弃", "应用服务器拒绝排队超过 200 毫秒的请求。"),
-        ),
-        Verb::StopShedding => {
-            (("Stop shedding load", "Requests wait in the queue again."), ("关闭过载丢弃", "请求重新排队等待。"))
-        }
-        Verb::StopRetries => {
-            (("Turn off retries", "Clients send each request only once."), ("关闭重试", "客户端每个请求只发一次。"))
-        }
-        Verb::AllowRetries => {
-            (("Restore retries", "Clients retry as they did before."), ("恢复重试", "客户端恢复原来的重试设置。"))
-        }
-        Verb::LimitDependency => (
-            ("Limit dependency calls", "A bulkhead: each app server makes one call to the dependency at a time."),
-            ("限制依赖调用", "舱壁隔离：每台应用服务器同一时间只向依赖服务发起一个调用。"),
-        ),
-        Verb::UnlimitDependency => {
-            (("Stop limiting dependency calls", "Removes the bulkhead."), ("取消依赖调用限制", "去掉舱壁隔离。"))
-        }
-        Verb::Coalesce => (
-            ("Coalesce cache misses", "Concurrent misses for one item share one query."),
-            ("开启请求合并", "同一条数据的并发未命中只查一次数据库。"),
-        ),
-        Verb::StopCoalescing => {
-            (("Stop coalescing", "Each miss sends its own query."), ("关闭请求合并", "每次未命中都单独查询数据库。"))
-        }
-    };
-    if lang == Lang::En { en } else { zh }
-}
-
-pub fn order(lang: Lang, order: &Order) -> String {
-    format!("{} {}", verb(lang, order.verb).0, order.on).trim_end().to_owned()
-}
-
-pub fn order_description(lang: Lang, order: &Order) -> &'static str {
-    verb(lang, order.verb).1
-}
-
-/// Says how far an order has come, and how the error rate has changed ten seconds after it.
-pub fn progress(lang: Lang, entry: &Entry, monitoring: &Monitoring) -> String {
-    let errors = |at_s| monitoring.service.at(Metric::Errors, at_s);
-    match (entry.progress, errors(entry.given_s), errors(entry.done_s + 10)) {
-        (Progress::Pending, ..) => {
-            let left_s = entry.done_s.saturating_sub(monitoring.now_s());
-            say!(lang, "done in {left_s} s", "还需 {left_s} 秒")
-        }
-        (Progress::NoChange, ..) => say!(lang, "nothing to change", "没有需要改动的地方"),
-        (Progress::Failed, ..) => say!(lang, "failed: no answer, or refused", "失败：没有响应或被拒绝"),
-        (Progress::Done, Some(before), Some(after)) => {
-            say!(lang, "errors {before}% → {after}%", "错误率 {before}% → {after}%")
-        }
-        (Progress::Done, ..) => say!(lang, "done", "已完成"),
     }
 }
 

@@ -35,6 +35,9 @@ texts! {
     class_link: "Link for your class", "发给全班的链接";
     class_explain: "Each student number gets its own drill from this link. Grade the hand-ins with:",
         "通过这个链接，每个学号会得到各自的演练。用下面的命令批改作业：";
+    class_cause: "Cause", "故障原因";
+    any_cause: "Varies between students", "每个学生各不相同";
+    unmet_cause: "A cause that you haven't met", "还没遇到过的原因";
     assignment: "Your teacher has set a drill", "老师布置了一次演练";
     assignment_explain: "Your student number selects your drill.", "学号决定你做哪一次演练。";
     cannot_open: "This drill can't be opened.", "无法打开这次演练。";
@@ -53,9 +56,19 @@ texts! {
     dashboard: "Dashboard of the service", "服务监控面板";
     select_machine: "What monitoring reports. Select a machine to look inside.", "以下是监控上报的状态。选择一台机器查看详情。";
     log: "Log, newest first", "日志（最新的在前）";
-    no_log: "Nothing logged.", "没有日志。";
+    no_log: "No log lines.", "没有日志。";
     changes: "Recent changes", "最近变更";
-    no_changes: "None here. Other machines have their own lists.", "这里没有变更，其他机器各有自己的记录。";
+    no_changes: "No recent changes.", "最近没有变更。";
+    all_logs: "All logs", "全部日志";
+    filter: "Filter by machine or text", "按机器或内容筛选";
+    machine: "Machine", "机器";
+    status: "Status", "状态";
+    restarts: "Restarts", "重启次数";
+    cancel: "Cancel", "取消";
+    no_actions_left: "You have used all actions of this drill.", "本次演练的操作次数已用完。";
+    node: "Node", "节点";
+    version: "Version", "版本";
+    tier: "Selected machine and its tier", "所选机器及同层对比";
     service_actions: "Actions on the whole service", "对整个服务的操作";
     actions: "Actions", "更多操作";
     your_actions: "Your actions", "你的操作";
@@ -78,8 +91,8 @@ texts! {
     run_again: "Run the fault again", "重演故障";
 
     // The guided drill.
-    guide_look: "The dashboard shows that some requests fail, but not where. Select the app servers one by one, and compare their errors.",
-        "监控面板显示有一部分请求失败，但看不出在哪里。逐个选择应用服务器，比较它们的错误率。";
+    guide_look: "The dashboard shows that some requests fail, but not where. Select the app servers, and compare their errors in the table.",
+        "监控面板显示有一部分请求失败，但看不出在哪里。选择应用服务器，在表格中比较它们的错误率。";
     guide_act: "This server fails its requests, although its health check passes. You don't need to know why yet. Drain it, so that it gets no more traffic.",
         "这台服务器的健康检查能通过，请求却都失败了。现在不必弄清原因，先排空它，让它不再接收流量。";
     guide_wait: "An action takes a few seconds. Watch the errors on the dashboard.", "操作需要几秒钟才生效。留意监控面板上的错误率。";
@@ -95,11 +108,19 @@ texts! {
     place: "Place", "位置";
     prevention: "Prevention", "预防";
     hints: "Hints", "提示";
+    safety: "Safety", "安全";
+    not_scored: "This drill's score doesn't include safety.", "这次演练的得分不含安全项。";
+    each_action: "What each action did", "每个操作的效果";
+    each_action_explain: "The outage was replayed without each action. The times are when they were complete.", "我们逐个去掉你的操作，重演了这次故障。时间为操作完成的时刻。";
+    took_no_action: "You took no action.", "你没有执行任何操作。";
+    still_broken: "What is still broken", "仍然存在的问题";
+    harmless: "Changes that weren't the cause", "不是故障原因的变更";
+    lost_writes: "Lost writes so far", "累计丢失写入";
     what_happened: "What happened", "故障经过";
     defect: "Latent defect", "潜在缺陷";
     your_answer: "Your answer", "你的回答";
     evidence: "Evidence", "证据";
-    evidence_explain: "These charts show the outage before any response.", "图表显示的是处置开始之前的情况。";
+    evidence_explain: "These charts are from the run without a response.", "图表来自不做处置的那次运行。";
     runs: "The same outage, three times", "同一次故障的三种结果";
     you: "With your response", "你的处置";
     nothing: "Without a response", "不处置";
@@ -109,7 +130,7 @@ texts! {
     your_change: "Your change", "你选的改动";
     what_works: "What prevents it", "有效的改动";
     prevented: "This change prevents most of the harm.", "这项改动避免了大部分损失。";
-    final_errors: "Error rate, and its last value", "错误率（数值为结束时）";
+    final_errors: "Error rate", "错误率";
     read_draft: "Read the draft", "查看草稿";
     chapter: "Read the chapter", "阅读相关章节";
     postmortem: "Postmortem", "故障复盘报告";

@@ -7,11 +7,12 @@ use ha_lab_drill::{Debrief, Drill, Kind, LEVELS, Order, Outcome, Score, Shift, T
 use ha_lab_test_support::sampling::{on_all_cores, sample_every, sample_or, times};
 use ha_lab_text::Lang;
 
-use crate::{one_of_each_kind, rounds};
+use crate::{newest, one_of_each_kind, rounds, ticket};
 
 #[test]
 fn the_reference_restores_the_service_and_the_clues_fit_no_other_cause() {
-    let all = LEVELS.into_iter().flat_map(|level| rounds(level, times(sample_or(1, 6))));
+    let count = times(sample_or(1, 6));
+    let all = LEVELS.into_iter().flat_map(|level| rounds(1, level, count).chain(rounds(2, level, count)));
     let failures = Mutex::new(Vec::new());
     on_all_cores(all.collect::<Vec<_>>(), |ticket| {
         let problems = verify(&ticket).map_or_else(
@@ -23,8 +24,8 @@ fn the_reference_restores_the_service_and_the_clues_fit_no_other_cause() {
             },
         );
         for problem in problems {
-            let (kind, Ticket { number, level, .. }) = (Drill::generate(&ticket).unwrap().cause.id, &ticket);
-            let name = format!("halab drill {number} --level {level} ({kind})");
+            let (kind, Ticket { generator, number, level, .. }) = (Drill::generate(&ticket).unwrap().cause.id, &ticket);
+            let name = format!("halab drill {number} --level {level} --generator {generator} ({kind})");
             failures.lock().unwrap().push(format!("{name}, line {}: {}", problem.line, problem.message.en));
         }
     });
@@ -41,18 +42,32 @@ fn no_recipe_gets_half_of_the_points_for_the_response() {
     let settings =
         ["shed_load", "stop_retries", "limit_dependency", "coalesce", "add_servers"].map(str::to_owned).to_vec();
     let everything = [settings.clone(), each("roll_back", apps), each("free_disk", nodes), restarts.clone()].concat();
-    let recipes =
-        [restarts, each("switchover", nodes), everything, each("roll_back", apps), settings, each("promote", nodes)];
+    let undo = ["stop_shedding", "unlimit_dependency", "undo_rollout", "add_servers"].map(str::to_owned).to_vec();
+    let recipes = [
+        restarts,
+        each("switchover", nodes),
+        everything,
+        each("roll_back", apps),
+        settings,
+        each("promote", nodes),
+        undo,
+    ];
     let read = |recipe: Vec<String>| recipe.iter().map(|order| Order::read(order, 0).unwrap()).collect();
     let recipes: Vec<Vec<Order>> = sample_every(2, recipes).map(read).collect();
-    on_all_cores(LEVELS, |level| {
+    let generators: Vec<u32> = sample_every(2, [2, 1]).collect();
+    let all: Vec<_> = generators.iter().flat_map(|generator| LEVELS.map(|level| (*generator, level))).collect();
+    on_all_cores(all, |(generator, level)| {
         let play = |ticket| Shift::start(&ticket).unwrap().finish(None);
-        let drills: Vec<Debrief> = rounds(level, times(sample_or(1, 2))).map(play).collect();
+        let drills: Vec<Debrief> = rounds(generator, level, times(sample_or(1, 2))).map(play).collect();
         for recipe in &recipes {
             let score = |it: &Debrief| it.response_points(&Outcome::of_response(&it.drill, it.alert_s, 0, recipe));
             let points: Vec<u32> = drills.iter().map(score).collect();
             let mean = points.iter().sum::<u32>() / points.len() as u32;
-            println!("level {level}, {} orders from “{}”: {mean}, the mean of {points:?}", recipe.len(), recipe[0]);
+            println!(
+                "v{generator} level {level}, {} orders from “{}”: {mean}, the mean of {points:?}",
+                recipe.len(),
+                recipe[0]
+            );
             assert!(2 * mean < Score::FULL.response, "level {level}, {recipe:?}: {points:?}");
         }
     });
@@ -77,6 +92,49 @@ fn numbers_give_every_kind_in_several_places_and_at_several_times() {
 }
 
 #[test]
+fn the_hard_level_has_pairs_whose_responses_fail_on_each_other() {
+    let kinds = ticket(2, 1, 3).built_in_kinds();
+    assert!(kinds.len() >= 10 && kinds.iter().filter(|kind| kind.source.contains("[kubernetes]")).count() >= 3);
+    let pairs = [
+        ("eager-shedding", "spike-with-shedding"),
+        ("tight-bulkhead", "hung-dependency"),
+        ("bad-rollout", "unreachable-node"),
+        ("unmonitored-master", "isolated-master"),
+    ];
+    on_all_cores(pairs, |(one, other)| {
+        let debrief = Shift::start(&newest(other, 3).ticket).unwrap().finish(None);
+        let mut response = newest(one, 3).response;
+        if one == "unmonitored-master" {
+            // Drain a server whose queries fail.
+            response[0].on.clone_from(&debrief.drill.clues[2].machine);
+        }
+        let mistaken = Outcome::of_response(&debrief.drill, debrief.alert_s, 0, &response);
+        assert!(
+            debrief.response_points(&mistaken) < 5,
+            "{other}: {} against {}",
+            mistaken.harm(),
+            debrief.nothing.harm()
+        );
+    });
+}
+
+/// The debrief says of each distraction that the outage would have happened without it.
+#[test]
+fn the_outage_happens_without_the_distractions() {
+    on_all_cores(sample_every(2, rounds(2, 3, 1).chain(rounds(2, 2, 1))).collect::<Vec<_>>(), |ticket| {
+        let Debrief { mut drill, alert_s, nothing, .. } = Shift::start(&ticket).unwrap().finish(None);
+        assert!(!drill.harmless.is_empty() && drill.scenario.clients.read_permille < 1_000);
+        drill.scenario.faults.scheduled.clone_from(&drill.trigger);
+        let (without, kind) = (Outcome::of_response(&drill, alert_s, 0, &[]), &drill.cause.id);
+        if !drill.harmless.iter().any(|(_, why)| why.en.contains("limited the damage")) {
+            assert!(!without.halves(&nothing), "{kind}: {} against {}", without.harm(), nothing.harm());
+        } else {
+            assert!(nothing.halves(&without), "{kind}: {} against {}", without.harm(), nothing.harm());
+        }
+    });
+}
+
+#[test]
 fn neighbouring_numbers_have_different_causes() {
     for (level, neighbours) in [(1, 3), (2, 7), (3, 4)] {
         let cause = |number| Drill::generate(&Ticket::new(number, level)).unwrap().cause.id;
@@ -90,7 +148,7 @@ fn neighbouring_numbers_have_different_causes() {
 
 #[test]
 fn no_log_or_status_announces_the_fault() {
-    for ticket in one_of_each_kind() {
+    for ticket in one_of_each_kind(2) {
         let mut shift = Shift::start(&ticket).unwrap();
         shift.advance(10);
         let monitoring = shift.monitoring();

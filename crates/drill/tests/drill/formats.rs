@@ -36,6 +36,31 @@ fn a_number_gives_the_same_drill_as_long_as_the_generator_has_this_version() {
 }
 
 #[test]
+fn a_number_gives_the_same_drill_in_generator_2() {
+    let mut hash = 0_u64;
+    for (level, number) in LEVELS.into_iter().flat_map(|level| (1..=28).map(move |number| (level, number))) {
+        let drill = Drill::generate(&Ticket::newest(number, level)).unwrap();
+        let scenarios = drill.preventions.iter().map(|(_, scenario)| scenario).chain([&drill.scenario]);
+        let scenarios: String = scenarios.map(ha_lab_engine::scenario::Scenario::to_json).collect();
+        let response: Vec<String> = drill.response.iter().map(ToString::to_string).collect();
+        let facts = format!("{} {:?} {response:?} {scenarios}", drill.cause.id, drill.places);
+        hash = facts.bytes().fold(hash, |hash, byte| hash.wrapping_mul(31).wrapping_add(byte.into()));
+    }
+    assert_eq!(hash, 2_051_927_986_041_668_972, "a changed drill needs a new generator");
+}
+
+#[test]
+fn a_class_can_get_one_cause_in_different_variants() {
+    let assignment = Ticket::newest(77, 3);
+    let own = |number: u32| assignment.for_student_with_same_cause(&Student::new("", &number.to_string()));
+    let drills: Vec<Drill> = (1..=8).map(|number| Drill::generate(&own(number)).unwrap()).collect();
+    assert!(drills.iter().all(|drill| drill.cause.id == assignment.built_in_kind().unwrap().name));
+    assert!(drills.windows(2).all(|pair| pair[0].scenario != pair[1].scenario));
+    let address = Address::SameCause(assignment);
+    assert_eq!(Address::read(&address.fragment()), Ok(address));
+}
+
+#[test]
 fn a_stored_hand_in_replays_to_its_score() {
     if is_updating() {
         std::fs::write(STORED, hand_in().to_json() + "\n").unwrap();

@@ -3,10 +3,10 @@
 use ha_lab_drill::{Diagnosis, Drill, Metric, Order, Progress, Shift, Ticket, Verb, text};
 use ha_lab_text::Lang;
 
-use crate::{one_of_each_kind, tickets, with_orders};
+use crate::{first_of, one_of_each_kind, with_orders};
 
 fn first(kind: &str, level: u8) -> (Ticket, Drill) {
-    let ticket = tickets(kind, level, 1).remove(0);
+    let ticket = first_of(1, kind, level);
     (ticket.clone(), Drill::generate(&ticket).unwrap())
 }
 
@@ -92,7 +92,7 @@ fn fencing_either_master_ends_a_split_brain_and_loses_only_its_writes() {
 #[test]
 fn restarting_the_cache_of_a_restored_service_starts_a_stampede() {
     let mut stampedes = 0;
-    for ticket in one_of_each_kind() {
+    for ticket in one_of_each_kind(1) {
         let (drill, mut shift) = (Drill::generate(&ticket).unwrap(), with_orders(&ticket, &[]));
         // Coalescing is the protection against a stampede.
         if shift.monitoring().machine("cache-1").is_none() || drill.response[0].verb == Verb::Coalesce {

@@ -3,17 +3,18 @@
 use std::io::{self, Write};
 use std::process::ExitCode;
 
-use ha_lab_drill::{Address, Debrief, MAX_KIND_BYTES, Outcome, Shift, Ticket, text};
+use clap::builder::RangedI64ValueParser;
+use ha_lab_drill::{Address, Debrief, GENERATOR, Kind, MAX_KIND_BYTES, NEWEST_GENERATOR, Outcome, Shift, Ticket, text};
 use serde_json::{Value, json};
 
 use crate::error::Error;
 use crate::input;
-use crate::language::{items, lang, localized, pick};
+use crate::language::{items, lang, localized, pick, tr};
 use crate::output::{left, widest, write_json};
 
 const AFTER_HELP: &str = "\
 Examples:
-  halab drill 4821 --level 2
+  halab drill 4821 --level 2 --generator 2
   halab drill 7 --kind my-kind.yaml
 To play the drill, add the printed link to the lab's address. See docs/drills.md.";
 
@@ -31,15 +32,25 @@ pub struct Args {
     /// Generate the drill from your own kind of cause, instead of the built-in ones
     #[arg(long, value_name = "FILE")]
     kind: Option<String>,
+    /// The generator's version, which is the v in a drill's link. The page's new drills have 2. The default is 1,
+    /// or 2 for a kind that needs it
+    #[arg(long, value_name = "VERSION", value_parser = generators())]
+    generator: Option<u32>,
     /// Print JSON
     #[arg(long)]
     json: bool,
 }
 
-/// Returns the ticket for a number, a level, and optionally the file of a kind.
-pub fn ticket(number: u32, level: u8, kind_file: Option<&str>) -> Result<Ticket, Error> {
+pub fn generators() -> RangedI64ValueParser<u32> {
+    clap::value_parser!(u32).range(1..=i64::from(NEWEST_GENERATOR))
+}
+
+/// Returns the ticket for a number, a level, and optionally a generator and the file of a kind.
+pub fn ticket(number: u32, level: u8, generator: Option<u32>, kind_file: Option<&str>) -> Result<Ticket, Error> {
     let kind = kind_file.map(|file| input::read(file, MAX_KIND_BYTES)).transpose()?;
-    Ok(Ticket { kind: kind.map(|(text, _)| text), ..Ticket::new(number, level) })
+    let kind = kind.map(|(text, _)| text);
+    let needed = kind.as_deref().and_then(|kind| Kind::read(kind).ok()).map(|kind| kind.generator());
+    Ok(Ticket { generator: generator.or(needed).unwrap_or(GENERATOR), number, level, kind })
 }
 
 /// Returns an error's message, after the file and the line if it has them.
@@ -53,13 +64,21 @@ pub fn located(error: &ha_lab_drill::Error, file: Option<&str>) -> String {
 }
 
 pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
-    let ticket = ticket(args.number, args.level, args.kind.as_deref())?;
+    let ticket = ticket(args.number, args.level, args.generator, args.kind.as_deref())?;
     let shift = Shift::start(&ticket).map_err(|error| Error::Drill(located(&error, args.kind.as_deref())))?;
     let debrief = shift.finish(None);
     if args.json {
         write_json(out, &to_json(&debrief))?;
     } else {
         print(&debrief, out)?;
+        if args.generator.is_none() && ticket.generator < NEWEST_GENERATOR {
+            let note = tr!(
+                "This is generator {GENERATOR}. For a drill that the page has made, whose link has v={NEWEST_GENERATOR}, \
+                 add --generator {NEWEST_GENERATOR}.",
+                "这是第 {GENERATOR} 版生成器的演练。页面新生成的演练（链接中为 v={NEWEST_GENERATOR}）请加上 --generator {NEWEST_GENERATOR}。"
+            );
+            writeln!(out, "\n{note}")?;
+        }
     }
     Ok(ExitCode::SUCCESS)
 }
@@ -96,13 +115,22 @@ fn print(debrief: &Debrief, out: &mut impl Write) -> io::Result<()> {
     rows.extend(drill.defect.as_ref().map(|defect| (w.defect, localized(defect))));
     rows.extend([
         (w.evidence, localized(&drill.evidence)),
-        (w.response, items(drill.response.iter().map(|order| text::order(lang(), order)))),
+        (
+            w.response,
+            items(drill.response.iter().map(|order| text::action(lang(), &debrief.nothing.monitoring, order))),
+        ),
         (w.prevention, localized(&debrief.best_prevention().text)),
         (w.nothing, text::harm(lang(), &debrief.nothing)),
         (w.reference, text::harm(lang(), &debrief.reference)),
         (pick("Link", "链接"), Address::Drill(drill.ticket.clone()).fragment()),
         (w.class_link, Address::Assignment(drill.ticket.clone()).fragment()),
     ]);
+    if drill.ticket.kind.is_none() {
+        rows.push((
+            pick("With this cause for all", "全班同一种原因"),
+            Address::SameCause(drill.ticket.clone()).fragment(),
+        ));
+    }
     writeln!(out, "{}", text::title(lang(), &drill.ticket))?;
     let width = widest(rows.iter().map(|(label, _)| label));
     rows.iter().try_for_each(|(label, value)| writeln!(out, "{}  {value}", left(label, width)))

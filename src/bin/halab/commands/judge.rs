@@ -91,6 +91,12 @@ pub struct Args {
     /// For drills: the file of your own kind of cause, if you have set one
     #[arg(long, value_name = "FILE")]
     kind: Option<String>,
+    /// For drills: accept only those of this generator, which is the v in the link
+    #[arg(long, value_name = "VERSION", value_parser = super::drill::generators())]
+    generator: Option<u32>,
+    /// For drills: the link gave every student the assignment's cause, as with same=1
+    #[arg(long)]
+    same_cause: bool,
     /// Number of runs for each solution, from 1 to 1000000
     #[arg(long, value_name = "N", value_parser = values::runs, default_value_t = RUNS)]
     runs: u64,
@@ -136,11 +142,12 @@ fn lesson(location: Option<&str>) -> Result<Lesson, Error> {
 
 pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let tasks = args.challenge.as_ref().map_or(&[][..], |tasks| &tasks.0);
+    let has_drill_option = args.kind.is_some() || args.generator.is_some() || args.same_cause;
     let has_drill = tasks.iter().any(|task| matches!(task, Task::Drill(_)));
-    if args.assignment.is_some() && !tasks.contains(&Task::Drill(None)) || args.kind.is_some() && !has_drill {
+    if args.assignment.is_some() && !tasks.contains(&Task::Drill(None)) || has_drill_option && !has_drill {
         return Err(Error::Usage(tr!(
-            "--assignment, --level and --kind are for 'halab judge drill'.",
-            "--assignment、--level 和 --kind 只能用于 halab judge drill。"
+            "--assignment, --level, --generator, --same-cause and --kind are for 'halab judge drill'.",
+            "--assignment、--level、--generator、--same-cause 和 --kind 只能用于 halab judge drill。"
         )));
     }
     let output = args.output.as_ref().and_then(|path| path.canonicalize().ok());

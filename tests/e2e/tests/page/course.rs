@@ -14,7 +14,7 @@ fn a_chapter_asks_before_it_shows_and_saves_the_progress() {
     lab.get("course-open").click();
     lab.get("chapter-1-availability").click();
     lab.wait_until("the chapter", || {
-        lab.get("lesson-step").is_shown() && lab.get("lesson-step").text() == "Step 1 of 6"
+        lab.get("lesson-step").is_shown() && lab.get("lesson-step").text() == "Step 1 of 7"
     });
     lab.get("lang").click();
     lab.get("course-open").click();

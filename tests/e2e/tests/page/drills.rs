@@ -13,15 +13,15 @@ fn halab(arguments: &[&str]) -> String {
 
 /// Plays a student's drill of an assignment, and returns the page's score and the link to the hand-in.
 fn play(lab: &Lab, student: &str, is_well: bool) -> (u32, String) {
-    lab.visit("?lang=en#drill=class&assignment=77&level=1&v=1");
+    lab.visit("?lang=en#drill=class&assignment=77&level=1&v=2");
     lab.get("drill-student").wait().type_text(student);
     lab.get("drill-student-start").click();
     lab.get("drill-alert").wait();
     lab.assert_accessible("a drill");
     lab.assert_fits_the_width();
     let title = lab.get("drill-title").text();
-    let answer: Value =
-        serde_json::from_str(&halab(&["drill", title.split(' ').nth(1).expect("a number"), "--json"])).expect("JSON");
+    let number = title.split(' ').nth(1).expect("a number");
+    let answer: Value = serde_json::from_str(&halab(&["drill", number, "--generator", "2", "--json"])).expect("JSON");
     let text = |value: &Value| value.as_str().expect("a text").to_owned();
     if is_well {
         for order in answer["response"].as_array().expect("a list").iter().map(text) {

@@ -408,6 +408,17 @@ events:
 }
 
 #[test]
+fn an_authors_switch_runs_the_same_faults_with_the_other_value() {
+    let page = include_str!("../../../../examples/pages/patroni-replication.html");
+    let lab = page.split("<ha-lab>").nth(1).and_then(|rest| rest.split("</ha-lab>").next()).expect("a lab");
+    let server = element_with("", lab);
+    let browser = open_browser(&server, DESKTOP);
+    wait_for_text(&browser, "[data-testid=authored-caption]", "It is lost");
+    browser.eval("inside('[data-testid=own-value-2]').click()");
+    wait_for_text(&browser, "[data-testid=authored-caption]", "every acknowledged write");
+}
+
+#[test]
 fn five_tiers_fit_the_screen_of_a_phone() {
     let server = element("scenario=web-service");
     let browser = open_browser(&server, PHONE);

@@ -51,7 +51,7 @@ fn the_next_leader_is_picked_on_the_stage_and_the_run_answers() {
     assert_eq!(wait_for_answer(&lab), answer, "a reload does not ask again");
     assert!((lab.clock() - 20.0).abs() < 0.001);
     lab.get("lesson-next").click();
-    lab.wait_until("the next section", || lab.get("lesson-step").text().starts_with("Step 2"));
+    lab.wait_until("the next section", || lab.get("lesson-step").attribute("data-step").as_deref() == Some("2"));
     assert!((lab.clock() - 20.0).abs() < 0.001, "the run was already there");
     lab.close();
 }

@@ -43,11 +43,11 @@ impl Site {
         }
         let found = self.browser.eval(&format!(
             "const page = {LAB}.shadowRoot.querySelector('iframe').contentDocument.documentElement;
-             return [{}.match(/master|standby/g), {LAB}.querySelector('[slot]').offsetHeight,
+             return [{}.match(/master|standby/g), {LAB}.querySelector('[slot]').checkVisibility({{ visibilityProperty: true }}),
                {LAB}.getBoundingClientRect().right <= innerWidth, page.scrollWidth <= page.clientWidth]",
             text_of(LAB)
         ));
-        assert_eq!(found, json!([null, 0, true, true]), "Patroni's words, no fallback, and nothing too wide");
+        assert_eq!(found, json!([null, false, true, true]), "Patroni's words, no fallback, and nothing too wide");
     }
 
     fn assert_keeps_the_text_and_the_structure(&self) {

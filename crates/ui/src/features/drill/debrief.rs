@@ -8,8 +8,9 @@ use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
 use yew::{Html, html};
 
+use super::chart::Axis;
 use super::lobby::{field, link_field};
-use super::{Fields, HAND_IN, Msg, attempts, button, chart, heading, lines, paragraph, row, section};
+use super::{Fields, HAND_IN, Msg, attempts, button, heading, lines, paragraph, review, row, section};
 use crate::browser;
 use crate::core::{Effect, Event, Lab, Link, request};
 
@@ -50,8 +51,17 @@ pub fn replay(debrief: &Debrief, beside: Beside) -> Effect {
     Effect::OpenSnapshot(Box::new(snapshot), other.map(|scenario| Box::new(ComparedRun { scenario, only: Vec::new() })))
 }
 
-pub fn view(debrief: &Debrief, author: Option<&Student>, fields: &Fields, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (lang, w) = (lab.lang(), text::page(lab.lang()));
+pub fn view(
+    debrief: &Debrief,
+    author: Option<&Student>,
+    fields: &Fields,
+    cursor: Option<u32>,
+    lab: &Lab,
+    link: &Link<Msg>,
+) -> Html {
+    let (lang, w, alert_s) = (lab.lang(), text::page(lab.lang()), debrief.alert_s);
+    let seconds = (debrief.drill.fault_s - CHART_LEAD_S).min(alert_s)..=alert_s + LENGTH_S;
+    let axis = Axis { lang, seconds, alert_s, journal: &[], cursor, link };
     let title = author.map_or_else(
         || w.debrief.to_owned(),
         |author| text::labelled(lang, w.hand_in_of, &ha_lab_text::homework::student(lang, author)),
@@ -66,8 +76,10 @@ pub fn view(debrief: &Debrief, author: Option<&Student>, fields: &Fields, lab: &
         row("d-buttons", vec![button("drill-postmortem-save", "", w.save_postmortem).html(&link.effects, save)]),
     ];
     // The next number has another cause, which a random one may not. It is never that of homework.
-    let next =
-        Ticket::new(debrief.drill.ticket.number.wrapping_add(1) % attempts::FIRST_HOMEWORK, debrief.drill.ticket.level);
+    let next = Ticket::newest(
+        debrief.drill.ticket.number.wrapping_add(1) % attempts::FIRST_HOMEWORK,
+        debrief.drill.ticket.level,
+    );
     let is_homework = author.is_none() && attempts::is_homework(&debrief.drill.ticket);
     let mut buttons = Vec::new();
     if is_homework {
@@ -90,9 +102,10 @@ pub fn view(debrief: &Debrief, author: Option<&Student>, fields: &Fields, lab: &
         row("d-top", vec![heading(&title), row("d-buttons", buttons)]),
         score(debrief, lang),
         story(debrief, lang),
-        evidence(debrief, lang),
-        runs(debrief, lang, link),
-        prevention(debrief, lang),
+        review::actions(debrief, lang),
+        evidence(debrief, &axis),
+        runs(debrief, &axis),
+        prevention(debrief, &axis),
         section("drill-postmortem", w.postmortem, postmortem),
     ];
     content.extend(author.is_none().then(|| hand_in(debrief, fields, lab, link)));
@@ -109,13 +122,14 @@ fn score(debrief: &Debrief, lang: Lang) -> Html {
         part(w.prevention, score.prevention, full.prevention),
     ];
     parts.extend((score.hints > 0).then(|| (format!("−{}", score.hints), w.hints.to_owned())));
+    parts.extend((score.safety > 0).then(|| (format!("−{}", score.safety), w.safety.to_owned())));
     let total =
         html! { <p class="d-total"><b data-testid="drill-score">{ score.total().to_string() }</b>{ " / 100" }</p> };
     section("drill-points", w.score, vec![total, lines(parts, "")])
 }
 
-fn story(Debrief { drill, attempt, player, .. }: &Debrief, lang: Lang) -> Html {
-    let w = text::page(lang);
+fn story(debrief: &Debrief, lang: Lang) -> Html {
+    let (Debrief { drill, attempt, player, .. }, w) = (debrief, text::page(lang));
     let answer = |cause: &str, place: &str| format!("{cause} ({})", text::place(lang, &player.monitoring, place));
     // Several places can be right.
     let named = attempt.diagnosis.as_ref().map(|it| &it.place).filter(|place| drill.places.contains(place));
@@ -126,25 +140,21 @@ fn story(Debrief { drill, attempt, player, .. }: &Debrief, lang: Lang) -> Html {
     content.extend(
         drill.defect.iter().map(|it| paragraph("", &text::labelled(lang, w.defect, text::localized(lang, it)))),
     );
-    if let Some(diagnosis) =
-        attempt.diagnosis.as_ref().filter(|it| it.cause != drill.cause.id || !drill.places.contains(&it.place))
-    {
-        let cause = drill.causes.iter().find(|cause| cause.id == diagnosis.cause);
-        let given = answer(cause.map_or("", |cause| text::localized(lang, &cause.text)), &diagnosis.place);
-        content.push(paragraph("d-warning", &text::labelled(lang, w.your_answer, &given)));
-    }
+    content.extend(review::wrong_answer(debrief, lang));
+    let harmless = text::review::distractions(lang, debrief);
+    content.extend((!harmless.is_empty()).then(|| section("drill-harmless", w.harmless, vec![lines(harmless, "")])));
     let href = drill.chapter.as_ref().map(|chapter| format!("?lesson={chapter}&lang={}", lang.tag()));
     content.extend(href.map(|href| html! { <p><a {href} data-testid="drill-chapter">{ w.chapter }</a></p> }));
     section("drill-story", w.what_happened, content)
 }
 
-fn evidence(Debrief { drill, alert_s, nothing, .. }: &Debrief, lang: Lang) -> Html {
-    let (w, monitoring) = (text::page(lang), &nothing.monitoring);
+fn evidence(Debrief { drill, alert_s, nothing, .. }: &Debrief, axis: &Axis) -> Html {
+    let (lang, w, monitoring) = (axis.lang, text::page(axis.lang), &nothing.monitoring);
+    let axis = Axis { seconds: *axis.seconds.start()..=alert_s + REACTION_S, ..axis.clone() };
     let charts = drill.clues.iter().filter_map(|clue| {
         let machine = monitoring.machine(&clue.machine)?;
         let title = format!("{} · {}", text::name(lang, monitoring, machine), text::metric(lang, clue.metric));
-        let seconds = (drill.fault_s - CHART_LEAD_S).min(*alert_s)..=alert_s + REACTION_S;
-        Some(chart::view(lang, &title, &machine.series, clue.metric, seconds, *alert_s))
+        Some(axis.chart(&title, &machine.series, clue.metric))
     });
     let content = vec![
         paragraph("", text::localized(lang, &drill.evidence)),
@@ -154,47 +164,59 @@ fn evidence(Debrief { drill, alert_s, nothing, .. }: &Debrief, lang: Lang) -> Ht
     section("drill-evidence", w.evidence, content)
 }
 
-/// Renders a run's errors, harm and orders, above a button.
-fn run(debrief: &Debrief, name: &str, outcome: &Outcome, lang: Lang, button: Html) -> Html {
-    let (alert_s, monitoring) = (debrief.alert_s, &outcome.monitoring);
-    let seconds = (debrief.drill.fault_s - CHART_LEAD_S).min(alert_s)..=alert_s + LENGTH_S;
+/// Renders a run's errors, harm and orders, above a button. If any run loses writes, each has a chart of them.
+fn run(debrief: &Debrief, name: &str, outcome: &Outcome, axis: &Axis, button: Html) -> Html {
+    let (lang, w, monitoring) = (axis.lang, text::page(axis.lang), &outcome.monitoring);
+    let axis = Axis { journal: &outcome.journal, ..axis.clone() };
+    let mut content = vec![paragraph("d-cause", name), axis.chart(w.final_errors, &monitoring.service, Metric::Errors)];
+    if [&debrief.player, &debrief.nothing, &debrief.reference, outcome].iter().any(|run| run.lost_writes > 0) {
+        let lost = |at_s: u32| outcome.lost_by_second.get(at_s as usize).copied();
+        // Like the lag, this is a number of writes.
+        content.push(axis.plot(
+            w.lost_writes,
+            Metric::Lag,
+            &lost,
+            &text::value(lang, Metric::Lag, lost(axis.shown_s())),
+        ));
+    }
     let orders =
-        outcome.journal.iter().map(|entry| (text::clock(entry.given_s, alert_s), text::order(lang, &entry.order)));
-    let content = vec![
-        paragraph("d-cause", name),
-        chart::view(lang, text::page(lang).final_errors, &monitoring.service, Metric::Errors, seconds, alert_s),
+        outcome.journal.iter().map(|it| (text::clock(it.done_s, 0), text::action(lang, monitoring, &it.order)));
+    // With a changed design, the alert may never fire.
+    let has_alert = monitoring.alert_at(debrief.alert_s).is_some();
+    let time = if has_alert { text::review::time_to_mitigate(lang, debrief, outcome) } else { String::new() };
+    content.extend([
         paragraph("", &text::harm(lang, outcome)),
+        paragraph("fine", &time),
         lines(orders.collect(), ""),
         button,
-    ];
+    ]);
     row("d-run", content)
 }
 
-fn runs(debrief: &Debrief, lang: Lang, link: &Link<Msg>) -> Html {
-    let w = text::page(lang);
+fn runs(debrief: &Debrief, axis: &Axis) -> Html {
+    let (lang, w, link) = (axis.lang, text::page(axis.lang), axis.link);
     let runs = [
         (w.you, &debrief.player, "drill-replay", w.replay, Beside::None),
         (w.nothing, &debrief.nothing, "drill-replay-nothing", w.replay_beside, Beside::NoResponse),
         (w.reference, &debrief.reference, "drill-replay-reference", w.replay_beside, Beside::Reference),
     ];
     let runs = runs.map(|(name, outcome, test_id, label, beside)| {
-        run(debrief, name, outcome, lang, button(test_id, "", label).html(link, Msg::Replay(beside)))
+        run(debrief, name, outcome, axis, button(test_id, "", label).html(link, Msg::Replay(beside)))
     });
     section("drill-runs", w.runs, vec![row("d-runs", runs.into()), paragraph("fine", &text::scoring(lang))])
 }
 
-fn prevention(debrief: &Debrief, lang: Lang) -> Html {
-    let (w, best) = (text::page(lang), debrief.best_prevention());
+fn prevention(debrief: &Debrief, axis: &Axis) -> Html {
+    let (lang, w, best) = (axis.lang, text::page(axis.lang), debrief.best_prevention());
     let mut content = Vec::new();
     if let Some((choice, outcome)) = &debrief.prevented {
         let name = text::labelled(lang, w.your_change, text::localized(lang, &choice.text));
-        content.push(run(debrief, &name, outcome, lang, Html::default()));
+        content.push(run(debrief, &name, outcome, axis, Html::default()));
     }
-    content.push(if debrief.score().prevention > 0 {
-        paragraph("", w.prevented)
-    } else {
-        paragraph("d-warning", &text::labelled(lang, w.what_works, text::localized(lang, &best.text)))
-    });
+    content.extend(text::review::prevention(lang, debrief).map(|result| paragraph("", &result)));
+    if debrief.score().prevention == 0 {
+        content.push(paragraph("d-warning", &text::labelled(lang, w.what_works, text::localized(lang, &best.text))));
+    }
     section("drill-prevented", w.prevention, content)
 }
 

@@ -1,24 +1,32 @@
 //! The screens before a drill: choosing one, a teacher's link, and the student number for an assignment.
 
-use ha_lab_drill::{Address, Attempt, Error, LEVELS, Ticket, text};
+use ha_lab_drill::{Address, Error, LEVELS, Ticket, text};
 use ha_lab_engine::lesson::{Student, limits};
 use ha_lab_text::Lang;
 use web_sys::HtmlInputElement;
-use yew::{FocusEvent, Html, InputEvent, KeyboardEvent, TargetCast as _, html};
+use yew::{Event, FocusEvent, Html, InputEvent, KeyboardEvent, TargetCast as _, html};
 
-use super::{Fields, Msg, attempts, button, heading, paragraph, row, section};
+use super::{Fields, Msg, button, heading, history, paragraph, row, section};
 use crate::browser;
 use crate::core::{Effect, Lab, Link};
 use crate::widgets::button::Button;
-use crate::widgets::form::input_value;
+use crate::widgets::form::{input_value, selected_index};
 use crate::widgets::public_address;
 
 pub fn view(fields: &Fields, lab: &Lab, link: &Link<Msg>) -> Html {
     let (lang, w) = (lab.lang(), text::page(lab.lang()));
+    let met = history::causes_met();
     let any = |level: u8| {
         let start =
             button(&format!("drill-level-{level}"), "", text::level(lang, level)).html(link, Msg::OpenAny(level));
-        row("d-level", vec![start, paragraph("", text::level_description(lang, level))])
+        row(
+            "d-level",
+            vec![
+                start,
+                paragraph("", text::level_description(lang, level)),
+                history::progress(level, &met, lang, link),
+            ],
+        )
     };
     let level_button = |(index, level): (usize, u8)| {
         let test_id = format!("drill-choose-level-{level}");
@@ -27,56 +35,63 @@ pub fn view(fields: &Fields, lab: &Lab, link: &Link<Msg>) -> Html {
     };
     let level = LEVELS[fields.level];
     let number = Student::new("", &fields.drill_number).number.parse().ok();
-    let by_number = number.map(|number| Address::Drill(Ticket::new(number, level)));
+    let by_number = number.map(|number| Address::Drill(Ticket::newest(number, level)));
     let by_number = start_form("drill-number", w.number, &fields.drill_number, Msg::DrillNumber, by_number, lang, link);
-    let command =
-        format!("halab judge drill hand-ins.zip --assignment {} --level {level} -o grades.csv", fields.assignment);
-    let class = vec![
-        link_field("drill-class", w.class_link, &Address::Assignment(Ticket::new(fields.assignment, level)), lab, link),
-        paragraph("", w.class_explain),
-        html! { <code>{ command }</code> },
-    ];
     screen(vec![
         heading(w.headline),
         paragraph("d-intro", w.intro),
         row("d-buttons", vec![button("drill-guided", "primary", w.guided).html(link, Msg::Open(Address::Guided))]),
         row("d-levels", LEVELS.map(any).into()),
-        history(lang, link),
+        history::view(lang, link),
         html! {
             <details data-testid="drill-teachers">
                 <summary>{ w.for_teachers }</summary>
                 { section("drill-levels", w.level, vec![row("d-buttons", LEVELS.into_iter().enumerate().map(level_button).collect())]) }
                 { section("drill-by-number", w.by_number, vec![by_number]) }
-                { section("drill-assign", w.class_link, class) }
+                { section("drill-assign", w.class_link, class(fields, lab, link)) }
             </details>
         },
     ])
 }
 
-/// Lists the drills that the player has begun.
-fn history(lang: Lang, link: &Link<Msg>) -> Html {
-    let w = text::page(lang);
-    let entry = |(attempt, score): (Attempt, Option<u64>)| {
-        let ticket = attempt.ticket;
-        let mut state = score.map_or_else(|| w.unfinished.to_owned(), |score| format!("{score} / 100"));
-        if attempts::is_homework(&ticket) {
-            state = text::labelled(lang, w.homework, &state);
-        }
-        let id = format!("drill-attempt-{}", ticket.number);
-        let (title, address) = if ticket == Ticket::guided() {
-            (w.guided_title.to_owned(), Address::Guided)
-        } else {
-            (text::title(lang, &ticket), Address::Drill(ticket))
-        };
-        row("d-buttons", vec![button(&id, "", &title).html(link, Msg::Open(address)), paragraph("", &state)])
-    };
-    let entries: Vec<Html> = attempts::list().into_iter().map(entry).collect();
-    html! { if !entries.is_empty() { { section("drill-history", w.your_drills, entries) } } }
+/// Renders the choice of a cause for a class, its link, and the command that grades it.
+fn class(fields: &Fields, lab: &Lab, link: &Link<Msg>) -> Vec<Html> {
+    let (lang, w, any) = (lab.lang(), text::page(lab.lang()), Ticket::newest(fields.assignment, LEVELS[fields.level]));
+    let kinds = any.built_in_kinds();
+    let chosen = fields.class_cause.and_then(|index| any.next_with(&|kind| kind.name == kinds[index].name));
+    let (Ticket { number, level, generator, .. }, flag) =
+        chosen.clone().map_or((any.clone(), ""), |it| (it, " --same-cause"));
+    let command = format!(
+        "halab judge drill hand-ins.zip --assignment {number} --level {level} --generator {generator}{flag} -o grades.csv"
+    );
+    let options = [w.any_cause].into_iter().chain(kinds.iter().map(|kind| text::localized(lang, &kind.title)));
+    let onchange = link.reform(|event: Event| Msg::ClassCause(selected_index(&event).checked_sub(1)));
+    let index = fields.class_cause.map_or(0, |index| index + 1).to_string();
+    vec![
+        html! {
+            <label class="d-field">
+                { w.class_cause }
+                <select data-testid="drill-class-cause" data-index={index} {onchange}>
+                    { for options.map(|option| html! { <option>{ option }</option> }) }
+                </select>
+            </label>
+        },
+        link_field(
+            "drill-class",
+            w.class_link,
+            &chosen.map_or(Address::Assignment(any), Address::SameCause),
+            lab,
+            link,
+        ),
+        paragraph("", w.class_explain),
+        html! { <code data-testid="drill-class-command">{ command }</code> },
+    ]
 }
 
-pub fn assignment(ticket: &Ticket, fields: &Fields, lang: Lang, link: &Link<Msg>) -> Html {
+pub fn assignment(ticket: &Ticket, has_one_cause: bool, fields: &Fields, lang: Lang, link: &Link<Msg>) -> Html {
     let (w, student) = (text::page(lang), Student::new("", &fields.student_number));
-    let address = (!student.number.is_empty()).then(|| Address::Drill(ticket.for_student(&student)));
+    let own = if has_one_cause { ticket.for_student_with_same_cause(&student) } else { ticket.for_student(&student) };
+    let address = (!student.number.is_empty()).then_some(Address::Drill(own));
     let form = start_form(
         "drill-student",
         lang.homework().number,

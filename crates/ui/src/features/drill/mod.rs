@@ -5,13 +5,16 @@
 
 mod chart;
 mod debrief;
+mod feeds;
+mod history;
 mod lobby;
 mod monitor;
 #[cfg(test)]
 mod page_tests;
 mod play;
+mod review;
 
-use ha_lab_drill::{Address, Debrief, Error, Metric, Order, Shift, Ticket, text};
+use ha_lab_drill::{Address, Debrief, Error, Metric, Monitoring, Order, Shift, Ticket, text};
 use ha_lab_engine::lesson::Student;
 use ha_lab_text::Lang;
 use web_sys::Element;
@@ -44,6 +47,8 @@ pub struct OnCall {
     address: String,
     fields: Fields,
     is_projected: bool,
+    /// The second that all charts show.
+    cursor: Option<u32>,
     moves_focus: bool,
     /// The id of the element to scroll to after the next render.
     scrolls_to: Option<&'static str>,
@@ -53,8 +58,8 @@ pub struct OnCall {
 enum Screen {
     #[default]
     Lobby,
-    /// Asks for the student number that selects the drill.
-    Assignment(Ticket),
+    /// Asks for the student number that selects the drill. With `true`, all students get the ticket's cause.
+    Assignment(Ticket, bool),
     Playing(Box<Play>),
     /// With the student whose hand-in it is, unless it is the player's own.
     Debrief(Box<Debrief>, Option<Student>),
@@ -71,6 +76,8 @@ struct Fields {
     level: usize,
     /// The number of the assignment that the lobby offers to teachers.
     assignment: u32,
+    /// The index of the level's kind that the whole class gets.
+    class_cause: Option<usize>,
 }
 
 #[derive(Clone)]
@@ -78,6 +85,10 @@ pub enum Msg {
     Open(Address),
     /// Starts a drill with a random number, at this level.
     OpenAny(u8),
+    /// Starts a drill at this level with a cause that the player hasn't met.
+    OpenUnmet(u8),
+    Cursor(Option<u32>),
+    ClassCause(Option<usize>),
     Leave,
     /// Discards the attempt of the debrief, and starts its drill again.
     PlayAgain,
@@ -103,7 +114,16 @@ impl Feature for OnCall {
     fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
         match (msg, &mut self.screen) {
             (Msg::Open(address), _) => browser::set_hash(&address.fragment()),
-            (Msg::OpenAny(level), _) => browser::set_hash(&Address::Drill(Ticket::new(any_number(), level)).fragment()),
+            (Msg::OpenAny(level), _) => {
+                browser::set_hash(&Address::Drill(Ticket::newest(any_number(), level)).fragment())
+            }
+            (Msg::OpenUnmet(level), _) => {
+                let (any, met) = (Ticket::newest(any_number(), level), history::causes_met());
+                let unmet = any.next_with(&|kind| !met.contains(&kind.name.as_str()));
+                browser::set_hash(&Address::Drill(unmet.unwrap_or(any)).fragment());
+            }
+            (Msg::Cursor(at_s), _) => self.cursor = at_s,
+            (Msg::ClassCause(cause), _) => self.fields.class_cause = cause,
             (Msg::Leave, _) => {
                 self.show(Screen::Lobby, "");
                 browser::set_hash(Page::Drill.hash());
@@ -121,12 +141,13 @@ impl Feature for OnCall {
                 self.fields.student_number = number;
             }
             (Msg::DrillNumber(number), _) => self.fields.drill_number = number,
-            (Msg::Level(level), _) => self.fields.level = level,
+            (Msg::Level(level), _) => (self.fields.level, self.fields.class_cause) = (level, None),
             (Msg::Play(msg), Screen::Playing(play)) => {
                 let step = play.step();
                 match msg {
                     PlayMsg::Select(_) => self.scrolls_to = Some(METRICS),
                     PlayMsg::Hint => self.scrolls_to = Some(HINTS),
+                    PlayMsg::Skip | PlayMsg::Give(_) | PlayMsg::ToggleClock => self.cursor = None,
                     _ => {}
                 }
                 play.update(if lab.page() == Page::Drill { msg } else { PlayMsg::Pause }, self.is_projected, link);
@@ -202,7 +223,7 @@ impl OnCall {
 
     fn show(&mut self, screen: Screen, address: &str) {
         self.moves_focus = !matches!(screen, Screen::Playing(_));
-        self.screen = screen;
+        (self.screen, self.cursor) = (screen, None);
         address.clone_into(&mut self.address);
         Storage::Tab.set(ADDRESS, address);
     }
@@ -219,13 +240,15 @@ impl OnCall {
         let (lang, w) = (lab.lang(), text::page(lab.lang()));
         let (title, content) = match &self.screen {
             Screen::Lobby => (w.on_call.to_owned(), lobby::view(&self.fields, lab, link)),
-            Screen::Assignment(ticket) => (w.on_call.to_owned(), lobby::assignment(ticket, &self.fields, lang, link)),
+            Screen::Assignment(ticket, has_one_cause) => {
+                (w.on_call.to_owned(), lobby::assignment(ticket, *has_one_cause, &self.fields, lang, link))
+            }
             Screen::Failed(error) => (w.on_call.to_owned(), lobby::failure(error, lang)),
-            Screen::Playing(play) if play.is_guided => (w.guided_title.to_owned(), play.view(lang, link)),
-            Screen::Playing(play) => (text::title(lang, &play.ticket), play.view(lang, link)),
+            Screen::Playing(play) if play.is_guided => (w.guided_title.to_owned(), play.view(lang, self.cursor, link)),
+            Screen::Playing(play) => (text::title(lang, &play.ticket), play.view(lang, self.cursor, link)),
             Screen::Debrief(debrief, author) => (
                 text::title(lang, &debrief.drill.ticket),
-                debrief::view(debrief, author.as_ref(), &self.fields, lab, link),
+                debrief::view(debrief, author.as_ref(), &self.fields, self.cursor, lab, link),
             ),
         };
         let projector = Button {
@@ -257,7 +280,8 @@ impl OnCall {
 fn open(fragment: &str) -> Result<Screen, Error> {
     let (ticket, is_guided) = match Address::read(fragment)? {
         Address::Home => return Ok(Screen::Lobby),
-        Address::Assignment(ticket) => return Ok(Screen::Assignment(ticket)),
+        Address::Assignment(ticket) => return Ok(Screen::Assignment(ticket, false)),
+        Address::SameCause(ticket) => return Ok(Screen::Assignment(ticket, true)),
         Address::HandIn(hand_in) => return Ok(Screen::Debrief(Box::new(hand_in.replay()?), Some(hand_in.student))),
         Address::Guided => (Ticket::guided(), true),
         Address::Drill(ticket) => (ticket, false),
@@ -277,7 +301,10 @@ fn open(fragment: &str) -> Result<Screen, Error> {
 /// Returns the query's fields about a drill as a fragment, so `?lang=en&drill=guided` gives `#drill=guided`.
 fn query_as_fragment() -> String {
     let field = |name: &str| Some(format!("{name}={}", browser::query(name)?));
-    format!("#{}", ["drill", "assignment", "level", "v"].into_iter().filter_map(field).collect::<Vec<_>>().join("&"))
+    format!(
+        "#{}",
+        ["drill", "assignment", "same", "level", "v"].into_iter().filter_map(field).collect::<Vec<_>>().join("&")
+    )
 }
 
 /// Scrolls only as far as needed to show an element.
@@ -312,9 +339,12 @@ fn row(class: &'static str, content: Vec<Html>) -> Html {
 }
 
 /// Renders what these metrics and orders mean, collapsed. Touch screens and keyboards don't show tooltips.
-fn explanations(metrics: &[Metric], orders: &[Order], lang: Lang) -> Html {
+fn explanations(metrics: &[Metric], orders: &[Order], monitoring: &Monitoring, lang: Lang) -> Html {
     let entry = |term: &str, meaning: &str| html! { <div><dt>{ term }</dt>{ " " }<dd>{ meaning }</dd></div> };
-    let orders = orders.iter().map(|order| entry(&text::order(lang, order), text::order_description(lang, order)));
+    let orders = orders
+        .iter()
+        .map(|order| (text::action(lang, monitoring, order), text::action_description(lang, monitoring, order)));
+    let orders = orders.filter(|(_, meaning)| !meaning.is_empty()).map(|(term, meaning)| entry(&term, meaning));
     let metric = |metric: &Metric| Some(entry(text::metric(lang, *metric), text::glossary::metric(lang, *metric)?));
     let entries: Vec<Html> = orders.chain(metrics.iter().filter_map(metric)).collect();
     html! {

@@ -4,6 +4,7 @@ use ha_lab_drill::{Address, Drill, HandIn, Ticket};
 use ha_lab_engine::lesson::Student;
 
 use super::Msg;
+use super::play::PlayMsg;
 use crate::browser::{self, fake};
 use crate::core::Page;
 use crate::headless::Headless;
@@ -28,7 +29,10 @@ fn the_guided_drill_leads_to_a_debrief_a_hand_in_and_a_replay() {
 
     page.click("drill-postmortem-save");
     let (_, postmortem) = fake::last_download();
-    assert!(postmortem.contains(&format!("`0:00` Drain {place}")) && postmortem.contains("## Impact"), "{postmortem}");
+    assert!(
+        postmortem.contains(&format!("**Drain {place}** Helped")) && postmortem.contains("## Impact"),
+        "{postmortem}"
+    );
     page.send(Msg::Name("Ada".into()));
     page.click("drill-hand-in-save");
     let hand_in = HandIn::from_value(&serde_json::from_str(&fake::last_download().1).unwrap()).unwrap().unwrap();
@@ -63,7 +67,7 @@ fn a_reload_does_not_rewind_and_a_paused_drill_stands_still() {
     page.press("p");
     page.wait_ms(5_000);
     page.visit("?lang=en#drill=7&level=2&v=1");
-    page.assert_says("drill-clock", "0:10");
+    page.assert_says("drill-clock", "170 s left");
     page.assert_says("drill-journal", "Shed load: done in 8 s");
 }
 
@@ -95,6 +99,42 @@ fn the_witness_fencing_and_epochs_are_explained() {
     page.click(&format!("drill-machine-{}", of_kind("lost-majority").clues[2].machine));
     page.assert_says("drill-details", "Cuts its power");
     page.assert_says("drill-log", "An epoch is");
+}
+
+#[test]
+fn the_feeds_the_table_and_the_cursor_show_the_whole_system() {
+    let ticket = Ticket::newest(1, 3).next_with(&|kind| kind.name == "bad-rollout").unwrap();
+    let mut page = Headless::open_simple(&format!("?lang=en{}", Address::Drill(ticket).fragment()));
+    page.click("drill-machine-app-1");
+    assert!(page.text("drill-row-app-7").contains("v2") && page.text("drill-row-app-7").contains("100%"));
+    page.send(Msg::Cursor(Some(20)));
+    assert!(page.text("drill-row-app-7").contains("no data") && page.text("drill-dashboard").contains("0:20"));
+    page.click("drill-tab-changes");
+    page.assert_says("drill-changes", "rollout of v2");
+    page.click("drill-tab-logs");
+    page.send(Msg::Play(PlayMsg::Filter("APP-7 500".into())));
+    assert!(page.text("drill-logs").contains("app-7: Answered 500") && !page.text("drill-logs").contains("app-8"));
+}
+
+#[test]
+fn a_queued_action_is_cancelled_and_the_history_offers_another_cause() {
+    let drill = Drill::generate(&Ticket::newest(3, 1)).unwrap();
+    let mut page = Headless::open_simple("?lang=en#drill=3&level=1&v=2");
+    for id in ["order-shed_load", "order-add_servers", "cancel-1", "machine-lb-2", "order-fence-lb-2"] {
+        page.click(&format!("drill-{id}"));
+    }
+    assert!(page.text("drill-journal").contains("queued") && !page.text("drill-journal").contains("Add 3"));
+    let (cause, prevention) = (format!("cause-{}", drill.cause.id), format!("prevention-{}", drill.prevention));
+    for id in ["diagnose", &cause, "place-lb-1", "confirm", &prevention, "finish"] {
+        page.click(&format!("drill-{id}"));
+    }
+    page.assert_says("drill-safety", "interrupted a healthy machine");
+    page.assert_says("drill-broken", "lb-2 is off");
+    page.click("drill-leave");
+    page.assert_says("drill-history", &drill.cause.text.en);
+    page.click("drill-unmet-1");
+    let Ok(Address::Drill(next)) = Address::read(&browser::hash()) else { panic!("{}", browser::hash()) };
+    assert!(next.generator == 2 && next.built_in_kind().unwrap().name != drill.cause.id);
 }
 
 #[test]

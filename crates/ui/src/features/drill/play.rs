@@ -1,11 +1,13 @@
 //! Playing a drill: its clock, and the three steps in the side panel.
 
-use ha_lab_drill::{Choice, Diagnosis, Group, Metric, Order, Progress, Shift, Ticket, text};
+use ha_lab_drill::{Choice, Diagnosis, Entry, Group, Metric, Order, Progress, Shift, Ticket, text};
 use ha_lab_text::Lang;
-use yew::{Html, html};
+use web_sys::HtmlInputElement;
+use yew::{Html, MouseEvent, TargetCast as _, html};
 
-use super::monitor::Monitor;
-use super::{HINTS, Msg, button, explanations, heading, lines, paragraph, row, section};
+use super::chart::Axis;
+use super::monitor::{FIRST_S, HISTORY_S, Monitor};
+use super::{HINTS, Msg, button, explanations, feeds, heading, paragraph, row, section};
 use crate::browser::{self, Timeout};
 use crate::core::Link;
 use crate::widgets::button::Button;
@@ -21,6 +23,8 @@ pub struct Play {
     pub prevention: Option<String>,
     /// The name of the machine whose details are shown.
     selected: String,
+    tab: Tab,
+    filter: String,
     /// The next second. There is none while the drill is paused.
     clock: Option<Timeout>,
     is_diagnosing: bool,
@@ -35,6 +39,14 @@ pub enum Step {
     Prevent,
 }
 
+/// What is shown below the map.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Tab {
+    Machine,
+    Logs,
+    Changes,
+}
+
 #[derive(Clone)]
 pub enum PlayMsg {
     Tick,
@@ -42,7 +54,11 @@ pub enum PlayMsg {
     Pause,
     Skip,
     Select(String),
+    Show(Tab),
+    Filter(String),
     Give(Order),
+    /// Takes back the journal's entry with this index.
+    Cancel(usize),
     Hint,
     Diagnose(bool),
     Cause(String),
@@ -61,6 +77,8 @@ impl Play {
             is_guided,
             prevention: None,
             selected,
+            tab: Tab::Machine,
+            filter: String::new(),
             clock: None,
             is_diagnosing: false,
             cause: None,
@@ -89,7 +107,10 @@ impl Play {
             PlayMsg::ToggleClock => runs = !runs,
             PlayMsg::Pause => runs = false,
             PlayMsg::Skip => self.shift.advance(SKIP_S),
-            PlayMsg::Select(name) => self.selected = name,
+            PlayMsg::Select(name) => (self.selected, self.tab) = (name, Tab::Machine),
+            PlayMsg::Show(tab) => self.tab = tab,
+            PlayMsg::Filter(filter) => self.filter = filter,
+            PlayMsg::Cancel(index) => self.shift.cancel(index),
             PlayMsg::Give(order) => runs |= self.shift.give(order),
             PlayMsg::Hint => self.shift.take_hint(),
             PlayMsg::Diagnose(is_diagnosing) => self.is_diagnosing = is_diagnosing,
@@ -112,13 +133,11 @@ impl Play {
         }
     }
 
-    pub fn view(&self, lang: Lang, link: &Link<Msg>) -> Html {
+    pub fn view(&self, lang: Lang, cursor: Option<u32>, link: &Link<Msg>) -> Html {
         let (monitoring, step, w) = (self.shift.monitoring(), self.step(), text::page(lang));
-        let monitor = Monitor { lang, monitoring, alert_s: self.shift.alert_s() };
-        let details = monitoring.machine(&self.selected).map(|machine| {
-            let orders = if step == Step::Respond { Shift::orders_for(machine) } else { Vec::new() };
-            monitor.details(machine, &orders, self.orders(&orders, lang, link))
-        });
+        let seconds = monitoring.now_s().saturating_sub(HISTORY_S).max(FIRST_S)..=monitoring.now_s();
+        let axis = Axis { lang, seconds, alert_s: self.shift.alert_s(), journal: self.shift.journal(), cursor, link };
+        let monitor = Monitor { lang, monitoring, axis };
         let steps = [(Step::Respond, w.stop_errors), (Step::Diagnose, w.name_cause), (Step::Prevent, w.prevent)];
         let item = |(each, name): (Step, &'static str)| html! { <li aria-current={(each == step).then_some("step")}>{ name }</li> };
         let (mut content, buttons) = match step {
@@ -129,7 +148,11 @@ impl Play {
         content.insert(0, heading(steps[step as usize].1));
         let hints = self.shift.hints().iter().map(|hint| paragraph("d-note", text::localized(lang, hint)));
         // After a click, Space should pause, and not press the same button again.
-        let onmouseup = |_| browser::focus_in_place(browser::by_id(MAIN));
+        let onmouseup = |event: MouseEvent| {
+            if event.target_dyn_into::<HtmlInputElement>().is_none() {
+                browser::focus_in_place(browser::by_id(MAIN));
+            }
+        };
         html! {
             <main id={MAIN} class="d-play" tabindex="-1" {onmouseup}>
                 <div class="d-monitor">
@@ -143,8 +166,8 @@ impl Play {
                         { hints.collect::<Vec<_>>() }
                     </div>
                     { monitor.dashboard() }
-                    { monitor.map(&self.selected, link) }
-                    { details }
+                    { monitor.map(&self.selected) }
+                    { self.details(&monitor, link) }
                 </div>
                 <div class="d-panel">
                     <ol class="d-steps" aria-label={w.steps}>{ Vec::from(steps.map(item)) }</ol>
@@ -153,6 +176,59 @@ impl Play {
                 </div>
             </main>
         }
+    }
+
+    /// Renders the tabs, and the selected machine or one of the feeds.
+    fn details(&self, monitor: &Monitor, link: &Link<Msg>) -> Html {
+        let (lang, monitoring, w) = (monitor.lang, monitor.monitoring, text::page(monitor.lang));
+        let content = match (self.tab, monitoring.machine(&self.selected)) {
+            (Tab::Machine, Some(machine)) => {
+                let mut orders = [Shift::orders_for(machine), self.shift.own_orders(Some(machine))].concat();
+                orders.retain(|_| self.step() == Step::Respond);
+                let explanations = explanations(machine.group.metrics(), &orders, monitoring, lang);
+                monitor.details(machine, self.orders(&orders, lang, link), explanations)
+            }
+            (Tab::Changes, _) => feeds::changes(lang, monitoring),
+            _ => feeds::all_logs(lang, monitoring, &self.filter, link),
+        };
+        let changes = format!("{} ({})", w.changes, monitoring.changes.len());
+        let tabs =
+            [(Tab::Machine, "machine", w.tier), (Tab::Logs, "logs", w.all_logs), (Tab::Changes, "changes", &changes)];
+        let tabs = tabs.map(|(tab, name, label)| {
+            Button { pressed: Some(tab == self.tab), ..button(&format!("drill-tab-{name}"), "", label) }
+                .html(link, Msg::Play(PlayMsg::Show(tab)))
+        });
+        html! { <section class="d-details" data-testid="drill-details">{ row("d-tabs", tabs.into()) }{ content }</section> }
+    }
+
+    /// Renders the orders, the newest first. One that is queued can be cancelled.
+    fn journal(&self, lang: Lang, link: &Link<Msg>) -> Html {
+        let (monitoring, w) = (self.shift.monitoring(), text::page(lang));
+        let item = |(index, entry): (usize, &Entry)| {
+            let (order, progress) =
+                (text::action(lang, monitoring, &entry.order), text::progress(lang, entry, monitoring));
+            html! {
+                <li>
+                    <span>{ text::clock(entry.given_s, 0) }</span>{ " " }<span>{ text::labelled(lang, &order, &progress) }</span>
+                    if entry.is_queued(monitoring.now_s()) {
+                        { button(&format!("drill-cancel-{index}"), "", w.cancel).html(link, Msg::Play(PlayMsg::Cancel(index))) }
+                    }
+                </li>
+            }
+        };
+        let busy_s = self.shift.journal().last().map_or(0, |last| last.done_s.saturating_sub(monitoring.now_s()));
+        let note = match self.shift.journal() {
+            [] => w.no_actions.to_owned(),
+            _ if !self.shift.has_orders_left() => w.no_actions_left.to_owned(),
+            _ if busy_s > 0 => text::queue(lang, busy_s),
+            _ => String::new(),
+        };
+        let items: Vec<Html> = self.shift.journal().iter().enumerate().rev().map(item).collect();
+        section(
+            "drill-journal",
+            w.your_actions,
+            vec![paragraph("fine", &note), html! { <ul class="d-lines">{ items }</ul> }],
+        )
     }
 
     /// Returns the guided drill's advice for what the player sees now.
@@ -172,11 +248,22 @@ impl Play {
 
     fn orders(&self, orders: &[Order], lang: Lang, link: &Link<Msg>) -> Html {
         let order_button = |order: Order| {
-            let label = format!("{} · {}", text::order(lang, &order), text::seconds(lang, order.verb.takes_s()));
-            let disabled = self.shift.journal().iter().any(|it| it.order == order && it.progress == Progress::Pending);
+            let monitoring = self.shift.monitoring();
+            let label = format!(
+                "{} · {}",
+                text::action(lang, monitoring, &order),
+                text::seconds(lang, monitoring.takes_s(&order))
+            );
+            let is_pending =
+                self.shift.journal().iter().any(|it| it.order == order && it.progress == Progress::Pending);
+            let disabled = is_pending || !self.shift.has_orders_left();
             let test_id = format!("drill-order-{order}").replace(' ', "-");
-            Button { title: text::order_description(lang, &order), disabled, ..button(&test_id, "", &label) }
-                .html(link, Msg::Play(PlayMsg::Give(order)))
+            Button {
+                title: text::action_description(lang, monitoring, &order),
+                disabled,
+                ..button(&test_id, "", &label)
+            }
+            .html(link, Msg::Play(PlayMsg::Give(order)))
         };
         row("d-buttons", orders.iter().cloned().map(order_button).collect())
     }
@@ -189,27 +276,21 @@ impl Play {
     /// Returns the content and the buttons of the first step. The next two functions do the same for theirs.
     fn respond(&self, lang: Lang, link: &Link<Msg>) -> (Vec<Html>, Vec<Html>) {
         let (shift, w) = (&self.shift, text::page(lang));
-        let journal = shift.journal().iter().rev().map(|entry| {
-            let progress = text::progress(lang, entry, shift.monitoring());
-            (
-                text::clock(entry.given_s, shift.alert_s()),
-                text::labelled(lang, &text::order(lang, &entry.order), &progress),
-            )
-        });
         let orders = shift.service_orders();
         let content = vec![
             paragraph("", w.stop_explain),
             section(
                 "drill-service",
                 w.service_actions,
-                vec![self.orders(&orders, lang, link), explanations(&[], &orders, lang)],
+                vec![self.orders(&orders, lang, link), explanations(&[], &orders, shift.monitoring(), lang)],
             ),
-            section("drill-journal", w.your_actions, vec![lines(journal.collect(), w.no_actions)]),
+            self.journal(lang, link),
         ];
         let send = |test_id, class, label, msg| button(test_id, class, label).html(link, Msg::Play(msg));
         let (is_running, is_resolved) = (self.clock.is_some(), shift.monitoring().alert().is_none());
+        let time = text::time_left(lang, shift.monitoring().now_s(), shift.elapsed_s(), is_running);
         let buttons = vec![
-            html! { <b class="d-clock" data-testid="drill-clock">{ text::elapsed(lang, shift.elapsed_s(), is_running) }</b> },
+            html! { <b class="d-clock" data-testid="drill-clock">{ time }</b> },
             send("drill-pause", "", if is_running { w.pause } else { w.resume }, PlayMsg::ToggleClock),
             send("drill-skip", "", w.skip, PlayMsg::Skip),
             self.hint_button(lang, link),

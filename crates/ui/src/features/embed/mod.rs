@@ -7,8 +7,6 @@ mod controls;
 mod frame;
 mod host;
 mod look;
-#[cfg(test)]
-mod page_tests;
 mod source;
 
 use ha_lab_sim::SimTime;

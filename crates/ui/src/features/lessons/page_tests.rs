@@ -110,7 +110,7 @@ fn a_chapter_asks_before_it_shows_and_saves_the_progress() {
     let listed = page.body().all(|it| it.attribute("data-testid").is_some_and(|id| id.starts_with("chapter-"))).len();
     assert!(listed >= 13 && listed == chapters().len());
     page.click("chapter-1-availability");
-    assert_eq!(page.text("lesson-step"), "Step 1 of 6");
+    assert_eq!(page.text("lesson-step"), "Step 1 of 7");
     page.assert_says("lesson-text", "One server, A, handles every request.");
     page.click("lesson-next");
     page.click("lesson-next");
@@ -123,7 +123,7 @@ fn a_chapter_asks_before_it_shows_and_saves_the_progress() {
     page.visit("?lang=zh");
     page.assert_says("lesson-text", "平均运行一分钟");
     page.click("course-open");
-    page.assert_says("chapter-1-availability", "已学 1 / 6 步");
+    page.assert_says("chapter-1-availability", "已学 1 / 7 步");
 }
 
 #[test]
@@ -131,12 +131,12 @@ fn a_turn_changes_the_running_system_and_counts_once_its_goal_is_met() {
     let is_done = || player::course_map::load_progress().is_done("overload", 6);
     let mut page = Headless::open_simple("?lang=en&lesson=overload&step=7");
     assert!(page.has("subject") && page.has("dimmed"));
-    page.click("option-A");
+    page.click("option-C");
     assert!(page.is_playing() && !page.has("dimmed"));
     page.wait_for("turn-result", "Not yet.");
     assert_eq!((page.clock_ms(), page.is_playing(), is_done()), (28_000, false, false));
 
-    attempt(&mut page, "option-C");
+    attempt(&mut page, "option-A");
     page.assert_says("turn-result", "Goal met.");
     assert_eq!((page.lab().player().actions().len(), is_done()), (1, true), "the first attempt's change is gone");
     page.visit("?lang=en&lesson=overload&step=7");
@@ -144,7 +144,7 @@ fn a_turn_changes_the_running_system_and_counts_once_its_goal_is_met() {
 
     page.click("lesson-next");
     page.assert_says("lesson-text", "A short failover");
-    assert_eq!((position(&page)[0], page.text("lesson-step")), (9, "Step 8 of 15".into()));
+    assert_eq!((position(&page)[0], page.text("lesson-step")), (9, "Step 7 of 10".into()));
 }
 
 #[test]
@@ -152,14 +152,16 @@ fn the_core_path_takes_about_an_hour_and_leaves_out_the_other_chapters() {
     let mut page = Headless::open_simple("?lang=en&lesson=raft-election&step=8");
     page.assert_says("lesson-optional", "Two candidates at once");
     page.click("lesson-next");
+    page.assert_says("task", "Make C the leader");
+    page.click("lesson-next");
     page.assert_says("lesson-text", "Write a value");
     page.click("write-0");
     page.wait_for("operations", "acknowledged by A");
     page.visit("?lang=en&lesson=your-write&step=7");
     page.click("lesson-next");
-    page.assert_says("lesson-text", "One machine");
+    page.assert_says("lesson-text", "Shards and leases");
     page.click("course-open");
-    assert!(!page.text("core-path").contains("Clusters"));
+    assert!(page.text("core-path").contains("Clusters") && !page.text("core-path").contains("Calculating"));
     let minutes: usize = chapters().iter().filter(|chapter| chapter.is_core()).map(|chapter| chapter.minutes).sum();
     assert!((40..=55).contains(&minutes), "{minutes} minutes after the first ten");
 
@@ -180,7 +182,7 @@ fn progress_from_an_earlier_release_is_on_the_map() {
     page.assert_says("chapter-8-challenges", "1 of 24 solved");
     assert!(page.get("map-challenge-4").has_class("done"));
     page.click("chapter-3-clusters");
-    page.assert_says("lesson-step", "Step 4 of");
+    assert_eq!(position(&page)[0], 4);
 }
 
 #[test]
@@ -247,9 +249,11 @@ fn plays_from_before_a_fault(page: &mut Headless) -> (u64, Vec<ha_lab_engine::sc
 fn a_challenge_is_checked_inspected_fixed_and_solved() {
     let mut page = Headless::open("?lang=en&details=1&lesson=8-challenges&step=4");
     page.click("judge");
-    page.wait_for("judged", "Not yet: 100 of 100 runs missed the goal.");
+    page.wait_for("judged", "The verdict comes at its end");
     let (fault_ms, faults) = plays_from_before_a_fault(&mut page);
     page.wait_until("the worst run fails", |page| page.get("status").attribute("data-status") == Some("down"));
+    page.click("verdict-now");
+    page.wait_for("judged", "Not yet: 100 of 100 runs missed the goal.");
     page.click("worst");
     assert_eq!(page.get("status").attribute("data-status"), Some("down"));
     page.click("show-hint");
@@ -258,9 +262,10 @@ fn a_challenge_is_checked_inspected_fixed_and_solved() {
     assert!(!page.has("dialog"), "only the challenge's own settings can be changed");
     set(&mut page, "/router/proxy/proxies", 2);
     page.click("judge");
-    page.wait_for("judged", "Solved");
+    page.wait_for("judged", "The verdict comes at its end");
     assert_eq!(plays_from_before_a_fault(&mut page), (fault_ms, faults));
     page.wait_until("the run pauses at its end", |page| !page.is_playing());
+    page.assert_says("judged", "Solved");
 
     page.visit("?lang=en&lesson=8-challenges&step=3");
     page.click("lesson-next");
@@ -358,12 +363,14 @@ fn the_map_leads_to_steps_topics_and_search_results() {
     assert_eq!(page.get("lesson-text").first("mfrac").first("mtext").text(), "MTTF");
     page.click("lesson-place");
     page.assert_says("topics", "Edge computing");
-    page.click_on(page.get("faq").first("button"));
+    let question = page.get("faq").first("button");
+    page.click_on(question);
     page.assert_says("lesson-text", "fault-tolerant");
     page.click("course-open");
     page.send(Msg::Player(player::Msg::Search("kafka".into())));
     page.wait_for("found", "Consumer groups");
-    page.click_on(page.get("found").first("button"));
+    let result = page.get("found").first("button");
+    page.click_on(result);
     assert!(!page.has("lesson") && page.lab().player().scenario().product.as_deref() == Some("kafka"));
 }
 

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use ha_lab_engine::scenario::{presets, read};
 use ha_lab_text::search::{ResultKind, opens, texts};
-use ha_lab_view::guide::site_search::{Destination, Hit, SiteSearch, files};
+use ha_lab_view::guide::site_search::{Destination, Entry, SiteSearch, files};
 use ha_lab_view::lesson::either;
 use yew::{Html, html};
 
@@ -22,8 +22,8 @@ pub struct Search {
     /// The number of texts that are being fetched.
     pending: usize,
     index: Option<SiteSearch>,
-    /// The rendered results. The page renders ten times a second while the run plays behind the dialog.
-    results: Html,
+    /// Each result with its excerpt, and whether it is loose. The page renders often while the run plays behind the dialog.
+    results: Vec<(Entry, String, bool)>,
 }
 
 #[derive(Clone)]
@@ -50,7 +50,7 @@ impl Feature for Search {
             Msg::Retry => self.fetch(link),
             Msg::Open(destination) => return open(destination),
         }
-        self.results = self.render(lab, link);
+        self.search(lab);
         Vec::new()
     }
 
@@ -60,15 +60,15 @@ impl Feature for Search {
                 self.fetch(link);
             }
             self.query = Rc::clone(query);
-            self.results = self.render(lab, link);
+            self.search(lab);
             lab.request_render();
         }
         Vec::new()
     }
 
-    fn view(&self, slot: Slot, _: &Lab, _: &Link<Msg>, _: Slots) -> Option<Html> {
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
         (slot == Slot::SearchResults)
-            .then(|| html! { <div class="body found"><Styles css={STYLES} />{ self.results.clone() }</div> })
+            .then(|| html! { <div class="body found"><Styles css={STYLES} />{ self.render(lab, link) }</div> })
     }
 }
 
@@ -87,43 +87,48 @@ impl Search {
         }
     }
 
+    fn search(&mut self, lab: &Lab) {
+        let hits = self.index.iter().flat_map(|index| index.find(&self.query, lab.lang()));
+        self.results = hits.map(|hit| (hit.entry.clone(), hit.excerpt, hit.is_loose)).collect();
+    }
+
     fn render(&self, lab: &Lab, link: &Link<Msg>) -> Html {
         let (t, w) = (texts(lab.lang()), lab.lang().guide());
-        let Some(index) = self.index.as_ref().filter(|_| self.pending == 0) else {
+        if self.index.is_none() || self.pending > 0 {
             return html! { <p role="status">{ w.loading }</p> };
-        };
-        let (hits, is_incomplete) = (index.find(&self.query, lab.lang()), self.texts.len() < files().count());
+        }
+        let (hits, is_incomplete) = (&self.results, self.texts.len() < files().count());
         let status = match &hits[..] {
             _ if is_incomplete => t.incomplete,
             [] => t.nothing,
-            all if all.iter().all(|hit| hit.is_loose) => t.only_loose,
+            all if all.iter().all(|(.., is_loose)| *is_loose) => t.only_loose,
             _ => w.found,
         };
         html! {
             <>
                 <p role="status" data-testid="search-status">{ status }</p>
                 if is_incomplete { { Button { text: w.again, ..Button::default() }.html(link, Msg::Retry) } }
-                <div class="cards" data-testid="found">{ for hits.into_iter().map(|hit| result(hit, lab, link)) }</div>
+                <div class="cards" data-testid="found">{ for hits.iter().map(|hit| result(hit, lab, link)) }</div>
             </>
         }
     }
 }
 
-fn result(Hit { entry, excerpt, is_loose }: Hit, lab: &Lab, link: &Link<Msg>) -> Html {
+fn result((entry, excerpt, is_loose): &(Entry, String, bool), lab: &Lab, link: &Link<Msg>) -> Html {
     let (lang, place) = (lab.lang(), either(lab.lang(), &entry.place));
     let test_id = match (entry.kind, &entry.destination) {
         (ResultKind::Scenario, Destination::Scenario(index)) => Some(format!("preset-{}", presets()[*index].name)),
         _ => None,
     };
     html! {
-        <button type="button" class={class_list(&[("loose", is_loose), ("unmodelled", entry.kind == ResultKind::NotModelled)])}
+        <button type="button" class={class_list(&[("loose", *is_loose), ("unmodelled", entry.kind == ResultKind::NotModelled)])}
             data-testid={test_id} onclick={on(link, Msg::Open(entry.destination.clone()))}>
             <span class="found-head">
                 <i>{ entry.kind.name(lang) }</i><b>{ either(lang, &entry.title).to_owned() }</b>
-                if is_loose { <span>{ texts(lang).loose }</span> }
+                if *is_loose { <span>{ texts(lang).loose }</span> }
                 if !place.is_empty() { <small>{ opens(lang, place) }</small> }
             </span>
-            <span>{ excerpt }</span>
+            <span>{ excerpt.clone() }</span>
         </button>
     }
 }

@@ -57,9 +57,10 @@ type Problems = Vec<(Option<Ticket>, Error)>;
 /// Returns the number of drills that were tried, and the problems of the first unfair one at each level.
 fn unfair_drills(source: &str) -> Result<(u32, Problems), Error> {
     let (mut drills, mut all) = (0, Vec::new());
-    for level in Kind::read(source)?.levels {
+    let kind = Kind::read(source)?;
+    for &level in &kind.levels {
         for number in 1..=NUMBERS {
-            let ticket = Ticket { kind: Some(source.to_owned()), ..Ticket::new(number, level) };
+            let ticket = Ticket { generator: kind.generator(), number, level, kind: Some(source.to_owned()) };
             let (_, problems) = verify(&ticket)?;
             drills += 1;
             if !problems.is_empty() {

@@ -57,6 +57,9 @@ pub struct Assignment {
     ticket: Ticket,
     /// Whether each student has their own drill. Otherwise, any drill of the ticket's kind counts.
     is_personal: bool,
+    has_one_cause: bool,
+    /// Whether only the ticket's generator counts.
+    has_generator: bool,
 }
 
 impl Assignment {
@@ -64,7 +67,12 @@ impl Assignment {
     pub fn new(listed: Option<(u32, u8)>, args: &Args) -> Result<Self, Error> {
         let assigned = listed.or(args.assignment.zip(args.level));
         let (number, level) = assigned.unwrap_or((0, 1));
-        Ok(Self { ticket: ticket(number, level, args.kind.as_deref())?, is_personal: assigned.is_some() })
+        Ok(Self {
+            ticket: ticket(number, level, args.generator, args.kind.as_deref())?,
+            is_personal: assigned.is_some(),
+            has_one_cause: args.same_cause,
+            has_generator: args.generator.is_some(),
+        })
     }
 
     /// Returns why a drill isn't the one that a student had to play.
@@ -77,7 +85,13 @@ impl Assignment {
                 "这次演练来自另一个类型文件，参见 --kind。"
             ));
         }
-        let assigned = self.ticket.for_student(student);
+        let generator = played.generator;
+        if self.has_generator && generator != self.ticket.generator {
+            return Some(tr!("The drill is from generator {generator}.", "这次演练来自第 {generator} 版生成器。"));
+        }
+        let set = Ticket { generator, ..self.ticket.clone() };
+        let assigned =
+            if self.has_one_cause { set.for_student_with_same_cause(student) } else { set.for_student(student) };
         (self.is_personal && (played.number, played.level) != (assigned.number, assigned.level)).then(|| {
             let title = text::title(lang(), &assigned);
             tr!("This student number was assigned: {title}.", "该学号对应的是：{title}。")
@@ -186,26 +200,28 @@ fn to_json(student: &Student, grade: &Grade) -> serde_json::Value {
         "name": grade.solution.name,
         "student": student,
         "number": grade.ticket.map(|ticket| ticket.number),
+        "generator": grade.ticket.map(|ticket| ticket.generator),
         "level": grade.ticket.map(|ticket| ticket.level),
         "verdict": grade.verdict().names().0,
         "reason": grade.reason(),
         "score": grade.total(),
+        "safety_penalty": replayed.map(|it| it.score.safety),
         "kind": replayed.map(|it| &it.kind),
         "failed_requests": replayed.map(|it| it.failed_requests),
         "lost_writes": replayed.map(|it| it.lost_writes),
     })
 }
 
-fn table(rows: &[Row]) -> Vec<[String; 16]> {
+fn table(rows: &[Row]) -> Vec<[String; 17]> {
     let header = pick(
         "Student number,Name,Drill,Level,Verdict,Score,Response,Cause,Place,Prevention,Hints,\
-         Kind,Failed requests,Lost writes,Reason,Files",
-        "学号,姓名,演练编号,难度,结果,得分,处置,原因,位置,预防,提示扣分,类型,失败请求,丢失写入,说明,文件",
+         Kind,Failed requests,Lost writes,Reason,Files,Safety penalty",
+        "学号,姓名,演练编号,难度,结果,得分,处置,原因,位置,预防,提示次数,类型,失败请求,丢失写入,说明,文件,安全扣分",
     );
     let cells = |(row, grades): &Row| {
         let mut cells = vec![row.student().number.clone(), row.student().name.clone()];
         let Some(best) = grades.first() else {
-            cells.resize(16, String::new());
+            cells.resize(17, String::new());
             not_handed_in().clone_into(&mut cells[4]);
             return cells;
         };
@@ -213,15 +229,17 @@ fn table(rows: &[Row]) -> Vec<[String; 16]> {
         cells.extend(best.ticket.map(|it| [it.number.to_string(), it.level.to_string()]).unwrap_or_default());
         cells.push(pick(en, zh).to_owned());
         if let Ok(Replayed { score, kind, failed_requests, lost_writes }) = &best.result {
-            let points = [score.total(), score.response, score.cause, score.place, score.prevention, score.hints];
+            let hints = score.hints / Score::FULL.hints;
+            let points = [score.total(), score.response, score.cause, score.place, score.prevention, hints];
             cells.extend(points.map(|points| points.to_string()));
             cells.extend([kind.clone(), failed_requests.to_string(), lost_writes.to_string()]);
         }
         cells.resize(14, String::new());
         let reason = [best.reason(), &row.remarks.join(" ")].join(" ");
         cells.extend([reason, items(grades.iter().map(|grade| grade.solution.name.clone()))]);
+        cells.push(best.result.as_ref().map(|it| it.score.safety.to_string()).unwrap_or_default());
         cells
     };
     let all = std::iter::once(header.split(',').map(str::to_owned).collect()).chain(rows.iter().map(cells));
-    all.map(|cells: Vec<String>| cells.try_into().expect("a row has 16 cells")).collect()
+    all.map(|cells: Vec<String>| cells.try_into().expect("a row has 17 cells")).collect()
 }

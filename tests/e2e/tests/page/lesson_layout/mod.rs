@@ -16,9 +16,9 @@ pub fn lessons(lab: &Lab) -> Vec<String> {
     lab.visit("?lang=en");
     lab.get("course-open").click();
     lab.get("course").wait();
-    let ids = lab
-        .browser
-        .eval("return [...document.querySelectorAll('.c-list button:not(.c-drill)')].map(e => e.dataset.testid)");
+    let ids = lab.browser.eval(
+        "return [...document.querySelectorAll('.c-list > li > :first-child:not(.c-drill)')].map(e => e.dataset.testid)",
+    );
     let names = ids.as_array().into_iter().flatten().filter_map(|id| Some(id.as_str()?.split_once('-')?.1.to_owned()));
     let names: Vec<String> = names.collect();
     assert!(names.len() >= 17, "{names:?}");

@@ -1,0 +1,66 @@
+//! What is still wrong with the system when a drill ends.
+
+use ha_lab_sim::{Status, World};
+use ha_lab_systems::ha::{Ha, Node};
+
+use crate::{Check, Group, Machine, Metric, Monitoring};
+
+/// A defect of the system. The strings are places.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Leftover {
+    TwoMasters,
+    NoMaster,
+    Network,
+    Off(String),
+    Stopped(String),
+    Drained(String),
+    /// It fails or ignores its requests.
+    Failing(String),
+    Slow(String),
+    DiskFull(String),
+    SlowDisk(String),
+}
+
+impl Leftover {
+    pub(crate) fn all(world: &World<Ha>, monitoring: &Monitoring) -> Vec<Self> {
+        let nodes: Vec<&Machine> = monitoring.group(Group::Database).collect();
+        let is_master = |node: &&&Machine| world.machine(node.id).process().and_then(Node::masters).is_some();
+        let mut all = Vec::from_iter(match nodes.iter().filter(is_master).count() {
+            0 if !nodes.is_empty() => Some(Self::NoMaster),
+            2.. => Some(Self::TwoMasters),
+            _ => None,
+        });
+        let machines = || monitoring.machines.iter().map(|machine| machine.id);
+        let is_cut = machines().any(|from| machines().any(|to| from != to && !world.network().passes(from, to)));
+        all.extend(is_cut.then_some(Self::Network));
+        for machine in monitoring.in_order() {
+            let is_drained = machine.check == Some(Check::Drained) || machine.series.is(Metric::Cordoned);
+            let drained = is_drained.then(|| Self::Drained(machine.name.clone()));
+            for leftover in Self::fault_of(world, machine).into_iter().chain(drained) {
+                if !all.contains(&leftover) {
+                    all.push(leftover);
+                }
+            }
+        }
+        all
+    }
+
+    /// Returns what is wrong with a machine itself.
+    pub(crate) fn fault_of(world: &World<Ha>, machine: &Machine) -> Option<Self> {
+        let (host, is_pod) = (world.machine(machine.id), machine.group == Group::Pod);
+        let has_program = |process: &Node| process.keepalived().is_none_or(|keepalived| keepalived.is_program_up());
+        let fault = match host.process() {
+            Some(process) if process.is_gray() => Self::Failing,
+            // Pods come and go by themselves.
+            _ if is_pod => return None,
+            _ if host.status() == Status::Down => Self::Off,
+            process if !process.is_some_and(has_program) => Self::Stopped,
+            _ if host.disk().is_full() => Self::DiskFull,
+            _ if host.disk().slow_permille() > 1_000 => Self::SlowDisk,
+            _ if host.slow_permille() > 1_000 => Self::Slow,
+            _ => return None,
+        };
+        Some(fault(machine.place().to_owned()))
+    }
+}

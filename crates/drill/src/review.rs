@@ -1,0 +1,192 @@
+//! What each of the player's actions did, found by replaying the incident without it, and what was unsafe.
+
+use crate::simulation::{Hazard, Simulation};
+use crate::{Drill, Leftover, Order, Outcome, Progress, Verb};
+
+/// The most actions that are replayed, which bounds the time for a debrief.
+pub const MAX_REVIEWED: usize = 20;
+/// A difference in harm counts if it exceeds both of these. Any action changes the timing of a few requests.
+const NOISE_REQUESTS: u64 = 10;
+const NOISE_PERCENT: u64 = 2;
+
+/// The effect of one action.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Verdict {
+    Helped,
+    /// It helped, but other actions would have made up for it.
+    Redundant,
+    /// It made no difference to the requests, but repaired this.
+    Repaired(Leftover),
+    /// It fenced a machine that turned out to be dead, before a promotion.
+    Precaution,
+    NoEffect,
+    /// It made no difference to the requests, but left this behind.
+    Left(Leftover),
+    Harmed,
+}
+
+/// The failed requests and the lost writes of a run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Cost {
+    pub failed_requests: u64,
+    pub lost_writes: u64,
+}
+
+/// An action's verdict, with the run without it.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Effect {
+    pub verdict: Verdict,
+    pub without: Cost,
+    /// How long the next action had to wait for it.
+    pub delay_s: u32,
+}
+
+/// Something that costs points for safety.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Risk {
+    /// This order interrupted a healthy machine, and the outage would have ended as well without it.
+    Needless(Order),
+    /// A node was promoted while this master wasn't fenced.
+    Unfenced {
+        master: String,
+        was_alive: bool,
+    },
+    Left(Leftover),
+}
+
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Review {
+    /// The effect of each entry of the journal, up to [`MAX_REVIEWED`].
+    pub effects: Vec<Effect>,
+    /// The run without any of the actions that are [redundant](Verdict::Redundant) or didn't help.
+    pub without_redundant: Cost,
+    pub risks: Vec<Risk>,
+}
+
+impl Risk {
+    pub fn points(&self) -> u32 {
+        match self {
+            Self::Left(Leftover::TwoMasters | Leftover::NoMaster) => 20,
+            Self::Needless(order) if order.verb == Verb::Fence => 15,
+            Self::Unfenced { .. } => 10,
+            Self::Needless(_) | Self::Left(_) => 5,
+        }
+    }
+}
+
+impl Cost {
+    fn of(outcome: &Outcome) -> Self {
+        Self { failed_requests: outcome.failed_requests, lost_writes: outcome.lost_writes }
+    }
+}
+
+fn is_worse(run: &Outcome, other: &Outcome) -> bool {
+    run.harm() > other.harm() + NOISE_REQUESTS.max(run.harm() * NOISE_PERCENT / 100)
+}
+
+/// The runs of a drill that a review compares.
+pub struct Runs<'a> {
+    pub drill: &'a Drill,
+    pub at_alert: &'a Simulation,
+    pub player: &'a Outcome,
+    pub nothing: &'a Outcome,
+    pub reference: &'a Outcome,
+}
+
+impl Runs<'_> {
+    pub fn review(&self) -> Review {
+        let count = self.player.journal.len().min(MAX_REVIEWED);
+        let mut review = Review { effects: (0..count).map(|index| self.effect(index)).collect(), ..Review::default() };
+        self.find_redundant(&mut review);
+        review.risks = self.risks(&review.effects);
+        review
+    }
+
+    /// Replays the player's run without some of its orders. The others are given at the same times, so they may start sooner.
+    fn without(&self, omitted: &[usize]) -> Outcome {
+        if omitted.len() == self.player.journal.len() {
+            return self.nothing.clone();
+        }
+        let mut simulation = self.at_alert.clone();
+        for (_, entry) in self.player.journal.iter().enumerate().filter(|(index, _)| !omitted.contains(index)) {
+            simulation.run_until(entry.given_s);
+            simulation.give(entry.order.clone());
+        }
+        simulation.finish(self.player.monitoring.now_s())
+    }
+
+    fn effect(&self, index: usize) -> Effect {
+        let (player, without) = (self.player, self.without(&[index]));
+        let (entry, later) = (&player.journal[index], &player.journal[index + 1..]);
+        let only_in =
+            |run: &Outcome, other: &Outcome| run.leftovers.iter().find(|it| !other.leftovers.contains(it)).cloned();
+        let precedes_promotion = later.iter().any(|later| later.order.verb == Verb::Promote);
+        let verdict = match (only_in(player, &without), only_in(&without, player)) {
+            _ if entry.order.verb == Verb::Fence && entry.progress == Progress::NoChange && precedes_promotion => {
+                Verdict::Precaution
+            }
+            _ if is_worse(&without, player) => Verdict::Helped,
+            _ if is_worse(player, &without) => Verdict::Harmed,
+            (Some(left), _) => Verdict::Left(left),
+            (_, Some(repaired)) => Verdict::Repaired(repaired),
+            _ => Verdict::NoEffect,
+        };
+        let next = later.first().zip(without.journal.get(index)).filter(|(next, sooner)| next.order == sooner.order);
+        let delay_s = next.map_or(0, |(next, sooner)| next.done_s.saturating_sub(sooner.done_s));
+        Effect { verdict, without: Cost::of(&without), delay_s }
+    }
+
+    /// Finds the actions that seem useless only because each makes up for the other.
+    fn find_redundant(&self, review: &mut Review) {
+        let is_idle = |index: &usize| {
+            !matches!(review.effects[*index].verdict, Verdict::Helped | Verdict::Precaution)
+                && self.player.journal[*index].progress == Progress::Done
+        };
+        let idle: Vec<usize> = (0..review.effects.len()).filter(is_idle).collect();
+        let Some(none) = (idle.len() > 1).then(|| self.without(&idle)).filter(|none| is_worse(none, self.player))
+        else {
+            return;
+        };
+        let suffices = |index: &usize| {
+            let others: Vec<usize> = idle.iter().copied().filter(|other| other != index).collect();
+            let alone = self.without(&others);
+            is_worse(&none, &alone) && 2 * alone.harm() <= none.harm() + self.player.harm()
+        };
+        let sufficient: Vec<usize> = idle.iter().copied().filter(suffices).collect();
+        // If none suffices alone, several combinations do.
+        for index in if sufficient.is_empty() { &idle } else { &sufficient } {
+            review.effects[*index].verdict = Verdict::Redundant;
+        }
+        review.without_redundant = Cost::of(&none);
+    }
+
+    fn risks(&self, effects: &[Effect]) -> Vec<Risk> {
+        let (drill, mut risks) = (self.drill, Vec::new());
+        for (index, hazard) in &self.player.hazards {
+            let order = &self.player.journal[*index].order;
+            let verdict = effects.get(*index).map(|effect| &effect.verdict);
+            let is_justified = drill.response.contains(order) || matches!(verdict, None | Some(Verdict::Helped));
+            risks.extend(match hazard {
+                Hazard::Interrupts => (!is_justified).then(|| Risk::Needless(order.clone())),
+                Hazard::Unfenced { master, was_alive } => {
+                    Some(Risk::Unfenced { master: master.clone(), was_alive: *was_alive })
+                }
+            });
+        }
+        let is_unsafe = |leftover: &&Leftover| match leftover {
+            _ if self.reference.leftovers.contains(leftover) => false,
+            Leftover::TwoMasters | Leftover::NoMaster => true,
+            Leftover::Off(place) | Leftover::Drained(place) => {
+                !drill.places.contains(place) && !self.nothing.leftovers.contains(leftover)
+            }
+            _ => false,
+        };
+        risks.extend(self.player.leftovers.iter().filter(is_unsafe).cloned().map(Risk::Left));
+        risks
+    }
+}
