@@ -6,15 +6,15 @@ title:
 levels: [2, 3]
 systems: [shop]
 set:
-  - clients.read=95%
+  - clients.read=97%
   - cache.items=3
-  - database.read=80ms
+  - database.read=90ms
   - app.workers=30
   - app.connections=30
   - app.database.timeout=1.5s
 events:
   - 0s: process_crash cache-1
-  - 3s: restart cache-1
+  - 5s: restart cache-1
 place: [cache-1, $primary]
 response: [coalesce]
 prevention: [coalescing, longer-cache-ttl, more-connections, faster-checks]

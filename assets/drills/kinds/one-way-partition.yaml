@@ -10,7 +10,7 @@ events:
 place: [$app, $primary]
 response: [drain $app]
 prevention: [outlier-ejection, faster-checks, faster-failover, longer-queues]
-clues: [$app failed_calls > 15, $bystander failed_calls < 3, $primary errors < 3, $app busy > 70]
+clues: [$app failed_calls > 15, $bystander failed_calls < 3, $primary errors < 3, $app busy > 55]
 hints:
   - en: Only some requests fail. Compare the app servers with each other.
     zh: 只有一部分请求失败。把几台应用服务器互相比较一下。

@@ -21,8 +21,8 @@ hints:
   - en: Turn off the clients' retries until the queues are empty.
     zh: 关闭客户端重试，让队列排空。
 story:
-  en: "A burst of traffic filled the queues for six seconds. From then on every request timed out and was retried, and the retries kept the queues full: a metastable failure."
-  zh: 一阵持续六秒的突发流量占满了队列。此后每个请求都超时并重试，重试又让队列一直排满，形成亚稳态故障。
+  en: "A burst of traffic filled the queues for six seconds. From then on requests timed out or were rejected, and were retried, and the retries kept the queues full: a metastable failure."
+  zh: 一阵持续六秒的突发流量占满了队列。此后请求不是超时就是被拒绝，随即重试，重试又让队列一直排满，形成亚稳态故障。
 defect:
   en: Clients tried each request four times, without a retry budget.
   zh: 客户端每个请求最多尝试四次，而且没有重试预算。

@@ -1,6 +1,7 @@
 //! What is still wrong with the system when a drill ends.
 
 use ha_lab_sim::{Status, World};
+use ha_lab_systems::ha::ingress::Keepalived;
 use ha_lab_systems::ha::{Ha, Node};
 
 use crate::{Check, Group, Machine, Metric, Monitoring};
@@ -49,7 +50,7 @@ impl Leftover {
     /// Returns what is wrong with a machine itself.
     pub(crate) fn fault_of(world: &World<Ha>, machine: &Machine) -> Option<Self> {
         let (host, is_pod) = (world.machine(machine.id), machine.group == Group::Pod);
-        let has_program = |process: &Node| process.keepalived().is_none_or(|keepalived| keepalived.is_program_up());
+        let has_program = |process: &Node| process.keepalived().is_none_or(Keepalived::is_program_up);
         let fault = match host.process() {
             Some(process) if process.is_gray() => Self::Failing,
             // Pods come and go by themselves.

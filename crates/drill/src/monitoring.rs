@@ -4,6 +4,7 @@
 
 use ha_lab_engine::scenario::Text;
 use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::service::Failure;
 use ha_lab_systems::sort;
@@ -224,7 +225,11 @@ impl Monitoring {
         let rank = |machine: &Machine| Group::ORDER.iter().position(|group| *group == machine.group);
         let key = |machine: &Machine| (rank(machine), machine.name.len(), machine.name.clone());
         let mut ordered: Vec<&Machine> = Vec::new();
-        for machine in self.machines.iter().filter(|machine| machine.group != Group::Pod || machine.pod.is_some()) {
+        // The player takes the place of the system's operator.
+        let is_operator = |machine: &Machine| self.names.part(machine.id) == Some(Part::Operator);
+        let is_listed =
+            |machine: &&Machine| !is_operator(machine) && (machine.group != Group::Pod || machine.pod.is_some());
+        for machine in self.machines.iter().filter(is_listed) {
             ordered.insert(ordered.partition_point(|other| key(other) < key(machine)), machine);
         }
         ordered

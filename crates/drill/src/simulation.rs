@@ -138,11 +138,9 @@ impl Simulation {
         let is_dead = |id: MachineId| !self.run.world().machine(id).status().has_os();
         let foreign = machine.filter(|id| !self.fenced.contains(id));
         match order.verb {
-            // These are orders to the load balancers or the control plane.
-            Verb::Drain | Verb::Undrain | Verb::DeletePod => {}
-            // The power switch has a network of its own.
             Verb::Fence if foreign.is_some_and(is_dead) => return Ok(Progress::NoChange),
-            Verb::Fence => {}
+            // These go to the load balancers, the control plane or the power switch, and not to the machine.
+            Verb::Drain | Verb::Undrain | Verb::DeletePod | Verb::Fence => {}
             _ if foreign.is_some_and(|id| is_dead(id) || is_silent(id)) => return Err(Refusal::NoAnswer),
             Verb::Switchover if self.run.resolve(Target::Master).is_ok_and(is_silent) => return Err(Refusal::NoMaster),
             _ => {}

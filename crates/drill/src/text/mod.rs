@@ -231,7 +231,10 @@ pub fn log_line(lang: Lang, monitoring: &Monitoring, machine: &Machine, line: &L
         }
         Message::QueryFailed => say!(lang, "A query failed.", "查询失败。"),
         Message::Own(index) => localized(lang, &monitoring.own_lines[index]).to_owned(),
-        Message::Note(note) => ha_lab_text::note(lang, machine.id, &note, &monitoring.names),
+        Message::Note(note) => {
+            let text = ha_lab_text::note(lang, machine.id, &note, &monitoring.names);
+            text.strip_prefix("the ").map(|rest| format!("The {rest}")).unwrap_or(text)
+        }
     };
     match line.repeats {
         0 => text,
@@ -249,7 +252,7 @@ pub fn scoring(lang: Lang) -> String {
     say!(
         lang,
         "The reference response begins {reaction_s} s after the alert. Match it to get all points for the \
-         response. Points fall steeply: half of its benefit gets an eighth. A lost write counts as {weight} \
+         response. If you avoid half as much harm as it does, you get an eighth of them. A lost write counts as {weight} \
          failed requests.",
         "参考处置在告警后 {reaction_s} 秒开始。你避免的损失与它相同，处置得满分；只有它的一半，得八分之一。\
          丢失一次写入按 {weight} 个失败请求计算。"

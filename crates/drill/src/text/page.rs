@@ -47,8 +47,8 @@ texts! {
     stop_errors: "Stop the errors", "止损";
     name_cause: "Name the cause", "定位原因";
     prevent: "Prevent it", "防止复发";
-    stop_explain: "Look around first: pausing costs no points. Actions take time, and can make things worse.",
-        "先观察再动手，暂停不扣分。操作需要时间，也可能让情况更糟。";
+    stop_explain: "Look around first: pausing costs no points. Actions run one after another, and can make things worse.",
+        "先观察再动手，暂停不扣分。操作依次执行，也可能让情况更糟。";
     explain: "What do these mean?", "这些是什么意思？";
     resolved: "The alert is resolved. Now name the cause.", "告警已恢复，接下来定位原因。";
     time_is_up: "The time is up.", "时间到了。";
@@ -68,7 +68,7 @@ texts! {
     no_actions_left: "You have used all actions of this drill.", "本次演练的操作次数已用完。";
     node: "Node", "节点";
     version: "Version", "版本";
-    tier: "Selected machine and its tier", "所选机器及同层对比";
+    tier: "Machine and tier", "机器对比";
     service_actions: "Actions on the whole service", "对整个服务的操作";
     actions: "Actions", "更多操作";
     your_actions: "Your actions", "你的操作";
@@ -111,9 +111,9 @@ texts! {
     safety: "Safety", "安全";
     not_scored: "This drill's score doesn't include safety.", "这次演练的得分不含安全项。";
     each_action: "What each action did", "每个操作的效果";
-    each_action_explain: "The outage was replayed without each action. The times are when they were complete.", "我们逐个去掉你的操作，重演了这次故障。时间为操作完成的时刻。";
+    each_action_explain: "The outage was replayed without each action, so those that waited for it start sooner. The times are when they were complete.", "我们逐个去掉你的操作，重演了这次故障，排在它后面的操作会提前开始。时间为操作完成的时刻。";
     took_no_action: "You took no action.", "你没有执行任何操作。";
-    still_broken: "What is still broken", "仍然存在的问题";
+    still_broken: "Still broken or out of service", "仍有故障或未恢复的部分";
     harmless: "Changes that weren't the cause", "不是故障原因的变更";
     lost_writes: "Lost writes so far", "累计丢失写入";
     what_happened: "What happened", "故障经过";

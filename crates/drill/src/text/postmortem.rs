@@ -2,6 +2,7 @@
 
 use std::mem::discriminant;
 
+use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_systems::ha::kubernetes::Note as KubernetesNote;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::sort;
@@ -9,7 +10,7 @@ use ha_lab_text::Lang;
 
 use super::{action, alert, clock, harm, labelled, localized, log_line, page, review, title, trigger};
 use crate::simulation::SECOND_US;
-use crate::{Debrief, Entry, Message, Progress, Verb};
+use crate::{Debrief, Message, Progress, Verb};
 
 pub fn postmortem(lang: Lang, debrief: &Debrief) -> String {
     let (w, drill) = (page(lang), &debrief.drill);
@@ -71,14 +72,21 @@ fn action_items(lang: Lang, debrief: &Debrief) -> Vec<String> {
     let chosen = debrief.prevented.iter().filter(|(choice, run)| choice != best && run.halves(&debrief.nothing));
     items.extend(chosen.map(|(choice, _)| localized(lang, &choice.text).to_owned()));
     items.extend(
-        (!player.leftovers.is_empty()).then(|| say!(lang, "Repair what is still broken", "修复仍然存在的问题")),
+        (!player.leftovers.is_empty())
+            .then(|| say!(lang, "Repair or put back what is listed above", "修复或恢复上面列出的各项")),
     );
-    for (on, off) in Verb::SETTINGS.into_iter().chain([(Verb::MoveTraffic, Verb::MoveTrafficBack)]) {
-        let is_switch = |entry: &&Entry| entry.progress == Progress::Done && [on, off].contains(&entry.order.verb);
-        if let Some(entry) = player.journal.iter().rfind(is_switch).filter(|entry| entry.order.verb == on) {
-            let order = action(lang, &player.monitoring, &entry.order);
-            items.push(say!(lang, "Decide whether to keep “{order}”", "决定是否保留“{order}”"));
-        }
+    let done = || player.journal.iter().filter(|entry| entry.progress == Progress::Done);
+    let last_switch = |(on, off): (Verb, Verb)| {
+        let mut switches = done().filter(|entry| [on, off].contains(&entry.order.verb));
+        let (first, last) = (switches.clone().next()?, switches.next_back()?);
+        (first.order.verb == last.order.verb).then_some(last)
+    };
+    let pairs = Verb::SETTINGS
+        .into_iter()
+        .chain([(Verb::MoveTraffic, Verb::MoveTrafficBack), (Verb::AddServers, Verb::AddServers)]);
+    for entry in pairs.filter_map(last_switch) {
+        let order = action(lang, &player.monitoring, &entry.order);
+        items.push(say!(lang, "Choose a lasting setting after “{order}”", "“{order}”只是应急措施，确定长期的配置"));
     }
     items
 }
@@ -95,7 +103,17 @@ fn timeline(lang: Lang, debrief: &Debrief) -> Vec<String> {
     }
     let triggers = drill.trigger.iter().filter_map(|event| Some(((event.at_us? / SECOND_US) as u32, &event.action)));
     let triggers = triggers.filter(|(at_s, _)| *at_s <= monitoring.now_s());
-    events.extend(triggers.map(|(at_s, event)| (at_s, trigger::describe(lang, event, &monitoring.names))));
+    let is_monitored_link = |event: &Action| {
+        let is_vantage = |end: &Target| Some(monitoring.names.target(Lang::En, *end)) == drill.monitored_from;
+        matches!(event, Action::Cut { from, to, .. } if is_vantage(from) || is_vantage(to))
+    };
+    for (at_s, event) in triggers {
+        let note = words!(lang, " The monitoring uses it too.", "监控也经过这条链路。");
+        events.push((
+            at_s,
+            trigger::describe(lang, event, &monitoring.names) + if is_monitored_link(event) { note } else { "" },
+        ));
+    }
     events.extend(reactions(lang, debrief));
     events.push((*alert_s, alert(lang, monitoring.alert_at(*alert_s))));
     for (index, entry) in player.journal.iter().enumerate() {
@@ -128,10 +146,10 @@ fn reactions(lang: Lang, Debrief { drill, player, .. }: &Debrief) -> Vec<(u32, S
             let is_listed = match note {
                 Note::BecameMaster { .. }
                 | Note::SteppedDown { .. }
-                | Note::Kubernetes(KubernetesNote::NodeNotReady { .. }) => true,
-                Note::CanvassFailed { .. }
-                | Note::DiskFailed
-                | Note::Kubernetes(KubernetesNote::FailedScheduling { .. }) => !seen.contains(&discriminant(&note)),
+                | Note::Kubernetes(KubernetesNote::NodeNotReady { .. } | KubernetesNote::FailedScheduling { .. }) => {
+                    true
+                }
+                Note::CanvassFailed { .. } | Note::DiskFailed => !seen.contains(&discriminant(&note)),
                 _ => false,
             };
             if is_listed {

@@ -1,17 +1,19 @@
 //! The debrief's sentences: what each action did, what was unsafe, what is still broken, and what rules out a wrong answer.
 
+use ha_lab_systems::sort;
 use ha_lab_text::{Lang, count};
 
 use super::{action, clock, glossary, labelled, localized, metric, name, page, progress, value};
 use crate::{
-    Clue, Contradiction, Cost, Debrief, Effect, Group, Leftover, Message, Outcome, Progress, REACTION_S, Refusal, Risk,
-    Verdict,
+    Clue, Contradiction, Cost, Debrief, Effect, Group, LOST_WRITE_WEIGHT, Leftover, Message, Outcome, Progress,
+    REACTION_S, Refusal, Risk, Verdict,
 };
 
 /// Returns a verdict in a word or two.
 pub fn verdict(lang: Lang, verdict: &Verdict) -> &'static str {
     match verdict {
-        Verdict::Helped | Verdict::Redundant | Verdict::Repaired(_) => words!(lang, "Helped", "有效"),
+        Verdict::Helped | Verdict::Repaired(_) => words!(lang, "Helped", "有效"),
+        Verdict::Redundant => words!(lang, "One of several cures", "有效，但不是唯一"),
         Verdict::Precaution => words!(lang, "Right precaution", "必要的防范"),
         Verdict::NoEffect => words!(lang, "Did nothing", "没有效果"),
         Verdict::Left(_) | Verdict::Harmed => words!(lang, "Did harm", "有害"),
@@ -32,8 +34,8 @@ fn compared(lang: Lang, other: Cost, player: &Outcome) -> String {
     }
     say!(
         lang,
-        "{requests}, and the lost writes are {lost} instead of {own}",
-        "{requests}；丢失写入是 {lost} 次，而不是 {own} 次"
+        "{requests}, and the lost writes are {lost} instead of {own} (each counts as {LOST_WRITE_WEIGHT} requests)",
+        "{requests}；丢失写入是 {lost} 次，而不是 {own} 次（每次按 {LOST_WRITE_WEIGHT} 个请求计）"
     )
 }
 
@@ -45,7 +47,7 @@ pub fn effect(lang: Lang, debrief: &Debrief, index: usize) -> String {
     match entry.progress {
         Progress::Done => {}
         Progress::Pending => {
-            sentences.push(say!(lang, "The drill ended before it was complete.", "演练结束时它还没有完成。"))
+            sentences.push(say!(lang, "The drill ended before it was complete.", "演练结束时它还没有完成。"));
         }
         Progress::Failed => sentences.push(say!(lang, "It {result}.", "操作{result}。")),
         Progress::NoChange => sentences.push(say!(lang, "Result: {result}.", "结果：{result}。")),
@@ -60,7 +62,7 @@ pub fn effect(lang: Lang, debrief: &Debrief, index: usize) -> String {
     if let Some(Effect { verdict, without, delay_s }) = debrief.review.effects.get(index) {
         let without = compared(lang, *without, player);
         sentences.push(say!(lang, "Without it, {without}.", "如果不做，{without}。"));
-        sentences.extend(reason(lang, debrief, verdict));
+        sentences.extend(reason(lang, debrief, index));
         if *delay_s > 0 && *verdict == Verdict::Harmed {
             sentences.push(say!(
                 lang,
@@ -72,14 +74,22 @@ pub fn effect(lang: Lang, debrief: &Debrief, index: usize) -> String {
     sentences.join(words!(lang, " ", ""))
 }
 
-fn reason(lang: Lang, debrief: &Debrief, verdict: &Verdict) -> Option<String> {
-    Some(match verdict {
+fn reason(lang: Lang, debrief: &Debrief, index: usize) -> Option<String> {
+    let (player, effects) = (&debrief.player, &debrief.review.effects);
+    Some(match &effects[index].verdict {
         Verdict::Redundant => {
-            let without = compared(lang, debrief.review.without_redundant, &debrief.player);
+            let others =
+                (0..effects.len()).filter(|other| *other != index && effects[*other].verdict == Verdict::Redundant);
+            let others =
+                others.map(|other| format!("“{}”", action(lang, &player.monitoring, &player.journal[other].order)));
+            let others =
+                Some(others.collect::<Vec<_>>().join(words!(lang, " or ", "或"))).filter(|names| !names.is_empty());
+            let others = others.unwrap_or_else(|| say!(lang, "your other actions", "你的其他操作"));
+            let without = compared(lang, debrief.review.without_redundant, player);
             say!(
                 lang,
-                "Another of your actions makes up for it. Without that too, {without}.",
-                "你的另一个操作也能起到同样的作用。如果都不做，{without}。"
+                "That is because {others} would have done the job. Without any of them, {without}.",
+                "这是因为{others}也能起到同样的作用。如果都不做，{without}。"
             )
         }
         Verdict::Repaired(left) => {
@@ -93,6 +103,9 @@ fn reason(lang: Lang, debrief: &Debrief, verdict: &Verdict) -> Option<String> {
             "That is the price of being sure: a master that has stopped reporting may still take writes.",
             "这是为确保安全付出的代价：不再上报数据的主节点，可能仍在接受写入。"
         ),
+        Verdict::NoEffect if effects[index].without.failed_requests != player.failed_requests => {
+            say!(lang, "That difference is too small to count.", "这点差别小到可以忽略。")
+        }
         Verdict::Helped | Verdict::NoEffect | Verdict::Harmed => return None,
     })
 }
@@ -102,7 +115,7 @@ pub fn leftover(lang: Lang, leftover: &Leftover) -> String {
     match leftover {
         Leftover::TwoMasters => say!(lang, "Two nodes are master, and one's writes will be discarded.", "有两个主节点，其中一个的写入将被丢弃。"),
         Leftover::NoMaster => say!(lang, "The database has no master, so it takes no writes.", "数据库没有主节点，无法写入。"),
-        Leftover::Network => say!(lang, "A network link is down.", "有网络链路中断。"),
+        Leftover::Network => say!(lang, "At least one network link is down.", "有网络链路中断。"),
         Leftover::Off(place) => say!(lang, "{place} is off.", "{place} 处于关机状态。"),
         Leftover::Stopped(place) => say!(lang, "The process on {place} isn't running.", "{place} 上的进程没有运行。"),
         Leftover::Drained(place) => say!(lang, "{place} is taken out of service.", "{place} 处于下线状态。"),
@@ -146,8 +159,8 @@ pub fn time_to_mitigate(lang: Lang, debrief: &Debrief, run: &Outcome) -> String 
     let (took_s, total_s) = (since_s.saturating_sub(debrief.alert_s), since_s.saturating_sub(debrief.drill.fault_s));
     say!(
         lang,
-        "The alert was resolved after {took_s} s, {total_s} s after the fault.",
-        "告警在 {took_s} 秒后恢复，距故障发生 {total_s} 秒。"
+        "The alert was resolved {took_s} s after it fired, and {total_s} s after the fault.",
+        "告警在触发 {took_s} 秒后恢复，距故障发生 {total_s} 秒。"
     )
 }
 
@@ -157,7 +170,9 @@ pub fn distractions(lang: Lang, debrief: &Debrief) -> Vec<(String, String)> {
         let (machine, text, why) = (&change.machine, localized(lang, &change.text), localized(lang, why));
         (clock(change.at_s, 0), say!(lang, "{machine}: {text}. {why}", "{machine}：{text}。{why}"))
     };
-    debrief.drill.harmless.iter().map(line).collect()
+    let mut harmless: Vec<_> = debrief.drill.harmless.iter().collect();
+    sort::by_key(&mut harmless, |(change, _)| change.at_s);
+    harmless.into_iter().map(line).collect()
 }
 
 fn condition(lang: Lang, clue: &Clue) -> String {
@@ -199,7 +214,7 @@ pub fn against_cause(lang: Lang, debrief: &Debrief) -> Option<String> {
     let found = labelled(lang, metric(lang, failing.metric), &value(lang, failing.metric, found));
     Some(say!(
         lang,
-        "{expected} At {time}, before any response, {machine} showed “{found}”.",
+        "{expected} At {time} in the run without a response, {machine} showed “{found}”.",
         "{expected}在 {time}，不做处置时，{machine} 的情况是“{found}”。"
     ))
 }
@@ -208,7 +223,8 @@ pub fn against_cause(lang: Lang, debrief: &Debrief) -> Option<String> {
 pub fn against_place(lang: Lang, debrief: &Debrief) -> Option<String> {
     let (drill, seen, at_s) = (&debrief.drill, &debrief.nothing.monitoring, debrief.alert_s + REACTION_S);
     let chosen = &debrief.attempt.diagnosis.as_ref().filter(|it| !drill.places.contains(&it.place))?.place;
-    let [wrong, right] = [chosen, &drill.places[0]].map(|place| super::place(lang, seen, place));
+    let right: Vec<String> = sort::distinct(drill.places.iter().map(|place| super::place(lang, seen, place)));
+    let (wrong, right) = (super::place(lang, seen, chosen), right.join(words!(lang, " or ", " 或 ")));
     let difference = |clue: &Clue| {
         let source = seen.machine(&clue.machine).filter(|it| drill.places.contains(&it.name))?;
         let other = seen.machine(chosen).filter(|it| it.group == source.group && !clue.holds_on(it, at_s))?;

@@ -126,11 +126,9 @@ fn the_outage_happens_without_the_distractions() {
         assert!(!drill.harmless.is_empty() && drill.scenario.clients.read_permille < 1_000);
         drill.scenario.faults.scheduled.clone_from(&drill.trigger);
         let (without, kind) = (Outcome::of_response(&drill, alert_s, 0, &[]), &drill.cause.id);
-        if !drill.harmless.iter().any(|(_, why)| why.en.contains("limited the damage")) {
-            assert!(!without.halves(&nothing), "{kind}: {} against {}", without.harm(), nothing.harm());
-        } else {
-            assert!(nothing.halves(&without), "{kind}: {} against {}", without.harm(), nothing.harm());
-        }
+        let is_protective = drill.harmless.iter().any(|(_, why)| why.en.contains("limited the damage"));
+        let holds = if is_protective { nothing.halves(&without) } else { !without.halves(&nothing) };
+        assert!(holds, "{kind}: {} against {}", without.harm(), nothing.harm());
     });
 }
 

@@ -122,7 +122,7 @@ fn the_postmortem_has_the_causal_events_and_what_is_still_broken() {
     let debrief = with_orders(&Ticket::new(12877, 3), &["promote db-1"]).finish(Some("more-retries"));
     let text = text::postmortem(Lang::En, &debrief);
     for part in
-        ["The process on db-3 crashes", "db-2 dies", "(not the cause)", "resolved after", "db-2 is off", "It was luck"]
+        ["The process on db-3 crashes", "db-2 dies", "(not the cause)", "after it fired", "db-2 is off", "It was luck"]
     {
         assert!(text.contains(part), "{part}: {text}");
     }

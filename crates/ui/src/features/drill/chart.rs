@@ -86,7 +86,7 @@ impl Axis<'_> {
             let percent = ((at_s - start_s) * 100 / length_s).clamp(8, 92);
             html! { <span style={format!("left:{percent}%")}>{ text::clock(at_s, 0) }</span> }
         };
-        let step_s = [15, 30, 60].into_iter().find(|step_s| length_s < 3 * step_s).unwrap_or(90);
+        let step_s = [15, 30, 60].into_iter().find(|step_s| length_s <= 4 * step_s).unwrap_or(90);
         let is_tick =
             |at_s: &u32| at_s.is_multiple_of(step_s) && (8..=92).contains(&((at_s - start_s) * 100 / length_s));
         self.cursor().map_or_else(|| self.seconds.clone().filter(is_tick).map(tick).collect(), |at_s| vec![tick(at_s)])

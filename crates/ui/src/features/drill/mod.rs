@@ -115,7 +115,7 @@ impl Feature for OnCall {
         match (msg, &mut self.screen) {
             (Msg::Open(address), _) => browser::set_hash(&address.fragment()),
             (Msg::OpenAny(level), _) => {
-                browser::set_hash(&Address::Drill(Ticket::newest(any_number(), level)).fragment())
+                browser::set_hash(&Address::Drill(Ticket::newest(any_number(), level)).fragment());
             }
             (Msg::OpenUnmet(level), _) => {
                 let (any, met) = (Ticket::newest(any_number(), level), history::causes_met());

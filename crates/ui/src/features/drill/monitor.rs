@@ -120,6 +120,8 @@ impl Monitor<'_> {
         let (lang, w, at_s) = (self.lang, text::page(self.lang), self.axis.shown_s());
         let (metrics, machines) = (selected.group.metrics(), self.monitoring.in_order());
         let facts = |machine: &Machine| match &machine.pod {
+            // These have no history.
+            pod if at_s < self.monitoring.now_s() => vec![String::new(); if pod.is_some() { 3 } else { 1 }],
             Some(pod) => {
                 vec![pod.node.clone().unwrap_or_default(), format!("v{}", pod.version), pod.restarts.to_string()]
             }

@@ -31,9 +31,8 @@ fn scenarios_are_found_by_a_symptom_in_the_other_language() {
         page.assert_says("question-0", question);
         page.send(Msg::Search(symptom.into()));
         page.wait_for("found", title);
-        let first_three: Vec<String> =
-            page.get("found").all(|it| it.tag() == "b").iter().take(3).map(|it| it.text()).collect();
-        assert!(first_three.iter().any(|found| found.eq_ignore_ascii_case(title)), "{first_three:?}");
+        let titles = page.get("found").all(|it| it.tag() == "b");
+        assert!(titles.into_iter().take(3).any(|found| found.text().eq_ignore_ascii_case(title)));
         page.click("preset-split-brain");
         assert!(page.text("scenario-open").starts_with(title));
         page.click("lang");
