@@ -120,10 +120,12 @@ impl<'a> Page<'a> {
         if let Some(value) = field.get("default") {
             return Some(format!("`{}`", self.brief(name, field, value)));
         }
-        // The schema has no default for a field that is left out of the JSON while it is empty.
+        // The schema has no default for a field that is left out of the JSON while it is empty, or has its first choice.
         let empty = [("null", "null"), ("array", "[]"), ("boolean", "false"), ("integer", "0"), ("object", "{}")];
         let fits = |kind| has_type(field, kind) || has_type(self.resolve(field), kind);
-        Some(format!("`{}`", empty.iter().find(|(kind, _)| fits(kind)).expect("a default").1))
+        let first_choice = || self.resolve(field).pointer("/oneOf/0/const")?.as_str();
+        let default = empty.iter().find(|(kind, _)| fits(kind)).map(|(_, value)| *value).or_else(first_choice);
+        Some(format!("`{}`", default.expect("a default")))
     }
 
     fn write_fields(&mut self, schema: &'a Value) -> fmt::Result {

@@ -54,7 +54,11 @@ fn every_ending_links_to_another_lesson() {
         let solution = last.challenge.map(|challenge| challenge.solution).or(last.task.map(|task| task.why));
         let text = solution.unwrap_or(last.text);
         let is_link = |span: &Span| matches!(span, Span::Link(_, to) if to.starts_with("?lesson="));
-        let has_link = |line: &Line| matches!(line, Line::Words(spans) if spans.iter().any(is_link));
+        let has_link = |line: &Line| match line {
+            Line::Words(spans) => spans.iter().any(is_link),
+            Line::List(items) => items.iter().flat_map(|item| &item.spans).any(is_link),
+            _ => false,
+        };
         assert!(lines(&text.en).iter().any(has_link), "{name}");
     }
 }

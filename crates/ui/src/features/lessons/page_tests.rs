@@ -118,7 +118,7 @@ fn a_chapter_asks_before_it_shows_and_saves_the_progress() {
     page.click("lesson-optional");
     assert_eq!(page.text("lesson-step"), "Optional");
     page.click("choice-B");
-    page.assert_says("why-B", "60 / (60 + 11) = 0.85");
+    assert!(page.text("why-B").contains("60+11=0.85") && page.get("why-B").all(|it| it.tag() == "mfrac").len() == 2);
 
     page.visit("?lang=zh");
     page.assert_says("lesson-text", "平均运行一分钟");
