@@ -55,7 +55,8 @@ fn schema() -> Value {
         for subschema in pointers_to(&schema, length.path) {
             let subschema = schema.pointer_mut(&subschema).unwrap();
             let keyword = if subschema["type"] == json!("string") { "maxLength" } else { "maxItems" };
-            subschema[keyword] = json!(length.max);
+            // Fields that share a type, such as `Text`, get the highest of their limits.
+            subschema[keyword] = json!(subschema[keyword].as_u64().max(json!(length.max).as_u64()));
         }
     }
     let pointers = [
