@@ -61,7 +61,9 @@ impl Axis<'_> {
             <div class={class_list(&[("d-chart", true), ("bad", is_bad(metric, value_at(self.shown_s())))])}>
                 <p><span>{ title }</span>{ " " }<b>{ shown }</b></p>
                 <div class="d-axes">
-                    <div class="d-scale" aria-hidden="true"><span>{ label(top) }</span><span>{ if metric.is_state() { label(0) } else { "0".into() } }</span></div>
+                    <div class="d-scale" aria-hidden="true">
+                        <span>{ label(top) }</span><span>{ if metric.is_state() { label(0) } else { "0".into() } }</span>
+                    </div>
                     <div class="d-plot" role="slider" tabindex="0" aria-label={title.to_owned()} aria-valuemin={start_s.to_string()}
                         aria-valuemax={end_s.to_string()} aria-valuenow={self.shown_s().to_string()}
                         aria-valuetext={text::labelled(self.lang, &text::clock(self.shown_s(), 0), shown)}

@@ -146,7 +146,9 @@ impl Monitor<'_> {
         html! {
             <div class="d-table" role="group" tabindex="0" aria-label={w.tier} data-testid="drill-tier">
                 <table>
-                    <thead><tr><th scope="col">{ first }</th><>{ for headings.map(|it| html! { <th scope="col">{ it }</th> }) }</></tr></thead>
+                    <thead>
+                        <tr><th scope="col">{ first }</th><>{ for headings.map(|it| html! { <th scope="col">{ it }</th> }) }</></tr>
+                    </thead>
                     <tbody>{ for machines.into_iter().filter(|machine| machine.group == selected.group).map(line) }</tbody>
                 </table>
             </div>
