@@ -52,8 +52,8 @@ async function part(request) {
 
 // An embedded lab uses the build on the server, so that it matches the embedding script.
 async function page(event, isGuest) {
-  const newer = registration.waiting, takesOver = newer && !isGuest && (await openLabs()).length === 0;
-  if (takesOver) newer.postMessage('ha-lab-renew');
+  // The page activates its build once it has loaded, because Chromium fails the requests of a worker that is being replaced.
+  const takesOver = registration.waiting && !isGuest && (await openLabs()).length === 0;
   const kept = takesOver ? await newestPage() : await caches.match(home, { cacheName, ignoreVary: true });
   if (!kept) return fetch(event.request);
   const asked = fetch(event.request, { cache: 'no-cache' }).then(async (answer) => {

@@ -183,9 +183,13 @@
     const there = await serviceWorker.getRegistration(home);
     if (there?.scope === home && !await keeper()) return; // The host site has its own service worker for this folder.
     const kept = await serviceWorker.register('offline.js');
-    // The old worker serves the newest build while that is still taking over.
+    // If no lab was open, the old worker has served the newest build, which can take over now.
     const isNewest = async () => (await caches.keys()).filter((name) => name.startsWith(`ha-lab ${home} `)).pop()?.endsWith(meta('build'));
-    const look = async () => { if (kept.waiting && serviceWorker.controller && !await isNewest()) dispatchEvent(new Event('ha-lab-renewal')) };
+    const look = async () => {
+      if (!kept.waiting || !serviceWorker.controller) return;
+      if (await isNewest()) kept.waiting?.postMessage('ha-lab-renew');
+      else dispatchEvent(new Event('ha-lab-renewal'));
+    };
     const watch = () => kept.installing?.addEventListener('statechange', look);
     kept.addEventListener('updatefound', watch);
     watch();

@@ -26,6 +26,21 @@ fn the_timeline_seeks_to_before_the_fault_and_acting_there_forks() {
 }
 
 #[test]
+fn the_play_button_stays_one_element_while_the_speed_changes() {
+    let lab = Lab::open("?lang=en", DESKTOP);
+    lab.browser.eval("window.play = document.querySelector(\"[data-testid='play']\")");
+    lab.get(&format!("kill-{}", lab.master())).click();
+    let has_note = "return document.querySelector(\"[data-testid='speed-note']\") && play.dataset.testid";
+    let mut button = serde_json::Value::Null;
+    lab.wait_until("the run is slowed down", || {
+        button = lab.browser.eval(has_note);
+        !button.is_null()
+    });
+    assert_eq!(button, "play");
+    lab.close();
+}
+
+#[test]
 fn undo_takes_the_kill_back_and_redo_repeats_it() {
     let lab = Lab::open("?lang=en", DESKTOP);
     lab.pause();

@@ -18,11 +18,13 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
         Button { test_id: test_id.to_owned(), class: "icon", icon: Some(icon), title, disabled, ..Button::default() }
             .html(effects, effect)
     };
+    // Yew matches children by position. Without an empty child in place of a missing one, a button under the pointer would
+    // turn into its neighbour.
     let history_button = |test_id: &str, icon, text, is_possible: bool, effect| {
         let (test_id, disabled) = (test_id.to_owned(), !is_possible);
         let button = Button { class: "text undo", test_id, icon: Some(icon), text, disabled, ..Button::default() };
         // The simple view shows only the buttons that would do something.
-        (lab.details() || is_possible).then(|| button.html(effects, effect))
+        if lab.details() || is_possible { button.html(effects, effect) } else { Html::default() }
     };
     let (icon, title) = if playing { (Icon::Pause, t.pause) } else { (Icon::Play, t.play) };
     let play = Button {
@@ -52,7 +54,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
             { icon_button("step-forward", Icon::Forward, t.step_forward, false, Effect::StepForward(StepBy::Event)) }
             { clock_view(lab) }
             { speed_menu(lab, effects) }
-            { speed_note(lab) }
+            { speed_note(lab).unwrap_or_default() }
             { Button { class: "text slow", test_id: "slow-at-faults".into(), icon: Some(Icon::Snail), text: t.slow_at_faults,
                 pressed: Some(lab.pace().slow_at_faults), ..Button::default() }
                 .html(effects, Effect::ToggleSlowAtFaults) }
