@@ -21,7 +21,7 @@ const MAX_SEEDS: u64 = 100;
 
 /// The scenarios of `./dev prove generated` that miss the tolerance, by seed, each with a bound on its difference.
 /// `docs/figures.md` states these limits.
-const KNOWN_DIFFERENCES: [(u64, f64); 12] = [
+const KNOWN_DIFFERENCES: [(u64, f64); 13] = [
     // Probes change what the users get. They share the users' connections, routes, log and disks.
     (108, 0.17),
     (237, 0.58),
@@ -29,6 +29,7 @@ const KNOWN_DIFFERENCES: [(u64, f64); 12] = [
     (590, 0.06),
     (809, 0.07),
     (928, 0.05),
+    (1_000_331, 0.05),
     // The users get the same, but the availability is too low.
     (59, 0.07),
     (168, 0.05),

@@ -29,6 +29,12 @@ fn generated_weak_spots_under_a_light_load_agree_with_their_runs() {
     check_seeds(&[81, 376, 280, 236, 253, 463], generate_healthy, check, &[OUTCOME, DOWNTIME, RECOVERY]);
 }
 
+/// In these seeds, requests fail again shortly after a quiet period.
+#[test]
+fn generated_weak_spots_are_watched_until_their_failures_end() {
+    check_seeds(&[1_000_038, 1_000_152], generate_healthy, check, &[OUTCOME]);
+}
+
 fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
     // One row of each scenario is enough, and half of them are about the first master.
     let failures = single_failures(scenario);

@@ -127,7 +127,11 @@ impl Batch {
             // The baseline may only be in a failover of its own, after a false alarm.
             usual.failing_ppm() >= DOWN_PPM && watched_us >= self.window.failover_us()
         } else {
-            is_up && !is_slow && watched_us >= quiet_us.max(*shortest_us)
+            // The totals include guesses for requests in flight, and a wrong guess can hide the failures that follow it.
+            let last = watch.between(steps.saturating_sub(self.window.quiet_us.div_ceil(STEP_US) as usize), steps);
+            let is_fresh = last.failed_requests * 1_000_000
+                > (last.users_served + last.failed_requests) * u64::from(tolerated_ppm(usual));
+            is_up && !is_slow && !is_fresh && watched_us >= quiet_us.max(*shortest_us)
         };
         // A drain or a rollout can fail requests long after its start, and until its last pod has started.
         let (maintenance, busy_us) = (maintenance_us(&self.scenario, fault), (*busy_steps as Micros + 1) * STEP_US);

@@ -23,7 +23,7 @@ pub(super) struct Totals {
     /// Probes and requests that failed.
     pub(super) failed: u64,
     /// The users' requests among those served, and among those that failed.
-    users_served: u64,
+    pub(super) users_served: u64,
     pub(super) users_failed: u64,
     /// The sum of the latencies of those served.
     latency_us: Micros,
