@@ -122,3 +122,9 @@ fn advise_simulates_designs_and_prints_them_as_scenarios() {
     assert!(ha_lab_engine::scenario::parse(&scenario).is_ok());
     assert!(refuses(&["advise", "--has", "oracle"]).contains("postgresql"));
 }
+
+#[test]
+fn a_service_is_found_in_full_width_letters_too() {
+    let report = json(&["evaluate", "tests/data/incidents-full-width.csv", "--service", "web shop", "--json"]);
+    assert_eq!(report["down_s"], 90 * 60);
+}

@@ -120,3 +120,33 @@ fn one_table_covers_challenges_and_drills_from_several_downloads() {
         assert!(refuses(&["judge", tasks, class.path()]).contains("3,5,9-11"), "{tasks}");
     }
 }
+
+#[test]
+fn a_markdown_fence_is_no_student() {
+    let class = Folder::new("roster-fence");
+    class.put("a.txt", url(&proxies("张三", "21007", 2)));
+    let rows = class.with_roster("3", "```csv\n学号,姓名\n21007,张三\n21008,李四\n```\n").cells(&[NAME, VERDICT]);
+    assert_eq!(rows, ["张三|solved", "李四|not handed in"]);
+}
+
+#[test]
+fn a_workbook_keeps_the_numbers_and_names_that_the_roster_shows() {
+    let (class, results) = (Folder::new("workbook-class"), Folder::new("workbook"));
+    class.put("a.txt", url(&proxies("李娜", "0012303", 2)));
+    // Two numbers have their zeros only from the cell's format, a name looks like a formula, and the last row is a total.
+    results.put("class.xlsx", include_bytes!("../../data/roster-with-total.xlsx"));
+    let judge = |name: &str| {
+        let [roster, output] = ["class.xlsx", name].map(|file| format!("{}/{file}", results.path()));
+        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_halab"));
+        command.args(["judge", "3", class.path(), "--runs", "1", "--lang", "en", "--roster", &roster, "-o", &output]);
+        command.output().unwrap();
+        std::fs::read(output).ok()
+    };
+    let workbook = ha_lab_study::evaluate::IncidentFile::from_xlsx(&judge("grades.xlsx").unwrap()).unwrap();
+    let sheet = workbook.sheet_names().into_iter().next();
+    let text = workbook.to_csv(&ha_lab_study::evaluate::Query { sheet, ..Default::default() }).unwrap();
+    let lines: Vec<&str> = text.lines().collect();
+    let starts = ["0012301,", "0012302,\"=SUM(1,2)\"", "0012303,李娜,", "0012304,", "0012305,", "Total,Students: 5"];
+    assert!(lines.len() == 7 && lines[1..].iter().zip(starts).all(|(line, start)| line.starts_with(start)), "{text}");
+    assert_eq!(judge("grades.xls"), None);
+}

@@ -301,15 +301,14 @@ enum Event {
 
 /// Ends each row of an event log at the next row of the same service that has another state.
 fn pair_events(table: &Table, starts: &[Result<Time, RemarkKind>]) -> Vec<Event> {
-    let log =
-        table.rows.iter().zip(starts).enumerate().filter_map(|(index, (row, start))| {
-            Some((table.cell(row, Column::Service), start.as_ref().ok()?.at, index))
-        });
+    let log = table.rows.iter().zip(starts).enumerate().filter_map(|(index, (row, start))| {
+        Some((values::service_key(table.cell(row, Column::Service)), start.as_ref().ok()?.at, index))
+    });
     let mut events = vec![Event::Alone; starts.len()];
-    let mut current: Option<(&str, State, usize)> = None;
+    let mut current: Option<(String, State, usize)> = None;
     for (service, at, index) in sort::distinct(log) {
         let state = table.state(table.rows[index]).unwrap_or(State::Down);
-        match current.filter(|(known, ..)| *known == service) {
+        match current.clone().filter(|(known, ..)| *known == service) {
             Some((_, same, _)) if same == state => events[index] = Event::Repeats,
             before => {
                 if let Some((.., first)) = before {

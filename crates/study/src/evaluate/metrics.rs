@@ -160,10 +160,10 @@ impl Evaluation {
     pub(super) fn of(list: List, query: &Query) -> Result<Self, EvaluationError> {
         let List { incidents, mut remarks, order, in_minutes, mixes_zones, layout, mut assumptions } = list;
         let services = services(&incidents);
-        let wanted = query.service.as_ref().map(|name| name.trim().to_lowercase());
+        let wanted = query.service.as_ref().map(|name| values::service_key(name));
         let is_selected = |incident: &Incident| {
             let mut names = values::services(&incident.service).chain([incident.service.as_str()]);
-            wanted.as_ref().is_none_or(|wanted| names.any(|name| name.to_lowercase() == *wanted))
+            wanted.as_ref().is_none_or(|wanted| names.any(|name| values::service_key(name) == *wanted))
         };
         match &query.service {
             Some(name) if !incidents.iter().any(is_selected) => {
@@ -253,7 +253,8 @@ impl Evaluation {
 fn serialize_date_only(incidents: &mut [Incident]) -> usize {
     let mut moved = 0;
     for day in incidents.chunk_by_mut(|one, next| one.from / DAY_S == next.from / DAY_S) {
-        let is_one_service = day.iter().all(|incident| incident.service == day[0].service);
+        let is_one_service =
+            day.iter().all(|incident| values::service_key(&incident.service) == values::service_key(&day[0].service));
         let mut end = day[0].to;
         for incident in day[1..].iter_mut().filter(|incident| incident.is_day_only) {
             let room_s = if is_one_service { i64::MAX } else { DAY_S - (incident.to - incident.from) };
@@ -301,10 +302,10 @@ fn merge(counted: &[Incident], remarks: &mut Vec<Remark>) -> (Vec<Outage>, Vec<(
     (outages, causes)
 }
 
-/// The services of all incidents in alphabetical order. Names that differ only in case are one service.
+/// The services of all incidents in alphabetical order. Names that differ only in case, width or spacing are one service.
 fn services(incidents: &[Incident]) -> Vec<String> {
     let names = incidents.iter().flat_map(|incident| values::services(&incident.service));
-    let mut names = sort::distinct(names.map(|name| (name.to_lowercase(), name)));
+    let mut names = sort::distinct(names.map(|name| (values::service_key(name), name)));
     names.dedup_by(|a, b| a.0 == b.0);
     names.into_iter().map(|(_, name)| name.to_owned()).collect()
 }

@@ -60,7 +60,7 @@ pub struct Query {
     pub until: Option<i64>,
     /// The date order, if the user gave one.
     pub order: Option<DateOrder>,
-    /// Only incidents of this service. Case is ignored.
+    /// Only incidents of this service. Case and the width of letters are ignored.
     pub service: Option<String>,
     /// Roles assigned by the user: the name or number (from 1) of a column, or `None` to use no column. The last entry for a role wins.
     pub columns: Vec<(Column, Option<String>)>,

@@ -66,6 +66,18 @@ pub fn services(text: &str) -> impl Iterator<Item = &str> {
     text.split([',', ';', '|', '、', '，', '；']).map(str::trim).filter(|name| !name.is_empty())
 }
 
+/// Returns what the spellings of a service's name share, such as `Web Shop` and `ｗｅｂ　ｓｈｏｐ`.
+pub fn service_key(name: &str) -> String {
+    let words: Vec<&str> = name.split_whitespace().collect();
+    words
+        .join(" ")
+        .chars()
+        .filter(|ch| *ch != '\u{200b}')
+        .map(ha_lab_typed::half_width)
+        .collect::<String>()
+        .to_lowercase()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -2,7 +2,7 @@
 
 use std::io::{Cursor, Read as _};
 
-use calamine::{DataRef, Reader as _, SheetType, SheetVisible, Xlsx};
+use calamine::{DataRef, Reader as _, SheetType, SheetVisible, Style, Xlsx};
 use litemap::LiteMap;
 use zip::ZipArchive;
 
@@ -66,7 +66,7 @@ fn sheet(workbook: &mut Xlsx<Cursor<&[u8]>>, name: String, budget: &mut usize) -
     let mut cells = workbook.worksheet_cells_reader(&name).map_err(|_| EvaluationError::InvalidWorkbook)?;
     let mut rows: LiteMap<u32, Row> = LiteMap::new();
     let mut timestamps = Vec::new();
-    while let Some(cell) = cells.next_cell().map_err(|_| EvaluationError::InvalidWorkbook)? {
+    while let Some((cell, style)) = cells.next_cell_with_style_id().map_err(|_| EvaluationError::InvalidWorkbook)? {
         let (row, column) = cell.get_position();
         let text = match cell.get_value() {
             DataRef::DateTime(value) => {
@@ -79,8 +79,8 @@ fn sheet(workbook: &mut Xlsx<Cursor<&[u8]>>, name: String, budget: &mut usize) -
                     date(seconds - epoch * DAY_S)
                 }
             }
-            DataRef::Int(value) => value.to_string(),
-            DataRef::Float(value) => value.to_string(),
+            DataRef::Int(value) => with_zeros(value.to_string(), cells.styles().get(style)),
+            DataRef::Float(value) => with_zeros(value.to_string(), cells.styles().get(style)),
             DataRef::Bool(value) => value.to_string(),
             DataRef::Error(error) => error.to_string(),
             DataRef::SharedString(text) => (*text).to_owned(),
@@ -106,6 +106,14 @@ fn sheet(workbook: &mut Xlsx<Cursor<&[u8]>>, name: String, budget: &mut usize) -
     let mut sheet = Sheet { name, ..Sheet::default() };
     rows.into_iter().for_each(|(_, row)| sheet.push(row));
     Ok(sheet)
+}
+
+/// Returns a whole number with the leading zeros that a format such as `0000000` shows.
+fn with_zeros(number: String, style: Option<&Style>) -> String {
+    const MAX_DIGITS: usize = 32;
+    let format = style.and_then(|style| style.number_format.as_ref()).map_or("", |format| &format.format_code);
+    let is_padded = format.bytes().all(|byte| byte == b'0') && number.bytes().all(|byte| byte.is_ascii_digit());
+    if is_padded { "0".repeat(format.len().min(MAX_DIGITS).saturating_sub(number.len())) + &number } else { number }
 }
 
 fn date(at: i64) -> String {

@@ -52,7 +52,7 @@ Examples:
   halab judge 5 hand-ins.zip -o grades.csv
   halab judge 1 hand-ins/ --lesson lesson.json --csv --lang zh
   halab judge drill hand-ins.zip --assignment 4821 --level 2 -o grades.csv
-  halab judge 3,5,9-11,drill:4821:2 hand-ins/ --roster class.xlsx -o grades.csv
+  halab judge 3,5,9-11,drill:4821:2 hand-ins/ --roster class.xlsx -o grades.xlsx
 
 Only the settings that the challenge leaves open are taken from a solution. The clients, faults and network are always the \
 challenge's, in the variant that the student number selects. --timings and --set change each solution before that.
@@ -106,7 +106,7 @@ pub struct Args {
     /// Print a table for a spreadsheet, with one row for each student
     #[arg(long, conflicts_with = "json", requires = "challenge")]
     csv: bool,
-    /// Write the table of --csv to a file. Use this in PowerShell, whose > changes the encoding
+    /// Write the table of --csv to a file: a workbook if its name ends in .xlsx, and otherwise CSV
     #[arg(short, long, value_name = "FILE", conflicts_with = "json", requires = "challenge")]
     output: Option<PathBuf>,
     #[command(flatten)]
@@ -153,6 +153,12 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let output = args.output.as_ref().and_then(|path| path.canonicalize().ok());
     if output.is_some() && output == args.roster.as_ref().and_then(|path| std::fs::canonicalize(path).ok()) {
         return Err(Error::Usage(tr!("-o would overwrite the roster.", "-o 会覆盖名单，请换一个文件名。")));
+    }
+    if args.output.as_deref().is_some_and(spreadsheet::is_other_format) {
+        return Err(Error::Usage(tr!(
+            "-o writes xlsx or CSV. End the name with .xlsx or .csv.",
+            "-o 只能写 xlsx 或 CSV，请使用 .xlsx 或 .csv 作为扩展名。"
+        )));
     }
     let roster = args.roster.as_deref().map(roster::read).transpose()?;
     match *tasks {
@@ -264,7 +270,6 @@ fn finish(is_passed: bool, class: Option<&Enrollment>, args: &Args, out: &mut im
 
 fn write_table(rows: &[impl AsRef<[String]>], summary: &str, args: &Args, out: &mut impl Write) -> Result<(), Error> {
     let Some(path) = &args.output else { return Ok(spreadsheet::write(out, rows)?) };
-    let written = std::fs::File::create(path).and_then(|mut file| spreadsheet::write(&mut file, rows));
-    written.map_err(|error| Error::File(path.display().to_string(), error))?;
+    spreadsheet::save(path, rows).map_err(|error| Error::File(path.display().to_string(), error))?;
     Ok(writeln!(out, "{}: {summary}", path.display())?)
 }

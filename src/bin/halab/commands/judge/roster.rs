@@ -109,7 +109,9 @@ fn sheets(bytes: &[u8], name: &str) -> Result<Vec<Sheet>, Error> {
     if text.trim_start().starts_with(['<', '{']) {
         return Err(unreadable());
     }
-    let text = text.replace('，', ",");
+    // A list that was copied from a chat or a wiki may be in a Markdown fence.
+    let is_fence = |line: &&str| line.trim_start().starts_with("```") || line.trim_start().starts_with("~~~");
+    let text = text.split_inclusive('\n').filter(|line| !is_fence(line)).collect::<String>().replace('，', ",");
     let fit = |sheet: &Sheet| (header(sheet).map(|(_, count)| count), sheet.iter().filter(|row| row.len() > 1).count());
     // The last of equals wins, and a comma may be a part of a name.
     let best = [b',', b';', b'\t'].map(|separator| split(&text, separator)).into_iter().max_by_key(fit);
@@ -201,11 +203,18 @@ impl Reader {
         let first = columns.numbers.first().or(columns.email.as_ref().filter(|_| columns.names.is_empty()));
         let student = Student::new(&name, &number(first.map_or("", cell)));
         let is_one_of = |words: &[&str], text: &str| words.contains(&text.to_lowercase().as_str());
-        let is_remark = [&student.name, &student.number]
-            .into_iter()
-            .any(|text| text.contains([':', '：']) || is_one_of(&NOT_STUDENTS, text));
-        let has_identity =
-            student.name.contains(char::is_alphabetic) || !student.number.is_empty() && student.number.is_ascii();
+        let is_label = |text: &str| {
+            is_one_of(&NOT_STUDENTS, text.trim_end_matches([':', '：']))
+                || is_one_of(&NOT_STUDENTS, &text.replace(' ', ""))
+        };
+        // The label of a total may be in another column, such as that of the row numbers.
+        let is_remark =
+            [&student.name, &student.number].into_iter().any(|text| text.contains([':', '：']) || is_label(text))
+                || !student.name.contains(char::is_alphabetic) && row.iter().any(|text| is_label(text));
+        let has_identity = student.name.contains(char::is_alphabetic)
+            || !student.number.is_empty()
+                && student.number.is_ascii()
+                && student.number.contains(char::is_alphanumeric);
         if is_remark || !has_identity || columns.role.is_some_and(|role| is_one_of(&STAFF, cell(&role))) {
             return self.skip(&columns.used().map(|column| cell(&column)).collect::<Vec<_>>().join(" "));
         }
@@ -222,13 +231,17 @@ impl Reader {
     fn add(&mut self, mut entry: Entry) {
         let Student { name, number, .. } = entry.student.clone();
         let known = || self.entries.iter().map(|other| &other.student);
+        // Another sheet may show the same number without its leading zeros.
+        let is_same = |other: &Student| {
+            other.name == name && other.number.trim_start_matches('0') == number.trim_start_matches('0')
+        };
         if number.contains("E+") {
             self.warnings.push(tr!(
                 "the spreadsheet has rounded the number of {name} to {number}, so only the name is used",
                 "{name} 的学号被表格软件改成了 {number}，只能按姓名匹配"
             ));
             entry.student.number.clear();
-        } else if known().any(|other| *other == entry.student) {
+        } else if known().any(is_same) {
             // Without an identifier, they may be two students of the same name.
             if !number.is_empty() || !entry.aliases.is_empty() && self.entries.contains(&entry) {
                 return self
