@@ -12,7 +12,7 @@ use crate::cmd::{Run as _, cmd};
 use crate::e2e::{self, Browser};
 use crate::steps::{self, OnFailure, Step};
 use crate::wasm_runner::WasmRunner;
-use crate::{docs, fuzz, package, page, paths, size, system, trunk};
+use crate::{docs, fuzz, package, page, paths, size, system, tools, trunk};
 
 const PARTS: &[Step] = &[
     Step { name: "workflows", description: "the GitHub workflows, with actionlint", run: actionlint },
@@ -24,6 +24,7 @@ const PARTS: &[Step] = &[
         run: || searches(1, &["--", "--skip", GENERATED]),
     },
     Step { name: GENERATED, description: "thousands of generated scenarios", run: generated_scenarios },
+    Step { name: "compose", description: "generated Compose projects, against docker compose config", run: compose },
     Step { name: "models", description: "a Raft model check with a proposal", run: || model_checks(&[PROPOSAL]) },
     Step {
         name: "debug",
@@ -90,6 +91,9 @@ const PROPOSAL: &str = "two_terms_and_a_proposal";
 /// The test binary of the generated scenarios. The names of its tests contain the same word.
 const GENERATED: &str = "generated";
 
+/// The test that needs Docker Compose.
+const COMPOSE_TEST: &str = "resolve_as_in_compose";
+
 /// The end-to-end test that uses the page at random.
 const RANDOM_INPUT: &str = "at_random";
 
@@ -149,7 +153,13 @@ fn searches(times: u32, args: &[&str]) -> Result<()> {
     let mut binaries = test_binaries()?;
     ensure!(binaries.remove(MODEL_CHECKER), "the test binary '{MODEL_CHECKER}' is missing");
     let targets = binaries.iter().fold("--no-fail-fast --lib".to_owned(), |targets, name| targets + " --test " + name);
-    with_seeds(cargo_test(&targets), times).args(args).arg("--include-ignored").run()
+    with_seeds(cargo_test(&targets), times).args(args).args(["--include-ignored", "--skip", COMPOSE_TEST]).run()
+}
+
+fn compose() -> Result<()> {
+    cargo_test(&format!("--lib -- --ignored {COMPOSE_TEST}"))
+        .env("HALAB_COMPOSE", tools::conda_program("docker-compose")?)
+        .run()
 }
 
 fn generated_scenarios() -> Result<()> {

@@ -27,6 +27,8 @@ pub enum DefectKind {
     TrailingComment,
     /// A Sentinel directive names a master that isn't monitored.
     UnknownMaster,
+    /// A Sentinel monitors two masters under one name.
+    DuplicateMaster,
     /// A ZooKeeper ensemble lacks `initLimit` or `syncLimit`.
     NoLimits,
     /// etcd gets one setting both as a flag and as a variable.
@@ -57,6 +59,8 @@ pub enum DefectKind {
     SharedHost(usize, usize),
     /// All containers are in one Compose file.
     OneComposeHost,
+    /// All backends are on the load balancer's host.
+    LocalBackends,
     /// Patroni discards its whole dynamic configuration, because this timing has a unit.
     TimingUnit(&'static str),
     /// Patroni ignores this setting, because its value has a unit.

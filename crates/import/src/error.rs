@@ -61,6 +61,8 @@ pub enum Problem {
     NoSuchMachine(String, Vec<String>),
     /// The user gave a number of DCS members, but the system isn't Patroni.
     NoDcs,
+    /// The containers of this file are past [`MAX_EXPANDED_BYTES`](crate::limits::MAX_EXPANDED_BYTES).
+    ExpandsTooFar(String),
     /// This file is of a kind that can't be imported.
     #[doc(hidden)]
     Foreign(String, crate::Foreign),

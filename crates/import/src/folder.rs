@@ -1,7 +1,8 @@
 //! Selects the files of a folder that matter for an import.
 
+use crate::limits::MAX_FILES;
 use crate::source::Source;
-use crate::{File, Foreign, foreign, is_configuration, paths, recognize};
+use crate::{File, Foreign, containers, foreign, inventory, is_configuration, paths, recognize};
 
 /// Whether a folder inside the user's folder is passed over without listing its files.
 pub fn is_ignored(name: &str) -> bool {
@@ -11,32 +12,83 @@ pub fn is_ignored(name: &str) -> bool {
     )
 }
 
+/// Why a file is kept, from the weakest reason to the strongest.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Relevance {
+    None,
+    /// It can't be imported, but the report says what to bring instead.
+    Foreign,
+    /// It is a configuration, or a script that one names.
+    Loose,
+    /// It is a manifest, or one refers to it.
+    Deployed,
+}
+
 /// Returns the configurations with the files that they refer to, and the names of the others.
-pub fn select(files: Vec<File>) -> (Vec<File>, Vec<String>) {
-    let is_code = |file: &File| {
-        ["c", "cs", "go", "java", "js", "php", "py", "rb", "rs", "ts", "html"].contains(&paths::extension(&file.name))
-    };
-    // A chart or a role has many files, and one is enough to say what to bring instead.
+pub fn select(mut files: Vec<File>) -> (Vec<File>, Vec<String>) {
+    for file in &mut files {
+        file.is_in_folder = true;
+    }
     let mut named = Vec::new();
-    let is_wanted = |file: &File| match foreign::recognize(&Source::new("", &file.text)) {
-        _ if is_code(file) => false,
-        Some(kind @ (Foreign::Helm | Foreign::Ansible)) => {
-            let is_first = !named.contains(&kind);
-            named.push(kind);
-            is_first || recognize(&file.text).is_some()
-        }
-        _ => {
-            [".env", "kustomization.yaml", "kustomization.yml"].contains(&paths::base_name(&file.name))
-                || is_configuration(&file.text)
-        }
-    };
-    let (mut kept, rest): (Vec<File>, Vec<File>) = files.into_iter().partition(is_wanted);
-    let is_mentioned = |file: &File| {
+    let mut relevance: Vec<Relevance> = files.iter().map(|file| by_content(file, &mut named)).collect();
+    let is_dockerfile = |file: &File| paths::base_name(&file.name).to_lowercase().contains("dockerfile");
+    let readers: Vec<&File> = files
+        .iter()
+        .zip(&relevance)
+        .filter(|(file, own)| {
+            (**own >= Relevance::Loose || is_dockerfile(file)) && paths::extension(&file.name) != "md"
+        })
+        .map(|(file, _)| file)
+        .collect();
+    let mut candidates = Vec::new();
+    for (file, own) in files.iter().zip(&mut relevance).filter(|(file, _)| !is_code(file)) {
         let name = paths::base_name(&file.name).trim_end_matches(".j2");
-        (file.text.starts_with("#!") || ["sh", "env", "conf", "cfg"].contains(&paths::extension(name)))
-            && kept.iter().any(|other| paths::extension(&other.name) != "md" && other.text.contains(name))
+        let is_mentioned = |by_dockerfile: bool| {
+            readers.iter().any(|other| (by_dockerfile || !is_dockerfile(other)) && other.text.contains(name))
+        };
+        let is_script = file.text.starts_with("#!") || ["sh", "env", "conf", "cfg"].contains(&paths::extension(name));
+        if is_script && is_mentioned(false) {
+            *own = Relevance::Loose.max(*own);
+        }
+        if *own >= Relevance::Loose || is_script || is_dockerfile(file) || is_mentioned(true) {
+            candidates.push(Source::of(file));
+        }
+    }
+    let references = containers::references(&inventory::texts(candidates.iter()));
+    for (_, own) in files.iter().zip(&mut relevance).filter(|(file, _)| references.contains(&file.name)) {
+        *own = Relevance::Deployed;
+    }
+    // What nothing refers to is left out before it could exceed the limit.
+    let count = |least: Relevance| relevance.iter().filter(|own| **own >= least).count();
+    let least = match [Relevance::Foreign, Relevance::Loose].into_iter().find(|least| count(*least) <= MAX_FILES) {
+        Some(least) => least,
+        None if references.is_empty() => Relevance::Loose,
+        None => Relevance::Deployed,
     };
-    let (mentioned, skipped): (Vec<File>, Vec<File>) = rest.into_iter().partition(is_mentioned);
-    kept.extend(mentioned);
-    (kept, skipped.into_iter().map(|file| file.name).collect())
+    let (kept, skipped): (Vec<_>, Vec<_>) = files.into_iter().zip(relevance).partition(|(_, own)| *own >= least);
+    (kept.into_iter().map(|(file, _)| file).collect(), skipped.into_iter().map(|(file, _)| file.name).collect())
+}
+
+fn is_code(file: &File) -> bool {
+    ["c", "cs", "go", "java", "js", "php", "py", "rb", "rs", "ts", "html"].contains(&paths::extension(&file.name))
+}
+
+/// `named` has the kinds that have been seen. A chart or a role has many files, and one is enough to say what to bring.
+fn by_content(file: &File, named: &mut Vec<Foreign>) -> Relevance {
+    if is_code(file) {
+        return Relevance::None;
+    }
+    match foreign::recognize(&Source::of(file)) {
+        Some(Foreign::Containers) => Relevance::Deployed,
+        _ if recognize(&file.text).is_some() => Relevance::Loose,
+        Some(kind @ (Foreign::Helm | Foreign::Ansible | Foreign::Dockerfile)) if named.contains(&kind) => {
+            Relevance::None
+        }
+        Some(kind) if is_configuration(&file.text) => {
+            named.push(kind);
+            Relevance::Foreign
+        }
+        _ if paths::base_name(&file.name).starts_with("kustomization.") => Relevance::Foreign,
+        _ => Relevance::None,
+    }
 }

@@ -5,7 +5,7 @@ use ha_lab_engine::scenario::products::Product;
 use crate::containers::{self, Deployment};
 use crate::foreign::{self, Foreign};
 use crate::limits::MAX_CONFIGURATIONS;
-use crate::report::{Choice, Note};
+use crate::report::{Choice, Note, ScopeNote};
 use crate::source::Source;
 use crate::{Defect, File, ImportError, Problem, paths, read, template, transcript};
 
@@ -31,7 +31,7 @@ pub(crate) struct Remarks {
 
 impl Inventory {
     pub fn of(files: &[File], pick: &[String]) -> Result<Self, ImportError> {
-        let all: Vec<Source> = files.iter().map(|file| Source::new(&file.name, &file.text)).collect();
+        let all: Vec<Source> = files.iter().map(Source::of).collect();
 
         let primary = Self::read(all.iter().filter(|file| !is_secondary(file)), pick)?;
         if primary.sources.is_empty() && all.iter().any(is_secondary) {
@@ -48,24 +48,45 @@ impl Inventory {
     }
 
     fn read<'a>(files: impl Iterator<Item = &'a Source>, pick: &[String]) -> Result<Self, ImportError> {
-        let pieces = files.filter(|file| !read::is_lab_file(file)).flat_map(transcript::pieces);
-        let texts: Vec<Source> = pieces.map(|piece| template::first_branches(&piece)).collect();
-        let (mut sources, deployment) = containers::read(&texts, pick)?;
-        let mut foreign = Vec::new();
+        let texts = texts(files);
+        let (mut sources, mut deployment) = containers::read(&texts, pick)?;
+        // Once the containers make a system, a file or a ConfigMap that none of them uses is not deployed.
+        let (has_system, has_deployment) =
+            (!sources.is_empty(), texts.iter().any(|text| crate::deployment::is_in(&text.text)));
+        let (mut foreign, mut unused) = (Vec::new(), Vec::new());
         for text in texts.iter().filter(|text| !deployment.accounts_for(text)) {
             let found = configurations(text);
             let kind = foreign::recognize(text).filter(|kind| found.is_empty() || *kind == Foreign::Helm);
             foreign.extend(kind.map(|kind| (text.name.clone(), kind)));
-            sources.extend(found);
+            if (has_system || has_deployment) && (text.is_in_folder || containers::is_manifest(text)) {
+                unused.extend(found.first().filter(|_| !containers::is_manifest(text)).map(|_| text.name.clone()));
+            } else {
+                sources.extend(found);
+            }
         }
+        unused.dedup();
+        deployment.remarks.notes.extend((!unused.is_empty()).then_some(Note::Scope(ScopeNote::Unused(unused))));
         if sources.len() > MAX_CONFIGURATIONS {
             return Err(Problem::TooManyConfigurations.into());
         }
-        for (id, source) in sources.iter_mut().enumerate() {
+        for (id, source) in (0..).zip(&mut sources) {
             source.id = id;
         }
         Ok(Self { texts, sources, deployment, foreign })
     }
+}
+
+/// Returns the texts in the files, without what a terminal, a tutorial or a template has around them.
+pub(crate) fn texts<'a>(files: impl Iterator<Item = &'a Source>) -> Vec<Source> {
+    let mut texts = Vec::new();
+    for file in files.filter(|file| !read::is_lab_file(file) || crate::deployment::is_manifest(&file.text)) {
+        for piece in transcript::pieces(file) {
+            let mut text = template::first_branches(&piece);
+            text.is_in_folder = file.is_in_folder;
+            texts.push(text);
+        }
+    }
+    texts
 }
 
 /// Whether a file usually repeats those beside it, as a README, a playbook or a backup does.
@@ -89,7 +110,10 @@ pub(crate) fn configurations(text: &Source) -> Vec<Source> {
     let written: Vec<Source> = transcript::here_documents(text).into_iter().filter_map(recognized).collect();
     // etcd's reader needs the script's variables too.
     if written.iter().all(|source| source.is_for("etcd")) {
-        recognized(text.clone()).into_iter().collect()
+        // A line of a script may start with a word of a load balancer by chance.
+        let is_script = text.text.starts_with("#!") || ["bat", "cmd", "ps1"].contains(&paths::extension(&text.name));
+        let is_balancer = |source: &Source| source.product.is_some_and(Product::is_load_balancer);
+        recognized(text.clone()).filter(|source| !(is_script && is_balancer(source))).into_iter().collect()
     } else {
         written
     }

@@ -1,6 +1,6 @@
 //! Turns the configuration files of real systems into a scenario. `docs/importing.md` is the manual.
 //!
-//! 1. `inventory` finds the configurations in the files, with `transcript` for pasted text and `containers` for manifests.
+//! 1. `inventory` finds each machine's configuration. `containers` resolves manifests, and `transcript` reads pasted text.
 //! 2. `read` turns the configurations of one product into a `Part`, and records their defects.
 //! 3. `assemble` applies the parts to the product tables, and joins them into one system.
 //!
@@ -70,12 +70,15 @@ pub struct File {
     pub name: String,
     /// Its content.
     pub text: String,
+    /// Whether [`folder::select`] has taken it from a folder. If so, containers use it only if they refer to it.
+    #[doc(hidden)]
+    pub is_in_folder: bool,
 }
 
 impl File {
     /// Creates a file from its name and its decoded content.
     pub fn new(name: impl Into<String>, text: impl Into<String>) -> Self {
-        Self { name: name.into(), text: text.into() }
+        Self { name: name.into(), text: text.into(), is_in_folder: false }
     }
 }
 
@@ -100,6 +103,8 @@ pub struct Options {
     pub startup_us: Option<ha_lab_sim::Micros>,
     /// Whether keepalived has a program beside it even if it tracks none, so that the review can crash that program.
     has_program: bool,
+    /// How much lower an unknown keepalived priority is than the one before it, if the review tries another gap.
+    priority_gap: Option<u64>,
 }
 
 /// A scenario, and where each of its settings came from.
@@ -195,6 +200,40 @@ impl Import {
         })
     }
 
+    /// Whether a reference leads nowhere or to a stand-in, or a value in the files is not understood.
+    #[doc(hidden)]
+    pub fn has_gaps(&self) -> bool {
+        let is_gap = |note: &Note| match note {
+            Note::Scope(note) => matches!(
+                note,
+                ScopeNote::Unresolved(..)
+                    | ScopeNote::Unreadable(..)
+                    | ScopeNote::Adopted(_)
+                    | ScopeNote::NoConfiguration(_)
+            ),
+            _ => self
+                .parts
+                .iter()
+                .any(|part| part.is_partial && matches!(note, Note::Include(_)) && part.notes.contains(note)),
+        };
+        self.notes.iter().any(is_gap) || self.assumed.iter().any(|row| row.reason.is_unknown())
+    }
+
+    /// Returns the import with as many machines of each kind as another one has.
+    fn with_machines_of(self, other: &Self) -> Option<Self> {
+        let counts = |import: &Self| {
+            [Some(&import.nodes), import.sentinels.as_ref(), import.dcs_members.as_ref()].map(|all| Some(all?.count))
+        };
+        let [nodes, sentinels, dcs_members] = counts(other);
+        if counts(&self) == [nodes, sentinels, dcs_members] {
+            return Some(self);
+        }
+        let options = Options { nodes, sentinels, dcs_members, ..self.options };
+        let mut same = assemble::assemble(self.parts, &self.inputs, &options).ok()?;
+        same.scenario.machines.assumed.clone_from(&other.scenario.machines.assumed);
+        Some(same)
+    }
+
     /// Applies edits to the files. Returns the import of the result, and the diff.
     fn patched(&self, edits: &[patch::LineEdit]) -> Option<(Self, String)> {
         let files = patch::apply(&self.inputs.files, edits)?;
@@ -230,7 +269,10 @@ pub fn import(files: &[File], options: &Options) -> Result<Import, ImportError> 
     if let Some(file) = files.iter().find(|file| file.text.len() > limits::MAX_FILE_BYTES) {
         return Err(Problem::TooLarge(file.name.clone()).into());
     }
-    let mut imported = match read_files(files, options) {
+    if files.iter().map(|file| file.text.len()).sum::<usize>() > limits::MAX_FOLDER_BYTES {
+        return Err(Problem::FolderTooLarge.into());
+    }
+    let mut imported = match read_readable(files, options) {
         Ok(imported) => imported,
         Err(error) => return deployment_instead(files, options, error),
     };
@@ -261,6 +303,29 @@ fn deployment_instead(files: &[File], options: &Options, error: ImportError) -> 
         }
         _ => Err(error),
     }
+}
+
+/// Reads the files. A malformed file of a folder is named and left out, if no container uses it and the rest is a system.
+fn read_readable(files: &[File], options: &Options) -> Result<Import, ImportError> {
+    const MAX_UNREADABLE: usize = 8;
+    let (mut rest, mut unreadable) = (files.to_vec(), Vec::new());
+    let mut imported = loop {
+        let error = match read_files(&rest, options) {
+            Ok(imported) => break imported,
+            Err(error) => error,
+        };
+        let is_culprit = |file: &File| file.is_in_folder && error.place.as_ref().is_some_and(|at| at.file == file.name);
+        let has_containers = || files.iter().any(|file| containers::is_manifest(&Source::of(file)));
+        match rest.iter().position(is_culprit).filter(|_| unreadable.len() < MAX_UNREADABLE && !has_containers()) {
+            Some(index) => unreadable.push((rest.remove(index).name, error)),
+            None => return Err(unreadable.into_iter().next().map_or(error, |(_, first)| first)),
+        }
+    };
+    for (file, error) in unreadable {
+        imported.files.push((file.clone(), None));
+        imported.notes.push(Note::Scope(ScopeNote::Unreadable(file, error.into())));
+    }
+    Ok(imported)
 }
 
 fn read_files(files: &[File], options: &Options) -> Result<Import, ImportError> {

@@ -3,6 +3,7 @@
 use ha_lab_engine::scenario::products::{self, Product};
 use ha_lab_systems::sort;
 
+use crate::containers::Platform;
 use crate::patch::LineEdit;
 use crate::report::{Choice, CountSource, Note, Place, Unmodelled};
 use crate::source::Source;
@@ -34,8 +35,10 @@ pub(crate) struct Part {
     pub anchors: Vec<Anchor>,
     /// Whether a file with settings of the nodes is known to be missing, so that a default may not be in effect.
     pub is_partial: bool,
-    /// Whether an operator overwrites changes to the running system.
-    pub has_operator: bool,
+    /// What runs the product's containers, if it is in containers.
+    pub platform: Option<Platform>,
+    /// The settings for which a node has a variable without a known value.
+    pub unknown: Vec<&'static str>,
     /// The ports by which a load balancer's backends are recognized as this database.
     pub ports: Vec<String>,
     /// What keepalived's check does when it fails, if the configuration has one.
@@ -132,7 +135,8 @@ impl Part {
             stated: Vec::new(),
             anchors: Vec::new(),
             is_partial: false,
-            has_operator: false,
+            platform: None,
+            unknown: Vec::new(),
             ports: Vec::new(),
             script: None,
             scripts: Vec::new(),
@@ -185,6 +189,11 @@ impl Part {
         }
     }
 
+    /// Whether an operator overwrites changes to the running system.
+    pub fn has_operator(&self) -> bool {
+        self.platform == Some(Platform::Operator)
+    }
+
     pub fn number(&self, name: &str) -> Option<usize> {
         self.get(name)?.value.text()?.parse().ok()
     }
@@ -192,6 +201,7 @@ impl Part {
     /// Like [`Self::set`], for a value that has been evaluated.
     pub fn add(&mut self, given: Given) {
         let name = given.name;
+        self.unknown.extend(given.value.text().is_none().then_some(name));
         match self.given.iter_mut().find(|earlier| earlier.name == name) {
             None => self.given.push(given),
             Some(earlier) if earlier.place.source == given.place.source || earlier.value.text().is_none() => {
@@ -212,6 +222,7 @@ impl Part {
             nodes.iter().map(|node| node.get(name).and_then(|given| given.value.text()).unwrap_or(default)).collect();
         // A template's variable may have the same value as the other nodes.
         let is_unknown = nodes.iter().filter_map(|node| node.get(name)).any(|given| given.value.text().is_none());
+        self.unknown.extend(is_unknown.then_some(name));
         let number = |text: &str| text.parse::<f64>().ok();
         if is_unknown
             || texts.iter().all(|text| *text == texts[0] || number(text).is_some() && number(text) == number(texts[0]))

@@ -45,6 +45,9 @@ struct Line {
 
 /// Returns the changed files, or `None` if a line is written in a way that its edit doesn't know.
 pub(crate) fn apply(files: &[File], edits: &[LineEdit]) -> Option<Vec<File>> {
+    if edits.iter().any(|(place, _)| place.is_secret) {
+        return None;
+    }
     let change = |file: &File| {
         // A copy of a file, as on a second load balancer, gets the same changes.
         let copies: Vec<&str> = files
@@ -61,7 +64,7 @@ pub(crate) fn apply(files: &[File], edits: &[LineEdit]) -> Option<Vec<File>> {
                 own.push((place.line, operation));
             }
         }
-        Some(File::new(&file.name, if own.is_empty() { file.text.clone() } else { edit_text(&file.text, &own)? }))
+        Some(if own.is_empty() { file.clone() } else { File { text: edit_text(&file.text, &own)?, ..file.clone() } })
     };
     files.iter().map(change).collect::<Option<Vec<_>>>().filter(|changed| changed != files)
 }
@@ -214,5 +217,11 @@ fn value_range(line: &str, key: &str, skip: usize) -> Option<Range<usize>> {
                     rest.starts_with(|ch: char| ch.is_whitespace() || "\"';,}]#\\".contains(ch))
                 });
     }
-    Some(word).filter(|word| !word.is_empty())
+    // Any other word may be a placeholder for a value that is filled in later.
+    let is_understood = |text: &str| {
+        text.starts_with(|ch: char| ch.is_ascii_digit() || "-+.".contains(ch))
+            || ["true", "false", "on", "off", "yes", "no"].contains(&text.to_lowercase().as_str())
+            || template::has_variable(text)
+    };
+    Some(word).filter(|word| is_understood(&line[word.clone()]))
 }

@@ -5,7 +5,9 @@ use crate::source::Source;
 fn components(path: &str) -> Vec<&str> {
     let mut components = Vec::new();
     for component in path.split(['/', '\\']).filter(|component| !matches!(*component, "" | "." | "$PWD" | "${PWD}")) {
-        if component != ".." || components.pop().is_none() {
+        if component == ".." && components.last().is_some_and(|last| *last != "..") {
+            components.pop();
+        } else {
             components.push(component);
         }
     }
@@ -25,22 +27,77 @@ pub(crate) fn folder(path: &str) -> &str {
     &path[..path.len() - base_name(path).len()]
 }
 
-/// Returns the file at a path, or the files in the folder there.
-pub(crate) fn under<'a>(files: &'a [Source], path: &str) -> Vec<&'a Source> {
+/// Returns the file at a path.
+pub(crate) fn file<'a>(files: &'a [Source], path: &str) -> Option<&'a Source> {
     let wanted = components(path);
-    files.iter().filter(|file| components(&file.name).starts_with(&wanted)).collect()
+    files.iter().find(|file| components(&file.name) == wanted)
 }
 
-/// Returns the files that a path refers to. Files that were added one by one have lost their folders, so if nothing is at
-/// the path, it is the file whose path ends most like it.
-pub(crate) fn resolve<'a>(files: &'a [Source], path: &str) -> Vec<&'a Source> {
-    let (exact, wanted) = (under(files, path), components(path));
+/// Returns the file at a path, or the files in the folder there. The path may have wildcards.
+fn under<'a>(files: &'a [Source], path: &str) -> Vec<&'a Source> {
+    let wanted = components(path);
+    let is_under = |file: &&Source| {
+        let own = components(&file.name);
+        own.len() >= wanted.len() && wanted.iter().zip(own).all(|(pattern, name)| matches(pattern, name))
+    };
+    files.iter().filter(is_under).collect()
+}
+
+/// Whether a name matches a pattern, which may have `?` and one `*`.
+pub(crate) fn matches(pattern: &str, name: &str) -> bool {
+    let fits = |(wanted, ch): (char, char)| wanted == '?' || wanted == ch;
+    let (start, end) = pattern.split_once('*').unwrap_or((pattern, ""));
+    let (needed, len) = (start.chars().count() + end.chars().count(), name.chars().count());
+    (len == needed || len > needed && pattern.contains('*'))
+        && start.chars().zip(name.chars()).all(fits)
+        && end.chars().rev().zip(name.chars().rev()).all(fits)
+}
+
+fn is_outside(path: &str) -> bool {
+    path.starts_with(['/', '\\', '~', '$']) && !path.starts_with("$PWD") && !path.starts_with("${PWD}")
+}
+
+/// Returns the files at a path that starts in a folder. A file that was added on its own has lost its folder, so its name
+/// is enough if no other has it.
+pub(crate) fn referenced<'a>(files: &'a [Source], folder: &str, path: &str) -> Vec<&'a Source> {
+    let exact = if is_outside(path) { Vec::new() } else { under(files, &format!("{folder}{path}")) };
+    let is_namesake =
+        |file: &&Source| !file.is_in_folder && base_name(&file.name).trim_end_matches(".j2") == base_name(path);
+    let namesakes: Vec<&Source> = files.iter().filter(is_namesake).collect();
+    if exact.is_empty() && namesakes.len() == 1 { namesakes } else { exact }
+}
+
+/// Returns the files in a folder that an absolute path would lead to if the folder were installed there.
+pub(crate) fn by_tail<'a>(files: &'a [Source], folder: &str, path: &str) -> Vec<&'a Source> {
+    let all = if is_outside(path) { components(path) } else { Vec::new() };
+    let mut tails = (0..all.len()).map(|start| under(files, &format!("{folder}{}", all[start..].join("/"))));
+    tails.find(|found| !found.is_empty()).unwrap_or_default()
+}
+
+/// Whether a file or a folder is named as those with a program's settings are.
+pub(crate) fn may_configure(path: &str) -> bool {
+    const EXTENSIONS: [&str; 10] = ["conf", "cfg", "yml", "yaml", "env", "sh", "template", "tmpl", "tpl", "j2"];
+    const FOLDERS: [&str; 7] = ["conf", "conf.d", "config", "sites-available", "sites-enabled", "templates", "scripts"];
+    const PROGRAMS: [&str; 7] = ["etcd", "haproxy", "keepalived", "nginx", "patroni", "redis", "zookeeper"];
+    let name = base_name(path.trim_end_matches('/'));
+    EXTENSIONS.contains(&extension(name))
+        || FOLDERS.contains(&name)
+        || folder(path.trim_end_matches('/')).ends_with("/etc/") && PROGRAMS.contains(&name)
+}
+
+/// Returns the number of bytes with which two paths start alike.
+pub(crate) fn common_len(first: &str, second: &str) -> usize {
+    first.bytes().zip(second.bytes()).take_while(|(first, second)| first == second).count()
+}
+
+/// Returns the file whose path ends most like a path, if any has its name.
+pub(crate) fn nearest<'a>(files: &'a [Source], path: &str) -> Option<&'a Source> {
+    let wanted = components(path);
     let likeness = |file: &&Source| {
         let own = components(file.name.trim_end_matches(".j2"));
         own.iter().rev().zip(wanted.iter().rev()).take_while(|(own, wanted)| own == wanted).count()
     };
-    let nearest = || files.iter().rev().max_by_key(likeness).filter(|file| likeness(file) > 0);
-    if exact.is_empty() { nearest().into_iter().collect() } else { exact }
+    file(files, path).or_else(|| files.iter().rev().max_by_key(likeness).filter(|file| likeness(file) > 0))
 }
 
 /// Returns what tells files apart: `lb1` and `lb2` for `lb1/keepalived.conf` and `lb2/keepalived.conf`.

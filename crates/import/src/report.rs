@@ -16,14 +16,16 @@ pub struct Place {
     /// The line, from 1.
     pub line: usize,
     /// The configuration that has the line. One file may have several, and several containers may share a file.
-    pub(crate) source: usize,
+    pub(crate) source: u32,
     /// The word before the value, if the line sets a container's variable.
     pub(crate) variable: Option<Box<str>>,
+    /// Whether the line is in a Kubernetes Secret or is encoded. No diff shows it, and no name is taken from it.
+    pub(crate) is_secret: bool,
 }
 
 impl Place {
     pub(crate) fn new(file: &str, line: usize) -> Self {
-        Self { file: file.to_owned(), line, source: 0, variable: None }
+        Self { file: file.to_owned(), line, source: 0, variable: None, is_secret: false }
     }
 }
 
@@ -88,6 +90,11 @@ pub enum Reason {
 }
 
 impl Reason {
+    /// Whether the file has a value that the lab doesn't know or understand.
+    pub(crate) fn is_unknown(&self) -> bool {
+        matches!(self, Self::Variable(..) | Self::Rejected { .. })
+    }
+
     /// Returns the line that names the setting, if there is one.
     pub fn place(&self) -> Option<&Place> {
         match self {
@@ -239,4 +246,14 @@ pub enum ScopeNote {
     InScriptBlock(Place),
     /// The script that is named here stops keepalived.
     ScriptStops(Place),
+    /// This line refers to a file or an object of this name, which wasn't given.
+    Unresolved(String, Place),
+    /// This file of a folder can't be read, and was left out.
+    Unreadable(String, Box<crate::ImportError>),
+    /// These Compose services belong to profiles that aren't active.
+    InactiveProfiles(Vec<String>),
+    /// These files configure Redis Cluster, and not the nodes that the Sentinels monitor.
+    ClusterFiles(Vec<String>),
+    /// The platform would replace a failed container, but the lab doesn't.
+    NoRescheduling,
 }

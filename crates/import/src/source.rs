@@ -11,11 +11,13 @@ pub(crate) struct Source {
     pub name: String,
     pub text: String,
     /// A number that tells the sources of one import apart.
-    pub id: usize,
+    pub id: u32,
     /// The product, once it has been recognized.
     pub product: Option<&'static Product>,
     /// The container that runs with this configuration.
     pub member: Option<Member>,
+    /// Whether the user has given the file's folder, and not the file itself.
+    pub is_in_folder: bool,
     /// Where each line is in the user's files. It is empty for a whole file.
     origins: Vec<Place>,
 }
@@ -30,6 +32,21 @@ impl Source {
     /// Creates a source to which lines are added.
     pub fn empty(name: &str) -> Self {
         Self::new(name, "")
+    }
+
+    pub fn of(file: &crate::File) -> Self {
+        Self { is_in_folder: file.is_in_folder, ..Self::new(&file.name, &file.text) }
+    }
+
+    /// Returns the source with every line marked as secret.
+    pub fn into_secret(mut self) -> Self {
+        self.origins.iter_mut().for_each(|origin| origin.is_secret = true);
+        self
+    }
+
+    /// Returns roughly the bytes of memory that it takes.
+    pub fn size(&self) -> usize {
+        self.text.len() + self.origins.len() * (size_of::<Place>() + self.name.len())
     }
 
     pub fn push(&mut self, line: &str, origin: Place) {

@@ -61,6 +61,7 @@ REFUSES = Case(PROGRAM, "Sentinel refuses to start", refuses_to_start)
 NO_FAILOVER = Case(PROGRAM, "no failover when the master dies", no_failover)
 CASES = {
     "sentinel-comment": REFUSES,
+    "sentinel-duplicate-master": REFUSES,
     "sentinel-unknown-master": REFUSES,
     "redis-min-replicas": Case(PROGRAM, "the master refuses writes", refuses_writes),
     "redis-priority": NO_FAILOVER,

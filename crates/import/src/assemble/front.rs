@@ -14,9 +14,6 @@ use crate::report::{CountSource, NodeCount, Note};
 use crate::template::Value;
 use crate::{Assumed, ImportError, Options, Reason};
 
-/// How much lower the priority of a node without a file is assumed to be.
-const PRIORITY_STEP: u64 = 10;
-
 impl Writer {
     /// Returns the number of backends, or of keepalived's nodes if it is the whole system.
     pub(super) fn front(&mut self, roles: &Roles, options: &Options) -> Result<Option<NodeCount>, ImportError> {
@@ -87,7 +84,13 @@ impl Writer {
             self.lists.notes.push(Note::CountAssumed(keepalived.product, nodes.count));
         }
         let part = self.with_priorities(keepalived, nodes.count, 0..nodes.count);
-        let accepted = self.lists.apply(&part, &Table::of_tier(part.product, 1), |_| true);
+        let mut table = Table::of_tier(part.product, 1);
+        if part.get("priority").is_some_and(|given| given.value.text().is_none()) {
+            let priorities =
+                (0..nodes.count as u64).map(|at| 100_u64.saturating_sub(at * self.priority_gap).max(1).to_string());
+            table.implied.push(("priority".into(), priorities.collect::<Vec<_>>().join(" ")));
+        }
+        let accepted = self.lists.apply(&part, &table, |_| true);
         let settings = accepted.written.into_iter().map(|(name, value)| (name, Json::from(value)));
         self.keys.insert("keepalived".into(), Json::Object(sort::into_tree(settings)));
         self.quote_priorities(keepalived);
@@ -148,7 +151,7 @@ impl Writer {
             && let Ok(mut priorities) = text.split_whitespace().map(str::parse).collect::<Result<Vec<u64>, _>>()
         {
             while let Some(last) = priorities.last().filter(|_| priorities.len() < count) {
-                let assumed = last.saturating_sub(PRIORITY_STEP).max(1);
+                let assumed = last.saturating_sub(self.priority_gap).max(1);
                 self.lists.notes.push(Note::PriorityAssumed(assumed));
                 priorities.push(assumed);
             }

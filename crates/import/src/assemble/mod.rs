@@ -32,6 +32,8 @@ struct Writer {
     names: Vec<(Target, String)>,
     assumed: Vec<Target>,
     defects: Vec<Defect>,
+    /// How much lower an unknown keepalived priority is than the one before it.
+    priority_gap: u64,
 }
 
 /// A kind of machine, as the function that turns an index into one.
@@ -42,7 +44,8 @@ pub(crate) fn assemble(parts: Vec<Part>, inputs: &Inputs, options: &Options) -> 
     let mut adjusted = parts.clone();
     adjusted.iter_mut().for_each(crate::read::adjust);
     let attempt = |without_names: bool| {
-        let mut writer = Writer::default();
+        // With the smallest gap, a script's weight moves the virtual IP, so the guess creates no outage.
+        let mut writer = Writer { priority_gap: options.priority_gap.unwrap_or(1), ..Writer::default() };
         writer.namer.is_off = without_names;
         let nodes = writer.system(&adjusted, options)?;
         Ok::<_, ImportError>((writer.scenario()?, nodes, writer))

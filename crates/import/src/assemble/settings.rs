@@ -51,7 +51,7 @@ impl Lists {
             self.unmodelled.push(Unmodelled { product, setting: given.name.to_owned(), place: given.place.clone() });
         }
         for reading in readings.iter().filter(|reading| is_listed(&reading.setting.name)) {
-            let (setting, value) = (reading.setting.name.clone(), reading.text.clone());
+            let (setting, mut value) = (reading.setting.name.clone(), reading.text.clone());
             let given = part.given.iter().find(|given| table.product.setting(given.name) == Some(reading.setting));
             let error = given.and_then(|given| rejected.iter().find(|error| error.name == given.name));
             let reason = match (given, error) {
@@ -65,7 +65,12 @@ impl Lists {
                     Reason::Rejected { error: Box::new(error.clone()), place: place.clone() }
                 }
                 _ if !reading.is_active => continue,
-                (None, _) => Reason::NotSet,
+                (None, _) => {
+                    if rounds_to_ticks(product, &setting) {
+                        value = reading.setting.default_text();
+                    }
+                    Reason::NotSet
+                }
                 // Line 0 of a file stands for a default that its reader supplied.
                 (Some(Given { place, .. }), _) if place.line == 0 && !place.file.is_empty() => Reason::NotSet,
                 (Some(Given { value: Value::Missing(variable), place, .. }), _) => {
@@ -81,6 +86,17 @@ impl Lists {
                         self.used.push(Used { product, setting, value, place: place.clone() });
                         continue;
                     }
+                    if !is_clamped && rounds_to_ticks(product, &setting) {
+                        let (written, place) = (format!("{}ms", text.trim_end_matches("ms")), place.clone());
+                        self.used.push(Used {
+                            product,
+                            setting: setting.clone(),
+                            value: written.clone(),
+                            place: place.clone(),
+                        });
+                        self.notes.push(Note::Adjusted { setting, written, effective: value, place });
+                        continue;
+                    }
                     self.notes.push(Note::Balancer(crate::BalancerNote::Nearest(name, value.clone(), place.clone())));
                     Reason::Simplified(place.clone())
                 }
@@ -90,6 +106,11 @@ impl Lists {
         let effective = readings.into_iter().map(|reading| (reading.setting.name.clone(), reading.text)).collect();
         Accepted { written, effective, document: applied.document }
     }
+}
+
+/// Whether the program itself rounds a setting down to whole heartbeats, although it reports the value that it was given.
+fn rounds_to_ticks(product: &Product, setting: &str) -> bool {
+    product.name == "etcd" && setting == "election-timeout"
 }
 
 /// Applies as many settings as the table accepts. Returns the result, those settings, and the errors of the others.

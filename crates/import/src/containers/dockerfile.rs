@@ -1,14 +1,11 @@
 //! Reads what a Dockerfile puts into an image: its base, files, variables and command.
 
 use super::{Container, Variable};
-use crate::paths;
 use crate::read::words;
 use crate::source::Source;
 
-/// Adds the image that is built in the folder `context`, if its Dockerfile is among the files.
-pub(super) fn read(context: &str, name: &str, files: &[Source], container: &mut Container) {
-    let find = |name: &str| paths::under(files, &format!("{context}{name}")).pop();
-    let Some(file) = find(name).or_else(|| find(&name.to_lowercase())) else { return };
+/// Adds the image that a Dockerfile builds in the folder `context`.
+pub(super) fn read(file: &Source, context: &str, files: &[Source], container: &mut Container) {
     container.inputs.push(file.name.clone());
     let (mut instruction, mut continues) = (String::new(), false);
     for (line, text) in file.lines() {
@@ -28,9 +25,9 @@ pub(super) fn read(context: &str, name: &str, files: &[Source], container: &mut 
                 let pairs = pairs.iter().filter_map(|pair| pair.split_once('='));
                 container.variables.extend(pairs.map(|(name, value)| Variable::new(name, value, file.place(line))));
             }
-            ("COPY" | "ADD", [paths @ .., to]) => {
-                for from in paths {
-                    container.mount_all(from, to, &paths::under(files, &format!("{context}{from}")));
+            ("COPY" | "ADD", [paths @ .., to]) if !paths.iter().any(|flag| flag.starts_with("--from")) => {
+                for from in paths.iter().filter(|path| !path.starts_with("--") && !path.contains("://")) {
+                    container.mount_path((context, from.trim_start_matches('/')), to, files, file.place(line));
                 }
             }
             ("CMD" | "ENTRYPOINT", _) => container.command.push(&words.join(" "), file.place(line)),

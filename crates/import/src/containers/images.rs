@@ -81,6 +81,11 @@ fn named(text: &str) -> Option<Program> {
     NAMES.iter().find(|(word, _)| has_word(text, word)).map(|(_, program)| *program)
 }
 
+/// Whether a text has the name of a program.
+pub(super) fn names_program(text: &str) -> bool {
+    named(text).is_some()
+}
+
 impl Program {
     /// Returns the programs of a container. It has two if keepalived runs beside a load balancer.
     pub fn of(container: &Container) -> Vec<Self> {
@@ -108,7 +113,7 @@ impl Program {
         let files: Vec<Self> = container
             .files
             .iter()
-            .flat_map(|(_, file)| super::configurations(file))
+            .flat_map(|(_, file)| crate::inventory::configurations(file))
             .filter_map(|file| Self::of_file(&file))
             .collect();
         let has_variables = ["PATRONI_NAME", "PATRONI_SCOPE", "PATRONI_CONFIGURATION", "SPILO_CONFIGURATION"]
@@ -163,9 +168,15 @@ impl Program {
 
     pub fn files(self, container: &Container) -> Vec<Source> {
         let in_variable = container.files.iter().find(|(path, _)| PATRONI_CONFIGURATIONS.contains(&path.as_str()));
+        let usual = match self {
+            Self::Zookeeper => Some("zoo.cfg"),
+            Self::Keepalived => Some("keepalived.conf"),
+            Self::Haproxy if !container.command.text.contains("-f") => Some("haproxy.cfg"),
+            _ => None,
+        };
         match in_variable.filter(|_| self == Self::Patroni) {
             Some((_, file)) => vec![file.clone()],
-            None => container.configurations(|file| Self::of_file(file) == Some(self)),
+            None => container.configurations(usual, |file| Self::of_file(file) == Some(self)),
         }
     }
 
@@ -290,10 +301,9 @@ pub(super) fn unknown_variables(container: &Container, configurations: &[Source]
     ];
     let places: Vec<Place> =
         configurations.iter().flat_map(|source| source.lines().map(|(line, _)| source.place(line))).collect();
+    let is_read = |name: &str| container.variable(name).is_some_and(|last| places.contains(&last.place));
     let is_unknown = |variable: &&super::Variable| {
-        WORDS.iter().any(|word| variable.name.contains(word))
-            && !variable.is_filled_in
-            && !places.contains(&variable.place)
+        WORDS.iter().any(|word| variable.name.contains(word)) && !variable.is_filled_in && !is_read(&variable.name)
     };
     container.variables.iter().filter(is_unknown).map(|variable| variable.name.clone()).collect()
 }

@@ -1,13 +1,15 @@
 //! One YAML document with containers, and the places of the texts inside it.
 
+use std::rc::Rc;
+
 use ha_lab_typed::yaml::{Content, Entry, Node};
 
-use super::Variable;
+use super::compose::Environment;
 use crate::ImportError;
 use crate::document::Document;
 use crate::report::Place;
 use crate::source::Source;
-use crate::template::{self, Variables};
+use crate::template;
 
 /// How far ahead a word of a scalar is looked for in the file. An escaped word is not found at all.
 const LOOK_AHEAD_BYTES: usize = 300;
@@ -17,13 +19,13 @@ pub(super) struct Manifest {
     document: Document,
     /// The position of each line in the text.
     line_starts: Vec<usize>,
-    /// The values that Compose fills in from `.env`.
-    pub interpolated: Variables,
+    /// The variables that are interpolated, if it is a Compose file.
+    environment: Option<Rc<Environment>>,
 }
 
-/// Returns the node at a path of keys.
+/// Returns the node at a path of keys, which may be empty.
 pub(super) fn at<'a>(node: &'a Node, path: &str) -> Option<&'a Node> {
-    path.split('.').try_fold(node, Node::get)
+    path.split_terminator('.').try_fold(node, Node::get)
 }
 
 /// Returns the items of the list at a path. A scalar is a list of one.
@@ -39,22 +41,10 @@ pub(super) fn entries<'a>(node: &'a Node, path: &str) -> &'a [Entry] {
     at(node, path).and_then(Node::entries).unwrap_or_default()
 }
 
-impl Variable {
-    pub(super) fn new(name: &str, value: &str, place: Place) -> Self {
-        let value = value.trim().trim_matches(['"', '\'']).to_owned();
-        Self {
-            name: name.to_owned(),
-            value,
-            is_filled_in: false,
-            place: Place { variable: Some(name.into()), ..place },
-        }
-    }
-}
-
 impl Manifest {
-    pub fn parse(source: Source) -> Result<Self, ImportError> {
+    pub fn parse(source: Source, environment: Option<Rc<Environment>>) -> Result<Self, ImportError> {
         let line_starts = std::iter::once(0).chain(source.text.match_indices('\n').map(|(at, _)| at + 1)).collect();
-        Ok(Self { document: Document::parse(&source, &[])?, source, line_starts, interpolated: Variables::new() })
+        Ok(Self { document: Document::parse(&source, &[])?, source, line_starts, environment })
     }
 
     pub fn root(&self) -> &Node {
@@ -74,7 +64,7 @@ impl Manifest {
     }
 
     fn filled(&self, text: &str) -> String {
-        text.split("$$").map(|piece| template::fill(piece, &[&self.interpolated])).collect::<Vec<_>>().join("$")
+        self.environment.as_ref().map_or_else(|| text.to_owned(), |environment| environment.interpolate(text))
     }
 
     /// Returns a number of copies with its place, unless it is a variable without a value.
@@ -84,11 +74,13 @@ impl Manifest {
 
     /// Returns a file that is written in a scalar.
     pub fn embedded(&self, node: &Node) -> Source {
-        self.collect(self.lines(node, false))
+        let mut lines = self.lines(node, false);
+        lines.extend(lines.is_empty().then(|| (node.line, String::new())));
+        self.collect(lines)
     }
 
     /// Returns the command in these keys, with the lines that it has in the file. A flag is on one line with its values.
-    pub fn command(&self, container: &Node, keys: [&str; 2]) -> Source {
+    pub fn command(&self, container: &Node, keys: &[&str]) -> Source {
         let mut lines: Vec<(usize, String)> = Vec::new();
         for (line, text) in keys.iter().flat_map(|key| items(container, key)).flat_map(|item| self.lines(item, true)) {
             match lines.last_mut() {

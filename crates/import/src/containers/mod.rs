@@ -1,71 +1,42 @@
-//! Turns Compose files and Kubernetes manifests into the configurations that their containers run with.
+//! Resolves Compose files and Kubernetes manifests into machines, each with its host, platform, program, files and environment.
 //!
-//! `compose` and `kubernetes` list the containers. `images` writes each one's configuration in its product's own format, so that
-//! the readers need not know about containers. Every line of it keeps its place in the user's files.
+//! 1. `compose` and `kubernetes` list the containers, and follow their references.
+//! 2. `images` decides which program each runs, and `variants` which of them run together.
+//! 3. `images` writes each machine's configuration in its product's own format, so that the readers need not know about
+//!    containers. Every line of it keeps its place in the user's files.
 
 mod compose;
+mod container;
 mod dockerfile;
 mod images;
 mod kubernetes;
 mod manifest;
 mod redis;
+mod variants;
 
-use std::collections::BTreeSet;
+use std::rc::Rc;
 
 use ha_lab_engine::scenario::products::Product;
 use ha_lab_systems::sort;
 
+use self::container::Container;
+pub(crate) use self::container::{Platform, Variable};
 use self::images::Program;
 pub(crate) use self::images::variable_for;
 use crate::inventory::{Remarks, configurations};
-use crate::limits::{MAX_CONFIGURATIONS, MAX_FOLDER_BYTES};
-use crate::report::{Choice, Note, Place, ScopeNote};
+use crate::limits::{MAX_CONFIGURATIONS, MAX_EXPANDED_BYTES};
+use crate::report::{Note, Place, ScopeNote};
 use crate::source::Source;
-use crate::template::{self, Variables};
-use crate::{Defect, DefectKind, ImportError, Problem, paths};
+use crate::{Defect, DefectKind, ImportError, Problem};
 
-/// A service of a Compose file, or a container of a Kubernetes workload.
-#[derive(Clone, Default)]
-struct Container {
-    name: String,
-    /// The file that defines it.
-    manifest: String,
-    platform: Platform,
-    image: String,
-    /// The number of copies and the line that shows it, unless it is unknown.
-    replicas: Option<(usize, Place)>,
-    command: Source,
-    /// The environment. Of two variables with one name, the later counts.
-    variables: Vec<Variable>,
-    /// The files that are mounted or built in, each with its path in the container.
-    files: Vec<(String, Source)>,
-    /// The names of the other files that were read for it.
-    inputs: Vec<String>,
-    /// The paths at which something is mounted that wasn't given.
-    missing: Vec<String>,
-    /// The host's ports that lead to a database in it.
-    ports: Vec<String>,
-}
+/// The most references without a target that are named.
+const MAX_UNRESOLVED: usize = 20;
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Platform {
-    /// Compose on one host.
-    #[default]
-    Compose,
-    Swarm,
-    Kubernetes,
-    /// Zalando's operator, which overwrites changes made with `patronictl`.
-    Operator,
-}
+/// The number of projects of the largest size that are listed.
+const MAX_VARIANTS: usize = 4;
 
-#[derive(Clone)]
-pub(crate) struct Variable {
-    pub name: String,
-    pub value: String,
-    pub place: Place,
-    /// Whether the container's files or command refer to it.
-    is_filled_in: bool,
-}
+/// Containers, once for each program that they run, or once without a program.
+type Machines = Vec<(Option<Program>, Container)>;
 
 /// What a reader needs to know about the container that has a configuration.
 #[derive(Clone)]
@@ -75,12 +46,23 @@ pub(crate) struct Member {
     pub image: String,
     pub ports: Vec<String>,
     pub platform: Platform,
+    pub host: Option<String>,
     /// The line that shows how many copies of the container there are, unless that is unknown.
     pub counted: Option<Place>,
     pub is_sentinel: bool,
-    /// Whether the container has a configuration file that wasn't given.
+    /// Whether the container has a configuration file or variables that weren't given.
     pub is_partial: bool,
-    pub variables: Vec<Variable>,
+    pub variables: Rc<[Variable]>,
+}
+
+/// A Compose service, as the other containers find it.
+#[derive(Clone)]
+pub(crate) struct Service {
+    /// Its names and its fixed address.
+    pub names: Vec<String>,
+    /// The names of its copies. A load balancer gets an address for each.
+    pub copies: Vec<String>,
+    pub host: Option<String>,
 }
 
 /// What the containers add to an import, apart from their configurations.
@@ -89,14 +71,18 @@ pub(crate) struct Deployment {
     pub remarks: Remarks,
     /// The files that were read or that a note names, each with a product.
     pub files: Vec<(String, &'static Product)>,
-    /// The name of every Compose service, and the names of its copies. A load balancer gets an address for each copy.
-    pub services: Vec<(String, Vec<String>)>,
+    pub services: Vec<Service>,
 }
 
 impl Deployment {
     /// Whether a text must not be read as a configuration of its own.
     pub fn accounts_for(&self, text: &Source) -> bool {
         self.files.iter().any(|(name, _)| *name == text.name)
+    }
+
+    /// Returns the service that a host name or an address leads to.
+    pub fn service(&self, host: &str) -> Option<&Service> {
+        self.services.iter().find(|service| service.names.iter().any(|name| name == host.trim_start_matches("tasks.")))
     }
 
     fn note(&mut self, note: fn(Vec<String>) -> ScopeNote, mut names: Vec<String>) {
@@ -107,43 +93,51 @@ impl Deployment {
 }
 
 pub(crate) fn is_manifest(source: &Source) -> bool {
-    compose::is_compose(source) || kubernetes::is_kubernetes(source)
+    compose::is_compose(source) || crate::deployment::is_manifest(&source.text)
+}
+
+/// Returns the names of the files that the containers of any variant depend on.
+pub(crate) fn references(files: &[Source]) -> Vec<String> {
+    let (listing, mut names) = (Listing::of(files), Vec::new());
+    // Without the files that took a project past a limit, it would be imported as something else.
+    if listing.failures.iter().any(|failure| failure.error.place.is_none()) {
+        names.extend(files.iter().map(|file| file.name.clone()));
+    }
+    for (program, container) in listing.machines() {
+        let mounted = container.files.into_iter().filter(|_| program.is_some()).map(|(_, file)| file.name);
+        names.extend(mounted.chain(container.inputs));
+    }
+    names
 }
 
 /// Returns a configuration for each copy of each container that runs a known product.
 pub(crate) fn read(files: &[Source], pick: &[String]) -> Result<(Vec<Source>, Deployment), ImportError> {
-    let (mut containers, mut deployment) = (Containers::default(), Deployment::default());
-    for file in files.iter().filter(|file| compose::is_compose(file)) {
-        compose::read(file, files, &mut containers)?;
+    let (mut listing, mut deployment) = (Listing::of(files), Deployment::default());
+    let failures = std::mem::take(&mut listing.failures);
+    let mut all = listing.machines();
+    let product = all.iter().find_map(|(program, _)| program.map(Program::product));
+    for Failure { file, error, is_required, may_matter } in failures {
+        let is_picked = pick.iter().any(|name| [&file, crate::paths::base_name(&file)].contains(&name.as_str()));
+        if is_required || is_picked || may_matter && product.is_none() {
+            return Err(error);
+        }
+        deployment.remarks.notes.push(Note::Scope(ScopeNote::Unreadable(file, Box::new(error))));
     }
-    kubernetes::read(files, &mut containers)?;
-    let mut all: Vec<(Option<Program>, Container)> = Vec::new();
-    for container in containers.list {
-        let mut programs = Program::of(&container);
-        // A sidecar often uses the image of the pod's main container.
-        programs.retain(|program| {
-            !all.iter().any(|(own, other)| {
-                *own == Some(*program) && other.name == container.name && other.manifest == container.manifest
-            })
-        });
-        all.extend(programs.iter().map(|program| (Some(*program), container.clone())));
-        all.extend(programs.is_empty().then_some((None, container)));
-    }
-    let Some(product) = all.iter().find_map(|(program, _)| program.map(Program::product)) else {
-        return Ok(Default::default());
-    };
+    let Some(product) = product else { return Ok((Vec::new(), deployment)) };
     for (program, container) in &all {
         let names =
             container.files.iter().map(|(_, file)| &file.name).chain(&container.inputs).chain([&container.manifest]);
         deployment.files.extend(names.filter_map(|name| Some((name.clone(), program.as_ref()?.product()))));
     }
-    deployment.remarks.choices.extend(choose_manifest(&mut all, product, pick));
+    variants::choose_system(&mut all, product, pick, &mut deployment.remarks);
+    variants::choose_profiles(&mut all, product, pick, &mut deployment.remarks);
     // Redis without a Sentinel is a cache beside the system, or a Redis Cluster.
     let has_sentinel = all.iter().any(|(program, _)| *program == Some(Program::Sentinel));
     let (mut known, mut others) = (Vec::new(), Vec::new());
     for (program, container) in all {
-        if matches!(container.platform, Platform::Compose | Platform::Swarm) {
-            deployment.services.push((container.name.clone(), container.copies()));
+        if container.namespace.is_none() {
+            let names = [std::slice::from_ref(&container.name), &container.aliases].concat();
+            deployment.services.push(Service { names, copies: container.copies(), host: container.host.clone() });
         }
         match program.filter(|program| *program != Program::Redis || has_sentinel) {
             Some(program) => known.push((program, container)),
@@ -152,8 +146,9 @@ pub(crate) fn read(files: &[Source], pick: &[String]) -> Result<(Vec<Source>, De
     }
     others.retain(|name| known.iter().all(|(_, container)| container.name != *name));
     deployment.note(ScopeNote::OtherServices, others);
-    adopt_loose_files(&mut known, files, &mut deployment);
+    adopt_named_files(&mut known, files, &mut deployment);
     let sources = sources(&known, &mut deployment);
+    note_references(&known, &mut deployment.remarks.notes);
     deployment.remarks.defects.extend(one_host(&known));
     if sources.is_empty() {
         deployment.files.clear();
@@ -163,155 +158,85 @@ pub(crate) fn read(files: &[Source], pick: &[String]) -> Result<(Vec<Source>, De
 
 /// The containers of all files, within the limits. Many containers may mount the same large file.
 #[derive(Default)]
-struct Containers {
-    list: Vec<Container>,
+struct Listing {
+    containers: Vec<Container>,
+    /// The copies in the project that is being read.
     copies: usize,
     bytes: usize,
+    failures: Vec<Failure>,
 }
 
-impl Containers {
+/// A file, or a document in it, that can't be read.
+struct Failure {
+    file: String,
+    error: ImportError,
+    /// Whether the user has named the file, and not only its folder.
+    is_required: bool,
+    /// Whether it names a product.
+    may_matter: bool,
+}
+
+impl Listing {
+    fn of(files: &[Source]) -> Self {
+        let mut listing = Self::default();
+        compose::read(files, &mut listing);
+        if let Some(first) = files.iter().find(|file| crate::deployment::is_manifest(&file.text)) {
+            listing.attempt(first, |listing| kubernetes::read(files, listing));
+        }
+        listing
+    }
+
+    /// Reads a file. If that fails, it adds no container, so that the other files can still be imported.
+    fn attempt(&mut self, file: &Source, read: impl FnOnce(&mut Self) -> Result<(), ImportError>) {
+        let (count, bytes) = (self.containers.len(), self.bytes);
+        self.copies = 0;
+        if let Err(error) = read(self) {
+            self.containers.truncate(count);
+            self.bytes = bytes;
+            let may_matter = error.place.is_none() || images::names_program(&file.text);
+            self.failures.push(Failure { file: file.name.clone(), error, is_required: !file.is_in_folder, may_matter });
+        }
+    }
+
     fn add(&mut self, mut container: Container) -> Result<(), ImportError> {
         let copies = container.replicas.as_ref().map_or(1, |(count, _)| *count);
         self.copies = self.copies.saturating_add(copies);
-        if self.copies > MAX_CONFIGURATIONS {
+        if self.copies > MAX_CONFIGURATIONS || self.containers.len() >= MAX_CONFIGURATIONS * MAX_VARIANTS {
             return Err(Problem::TooManyConfigurations.into());
         }
-        // An image's entrypoint commonly fills the variables into its files, with envsubst or sed.
-        let values: Variables =
-            sort::into_tree(container.variables.iter().map(|each| (each.name.clone(), each.value.clone())));
-        let constants: Variables =
-            sort::into_tree(container.scripts().flat_map(|script| script.text.lines().filter_map(constant)));
-        for text in container.files.iter_mut().map(|(_, file)| file).chain([&mut container.command]) {
-            let used: BTreeSet<&str> = sort::into_tree(
-                text.text
-                    .split(|ch: char| !ch.is_alphanumeric() && ch != '_' && ch != '$' && ch != '{')
-                    .flat_map(|word| word.split('$').skip(1))
-                    .map(|name| name.trim_start_matches('{')),
-            );
-            for variable in &mut container.variables {
-                variable.is_filled_in |= used.contains(variable.name.as_str());
-            }
-            *text = text.map(|line| {
-                let filled = if self.bytes > MAX_FOLDER_BYTES {
-                    String::new()
-                } else {
-                    template::fill(line, &[&values, &constants])
-                };
-                self.bytes += copies.max(1) * filled.len();
-                filled
-            });
+        let budget = MAX_EXPANDED_BYTES.saturating_sub(self.bytes) / copies.max(1);
+        if container.fill_in_variables(budget).is_none() || container.size() > budget {
+            return Err(Problem::ExpandsTooFar(container.manifest).into());
         }
-        if self.bytes > MAX_FOLDER_BYTES {
-            return Err(Problem::TooLarge(container.manifest).into());
-        }
-        self.list.extend((copies > 0).then_some(container));
+        self.bytes += copies * container.size();
+        self.containers.extend((copies > 0).then_some(container));
         Ok(())
     }
-}
 
-/// Returns the variable to which a script's line gives a number, as `QUORUM=2` and `: ${QUORUM:=2}` do outside any block.
-fn constant(line: &str) -> Option<(String, String)> {
-    let (name, value) = line.trim_start_matches(": ${").split_once('=')?;
-    let value: u64 = value.trim_matches(['"', '}']).parse().ok()?;
-    Some((name.trim_end_matches(':').to_owned(), value.to_string()))
-}
-
-impl Container {
-    fn scripts(&self) -> impl Iterator<Item = &Source> {
-        self.files
-            .iter()
-            .filter(|(path, file)| paths::extension(path) == "sh" || file.text.starts_with("#!"))
-            .map(|(_, file)| file)
-    }
-
-    fn variable(&self, name: &str) -> Option<&Variable> {
-        self.variables.iter().rfind(|variable| variable.name == name)
-    }
-
-    /// Adds a file, once.
-    fn mount(&mut self, path: &str, file: &Source) {
-        // The folder with the Compose file may be mounted too.
-        let is_known = |(_, known): &(String, Source)| known.name == file.name && known.text == file.text;
-        if !is_manifest(file) && !self.files.iter().any(is_known) {
-            self.files.push((path.to_owned(), file.clone()));
+    fn machines(self) -> Machines {
+        let mut all = Machines::new();
+        for container in self.containers {
+            let mut programs = Program::of(&container);
+            // A sidecar often uses the image of the pod's main container.
+            programs.retain(|program| {
+                !all.iter().any(|(own, other)| {
+                    *own == Some(*program)
+                        && (&other.name, &other.manifest, &other.system)
+                            == (&container.name, &container.manifest, &container.system)
+                })
+            });
+            all.extend(programs.iter().map(|program| (Some(*program), container.clone())));
+            all.extend(programs.is_empty().then_some((None, container)));
         }
-    }
-
-    /// Adds the files that were found at the path `from`, which is a file or a folder.
-    fn mount_all(&mut self, from: &str, to: &str, files: &[&Source]) {
-        self.missing.extend(files.is_empty().then(|| to.to_owned()));
-        for file in files {
-            let name = paths::base_name(&file.name);
-            let is_renamed = name == paths::base_name(from) && !paths::extension(to).is_empty();
-            self.mount(if is_renamed { to } else { name }, file);
-        }
-    }
-
-    /// Adds the value of a variable as a file, if it is a whole configuration.
-    fn mount_variable(&mut self, name: &str, value: impl FnOnce() -> Source) {
-        if images::PATRONI_CONFIGURATIONS.contains(&name) {
-            self.mount(name, &value());
-        }
-    }
-
-    /// Returns the names of the copies, numbered as the platform does.
-    fn copies(&self) -> Vec<String> {
-        let first = usize::from(matches!(self.platform, Platform::Compose | Platform::Swarm));
-        match self.replicas {
-            Some((count, _)) if count > 1 => {
-                (first..first + count).map(|number| format!("{}-{number}", self.name)).collect()
-            }
-            _ => vec![self.name.clone()],
-        }
-    }
-
-    /// Returns the configurations among the files and in the command. Those that the command names take precedence.
-    fn configurations(&self, is_wanted: impl Fn(&Source) -> bool) -> Vec<Source> {
-        let found = |file: &Source| configurations(file).into_iter().filter(&is_wanted).collect::<Vec<_>>();
-        let named = self.files.iter().filter(|(path, _)| self.command.text.contains(paths::base_name(path)));
-        let written = crate::transcript::here_documents(&self.command);
-        let named: Vec<Source> = named.map(|(_, file)| file).chain(&written).flat_map(found).collect();
-        if named.is_empty() { self.files.iter().flat_map(|(_, file)| found(file)).collect() } else { named }
+        all
     }
 }
 
-/// Keeps one of several Compose files that are variants of one system. Files that each describe one host all stay.
-fn choose_manifest(
-    all: &mut Vec<(Option<Program>, Container)>,
-    product: &'static Product,
-    pick: &[String],
-) -> Option<Choice> {
-    let group = |container: &Container| match container.platform {
-        Platform::Compose | Platform::Swarm | Platform::Operator => container.manifest.clone(),
-        Platform::Kubernetes => "kubernetes".to_owned(),
-    };
-    let known: Vec<_> =
-        all.iter().filter_map(|(program, each)| Some(((*program)?, group(each), each.copies().len()))).collect();
-    let count = |program, name: &str| -> usize {
-        known.iter().filter(|each| each.0 == program && each.1 == name).map(|each| each.2).sum()
-    };
-    let has_variants = |program| {
-        known.iter().any(|(_, name, _)| {
-            count(program, name) > 1 && known.iter().any(|other| other.0 == program && other.1 != *name)
-        })
-    };
-    let mut names: Vec<String> = known.iter().filter(|each| has_variants(each.0)).map(|each| each.1.clone()).collect();
-    names.dedup();
-    let lacks_failover = |name: &str| known.iter().all(|each| each.1 != name || each.0 == Program::Redis);
-    let default = (0..names.len())
-        .min_by_key(|at| (lacks_failover(&names[*at]), names[*at] == "kubernetes", names[*at].len()))?;
-    let chosen = names
-        .iter()
-        .position(|name| pick.iter().any(|picked| picked == name || picked == paths::base_name(name)))
-        .unwrap_or(default);
-    all.retain(|(_, container)| group(container) == names[chosen] || !names.contains(&group(container)));
-    Some(Choice { product, names, chosen })
-}
-
-/// Gives a configuration that nothing mounts to the containers that lack one, and notes those that remain unused.
-fn adopt_loose_files(known: &mut [(Program, Container)], files: &[Source], deployment: &mut Deployment) {
+/// Gives a configuration that the user has named to the containers that lack one, and notes those that remain unused.
+fn adopt_named_files(known: &mut [(Program, Container)], files: &[Source], deployment: &mut Deployment) {
     let mut unused = Vec::new();
-    let loose: Vec<&Source> = files.iter().filter(|file| !deployment.accounts_for(file)).collect();
+    let loose: Vec<&Source> =
+        files.iter().filter(|file| !file.is_in_folder && !deployment.accounts_for(file)).collect();
     let loose: Vec<Source> = loose.into_iter().flat_map(configurations).take(MAX_CONFIGURATIONS).collect();
     for (index, file) in loose.iter().enumerate() {
         // keepalived would have to run beside the load balancers, so a file that their containers lack is another deployment's.
@@ -347,7 +272,10 @@ fn sources(known: &[(Program, Container)], deployment: &mut Deployment) -> Vec<S
     let (mut sources, mut partial, mut unknown) = (Vec::new(), Vec::new(), Vec::new());
     for (index, (program, container)) in known.iter().enumerate() {
         let (texts, is_partial) = (program.configurations(container), program.lacks_file(container));
-        partial.extend(is_partial.then(|| container.name.clone()));
+        // An nginx without a file of its own only serves pages.
+        let is_web_server = *program == Program::Nginx
+            && known.iter().any(|(own, other)| own.product().is_load_balancer() && !own.lacks_file(other));
+        partial.extend((is_partial && !is_web_server).then(|| container.name.clone()));
         let skipped = redis::first_conditional(container).filter(|_| *program == Program::Redis);
         deployment.remarks.notes.extend(skipped.map(|place| Note::Scope(ScopeNote::InScriptBlock(place))));
         unknown.extend(images::unknown_variables(container, &texts));
@@ -356,6 +284,7 @@ fn sources(known: &[(Program, Container)], deployment: &mut Deployment) -> Vec<S
             among.iter().filter(|(own, other)| own == program && other.name == container.name).count()
         };
         let suffix = if namesakes(known) > 1 { format!("-{}", namesakes(&known[..=index])) } else { String::new() };
+        let variables: Rc<[Variable]> = container.variables.clone().into();
         for name in container.copies() {
             let member = Member {
                 name: name + &suffix,
@@ -363,10 +292,11 @@ fn sources(known: &[(Program, Container)], deployment: &mut Deployment) -> Vec<S
                 image: container.image.clone(),
                 ports: container.ports.clone(),
                 platform: container.platform,
+                host: container.host.clone(),
                 counted: container.replicas.clone().map(|(_, place)| place),
                 is_sentinel: *program == Program::Sentinel,
-                is_partial,
-                variables: container.variables.clone(),
+                is_partial: is_partial || !container.unresolved.is_empty(),
+                variables: Rc::clone(&variables),
             };
             for mut source in texts.iter().cloned() {
                 (source.product, source.member) = (Some(program.product()), Some(member.clone()));
@@ -379,16 +309,28 @@ fn sources(known: &[(Program, Container)], deployment: &mut Deployment) -> Vec<S
     sources
 }
 
-/// Returns the defect of redundant containers that are all in one Compose file.
+/// Names the references that lead nowhere or to a stand-in, and what the platform does that the lab doesn't.
+fn note_references(known: &[(Program, Container)], notes: &mut Vec<Note>) {
+    let mut named: Vec<&String> = Vec::new();
+    for (_, container) in known {
+        for (name, place) in &container.unresolved {
+            if named.len() < MAX_UNRESOLVED && !named.contains(&name) {
+                named.push(name);
+                notes.push(Note::Scope(ScopeNote::Unresolved(name.clone(), place.clone())));
+            }
+        }
+        notes.extend(container.adopted.iter().map(|file| Note::Scope(ScopeNote::Adopted(file.clone()))));
+    }
+    let is_scheduled = known.iter().any(|(_, container)| container.host.is_none());
+    notes.extend(is_scheduled.then_some(Note::Scope(ScopeNote::NoRescheduling)));
+}
+
+/// Returns the defect of redundant containers that are all on one host.
 fn one_host(known: &[(Program, Container)]) -> Option<Defect> {
-    let copies = |program: &Program| -> usize {
-        known.iter().filter(|(own, _)| own == program).map(|(_, each)| each.copies().len()).sum()
-    };
-    let (program, first) = known.iter().find(|(program, _)| copies(program) > 1)?;
-    let is_together = known
-        .iter()
-        .filter(|(own, _)| own == program)
-        .all(|(_, each)| each.platform == Platform::Compose && each.manifest == first.manifest);
-    let (_, place) = first.replicas.clone().filter(|_| is_together)?;
-    Some(Defect::new(DefectKind::OneComposeHost, program.product(), place))
+    let running = |program: Program| known.iter().filter(move |(own, _)| *own == program).map(|(_, each)| each);
+    let (program, first) = known.iter().find(|(program, first)| {
+        running(*program).map(|each| each.copies().len()).sum::<usize>() > 1
+            && running(*program).all(|each| each.host.is_some() && each.host == first.host)
+    })?;
+    Some(Defect::new(DefectKind::OneComposeHost, program.product(), first.replicas.clone()?.1))
 }

@@ -25,7 +25,7 @@ use ha_lab_sim::Micros;
 pub use self::note::{DeploymentNote, DeploymentProblem};
 use self::record::Record;
 use self::resource::Resource;
-pub(crate) use self::resource::{ResourceId, is_manifest};
+pub(crate) use self::resource::{ResourceId, documents, is_manifest};
 pub(crate) use self::scheduling::UNREACHABLE;
 use self::spec::Spec;
 pub(crate) use self::spec::Workload;
@@ -42,7 +42,7 @@ pub(crate) fn product() -> &'static Product {
 
 /// Whether a text has a Deployment.
 pub(crate) fn is_in(text: &str) -> bool {
-    resources(&[File::new("", text)]).is_ok_and(|all| all.iter().any(is_deployment))
+    resources(&[File::new("", text)], &mut Vec::new()).is_ok_and(|all| all.iter().any(is_deployment))
 }
 
 fn is_deployment(resource: &Resource) -> bool {
@@ -51,7 +51,8 @@ fn is_deployment(resource: &Resource) -> bool {
 
 /// Imports one of the Deployments in the files. Returns `None` if they have none.
 pub(crate) fn import(files: &[File], options: &Options) -> Result<Option<Import>, ImportError> {
-    let all = resources(files)?;
+    let mut unreadable = Vec::new();
+    let all = resources(files, &mut unreadable)?;
     let Some((mut spec, choice)) = choose(&all, &options.pick)? else { return Ok(None) };
     let misplaced = [
         options.sentinels.map(|_| Problem::NoSentinels),
@@ -64,6 +65,7 @@ pub(crate) fn import(files: &[File], options: &Options) -> Result<Option<Import>
     let nodes = cluster::nodes(&spec, options)?;
     let scenario = cluster::scenario(&mut spec, &nodes, options)?;
     let Record { used, assumed, unmodelled, mut notes } = spec.record;
+    notes.extend(unreadable.into_iter().map(|(file, error)| Note::Scope(ScopeNote::Unreadable(file, error.into()))));
     let mut products = Vec::new();
     for file in files {
         let is_read = all.iter().any(|resource| resource.id.file == file.name);
@@ -94,7 +96,7 @@ pub(crate) fn import(files: &[File], options: &Options) -> Result<Option<Import>
 }
 
 /// Returns the resources outside Helm's templates. READMEs and backups count only if no other file has a Deployment.
-fn resources(files: &[File]) -> Result<Vec<Resource>, ImportError> {
+fn resources(files: &[File], unreadable: &mut Vec<(String, ImportError)>) -> Result<Vec<Resource>, ImportError> {
     let is_helm = |line: &str| line.contains("{{") && line.contains(" .Values.") && !line.trim_start().starts_with('#');
     let plain = files.iter().filter(|file| !file.text.lines().any(is_helm));
     let (secondary, primary): (Vec<_>, Vec<_>) =
@@ -102,13 +104,20 @@ fn resources(files: &[File]) -> Result<Vec<Resource>, ImportError> {
     let mut all = Vec::new();
     for group in [primary, secondary] {
         for file in group {
-            all.extend(resource::read(file)?.into_iter().filter(|resource| !resource.is_generated()));
+            match resource::read(file) {
+                Ok(read) => all.extend(read.into_iter().filter(|resource| !resource.is_generated())),
+                Err(error) if file.is_in_folder => unreadable.push((file.name.clone(), error)),
+                Err(error) => return Err(error),
+            }
         }
         if all.iter().any(is_deployment) {
             break;
         }
     }
-    Ok(all)
+    match unreadable.first() {
+        Some((_, error)) if !all.iter().any(is_deployment) => Err(error.clone()),
+        _ => Ok(all),
+    }
 }
 
 /// Returns the Deployment that the user picked, or else the first stateless one that has a Service.

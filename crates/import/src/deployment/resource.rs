@@ -139,7 +139,8 @@ fn names_needed_kind(line: &str) -> bool {
     line.contains("kind") && line.split(|ch: char| !ch.is_alphabetic()).any(|word| KINDS.contains(&word))
 }
 
-fn documents(file: &Source) -> Vec<Source> {
+/// Returns the YAML documents and JSON objects of a file that are resources.
+pub(crate) fn documents(file: &Source) -> Vec<Source> {
     if !file.text.contains("apiVersion") || is_lab_file(file) && !is_json(&file.text) {
         return Vec::new();
     }

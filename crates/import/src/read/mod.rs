@@ -9,7 +9,7 @@ pub use databases::DatabaseNote;
 pub(crate) use databases::{adjust, indent, is_lab_file, key, words};
 use ha_lab_engine::scenario::products::Product;
 
-use crate::containers::{Platform, Variable};
+use crate::containers::{Member, Variable};
 use crate::inventory::{Inventory, Remarks};
 use crate::part::{Machines, Part, table};
 use crate::report::{Note, Place, ScopeNote};
@@ -77,6 +77,19 @@ pub(crate) fn parts(inventory: &Inventory, options: &Options, remarks: &mut Rema
     }
 }
 
+/// Removes the names of machines that come from a Secret, so that they stay out of the scenario.
+fn hide_secret_names(part: &mut Part, source: &Source, member: &Member) {
+    let lines = source.lines().filter(|(line, _)| source.place(*line).is_secret).map(|(_, text)| text);
+    let values = member.variables.iter().filter(|each| each.place.is_secret).map(|each| each.value.as_str());
+    let secrets: Vec<&str> = lines.chain(values).filter(|text| !text.is_empty()).collect();
+    for name in part.nodes.names.iter_mut().chain(&mut part.others.names) {
+        name.take_if(|name| {
+            !name.starts_with(&member.service)
+                && secrets.iter().any(|secret| secret.contains(&**name) || name.contains(secret))
+        });
+    }
+}
+
 /// Adds what a part's containers show: their number, unless the product lists its members, and their variables.
 fn with_containers(mut part: Part, sources: &[&Source]) -> Part {
     part.is_partial |= part.notes.iter().any(|note| matches!(note, Note::Include(_))) && part.product.name != "nginx";
@@ -89,7 +102,8 @@ fn with_containers(mut part: Part, sources: &[&Source]) -> Part {
                 .filter(|_| !part.product.is_load_balancer() && part.product.name != "keepalived")
                 .cloned(),
         );
-        part.has_operator |= member.platform == Platform::Operator;
+        part.platform = Some(member.platform);
+        hide_secret_names(&mut part, source, member);
         let is_own = |variable: &&Variable| {
             ["ZOO_", "ZOOKEEPER_", "ZK_", "ETCD_", "REDIS_"].iter().any(|prefix| variable.name.starts_with(prefix))
         };

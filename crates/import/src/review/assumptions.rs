@@ -36,6 +36,10 @@ pub enum Assumption {
     StopsAtSigterm,
     /// There are this many zones.
     Zones(usize),
+    /// Patroni's DCS has this many members.
+    DcsMembers(usize),
+    /// The check script stops keepalived.
+    ScriptStops,
 }
 
 pub(super) fn of(import: &Import, part: &Part, topic: Topic, changes: &[Change]) -> Vec<Assumption> {

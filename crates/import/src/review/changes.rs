@@ -63,7 +63,7 @@ fn addition(part: &Part, Anchor { keyword, place }: &Anchor, (name, value, line)
 pub(super) fn command(part: &Part, changes: &[Change], has_diff: bool) -> Option<String> {
     let lines = changes.iter().map(|(.., line)| *line);
     match part.product.name.as_str() {
-        "patroni" if part.has_operator => {
+        "patroni" if part.has_operator() => {
             let name =
                 part.nodes.hosts.first().filter(|name| crate::names::is_usable(name)).map_or("NAME", String::as_str);
             let fields = lines.map(|line| format!("\"{}", line.replace(':', "\":"))).collect::<Vec<_>>().join(", ");

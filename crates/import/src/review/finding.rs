@@ -1,9 +1,11 @@
 //! A proposed change, the fault that tests it, and the test of whether the runs bear it out.
 
+use std::mem::discriminant;
+
 use ha_lab_engine::scenario::products::Product;
 use ha_lab_engine::scenario::{Action, Scenario, Scheduled};
 use ha_lab_sim::Micros;
-use ha_lab_study::faults::{FaultRun, FollowUp, Outcome, SEEDS};
+use ha_lab_study::faults::{FaultRun, FollowUp, Outcome};
 use ha_lab_systems::sort;
 
 use super::DeploymentTopic;
@@ -76,6 +78,8 @@ pub enum Edit {
     Machines(usize, Option<Place>),
     /// Add a second load balancer, and keepalived on both.
     SecondBalancer,
+    /// Add a second host with its own load balancer and backends, and keepalived on both.
+    SecondHost,
 }
 
 /// A proposed change, and the fault that should show its effect.
@@ -119,6 +123,11 @@ impl Topic {
         matches!(self, Self::AsyncReplication | Self::IsolatedMaster)
     }
 
+    /// Whether the change is to run more machines. Otherwise both runs have the same.
+    pub(super) fn adds_machines(self) -> bool {
+        matches!(self, Self::EnsembleSize(_) | Self::FewSentinels(_) | Self::LoneBalancer | Self::LoneServer)
+    }
+
     /// Returns the number that the change should lower.
     fn harm(self, run: &FaultRun) -> u64 {
         match self {
@@ -156,10 +165,25 @@ impl Topic {
 impl Finding {
     /// Returns the finding with the median of the seeds that show it, if most seeds do.
     pub(super) fn confirm(experiment: &Experiment, mut pairs: Vec<[FaultRun; 2]>) -> Option<Self> {
+        let seeds = pairs.len();
         pairs.retain(|pair| experiment.topic.is_shown_by(pair));
         sort::by_key(&mut pairs, |[before, _]| experiment.topic.harm(before));
-        (2 * pairs.len() as u64 > SEEDS)
+        (2 * pairs.len() > seeds)
             .then(|| Self { experiment: experiment.clone(), runs: pairs.swap_remove((pairs.len() - 1) / 2) })
+    }
+
+    /// Whether another finding is about the same problem, perhaps with other numbers.
+    pub(super) fn is_like(&self, other: &Self) -> bool {
+        let (own, other) = (&self.experiment, &other.experiment);
+        let has_name = matches!(own.topic, Topic::Timeout(_) | Topic::Deployment(_));
+        own.product == other.product
+            && (own.topic == other.topic || !has_name && discriminant(&own.topic) == discriminant(&other.topic))
+    }
+
+    /// Whether it holds only for some values of what the files leave open.
+    #[doc(hidden)]
+    pub fn is_conditional(&self) -> bool {
+        !self.experiment.assumptions.is_empty()
     }
 
     /// Returns the sort key: a lasting outage is worst, above all after a single failure. Then come lost writes and downtime.

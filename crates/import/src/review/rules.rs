@@ -12,10 +12,11 @@ use ha_lab_typed::{self as typed, Quantity};
 use super::changes::{self, Change};
 use super::finding::{Edit, Experiment, LAG_S, Topic};
 use crate::assemble::assemble;
+use crate::containers::Platform;
 use crate::part::{Origin, Part, table};
 use crate::patch::Operation;
 
-use crate::{BalancerNote, DefectKind, Import, Note, Options};
+use crate::{BalancerNote, CountSource, Defect, DefectKind, Import, Note, Options};
 
 /// A first fault, and the actions that follow it.
 type Faults = (Action, Vec<FollowUp>);
@@ -30,13 +31,15 @@ const WEIGHT_MARGIN: u8 = 10;
 struct Rules<'a> {
     import: &'a Import,
     part: &'a Part,
+    /// Whether changes are made in the files. An import with values that the files don't have is changed directly.
+    has_diffs: bool,
     experiments: Vec<Experiment>,
 }
 
-pub(super) fn experiments(import: &Import) -> Vec<Experiment> {
+pub(super) fn experiments(import: &Import, has_diffs: bool) -> Vec<Experiment> {
     let mut all = Vec::new();
     for part in &import.parts {
-        let mut rules = Rules { import, part, experiments: Vec::new() };
+        let mut rules = Rules { import, part, has_diffs, experiments: Vec::new() };
         match part.product.name.as_str() {
             "patroni" => rules.patroni(),
             // Redis Cluster has no Sentinels.
@@ -197,7 +200,7 @@ impl Rules<'_> {
             &assemble(import.parts.clone(), &import.inputs, &Options { has_program: true, ..import.options.clone() })
                 .ok()
         {
-            let mut rules = Rules { import, part: self.part, experiments: Vec::new() };
+            let mut rules = Rules { import, part: self.part, has_diffs: self.has_diffs, experiments: Vec::new() };
             rules.tracked_script();
             self.experiments.append(&mut rules.experiments);
         }
@@ -220,8 +223,8 @@ impl Rules<'_> {
             (0..scenario.layout().entry_points().len()).map(|position| vrrp.priority(position)).collect();
         sort::by(&mut priorities, Ord::cmp);
         let [.., second, first] = priorities[..] else { return };
-        // The master has the first position. It is a backup that has to preempt it.
-        if (1..priorities.len()).all(|backup| !vrrp.instance(backup).preempt) {
+        let master = vrrp.first_master(priorities.len());
+        if (0..priorities.len()).filter(|position| *position != master).all(|backup| !vrrp.instance(backup).preempt) {
             self.set(Topic::WeightWithoutPreemption, keepalived, &[("weight", "0", "weight 0")], faults);
         } else if script.weight != 0 && u64::from(script.weight.unsigned_abs()) <= u64::from(first - second) {
             let weight = format!("-{}", (first - second).saturating_add(WEIGHT_MARGIN).min(253));
@@ -260,14 +263,7 @@ impl Rules<'_> {
         let is_proxy = product.name == "haproxy" && part.serves.is_some();
         let tier = if is_proxy { &layout.proxies } else { layout.entry_points() };
         if tier.len() == 1 && !self.has("keepalived") {
-            let faults = crash([Target::of(&layout, tier[0])]);
-            self.propose(
-                Topic::LoneBalancer,
-                product,
-                vec![Edit::SecondBalancer],
-                with_product(import, "keepalived"),
-                faults,
-            );
+            self.second_balancer(crash([Target::of(&layout, tier[0])]));
         }
         let inter = ("inter", "500", "inter 500ms");
         let has_no_checks = import.notes.iter().any(|note| matches!(note, Note::Balancer(BalancerNote::NoChecks(_))));
@@ -298,6 +294,31 @@ impl Rules<'_> {
             self.set(Topic::NoRedispatch, product, &[("option redispatch", "true", "option redispatch")], refused);
         } else {
             self.nginx(part, on);
+        }
+    }
+
+    /// Proposes a second load balancer, in the way that its platform has.
+    fn second_balancer(&mut self, faults: Faults) {
+        let (import, part) = (self.import, self.part);
+        if let (Some(Platform::Kubernetes | Platform::Swarm), Some(CountSource::Listed(place))) =
+            (part.platform, &part.nodes.counted)
+        {
+            let mut parts = import.parts.clone();
+            parts.iter_mut().filter(|own| own.product == part.product).for_each(|own| own.nodes.names.push(None));
+            let changed = assemble(parts, &import.inputs, &import.options).ok();
+            let line = (place.clone(), Operation::Value { key: "replicas".into(), skip: 0, value: "2".into() });
+            self.patch(
+                Topic::LoneBalancer,
+                vec![Edit::Set(place.clone(), "replicas: 2".into())],
+                &[line],
+                changed,
+                faults,
+            );
+        } else if part.platform.is_none_or(|platform| platform == Platform::Compose) {
+            let is_one_host =
+                |defect: &Defect| matches!(defect.kind, DefectKind::OneComposeHost | DefectKind::LocalBackends);
+            let edit = if import.defects.iter().any(is_one_host) { Edit::SecondHost } else { Edit::SecondBalancer };
+            self.propose(Topic::LoneBalancer, part.product, vec![edit], with_product(import, "keepalived"), faults);
         }
     }
 
@@ -340,7 +361,7 @@ impl Rules<'_> {
     }
 }
 
-fn read_number(product: &Product, name: &str, text: &str) -> Option<u64> {
+pub(super) fn read_number(product: &Product, name: &str, text: &str) -> Option<u64> {
     let quantity =
         product.setting(name)?.unit.time().map_or(Quantity::Count, |(_, unit_us)| Quantity::Time { unit_us });
     typed::read(text, quantity).ok()?.whole()?.try_into().ok()
@@ -356,8 +377,7 @@ fn with_product(import: &Import, product: &str) -> Option<Import> {
 fn vip_holder(scenario: &Scenario) -> Target {
     let Some(vrrp) = scenario.ingress.as_ref().and_then(Ingress::vrrp) else { return Target::Node(0) };
     let layout = scenario.layout();
-    let best = layout.entry_points().iter().zip(&vrrp.priorities).rev().max_by_key(|(_, priority)| **priority);
-    Target::of(&layout, *best.map_or(&layout.entry_points()[0], |(machine, _)| machine))
+    Target::of(&layout, layout.entry_points()[vrrp.first_master(layout.entry_points().len())])
 }
 
 /// Returns the next odd size for an ensemble that is even or too small, and the fewest crashes that cost it its majority.

@@ -26,9 +26,8 @@ fn find(files: &[&str], topic: Topic) -> Option<Finding> {
     let files: Vec<File> = files.iter().map(|text| File::new("file", *text)).collect();
     let imported = import(&files, &Options::default()).expect("the files are valid");
     let mut plan = Plan::default();
-    for experiment in rules::experiments(&imported).into_iter().filter(|experiment| experiment.topic == topic) {
-        plan.add(experiment, 1..1 + SEEDS);
-    }
+    let experiments = rules::experiments(&imported, true).into_iter().filter(|experiment| experiment.topic == topic);
+    plan.experiments = plan.add(experiments.collect(), &(1..1 + SEEDS));
     plan.run(1, &Progress::default()).findings.pop()
 }
 
@@ -108,7 +107,9 @@ fn ensembles() {
 
 #[test]
 fn keepalived() {
-    let weight = check(KEEPALIVED, Topic::SmallWeight(10), "weight -5", "weight -20");
+    let backup = KEEPALIVED.replace("MASTER", "BACKUP").replace("100", "90");
+    let weight = find(&[KEEPALIVED, &backup], Topic::SmallWeight(10)).expect("5 is less than the gap");
+    assert!(find(&[&KEEPALIVED.replace("-5", "-20"), &backup], Topic::SmallWeight(10)).is_none());
     assert_eq!(changed_line(&weight), (3, "weight -20"));
     check(KEEPALIVED, Topic::Timeout("advert_int"), "advert_int 1", "version 3\nadvert_int 0.5");
     let untracked = KEEPALIVED.replace("track_script {\nup\n}\n", "");
@@ -180,7 +181,7 @@ fn workers_give_the_same_review_worst_first_and_no_findings_before_the_end() {
 }
 
 fn experiments(text: &str) -> Vec<Experiment> {
-    rules::experiments(&import(&[File::new("file", text)], &Options::default()).expect("the file is valid"))
+    rules::experiments(&import(&[File::new("file", text)], &Options::default()).expect("the file is valid"), true)
 }
 
 /// Applies a diff with Git.
@@ -242,8 +243,8 @@ fn a_finding_lists_what_it_assumes() {
         |text: &str, topic| experiments(text).into_iter().find(|each| each.topic == topic).map(|each| each.assumptions);
     let unseen = KEEPALIVED.replace("killall -0 nginx", "/etc/check.sh");
     assert_eq!(
-        of(&unseen, Topic::SmallWeight(10)),
-        Some(vec![Assumption::BackupPriority(90), Assumption::ScriptKeepsRunning])
+        of(&unseen.replace("-5", "-1"), Topic::SmallWeight(1)),
+        Some(vec![Assumption::BackupPriority(99), Assumption::ScriptKeepsRunning])
     );
     assert_eq!(
         of(SENTINEL, Topic::IsolatedMaster),
@@ -262,4 +263,63 @@ fn a_finding_lists_what_it_assumes() {
 fn min_replicas_to_write_leaves_room_for_one_failure() {
     assert!(find(&[SENTINEL, "min-replicas-to-write 2\n"], Topic::NeedsAllReplicas).is_some());
     assert!(find(&[SENTINEL, "appendonly yes\n", "replicaof r1 6379\n"], Topic::IsolatedMaster).is_none());
+}
+
+fn review(text: &str) -> Review {
+    Plan::new(&import(&[File::new("file", text)], &Options::default()).expect("the file is valid"))
+        .run(2, &Progress::default())
+}
+
+/// Returns the answers for which a question has a finding.
+fn answers_with(review: &Review, is_wanted: impl Fn(Topic) -> bool) -> Vec<Assumption> {
+    let cases = review.questions.iter().flat_map(|question| &question.cases);
+    let found = cases.filter(|(_, findings)| findings.iter().any(|finding| is_wanted(finding.experiment.topic)));
+    found.map(|(answer, _)| answer.clone()).collect()
+}
+
+#[test]
+fn a_guessed_priority_makes_a_question_and_no_outage() {
+    let review = review(KEEPALIVED);
+    let is_weight = |topic| matches!(topic, Topic::SmallWeight(_));
+    assert_eq!(answers_with(&review, is_weight), [90, 50].map(Assumption::BackupPriority));
+    assert!(review.findings.iter().all(|finding| !is_weight(finding.experiment.topic) && !finding.is_conditional()));
+    assert!(review.rows.iter().all(|row| !row.worst().outcome.is_lasting()));
+}
+
+#[test]
+fn a_placeholder_is_asked_for_and_not_overwritten() {
+    let review = review(&SENTINEL.replace("8000", "DETECT_MS"));
+    let timeout = Topic::Timeout("down-after-milliseconds");
+    let value = |text: &str| Assumption::Setting("down-after-milliseconds".into(), text.into());
+    assert_eq!(answers_with(&review, |topic| topic == timeout), ["30000ms", "150000ms"].map(value));
+    let finding = review.findings.iter().find(|finding| finding.experiment.topic == timeout).expect("30 s is long");
+    assert_eq!((&finding.experiment.assumptions[..], &finding.experiment.diff), (&[value("30000ms")][..], &None));
+}
+
+#[test]
+fn both_runs_have_the_same_machines() {
+    let file = "sentinel monitor m r1 6379 3\nsentinel down-after-milliseconds m 5000\n";
+    let finding = find(&[file, file], Topic::HighQuorum(3)).expect("the quorum needs all three");
+    assert_eq!(finding.experiment.systems.each_ref().map(|system| system.layout().sentinels.len()), [3, 3]);
+}
+
+#[test]
+fn the_fault_hits_the_holder_of_the_address_with_equal_priorities() {
+    let master = KEEPALIVED.replace("advert_int 1", "advert_int 3");
+    assert!(find(&[&master, &master.replace("MASTER", "BACKUP")], Topic::Timeout("advert_int")).is_some());
+}
+
+#[test]
+fn a_lone_balancer_on_kubernetes_gets_a_second_replica() {
+    let manifests = format!(
+        "apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: edge}}\nspec:\n  replicas: 1\n  template:\n    spec:\n      \
+         containers: [{{image: haproxy, volumeMounts: [{{name: c, mountPath: /etc/haproxy}}]}}]\n      \
+         volumes: [{{name: c, secret: {{secretName: c}} }}]\n---\n\
+         apiVersion: v1\nkind: Secret\nmetadata: {{name: c}}\nstringData:\n  haproxy.cfg: |\n    {}",
+        HAPROXY.replace('\n', "\n    ")
+    );
+    let finding = find(&[&manifests], Topic::LoneBalancer).expect("one pod is a single point of failure");
+    assert_eq!(changed_line(&finding), (5, "replicas: 2"));
+    // No diff quotes the Secret.
+    assert!(experiments(&manifests).iter().all(|each| each.diff.is_some() == (each.topic == Topic::LoneBalancer)));
 }

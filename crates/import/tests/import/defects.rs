@@ -10,7 +10,7 @@ use serde_json::Value;
 use crate::support::defects;
 
 /// Each case with its defect, and whether the review has a diff that fixes it.
-const CASES: [(&str, DefectKind, bool); 26] = [
+const CASES: [(&str, DefectKind, bool); 27] = [
     ("etcd-flag-and-variable", DefectKind::FlagAndVariable, false),
     ("etcd-timeouts", DefectKind::ShortElectionTimeout, false),
     ("haproxy-patroni-health", DefectKind::ReplicasPass, true),
@@ -31,6 +31,7 @@ const CASES: [(&str, DefectKind, bool); 26] = [
     ("redis-min-replicas", DefectKind::TooFewReplicas, false),
     ("redis-priority", DefectKind::NoCandidate("replica-priority"), true),
     ("sentinel-comment", DefectKind::TrailingComment, true),
+    ("sentinel-duplicate-master", DefectKind::DuplicateMaster, false),
     ("sentinel-quorum", DefectKind::UnreachableQuorum, false),
     ("sentinel-unknown-master", DefectKind::UnknownMaster, false),
     ("zookeeper-case", DefectKind::WrongCase("tickTime"), true),

@@ -2,10 +2,13 @@
 #![cfg(not(target_arch = "wasm32"))]
 
 mod balancers;
+mod compose;
 mod containers;
 mod defects;
 mod deployments;
 mod experiments;
+mod folders;
+mod manifests;
 mod pasted;
 mod random;
 mod support;

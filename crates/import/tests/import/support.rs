@@ -1,6 +1,6 @@
 //! Helpers for importing named texts.
 
-use ha_lab_import::{DefectKind, File, Import, Options, import};
+use ha_lab_import::{DefectKind, File, Import, ImportError, Note, Options, ScopeNote, folder, import};
 
 pub fn files(texts: &[(&str, &str)]) -> Vec<File> {
     texts.iter().map(|(name, text)| File::new(*name, *text)).collect()
@@ -9,6 +9,27 @@ pub fn files(texts: &[(&str, &str)]) -> Vec<File> {
 #[track_caller]
 pub fn imported(texts: &[(&str, &str)]) -> Import {
     import(&files(texts), &Options::default()).unwrap()
+}
+
+/// Imports the texts as the files of a folder.
+pub fn try_folder(texts: &[(&str, &str)], pick: &[&str]) -> Result<Import, ImportError> {
+    let mut options = Options::default();
+    options.pick = pick.iter().map(|name| (*name).to_owned()).collect();
+    import(&folder::select(files(texts)).0, &options)
+}
+
+#[track_caller]
+pub fn in_folder(texts: &[(&str, &str)]) -> Import {
+    try_folder(texts, &[]).unwrap()
+}
+
+/// Returns the names of the references that lead nowhere.
+pub fn unresolved(import: &Import) -> Vec<&str> {
+    let names = import.notes.iter().filter_map(|note| match note {
+        Note::Scope(ScopeNote::Unresolved(name, _)) => Some(name.as_str()),
+        _ => None,
+    });
+    names.collect()
 }
 
 /// Returns a setting that was used, as `value file:line`.

@@ -103,7 +103,7 @@ fn keepalived_alone_has_the_priority_of_its_backup() {
         &[&files[0], &files[1]],
         "database: {product: keepalived, nodes: [one, two], priority: 50, advert_int: 2}",
     );
-    assert!(imported(&[&files[0]]).notes.contains(&Note::PriorityAssumed(140)));
+    assert!(imported(&[&files[0]]).notes.contains(&Note::PriorityAssumed(149)));
 }
 
 #[test]

@@ -28,7 +28,7 @@ fn a_virtual_ip_for_an_unknown_program_gets_no_tiers() {
         ("node1 node2", &[Target::Node(1)][..])
     );
     assert!(import.scenario.layout().balancers.is_empty());
-    assert_eq!((used(&import, "priority").as_str(), assumed(&import, "priority")), ("100 f:6", Some("90")));
+    assert_eq!((used(&import, "priority").as_str(), assumed(&import, "priority")), ("100 f:6", Some("99")));
 }
 
 #[test]

@@ -10,6 +10,7 @@ pub fn title(lang: Lang, defect: &Defect) -> String {
     match defect.kind {
         DefectKind::TrailingComment
         | DefectKind::UnknownMaster
+        | DefectKind::DuplicateMaster
         | DefectKind::NoLimits
         | DefectKind::ShortElectionTimeout => say!(lang, "{product} refuses to start", "{product} 无法启动"),
         DefectKind::FlagAndVariable => {
@@ -44,7 +45,7 @@ pub fn title(lang: Lang, defect: &Defect) -> String {
             "One host is a single point of failure, unless you deploy this with Swarm",
             "所在主机是单点故障（除非用 Swarm 部署）"
         ),
-        DefectKind::SharedHost(..) => {
+        DefectKind::SharedHost(..) | DefectKind::LocalBackends => {
             say!(lang, "One host is a single point of failure", "所在主机是单点故障")
         }
         DefectKind::OneNode => {
@@ -64,7 +65,7 @@ pub fn explanation(lang: Lang, defect: &Defect) -> String {
     let (place, cause) = (&defect.place, cause(lang, defect));
     let caveat = match defect.kind {
         kind if kind.is_simulated() => "",
-        DefectKind::SharedHost(..) | DefectKind::OneComposeHost => {
+        DefectKind::SharedHost(..) | DefectKind::OneComposeHost | DefectKind::LocalBackends => {
             words!(lang, " The runs below fail one machine at a time.", "下面的模拟每次只让一台机器故障。")
         }
         _ => words!(lang, " The runs below assume that you have fixed this.", "下面的模拟假定此问题已修复。"),
@@ -84,6 +85,16 @@ fn cause(lang: Lang, defect: &Defect) -> String {
             lang,
             "no sentinel monitor line has this master's name. Use the same name on every line.",
             "没有哪一行 sentinel monitor 使用这个主节点名。请在各行使用同一个名字。"
+        ),
+        DefectKind::DuplicateMaster => say!(
+            lang,
+            "an earlier sentinel monitor line has the same master name. Keep one line for each master.",
+            "前面已有一行 sentinel monitor 使用同一个主节点名。每个主节点只能保留一行。"
+        ),
+        DefectKind::LocalBackends => say!(
+            lang,
+            "every backend is a local socket or a loopback address, so it is on the load balancer's host and fails with it.",
+            "所有后端都是本机套接字或回环地址，与负载均衡器在同一台主机上，会一起故障。"
         ),
         DefectKind::NoLimits => say!(
             lang,

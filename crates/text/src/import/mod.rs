@@ -9,7 +9,7 @@ pub mod deployment;
 mod scope;
 
 use ha_lab_import::limits::{
-    MAX_CONFIGURATIONS, MAX_DEPTH, MAX_FILE_BYTES, MAX_FILES, MAX_FOLDER_BYTES, MAX_FOLDER_FILES,
+    MAX_CONFIGURATIONS, MAX_DEPTH, MAX_EXPANDED_BYTES, MAX_FILE_BYTES, MAX_FILES, MAX_FOLDER_BYTES, MAX_FOLDER_FILES,
 };
 use ha_lab_import::{Choice, CountSource, ImportError, NodeCount, Note, Problem, Reason};
 
@@ -62,8 +62,20 @@ fn problem(lang: Lang, problem: &Problem) -> String {
             let limit = MAX_FILE_BYTES >> 20;
             say!(lang, "{file} is larger than the limit of {limit} MiB.", "{file} 超过了 {limit} MiB 的大小上限。")
         }
+        Problem::ExpandsTooFar(file) => {
+            let limit = MAX_EXPANDED_BYTES >> 20;
+            say!(
+                lang,
+                "{file}: the variables and files of all containers and their replicas exceed the limit of {limit} MiB.",
+                "{file}：所有容器及其副本的变量和文件合计超过了 {limit} MiB 的上限。"
+            )
+        }
         Problem::TooDeep => {
-            say!(lang, "Blocks are nested more than {MAX_DEPTH} deep.", "配置块的嵌套超过了 {MAX_DEPTH} 层。")
+            say!(
+                lang,
+                "Blocks are nested more than {MAX_DEPTH} deep, or files refer to each other in a cycle.",
+                "配置块的嵌套超过了 {MAX_DEPTH} 层，或文件之间存在循环引用。"
+            )
         }
         Problem::NotRecognized(files) => {
             let files = list(files);

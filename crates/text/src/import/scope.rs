@@ -52,6 +52,7 @@ pub(super) fn foreign(lang: Lang, file: &str, kind: Foreign) -> String {
     }
 }
 
+#[expect(clippy::too_many_lines, reason = "one arm for each note")]
 pub(super) fn note(lang: Lang, note: &ScopeNote) -> String {
     let with = |text: &str, names: &[String]| {
         let names = names.join(words!(lang, ", ", "、"));
@@ -71,13 +72,17 @@ pub(super) fn note(lang: Lang, note: &ScopeNote) -> String {
             names,
         ),
         ScopeNote::Unused(names) => with(
-            words!(lang, "No container uses these files, so they were skipped", "没有容器使用以下文件，已跳过"),
+            words!(
+                lang,
+                "No container refers to these files, so they were skipped. If an image contains one, add it as a single file",
+                "没有容器引用以下文件，已跳过。如果某个文件已包含在镜像中，请单独添加该文件"
+            ),
             names,
         ),
         ScopeNote::Adopted(file) => say!(
             lang,
-            "Nothing mounts {file}. It is assumed to be in the image of the containers that need it.",
-            "{file} 没有被挂载，这里假定它已包含在需要它的容器镜像中。"
+            "No path leads exactly to {file}. It is assumed to be the configuration of the containers that lack one.",
+            "没有哪个路径正好指向 {file}，这里假定它就是缺少配置的容器所用的配置。"
         ),
         ScopeNote::UnknownVariables(names) => with(
             words!(
@@ -120,6 +125,36 @@ pub(super) fn note(lang: Lang, note: &ScopeNote) -> String {
             lang,
             "{place}: this setting is in a part of a script that may never run, so it was left out.",
             "{place}：这项设置位于脚本中不一定执行的部分，已略去。"
+        ),
+        ScopeNote::Unresolved(name, place) => say!(
+            lang,
+            "{place}: {name} is not among the files. Add it if it has failover settings.",
+            "{place}：文件中没有 {name}。如果其中有故障转移的设置，请一并导入。"
+        ),
+        ScopeNote::Unreadable(file, error) => {
+            let cause = super::error(lang, error);
+            say!(lang, "{file} can't be read, and was left out. {cause}", "无法读取 {file}，已略去。{cause}")
+        }
+        ScopeNote::InactiveProfiles(names) => with(
+            words!(
+                lang,
+                "These services were left out, because their profile isn't active",
+                "以下服务的 profile 未启用，已略去"
+            ),
+            names,
+        ),
+        ScopeNote::ClusterFiles(names) => with(
+            words!(
+                lang,
+                "These are nodes of a Redis Cluster, and were left out",
+                "以下是 Redis Cluster 的节点，已略去"
+            ),
+            names,
+        ),
+        ScopeNote::NoRescheduling => say!(
+            lang,
+            "Kubernetes and Swarm restart or reschedule a failed container. That isn't simulated here, so it stays down.",
+            "Kubernetes 和 Swarm 会重启或重新调度故障的容器。这里没有模拟这一点，故障的容器会一直处于宕机状态。"
         ),
         ScopeNote::ScriptStops(place) => say!(
             lang,

@@ -2,13 +2,15 @@
 
 #[doc(hidden)]
 pub mod deployment;
+#[doc(hidden)]
+pub mod questions;
 
 use ha_lab_engine::scenario::Action;
-use ha_lab_import::review::{Assumption, Edit, Finding, LAG_S, Topic, WRITES_PER_SECOND};
+use ha_lab_import::review::{Edit, Finding, LAG_S, Topic, WRITES_PER_SECOND};
 use ha_lab_study::faults::FaultRun;
 
 use super::texts::texts;
-use super::{Lang, Names, count, duration, faults, length};
+use super::{Lang, Names, count, duration, faults};
 
 texts! {
     /// The fixed texts of the review.
@@ -17,6 +19,11 @@ texts! {
     title: "Review", "配置评审";
     system: "System", "系统";
     findings: "Findings", "发现的问题";
+    questions: "What depends on your answers", "取决于你的回答的问题";
+    questions_method: "The files leave these open, so the review tried an assumed value and extremes for each.",
+        "文件中没有写明以下各项，评审分别用假定值和极端值做了模拟。";
+    has_gaps: "This result is conditional, because some references or values couldn't be resolved. See the notes.",
+        "部分引用或取值无法解析，因此这一结论是有条件的，详见“说明”。";
     disruptions: "What a node failure, a drain and a rollout cost", "节点宕机、排空和发布的影响";
     disruptions_method: "Each is the worst of three seeds, with the lab's load and clients. The node is the one with the most pods. \
         Downtime counts degraded time by the share of the requests that failed.",
@@ -32,6 +39,7 @@ texts! {
     own_hosts: "This assumes that no two machines share a host.", "这里假定每台机器各用一台主机。";
     none: "None of the changes that the review tried made a clear difference.", "评审尝试的各项修改都没有带来明显改善。";
     no_more: "The simulations found nothing to change besides the problems above.", "除上述问题外，模拟没有发现其他需要修改之处。";
+    only_conditional: "The review found nothing that holds regardless of your answers below.", "评审发现的问题都取决于你对下文各项的回答。";
     no_verdict: "The review can't tell whether a change helps, because the service is down without any fault.", "即使没有任何故障，服务也不可用，因此评审无法判断修改是否有效。";
     before: "As imported", "导入的配置（含默认值）";
     after: "With the change", "修改之后";
@@ -60,27 +68,7 @@ fn product(finding: &Finding) -> &'static str {
 /// Says what is wrong, with any assumptions that this depends on.
 pub fn title(lang: Lang, finding: &Finding) -> String {
     let (problem, product) = (problem(lang, finding), product(finding));
-    let condition = |assumption: &Assumption| match assumption {
-        Assumption::Nodes(count) => say!(lang, "you have {count} nodes", "共有 {count} 个节点"),
-        Assumption::Sentinels(count) => say!(lang, "you have {count} Sentinels", "共有 {count} 个哨兵"),
-        Assumption::BackupPriority(priority) => {
-            say!(lang, "the backup's priority is {priority}", "备节点的优先级为 {priority}")
-        }
-        Assumption::BackupsAlike => say!(lang, "the backup has the same settings", "备节点的设置相同"),
-        Assumption::ScriptKeepsRunning => say!(lang, "the script doesn't stop keepalived", "脚本不会停止 keepalived"),
-        Assumption::RestartFails => say!(lang, "the script fails to restart the program", "脚本未能重启进程"),
-        Assumption::Setting(name, value) => say!(lang, "{name} is {value}", "参数 {name} 为 {value}"),
-        Assumption::OnlyBalancer => say!(lang, "no other machine runs {product}", "没有其他机器运行 {product}"),
-        Assumption::OneAddress => say!(lang, "the server's name stands for one machine", "该服务器名只对应一台机器"),
-        Assumption::ContainerSurvives => say!(lang, "its container keeps running", "容器仍继续运行"),
-        Assumption::Startup(us) => {
-            let time = length(lang, *us);
-            say!(lang, "the app starts in {time}", "应用启动需要 {time}")
-        }
-        Assumption::StopsAtSigterm => say!(lang, "SIGTERM closes the app's port", "应用收到 SIGTERM 后立即关闭端口"),
-        Assumption::Zones(count) => say!(lang, "there are {count} zones", "共有 {count} 个可用区"),
-        Assumption::HasProgram => say!(lang, "a program serves the VIP", "有进程通过 VIP 提供服务"),
-    };
+    let condition = |assumption| questions::condition(lang, assumption, product);
     let conditions =
         finding.experiment.assumptions.iter().map(condition).collect::<Vec<_>>().join(words!(lang, " and ", "，且"));
     if conditions.is_empty() {
@@ -323,6 +311,14 @@ pub fn edit(lang: Lang, finding: &Finding, edit: &Edit) -> (String, Option<Strin
             let listed = |place| say!(lang, "{text}, and list them at {place}.", "{text}，并在 {place} 处列出。");
             (place.as_ref().map_or_else(|| say!(lang, "{text}.", "{text}。"), listed), None)
         }
+        Edit::SecondHost => (
+            say!(
+                lang,
+                "Run a second host with its own {product} and backends, and share a VIP between the two hosts with keepalived.",
+                "再准备一台主机，在上面同样运行 {product} 和后端，用 keepalived 让两台主机共用一个 VIP。"
+            ),
+            None,
+        ),
         Edit::SecondBalancer => (
             say!(
                 lang,

@@ -1,161 +1,107 @@
-//! Lists the services of a Compose file.
+//! Finds the Compose projects among the files, and lists their services as the Compose specification defines them.
 
-use ha_lab_typed::yaml::{Entry, Node};
+#[cfg(all(test, not(target_arch = "wasm32")))]
+mod comparison;
+mod project;
+mod service;
+mod variables;
 
-use super::manifest::{Manifest, at, entries, items};
-use super::{Container, Containers, Platform, Variable, dockerfile};
+use self::project::Project;
+pub(super) use self::variables::Environment;
+use super::{Container, Listing, Platform};
 use crate::read::{indent, key};
 use crate::source::Source;
-use crate::{ImportError, paths, template};
+use crate::{ImportError, Problem, paths};
+
+/// The files that `docker compose` looks for, in its order.
+const DEFAULT_NAMES: [&str; 4] = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
+const OVERRIDE_NAMES: [&str; 4] =
+    ["compose.override.yml", "compose.override.yaml", "docker-compose.override.yml", "docker-compose.override.yaml"];
+/// Texts that only a file for Swarm has.
+const SWARM: [&str; 7] =
+    ["placement:", "driver: overlay", "endpoint_mode:", "update_config:", ".Task.", "mode: global", "restart_policy:"];
 
 pub(super) fn is_compose(source: &Source) -> bool {
     let has = |wanted: &str, is_top: bool| {
         source.text.lines().any(|line| key(line) == Some(wanted) && (indent(line) == 0) == is_top)
     };
+    let is_named = paths::base_name(&source.name).contains("compose");
     // The first version of the format has its services at the top.
     (has("services", true) || has("links", false)) && ["image", "build", "extends"].iter().any(|key| has(key, false))
+        || is_named && (has("services", true) || has("include", true) || has("image", false))
 }
 
-pub(super) fn read(file: &Source, files: &[Source], containers: &mut Containers) -> Result<(), ImportError> {
-    let mut project = Project { manifest: Manifest::parse(file.clone())?, files, folder: paths::folder(&file.name) };
-    let dotenv = project.resolve(".env");
-    project.manifest.interpolated =
-        dotenv.iter().flat_map(|file| variables(file)).map(|each| (each.name, each.value)).collect();
-    let root = project.manifest.root();
-    let services = root.get("services").unwrap_or(root);
-    let is_swarm = [
-        "placement:",
-        "driver: overlay",
-        "endpoint_mode:",
-        "update_config:",
-        ".Task.",
-        "mode: global",
-        "restart_policy:",
-    ]
-    .iter()
-    .any(|word| file.text.contains(word));
-    for Entry { line, key, value, .. } in services.entries().unwrap_or_default() {
+pub(super) fn has_default_name(file: &str) -> bool {
+    DEFAULT_NAMES.contains(&paths::base_name(file))
+}
+
+/// Adds the containers of every project. A file that another one includes, extends or overrides is no project of its own.
+pub(super) fn read(files: &[Source], listing: &mut Listing) {
+    let candidates =
+        files.iter().filter(|file| is_compose(file) && !OVERRIDE_NAMES.contains(&paths::base_name(&file.name)));
+    let projects: Vec<_> = candidates.map(|file| (file, load(file, files))).collect();
+    let inputs = |at: usize| projects[at].1.as_ref().map_or(&[][..], |project| &project.inputs);
+    for (index, (file, project)) in projects.iter().enumerate() {
+        // A folder's overlay is an alternative to its base, whereas one that the user has named replaces it.
+        let is_part_of = |other: usize| {
+            let (overlay, loaded) = &projects[other];
+            let is_base = loaded.as_ref().is_ok_and(|loaded| loaded.layers[0].manifest.source.name == file.name);
+            inputs(other).contains(&file.name)
+                && !inputs(index).contains(&overlay.name)
+                && !(is_base && overlay.is_in_folder)
+        };
+        if !(0..projects.len()).any(is_part_of) {
+            listing.attempt(file, |listing| add(file, project.as_ref().map_err(Clone::clone)?, listing));
+        }
+    }
+}
+
+/// Loads a file with those that `docker compose` would merge with it.
+fn load<'a>(file: &Source, files: &'a [Source]) -> Result<Project<'a>, ImportError> {
+    let beside = |name: &str| paths::file(files, &format!("{}{name}", paths::folder(&file.name)));
+    let environment = Environment::default().with(beside(".env").as_slice());
+    let listed: Vec<&Source> =
+        environment.get("COMPOSE_FILE").unwrap_or_default().split([':', ';']).filter_map(beside).collect();
+    if listed.first().is_some_and(|first| first.name == file.name) {
+        return Project::load(&listed, files);
+    }
+    let default = DEFAULT_NAMES.into_iter().find_map(beside);
+    if default.is_some_and(|default| default.name == file.name) {
+        let stack: Vec<&Source> = std::iter::once(file).chain(OVERRIDE_NAMES.into_iter().find_map(beside)).collect();
+        return Project::load(&stack, files);
+    }
+    let project = Project::load(&[file], files)?;
+    let is_partial = |service: &project::Service| ["image", "build"].iter().all(|key| service.values(key).is_empty());
+    match default.filter(|_| project.services.iter().any(is_partial)) {
+        Some(base) => Project::load(&[base, file], files),
+        None => Ok(project),
+    }
+}
+
+fn add(file: &Source, project: &Project<'_>, listing: &mut Listing) -> Result<(), ImportError> {
+    let is_swarm =
+        project.layers.iter().any(|layer| SWARM.iter().any(|word| layer.manifest.source.text.contains(word)));
+    let active = project.layers[0].environment.get("COMPOSE_PROFILES").unwrap_or_default();
+    let is_active = |profile: &String| active.split(',').any(|name| [profile, "*"].contains(&name.trim()));
+    for service in &project.services {
         let mut container = Container {
-            name: key.clone(),
+            name: service.name.clone(),
             manifest: file.name.clone(),
+            system: file.name.clone(),
             platform: if is_swarm { Platform::Swarm } else { Platform::Compose },
-            replicas: Some((1, file.place(*line))),
-            inputs: dotenv.iter().map(|file| file.name.clone()).collect(),
+            host: (!is_swarm).then(|| file.name.clone()),
+            inputs: project.inputs.clone(),
+            unresolved: project.unresolved.clone(),
             ..Container::default()
         };
-        let base =
-            at(value, "extends.service").or_else(|| value.get("extends")).and_then(|name| services.get(name.text()?));
-        for service in base.into_iter().chain([value]) {
-            project.read_service(service, &mut container);
+        service::read(service, project, &mut container);
+        if container.profiles.iter().any(is_active) {
+            container.profiles.clear();
         }
-        containers.add(container)?;
+        listing.add(container)?;
+        if project.layers.iter().any(|layer| layer.environment.is_exhausted()) {
+            return Err(Problem::ExpandsTooFar(file.name.clone()).into());
+        }
     }
     Ok(())
-}
-
-/// Returns the variables of an environment file.
-fn variables(file: &Source) -> impl Iterator<Item = Variable> {
-    file.lines().filter(|(_, text)| !text.trim_start().starts_with('#')).filter_map(|(line, text)| {
-        let (name, value) = text.trim_start_matches("export ").split_once('=')?;
-        Some(Variable::new(name.trim(), value.split(" #").next()?, file.place(line)))
-    })
-}
-
-struct Project<'a> {
-    manifest: Manifest,
-    files: &'a [Source],
-    folder: &'a str,
-}
-
-impl<'a> Project<'a> {
-    fn resolve(&self, path: &str) -> Vec<&'a Source> {
-        let mut files = paths::resolve(self.files, &format!("{}{path}", self.folder));
-        // A folder outside the project, such as the host's root, isn't the one that was given.
-        files.retain(|file| !path.starts_with(['/', '~']) || paths::base_name(&file.name) == paths::base_name(path));
-        files
-    }
-
-    fn read_service(&self, service: &Node, container: &mut Container) {
-        let manifest = &self.manifest;
-        // A mounted file hides the image's own, so it comes first.
-        self.read_mounts(service, container);
-        container.image += &manifest.text_at(service, "image").unwrap_or_default();
-        if service.get("build").is_some() {
-            let context = manifest.text_at(service, "build.context").or_else(|| manifest.text_at(service, "build"));
-            let context = format!("{}{}/", self.folder, context.unwrap_or_default());
-            let name = manifest.text_at(service, "build.dockerfile").unwrap_or_else(|| "Dockerfile".into());
-            dockerfile::read(&context, &name, self.files, container);
-        }
-        let command = manifest.command(service, ["entrypoint", "command"]);
-        if !command.text.is_empty() {
-            container.command = command;
-        }
-        if let Some(replicas) = at(service, "deploy.replicas").or_else(|| service.get("scale")) {
-            container.replicas = manifest.count(replicas);
-        } else if manifest.text_at(service, "deploy.mode").is_some_and(|mode| mode == "global") {
-            container.replicas = None;
-        }
-        self.read_environment(service, container);
-        let ports = items(service, "ports").iter().map(|port| manifest.text(port));
-        let ports =
-            ports.filter(|ports| [":5432", ":8008", ":6379", ":2379", ":2181"].iter().any(|own| ports.ends_with(own)));
-        container.ports.extend(ports.filter_map(|ports| Some(ports.rsplit(':').nth(1)?.to_owned())));
-    }
-
-    fn read_environment(&self, service: &Node, container: &mut Container) {
-        let manifest = &self.manifest;
-        for file in items(service, "env_file")
-            .iter()
-            .flat_map(|item| self.resolve(&manifest.text(item.get("path").unwrap_or(item))))
-        {
-            if !container.inputs.contains(&file.name) || paths::base_name(&file.name) == ".env" {
-                container.variables.extend(variables(file));
-                container.inputs.push(file.name.clone());
-            }
-        }
-        for item in items(service, "environment") {
-            let text = manifest.text(item);
-            let inherited = || Some((text.as_str(), manifest.interpolated.get(&text)?.as_str()));
-            let Some((name, value)) = text.split_once('=').or_else(inherited) else { continue };
-            container.variables.push(Variable::new(name, value, manifest.place(item)));
-            container
-                .mount_variable(name, || manifest.embedded(item).map(|line| line.replacen(&format!("{name}="), "", 1)));
-        }
-        for Entry { key, value, .. } in entries(service, "environment") {
-            container.variables.push(Variable::new(key, &manifest.text(value), manifest.place(value)));
-            container.mount_variable(key, || manifest.embedded(value));
-        }
-    }
-
-    fn read_mounts(&self, service: &Node, container: &mut Container) {
-        let manifest = &self.manifest;
-        for volume in items(service, "volumes") {
-            let long =
-                || Some(format!("{}:{}", manifest.text_at(volume, "source")?, manifest.text_at(volume, "target")?));
-            let text = long().unwrap_or_else(|| manifest.text(volume));
-            // A Windows path starts with its drive.
-            let text = text
-                .get(1..)
-                .and_then(|rest| rest.strip_prefix(':'))
-                .filter(|rest| rest.contains(":/"))
-                .unwrap_or(&text);
-            let (from, rest) = text.split_at(template::len_until(text, |rest| rest.starts_with(':')));
-            // A name without a dot or a slash is a volume, which starts empty.
-            if let Some(to) = rest.split(':').nth(1).filter(|_| from.contains(['.', '/', '\\'])) {
-                container.mount_all(from, to, &self.resolve(from));
-            }
-        }
-        for section in ["configs", "secrets"] {
-            for item in items(service, section) {
-                let name = manifest.text(item.get("source").unwrap_or(item));
-                let Some(config) = manifest.root().get(section).and_then(|all| all.get(&name)) else { continue };
-                let to = manifest.text_at(item, "target").unwrap_or(name);
-                if let Some(content) = config.get("content") {
-                    container.mount(&to, &manifest.embedded(content));
-                } else if let Some(from) = manifest.text_at(config, "file") {
-                    container.mount_all(&from, &to, &self.resolve(&from));
-                }
-            }
-        }
-    }
 }

@@ -34,7 +34,7 @@ pub(super) fn find<'a>(command: &str, configuration: &str, files: &'a [Source]) 
     command
         .split_whitespace()
         .take(8)
-        .find_map(|word| paths::resolve(files, &beside(word)).into_iter().find(|file| is_named(word, file)))
+        .find_map(|word| paths::nearest(files, &beside(word)).filter(|file| is_named(word, file)))
 }
 
 pub(super) fn behaviour(command: &str, script: Option<&Source>) -> Script {

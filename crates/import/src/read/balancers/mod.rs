@@ -10,14 +10,40 @@ mod syntax;
 #[cfg(test)]
 mod tests;
 
-use super::Reader;
+use super::{Context, Reader};
+use crate::ImportError;
+use crate::part::Part;
 use crate::report::Place;
+use crate::source::Source;
 
 pub(super) const READERS: &[Reader] = &[
     Reader { product: "keepalived", score: keepalived::score, read: keepalived::read },
-    Reader { product: "haproxy", score: haproxy::score, read: haproxy::read },
-    Reader { product: "nginx", score: nginx::score, read: nginx::read },
+    Reader {
+        product: "haproxy",
+        score: haproxy::score,
+        read: |files, context| placed(haproxy::read(files, context), files, context),
+    },
+    Reader {
+        product: "nginx",
+        score: nginx::score,
+        read: |files, context| placed(nginx::read(files, context), files, context),
+    },
 ];
+
+/// Checks where the backends of a load balancer run. With keepalived, each of its machines has its own local backends.
+fn placed(
+    read: Result<Vec<Part>, ImportError>,
+    files: &[&Source],
+    context: &Context<'_>,
+) -> Result<Vec<Part>, ImportError> {
+    let mut parts = read?;
+    if context.earlier.iter().all(|part| part.product.name != "keepalived") {
+        for part in &mut parts {
+            record::check_own_host(part, files, context);
+        }
+    }
+    Ok(parts)
+}
 
 /// A remark on the files of a load balancer or keepalived.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -6,11 +6,12 @@ use ha_lab_systems::sort;
 
 use super::record::{self, MAX_SERVERS, Server, Values, known};
 use super::syntax::{self, Dialect, Statement};
+use crate::containers::Platform;
 use crate::part::{Part, table};
 use crate::read::Context;
 use crate::report::{Note, ScopeNote};
 use crate::source::Source;
-use crate::{ImportError, Problem, names, template};
+use crate::{ImportError, Problem, names, paths, template};
 
 const KEYWORDS: [&str; 12] = [
     "upstream",
@@ -165,6 +166,14 @@ pub(super) fn read(sources: &[&Source], context: &Context<'_>) -> Result<Vec<Par
     for file in &files {
         all.collect(file, &http, Rank::Root);
     }
+    // An included file that was given has been read like the others.
+    all.includes.retain(|include| {
+        let pattern = paths::base_name(include.word(1));
+        let is_included = |other: &&Source| {
+            other.name != include.source.name && paths::matches(pattern, paths::base_name(&other.name))
+        };
+        !sources.iter().any(is_included)
+    });
     for include in &all.includes {
         part.note(Note::Include(include.place()));
     }
@@ -185,11 +194,15 @@ pub(super) fn read(sources: &[&Source], context: &Context<'_>) -> Result<Vec<Par
         record_upstream(&mut part, upstream, context)?;
         passes.get(upstream.word(1)).copied()
     } else {
-        let pass = all.passes.first().ok_or_else(nothing)?;
+        // On Kubernetes, a Service does the balancing, and such an nginx is a front end or a sidecar.
+        let is_pod = |pass: &&Pass<'_>| {
+            pass.statement.source.member.as_ref().is_some_and(|member| member.platform == Platform::Kubernetes)
+        };
+        let pass = all.passes.iter().find(|pass| !is_pod(pass)).ok_or_else(nothing)?;
         // A bare name may be an upstream in a file that wasn't given.
         if pass.target.contains(['.', ':'])
             || pass.target == "localhost"
-            || context.inventory.deployment.services.iter().any(|(name, _)| name == pass.target)
+            || context.inventory.deployment.service(pass.target).is_some()
         {
             record::servers(
                 &mut part,

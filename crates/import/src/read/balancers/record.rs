@@ -8,11 +8,12 @@ use serde_json::json;
 
 use super::BalancerNote;
 use super::syntax::Statement;
-use crate::names;
 use crate::part::Part;
 use crate::read::Context;
 use crate::report::{CountSource, Note, Place};
+use crate::source::Source;
 use crate::template::{self, Value};
+use crate::{DefectKind, names};
 
 /// The most servers that are listed. Far fewer can be simulated.
 pub(super) const MAX_SERVERS: usize = 1000;
@@ -112,14 +113,10 @@ pub(super) fn filled(text: &str) -> String {
 
 /// Returns a server for each copy of a Compose service, whose name resolves to all of them.
 pub(super) fn copies<'a>(server: Server<'a>, context: &Context<'_>) -> Vec<Server<'a>> {
-    match context
-        .inventory
-        .deployment
-        .services
-        .iter()
-        .find(|(name, copies)| name == server.host().trim_start_matches("tasks.") && copies.len() > 1)
-    {
-        Some((_, copies)) => copies.iter().map(|name| Server { name: Some(name.clone()), ..server.clone() }).collect(),
+    match context.inventory.deployment.service(server.host()).filter(|service| service.copies.len() > 1) {
+        Some(service) => {
+            service.copies.iter().map(|name| Server { name: Some(name.clone()), ..server.clone() }).collect()
+        }
         None => vec![server],
     }
 }
@@ -175,6 +172,34 @@ pub(super) fn servers(part: &mut Part, servers: &[Server<'_>], shared: &[&'stati
             part.set("backup", &(servers.len() - at).to_string(), servers[at].statement.place());
         }
     }
+}
+
+/// Records the defect of backends that are all on the load balancer's own host.
+pub(super) fn check_own_host(part: &mut Part, sources: &[&Source], context: &Context<'_>) {
+    let Some(CountSource::Listed(place)) = part.others.counted.clone().filter(|_| part.serves.is_none()) else {
+        return;
+    };
+    let host = sources.iter().find_map(|source| source.member.as_ref()?.host.as_ref());
+    let is_local = |name: &String| {
+        ["unix", "localhost", "[::1", "0.0.0.0"].contains(&name.as_str())
+            || name.starts_with("127.")
+            || name.starts_with("unix@")
+            || name.starts_with('/')
+    };
+    let is_in_project = |name: &String| {
+        let service = context.inventory.deployment.service(name);
+        host.is_some()
+            && (service.is_some_and(|service| service.host.as_ref() == host) || name == "host.docker.internal")
+    };
+    let kind = if part.others.hosts.iter().all(is_in_project) {
+        DefectKind::OneComposeHost
+    } else if part.others.hosts.iter().all(is_local) {
+        DefectKind::LocalBackends
+    } else {
+        return;
+    };
+    part.defects.retain(|defect| !matches!(defect.kind, DefectKind::SharedHost(..)));
+    part.defect(kind, place, None);
 }
 
 /// Lists those of these settings that are present as not modelled.

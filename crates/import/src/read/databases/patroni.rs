@@ -237,7 +237,7 @@ impl File<'_> {
             };
         }
         let Some(etcd) = self.get(&["etcd3"]).or_else(|| self.get(&["etcd"])) else {
-            let variables = self.source.member.iter().flat_map(|member| &member.variables);
+            let variables = self.source.member.iter().flat_map(|member| member.variables.iter());
             let other = OTHER_DCS.iter().find_map(|(key, title)| {
                 let variable = variables.clone().find(|variable| variable.name.contains(&key.to_uppercase()));
                 let in_file = self.get(&[key]).map(|node| self.source.place(node.line));

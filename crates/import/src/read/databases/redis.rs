@@ -8,7 +8,7 @@ use super::syntax::{self, Blocks};
 use super::{DatabaseNote, note};
 use crate::part::{Machines, Part};
 use crate::patch::Operation;
-use crate::report::{CountSource, Note};
+use crate::report::{CountSource, Note, ScopeNote};
 use crate::source::Source;
 use crate::template::{self, Value};
 use crate::{DefectKind, Options};
@@ -83,6 +83,7 @@ pub(super) fn read(sources: &[&Source], options: &Options) -> Part {
             .as_ref()
             .map_or_else(|| lines.iter().any(|line| line.master.is_some()), |member| member.is_sentinel)
     });
+    leave_out_cluster(&mut nodes, !sentinels.is_empty(), &mut part);
     for (source, lines) in sentinels.iter().chain(&nodes) {
         check_file(source, lines, &mut part);
     }
@@ -143,6 +144,20 @@ pub(super) fn read(sources: &[&Source], options: &Options) -> Part {
     part
 }
 
+/// Leaves out the nodes of a Redis Cluster, unless there is nothing else.
+fn leave_out_cluster(nodes: &mut Vec<(&Source, Vec<Directive>)>, has_sentinels: bool, part: &mut Part) {
+    let is_cluster = |lines: &[Directive]| {
+        let last = lines.iter().rfind(|line| line.name == "cluster-enabled");
+        last.is_some_and(|line| line.arguments[0].eq_ignore_ascii_case("yes"))
+    };
+    if has_sentinels || !nodes.iter().all(|(_, lines)| is_cluster(lines)) {
+        let name = |source: &Source| source.member.as_ref().map_or(&source.name, |member| &member.name).clone();
+        let left: Vec<String> =
+            nodes.extract_if(.., |(_, lines)| is_cluster(lines)).map(|(source, _)| name(source)).collect();
+        part.notes.extend((!left.is_empty()).then_some(Note::Scope(ScopeNote::ClusterFiles(left))));
+    }
+}
+
 /// Reads each node's `replica-priority`. The master's file comes first, unless it is missing.
 fn read_priorities(nodes: &[(&Source, Vec<Directive>)], lacks_master: bool, part: &mut Part) {
     const NAME: &str = "replica-priority";
@@ -184,7 +199,13 @@ fn check_file(source: &Source, lines: &[Directive], part: &mut Part) {
     let monitored: BTreeSet<&str> =
         sort::into_tree(lines.iter().filter(|line| line.name == "monitor").filter_map(|line| line.master.as_deref()));
     let is_literal = !monitored.is_empty() && !monitored.iter().any(|name| template::has_variable(name));
+    let mut seen = BTreeSet::new();
     for Directive { line, master, name, .. } in lines {
+        // A container's script may write one of several lines, depending on a condition.
+        let is_file = source.member.is_none() && !source.text.contains("{%") && !source.text.starts_with("#!");
+        if name == "monitor" && !seen.insert(master) && is_file {
+            part.defect(DefectKind::DuplicateMaster, source.place(*line), None);
+        }
         let is_setting = SENTINEL_SETTINGS.contains(&name.as_str());
         let is_known = is_setting || ["monitor", "port"].iter().chain(&KEYWORDS).any(|known| known == name);
         let has_comment = texts[line - 1].split_whitespace().skip(2).any(|word| word.starts_with('#'))

@@ -22,7 +22,12 @@ impl Rules<'_> {
         let edits = changes.iter().filter_map(|change| self.edit(product, *change)).collect();
         let (import, part) = (self.import, self.part);
         let lines: Vec<Vec<LineEdit>> = changes.iter().map(|change| changes::edits(part, *change)).collect();
-        let lines = if lines.iter().any(Vec::is_empty) { Vec::new() } else { lines.concat() };
+        let is_unknown = |(name, ..): &Change| {
+            part.unknown.contains(name)
+                || import.assumed.iter().any(|row| row.setting == *name && row.reason.is_unknown())
+        };
+        let lines =
+            if lines.iter().any(Vec::is_empty) || changes.iter().any(is_unknown) { Vec::new() } else { lines.concat() };
         if let Some(experiment) = self.patch(topic, edits, &lines, import.with(&product.name, &settings), faults) {
             experiment.command = changes::command(part, changes, experiment.diff.is_some());
             experiment.assumptions = assumptions::of(import, part, topic, changes);
@@ -38,7 +43,7 @@ impl Rules<'_> {
         changed: Option<Import>,
         faults: Faults,
     ) -> Option<&mut Experiment> {
-        let (patched, diff) = self.import.patched(lines).unzip();
+        let (patched, diff) = self.has_diffs.then(|| self.import.patched(lines)).flatten().unzip();
         let count = self.experiments.len();
         self.propose(topic, self.part.product, edits, patched.or(changed), faults);
         let experiment = self.experiments.get_mut(count)?;
@@ -61,6 +66,8 @@ impl Rules<'_> {
         changed: Option<Import>,
         faults: Faults,
     ) {
+        let changed =
+            if topic.adds_machines() { changed } else { changed.and_then(|own| own.with_machines_of(self.import)) };
         let Some(changed) = changed.filter(|changed| changed.scenario != self.import.scenario) else { return };
         let mut systems = [self.import.scenario.clone(), changed.scenario];
         if topic.counts_lost_writes() {
@@ -129,7 +136,7 @@ impl Rules<'_> {
                 .clone(),
         };
         let section = match (product.name.as_str(), name) {
-            ("patroni", _) if self.part.has_operator => Some("spec.patroni"),
+            ("patroni", _) if self.part.has_operator() => Some("spec.patroni"),
             ("patroni", _) => self
                 .part
                 .notes

@@ -215,7 +215,8 @@ fn an_nginx_is_an_app_unless_it_has_backends() {
         let map = format!(
             "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {{name: site}}\ndata:\n  a.conf: |\n    {configuration}\n"
         );
-        of(&(manifest("", "volumes: [{name: site, configMap: {name: site}}]", "") + &map)).scenario
+        let mount = "volumeMounts: [{name: site, mountPath: /etc/nginx/conf.d}]";
+        of(&(manifest("", "volumes: [{name: site, configMap: {name: site}}]", mount) + &map)).scenario
     };
     assert!(with("server { listen 80; location / { root /www; } }").kubernetes().is_some());
     assert!(with("upstream app { server a:80; server b:80; }").kubernetes().is_none());

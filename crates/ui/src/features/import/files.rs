@@ -94,7 +94,9 @@ impl Files {
         }
         self.skipped.extend(unrelated);
         for file in selected {
+            let count = self.list.len();
             self.add((file.name, Ok(file.text)));
+            self.list[count..].iter_mut().for_each(|added| added.is_in_folder = true);
         }
     }
 

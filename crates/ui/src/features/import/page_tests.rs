@@ -9,10 +9,12 @@ fn the_number_of_sentinels_is_asked_for_and_changes_the_review() {
     let mut page = Headless::open_simple("?lang=en");
     page.paste("sentinel monitor m r1 6379 2\nsentinel down-after-milliseconds m 3000\n");
     page.wait_until("the review is done", |page| page.get("import-state").attribute("data-state") == Some("done"));
-    assert!(!page.text("dialog").contains(TOO_FEW));
+    let if_two = format!("If you have 2 Sentinels: {TOO_FEW}");
+    assert_eq!([TOO_FEW, &if_two].map(|text| page.text("dialog").matches(text).count()), [1, 1]);
     assert_eq!(page.get("import-sentinels").first("option").text(), "?");
     page.send(Msg::Sentinels(2));
     page.wait_for("dialog", TOO_FEW);
+    assert!(!page.text("dialog").contains(&if_two));
 }
 
 #[test]

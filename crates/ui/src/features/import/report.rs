@@ -5,7 +5,7 @@ use ha_lab_text::import::defects;
 use ha_lab_text::import_dialog::labelled;
 use ha_lab_text::unbroken;
 use ha_lab_view::import::{List, choices, lists, other_notes};
-use ha_lab_view::review::{Card, card, disruption, summary};
+use ha_lab_view::review::{Card, card, disruption, question, summary};
 use yew::{Callback, Html, html};
 
 use super::review::{Reviewed, Run};
@@ -69,6 +69,18 @@ fn results(reviewed: &Reviewed, lab: &Lab, open: Option<&Callback<Run>>) -> Html
             open.is_some() && matches!(reviewed.opened(), Some(Run::Finding { index: opened, .. }) if *opened == index);
         finding(card(lab.lang(), each), index, is_opened, lab, open)
     };
+    let (conditional, certain): (Vec<_>, Vec<_>) =
+        findings.iter().enumerate().partition(|(_, each)| each.is_conditional());
+    let questions = &reviewed.review.questions;
+    let question = |each| {
+        let (ask, cases) = question(lab.lang(), each);
+        html! {
+            <div data-testid="import-question">
+                <p><b>{ ask }</b></p>
+                <ul class="im-notes">{ for cases.into_iter().map(|case| html! { <li>{ case }</li> }) }</ul>
+            </div>
+        }
+    };
     html! {
         <>
             if !reviewed.import.defects.is_empty() {
@@ -78,13 +90,18 @@ fn results(reviewed: &Reviewed, lab: &Lab, open: Option<&Callback<Run>>) -> Html
             if !reviewed.review.disruptions.is_empty() { { disruptions(reviewed, lab, open) } }
             <h3>{ lab.lang().review().findings }</h3>
             <div>
-                { for findings.iter().enumerate().map(finding) }
+                { for certain.iter().copied().map(finding) }
                 if reviewed.search.is_running() {
                     <p class="fine">{ t.searching }</p>
-                } else if findings.is_empty() && reviewed.is_done() {
+                } else if certain.is_empty() && reviewed.is_done() {
                     <p>{ ha_lab_view::review::no_findings(lab.lang(), &reviewed.import, &reviewed.review) }</p>
                 }
             </div>
+            if !conditional.is_empty() || !questions.is_empty() {
+                <h3>{ lab.lang().review().questions }</h3>
+                if !questions.is_empty() { <p class="fine">{ lab.lang().review().questions_method }</p> }
+                <div>{ for questions.iter().map(question) }{ for conditional.iter().copied().map(finding) }</div>
+            }
             if !notes.is_empty() {
                 <h3>{ lab.lang().import().notes }</h3>
                 <ul class="im-notes" data-testid="import-notes">{ for notes.into_iter().map(|note| html! { <li>{ note }</li> }) }</ul>

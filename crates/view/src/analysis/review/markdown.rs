@@ -7,7 +7,7 @@ use ha_lab_study::faults::{Row, SEEDS};
 use ha_lab_text::import::defects;
 use ha_lab_text::{Lang, review as i18n};
 
-use super::{card, disruption, disruption_replay, names, no_findings, replays};
+use super::{card, disruption, disruption_replay, names, no_findings, question, replays};
 use crate::{import, weak_spots};
 
 /// A report that is being written.
@@ -38,8 +38,16 @@ pub fn markdown(lang: Lang, imported: &Import, review: &Review, page: Option<&st
 
     report.disruptions(imported, review);
     report.heading(2, t.findings);
-    report.paragraph(if review.findings.is_empty() { no_findings(lang, imported, review) } else { t.method });
-    for (number, finding) in (1..).zip(&review.findings) {
+    let (conditional, certain): (Vec<_>, Vec<_>) = review.findings.iter().partition(|finding| finding.is_conditional());
+    report.paragraph(if certain.is_empty() { no_findings(lang, imported, review) } else { t.method });
+    for (number, finding) in (1..).zip(&certain) {
+        report.finding(number, finding);
+    }
+    if !conditional.is_empty() || !review.questions.is_empty() {
+        report.heading(2, t.questions);
+    }
+    report.questions(review);
+    for (number, finding) in (certain.len() + 1..).zip(conditional) {
         report.finding(number, finding);
     }
     let notes = import::other_notes(lang, imported);
@@ -82,6 +90,17 @@ impl Report<'_> {
         self.heading(2, lang.review().disruptions);
         self.list(items.into_iter());
         self.paragraph(lang.review().disruptions_method);
+    }
+
+    fn questions(&mut self, review: &Review) {
+        if !review.questions.is_empty() {
+            self.paragraph(self.lang.review().questions_method);
+        }
+        for each in &review.questions {
+            let (ask, cases) = question(self.lang, each);
+            self.blocks.push(format!("**{}**", escape(&ask)));
+            self.list(cases.iter().map(|case| escape(case)));
+        }
     }
 
     fn finding(&mut self, number: usize, finding: &Finding) {

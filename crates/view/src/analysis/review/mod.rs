@@ -4,7 +4,7 @@ mod markdown;
 
 use ha_lab_engine::scenario::{Scenario, Text};
 use ha_lab_import::Import;
-use ha_lab_import::review::{DeploymentTopic, Finding, Review, Topic};
+use ha_lab_import::review::{DeploymentTopic, Finding, Question, Review, Topic};
 use ha_lab_sim::SimTime;
 use ha_lab_study::faults::{FaultRun, Row, has_verdict};
 use ha_lab_text::{Lang, Names, review as i18n};
@@ -45,12 +45,14 @@ fn names(scenario: &Scenario) -> Names {
     Names::in_scenario(scenario, &scenario.config(scenario.seed))
 }
 
-/// Says why a finished review has no findings.
+/// Says why a finished review has no findings that hold for every answer.
 #[doc(hidden)]
 pub fn no_findings(lang: Lang, imported: &Import, review: &Review) -> &'static str {
     let t = lang.review();
     if !has_verdict(&review.rows) {
         t.no_verdict
+    } else if !review.questions.is_empty() || !review.findings.is_empty() {
+        t.only_conditional
     } else if imported.defects.is_empty() {
         t.none
     } else {
@@ -70,6 +72,13 @@ pub fn card(lang: Lang, finding: &Finding) -> Card {
         price: i18n::price(lang, finding),
         listings: listings(lang, finding),
     }
+}
+
+/// Returns a question, and a sentence for each answer that was tried.
+#[doc(hidden)]
+pub fn question(lang: Lang, question: &Question) -> (String, Vec<String>) {
+    let cases = question.cases.iter().map(|(answer, findings)| i18n::questions::case(lang, answer, findings));
+    (i18n::questions::ask(lang, &question.cases[0].0), cases.collect())
 }
 
 /// Returns the name and the cost of one of a Deployment's disruptions.
@@ -123,6 +132,7 @@ fn rests_on_assumption(review: &Review) -> bool {
 #[doc(hidden)]
 pub fn verdict_name(imported: &Import, review: &Review) -> &'static str {
     let is_conditional = rests_on_assumption(review)
+        || imported.has_gaps()
         || imported.startup().is_some_and(|startup| startup.is_assumed)
         || !imported.scenario.machines.assumed.is_empty()
         || imported.defects.iter().any(|defect| !defect.kind.is_simulated());
@@ -145,6 +155,7 @@ pub fn summary(lang: Lang, imported: &Import, review: &Review, names: &Names) ->
     } else if let Some(line) = lines.first_mut().filter(|_| rests_on_assumption(review)) {
         *line = i18n::story(lang, line, lang.review().as_assumed);
     }
+    lines.extend(imported.has_gaps().then(|| lang.review().has_gaps.to_owned()));
     lines
 }
 

@@ -20,7 +20,12 @@ pub fn read(paths: &[String]) -> Result<(Vec<File>, Vec<String>), Error> {
             files.push(File::new(name, text));
         }
     }
-    let (selected, unrelated) = folder::select(listing.files);
+    let (mut selected, mut unrelated) = folder::select(listing.files);
+    // A file may be named beside its folder, so that containers use it although nothing refers to it.
+    let is_named =
+        |name: &str| files.iter().any(|file| Path::new(file.name.trim_start_matches("./")) == Path::new(name));
+    selected.retain(|file| !is_named(&file.name));
+    unrelated.retain(|name| !is_named(name));
     files.extend(selected);
     if files.is_empty() {
         return Err(configuration::refusal(&Problem::NotRecognized(paths.to_vec()).into()));

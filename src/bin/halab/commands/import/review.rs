@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use ha_lab_import::Import;
 use ha_lab_import::review::{Edit, Finding, Plan, Review};
 use ha_lab_study::faults::Row;
-use ha_lab_view::review::{card, disruption, disruption_replay, markdown, replays};
+use ha_lab_view::review::{card, disruption, disruption_replay, markdown, question, replays};
 use ha_lab_view::weak_spots;
 use serde_json::{Value, json};
 
@@ -67,10 +67,15 @@ impl Args {
             let link = weak_spots::link(disruption_replay(run, imported).0, self.page());
             json!({ "title": outcome.label, "description": outcome.text, "worst": run, "link": link })
         };
+        let asked = |each| {
+            let (question, cases) = question(ha_lab_text::Lang::En, each);
+            json!({ "question": question, "cases": cases })
+        };
         json!({
             "verdict": ha_lab_view::review::verdict_name(imported, review),
             "disruptions": review.disruptions.iter().map(cost).collect::<Vec<_>>(),
             "findings": review.findings.iter().map(|finding| self.finding(finding)).collect::<Vec<_>>(),
+            "questions": review.questions.iter().map(asked).collect::<Vec<_>>(),
             "failures": review.rows.iter().map(failure).collect::<Vec<_>>(),
         })
     }
@@ -94,7 +99,7 @@ impl Args {
             "edits": finding.experiment.edits.iter().zip(&card.edits).map(edit).collect::<Vec<_>>(),
             "diff": finding.experiment.diff,
             "command": finding.experiment.command,
-            "conditional": !finding.experiment.assumptions.is_empty(),
+            "conditional": finding.is_conditional(),
             "before": run(0),
             "after": run(1),
             "trade_off": card.price,

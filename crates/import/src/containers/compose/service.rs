@@ -1,0 +1,151 @@
+//! Reads what a Compose service runs with: its image, command, variables and mounted files.
+
+use ha_lab_typed::yaml::{Content, Entry, Node};
+
+use super::project::{Layer, OVERRIDE, Project, RESET, Service};
+use crate::containers::manifest::{at, items};
+use crate::containers::{Container, Variable, dockerfile};
+use crate::paths;
+use crate::source::Source;
+use crate::template::{self, Variables};
+
+/// The ports of the databases and of Patroni's API.
+const DATABASE_PORTS: [&str; 5] = [":5432", ":8008", ":6379", ":2379", ":2181"];
+
+pub(super) fn read(service: &Service, project: &Project<'_>, container: &mut Container) {
+    // A mounted file hides the image's own, so it comes first.
+    read_volumes(service, project.files, container);
+    read_configs(service, project, container);
+    container.image = service.text("image").unwrap_or_default();
+    read_build(service, project.files, container);
+    let mut command = Source::empty(&container.manifest);
+    for (layer, node) in ["entrypoint", "command"].iter().filter_map(|key| service.values(key).pop()) {
+        command.append(&layer.manifest.command(node, &[""]));
+    }
+    if !command.text.is_empty() {
+        container.command = command;
+    }
+    container.replicas = match service.values("deploy.replicas").pop().or_else(|| service.values("scale").pop()) {
+        Some((layer, node)) => layer.manifest.count(node),
+        None => (service.text("deploy.mode").as_deref() != Some("global")).then(|| (1, service.place.clone())),
+    };
+    let built_in = container.variables.len();
+    read_environment(service, container);
+    read_env_files(service, project.files, built_in, container);
+    let texts = |key| service.items(key).into_iter().map(|(layer, node)| layer.manifest.text(node));
+    container.profiles = texts("profiles").collect();
+    let ports = texts("ports").filter(|ports| DATABASE_PORTS.iter().any(|own| ports.ends_with(own)));
+    container.ports = ports.filter_map(|ports| Some(ports.rsplit(':').nth(1)?.to_owned())).collect();
+    container.aliases = ["container_name", "hostname"].iter().filter_map(|key| service.text(key)).collect();
+    for (layer, networks) in service.values("networks") {
+        for Entry { value, .. } in networks.entries().unwrap_or_default() {
+            let names = items(value, "aliases").iter().chain(value.get("ipv4_address"));
+            container.aliases.extend(names.map(|name| layer.manifest.text(name)));
+        }
+    }
+}
+
+fn read_build(service: &Service, files: &[Source], container: &mut Container) {
+    let builds = service.values("build");
+    let Some((last, node)) = builds.last() else { return };
+    let context = builds.iter().rev().find_map(|(layer, node)| {
+        let path = node.get("context").or(node.text().map(|_| *node))?;
+        Some(format!("{}{}/", layer.folder, layer.manifest.text(path)))
+    });
+    let context = context.unwrap_or_else(|| last.folder.clone());
+    let name = service.text("build.dockerfile").unwrap_or_else(|| "Dockerfile".into());
+    let find = |name: &str| paths::file(files, &format!("{context}{name}"));
+    let inline = at(node, "dockerfile_inline").map(|text| last.manifest.embedded(text));
+    match inline.as_ref().or_else(|| find(&name)).or_else(|| find(&name.to_lowercase())) {
+        Some(file) => dockerfile::read(file, &context, files, container),
+        None => container.unresolved.push((name, last.manifest.place(node))),
+    }
+}
+
+/// Adds the variables of the files below those of `environment`, which they can refer to.
+fn read_env_files(service: &Service, files: &[Source], built_in: usize, container: &mut Container) {
+    let (mut defined, mut read) = (Variables::new(), Vec::new());
+    let mut own = container.variables.split_off(built_in);
+    for (layer, item) in service.items("env_file") {
+        let path = layer.manifest.text(item.get("path").unwrap_or(item));
+        match paths::referenced(files, &layer.folder, &path).first() {
+            Some(file) if read.contains(&&file.name) => {}
+            Some(file) => {
+                container.variables.extend(layer.environment.or(&own).read(file, &mut defined));
+                container.inputs.push(file.name.clone());
+                read.push(&file.name);
+            }
+            None if item.get("required").and_then(Node::flag) == Some(false) => {}
+            None => container.unresolved.push((path, layer.manifest.place(item))),
+        }
+    }
+    container.variables.append(&mut own);
+}
+
+fn read_environment(service: &Service, container: &mut Container) {
+    let first = container.variables.len();
+    for (layer, node) in service.values("environment") {
+        let manifest = &layer.manifest;
+        // A name without a value passes on Compose's own variable.
+        let inherited = |name: &str| layer.environment.interpolate(&format!("${{{name}}}"));
+        for item in items(node, "") {
+            let text = manifest.text(item);
+            let (name, value) =
+                text.split_once('=').map_or_else(|| (&*text, inherited(&text)), |(name, value)| (name, value.into()));
+            container.variables.push(Variable::new(name, &value, manifest.place(item)));
+            container
+                .mount_variable(name, || manifest.embedded(item).map(|line| line.replacen(&format!("{name}="), "", 1)));
+        }
+        for Entry { key, value, .. } in node.entries().unwrap_or_default() {
+            if let Some(name) = key.strip_suffix(RESET) {
+                container.variables.extract_if(first.., |variable| variable.name == name).for_each(drop);
+                continue;
+            }
+            let name = key.trim_end_matches(OVERRIDE);
+            let is_empty = value.is_null() || value.content == Content::Empty;
+            let text = if is_empty { inherited(name) } else { manifest.text(value) };
+            container.variables.push(Variable::new(name, &text, manifest.place(value)));
+            container.mount_variable(name, || manifest.embedded(value));
+        }
+    }
+}
+
+fn read_volumes(service: &Service, files: &[Source], container: &mut Container) {
+    let mut mounts: Vec<(String, String, &Layer, &Node)> = Vec::new();
+    for (layer, volume) in service.items("volumes") {
+        let manifest = &layer.manifest;
+        let long = || Some(format!("{}:{}", manifest.text_at(volume, "source")?, manifest.text_at(volume, "target")?));
+        let text = long().unwrap_or_else(|| manifest.text(volume));
+        // A Windows path starts with its drive.
+        let text =
+            text.get(1..).and_then(|rest| rest.strip_prefix(':')).filter(|rest| rest.contains(":/")).unwrap_or(&text);
+        let (from, rest) = text.split_at(template::len_until(text, |rest| rest.starts_with(':')));
+        if let Some(to) = rest.split(':').nth(1) {
+            mounts.retain(|(_, other, ..)| other != to);
+            mounts.push((from.to_owned(), to.to_owned(), layer, volume));
+        }
+    }
+    // A name without a dot or a slash is a volume, which starts empty.
+    for (from, to, layer, volume) in mounts.into_iter().filter(|(from, ..)| from.contains(['.', '/', '\\', '$'])) {
+        container.mount_path((&layer.folder, &from), &to, files, layer.manifest.place(volume));
+    }
+}
+
+fn read_configs(service: &Service, project: &Project<'_>, container: &mut Container) {
+    for section in ["configs", "secrets"] {
+        for (layer, item) in service.items(section) {
+            let name = layer.manifest.text(item.get("source").unwrap_or(item));
+            let to = layer.manifest.text_at(item, "target").unwrap_or_else(|| name.clone());
+            let mut owners = project.layers.iter().rev();
+            let found = owners.find_map(|owner| Some((owner, owner.manifest.root().get(section)?.get(&name)?)));
+            match found.map(|(owner, config)| (owner, config.get("content"), config.get("file"))) {
+                Some((owner, Some(content), _)) => container.mount(&to, &owner.manifest.embedded(content)),
+                Some((owner, _, Some(path))) => {
+                    let from = owner.manifest.text(path);
+                    container.mount_path((&owner.folder, &from), &to, project.files, owner.manifest.place(path));
+                }
+                _ => container.miss(&name, &to, layer.manifest.place(item)),
+            }
+        }
+    }
+}

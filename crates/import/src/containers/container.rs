@@ -1,0 +1,221 @@
+//! A container, with the files and the environment that its references lead to.
+
+use std::collections::BTreeSet;
+
+use ha_lab_systems::sort;
+
+use super::{images, is_manifest};
+use crate::inventory::configurations;
+use crate::paths;
+use crate::report::Place;
+use crate::source::Source;
+use crate::template::{self, Variables};
+
+/// A service of a Compose file, or a container of a Kubernetes workload. Each of its copies is a machine.
+#[derive(Clone, Default)]
+pub(super) struct Container {
+    pub name: String,
+    /// Its other names and its fixed address.
+    pub aliases: Vec<String>,
+    /// The file that defines it.
+    pub manifest: String,
+    /// The name under which the user can pick it, with the containers that are deployed together with it.
+    pub system: String,
+    pub namespace: Option<String>,
+    pub platform: Platform,
+    /// A name for the host of all its copies, unless a scheduler chooses the hosts.
+    pub host: Option<String>,
+    /// The Compose profiles, of which one has to be picked for it to run.
+    pub profiles: Vec<String>,
+    pub image: String,
+    /// The number of copies and the line that shows it, unless it is unknown.
+    pub replicas: Option<(usize, Place)>,
+    pub command: Source,
+    /// The environment. Of two variables with one name, the later counts.
+    pub variables: Vec<Variable>,
+    /// The files that are mounted or built in, each with its path in the container.
+    pub files: Vec<(String, Source)>,
+    /// The names of the other files that were read for it.
+    pub inputs: Vec<String>,
+    /// The names of the files that stand in for a path outside the folder.
+    pub adopted: Vec<String>,
+    /// The paths at which something is mounted that wasn't given.
+    pub missing: Vec<String>,
+    /// The references that lead nowhere, and may hide settings.
+    pub unresolved: Vec<(String, Place)>,
+    /// The host's ports that lead to a database in it.
+    pub ports: Vec<String>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Platform {
+    /// Compose on one host.
+    #[default]
+    Compose,
+    Swarm,
+    Kubernetes,
+    /// Zalando's operator, which overwrites changes made with `patronictl`.
+    Operator,
+}
+
+#[derive(Clone)]
+pub(crate) struct Variable {
+    pub name: String,
+    pub value: String,
+    pub place: Place,
+    /// Whether the container's files or command refer to it.
+    pub(super) is_filled_in: bool,
+}
+
+impl Variable {
+    pub(super) fn new(name: &str, value: &str, place: Place) -> Self {
+        let value = value.trim().trim_matches(['"', '\'']).to_owned();
+        Self {
+            name: name.to_owned(),
+            value,
+            is_filled_in: false,
+            place: Place { variable: Some(name.into()), ..place },
+        }
+    }
+
+    /// Returns roughly the bytes of memory that it takes.
+    pub(super) fn size(&self) -> usize {
+        size_of::<Self>() + 2 * self.name.len() + self.value.len() + self.place.file.len()
+    }
+}
+
+impl Container {
+    /// Returns roughly the bytes of memory that one copy takes.
+    pub fn size(&self) -> usize {
+        let files = self.files.iter().map(|(_, file)| file).chain([&self.command]).map(Source::size);
+        files.chain(self.variables.iter().map(Variable::size)).sum()
+    }
+
+    /// Fills the variables into the files and the command, as an image's entrypoint commonly does with envsubst or sed.
+    /// Returns `None` once they have more than `budget` bytes.
+    pub fn fill_in_variables(&mut self, mut budget: usize) -> Option<()> {
+        let values: Variables =
+            sort::into_tree(self.variables.iter().map(|each| (each.name.clone(), each.value.clone())));
+        let constants: Variables =
+            sort::into_tree(self.scripts().flat_map(|script| script.text.lines().filter_map(constant)));
+        for text in self.files.iter_mut().map(|(_, file)| file).chain([&mut self.command]) {
+            let used: BTreeSet<&str> = sort::into_tree(
+                text.text
+                    .split(|ch: char| !ch.is_alphanumeric() && ch != '_' && ch != '$' && ch != '{')
+                    .flat_map(|word| word.split('$').skip(1))
+                    .map(|name| name.trim_start_matches('{')),
+            );
+            for variable in &mut self.variables {
+                variable.is_filled_in |= used.contains(variable.name.as_str());
+            }
+            *text = text.map(|line| {
+                let filled = if budget == 0 { String::new() } else { template::fill(line, &[&values, &constants]) };
+                budget = budget.saturating_sub(filled.len());
+                filled
+            });
+        }
+        (budget > 0).then_some(())
+    }
+
+    pub fn scripts(&self) -> impl Iterator<Item = &Source> {
+        self.files
+            .iter()
+            .filter(|(path, file)| paths::extension(path) == "sh" || file.text.starts_with("#!"))
+            .map(|(_, file)| file)
+    }
+
+    pub fn variable(&self, name: &str) -> Option<&Variable> {
+        self.variables.iter().rfind(|variable| variable.name == name)
+    }
+
+    /// Adds a file, unless it is there already or an earlier one hides it.
+    pub fn mount(&mut self, path: &str, file: &Source) {
+        let is_known =
+            |(other, known): &(String, Source)| other == path && (path.starts_with('/') || known.text == file.text);
+        // The folder with the Compose file may be mounted too.
+        if !self.files.iter().any(is_known) && !is_manifest(file) {
+            self.files.push((path.to_owned(), file.clone()));
+        }
+    }
+
+    /// Adds the file, or the files of the folder, at the path `from`, which starts in `folder`.
+    pub fn mount_path(&mut self, (folder, from): (&str, &str), to: &str, files: &[Source], place: Place) {
+        let mut found = paths::referenced(files, folder, from);
+        if found.is_empty() && paths::may_configure(to) {
+            found = paths::by_tail(files, folder, from);
+            self.adopted.extend(found.iter().map(|file| file.name.clone()));
+        }
+        if found.is_empty() {
+            self.miss(from, to, place);
+        }
+        for file in found {
+            let name = paths::base_name(&file.name);
+            let is_renamed = name == paths::base_name(from) && !paths::extension(to).is_empty();
+            self.mount(&if is_renamed { to.to_owned() } else { format!("{}/{name}", to.trim_end_matches('/')) }, file);
+        }
+    }
+
+    /// Records that what is mounted at `to` wasn't given.
+    pub fn miss(&mut self, from: &str, to: &str, place: Place) {
+        self.missing.push(to.to_owned());
+        let is_file = !paths::extension(from).is_empty();
+        if paths::may_configure(from) || !is_file && paths::may_configure(to) {
+            self.unresolved.push((from.to_owned(), place));
+        }
+    }
+
+    /// Adds the value of a variable as a file, if it is a whole configuration.
+    pub fn mount_variable(&mut self, name: &str, value: impl FnOnce() -> Source) {
+        if images::PATRONI_CONFIGURATIONS.contains(&name) {
+            self.files.retain(|(path, _)| path != name);
+            self.mount(name, &value());
+        }
+    }
+
+    /// Returns the names of the copies, numbered as the platform does.
+    pub fn copies(&self) -> Vec<String> {
+        let first = usize::from(matches!(self.platform, Platform::Compose | Platform::Swarm));
+        match self.replicas {
+            Some((count, _)) if count > 1 => {
+                (first..first + count).map(|number| format!("{}-{number}", self.name)).collect()
+            }
+            _ => vec![self.name.clone()],
+        }
+    }
+
+    /// Returns the configurations that the command names or writes, or else those under the program's `usual` file name, or
+    /// else all.
+    pub fn configurations(&self, usual: Option<&str>, is_wanted: impl Fn(&Source) -> bool) -> Vec<Source> {
+        let found = |file: &Source| configurations(file).into_iter().filter(&is_wanted).collect::<Vec<_>>();
+        let among = |is_named: &dyn Fn(&str) -> bool| -> Vec<Source> {
+            self.files
+                .iter()
+                .filter(|(path, _)| is_named(paths::base_name(path)))
+                .flat_map(|(_, file)| found(file))
+                .collect()
+        };
+        let mut chosen = among(&|name| self.command.text.contains(name));
+        chosen.extend(crate::transcript::here_documents(&self.command).iter().flat_map(found));
+        if chosen.is_empty() {
+            chosen = among(&|name| usual.is_some_and(|usual| name.starts_with(usual)));
+        }
+        if chosen.is_empty() {
+            chosen = among(&|_| true);
+        }
+        // One file may be mounted at several paths.
+        let mut distinct: Vec<Source> = Vec::new();
+        for file in chosen {
+            distinct.extend(
+                distinct.iter().all(|known| known.name != file.name || known.text != file.text).then_some(file),
+            );
+        }
+        distinct
+    }
+}
+
+/// Returns the variable to which a script's line gives a number, as `QUORUM=2` and `: ${QUORUM:=2}` do outside any block.
+fn constant(line: &str) -> Option<(String, String)> {
+    let (name, value) = line.trim_start_matches(": ${").split_once('=')?;
+    let value: u64 = value.trim_matches(['"', '}']).parse().ok()?;
+    Some((name.trim_end_matches(':').to_owned(), value.to_string()))
+}

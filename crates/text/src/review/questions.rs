@@ -1,0 +1,66 @@
+//! Texts on what the files leave open.
+
+use ha_lab_import::review::{Assumption, Finding};
+
+use crate::{Lang, length};
+
+/// Returns an assumption as a clause.
+pub(super) fn condition(lang: Lang, assumption: &Assumption, product: &str) -> String {
+    match assumption {
+        Assumption::Nodes(count) => say!(lang, "you have {count} nodes", "共有 {count} 个节点"),
+        Assumption::Sentinels(count) => say!(lang, "you have {count} Sentinels", "共有 {count} 个哨兵"),
+        Assumption::BackupPriority(priority) => {
+            say!(lang, "the backup's priority is {priority}", "备节点的优先级为 {priority}")
+        }
+        Assumption::BackupsAlike => say!(lang, "the backup has the same settings", "备节点的设置相同"),
+        Assumption::ScriptKeepsRunning => say!(lang, "the script doesn't stop keepalived", "脚本不会停止 keepalived"),
+        Assumption::RestartFails => say!(lang, "the script fails to restart the program", "脚本未能重启进程"),
+        Assumption::Setting(name, value) => say!(lang, "{name} is {value}", "参数 {name} 为 {value}"),
+        Assumption::OnlyBalancer => say!(lang, "no other machine runs {product}", "没有其他机器运行 {product}"),
+        Assumption::OneAddress => say!(lang, "the server's name stands for one machine", "该服务器名只对应一台机器"),
+        Assumption::ContainerSurvives => say!(lang, "its container keeps running", "容器仍继续运行"),
+        Assumption::Startup(us) => {
+            let time = length(lang, *us);
+            say!(lang, "the app starts in {time}", "应用启动需要 {time}")
+        }
+        Assumption::StopsAtSigterm => say!(lang, "SIGTERM closes the app's port", "应用收到 SIGTERM 后立即关闭端口"),
+        Assumption::Zones(count) => say!(lang, "there are {count} zones", "共有 {count} 个可用区"),
+        Assumption::DcsMembers(1) => say!(lang, "the DCS has one member", "DCS 只有 1 个成员"),
+        Assumption::DcsMembers(count) => say!(lang, "the DCS has {count} members", "DCS 有 {count} 个成员"),
+        Assumption::ScriptStops => say!(lang, "the script stops keepalived", "脚本会停止 keepalived"),
+        Assumption::HasProgram => say!(lang, "a program serves the VIP", "有进程通过 VIP 提供服务"),
+    }
+}
+
+/// Asks for the true value in place of an assumed one, and says how to give it where a file has to.
+pub fn ask(lang: Lang, assumed: &Assumption) -> String {
+    let t = lang.import_dialog();
+    match assumed {
+        Assumption::Nodes(_) => t.ask_nodes.into(),
+        Assumption::Sentinels(_) => t.ask_sentinels.into(),
+        Assumption::DcsMembers(_) => t.ask_members.into(),
+        Assumption::Startup(_) => t.ask_startup.into(),
+        Assumption::BackupPriority(_) => say!(
+            lang,
+            "What is the backup's priority? To answer, add its keepalived.conf.",
+            "备节点的优先级是多少？添加它的 keepalived.conf 即可确认。"
+        ),
+        Assumption::Setting(name, _) => say!(
+            lang,
+            "What is {name}? To answer, import the file that has its value.",
+            "{name} 的取值是多少？导入写有实际取值的文件即可确认。"
+        ),
+        _ => t.ask_script.into(),
+    }
+}
+
+/// Says which problems there are for one answer, apart from those that there are for all.
+pub fn case(lang: Lang, answer: &Assumption, findings: &[Finding]) -> String {
+    let condition = condition(lang, answer, "");
+    let problems: Vec<String> = findings.iter().map(|finding| super::problem(lang, finding)).collect();
+    if problems.is_empty() {
+        return say!(lang, "If {condition}: no change to suggest.", "如果{condition}：没有修改建议。");
+    }
+    let problems = problems.join(words!(lang, ". ", "；"));
+    say!(lang, "If {condition}: {problems}.", "如果{condition}：{problems}。")
+}
