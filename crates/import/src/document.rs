@@ -94,11 +94,13 @@ fn mask(line: &str, expressions: &mut Vec<String>) -> String {
     masked
 }
 
-/// Returns the length of a `%NAME%` or `@NAME@`, whose first character is reserved in YAML.
+/// Returns the length of a `%NAME%`, `%%NAME%%` or `@NAME@`, whose first character is reserved in YAML.
 fn placeholder_len(text: &str) -> Option<usize> {
-    let sign = text.chars().next().filter(|ch| "%@".contains(*ch))?;
-    let name = text[1..].bytes().take_while(|byte| byte.is_ascii_alphanumeric() || *byte == b'_').count();
-    (name > 0 && text[1 + name..].starts_with(sign)).then_some(name + 2)
+    const MAX_SIGNS: usize = 4;
+    let sign = text.bytes().next().filter(|byte| b"%@".contains(byte))?;
+    let (signs, rest) = text.split_at(text.bytes().take(MAX_SIGNS).take_while(|byte| *byte == sign).count());
+    let name = rest.bytes().take_while(|byte| byte.is_ascii_alphanumeric() || *byte == b'_').count();
+    (name > 0 && rest[name..].starts_with(signs)).then_some(name + 2 * signs.len())
 }
 
 fn is_blank(line: &str) -> bool {

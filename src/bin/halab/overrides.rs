@@ -16,7 +16,7 @@ use crate::preset_report::PresetReport;
 use crate::product_settings;
 use crate::products::ProductParser;
 
-const HEADING: &str = "Changing the scenario (validated after both options are applied; see docs/presets.md)";
+const HEADING: &str = "Changing the scenario (validated after both options are applied; see docs/scenario-format.md)";
 
 /// The changes to a scenario that were given on the command line.
 #[derive(Default, clap::Args)]

@@ -92,3 +92,24 @@ fn the_expanded_size_is_limited() {
         assert_eq!(try_folder(files, &[]).unwrap_err().problem, Problem::ExpandsTooFar("compose.yaml".into()));
     }
 }
+
+#[test]
+fn services_share_a_built_image_but_not_always_a_cluster() {
+    let compose = "services:\n  a: {build: ., image: pg-patroni}\n  b:\n    image: pg-patroni\n  \
+        c:\n    image: pg-patroni\n    environment: [PATRONI_SCOPE=other]\n";
+    let patroni = "scope: shop\nname: %%HOST%%\nbootstrap:\n  dcs:\n    ttl: 40\n";
+    let files = [("compose.yaml", compose), ("Dockerfile", "FROM debian\nCOPY p.yml /etc/\n"), ("p.yml", patroni)];
+    let import = in_folder(&files);
+    assert_eq!(
+        (machines(&import).as_str(), used(&import, "ttl").as_str()),
+        ("a b haproxy etcd1 etcd2 etcd3", "40s p.yml:5")
+    );
+    assert_eq!((&import.choices[0].names[..], import.has_gaps()), (&["other", "shop"].map(String::from)[..], false));
+}
+
+#[test]
+fn the_tag_of_etcd_decides_its_default_for_pre_vote() {
+    let of =
+        |tag: &str| in_folder(&[("compose.yaml", &format!("services:\n  a:\n    image: etcd:{tag}\n    scale: 3\n"))]);
+    assert_eq!([assumed(&of("v3.4.2"), "pre-vote"), assumed(&of("3.10.0"), "pre-vote")], [Some("false"), Some("true")]);
+}

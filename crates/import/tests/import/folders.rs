@@ -71,3 +71,10 @@ fn etcd_reports_its_election_timeout_before_rounding() {
     assert_eq!(used(&import, "election-timeout"), "1000ms f:2");
     assert!(import.notes.iter().any(|note| matches!(note, Note::Adjusted { effective, .. } if effective == "900ms")));
 }
+
+#[test]
+fn a_check_that_another_machine_answers_does_not_imply_patroni() {
+    let server = |name: &str| format!("  server {name} {name}:5432 check addr monitor port 8008\n");
+    let import = imported(&[("f", &format!("backend reads\n  option httpchk\n{}{}", server("a"), server("b")))]);
+    assert_eq!((import.nodes.product.name.as_str(), import.nodes.count), ("haproxy", 2));
+}

@@ -17,7 +17,14 @@ pub(super) fn read(service: &Service, project: &Project<'_>, container: &mut Con
     read_volumes(service, project.files, container);
     read_configs(service, project, container);
     container.image = service.text("image").unwrap_or_default();
-    read_build(service, project.files, container);
+    // One service may build the image that others run.
+    let builds_image = |other: &&Service| {
+        !other.values("build").is_empty()
+            && (other.name == service.name || other.text("image").is_some_and(|name| name == container.image))
+    };
+    if let Some(builder) = std::iter::once(service).chain(&project.services).find(builds_image) {
+        read_build(builder, project.files, container);
+    }
     let mut command = Source::empty(&container.manifest);
     for (layer, node) in ["entrypoint", "command"].iter().filter_map(|key| service.values(key).pop()) {
         command.append(&layer.manifest.command(node, &[""]));
@@ -31,7 +38,7 @@ pub(super) fn read(service: &Service, project: &Project<'_>, container: &mut Con
     };
     let built_in = container.variables.len();
     read_environment(service, container);
-    read_env_files(service, project.files, built_in, container);
+    read_env_files(service, project, built_in, container);
     let texts = |key| service.items(key).into_iter().map(|(layer, node)| layer.manifest.text(node));
     container.profiles = texts("profiles").collect();
     let ports = texts("ports").filter(|ports| DATABASE_PORTS.iter().any(|own| ports.ends_with(own)));
@@ -63,15 +70,16 @@ fn read_build(service: &Service, files: &[Source], container: &mut Container) {
 }
 
 /// Adds the variables of the files below those of `environment`, which they can refer to.
-fn read_env_files(service: &Service, files: &[Source], built_in: usize, container: &mut Container) {
+fn read_env_files(service: &Service, project: &Project<'_>, built_in: usize, container: &mut Container) {
     let (mut defined, mut read) = (Variables::new(), Vec::new());
     let mut own = container.variables.split_off(built_in);
     for (layer, item) in service.items("env_file") {
         let path = layer.manifest.text(item.get("path").unwrap_or(item));
-        match paths::referenced(files, &layer.folder, &path).first() {
+        match paths::referenced(project.files, &layer.folder, &path).first() {
             Some(file) if read.contains(&&file.name) => {}
             Some(file) => {
-                container.variables.extend(layer.environment.or(&own).read(file, &mut defined));
+                // Even in an included file, they see only the outermost project's variables.
+                container.variables.extend(project.layers[0].environment.or(&own).read(file, &mut defined));
                 container.inputs.push(file.name.clone());
                 read.push(&file.name);
             }

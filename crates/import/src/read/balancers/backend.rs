@@ -55,9 +55,16 @@ pub(super) fn database(server: &Server<'_>, earlier: &[Part]) -> Option<&'static
             || is_container && !part.product.is_load_balancer() && part.product.name != "keepalived"
             || part.ports.iter().any(|port| [server.port(), server.value("port")].contains(&Some(port.as_str())))
     };
-    let is_evident =
-        |database: &&str| *database == "etcd" || *database == "patroni" && server.value("port") == Some("8008");
+    let is_evident = |database: &&str| {
+        *database == "etcd"
+            || *database == "patroni" && server.value("port") == Some("8008") && !is_checked_elsewhere(server)
+    };
     earlier.iter().find(has_server).map(|part| part.product.name.as_str()).or(usual.filter(is_evident))
+}
+
+/// Whether another machine answers the server's health checks, as Patroni never does.
+fn is_checked_elsewhere(server: &Server<'_>) -> bool {
+    server.statement.words.iter().any(|word| word == "addr")
 }
 
 /// Returns the role of a backend whose check names none. With `is_selective`, the check may still pass only on the master.
@@ -69,7 +76,7 @@ pub(super) fn unchecked_role(name: &str, server: &Server<'_>, is_selective: bool
         Some(database) if name.contains("write") || !READ_WORDS.iter().any(|word| name.contains(word)) => {
             Role::AnyNode(database)
         }
-        None if PORTS.iter().all(|(known, _)| *known != port) => Role::Web,
+        None if is_checked_elsewhere(server) || PORTS.iter().all(|(known, _)| *known != port) => Role::Web,
         _ => Role::Other,
     }
 }

@@ -191,7 +191,9 @@ pub(super) fn read(sources: &[&Source]) -> Part {
         }
     }
     check_timeouts(&mut part);
-    if part.get("pre-vote").is_none() {
+    if part.get("pre-vote").is_none() && has_image_before(sources, 5) {
+        part.set("pre-vote", "false", Place::new(&sources[0].name, 0));
+    } else if part.get("pre-vote").is_none() {
         note(&mut part, DatabaseNote::PreVoteDefault);
     }
     syntax::note_conditions(&mut part, sources);
@@ -219,6 +221,16 @@ fn read_members(sources: &[&Source], list: &str, place: Place, part: &mut Part) 
     }
 }
 
+/// Whether a container's tag is a version of etcd before 3.`minor`.
+fn has_image_before(sources: &[&Source], minor: u32) -> bool {
+    let version = |image: &str| {
+        let mut numbers = image.rsplit_once(':')?.1.trim_start_matches('v').split(['.', '-']).map(str::parse::<u32>);
+        Some((numbers.next()?.ok()?, numbers.next()?.ok()?))
+    };
+    let images = sources.iter().filter_map(|source| source.member.as_ref()).flat_map(|member| member.image.split(' '));
+    images.filter(|image| image.contains("etcd")).filter_map(version).any(|own| own < (3, minor))
+}
+
 fn check_timeouts(part: &mut Part) {
     let [heartbeat, election] = [(TIMES[0], 100), (TIMES[1], 1_000)]
         .map(|(name, default)| if part.get(name).is_some() { part.number(name) } else { Some(default) });
@@ -232,12 +244,7 @@ fn check_timeouts(part: &mut Part) {
 
 /// Records a flag whose variable is in etcd's environment too. A script's own variables are not.
 fn check_shadowing(sources: &[&Source], entries: &[(usize, &Entry)], part: &mut Part) {
-    let is_before_3_4 = |image: &str| {
-        image.rsplit_once(':').is_some_and(|(_, tag)| {
-            ["2.", "3.0", "3.1.", "3.2", "3.3"].iter().any(|old| tag.trim_start_matches('v').starts_with(old))
-        })
-    };
-    if sources.iter().filter_map(|source| source.member.as_ref()).any(|member| is_before_3_4(&member.image)) {
+    if has_image_before(sources, 4) {
         return;
     }
     let is_environment = |of_flag: usize, of_variable: usize| {

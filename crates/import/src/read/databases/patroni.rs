@@ -72,7 +72,7 @@ pub(super) fn score(source: &Source) -> usize {
     if is_patroni && !syntax::is_lab_file(source) { sections + own + settings } else { 0 }
 }
 
-pub(super) fn read(sources: &[&Source], _: &Context<'_>) -> Result<Vec<Part>, ImportError> {
+pub(super) fn read(sources: &[&Source], context: &Context<'_>) -> Result<Vec<Part>, ImportError> {
     let mut files = Vec::new();
     for source in sources {
         files.push(File { source, document: Document::parse(source, &["restapi", "bootstrap", "dcs", "loop_wait"])? });
@@ -80,6 +80,7 @@ pub(super) fn read(sources: &[&Source], _: &Context<'_>) -> Result<Vec<Part>, Im
     // The running configuration overrides the one that the cluster was created with.
     sort::by_key(&mut files, File::is_local);
     let mut part = Part::new("patroni");
+    keep_one_cluster(&mut files, &context.options.pick, &mut part);
     let is_running = files.first().is_some_and(|file| !file.is_local());
     for file in &files {
         if file.is_local() {
@@ -102,6 +103,18 @@ pub(super) fn read(sources: &[&Source], _: &Context<'_>) -> Result<Vec<Part>, Im
     part.is_partial |= files.iter().any(|file| !file.document.generated.is_empty());
     syntax::note_conditions(&mut part, sources);
     Ok(vec![part])
+}
+
+/// Keeps the nodes of the cluster that the user picked, or else of the largest.
+fn keep_one_cluster(files: &mut Vec<File<'_>>, pick: &[String], part: &mut Part) {
+    let clusters: Vec<String> = files.iter().filter_map(File::cluster).collect();
+    let mut names = clusters.clone();
+    sort::by(&mut names, Ord::cmp);
+    names.dedup();
+    let size = |at: &usize| clusters.iter().filter(|name| **name == names[*at]).count();
+    let Some(largest) = (0..names.len()).rev().max_by_key(size).filter(|_| names.len() > 1) else { return };
+    let chosen = &names[part.choose(names.clone(), pick, largest)];
+    files.retain(|file| file.cluster().is_none_or(|name| name == *chosen));
 }
 
 struct File<'a> {
@@ -127,6 +140,20 @@ impl File<'_> {
         let variables = &self.source.member.as_ref()?.variables;
         let variable = names.iter().find_map(|name| variables.iter().rfind(|variable| variable.name == *name))?;
         Some((&variable.value, Place { source: self.source.id, ..variable.place.clone() }))
+    }
+
+    /// Returns the name of the node's cluster, if it is known. Nodes with their own Raft group are a cluster of their own.
+    fn cluster(&self) -> Option<String> {
+        let by_variable = self.variable(&["PATRONI_SCOPE"]).map(|(scope, _)| scope.to_owned());
+        let scope = by_variable.or_else(|| self.document.text(self.get(&["scope"])?))?;
+        let addresses = ["PATRONI_RAFT_SELF_ADDR", "PATRONI_RAFT_PARTNER_ADDRS"].map(|name| self.variable(&[name]));
+        let hosts = addresses
+            .iter()
+            .flatten()
+            .flat_map(|(list, _)| list.split(','))
+            .map(|address| crate::names::host(address.trim_matches([' ', '\'', '"'])));
+        let name = hosts.min().map_or_else(|| scope.clone(), |first| format!("{scope}/{first}"));
+        (!template::has_variable(&name)).then_some(name)
     }
 
     fn read_dynamic(&self, section: &Node, part: &mut Part) {
