@@ -9,14 +9,14 @@ use crate::generated_page::assert_current;
 
 const INTRODUCTION: &str = "\
 Each table lists the settings that the lab models, under the product's own names. You can use them in a \
-[scenario](scenario-format.md), with [`--set`](presets.md#--set-fieldvalue), and in the page's Settings. `halab list PRODUCT` \
+[scenario](scenario-format.md), with [`--set`](scenario-format.md#--set-fieldvalue), and in the page's Settings. `halab list PRODUCT` \
 prints a table, in Chinese with `--lang zh`.
 
 - Case, spaces and punctuation in names don't matter: `election_timeout` is `election-timeout`.
 - A bare number is in the setting's unit. Times can also have their own unit, as in `500ms` or `2min`.
 - A setting that would have no effect is rejected, with the reason. So are values that violate one of the product's rules.
 - nginx and HAProxy can be the load balancers of a pool or of a [service](services.md), and keepalived its ingress.
-- *Compared* means that [experiments on the real program](experiments.md) cover a setting, and that the lab agrees. *From source* \
+- *Compared* means that [experiments on the real program](fidelity.md#experiments) cover a setting, and that the lab agrees. *From source* \
 means that it is written from the program's source or manual. *Timings only* means that a generic protocol runs with the product's timeouts.
 ";
 
@@ -93,7 +93,7 @@ fn write_product(page: &mut String, product: &Product) -> fmt::Result {
         let chinese = if word.zh == word.en { String::new() } else { format!(" ({})", word.zh) };
         format!("`{}`: {}{chinese}", term.name(), word.en)
     });
-    writeln!(page, "\n- **[Words](vocabulary.md):** {}", words.collect::<Vec<_>>().join(", "))?;
+    writeln!(page, "\n- **[Words](scenario-format.md#vocabulary):** {}", words.collect::<Vec<_>>().join(", "))?;
     text::remarks(Lang::En, product, code)
         .iter()
         .try_for_each(|(label, content)| writeln!(page, "- **{label}:** {content}"))?;

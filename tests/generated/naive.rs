@@ -1,4 +1,4 @@
-//! Availability under a high load, by its definition in `docs/figures.md`, from a plain list of every request in the trace.
+//! Availability under a high load, by its definition in `docs/metrics.md`, from a plain list of every request in the trace.
 //!
 //! It shares no code with the metrics recorder. It keeps everything, and computes its results afterwards, so it never has
 //! to guess.

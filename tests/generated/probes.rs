@@ -20,7 +20,7 @@ const MIN_REQUESTS: u64 = 2_000;
 const MAX_SEEDS: u64 = 100;
 
 /// The scenarios of `./dev prove generated` that miss the tolerance, by seed, each with a bound on its difference.
-/// `docs/figures.md` states these limits.
+/// `docs/metrics.md` states these limits.
 const KNOWN_DIFFERENCES: [(u64, f64); 13] = [
     // Probes change what the users get. They share the users' connections, routes, log and disks.
     (108, 0.17),
@@ -63,7 +63,7 @@ fn with_light_load(seed: u64) -> Description {
     description.set("clients/read", pick(&["0%", "5%", "25%", "50%", "80%", "95%", "100%"]));
     description.set("clients/canary", pick(&["50ms", "50ms", "200ms", "1s", "off"]));
     for (path, value) in generate(seed).settings {
-        // A lost probe delays the requests behind it on their connection, which `docs/figures.md` states as a limit.
+        // A lost probe delays the requests behind it on their connection, which `docs/metrics.md` states as a limit.
         if path != "network/loss" && !value.contains(": loss ") {
             description.set(&path, value);
         }

@@ -14,7 +14,7 @@ const FAILED: &str = "a row's failed requests are those of its run";
 const RECOVERY: &str = "a row's recovery time is when its run stops failing";
 
 /// The scenarios of `./dev prove generated` whose downtime is too long, by seed, each with a bound on the excess. Their
-/// outage counts until the last client group happens to send a read, which `docs/figures.md` states as a limit.
+/// outage counts until the last client group happens to send a read, which `docs/metrics.md` states as a limit.
 const KNOWN_EXCESS_US: [(u64, f64); 1] = [(81, 60_000.0)];
 
 #[test]

@@ -17,6 +17,11 @@ use crate::{docs, fuzz, package, page, paths, size, system, tools, trunk};
 const PARTS: &[Step] = &[
     Step { name: "workflows", description: "the GitHub workflows, with actionlint", run: actionlint },
     Step { name: "manual", description: "the manual and its links", run: docs::check },
+    Step {
+        name: "api",
+        description: "docs/api-changes.md, against the last commit",
+        run: || cmd("cargo run --locked --quiet -p ha-lab-released-api -- changes --check").run(),
+    },
     Step { name: "cross", description: "type checks for Windows and macOS", run: cross_check },
     Step {
         name: "samples",

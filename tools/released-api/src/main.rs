@@ -5,7 +5,7 @@
 //! already covers.
 //!
 //! With `changes` in place of a commit, it compares the last commit with those checks, and writes
-//! `docs/api-changes.md`.
+//! `docs/api-changes.md`. With `changes --check`, it fails if that file is outdated.
 
 mod api;
 mod changes;
@@ -23,6 +23,8 @@ use rustdoc_types::{Crate, FORMAT_VERSION};
 /// Released items that the check leaves out, as lines of `COMMIT NAME`.
 const EXCEPTIONS: &str = include_str!("../exceptions.txt");
 
+const CHANGES: &str = "../../docs/api-changes.md";
+
 const LINE_WIDTH: usize = 140;
 
 fn main() -> Result<()> {
@@ -30,10 +32,11 @@ fn main() -> Result<()> {
     let package = Path::new(env!("CARGO_MANIFEST_DIR"));
     match arguments.as_slice() {
         [task] if task == "changes" => write_changes(package),
+        [task, flag] if task == "changes" && flag == "--check" => check_changes(package),
         [commit] if commit.len() >= 7 && commit.chars().all(|digit| digit.is_ascii_hexdigit()) => {
             write_check(package, commit)
         }
-        _ => bail!("usage: cargo run -p ha-lab-released-api -- COMMIT_HASH | changes"),
+        _ => bail!("usage: cargo run -p ha-lab-released-api -- COMMIT_HASH | changes [--check]"),
     }
 }
 
@@ -44,19 +47,29 @@ fn describe(repository: &Path, commit: &str) -> Result<Vec<Crate>> {
     // A commit never changes, so the JSON of an earlier run is still valid.
     if !json.exists() {
         run_rustdoc(repository, commit, &export)?;
-        fs::rename(export.join("target/doc"), &json)?;
+        fs::rename(export.join("../target/doc"), &json)?;
     }
     read_crates(&json)
 }
 
-fn write_changes(package: &Path) -> Result<()> {
+/// Returns the page on the changes up to the last commit.
+fn changes_page(package: &Path) -> Result<String> {
     let repository = package.join("../..");
     let head = Command::new("git").args(["rev-parse", "HEAD"]).current_dir(&repository).output()?;
     ensure!(head.status.success(), "git cannot find the last commit");
     let commit = str::from_utf8(&head.stdout)?.trim();
     let crates = describe(&repository, commit)?;
-    let page = changes::page(&api::Api::new(&crates), &earlier_checks(package, commit)?)?;
-    fs::write(repository.join("docs/api-changes.md"), page)?;
+    Ok(changes::page(&api::Api::new(&crates), &earlier_checks(package, commit)?)?)
+}
+
+fn check_changes(package: &Path) -> Result<()> {
+    let is_current = fs::read_to_string(package.join(CHANGES))? == changes_page(package)?;
+    ensure!(is_current, "docs/api-changes.md is outdated. Run: cargo run -p ha-lab-released-api -- changes");
+    Ok(())
+}
+
+fn write_changes(package: &Path) -> Result<()> {
+    fs::write(package.join(CHANGES), changes_page(package)?)?;
     println!("wrote docs/api-changes.md");
     Ok(())
 }
@@ -93,7 +106,8 @@ fn earlier_checks(package: &Path, commit: &str) -> Result<Vec<(String, String)>>
     earlier.map(|release| Ok((release.to_owned(), fs::read_to_string(folder.join(file_name(release)))?))).collect()
 }
 
-/// Exports `commit` to the directory `export`, and documents its libraries as JSON in `export/target/doc`.
+/// Exports `commit` to the directory `export`, and documents its libraries as JSON in `target/doc` beside it.
+/// All commits share that build directory, so that the dependencies are checked once.
 fn run_rustdoc(repository: &Path, commit: &str, export: &Path) -> Result<()> {
     fs::create_dir_all(export)?;
     run(Command::new("git")
@@ -102,7 +116,7 @@ fn run_rustdoc(repository: &Path, commit: &str, export: &Path) -> Result<()> {
         .current_dir(repository))?;
     run(Command::new("tar").args(["-xf", "source.tar"]).current_dir(export))?;
     run(Command::new("cargo")
-        .args(["doc", "--locked", "--no-deps", "--lib", "--target-dir", "target"])
+        .args(["doc", "--locked", "--no-deps", "--lib", "--target-dir", "../target"])
         // JSON output is unstable. This variable enables it on a stable toolchain.
         .env("RUSTC_BOOTSTRAP", "1")
         .env("RUSTDOCFLAGS", "-Z unstable-options --output-format json --document-hidden-items --cap-lints allow")

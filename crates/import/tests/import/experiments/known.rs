@@ -1,4 +1,4 @@
-//! The table of known differences in `docs/experiments.md`.
+//! The table of known differences in `docs/fidelity.md`.
 
 use std::collections::BTreeSet;
 

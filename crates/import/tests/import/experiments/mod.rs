@@ -1,4 +1,4 @@
-//! Compares the lab with the recorded experiments on the real programs. `docs/experiments.md` has the method.
+//! Compares the lab with the recorded experiments on the real programs. `docs/fidelity.md` has the method.
 
 mod comparison;
 mod known;
@@ -26,8 +26,10 @@ fn compare(experiments: &[Experiment], all_seeds: bool) -> Vec<Comparison<'_>> {
     all
 }
 
+/// Returns the manual's sections on the results and the known differences.
 fn manual() -> String {
-    std::fs::read_to_string(root().join("docs/experiments.md")).unwrap_or_default()
+    let page = std::fs::read_to_string(root().join("docs/fidelity.md")).unwrap();
+    page[page.find("### Results").unwrap()..page.find("### Evidence").unwrap()].to_owned()
 }
 
 /// Returns a row of the manual's table of results.
@@ -67,12 +69,12 @@ fn only_the_known_differences_remain() {
             "\n| product | experiments | same outcome | same times | same read times | lost writes | races \
              | median range | widest range |\n{table}"
         );
-        assert!(!filter.is_empty() || manual.contains(&table), "update the results in docs/experiments.md");
+        assert!(!filter.is_empty() || manual.contains(&table), "update the results in docs/fidelity.md");
     }
     let known = known_differences(&manual);
     let changed = all.iter().filter(|it| !is_as_listed(&known, it));
     let changed: Vec<_> = changed.map(|comparison| &comparison.experiment.name).collect();
-    assert!(changed.is_empty(), "docs/experiments.md lists other differences or lower bounds for {changed:?}");
+    assert!(changed.is_empty(), "docs/fidelity.md lists other differences or lower bounds for {changed:?}");
 }
 
 #[test]
