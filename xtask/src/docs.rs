@@ -43,10 +43,14 @@ pub fn check() -> Result<()> {
 pub fn pictures() -> Result<()> {
     system::require_chromium()?;
     system::prefer_chinese_font();
+    let has_font = cmd("fc-list Roboto").probe().is_some_and(|fonts| !fonts.trim().is_empty());
+    ensure!(has_font, "the pictures need the font Roboto (Debian: fonts-roboto-unhinted)");
     let halab = halab()?;
     DRAWN_PICTURES.iter().try_for_each(|args| program(&halab).args(args.split(' ')).run())?;
     built_page()?;
-    cmd("cargo run --locked --quiet --profile checked -p ha-lab-e2e --bin pictures").run()
+    cmd("cargo run --locked --quiet --profile checked -p ha-lab-e2e --bin pictures")
+        .env("FONTCONFIG_FILE", paths::root().join("xtask/fonts.conf"))
+        .run()
 }
 
 /// Returns the program that `HALAB` names, or else builds the one that the tests use.

@@ -1,4 +1,4 @@
-// Imitates a busy machine: frames (frames.js) and hashchange events are up to LAG_MS late. See CONTRIBUTING.md.
+// Imitates a busy machine: frames (frames.js) and hashchange events are up to LAG_MS late. See tests/README.md.
 const pause = () => Math.random() * LAG_MS;
 
 // Yew yields when this clock shows that it has worked for 16 ms.

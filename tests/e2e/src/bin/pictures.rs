@@ -10,7 +10,7 @@ const WINDOW: Size = Size { width: 1200, height: 720 };
 /// A picture's name, the page's query, and the steps that lead to it.
 type Picture = (&'static str, &'static str, fn(&Lab));
 
-const PICTURES: [Picture; 7] = [
+const PICTURES: [Picture; 9] = [
     ("lab", "scenario=crash&at=12.6s", |lab| follow(lab, &[], "ballots")),
     ("compare", "scenario=crash&at=22s", |lab| follow(lab, &["why-status", "why-what-if"], "to-difference")),
     ("service", "at=3s", |lab| {
@@ -19,6 +19,18 @@ const PICTURES: [Picture; 7] = [
         lab.wait_until("the chart has some traffic", || lab.clock() > 10.0);
         lab.pause();
     }),
+    ("data", "at=3s", |lab| {
+        let scenario = "database: {nodes: 3, replication: {mode: async}}\\n\
+            events: [2s: write x, 5s: write x delayed, 6s: kill A, 15s: read x]";
+        lab.browser.eval(&format!(
+            "const clipboardData = new DataTransfer(); clipboardData.setData('text/plain', '{scenario}');
+             document.body.dispatchEvent(new ClipboardEvent('paste', {{ clipboardData, bubbles: true }}))"
+        ));
+        lab.get("write-0").wait();
+        lab.wait_until("the read has been answered", || lab.clock() > 17.0);
+        lab.pause();
+    }),
+    ("kubernetes", "scenario=kubernetes-node-failure&at=30s", |lab| follow(lab, &[], "why-status")),
     ("import", "at=3s", |lab| follow(lab, &["menu-open", "import-open", "import-example"], "finding-watch")),
     ("drill", "drill=guided", |lab| follow(lab, &[], "drill-diagnose")),
     ("lecture", "lesson=first-lecture&step=2", |lab| follow(lab, &["teach"], "lesson-next")),
