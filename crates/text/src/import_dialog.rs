@@ -40,6 +40,7 @@ texts! {
     ask_startup: "How long does your app take to start, until it accepts connections?", "你的应用从启动到能接受连接需要多久？";
     ask_redis_nodes: "How many Redis servers do you have, counting the master?", "你有几个 Redis 节点（含主节点）？";
     ask_sentinels: "How many Sentinels do you have?", "你有几个哨兵？";
+    ask_profile: "Which Compose profile is active?", "启用了哪个 Compose profile？";
     ask_members: "How many members does Patroni's DCS, such as etcd, have?", "Patroni 的 DCS（如 etcd）有几个成员？";
     ask_script: "Does your check script stop keepalived? You can also add the script.", "你的检测脚本会停止 keepalived 吗？也可以直接添加该脚本。";
     not_sure: "Not sure", "不确定";

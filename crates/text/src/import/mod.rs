@@ -256,6 +256,13 @@ pub fn choice(lang: Lang, choice: &Choice) -> String {
     let (title, chosen) = (&choice.product.title, &choice.names[choice.chosen]);
     let others: Vec<&str> = choice.names.iter().filter(|name| *name != chosen).map(String::as_str).collect();
     let others = others.join(words!(lang, ", ", "、"));
+    if let Some(profile) = chosen.strip_prefix("profile/") {
+        return say!(
+            lang,
+            "Active Compose profile: {profile}. You can also pick {others}.",
+            "启用的 Compose profile：{profile}。还可以选择 {others}。"
+        );
+    }
     say!(lang, "{title}: {chosen} was imported, and not {others}.", "{title}：导入了 {chosen}，未导入 {others}。")
 }
 
@@ -282,6 +289,11 @@ pub fn note(lang: Lang, note: &Note) -> String {
             lang,
             "{place}: {setting} is {written} in the file, but {effective} is in effect.",
             "{place}：文件中的 {setting} 是 {written}，实际生效的是 {effective}。"
+        ),
+        Note::Conflict { setting, kept, ignored } if ignored.line == 0 => say!(
+            lang,
+            "{kept} sets {setting}, but another node doesn't. The lab uses that value for all nodes, so a failover may end differently.",
+            "{kept} 设置了 {setting}，但有的节点没有设置。模拟时所有节点都采用这个值，因此故障转移后的结果可能与实际不同。"
         ),
         Note::Conflict { setting, kept, ignored } => say!(
             lang,

@@ -74,8 +74,8 @@ pub(super) fn note(lang: Lang, note: &ScopeNote) -> String {
         ScopeNote::Unused(names) => with(
             words!(
                 lang,
-                "No container refers to these files, so they were skipped. If an image contains one, add it as a single file",
-                "没有容器引用以下文件，已跳过。如果某个文件已包含在镜像中，请单独添加该文件"
+                "No container refers to these files, so they were skipped (if one is built into an image, add it on its own)",
+                "没有容器引用以下文件，已跳过（如果某个文件已包含在镜像中，请单独添加）"
             ),
             names,
         ),

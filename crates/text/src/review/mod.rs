@@ -19,9 +19,11 @@ texts! {
     title: "Review", "配置评审";
     system: "System", "系统";
     findings: "Findings", "发现的问题";
-    questions: "What depends on your answers", "取决于你的回答的问题";
+    questions: "What depends on your answers", "待确认的配置";
     questions_method: "The files leave these open, so the review tried an assumed value and extremes for each.",
         "文件中没有写明以下各项，评审分别用假定值和极端值做了模拟。";
+    has_worse_answer: "With other answers to the questions above, one failure can take the service down.",
+        "如果上文待确认的配置与假定不同，单个故障就可能导致服务中断。";
     has_gaps: "This result is conditional, because some references or values couldn't be resolved. See the notes.",
         "部分引用或取值无法解析，因此这一结论是有条件的，详见“说明”。";
     disruptions: "What a node failure, a drain and a rollout cost", "节点宕机、排空和发布的影响";
@@ -39,7 +41,7 @@ texts! {
     own_hosts: "This assumes that no two machines share a host.", "这里假定每台机器各用一台主机。";
     none: "None of the changes that the review tried made a clear difference.", "评审尝试的各项修改都没有带来明显改善。";
     no_more: "The simulations found nothing to change besides the problems above.", "除上述问题外，模拟没有发现其他需要修改之处。";
-    only_conditional: "The review found nothing that holds regardless of your answers below.", "评审发现的问题都取决于你对下文各项的回答。";
+    only_conditional: "Everything that the review found depends on what your files leave open.", "评审发现的问题都取决于文件中没有写明的配置。";
     no_verdict: "The review can't tell whether a change helps, because the service is down without any fault.", "即使没有任何故障，服务也不可用，因此评审无法判断修改是否有效。";
     before: "As imported", "导入的配置（含默认值）";
     after: "With the change", "修改之后";
@@ -370,6 +372,11 @@ pub fn price(lang: Lang, finding: &Finding) -> Option<String> {
             lang,
             "a master without a replica rejects writes, even after a failover. Redis can limit the loss, but not prevent it.",
             "没有从节点时主节点会拒绝写入，故障转移之后也一样。Redis 只能减少丢失，无法杜绝。"
+        ),
+        (Topic::NeedsAllReplicas, _) => words!(
+            lang,
+            "with 0, a master that is cut off keeps accepting writes, which a failover loses. Another replica avoids that.",
+            "设为 0 后，被隔离的主节点会继续接受写入，这些写入在故障转移时会丢失。再增加一个从节点则没有这个问题。"
         ),
         (Topic::NoFailsafe, _) => words!(
             lang,

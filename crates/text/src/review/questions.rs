@@ -1,6 +1,6 @@
 //! Texts on what the files leave open.
 
-use ha_lab_import::review::{Assumption, Finding};
+use ha_lab_import::review::{Assumption, Finding, Topic};
 
 use crate::{Lang, length};
 
@@ -57,7 +57,13 @@ pub fn ask(lang: Lang, assumed: &Assumption) -> String {
 /// Says which problems there are for one answer, apart from those that there are for all.
 pub fn case(lang: Lang, answer: &Assumption, findings: &[Finding]) -> String {
     let condition = condition(lang, answer, "");
-    let problems: Vec<String> = findings.iter().map(|finding| super::problem(lang, finding)).collect();
+    let problem = |finding: &Finding| match (super::problem(lang, finding), finding.experiment.topic) {
+        (problem, Topic::SmallWeight(gap)) => {
+            say!(lang, "{problem}. It has to exceed {gap}", "{problem}，其绝对值必须大于 {gap}")
+        }
+        (problem, _) => problem,
+    };
+    let problems: Vec<String> = findings.iter().map(problem).collect();
     if problems.is_empty() {
         return say!(lang, "If {condition}: no change to suggest.", "如果{condition}：没有修改建议。");
     }

@@ -1,6 +1,6 @@
 //! The report of an import as lists and sentences, for the page, the terminal and Markdown.
 
-use ha_lab_import::{BalancerNote, DatabaseNote, Import, Note, Reason};
+use ha_lab_import::{BalancerNote, DatabaseNote, Import, Note, Reason, ScopeNote};
 use ha_lab_text::{Lang, import as i18n};
 
 /// A titled table.
@@ -46,7 +46,10 @@ pub fn notes(lang: Lang, import: &Import) -> Vec<String> {
 /// Returns the [`notes`] without what is broken, for a review, which shows that first.
 #[doc(hidden)]
 pub fn other_notes(lang: Lang, import: &Import) -> Vec<String> {
-    let skipped = import.files.iter().filter(|(_, product)| product.is_none());
+    let has_note = |file: &String| {
+        import.notes.iter().any(|note| matches!(note, Note::Scope(ScopeNote::Unused(files)) if files.contains(file)))
+    };
+    let skipped = import.files.iter().filter(|(file, product)| product.is_none() && !has_note(file));
     let skipped: Vec<&str> = skipped.map(|(file, _)| file.as_str()).collect();
     let skipped = (!skipped.is_empty()).then(|| i18n::all_skipped(lang, &skipped));
     let replaced = import.assumed.iter().filter(|row| !matches!(row.reason, Reason::NotSet | Reason::Simplified(_)));

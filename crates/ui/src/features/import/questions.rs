@@ -24,7 +24,9 @@ pub fn all(imported: &Import, options: &Options, lang: Lang, link: &Link<Msg>) -
     let section = |(index, choice): (usize, &Choice)| {
         let names = choice.names.clone();
         let pick = link.reform(move |chosen: usize| Msg::Pick(index, names[chosen].clone()));
-        let label = import_dialog::ask_section(lang, &choice.product.title);
+        let is_profile = choice.names[0].starts_with("profile/");
+        let label =
+            if is_profile { t.ask_profile.into() } else { import_dialog::ask_section(lang, &choice.product.title) };
         (true, question("import-pick", label, true, &choice.names, choice.chosen, &pick))
     };
     let count = |test_id,

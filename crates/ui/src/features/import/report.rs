@@ -75,7 +75,7 @@ fn results(reviewed: &Reviewed, lab: &Lab, open: Option<&Callback<Run>>) -> Html
     let question = |each| {
         let (ask, cases) = question(lab.lang(), each);
         html! {
-            <div data-testid="import-question">
+            <div class="im-open" data-testid="import-question">
                 <p><b>{ ask }</b></p>
                 <ul class="im-notes">{ for cases.into_iter().map(|case| html! { <li>{ case }</li> }) }</ul>
             </div>

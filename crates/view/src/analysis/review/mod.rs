@@ -128,11 +128,19 @@ fn rests_on_assumption(review: &Review) -> bool {
     review.findings.iter().any(|finding| !finding.experiment.assumptions.is_empty() && is_in_table(finding))
 }
 
+/// Whether a single failure is a lasting outage for another answer than the assumed one.
+fn has_worse_answer(review: &Review) -> bool {
+    let mut findings =
+        review.questions.iter().flat_map(|question| &question.cases[1..]).flat_map(|(_, findings)| findings);
+    findings.any(|finding| finding.experiment.follow_ups.is_empty() && finding.runs[0].outcome.is_lasting())
+}
+
 /// Returns the JSON name of what the verdict rests on: `simulated`, `conditional` or `none`.
 #[doc(hidden)]
 pub fn verdict_name(imported: &Import, review: &Review) -> &'static str {
     let is_conditional = rests_on_assumption(review)
         || imported.has_gaps()
+        || has_worse_answer(review)
         || imported.startup().is_some_and(|startup| startup.is_assumed)
         || !imported.scenario.machines.assumed.is_empty()
         || imported.defects.iter().any(|defect| !defect.kind.is_simulated());
@@ -155,6 +163,7 @@ pub fn summary(lang: Lang, imported: &Import, review: &Review, names: &Names) ->
     } else if let Some(line) = lines.first_mut().filter(|_| rests_on_assumption(review)) {
         *line = i18n::story(lang, line, lang.review().as_assumed);
     }
+    lines.extend(has_worse_answer(review).then(|| lang.review().has_worse_answer.to_owned()));
     lines.extend(imported.has_gaps().then(|| lang.review().has_gaps.to_owned()));
     lines
 }
