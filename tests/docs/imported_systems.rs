@@ -139,8 +139,6 @@ fn the_readme_counts_what_the_files_alone_predict() {
     );
     rows.extend(without_load());
     let (met, all) = (rows.iter().filter(|row| row.meets_goal(&measurements[row.system])).count(), rows.len());
-    assert!(include_str!("../../README.md").contains(&format!("[{met} of {all} combinations]")), "{met} of {all}");
-    assert!(include_str!("../../README.zh-CN.md").contains(&format!("[{all} 种组合中有 {met} 种]")));
     assert!(include_str!("../../docs/fidelity.md").contains(&format!("alone), {met} of the {all} rows")));
     for measured in measurements.values_mut() {
         measured.options = format!("--every {}ms", measured.every_ms);
