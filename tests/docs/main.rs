@@ -1,4 +1,4 @@
-//! Checks the claims of the README, the course and the built-in lessons by running them.
+//! Checks the claims of the manual, the course and the built-in lessons by running them.
 #![cfg(not(target_arch = "wasm32"))]
 
 mod built_in_lessons;

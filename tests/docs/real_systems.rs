@@ -1,4 +1,4 @@
-//! Compares failover times in the lab with those of real systems, and checks what the README says about them.
+//! Compares failover times in the lab with those of real systems.
 //!
 //! Each file in `tests/measured` holds the write outages of a real system, and the `halab` arguments that simulate the same
 //! experiment. A comparison is *fitted* if a parameter of the simulation was taken from those very runs, and *predicted* if none
@@ -14,11 +14,11 @@ use serde_json::Value;
 /// Simulated failovers for each file.
 const RUNS: u64 = 400;
 
-/// The README's bound on the error of a predicted median, in per cent.
+/// The bound on the error of a predicted median, in per cent.
 const PREDICTED_WITHIN: f64 = 7.0;
-/// The README's bound on the error of a fitted median, in per cent.
+/// The bound on the error of a fitted median, in per cent.
 const FITTED_WITHIN: f64 = 3.0;
-/// The README's error of the ZooKeeper preset on a machine that it was not fitted to, in per cent.
+/// The error of the ZooKeeper preset on a machine that it was not fitted to, in per cent.
 const ZOOKEEPER_SHORT_BY: f64 = 14.0;
 
 /// The measurements of one real system with one set of flags.
@@ -249,7 +249,7 @@ fn consul_is_predicted() {
 #[ignore = "needs all four files: ./dev prove runs it"]
 fn zookeeper_is_predicted_too_short() {
     let error = pooled(compare("zookeeper-", Kind::Predicted)).median_error_percent();
-    assert!((error + ZOOKEEPER_SHORT_BY).abs() < 1.0, "the median is off by {error:+.1} %: correct the README");
+    assert!((error + ZOOKEEPER_SHORT_BY).abs() < 1.0, "the median is off by {error:+.1} %: correct docs/fidelity.md");
 }
 
 /// The simulation is given the mean time of six steps, from the logs of the same runs.
@@ -271,20 +271,5 @@ fn the_zookeeper_preset_is_fitted() {
     }
     if sampling::is_full_size() {
         pooled(rows).assert_same_distribution();
-    }
-}
-
-#[test]
-fn the_readmes_claim_what_these_tests_check() {
-    let (en, zh) = (include_str!("../../README.md"), include_str!("../../README.zh-CN.md"));
-    for (readme, claim) in [
-        (en, format!("within {PREDICTED_WITHIN} % of real etcd, Consul, Redis Sentinel, Patroni and keepalived")),
-        (en, format!("ZooKeeper preset is {ZOOKEEPER_SHORT_BY} % too short")),
-        (en, format!("ZooKeeper is within {FITTED_WITHIN} %")),
-        (zh, format!("etcd、Consul、Redis Sentinel、Patroni 和 keepalived 相差不超过 {PREDICTED_WITHIN}%")),
-        (zh, format!("ZooKeeper 预设偏短 {ZOOKEEPER_SHORT_BY}%")),
-        (zh, format!("ZooKeeper 相差不超过 {FITTED_WITHIN}%")),
-    ] {
-        assert!(readme.contains(&claim), "the README doesn't say: {claim}");
     }
 }
