@@ -161,7 +161,8 @@ impl<'a> Page<'a> {
     fn write_type(&mut self, name: &str, path: &str) -> fmt::Result {
         let schema = &self.types[name];
         let level = if path.contains('.') { "###" } else { "##" };
-        let place = if path.is_empty() { String::new() } else { format!(" Example path: `{path}`.") };
+        let example = path.trim_start_matches('.');
+        let place = if example.is_empty() { String::new() } else { format!(" Example path: `{example}`.") };
         writeln!(self.text, "\n{level} {name}\n\n{}{place}\n", description(schema))?;
         if schema.get("properties").is_some() {
             self.write_fields(schema)?;
@@ -176,6 +177,8 @@ impl<'a> Page<'a> {
             if let Some(section) = self.section_of(field).filter(|section| self.listed.insert(section)) {
                 self.write_type(section, &format!("{prefix}{name}"))?;
             }
+            // A choice's own fields have no named type.
+            self.write_inner_types(field, &format!("{prefix}{name}."))?;
         }
         Ok(())
     }
