@@ -230,6 +230,11 @@ fn every_built_in_scenario_is_read_back_also_with_each_product() {
 }
 
 #[test]
+fn a_service_without_a_database_keeps_the_words_of_a_product() {
+    assert_round_trip(&Scenario { product: Some("nginx".to_owned()), ..built_in("kubernetes") });
+}
+
+#[test]
 fn a_typical_deployment_is_written_as_its_product_and_its_nodes() {
     for product in products() {
         for nodes in product.node_range() {

@@ -90,6 +90,10 @@ pub fn to_yaml(scenario: &Scenario) -> String {
             Path::of("system").remove(&mut rest);
         }
     }
+    // A service without a database has no section for its product, and a top-level `product` is only read beside `system`.
+    if rest.get("product").is_some() && rest.get("system").is_none() {
+        rest["system"] = writer.document["system"].clone();
+    }
 
     let mut entries: Entries = translated("title", &scenario.title).into_iter().collect();
     entries.extend(head(&sections, &settings, router).into_iter().chain(names).chain(zones).chain(load));
