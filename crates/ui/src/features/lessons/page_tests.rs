@@ -66,6 +66,8 @@ fn answer(page: &mut Headless, context: &str) {
 fn take(lang: &str, name: &str) {
     let mut page = Headless::open(&format!("?lang={lang}&lesson={name}"));
     let [_, steps] = position(&page);
+    // A Chinese sentence has far fewer characters than an English one.
+    let min_chars = if lang == "zh" { 10 } else { 20 };
     let mut is_skipped = false;
     for step in 1..=steps {
         let context = format!("{name}, {lang}, step {step}");
@@ -73,7 +75,7 @@ fn take(lang: &str, name: &str) {
             page.visit(&format!("?lang={lang}&lesson={name}&step={step}"));
         }
         assert_eq!(position(&page)[0], step, "{context}");
-        assert!(page.text("lesson-text").chars().count() > 20, "{context}: the step has a text");
+        assert!(page.text("lesson-text").chars().count() > min_chars, "{context}: the step has a text");
         answer(&mut page, &context);
         is_skipped = page.get("lesson-step").attribute("data-next") != Some(&(step + 1).to_string());
         // The first click may only start playing towards the next step.
