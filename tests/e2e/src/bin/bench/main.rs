@@ -2,7 +2,7 @@
 //!
 //! Usage: `bench [QUERY]`. Frames are timed for the default scenario and the largest stage.
 //! With `QUERY`, only the frames of that scenario are timed.
-//! `bench views` times only the space-time diagram and the studies of 100 runs, and `bench loading` only the loading.
+//! `bench views` times only the space-time diagram, the studies of 100 runs and the drills, and `bench loading` only the loading.
 
 mod loading;
 
@@ -34,7 +34,8 @@ fn main() {
     let args: Vec<String> = env::args().skip(1).collect();
     if args == ["views"] {
         spacetime();
-        return hundred_runs();
+        hundred_runs();
+        return drills();
     }
     if args == ["loading"] {
         return loading::run();
@@ -57,6 +58,7 @@ fn main() {
     });
     spacetime();
     hundred_runs();
+    drills();
 }
 
 fn frames(query: &str, prepare: impl Fn(&Lab)) {
@@ -165,6 +167,17 @@ fn hundred_runs() {
             !lab.get("judged").text().is_empty()
         });
     }
+}
+
+/// Times five drills from the change of address to the alert.
+fn drills() {
+    let mut seconds = [1, 2, 3, 4, 5].map(|number| {
+        let (lab, start) = (Lab::open("", DESKTOP), Instant::now());
+        lab.browser.eval(&format!("location.hash = 'drill={number}&level=2&v=2'"));
+        lab.get("drill-alert").wait();
+        start.elapsed().as_secs_f64()
+    });
+    println!("\n{:>10.1} s  opening a drill, the median of five; the goal is 2", quantile(&mut seconds, 0.5));
 }
 
 fn quantile(values: &mut [f64], share: f64) -> f64 {
