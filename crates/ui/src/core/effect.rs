@@ -192,6 +192,8 @@ pub enum Event {
     LessonChosen(&'static str, usize),
     /// The user typed this into a search field.
     Searched(Rc<str>),
+    /// The user pressed Enter in a search field.
+    SearchSubmitted,
     /// The user opened a file that contains a lesson.
     LessonOpened(Rc<Lesson>),
     /// The JSON or the link of that file. It has the lesson's scenarios as the author wrote them.

@@ -98,6 +98,18 @@ fn a_search_among_the_scenarios_is_accessible() {
     lab.close();
 }
 
+#[test]
+fn enter_opens_the_first_result_of_a_search() {
+    let lab = Lab::open("?lang=en", DESKTOP);
+    lab.get("scenario-open").click();
+    lab.get("scenario-search").type_text("A rollout drops requests");
+    lab.css("[data-testid='found'] > [data-testid='preset-kubernetes-rollout']:first-child").wait();
+    lab.browser.press(&[key::ENTER]);
+    lab.get("dialog").wait_gone();
+    assert_eq!(lab.get("scenario-open").text(), "A rollout drops requests");
+    lab.close();
+}
+
 /// If the close button had the focus, a space would close the dialog, and the next letters would inject faults.
 #[test]
 fn a_search_field_has_the_focus_when_it_opens() {

@@ -27,7 +27,7 @@ pub fn view(state: &Scenarios, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Htm
     let toggle = Button { test_id: "all-scenarios".into(), class: "w-all", text: &text, ..Button::default() };
     html! {
         <>
-            { search_field::view(lab, "scenario-search", &state.query, link.reform(Msg::Search)) }
+            { search_field::view(lab, "scenario-search", &state.query, link.reform(Msg::Search), effects) }
             if state.query.trim().is_empty() {
                 <div class="body w-ways" data-testid="scenarios">
                     { slots.all(Slot::FileErrors) }

@@ -55,13 +55,17 @@ impl Feature for Search {
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
-        if let Event::Searched(query) = event {
-            if self.index.is_none() && self.pending == 0 {
-                self.fetch(link);
+        match (event, self.results.first()) {
+            (Event::Searched(query), _) => {
+                if self.index.is_none() && self.pending == 0 {
+                    self.fetch(link);
+                }
+                self.query = Rc::clone(query);
+                self.search(lab);
+                lab.request_render();
             }
-            self.query = Rc::clone(query);
-            self.search(lab);
-            lab.request_render();
+            (Event::SearchSubmitted, Some((first, ..))) => return open(first.destination.clone()),
+            _ => {}
         }
         Vec::new()
     }

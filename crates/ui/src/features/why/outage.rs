@@ -144,7 +144,7 @@ impl Answer {
                 <p class="why-offer">
                     { Button { test_id, class, text: &what_if(lab.lang(), &alternative.name), ..Button::default() }
                         .html(&link.effects, Effect::Compare(Box::new(alternative.scenario.clone()))) }
-                    <span>{ unbroken(&offer.gain(lab.lang())) }</span>
+                    <span>{ terms(lab, &unbroken(&offer.gain(lab.lang()))) }</span>
                 </p>
             }
         });

@@ -131,7 +131,9 @@ pub fn view(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>, slots: Slots) -> 
     let (w, footer) = (lab.lang().lesson(), footer(state, lab, link));
     let body = html! {
         <>
-            if !state.is_package { { search_field::view(lab, "course-search", &state.query, link.reform(Msg::Search)) } }
+            if !state.is_package {
+                { search_field::view(lab, "course-search", &state.query, link.reform(Msg::Search), &link.effects) }
+            }
             if state.query.trim().is_empty() { { body(state, lab, link) } } else { { slots.top(Slot::SearchResults) } }
         </>
     };
