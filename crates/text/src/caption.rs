@@ -347,7 +347,7 @@ fn outcome(lang: Lang, situation: &Situation, names: &Names) -> String {
         }
         Situation::Recovered(us, None) => {
             let time = duration(lang, *us);
-            say!(lang, "The service is up again. Requests failed for {time}.", "服务已恢复，服务中断了 {time}。")
+            say!(lang, "The service is up again. Requests failed for {time}.", "服务已恢复，请求失败持续了 {time}。")
         }
         Situation::Failsafe(node, missing) if missing.is_empty() => {
             let node = name(node);

@@ -43,7 +43,7 @@ texts! {
     play_worlds: "Run both 100 times", "各运行 100 次";
     stop: "Stop", "停止";
     only_there: "This machine exists only in the other run. Use the buttons on its card.", "只有另一边有这台机器，请使用它卡片上的按钮。";
-    outage: "Longest outage", "最长中断";
+    outage: "Longest downtime", "最长停机时间";
     lost: "Lost writes", "丢失的写入";
     unserved: "Failed requests", "失败的请求";
     availability: "Availability", "可用性";

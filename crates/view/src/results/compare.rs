@@ -10,8 +10,7 @@ use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Scenario, parse, to_value};
 use ha_lab_systems::sort;
 use ha_lab_text::compare::{experiments, when_off};
-use ha_lab_text::why::setting_name;
-use ha_lab_text::{Lang, about};
+use ha_lab_text::{Lang, about, why};
 use serde_json::{Value, json};
 
 use crate::diagnosis::{Diagnosis, allowed, timeouts};
@@ -161,7 +160,7 @@ fn alternatives_by(
             let mut changed = document.clone();
             let Some(slot) = changed.pointer_mut(&field.pointer) else { continue };
             *slot = value;
-            let name = about(lang, name_of(&field, lang), &value_text(&field, &changed, lang));
+            let name = about(lang, name_of(&field, scenario, lang), &value_text(&field, &changed, lang));
             let Some(scenario) = build(&document, changed, &field) else { continue };
             if !found.iter().any(|(_, other)| other.scenario == scenario) {
                 found.push((rank, Alternative { name, explain, scenario }));
@@ -183,9 +182,17 @@ fn is_useful(ending: &str, scenario: &Scenario) -> bool {
 }
 
 /// Returns a field's name. Every hop of a service has the same settings, so theirs say which hop it is.
-fn name_of(field: &Field, lang: Lang) -> &'static str {
+fn name_of(field: &Field, scenario: &Scenario, lang: Lang) -> &'static str {
     let ending = SERVICE_SETTINGS.iter().find(|ending| field.pointer.ends_with(**ending));
-    ending.and_then(|ending| setting_name(lang, ending)).unwrap_or(field.label.name)
+    ending.and_then(|ending| setting_name(ending, scenario, lang)).unwrap_or(field.label.name)
+}
+
+/// Returns the name that a setting has outside the settings form, if it differs. `ending` is the end of its JSON pointer.
+pub(crate) fn setting_name(ending: &str, scenario: &Scenario, lang: Lang) -> Option<&'static str> {
+    match ending {
+        "/app/nodes" if scenario.kubernetes().is_some() => Some(lang.kubernetes().replicas),
+        _ => why::setting_name(lang, ending),
+    }
 }
 
 /// Returns the other values to try for a field, each with its explanation.
@@ -251,7 +258,7 @@ pub fn changes(sides: [&Scenario; 2], lang: Lang) -> Vec<Change> {
             let values = documents.each_ref().map(|document| value_text(field, document, lang));
             // If both chose the same variant, only its options differ, and those have their own fields.
             if values[0] != values[1] {
-                changes.push((field.pointer.clone(), Change { name: name_of(field, lang), of: values }));
+                changes.push((field.pointer.clone(), Change { name: name_of(field, sides[0], lang), of: values }));
             }
         }
     }
@@ -322,6 +329,17 @@ mod tests {
 
     fn built_in(name: &str) -> Scenario {
         parse(preset(name).expect("the scenario is built in").json).expect("valid")
+    }
+
+    #[test]
+    fn the_number_of_pods_is_called_replicas() {
+        for (name, expected) in [("kubernetes", "Replicas"), ("web-service", "App servers")] {
+            let scenario = built_in(name);
+            let mut document = to_value(&scenario);
+            document["service"]["app"]["nodes"] = json!(5);
+            let scaled = parse(&document.to_string()).expect("valid");
+            assert_eq!(changes([&scenario, &scaled], Lang::En)[0].name, expected);
+        }
     }
 
     #[test]

@@ -11,7 +11,7 @@ use ha_lab_text::{Lang, about, advice, length};
 use serde_json::{Value, json};
 
 use super::{Outage, allowed};
-use crate::compare::{Alternative, value_text};
+use crate::compare::{Alternative, setting_name, value_text};
 use crate::form::{self, Control, Draft, Field, Page, Unit, variant};
 
 /// The maximum number of settings that are named for one wait.
@@ -344,7 +344,7 @@ impl<'a> Form<'a> {
             return None;
         }
         let is_failure_timeout = missed_heartbeats(field, &self.document).is_some();
-        let name = why::setting_name(self.lang, ending).unwrap_or(field.label.name);
+        let name = setting_name(ending, self.scenario, self.lang).unwrap_or(field.label.name);
         let name = if is_failure_timeout { self.lang.edit().failure_timeout } else { name };
         let [value, new_value] =
             [&self.document, &changed].map(|document| self.value(field, upper.as_deref(), document));
