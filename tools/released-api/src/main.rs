@@ -6,11 +6,14 @@
 //!
 //! With `changes` in place of a commit, it compares the last commit with those checks, and writes
 //! `docs/api-changes.md`. With `changes --check`, it fails if that file is outdated.
+//!
+//! With `programs [COMMIT]`, it type-checks a release's examples and integration tests against the last commit.
 
 mod api;
 mod changes;
 mod checks;
 mod earlier;
+mod programs;
 mod syntax;
 
 use std::path::Path;
@@ -33,10 +36,17 @@ fn main() -> Result<()> {
     match arguments.as_slice() {
         [task] if task == "changes" => write_changes(package),
         [task, flag] if task == "changes" && flag == "--check" => check_changes(package),
+        [task] if task == "programs" => {
+            let (release, _) = earlier_checks(package, "HEAD")?.pop().context("there is no release")?;
+            programs::check(&package.join("../.."), &release)
+        }
+        [task, release] if task == "programs" => programs::check(&package.join("../.."), release),
         [commit] if commit.len() >= 7 && commit.chars().all(|digit| digit.is_ascii_hexdigit()) => {
             write_check(package, commit)
         }
-        _ => bail!("usage: cargo run -p ha-lab-released-api -- COMMIT_HASH | changes [--check]"),
+        _ => {
+            bail!("usage: cargo run -p ha-lab-released-api -- COMMIT_HASH | changes [--check] | programs [COMMIT_HASH]")
+        }
     }
 }
 
@@ -109,18 +119,25 @@ fn earlier_checks(package: &Path, commit: &str) -> Result<Vec<(String, String)>>
 /// Exports `commit` to the directory `export`, and documents its libraries as JSON in `target/doc` beside it.
 /// All commits share that build directory, so that the dependencies are checked once.
 fn run_rustdoc(repository: &Path, commit: &str, export: &Path) -> Result<()> {
-    fs::create_dir_all(export)?;
-    run(Command::new("git")
-        .args(["archive", commit, "--output"])
-        .arg(export.join("source.tar"))
-        .current_dir(repository))?;
-    run(Command::new("tar").args(["-xf", "source.tar"]).current_dir(export))?;
+    extract(repository, commit, &[], export)?;
     run(Command::new("cargo")
         .args(["doc", "--locked", "--no-deps", "--lib", "--target-dir", "../target"])
         // JSON output is unstable. This variable enables it on a stable toolchain.
         .env("RUSTC_BOOTSTRAP", "1")
         .env("RUSTDOCFLAGS", "-Z unstable-options --output-format json --document-hidden-items --cap-lints allow")
         .current_dir(export))
+}
+
+/// Writes the files of `commit` that match Git's `pathspecs`, or all if there are none, into `directory`.
+fn extract(repository: &Path, commit: &str, pathspecs: &[String], directory: &Path) -> Result<()> {
+    fs::create_dir_all(directory)?;
+    run(Command::new("git")
+        .args(["archive", commit, "--output"])
+        .arg(directory.join("source.tar"))
+        .args(pathspecs)
+        .current_dir(repository))?;
+    // With the commit's time on the files, Cargo would reuse what it has built from another commit since then.
+    run(Command::new("tar").args(["-xmf", "source.tar"]).current_dir(directory))
 }
 
 fn run(command: &mut Command) -> Result<()> {
