@@ -12,6 +12,7 @@ pub mod icons;
 pub mod labels;
 pub mod loading;
 pub mod manual;
+pub mod math;
 pub mod notice;
 pub mod number_field;
 pub mod progress;

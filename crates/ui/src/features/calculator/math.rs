@@ -3,13 +3,13 @@
 use ha_lab_text::Lang;
 use ha_lab_text::calculator::{digits, share, symbol};
 use ha_lab_theory::explore::Symbol;
-use ha_lab_view::blocks;
-use ha_lab_view::blocks::{Editor, fit};
 use ha_lab_view::calculator::Calculator;
-use ha_lab_view::formula::{Line, Math, formula, name, symbols};
+use ha_lab_view::calculator::blocks::{self, Editor, fit};
+use ha_lab_view::calculator::formula::{Line, Math, formula, name, symbols};
 use yew::{Html, html};
 
 use crate::core::Lab;
+use crate::widgets::math::identifier;
 
 /// Renders the formula of an architecture.
 pub fn card(calculator: &Calculator, lab: &Lab) -> Html {
@@ -98,11 +98,11 @@ fn math(body: &Html) -> Html {
 
 fn symbol_name(symbol: Symbol) -> Html {
     let [letters, subscript] = name(symbol);
-    let letters = html! { <mi>{ letters }</mi> };
+    let letters = identifier(letters);
     if subscript.is_empty() {
         letters
     } else {
-        html! { <msub>{ letters }<mi>{ subscript }</mi></msub> }
+        html! { <msub>{ letters }{ identifier(subscript) }</msub> }
     }
 }
 
@@ -110,8 +110,8 @@ fn symbol_name(symbol: Symbol) -> Html {
 fn expression(term: &Math) -> Html {
     match term {
         Math::Symbol(symbol) => symbol_name(*symbol),
-        Math::Numbered(symbol, index) => html! { <msub><mi>{ name(*symbol)[0] }</mi><mi>{ *index }</mi></msub> },
-        Math::Of(symbol, of) => html! { <msub><mi>{ name(*symbol)[0] }</mi><mtext>{ fit(of, 24) }</mtext></msub> },
+        Math::Numbered(symbol, index) => html! { <msub>{ identifier(name(*symbol)[0]) }{ identifier(index) }</msub> },
+        Math::Of(symbol, of) => html! { <msub>{ identifier(name(*symbol)[0]) }<mtext>{ fit(of, 24) }</mtext></msub> },
         Math::Number(text) => html! { <mn>{ text.clone() }</mn> },
         Math::Op(op) => html! { <mo>{ *op }</mo> },
         Math::Row(parts) => html! { <mrow>{ for parts.iter().map(expression) }</mrow> },

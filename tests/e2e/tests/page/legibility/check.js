@@ -55,6 +55,9 @@ window.illegible = () => {
   const problems = all
     .filter(({ size }) => size < MIN_FONT_SIZE - 0.05)
     .map(({ text, size }) => `"${text}" has ${size.toFixed(1)} px`);
+  for (const { text, element } of all) {
+    if (text.length === 1 && getComputedStyle(element).textTransform === "math-auto") problems.push(`"${text}" needs a math font`);
+  }
   const onStage = all.filter(({ element }) => element.closest(PICTURES));
   for (const label of onStage) label.shown = label.lines.map((line) => shownPart(line, label));
   onStage.forEach(({ text, element, lines, shown }, index) => {

@@ -87,9 +87,25 @@ fn the_check_finds_scaled_clipped_and_overlapping_text() {
         (".placed > .card-state { margin-top: -18px }", "overlaps"),
     ] {
         assert!(!problems(&lab).contains(problem));
-        lab.browser
-            .eval(&format!("document.head.appendChild(document.createElement('style')).textContent = '{style}'"));
+        add_style(&lab, style);
         assert!(problems(&lab).contains(problem), "{style}");
     }
     lab.close();
+}
+
+#[test]
+fn formulas_are_legible_without_a_math_font() {
+    let lab = Lab::open_simple("?lang=en&lesson=4-numbers&step=2", PHONE);
+    lab.browser.eval(CHECK);
+    lab.browser.eval_async("await until(() => document.querySelector('msup mfrac'))");
+    add_style(&lab, "math { font: 12px sans-serif !important }");
+    assert_eq!(problems(&lab), "");
+    add_style(&lab, "math * { font-size: math !important; text-transform: math-auto }");
+    let with_defaults = problems(&lab);
+    assert!(with_defaults.contains(" px") && with_defaults.contains("needs a math font"), "{with_defaults}");
+    lab.close();
+}
+
+fn add_style(lab: &Lab, style: &str) {
+    lab.browser.eval(&format!("document.head.appendChild(document.createElement('style')).textContent = '{style}'"));
 }

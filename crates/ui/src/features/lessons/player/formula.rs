@@ -3,6 +3,8 @@
 use ha_lab_view::lesson::tex::{self, MathNode};
 use yew::{Html, html};
 
+use crate::widgets::math::identifier;
+
 /// Renders a formula, or its source if it isn't in the supported subset of TeX.
 pub fn view(source: &str) -> Html {
     match tex::parse(source) {
@@ -14,6 +16,7 @@ pub fn view(source: &str) -> Html {
 #[expect(clippy::ignored_unit_patterns, reason = "Yew's code for a dynamic tag has one")]
 fn node(math: MathNode) -> Html {
     match math {
+        MathNode::Token("mi", name) => identifier(&name),
         MathNode::Token(tag, text) => html! { <@{tag} stretchy={(tag == "mo").then_some("false")}>{ text }</@> },
         MathNode::Element(tag, children) => html! { <@{tag}>{ for children.into_iter().map(node) }</@> },
         MathNode::Fence(sign) => html! { <mo>{ sign }</mo> },
