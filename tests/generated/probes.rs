@@ -11,7 +11,7 @@ use ha_lab_systems::measure::MetricsRecorder;
 
 use crate::description::Description;
 use crate::generator::generate;
-use crate::search::{Findings, check_seeds, search};
+use crate::search::{Check, Findings, assert_exemptions_are_needed, check_seeds, search};
 
 const TOLERANCE: f64 = 0.03;
 /// The requests after which the first comparison is made. One run with a race can still decide it, so a comparison that
@@ -52,6 +52,13 @@ fn generated_probes_only_measure() {
 #[test]
 fn generated_probes_leave_the_connections_of_readers_open() {
     check_seeds(&[443, 875, 56], with_light_load, check, &[SAME_SERVICE]);
+}
+
+#[test]
+fn generated_probes_need_their_exemptions() {
+    let seeds = KNOWN_DIFFERENCES.map(|(seed, _)| seed);
+    let strict: Check = |_, scenario, findings| check_within(TOLERANCE, scenario, findings);
+    assert_exemptions_are_needed(&seeds, with_light_load, strict, &[SAME_SERVICE, SAME_SHARE]);
 }
 
 fn with_light_load(seed: u64) -> Description {
@@ -120,14 +127,17 @@ impl PlainCount {
 }
 
 fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
+    let known = KNOWN_DIFFERENCES.iter().find(|(seed, _)| *seed == scenario.seed);
+    check_within(known.map_or(TOLERANCE, |(_, bound)| *bound), scenario, findings);
+}
+
+fn check_within(tolerance: f64, scenario: &Scenario, findings: &mut Findings) {
     let mut unprobed = scenario.clone();
     unprobed.clients.canary_us = None;
     // Availability is a mean over time, so it is a share of all requests only under a steady load.
     let is_steady = !scenario.faults.scheduled.iter().any(|event| matches!(event.action, Action::Load { .. }))
         && !crate::naive::Log::of(&unprobed).has_stopped_client;
     let (mut with, mut without, mut availability) = (PlainCount::default(), PlainCount::default(), 0.0);
-    let known = KNOWN_DIFFERENCES.iter().find(|(seed, _)| *seed == scenario.seed);
-    let tolerance = known.map_or(TOLERANCE, |(_, bound)| *bound);
     let agrees = |share: f64, plain: &PlainCount| (share - plain.share()).abs() <= tolerance;
     for runs in 1..=MAX_SEEDS {
         availability += (with.add_run(scenario, scenario.seed + runs) - availability) / runs as f64;

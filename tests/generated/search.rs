@@ -91,6 +91,18 @@ pub fn check_seeds(seeds: &[u64], generate: fn(u64) -> Description, check: Check
     assert!(unused.is_empty(), "these rules applied to no scenario: {unused:?}");
 }
 
+/// Panics unless each of the exempt `seeds` still violates one of `rules` in `strict`, the check without its exemptions.
+pub fn assert_exemptions_are_needed(seeds: &[u64], generate: fn(u64) -> Description, strict: Check, rules: &[&str]) {
+    on_all_cores(seeds, |&seed| {
+        let findings = Findings::of(&generate(seed), strict).0;
+        let is_needed = rules.iter().any(|rule| findings.get(rule).is_some_and(Option::is_some));
+        assert!(
+            is_needed,
+            "seed {seed} no longer violates {rules:?}: remove its exemption, and update docs/metrics.md"
+        );
+    });
+}
+
 /// Simplifies a scenario for as long as it violates the rule. Returns it with the details of its violation.
 fn shrink(mut best: Description, mut details: String, check: Check, rule: &str) -> (Description, String) {
     // After a success, the search continues at the same position, because the steps before it have just failed.
@@ -128,4 +140,15 @@ fn a_generated_failure_shrinks_to_its_cause() {
     let large = (0..200).map(crate::generator::generate).find(has_cache).expect("a scenario with a cache");
     let (small, _) = shrink(large.clone(), String::new(), check, RULE);
     assert!(has_cache(&small) && small.settings.len() <= 4 && large.settings.len() > 10, "{large}\n{small}");
+}
+
+#[test]
+fn the_exemption_of_a_generated_seed_fails_unless_its_rule_is_violated() {
+    let check: Check = |_, _, findings| {
+        findings.require("holds", true, String::new);
+        findings.require("is violated", false, String::new);
+    };
+    let passes =
+        |rule| catch_unwind(|| assert_exemptions_are_needed(&[0], crate::generator::generate, check, &[rule])).is_ok();
+    assert_eq!(["is violated", "holds", "doesn't apply"].map(passes), [true, false, false]);
 }

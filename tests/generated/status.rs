@@ -9,7 +9,7 @@ use ha_lab_systems::measure::{Level, MetricsRecorder, ServiceStatus, Share, Traf
 use crate::description::Description;
 use crate::generator::generate;
 use crate::naive::{Counts, Log, SECOND};
-use crate::search::{Findings, check_seeds, search};
+use crate::search::{Check, Findings, assert_exemptions_are_needed, check_seeds, search};
 
 /// The time between two looks at the status. It doesn't divide the usual intervals.
 const STEP_US: usize = 370_000;
@@ -46,7 +46,19 @@ fn generated_runs_with_rare_features_match_a_naive_calculation() {
     check_seeds(&[509, 1_902, 243, 809, 876, 664], generate, check, &[TWO_POINTS, NOT_UP]);
 }
 
+#[test]
+fn generated_runs_need_their_exemptions() {
+    let strict: Check = |_, scenario, findings| check_within(None, scenario, findings);
+    assert_exemptions_are_needed(&KNOWN_GUESSES.map(|(seed, _)| seed), generate, strict, &[UP]);
+}
+
 fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
+    let known = KNOWN_GUESSES.iter().find(|(seed, _)| *seed == scenario.seed);
+    check_within(known.map(|(_, lowest)| *lowest), scenario, findings);
+}
+
+/// Checks a run, except for provisional statuses with a share of at least `lowest_guess`.
+fn check_within(lowest_guess: Option<f64>, scenario: &Scenario, findings: &mut Findings) {
     let mut run = Run::new(scenario, scenario.seed);
     let mut sinks = (MetricsRecorder::new(run.world().config()), Log::new(scenario));
     run.start(&mut (&mut sinks as &mut dyn Sink<Ha>));
@@ -62,9 +74,8 @@ fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
 
     let light_from_us =
         log.requests.iter().find(|request| request.is_light_load).map_or(Micros::MAX, |request| request.sent_us);
-    let known = KNOWN_GUESSES.iter().find(|(seed, _)| *seed == scenario.seed);
     let is_known = |status: &ServiceStatus| {
-        status.is_provisional && known.is_some_and(|(_, lowest)| status.share.fraction() >= *lowest)
+        status.is_provisional && lowest_guess.is_some_and(|lowest| status.share.fraction() >= lowest)
     };
     for (now_us, status) in statuses.into_iter().filter(|(_, status)| !status.as_ref().is_some_and(is_known)) {
         if now_us < light_from_us {

@@ -6,7 +6,7 @@ use ha_lab_study::faults::{Batch, FaultRun, Outcome, single_failures};
 use crate::description::Description;
 use crate::generator::generate_healthy;
 use crate::naive::{Log, Request, SECOND};
-use crate::search::{Findings, check_seeds, search};
+use crate::search::{Check, Findings, assert_exemptions_are_needed, check_seeds, search};
 
 const OUTCOME: &str = "a row's result is what its run ends with";
 const DOWNTIME: &str = "a row's downtime is that of its run";
@@ -35,17 +35,28 @@ fn generated_weak_spots_are_watched_until_their_failures_end() {
     check_seeds(&[1_000_038, 1_000_152], generate_healthy, check, &[OUTCOME]);
 }
 
+#[test]
+fn generated_weak_spots_need_their_exemptions() {
+    let strict: Check = |_, scenario, findings| check_within(0.0, scenario, findings);
+    assert_exemptions_are_needed(&KNOWN_EXCESS_US.map(|(seed, _)| seed), generate_healthy, strict, &[DOWNTIME]);
+}
+
 fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
+    let known = KNOWN_EXCESS_US.iter().find(|(seed, _)| *seed == scenario.seed);
+    check_within(known.map_or(0.0, |(_, us)| *us), scenario, findings);
+}
+
+fn check_within(excess_us: f64, scenario: &Scenario, findings: &mut Findings) {
     // One row of each scenario is enough, and half of them are about the first master.
     let failures = single_failures(scenario);
     let index = if scenario.seed % 4 < 2 { scenario.seed % 2 } else { scenario.seed / 4 };
     let fault = failures[index as usize % failures.len()].clone();
     for row in Batch::new(scenario, scenario.seed, vec![fault]).finish() {
-        check_row(&row, &row.scenario(scenario), findings);
+        check_row(&row, &row.scenario(scenario), excess_us, findings);
     }
 }
 
-fn check_row(row: &FaultRun, replay: &Scenario, findings: &mut Findings) {
+fn check_row(row: &FaultRun, replay: &Scenario, excess_us: f64, findings: &mut Findings) {
     let (log, end_us) = (Log::of(replay), replay.until_us);
     let mut healthy = replay.clone();
     healthy.faults.scheduled.clear();
@@ -76,8 +87,7 @@ fn check_row(row: &FaultRun, replay: &Scenario, findings: &mut Findings) {
     if log.requests.iter().any(|request| request.is_light_load) {
         most_us = most_us.max(log.longest_downtime_us(end_us) as f64);
     }
-    most_us += KNOWN_EXCESS_US.iter().find(|(seed, _)| *seed == row.seed).map_or(0.0, |(_, us)| *us);
-    let range = *settled.start()..=most_us;
+    let range = *settled.start()..=most_us + excess_us;
     findings.require(DOWNTIME, range.contains(&(row.downtime_us as f64)), || format!("{row:?}, but {range:.0?}"));
 
     let has_failed = |request: &&Request| {
