@@ -1,4 +1,4 @@
-# Runs ./dev test for every push and pull request, and before a release. See docs/hosting.md.
+# Runs ./dev ci for every push and pull request, and before a release. See docs/hosting.md.
 name: Test
 
 on:
@@ -19,4 +19,4 @@ jobs:
   test:
     uses: ./.github/workflows/dev.yml
     with:
-      command: test
+      command: ci

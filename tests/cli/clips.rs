@@ -38,7 +38,7 @@ fn a_failover_of_fifteen_seconds_is_under_two_megabytes() {
 
 #[test]
 #[ignore = "needs a Chinese font; ./dev prove runs it"]
-fn a_link_becomes_a_narrow_chinese_clip() {
+fn prove_only_a_link_becomes_a_narrow_chinese_clip() {
     let (path, link) = (output("link.GIF"), prints(&["link", "leader-crash", "--at", "12s"]));
     let options = ["--to", "1s", "--speed", "100x", "--lang", "zh", "--theme", "dark", "--width", "400"];
     prints(&[&["clip", link.trim(), "-o", &path], &options[..]].concat());
@@ -53,7 +53,7 @@ fn a_figure_is_written_as_png_or_svg() {
 
 #[test]
 #[ignore = "needs a Chinese font; ./dev prove runs it"]
-fn a_chinese_figure_is_written_as_png() {
+fn prove_only_a_chinese_figure_is_written_as_png() {
     write_figures("zh");
 }
 

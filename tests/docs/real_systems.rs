@@ -247,7 +247,7 @@ fn consul_is_predicted() {
 /// The preset has the JVM times of another machine.
 #[test]
 #[ignore = "needs all four files: ./dev prove runs it"]
-fn zookeeper_is_predicted_too_short() {
+fn prove_only_zookeeper_is_predicted_too_short() {
     let error = pooled(compare("zookeeper-", Kind::Predicted)).median_error_percent();
     assert!((error + ZOOKEEPER_SHORT_BY).abs() < 1.0, "the median is off by {error:+.1} %: correct docs/fidelity.md");
 }

@@ -56,5 +56,5 @@ fn years() -> Result<()> {
 fn page(query: &[&str]) -> Result<()> {
     size::check()?;
     system::require_chromium()?;
-    cmd("cargo run --locked --quiet --profile checked -p ha-lab-e2e --bin bench --").args(query).run()
+    cmd("cargo run --locked --quiet -p ha-lab-e2e --bin bench --").args(query).run()
 }

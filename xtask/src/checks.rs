@@ -1,16 +1,14 @@
-//! `test`, `check` and `lint`: the checks, and which command runs which of them.
+//! `test`, `ci`, `check` and `lint`: the checks, and which command runs which of them.
 
 use std::process::Command;
-use std::thread;
 
 use anyhow::{Result, bail};
 
 use crate::bench::SIMCORE;
 use crate::cmd::{Run as _, cmd, program};
 use crate::e2e::{self, Browser};
-use crate::page::{self, Variant};
 use crate::steps::{self, OnFailure, Step};
-use crate::{UsageError, adapters, files, paths, prove, size, system, tools};
+use crate::{UsageError, adapters, files, page, paths, prove, size, system, tools};
 
 const STEPS: &[Step] = &[
     Step { name: "fmt", description: "formatting", run: format_check },
@@ -22,7 +20,12 @@ const STEPS: &[Step] = &[
     Step { name: "licences", description: "licences and banned dependencies", run: cargo_deny },
     Step { name: "compile", description: "compiling the tests and the page", run: compile },
     Step { name: "size", description: "the page and its size", run: size::check },
-    Step { name: "native", description: "unit, property, golden and doc tests", run: native_tests },
+    Step {
+        name: "native",
+        description: "unit, property, golden and doc tests",
+        run: || cargo_test("--no-fail-fast").run(),
+    },
+    Step { name: "slow", description: "native tests that are slow, or need more than Rust", run: slow_tests },
     Step { name: "unit", description: "unit tests (part of native)", run: || cargo_test("--lib").run() },
     Step { name: "tidy", description: "code style (part of native)", run: || cargo_test("--test tidy").run() },
     Step {
@@ -34,21 +37,9 @@ const STEPS: &[Step] = &[
     Step { name: "e2e", description: "end-to-end tests in Chromium", run: || e2e::tests(Browser::Default, &[])?.run() },
 ];
 
-/// The steps of `test`. The cheap ones come first.
-const TEST: &[&str] = &[
-    "fmt",
-    "oxlint",
-    "tsc",
-    "python",
-    "clippy",
-    "clippy-wasm",
-    "licences",
-    "compile",
-    "size",
-    "native",
-    "tools",
-    "e2e",
-];
+/// The steps of `ci`. The page compiles beside those before `size`.
+const CI: &[&str] =
+    &["native", "fmt", "oxlint", "tsc", "python", "licences", "clippy", "clippy-wasm", "tools", "slow", "size", "e2e"];
 
 const CHECK: &[&str] = &["fmt", "clippy", "clippy-wasm", "tidy", "unit", "golden"];
 
@@ -57,10 +48,14 @@ const LINT: &[&str] = &["fmt", "clippy", "clippy-wasm", "cross", "oxlint", "tsc"
 /// The steps that use the page in `dist/`, which the step `size` builds.
 const NEED_THE_PAGE: &[&str] = &["e2e"];
 
-/// Runs the usual checks, or only the steps in `names`, in that order. The parts of `prove` can be named too.
+/// Runs the native tests, or only the steps in `names`, in that order. The parts of `prove` can be named too.
 pub fn test(names: &[&str]) -> Result<()> {
     match names {
-        [] => test_all(),
+        [] => {
+            steps::run(&[find("native")?], OnFailure::Stop)?;
+            println!("\nNext: ./dev ci also runs the lints, the slow tests and the browser tests.");
+            Ok(())
+        }
         ["--list"] => {
             println!("{}", steps::list(STEPS));
             Ok(())
@@ -82,10 +77,10 @@ pub fn run_step(name: &str) -> Result<()> {
     (find(name)?.run)()
 }
 
-fn test_all() -> Result<()> {
-    system::require_for_tests()?;
-    system::prefer_chinese_font();
-    run_in_order(TEST)
+/// Runs all that CI checks.
+pub fn ci() -> Result<()> {
+    system::require_for_ci()?;
+    page::while_compiling(|| run_in_order(CI))
 }
 
 fn run_in_order(names: &[&str]) -> Result<()> {
@@ -147,31 +142,22 @@ fn cargo_deny() -> Result<()> {
         .run()
 }
 
-/// Runs the native and the WebAssembly build in parallel, because each leaves a core idle for minutes.
 fn compile() -> Result<()> {
-    system::require_target(system::WASM)?;
-    thread::scope(|scope| {
-        // If this fails, the steps that need it report why.
-        scope.spawn(|| Variant::RELEASE.compile_command().probe());
-        cargo_test("--no-run").run()
-    })
+    page::while_compiling(|| cargo_test("--no-run").run())
 }
 
-/// Returns the command that runs native tests of the default workspace members.
-pub fn cargo_test(args: &str) -> Command {
-    cmd(&format!("cargo test --locked --profile checked {args}"))
+fn cargo_test(args: &str) -> Command {
+    cmd(&format!("cargo test --locked {args}"))
 }
 
-fn native_tests() -> Result<()> {
-    // The tests run the course's example programs in both of their languages.
-    system::require_node()?;
-    system::require_python()?;
-    system::prefer_chinese_font();
-    cargo_test("--no-fail-fast").run()
+/// Runs the ignored native tests, except those that are left to `prove`.
+fn slow_tests() -> Result<()> {
+    system::require_for_ignored_tests()?;
+    cargo_test("--no-fail-fast --tests -- --ignored --skip prove_only_").run()
 }
 
 fn tool_tests() -> Result<()> {
-    cmd("cargo test --locked --profile quick -p xtask -p ha-lab-browser -p").arg(page::BUILDER).run()
+    cargo_test("-p xtask -p ha-lab-browser -p").arg(page::BUILDER).run()
 }
 
 #[cfg(test)]
@@ -179,9 +165,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn test_runs_every_step_once_except_the_parts_of_native() {
-        let mut scheduled: Vec<&str> = TEST.to_vec();
-        scheduled.extend(["unit", "tidy", "golden"]);
+    fn ci_runs_every_step_once_except_those_that_are_part_of_others() {
+        let mut scheduled: Vec<&str> = CI.to_vec();
+        scheduled.extend(["compile", "unit", "tidy", "golden"]);
         let mut all: Vec<&str> = STEPS.iter().map(|step| step.name).collect();
         scheduled.sort_unstable();
         all.sort_unstable();

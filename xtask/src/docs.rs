@@ -48,7 +48,7 @@ pub fn pictures() -> Result<()> {
     let halab = halab()?;
     DRAWN_PICTURES.iter().try_for_each(|args| program(&halab).args(args.split(' ')).run())?;
     built_page()?;
-    cmd("cargo run --locked --quiet --profile checked -p ha-lab-e2e --bin pictures")
+    cmd("cargo run --locked --quiet -p ha-lab-e2e --bin pictures")
         .env("FONTCONFIG_FILE", paths::root().join("xtask/fonts.conf"))
         .run()
 }

@@ -47,13 +47,13 @@ pub fn screenshots(args: &[&str]) -> Result<()> {
     system::require_rust()?;
     system::require_chromium()?;
     system::prefer_chinese_font();
-    cmd("cargo run --locked --quiet --profile checked -p ha-lab-e2e --bin shots --").args(args).run()
+    cmd("cargo run --locked --quiet -p ha-lab-e2e --bin shots --").args(args).run()
 }
 
 /// Prepares everything that the end-to-end tests need, and returns the command that runs them. `args` go to libtest.
 pub fn tests(browser: Browser, args: &[&str]) -> Result<Command> {
     ensure!(Path::new(DIST).join("index.html").exists(), "there is no page to test.\n  Build it with:  ./dev build");
-    let mut tests = cmd("cargo test --locked --profile checked -p ha-lab-e2e -- --test-threads 3");
+    let mut tests = cmd("cargo test --locked -p ha-lab-e2e -- --test-threads 3");
     tests.args(args);
     if matches!(browser, Browser::Firefox) || var("HALAB_BROWSER").is_some_and(|name| name == "firefox") {
         system::require_firefox()?;
@@ -78,6 +78,6 @@ pub fn tests(browser: Browser, args: &[&str]) -> Result<Command> {
 /// Builds `halab` as the native tests do, and returns its path.
 pub fn halab() -> Result<PathBuf> {
     // Naming a test enables the features of the dev-dependencies, so Cargo reuses what it compiled for the native tests.
-    cmd("cargo build --locked --profile checked --bin halab --test tidy").run()?;
-    Ok(paths::program(&paths::target().join("checked"), "halab"))
+    cmd("cargo build --locked --bin halab --test tidy").run()?;
+    Ok(paths::program(&paths::target().join("debug"), "halab"))
 }

@@ -2,8 +2,8 @@
 
 use anyhow::Result;
 
-use crate::checks::cargo_test;
 use crate::cmd::{Run as _, cmd};
+use crate::prove::optimized_tests;
 use crate::{paths, system};
 
 /// The folder of the Python program.
@@ -24,7 +24,7 @@ pub fn run(args: &[&str]) -> Result<()> {
             cmd("python3 -B -m kube.record").current_dir(FOLDER).args(args).run()?;
             if runs_nothing(args) { Ok(()) } else { compare_kubernetes() }
         }
-        ["compare", names @ ..] => cargo_test("--test import experiments::only -- --nocapture")
+        ["compare", names @ ..] => optimized_tests("--test import experiments::only -- --nocapture --include-ignored")
             .env("HALAB_TIMES", "1")
             .env("HALAB_EXPERIMENTS", names.join(" "))
             .run(),
@@ -55,5 +55,5 @@ fn runs_nothing(args: &[&str]) -> bool {
 }
 
 fn compare_kubernetes() -> Result<()> {
-    cargo_test("--test protocols kubernetes::experiments::only -- --nocapture").run()
+    optimized_tests("--test protocols kubernetes::experiments::only -- --nocapture --include-ignored").run()
 }

@@ -14,6 +14,7 @@ mod docs;
 mod e2e;
 mod fidelity;
 mod files;
+mod fonts;
 mod fuzz;
 mod hosts;
 mod package;
@@ -42,7 +43,8 @@ const USAGE: &str = "\
 ./dev serve [--port N]   print a local address, then build the page and serve it there
 ./dev serve --watch      the same, and rebuild and reload the page on every change
 ./dev check              the quick checks: formatting, clippy, unit tests, code style, golden traces
-./dev test [STEP...]     the checks for every change, as in CI, or only the named steps ('./dev test --list' lists them)
+./dev test [STEP...]     the native tests, as 'cargo test' runs them, or the named steps ('./dev test --list' lists them)
+./dev ci                 what CI runs: './dev test', then the lints, the slow tests, the page's size and the browser tests
 ./dev build [--address URL]
                          build the page into dist/; link previews need the address that it will have
 ./dev docs [--address URL]
@@ -95,6 +97,7 @@ fn run(args: &[&str]) -> Result<()> {
         ["serve", args @ ..] => serve::run(args),
         ["check", ..] => checks::check(),
         ["test", names @ ..] => checks::test(names),
+        ["ci", ..] => checks::ci(),
         ["build", args @ ..] => {
             let address = preview::address(args)?;
             page::build()?;

@@ -2,7 +2,7 @@
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Stdio};
 use std::time::SystemTime;
 use std::{fs, process, thread};
 
@@ -38,7 +38,8 @@ impl Variant {
 
     /// Compiles the modules. Linking them leaves a core idle, which renders the opening picture.
     pub fn compile(self) -> Result<()> {
-        let mut prerender = cmd("cargo run --locked --quiet --profile quick -p ha-lab-ui --features prerender");
+        // An example of the default members gets the same features as the native tests, and so shares their libraries.
+        let mut prerender = cmd("cargo run --locked --quiet --example prerender --features ha-lab-ui/prerender");
         thread::scope(|scope| {
             let picture = self.is_split.then(|| scope.spawn(|| prerender.read()));
             self.compile_command().run().map_err(|error| anyhow!("the page could not be compiled: {error:#}"))?;
@@ -82,7 +83,7 @@ impl Variant {
     pub fn build(self) -> Result<()> {
         system::require_target(system::WASM)?;
         self.compile()?;
-        let site = self.assemble("quick")?;
+        let site = self.assemble("dev")?;
         files::remove(DIST)?;
         files::copy(site, DIST)
     }
@@ -112,15 +113,27 @@ pub fn build() -> Result<()> {
     Variant::RELEASE.build()
 }
 
+/// Runs `work` while the modules of the page that users get are compiled, because either alone leaves a core idle for
+/// minutes. If they don't compile, the next [`build`] reports why.
+pub fn while_compiling(work: impl FnOnce() -> Result<()>) -> Result<()> {
+    let mut compiler = Variant::RELEASE.compile_command().stderr(Stdio::null()).spawn()?;
+    let result = work();
+    if result.is_err() {
+        compiler.kill()?;
+    }
+    compiler.wait()?;
+    result
+}
+
 /// Assembles the page in one piece into `site`, from modules that were compiled with the profile `page`.
 pub fn assemble_unsplit(site: &Path) -> Result<()> {
-    run_builder(builder_with("quick").args(["--whole", "index.html"]).arg(paths::wasm("page")).arg(site))
+    run_builder(builder_with("dev").args(["--whole", "index.html"]).arg(paths::wasm("page")).arg(site))
 }
 
 /// Combines the page in `dist/` into one HTML file, and returns its path.
 pub fn single_file() -> Result<PathBuf> {
     let file = paths::output("single").join(concat!("ha-lab-", env!("CARGO_PKG_VERSION"), ".html"));
-    run_builder(builder_with("quick").args(["--single", DIST]).arg(&file))?;
+    run_builder(builder_with("dev").args(["--single", DIST]).arg(&file))?;
     Ok(file)
 }
 

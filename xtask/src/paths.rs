@@ -24,13 +24,9 @@ pub fn cache() -> PathBuf {
     var("XDG_CACHE_HOME").map_or_else(|| home().join(".cache"), PathBuf::from).join("ha-lab")
 }
 
-/// Returns Cargo's target directory. CI starts from a fresh clone, so it keeps the directory in the cache.
+/// Returns Cargo's target directory.
 pub fn target() -> PathBuf {
-    match var("CARGO_TARGET_DIR") {
-        Some(directory) => root().join(directory),
-        None if var("CI").is_some_and(|ci| ci == "true") => cache().join("target-ci"),
-        None => root().join("target"),
-    }
+    root().join(var("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()))
 }
 
 /// Returns the directory of the WebAssembly modules of a profile.

@@ -1,4 +1,4 @@
-//! `prove`: the checks that take too long for `test`, or that a change seldom breaks.
+//! `prove`: the checks that take too long for `ci`, or that a change seldom breaks.
 //!
 //! All parts run even if one fails.
 
@@ -7,20 +7,20 @@ use std::process::Command;
 
 use anyhow::{Result, ensure};
 
-use crate::checks::{actionlint, cargo_test};
+use crate::checks::actionlint;
 use crate::cmd::{Run as _, cmd};
 use crate::e2e::{self, Browser};
 use crate::steps::{self, OnFailure, Step};
 use crate::wasm_runner::WasmRunner;
-use crate::{docs, fuzz, package, page, paths, size, system, tools, trunk};
+use crate::{docs, fonts, fuzz, package, page, paths, size, system, tools, trunk};
 
 const PARTS: &[Step] = &[
     Step { name: "workflows", description: "the GitHub workflows, with actionlint", run: actionlint },
     Step { name: "manual", description: "the manual and its links", run: docs::check },
     Step {
         name: "api",
-        description: "docs/api-changes.md, against the last commit",
-        run: || cmd("cargo run --locked --quiet -p ha-lab-released-api -- changes --check").run(),
+        description: "docs/api-changes.md and the last release's programs, against the last commit",
+        run: api,
     },
     Step { name: "cross", description: "type checks for Windows and macOS", run: cross_check },
     Step {
@@ -34,7 +34,7 @@ const PARTS: &[Step] = &[
     Step {
         name: "debug",
         description: "the same results in a debug build",
-        run: || cmd("cargo test --locked --profile quick --example determinism").run(),
+        run: || cmd("cargo test --locked --example determinism").run(),
     },
     Step { name: "wasm", description: "the same results in Chromium", run: wasm_tests },
     Step {
@@ -53,6 +53,7 @@ const PARTS: &[Step] = &[
         description: "the slow end-to-end tests, and the other sites",
         run: || with_page(|| e2e::tests(Browser::Default, &["--ignored"])?.run()),
     },
+    Step { name: "fonts", description: "the layout tests with a second set of fonts", run: || with_page(fonts::check) },
     Step {
         name: "firefox",
         description: "what differs most between browsers, in Firefox",
@@ -128,6 +129,16 @@ pub fn run(args: &[&str]) -> Result<()> {
     }
 }
 
+/// Returns the command that runs native tests in an optimized build, which pays off for large samples.
+pub fn optimized_tests(args: &str) -> Command {
+    cmd(&format!("cargo test --locked --profile checked {args}"))
+}
+
+fn api() -> Result<()> {
+    let run = |task| cmd(&format!("cargo run --locked --quiet -p ha-lab-released-api -- {task}")).run();
+    run("changes --check").and(run("programs"))
+}
+
 fn with_page(check: impl FnOnce() -> Result<()>) -> Result<()> {
     page::build()?;
     check()
@@ -152,28 +163,28 @@ fn cross_check() -> Result<()> {
 
 /// Runs the native tests except the model checks, including ignored ones. `args` go to Cargo, and must contain `--`.
 fn searches(times: u32, args: &[&str]) -> Result<()> {
-    system::require_node()?;
-    system::require_python()?;
-    system::prefer_chinese_font();
+    system::require_for_ignored_tests()?;
     let mut binaries = test_binaries()?;
     ensure!(binaries.remove(MODEL_CHECKER), "the test binary '{MODEL_CHECKER}' is missing");
-    let targets = binaries.iter().fold("--no-fail-fast --lib".to_owned(), |targets, name| targets + " --test " + name);
-    with_seeds(cargo_test(&targets), times).args(args).args(["--include-ignored", "--skip", COMPOSE_TEST]).run()
+    let targets = binaries
+        .iter()
+        .fold("--no-fail-fast --lib --example determinism".to_owned(), |targets, name| targets + " --test " + name);
+    with_seeds(optimized_tests(&targets), times).args(args).args(["--include-ignored", "--skip", COMPOSE_TEST]).run()
 }
 
 fn compose() -> Result<()> {
-    cargo_test(&format!("--lib -- --ignored {COMPOSE_TEST}"))
+    optimized_tests(&format!("--lib -- --ignored {COMPOSE_TEST}"))
         .env("HALAB_COMPOSE", tools::conda_program("docker-compose")?)
         .run()
 }
 
 fn generated_scenarios() -> Result<()> {
-    with_seeds(cargo_test(&format!("--test {GENERATED} -- --nocapture")), 20).run()
+    with_seeds(optimized_tests(&format!("--test {GENERATED} -- --nocapture --include-ignored")), 20).run()
 }
 
 /// Runs model checks one at a time, because each takes gigabytes of memory.
 fn model_checks(args: &[&str]) -> Result<()> {
-    cargo_test(&format!("--no-fail-fast --test {MODEL_CHECKER}"))
+    optimized_tests(&format!("--no-fail-fast --test {MODEL_CHECKER}"))
         .args(args)
         .args(["--", "--nocapture", "--include-ignored", "--test-threads", "1"])
         .run()
@@ -214,7 +225,7 @@ fn in_real_time(browser: Browser, times: u32, args: &[&str]) -> Result<Command> 
 
 /// Compiles the native tests, and returns the names of the integration tests. Cargo can't exclude one by name.
 fn test_binaries() -> Result<BTreeSet<String>> {
-    let messages = cargo_test("--no-run --message-format json-render-diagnostics").read()?;
+    let messages = optimized_tests("--no-run --message-format json-render-diagnostics").read()?;
     Ok(messages.lines().filter_map(integration_test).map(str::to_owned).collect())
 }
 

@@ -78,7 +78,7 @@ fn listen(port: Option<u16>, site: Site) -> Result<Server, UsageError> {
 /// Publishes the optimized page. If that has to be compiled, publishes a quick build first.
 fn build_once(site: &Site) -> Result<()> {
     if Variant::RELEASE.is_outdated() {
-        site.publish(quick_build(site, "quick")?);
+        site.publish(quick_build(site, "dev")?);
         eprintln!("dev: the lab is open. Building a smaller and faster version: reload the page when it is ready.");
     }
     Variant::RELEASE.build()?;
@@ -89,7 +89,7 @@ fn build_once(site: &Site) -> Result<()> {
 /// Publishes a quick build after every change. If a build fails, the previous one stays until the next change.
 fn watch(site: &Site) -> ! {
     eprintln!("dev: the page is rebuilt and reloaded on every change");
-    let mut builder_profile = "quick";
+    let mut builder_profile = "dev";
     let mut optimizing = None;
     loop {
         let (sources, start) = (page::last_change(), Instant::now());
@@ -101,7 +101,7 @@ fn watch(site: &Site) -> ! {
             }
             Err(error) => eprintln!("\ndev: {error:#}"),
         }
-        if builder_profile == "quick" {
+        if builder_profile == "dev" {
             optimizing.get_or_insert_with(optimize_builder);
         }
         while page::last_change() == sources {

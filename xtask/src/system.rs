@@ -56,14 +56,22 @@ pub fn require(program: &str, packages: &str) -> Result<PathBuf> {
     bail!("'{program}' is missing.\n  Install your system's equivalent of the Debian packages {packages}.")
 }
 
-/// Checks for everything that `./dev test` can't install by itself. The error names all that is missing.
-pub fn require_for_tests() -> Result<()> {
+/// Checks for everything that `./dev ci` can't install by itself. The error names all that is missing.
+pub fn require_for_ci() -> Result<()> {
     let programs = ["git", "gzip", "tar"].map(|name| require(name, name).map(drop));
-    let others = [require_node(), require_pip(), require_chromium().map(drop), require_rust()];
+    let others = [require_node(), require_pip(), require_chromium().map(drop), require_chinese_font(), require_rust()];
     let missing: Vec<_> =
         programs.into_iter().chain(others).filter_map(Result::err).map(|it| format!("{it:#}")).collect();
     ensure!(missing.is_empty(), "the tests can't run yet.\n\n{}", missing.join("\n"));
     Ok(())
+}
+
+/// Installs what the ignored native tests need: they run the course's programs, apply diffs and draw text.
+pub fn require_for_ignored_tests() -> Result<()> {
+    require_node()?;
+    require_python()?;
+    require("git", "git")?;
+    require_chinese_font()
 }
 
 pub fn require_node() -> Result<()> {
@@ -109,15 +117,29 @@ pub fn require_firefox() -> Result<()> {
     if var("FIREFOX").is_some() { Ok(()) } else { require("firefox", "firefox-esr").map(drop) }
 }
 
-/// Installs a Chinese font if possible, and warns otherwise. Screenshots and the Chinese pictures of `prove` need one. The package
-/// has Latin letters too.
+/// Installs a Chinese font, without which pictures can't be drawn and layouts are measured with placeholders.
+pub fn require_chinese_font() -> Result<()> {
+    // macOS and Windows come with one, but without fontconfig.
+    if cfg!(target_os = "linux") { require_font(":lang=zh", "fonts-noto-cjk").map(drop) } else { Ok(()) }
+}
+
+/// Installs a Chinese font if possible, and warns otherwise.
 pub fn prefer_chinese_font() {
-    let has_font = cmd("fc-list :lang=zh").probe().is_some_and(|fonts| !fonts.trim().is_empty());
-    if !(has_font || can_install() && install("fontconfig fonts-noto-cjk")) {
-        eprintln!(
-            "dev: no Chinese font is installed (Debian: fonts-noto-cjk), so screenshots will show boxes and ./dev prove will fail"
-        );
+    if let Err(error) = require_chinese_font() {
+        eprintln!("dev: screenshots will show boxes instead of Chinese, because {error:#}");
     }
+}
+
+/// Returns the files of the fonts that match a fontconfig pattern. If there are none, installs the Debian `package`.
+pub fn require_font(pattern: &str, package: &str) -> Result<Vec<PathBuf>> {
+    require("fc-list", "fontconfig")?;
+    let list = || cmd("fc-list --format").args(["%{file}\n", pattern]).read();
+    if list()?.is_empty() && can_install() {
+        install(package);
+    }
+    let files: Vec<_> = list()?.lines().map(PathBuf::from).collect();
+    ensure!(!files.is_empty(), "no font matches '{pattern}'.\n  Install one (Debian: sudo apt-get install {package}).");
+    Ok(files)
 }
 
 fn can_install() -> bool {

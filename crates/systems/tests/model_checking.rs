@@ -407,7 +407,7 @@ fn with_a_lease_and_clocks_within_their_bound_one_node_acknowledges() {
 
 #[test]
 #[ignore = "a long search: ./dev prove all-models runs it"]
-fn with_a_lease_one_node_acknowledges_for_longer() {
+fn prove_only_with_a_lease_one_node_acknowledges_for_longer() {
     prove("Lease, clocks within their bound, 5 ticks", Bounds { ticks: 5, ..LEASED });
 }
 

@@ -476,7 +476,7 @@ impl Model for Bounds {
 
 #[test]
 #[ignore = "a long search: ./dev prove all-models runs it"]
-fn two_terms_and_a_proposal() {
+fn prove_only_two_terms_and_a_proposal() {
     prove("Raft: 2 terms, 1 proposal", SMALL);
 }
 
@@ -487,26 +487,26 @@ fn two_terms_and_a_crash() {
 
 #[test]
 #[ignore = "a long search: ./dev prove all-models runs it"]
-fn two_terms_and_slow_disks() {
+fn prove_only_two_terms_and_slow_disks() {
     prove("Raft: 2 terms, slow disks", Bounds { proposals: 0, slow_disks: true, ..SMALL });
 }
 
 /// §6.4: with the heartbeat round, a read sees every write that was acknowledged before it began.
 #[test]
 #[ignore = "a long search: ./dev prove all-models runs it"]
-fn two_terms_and_a_read() {
+fn prove_only_two_terms_and_a_read() {
     prove("Raft: 2 terms, 1 read", Bounds { proposals: 0, reads: 1, ..SMALL });
 }
 
 #[test]
 #[ignore = "a long search: ./dev prove all-models runs it"]
-fn two_terms_slow_disks_and_a_crash() {
+fn prove_only_two_terms_slow_disks_and_a_crash() {
     prove("Raft: 2 terms, slow disks, 1 crash", Bounds { proposals: 0, crashes: 1, slow_disks: true, ..SMALL });
 }
 
 #[test]
 #[ignore = "a long search: ./dev prove all-models runs it"]
-fn two_terms_and_a_heartbeat() {
+fn prove_only_two_terms_and_a_heartbeat() {
     prove("Raft: 2 terms, 1 heartbeat", Bounds { proposals: 0, heartbeats: 1, ..SMALL });
 }
 

@@ -566,7 +566,7 @@ fn a_first_election() {
 
 #[test]
 #[ignore = "a long search: ./dev prove all-models runs it"]
-fn a_crash_around_a_transaction() {
+fn prove_only_a_crash_around_a_transaction() {
     prove("Zab: epoch 2 after a crash, 1 transaction", Bounds { proposals: 1, crashes: 1, ..NO_FAULTS });
 }
 
@@ -577,21 +577,21 @@ fn timeouts_around_a_transaction() {
 
 #[test]
 #[ignore = "a long search: ./dev prove all-models runs it"]
-fn a_crash_around_a_new_member() {
+fn prove_only_a_crash_around_a_new_member() {
     let bounds = Bounds { initial_voters: 0b110, change: Some(0b111), proposals: 1, crashes: 1, ..NO_FAULTS };
     prove("Zab: epoch 2 after a crash, a member is added", bounds);
 }
 
 #[test]
 #[ignore = "a long search: ./dev prove all-models runs it"]
-fn a_crash_around_the_removal_of_the_leader() {
+fn prove_only_a_crash_around_the_removal_of_the_leader() {
     let bounds = Bounds { change: Some(0b011), proposals: 1, crashes: 1, ..NO_FAULTS };
     prove("Zab: epoch 2 after a crash, the leader is removed", bounds);
 }
 
 #[test]
 #[ignore = "a long search: ./dev prove all-models runs it"]
-fn a_first_election_in_two_rounds() {
+fn prove_only_a_first_election_in_two_rounds() {
     let bounds = Bounds { established: false, epochs: 1, ..NO_FAULTS };
     prove("Zab: from the start to epoch 1, 2 rounds", bounds);
 }

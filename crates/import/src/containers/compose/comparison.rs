@@ -164,7 +164,7 @@ fn theirs(files: &[(String, String)], program: &str) -> BTreeMap<String, Value> 
 
 #[test]
 #[ignore = "needs docker-compose; ./dev prove compose runs it"]
-fn generated_projects_resolve_as_in_compose() {
+fn prove_only_generated_projects_resolve_as_in_compose() {
     let program = env::var("HALAB_COMPOSE").expect("HALAB_COMPOSE is the path of docker-compose");
     let differs = |seed: &u64| {
         let files = Generator(Rng::keyed(*seed, Domain::Message, 0, 0)).project();

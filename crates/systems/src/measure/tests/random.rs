@@ -368,7 +368,7 @@ fn real_runs_match_the_reference() {
 
 #[test]
 #[ignore = "minutes: ./dev prove"]
-fn many_real_runs_match_the_reference() {
+fn prove_only_many_real_runs_match_the_reference() {
     compare_real_runs(300, 60);
 }
 
