@@ -4,7 +4,7 @@ use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
-use ha_lab_view::diagnosis::Advice;
+use ha_lab_view::analysis::diagnosis::Advice;
 
 use crate::description::Description;
 use crate::generator::generate;

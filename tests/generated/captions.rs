@@ -6,7 +6,7 @@ use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::Level;
 use ha_lab_text::caption::{Impact, Situation};
 use ha_lab_text::{Lang, Names};
-use ha_lab_view::narration::Narration;
+use ha_lab_view::playback::narration::Narration;
 
 use crate::description::Description;
 use crate::generator::generate;

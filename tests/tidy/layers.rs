@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use crate::assert_none;
-use crate::source::{code, files, is_identifier_char, relative, rust_files};
+use crate::source::{code, files, items_under, relative, rust_files};
 
 /// Each top-level module of a crate, and the modules that it may use. The permission is transitive.
 type Dependencies = &'static [(&'static str, &'static [&'static str])];
@@ -104,48 +104,6 @@ fn top_level_module(file: &Path) -> Option<String> {
     let path = relative(file);
     let first = path.split("/src/").nth(1)?.split('/').next()?;
     (!matches!(first, "lib.rs" | "compat.rs" | "bin")).then(|| first.trim_end_matches(".rs").to_owned())
-}
-
-/// Returns each name that follows `root::`, with its line number. `crate::{ha, sim::World}` yields `ha` and `sim`.
-fn items_under<'a>(root: &str, code: &'a str) -> Vec<(usize, &'a str)> {
-    let prefix = format!("{root}::");
-    let mut items = Vec::new();
-    for (start, _) in code.match_indices(&prefix).filter(|(start, _)| !code[..*start].ends_with(is_identifier_char)) {
-        let start = start + prefix.len();
-        let offsets = if code[start..].starts_with('{') { group_members(&code[start..]) } else { vec![0] };
-        for offset in offsets {
-            let (before, rest) = code.split_at(start + offset);
-            let name = rest.split(|letter| !is_identifier_char(letter)).next().unwrap_or_default();
-            items.push((1 + before.matches('\n').count(), name));
-        }
-    }
-    items
-}
-
-/// Returns the offset of each member of the `{…}` group at the start of `text`.
-fn group_members(text: &str) -> Vec<usize> {
-    let mut offsets = Vec::new();
-    let (mut depth, mut expects_member) = (0, true);
-    for (offset, letter) in text.char_indices() {
-        match letter {
-            '{' => depth += 1,
-            '}' if depth == 1 => break,
-            '}' => depth -= 1,
-            ',' if depth == 1 => expects_member = true,
-            _ if depth == 1 && expects_member && !letter.is_whitespace() => {
-                offsets.push(offset);
-                expects_member = false;
-            }
-            _ => {}
-        }
-    }
-    offsets
-}
-
-#[test]
-fn paths_are_found_inside_groups() {
-    let code = "use crate::{ha::{client, sim}, player};\nlet x = crate::lesson::read();\nuse other_crate::Limits;\n";
-    assert_eq!(items_under("crate", code), [(1, "ha"), (1, "player"), (2, "lesson")]);
 }
 
 #[test]

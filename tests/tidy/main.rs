@@ -3,8 +3,10 @@
 //! Each failure names the place and the fix.
 #![cfg(not(target_arch = "wasm32"))]
 
+mod compat;
 mod determinism;
 mod hygiene;
+mod ignored;
 mod layers;
 mod source;
 

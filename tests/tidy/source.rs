@@ -1,4 +1,4 @@
-//! Finds and reads the files of the repository.
+//! Finds and reads the files of the repository, and the paths in their code.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -60,4 +60,46 @@ pub fn code(file: &Path) -> String {
 
 pub fn is_identifier_char(letter: char) -> bool {
     letter.is_alphanumeric() || letter == '_'
+}
+
+/// Returns each name that follows `root::`, with its line number. `crate::{ha, sim::World}` yields `ha` and `sim`.
+pub fn items_under<'a>(root: &str, code: &'a str) -> Vec<(usize, &'a str)> {
+    let prefix = format!("{root}::");
+    let mut items = Vec::new();
+    for (start, _) in code.match_indices(&prefix).filter(|(start, _)| !code[..*start].ends_with(is_identifier_char)) {
+        let start = start + prefix.len();
+        let offsets = if code[start..].starts_with('{') { group_members(&code[start..]) } else { vec![0] };
+        for offset in offsets {
+            let (before, rest) = code.split_at(start + offset);
+            let name = rest.split(|letter| !is_identifier_char(letter)).next().unwrap_or_default();
+            items.push((1 + before.matches('\n').count(), name));
+        }
+    }
+    items
+}
+
+/// Returns the offset of each member of the `{…}` group at the start of `text`.
+fn group_members(text: &str) -> Vec<usize> {
+    let mut offsets = Vec::new();
+    let (mut depth, mut expects_member) = (0, true);
+    for (offset, letter) in text.char_indices() {
+        match letter {
+            '{' => depth += 1,
+            '}' if depth == 1 => break,
+            '}' => depth -= 1,
+            ',' if depth == 1 => expects_member = true,
+            _ if depth == 1 && expects_member && !letter.is_whitespace() => {
+                offsets.push(offset);
+                expects_member = false;
+            }
+            _ => {}
+        }
+    }
+    offsets
+}
+
+#[test]
+fn paths_are_found_inside_groups() {
+    let code = "use crate::{ha::{client, sim}, player};\nlet x = crate::lesson::read();\nuse other_crate::Limits;\n";
+    assert_eq!(items_under("crate", code), [(1, "ha"), (1, "player"), (2, "lesson")]);
 }

@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::to_yaml;
 use ha_lab_import::{File, Import, ImportError, Options, import, is_configuration};
 use ha_lab_text::import as i18n;
-use ha_lab_view::import::{choices, notes};
+use ha_lab_view::results::import::{choices, notes};
 
 use crate::error::Error;
 use crate::language::{lang, tr};

@@ -1,7 +1,7 @@
 //! Checks the options of an embedded lab, which a block in a documentation page has next to its scenario.
 
-use ha_lab_view::embed::warnings;
-use ha_lab_view::number_input::NumberInput;
+use ha_lab_view::export::embed::warnings;
+use ha_lab_view::forms::number_input::NumberInput;
 
 use crate::language::{lang, tr};
 use crate::poster;

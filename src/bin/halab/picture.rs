@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io, process};
 
-use ha_lab_view::figure::Palette;
+use ha_lab_view::export::figure::Palette;
 
 use crate::error::Error;
 use crate::language::{pick, tr};

@@ -8,9 +8,9 @@ use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_text::Lang;
-use ha_lab_view::embed;
-use ha_lab_view::figure::{FigureOptions, plain};
-use ha_lab_view::number_input::NumberInput;
+use ha_lab_view::export::embed;
+use ha_lab_view::export::figure::{FigureOptions, plain};
+use ha_lab_view::forms::number_input::NumberInput;
 use pulldown_cmark::{Event, Parser, Tag, TagEnd};
 
 use crate::picture::Theme;

@@ -4,7 +4,7 @@ use std::io::{self, Write};
 
 use ha_lab_engine::scenario::Change;
 use ha_lab_engine::scenario::timings::Timing;
-use ha_lab_view::form::variant;
+use ha_lab_view::forms::settings::variant;
 use serde_json::{Value as Json, json};
 
 use crate::language::{localized, pick, tr};

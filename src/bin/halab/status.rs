@@ -59,11 +59,11 @@ pub fn print(recorder: &MetricsRecorder, scenario: &Scenario, now: SimTime, out:
     let Some(availability) = recorder.run_availability(now) else {
         return row(out, heading, pick("not measured", "未测量"));
     };
-    let nines = availability.nines().filter(|_| ha_lab_view::shows_nines(scenario, now));
+    let nines = availability.nines().filter(|_| ha_lab_view::results::status::shows_nines(scenario, now));
     let nines = nines.map_or(String::new(), |nines| tr!(" ({})", "（{}）", i18n::nines(lang(), Some(nines))));
     let (share, length) = (status::availability(lang(), Some(availability)), i18n::length(lang(), availability.all));
     let text = tr!("{share} over {length}{nines}", "{length}内为 {share}{nines}");
-    let served = ha_lab_view::served_share(recorder, now).map(|share| {
+    let served = ha_lab_view::results::status::served_share(recorder, now).map(|share| {
         let (served, all) = (i18n::count(share.good), i18n::count(share.all));
         tr!("{served} of {all} requests served in time", "{all} 个请求中有 {served} 个按时成功")
     });
@@ -93,7 +93,7 @@ pub fn print(recorder: &MetricsRecorder, scenario: &Scenario, now: SimTime, out:
     let noun = if incidents == 1 { "incident" } else { "incidents" };
     let total = tr!("{downtime} in {incidents} {noun}", "{downtime}，共 {incidents} 起事故");
     row(out, pick("downtime", "停机时间"), &clauses([total].into_iter().chain(means)))?;
-    let differs = ha_lab_view::served_share(recorder, now)
+    let differs = ha_lab_view::results::status::served_share(recorder, now)
         .is_some_and(|share| (share.fraction() - availability.fraction()).abs() > 0.01);
     if differs || recorder.service_incidents(now).iter().any(|incident| incident.degraded_us > 0) {
         let note = pick(

@@ -4,7 +4,7 @@ use ha_lab_engine::player::StepBy;
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::{SimTime, Status};
 use ha_lab_systems::ha::Part;
-use ha_lab_view::form;
+use ha_lab_view::forms::settings;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, KeyboardEvent};
 
@@ -98,7 +98,7 @@ fn lab_effect(key: &Key, lab: &Lab) -> Option<Effect> {
             Tab::Theory => Tab::Log,
         }),
         "o" => Effect::Open(Dialog::Scenarios),
-        "s" => Effect::Open(Dialog::Settings(form::Page::System)),
+        "s" => Effect::Open(Dialog::Settings(settings::Page::System)),
         "i" if !lab.is_stage_only() => Effect::ToggleDetails,
         "g" => Effect::ToggleSlowAtFaults,
         "y" => Effect::Open(Dialog::Share),

@@ -8,8 +8,8 @@ use ha_lab_engine::scenario::{Action, Scenario};
 use ha_lab_engine::snapshot::{ComparedRun, Snapshot};
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_view::edit::Edit;
-use ha_lab_view::figure::FigureKind;
-use ha_lab_view::spacetime::Spacetime;
+use ha_lab_view::export::figure::FigureKind;
+use ha_lab_view::inspector::spacetime::Spacetime;
 
 use super::{Dialog, MainView, Menu, Page, Tab, Why};
 

@@ -4,7 +4,7 @@ use std::ops::Deref;
 
 use ha_lab_engine::lesson::Panel;
 use ha_lab_sim::{MachineId, SimTime};
-use ha_lab_view::Scale;
+use ha_lab_view::timeline::scale::Scale;
 use yew::{Callback, Html};
 
 use super::{Dialog, Effect, Event, Lab, Menu, Slots, Tab};

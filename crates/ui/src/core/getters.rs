@@ -4,7 +4,7 @@ use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::{Pace, Player, Session};
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_text::{Lang, Names};
-use ha_lab_view::StageLayout;
+use ha_lab_view::stage::layout::StageLayout;
 
 use super::highlight::Highlight;
 use super::{Dialog, Environment, Lab, MainView, Menu, Page, Tab, TermLinks, Twin};

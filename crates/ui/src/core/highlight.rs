@@ -5,7 +5,7 @@ use ha_lab_engine::snapshot::ViewState;
 use ha_lab_engine::why;
 use ha_lab_engine::why::Cause;
 use ha_lab_systems::ha::Part;
-use ha_lab_view::spacetime::Location;
+use ha_lab_view::inspector::spacetime::Location;
 
 use super::{Dialog, Lab, Tab};
 

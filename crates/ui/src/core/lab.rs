@@ -9,10 +9,12 @@ use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_text::{Lang, Names};
-use ha_lab_view as view;
-use ha_lab_view::StageLayout;
-use ha_lab_view::auto_speed::AutoSpeed;
+use ha_lab_view::edit;
 use ha_lab_view::guide::Glossary;
+use ha_lab_view::playback::auto_speed::AutoSpeed;
+use ha_lab_view::results::status::default_outage;
+use ha_lab_view::stage::card::node::is_probe_message;
+use ha_lab_view::stage::layout::StageLayout;
 use web_sys::Element;
 use yew::{Callback, Html};
 
@@ -309,7 +311,7 @@ impl Lab {
         let recorder = self.player.metrics_recorder();
         self.outage
             .filter(|index| *index < recorder.incidents().len())
-            .unwrap_or_else(|| view::default_outage(recorder, self.player.now()))
+            .unwrap_or_else(|| default_outage(recorder, self.player.now()))
     }
 
     /// Shows an outage in the breakdown. Choosing the one that would be shown anyway makes the breakdown follow the run again.
@@ -320,7 +322,7 @@ impl Lab {
 
     /// Whether a message belongs to a probe. Such messages are not drawn.
     pub fn is_probe(&self, flight: &Flight) -> bool {
-        view::is_probe_message(self.player.world(), flight.from, flight.to, &flight.brief)
+        is_probe_message(self.player.world(), flight.from, flight.to, &flight.brief)
     }
 }
 
@@ -335,9 +337,9 @@ impl Lab {
 
     /// Returns a lab in which the user has built a service: a template, and another zone.
     pub fn with_own_service() -> Self {
-        use view::edit::build::{Step, Template};
+        use edit::build::{Step, Template};
         let mut lab = Self::with_builtin("crash");
-        lab.edit(view::edit::Edit::start_from(Template::WebService.scenario(), lab.lang));
+        lab.edit(edit::Edit::start_from(Template::WebService.scenario(), lab.lang));
         lab.edit(Step::AddZone.edit(&lab.player, lab.lang).expect("the template has room for a zone"));
         lab.advance(0, None);
         lab

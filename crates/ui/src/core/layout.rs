@@ -6,11 +6,12 @@ use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Config;
 use ha_lab_text::Names;
-use ha_lab_view as view;
-use ha_lab_view::partition::Cuts;
+use ha_lab_view::playback::captions;
 use ha_lab_view::stage::View;
+use ha_lab_view::stage::layout::scaling::{Zoom, fit_stage};
+use ha_lab_view::stage::layout::{Density, RouterKind, StageLayout, StageOptions};
+use ha_lab_view::stage::partition::Cuts;
 use ha_lab_view::stage::service::{Condition, conditions};
-use ha_lab_view::{RouterKind, StageLayout, StageOptions, Zoom};
 
 use super::{Controls, Environment, Event, Lab, Menu, Mode};
 
@@ -72,7 +73,7 @@ pub(super) fn plan_for(
         Zoom::SLIGHT
     };
     let options = options(player, names, env, !details).with_buttons(!env.mode.is_plain(player));
-    view::fit_stage(&config.layout, RouterKind::from(&config.router), env.available, &options, zoom)
+    fit_stage(&config.layout, RouterKind::from(&config.router), env.available, &options, zoom)
 }
 
 /// Returns the plan of a service in which the machines in `open` have their own cards. It scrolls rather than shrink its text.
@@ -93,7 +94,7 @@ fn service_plan(
     };
     let (config, options) = (player.world().config(), options(player, names, env, true).with_open(open));
     let options = if is_building { options } else { options.read_only() };
-    view::fit_stage(&config.layout, RouterKind::from(&config.router), env.available, &options, zoom)
+    fit_stage(&config.layout, RouterKind::from(&config.router), env.available, &options, zoom)
 }
 
 impl Environment {
@@ -175,11 +176,7 @@ impl Lab {
 
     /// Returns the machines of a service that need their own cards, even if their tier is collapsed.
     fn open_machines(&self) -> Vec<MachineId> {
-        self.subject()
-            .into_iter()
-            .chain([self.selected])
-            .chain(view::captions::ever_highlighted(&self.player))
-            .collect()
+        self.subject().into_iter().chain([self.selected]).chain(captions::ever_highlighted(&self.player)).collect()
     }
 
     /// Lays the runs out again if they need it at the playhead, such as after a partition.
@@ -201,14 +198,14 @@ impl Lab {
     /// Returns the machines that are selected or pointed at, each with the words that a lesson wants it to show.
     pub fn focus(&self) -> Vec<(MachineId, String)> {
         let selected = if let Some(Menu::Machine(machine)) = self.menu { Some(machine) } else { None };
-        let others = view::captions::highlighted(&self.player).into_iter().chain(selected);
+        let others = captions::highlighted(&self.player).into_iter().chain(selected);
         self.subject.iter().cloned().chain(others.map(|machine| (machine, String::new()))).collect()
     }
 
     /// Returns how much the stage shows. The audience window has less text, in larger type.
     pub fn stage_view(&self) -> View<'_> {
         let density = match self.plan.density {
-            view::Density::Full if self.is_audience() => view::Density::Compact,
+            Density::Full if self.is_audience() => Density::Compact,
             density => density,
         };
         View {

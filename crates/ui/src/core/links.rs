@@ -3,7 +3,7 @@
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::SimTime;
-use ha_lab_view::Link;
+use ha_lab_view::stage::layout::Link;
 use ha_lab_view::stage::{LinkState, is_cut_at_far_end};
 
 use super::Lab;

@@ -2,7 +2,7 @@
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::service::Tier;
-use ha_lab_view::form;
+use ha_lab_view::forms::settings;
 
 /// How this window is used.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -134,7 +134,7 @@ impl Menu {
 pub enum Dialog {
     /// The built-in scenarios, and opening and saving files.
     Scenarios,
-    Settings(form::Page),
+    Settings(settings::Page),
     /// All faults, starting with those of this machine.
     Faults(MachineId),
     /// Choosing the sides of a network partition.

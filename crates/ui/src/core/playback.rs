@@ -9,9 +9,9 @@ use ha_lab_text as i18n;
 use super::links::are_one_click;
 use super::{Dialog, Event, Lab};
 use crate::browser;
-use ha_lab_view::auto_speed::AutoSpeed;
 use ha_lab_view::data;
-use ha_lab_view::narration::Narration;
+use ha_lab_view::playback::auto_speed::AutoSpeed;
+use ha_lab_view::playback::narration::Narration;
 
 /// The time that the engine may use in one frame.
 const PLAY_BUDGET_MS: f64 = 8.0;

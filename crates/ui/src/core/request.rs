@@ -6,7 +6,7 @@ use ha_lab_engine::scenario::{Scenario, parse, preset};
 use ha_lab_engine::snapshot::{Snapshot, SnapshotError, ViewState};
 use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
-use ha_lab_view::number_input::NumberInput;
+use ha_lab_view::forms::number_input::NumberInput;
 
 use crate::browser;
 

@@ -124,7 +124,7 @@ fn lab_with_added_node() -> Lab {
 
 #[test]
 fn an_added_node_has_a_lane_and_can_be_selected_only_while_it_exists() {
-    let mut diagram = ha_lab_view::spacetime::Spacetime::new(&lab_at(0).player, 800.0, 500.0);
+    let mut diagram = ha_lab_view::inspector::spacetime::Spacetime::new(&lab_at(0).player, 800.0, 500.0);
     let mut lab = lab_with_added_node();
     let added = lab.player.run().layout().data[3];
     for (seconds, exists) in [(1, false), (3, true), (0, false)] {

@@ -9,7 +9,7 @@ use ha_lab_engine::snapshot::ComparedRun;
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::sort;
-use ha_lab_view::Link;
+use ha_lab_view::stage::layout::Link;
 
 use super::{Dialog, Effect, Environment, Event, Lab, MainView, Mode};
 
@@ -85,7 +85,7 @@ fn result_time(player: &Player) -> Option<SimTime> {
     let last_action = player.actions()[..player.actions_done()].last().map(|(at, _)| *at);
     let next = player.run().schedule().upcoming().iter().find(|entry| !entry.is_cancelled).map(|entry| entry.at);
     let cause = last_fault.map(|record| record.at).max(last_action).or(next.filter(|at| at.us() < CATCH_UP_US))?;
-    Some(cause.after(AFTERMATH_US).min(ha_lab_view::embed::end(player)).max(player.now()))
+    Some(cause.after(AFTERMATH_US).min(ha_lab_view::export::embed::end(player)).max(player.now()))
 }
 
 impl Lab {

@@ -1,8 +1,9 @@
 //! SVG charts, each with a data table and a CSV download.
 
 use ha_lab_text::calculator as i18n;
-use ha_lab_view::chart::{Bar, Cell, Scale, csv, labels, line};
-use ha_lab_view::{file_name, tenths};
+use ha_lab_view::drawing::chart::{Bar, Cell, Scale, csv, labels, line};
+use ha_lab_view::drawing::fixed::tenths;
+use ha_lab_view::export::file_name;
 use yew::{Html, html};
 
 use crate::browser;

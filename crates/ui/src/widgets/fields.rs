@@ -2,7 +2,7 @@
 
 use ha_lab_engine::scenario::{Expected, Problem};
 use ha_lab_text::{Lang, about, expected, should_be};
-use ha_lab_view::form::{Choice, Control, Field, Item, Unit, change_list, chosen, field_of, toggled};
+use ha_lab_view::forms::settings::{Choice, Control, Field, Item, Unit, change_list, chosen, field_of, toggled};
 use serde_json::{Value, json};
 use wasm_bindgen::JsCast as _;
 use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};

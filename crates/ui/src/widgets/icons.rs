@@ -1,6 +1,6 @@
 //! Icons as inline SVG, because many systems have no font with such glyphs.
 
-use ha_lab_view::Icon as CardIcon;
+use ha_lab_view::stage::card::text::Icon as CardIcon;
 use yew::{AttrValue, Html, html};
 
 /// A 16 × 16 icon in the current text colour.

@@ -1,7 +1,7 @@
 //! A text field for a number. It keeps the text as the user types it, and shows why invalid text is rejected.
 
 use ha_lab_text::Lang;
-use ha_lab_view::number_input::NumberInput;
+use ha_lab_view::forms::number_input::NumberInput;
 use web_sys::HtmlInputElement;
 use yew::{Callback, Component, Context, FocusEvent, Html, InputEvent, Properties, TargetCast as _, html};
 

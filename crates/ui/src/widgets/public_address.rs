@@ -2,7 +2,7 @@
 
 use ha_lab_text::Lang;
 use ha_lab_text::public_address::{self as text, AddressError, Reach};
-use ha_lab_view::public_address;
+use ha_lab_view::export::public_address;
 use yew::{Callback, Html, InputEvent, Properties, SubmitEvent, component, html, use_state};
 
 use crate::browser;

@@ -1,6 +1,6 @@
 //! QR codes as SVG.
 
-use ha_lab_view::qr;
+use ha_lab_view::export::qr;
 use yew::{Html, html};
 
 /// Renders a QR code, or returns `None` if the text is too long.

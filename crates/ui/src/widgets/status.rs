@@ -26,7 +26,7 @@ pub fn badges(lab: &Lab) -> Html {
             title={current.map(|current| status::reason(lab.lang(), current))}>
             { icon.map(|icon| icon.sized(12)) }{ status::label(lab.lang(), current, now) }
         </span>
-        if let Some(share) = ha_lab_view::fallback_share(lab.player()) {
+        if let Some(share) = ha_lab_view::results::status::fallback_share(lab.player()) {
             <span class="status-badge fallbacks" data-testid={lab.id("status-fallbacks")} title={status::texts(lab.lang()).fallback_help}>
                 { status::fallbacks(lab.lang(), share) }
             </span>

@@ -2,7 +2,8 @@
 //!
 //! The sheets are constructed in script, because a strict content security policy blocks `<style>`.
 
-use ha_lab_view::{Rect, whole};
+use ha_lab_view::drawing::fixed::whole;
+use ha_lab_view::drawing::geometry::Rect;
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::js_sys::{Array, Function, Reflect};
 use yew::{Component, Context, Html, Properties, html};

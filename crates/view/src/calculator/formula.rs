@@ -3,7 +3,7 @@
 //!
 //! ```
 //! use ha_lab_theory::explore::{Architecture, Inputs};
-//! use ha_lab_view::formula::{formula, symbols};
+//! use ha_lab_view::calculator::formula::{formula, symbols};
 //!
 //! let inputs = Inputs::of(Architecture::Single);
 //! let lines = formula(&inputs, &inputs.answer().unwrap());

@@ -14,7 +14,7 @@ use ha_lab_theory::explore::{
 };
 use ha_lab_typed::{Quantity, is_clearly};
 
-use crate::blocks::Editor;
+use crate::calculator::blocks::Editor;
 
 /// The number of steps on a slider.
 pub const STEPS: u32 = 1_000;

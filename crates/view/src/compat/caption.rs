@@ -97,7 +97,8 @@ mod tests {
     use ha_lab_systems::ha::Layout;
 
     use super::*;
-    use crate::{Point, RouterKind};
+    use crate::drawing::geometry::Point;
+    use crate::stage::layout::RouterKind;
 
     #[test]
     fn captions_cover_no_machine_or_wire() {

@@ -2,9 +2,14 @@
 
 use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::service::Tier;
 use ha_lab_text::{Lang, Names};
 
-use crate::simple_card::Ballots;
+use crate::drawing::geometry::Rect;
+use crate::stage::card::node::Health;
+use crate::stage::card::simple::Ballots;
+use crate::stage::card::text::Tone;
+use crate::stage::layout::StageLayout;
 use crate::stage::service::Tiers;
 #[doc(inline)]
 pub use crate::stage::service::{
@@ -13,7 +18,6 @@ pub use crate::stage::service::{
 use crate::stage::{self, FailureLabel, View};
 #[doc(inline)]
 pub use crate::stage::{Wire, WireState};
-use crate::{Health, Rect, StageLayout, Tone};
 
 /// A service's stage at one time.
 #[derive(Clone, Debug)]
@@ -72,6 +76,13 @@ pub enum Gauge {
     Bar(f64, &'static str),
     /// The votes of a candidate.
     Votes(Ballots),
+}
+
+impl ServiceStage {
+    /// Returns the bounds of a tier's heading, if the service has that tier.
+    pub fn heading(&self, tier: Tier) -> Option<Rect> {
+        self.columns.iter().find(|column| column.tier == tier).map(|column| column.heading)
+    }
 }
 
 impl Picture {

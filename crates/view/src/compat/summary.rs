@@ -1,4 +1,4 @@
-//! A short summary of the run so far. The page shows a [`Narration`](crate::narration::Narration) instead.
+//! A short summary of the run so far. The page shows a [`Narration`](crate::playback::narration::Narration) instead.
 //!
 //! It is derived only from the metrics and the trace, so it is correct for any settings. A scenario's description says
 //! only what its author expected.
@@ -7,11 +7,10 @@ use ha_lab_engine::player::Player;
 use ha_lab_sim::{Event, Fault, SimTime};
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_systems::ha::{Ha, Impact};
+use ha_lab_systems::measure::MetricsRecorder;
 use ha_lab_systems::measure::{Cause, Health, Incident, Remedy};
 use ha_lab_systems::sort;
 use ha_lab_text::{AffectedClients, Data, RunSummary, Service};
-
-use crate::focused_outage;
 
 /// Summarizes the run up to the playhead. Returns `None` while nothing has gone wrong.
 pub fn summarize(player: &Player) -> Option<RunSummary> {
@@ -95,13 +94,20 @@ fn service_in(incident: &Incident, now: SimTime, is_served: bool) -> Service {
     }
 }
 
+/// Returns the index of the outage to show by default: the oldest ongoing one, or else the last one.
+pub fn focused_outage(recorder: &MetricsRecorder) -> usize {
+    let incidents = recorder.incidents();
+    let open = incidents.iter().position(|incident| incident.open());
+    open.unwrap_or(incidents.len().saturating_sub(1))
+}
+
 #[cfg(test)]
 mod tests {
     use ha_lab_engine::scenario::{Scenario, parse, preset, presets, to_value};
     use ha_lab_text::{Lang, Names, summary};
 
     use super::*;
-    use crate::compare::alternatives;
+    use crate::results::compare::alternatives;
 
     fn summary_text(scenario: Scenario, second: u64, lang: Lang) -> String {
         let mut player = Player::new(scenario);

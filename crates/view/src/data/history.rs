@@ -7,8 +7,8 @@ use ha_lab_systems::measure::{Operation, OperationState};
 use ha_lab_text::{Lang, Names, data as say, status};
 
 use super::replicas::only_copy;
-use crate::partition::Cuts;
 use crate::stage::Tag;
+use crate::stage::partition::Cuts;
 
 /// One write or read.
 #[derive(Clone, Debug, PartialEq)]

@@ -10,7 +10,8 @@ use ha_lab_systems::ha::own_value::OwnRequest;
 use ha_lab_text::{Lang, data as say};
 
 use crate::playback::pacing::speed_permille;
-use crate::{Tint, only_node};
+use crate::stage::card::node::only_node;
+use crate::stage::marks::Tint;
 
 /// The real time that one hop takes at the speed Auto.
 const HOP_US: Micros = 700_000;

@@ -12,7 +12,7 @@ use ha_lab_systems::measure::{Operation, OperationState};
 use ha_lab_text::{Lang, data as say};
 
 use crate::stage::Tag;
-use crate::{Health, NodeView, only_node};
+use crate::stage::card::node::{Health, NodeView, only_node};
 
 /// A machine's copy of the data, or of the first shard.
 #[derive(Clone, Copy)]

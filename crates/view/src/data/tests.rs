@@ -5,9 +5,10 @@ use ha_lab_sim::SimTime;
 use ha_lab_text::{Lang, Names};
 
 use super::*;
-use crate::narration::Narration;
+use crate::playback::narration::Narration;
+use crate::stage::card::node::is_probe_message;
+use crate::stage::layout::{RouterKind, StageLayout, StageOptions};
 use crate::stage::{Picture, View, WireState};
-use crate::{RouterKind, StageLayout, StageOptions, is_probe_message};
 
 const ASYNC_LOSS: &str = "database: {nodes: 3, replication: {mode: async}}
 events: [2s: write x, 5s: write x delayed, 6s: kill A, 15s: read x, 20s: restart A]";

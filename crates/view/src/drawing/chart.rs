@@ -4,7 +4,7 @@
 //! space around it. There are never more ticks than requested.
 //!
 //! ```
-//! use ha_lab_view::chart::{Kind, Scale};
+//! use ha_lab_view::drawing::chart::{Kind, Scale};
 //!
 //! let years = Scale::around(Kind::Log, [1.0, 1_000.0].into_iter(), (0.0, 300.0));
 //! assert_eq!(years.at(10.0), 100.0);

@@ -14,7 +14,7 @@ use ha_lab_text::{Lang, Names, unable};
 use super::names::{name_future_nodes, set_name};
 use super::renumber::{drop_invalid_faults, forget_missing, renumber, without};
 use super::{Edit, problem_text};
-use crate::partition::Cuts;
+use crate::stage::partition::Cuts;
 
 /// How a node is added.
 #[derive(Clone, Debug)]

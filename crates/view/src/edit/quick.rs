@@ -7,7 +7,7 @@ use ha_lab_text::{Lang, edit, length};
 use serde_json::{Value, json};
 
 use super::Edit;
-use crate::form::{self, Control, Draft, Field, Page, Unit};
+use crate::forms::settings::{self, Control, Draft, Field, Page, Unit};
 
 /// The number of quick settings.
 const SETTINGS: usize = 2;
@@ -95,7 +95,7 @@ pub fn quick_settings(scenario: &Scenario, lang: Lang) -> Vec<QuickSetting> {
 pub(super) fn on_pages(scenario: &Scenario, pages: &[Page], lang: Lang) -> Vec<QuickSetting> {
     let draft = Draft::of(scenario);
     let document = draft.document();
-    let fields: Vec<Field> = pages.iter().flat_map(|page| form::system_fields(document, *page, lang)).collect();
+    let fields: Vec<Field> = pages.iter().flat_map(|page| settings::system_fields(document, *page, lang)).collect();
     let setting = |candidate: Candidate| {
         let field = fields.iter().find(|field| {
             field.pointer.ends_with(candidate.pointer) && !matches!(field.control, Control::Present(_))
@@ -104,7 +104,7 @@ pub(super) fn on_pages(scenario: &Scenario, pages: &[Page], lang: Lang) -> Vec<Q
         let values = match &field.control {
             Control::Number(unit) => numbers(document, field, (*unit, candidate.period), lang),
             Control::Choice(choices) => {
-                let chosen = form::chosen(choices, current);
+                let chosen = settings::chosen(choices, current);
                 let value =
                     |index, contents: &Value| if Some(index) == chosen { current.clone() } else { contents.clone() };
                 choices

@@ -6,7 +6,8 @@ use ha_lab_sim::{Event, Micros, SimTime};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_text::{Lang, Names, embed as say};
 
-use crate::{RouterKind, StageOptions, Zoom, fit_stage};
+use crate::stage::layout::scaling::{Zoom, fit_stage};
+use crate::stage::layout::{RouterKind, StageOptions};
 
 /// Where an embedded lab starts instead of zero, so that messages are in flight and there is something to measure.
 pub const START: SimTime = SimTime::from_us(2_000_000);

@@ -2,7 +2,7 @@
 
 pub mod control;
 pub mod embed;
-pub(crate) mod embed_code;
+pub mod embed_code;
 pub mod figure;
 pub mod file_name;
 pub mod public_address;

@@ -1,7 +1,7 @@
 //! QR codes for links, as SVG paths.
 //!
 //! ```
-//! use ha_lab_view::qr;
+//! use ha_lab_view::export::qr;
 //!
 //! let code = qr::code("https://example.org/#m=1.q1Yqzk8").expect("the link fits a QR code");
 //! let svg = format!("<svg viewBox=\"0 0 {0} {0}\"><path d=\"{1}\"/></svg>", code.side, code.path);

@@ -7,8 +7,8 @@ use ha_lab_systems::ha::manager::Agent;
 use ha_lab_text::{ClusterOptions, Label, Lang, Options};
 use serde_json::{Value, json};
 
-use crate::form::{ALL, Choice, Control, Form, Unit, Which, plain, setup, tagged};
 use crate::forms::pool as pool_form;
+use crate::forms::settings::{ALL, Choice, Control, Form, Unit, Which, plain, setup, tagged};
 
 const BASE: &str = "/system/cluster";
 const WORKERS: &str = "/system/cluster/data/workers";

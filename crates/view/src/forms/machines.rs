@@ -4,8 +4,8 @@ use ha_lab_engine::scenario::{Class, Geography, LivenessProbe, RandomFaults, Sta
 use ha_lab_text::{Lang, about, length, zone_choice};
 use serde_json::{Value, json};
 
-use crate::form::{ALL, Choice, Control, Form, Item, Unit, chosen, plain};
 use crate::forms::schedule as schedule_form;
+use crate::forms::settings::{ALL, Choice, Control, Form, Item, Unit, chosen, plain};
 use crate::forms::targets::Targets;
 
 /// Adds the fields of the supervisor.

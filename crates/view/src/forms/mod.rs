@@ -5,7 +5,7 @@ pub(crate) mod cluster;
 pub(crate) mod kubernetes;
 pub(crate) mod machines;
 pub mod number_input;
-pub(crate) mod outage_interval;
+pub mod outage_interval;
 pub mod pasted;
 pub(crate) mod pool;
 pub mod scenario_text;

@@ -6,9 +6,8 @@ use ha_lab_systems::ha::protection::Bulkhead;
 use ha_lab_text::{Label, Lang};
 use serde_json::Value;
 
-use crate::form::{ALL, Choice, Control, Form, Unit, Which, plain};
-use crate::forms::cluster as cluster_form;
-use crate::forms::service as service_form;
+use crate::forms::settings::{ALL, Choice, Control, Form, Unit, Which, plain};
+use crate::forms::{cluster as cluster_form, service as service_form};
 
 /// Adds the balancing strategy. The weighted strategy is offered only if `weights` is set.
 pub(crate) fn strategy(form: &mut Form, at: &str, lang: Lang, weights: bool) {

@@ -10,9 +10,9 @@ use ha_lab_systems::ha::options::FieldType;
 use ha_lab_text::{Label, Lang, about, action_label, length, within, zone_choice};
 use serde_json::{Value, json};
 
-use crate::actions::is_offered;
-use crate::form::{Choice, Control, Form, Item, Unit, variant};
+use crate::forms::actions::is_offered;
 use crate::forms::machines::{distributions, name_of};
+use crate::forms::settings::{Choice, Control, Form, Item, Unit, variant};
 use crate::forms::targets::Targets;
 
 const ALL: &str = "/faults/scheduled";

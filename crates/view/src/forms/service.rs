@@ -7,8 +7,8 @@ use ha_lab_systems::ha::service::{CacheConfig, DependencyConfig};
 use ha_lab_text::{self as i18n, Lang};
 use serde_json::Value;
 
-use crate::form::{ALL, Choice, Control, Form, Which, plain, tagged, variant};
 use crate::forms::pool as pool_form;
+use crate::forms::settings::{ALL, Choice, Control, Form, Which, plain, tagged, variant};
 
 /// Adds the switch of an optional part of the object at `at`, and the part's options.
 pub(crate) fn optional(form: &mut Form, at: &str, name: &str, default: Value, lang: Lang) {

@@ -8,8 +8,8 @@ use ha_lab_systems::ha::{Layout, Shape};
 use ha_lab_text::{Lang, SystemRoles, machine_choice, missing_choice, role_label, short_choice, with_own_name};
 use serde_json::{Value, json};
 
-use crate::actions::{drainable, with_keepalived};
-use crate::form::Choice;
+use crate::forms::actions::{drainable, with_keepalived};
+use crate::forms::settings::Choice;
 
 /// The maximum size of a target's JSON, in bytes.
 const MAX_TARGET_BYTES: usize = 100;

@@ -9,15 +9,16 @@ pub mod site_search;
 #[doc(hidden)]
 pub mod thumbnail;
 
-pub use catalog::{CatalogEntry, Question, catalog_entry, minutes, next, questions, search};
+pub use catalog::{CatalogEntry, Question, catalog_entry, minutes, next, questions};
 pub use demos::{Demo, DemoResult, Demos, observe};
 #[doc(hidden)]
 pub use glossary::TermContext;
 pub use glossary::{Glossary, PictureCell, SYSTEMS, Term, TermMatch, signs};
 pub use index::Index;
 
-/// Released names of items that have been renamed.
+/// Released items that the lab no longer uses, and the released names of what has been renamed.
 mod compat {
+    pub use crate::compat::catalog::search;
     #[doc(hidden)]
     #[deprecated = "use `Demos`"]
     pub type Runs = super::Demos;

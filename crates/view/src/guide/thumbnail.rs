@@ -5,9 +5,12 @@ use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::SimTime;
 use ha_lab_text::{Lang, Names};
 
-use crate::figure::card_colours;
+use crate::drawing::geometry::Rect;
+use crate::export::figure::card_colours;
+use crate::stage::card::text::{Icon, Tone};
+use crate::stage::layout::scaling::{Zoom, fit_stage};
+use crate::stage::layout::{RouterKind, StageOptions};
 use crate::stage::{Card, Form, View, Wire};
-use crate::{Icon, Rect, RouterKind, StageOptions, Tone, Zoom, fit_stage};
 
 /// The scenarios that the list opens on, each with the second that its picture shows.
 pub const FEATURED: [(&str, u64); 12] = [

@@ -4,6 +4,6 @@ mod kubernetes;
 pub mod log_folding;
 pub mod selection;
 pub mod spacetime;
-pub(crate) mod state_diagram;
-pub(crate) mod state_machine;
+pub mod state_diagram;
+pub mod state_machine;
 pub mod tier_facts;

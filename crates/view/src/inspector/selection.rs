@@ -6,7 +6,7 @@ use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{Event, MachineId};
 use ha_lab_systems::ha::Ha;
 
-use crate::spacetime::Location;
+use crate::inspector::spacetime::Location;
 
 /// Returns where the stage highlights an event. Messages and connections are highlighted between their two machines.
 pub fn place(event: &Event<Ha>) -> Location {

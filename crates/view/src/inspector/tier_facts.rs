@@ -56,7 +56,7 @@ impl MachineFacts {
 pub(crate) fn steady_calls(player: &Player, select: &dyn Fn(&TierCounts) -> Calls) -> (u64, Calls) {
     let tiers = player.metrics_recorder().tiers();
     let calls = tiers.map(|tiers| tiers.steady_calls(player.now(), select).1).unwrap_or_default();
-    (crate::rates::calls(player, &|counts| select(counts).sent), calls)
+    (crate::stage::rates::calls(player, &|counts| select(counts).sent), calls)
 }
 
 fn own_facts(player: &Player, machine: MachineId, process: &Node, names: &Names, lang: Lang) -> Vec<Fact> {
@@ -74,8 +74,8 @@ fn own_facts(player: &Player, machine: MachineId, process: &Node, names: &Names,
     let is_in_pool = world.config().layout.is_pool() && world.config().layout.service.dependency != Some(machine);
     if !is_in_pool && (process.worker().is_some() || process.balancer().is_some()) {
         let layout = &world.config().layout;
-        let rates = crate::rates::by_machine(player, layout.tier(layout.part(machine)));
-        facts.push((t.calls_per_second, count(crate::rates::sum_of(&rates, &[machine]))));
+        let rates = crate::stage::rates::by_machine(player, layout.tier(layout.part(machine)));
+        facts.push((t.calls_per_second, count(crate::stage::rates::sum_of(&rates, &[machine]))));
         if let Some(worker) = process.worker() {
             facts.push((t.workers, format!("{} / {}", worker.busy(), worker.options().servers)));
             facts.push((t.queue, format!("{} / {}", worker.queued(), worker.options().queue)));

@@ -6,7 +6,7 @@ use ha_lab_engine::lesson::{ForecastOutcome, Question};
 use serde::{Deserialize, Serialize};
 
 use super::Drawing;
-use crate::number_input::NumberInput;
+use crate::forms::number_input::NumberInput;
 
 /// Maximum number of votes for one choice.
 pub const MOST_HANDS: u32 = 9_999;

@@ -9,7 +9,7 @@ use ha_lab_study::judge::graded_scenario;
 use ha_lab_text::Lang;
 use serde_json::Value;
 
-use crate::form::{self, Draft, Field, Page};
+use crate::forms::settings::{self, Draft, Field, Page};
 
 /// How far into an outage the worst run opens. By then, the clients have noticed it.
 const INTO_OUTAGE_US: Micros = 3_000_000;
@@ -85,14 +85,14 @@ impl Attempt {
     /// Returns the fields that the challenge lets the reader change, by their page in the settings.
     pub fn fields(&self, step: &Step, lang: Lang) -> Vec<(Page, Vec<Field>)> {
         let free: Vec<String> =
-            step.challenge.iter().flat_map(|challenge| &challenge.free).map(|path| form::pointer(path)).collect();
+            step.challenge.iter().flat_map(|challenge| &challenge.free).map(|path| settings::pointer(path)).collect();
         let is_free = |field: &Field| {
             free.iter()
                 .filter_map(|free| field.pointer.strip_prefix(free))
                 .any(|rest| rest.is_empty() || rest.starts_with('/'))
         };
         let of_page = |page| {
-            (page, form::fields(self.draft.fields(), page, lang).into_iter().filter(is_free).collect::<Vec<_>>())
+            (page, settings::fields(self.draft.fields(), page, lang).into_iter().filter(is_free).collect::<Vec<_>>())
         };
         Page::TABS.iter().copied().map(of_page).filter(|(_, fields)| !fields.is_empty()).collect()
     }
@@ -156,7 +156,7 @@ mod tests {
             let fields: Vec<Field> =
                 Attempt::new(&step).fields(&step, Lang::En).into_iter().flat_map(|(_, fields)| fields).collect();
             for path in &step.challenge.as_ref().unwrap().free {
-                assert!(fields.iter().any(|field| field.pointer.starts_with(&form::pointer(path))), "{path}");
+                assert!(fields.iter().any(|field| field.pointer.starts_with(&settings::pointer(path))), "{path}");
             }
             assert!(fields.iter().all(|field| !field.pointer.starts_with("/faults")));
         }

@@ -17,8 +17,8 @@ use ha_lab_engine::snapshot::{Snapshot, ViewState};
 use ha_lab_sim::SimTime;
 use ha_lab_text::{Lang, lesson_warnings};
 
-use crate::file_name;
-use crate::number_input::NumberInput;
+use crate::export::file_name;
+use crate::forms::number_input::NumberInput;
 
 /// A lesson being edited.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

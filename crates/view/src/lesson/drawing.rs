@@ -7,7 +7,7 @@ use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::MetricsRecorder;
 use serde::{Deserialize, Serialize};
 
-use crate::number_input::NumberInput;
+use crate::forms::number_input::NumberInput;
 
 /// Maximum number of columns, so that drawing with the keyboard stays practical.
 const MAX_COLUMNS: u64 = 40;

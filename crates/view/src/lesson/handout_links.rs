@@ -3,7 +3,7 @@
 use ha_lab_engine::lesson::Edition;
 
 use super::{Playback, address, lesson_address};
-use crate::qr;
+use crate::export::qr;
 
 /// The longest link that is printed as a code beside every step, where it is about 6 cm wide.
 const MAX_BESIDE_STEP: usize = 1_200;

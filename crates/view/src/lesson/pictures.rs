@@ -8,7 +8,7 @@ use ha_lab_engine::scenario::Text;
 use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
 
-use crate::figure::{self, FigureOptions};
+use crate::export::figure::{self, FigureOptions};
 
 /// The width of an outage breakdown, which spans the page.
 const BREAKDOWN_WIDTH: f64 = 960.0;
@@ -96,7 +96,7 @@ fn runs(step: &Step) -> Vec<Session> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::figure::Palette;
+    use crate::export::figure::Palette;
 
     #[test]
     fn each_step_is_drawn_at_its_time_without_the_scenarios_title() {

@@ -12,7 +12,7 @@ use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
 use super::markdown::{Line, lines};
-use crate::nodes;
+use crate::stage::card::node::nodes;
 
 /// The simulated time between two calls of the script.
 pub const EVERY_US: Micros = 100_000;

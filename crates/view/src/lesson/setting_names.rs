@@ -4,9 +4,9 @@ use ha_lab_engine::scenario::Scenario;
 use ha_lab_text::{Lang, Names, lesson_editor};
 use serde_json::Value;
 
-use crate::compare::value_text;
 use crate::edit::quick_names;
-use crate::form::{self, Draft, Field, Page};
+use crate::forms::settings::{self, Draft, Field, Page};
+use crate::results::compare::value_text;
 
 /// A field of the settings form.
 pub(super) struct NamedField {
@@ -20,7 +20,7 @@ pub(super) struct NamedField {
 pub(super) fn named_fields(scenario: &Scenario, lang: Lang) -> Vec<NamedField> {
     let (draft, names, quick) =
         (Draft::of(scenario), Names::in_scenario(scenario, &scenario.config(0)), quick_names(scenario, lang));
-    let of_page = |&page| form::fields(draft.document(), page, lang).into_iter().map(move |field| (page, field));
+    let of_page = |&page| settings::fields(draft.document(), page, lang).into_iter().map(move |field| (page, field));
     let all: Vec<(Page, Field)> = Page::TABS.iter().flat_map(of_page).collect();
     let named = |(index, (page, field)): (usize, &(Page, Field))| {
         let label = field.label.name;

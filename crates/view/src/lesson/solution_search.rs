@@ -12,7 +12,7 @@ use ha_lab_text::Lang;
 use serde_json::Value;
 
 use super::Attempt;
-use crate::form::{Control, Field, Unit, chosen};
+use crate::forms::settings::{Control, Field, Unit, chosen};
 
 /// The number of candidates after which the search gives up.
 const MAX_CANDIDATES: usize = 200;
@@ -226,7 +226,7 @@ mod tests {
 
     #[test]
     #[ignore = "slow; ./dev prove runs it"]
-    fn most_challenges_of_the_course_are_solved() {
+    fn prove_only_most_challenges_of_the_course_are_solved() {
         let course = Lesson::from_prose(include_str!("../../../../assets/course/8-challenges.en.md"), "").unwrap();
         let mut solved = 0;
         for (index, task) in course.challenges(None) {

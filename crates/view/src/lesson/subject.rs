@@ -5,17 +5,16 @@ use ha_lab_sim::MachineId;
 use ha_lab_text::{Lang, Names};
 
 use crate::stage::View;
-use crate::{Health, RouterKind, StageLayout, StageOptions, Zoom, fit_stage};
+use crate::stage::card::node::Health;
+use crate::stage::layout::scaling::{Zoom, fit_stage};
+use crate::stage::layout::{RouterKind, StageLayout, StageOptions};
 
 /// The space for the stage on a lesson's page: in a window of 1366×768, and on a phone.
 pub const STAGE_SIZES: [(f64, f64); 2] = [(900.0, 500.0), (375.0, 280.0)];
 
 /// Returns the English texts on the cards of a step's subject, for a stage of this size. A machine without a card has none.
-pub fn card_texts(player: &Player, subject: &[MachineId], size: (f64, f64)) -> Vec<Vec<String>> {
-    texts_about(player, &subject.iter().map(|machine| (*machine, String::new())).collect::<Vec<_>>(), size)
-}
-
-/// Like [`card_texts`], with the words that each card has to show. They choose its mechanism.
+///
+/// Each machine comes with the words that its card has to show. They choose its mechanism.
 #[doc(hidden)]
 pub fn texts_about(player: &Player, focus: &[(MachineId, String)], size: (f64, f64)) -> Vec<Vec<String>> {
     let subject = &focus.iter().map(|(machine, _)| *machine).collect::<Vec<_>>();
@@ -50,3 +49,9 @@ pub fn scroll_target(player: &Player, stage: &StageLayout, subject: &[MachineId]
     })?;
     Some(f64::midpoint(top, bottom))
 }
+
+/// Released items that the lab no longer uses.
+mod compat {
+    pub use crate::compat::cards::card_texts;
+}
+pub use compat::*;

@@ -56,7 +56,7 @@ mod tests {
     use ha_lab_engine::scenario::{parse, preset};
 
     use super::*;
-    use crate::narration::Narration;
+    use crate::playback::narration::Narration;
 
     #[test]
     fn the_caption_at_a_steps_time_has_that_step() {

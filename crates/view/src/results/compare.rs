@@ -13,8 +13,8 @@ use ha_lab_text::compare::{experiments, when_off};
 use ha_lab_text::{Lang, about, why};
 use serde_json::{Value, json};
 
-use crate::diagnosis::{Diagnosis, allowed, timeouts};
-use crate::form::{self, Control, Draft, Field, Page, Unit, chosen};
+use crate::analysis::diagnosis::{Diagnosis, allowed, timeouts};
+use crate::forms::settings::{self, Control, Draft, Field, Page, Unit, chosen};
 
 /// A scenario that differs from the current one in one setting.
 #[derive(Clone, Debug, PartialEq)]
@@ -154,7 +154,7 @@ fn alternatives_by(
     let ranked =
         || SERVICE_SETTINGS.iter().filter(|ending| is_service && is_useful(ending, scenario)).chain(&RANKED_SETTINGS);
     let mut found: Vec<(usize, Alternative)> = Vec::new();
-    for field in Page::BEHAVIOR.iter().copied().flat_map(|page| form::fields(&document, page, lang)) {
+    for field in Page::BEHAVIOR.iter().copied().flat_map(|page| settings::fields(&document, page, lang)) {
         let Some(rank) = ranked().position(|ending| field.pointer.ends_with(ending)) else { continue };
         for (value, explain) in other_values(&field, document.pointer(&field.pointer).unwrap_or(&Value::Null), lang) {
             let mut changed = document.clone();
@@ -248,7 +248,7 @@ pub fn changes(sides: [&Scenario; 2], lang: Lang) -> Vec<Change> {
     let mut changes: Vec<(String, Change)> = Vec::new();
     let pages = Page::TABS.iter().copied().filter(|page| *page != Page::About);
     for page in pages {
-        let fields = documents.each_ref().map(|document| form::fields(document, page, lang));
+        let fields = documents.each_ref().map(|document| settings::fields(document, page, lang));
         for field in fields.iter().flatten() {
             let is_known = |(pointer, _): &(String, Change)| field.pointer.starts_with(pointer.as_str());
             let [first, other] = documents.each_ref().map(|document| document.pointer(&field.pointer));

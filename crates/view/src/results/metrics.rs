@@ -1,7 +1,6 @@
 //! Geometry for the metrics panel: the boxes that show the nines, and the outage breakdown bar.
 
 use ha_lab_sim::Micros;
-use ha_lab_systems::measure::MetricsRecorder;
 
 /// One of the boxes that show the number of nines.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -74,13 +73,6 @@ pub fn aligned<const PHASES: usize>(outages: &[[Micros; PHASES]]) -> Vec<Vec<Ali
     outages.iter().map(align).collect()
 }
 
-/// Returns the index of the outage to show by default: the oldest ongoing one, or else the last one.
-pub fn focused_outage(recorder: &MetricsRecorder) -> usize {
-    let incidents = recorder.incidents();
-    let open = incidents.iter().position(|incident| incident.open());
-    open.unwrap_or(incidents.len().saturating_sub(1))
-}
-
 /// Returns the nines of a service that has one outage of `outage_us` after every `every_us` of uptime.
 pub fn nines_of(outage_us: Micros, every_us: Micros) -> f64 {
     -libm::log10(outage_us.max(1) as f64 / (outage_us + every_us) as f64)
@@ -137,7 +129,7 @@ mod tests {
         let mut player = Player::new(parse(preset("lease-too-long").unwrap().json).unwrap());
         player.seek(SimTime::from_us(25_000_000));
         let incidents = player.metrics_recorder().incidents();
-        let shown = &incidents[focused_outage(player.metrics_recorder())];
+        let shown = &incidents[crate::compat::focused_outage(player.metrics_recorder())];
         assert!(shown.open() && !incidents.last().unwrap().open(), "{incidents:?}");
     }
 

@@ -3,8 +3,8 @@
 pub mod breakdown;
 pub mod compare;
 pub mod import;
-pub(crate) mod metrics;
+pub mod metrics;
 pub mod noise;
-pub(crate) mod objective;
-pub(crate) mod status;
+pub mod objective;
+pub mod status;
 pub mod weak_spots;

@@ -23,7 +23,7 @@ pub fn served_share(recorder: &MetricsRecorder, now: SimTime) -> Option<Share> {
 /// Returns the share of the latest answers that came from a fallback, if the last second had any.
 pub fn fallback_share(player: &Player) -> Option<Share> {
     let (fallbacks, answers) =
-        crate::rates::share(player, &|counts| counts.fallbacks().map(|(_, count)| count).sum(), &|counts| {
+        crate::stage::rates::share(player, &|counts| counts.fallbacks().map(|(_, count)| count).sum(), &|counts| {
             counts.calls_from(&player.run().layout().clients).served
         })?;
     Share::of(fallbacks.min(answers), answers)

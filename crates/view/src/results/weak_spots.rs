@@ -8,7 +8,8 @@ use ha_lab_study::faults::{FaultRun, Outcome, Row, has_verdict, healthy, recover
 use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_text::{Lang, Names, count, duration, faults as i18n, series};
 
-use crate::{AreaKind, Point, StageLayout};
+use crate::drawing::geometry::Point;
+use crate::stage::layout::{AreaKind, StageLayout};
 
 /// How long before its fault a replay opens.
 pub(crate) const LEAD_US: u64 = 2_000_000;

@@ -3,7 +3,8 @@
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Target;
 
-use crate::{Rect, StageLayout};
+use crate::drawing::geometry::Rect;
+use crate::stage::layout::StageLayout;
 
 /// The distance between a card and its outline.
 const GAP: f64 = 3.0;

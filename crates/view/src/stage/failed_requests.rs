@@ -54,7 +54,7 @@ pub fn failed_requests(player: &Player, window_us: Micros) -> Vec<(MachineId, Fa
         found.extend(failure.filter(|(place, _)| found.iter().all(|(known, _)| known != place)));
     }
     // A proxy that has found a master shows it, and the label would contradict that.
-    let routes = crate::current_routes(player.world());
+    let routes = crate::stage::card::node::current_routes(player.world());
     let has_target = |proxy: MachineId| {
         layout.proxies.contains(&proxy) && routes.iter().any(|(from, to)| *from == proxy && to.is_some())
     };
@@ -88,7 +88,10 @@ fn error_of(player: &Player, node: MachineId, answer: Kind) -> Failure {
         Failure::NotMaster
     } else if machine.process().is_some_and(Node::is_gray) {
         Failure::Error
-    } else if crate::pool::workers(player.world()).iter().any(|worker| worker.machine == node && worker.queued > 0) {
+    } else if crate::stage::card::pool::workers(player.world())
+        .iter()
+        .any(|worker| worker.machine == node && worker.queued > 0)
+    {
         Failure::QueueFull
     } else if any_data(DataNode::is_poisoned) {
         Failure::BadData

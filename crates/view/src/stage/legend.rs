@@ -6,7 +6,8 @@ use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Ha, Node};
 use ha_lab_text::{Lang, legend as say};
 
-use crate::{StageLayout, Tint};
+use crate::stage::layout::StageLayout;
+use crate::stage::marks::Tint;
 
 /// The color of a queued request, and of the workers of an overloaded server.
 pub(crate) const SATURATED: &str = "--warn-line";
@@ -69,7 +70,7 @@ pub fn of_cards(player: &Player, stage: &StageLayout, lang: Lang) -> Vec<Key> {
     if world.config().clients.attempts > 1 {
         let mut clients = world.machines().filter_map(|(_, machine)| machine.process()?.client());
         let is_used = clients.any(|client| client.pending().any(|request| request.attempt > 0));
-        keys.push(key(DOT, Tint::Retry.property(), t.retry, is_used || crate::rates::retries(player).is_some()));
+        keys.push(key(DOT, Tint::Retry.property(), t.retry, is_used || crate::stage::rates::retries(player).is_some()));
     }
     if !servers.is_empty() {
         keys.push(key(DOT, SATURATED, t.queued, queued.len() > servers.len()));
@@ -97,7 +98,7 @@ mod tests {
     use ha_lab_sim::SimTime;
 
     use super::*;
-    use crate::{RouterKind, StageOptions};
+    use crate::stage::layout::{RouterKind, StageOptions};
 
     fn at(name: &str, seconds: u64) -> Player {
         let mut player = Player::new(parse(preset(name).unwrap().json).unwrap());

@@ -5,8 +5,11 @@ use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::{MachineId, SimTime, World};
 use ha_lab_systems::ha::Ha;
 
+use crate::drawing::geometry::{Path, Point};
+use crate::stage::card::node::{current_routes, is_probe_message};
+use crate::stage::layout::StageLayout;
+use crate::stage::marks::{is_crowded, progress};
 use crate::stage::service;
-use crate::{Path, Point, StageLayout, current_routes, is_crowded, is_probe_message, progress};
 
 /// The distance between a link and the messages that travel along it.
 pub const LANE_OFFSET: f64 = 4.0;
@@ -96,7 +99,7 @@ mod tests {
     use ha_lab_engine::scenario::Scenario;
 
     use super::*;
-    use crate::RouterKind;
+    use crate::stage::layout::RouterKind;
 
     #[test]
     fn a_click_near_a_message_drops_that_message() {

@@ -1,6 +1,6 @@
 //! The stage: the drawn system.
 //!
-//! A [`StageLayout`](crate::StageLayout) places the machines: `layout` in bands for a database, and `service` in tiers for a
+//! A [`StageLayout`](crate::stage::layout::StageLayout) places the machines: `layout` in bands for a database, and `service` in tiers for a
 //! service or a pool. A [`Picture`] says what they show at the playhead, with the same [`Card`] and [`Wire`] for every system,
 //! and [`View::traffic`] where the messages are. The page has one painter for these, and figures and clips have another.
 
@@ -8,9 +8,9 @@ pub mod assumed;
 pub mod card;
 mod database;
 pub mod failed_requests;
-pub(crate) mod layout;
+pub mod layout;
 pub mod legend;
-pub(crate) mod marks;
+pub mod marks;
 pub mod messages;
 pub mod partition;
 mod picture;

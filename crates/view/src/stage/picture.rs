@@ -6,7 +6,9 @@ use ha_lab_text::{Lang, Names};
 
 use super::service::Tiers;
 use super::{Card, Wire, database, service};
-use crate::{CardFormatter, Density, Point, Rect, StageLayout};
+use crate::drawing::geometry::{Point, Rect};
+use crate::stage::card::text::CardFormatter;
+use crate::stage::layout::{Density, StageLayout};
 
 /// A run, its layout, and how much of it to show.
 #[derive(Clone, Copy)]

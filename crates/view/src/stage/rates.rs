@@ -176,7 +176,7 @@ pub fn labels(player: &Player, lang: Lang) -> Vec<RateLabel> {
         Level::Degraded => sent * status.share.fraction(),
         Level::Down => 0.0,
     };
-    let fallbacks = crate::fallback_share(player).map(Share::fraction).map(|share| share * served);
+    let fallbacks = crate::results::status::fallback_share(player).map(Share::fraction).map(|share| share * served);
     // Just after a change of the load, the status still describes the old one.
     let is_measured = is_near(steady(player, &|counts| (counts.requests(), 0)).0, sent) || status.level != Level::Up;
     let label = |series, rate, text| RateLabel { series, rate, text };
@@ -251,7 +251,7 @@ mod tests {
         assert_eq!(texts(&storm)[0], format!("{at_balancer}/s with retries"));
         // Three in ten requests call the dependency.
         let bulkhead = at("slow-dependency-bulkhead", 22);
-        assert!((0.25..0.35).contains(&crate::fallback_share(&bulkhead).unwrap().fraction()));
+        assert!((0.25..0.35).contains(&crate::results::status::fallback_share(&bulkhead).unwrap().fraction()));
         assert!(texts(&bulkhead)[1].ends_with("/s fallback"), "{:?}", texts(&bulkhead));
         assert!(texts(&at("crash", 5)).is_empty());
     }

@@ -4,7 +4,9 @@ use std::fmt::Write as _;
 
 use ha_lab_sim::MachineId;
 
-use crate::{Rect, StageLayout, whole};
+use crate::drawing::fixed::whole;
+use crate::drawing::geometry::Rect;
+use crate::stage::layout::StageLayout;
 
 /// The distance between a card and its outline.
 const MARGIN: f64 = 4.0;

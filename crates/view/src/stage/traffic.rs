@@ -10,9 +10,12 @@ use super::database::is_cut;
 use super::marks::mark_of;
 use super::{View, service};
 use crate::data::messages::OwnMessage;
-use crate::figure::TextStyle;
-use crate::messages::{LANE_OFFSET, held_position, position, shows_held, stream_rate, stream_width};
-use crate::{Mark, Path, Point, Rect, StageLayout, Tint, is_probe_message, mark, progress};
+use crate::drawing::geometry::{Path, Point, Rect};
+use crate::export::figure::TextStyle;
+use crate::stage::card::node::is_probe_message;
+use crate::stage::layout::StageLayout;
+use crate::stage::marks::{Mark, Tint, mark, progress};
+use crate::stage::messages::{LANE_OFFSET, held_position, position, shows_held, stream_rate, stream_width};
 
 /// How long the cross for a lost message is visible, in real time.
 const CROSS_MS: f64 = 1_400.0;

@@ -4,8 +4,8 @@ use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::config::ReplicationMode;
 
-use crate::Point;
 use crate::data::replicas::replication;
+use crate::drawing::geometry::Point;
 
 /// What a link shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,7 +68,7 @@ pub(super) fn replication_state(world: &World<Ha>, (a, b): (MachineId, MachineId
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Wire {
-    /// Its index in [`StageLayout::links`](crate::StageLayout::links).
+    /// Its index in [`StageLayout::links`](crate::stage::layout::StageLayout::links).
     pub link: usize,
     /// What it shows.
     pub state: WireState,

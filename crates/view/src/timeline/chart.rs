@@ -6,7 +6,8 @@ use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::{Level, MetricsRecorder, Share, TrafficBucket};
 use ha_lab_text::{Lang, count, length, ppm};
 
-use crate::{Scale, fixed};
+use crate::drawing::fixed::fixed;
+use crate::timeline::scale::Scale;
 
 const SECOND: Micros = 1_000_000;
 
@@ -387,7 +388,7 @@ mod tests {
         assert!(between(&chart, 0, 20_000).all(|column| (46.0..54.0).contains(&column.height())), "{chart:?}");
         assert!(between(&chart, 20_000, 40_000).all(|column| (143.0..157.0).contains(&column.height())), "{chart:?}");
         let clients = &player.run().layout().clients;
-        let (rate, _) = crate::tier_facts::steady_calls(&player, &|counts| counts.calls_from(clients));
+        let (rate, _) = crate::inspector::tier_facts::steady_calls(&player, &|counts| counts.calls_from(clients));
         assert!((143..157).contains(&rate), "{rate}");
     }
 

@@ -1,6 +1,6 @@
 //! The timeline below the stage: its scale, its chart and its marks.
 
-pub(crate) mod chart;
+pub mod chart;
 pub mod marks;
-pub(crate) mod scale;
+pub mod scale;
 pub mod schedule_marks;

@@ -132,21 +132,6 @@ impl Scale {
     }
 }
 
-/// Decides which markers get a label, given their positions (ascending, in pixels) and label widths. A label that would
-/// overlap the previous one is left out.
-pub fn spread(marks: impl Iterator<Item = (f64, f64)>) -> Vec<bool> {
-    let mut free_from = f64::NEG_INFINITY;
-    marks
-        .map(|(position, label_width)| {
-            let fits = position >= free_from;
-            if fits {
-                free_from = position + label_width;
-            }
-            fits
-        })
-        .collect()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -213,11 +198,5 @@ mod tests {
                 "{hours} h: 10% downtime must cover 10% of the timeline"
             );
         }
-    }
-
-    #[test]
-    fn crowded_labels_are_left_out() {
-        let marks = [(0.0, 24.0), (10.0, 24.0), (30.0, 40.0), (65.0, 24.0), (70.0, 24.0)];
-        assert_eq!(spread(marks.into_iter()), [true, false, true, false, true]);
     }
 }

@@ -2,7 +2,8 @@
 
 use ha_lab_engine::scenario::ScheduleEntry;
 
-use crate::{Impact, Scale};
+use crate::timeline::scale::Scale;
+use ha_lab_systems::ha::Impact;
 
 /// A mark for one or more scheduled actions that are too close together to be told apart.
 #[derive(Clone, Copy, Debug, PartialEq)]

@@ -8,9 +8,9 @@ use ha_lab_engine::why::split_brain_began;
 use ha_lab_sim::SimTime;
 use ha_lab_study::judge::{Submission, graded_scenario};
 use ha_lab_text::{Lang, Names};
-use ha_lab_view::compare::Suggestions;
-use ha_lab_view::diagnosis::{Advice, AdviceSearch, Diagnosis, Offer};
+use ha_lab_view::analysis::diagnosis::{Advice, AdviceSearch, Diagnosis, Offer};
 use ha_lab_view::lesson::failure_time;
+use ha_lab_view::results::compare::Suggestions;
 
 fn at(seconds: u64) -> SimTime {
     SimTime::from_us(seconds * 1_000_000)

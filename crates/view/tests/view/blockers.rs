@@ -8,8 +8,8 @@ use ha_lab_text::caption::Situation;
 use ha_lab_text::explain::explanation;
 use ha_lab_text::why::Wait;
 use ha_lab_text::{Lang, Names};
-use ha_lab_view::diagnosis::Diagnosis;
-use ha_lab_view::narration::Narration;
+use ha_lab_view::analysis::diagnosis::Diagnosis;
+use ha_lab_view::playback::narration::Narration;
 
 /// The period over which the caption is compared with the wait that grows.
 const PERIOD_US: Micros = 400_000;

@@ -8,7 +8,7 @@ use ha_lab_systems::ha::Node;
 use ha_lab_systems::measure::Level;
 use ha_lab_text::caption::{Situation, Step};
 use ha_lab_text::{Lang, Names};
-use ha_lab_view::narration::Narration;
+use ha_lab_view::playback::narration::Narration;
 
 /// The time between two checks. It doesn't divide the usual intervals, so it meets every part of their cycles.
 const STEP_US: usize = 530_000;

@@ -5,8 +5,8 @@ use ha_lab_engine::scenario::{Action, Scenario, Target, parse, preset, presets, 
 use ha_lab_sim::SimTime;
 use ha_lab_text::caption::{Situation, Step};
 use ha_lab_text::{Lang, Names, duration};
-use ha_lab_view::diagnosis::Diagnosis;
-use ha_lab_view::narration::Narration;
+use ha_lab_view::analysis::diagnosis::Diagnosis;
+use ha_lab_view::playback::narration::Narration;
 
 fn at(ms: u64) -> SimTime {
     SimTime::from_us(ms * 1_000)

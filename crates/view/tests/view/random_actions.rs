@@ -13,8 +13,8 @@ use ha_lab_systems::ha::action::Menu;
 use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds};
 use ha_lab_text::caption::Situation;
 use ha_lab_text::{Lang, Names, count};
-use ha_lab_view::compare::alternatives;
-use ha_lab_view::narration::Narration;
+use ha_lab_view::playback::narration::Narration;
+use ha_lab_view::results::compare::alternatives;
 
 /// Maximum number of "What if" alternatives applied to the scenario.
 const MAX_CHANGES: u64 = 2;

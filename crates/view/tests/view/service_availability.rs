@@ -9,7 +9,7 @@ use ha_lab_study::years::{Cause, Study, YEAR_US};
 use ha_lab_systems::measure::MetricsRecorder;
 use ha_lab_test_support::sampling::sample_or;
 use ha_lab_text::Lang;
-use ha_lab_view::blocks::of_scenario;
+use ha_lab_view::calculator::blocks::of_scenario;
 use serde_json::{Value, json};
 
 const HOUR_US: u64 = 3_600_000_000;

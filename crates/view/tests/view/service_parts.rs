@@ -6,7 +6,7 @@ use ha_lab_sim::SimTime;
 use ha_lab_study::predict::{Series, tiers};
 use ha_lab_systems::measure::Level;
 use ha_lab_text::Lang;
-use ha_lab_view::diagnosis::Diagnosis;
+use ha_lab_view::analysis::diagnosis::Diagnosis;
 
 /// Reads a scenario, and checks that it is written in a form that reads back the same.
 fn scenario(yaml: &str) -> Scenario {

@@ -10,13 +10,15 @@ use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::service;
 use ha_lab_text::explain::explanation;
 use ha_lab_text::{Lang, Names};
-use ha_lab_view::compare::Suggestions;
-use ha_lab_view::diagnosis::Diagnosis;
-use ha_lab_view::log_folding::fold;
-use ha_lab_view::narration::Narration;
-use ha_lab_view::tier_facts::{MachineFacts, tier_rows};
-use ha_lab_view::timeline_marks::MarkWriter;
-use ha_lab_view::{State, StateMachine, actions};
+use ha_lab_view::analysis::diagnosis::Diagnosis;
+use ha_lab_view::forms::actions;
+use ha_lab_view::inspector::log_folding::fold;
+use ha_lab_view::inspector::state_diagram::State;
+use ha_lab_view::inspector::state_machine::StateMachine;
+use ha_lab_view::inspector::tier_facts::{MachineFacts, tier_rows};
+use ha_lab_view::playback::narration::Narration;
+use ha_lab_view::results::compare::Suggestions;
+use ha_lab_view::timeline::marks::MarkWriter;
 use serde_json::{Value, json};
 
 const LB: Target = Target::LoadBalancer(0);
@@ -229,7 +231,10 @@ fn protection_and_fallbacks_are_reported() {
     let (recorder, now) = (player.metrics_recorder(), player.now());
     let in_chart: u64 = recorder.traffic(now).iter().map(|bucket| bucket.fallbacks).sum();
     assert!(in_chart > 0 && in_chart == player.metrics().fallbacks, "{in_chart}");
-    assert!(ha_lab_view::fallback_share(&player).is_some_and(|share| (0.1..0.5).contains(&share.fraction())));
+    assert!(
+        ha_lab_view::results::status::fallback_share(&player)
+            .is_some_and(|share| (0.1..0.5).contains(&share.fraction()))
+    );
 }
 
 #[test]

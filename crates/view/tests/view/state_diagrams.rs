@@ -9,7 +9,9 @@ use ha_lab_systems::ha::master_standby::DataNode;
 use ha_lab_systems::ha::{Ha, Part};
 use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds, times};
 use ha_lab_text::{Lang, Names, Terminology};
-use ha_lab_view::{Diagram, State, actions, diagram, only_node, raft_diagram, zab_diagram};
+use ha_lab_view::forms::actions;
+use ha_lab_view::inspector::state_diagram::{Diagram, State, diagram, raft_diagram, zab_diagram};
+use ha_lab_view::stage::card::node::only_node;
 
 /// The number of events per run.
 const EVENTS: usize = 40_000;

@@ -5,8 +5,8 @@ use ha_lab_engine::scenario::products::product;
 use ha_lab_engine::scenario::{Scenario, Words, parse, trace_hash};
 use ha_lab_sim::SimTime;
 use ha_lab_text::{Lang, Names, event};
-use ha_lab_view::figure::{FigureKind, FigureOptions, Palette};
-use ha_lab_view::narration::Narration;
+use ha_lab_view::export::figure::{FigureKind, FigureOptions, Palette};
+use ha_lab_view::playback::narration::Narration;
 use serde_json::{Value, json};
 
 const STYLES: &str = include_str!("../../../../assets/styles/main.css");

@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use ha_lab_sim::SimTime;
 use ha_lab_text as i18n;
 use ha_lab_typed::{Decimal, Quantity};
-use ha_lab_view::figure::clip::{Clip, ClipError, ClipOptions, ClipPlanner, WIDTHS};
+use ha_lab_view::export::figure::clip::{Clip, ClipError, ClipOptions, ClipPlanner, WIDTHS};
 
 use super::SCENARIO_HELP;
 use super::link::open;

@@ -9,7 +9,7 @@ use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Target;
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_text::{Lang, Names};
-use ha_lab_view::figure::{FigureKind, FigureOptions};
+use ha_lab_view::export::figure::{FigureKind, FigureOptions};
 
 use super::SCENARIO_HELP;
 use super::link::{open, run_to};

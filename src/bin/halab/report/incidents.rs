@@ -8,8 +8,8 @@ use ha_lab_sim::SimTime;
 use ha_lab_systems::measure::{Degradation, Incident, ServiceIncident};
 use ha_lab_text::caption::{Impact, Situation};
 use ha_lab_text::{self as i18n, status};
-use ha_lab_view::breakdown::Breakdown;
-use ha_lab_view::narration::Narration;
+use ha_lab_view::playback::narration::Narration;
+use ha_lab_view::results::breakdown::Breakdown;
 
 use super::text::clock;
 use super::{Report, phases};
@@ -21,7 +21,7 @@ const REPLAY_EVENTS: u64 = 20_000_000;
 
 impl Report<'_> {
     pub(super) fn print_incidents(&self, out: &mut impl Write) -> io::Result<()> {
-        let main = ha_lab_view::main_outages(self.recorder, self.until);
+        let main = ha_lab_view::results::status::main_outages(self.recorder, self.until);
         let session = Session { seed: self.seed, actions: self.actions.to_vec(), ..Session::of(self.scenario.clone()) };
         let (mut player, _) = session.resume();
         for incident in self.recorder.service_incidents(self.until) {

@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::Target;
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_text::{build as text, tiers};
-use ha_lab_view::Rect;
+use ha_lab_view::drawing::geometry::Rect;
 use ha_lab_view::edit::build::{Step, machine_to_add, tiers_to_add};
 use ha_lab_view::stage::service::{Cell, ServiceStage};
 use yew::{Html, html};

@@ -4,7 +4,7 @@ use ha_lab_engine::scenario::{Action, Scenario};
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_text::{Lang, about, expected, location, should_be, tiers, unable_among};
 use ha_lab_view::edit::build::{Counter, Picker, Step, TierPanel};
-use ha_lab_view::form::{Draft, Field, field_of};
+use ha_lab_view::forms::settings::{Draft, Field, field_of};
 use serde_json::Value;
 use yew::{Event, Html, html};
 

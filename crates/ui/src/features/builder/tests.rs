@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::{Domain, Rng};
 use ha_lab_systems::ha::service::Tier;
-use ha_lab_view::Point;
+use ha_lab_view::drawing::geometry::Point;
 use ha_lab_view::edit::build::{Database, tiers_to_add};
 use serde_json::json;
 

@@ -5,7 +5,7 @@ use ha_lab_theory::Share;
 use ha_lab_theory::article::Row;
 use ha_lab_theory::explore::{Amount, Period, Scale as SliderScale, curves};
 use ha_lab_view::calculator::{Calculator, Field};
-use ha_lab_view::chart::{Cell, Kind, Scale, bars};
+use ha_lab_view::drawing::chart::{Cell, Kind, Scale, bars};
 use yew::{Event, Html, html};
 
 use super::{Msg, fields, model_name};
@@ -290,7 +290,7 @@ pub fn budget(calculator: &Calculator, lab: &Lab, link: &Link<Msg>) -> Html {
     let (budget, availability) = (&calculator.budget, calculator.said().availability);
     let burn = budget.burn(availability);
     let label = |name: &'static str| Label { name, explain: w.budget_explain };
-    let used = format!("--fill:{}%", ha_lab_view::whole((burn * 100.0).min(100.0)));
+    let used = format!("--fill:{}%", ha_lab_view::drawing::fixed::whole((burn * 100.0).min(100.0)));
     let tile = |name: &'static str, value: String, test_id: &'static str| tile(lab, name, value, test_id);
     html! {
         <section data-testid="n-budget"

@@ -2,8 +2,9 @@
 
 use ha_lab_text::{Lang, calculator as i18n};
 use ha_lab_theory::blocks::Kind;
-use ha_lab_view::blocks::{DiagramLayout, Direction, Edit, Editor, Shape, fit, letters_of};
-use ha_lab_view::{Rect, tenths};
+use ha_lab_view::calculator::blocks::{DiagramLayout, Direction, Edit, Editor, Shape, fit, letters_of};
+use ha_lab_view::drawing::fixed::tenths;
+use ha_lab_view::drawing::geometry::Rect;
 use wasm_bindgen::JsCast as _;
 use yew::{Callback, FocusEvent, Html, KeyboardEvent, MouseEvent, html};
 

@@ -5,9 +5,9 @@ use ha_lab_theory::blocks::{BlockPath, Kind};
 use ha_lab_theory::explore::{Amount, Basis, Input};
 use ha_lab_theory::limits;
 use ha_lab_typed::NoText;
-use ha_lab_view::blocks::{Direction, Edit, Editor, Example, PartKind};
+use ha_lab_view::calculator::blocks::{Direction, Edit, Editor, Example, PartKind};
 use ha_lab_view::calculator::{Calculator, Field};
-use ha_lab_view::file_name;
+use ha_lab_view::export::file_name;
 use web_sys::HtmlInputElement;
 use yew::{Event, Html, InputEvent, KeyboardEvent, MouseEvent, TargetCast as _, html};
 

@@ -5,9 +5,9 @@ use ha_lab_study::limits;
 use ha_lab_text::{Label, Lang, calculator, evaluate as i18n};
 use ha_lab_theory::explore::{Architecture, Input};
 use ha_lab_typed::NoText;
+use ha_lab_view::calculator::evaluate::{DateField, Form};
 use ha_lab_view::calculator::{Calculator, Field};
-use ha_lab_view::chart::{Cell, bars};
-use ha_lab_view::evaluate::{DateField, Form};
+use ha_lab_view::drawing::chart::{Cell, bars};
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::{Event, Html, InputEvent, TargetCast as _, html};
 

@@ -7,7 +7,7 @@ use ha_lab_text::{Lang, calculator as i18n};
 use ha_lab_theory::blocks::{Block, Kind};
 use ha_lab_theory::explore::{Inputs, Period};
 use ha_lab_view::calculator::Calculator;
-use ha_lab_view::fixed;
+use ha_lab_view::drawing::fixed::fixed;
 use yew::{Html, html};
 
 use super::editor::{self, EditorMsg};

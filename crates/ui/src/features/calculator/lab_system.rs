@@ -4,8 +4,8 @@ use ha_lab_study::predict::Prediction;
 use ha_lab_text::kubernetes::no_formula;
 use ha_lab_text::series;
 use ha_lab_theory::blocks::Block;
-use ha_lab_view::blocks::of_scenario;
 use ha_lab_view::calculator::Calculator;
+use ha_lab_view::calculator::blocks::of_scenario;
 use yew::{Html, html};
 
 use super::{Msg, editor};

@@ -21,8 +21,8 @@ mod tests;
 mod years;
 
 use ha_lab_theory::explore::{Architecture, Basis, Input};
+use ha_lab_view::calculator::evaluate::Form;
 use ha_lab_view::calculator::{Calculator, Field};
-use ha_lab_view::evaluate::Form;
 use yew::Html;
 
 use self::adviser::{Adviser, AdviserMsg};

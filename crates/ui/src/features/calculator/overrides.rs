@@ -2,7 +2,7 @@
 
 use ha_lab_study::evaluate::{Column, DateOrder, EvaluationError, Layout, Unit};
 use ha_lab_text::evaluate as i18n;
-use ha_lab_view::evaluate::Form;
+use ha_lab_view::calculator::evaluate::Form;
 use yew::{Event, Html, InputEvent, html};
 
 use super::Msg;

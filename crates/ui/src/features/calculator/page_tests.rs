@@ -1,6 +1,6 @@
 //! Tests of what the calculator's page shows.
 
-use ha_lab_view::blocks::{Edit, Example};
+use ha_lab_view::calculator::blocks::{Edit, Example};
 
 use super::*;
 use crate::headless::Headless;

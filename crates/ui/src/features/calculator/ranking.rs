@@ -6,9 +6,9 @@ use ha_lab_text::calculator as i18n;
 use ha_lab_theory::Share;
 use ha_lab_theory::blocks::RankedBlock;
 use ha_lab_theory::explore::Period;
-use ha_lab_view::blocks::Editor;
-use ha_lab_view::chart::csv;
-use ha_lab_view::file_name;
+use ha_lab_view::calculator::blocks::Editor;
+use ha_lab_view::drawing::chart::csv;
+use ha_lab_view::export::file_name;
 use yew::{Html, html};
 
 use super::cards::{percent, tile};
@@ -142,7 +142,7 @@ pub fn card(editor: &Editor, lab: &Lab) -> Html {
                 <table class="table">
                     <thead><tr>{ for headers.iter().map(|header| html! { <th scope="col">{ *header }</th> }) }</tr></thead>
                     <tbody>{ for blocks.map(|(index, ranked)| {
-                        let fill = format!("--fill:{}%", ha_lab_view::whole((ranked.of_downtime * 100.0).min(100.0)));
+                        let fill = format!("--fill:{}%", ha_lab_view::drawing::fixed::whole((ranked.of_downtime * 100.0).min(100.0)));
                         let indent = format!("--deep:{}", ranked.spot.len() - 1);
                         let is_weakest = index == editor.answer.weakest;
                         html! {

@@ -1,7 +1,7 @@
 //! Tests of the calculator's messages.
 
 use ha_lab_text::Lang;
-use ha_lab_view::blocks::Edit;
+use ha_lab_view::calculator::blocks::Edit;
 
 use super::*;
 
@@ -77,7 +77,7 @@ fn the_calculator_follows_the_lab_until_its_diagram_is_edited() {
         opened.lab = Lab::with_builtin(name);
         visit(opened, Page::Lab);
         visit(opened, Page::CALCULATOR);
-        ha_lab_view::blocks::of_scenario(opened.lab.player().scenario(), Lang::En)
+        ha_lab_view::calculator::blocks::of_scenario(opened.lab.player().scenario(), Lang::En)
     };
     for name in ["crash", "majority-loss"] {
         let system = return_from(&mut opened, name);

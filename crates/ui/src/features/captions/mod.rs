@@ -3,7 +3,8 @@
 use std::convert::Infallible;
 
 use ha_lab_text::{text, unbroken};
-use ha_lab_view::{captions, spotlight};
+use ha_lab_view::playback::captions;
+use ha_lab_view::stage::spotlight;
 use yew::{Html, html};
 
 use crate::core::{Dialog, Effect, Feature, Lab, Link, Slot, Slots};

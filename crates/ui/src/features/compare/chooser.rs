@@ -1,7 +1,7 @@
 //! The "What if" dialog, in which the user chooses the second run.
 
-use ha_lab_view::compare::{Alternative, Suggestions, similar_scenarios};
-use ha_lab_view::form::Page;
+use ha_lab_view::forms::settings::Page;
+use ha_lab_view::results::compare::{Alternative, Suggestions, similar_scenarios};
 use yew::{Callback, Event, Html, html};
 
 use super::STYLE;

@@ -12,8 +12,8 @@ mod stages;
 use ha_lab_engine::compare::DivergenceSearch;
 use ha_lab_engine::player::Session;
 use ha_lab_sim::SimTime;
-use ha_lab_view::compare::Suggestions;
-use ha_lab_view::fixed;
+use ha_lab_view::drawing::fixed::fixed;
+use ha_lab_view::results::compare::Suggestions;
 use yew::Html;
 
 use self::seeds::SeedRuns;

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::compare::{Row, side_by_side};
 use ha_lab_text::{clock, compare as i18n};
-use ha_lab_view::noise::is_significant;
+use ha_lab_view::results::noise::is_significant;
 use yew::{Html, html};
 
 use super::{Comparison, Msg, STYLE, seeds};

@@ -5,8 +5,9 @@ use ha_lab_engine::player::Player;
 use ha_lab_study::comparison::{RUNS, Range, SeedResult, SideResult};
 use ha_lab_study::{MergedResults, Task};
 use ha_lab_text::compare as i18n;
-use ha_lab_view::compare::histogram;
-use ha_lab_view::{fixed, noise};
+use ha_lab_view::drawing::fixed::fixed;
+use ha_lab_view::results::compare::histogram;
+use ha_lab_view::results::noise;
 use yew::{Html, html};
 
 use super::Msg;

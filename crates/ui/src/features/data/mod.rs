@@ -48,7 +48,8 @@ impl Feature for Data {
         match slot {
             _ if !lab.player().run().shape().stores_data => None,
             Slot::StageTools => {
-                let (icon, pressed) = (Some(Icon::from(ha_lab_view::Icon::Disk)), Some(lab.shows_logs()));
+                let (icon, pressed) =
+                    (Some(Icon::from(ha_lab_view::stage::card::text::Icon::Disk)), Some(lab.shows_logs()));
                 let button = Button {
                     test_id: "data".into(),
                     class: "text",

@@ -8,7 +8,9 @@ use std::rc::Rc;
 
 use ha_lab_engine::player::Flight;
 use ha_lab_text::by_hand::drop_message;
-use ha_lab_view::{Point, fixed, messages};
+use ha_lab_view::drawing::fixed::fixed;
+use ha_lab_view::drawing::geometry::Point;
+use ha_lab_view::stage::messages;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, PointerEvent};
 use yew::{Html, html};

@@ -7,7 +7,7 @@ mod page_tests;
 use std::cell::OnceCell;
 
 use ha_lab_sim::MachineId;
-use ha_lab_view::Rect;
+use ha_lab_view::drawing::geometry::Rect;
 use ha_lab_view::edit::{self, Addition, Edit, QuickSetting};
 use yew::{Html, html};
 

@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::{Action, Target, read_back, read_event};
 use ha_lab_sim::SimTime;
 use ha_lab_text::{Lang, read_error, unable_among};
-use ha_lab_view::number_input::NumberInput;
+use ha_lab_view::forms::number_input::NumberInput;
 use serde_json::{Value, json};
 
 use super::{Embed, source, warn};

@@ -2,7 +2,7 @@
 
 use ha_lab_systems::measure::Losses;
 use ha_lab_text::{clock, embed as say, status, text, times, unbroken};
-use ha_lab_view::embed::stage_height;
+use ha_lab_view::export::embed::stage_height;
 use yew::{Html, MouseEvent, html};
 
 use super::{Embed, Msg};

@@ -10,8 +10,9 @@ mod look;
 mod source;
 
 use ha_lab_sim::SimTime;
-use ha_lab_view::number_input::NumberInput;
-use ha_lab_view::{captions, embed};
+use ha_lab_view::export::embed;
+use ha_lab_view::forms::number_input::NumberInput;
+use ha_lab_view::playback::captions;
 use serde_json::json;
 use wasm_bindgen::JsCast as _;
 use web_sys::{MessageEvent, console};

@@ -4,7 +4,7 @@ use ha_lab_engine::scenario::{self, Scenario, Warning, closest, presets};
 use ha_lab_engine::snapshot::{Snapshot, SnapshotError};
 use ha_lab_sim::SimTime;
 use ha_lab_text::{Lang, embed as say, no_moment, read_error, warning_with_line};
-use ha_lab_view::{control, embed};
+use ha_lab_view::export::{control, embed};
 use serde_json::Value;
 
 use crate::browser;

@@ -4,8 +4,7 @@ use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::kubernetes::inspect::is_free_slot;
 use ha_lab_systems::ha::timer_to_fire;
-use ha_lab_view::actions;
-use ha_lab_view::actions::ActionButton;
+use ha_lab_view::forms::actions::{self, ActionButton};
 use litemap::LiteMap;
 use yew::{Html, html};
 

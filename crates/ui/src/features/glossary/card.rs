@@ -1,7 +1,7 @@
 //! The card that explains a term: its definition, its names in real systems, and a scenario that shows it.
 
+use ha_lab_view::drawing::fixed::whole;
 use ha_lab_view::guide::{PictureCell, SYSTEMS, Term, signs};
-use ha_lab_view::whole;
 use web_sys::Element;
 use yew::{Html, html};
 

@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::{parse, preset};
 use ha_lab_text::guide::{down_for, failed_of};
 use ha_lab_text::{duration, length};
-use ha_lab_view::fixed;
+use ha_lab_view::drawing::fixed::fixed;
 use ha_lab_view::guide::{Demo, DemoResult, Demos, observe};
 use yew::{Callback, Html, html};
 

@@ -14,7 +14,8 @@ mod view;
 
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_import::{CountSource, ImportError, NodeCount, Options, Problem, import};
-use ha_lab_view::{file_name, weak_spots};
+use ha_lab_view::export::file_name;
+use ha_lab_view::results::weak_spots;
 use yew::Html;
 
 pub use self::button::ImportButton;
@@ -307,8 +308,12 @@ fn load_effect(scenario: &Scenario, lab: &Lab) -> Effect {
 
 /// Returns the effect that saves the review as Markdown.
 fn download(reviewed: &Reviewed, lab: &Lab) -> Effect {
-    let markdown =
-        ha_lab_view::review::markdown(lab.lang(), &reviewed.import, &reviewed.review, Some(&browser::public_url()));
+    let markdown = ha_lab_view::analysis::review::markdown(
+        lab.lang(),
+        &reviewed.import,
+        &reviewed.review,
+        Some(&browser::public_url()),
+    );
     let name = file_name::of_scenario(&reviewed.import.scenario, lab.lang(), "review", None, "md");
     Effect::Download(name, browser::data_url("text/markdown", &markdown))
 }

@@ -4,8 +4,8 @@ use ha_lab_import::Defect;
 use ha_lab_text::import::defects;
 use ha_lab_text::import_dialog::labelled;
 use ha_lab_text::unbroken;
-use ha_lab_view::import::{List, choices, lists, other_notes};
-use ha_lab_view::review::{Card, card, disruption, question, summary};
+use ha_lab_view::analysis::review::{Card, card, disruption, question, summary};
+use ha_lab_view::results::import::{List, choices, lists, other_notes};
 use yew::{Callback, Html, html};
 
 use super::review::{Reviewed, Run};
@@ -94,7 +94,7 @@ fn results(reviewed: &Reviewed, lab: &Lab, open: Option<&Callback<Run>>) -> Html
                 if reviewed.search.is_running() {
                     <p class="fine">{ t.searching }</p>
                 } else if certain.is_empty() && reviewed.is_done() {
-                    <p>{ ha_lab_view::review::no_findings(lab.lang(), &reviewed.import, &reviewed.review) }</p>
+                    <p>{ ha_lab_view::analysis::review::no_findings(lab.lang(), &reviewed.import, &reviewed.review) }</p>
                 }
             </div>
             if !conditional.is_empty() || !questions.is_empty() {

@@ -4,7 +4,8 @@ use ha_lab_engine::scenario::{Action, Scenario};
 use ha_lab_import::Import;
 use ha_lab_import::review::{Plan, Review};
 use ha_lab_text::{Lang, Names};
-use ha_lab_view::{review, weak_spots};
+use ha_lab_view::analysis::review;
+use ha_lab_view::results::weak_spots;
 use yew::Callback;
 
 use crate::browser::pool::PoolMessage;

@@ -5,8 +5,7 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::cluster::registry::{Registry, Shard};
 use ha_lab_systems::ha::cluster::{Gateway, Member, Worker};
 use ha_lab_text::{cluster as i18n, node_name};
-use ha_lab_view as view;
-use ha_lab_view::cluster::{ShardView, claim, routes, session_time_left, workers};
+use ha_lab_view::stage::card::cluster::{self, ShardView, claim, routes, session_time_left, workers};
 use yew::{Callback, Html, html};
 
 use crate::core::{Effect, Lab};
@@ -73,7 +72,7 @@ pub fn tables(lab: &Lab, machine: MachineId, effects: &Callback<Effect>) -> Html
 
 /// Renders each shard that has no owner, with the reason and a button to accept the data loss.
 fn ownerless(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let Some(registry) = view::cluster::registry(lab.player().world()) else { return html! {} };
+    let Some(registry) = cluster::registry(lab.player().world()) else { return html! {} };
     let w = lab.lang().cluster_texts();
     let item = |(shard, entry): (u8, &Shard)| {
         let action = Action::AcceptLoss { shard };
@@ -87,7 +86,7 @@ fn ownerless(lab: &Lab, effects: &Callback<Effect>) -> Html {
             </div>
         }
     };
-    html! { <>{ for view::cluster::ownerless(&registry).map(item) }</> }
+    html! { <>{ for cluster::ownerless(&registry).map(item) }</> }
 }
 
 fn table(lab: &Lab, title: &'static str, headers: &[&'static str], rows: impl Iterator<Item = Vec<String>>) -> Html {

@@ -9,7 +9,7 @@ use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::service::{self, CallResult};
 use ha_lab_text::tier_facts::with_repeats;
 use ha_lab_text::{clock, event, unbroken};
-use ha_lab_view::log_folding::fold;
+use ha_lab_view::inspector::log_folding::fold;
 use yew::{Callback, Html, Properties, component, html};
 
 use crate::core::{Effect, Lab};
@@ -56,7 +56,8 @@ fn is_noise(lab: &Lab, filter: Filter, recorded: &RecordedEvent) -> bool {
     match recorded.event {
         Event::Machine { status: Status::Up, .. } => recorded.at == SimTime::ZERO,
         Event::Sent { from, to, brief, .. } | Event::Arrived { from, to, brief, .. } => {
-            filter != Filter::All && ha_lab_view::is_probe_message(lab.player().world(), from, to, &brief)
+            filter != Filter::All
+                && ha_lab_view::stage::card::node::is_probe_message(lab.player().world(), from, to, &brief)
         }
         _ => false,
     }

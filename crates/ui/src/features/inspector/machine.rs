@@ -10,10 +10,12 @@ use ha_lab_systems::sort;
 use ha_lab_text::{
     Terminology, clock, duration, event, progress, role, sentinel_facts, status, term_heading, timer_among, variables,
 };
-use ha_lab_view as view;
-use ha_lab_view::selection::{just_now, last_change};
-use ha_lab_view::tier_facts::MachineFacts;
-use ha_lab_view::{ArrowLabel, State, StateMachine, only_node, tenths};
+use ha_lab_view::drawing::fixed::{tenths, whole};
+use ha_lab_view::inspector::selection::{just_now, last_change};
+use ha_lab_view::inspector::state_diagram::{ArrowLabel, State};
+use ha_lab_view::inspector::state_machine::StateMachine;
+use ha_lab_view::inspector::tier_facts::MachineFacts;
+use ha_lab_view::stage::card::node::only_node;
 use yew::{Callback, Html, html};
 
 use super::majority::majorities;
@@ -30,7 +32,7 @@ pub(super) const WIDTH: f64 = 352.0;
 /// Returns the `textLength` for a state's name, if the name could overflow its box in a wide font.
 fn text_length(name: &str, box_width: f64) -> Option<String> {
     let available = box_width - 6.0;
-    (name.is_ascii() && name.len() as f64 * 5.4 > available).then(|| view::whole(available).to_string())
+    (name.is_ascii() && name.len() as f64 * 5.4 > available).then(|| whole(available).to_string())
 }
 
 /// Renders the state diagram, or nothing for a machine that has none.
@@ -53,7 +55,7 @@ pub(super) fn drawing(lab: &Lab, machine: &StateMachine, is_first: bool) -> Html
     let step = event.and_then(|recorded| machine.step_of(lab.player(), recorded));
     let (is_highlighted, last) = (step.is_some(), step.or(*last));
     html! {
-        <svg class="machine" width="100%" viewBox={format!("0 0 352 {}", view::whole(diagram.height))} role="img"
+        <svg class="machine" width="100%" viewBox={format!("0 0 352 {}", whole(diagram.height))} role="img"
             aria-label={format!("{}: {label}", t.state_machine)}>
             if is_first {
                 <defs>

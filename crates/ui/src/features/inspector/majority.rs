@@ -1,8 +1,8 @@
 //! The table of majorities and tolerated failures for each ensemble size, with the current size marked.
 
+use ha_lab_engine::explain::Quorum;
 use ha_lab_text::guide::now_up;
-use ha_lab_view::Quorum;
-use ha_lab_view::cluster::survives;
+use ha_lab_view::stage::card::cluster::survives;
 use yew::{Html, html};
 
 use crate::core::Lab;

@@ -3,7 +3,7 @@
 use ha_lab_sim::{Event, MachineId, Status};
 use ha_lab_text::by_hand::drop_message;
 use ha_lab_text::{clock, duration, event, message_between};
-use ha_lab_view as view;
+use ha_lab_view::stage::card::node::is_probe_message;
 use yew::{Html, html};
 
 use super::Msg;
@@ -53,7 +53,7 @@ pub fn view(lab: &Lab, link: &Link<Msg>) -> Html {
         let when = clock(recorded.at.us());
         match recorded.event {
             Event::Arrived { from, to, brief, .. }
-                if is_involved(from, to) && !view::is_probe_message(lab.player().world(), from, to, &brief) =>
+                if is_involved(from, to) && !is_probe_message(lab.player().world(), from, to, &brief) =>
             {
                 Some(row(
                     recorded.order,

@@ -49,7 +49,10 @@ impl Feature for Inspector {
             Msg::DropMessage(id) => {
                 // The button is about to disappear, and the next Tab should lead to the next message.
                 crate::browser::focus("messages");
-                return ha_lab_view::messages::drop_action(lab.player(), id).map(Effect::Act).into_iter().collect();
+                return ha_lab_view::stage::messages::drop_action(lab.player(), id)
+                    .map(Effect::Act)
+                    .into_iter()
+                    .collect();
             }
             Msg::Filter(filter) => self.filter = filter,
             Msg::ToggleOnlySelected => self.only_selected ^= true,

@@ -98,7 +98,7 @@ fn chapters_and_famous_outages_are_taken_to_their_end() {
 
 #[test]
 #[ignore = "slow; ./dev prove runs it"]
-fn the_whole_course_is_taken_in_both_languages() {
+fn prove_only_the_whole_course_is_taken_in_both_languages() {
     for chapter in chapters() {
         take("en", chapter.name);
         take("zh", chapter.name);

@@ -3,8 +3,9 @@
 use std::convert::Infallible;
 
 use ha_lab_systems::ha::service::Tier;
+use ha_lab_view::drawing::fixed::whole;
+use ha_lab_view::drawing::geometry::Rect;
 use ha_lab_view::edit::build::{changed_cards, panel_area};
-use ha_lab_view::{Rect, whole};
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
 use yew::{Callback, Html, KeyboardEvent, html};

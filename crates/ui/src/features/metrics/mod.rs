@@ -9,7 +9,7 @@ use std::cell::RefCell;
 
 use ha_lab_engine::explain::WaitSamples;
 use ha_lab_engine::lesson::Panel;
-use ha_lab_view::breakdown::Breakdown;
+use ha_lab_view::results::breakdown::Breakdown;
 use yew::{Html, html};
 
 use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};

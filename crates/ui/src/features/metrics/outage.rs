@@ -2,8 +2,11 @@
 
 use ha_lab_systems::measure::{Incident, ServiceIncident};
 use ha_lab_text::{cause, clock, duration, parts, status};
-use ha_lab_view as view;
-use ha_lab_view::breakdown::Breakdown;
+use ha_lab_view::drawing::fixed::fixed;
+use ha_lab_view::results::breakdown::Breakdown;
+use ha_lab_view::results::metrics::{self, aligned};
+use ha_lab_view::results::objective::objective;
+use ha_lab_view::results::status::main_outages;
 use yew::{Html, html};
 
 use super::{Metrics, Msg};
@@ -41,7 +44,7 @@ pub fn view(state: &Metrics, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html 
 
 /// Returns the indexes of the main outages before and after the one in the breakdown.
 pub fn neighbours(lab: &Lab) -> (Option<usize>, Option<usize>) {
-    let (main, shown) = (view::main_outages(lab.player().metrics_recorder(), lab.player().now()), lab.shown_outage());
+    let (main, shown) = (main_outages(lab.player().metrics_recorder(), lab.player().now()), lab.shown_outage());
     (main.iter().copied().rfind(|index| *index < shown), main.iter().copied().find(|index| *index > shown))
 }
 
@@ -59,7 +62,7 @@ fn recorded(lab: &Lab, outage: &Incident) -> Breakdown {
 fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: Slots) -> Html {
     let t = lab.lang().texts();
     let incidents = lab.player().metrics_recorder().incidents();
-    let main = view::main_outages(lab.player().metrics_recorder(), lab.player().now());
+    let main = main_outages(lab.player().metrics_recorder(), lab.player().now());
     let (earlier, later) = neighbours(lab);
     // The recorder drops the oldest outages if there are very many, but still counts them.
     let dropped = (lab.player().metrics().outages as usize).saturating_sub(incidents.len());
@@ -127,9 +130,9 @@ fn card(lab: &Lab, outage: &Breakdown, [heading, pager, picture, footer]: [Html;
 
 fn bar(lab: &Lab, outage: &Breakdown) -> Html {
     let shown = parts(lab.lang(), &outage.lengths());
-    let segments = view::parts(&outage.lengths(), BAR_WIDTH).into_iter().map(|part| {
+    let segments = metrics::parts(&outage.lengths(), BAR_WIDTH).into_iter().map(|part| {
         let (phase, label) = (&outage.phases[part.phase], shown[part.phase + 1].clone());
-        let style = format!("--c:var({});flex:{}", phase.colour, view::fixed(part.share, 4));
+        let style = format!("--c:var({});flex:{}", phase.colour, fixed(part.share, 4));
         html! { <i key={part.phase} {style} title={phase.name.clone()} data-name={phase.name.clone()}><span>{ label }</span></i> }
     });
     html! { <div class="phases" aria-hidden="true">{ for segments }</div> }
@@ -141,14 +144,14 @@ const MAX_COMPARED: usize = 4;
 /// Renders an outage below the earlier ones, on one time scale. Each phase starts at the same position in all rows.
 fn comparison(lab: &Lab, index: usize) -> Html {
     let (recorder, now) = (lab.player().metrics_recorder(), lab.player().now());
-    let mut indexes = view::main_outages(recorder, now);
+    let mut indexes = main_outages(recorder, now);
     indexes.retain(|earlier| *earlier < index);
     indexes.push(index);
     let shown = indexes[indexes.len().saturating_sub(MAX_COMPARED)..].iter().map(|index| &recorder.incidents()[*index]);
     let shown: Vec<_> = shown.collect();
     let named: Vec<_> = shown.iter().map(|outage| recorded(lab, outage).phases).collect();
     let lengths: Vec<[_; 7]> = named.iter().map(|phases| std::array::from_fn(|index| phases[index].us)).collect();
-    let rows = shown.iter().zip(&named).zip(view::aligned(&lengths)).map(|((outage, phases), bar)| {
+    let rows = shown.iter().zip(&named).zip(aligned(&lengths)).map(|((outage, phases), bar)| {
         // Several shards can go down at the same time.
         let shard = lab.has_shards().then(|| ha_lab_text::cluster::shard(lab.lang(), outage.shard) + " · ");
         html! {
@@ -157,7 +160,7 @@ fn comparison(lab: &Lab, index: usize) -> Html {
                 <span>
                     { for bar.iter().map(|part| {
                         let phase = &phases[part.phase];
-                        let [from, share] = [part.from, part.share].map(|share| view::fixed(share * 100.0, 2));
+                        let [from, share] = [part.from, part.share].map(|share| fixed(share * 100.0, 2));
                         let text = format!("{} {}", phase.name, duration(lab.lang(), phase.us));
                         let style = format!("--c:var({});left:{from}%;width:{share}%", phase.colour);
                         html! { <i key={part.phase} {style} title={text.clone()}><span class="sr">{ text }</span></i> }
@@ -173,6 +176,6 @@ fn comparison(lab: &Lab, index: usize) -> Html {
 /// Renders the monthly error budget, and how much of it is used.
 fn budget(lab: &Lab) -> Html {
     let f = lab.lang().figures();
-    let text = view::objective(lab.lang(), lab.player());
+    let text = objective(lab.lang(), lab.player());
     html! { <p class="fine" title={f.budget.explain}>{ terms(lab, &text) }</p> }
 }

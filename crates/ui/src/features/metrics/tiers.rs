@@ -2,7 +2,7 @@
 
 use ha_lab_systems::measure::Metrics;
 use ha_lab_text::{count, status, tier_facts, tiers};
-use ha_lab_view::tier_facts::tier_rows;
+use ha_lab_view::inspector::tier_facts::tier_rows;
 use yew::{Html, html};
 
 use crate::core::Lab;

@@ -3,7 +3,7 @@
 use ha_lab_sim::Micros;
 use ha_lab_systems::measure::{Metrics, Response};
 use ha_lab_text::{Label, count, duration, length, slowest, status};
-use ha_lab_view as view;
+use ha_lab_view::results::status::served_share;
 use yew::{Html, html};
 
 use crate::core::{Lab, Slot, Slots};
@@ -18,7 +18,7 @@ pub fn availability(lab: &Lab, slots: Slots) -> Html {
             <h2 class="sr">{ f.availability.name }</h2>
             { slots.top(Slot::Status) }
             <p class="service">
-                if let Some(share) = view::served_share(recorder, now) {
+                if let Some(share) = served_share(recorder, now) {
                     <span title={s.by_requests_help}>{ f.by_requests.name }<b>{ status::availability(lab.lang(), Some(share)) }</b></span>
                 }
                 if recorder.late_requests() > 0 {

@@ -1,8 +1,10 @@
 //! The boxes of the sides and zones, their headings, and the button in the gap.
 
 use ha_lab_engine::scenario::Action;
-use ha_lab_view::partition::Heading;
-use ha_lab_view::{Area, AreaKind, Rect, whole};
+use ha_lab_view::drawing::fixed::whole;
+use ha_lab_view::drawing::geometry::Rect;
+use ha_lab_view::stage::layout::{Area, AreaKind};
+use ha_lab_view::stage::partition::Heading;
 use yew::{Callback, Html, html};
 
 use crate::core::{Effect, Lab};

@@ -2,7 +2,7 @@
 
 use ha_lab_sim::MachineId;
 use ha_lab_text::partition::move_to;
-use ha_lab_view::partition::Heading;
+use ha_lab_view::stage::partition::Heading;
 use yew::{Html, html};
 
 use super::Msg;

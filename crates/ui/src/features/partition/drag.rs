@@ -1,8 +1,9 @@
 //! Drawing a line across the stage with a mouse or a pen. A finger scrolls the page instead.
 
 use ha_lab_systems::ha::Part;
-use ha_lab_view::partition::{Heading, split_by_line};
-use ha_lab_view::{Point, whole};
+use ha_lab_view::drawing::fixed::whole;
+use ha_lab_view::drawing::geometry::Point;
+use ha_lab_view::stage::partition::{Heading, split_by_line};
 use web_sys::Element;
 use yew::{Callback, Html, PointerEvent, html};
 

@@ -7,8 +7,8 @@ mod chooser;
 mod drag;
 
 use ha_lab_sim::MachineId;
-use ha_lab_view::Point;
-use ha_lab_view::partition::{split_action, split_by_line, suggestion};
+use ha_lab_view::drawing::geometry::Point;
+use ha_lab_view::stage::partition::{split_action, split_by_line, suggestion};
 use yew::{Html, html};
 
 use self::drag::Drag;

@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 use ha_lab_study::predict::Prediction;
 use ha_lab_text::kubernetes::no_formula;
-use ha_lab_view::OutageInterval;
+use ha_lab_view::forms::outage_interval::OutageInterval;
 use yew::{Html, html};
 
 use crate::browser::Storage;

@@ -3,8 +3,8 @@
 use ha_lab_systems::measure::Incident;
 use ha_lab_text::cost;
 use ha_lab_text::predict::once_wrong;
-use ha_lab_view as view;
-use ha_lab_view::OutageInterval;
+use ha_lab_view::forms::outage_interval::{IntervalUnit, OutageInterval};
+use ha_lab_view::results::metrics::nines_of;
 use yew::{Event, Html, InputEvent, html};
 
 use super::Msg;
@@ -19,14 +19,14 @@ pub fn view(lab: &Lab, interval: &OutageInterval, incident: &Incident, link: &Li
     let outage_us = incident.outage_us(lab.player().metrics_recorder().counted_until(incident, lab.player().now()));
     let year_us: u128 = 365 * 86_400_000_000;
     let yearly_us = year_us * u128::from(outage_us) / u128::from(interval.every_us + outage_us).max(1);
-    let nines = view::nines_of(outage_us, interval.every_us);
+    let nines = nines_of(outage_us, interval.every_us);
     let on_type = link.clone();
     let oninput = move |event: InputEvent| on_type.emit(Msg::Interval(input_value(&event)));
     let on_unit = link.clone();
     let onchange = move |event: Event| on_unit.emit(Msg::Unit(selected_index(&event)));
     let units = [p.per_hours, p.per_days, p.per_months];
     let width = format!("--chars:{}", interval.text.chars().count().clamp(2, 7));
-    let unit_index = view::IntervalUnit::ALL.iter().position(|unit| *unit == interval.unit).unwrap_or(0);
+    let unit_index = IntervalUnit::ALL.iter().position(|unit| *unit == interval.unit).unwrap_or(0);
     html! {
         <div class="fine p-once">
             <label>
@@ -36,7 +36,7 @@ pub fn view(lab: &Lab, interval: &OutageInterval, incident: &Incident, link: &Li
                     aria-describedby={interval.wrong.then_some("once-wrong")} style={width} {oninput} />
             </label>
             <select aria-label={p.once_unit} data-testid="once-unit" data-index={unit_index.to_string()} {onchange}>
-                { for view::IntervalUnit::ALL.iter().zip(units).map(|(unit, name)| html! {
+                { for IntervalUnit::ALL.iter().zip(units).map(|(unit, name)| html! {
                     <option selected={*unit == interval.unit}>{ name }</option>
                 }) }
             </select>

@@ -8,7 +8,7 @@ use ha_lab_engine::snapshot::{ComparedRun, MAX_BYTES, Snapshot, SnapshotError, u
 use ha_lab_engine::{lesson, scenario};
 use ha_lab_text::{Lang, mistake_with_line, no_text};
 use ha_lab_typed::NoText;
-use ha_lab_view::file_name;
+use ha_lab_view::export::file_name;
 use serde_json::Value;
 use yew::{Callback, Html, TargetCast as _, html};
 

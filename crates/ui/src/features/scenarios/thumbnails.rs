@@ -2,8 +2,9 @@
 
 use std::convert::Infallible;
 
+use ha_lab_view::drawing::fixed::whole;
+use ha_lab_view::drawing::geometry::Rect;
 use ha_lab_view::guide::thumbnail::{FEATURED, Thumbnail, thumbnail};
-use ha_lab_view::{Rect, whole};
 use yew::{Html, html};
 
 use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots, builtin_index, builtin_scenarios};

@@ -4,11 +4,12 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use ha_lab_engine::scenario::ScheduleEntry;
+use ha_lab_systems::ha::Impact;
 use ha_lab_text::by_hand::{and_more, scheduled_at};
 use ha_lab_text::{action_among, action_label};
-use ha_lab_view::figure::{TextStyle, width};
-use ha_lab_view::schedule_marks::{ScheduleMark, min_mark_width, schedule_marks};
-use ha_lab_view::{Impact, fixed};
+use ha_lab_view::drawing::fixed::fixed;
+use ha_lab_view::export::figure::{TextStyle, width};
+use ha_lab_view::timeline::schedule_marks::{ScheduleMark, min_mark_width, schedule_marks};
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, KeyboardEvent, PointerEvent};
 use yew::{Html, html};

@@ -5,7 +5,7 @@ mod product;
 mod timings;
 
 use ha_lab_engine::scenario;
-use ha_lab_view::form::{Draft, Page};
+use ha_lab_view::forms::settings::{Draft, Page};
 use yew::Html;
 
 use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots};

@@ -2,8 +2,7 @@
 
 use ha_lab_engine::scenario::Problem;
 use ha_lab_text::{Lang, about, expected, products};
-use ha_lab_view::form;
-use ha_lab_view::form::{Draft, Field, Page, field_of};
+use ha_lab_view::forms::settings::{self, Draft, Field, Page, field_of};
 use serde_json::Value;
 use web_sys::HtmlTextAreaElement;
 use yew::{Html, InputEvent, TargetCast as _, html};
@@ -20,7 +19,7 @@ use crate::widgets::text::colon;
 pub fn view(lab: &Lab, draft: &Draft, open_item: Option<&str>, page: Page, link: &Link<Msg>, slots: Slots) -> Html {
     let t = lab.lang().texts();
     let (values, problems) = (draft.fields(), &draft.problems);
-    let shown = form::fields(values, page, lab.lang());
+    let shown = settings::fields(values, page, lab.lang());
     let locations = if problems.is_empty() { Vec::new() } else { locate_problems(lab, values, problems) };
     let body = html! {
         <div class="body settings">
@@ -88,7 +87,7 @@ pub fn view(lab: &Lab, draft: &Draft, open_item: Option<&str>, page: Page, link:
 /// Returns the page and the message for each problem, or `None` for one that no field shows.
 fn locate_problems(lab: &Lab, values: &Value, problems: &[Problem]) -> Vec<Option<(Page, String)>> {
     let pages: Vec<(Page, Vec<Field>)> =
-        Page::TABS.iter().map(|page| (*page, form::fields(values, *page, lab.lang()))).collect();
+        Page::TABS.iter().map(|page| (*page, settings::fields(values, *page, lab.lang()))).collect();
     let shown = |problem: &Problem| {
         let found = pages.iter().find_map(|(page, all)| Some((*page, &all[field_of(all, &problem.path)?])));
         found.map(|(page, field)| {
@@ -101,7 +100,7 @@ fn locate_problems(lab: &Lab, values: &Value, problems: &[Problem]) -> Vec<Optio
 
 /// Whether a page has any settings for the draft's system.
 fn has_settings(values: &Value, page: Page, lang: Lang) -> bool {
-    matches!(page, Page::Timings | Page::Document) || !form::fields(values, page, lang).is_empty()
+    matches!(page, Page::Timings | Page::Document) || !settings::fields(values, page, lang).is_empty()
 }
 
 /// Formats a problem as one line.

@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::products::{Product, Unit, products};
 use ha_lab_text::evidence;
 use ha_lab_text::products as text;
-use ha_lab_view::form::{Draft, ProductField};
+use ha_lab_view::forms::settings::{Draft, ProductField};
 use yew::{Event, Html, InputEvent, html};
 
 use super::Msg;

@@ -1,7 +1,7 @@
 //! The default timings of real systems, each with its sources and with what the lab doesn't model.
 
 use ha_lab_engine::scenario::timings::{Sourced, Status, timings};
-use ha_lab_view::form::{Draft, Replaced};
+use ha_lab_view::forms::settings::{Draft, Replaced};
 use yew::{Html, html};
 
 use super::Msg;

@@ -6,10 +6,10 @@ use std::time::Duration;
 
 use ha_lab_sim::SimTime;
 use ha_lab_text::{clip as say, length};
-use ha_lab_view::figure::Palette;
-use ha_lab_view::figure::clip::{Clip, ClipError, ClipOptions, ClipPlanner};
-use ha_lab_view::file_name;
-use ha_lab_view::number_input::NumberInput;
+use ha_lab_view::export::figure::Palette;
+use ha_lab_view::export::figure::clip::{Clip, ClipError, ClipOptions, ClipPlanner};
+use ha_lab_view::export::file_name;
+use ha_lab_view::forms::number_input::NumberInput;
 use wasm_bindgen::JsValue;
 use yew::platform::spawn_local;
 use yew::platform::time::sleep;

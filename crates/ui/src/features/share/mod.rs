@@ -7,9 +7,10 @@ use std::rc::Rc;
 
 use ha_lab_engine::snapshot::unpack;
 use ha_lab_text::no_code;
-use ha_lab_view::figure::{FigureKind, FigureOptions, Palette, spacetime_as};
-use ha_lab_view::spacetime::Spacetime;
-use ha_lab_view::{embed_code, file_name, qr};
+use ha_lab_view::export::embed_code::embed_code;
+use ha_lab_view::export::figure::{FigureKind, FigureOptions, Palette, spacetime_as};
+use ha_lab_view::export::{file_name, qr};
+use ha_lab_view::inspector::spacetime::Spacetime;
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::{HtmlImageElement, HtmlInputElement, HtmlTextAreaElement};
 use yew::platform::spawn_local;

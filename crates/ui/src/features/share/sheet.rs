@@ -1,8 +1,8 @@
 //! The sheet that is printed instead of the lab, whose stage is laid out for a screen.
 
 use ha_lab_text::clock;
-use ha_lab_view::narration::Narration;
-use ha_lab_view::qr;
+use ha_lab_view::export::qr;
+use ha_lab_view::playback::narration::Narration;
 use yew::{Html, html};
 
 use crate::core::Lab;

@@ -1,8 +1,9 @@
 //! The canvas on which the space-time diagram is drawn.
 
-use ha_lab_view::figure::TextStyle;
-use ha_lab_view::spacetime::{Painter, Stroke};
-use ha_lab_view::{Mark, Point, Rect};
+use ha_lab_view::drawing::geometry::{Point, Rect};
+use ha_lab_view::export::figure::TextStyle;
+use ha_lab_view::inspector::spacetime::{Painter, Stroke};
+use ha_lab_view::stage::marks::Mark;
 use wasm_bindgen::JsCast as _;
 use web_sys::js_sys::Array;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};

@@ -11,9 +11,10 @@ mod view;
 use std::rc::Rc;
 
 use ha_lab_text::clock;
-use ha_lab_view::figure::FigureKind;
-use ha_lab_view::spacetime::{Category, Hit, Query, RenderStats, Renderer, Spacetime, Spacing};
-use ha_lab_view::{Point, whole};
+use ha_lab_view::drawing::fixed::whole;
+use ha_lab_view::drawing::geometry::Point;
+use ha_lab_view::export::figure::FigureKind;
+use ha_lab_view::inspector::spacetime::{Category, Hit, Query, RenderStats, Renderer, Spacetime, Spacing};
 use yew::Html;
 
 use self::canvas::Canvas;

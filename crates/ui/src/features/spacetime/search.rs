@@ -1,7 +1,7 @@
 //! The search field: building a query from suggested filters, and stepping through the matches.
 
 use ha_lab_text::spacetime::finds;
-use ha_lab_view::spacetime::{Suggestion, piece};
+use ha_lab_view::inspector::spacetime::{Suggestion, piece};
 use yew::{Callback, FocusEvent, Html, InputEvent, KeyboardEvent, PointerEvent, TargetCast as _, html};
 
 use super::{Msg, State};

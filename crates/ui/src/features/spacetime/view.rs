@@ -2,8 +2,8 @@
 
 use ha_lab_text::spacetime::in_sight;
 use ha_lab_text::{clock, event};
-use ha_lab_view::spacetime::{Category, Spacetime, Spacing, colour, family};
-use ha_lab_view::whole;
+use ha_lab_view::drawing::fixed::whole;
+use ha_lab_view::inspector::spacetime::{Category, Spacetime, Spacing, colour, family};
 use yew::{Html, KeyboardEvent, html};
 
 use super::canvas::ID;

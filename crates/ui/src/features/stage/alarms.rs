@@ -1,11 +1,12 @@
 //! The warnings on the stage, and the first visit's hint.
 
+use ha_lab_engine::explain::Quorum;
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::pool::inspect::{Pressure, load};
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_text::cluster::MajorityDecides;
 use ha_lab_text::{Terminology, pool, text};
-use ha_lab_view::{Quorum, whole};
+use ha_lab_view::drawing::fixed::whole;
 use yew::{Callback, Html, html};
 
 use crate::core::{Effect, Lab, Why};

@@ -1,6 +1,7 @@
 //! The moving parts of the stage: messages on the canvas, and the countdown ring on each card.
 
-use ha_lab_view as view;
+use ha_lab_view::drawing::fixed::tenths;
+use ha_lab_view::stage::card::simple;
 use ha_lab_view::stage::{Paths, Traffic};
 
 use super::painter::Painter;
@@ -56,8 +57,8 @@ pub fn update_rings(lab: &Lab) {
     let members = layout.members.iter().filter(|_| world.config().shape().is_managed());
     for id in layout.data.iter().chain(members) {
         if let Some(ring) = by_id(&lab.id(&format!("ring-{}", id.number()))) {
-            let fill = view::simple_card::timer_bar(world, *id);
-            let dashes = format!("{} {}", view::tenths(fill * RING_LENGTH), view::tenths(RING_LENGTH));
+            let fill = simple::timer_bar(world, *id);
+            let dashes = format!("{} {}", tenths(fill * RING_LENGTH), tenths(RING_LENGTH));
             let _ = ring.set_attribute("stroke-dasharray", &dashes);
         }
     }

@@ -15,5 +15,5 @@ fn outlines(lab: &Lab) -> Html {
             <div class="assumed" style={position_style(rect)} data-testid="assumed"><span>{ lab.lang().texts().assumed }</span></div>
         }
     };
-    ha_lab_view::assumed::outlines(lab.player(), lab.plan()).into_iter().map(outline).collect()
+    ha_lab_view::stage::assumed::outlines(lab.player(), lab.plan()).into_iter().map(outline).collect()
 }

@@ -2,8 +2,8 @@
 
 use ha_lab_engine::snapshot::base_preset;
 use ha_lab_text::{text, unbroken};
-use ha_lab_view::narration::{Narration, Progress};
-use ha_lab_view::phases;
+use ha_lab_view::playback::narration::{Narration, Progress};
+use ha_lab_view::playback::phases;
 use yew::{Callback, Html, html};
 
 use crate::core::{Dialog, Effect, Lab, builtin_index};

@@ -3,10 +3,13 @@
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Part;
 use ha_lab_text::{node_name, unbroken};
-use ha_lab_view::simple_card::name_width;
+use ha_lab_view::drawing::fixed::tenths;
+use ha_lab_view::drawing::geometry::Rect;
 use ha_lab_view::stage::card::Inset;
+use ha_lab_view::stage::card::simple::name_width;
+use ha_lab_view::stage::card::text::{Badge, Flag};
+use ha_lab_view::stage::layout::Density;
 use ha_lab_view::stage::{Card, Form, Gauge, TextBox};
-use ha_lab_view::{Badge, Density, Flag, Rect, tenths};
 use yew::{Callback, Html, html};
 
 use super::card_buttons::{click, control_button, faults_button, kill_button, name_button};

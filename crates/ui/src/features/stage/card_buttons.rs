@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::MachineId;
 use ha_lab_text::text;
-use ha_lab_view::Health;
+use ha_lab_view::stage::card::node::Health;
 use ha_lab_view::stage::{Card, Control, Form};
 use yew::{Callback, Html, html};
 

@@ -1,13 +1,14 @@
 //! The chips above the stage, which show the main settings and open them.
 
+use ha_lab_engine::explain::Quorum;
 use ha_lab_systems::ha::cluster::{EnsembleConfig, Protocol, Reads};
 use ha_lab_systems::ha::config::{Decision, ReplicationMode};
 use ha_lab_systems::ha::pool::inspect::options;
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_text::{cluster as i18n, option_name};
-use ha_lab_view::cluster::survives;
+use ha_lab_view::forms::settings;
+use ha_lab_view::stage::card::cluster::survives;
 use ha_lab_view::stage::router_name;
-use ha_lab_view::{Quorum, form};
 use yew::{Callback, Html, html};
 
 use crate::core::{Dialog, Effect, Lab};
@@ -52,16 +53,16 @@ pub fn chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
     html! {
         <>
             if single {
-                { chip(effects, option_name!(lang, system), option_name!(lang, single), form::Page::System) }
+                { chip(effects, option_name!(lang, system), option_name!(lang, single), settings::Page::System) }
             } else {
-                { chip(effects, option_name!(lang, replication), replication, form::Page::Replication) }
-                { chip(effects, option_name!(lang, decision), decision, form::Page::Failover) }
-                { chip(effects, t.chip_fencing, &fencing, form::Page::Failover) }
+                { chip(effects, option_name!(lang, replication), replication, settings::Page::Replication) }
+                { chip(effects, option_name!(lang, decision), decision, settings::Page::Failover) }
+                { chip(effects, t.chip_fencing, &fencing, settings::Page::Failover) }
                 if shape.is_managed() { { members_chip(lab, effects) } }
             }
             // A row of deciders leaves no room for a second row of chips, and the stage shows the router anyway.
             if config.layout.deciders().is_empty() {
-                { chip(effects, option_name!(lang, router), router, form::Page::Router) }
+                { chip(effects, option_name!(lang, router), router, settings::Page::Router) }
             }
         </>
     }
@@ -80,15 +81,15 @@ fn ensemble_chips(lab: &Lab, ensemble: &EnsembleConfig, effects: &Callback<Effec
     };
     html! {
         <>
-            { chip(effects, "", protocol, form::Page::System) }
+            { chip(effects, "", protocol, settings::Page::System) }
             { members_chip(lab, effects) }
-            { chip(effects, o.read_level.name, reads, form::Page::System) }
+            { chip(effects, o.read_level.name, reads, settings::Page::System) }
         </>
     }
 }
 
 /// Renders one chip. The protocol's chip has an empty `name`, because the row would otherwise be too long.
-fn chip(effects: &Callback<Effect>, name: &'static str, value: &str, page: form::Page) -> Html {
+fn chip(effects: &Callback<Effect>, name: &'static str, value: &str, page: settings::Page) -> Html {
     html! {
         <button type="button" class="chip" onclick={on(effects, Effect::Open(Dialog::Settings(page)))}>
             { name }<b>{ value.to_owned() }</b>
@@ -109,7 +110,7 @@ fn pool_chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let yes_or_none = |is_on: bool| if is_on { t.yes } else { t.none };
     let client_budget = lab.player().world().config().clients.retry_budget;
     let budget = client_budget.or(balancer.retries.and_then(|retries| retries.budget));
-    let page = form::Page::Balancer;
+    let page = settings::Page::Balancer;
     html! {
         <>
             { chip(effects, p.strategy.name, strategy_name(p, balancer.strategy), page) }
@@ -135,10 +136,10 @@ fn cluster_chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
     };
     html! {
         <>
-            { chip(effects, "", protocol, form::Page::System) }
+            { chip(effects, "", protocol, settings::Page::System) }
             { members_chip(lab, effects) }
-            { chip(effects, c.shards.name, &i18n::cut(lab.lang(), cluster.workers.shards, cluster.workers.copies), form::Page::System) }
-            { chip(effects, o.replication.name, replication, form::Page::Replication) }
+            { chip(effects, c.shards.name, &i18n::cut(lab.lang(), cluster.workers.shards, cluster.workers.copies), settings::Page::System) }
+            { chip(effects, o.replication.name, replication, settings::Page::Replication) }
         </>
     }
 }
@@ -148,7 +149,7 @@ fn members_chip(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let members = Quorum::of(lab.player().world()).map_or(0, |quorum| quorum.voters);
     let (losses, even) = survives(members);
     let class = if even { "chip even" } else { "chip" };
-    let page = if has_lease(lab) { form::Page::Failover } else { form::Page::System };
+    let page = if has_lease(lab) { settings::Page::Failover } else { settings::Page::System };
     html! {
         <button type="button" {class} title={i18n::survives(lab.lang(), members, losses, even)}
             onclick={on(effects, Effect::Open(Dialog::Settings(page)))}>

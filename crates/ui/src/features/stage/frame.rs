@@ -1,6 +1,6 @@
 //! The frame in which a picture scrolls, so that its text doesn't have to shrink.
 
-use ha_lab_view::{fixed, whole};
+use ha_lab_view::drawing::fixed::{fixed, whole};
 use yew::{Html, html};
 
 use crate::core::Lab;

@@ -2,11 +2,11 @@
 
 use ha_lab_sim::MachineId;
 use ha_lab_text::cluster as i18n;
-use ha_lab_view::Rect;
-use ha_lab_view::cluster::ShardView;
-use ha_lab_view::simple_card::Ballots;
+use ha_lab_view::drawing::geometry::Rect;
 use ha_lab_view::stage::Gauge;
+use ha_lab_view::stage::card::cluster::ShardView;
 use ha_lab_view::stage::card::marks::Marks;
+use ha_lab_view::stage::card::simple::Ballots;
 use yew::{Html, html};
 
 use crate::core::Lab;

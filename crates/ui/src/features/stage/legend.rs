@@ -1,6 +1,6 @@
 //! The legend below the stage.
 
-use ha_lab_view::legend::{self, Key};
+use ha_lab_view::stage::legend::{self, Key};
 use yew::{Html, html};
 
 use crate::core::Lab;

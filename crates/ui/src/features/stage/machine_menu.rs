@@ -3,8 +3,8 @@
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Part;
-use ha_lab_view::Health;
 use ha_lab_view::stage::Control;
+use ha_lab_view::stage::card::node::Health;
 use yew::{Callback, Html, html};
 
 use super::card_buttons::{control_button, freeze_button, kill_button};

@@ -1,6 +1,7 @@
 //! Draws messages on the canvas that lies above the static parts of the stage.
 
-use ha_lab_view::{Mark, Path, Point, Rect, Tint};
+use ha_lab_view::drawing::geometry::{Path, Point, Rect};
+use ha_lab_view::stage::marks::{Mark, Tint};
 use wasm_bindgen::JsCast as _;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 

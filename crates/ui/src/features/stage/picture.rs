@@ -1,7 +1,7 @@
 //! The drawn system, as HTML and SVG. `view::stage` decides what it shows. Moving messages are on a canvas above.
 
+use ha_lab_view::drawing::fixed::{fixed, whole};
 use ha_lab_view::stage::{FailureLabel, HubLabel, Picture, View};
-use ha_lab_view::{fixed, whole};
 use yew::{Callback, Html, html};
 
 use super::alarms::{alarm, hint};

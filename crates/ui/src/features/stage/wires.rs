@@ -1,7 +1,8 @@
 //! The links between machines, and the buttons that cut and repair them.
 
+use ha_lab_view::drawing::fixed::{tenths, whole};
+use ha_lab_view::stage::layout::network::Network;
 use ha_lab_view::stage::{LinkState, Wire};
-use ha_lab_view::{Network, tenths, whole};
 use yew::{Callback, Html, html};
 
 use crate::core::{Effect, Lab};

@@ -4,7 +4,10 @@ use std::convert::Infallible;
 
 use ha_lab_systems::measure::{Health, Level};
 use ha_lab_text::{count, nines, status};
-use ha_lab_view as view;
+use ha_lab_view::data;
+use ha_lab_view::drawing::fixed::whole;
+use ha_lab_view::results::metrics;
+use ha_lab_view::results::status::shows_nines;
 use yew::{Callback, Html, html};
 
 use crate::core::{Effect, Feature, Lab, Link, Slot, Slots, Why};
@@ -56,10 +59,10 @@ fn summary(lab: &Lab, why: Option<Html>) -> Html {
             </b>
             if let Some(availability) = availability { <span>{ status::window(lab.lang(), availability.all) }</span> }
         </p>
-        <>{ for view::data::counts(lab.player(), lab.lang()).into_iter().map(|(number, words)| html! {
+        <>{ for data::counts(lab.player(), lab.lang()).into_iter().map(|(number, words)| html! {
             <p class="big lost" data-testid={lab.id("status-lost")}><b class="number">{ count(number) }</b><span>{ words }</span></p>
         }) }</>
-        if let Some(availability) = availability.filter(|_| lab.details() && view::shows_nines(lab.player().scenario(), now)) {
+        if let Some(availability) = availability.filter(|_| lab.details() && shows_nines(lab.player().scenario(), now)) {
             { nine_boxes(lab, availability.nines()) }
         }
     </> }
@@ -91,8 +94,8 @@ fn why(lab: &Lab, effects: &Callback<Effect>) -> Option<Html> {
 /// Renders the nines as boxes that fill up.
 fn nine_boxes(lab: &Lab, reached: Option<f64>) -> Html {
     let label = lab.lang().figures().nines;
-    let boxes = view::nine_boxes(reached).map(|nine| {
-        let fill = format!("--fill:{}%", view::whole(nine.fill * 100.0));
+    let boxes = metrics::nine_boxes(reached).map(|nine| {
+        let fill = format!("--fill:{}%", whole(nine.fill * 100.0));
         html! { <i class={if nine.fill >= 1.0 { "nine on" } else { "nine" }} style={fill}>{ "9" }</i> }
     });
     let text = if reached.is_some() { nines(lab.lang(), reached) } else { label.name.to_owned() };

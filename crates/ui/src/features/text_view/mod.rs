@@ -5,8 +5,8 @@ mod tests;
 mod view;
 
 use ha_lab_view::edit::Edit;
-use ha_lab_view::file_name;
-use ha_lab_view::scenario_text::ScenarioText;
+use ha_lab_view::export::file_name;
+use ha_lab_view::forms::scenario_text::ScenarioText;
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlTextAreaElement;
 use yew::Html;

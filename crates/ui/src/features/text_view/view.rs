@@ -1,7 +1,7 @@
 //! Renders the text view: the text with line numbers, its mistakes and warnings, and examples.
 
 use ha_lab_text::{mistake_with_line, warning_with_line};
-use ha_lab_view::scenario_text::{EXAMPLE, ScenarioText};
+use ha_lab_view::forms::scenario_text::{EXAMPLE, ScenarioText};
 use web_sys::HtmlTextAreaElement;
 use yew::{Html, InputEvent, TargetCast as _, html};
 

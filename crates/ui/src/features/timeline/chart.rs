@@ -5,9 +5,10 @@ use ha_lab_systems::ha::service::Fallbacks;
 use ha_lab_systems::measure::{Level, ServiceIncident};
 use ha_lab_systems::sort;
 use ha_lab_text::status;
-use ha_lab_view::figure::{self, TextStyle};
-use ha_lab_view::rates::{self, RateLabel};
-use ha_lab_view::{ChartKind, TimelineChart, whole};
+use ha_lab_view::drawing::fixed::whole;
+use ha_lab_view::export::figure::{self, TextStyle};
+use ha_lab_view::stage::rates::{self, RateLabel};
+use ha_lab_view::timeline::chart::{ChartKind, TimelineChart};
 use yew::{Event, Html, html};
 
 use super::track::{Axis, percent};

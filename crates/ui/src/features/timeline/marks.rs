@@ -2,9 +2,11 @@
 
 use ha_lab_engine::scenario::ScheduleEntry;
 use ha_lab_sim::SimTime;
-use ha_lab_view::schedule_marks::min_mark_width;
-use ha_lab_view::timeline_marks::{MarkKind, MarkWriter, TimelineMark, add_cache_expiry};
-use ha_lab_view::{Scale, embed, place_labels};
+use ha_lab_view::export::embed;
+use ha_lab_view::timeline::chart::place_labels;
+use ha_lab_view::timeline::marks::{MarkKind, MarkWriter, TimelineMark, add_cache_expiry};
+use ha_lab_view::timeline::scale::Scale;
+use ha_lab_view::timeline::schedule_marks::min_mark_width;
 use yew::{Html, html};
 
 use super::track::{Axis, percent};

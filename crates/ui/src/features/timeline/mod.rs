@@ -5,7 +5,8 @@ mod marks;
 mod track;
 mod transport;
 
-use ha_lab_view::{ChartKind, Scale};
+use ha_lab_view::timeline::chart::ChartKind;
+use ha_lab_view::timeline::scale::Scale;
 use yew::{Html, html};
 
 use crate::browser;

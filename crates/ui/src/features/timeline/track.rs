@@ -2,7 +2,8 @@
 
 use ha_lab_sim::SimTime;
 use ha_lab_text::{clock, on_axis};
-use ha_lab_view::{Scale, fixed};
+use ha_lab_view::drawing::fixed::fixed;
+use ha_lab_view::timeline::scale::Scale;
 use web_sys::{KeyboardEvent, PointerEvent};
 use yew::{Callback, Html, html};
 

@@ -1,8 +1,8 @@
 //! The badges that mark weak spots on the stage.
 
 use ha_lab_text::faults::subject;
-use ha_lab_view::weak_spots::{WeakSpot, weak_spots};
-use ha_lab_view::whole;
+use ha_lab_view::drawing::fixed::whole;
+use ha_lab_view::results::weak_spots::{WeakSpot, weak_spots};
 use yew::{Html, html};
 
 use crate::core::Lab;

@@ -6,7 +6,7 @@ mod marks;
 mod view;
 
 use ha_lab_engine::scenario::{Action, Scenario};
-use ha_lab_view::weak_spots;
+use ha_lab_view::results::weak_spots;
 use yew::{Html, html};
 
 use crate::browser::pool::PoolMessage;

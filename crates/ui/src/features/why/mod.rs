@@ -10,9 +10,10 @@ use ha_lab_engine::why::Cause;
 use ha_lab_sim::MachineId;
 use ha_lab_text::why::{let_go, why};
 use ha_lab_text::{clock, unbroken};
-use ha_lab_view::selection::place;
-use ha_lab_view::spacetime::Location;
-use ha_lab_view::{Scale, fixed, tenths, whole};
+use ha_lab_view::drawing::fixed::{fixed, tenths, whole};
+use ha_lab_view::inspector::selection::place;
+use ha_lab_view::inspector::spacetime::Location;
+use ha_lab_view::timeline::scale::Scale;
 use yew::{Callback, Html, html};
 
 pub use self::outage::OutageAnswer;

@@ -5,7 +5,7 @@
 use ha_lab_engine::why::Cause;
 use ha_lab_text::why::{link as describe, split_brain_title, what_if};
 use ha_lab_text::{advice, clock, unbroken};
-use ha_lab_view::diagnosis::{AdviceSearch, Diagnosis, Setting};
+use ha_lab_view::analysis::diagnosis::{AdviceSearch, Diagnosis, Setting};
 use yew::{Html, html};
 
 use super::STYLES;

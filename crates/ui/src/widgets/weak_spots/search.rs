@@ -4,7 +4,7 @@ use ha_lab_engine::scenario::{Action, Scenario};
 use ha_lab_study::faults::{Row, SEEDS, merged_rows, single_failures};
 use ha_lab_study::{MergedResults, Task};
 use ha_lab_text::Lang;
-use ha_lab_view::weak_spots::notes;
+use ha_lab_view::results::weak_spots::notes;
 use yew::Callback;
 
 use crate::browser::pool::{Pool, PoolError, PoolMessage, PoolStatus};

@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::Action;
 use ha_lab_study::faults::{Outcome, Row};
 use ha_lab_text::{Lang, Names, unbroken};
-use ha_lab_view::weak_spots::{cells, headings, summary};
+use ha_lab_view::results::weak_spots::{cells, headings, summary};
 use yew::{Callback, Html, html};
 
 use super::{OPENED, Search, badge};

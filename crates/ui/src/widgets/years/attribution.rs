@@ -5,7 +5,7 @@ use ha_lab_systems::sort;
 use ha_lab_text::{calculator, years as i18n};
 use ha_lab_theory::blocks::{Answer, Block};
 use ha_lab_theory::explore::Cause;
-use ha_lab_view::chart::{Cell, bars};
+use ha_lab_view::drawing::chart::{Cell, bars};
 use yew::{Html, html};
 
 use super::study::{DiagramSource, StudyReport};

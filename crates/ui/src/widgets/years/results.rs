@@ -4,8 +4,8 @@
 use ha_lab_study::projection::NEVER;
 use ha_lab_study::years::{Cause, Serving};
 use ha_lab_text::{calculator, count, years as i18n};
-use ha_lab_view::chart::{Cell, Column, Kind, Scale, band, bars, columns, labels, line};
-use ha_lab_view::tenths;
+use ha_lab_view::drawing::chart::{Cell, Column, Kind, Scale, band, bars, columns, labels, line};
+use ha_lab_view::drawing::fixed::tenths;
 use yew::{Html, html};
 
 use super::attribution::attribution;

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use super::{Outage, Setting};
 use crate::edit::forget_missing_machines;
-use crate::form::{self, Draft};
+use crate::forms::settings::{self, Draft};
 
 /// A run's scenario with the changes up to some time.
 #[derive(Clone, Debug)]
@@ -93,7 +93,7 @@ fn apps_pointer(scenario: &Scenario) -> &'static str {
 /// Returns the pointer of the option that an action changes.
 fn pointer_of(action: &Action, scenario: &Scenario) -> Option<String> {
     match action {
-        Action::Set { option, .. } => Some(form::pointer(option.path())),
+        Action::Set { option, .. } => Some(settings::pointer(option.path())),
         Action::Scale { .. } => Some(apps_pointer(scenario).to_owned()),
         _ => None,
     }

@@ -8,7 +8,7 @@
 //! use ha_lab_engine::scenario::{parse, preset};
 //! use ha_lab_sim::SimTime;
 //! use ha_lab_text::Lang;
-//! use ha_lab_view::diagnosis::Diagnosis;
+//! use ha_lab_view::analysis::diagnosis::Diagnosis;
 //!
 //! let mut player = Player::new(parse(preset("dns-long-ttl").unwrap().json).unwrap());
 //! player.seek(SimTime::from_us(40_000_000));

@@ -11,8 +11,8 @@ use ha_lab_text::{Lang, about, advice, length};
 use serde_json::{Value, json};
 
 use super::{Outage, allowed};
-use crate::compare::{Alternative, setting_name, value_text};
-use crate::form::{self, Control, Draft, Field, Page, Unit, variant};
+use crate::forms::settings::{self, Control, Draft, Field, Page, Unit, variant};
+use crate::results::compare::{Alternative, setting_name, value_text};
 
 /// The maximum number of settings that are named for one wait.
 pub(super) const MAX_SETTINGS: usize = 2;
@@ -283,7 +283,7 @@ impl<'a> Form<'a> {
         let document = Draft::of(scenario).document().clone();
         let pages = Page::TABS.iter().copied().take_while(|page| *page != Page::Failures);
         let fields =
-            pages.flat_map(|page| form::fields(&document, page, lang).into_iter().map(move |field| (page, field)));
+            pages.flat_map(|page| settings::fields(&document, page, lang).into_iter().map(move |field| (page, field)));
         let asked_us = scenario.system.manager().map(|(_, _, lease)| lease.ttl_us);
         let raised_ttl_us =
             asked_us.and_then(|asked_us| Some(ttl_us(&scenario.config(scenario.seed))).filter(|us| *us > asked_us));

@@ -8,7 +8,7 @@ use ha_lab_text::import::defects;
 use ha_lab_text::{Lang, review as i18n};
 
 use super::{card, disruption, disruption_replay, names, no_findings, question, replays};
-use crate::{import, weak_spots};
+use crate::results::{import, weak_spots};
 
 /// A report that is being written.
 struct Report<'a> {

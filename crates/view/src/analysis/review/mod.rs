@@ -10,7 +10,7 @@ use ha_lab_study::faults::{FaultRun, Row, has_verdict};
 use ha_lab_text::{Lang, Names, review as i18n};
 pub use markdown::markdown;
 
-use crate::weak_spots::{self, LEAD_US};
+use crate::results::weak_spots::{self, LEAD_US};
 
 /// A finding as plain text.
 #[derive(Clone, Debug, PartialEq, Eq)]

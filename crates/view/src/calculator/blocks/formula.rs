@@ -4,7 +4,7 @@ use ha_lab_text::calculator::digits;
 use ha_lab_theory::blocks::{Answer, Block, Kind};
 use ha_lab_theory::explore::Symbol;
 
-use crate::formula::{Line, Math};
+use crate::calculator::formula::{Line, Math};
 
 /// Maximum number of factors that are written out. Longer products get an ellipsis.
 const MAX_FACTORS: usize = 5;
@@ -138,7 +138,7 @@ mod tests {
     use ha_lab_text::Lang;
 
     use super::*;
-    use crate::blocks::example;
+    use crate::calculator::blocks::example;
 
     #[test]
     fn the_formula_lists_inner_groups_first() {

@@ -4,7 +4,7 @@
 
 use ha_lab_theory::blocks::{Block, BlockPath, Kind};
 
-use crate::Rect;
+use crate::drawing::geometry::Rect;
 
 /// The width and height of a part.
 const PART_SIZE: (f64, f64) = (128.0, 56.0);
@@ -254,7 +254,7 @@ mod tests {
     use ha_lab_text::Lang;
 
     use super::*;
-    use crate::blocks::example;
+    use crate::calculator::blocks::example;
 
     fn zones() -> Block {
         let row = Block::series("zone", vec![example(Lang::En).blocks()[1].clone(), Block::part("db", 100.0, 1.0)]);

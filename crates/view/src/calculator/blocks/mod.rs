@@ -4,7 +4,7 @@
 //!
 //! ```
 //! use ha_lab_text::Lang;
-//! use ha_lab_view::blocks::{Edit, Editor};
+//! use ha_lab_view::calculator::blocks::{Edit, Editor};
 //!
 //! let mut editor = Editor::new(Lang::En);
 //! let before = editor.answer.availability.down;

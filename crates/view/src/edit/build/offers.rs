@@ -11,7 +11,7 @@ use super::machines::{balancers, count};
 use super::tier_options::{addable, main_settings, options};
 use super::tiers::{balancer_products, can_have_read_replicas};
 use super::{Database, Entry, Step};
-use crate::form::{self, Field, Page};
+use crate::forms::settings::{self, Field, Page};
 
 /// A step with the text of its button.
 #[derive(Clone, Debug)]
@@ -215,7 +215,7 @@ impl TierPanel {
         let mut pages = vec![self.page, Page::Apps, Page::Balancer, Page::Machines];
         pages.dedup();
         let mut all: Vec<Field> = Vec::new();
-        for field in pages.into_iter().flat_map(|page| form::fields(document, page, lang)) {
+        for field in pages.into_iter().flat_map(|page| settings::fields(document, page, lang)) {
             if !all.contains(&field) {
                 all.push(field);
             }

@@ -3,7 +3,8 @@
 use ha_lab_systems::ha::Layout;
 use ha_lab_systems::ha::service::Tier;
 
-use crate::{Rect, StageLayout};
+use crate::drawing::geometry::Rect;
+use crate::stage::layout::StageLayout;
 
 /// The distance between the panel and the cards or the edge of the window.
 const GAP: f64 = 10.0;

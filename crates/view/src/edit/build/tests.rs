@@ -9,7 +9,7 @@ use ha_lab_test_support::sampling::{sample_or, seeds};
 use ha_lab_text::Names;
 
 use super::*;
-use crate::form::{Control, Draft};
+use crate::forms::settings::{Control, Draft};
 
 fn built_in(name: &str) -> Scenario {
     parse(preset(name).unwrap().json).unwrap()

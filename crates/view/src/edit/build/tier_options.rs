@@ -6,7 +6,7 @@ use ha_lab_text::Lang;
 
 use super::tiers::{timeout_us, use_real_timings};
 use super::{Builder, Database, Outcome};
-use crate::form::Page;
+use crate::forms::settings::Page;
 
 const SUPERVISOR: &str = "/machines/supervisor";
 

@@ -7,7 +7,7 @@ use ha_lab_text::{Lang, Names, about, build as text, edit, tiers};
 
 use super::super::renumber::machines;
 use super::{Builder, Step};
-use crate::compare::changes;
+use crate::results::compare::changes;
 
 /// Returns the title and the notice of a step that the builder has taken.
 pub(super) fn describe(step: &Step, player: &Player, builder: &Builder) -> (String, String) {

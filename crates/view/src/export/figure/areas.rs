@@ -2,8 +2,9 @@
 
 use super::stage::Scene;
 use super::svg::{Paint, Svg, TextStyle, width};
-use crate::partition::Heading;
-use crate::{AreaKind, Point, Rect};
+use crate::drawing::geometry::{Point, Rect};
+use crate::stage::layout::AreaKind;
+use crate::stage::partition::Heading;
 
 /// Returns the colors of an area's background, border and heading.
 fn colours(kind: AreaKind, is_viable: Option<bool>) -> [&'static str; 3] {

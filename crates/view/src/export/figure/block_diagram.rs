@@ -5,8 +5,9 @@ use ha_lab_theory::blocks::Block;
 
 use super::FigureOptions;
 use super::svg::{Paint, Svg, TextStyle};
-use crate::blocks::{DiagramLayout, Editor};
-use crate::{Point, Rect, tenths};
+use crate::calculator::blocks::{DiagramLayout, Editor};
+use crate::drawing::fixed::tenths;
+use crate::drawing::geometry::{Point, Rect};
 
 /// Draws a block diagram, no larger than its natural size.
 pub(crate) fn block_diagram(root: Block, options: &FigureOptions) -> String {

@@ -4,9 +4,11 @@ use ha_lab_text::{Names, unbroken};
 
 use super::gauges;
 use super::svg::{Paint, Svg, TextStyle, name_width};
+use crate::drawing::geometry::{Path, Point, Rect};
 use crate::stage::card::Inset;
+use crate::stage::card::text::{Badge, Tone};
+use crate::stage::layout::Density;
 use crate::stage::{Card, Form, Gauge, TextBox, View};
-use crate::{Badge, Density, Path, Point, Rect, Tone};
 
 /// Returns the colors of a card's border, its background, its badge and the badge's text.
 pub(crate) fn colours(tone: Tone) -> [&'static str; 4] {

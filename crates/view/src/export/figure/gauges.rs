@@ -1,10 +1,11 @@
 //! Draws the graphic on a card: a timer, votes, a meter or shards.
 
 use super::svg::{Paint, Svg, TextStyle};
-use crate::cluster::{ShardRole, ShardView};
-use crate::simple_card::Ballots;
+use crate::drawing::geometry::{Point, Rect};
+use crate::stage::card::cluster::{ShardRole, ShardView};
+use crate::stage::card::simple::Ballots;
+use crate::stage::card::text::Icon;
 use crate::stage::{Card, Form, Gauge};
-use crate::{Icon, Point, Rect};
 
 pub(super) fn draw(card: &Card, at: Rect, svg: &mut Svg) {
     let timer = |share: f64, track: Rect, svg: &mut Svg| {

@@ -4,8 +4,9 @@ use ha_lab_engine::player::Player;
 use ha_lab_text::{Lang, Names, unbroken};
 
 use super::svg::{Svg, TextStyle, name_width, width, wrap};
-use crate::narration::Narration;
-use crate::{Point, captions};
+use crate::drawing::geometry::Point;
+use crate::playback::captions;
+use crate::playback::narration::Narration;
 
 const MARGIN: f64 = 14.0;
 /// Enough for the longest caption in the narrowest figure.

@@ -1,8 +1,9 @@
 //! The legend of a figure or a clip: the colors on the cards, and below them the messages.
 
 use super::svg::{Paint, Svg, TextStyle, width};
-use crate::legend::Key;
-use crate::{Mark, Point, Shape, Tint};
+use crate::drawing::geometry::Point;
+use crate::stage::legend::Key;
+use crate::stage::marks::{Mark, Shape, Tint};
 
 const STYLE: TextStyle = TextStyle::plain(12.5, "--muted");
 const ROW: f64 = 18.0;

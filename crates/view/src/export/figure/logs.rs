@@ -5,7 +5,7 @@ use ha_lab_text::{Names, data as say};
 
 use super::svg::{Paint, Svg, TextStyle};
 use crate::data::{Cell, CellState, LogGrid, history, wants_logs};
-use crate::{Path, Point, Rect};
+use crate::drawing::geometry::{Path, Point, Rect};
 
 const ROW: f64 = 26.0;
 const PADDING: f64 = 14.0;

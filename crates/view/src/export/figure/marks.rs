@@ -1,8 +1,10 @@
 //! Message marks in a figure.
 
 use super::svg::{Paint, Svg, TextStyle};
+use crate::drawing::fixed::tenths;
+use crate::drawing::geometry::Point;
 use crate::stage::Traffic;
-use crate::{Mark, Point, tenths};
+use crate::stage::marks::Mark;
 
 impl Svg<'_> {
     /// Draws a message, a stream or the cross for a lost message.

@@ -7,7 +7,9 @@ use ha_lab_text::{Label, count, duration, length, nines, status};
 
 use super::svg::{Paint, Svg, TextStyle, width};
 use super::{FigureOptions, caption, title_and_time};
-use crate::{Point, Rect, objective, served_share, shows_nines};
+use crate::drawing::geometry::{Point, Rect};
+use crate::results::objective::objective;
+use crate::results::status::{served_share, shows_nines};
 
 /// The width of the view box. The figure is scaled to the requested size.
 const WIDTH: f64 = 960.0;

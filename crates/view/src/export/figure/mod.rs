@@ -7,7 +7,7 @@
 //! use ha_lab_text::Lang;
 //! use ha_lab_engine::player::Player;
 //! use ha_lab_engine::scenario::Scenario;
-//! use ha_lab_view::figure::{FigureOptions, Palette, stage};
+//! use ha_lab_view::export::figure::{FigureOptions, Palette, stage};
 //!
 //! let styles = ":root { --ink: #16202c; --surface: #fff; } [data-theme=\"dark\"] { --ink: #e8edf2; }";
 //! let options = FigureOptions { lang: Lang::En, palette: Palette::of(styles, false), width: 960.0, height: 600.0 };
@@ -51,7 +51,7 @@ pub use state_machine::diagram;
 use svg::Svg;
 pub use svg::{TextStyle, truncate, width};
 
-use crate::Point;
+use crate::drawing::geometry::Point;
 
 /// A kind of figure.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -7,9 +7,11 @@ use ha_lab_text::{cause, clock, duration, parts};
 
 use super::svg::{Paint, Svg, TextStyle};
 use super::{FigureOptions, caption, title_and_time};
-use crate::breakdown::Breakdown;
+use crate::drawing::geometry::{Point, Rect};
+use crate::results::breakdown::Breakdown;
+use crate::results::metrics;
+use crate::results::status::default_outage;
 use crate::stage::card::parts::widest;
-use crate::{self as view, Point, Rect};
 
 /// The width of the view box. The figure is scaled to the requested size.
 const WIDTH: f64 = 960.0;
@@ -24,7 +26,7 @@ pub fn outage(player: &Player, options: &FigureOptions) -> String {
     let (recorder, now, lang) = (player.metrics_recorder(), player.now(), options.lang);
     let title = title_and_time(player, options);
     let recorded = || {
-        let outage = recorder.incidents().get(view::default_outage(recorder, now))?;
+        let outage = recorder.incidents().get(default_outage(recorder, now))?;
         Some(Breakdown::recorded(recorder, outage, recorder.counted_until(outage, now), lang))
     };
     let Some(incident) = Breakdown::of_cluster(player, &mut WaitSamples::default(), lang).or_else(recorded) else {
@@ -50,7 +52,7 @@ pub fn outage(player: &Player, options: &FigureOptions) -> String {
     svg.text(Point::new(BAR.x, BAR.y - 8.0), 200.0, times, &clock(incident.started));
     svg.text(Point::new(BAR.right(), BAR.y - 8.0), 200.0, times.to_the_left(), &clock(until));
     let mut x = BAR.x;
-    for part in view::parts(&us, BAR.w) {
+    for part in metrics::parts(&us, BAR.w) {
         let w = part.share * BAR.w;
         svg.rect(Rect { x, w: (w - 2.0).max(1.0), ..BAR }, 3.0, Paint::fill(phases[part.phase].colour));
         let middle = Point::new(x + w / 2.0, BAR.y + BAR.h / 2.0);

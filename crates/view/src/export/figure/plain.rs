@@ -7,7 +7,9 @@ use super::FigureOptions;
 use super::headline::{self, Headline};
 use super::stage::Scene;
 use super::svg::{Paint, Svg};
-use crate::{Point, Rect, RouterKind, StageLayout, StageOptions, Zoom, fit_stage};
+use crate::drawing::geometry::{Point, Rect};
+use crate::stage::layout::scaling::{Zoom, fit_stage};
+use crate::stage::layout::{RouterKind, StageLayout, StageOptions};
 
 /// What the stage gets beyond its usual height, so that messages can be followed along its wires.
 pub(super) const WIRE_HEIGHT: f64 = 32.0;

@@ -7,8 +7,10 @@ use ha_lab_text::Names;
 
 use super::svg::{Paint, Svg, TextStyle};
 use super::{FigureOptions, caption, title_and_time};
-use crate::spacetime::{Painter, Renderer, Spacetime, Stroke};
-use crate::{Mark, Point, Rect, tenths};
+use crate::drawing::fixed::tenths;
+use crate::drawing::geometry::{Point, Rect};
+use crate::inspector::spacetime::{Painter, Renderer, Spacetime, Stroke};
+use crate::stage::marks::Mark;
 
 /// The height of the title and the machine names.
 const HEADER_HEIGHT: f64 = 62.0;

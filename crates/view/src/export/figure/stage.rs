@@ -8,8 +8,11 @@ use super::headline::Headline;
 use super::svg::{Paint, Svg, TextStyle};
 use super::timeline::Timeline;
 use super::{FigureOptions, caption, cards, legend, logs, tiers, title_and_time};
-use crate::stage::{FailureLabel, HubLabel, Paths, Traffic, View, Wire, WireState};
-use crate::{Point, Rect, RouterKind, Shape, StageLayout, StageOptions, captions, spotlight};
+use crate::drawing::geometry::{Point, Rect};
+use crate::playback::captions;
+use crate::stage::layout::{RouterKind, StageLayout, StageOptions};
+use crate::stage::marks::Shape;
+use crate::stage::{FailureLabel, HubLabel, Paths, Traffic, View, Wire, WireState, spotlight};
 
 /// The heights of the title and the legend.
 const HEADER_HEIGHT: f64 = 40.0;
@@ -42,7 +45,7 @@ pub fn stage(player: &Player, options: &FigureOptions) -> String {
     };
     // A database's detailed cards have their own labels.
     let keys_of = |stage: &StageLayout| {
-        if config.has_tiers() { crate::legend::of_cards(player, stage, options.lang) } else { Vec::new() }
+        if config.has_tiers() { crate::stage::legend::of_cards(player, stage, options.lang) } else { Vec::new() }
     };
     let keys_height = legend::height(&keys_of(&lay_out(0.0)), options.width - 2.0 * MARGIN);
     let stage = lay_out(keys_height);
@@ -93,7 +96,7 @@ impl Scene<'_> {
     /// Marks the machines that an import assumed.
     fn assumed(&self, svg: &mut Svg) {
         let (text, style) = (self.options.lang.texts().assumed, TextStyle::plain(11.0, "--muted"));
-        for rect in crate::assumed::outlines(self.player, self.stage) {
+        for rect in crate::stage::assumed::outlines(self.player, self.stage) {
             svg.rect(rect, 12.0, Paint::line("--muted", 1.5).dashed("2 3"));
             let label = Rect { x: rect.x + 8.0, y: rect.y - 7.0, w: svg.width(text, style) + 8.0, h: 13.0 };
             svg.rect(label, 4.0, Paint::fill("--surface"));

@@ -6,7 +6,10 @@ use ha_lab_text::{Names, status};
 
 use super::svg::{Paint, Svg, TextStyle};
 use super::{FigureOptions, caption, title_and_time};
-use crate::{ArrowLabel, Point, StateMachine, tenths};
+use crate::drawing::fixed::tenths;
+use crate::drawing::geometry::Point;
+use crate::inspector::state_diagram::ArrowLabel;
+use crate::inspector::state_machine::StateMachine;
 
 /// The width of the view box. The figure is scaled to the requested size.
 const WIDTH: f64 = 480.0;
@@ -40,7 +43,7 @@ pub fn diagram(player: &Player, machine: MachineId, options: &FigureOptions) -> 
         return svg.finish();
     };
     svg.open_group(MARGIN, TOP);
-    let is_last = |arrow: &&crate::Arrow| states.last == Some((arrow.from, arrow.to));
+    let is_last = |arrow: &&crate::inspector::state_diagram::Arrow| states.last == Some((arrow.from, arrow.to));
     for arrow in &states.diagram.arrows {
         svg.arrow(&arrow.d, "--edge", 1.0);
     }

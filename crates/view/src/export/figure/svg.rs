@@ -6,7 +6,9 @@ use ha_lab_engine::player::Player;
 use ha_lab_text::{Lang, Names};
 
 use super::FigureOptions;
-use crate::{Icon, Point, Rect, fixed, tenths};
+use crate::drawing::fixed::{fixed, tenths};
+use crate::drawing::geometry::{Point, Rect};
+use crate::stage::card::text::Icon;
 
 /// Fonts that most systems have, including Chinese ones.
 const FONT: &str = "system-ui, 'Segoe UI', Roboto, 'Helvetica Neue', Arial, 'Noto Sans', 'PingFang SC', 'Microsoft YaHei', \

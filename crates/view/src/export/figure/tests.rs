@@ -39,7 +39,7 @@ fn a_dark_figure_uses_the_dark_theme() {
 #[test]
 fn long_text_is_truncated_or_wrapped() {
     use super::svg::{Svg, TextStyle, width};
-    use crate::Point;
+    use crate::drawing::geometry::Point;
     let options = FigureOptions { lang: Lang::Zh, palette: Palette::of(STYLES, false), width: 100.0, height: 100.0 };
     let style = TextStyle::plain(10.0, "--ink");
     assert!((width("主节点", style) - 30.0).abs() < 1e-9);

@@ -1,8 +1,8 @@
 //! Draws what surrounds the cards of a service or a pool: zones, headings and the load.
 
 use super::svg::{Paint, Svg, TextStyle};
+use crate::drawing::geometry::{Path, Point, Rect};
 use crate::stage::service::{Heading, Label, Load, ServiceStage, Tiers, Zone, ZoneLink};
-use crate::{Path, Point, Rect};
 
 /// Draws what lies below the wires.
 pub(super) fn ground(service: &ServiceStage, picture: &Tiers, svg: &mut Svg) {

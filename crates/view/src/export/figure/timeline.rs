@@ -7,8 +7,11 @@ use ha_lab_sim::{Micros, SimTime};
 use ha_lab_text::{Lang, Names, length};
 
 use super::svg::{Paint, Svg, TextStyle, width};
-use crate::timeline_marks::{MarkKind, MarkWriter};
-use crate::{ChartKind, Point, Rect, TimelineChart, place_labels, rates, tenths};
+use crate::drawing::fixed::tenths;
+use crate::drawing::geometry::{Point, Rect};
+use crate::stage::rates;
+use crate::timeline::chart::{ChartKind, TimelineChart, place_labels};
+use crate::timeline::marks::{MarkKind, MarkWriter};
 
 /// The space above the chart for the marks, and below it for the ticks.
 const ABOVE: f64 = 20.0;

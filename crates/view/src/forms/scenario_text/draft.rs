@@ -7,7 +7,7 @@ use ha_lab_engine::scenario::read;
 use ha_lab_typed::secrets::{contains_secret, mask_secrets};
 
 use super::ScenarioText;
-use crate::pasted;
+use crate::forms::pasted;
 
 /// The most characters that one key press or one word of an input method inserts.
 const MAX_TYPED_CHARS: usize = 12;

@@ -5,7 +5,7 @@ use ha_lab_text::Lang;
 use serde_json::Value;
 
 use super::{Field, Page, fields, pointer, variant};
-use crate::compare::value_text;
+use crate::results::compare::value_text;
 
 /// One setting that a preset replaced.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -6,7 +6,7 @@ use super::key_events::{EventKind, Location};
 use super::message_log::{Delivery, Message};
 use super::rows::FORGOTTEN;
 use super::{Spacetime, Spacing};
-use crate::Point;
+use crate::drawing::geometry::Point;
 
 /// The result of a hit test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -84,7 +84,7 @@ impl Spacetime {
                 (Point::new(x_at(0.08), start), Point::new(x_at(0.08), self.y_at(player.explored()).max(start)))
             }
             Delivery::Lost(_) => {
-                let share = crate::progress(message.end, message.left, message.due).clamp(0.16, 0.9);
+                let share = crate::stage::marks::progress(message.end, message.left, message.due).clamp(0.16, 0.9);
                 (Point::new(a, start), Point::new(x_at(share), end.max(start)))
             }
             _ => (Point::new(a, start), Point::new(b, end)),

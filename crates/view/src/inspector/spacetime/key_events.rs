@@ -7,7 +7,8 @@ use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::protection::BreakerState;
 use ha_lab_systems::ha::{Ha, service};
 
-use crate::{Impact, Mark, Shape, Tint, about};
+use crate::stage::marks::{Mark, Shape, Tint};
+use ha_lab_systems::ha::{Impact, about};
 
 /// The kind of a key event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

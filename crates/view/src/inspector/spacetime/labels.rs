@@ -3,8 +3,8 @@
 use ha_lab_text::{Lang, Names};
 
 use super::painter::Painter;
-use crate::figure::{TextStyle, truncate, width};
-use crate::{Point, Rect};
+use crate::drawing::geometry::{Point, Rect};
+use crate::export::figure::{TextStyle, truncate, width};
 
 /// A placed label.
 struct Label {

@@ -10,7 +10,8 @@ use ha_lab_sim::{Event, Loss, MachineId, Micros, SimTime, Sink, World};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::message::{Brief, Kind};
 
-use crate::{Tint, is_probe_message, mark};
+use crate::stage::card::node::is_probe_message;
+use crate::stage::marks::{Tint, mark};
 
 /// A group of messages that are folded together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -7,7 +7,7 @@
 //! use ha_lab_engine::player::Player;
 //! use ha_lab_engine::scenario::Scenario;
 //! use ha_lab_sim::SimTime;
-//! use ha_lab_view::spacetime::{Category, Spacetime};
+//! use ha_lab_view::inspector::spacetime::{Category, Spacetime};
 //!
 //! let mut player = Player::new(Scenario::default());
 //! player.seek(SimTime::from_us(5_000_000));

@@ -1,7 +1,8 @@
 //! The drawing interface that the page's canvas and the SVG writer implement. Colors are CSS custom properties.
 
-use crate::figure::TextStyle;
-use crate::{Mark, Point, Rect};
+use crate::drawing::geometry::{Point, Rect};
+use crate::export::figure::TextStyle;
+use crate::stage::marks::Mark;
 
 /// The style of a line.
 #[derive(Clone, Copy, Debug, PartialEq)]

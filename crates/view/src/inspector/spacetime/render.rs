@@ -13,8 +13,11 @@ use super::message_log::{Category, Delivery, Message};
 use super::painter::{Painter, Stroke};
 use super::rows::FORGOTTEN;
 use super::{LaneState, Spacetime, Spacing, tick_name, ticks};
-use crate::figure::{TextStyle, width};
-use crate::{Mark, Point, Rect, Scale, Shape, Tint, Tone, mark};
+use crate::drawing::geometry::{Point, Rect};
+use crate::export::figure::{TextStyle, width};
+use crate::stage::card::text::Tone;
+use crate::stage::marks::{Mark, Shape, Tint, mark};
+use crate::timeline::scale::Scale;
 
 /// The inputs for drawing one frame.
 #[derive(Clone, Copy)]
@@ -312,7 +315,7 @@ impl<'a> Renderer<'a> {
             let is_flying = !is_lost && message.left <= now && message.end > now && message.fate != Delivery::Held;
             // A message in flight is marked at its current position. The others are marked past the middle, clear of
             // their replies.
-            let share = if is_flying { crate::progress(now, message.left, message.end) } else { 0.6 };
+            let share = if is_flying { crate::stage::marks::progress(now, message.left, message.end) } else { 0.6 };
             let at = Point::new(start.x + (end.x - start.x) * share, start.y + (end.y - start.y) * share);
             if !is_lost && message.sent.is_some() {
                 painter.mark(at, Mark { shape, tint, size: (size * 0.75).max(2.2) });

@@ -7,7 +7,7 @@ use ha_lab_systems::ha::ingress::VrrpState;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::{Config, Part, service};
 
-use crate::Tone;
+use crate::stage::card::text::Tone;
 
 /// A machine's state, as its bar shows it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -13,8 +13,9 @@ use ha_lab_test_support::sampling::sample_every;
 use ha_lab_text::{Lang, Names};
 
 use super::*;
-use crate::figure::TextStyle;
-use crate::{Mark, Point, Rect};
+use crate::drawing::geometry::{Point, Rect};
+use crate::export::figure::TextStyle;
+use crate::stage::marks::Mark;
 
 const WIDTH: f64 = 880.0;
 const HEIGHT: f64 = 460.0;

@@ -5,7 +5,8 @@ use std::fmt::Write as _;
 use ha_lab_text::Trigger;
 
 use super::{Arrow, ArrowLabel, Diagram, State};
-use crate::{Point, Rect, tenths};
+use crate::drawing::fixed::tenths;
+use crate::drawing::geometry::{Point, Rect};
 
 /// The width for which the coordinates are given. Other widths stretch them.
 const WIDTH: f64 = 352.0;

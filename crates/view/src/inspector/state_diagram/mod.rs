@@ -220,7 +220,7 @@ mod tests {
     use ha_lab_text::Lang;
 
     use super::*;
-    use crate::figure::{TextStyle, width};
+    use crate::export::figure::{TextStyle, width};
 
     const WIDTH: f64 = 352.0;
 

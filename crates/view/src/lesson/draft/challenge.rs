@@ -8,8 +8,8 @@ use ha_lab_systems::sort;
 use ha_lab_text::Lang;
 
 use super::first_goal;
+use crate::forms::number_input::NumberInput;
 use crate::lesson::setting_names::{NamedField, named_fields};
-use crate::number_input::NumberInput;
 
 /// How long a new challenge's runs continue after the step, at least.
 const MIN_RUN_US: Micros = 30_000_000;

@@ -7,7 +7,7 @@ use ha_lab_text::Lang;
 use serde::{Deserialize, Serialize};
 
 use super::{Draft, texts};
-use crate::pasted;
+use crate::forms::pasted;
 
 /// The stored form of a question, which may be incomplete.
 #[derive(Serialize, Deserialize)]

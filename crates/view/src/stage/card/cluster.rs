@@ -383,14 +383,14 @@ mod tests {
     fn nodes_under_a_manager_lease_show_as_master_and_standbys() {
         let mut player = player(r#"{ "master_standby": { "decision": { "manager": {} } } }"#);
         player.seek(at(5));
-        let cards = crate::nodes(&player);
-        let roles: Vec<_> = cards.iter().map(crate::NodeView::role_word).collect();
+        let cards = crate::stage::card::node::nodes(&player);
+        let roles: Vec<_> = cards.iter().map(crate::stage::card::node::NodeView::role_word).collect();
         assert_eq!(roles, ["master", "standby", "standby"]);
         assert!(matches!(cards[0].doing, NodeActivity::Master { epoch: 1, lease_us: Some(1..), .. }), "{:?}", cards[0]);
         assert!(cards[1].log.last > 0);
         player.act(Action::MachineCrash { on: Target::Master }).unwrap();
         player.seek(at(25));
-        let cards = crate::nodes(&player);
+        let cards = crate::stage::card::node::nodes(&player);
         assert_eq!(cards.iter().filter(|card| card.role_word() == "master").count(), 1);
         assert!(cards[0].log.last > 0, "its disk still has its log: {:?}", cards[0]);
     }
@@ -420,7 +420,12 @@ mod tests {
             {
                 let layout = &player.world().config().layout;
                 if layout.data_index(flight.from).is_some() && flight.brief.count == 1 {
-                    let probe = crate::is_probe_message(player.world(), flight.from, flight.to, &flight.brief);
+                    let probe = crate::stage::card::node::is_probe_message(
+                        player.world(),
+                        flight.from,
+                        flight.to,
+                        &flight.brief,
+                    );
                     seen[usize::from(flight.brief.lane)][usize::from(probe)] += 1;
                 }
             }

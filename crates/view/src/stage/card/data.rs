@@ -6,10 +6,12 @@ use ha_lab_text::cluster::member_numbers;
 use ha_lab_text::{MemberActivity, NodeActivity, doing, gist};
 
 use super::{Card, Control, Form, Gauge};
-use crate::cluster::{self, WorkerStatus, member_view};
-use crate::simple_card::{SimpleCard, ballots, must_rejoin, timer_bar};
 use crate::stage::View;
-use crate::{CardText, Density, Health, NodeView, nodes};
+use crate::stage::card::cluster::{self, WorkerStatus, member_view};
+use crate::stage::card::node::{Health, NodeView, nodes};
+use crate::stage::card::simple::{SimpleCard, ballots, must_rejoin, timer_bar};
+use crate::stage::card::text::CardText;
+use crate::stage::layout::Density;
 
 impl View<'_> {
     /// Returns the cards of all data nodes. A pool has none.

@@ -38,9 +38,11 @@ mod tests {
     use ha_lab_sim::SimTime;
     use ha_lab_text::{Lang, Names};
 
-    use crate::narration::Narration;
-    use crate::simple_card::SimpleCard;
-    use crate::{CardFormatter, Density, nodes};
+    use crate::playback::narration::Narration;
+    use crate::stage::card::node::nodes;
+    use crate::stage::card::simple::SimpleCard;
+    use crate::stage::card::text::CardFormatter;
+    use crate::stage::layout::Density;
 
     /// Returns the first node's simple line, its detailed footer and flags, and the caption.
     fn texts(player: &mut Player, seconds: u64) -> [String; 3] {
@@ -78,7 +80,7 @@ mod tests {
         let mut player = failsafe();
         let fills = [9, 11, 12].map(|seconds| {
             player.seek(SimTime::from_us(seconds * 1_000_000));
-            crate::simple_card::timer_fill(player.world(), player.world().config().layout.data[0])
+            crate::stage::card::simple::timer_fill(player.world(), player.world().config().layout.data[0])
         });
         assert!(fills[0] > 0.5 && fills[2] < fills[1], "{fills:?}");
     }

@@ -4,7 +4,8 @@ use std::fmt::Write as _;
 
 use ha_lab_systems::ha::protection::BreakerState;
 
-use crate::{Rect, tenths};
+use crate::drawing::fixed::tenths;
+use crate::drawing::geometry::Rect;
 
 const EMPTY: &str = "--wire";
 /// The narrowest slot. More slots than fit are drawn as a bar.

@@ -1,12 +1,13 @@
 //! The activity shown on the card of a Raft or Zab member.
 
+use ha_lab_engine::explain::configuration;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::Micros;
 use ha_lab_systems::ha::cluster::member::CoreRef;
 use ha_lab_systems::ha::cluster::{Member, raft, zab};
 use ha_lab_text::MemberActivity;
 
-use crate::stage::card::quorum::{configuration, voters_in_contact};
+use crate::stage::card::quorum::voters_in_contact;
 
 /// Returns a member's activity. `left_us` is the time left on its timer.
 pub(crate) fn member_state(player: &Player, member: &Member, left_us: Micros) -> MemberActivity {
@@ -31,7 +32,7 @@ fn raft_non_voter(player: &Player, server: &Raft) -> Option<MemberActivity> {
     let members = configuration(world).filter(|members| !members.contains(&server.me()))?;
     let leader = members.iter().copied().find(|id| {
         let joins = |leader: &raft::Leader| leader.catch_up.is_some_and(|new| new.server == server.me());
-        let member = crate::cluster::member(world.machine(*id)).map(Member::inside);
+        let member = crate::stage::card::cluster::member(world.machine(*id)).map(Member::inside);
         matches!(member, Some(CoreRef::Raft(server)) if server.as_leader().is_some_and(joins))
     });
     Some(match leader {

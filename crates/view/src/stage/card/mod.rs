@@ -4,15 +4,15 @@ pub mod cluster;
 mod data;
 mod inset;
 pub(crate) mod lease;
-pub(crate) mod log;
+pub mod log;
 pub mod marks;
 pub(crate) mod member;
-pub(crate) mod node;
+pub mod node;
 pub(crate) mod parts;
 pub mod pool;
 pub(crate) mod quorum;
 pub mod simple;
-pub(crate) mod text;
+pub mod text;
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::service::Tier;
@@ -25,7 +25,10 @@ pub use self::parts::{Parts, TextBox};
 use self::simple::Ballots;
 use super::View;
 use crate::data::replicas::value_tag;
-use crate::{Badge, Flag, Health, Icon, Rect, Tint, Tone};
+use crate::drawing::geometry::Rect;
+use crate::stage::card::node::Health;
+use crate::stage::card::text::{Badge, Flag, Icon, Tone};
+use crate::stage::marks::Tint;
 
 /// A machine's card.
 #[derive(Clone, Debug)]

@@ -11,7 +11,7 @@ use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::{Ha, Node};
 use ha_lab_text::{MemberActivity, NodeActivity};
 
-use crate::cluster;
+use crate::stage::card::cluster;
 use crate::stage::card::log::LogView;
 use crate::stage::card::member::member_state;
 
@@ -321,10 +321,10 @@ pub fn current_routes(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> 
     use ha_lab_systems::ha::NodeKind;
     let (layout, shape) = (&world.config().layout, world.config().shape());
     if !shape.has_roles() {
-        return crate::pool::active_routes(world);
+        return crate::stage::card::pool::active_routes(world);
     }
     if shape.has_balancers {
-        return crate::cluster::active_routes(world);
+        return crate::stage::card::cluster::active_routes(world);
     }
     let target = |id: &MachineId| match &world.machine(*id).process()?.kind {
         NodeKind::Proxy(proxy) => proxy.target(),
@@ -342,7 +342,7 @@ mod tests {
     use ha_lab_engine::scenario::{Action, Scenario, Target, parse, preset};
 
     use super::*;
-    use crate::Quorum;
+    use ha_lab_engine::explain::Quorum;
 
     fn at(seconds: u64) -> SimTime {
         SimTime::from_us(seconds * 1_000_000)

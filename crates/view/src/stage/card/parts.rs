@@ -3,8 +3,10 @@
 use ha_lab_text::{Lang, Names};
 
 use super::{Card, Gauge};
-use crate::figure::{TextStyle, width};
-use crate::{Health, Icon, Rect, Tone};
+use crate::drawing::geometry::Rect;
+use crate::export::figure::{TextStyle, width};
+use crate::stage::card::node::Health;
+use crate::stage::card::text::{Icon, Tone};
 
 /// The heights of a card with one, two and three rows of text, and with a row of marks below those.
 pub(crate) const HEIGHTS: [f64; 4] = [26.0, 42.0, 58.0, 82.0];

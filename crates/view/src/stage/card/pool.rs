@@ -6,7 +6,6 @@ use ha_lab_systems::ha::master_standby::GrayFailure;
 use ha_lab_systems::ha::pool::inspect::{BackendStatus, balancers, options, standing};
 use ha_lab_systems::ha::pool::{Balancer, Worker};
 
-use crate::stage::card::log::CELLS;
 use crate::stage::card::node::Health;
 
 /// The contents of a worker's card.
@@ -36,19 +35,6 @@ pub struct WorkerView {
     pub draining: bool,
 }
 
-/// One cell of a worker's load bar.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Slot {
-    /// A busy server.
-    Busy,
-    /// An idle server.
-    Idle,
-    /// An occupied part of the queue.
-    Taken,
-    /// A free part of the queue.
-    Free,
-}
-
 /// Returns the cards of all workers.
 pub fn workers(world: &World<Ha>) -> Vec<WorkerView> {
     let Some(options) = options(world) else { return Vec::new() };
@@ -74,29 +60,6 @@ pub fn workers(world: &World<Ha>) -> Vec<WorkerView> {
     .collect()
 }
 
-/// Returns the cells of a worker's load bar: first its servers, then its queue.
-pub fn slots(worker: &WorkerView) -> [Slot; CELLS] {
-    let servers = usize::from(worker.servers).min(CELLS / 3);
-    let busy = share(worker.busy.into(), worker.servers.into(), servers);
-    let queue = CELLS - servers;
-    let taken = share(worker.queued.into(), worker.queue.into(), queue);
-    let mut slots = [Slot::Free; CELLS];
-    for (index, slot) in slots.iter_mut().enumerate() {
-        *slot = match index.checked_sub(servers) {
-            None if index < busy => Slot::Busy,
-            None => Slot::Idle,
-            Some(index) if index < taken => Slot::Taken,
-            Some(_) => Slot::Free,
-        };
-    }
-    slots
-}
-
-/// Scales `part` of `whole` to a number of cells. It rounds up, so that a nonzero part gets at least one cell.
-fn share(part: usize, whole: usize, cells: usize) -> usize {
-    if whole == 0 { 0 } else { (part * cells).div_ceil(whole).min(cells) }
-}
-
 /// Returns every pair of a balancer and a worker that it sends requests to.
 pub fn active_routes(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
     let data = &world.config().layout.data;
@@ -107,7 +70,7 @@ pub fn active_routes(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
     balancers(world).flat_map(routes_of).collect()
 }
 
-/// Released names of items that have been renamed.
+/// Released items that the lab no longer uses, and the released names of what has been renamed.
 mod compat {
     #[doc(hidden)]
     pub use super::Slot as Place;
@@ -115,6 +78,7 @@ mod compat {
     pub use super::active_routes as ways;
     #[doc(hidden)]
     pub use super::slots as places;
+    pub use crate::compat::cards::{Slot, slots};
 }
 pub use compat::*;
 
@@ -185,19 +149,5 @@ mod tests {
         assert!(workers.iter().all(|worker| worker.standing == BackendStatus::Regardless), "{workers:?}");
         assert_eq!(active_routes(player.world()).len(), workers.len());
         assert_eq!(load(player.world()).unwrap().workers, workers.len());
-    }
-
-    #[test]
-    fn a_bar_shows_servers_and_then_the_queue() {
-        use Slot::{Busy as B, Free as F, Idle as I, Taken as T};
-        let mut player = player("pool-crash");
-        player.seek(SimTime::from_us(1_000_000));
-        let mut worker = workers(player.world())[0];
-        (worker.busy, worker.servers, worker.queued, worker.queue) = (1, 2, 1, 40);
-        assert_eq!(slots(&worker), [B, I, T, F, F, F, F, F, F, F, F, F]);
-        (worker.busy, worker.servers, worker.queued) = (8, 8, 40);
-        assert_eq!(slots(&worker), [B, B, B, B, T, T, T, T, T, T, T, T]);
-        worker.queue = 0;
-        assert_eq!(slots(&worker)[4..], [F; 8]);
     }
 }

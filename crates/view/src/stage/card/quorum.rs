@@ -1,6 +1,5 @@
 //! Counts the voters that a Raft leader is in contact with.
 
-pub use ha_lab_engine::explain::{Quorum, configuration};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Event, MachineId};
 use ha_lab_systems::ha::cluster::raft;

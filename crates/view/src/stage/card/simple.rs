@@ -8,18 +8,16 @@ use ha_lab_systems::ha::config::ReplicationMode;
 use ha_lab_systems::ha::inspect::{Role, current_master};
 use ha_lab_systems::ha::message::Refusal;
 use ha_lab_systems::ha::note::Note;
-use ha_lab_systems::ha::pool::inspect::BackendStatus;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Ha, Node};
 use ha_lab_systems::measure::{Degradation, Level};
 use ha_lab_text::{Lang, MemberActivity, Names, NodeActivity, gist, program};
 
 use crate::data::replicas;
-use crate::partition::Cuts;
-use crate::pool::WorkerView;
 use crate::stage::card::lease::Lease;
+use crate::stage::card::log::ring;
 use crate::stage::card::node::{Health, NodeView, countdown};
-use crate::{CardText, ring};
+use crate::stage::partition::Cuts;
 
 /// How many of the latest key events are searched for the current election.
 const ELECTION_EVENTS: usize = 200;
@@ -158,7 +156,7 @@ fn blocked_writes(player: &Player, node: &NodeView, lang: Lang) -> Option<&'stat
     } else if config.is_service() {
         // The cause may be in any tier.
         ""
-    } else if crate::current_routes(world).iter().all(|(_, to)| *to != Some(node.machine)) {
+    } else if crate::stage::card::node::current_routes(world).iter().all(|(_, to)| *to != Some(node.machine)) {
         t.no_clients
     } else {
         t.none_completes
@@ -169,7 +167,7 @@ fn blocked_writes(player: &Player, node: &NodeView, lang: Lang) -> Option<&'stat
 fn blocks_joining(world: &World<Ha>, node: &NodeView) -> Option<MachineId> {
     let Protocol::Raft(raft) = &world.config().ensemble()?.protocol else { return None };
     let is_refused = raft.strict_reconfig_check && node.doing == NodeActivity::Member(MemberActivity::Spare);
-    let members = is_refused.then(|| crate::configuration(world))??;
+    let members = is_refused.then(|| ha_lab_engine::explain::configuration(world))??;
     members.into_iter().find(|id| Health::of(world.machine(*id).status()) != Health::Up)
 }
 
@@ -197,7 +195,7 @@ fn special_role(world: &World<Ha>, node: &NodeView, lang: Lang) -> Option<&'stat
 pub fn timer_fill(world: &World<Ha>, id: MachineId) -> f64 {
     let machine = world.machine(id);
     if world.config().shape().is_managed() && world.config().layout.data.contains(&id) {
-        let lease = crate::cluster::claim(world, machine);
+        let lease = crate::stage::card::cluster::claim(world, machine);
         return lease.map_or(0.0, |(left, length)| (left as f64 / length.max(1) as f64).min(1.0));
     }
     countdown(machine)
@@ -218,12 +216,6 @@ pub fn timer_bar(world: &World<Ha>, id: MachineId) -> f64 {
     } else {
         1.0 - timer_fill(world, id)
     }
-}
-
-/// Returns the line of a pool worker's simple card, given the text of its detailed card.
-pub fn worker_line(worker: &WorkerView, text: &CardText) -> String {
-    let is_serving = worker.health == Health::Up && worker.standing == BackendStatus::In;
-    if is_serving { text.ends.join(" · ") } else { text.line.clone() }
 }
 
 /// Returns the votes of a machine that is a candidate, or has won and isn't serving yet.
@@ -288,13 +280,19 @@ pub fn name_width(name: &str) -> f64 {
     name.chars().map(width).sum()
 }
 
+/// Released items that the lab no longer uses.
+mod compat {
+    pub use crate::compat::cards::worker_line;
+}
+pub use compat::*;
+
 #[cfg(test)]
 mod tests {
     use ha_lab_engine::scenario::{parse, preset};
     use ha_lab_sim::SimTime;
 
     use super::*;
-    use crate::nodes;
+    use crate::stage::card::node::nodes;
 
     /// Returns each node's cards during the failover of a built-in scenario.
     fn cards(name: &str) -> Vec<SimpleCard> {

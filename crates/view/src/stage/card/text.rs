@@ -11,10 +11,10 @@ use ha_lab_text::{
     role_briefly, status, text,
 };
 
-use crate::cluster::{MemberView, ShardRole, WorkerStatus, WorkerView as ClusterWorkerView};
-use crate::pool::WorkerView;
+use crate::stage::card::cluster::{MemberView, ShardRole, WorkerStatus, WorkerView as ClusterWorkerView};
 use crate::stage::card::lease::Lease;
 use crate::stage::card::node::{Health, NodeView};
+use crate::stage::card::pool::WorkerView;
 use crate::stage::layout::Density;
 
 /// The color scheme of a status.

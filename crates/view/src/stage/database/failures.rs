@@ -5,10 +5,10 @@ use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_text::gist;
 
 use super::Source;
-use crate::failed_requests::{failed_requests, window_us};
-use crate::figure::{TextStyle, width};
+use crate::drawing::geometry::{Point, Rect};
+use crate::export::figure::{TextStyle, width};
 use crate::stage::FailureLabel;
-use crate::{Point, Rect};
+use crate::stage::failed_requests::{failed_requests, window_us};
 
 /// The height of a failure's label, with its margin.
 const LABEL_HEIGHT: f64 = 26.0;

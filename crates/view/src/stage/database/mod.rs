@@ -15,7 +15,8 @@ pub use self::small_cards::router_name;
 pub(super) use self::wires::is_cut;
 pub use self::wires::{LinkState, is_cut_at_far_end};
 use super::{Picture, View, Wire};
-use crate::{StageLayout, current_routes};
+use crate::stage::card::node::current_routes;
+use crate::stage::layout::StageLayout;
 
 /// What a picture is read from.
 struct Source<'a> {

@@ -6,9 +6,10 @@ use ha_lab_systems::ha::{NodeKind, Part};
 use ha_lab_text::{Lang, cuts_power, holds, option_name, sentinel_believes, status, text, was_called};
 
 use super::Source;
-use crate::cluster::routes;
+use crate::stage::card::cluster::routes;
+use crate::stage::card::node::Health;
+use crate::stage::layout::{Hub, Placement};
 use crate::stage::{Card, Form, HubLabel};
-use crate::{Health, Hub, Placement};
 
 /// Below this width, a balancer's routes are written without spaces.
 const NARROW_BALANCER: f64 = 200.0;

@@ -6,9 +6,12 @@ use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::Part;
 
 use super::*;
-use crate::figure::{self, FigureOptions, Palette};
+use crate::drawing::geometry::Point;
+use crate::export::figure::{self, FigureOptions, Palette};
+use crate::stage::card::node::Health;
+use crate::stage::card::text::Tone;
+use crate::stage::layout::{Placement, RouterKind, StageOptions};
 use crate::stage::{Card, Control, Gauge, Paths, Traffic, WireState};
-use crate::{Health, Placement, Point, RouterKind, StageOptions, Tone};
 
 const STYLES: &str = include_str!("../../../../../assets/styles/main.css");
 /// The dashes of an impaired link in a figure.
@@ -55,7 +58,7 @@ impl Run {
         cards
     }
 
-    fn state(&self, link: &crate::Link) -> LinkState {
+    fn state(&self, link: &crate::stage::layout::Link) -> LinkState {
         LinkState::of(self.player.world(), &self.stage, link)
     }
 
@@ -150,7 +153,7 @@ fn a_candidate_in_the_manager_shows_its_votes_under_details() {
     run.act(Action::MachineCrash { on: Target::Leader });
     let has_votes = |card: Card| matches!(card.gauge, Gauge::Votes(_));
     run.until(|run| (0..3).map(|index| run.small_card(Part::Member(index))).any(has_votes));
-    assert!(run.figure().contains(crate::Icon::Check.paths().0), "a vote has a check mark");
+    assert!(run.figure().contains(crate::stage::card::text::Icon::Check.paths().0), "a vote has a check mark");
 }
 
 #[test]

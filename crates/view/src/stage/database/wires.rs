@@ -4,9 +4,9 @@ use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::{Ha, Part};
 
 use super::Source;
+use crate::stage::layout::{Link, StageLayout};
 use crate::stage::wire::replication_state;
 use crate::stage::{Wire, WireState};
-use crate::{Link, StageLayout};
 
 /// Whether a link works.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,9 +6,9 @@
 mod bands;
 mod columns;
 mod links;
-pub(crate) mod network;
+pub mod network;
 mod options;
-pub(crate) mod scaling;
+pub mod scaling;
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::config::Router;
@@ -104,7 +104,7 @@ impl Hub {
         self.rect.w <= bands::JUNCTION
     }
 
-    /// Returns the nodes to which its clients send requests, given the [`current_routes`](crate::current_routes).
+    /// Returns the nodes to which its clients send requests, given the [`current_routes`](crate::stage::card::node::current_routes).
     pub fn targets(&self, routes: &[(MachineId, Option<MachineId>)]) -> Vec<MachineId> {
         sort::distinct(routes.iter().filter(|(from, _)| self.clients.contains(from)).filter_map(|(_, to)| *to))
     }

@@ -7,8 +7,8 @@ use ha_lab_systems::ha::config::Router;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_text::Names;
 
-use crate::figure::{TextStyle, width};
-use crate::partition::Cuts;
+use crate::export::figure::{TextStyle, width};
+use crate::stage::partition::Cuts;
 use crate::stage::reduced;
 use crate::stage::service::Plan;
 
@@ -32,7 +32,7 @@ pub struct StageOptions {
     pub(super) sides: Vec<Vec<MachineId>>,
     /// The tiers and zones, if the system is a service.
     pub(crate) service: Option<Plan>,
-    /// The rows, if the author has reduced the stage. Only [`fit_stage`](crate::fit_stage) uses them.
+    /// The rows, if the author has reduced the stage. Only [`fit_stage`](crate::stage::layout::scaling::fit_stage) uses them.
     pub(crate) reduced: Option<reduced::Plan>,
 }
 

@@ -2,8 +2,8 @@
 
 use ha_lab_systems::ha::Layout;
 
+use crate::stage::layout::{RouterKind, StageLayout, StageOptions};
 use crate::stage::{reduced, service};
-use crate::{RouterKind, StageLayout, StageOptions};
 
 const STEP: f64 = 0.05;
 /// The height up to which a phone shows the whole picture at once.
@@ -30,17 +30,6 @@ impl Zoom {
     /// Larger if there is room, but never smaller, for a service. Its cells collapse or it scrolls instead.
     #[doc(hidden)]
     pub const ENLARGE: Self = Self { least: 1.0, most: 1.5 };
-}
-
-/// Returns the layout and the largest scale, at most 1, at which it fits the frame. At the minimum scale it may
-/// overflow.
-pub fn scale_to_fit(layout: &Layout, router: RouterKind, width: f64, height: f64) -> (StageLayout, f64) {
-    fit_stage(layout, router, (width, height), &StageOptions::default(), Zoom::FIT)
-}
-
-/// Like [`scale_to_fit`], but also enlarges the stage, for a projector.
-pub fn scale_to_fill(layout: &Layout, router: RouterKind, width: f64, height: f64) -> (StageLayout, f64) {
-    fit_stage(layout, router, (width, height), &StageOptions::default(), Zoom::FILL)
 }
 
 /// Returns the layout and the largest scale at which it fits the frame. A height of zero means any height, but
@@ -75,26 +64,5 @@ pub fn fit_stage(
             return (stage, scale);
         }
         scale -= STEP;
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_small_system_fits_an_embedded_frame() {
-        let layout = Layout::new(3, false, 0, false, false, false, 2);
-        for (width, height) in [(640.0, 350.0), (800.0, 400.0), (1280.0, 670.0)] {
-            let (stage, scale) = scale_to_fit(&layout, RouterKind::Address, width, height);
-            assert!(stage.height * scale <= height + 0.5, "{width} × {height}: {scale}");
-            assert!((stage.width * scale - width).abs() < 0.5);
-        }
-    }
-
-    #[test]
-    fn a_stage_that_fits_is_not_scaled() {
-        let layout = Layout::new(2, false, 0, false, false, false, 1);
-        assert_eq!(scale_to_fit(&layout, RouterKind::Address, 896.0, 548.0).1.to_bits(), 1.0_f64.to_bits());
     }
 }

@@ -6,7 +6,7 @@ use ha_lab_sim::SimTime;
 use ha_lab_text::Names;
 
 use super::*;
-use crate::{Zoom, fit_stage};
+use crate::stage::layout::scaling::{Zoom, fit_stage};
 
 /// The space for the picture on a laptop, beside the side panel, beside a lesson, on a phone, and in a phone's lesson.
 const SIZES: [(f64, f64); 5] = [(1366.0, 430.0), (982.0, 430.0), (760.0, 430.0), (375.0, 0.0), (375.0, 300.0)];

@@ -9,8 +9,10 @@ use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_systems::ha::{Config, Ha, Layout};
 use ha_lab_text::{Lang, partition as i18n};
 
-use crate::figure::{TextStyle, width};
-use crate::{Area, AreaKind, Health, Point, RouterKind, StageLayout};
+use crate::drawing::geometry::Point;
+use crate::export::figure::{TextStyle, width};
+use crate::stage::card::node::Health;
+use crate::stage::layout::{Area, AreaKind, RouterKind, StageLayout};
 
 /// The pairs of machines between which nothing passes, in either direction.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -142,7 +144,7 @@ impl Heading {
 
     /// Like [`Self::of`], but also right for a reduced stage, whose areas lack the hidden machines.
     #[doc(hidden)]
-    pub fn on_stage(world: &World<Ha>, stage: &crate::StageLayout, area: &Area, lang: Lang) -> Self {
+    pub fn on_stage(world: &World<Ha>, stage: &crate::stage::layout::StageLayout, area: &Area, lang: Lang) -> Self {
         let whole = match area.kind {
             AreaKind::Side(index) if stage.reduced.is_some() => {
                 Cuts::of(world).sides(world.config()).get(index).map(|side| Self::of_side(world, index, side, lang))
@@ -178,7 +180,7 @@ impl Heading {
             return Self { short: text.clone(), text, is_viable: None };
         };
         let up = voters.iter().filter(|voter| machines.contains(voter) && can_vote(world, **voter)).count();
-        let has_majority = !crate::Quorum { voters: voters.len(), up }.is_lost();
+        let has_majority = !ha_lab_engine::explain::Quorum { voters: voters.len(), up }.is_lost();
         let [text, short] = i18n::votes(lang, (up, voters.len()), has_majority);
         Self { text, short, is_viable: Some(has_majority) }
     }

@@ -4,9 +4,9 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Layout;
 
 use super::plan::{Plan, Row};
+use crate::drawing::geometry::{Path, Rect};
 use crate::stage::card::parts::HEIGHTS;
-use crate::stage::layout::Wiring;
-use crate::{Area, AreaKind, Density, Path, Placement, Rect, StageLayout};
+use crate::stage::layout::{Area, AreaKind, Density, Placement, StageLayout, Wiring};
 
 const MARGIN: f64 = 6.0;
 const CARD_GAP: f64 = 8.0;

@@ -15,7 +15,9 @@ pub(crate) use self::layout::fit;
 pub(crate) use self::plan::Plan;
 use super::{Card, Form, Gauge, Picture, View, database};
 use crate::data::replicas::value_tag;
-use crate::{Badge, Health, Icon, Placement, StageLayout, Tone};
+use crate::stage::card::node::Health;
+use crate::stage::card::text::{Badge, Icon, Tone};
+use crate::stage::layout::{Placement, StageLayout};
 
 /// What a reduced stage has besides its machines and links.
 #[derive(Clone, Debug, PartialEq)]

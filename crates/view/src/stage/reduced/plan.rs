@@ -8,9 +8,9 @@ use ha_lab_systems::sort;
 use ha_lab_text::{Lang, Names};
 
 use super::Reduced;
-use crate::figure::TextStyle;
+use crate::export::figure::TextStyle;
 use crate::stage::card::parts::widest;
-use crate::{RouterKind, StageLayout, StageOptions};
+use crate::stage::layout::{RouterKind, StageLayout, StageOptions};
 
 /// Room enough for every machine to have its own card.
 const WHOLE_SIZE: (f64, f64) = (1_600.0, 1_200.0);

@@ -5,8 +5,9 @@ use ha_lab_engine::scenario::{presets, read};
 use ha_lab_sim::SimTime;
 use ha_lab_text::{Lang, Names};
 
-use crate::figure::{FigureOptions, Palette, plain};
-use crate::{RouterKind, StageOptions, Zoom, fit_stage};
+use crate::export::figure::{FigureOptions, Palette, plain};
+use crate::stage::layout::scaling::{Zoom, fit_stage};
+use crate::stage::layout::{RouterKind, StageOptions};
 
 const WORDS: &str =
     "{master: Ω, standby: Ω, leader: Ω, follower: Ω, candidate: Ω, down: Ω, frozen: Ω, starting: Ω, zone: Ω}";

@@ -8,7 +8,7 @@ use ha_lab_systems::ha::kubernetes::inspect;
 
 use super::grid::run;
 use super::wires::Seat;
-use crate::Rect;
+use crate::drawing::geometry::Rect;
 use crate::stage::card::parts::HEIGHTS;
 
 /// The room that the control plane takes beside the grid, or below it.

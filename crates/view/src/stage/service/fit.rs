@@ -8,7 +8,7 @@ use ha_lab_systems::ha::Layout;
 use super::grid::{Cells, Grid};
 use super::measures::{DENSE, Measures, TIGHT, UPRIGHT, UPRIGHT_WITH_GUTTER, WIDE};
 use super::plan::Plan;
-use crate::StageLayout;
+use crate::stage::layout::StageLayout;
 
 /// The most cards that a band has side by side.
 const MAX_ROWS: usize = 6;

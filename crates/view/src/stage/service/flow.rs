@@ -12,9 +12,11 @@ use litemap::LiteMap;
 
 use super::ServiceStage;
 use super::picture::barrier;
-use crate::messages::LANE_OFFSET;
-use crate::stage::marks::mark_of;
-use crate::{Mark, Point, Shape, StageLayout, is_probe_message, mark, progress};
+use crate::drawing::geometry::Point;
+use crate::stage::card::node::is_probe_message;
+use crate::stage::layout::StageLayout;
+use crate::stage::marks::{Mark, Shape, mark, mark_of, progress};
+use crate::stage::messages::LANE_OFFSET;
 
 /// The real time for which a sampled message travels.
 const TRAVEL_US: Micros = 700_000;

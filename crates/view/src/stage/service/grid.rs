@@ -12,8 +12,9 @@ use super::measures::{ADD_WIDTH, BUTTON, CARD_HEIGHT, LABEL_HEIGHT, Measures};
 use super::mechanism::Mechanism;
 use super::placer;
 use super::plan::{ColumnPlan, Plan};
+use crate::drawing::geometry::Rect;
 use crate::stage::card::parts::HEIGHTS;
-use crate::{Density, Placement, Rect, StageLayout};
+use crate::stage::layout::{Density, Placement, StageLayout};
 
 /// The width of a card: the least, with mechanisms, and with a row of workers or a sentence.
 const CARD_WIDTHS: [f64; 3] = [106.0, 132.0, 168.0];

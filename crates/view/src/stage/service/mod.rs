@@ -1,6 +1,6 @@
 //! The stage of a service or a pool: tiers as columns, and zones as boxes across them. On a phone, tiers are rows and zones are columns.
 //!
-//! A service's [`StageLayout`](crate::StageLayout) has its machines and links like any other, and a [`ServiceStage`] with the
+//! A service's [`StageLayout`](crate::stage::layout::StageLayout) has its machines and links like any other, and a [`ServiceStage`] with the
 //! remaining boxes. Boxes never overlap or leave the stage, but the machines of a collapsed cell share one card.
 
 mod cluster;
@@ -25,7 +25,7 @@ pub(crate) use self::plan::Plan;
 #[doc(hidden)]
 pub use self::plan::{Condition, conditions};
 use self::wires::Router;
-use crate::{Path, Rect};
+use crate::drawing::geometry::{Path, Rect};
 
 /// The boxes of a service's stage, besides those of its machines.
 #[derive(Clone, Debug, PartialEq)]
@@ -112,11 +112,6 @@ pub struct Cell {
 }
 
 impl ServiceStage {
-    /// Returns the bounds of a tier's heading, if the service has that tier.
-    pub fn heading(&self, tier: Tier) -> Option<Rect> {
-        self.columns.iter().find(|column| column.tier == tier).map(|column| column.heading)
-    }
-
     /// Returns the path of a message, and whether the message travels along it in reverse.
     pub(crate) fn route(&self, from: MachineId, to: MachineId) -> (Path, bool) {
         self.router.route(from, to)

@@ -9,7 +9,7 @@ use super::measures::{ADD_WIDTH, BUTTON, CARD_HEIGHT, LABEL_HEIGHT};
 use super::plan::ColumnPlan;
 use super::wires::{Router, Seat};
 use super::{Cell, Column, ServiceStage, ZoneBox, ZoneLinkBox};
-use crate::Rect;
+use crate::drawing::geometry::Rect;
 
 /// The space for the button of the link between two adjacent zones.
 const LINK_WIDTH: f64 = 116.0;

@@ -14,8 +14,8 @@ use ha_lab_text::{Lang, Names};
 
 use super::cluster::{ClusterPlan, NODE_HEIGHT};
 use super::mechanism::Mechanism;
-use crate::Health;
-use crate::figure::TextStyle;
+use crate::export::figure::TextStyle;
+use crate::stage::card::node::Health;
 use crate::stage::card::parts::{HEIGHTS, widest};
 
 /// The number of machines above which a system is large.
@@ -119,7 +119,7 @@ impl Plan {
             zones: zones(player),
             cut: pairs.iter().copied().filter(|(a, b)| !network.passes(*a, *b) || !network.passes(*b, *a)).collect(),
             pairs,
-            open: crate::captions::ever_highlighted(player),
+            open: crate::playback::captions::ever_highlighted(player),
             is_editable: true,
             conditions: conditions(player.world()),
             cluster: ClusterPlan::of(player.world()),

@@ -6,7 +6,8 @@ use ha_lab_text::Names;
 use serde_json::{Value, json};
 
 use super::*;
-use crate::{RouterKind, StageLayout, StageOptions, Zoom, fit_stage};
+use crate::stage::layout::scaling::{Zoom, fit_stage};
+use crate::stage::layout::{RouterKind, StageLayout, StageOptions};
 
 /// The space for the picture in a window of 1366 × 768: in the simple view, and under Details.
 pub(super) const LAPTOP: (f64, f64) = (1366.0, 430.0);
@@ -265,7 +266,7 @@ fn links_to_the_database_pass_the_cache() {
             {
                 let path = stage.route(app, node).0;
                 let mut points = (0..100).map(|step| path.at(f64::from(step) / 100.0).0);
-                let is_on_cache = |at: crate::Point| {
+                let is_on_cache = |at: crate::drawing::geometry::Point| {
                     layout
                         .service
                         .caches

@@ -4,7 +4,8 @@ use ha_lab_sim::MachineId;
 
 use super::Cell;
 use super::grid::Grid;
-use crate::{Link, Path, Point, Rect};
+use crate::drawing::geometry::{Path, Point, Rect};
+use crate::stage::layout::Link;
 
 /// The distance that a path keeps from the boxes that it passes.
 const CLEARANCE: f64 = 4.0;

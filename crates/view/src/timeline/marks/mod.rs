@@ -18,7 +18,7 @@ use ha_lab_text::{
     tiers, traffic_mark, vip_mark, zone_mark,
 };
 
-use crate::schedule_marks::list_names;
+use crate::timeline::schedule_marks::list_names;
 
 const MAX_MARKS: usize = 160;
 
@@ -203,7 +203,8 @@ impl<'a> MarkWriter<'a> {
         let (mut marked, mut tiers) = (Vec::<Marked>::new(), service::Marker::default());
         let (mut sides, mut joining, mut outranked) = (Sides::default(), None, 0_u32);
         // A manager elects its leader and a first master while the system starts.
-        let setup_ends = if self.names.manager.is_some() { setup_ends.max(crate::embed::START) } else { setup_ends };
+        let setup_ends =
+            if self.names.manager.is_some() { setup_ends.max(crate::export::embed::START) } else { setup_ends };
         for record in events.filter(|record| !sides.places_added_node(record)) {
             // The request to add a member is repeated until the leader accepts it.
             let is_repeated = match record.event {

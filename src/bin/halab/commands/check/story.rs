@@ -4,7 +4,8 @@ use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{EventButton, Scenario};
 use ha_lab_sim::Micros;
 use ha_lab_study::Progress;
-use ha_lab_view::{captions, control, embed};
+use ha_lab_view::export::{control, embed};
+use ha_lab_view::playback::captions;
 
 use super::lint::Finding;
 use crate::language::{lang, localized, tr};

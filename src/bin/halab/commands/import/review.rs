@@ -6,8 +6,8 @@ use std::process::ExitCode;
 use ha_lab_import::Import;
 use ha_lab_import::review::{Edit, Finding, Plan, Review};
 use ha_lab_study::faults::Row;
-use ha_lab_view::review::{card, disruption, disruption_replay, markdown, question, replays};
-use ha_lab_view::weak_spots;
+use ha_lab_view::analysis::review::{card, disruption, disruption_replay, markdown, question, replays};
+use ha_lab_view::results::weak_spots;
 use serde_json::{Value, json};
 
 use crate::language::{lang, pick, tr};
@@ -72,7 +72,7 @@ impl Args {
             json!({ "question": question, "cases": cases })
         };
         json!({
-            "verdict": ha_lab_view::review::verdict_name(imported, review),
+            "verdict": ha_lab_view::analysis::review::verdict_name(imported, review),
             "disruptions": review.disruptions.iter().map(cost).collect::<Vec<_>>(),
             "findings": review.findings.iter().map(|finding| self.finding(finding)).collect::<Vec<_>>(),
             "questions": review.questions.iter().map(asked).collect::<Vec<_>>(),

@@ -8,7 +8,7 @@ use ha_lab_engine::scenario::{Scenario, to_value};
 use ha_lab_study::judge::{GradedRun, Submission, graded_scenario};
 use ha_lab_text::challenge::unfit;
 use ha_lab_text::homework::{task, variant};
-use ha_lab_view::form::pointer;
+use ha_lab_view::forms::settings::pointer;
 
 use super::solution::Work;
 use crate::language::{lang, localized, pick, tr};

@@ -7,7 +7,7 @@ use ha_lab_engine::lesson::Student;
 use ha_lab_engine::scenario::{Scenario, changes, to_value};
 use ha_lab_text::homework::student;
 use ha_lab_text::lesson::missed;
-use ha_lab_view::compare;
+use ha_lab_view::results::compare;
 
 use super::enrollment::not_handed_in;
 use super::grade::Grade;

@@ -3,7 +3,7 @@
 use ha_lab_engine::lesson::{self, Challenge, ForecastOutcome, Lesson, Question, Step};
 use ha_lab_text::lesson::claimed;
 use ha_lab_text::{Lang, clock, step_of};
-use ha_lab_view::figure::{FigureOptions, Palette};
+use ha_lab_view::export::figure::{FigureOptions, Palette};
 use ha_lab_view::lesson::{Codes, HandoutLinks, Pictures, Playback, number};
 use yew::{AttrValue, Html, html};
 

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::lesson::{Edition, Lesson};
 use ha_lab_text::lesson_link;
-use ha_lab_view::file_name;
+use ha_lab_view::export::file_name;
 use ha_lab_view::lesson::{MAX_CHAT_LINK, lesson_address};
 use web_sys::HtmlInputElement;
 use yew::{Html, TargetCast as _, html};

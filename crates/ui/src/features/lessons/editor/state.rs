@@ -3,8 +3,8 @@
 use ha_lab_engine::lesson::{ScenarioWarnings, Step};
 use ha_lab_engine::scenario::Problem;
 use ha_lab_text::Lang;
+use ha_lab_view::forms::pasted;
 use ha_lab_view::lesson::{Draft, Edit, MissingPart};
-use ha_lab_view::pasted;
 
 use super::Msg;
 use super::handout::Handout;

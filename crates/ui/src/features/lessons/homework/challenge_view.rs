@@ -4,7 +4,7 @@ use ha_lab_engine::lesson::Challenge;
 use ha_lab_study::judge::{InvalidSolution, RUNS};
 use ha_lab_text::challenge as i18n;
 use ha_lab_text::limit::first_in_runs;
-use ha_lab_view::form::field_of;
+use ha_lab_view::forms::settings::field_of;
 use ha_lab_view::lesson::{Playback, either};
 use yew::{Callback, Html, html};
 

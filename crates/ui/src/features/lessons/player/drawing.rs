@@ -3,9 +3,9 @@
 use ha_lab_engine::lesson::{Curve, FULL_PERMILLE, ForecastKind, ForecastOutcome, Step};
 use ha_lab_sim::Micros;
 use ha_lab_text::{Lang, forecast as i18n, unbroken};
-use ha_lab_view::fixed;
+use ha_lab_view::drawing::fixed::fixed;
+use ha_lab_view::forms::number_input::NumberInput;
 use ha_lab_view::lesson::{Answers, Drawing, Grid, PenInput, curve_of};
-use ha_lab_view::number_input::NumberInput;
 use web_sys::PointerEvent;
 use yew::{Html, KeyboardEvent, html};
 

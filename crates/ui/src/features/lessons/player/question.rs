@@ -1,8 +1,8 @@
 //! Multiple-choice questions, answered by a single reader or by a show of hands.
 
 use ha_lab_engine::lesson::{Choice, Question};
+use ha_lab_view::forms::number_input::NumberInput;
 use ha_lab_view::lesson::{Advice, Answers, Operation, Playback, letter, number};
-use ha_lab_view::number_input::NumberInput;
 use yew::{Html, html};
 
 use super::prose::{inline, paragraphs};

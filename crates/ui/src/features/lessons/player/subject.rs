@@ -2,7 +2,7 @@
 
 use ha_lab_view::lesson::Playback;
 use ha_lab_view::lesson::subject::scroll_target;
-use ha_lab_view::spotlight;
+use ha_lab_view::stage::spotlight;
 use yew::{Html, html};
 
 use crate::browser;

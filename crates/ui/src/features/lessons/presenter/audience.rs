@@ -3,7 +3,7 @@
 use ha_lab_engine::lesson::Panel;
 use ha_lab_text::public_address::texts as address_texts;
 use ha_lab_text::{clock, unbroken};
-use ha_lab_view::fixed;
+use ha_lab_view::drawing::fixed::fixed;
 use ha_lab_view::lesson::{MirrorKind, Playback, either};
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;

@@ -13,7 +13,7 @@ use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::Part;
 use ha_lab_text::own_systems::evicted;
 use ha_lab_text::{Lang, Names};
-use ha_lab_view::file_name;
+use ha_lab_view::export::file_name;
 use ha_lab_view::lesson::either;
 
 use self::store::{Loss, MAX_SYSTEMS, Store, System};

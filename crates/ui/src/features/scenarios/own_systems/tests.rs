@@ -129,7 +129,7 @@ fn typing_changes_a_system_and_pasting_another_over_it_keeps_both() {
     };
     let text = ha_lab_engine::scenario::to_yaml(&Template::WebService.scenario());
     assert_eq!(typed(&text.replace("A web service", "My shop")), 1);
-    assert_eq!(typed(ha_lab_view::scenario_text::EXAMPLE), 2);
+    assert_eq!(typed(ha_lab_view::forms::scenario_text::EXAMPLE), 2);
 }
 
 #[test]

@@ -5,8 +5,9 @@ mod zones;
 
 use ha_lab_engine::scenario::Action;
 use ha_lab_text::service_stage::metrics_tip;
+use ha_lab_view::drawing::fixed::tenths;
+use ha_lab_view::drawing::geometry::Rect;
 use ha_lab_view::stage::service::{Heading, Label, ServiceStage, Tiers};
-use ha_lab_view::{Rect, tenths};
 use yew::{Callback, Html, html};
 
 use self::slider::LoadSlider;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use gif::{DisposalMethod, Encoder, Repeat};
 
-use crate::figure::Palette;
+use crate::export::figure::Palette;
 
 type Rgb = [u8; 3];
 

@@ -5,9 +5,10 @@ use ha_lab_systems::measure::Level;
 use ha_lab_text::{clip as say, clock, count, status};
 
 use super::frame::MARGIN;
-use crate::figure::svg::{Paint, Svg, TextStyle};
-use crate::figure::timeline::Timeline;
-use crate::{Icon, Point, Rect};
+use crate::drawing::geometry::{Point, Rect};
+use crate::export::figure::svg::{Paint, Svg, TextStyle};
+use crate::export::figure::timeline::Timeline;
+use crate::stage::card::text::Icon;
 
 /// The height of the footer above its timeline.
 pub(super) const STATUS_HEIGHT: f64 = 36.0;
@@ -46,7 +47,8 @@ fn badges(svg: &mut Svg, row: Rect, player: &Player) {
         .map(|(number, words)| (format!("{} {words}", count(number)), Some(Icon::Alert), "--down-soft", "--down"));
     let badges = [
         Some((status::label(lang, current, now), icon, fill, ink)),
-        crate::fallback_share(player).map(|share| (status::fallbacks(lang, share), None, "--warn-soft", "--warn")),
+        crate::results::status::fallback_share(player)
+            .map(|share| (status::fallbacks(lang, share), None, "--warn-soft", "--warn")),
         recorder
             .split_brain_now()
             .map(|_| (lang.texts().split_brain_now.to_owned(), Some(Icon::Alert), "--down", "--surface")),

@@ -7,17 +7,21 @@ use ha_lab_text::{Lang, Names};
 
 use super::footer;
 use super::{ClipOptions, WIDTHS};
-use crate::figure::headline::{self, Headline};
-use crate::figure::plain::{WIRE_HEIGHT, lay_out};
-use crate::figure::stage::Scene;
-use crate::figure::svg::{Paint, Svg, TextStyle};
-use crate::figure::timeline::Timeline;
-use crate::figure::{FigureOptions, heading, legend, logs};
-use crate::legend::Key;
-use crate::narration::{Narration, Progress};
-use crate::partition::Cuts;
+use crate::drawing::geometry::{Point, Rect};
+use crate::export::figure::headline::{self, Headline};
+use crate::export::figure::plain::{WIRE_HEIGHT, lay_out};
+use crate::export::figure::stage::Scene;
+use crate::export::figure::svg::{Paint, Svg, TextStyle};
+use crate::export::figure::timeline::Timeline;
+use crate::export::figure::{FigureOptions, heading, legend, logs};
+use crate::playback::narration::{Narration, Progress};
+use crate::stage::card::node::is_probe_message;
+use crate::stage::card::text::Icon;
+use crate::stage::layout::StageLayout;
+use crate::stage::legend::Key;
+use crate::stage::marks::{Shape, mark};
+use crate::stage::partition::Cuts;
 use crate::stage::service::{Condition, conditions};
-use crate::{Icon, Point, Rect, Shape, StageLayout, is_probe_message, mark};
 
 /// The measures of the wide or the narrow layout. A frame is laid out at `width`, and then scaled to its size in pixels.
 #[derive(Clone, Copy, Debug)]
@@ -79,7 +83,7 @@ impl Extent {
             (self.height, self.measured_for) = (self.height.max(height * scale + WIRE_HEIGHT), current);
             self.stage = Some(stage);
         }
-        for key in self.stage.iter().flat_map(|stage| crate::legend::of_cards(player, stage, lang)) {
+        for key in self.stage.iter().flat_map(|stage| crate::stage::legend::of_cards(player, stage, lang)) {
             if key.is_used && !self.keys.contains(&key) {
                 self.keys.push(key);
             }

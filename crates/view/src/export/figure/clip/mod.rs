@@ -8,8 +8,8 @@
 //! use ha_lab_engine::scenario::{parse, preset};
 //! use ha_lab_sim::SimTime;
 //! use ha_lab_text::Lang;
-//! use ha_lab_view::figure::Palette;
-//! use ha_lab_view::figure::clip::{ClipOptions, ClipPlanner};
+//! use ha_lab_view::export::figure::Palette;
+//! use ha_lab_view::export::figure::clip::{ClipOptions, ClipPlanner};
 //!
 //! let player = Player::new(parse(preset("crash").unwrap().json).unwrap());
 //! let mut options = ClipOptions::new(Lang::En, Palette::default());

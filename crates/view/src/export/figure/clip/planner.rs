@@ -8,8 +8,8 @@ use ha_lab_text::Names;
 use super::frame::{Canvas, Extent};
 use super::pacing::{self, Span, Speed};
 use super::{Clip, ClipError, ClipOptions, LATEST_US, LONGEST_US, MAX_CAPTIONS, MAX_FRAMES};
-use crate::figure::headline;
-use crate::figure::timeline::Timeline;
+use crate::export::figure::headline;
+use crate::export::figure::timeline::Timeline;
 
 // These times are real time at the scenario's speed.
 /// How long the default stretch starts before the first fault.
@@ -71,8 +71,8 @@ impl ClipPlanner {
             .map(|cue| cue.at_us)
             .min()
             .filter(|_| options.from.is_none());
-        let from =
-            first_cue.map_or(from, |us| from.min(us.max(crate::embed::start(&scenario, std::iter::empty()).us())));
+        let from = first_cue
+            .map_or(from, |us| from.min(us.max(crate::export::embed::start(&scenario, std::iter::empty()).us())));
         let last_fault = scenario.captions.iter().map(Cue::needed_until_us).fold(last_fault, u64::max);
         if to.unwrap_or(from + 1) > LATEST_US {
             return Err(ClipError::TooLate);

@@ -4,7 +4,7 @@ use ha_lab_engine::scenario::{Action, Target, parse, preset, read};
 use ha_lab_text::Names;
 
 use super::*;
-use crate::figure::headline;
+use crate::export::figure::headline;
 
 const STYLES: &str = include_str!("../../../../../../assets/styles/main.css");
 

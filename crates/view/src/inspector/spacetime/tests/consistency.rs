@@ -11,10 +11,15 @@ use ha_lab_systems::ha::note::Note;
 use ha_lab_text::{Lang, Names, event};
 
 use super::{HEIGHT, Recorder, WIDTH, open};
-use crate::cluster::member_view;
-use crate::selection::{just_now, last_change, place};
-use crate::spacetime::{EventKind, LaneState, Location, Renderer, Spacetime};
-use crate::{Health, Point, RouterKind, Shape, StageLayout, State, StateMachine, Tint, nodes};
+use crate::drawing::geometry::Point;
+use crate::inspector::selection::{just_now, last_change, place};
+use crate::inspector::spacetime::{EventKind, LaneState, Location, Renderer, Spacetime};
+use crate::inspector::state_diagram::State;
+use crate::inspector::state_machine::StateMachine;
+use crate::stage::card::cluster::member_view;
+use crate::stage::card::node::{Health, nodes};
+use crate::stage::layout::{RouterKind, StageLayout};
+use crate::stage::marks::{Shape, Tint};
 
 /// The diagram of a whole run, and the other views at the playhead.
 struct Views {

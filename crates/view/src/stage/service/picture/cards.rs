@@ -7,10 +7,12 @@ use ha_lab_systems::ha::{Node, Part};
 use ha_lab_text::{mechanism, partition};
 
 use super::Source;
-use crate::pool::{self, WorkerView};
+use crate::stage::card::node::Health;
+use crate::stage::card::pool::{self, WorkerView};
+use crate::stage::card::text::{Badge, Icon, Tone};
+use crate::stage::marks::Tint;
 use crate::stage::service::mechanism::Mechanism;
 use crate::stage::{Card, Control, Form, Gauge, Tag, View};
-use crate::{Badge, Health, Icon, Tint, Tone};
 
 fn note(text: impl Into<String>) -> Tag {
     Tag { text: text.into(), ink: "--muted" }

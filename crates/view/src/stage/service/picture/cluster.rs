@@ -9,14 +9,16 @@ use ha_lab_text::kubernetes as say;
 
 use super::Source;
 use super::pods::set_badge;
-use crate::figure::TextStyle;
+use crate::drawing::geometry::Rect;
+use crate::export::figure::TextStyle;
 use crate::stage::card::marks::Marks;
+use crate::stage::card::node::Health;
 use crate::stage::card::parts::{HEIGHTS, MIN_FONT_SIZE, PADDING, widest};
+use crate::stage::card::text::Tone;
 use crate::stage::card::{Card, Control, Inset, Tag};
 use crate::stage::service::cluster::{ROW_HEIGHT, node_header};
 use crate::stage::service::measures::BUTTON;
 use crate::stage::service::mechanism::Mechanism;
-use crate::{Health, Rect, Tone};
 
 /// The height of an endpoint's chip, and the gap between two.
 const CHIP: (f64, f64) = (15.0, 3.0);

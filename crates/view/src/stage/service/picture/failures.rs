@@ -7,7 +7,7 @@ use ha_lab_systems::ha::service::{self, CallResult, Failure, Tier};
 use ha_lab_text::{gist, tiers};
 
 use super::Source;
-use crate::failed_requests::{failed_requests, window_us};
+use crate::stage::failed_requests::{failed_requests, window_us};
 
 /// The most events that are searched.
 const MAX_EVENTS: usize = 20_000;

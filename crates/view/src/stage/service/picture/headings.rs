@@ -11,11 +11,12 @@ use ha_lab_systems::measure::Level;
 use ha_lab_text::{length, service_stage as say, tiers};
 
 use super::{Label, Source, fits};
-use crate::figure::TextStyle;
+use crate::drawing::geometry::Rect;
+use crate::export::figure::TextStyle;
 use crate::stage::Card;
+use crate::stage::card::text::Tone;
 use crate::stage::service::Column;
 use crate::stage::service::measures::BUTTON;
-use crate::{Rect, Tone};
 
 /// The heading of a column.
 #[derive(Clone, Debug)]
@@ -101,7 +102,7 @@ impl Source<'_> {
         let is_failing = calls.failed * 100 > ended && self.status.is_some_and(|status| status.level != Level::Up);
         let mut metrics = Vec::new();
         if calls.sent + ended > 0 && !self.player.scenario().view.plain {
-            let has_retries = is_clients && crate::rates::retries(self.player).is_some();
+            let has_retries = is_clients && crate::stage::rates::retries(self.player).is_some();
             metrics.push(if has_retries { say::calls_with_retries(lang, rate) } else { say::calls(lang, rate) });
             // The clients' cards say how many requests succeed.
             metrics.extend(

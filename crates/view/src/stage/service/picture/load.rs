@@ -3,7 +3,7 @@
 use ha_lab_text::{Lang, service_stage as say};
 
 use super::Source;
-use crate::Rect;
+use crate::drawing::geometry::Rect;
 
 /// The loads that the slider offers, in thousandths of the scenario's.
 const STEPS: [u32; 11] = [0, 250, 500, 750, 1_000, 1_500, 2_000, 3_000, 4_000, 6_000, 10_000];

@@ -9,11 +9,11 @@ use ha_lab_systems::ha::{Node, Part};
 use ha_lab_text::{Lang, mechanism as say, rates, service_stage};
 
 use super::Source;
-use crate::Tint;
-use crate::figure::TextStyle;
-use crate::legend::{BUSY, SATURATED, queue_colours};
+use crate::export::figure::TextStyle;
 use crate::stage::card::marks::Marks;
 use crate::stage::card::parts::PADDING;
+use crate::stage::legend::{BUSY, SATURATED, queue_colours};
+use crate::stage::marks::Tint;
 use crate::stage::service::mechanism::Mechanism;
 use crate::stage::{Card, Gauge, Meter};
 
@@ -118,7 +118,7 @@ impl Source<'_> {
 
     /// Says what a client group's retries add to the load.
     pub(super) fn retries(&self, machine: MachineId) -> Option<String> {
-        crate::rates::retries_of(self.player, machine).map(|rate| rates::retries(self.lang, rate))
+        crate::stage::rates::retries_of(self.player, machine).map(|rate| rates::retries(self.lang, rate))
     }
 
     fn read(&self, machine: MachineId, mechanism: Mechanism, max_width: f64, lang: Lang) -> Option<Reading> {
@@ -130,7 +130,7 @@ impl Source<'_> {
             Mechanism::Bulkhead(hop) => return self.bulkhead(machine, hop, guard(hop)?, lang),
             Mechanism::ArpEntry => return self.arp_entry(node, lang),
             Mechanism::Retries => {
-                (rates::retries(lang, crate::rates::retries_of(self.player, machine)?), Marks::None, true)
+                (rates::retries(lang, crate::stage::rates::retries_of(self.player, machine)?), Marks::None, true)
             }
             Mechanism::Bucket(hop) => {
                 let (tokens, size) = match hop {

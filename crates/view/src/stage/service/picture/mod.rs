@@ -29,11 +29,12 @@ pub use self::load::Load;
 pub(super) use self::wires::barrier;
 pub use self::zones::{Zone, ZoneLink};
 use super::ServiceStage;
-use crate::figure::TextStyle;
-use crate::partition::Cuts;
+use crate::drawing::geometry::Rect;
+use crate::export::figure::TextStyle;
 use crate::stage::card::parts::{MIN_FONT_SIZE, widest};
+use crate::stage::layout::StageLayout;
+use crate::stage::partition::Cuts;
 use crate::stage::{Picture, View};
-use crate::{Rect, StageLayout};
 
 /// What surrounds the cards of a service or a pool.
 #[derive(Clone, Debug)]
@@ -125,8 +126,8 @@ impl Source<'_> {
     }
 
     fn rate_to(&self, machines: &[MachineId]) -> u64 {
-        let all = || Tier::ALL.iter().flat_map(|tier| crate::rates::by_machine(self.player, *tier)).collect();
-        crate::rates::sum_of(self.rates.get_or_init(all), machines)
+        let all = || Tier::ALL.iter().flat_map(|tier| crate::stage::rates::by_machine(self.player, *tier)).collect();
+        crate::stage::rates::sum_of(self.rates.get_or_init(all), machines)
     }
 
     /// Whether a machine shows its numbers even while it is healthy.
@@ -148,7 +149,7 @@ impl Source<'_> {
     fn steady_calls(&self, select: &dyn Fn(&TierCounts) -> Calls) -> (u64, Calls) {
         // A longer period would keep the response time and the failures from before a change, if calls are few.
         let recent = self.player.metrics_recorder().sent_calls().map(|tiers| select(&tiers.recent(self.player.now())));
-        (crate::rates::calls(self.player, &|counts| select(counts).sent), recent.unwrap_or_default())
+        (crate::stage::rates::calls(self.player, &|counts| select(counts).sent), recent.unwrap_or_default())
     }
 
     /// Whether nothing passes between two machines, in either direction.

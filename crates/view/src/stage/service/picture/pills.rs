@@ -1,8 +1,8 @@
 //! The places of the labels on a card's edges: why calls fail, and its tag.
 
 use super::{MIN_FONT_SIZE, Source, widest};
-use crate::Rect;
-use crate::figure::TextStyle;
+use crate::drawing::geometry::Rect;
+use crate::export::figure::TextStyle;
 use crate::stage::{Card, FailureLabel, Form};
 
 const HEIGHT: f64 = 14.0;
@@ -50,7 +50,7 @@ impl Source<'_> {
             // Stacked pods have no room between them, so the label goes above their node.
             let node = self.world.network().host(machine).filter(|_| self.service.is_upright);
             let top = node.map_or(card.rect, |node| self.stage.rect(node)).y;
-            Some(FailureLabel { machine: card.machine, at: crate::Point::new(x, top + 3.0), text })
+            Some(FailureLabel { machine: card.machine, at: crate::drawing::geometry::Point::new(x, top + 3.0), text })
         };
         let failures = self
             .failures(self.view.speed_permille)

@@ -6,10 +6,10 @@ use ha_lab_systems::ha::kubernetes::{Cluster, Container, ContainerState, Pod, Pr
 use ha_lab_text::kubernetes as say;
 
 use super::Source;
-use crate::figure::TextStyle;
+use crate::export::figure::TextStyle;
+use crate::stage::card::text::{Badge, Icon, Tone};
 use crate::stage::card::{Card, Gauge};
 use crate::stage::service::mechanism::Mechanism;
-use crate::{Badge, Icon, Tone};
 
 pub(super) fn set_badge(card: &mut Card, word: &'static str, tone: Tone) {
     let sign = match tone {

@@ -14,10 +14,11 @@ use ha_lab_text::{
 
 use super::Source;
 use super::meters::first_fitting;
-use crate::figure::TextStyle;
+use crate::export::figure::TextStyle;
 use crate::stage::Card;
+use crate::stage::card::cluster;
 use crate::stage::card::parts::HEIGHTS;
-use crate::{Tone, cluster};
+use crate::stage::card::text::Tone;
 
 /// A line, and the tone of its card.
 type State = (String, Tone);
@@ -44,7 +45,7 @@ impl Source<'_> {
     fn rejection_line(&self, machine: MachineId) -> Option<String> {
         let is_protection = |why: &Failure| matches!(why, Failure::RateLimited | Failure::Shed);
         let (_, why, _) = self.counts.failures().find(|(at, why, _)| *at == machine && is_protection(why))?;
-        let rate = crate::rates::of_requests(self.player, &|counts| {
+        let rate = crate::stage::rates::of_requests(self.player, &|counts| {
             counts.failures().find(|(at, other, _)| (*at, *other) == (machine, why)).map_or(0, |(.., count)| count)
         })?;
         Some(rates::rejects(self.lang, why, rate))
@@ -192,7 +193,7 @@ impl Source<'_> {
             _ => Some(t.some_fail.to_owned()),
         };
         // Fallbacks are counted for all clients together.
-        match (failing, crate::fallback_share(self.player)) {
+        match (failing, crate::results::status::fallback_share(self.player)) {
             (Some(line), _) => state(line, Tone::Warn),
             (None, Some(share)) => state(status::fallbacks(lang, share), Tone::Warn),
             _ => state(t.served, Tone::Standby),

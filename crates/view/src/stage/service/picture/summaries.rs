@@ -3,12 +3,12 @@
 use ha_lab_text::service_stage as say;
 
 use super::{Source, fits};
-use crate::Tone;
-use crate::figure::TextStyle;
-use crate::legend::{BUSY, SATURATED};
-use crate::schedule_marks::list_names;
+use crate::export::figure::TextStyle;
 use crate::stage::card::marks::Marks;
+use crate::stage::card::text::Tone;
+use crate::stage::legend::{BUSY, SATURATED};
 use crate::stage::{Card, Form, Gauge, Meter};
+use crate::timeline::schedule_marks::list_names;
 
 /// Returns a card's line, or else its badge.
 fn state(card: &Card) -> &str {

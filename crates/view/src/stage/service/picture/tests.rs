@@ -5,13 +5,14 @@ use ha_lab_sim::{Event, SimTime};
 use serde_json::json;
 
 use super::*;
-use crate::figure::{self, FigureOptions, Palette};
-use crate::service_stage::{Card, Picture, WireState};
+use crate::compat::service_stage::{Card, Picture, WireState};
+use crate::export::figure::{self, FigureOptions, Palette};
 use crate::stage::card::marks::Marks;
+use crate::stage::card::text::Tone;
+use crate::stage::marks::{Shape, Tint};
 use crate::stage::service::moving;
 use crate::stage::service::tests::{HALF, LAPTOP, LESSON, PHONE, built_in_services, lay_out, service, services, start};
 use crate::stage::{self, Form, Gauge};
-use crate::{Shape, Tint, Tone};
 
 fn picture_at(player: &Player, size: (f64, f64), lang: Lang) -> Picture {
     let names = Names::in_scenario(player.scenario(), player.world().config());
@@ -237,8 +238,8 @@ fn a_collapsed_card_sums_up_its_machines() {
     };
     let mut player = built_in_at("three-zones", 9_000);
     let apps = player.world().config().layout.service.apps[..3].to_vec();
-    let rate = crate::rates::sum_of(&crate::rates::by_machine(&player, Tier::Apps), &apps);
-    let mean = crate::tier_facts::steady_calls(&player, &|counts| counts.calls_to(&apps)).0;
+    let rate = crate::stage::rates::sum_of(&crate::stage::rates::by_machine(&player, Tier::Apps), &apps);
+    let mean = crate::inspector::tier_facts::steady_calls(&player, &|counts| counts.calls_to(&apps)).0;
     assert!(rate.abs_diff(mean) <= 2, "{rate} against a mean of {mean}");
     assert!(rate > 10 && summary(&player) == format!("{rate} req/s"));
     wait(&mut player, 2_000);
@@ -369,7 +370,8 @@ fn a_dead_cache_is_told_as_load_on_the_database() {
     assert_eq!(simple_card(&player, "A").reading(), "");
     act(&mut player, Action::MachineCrash { on: Target::LoadBalancer(0) }, 9_000);
     act(&mut player, Action::MachineCrash { on: Target::Cache(0) }, 6_000);
-    let caption = crate::narration::Narration::of(&player).caption.text(Lang::En, &Names::of(player.world().config()));
+    let caption =
+        crate::playback::narration::Narration::of(&player).caption.text(Lang::En, &Names::of(player.world().config()));
     assert!(caption.contains("reads go to the database") && !caption.contains("virtual IP"), "{caption}");
     assert!(simple(&player).failures.iter().all(|label| label.text != "no backend"));
     assert!(simple_card(&player, "A").reading().ends_with("req/s"));

@@ -9,10 +9,12 @@ use ha_lab_systems::ha::service::Hop;
 use ha_lab_systems::ha::{Node, Part};
 
 use super::{Source, ZoneLink};
+use crate::drawing::geometry::{Path, Point, Rect};
+use crate::stage::card::node::current_routes;
+use crate::stage::layout::Link;
 use crate::stage::service::ServiceStage;
 use crate::stage::wire::replication_state;
 use crate::stage::{Wire, WireState};
-use crate::{Link, Path, Point, Rect, current_routes};
 
 /// The most idle links that are drawn. If there are more, none is. Those between zones never are.
 const MAX_IDLE: usize = 14;

@@ -7,11 +7,12 @@ use ha_lab_systems::ha::service::Tier;
 use ha_lab_text::{length, service_stage as say, zone_choice};
 
 use super::{Label, Source, fits};
-use crate::figure::TextStyle;
-use crate::partition::Heading;
+use crate::drawing::geometry::Rect;
+use crate::export::figure::TextStyle;
+use crate::stage::card::node::Health;
+use crate::stage::partition::Heading;
 use crate::stage::service::measures::{BUTTON, LABEL_HEIGHT};
 use crate::stage::service::{ZoneBox, ZoneLinkBox};
-use crate::{Health, Rect};
 
 /// A zone.
 #[derive(Clone, Debug)]

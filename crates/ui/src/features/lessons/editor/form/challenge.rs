@@ -3,8 +3,8 @@
 use ha_lab_engine::lesson::{Challenge, Condition, Step, limits};
 use ha_lab_engine::scenario::time_text;
 use ha_lab_text::lesson::{claimed, figure};
+use ha_lab_view::forms::number_input::NumberInput;
 use ha_lab_view::lesson::{ChallengeEdit, Declaration, Edit, Field, GoalLimit, Setting, settings, unused_metrics};
-use ha_lab_view::number_input::NumberInput;
 use yew::{Callback, Html, html};
 
 use super::{Editor, Msg, edit, field};

@@ -5,7 +5,7 @@ use ha_lab_engine::player::Player;
 use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_text::caption::{Caption, Impact, Situation};
 
-impl crate::narration::Narration {
+impl crate::playback::narration::Narration {
     /// Says only which nodes are down, or else which is the master.
     #[doc(hidden)]
     #[deprecated = "use `of`"]
