@@ -93,23 +93,29 @@ impl Path {
     /// Calls `found` for every value that matches a pattern such as `faults.scheduled[].at_us`, where `[]` matches any
     /// index.
     pub fn visit(value: &Value, pattern: &str, found: &mut impl FnMut(&Path, &Value)) {
-        fn walk(value: &Value, pattern: &str, path: &Path, found: &mut impl FnMut(&Path, &Value)) {
+        fn walk(value: &Value, pattern: &str, path: &mut Path, found: &mut dyn FnMut(&Path, &Value)) {
             let pattern = pattern.strip_prefix('.').unwrap_or(pattern);
             if pattern.is_empty() {
-                found(path, value);
-            } else if let Some(rest) = pattern.strip_prefix("[]") {
+                return found(path, value);
+            }
+            let mut enter = |step, value, rest| {
+                path.0.push(step);
+                walk(value, rest, path, found);
+                path.0.pop();
+            };
+            if let Some(rest) = pattern.strip_prefix("[]") {
                 for (index, item) in value.as_array().into_iter().flatten().enumerate() {
-                    walk(item, rest, &path.index(index), found);
+                    enter(Step::Index(index), item, rest);
                 }
             } else {
-                let end = pattern.find(['.', '[']).unwrap_or(pattern.len());
+                let end = pattern.bytes().position(|byte| matches!(byte, b'.' | b'[')).unwrap_or(pattern.len());
                 let (key, rest) = pattern.split_at(end);
                 if let Some(field) = value.get(key) {
-                    walk(field, rest, &path.key(key), found);
+                    enter(Step::Key(key.to_owned()), field, rest);
                 }
             }
         }
-        walk(value, pattern, &Path::default(), found);
+        walk(value, pattern, &mut Path::default(), found);
     }
 }
 
