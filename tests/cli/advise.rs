@@ -4,6 +4,7 @@ use ha_lab_test_support::cli::{prints, refuses};
 use serde_json::{Value, json};
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn json_has_the_replication_mode_its_fallback_and_the_double_fault() {
     let advice: Value = serde_json::from_str(&prints(&["advise", "--has", "mysql", "--json"])).unwrap();
     assert_eq!(advice["fits"], json!(["group-replication"]));
@@ -24,6 +25,7 @@ fn json_has_the_replication_mode_its_fallback_and_the_double_fault() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_redis_user_is_told_why_nothing_fits() {
     let text = prints(&["advise", "--has", "redis"]);
     for part in

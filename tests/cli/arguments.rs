@@ -64,6 +64,7 @@ fn the_manual_lists_every_command() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_command_has_help() {
     for command in COMMANDS {
         let help = prints(&["help", command]);

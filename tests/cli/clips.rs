@@ -25,6 +25,7 @@ fn decode(path: &str) -> (u16, u16, usize) {
 }
 
 #[test]
+#[ignore = "needs a font; ./dev ci runs it"]
 fn a_failover_of_fifteen_seconds_is_under_two_megabytes() {
     let path = output("failover.gif");
     let result = halab(&["clip", "crash", "--from", "7s", "--to", "22s", "-o", &path]);
@@ -47,6 +48,7 @@ fn prove_only_a_link_becomes_a_narrow_chinese_clip() {
 }
 
 #[test]
+#[ignore = "needs a font; ./dev ci runs it"]
 fn a_figure_is_written_as_png_or_svg() {
     write_figures("en");
 }
@@ -72,6 +74,7 @@ fn write_figures(lang: &str) {
 }
 
 #[test]
+#[ignore = "needs a font; ./dev ci runs it"]
 fn a_missing_glyph_is_reported_and_an_existing_file_is_kept() {
     // Unicode has no character U+0378.
     let scenario = file("unassigned.json", r#"{"version": 1, "title": {"en": "Orders \u0378"}}"#);

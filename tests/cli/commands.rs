@@ -182,6 +182,7 @@ fn check_names_every_invalid_field() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_built_in_scenario_can_be_checked_by_name() {
     for preset in ha_lab_engine::scenario::presets() {
         prints(&["check", preset.name]);
@@ -243,6 +244,7 @@ fn failover_ms(arguments: &[&str]) -> u64 {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_failover_is_not_ended_by_a_write_to_another_shard() {
     for preset in ["etcd", "zookeeper"] {
         let ms = failover_ms(&["worker-crash", "--timings", preset]);
@@ -251,6 +253,7 @@ fn a_failover_is_not_ended_by_a_write_to_another_shard() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_failover_can_be_timed_with_another_fault() {
     let etcd = |fault| failover_ms(&["leader-crash", "--timings", "etcd", "--fault", fault]);
     assert!(etcd("stop") < 100, "the leader hands over");
@@ -276,6 +279,7 @@ fn a_fault_has_a_short_name() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_backends_fault_affects_requests_until_the_health_checks_find_it() {
     let file = |name, text: &str| file(name, text).display().to_string();
     let pool = |name, settings| file(name, &format!("pool: {{ product: haproxy, inter: 1s, fall: 3, {settings} }}"));
@@ -495,6 +499,7 @@ fn a_skipped_action_is_reported_with_the_reason() {
 
 /// The input is in the format that the page's block diagram editor saves.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn years_accepts_a_block_diagram() {
     let diagram = file(
         "diagram.json",
@@ -530,7 +535,7 @@ fn interrupt(arguments: &[&str]) -> (String, String) {
         let mut job = Command::new(env!("CARGO_BIN_EXE_halab"));
         let job = job.args(arguments).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("halab runs");
         std::thread::sleep(std::time::Duration::from_secs(delay_s));
-        let signalled = Command::new("kill").args(["-INT", &job.id().to_string()]).status();
+        let signalled = Command::new("sh").args(["-c", &format!("kill -INT {}", job.id())]).status();
         assert!(signalled.is_ok_and(|status| status.success()), "the job is still running");
         let output = job.wait_with_output().expect("the job exits");
         if output.status.code() == Some(130) && !output.stdout.is_empty() {
@@ -544,6 +549,7 @@ fn interrupt(arguments: &[&str]) -> (String, String) {
 /// The partial results equal the output of a shorter job, byte for byte.
 #[cfg(unix)]
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn an_interrupted_job_prints_its_partial_results() {
     let (run, stderr) = interrupt(&["run", "crash", "--until", "1000h", "--json"]);
     assert!(stderr.starts_with("halab: stopped after ") && stderr.ends_with(" of 1000 h\n"), "{stderr}");

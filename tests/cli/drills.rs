@@ -11,6 +11,7 @@ const HAND_IN: &str = include_str!("../data/drill-hand-in-1.json");
 const KIND: &str = include_str!("../data/drill-kind-1.yaml");
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn drill_prints_the_answer() {
     let answer: Value = serde_json::from_str(&prints(&["drill", "4821", "--level", "2", "--json"])).unwrap();
     let failed = |run: &str| answer[run]["failed_requests"].as_u64().unwrap();
@@ -23,6 +24,7 @@ fn drill_prints_the_answer() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn judge_grades_a_class_with_one_cause() {
     let student = Student::new("Ada", "7");
     let ticket = Ticket::newest(77, 1).for_student_with_same_cause(&student);
@@ -37,6 +39,7 @@ fn judge_grades_a_class_with_one_cause() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn judge_replays_hand_ins_and_flags_an_edited_one() {
     let edited = HAND_IN.replace("restart lb-2", "restart lb-1").replace("2021007", "2021008").replace("Ada", "Bob");
     let files =
@@ -54,6 +57,7 @@ fn judge_replays_hand_ins_and_flags_an_edited_one() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_teachers_kind_is_checked_played_and_graded() {
     let path = file("drill-kind.yaml", KIND);
     assert!(prints(&["check", &path]).contains("8 drills verified"));

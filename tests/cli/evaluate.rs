@@ -113,6 +113,7 @@ fn invalid_input_is_rejected_with_the_reason() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn advise_simulates_designs_and_prints_them_as_scenarios() {
     let advice = json(&["advise", "--machines", "3", "--json"]);
     assert!(!advice["fits"].as_array().unwrap().is_empty() && advice["nearest_miss"].is_string(), "{advice:#}");

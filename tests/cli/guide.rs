@@ -83,6 +83,7 @@ fn run_blocks(folder: &Path, markdown: &str) {
 }
 
 #[test]
+#[ignore = "needs Bash and a Chinese font; ./dev ci runs it"]
 fn every_block_of_the_guide_runs() {
     on_all_cores(files_below(GUIDE.as_ref()), |page| {
         let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(&page);

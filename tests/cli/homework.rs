@@ -167,6 +167,7 @@ fn add_the_rest(class: &Folder) {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn thirty_untidy_hand_ins_give_one_row_for_each_student() {
     let class = Folder::new("thirty");
     add_hand_ins(&class);
@@ -268,6 +269,7 @@ fn students_are_neither_merged_nor_split_by_their_folders() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn what_exceeds_a_limit_gets_a_row() {
     let class = Folder::new("limits");
     let solution = proxies("Ada", "1", 2).to_json();

@@ -58,6 +58,7 @@ fn an_error_names_the_file_and_line() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_review_names_the_line_and_links_to_both_runs() {
     let text = "tickTime=500\nsyncLimit=10\nclientPort=2181\n";
     let zoo = file("import-review.cfg", text);
@@ -75,6 +76,7 @@ fn the_review_names_the_line_and_links_to_both_runs() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_finding_names_the_machine_whose_process_crashes() {
     let text =
         "frontend in\n bind :80\n default_backend web\nbackend web\n server web1 a:80 check\n server web2 b:80 check\n";
@@ -125,6 +127,7 @@ fn no_terminal_escape_in_a_name_is_printed() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn no_message_quotes_a_password_whether_or_not_the_product_is_known() {
     for text in [
         r#"{"scope": "shop", "postgresql": {"authentication": {"superuser": {"password": "S3CRET"}}}}"#,
@@ -149,6 +152,7 @@ fn no_message_quotes_a_password_whether_or_not_the_product_is_known() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_deployment_takes_its_nodes_and_its_start_up_time() {
     let manifest = file("import-shop.yaml", include_str!("../../crates/import/tests/import/deployments/shop.yaml"));
     assert_eq!(json(&["import", &manifest, "--json"])["startup_assumed"], true);

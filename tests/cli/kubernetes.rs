@@ -41,6 +41,7 @@ fn json_has_both_waits_and_the_replacements() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_text_and_the_figure_name_what_kubernetes_waited_for() {
     let path = file("waits", &DEAD_NODE.replace("replicas: 4", "replicas: 1"));
     let text = prints(&["run", &path]);

@@ -11,11 +11,13 @@ fn words(command: &str) -> Vec<&str> {
 /// Returns the first two lower-case English words in a row. Names, units and options don't come in such pairs.
 fn english_in(text: &str) -> Option<String> {
     let is_word = |word: &&str| word.len() > 1 && word.bytes().all(|letter| letter.is_ascii_lowercase());
+    let text = text.replace(env!("CARGO_TARGET_TMPDIR"), "");
     let lines = text.lines().filter(|line| !line.contains("halab "));
     lines.map(words).find_map(|words| words.windows(2).find(|pair| pair.iter().all(is_word)).map(|pair| pair.join(" ")))
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_report_can_be_chinese() {
     let incidents =
         file("chinese.csv", "开始,结束\n2024-03-01 10:00,2024-03-01 10:30\n2024-04-02 09:00,2024-04-02 09:10\n");

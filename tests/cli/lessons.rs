@@ -126,6 +126,7 @@ fn a_lesson_of_version_4_opens_whole_and_keeps_its_turn_without_answers() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_subject_and_the_choices_of_a_turn_must_match_the_run() {
     assert!(!prints(&["check", &file("lesson-4.json", VERSION_4)]).contains("FAILS"));
     for (from, to, expected) in [

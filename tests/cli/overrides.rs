@@ -74,6 +74,7 @@ fn a_preset_reports_that_it_replaced_the_kind_of_system() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn only_the_result_is_validated() {
     let crash = |on: Value| {
         let fault = json!({"at_us": 5_000_000, "do": {"process_crash": {"on": on}}});
@@ -99,6 +100,7 @@ fn only_the_result_is_validated() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_command_that_takes_a_scenario_takes_both_options() {
     let both = ["--timings", "patroni", "--set", "clients.sites=1"];
     let commands: [(&[&str], &str); 8] = [
@@ -137,6 +139,7 @@ fn every_command_that_takes_a_scenario_takes_both_options() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn merged_shards_report_the_preset_like_a_single_study() {
     let study = ["years", "crash", "--years", "100", "--timings", "keepalived"];
     let shard = file("shard", &prints(&[&study[..], &["--shard", "1/1"]].concat()));
@@ -200,6 +203,7 @@ fn set_takes_units() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn set_reads_keys_and_units_as_yaml_does() {
     const BASE: &str = "database: {product: patroni, nodes: 3}\nevents: [10s: load 2x]\n";
     let read = |text: &str, sets: &[&str]| {

@@ -64,7 +64,7 @@ fn serve_runs_until_ctrl_c_and_reports_a_port_in_use() {
         format!("halab: Port {port} is taken: name another one with --port, or leave it out for a free one.\n")
     );
 
-    assert!(Command::new("kill").args(["-INT", &server.child.id().to_string()]).status().unwrap().success());
+    assert!(Command::new("sh").args(["-c", &format!("kill -INT {}", server.child.id())]).status().unwrap().success());
     assert!(server.child.wait().unwrap().success(), "Ctrl-C is a normal exit");
 }
 

@@ -65,6 +65,7 @@ fn set_takes_the_keys_of_a_service_and_its_json_paths() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_other_commands_take_a_service() {
     let shop = file("shop-for-all.yaml", SHOP);
     let link = prints(&["link", &shop, "--at", "4s"]);

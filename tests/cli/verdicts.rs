@@ -203,6 +203,7 @@ fn named_flags<'a>(text: &'a str, before: &str) -> Vec<&'a str> {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn predict_and_years_agree_with_the_flags_that_they_name() {
     let needs_cache = file("years-cache.yaml", &NEEDS_CACHE.replace("120/s", "60/s"));
     for scenario in ["crash", "split-brain-prevented", &needs_cache] {

@@ -41,6 +41,7 @@ fn model_errors(name: &str, content: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_availability_of_a_pair_matches_theory() {
     let pair = file("pair.json", PAIR);
     let report = run_json(&["years", &pair, "--years", "2e5", "--json"]);
@@ -119,6 +120,7 @@ fn reference_models_round_trip_through_system_models() {
 
 /// Each variant that has an analytical model must match it within five standard errors.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_simulation_matches_theory_for_each_variant() {
     const HOUR: &str = r#"{"exponential": {"mean_us": 3600000000}}"#;
     let variants = [
@@ -161,6 +163,7 @@ fn the_simulation_matches_theory_for_each_variant() {
 
 /// One, two or three shards, on one thread or two, merged in any order, give the same bytes as a single study.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn merged_shards_equal_a_single_study() {
     let pair = file("sharded.json", PAIR);
     let study = ["years", &pair, "--years", "45678", "--seed", "5"];
@@ -524,6 +527,7 @@ fn options_are_checked() {
 
 /// The failover times of the model are measured in the message-level simulation of the scenario.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_scenario_is_converted_to_a_system_model() {
     let report = run_json(&["years", "crash", "--years", "1e4", "--json"]);
     let model = &report["plant"];
@@ -551,6 +555,7 @@ fn a_scenario_is_converted_to_a_system_model() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn merged_shards_of_a_scenario_equal_a_single_study() {
     let shard = |number: u32| {
         let result = prints(&["years", "leader-crash", "--years", "4e4", "--shard", &format!("{number}/2")]);
@@ -561,6 +566,7 @@ fn merged_shards_of_a_scenario_equal_a_single_study() {
 
 /// A cluster with workers is modelled as one of its shards: two copies, which depend on the manager and on a balancer.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn workers_depend_on_their_manager() {
     let model = |options: &[&str]| {
         let always = ["years", "worker-crash", "--years", "1e3", "--json"];

@@ -27,6 +27,7 @@ pub fn lessons() -> Vec<(String, String)> {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_claim_of_a_built_in_lesson_holds() {
     let mut failures = Vec::new();
     for (path, text) in lessons() {

@@ -35,6 +35,7 @@ fn check(path: &str) -> (Option<i32>, String) {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn claims_numbers_links_and_translations_of_every_chapter_hold() {
     assert!(chapters().len() >= 18, "twelve chapters, the challenges and five outages");
     let mut computed = 0;
@@ -155,6 +156,7 @@ fn a_chapter_that_is_saved_keeps_its_comparison() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_chapters_on_services_point_at_their_subjects_and_keep_their_turns_when_saved() {
     for name in ["service", "overload", "zones", "kubernetes"] {
         let lesson = chapter(name);
@@ -167,6 +169,7 @@ fn the_chapters_on_services_point_at_their_subjects_and_keep_their_turns_when_sa
 
 /// `halab check` compares the chapter's times with its runs. This test compares the settings that it quotes.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_chapter_on_kubernetes_quotes_the_settings_of_its_scenarios() {
     let steps = chapter("kubernetes").steps;
     for (number, setting) in [
@@ -185,6 +188,7 @@ fn the_chapter_on_kubernetes_quotes_the_settings_of_its_scenarios() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn workers_and_the_command_line_judge_alike() {
     let steps = chapter("8-challenges").steps;
     let submissions: Vec<_> =
@@ -205,6 +209,7 @@ fn workers_and_the_command_line_judge_alike() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_core_chapter_has_a_task_and_no_position_of_a_button_usually_wins() {
     let (mut first, mut last, mut turns) = (0, 0, 0);
     for entry in chapters().iter().filter(|chapter| chapter.is_core()) {

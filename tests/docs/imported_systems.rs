@@ -125,11 +125,13 @@ fn the_table_has_every_measurement_and_only_the_known_misses() {
 
 /// At full size, the medians must be those of the table. Otherwise a small sample of one fault per system has to fit them.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_imported_files_give_the_predictions_in_the_table() {
     check_predictions(table(), &measurements());
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_readme_counts_what_the_files_alone_predict() {
     let mut measurements = measurements();
     let (loaded, mut rows): (Vec<_>, Vec<_>) =

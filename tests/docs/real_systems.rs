@@ -177,32 +177,38 @@ fn pooled(rows: Vec<Row>) -> Row {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn etcd_3_4_is_predicted() {
     assert_predicted("etcd-");
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn etcd_3_5_is_predicted() {
     assert_predicted("etcd35-");
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_killed_redis_master_is_predicted() {
     assert_predicted("redis-");
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_frozen_redis_master_is_predicted() {
     assert_predicted("frozen-redis-");
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn patroni_is_predicted() {
     assert_predicted("patroni-kill-both");
 }
 
 /// The preset's restart time of PostgreSQL comes from these runs.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn patronis_restart_in_place_is_fitted() {
     for row in compare("patroni-kill-postgres", Kind::Fitted) {
         row.assert_median_within(PREDICTED_WITHIN);
@@ -211,6 +217,7 @@ fn patronis_restart_in_place_is_fitted() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn keepalived_is_predicted() {
     assert_predicted("keepalived-silent");
     // The real runs are all within 30 ms, so the lab's disk and network alone move the whole distribution.
@@ -221,6 +228,7 @@ fn keepalived_is_predicted() {
 
 /// Consul 1.7.3 has no pre-vote. Three servers with `raft_multiplier` 1 were killed 50 times; only quantiles were kept.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn consul_is_predicted() {
     let runs = sampling::times(RUNS).to_string();
     let no_pre_vote = "system.cluster.manager.etcd.pre_vote=false";
@@ -254,6 +262,7 @@ fn prove_only_zookeeper_is_predicted_too_short() {
 
 /// The simulation is given the mean time of six steps, from the logs of the same runs.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn zookeeper_can_be_fitted() {
     for row in compare("zookeeper-", Kind::Fitted) {
         row.assert_median_within(FITTED_WITHIN);
@@ -264,6 +273,7 @@ fn zookeeper_can_be_fitted() {
 /// The preset's JVM times come from these runs. The machine's speed drifted between the settings, so only their pooled
 /// distribution is compared.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_zookeeper_preset_is_fitted() {
     let rows = compare_with_seeds("preset-zookeeper-", Kind::Fitted, |index| 1 + index * sampling::times(RUNS));
     for row in &rows {

@@ -61,6 +61,7 @@ const TOPICS: [(&str, &str); 3] = [
 ];
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_steps_on_services_keep_their_topics() {
     for (name, topics) in TOPICS {
         let steps = lesson(name).steps;

@@ -25,6 +25,7 @@ fn steps() -> Vec<(String, Step)> {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_step_is_short_and_declares_at_most_two_panels() {
     for (location, step) in steps() {
         assert!(step.is_text_only || step.show.is_some_and(|panels| panels.len() <= 2), "{location}");
@@ -35,6 +36,7 @@ fn every_step_is_short_and_declares_at_most_two_panels() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_challenge_has_hints_and_a_solution() {
     let challenges: Vec<_> =
         steps().into_iter().filter_map(|(location, step)| Some((location, step.challenge?))).collect();
@@ -48,6 +50,7 @@ fn every_challenge_has_hints_and_a_solution() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_ending_links_to_another_lesson() {
     for (name, mut lesson) in all() {
         let last = lesson.steps.pop().expect("a lesson has steps");
@@ -64,6 +67,7 @@ fn every_ending_links_to_another_lesson() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn neither_position_nor_length_gives_the_answers_away() {
     let questions = steps().into_iter().filter_map(|(_, step)| step.question);
     let questions: Vec<_> = questions.map(|question| question.choices).filter(|choices| !choices.is_empty()).collect();

@@ -15,6 +15,7 @@ const VALID: &str = "an offered change is a valid scenario";
 const HELPS: &str = "an offered change helps";
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn generated_outages_get_advice_that_helps() {
     search(26, generate, check, &[VALID, HELPS]);
 }

@@ -16,6 +16,7 @@ const MAX_UTILIZATION: f64 = 0.3;
 const TAIL: f64 = 15.0;
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn generated_systems_without_faults_serve_everything() {
     search(78, generate_healthy, check, &[SERVED]);
 }

@@ -23,6 +23,7 @@ const INCIDENT: &str = "an incident is a period in which requests failed";
 const COVERED: &str = "a second in which requests failed belongs to an incident";
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn generated_captions_agree_with_their_incidents() {
     search(52, generate, check, &[IMPACT, DURATION, SUCCESSOR, INCIDENT, COVERED]);
 }

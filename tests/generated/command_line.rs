@@ -19,6 +19,7 @@ const TEXT: &str = "halab run prints the availability as the page does";
 const SHOW: &str = "halab show prints the same scenario";
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn generated_runs_are_the_same_on_the_page_and_the_command_line() {
     search(26, generate, check, &[JSON, TEXT, SHOW]);
 }

@@ -238,6 +238,7 @@ impl Generator {
 
 /// The generator leaves out what is invalid, so a misspelt option would otherwise go unnoticed.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_product_option_and_event_can_be_generated() {
     let service = [("load_balancers/nodes", "2"), ("app/nodes", "3"), ("database/standby/serves_reads", "true")];
     let tables = [ROUTERS, APPS, APP_CALLS, CACHE, DEPENDENCY, ENVIRONMENT, LAN, RANDOM_FAULTS, kubernetes::CLUSTER];

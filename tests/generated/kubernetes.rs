@@ -84,6 +84,7 @@ pub const EVENTS: &[&str] = &[
 ];
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_option_of_kubernetes_is_generated() {
     fn collect(object: &Value, values: &mut BTreeMap<String, BTreeSet<String>>) {
         for (key, value) in object.as_object().into_iter().flatten() {

@@ -21,6 +21,7 @@ const LOST: &str = "an acknowledged write is lost if and only if the only master
 const STALE: &str = "a history with a stale read is not linearizable";
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn generated_grids_match_the_logs() {
     search(52, generate, check, &[CELLS, LOST]);
 }
@@ -133,6 +134,7 @@ fn history(scenario: &str, seed: u64) -> Vec<Operation> {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn generated_histories_under_raft_are_linearizable() {
     on_all_cores(seeds(8), |seed| {
         for scenario in [

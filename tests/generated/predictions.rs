@@ -23,6 +23,7 @@ const SLACK: f64 = 0.15;
 const STANDARD_ERRORS: f64 = 4.0;
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn generated_failovers_are_as_predicted() {
     search(26, generate_healthy, check, &[SERVES, FAILOVER]);
 }
@@ -93,6 +94,7 @@ fn a_generated_outage_that_nginx_prolongs_breaks_a_premise() {
 
 /// The premises hold for few of the services on Kubernetes, so a small sample may have none.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn generated_databases_behind_kubernetes_fail_over_as_predicted() {
     check_seeds(&[1_000_020, 1_000_030], generate_healthy, check, &[FAILOVER, NO_FAILOVER]);
 }
@@ -100,6 +102,7 @@ fn generated_databases_behind_kubernetes_fail_over_as_predicted() {
 /// The seeds have a timeout below the latency, a rate limit behind a virtual IP, a fencing delay, a retry storm, and
 /// MongoDB with users who only read.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn generated_systems_with_rare_features_are_as_predicted() {
     check_seeds(&[469, 509, 44, 456, 274, 378], generate_healthy, check, &[FAILOVER]);
 }

@@ -44,6 +44,7 @@ const NO_LIMIT: &str = "probes make no run reach a limit";
 const SAME_SHARE: &str = "availability is the share of requests that are served without probes";
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn generated_probes_only_measure() {
     search(52, with_light_load, check, &[SAME_SERVICE, NO_LIMIT, SAME_SHARE]);
 }
@@ -55,6 +56,7 @@ fn generated_probes_leave_the_connections_of_readers_open() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn generated_probes_need_their_exemptions() {
     let seeds = KNOWN_DIFFERENCES.map(|(seed, _)| seed);
     let strict: Check = |_, scenario, findings| check_within(TOLERANCE, scenario, findings);

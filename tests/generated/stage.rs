@@ -27,6 +27,7 @@ const NEXT_TIER: &str = "the first tier receives what the clients send";
 const CHART: &str = "the clients send what the chart says";
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn generated_stages_agree_with_the_status() {
     search(52, generate, check, &[WRITES, CLIENTS, COLOUR, NEXT_TIER, CHART]);
 }

@@ -35,6 +35,7 @@ const NOT_UP: &str = "the status is not up while some requests are bad";
 const DEGRADED: &str = "the status is degraded while some requests are bad";
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn generated_runs_match_a_naive_calculation() {
     search(104, generate, check, &[AVAILABILITY, TWO_POINTS, CHART, UP, DOWN, NOT_UP, DEGRADED]);
 }
@@ -42,6 +43,7 @@ fn generated_runs_match_a_naive_calculation() {
 /// The seeds have a rate limit, a flapping circuit breaker, latencies near the timeout, a client group that dies, and rare
 /// failures at a high load.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn generated_runs_with_rare_features_match_a_naive_calculation() {
     check_seeds(&[509, 1_902, 243, 809, 876, 664], generate, check, &[TWO_POINTS, NOT_UP]);
 }

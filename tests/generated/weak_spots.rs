@@ -18,6 +18,7 @@ const RECOVERY: &str = "a row's recovery time is when its run stops failing";
 const KNOWN_EXCESS_US: [(u64, f64); 1] = [(81, 60_000.0)];
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn generated_weak_spots_agree_with_their_runs() {
     search(26, generate_healthy, check, &[OUTCOME, DOWNTIME, FAILED, RECOVERY]);
 }

@@ -13,11 +13,13 @@ const SHOW: &str = "the YAML of a scenario reads back as the same scenario";
 const RENAMING: &str = "renaming machines changes no metric";
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn generated_yaml_survives_show() {
     search(104, generate, check_show, &[SHOW]);
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn generated_machines_can_be_renamed() {
     search(26, generate, check_renaming, &[RENAMING]);
 }

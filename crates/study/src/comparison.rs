@@ -217,6 +217,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow; ./dev ci runs it"]
     fn shifting_faults_keeps_their_order() {
         for preset in presets() {
             let scenario = parse(preset.json).expect("valid");

@@ -227,6 +227,7 @@ mod tests {
     /// If the master waits for a standby's copy, the survivor of a pair can't serve alone. With asynchronous
     /// replication it can.
     #[test]
+    #[ignore = "slow; ./dev ci runs it"]
     fn an_outage_without_recovery_has_no_duration() {
         let measured = |change: fn(&mut MasterStandby)| {
             let mut options = MasterStandby { standbys: 1, ..MasterStandby::default() };

@@ -487,6 +487,7 @@ mod tests {
 
     /// Each crash in a replay hits a node with the same role as in the long-term study.
     #[test]
+    #[ignore = "slow; ./dev ci runs it"]
     fn replayed_crashes_hit_nodes_with_the_same_role() {
         for name in ["leader-crash-zookeeper", "worker-crash"] {
             let scenario = parse(preset(name).expect("a built-in scenario").json).expect("valid");
@@ -533,6 +534,7 @@ mod tests {
 
     /// Replaying the longest outage of a thousand years fails the same nodes and causes an outage.
     #[test]
+    #[ignore = "slow; ./dev ci runs it"]
     fn an_outage_from_too_few_nodes_can_be_replayed() {
         for (name, system) in [("crash", None), ("leader-crash", None), ("pair", Some(1_u8))] {
             let mut scenario = parse(preset("crash").expect("a built-in scenario").json).expect("valid");

@@ -501,6 +501,7 @@ fn language_tags_are_parsed() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_log_of_a_failover_lists_its_steps_in_order() {
     let scenario = Scenario::default();
     let mut run = Run::new(&scenario, 1);
@@ -547,6 +548,7 @@ fn the_log_of_a_failover_lists_its_steps_in_order() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_logs_of_all_built_in_scenarios_are_well_formed() {
     for preset in presets() {
         let scenario = ha_lab_engine::scenario::parse(preset.json).unwrap();

@@ -21,6 +21,7 @@ impl Table {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_roster_is_read_as_teachers_save_it() {
     let class = Folder::new("roster-formats");
     class.put("a.txt", url(&proxies("张三", "0021007", 2)));
@@ -95,6 +96,7 @@ fn a_missing_student_is_named_and_fails_the_command() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn one_table_covers_challenges_and_drills_from_several_downloads() {
     let class = Folder::new("several-tasks");
     let unchanged = hand_in(&course(), 1, ("Ada", "007"), ("seed", json!(5)));

@@ -86,6 +86,7 @@ fn run(step: &Step) -> (String, Metrics) {
 }
 
 #[test]
+#[ignore = "needs Node and Python; ./dev ci runs it"]
 fn each_program_does_what_the_text_says_in_javascript_and_in_python() {
     let mut steps = super::chapter("5-code").steps;
     steps.retain(|step| of(step).is_some());

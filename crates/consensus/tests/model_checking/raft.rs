@@ -481,6 +481,7 @@ fn prove_only_two_terms_and_a_proposal() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn two_terms_and_a_crash() {
     prove("Raft: 2 terms, 1 crash", Bounds { proposals: 0, crashes: 1, ..SMALL });
 }

@@ -559,6 +559,7 @@ impl Model for Bounds {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_first_election() {
     let bounds = Bounds { established: false, epochs: 1, rounds: 1, ..NO_FAULTS };
     prove("Zab: from the start to epoch 1", bounds);

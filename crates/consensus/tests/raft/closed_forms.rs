@@ -41,6 +41,7 @@ fn election(seed: u64, n: usize, s: usize, latency_us: u64) -> (u64, bool) {
 
 /// The tolerance is 4.5 standard deviations, which a correct implementation exceeds once in 150,000 times.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn split_votes_and_first_timeouts_match_their_closed_forms() {
     const DEVIATIONS: f64 = 4.5;
     let runs = sampling::times(4_000);

@@ -171,6 +171,7 @@ fn config(seed: u64) -> Config {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn writes_and_read_index_reads_are_linearizable() {
     let seeds = seeds(400);
     let (mut operations, mut answered, mut open) = (0, 0, 0);
@@ -179,8 +180,8 @@ fn writes_and_read_index_reads_are_linearizable() {
         for (key, events) in by_key(&events) {
             assert!(
                 is_linearizable(&events),
-                "seed {seed}, key {key}: not linearizable\n{}replay: HALAB_SEED={seed} cargo test --profile checked \
-                 --test raft linearizability",
+                "seed {seed}, key {key}: not linearizable\n{}replay: HALAB_SEED={seed} cargo test \
+                 --test raft linearizability -- --include-ignored",
                 tell(&events)
             );
             operations += events.iter().filter(|event| matches!(event.what, What::Call(_))).count();

@@ -279,11 +279,12 @@ fn report(schedule: &Schedule) -> ! {
     let Schedule { seed, config, machines, voters, .. } = shrunk;
     panic!(
         "{violation}\nseed {seed}, {machines} machines, {voters} voters, {config:?}; these actions reproduce it:\n{actions}\
-         replay: HALAB_SEED={seed} cargo test --profile checked --test raft random::"
+         replay: HALAB_SEED={seed} cargo test --test raft random:: -- --include-ignored"
     );
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn random_faults_lose_no_committed_entry_and_the_ensemble_recovers() {
     let seeds = seeds(sample_or(2_000, 10_000));
     let tried = (seeds.end - seeds.start) as usize;

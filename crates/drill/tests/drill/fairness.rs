@@ -10,11 +10,13 @@ use ha_lab_text::Lang;
 use crate::{newest, one_of_each_kind, rounds, ticket};
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_reference_restores_the_service_and_the_clues_fit_no_other_cause() {
-    let count = times(sample_or(1, 6));
+    let count = times(6);
+    let sample = sample_every(4, one_of_each_kind(1)).chain(one_of_each_kind(2));
     let all = LEVELS.into_iter().flat_map(|level| rounds(1, level, count).chain(rounds(2, level, count)));
     let failures = Mutex::new(Vec::new());
-    on_all_cores(all.collect::<Vec<_>>(), |ticket| {
+    on_all_cores(sample_or::<Vec<_>>(sample.collect(), all.collect()), |ticket| {
         let problems = verify(&ticket).map_or_else(
             |error| vec![error],
             |(debrief, problems)| {
@@ -34,6 +36,7 @@ fn the_reference_restores_the_service_and_the_clues_fit_no_other_cause() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn no_recipe_gets_half_of_the_points_for_the_response() {
     let each =
         |verb: &str, machines: &str| machines.split(' ').map(|name| format!("{verb} {name}")).collect::<Vec<_>>();
@@ -74,6 +77,7 @@ fn no_recipe_gets_half_of_the_points_for_the_response() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn numbers_give_every_kind_in_several_places_and_at_several_times() {
     let mut kinds = BTreeSet::new();
     for level in LEVELS {
@@ -92,6 +96,7 @@ fn numbers_give_every_kind_in_several_places_and_at_several_times() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_hard_level_has_pairs_whose_responses_fail_on_each_other() {
     let kinds = ticket(2, 1, 3).built_in_kinds();
     assert!(kinds.len() >= 10 && kinds.iter().filter(|kind| kind.source.contains("[kubernetes]")).count() >= 3);
@@ -120,6 +125,7 @@ fn the_hard_level_has_pairs_whose_responses_fail_on_each_other() {
 
 /// The debrief says of each distraction that the outage would have happened without it.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_outage_happens_without_the_distractions() {
     on_all_cores(sample_every(2, rounds(2, 3, 1).chain(rounds(2, 2, 1))).collect::<Vec<_>>(), |ticket| {
         let Debrief { mut drill, alert_s, nothing, .. } = Shift::start(&ticket).unwrap().finish(None);
@@ -133,6 +139,7 @@ fn the_outage_happens_without_the_distractions() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn neighbouring_numbers_have_different_causes() {
     for (level, neighbours) in [(1, 3), (2, 7), (3, 4)] {
         let cause = |number| Drill::generate(&Ticket::new(number, level)).unwrap().cause.id;
@@ -145,6 +152,7 @@ fn neighbouring_numbers_have_different_causes() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn no_log_or_status_announces_the_fault() {
     for ticket in one_of_each_kind(2) {
         let mut shift = Shift::start(&ticket).unwrap();

@@ -19,6 +19,7 @@ fn hand_in() -> HandIn {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_number_gives_the_same_drill_as_long_as_the_generator_has_this_version() {
     let mut hash = 0_u64;
     for (level, number) in LEVELS.into_iter().flat_map(|level| (1..=40).map(move |number| (level, number))) {
@@ -36,6 +37,7 @@ fn a_number_gives_the_same_drill_as_long_as_the_generator_has_this_version() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_number_gives_the_same_drill_in_generator_2() {
     let mut hash = 0_u64;
     for (level, number) in LEVELS.into_iter().flat_map(|level| (1..=28).map(move |number| (level, number))) {
@@ -71,6 +73,7 @@ fn a_stored_hand_in_replays_to_its_score() {
 
 /// Students have hand-ins like these, so never regenerate the file. Each line has a score and a hand-in.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn released_hand_ins_of_every_kind_and_level_keep_their_scores() {
     let mut covered = Vec::new();
     for line in include_str!("../../../../tests/data/drill-hand-ins-1.jsonl").lines() {
@@ -86,6 +89,7 @@ fn released_hand_ins_of_every_kind_and_level_keep_their_scores() {
 
 /// Each line has a score and a hand-in with a needless action. Never regenerate the file.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn hand_ins_of_generator_2_keep_their_scores() {
     let lines: Vec<&str> = include_str!("../../../../tests/data/drill-hand-ins-2.jsonl").lines().collect();
     assert_eq!(lines.len(), 4);
@@ -97,6 +101,7 @@ fn hand_ins_of_generator_2_keep_their_scores() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_hand_in_that_replays_differently_is_not_scored() {
     let original = hand_in();
     let edits: [fn(&mut HandIn); 5] = [
@@ -154,6 +159,7 @@ fn a_mistake_in_a_kind_has_its_line() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn an_unfair_kind_is_reported() {
     let source = Kind::built_in().remove(0).source;
     for (right, wrong, words) in [

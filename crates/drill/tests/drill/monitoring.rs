@@ -45,6 +45,7 @@ fn a_dead_and_an_isolated_master_look_the_same() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_cancelled_order_leaves_no_trace() {
     let drill = newest("gray-failure", 1);
     let drain = format!("drain {}", drill.places[0]);
@@ -57,6 +58,7 @@ fn a_cancelled_order_leaves_no_trace() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_teachers_log_line_is_a_clue_and_their_action_works_on_one_machine() {
     let (debrief, problems) = verify(&own(OWN_KIND)).unwrap();
     assert_eq!(problems, []);

@@ -48,6 +48,7 @@ fn a_dead_machine_reports_nothing_and_does_not_restart() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn promoting_a_standby_that_lags_loses_writes() {
     let (ticket, _) = first("one-way-partition", 2);
     let careful = with_orders(&ticket, &[]).finish(None);
@@ -79,6 +80,7 @@ fn the_score_adds_the_diagnosis_and_the_prevention_and_subtracts_hints() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn fencing_either_master_ends_a_split_brain_and_loses_only_its_writes() {
     let (ticket, _) = first("split-brain", 3);
     for orders in [["move_traffic east", "fence db-2"], ["move_traffic west", "fence db-1"]] {
@@ -90,6 +92,7 @@ fn fencing_either_master_ends_a_split_brain_and_loses_only_its_writes() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn restarting_the_cache_of_a_restored_service_starts_a_stampede() {
     let mut stampedes = 0;
     for ticket in one_of_each_kind(1) {
@@ -113,6 +116,7 @@ fn restarting_the_cache_of_a_restored_service_starts_a_stampede() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn trying_other_actions_first_costs_points() {
     let (ticket, drill) = first("gray-failure", 1);
     let drain = format!("drain {}", drill.places[0]);

@@ -19,6 +19,7 @@ fn play(drill: &Drill, orders: &[String]) -> Debrief {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_rollback_that_adds_failures_gets_no_credit() {
     let debrief = with_orders(&Ticket::new(5566, 3), &["coalesce", "roll_back app-3"]).finish(None);
     assert!(matches!(verdicts(&debrief)[..], [Verdict::Helped, Verdict::Harmed | Verdict::NoEffect]));
@@ -28,6 +29,7 @@ fn a_rollback_that_adds_failures_gets_no_credit() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn two_cures_are_not_both_called_useless() {
     let drill = newest("gray-failure", 1);
     for verbs in [["restart", "drain"], ["drain", "restart"], ["restart", "roll_back"]] {
@@ -41,6 +43,7 @@ fn two_cures_are_not_both_called_useless() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn powering_off_every_database_keeps_the_alert_firing() {
     let orders = ["coalesce", "fence db-1", "fence db-2", "fence db-3"];
     let old = with_orders(&Ticket::new(7308, 3), &orders).finish(None);
@@ -53,6 +56,7 @@ fn powering_off_every_database_keeps_the_alert_firing() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn needlessly_powering_off_a_healthy_machine_lowers_the_score() {
     on_all_cores(sample_every(6, one_of_each_kind(2)).collect::<Vec<_>>(), |ticket| {
         let drill = Drill::generate(&ticket).unwrap();
@@ -81,6 +85,7 @@ fn needlessly_powering_off_a_healthy_machine_lowers_the_score() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn promoting_without_fencing_is_luck_or_a_split_brain() {
     for (kind, is_alive) in [("dead-master", false), ("isolated-master", true)] {
         let drill = newest(kind, 3);
@@ -95,6 +100,7 @@ fn promoting_without_fencing_is_luck_or_a_split_brain() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_switchover_that_the_master_aborts_has_failed_and_says_why() {
     for (number, level, order) in [(5317, 1, "switchover db-1"), (6011, 2, "switchover db-2")] {
         let debrief = with_orders(&Ticket::new(number, level), &[order]).finish(None);
@@ -118,6 +124,7 @@ fn a_wrong_answer_gets_the_evidence_against_it() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_postmortem_has_the_causal_events_and_what_is_still_broken() {
     let debrief = with_orders(&Ticket::new(12877, 3), &["promote db-1"]).finish(Some("more-retries"));
     let text = text::postmortem(Lang::En, &debrief);

@@ -62,6 +62,7 @@ fn both_sides_have_the_same_clients() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn identical_scenarios_never_diverge() {
     for preset in presets() {
         let scenario = parse(preset.json).expect("valid");

@@ -1,6 +1,6 @@
 //! Checks that every belief reported as false is false, and that forecasts come true.
 //!
-//! Sample times are seeded. `LAB_SEED=7 cargo test explain` picks different ones.
+//! Sample times are seeded. `LAB_SEED=7 cargo test explain -- --include-ignored` picks different ones.
 
 mod manual_faults;
 mod oracle;
@@ -33,7 +33,9 @@ fn for_each_sample(mut visit: impl FnMut(&str, &Player)) {
             player.seek(SimTime::from_us(at_us));
             let name = preset.name;
             visit(
-                &format!("?scenario={name}&at={at_us}us (reproduce with LAB_SEED={seed} cargo test explain)"),
+                &format!(
+                    "?scenario={name}&at={at_us}us (reproduce with LAB_SEED={seed} cargo test explain -- --include-ignored)"
+                ),
                 &player,
             );
         }
@@ -98,6 +100,7 @@ fn check_forecast(label: &str, player: &Player, outlook: &Outlook, forecast: For
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn reported_beliefs_are_false_and_forecasts_come_true() {
     let (mut false_beliefs, mut predictions) = (0, 0);
     for_each_sample(|label, player| {
@@ -140,6 +143,7 @@ fn a_forecast_is_not_reused_for_another_run() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_source_of_every_state_change_is_embedded() {
     let mut locations = BTreeSet::new();
     for preset in presets() {

@@ -1,6 +1,6 @@
 //! Tests of the player's time travel invariants.
 //!
-//! Randomized tests are seeded. `LAB_SEED=7 cargo test --lib player` replays seed 7.
+//! Randomized tests are seeded. `LAB_SEED=7 cargo test --lib player -- --include-ignored` replays seed 7.
 
 mod by_hand;
 mod schedule;
@@ -303,6 +303,7 @@ fn recorded_events_are_split_at_the_playhead() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn memory_is_bounded_in_a_long_session() {
     let mut scenario = low_traffic();
     scenario.faults.random = with_faults().faults.random;
@@ -317,6 +318,7 @@ fn memory_is_bounded_in_a_long_session() {
 
 /// Many logs make checkpoints large, so fewer are kept and their total size stays within the limit.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn checkpoints_stay_within_their_size_limit() {
     let mut scenario =
         crate::scenario::parse(presets().iter().find(|preset| preset.name == "worker-crash").unwrap().json).unwrap();
@@ -351,6 +353,7 @@ fn checkpoint_sizes_include_queued_requests() {
 
 /// Measured with a counting allocator, each checkpoint of this service takes about 265 KiB.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn checkpoint_sizes_include_a_services_traffic_counts() {
     let mut player = Player::new(crate::scenario::parse(include_str!("../../../../benches/five-tiers.json")).unwrap());
     player.seek(at(300_000));
@@ -361,6 +364,7 @@ fn checkpoint_sizes_include_a_services_traffic_counts() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_downtime_counter_never_decreases() {
     let mut overshoots = 0;
     for preset in presets() {
@@ -462,6 +466,7 @@ fn a_saved_scenario_includes_user_actions() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn seeking_is_deterministic_in_every_built_in_scenario() {
     for preset in presets() {
         let mut player = Player::new(crate::scenario::parse(preset.json).unwrap());
@@ -528,7 +533,8 @@ fn any_sequence_of_operations_equals_a_replay() {
         let replay = replayed(&player);
         assert!(
             state(&player) == state(&replay),
-            "seed {seed}: the state differs from a replay; reproduce with LAB_SEED={seed} cargo test --lib player:\n{}",
+            "seed {seed}: the state differs from a replay; reproduce with \
+             LAB_SEED={seed} cargo test --lib player -- --include-ignored\n{}",
             history.join("\n")
         );
         let record: Vec<_> = player.wire().collect();

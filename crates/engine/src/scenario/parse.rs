@@ -454,6 +454,7 @@ mod tests {
 
     /// Randomly replaces, removes, renames or duplicates fields, and checks that parsing never panics.
     #[test]
+    #[ignore = "slow; ./dev ci runs it"]
     fn nothing_panics_on_any_input() {
         let everything = include_str!("../../../../tests/data/everything.json");
         let faults = parse(everything).expect("a valid scenario").faults;

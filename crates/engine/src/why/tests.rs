@@ -42,6 +42,7 @@ fn a_promotion_traces_back_through_votes_and_a_timeout_to_the_crash() {
 /// For every built-in scenario, checks outages, split brains and the last key event of each kind, which has the longest
 /// history. With `HALAB_TIMES`, which `./dev prove` sets, checks every key event.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_key_event_traces_back_to_a_root_cause() {
     let is_thorough = std::env::var_os("HALAB_TIMES").is_some();
     let mut failures = Vec::new();

@@ -26,7 +26,7 @@ fn built_in_run(name: &'static str) -> Observed {
 }
 
 fn run(name: &'static str, scenario: &Scenario) -> Observed {
-    // Most tests also pass with other seeds: `HALAB_SEED=7 cargo test --test protocols built_in_scenarios`.
+    // Most tests also pass with other seeds: `HALAB_SEED=7 cargo test --test protocols built_in_scenarios -- --include-ignored`.
     let other = std::env::var("HALAB_SEED").ok().and_then(|seed| seed.parse().ok());
     let (seed, until) = (other.unwrap_or(scenario.seed), SimTime::from_us(scenario.until_us));
     let mut run = Run::new(scenario, seed);
@@ -328,6 +328,7 @@ fn a_single_node_is_down_until_it_is_repaired() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn availability_settles_near_its_formula() {
     let random = built_in_run("random-failures");
     let up = random.metrics().availability.time.expect("there is a probe").fraction();
@@ -476,6 +477,7 @@ fn the_same_scenario_and_seed_give_the_same_run() {
 /// The safety monitor finds no violation, except in the scenarios where the operator accepts data loss. There it must
 /// name the action that caused the violation.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_built_in_scenario_keeps_its_invariants() {
     for preset in scenario::presets() {
         let scenario = scenario::parse(preset.json).expect("a valid scenario");
@@ -491,6 +493,7 @@ fn every_built_in_scenario_keeps_its_invariants() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn no_outage_precedes_the_first_fault() {
     for preset in scenario::presets() {
         let observed = built_in_run(preset.name);

@@ -111,6 +111,7 @@ fn check_lesson(text: &str) {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn any_input_yields_a_document_or_a_clear_error() {
     let good = Snapshot::from_link(include_str!("../../../../tests/data/link.txt")).expect("a link");
     let (link, text) = (good.to_link(), good.to_text());

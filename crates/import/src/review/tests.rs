@@ -47,6 +47,7 @@ fn changed_line(finding: &Finding) -> (usize, &str) {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn patroni() {
     let ttl = check(PATRONI, Topic::Timeout("ttl"), "ttl: 30", "ttl: 20\n    retry_timeout: 5");
     assert_eq!(changed_line(&ttl), (8, "ttl: 20"));
@@ -66,6 +67,7 @@ fn a_value_from_a_variable_is_changed_in_the_variable() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_replay_loses_the_writes_that_the_finding_reports() {
     let finding = check(PATRONI, Topic::AsyncReplication, "synchronous_mode: false", "synchronous_mode: true");
     let lost = finding.scenarios().map(|scenario| {
@@ -80,6 +82,7 @@ fn the_replay_loses_the_writes_that_the_finding_reports() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn redis_sentinel() {
     let timeout = check(SENTINEL, Topic::Timeout("down-after-milliseconds"), "8000", "5000");
     assert_eq!(changed_line(&timeout), (2, "sentinel down-after-milliseconds m 5000"));
@@ -106,6 +109,7 @@ fn ensembles() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn keepalived() {
     let backup = KEEPALIVED.replace("MASTER", "BACKUP").replace("100", "90");
     let weight = find(&[KEEPALIVED, &backup], Topic::SmallWeight(10)).expect("5 is less than the gap");
@@ -129,6 +133,7 @@ fn nopreempt_needs_state_backup() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn haproxy() {
     let checks = check(HAPROXY, Topic::Timeout("inter × fall"), "inter 5s fall 3", "inter 500ms fall 2");
     assert!(2 * checks.runs[1].downtime_us < checks.runs[0].downtime_us);
@@ -149,6 +154,7 @@ fn haproxy_as_the_proxy_of_patroni() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn nginx() {
     check(
         &NGINX.replace("server a;\nserver b;", "server a max_fails=0;\nserver b max_fails=0;"),
@@ -167,6 +173,7 @@ fn nginx() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn workers_give_the_same_review_worst_first_and_no_findings_before_the_end() {
     let plan = Plan::new(&import(&[File::new("haproxy.cfg", HAPROXY)], &Options::default()).expect("valid"));
     let mut scheduler = Scheduler::new(plan.task());
@@ -202,6 +209,7 @@ fn git_apply(text: &str, diff: &str) -> String {
 }
 
 #[test]
+#[ignore = "needs Git; ./dev ci runs it"]
 fn a_diff_applies_and_gives_the_system_that_was_simulated() {
     let members = "a=http://a:1,b=http://b:1,c=http://c:1";
     let texts = [
@@ -287,6 +295,7 @@ fn a_guessed_priority_makes_a_question_and_no_outage() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_placeholder_is_asked_for_and_not_overwritten() {
     let review = review(&SENTINEL.replace("8000", "DETECT_MS"));
     let timeout = Topic::Timeout("down-after-milliseconds");

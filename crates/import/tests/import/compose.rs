@@ -83,6 +83,7 @@ fn backends_in_the_project_share_the_balancers_host() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_expanded_size_is_limited() {
     let variables: Vec<String> = (0..40_000).map(|number| format!("      - V{number}=1\n")).collect();
     let many = ensemble("environment:").replace("scale: 3", "scale: 128") + &variables.concat();

@@ -51,6 +51,7 @@ fn import_folder(folder: &Path) -> Import {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn defects_are_those_that_the_real_programs_show() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/defects");
     let observed: BTreeMap<String, Value> =

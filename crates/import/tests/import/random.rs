@@ -70,6 +70,7 @@ fn the_files_cover_every_product() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn damaged_files_give_a_valid_scenario_or_an_error() {
     let files = files();
     let mut outcomes = [0, 0];
@@ -87,6 +88,7 @@ fn damaged_files_give_a_valid_scenario_or_an_error() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_damaged_deployment_gives_a_plan_or_an_error() {
     for seed in seeds(sample_or(300, 3_000)) {
         let text = damage(include_str!("deployments/shop.yaml"), &mut Rng::keyed(seed, Domain::Schedule, 0, 0));
@@ -96,6 +98,7 @@ fn a_damaged_deployment_gives_a_plan_or_an_error() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn line_breaks_comments_and_the_file_name_change_nothing() {
     for file in files() {
         let expected = check(std::slice::from_ref(&file)).expect(&file.name).scenario;
@@ -108,6 +111,7 @@ fn line_breaks_comments_and_the_file_name_change_nothing() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn an_address_in_place_of_any_word_stays_out_of_the_scenario() {
     for file in files() {
         let words: Vec<&str> = file.text.split_inclusive([' ', '\n', '=', ',']).collect();

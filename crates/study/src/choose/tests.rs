@@ -25,6 +25,7 @@ fn offered(existing: Product) -> Vec<&'static str> {
 
 /// These results match docs/guarantees.md.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn only_asynchronous_designs_lose_writes_in_a_crash() {
     let recommendation = Recommendation::on_all_cores(&Requirements::default());
     for (name, loses) in [
@@ -71,6 +72,7 @@ fn a_product_is_offered_only_the_designs_that_it_supports() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn no_redis_design_rules_out_data_loss() {
     let existing = Some(Product::Redis);
     let requirements = Requirements {
@@ -93,6 +95,7 @@ fn no_redis_design_rules_out_data_loss() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn an_existing_coordination_service_holds_the_leader_lock_but_no_data() {
     for existing in [Product::Etcd, Product::ZooKeeper] {
         let offered = offered(existing);
@@ -134,6 +137,7 @@ fn a_fallback_rules_out_a_design_even_if_no_run_loses_a_write() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn synchronous_patroni_never_promotes_a_standby_that_lags() {
     let recommendation =
         simulate_design("patroni-sync", &Requirements { has: Some(Product::Postgres), ..Requirements::default() });
@@ -144,6 +148,7 @@ fn synchronous_patroni_never_promotes_a_standby_that_lags() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_majority_needs_three_zones_to_lose_one() {
     let in_zones = |zones| simulate_design("etcd", &Requirements { zones, ..Requirements::default() });
     assert_eq!(verdict(&in_zones(2), "etcd").lacks, [Shortfall::Zone], "two of three members are in the first zone");

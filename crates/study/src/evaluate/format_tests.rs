@@ -121,6 +121,7 @@ fn a_workbook_is_read_in_either_epoch_and_despite_a_stray_cell() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn oversized_and_damaged_workbooks_are_refused() {
     let refused = |bytes: &[u8]| IncidentFile::from_xlsx(bytes).unwrap_err();
     assert_eq!(refused(&vec![0; limits::WORKBOOK_BYTES + 1]), EvaluationError::WorkbookTooLarge);

@@ -203,6 +203,7 @@ fn a_pool_needs_more_workers_under_a_rate_limit() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_mongodb_failover_includes_its_waits_for_a_silent_primary() {
     for settings in ["w: majority", "w: 1", "arbiters: 1", "w: 1, electionTimeoutMillis: 5000"] {
         let scenario = ha_lab_engine::scenario::read(&format!("database: {{product: mongodb, {settings}}}")).unwrap();

@@ -8,7 +8,7 @@
 //! All confidence intervals are 99.9%. Where an assumption is broken, the results must disagree, and the prediction
 //! must name the violated assumption.
 //!
-//! `AGREEMENT=1 cargo test --profile checked --test study agreement:: -- --nocapture` prints the predicted and measured
+//! `AGREEMENT=1 cargo test --test study agreement:: -- --nocapture --include-ignored` prints the predicted and measured
 //! phases.
 
 use ha_lab_engine::scenario::{
@@ -250,17 +250,20 @@ fn zab(members: u8) -> Setup {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_single_node_is_down_while_it_is_repaired() {
     assert_agrees(&scenario(Setup::SingleNode(SingleNode::default()), proxy()), 1..=1);
     assert_agrees(&scenario(Setup::SingleNode(SingleNode::default()), Router::Vip), 3..=3);
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_pair_whose_standby_decides_alone_and_takes_the_address() {
     assert_agrees(&scenario(pair(alone), Router::Vip), 1..=2);
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_pair_with_a_witness_and_a_lease_behind_a_proxy() {
     assert_agrees(&scenario(pair(leased), proxy()), 4..=4);
     assert_failover_time(&scenario(pair(leased), proxy()), CRASHES);
@@ -279,6 +282,7 @@ fn a_pair_behind_dns_with_a_short_ttl() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_master_with_two_semi_synchronous_standbys() {
     assert_agrees(&scenario(Setup::MasterStandby(MasterStandby::default()), proxy()), 9..=9);
     assert_failover_time(&scenario(Setup::MasterStandby(MasterStandby::default()), proxy()), CRASHES);
@@ -287,6 +291,7 @@ fn a_master_with_two_semi_synchronous_standbys() {
 /// When both holders are down, the shard needs the one that served last, because the other lacks the newest writes. A
 /// model in which either holder suffices must fail.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn shards_that_wait_for_the_copy_that_served_last() {
     let workers = Cluster { data: DataPath::Workers(Workers::default()), ..Cluster::default() };
     let shards = with_long_repairs(scenario(Setup::Cluster(workers), proxy()));
@@ -298,6 +303,7 @@ fn shards_that_wait_for_the_copy_that_served_last() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_synchronous_pair_that_waits_for_the_copy_that_served_last() {
     assert_agrees(&with_long_repairs(scenario(pair(synchronous), Router::Vip)), 1..=1);
     let managed = |pair: &mut MasterStandby| {
@@ -308,6 +314,7 @@ fn a_synchronous_pair_that_waits_for_the_copy_that_served_last() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn three_synchronous_nodes_need_a_majority_to_record_the_in_sync_set() {
     let three = |pair: &mut MasterStandby| {
         synchronous(pair);
@@ -317,6 +324,7 @@ fn three_synchronous_nodes_need_a_majority_to_record_the_in_sync_set() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_raft_ensemble() {
     assert_agrees(&scenario(raft(3), Router::Vip), 1..=1);
     assert_agrees(&scenario(raft(3), proxy()), 3..=3);
@@ -324,6 +332,7 @@ fn a_raft_ensemble() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_raft_election_takes_as_long_as_predicted() {
     for members in [3, 5, 7] {
         assert_failover_time(&scenario(raft(members), Router::Vip), RAFT_CRASHES);
@@ -331,12 +340,14 @@ fn a_raft_election_takes_as_long_as_predicted() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_zab_ensemble() {
     assert_agrees(&scenario(zab(3), Router::Vip), 1..=1);
     assert_agrees(&scenario(zab(5), Router::Vip), 2..=2);
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_zab_election_takes_as_long_as_predicted() {
     for members in [3, 5] {
         let mut scenario = scenario(zab(members), Router::Vip);

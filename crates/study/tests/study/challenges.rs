@@ -67,6 +67,7 @@ fn first_failure(submission: &Submission, runs: u64) -> Option<GradedRun> {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn each_has_a_right_solution_and_a_tempting_one_that_fails() {
     for (step, Solved { challenge, right, tempting, .. }) in challenges() {
         match Submission::new(&step, &step.moment.session.scenario) {
@@ -82,6 +83,7 @@ fn each_has_a_right_solution_and_a_tempting_one_that_fails() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn no_solution_solves_more_than_three() {
     let all = challenges();
     for (step, Solved { challenge, right, .. }) in sample_every(4, &all) {
@@ -114,6 +116,7 @@ fn solves(step: &Step, fields: &BTreeMap<String, Value>, runs: u64) -> bool {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn each_variant_fails_as_given_and_is_solved_only_by_its_own_solution() {
     for variants in variants() {
         for (number, (step, right)) in variants.iter().enumerate() {
@@ -128,6 +131,7 @@ fn each_variant_fails_as_given_and_is_solved_only_by_its_own_solution() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn no_timeout_solves_two_variants() {
     let detection = |ms: u64| json!({ "heartbeat_us": 500_000, "limit": { "missed": { "heartbeats": ms / 500 } } });
     let lease = |ms: u64| json!({ "ttl_us": 1_000 * ms });

@@ -37,6 +37,7 @@ fn assert_near(name: &str, measured_us: f64, published_ms: f64, percent: f64) {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn lan_medians_match_the_published_measurements() {
     for (name, published_ms) in sampling::sample_every(
         2,
@@ -52,6 +53,7 @@ fn lan_medians_match_the_published_measurements() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn wan_means_match_the_published_simulations() {
     for (name, published_ms) in [("elections-wan-5-of-5", 430.0), ("elections-wan-3-of-5", 631.6)] {
         assert_near(name, elections(name).mean_us, published_ms, 4.0);

@@ -5,7 +5,8 @@
 //! the assumption can cause, and the miss goes away when the assumption is restored. Scenarios that can't be measured are listed in
 //! [`SKIPPED`].
 //!
-//! `HALAB_TIMES=1 cargo test --profile checked --test study predictions:: -- --nocapture` prints one line for each scenario.
+//! `HALAB_TIMES=1 cargo test --profile checked --test study predictions:: -- --nocapture --include-ignored`
+//! prints one line for each scenario.
 //! Without `HALAB_TIMES`, every sixth scenario is checked. Set `PREDICTIONS` to comma-separated parts of names to check only those.
 
 use std::fmt;
@@ -208,6 +209,7 @@ fn explanation(scenario: &Scenario, comparison: Comparison) -> Option<Assumption
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_failover_is_as_predicted_or_a_violated_assumption_explains_the_miss() {
     let (mut checked, mut misses) = (Vec::<(String, Scenario)>::new(), Vec::new());
     let only = std::env::var("PREDICTIONS").unwrap_or_default();
@@ -245,6 +247,7 @@ fn only_the_listed_scenarios_are_skipped() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_violated_assumption_does_not_excuse_every_miss() {
     let scenario = built_in("frozen-lease");
     let real = Comparison::of(&scenario);
@@ -283,6 +286,7 @@ fn with_preset(name: &str, document: &Value) -> Scenario {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn predictions_for_hashicorp_raft_include_the_wait_for_a_majority() {
     let leader_crash = parse(preset("leader-crash").expect("a built-in scenario").json).expect("a valid scenario");
     for (members, pre_vote) in [(3, true), (3, false), (5, false)] {

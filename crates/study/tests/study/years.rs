@@ -201,6 +201,7 @@ const TOO_RARE: &str = "quorum-leader-5";
 const TOO_SHORT: &str = "failback-3";
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn intervals_cover_the_exact_value_at_their_nominal_rate() {
     let mut cases: Vec<Json> =
         serde_json::from_str(include_str!("../../../../tests/oracles/availability.json")).expect("JSON");
@@ -278,6 +279,7 @@ fn pair(failover_mean_us: u64) -> SystemModel {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn any_sharding_gives_the_same_bytes() {
     let model = pair(30_000_000);
     let study = Study { plant: &model, seed: 5, years: 65_432 };

@@ -53,6 +53,7 @@ fn assert_agrees(model: &SystemModel, unavailability: f64, outages_per_year: Opt
 
 /// When all up-to-date copies are down, the repaired stale copies wait for one of them.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn stale_copies_wait_for_an_up_to_date_one() {
     for count in [2, 3, 4] {
         let config = FailoverConfig { restart: Some(hours(0.5)), repaired_serves: false, in_sync: true, ..failover() };
@@ -254,6 +255,7 @@ impl Rules {
 
 /// A zone and its nodes fail independently, so their availabilities multiply.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_zone_takes_its_nodes_with_it() {
     let zone = |nodes: &[u8]| Zone { nodes: nodes.to_vec(), up: hours(1_000.0), repair: hours(5.0) };
     let (node, zone_up) = (100.0 / 110.0, 1_000.0 / 1_005.0);
@@ -273,6 +275,7 @@ fn a_zone_takes_its_nodes_with_it() {
 
 /// Three nodes in two zones. Losing the leader's zone causes a failover, like losing only the leader.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_leader_is_lost_with_its_zone() {
     let zone = |nodes: &[u8]| Zone { nodes: nodes.to_vec(), up: hours(500.0), repair: hours(4.0) };
     let model = nodes(3, 1, Serving::Leader(failover()));
@@ -284,6 +287,7 @@ fn a_leader_is_lost_with_its_zone() {
 
 /// Each node has its own zone.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_warm_standby_fails_less_often_until_it_leads() {
     let zone = |node: u8| Zone { nodes: vec![node], up: hours(300.0), repair: hours(6.0) };
     let warm = FailoverConfig { dormancy_factor: 0.25, ..failover() };
@@ -295,6 +299,7 @@ fn a_warm_standby_fails_less_often_until_it_leads() {
 
 /// One reliable node and one unreliable one. The leader depends on which failed last.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn nodes_may_differ() {
     let poor = NodeDistributions { up: Some(hours(20.0)), repair: Some(hours(2.0)) };
     let model =
@@ -307,6 +312,7 @@ fn nodes_may_differ() {
 /// Nodes are maintained one at a time, while all are up. The leader hands over first, and that downtime has its own
 /// cause.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn rolling_maintenance_costs_switchovers() {
     let maintenance = Maintenance { every: hours(50.0), takes: hours(2.0), at_once: false, switchover: hours(0.25) };
     for count in [2, 3] {
@@ -332,6 +338,7 @@ fn rolling_maintenance_costs_switchovers() {
 /// Maintenance starts regardless of failures. Repairs continue meanwhile, and a repaired node waits for the window to
 /// end.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn maintenance_of_all_at_once_is_an_outage() {
     let maintenance = Maintenance { every: hours(40.0), takes: hours(3.0), at_once: true, switchover: hours(1.0) };
     let model = SystemModel { maintenance: Some(maintenance), ..nodes(1, 1, Serving::Everybody) };
@@ -376,6 +383,7 @@ fn solve(params: &serde_json::Value, family: &str) -> (SystemModel, f64, f64) {
 /// From seven to thirteen nines, plain sampling sees no relevant outage. The intervals of importance sampling must
 /// still cover the exact value at their nominal rate.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn importance_sampling_estimates_rare_outages() {
     const SEEDS: u64 = 1_000;
     let node = |n: u32, k: u32, mttf: f64| {
@@ -475,6 +483,7 @@ fn rare_chunks_have_the_same_sum_in_any_order() {
 
 /// Importance sampling needs exponential times, and a system that regularly has all nodes up.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn importance_sampling_reports_unsupported_models() {
     let constant = SystemModel { repair: Distribution::Constant { us: 1 }, ..nodes(2, 1, Serving::Everybody) };
     let study = Study { plant: &constant, seed: 1, years: 10_000 };

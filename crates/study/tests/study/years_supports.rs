@@ -186,12 +186,14 @@ fn assert_agrees(model: &SystemModel, unavailability: f64, outages_per_year: f64
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn without_its_manager_a_service_continues_but_cannot_fail_over() {
     let (down, outages) = solve();
     assert_agrees(&pair(vec![manager()]), down, outages);
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_router_is_in_series() {
     let (down, outages) = solve();
     let router = REPAIRED / (FAILS + REPAIRED);
@@ -201,6 +203,7 @@ fn a_router_is_in_series() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn each_cause_is_reported() {
     let model =
         pair(vec![manager(), dependency(DependencyKind::Router, 1, 1), dependency(DependencyKind::Storage, 1, 1)]);
@@ -214,6 +217,7 @@ fn each_cause_is_reported() {
 
 /// If the lease never expires, losing the manager only matters during a failover.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_longer_lease_makes_manager_outages_cheaper() {
     let long_lease = Dependency { goes_on: Some(Distribution::Constant { us: 1_000_000_000_000_000 }), ..manager() };
     let short_lease = Dependency { goes_on: Some(Distribution::Constant { us: 0 }), ..manager() };
@@ -223,6 +227,7 @@ fn a_longer_lease_makes_manager_outages_cheaper() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_common_cause_among_the_members_lowers_the_availability() {
     let shared = Dependency { common_cause: Some(hours(1_000.0)), ..manager() };
     let [alone, shared] =
@@ -231,6 +236,7 @@ fn a_common_cause_among_the_members_lowers_the_availability() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn any_sharding_gives_the_same_bytes() {
     use ha_lab_study::years::ShardResult;
     let model = pair(vec![manager(), dependency(DependencyKind::Router, 2, 1)]);

@@ -55,8 +55,9 @@ fn explanations_have_the_key_facts_and_do_not_exaggerate() {
     }
 }
 
-/// To read 30 of the explanations, run `MOMENTS=30 cargo test -p ha-lab-text four_sentences -- --nocapture`.
+/// To read 30 of the explanations, run `MOMENTS=30 cargo test -p ha-lab-text four_sentences -- --nocapture --include-ignored`.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_explanation_has_at_most_four_sentences() {
     let samples = std::env::var("MOMENTS").ok().and_then(|count| count.parse().ok()).unwrap_or(0_usize);
     let mut printed = 0;

@@ -313,6 +313,7 @@ fn a_line_that_does_something_else_than_it_suggests_has_a_warning() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn built_in_scenarios_are_written_without_warnings() {
     for preset in presets() {
         assert_eq!(warnings(&to_yaml(&parse(preset.json).unwrap())), [""; 0], "{}", preset.name);

@@ -37,6 +37,7 @@ impl Sink<Ha> for LogHash {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn built_in_scenarios_keep_their_released_log() {
     let expected: BTreeMap<&str, &str> = serde_json::from_str(HASHES).unwrap();
     let differs = |name: &&str| {

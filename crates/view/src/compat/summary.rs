@@ -162,6 +162,7 @@ mod tests {
 
     /// Every statement must match the metrics. Without a summary, there must be no outage or failover.
     #[test]
+    #[ignore = "slow; ./dev ci runs it"]
     fn the_summary_matches_the_metrics_in_every_built_in_scenario() {
         for preset in presets() {
             let scenario = built_in(preset.name);
@@ -215,6 +216,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow; ./dev ci runs it"]
     fn every_built_in_scenario_has_a_short_summary() {
         for preset in presets() {
             let scenario = built_in(preset.name);

@@ -94,6 +94,7 @@ fn a_shorter_timeout_replays_the_same_fault_with_a_shorter_outage() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_built_in_scenario_has_two_quick_settings_whose_values_differ() {
     for preset in presets() {
         let scenario = built_in(preset.name);

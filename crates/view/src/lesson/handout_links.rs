@@ -88,6 +88,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow; ./dev ci runs it"]
     fn a_longer_lesson_has_one_code_and_the_longest_has_those_of_its_runs() {
         let lecture = built_in_lessons().iter().find(|lesson| lesson.name == "first-lecture").unwrap();
         let lecture = Lesson::parse(lecture.json).unwrap();

@@ -369,6 +369,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow; ./dev ci runs it"]
     fn a_text_without_marks_reads_the_same_in_every_version() {
         let signs = ["*", "$", "`", "\\", "a", " ", "\n"];
         for number in 0..7_usize.pow(6) {

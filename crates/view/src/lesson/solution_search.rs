@@ -205,6 +205,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow; ./dev ci runs it"]
     fn a_solution_passes_the_judge_and_an_impossible_goal_has_none() {
         let step = challenge(r#""lost_writes": 0"#);
         let Status::Solved(solution) = finished(&step).status else { panic!("waiting for a standby solves it") };

@@ -201,6 +201,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow; ./dev ci runs it"]
     fn every_caption_stays_for_two_seconds_and_the_trace_is_the_same() {
         for name in ["crash", "leader-crash", "redis-sentinel", "retry-storm", "pool-crash", "split-brain"] {
             let mut player = Player::new(parse(preset(name).unwrap().json).unwrap());

@@ -343,6 +343,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow; ./dev ci runs it"]
     fn every_scenario_has_alternatives_that_change_one_setting() {
         for preset in presets() {
             let scenario = built_in(preset.name);

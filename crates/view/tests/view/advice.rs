@@ -51,6 +51,7 @@ fn check(player: &Player, offer: &Offer, until: SimTime) {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn an_offer_helps_as_much_as_it_says_also_while_the_outage_lasts() {
     for (name, seconds, first) in [
         ("crash", 12, "Failure timeout: 1.5 s (3 heartbeats, 500 ms apart)"),
@@ -102,6 +103,7 @@ fn it_says_so_when_nothing_helps() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn an_outage_beyond_the_limit_gets_no_suggestion() {
     let text = "app: {nodes: 3, service_time: 1ms}\nload: 1000/s\nevents: [200s: kill app-1, 200s: kill app-2, 200s: kill app-3]";
     let advice = advice(&written(text, 202));
@@ -148,6 +150,7 @@ fn nginx_is_not_given_active_health_checks() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_product_accepts_the_settings_that_are_suggested_for_it() {
     let mut suggested = 0;
     for product in products() {
@@ -178,6 +181,7 @@ fn challenges() -> Vec<Step> {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn in_a_challenge_only_its_free_settings_are_offered() {
     for step in challenges() {
         let title = step.text.en.lines().next().unwrap_or_default();

@@ -78,6 +78,7 @@ fn situation_and_wait(player: &mut Player) -> Option<(Situation, Wait)> {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_caption_names_what_why_is_waiting_for_in_every_built_in_scenario() {
     let (mut compared, mut wrong) = (0, Vec::new());
     for preset in presets() {

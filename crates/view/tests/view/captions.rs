@@ -88,6 +88,7 @@ fn check_situation(player: &Player, caption: &str, context: &str) {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn no_built_in_scenario_contradicts_itself() {
     for preset in presets() {
         let scenario = built_in(preset.name);

@@ -66,6 +66,7 @@ fn a_word_is_linked_only_where_it_has_the_terms_meaning() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn ambiguous_terms_are_linked_only_in_the_lessons_about_them() {
     const ONLY_IN: [(&str, &[&str]); 4] = [
         ("backup", &["1-availability", "6-where-it-goes", "outage-gitlab", "outage-github", "zones"]),
@@ -87,6 +88,7 @@ fn ambiguous_terms_are_linked_only_in_the_lessons_about_them() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn lease_stale_reads_and_epoch_are_linked_in_the_step_that_first_uses_them() {
     let (glossary, mut missing) = (glossary(), Vec::new());
     for (name, lesson) in lessons() {

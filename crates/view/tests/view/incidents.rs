@@ -125,6 +125,7 @@ fn writes_that_an_earlier_failover_lost_are_not_blamed_on_the_last() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn why_gives_the_captions_duration_in_every_built_in_scenario() {
     let mut compared = 0;
     for preset in presets() {

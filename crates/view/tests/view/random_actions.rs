@@ -24,13 +24,14 @@ const PAUSES_US: [Micros; 4] = [1, 300_000, 3_000_000, 8_000_000];
 const AFTERWARDS_US: Micros = 12_000_000;
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn no_sequence_of_actions_makes_the_engine_panic() {
     on_all_cores(seeds(sample_or(100, 300)), |seed| {
         let mut steps = Vec::new();
         let survived = catch_unwind(AssertUnwindSafe(|| run_seed(seed, &mut steps))).is_ok();
         assert!(
             survived,
-            "{}\nagain: HALAB_SEED={seed} cargo test --profile checked --test view random_actions",
+            "{}\nagain: HALAB_SEED={seed} cargo test --test view random_actions -- --include-ignored",
             steps.join("\n")
         );
     });

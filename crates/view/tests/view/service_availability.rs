@@ -108,6 +108,7 @@ fn the_zone_with_the_majority_is_in_series() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_diagram_the_prediction_and_simulated_years_agree() {
     for (scenario, has_single_zone) in [(in_zones(2), true), (in_zones(1), false)] {
         let (assumed, expected) = (ReliabilityAssumptions::usual(&scenario), calculated(&scenario));
@@ -135,6 +136,7 @@ fn the_diagram_the_prediction_and_simulated_years_agree() {
 /// Machines are down a third of the time, so that each tier has a large share in the result, and timers are slow, so that hundreds of
 /// hours are quick to simulate.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_simulated_service_with_random_faults_is_as_available_as_its_diagram() {
     let scenario = service(|document| {
         let slow_us = 5_000_000;

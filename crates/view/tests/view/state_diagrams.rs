@@ -131,7 +131,7 @@ fn transitions_of(seed: u64) -> Transitions {
                 assert!(
                     highlighted.is_none_or(|transition| node.made.contains(&transition)),
                     "seed {seed}, {}: {highlighted:?} is highlighted but never happened; \
-                     again: HALAB_SEED={seed} cargo test --test view state_diagrams",
+                     again: HALAB_SEED={seed} cargo test --test view state_diagrams -- --include-ignored",
                     preset.name
                 );
             }
@@ -143,6 +143,7 @@ fn transitions_of(seed: u64) -> Transitions {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_diagrams_show_exactly_the_transitions_that_nodes_make() {
     let all: Mutex<Transitions> = Mutex::default();
     on_all_cores(seeds(sample_or(20, 60)), |seed| {
@@ -157,7 +158,8 @@ fn the_diagrams_show_exactly_the_transitions_that_nodes_make() {
                 let shown = arrows.iter().any(|arrow| (arrow.from, arrow.to) == *transition);
                 assert!(
                     shown,
-                    "{kind}: the diagram lacks {transition:?}; again: HALAB_SEED={seed} cargo test --test view state_diagrams"
+                    "{kind}: the diagram lacks {transition:?}; \
+                     again: HALAB_SEED={seed} cargo test --test view state_diagrams -- --include-ignored"
                 );
             }
             all.entry(kind).or_default().extend(transitions);

@@ -62,6 +62,7 @@ fn check(scenario: &Scenario, replaced: &[&str], expected: &[&str]) {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn failsafe_mode_is_told_in_patronis_words() {
     let member = |index| (15, json!({"member": index}));
     let crashes = [member(0), member(1), member(2), (75, json!({"node": 2}))];
@@ -83,12 +84,14 @@ fn failsafe_mode_is_told_in_patronis_words() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_failover_is_told_in_patronis_words() {
     let scenario = deployment("patroni", &[], &[(15, json!("master"))]);
     check(&scenario, &PATRONI_REPLACES, &["Primary", "Replica", "grants the leader lock to", "把领导者锁授予"]);
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_failover_is_told_in_the_words_of_redis() {
     let scenario = deployment("redis", &[], &[(15, json!("master"))]);
     check(

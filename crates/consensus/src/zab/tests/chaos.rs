@@ -208,6 +208,7 @@ fn shrink(seed: u64, setup: Setup, mut actions: Vec<(u64, Action)>) -> Vec<(u64,
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn random_faults_keep_one_history_and_the_ensemble_recovers() {
     let seeds = seeds(sample_or(1_000, 5_000));
     let runs = seeds.end - seeds.start;
@@ -224,7 +225,7 @@ fn random_faults_keep_one_history_and_the_ensemble_recovers() {
             }
             panic!(
                 "{}\n{}\nseed {seed}, {} servers, schedule:\n{script}replay: HALAB_SEED={seed} cargo test \
-                 --locked --profile checked --lib zab::tests::chaos",
+                 --locked --lib zab::tests::chaos -- --include-ignored",
                 net.format_notes(),
                 violation.unwrap_or_default(),
                 net.nodes.len(),

@@ -241,7 +241,7 @@ fn random_faults_keep_one_history_and_the_ensemble_recovers() {
         }
         run.run(40 * S);
         let leader = if members == 1 { Some(id(0)) } else { run.leader() };
-        let replay = format!("HALAB_SEED={seed} cargo test --locked --profile checked --lib zab::tests::world");
+        let replay = format!("HALAB_SEED={seed} cargo test --locked --lib zab::tests::world");
         let leader = leader.unwrap_or_else(|| panic!("seed {seed}: no leader; replay: {replay}\n{:?}", run.notes.0));
         run.apply(&Fault::Command(leader, Propose(LAST)));
         run.run(2 * S);

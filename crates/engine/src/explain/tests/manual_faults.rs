@@ -55,6 +55,7 @@ fn victims(name: &str) -> Vec<Vec<Target>> {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_service_that_is_forecast_to_stay_up_stays_up() {
     let mut checked = 0;
     for name in SYSTEMS {
@@ -62,7 +63,7 @@ fn a_service_that_is_forecast_to_stay_up_stays_up() {
             let mut player = after_killing(name, &victims);
             player.seek(player.now().after(1_500_000));
             let label = format!(
-                "{name}, 1.5 s after {victims:?} crashed (reproduce with cargo test explain::tests::manual_faults)"
+                "{name}, 1.5 s after {victims:?} crashed (reproduce with cargo test explain::tests::manual_faults -- --include-ignored)"
             );
             let outlook = Outlook::of(&player);
             let explanation = Explanation::with(&player, &outlook);

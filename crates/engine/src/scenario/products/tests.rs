@@ -117,6 +117,7 @@ fn other_values(reading: &Reading<'_>) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_setting_changes_the_system_and_reads_back_the_same() {
     for product in products() {
         for setting in &product.settings {

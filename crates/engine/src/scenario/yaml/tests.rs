@@ -206,6 +206,7 @@ fn the_examples_in_the_manual_are_valid() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_built_in_scenario_is_read_back_also_with_each_product() {
     for (index, preset) in presets().iter().enumerate() {
         let scenario = valid(preset.json);
@@ -235,6 +236,7 @@ fn a_service_without_a_database_keeps_the_words_of_a_product() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_typical_deployment_is_written_as_its_product_and_its_nodes() {
     for product in products() {
         for nodes in product.node_range() {
@@ -248,6 +250,7 @@ fn a_typical_deployment_is_written_as_its_product_and_its_nodes() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn odd_names_and_titles_are_read_back() {
     const PIECES: &str = "no|1|null|~|a|B|M1|master|leader|etcd|for|to|disk|5x|jitter|the|:|: |#| #|-|- |\
                           ,|，|：|[|]|{|}|'|\"|“|\\|*|&|!|%|@|`|?|>|\
@@ -285,6 +288,7 @@ fn odd_names_and_titles_are_read_back() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_damaged_text_never_panics_and_its_mistake_has_a_line() {
     const INSERTED: [&str; 12] = [":", "：", " ", "\n", "-", "[", "\"", "9", " for 5s", "|", "99999999999h", "秒"];
     let texts = [FAILSAFE.to_owned(), to_yaml(&valid(include_str!("../../../../../tests/data/everything.json")))];

@@ -28,6 +28,7 @@ fn woken(observed: &Observed, from_s: u64, to_s: u64) -> Vec<MachineId> {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_crash_wakes_the_whole_herd_but_only_the_next_in_a_queue() {
     for seed in 1..=5 {
         let herd = simulate(&Scenario { seed, ..built_in("herd-effect") });
@@ -92,6 +93,7 @@ fn without_a_majority_of_the_manager_no_coordinator_is_elected() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn after_random_faults_there_is_one_coordinator_and_one_node_per_worker() {
     for name in ["herd-effect", "no-herd"] {
         for seed in 1..=12 {

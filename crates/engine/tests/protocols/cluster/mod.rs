@@ -1,6 +1,6 @@
 //! Clusters of workers under a manager: protocol tests and random fault schedules.
 //!
-//! `HALAB_SEED=7 cargo test --profile checked --test protocols cluster::` replays one random schedule.
+//! `HALAB_SEED=7 cargo test --test protocols cluster:: -- --include-ignored` replays one random schedule.
 
 mod checker;
 mod election;

@@ -37,16 +37,19 @@ fn find_violations(scenario: &Scenario) -> Vec<String> {
 /// With synchronous replication, fencing tokens and lease checks, no acknowledged write is lost, no two owners can
 /// acknowledge at the same time, all processes agree on ownership, and the cluster recovers.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn faults_keep_the_cluster_safe_and_live() {
     on_all_cores(seeds(sample_or(100, 1_000)), |seed| assert_safe_and_live(&with_random_faults(seed, SAFE)));
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn membership_changes_keep_the_cluster_safe_and_live() {
     on_all_cores(seeds(sample_or(40, 300)), |seed| assert_safe_and_live(&with_membership_changes(seed)));
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_cluster_is_safe_and_live_with_added_nodes() {
     on_all_cores(seeds(sample_or(30, 200)), |seed| {
         let mut scenario = with_random_faults(seed, SAFE);

@@ -11,6 +11,7 @@ use super::fixture::{built_in, cluster, m, simulate, without_manager, workers};
 use super::schedules::S;
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_dead_workers_shard_moves_when_its_lease_expires_and_the_balancer_follows() {
     for name in ["worker-crash", "worker-crash-zookeeper"] {
         for seed in 1..=5 {
@@ -117,6 +118,7 @@ fn a_process_that_restarts_quickly_registers_again_before_its_lease_expires() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_retried_write_is_applied_once_with_idempotence_keys() {
     let mut repeated = (0, 0);
     for seed in 1..=6 {
@@ -203,6 +205,7 @@ fn with_accepted_loss(manager: &str, copies: u8) -> Scenario {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_lost_shard_serves_again_only_after_the_operator_accepts_the_loss() {
     for (manager, copies) in [("worker-crash", 1), ("worker-crash-zookeeper", 1), ("worker-crash", 2)] {
         for seed in 1..=4 {
@@ -249,6 +252,7 @@ fn only_the_loss_of_a_shard_without_an_owner_can_be_accepted() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn asynchronous_replication_loses_what_only_the_dead_owner_had() {
     let mut lost = 0;
     for seed in 1..=10 {
@@ -266,6 +270,7 @@ fn asynchronous_replication_loses_what_only_the_dead_owner_had() {
 /// A's shard has three asynchronous copies, and B misses A's last seconds. The keep-alives tell the manager that C has
 /// more, so C gets the shard although B has the lower index.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_most_advanced_asynchronous_copy_takes_over() {
     let (mut lost, mut by_index) = (0, 0);
     for seed in 1..=20 {

@@ -238,6 +238,7 @@ fn in_a_minority_local_reads_are_stale_and_linearizable_ones_fail() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn narrow_timeouts_split_the_votes() {
     let mut rounds = (0, 0);
     for seed in 1..=24 {
@@ -526,6 +527,7 @@ fn random_changes(seed: u64, servers: u8) -> impl Iterator<Item = Scheduled> {
 /// No acknowledged write is lost, no two leaders can acknowledge, linearizable reads are not stale, and the ensemble
 /// recovers.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn random_faults_keep_the_ensemble_safe_and_live() {
     for seed in sampling::seeds(sample_or(15, 40)) {
         survives_random_faults(seed, |_| {});

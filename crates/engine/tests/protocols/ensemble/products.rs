@@ -113,6 +113,7 @@ fn a_hashicorp_raft_leader_without_a_majority_steps_down_within_two_lease_timeou
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn both_survive_random_faults_and_a_stalled_disk() {
     for seed in sampling::seeds(sample_or(6, 24)) {
         for timing in [Timing::Ticks(Ticks::default()), Timing::Hashicorp(Hashicorp::default())] {

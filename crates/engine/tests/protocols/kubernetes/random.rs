@@ -84,6 +84,7 @@ fn machines_match_pods(lab: &Lab) -> bool {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_repaired_cluster_converges_and_serves() {
     for seed in seeds(100) {
         let (text, end) = (scenario(seed), REPAIRED + 300);

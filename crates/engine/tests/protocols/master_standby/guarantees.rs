@@ -1,7 +1,7 @@
 //! Generates and checks `docs/guarantees.md`. Each "no" is a property over random fault schedules. Each "yes" is a seed
 //! that must keep showing the failure.
 //!
-//! `HALAB_UPDATE=1 cargo test --profile checked --test protocols guarantees::` searches for the missing seeds, and
+//! `HALAB_UPDATE=1 cargo test --test protocols guarantees:: -- --include-ignored` searches for the missing seeds, and
 //! rewrites the seeds and the document. `HALAB_TIMES=40` searches 40 times as long, and `HALAB_CELLS=Majority/` selects
 //! cells by name.
 
@@ -112,6 +112,7 @@ fn is_wanted(cell: Cell) -> bool {
 const QUESTIONS: [Question; 2] = [Question::Lost, Question::Overlap];
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_no_holds() {
     on_all_cores(Cell::all().into_iter().enumerate().filter(|(_, cell)| is_wanted(*cell)), |(number, cell)| {
         for question in QUESTIONS {
@@ -128,6 +129,7 @@ fn every_no_holds() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_yes_reproduces_and_the_document_is_up_to_date() {
     let mut seeds = known_seeds();
     let cells = Cell::all();
@@ -160,7 +162,7 @@ fn every_yes_reproduces_and_the_document_is_up_to_date() {
         std::fs::write(DOCUMENT, document).expect("writable");
         return;
     }
-    let hint = "HALAB_UPDATE=1 cargo test --profile checked --test protocols guarantees:: brings it up to date";
+    let hint = "HALAB_UPDATE=1 cargo test --test protocols guarantees:: -- --include-ignored brings it up to date";
     assert!(stale.is_empty(), "these seeds don't show their failure: {stale:?}; {hint}");
     assert!(
         std::fs::read_to_string(DOCUMENT).unwrap_or_default() == document,
@@ -189,7 +191,7 @@ fn search(cell: Cell, number: u64, questions: &[Question], found: &mut BTreeMap<
 const HEAD: &str = "\
 # What can go wrong in which architecture
 
-<!-- Generated; do not edit. HALAB_UPDATE=1 cargo test --profile checked --test protocols guarantees:: -->
+<!-- Generated; do not edit. HALAB_UPDATE=1 cargo test --test protocols guarantees:: -- --include-ignored -->
 
 The tables answer two questions for every combination of replication, decision, fencing and router:
 

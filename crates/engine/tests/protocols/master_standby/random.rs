@@ -15,6 +15,7 @@ const REGRESSION_SEEDS: [u64; 1] = [54_808];
 /// Liveness is not checked where nodes decide alone and use STONITH: they may fence each other forever, or until none
 /// is left (see [`super::stonith`]).
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_architecture_is_safe_and_live() {
     on_all_cores(seeds(sample_or(400, 2_000)), assert_safe_and_live);
 }
@@ -26,6 +27,7 @@ fn regression_seeds_pass() {
 
 /// Uses orderly stops instead of crashes, and masters that don't wait for the nodes they have fenced.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_architecture_is_safe_and_live_with_orderly_stops() {
     on_all_cores(seeds(sample_or(100, 400)), |seed| {
         assert_safe_and_live_with(seed, |scenario| {
@@ -44,6 +46,7 @@ fn every_architecture_is_safe_and_live_with_orderly_stops() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_architecture_is_safe_and_live_with_added_nodes() {
     on_all_cores(seeds(sample_or(150, 1_000)), |seed| {
         assert_safe_and_live_with(seed, |scenario| crate::grow::add_nodes(scenario, HEALED_US));

@@ -48,6 +48,7 @@ fn with_acknowledging(standbys: u8, acknowledging: u8, seed: u64) -> Scenario {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn writes_are_lost_exactly_when_the_quorums_do_not_intersect() {
     for standbys in 1..=4 {
         for acknowledging in 1..=standbys {

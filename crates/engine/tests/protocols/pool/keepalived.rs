@@ -60,6 +60,7 @@ fn measured(series: &str) -> Vec<u64> {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn failovers_and_preemption_take_as_long_as_measured() {
     let script = [("interval", "2"), ("fall", "2"), ("rise", "2")];
     let faults = [
@@ -115,6 +116,7 @@ fn four_of_ten_returns_of_a_silent_master_leave_a_stale_arp_entry() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn an_advertisement_before_yielding_prevents_a_stale_entry_and_a_refresh_shortens_it() {
     assert_eq!(stale_after_return(&[("vrrp_higher_prio_send_advert", "true")]), [0; 0]);
     let refreshed = stale_after_return(&[("garp_master_refresh", "5")]);

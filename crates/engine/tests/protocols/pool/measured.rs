@@ -66,6 +66,7 @@ pub fn median(mut values: Vec<u64>) -> u64 {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn as_many_requests_fail_for_as_long_as_behind_haproxy_and_nginx() {
     let measurements: Vec<Measured> =
         serde_json::from_str(include_str!("../../../../../tests/measured/load-balancers.json")).expect("JSON");

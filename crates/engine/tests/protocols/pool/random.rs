@@ -1,6 +1,6 @@
 //! Random faults in random pools. Invariants are checked every 10 ms, and the pool must recover after the repair.
 //!
-//! `HALAB_SEED=7 cargo test --test protocols pool::random` replays one seed.
+//! `HALAB_SEED=7 cargo test --test protocols pool::random -- --include-ignored` replays one seed.
 
 use ha_lab_engine::scenario::{Action, Ejection, Retries, RetryBudget, Service, Strategy, Target, WarmUp};
 use ha_lab_sim::{Domain, Rng};
@@ -146,10 +146,11 @@ fn check(seed: u64) -> Result<(), String> {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn random_faults_keep_the_invariants_and_the_pool_recovers() {
     for seed in seeds(sample_or(50, 150)) {
         if let Err(violations) = check(seed) {
-            let replay = format!("HALAB_SEED={seed} cargo test --test protocols pool::random");
+            let replay = format!("HALAB_SEED={seed} cargo test --test protocols pool::random -- --include-ignored");
             panic!("seed {seed}: {violations}\n{replay}\n{}", with_random_faults(seed).0.to_json());
         }
     }

@@ -149,6 +149,7 @@ fn failsafe_mode_checks_the_members_in_every_loop() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_fresh_lease_does_not_lapse_after_etcd_returns() {
     for retry_timeout_us in [Some(10_000_000), None] {
         for returns in [96.0, 100.0] {

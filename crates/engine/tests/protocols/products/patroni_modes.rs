@@ -21,6 +21,7 @@ fn an_asynchronous_replica_is_neither_awaited_nor_promoted() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_node_count_and_the_tags_choose_the_synchronous_replicas() {
     for (settings, expected) in [("synchronous_node_count: 2", "BC"), ("nosync: [B]", "C"), ("nofailover: [B, C]", "D")]
     {

@@ -79,6 +79,7 @@ fn a_health_check_that_is_switched_on_takes_a_dead_server_out() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn no_sequence_of_changes_leaks_a_worker_or_a_call() {
     for seed in seeds(40) {
         let base = scenario(if seed % 4 == 0 { POOL } else { ALL_TIERS });
@@ -156,6 +157,7 @@ fn servers_that_crash_from_overload_stay_down_after_the_spike_until_their_load_i
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_setting_is_written_as_one_line_and_read_back() {
     for text in [ALL_TIERS, POOL] {
         let mut player = Player::new(scenario(text));

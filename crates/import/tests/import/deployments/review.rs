@@ -37,6 +37,7 @@ fn finds(text: &str, expected: &[DeploymentTopic]) -> Review {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_sound_deployment_has_costs_but_no_findings() {
     let review = finds(&(manifest("replicas: 3", "", &[PROBE, HOOK].concat()) + &budget("minAvailable: 2")), &[]);
     let outcomes: Vec<_> = review.disruptions.iter().map(|run| run.outcome).collect();
@@ -46,6 +47,7 @@ fn a_sound_deployment_has_costs_but_no_findings() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn one_replica_with_a_budget() {
     let text = manifest("", "", HOOK) + &budget("minAvailable: 1") + &resource("HorizontalPodAutoscaler", AUTOSCALER);
     let review = finds(&text.replace('\n', "\r\n"), &[OneReplica, LongToleration, DrainBlocked, NoReadiness]);
@@ -53,6 +55,7 @@ fn one_replica_with_a_budget() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_toleration_is_added_before_the_others_and_a_variable_stays() {
     finds(
         &manifest("replicas: ${COUNT}", "tolerations:\n- operator: Exists", &[PROBE, "lifecycle: {}"].concat()),
@@ -61,6 +64,7 @@ fn a_toleration_is_added_before_the_others_and_a_variable_stays() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn json_stays_json() {
     finds(&format!("{:#}\n", json_list()), &[NoReadinessOrPreStop]);
     let mut list = json_list();
@@ -70,12 +74,14 @@ fn json_stays_json() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_slow_start_needs_a_startup_probe() {
     let container = [PROBE, HOOK, "livenessProbe: {tcpSocket: {port: 80}, periodSeconds: 1}"].concat();
     finds(&manifest("replicas: 3", "", &container), &[SlowStart]);
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_strategy_can_stop_all_pods_or_none() {
     let container = [PROBE, HOOK].concat();
     finds(
@@ -89,6 +95,7 @@ fn a_strategy_can_stop_all_pods_or_none() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_database_gets_no_second_instance() {
     finds(&manifest("strategy: {type: Recreate}", "", &[PROBE, HOOK].concat()).replace("nginx", "mysql:8"), &[]);
 }

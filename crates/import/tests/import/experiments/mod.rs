@@ -53,6 +53,7 @@ fn result_row(label: &str, comparisons: &[&Comparison<'_>]) -> String {
 
 /// `HALAB_EXPERIMENTS` selects experiments by parts of their names.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn only_the_known_differences_remain() {
     let (filter, manual) = (std::env::var("HALAB_EXPERIMENTS").unwrap_or_default(), manual());
     let mut experiments = experiments();
@@ -78,6 +79,7 @@ fn only_the_known_differences_remain() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_known_difference_fails_when_it_exceeds_its_bound() {
     let mut experiment = experiments().into_iter().find(|it| it.name == "etcd/1-01").unwrap();
     let is_allowed = |comparison: &Comparison<'_>, cells: &str| {
@@ -115,6 +117,7 @@ fn every_data_store_has_six_experiments_that_read_and_can_lose_writes() {
 
 /// A setting is compared if the lab agrees with the real program under at least two of its values.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_tables_list_the_settings_that_were_compared() {
     let manual = manual();
     let differing: BTreeSet<_> = known_differences(&manual).into_iter().flat_map(|row| row.experiments).collect();

@@ -29,6 +29,7 @@ fn study(diagram: &Diagram, seed: u64, years: u64) -> DiagramStudy<'_> {
 
 /// A one-block diagram has the same outages at the same times as its system model.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_one_block_diagram_matches_its_system_model() {
     for architecture in ha_lab_theory::blocks::ARCHITECTURES {
         let block = built("", architecture, &[(Input::Mttf, 3.6e5), (Input::Mttr, 36_000.0)]);
@@ -46,6 +47,7 @@ fn a_one_block_diagram_matches_its_system_model() {
 /// Over many seeds, confidence intervals have their nominal coverage, and each block's share of downtime matches
 /// theory.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_simulated_diagram_agrees_with_theory() {
     let block = two_zones();
     let answer = block.answer().unwrap();
@@ -85,6 +87,7 @@ fn a_simulated_diagram_agrees_with_theory() {
 
 /// The result is the same for any number of threads, and survives serialization.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn threads_and_serialization_do_not_change_the_result() {
     let diagram = Diagram::of(&two_zones()).unwrap();
     let tally = study(&diagram, 3, 45_000).run(1).unwrap();

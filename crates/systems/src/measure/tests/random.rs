@@ -362,6 +362,7 @@ fn real_run(seed: u64, seconds: u64) -> (Config, Vec<(SimTime, Event<Ha>)>) {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn real_runs_match_the_reference() {
     compare_real_runs(10, 30);
 }
@@ -399,6 +400,7 @@ fn a_checkpoint_continues_like_the_original_run() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn random_traces_match_the_reference() {
     for seed in seeds(20) {
         let (config, events) = random_trace(seed, 0);
@@ -408,6 +410,7 @@ fn random_traces_match_the_reference() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn random_clusters_match_the_reference() {
     for seed in seeds(20) {
         let (config, events) = random_trace(seed, 1 + (seed % 4) as u8);

@@ -51,6 +51,7 @@ fn undo_applies_to_both_runs_and_the_second_can_be_kept() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_hundred_seeds_give_a_verdict_for_each_metric() {
     let mut page = Headless::open("?lang=en&scenario=async-loss&at=5s");
     compare(&mut page, "Replication: Synchronous");

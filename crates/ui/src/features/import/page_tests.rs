@@ -4,6 +4,7 @@ use super::Msg;
 use crate::headless::Headless;
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_number_of_sentinels_is_asked_for_and_changes_the_review() {
     const TOO_FEW: &str = "Two Sentinels can't fail over";
     let mut page = Headless::open_simple("?lang=en");
@@ -42,6 +43,7 @@ fn pasted_helm_values_get_advice() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_deployment_is_reviewed_with_the_start_up_time_that_is_given() {
     let mut page = Headless::open_simple("?lang=en");
     page.paste(include_str!("../../../../import/tests/import/deployments/shop.yaml"));

@@ -87,6 +87,7 @@ fn challenge(longest_outage: &str) -> Lesson {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_editor_and_the_send_dialog_say_whether_a_challenge_can_be_solved() {
     let mut page = open(&challenge("20s"));
     send(&mut page, DraftMsg::EditCurrent);

@@ -88,6 +88,7 @@ fn take(lang: &str, name: &str) {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn chapters_and_famous_outages_are_taken_to_their_end() {
     for (lang, name) in
         [("en", "4-numbers"), ("zh", "7-choosing"), ("en", "outage-stripe"), ("zh", "outage-cloudflare")]
@@ -248,6 +249,7 @@ fn plays_from_before_a_fault(page: &mut Headless) -> (u64, Vec<ha_lab_engine::sc
 
 /// A single proxy is a single point of failure, and a second one solves the challenge.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_challenge_is_checked_inspected_fixed_and_solved() {
     let mut page = Headless::open("?lang=en&details=1&lesson=8-challenges&step=4");
     page.click("judge");
@@ -280,6 +282,7 @@ fn a_challenge_is_checked_inspected_fixed_and_solved() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn solving_a_variant_does_not_solve_the_original() {
     let mut page = Headless::open_simple("?lang=en&lesson=8-challenges&challenge=5");
     send_to_challenge(&mut page, ChallengeMsg::Number("4".into()));

@@ -3,6 +3,7 @@
 use crate::headless::Headless;
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_cluster_of_workers_is_modelled_as_one_of_its_shards() {
     let mut page = Headless::open("?lang=zh&scenario=worker-crash");
     page.click("y-open");

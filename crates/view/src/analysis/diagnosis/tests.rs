@@ -57,6 +57,7 @@ const CASES: [(&str, u64, Wait, &str); 27] = [
 ];
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn changing_the_named_setting_shortens_the_longest_wait() {
     let mut wrong = Vec::new();
     for (name, seconds, wait, ending) in CASES {

@@ -89,6 +89,7 @@ fn random_step(player: &Player, rng: &mut Rng) -> Option<Step> {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn any_sequence_of_steps_gives_a_valid_scenario_that_runs() {
     let starts = [Template::OneMachine, Template::WebService].map(Template::scenario);
     let others =
@@ -122,6 +123,7 @@ fn any_sequence_of_steps_gives_a_valid_scenario_that_runs() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_built_in_scenario_takes_a_cache_and_a_zone() {
     for preset in presets() {
         let player = Player::new(built_in(preset.name));
@@ -133,6 +135,7 @@ fn every_built_in_scenario_takes_a_cache_and_a_zone() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_fresh_service_is_up_and_recovers_from_a_failover_of_any_database() {
     let balancers = tiers_to_add(&Template::OneMachine.scenario(), Lang::En);
     let databases =
@@ -185,6 +188,7 @@ fn the_other_machines_keep_their_names_zones_and_faults() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn removing_a_zone_keeps_its_machines_and_renumbers_the_faults_of_the_others() {
     let name = |zone, name: &str, region: &str| Step::NameZone(zone, name.into(), region.into());
     let steps = [
@@ -208,6 +212,7 @@ fn removing_a_zone_keeps_its_machines_and_renumbers_the_faults_of_the_others() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_limit_is_named() {
     let mut player =
         built(Template::WebService.scenario(), &[Step::Database(Database::Product(product("patroni").unwrap()))]);
@@ -261,6 +266,7 @@ fn the_load_slider_breaks_every_template() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn read_replicas_move_the_bottleneck_with_and_without_haproxy() {
     let mut steps = vec![Step::AddTier(Tier::Apps), Step::Database(Database::Replicated)];
     steps.extend(std::iter::repeat_n(Step::AddMachine(Target::App(0), None), 3));

@@ -10,6 +10,7 @@ use super::*;
 const STYLES: &str = include_str!("../../../../../assets/styles/main.css");
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_built_in_scenario_can_be_drawn() {
     for (number, preset) in sample_every(5, presets().iter().enumerate()) {
         let mut player = Player::new(parse(preset.json).expect("valid"));

@@ -124,6 +124,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow; ./dev ci runs it"]
     fn every_product_can_follow_every_other() {
         for first in products() {
             let mut start = Draft::of(&Scenario::default());

@@ -99,6 +99,7 @@ fn is_offered(document: &Value, leaf: &str) -> bool {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_value_of_every_built_in_scenario_has_a_field() {
     for (name, document) in test_documents() {
         // A balancer replaces the router, and balancing strategies apply only to local reads.
@@ -118,6 +119,7 @@ fn every_value_of_every_built_in_scenario_has_a_field() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_field_shows_its_value() {
     for (name, document) in test_documents() {
         for field in all_fields(&document) {
@@ -184,6 +186,7 @@ fn every_option_has_a_field() {
 
 /// Switches on everything that is optional in a service, through the form alone.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_option_of_a_service_has_a_field() {
     for ingress in 1..=3 {
         let mut draft = Draft::of(&Scenario::default());
@@ -297,6 +300,7 @@ fn every_choice_is_valid_on_its_own() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_choice_in_a_schedule_is_valid() {
     for (name, document) in sample_every(5, test_documents()) {
         let mut draft = document.clone();
@@ -338,6 +342,7 @@ fn changing_an_action_keeps_its_target() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn lists_grow_and_shrink_one_by_one() {
     for (name, document) in sample_every(5, test_documents()) {
         for list in all_fields(&document).iter().filter(|field| matches!(field.control, Control::List(_))) {

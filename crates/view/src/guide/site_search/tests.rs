@@ -21,6 +21,7 @@ static SEARCH: LazyLock<SiteSearch> = LazyLock::new(|| {
 });
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn each_query_finds_its_answer() {
     let mut misses = Vec::new();
     for line in file("../../tests/data/search-queries.txt").lines().filter(|line| !line.starts_with('#')) {
@@ -37,6 +38,7 @@ fn each_query_finds_its_answer() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn what_is_not_modelled_comes_first_and_makes_the_rest_loose() {
     let hits = SEARCH.find("How does Redis Cluster fail over?", Lang::En);
     assert!(hits[0].entry.kind == ResultKind::NotModelled && hits[0].excerpt.contains("Sentinel"));
@@ -44,6 +46,7 @@ fn what_is_not_modelled_comes_first_and_makes_the_rest_loose() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_result_that_lacks_a_rare_word_is_loose() {
     assert!(!SEARCH.find("heartbeat", Lang::En)[0].is_loose);
     assert!(SEARCH.find("heartbeat of a giraffe", Lang::En)[0].is_loose);
@@ -51,6 +54,7 @@ fn a_result_that_lacks_a_rare_word_is_loose() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_entry_leads_somewhere() {
     let extras: sources::Extras = serde_json::from_str(&file("search.json")).unwrap();
     let opened = extras.pages.iter().chain(&extras.not_modelled).map(|extra| &extra.opens);

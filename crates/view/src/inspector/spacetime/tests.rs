@@ -149,6 +149,7 @@ fn incremental_updates_match_a_fresh_diagram() {
 
 /// Compares the bars with the simulator's state.
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn bars_match_the_machines_states() {
     let mut errors = Vec::new();
     for preset in sample_every(3, presets()) {

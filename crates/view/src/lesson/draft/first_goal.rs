@@ -54,6 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
+    #[ignore = "slow; ./dev ci runs it"]
     fn a_new_challenge_starts_unsolved_and_one_setting_solves_it_in_every_run() {
         let mut player = Player::new(Scenario::default());
         player.seek(SimTime::from_us(5_000_000));

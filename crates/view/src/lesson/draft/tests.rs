@@ -184,6 +184,7 @@ fn a_challenge_is_graded_with_the_faults_that_were_injected_by_hand() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_setting_on_offer_can_be_changed_and_graded() {
     for name in ["crash", "redis-sentinel", "worker-crash", "herd-effect"] {
         let json = format!(r#"{{"lesson": 1, "steps": [{{"moment": {{"scenario": "{name}"}}}}]}}"#);
@@ -266,6 +267,7 @@ fn a_text_only_step_follows_its_neighbour_and_survives_a_link() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn settings_have_distinct_names_in_the_words_of_the_page() {
     let of = |scenario: &str, lang| {
         let json = serde_json::json!({ "lesson": 1, "steps": [{ "moment": { "scenario": scenario } }] });

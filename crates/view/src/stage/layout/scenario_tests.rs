@@ -137,6 +137,7 @@ fn the_scripted_partitions_are_tidy_and_fit_a_laptop() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn any_sides_zones_and_names_are_tidy() {
     for (name, player) in systems() {
         let machines = player.world().config().layout.machines();

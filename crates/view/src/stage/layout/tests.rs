@@ -72,6 +72,7 @@ fn clusters() -> Vec<(String, StageLayout)> {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn boxes_do_not_overlap_or_leave_the_stage() {
     for (name, stage) in stages() {
         let boxes: Vec<Rect> = stage.places.iter().map(|placement| placement.rect).chain(stage.hub).collect();
@@ -94,6 +95,7 @@ fn every_machine_is_placed() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn handles_are_24_pixels_apart_on_a_projector() {
     for (name, stage) in stages().into_iter().filter(|(_, stage)| stage.width > 800.0) {
         for (i, a) in stage.links.iter().enumerate() {
@@ -145,6 +147,7 @@ fn assert_links_carry_network_traffic(layout: &Layout, stage: &StageLayout) {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn messages_follow_the_network_lines() {
     for (name, stage) in sample_every(5, clusters()) {
         let lines = &stage.network.as_ref().unwrap().lines;

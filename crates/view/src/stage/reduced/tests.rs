@@ -20,6 +20,7 @@ fn during_failure(yaml: &str) -> (Player, Names) {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn hidden_machines_are_left_out_and_the_others_neither_overlap_nor_leave_the_frame() {
     for (preset, cards) in presets().iter().zip(["minimal", "full"].iter().cycle()) {
         let (player, names) =
@@ -44,6 +45,7 @@ fn hidden_machines_are_left_out_and_the_others_neither_overlap_nor_leave_the_fra
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_word_of_a_minimal_stage_is_a_name_or_can_be_replaced() {
     let options = FigureOptions { lang: Lang::En, palette: Palette::of("", false), width: 760.0, height: 600.0 };
     for preset in presets() {

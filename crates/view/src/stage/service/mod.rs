@@ -1,6 +1,7 @@
 //! The stage of a service or a pool: tiers as columns, and zones as boxes across them. On a phone, tiers are rows and zones are columns.
 //!
-//! A service's [`StageLayout`](crate::stage::layout::StageLayout) has its machines and links like any other, and a [`ServiceStage`] with the
+//! A service's [`StageLayout`](crate::stage::layout::StageLayout) has its machines and links like any other, and a
+//! [`ServiceStage`] with the
 //! remaining boxes. Boxes never overlap or leave the stage, but the machines of a collapsed cell share one card.
 
 mod cluster;

@@ -162,6 +162,7 @@ fn contains(outer: Rect, inner: Rect) -> bool {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn boxes_never_overlap_and_machines_are_in_their_zones() {
     for (document, player) in services() {
         let sizes = [LAPTOP, LAPTOP_WITH_DETAILS, PHONE, (320.0, 0.0), (800.0, 0.0), (480.0, 300.0), (1920.0, 900.0)];

@@ -58,6 +58,7 @@ fn batches() -> Vec<Vec<Experiment>> {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn only_the_known_experiments_differ() {
     let mut differing = Vec::new();
     for batch in batches() {
@@ -84,6 +85,7 @@ fn only_the_known_experiments_differ() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_comparison_detects_a_wrong_setting() {
     for (number, right, wrong, aspect) in [
         (1, "grace-period: 5s", "grace-period: 8s", Times),

@@ -67,6 +67,7 @@ fn every_caption_of_a_failover_stays_long_enough_to_read() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_default_stretch_covers_the_faults_and_their_aftermath() {
     let mut clip = plan(builtin("crash"), options(None, None)).unwrap();
     let (from, to) = clip.stretch();
@@ -102,6 +103,7 @@ fn planning_in_slices_gives_the_same_clip() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn all_frames_have_one_size_and_show_the_simple_view() {
     for (name, for_phones, expected) in [
         ("crash", false, &[">Elect<", ">vote?<", ">timed out<", ">A crashed<", "Down for", ">00:16.000<"][..]),
@@ -192,6 +194,7 @@ fn a_clip_of_a_service_shows_its_tiers_and_zones() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn a_clip_has_all_of_the_authors_captions_as_they_were_written() {
     let story = "words: {master: primary}\nevents: [0s: say \"The master <b>\", 4s: say \"Calm\", 10s: kill A, \
                  10s: highlight A, 70s: say \"The end\"]";

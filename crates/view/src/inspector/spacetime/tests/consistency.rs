@@ -139,6 +139,7 @@ impl Views {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn the_four_views_agree_on_every_key_event_of_every_built_in_scenario() {
     let mut errors: BTreeMap<String, Vec<String>> = BTreeMap::new();
     let mut events = 0;

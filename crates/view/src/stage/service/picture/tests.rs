@@ -194,6 +194,7 @@ fn illegible(player: &Player, size: (f64, f64), lang: Lang) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn every_built_in_service_is_legible_through_its_faults() {
     let mut found = std::collections::BTreeSet::new();
     for (name, mut player) in built_in_services() {
@@ -210,6 +211,7 @@ fn every_built_in_service_is_legible_through_its_faults() {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn services_of_any_shape_are_legible_during_a_failure() {
     let mut found = std::collections::BTreeSet::new();
     for (_, mut player) in services() {

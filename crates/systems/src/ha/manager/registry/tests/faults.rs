@@ -199,9 +199,7 @@ fn with_etcd_a_holder_stops_before_its_lease_is_revoked() {
         let rng = &mut Rng::keyed(seed, Domain::Schedule, 8, 0);
         let slowest = [5 * MS, 50 * MS, 400 * MS][rng.below(3) as usize];
         let mut harness = Harness::of(config(Flavor::Etcd, 3, 0, 3), seed, (MS, slowest));
-        let replay = format!(
-            "seed {seed}\nreplay: HALAB_SEED={seed} cargo test --profile checked --lib registry::tests::faults"
-        );
+        let replay = format!("seed {seed}\nreplay: HALAB_SEED={seed} cargo test --lib registry::tests::faults");
         // Remember the newest committed registry, in case its members crash.
         let mut registry = harness.registry();
         for _ in 0..30 {

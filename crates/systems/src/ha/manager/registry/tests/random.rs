@@ -230,13 +230,14 @@ fn run(seed: u64) -> Result<(usize, usize), String> {
 }
 
 #[test]
+#[ignore = "slow; ./dev ci runs it"]
 fn random_commands_keep_owners_in_sync_and_tokens_increasing() {
     let (mut refused, mut owners) = (0, 0);
     for seed in seeds(1_500) {
         match run(seed) {
             Ok(seen) => (refused, owners) = (refused + seen.0, owners + seen.1),
             Err(error) => panic!(
-                "seed {seed}: {error}\nreplay: HALAB_SEED={seed} cargo test --profile checked --lib registry::tests::random"
+                "seed {seed}: {error}\nreplay: HALAB_SEED={seed} cargo test --lib registry::tests::random -- --include-ignored"
             ),
         }
     }
