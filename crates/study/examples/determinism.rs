@@ -1,5 +1,5 @@
-//! Cross-platform determinism tests, including golden hashes. `./dev test` runs them in native debug and optimized
-//! builds and in a browser, where `test` is the `wasm_bindgen_test` attribute.
+//! Cross-platform determinism tests, including golden hashes. `./dev test` runs them natively, and `./dev prove` in an
+//! optimized build and in a browser, where `test` is the `wasm_bindgen_test` attribute.
 //!
 //! This is an example target because Cargo builds tests and their dependencies with unwinding. The browser would then
 //! run a different build of the engine than the page ships.

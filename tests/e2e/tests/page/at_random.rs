@@ -12,7 +12,7 @@ use ha_lab_test_support::sampling::{is_full_size, sample_or, seeds};
 use serde_json::{Value, json};
 
 const STEPS: u32 = 60;
-/// The number of steps in `./dev test`, unless it replays a seed.
+/// The number of steps in `./dev ci`, unless it replays a seed.
 const SAMPLE_STEPS: u32 = 25;
 
 const SIZES: [(u32, u32); 9] = [

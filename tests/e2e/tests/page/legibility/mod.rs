@@ -11,7 +11,7 @@ use crate::lesson_layout::{LAPTOP, PHONE};
 /// Defines `illegible` and `checkScenario`, and the helpers that they share with `lesson_layout`.
 pub const CHECK: &str = include_str!("check.js");
 
-/// The scenarios that `./dev test` checks.
+/// The scenarios that `./dev ci` checks.
 const SAMPLE: [&str; 4] = ["active-active", "crash", "slow-dependency-bulkhead", "three-zones"];
 
 /// The times after a scenario's first fault at which it is checked: during a typical failover, and after it.

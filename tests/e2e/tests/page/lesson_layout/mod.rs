@@ -5,7 +5,7 @@ use ha_lab_e2e::{Lab, Size};
 pub const LAPTOP: Size = Size { width: 1366, height: 768 };
 pub const PHONE: Size = Size { width: 375, height: 740 };
 
-/// The lessons that `./dev test` walks.
+/// The lessons that `./dev ci` walks.
 const SAMPLE: [&str; 2] = ["who-may-write", "1-availability"];
 
 /// Defines `checkStep`.
