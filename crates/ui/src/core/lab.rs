@@ -9,7 +9,6 @@ use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_text::{Lang, Names};
-use ha_lab_view::edit;
 use ha_lab_view::guide::Glossary;
 use ha_lab_view::playback::auto_speed::AutoSpeed;
 use ha_lab_view::results::status::default_outage;
@@ -337,9 +336,9 @@ impl Lab {
 
     /// Returns a lab in which the user has built a service: a template, and another zone.
     pub fn with_own_service() -> Self {
-        use edit::build::{Step, Template};
+        use ha_lab_view::edit::build::{Step, Template};
         let mut lab = Self::with_builtin("crash");
-        lab.edit(edit::Edit::start_from(Template::WebService.scenario(), lab.lang));
+        lab.edit(ha_lab_view::edit::Edit::start_from(Template::WebService.scenario(), lab.lang));
         lab.edit(Step::AddZone.edit(&lab.player, lab.lang).expect("the template has room for a zone"));
         lab.advance(0, None);
         lab
