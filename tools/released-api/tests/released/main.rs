@@ -60,3 +60,5 @@ mod bf3ef34;
 mod bbe6df20;
 #[rustfmt::skip]
 mod release_2ff03af3;
+#[rustfmt::skip]
+mod release_4c5baaf7;
