@@ -11,16 +11,19 @@ use anyhow::{Context, Result};
 
 use crate::{extract, run};
 
-/// The files that come from the release. All others come from the last commit.
-const PROGRAMS: [&str; 5] = ["examples/**", "benches/**", "tests/**", "crates/*/examples/**", "crates/*/tests/**"];
+/// The release's tests replace today's, which may need newer helpers.
+const TESTS: [&str; 2] = ["tests/**", "crates/*/tests/**"];
+/// The release's examples only overwrite today's, because the manifests name those.
+const EXAMPLES: [&str; 3] = ["examples/**", "benches/**", "crates/*/examples/**"];
 
 pub fn check(repository: &Path, release: &str) -> Result<()> {
     let workspace = repository.join("target/released-api/programs");
     if workspace.exists() {
         fs::remove_dir_all(&workspace)?;
     }
-    extract(repository, "HEAD", &PROGRAMS.map(|glob| format!(":(glob,exclude){glob}")), &workspace)?;
-    extract(repository, release, &PROGRAMS.map(|glob| format!(":(glob){glob}")), &workspace)?;
+    extract(repository, "HEAD", &TESTS.map(|glob| format!(":(glob,exclude){glob}")), &workspace)?;
+    let programs: Vec<_> = TESTS.iter().chain(&EXAMPLES).map(|glob| format!(":(glob){glob}")).collect();
+    extract(repository, release, &programs, &workspace)?;
     run(Command::new("cargo")
         .args(["check", "--keep-going", "--examples", "--test", "*", "--target-dir", "../target"])
         .current_dir(workspace))
