@@ -18,6 +18,9 @@ const HEADER: &str = "\
 left out.
 ";
 
+/// Stands for a hidden member. The checks of the releases have none, so it is unknown when one was added.
+const HIDDEN: &str = "#[doc(hidden)]";
+
 /// Returns the page. `releases` has the commit and the generated check of each release, oldest first.
 pub fn page(api: &Api, releases: &[(String, String)]) -> Result<String, fmt::Error> {
     let mut page = HEADER.to_owned();
@@ -27,15 +30,24 @@ pub fn page(api: &Api, releases: &[(String, String)]) -> Result<String, fmt::Err
         .collect();
     known.push(current.clone());
     for ((commit, _), pair) in releases.iter().zip(known.windows(2)).rev() {
-        writeln!(page, "\n## Fields and variants added after {commit}\n")?;
+        let mut list = String::new();
         for (path, before) in pair[0].iter().filter(|(path, _)| current.contains_key(*path)) {
             // A new variant's fields aren't listed.
-            let is_listed = |name: &&String| name.split_once('.').is_none_or(|(variant, _)| before.contains(variant));
+            let is_listed = |name: &&String| {
+                !name.ends_with(HIDDEN) && name.split_once('.').is_none_or(|(variant, _)| before.contains(variant))
+            };
             let added: Vec<_> = pair[1][path].difference(before).filter(is_listed).map(String::as_str).collect();
             if !added.is_empty() {
-                writeln!(page, "- `{path}`: `{}`", added.join("`, `"))?;
+                writeln!(list, "- `{path}`: `{}`", added.join("`, `"))?;
             }
         }
+        if !list.is_empty() {
+            write!(page, "\n## Fields and variants added after {commit}\n\n{list}")?;
+        }
+    }
+    writeln!(page, "\n## Types with hidden fields or variants\n")?;
+    for (path, _) in current.iter().filter(|(_, names)| names.iter().any(|name| name.ends_with(HIDDEN))) {
+        writeln!(page, "- `{path}`")?;
     }
     writeln!(page, "\n## Other names of types\n\nEach name on the left still compiles, as an alias.\n")?;
     for (module, names) in aliases(api) {
@@ -60,7 +72,7 @@ fn member_names(api: &Api, key: Key) -> BTreeSet<String> {
         let member = Key { id, ..key };
         let item = api.item(member);
         // A hidden member isn't part of the API, but a struct literal or a `match` has to allow for it.
-        let name = item.name.as_deref().filter(|_| !is_internal(item)).unwrap_or("#[doc(hidden)]");
+        let name = item.name.as_deref().filter(|_| !is_internal(item)).unwrap_or(HIDDEN);
         names.extend(member_names(api, member).iter().map(|field| format!("{name}.{field}")));
         names.insert(name.to_owned());
     }
