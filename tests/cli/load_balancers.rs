@@ -167,11 +167,8 @@ fn an_objective_that_the_requests_miss_is_missed_with_or_without_the_probe() {
         document["clients"]["canary_us"] = probe_us;
         let (text, report) = halab(&["run"], "objective-missed", &document);
         assert_eq!(report["downtime_us"], 0, "the probe sees no outage");
-        assert!(text.contains("available: missed; recovery within 10 s: not measured"), "{text}");
-        assert_eq!(
-            report["objective"]["results"],
-            json!({ "availability": "missed", "rto": "not_measured", "rpo": "kept" })
-        );
+        assert!(text.contains("available: missed; recovery within 10 s: kept"), "{text}");
+        assert_eq!(report["objective"]["results"], json!({ "availability": "missed", "rto": "kept", "rpo": "kept" }));
         let (text, study) = halab(&["study", "--runs", "3"], "objective-missed", &document);
         assert!(text.contains("available: missed in 3 of 3;"), "{text}");
         let counts = &study["summary"]["objective"]["results"]["availability"];
@@ -188,7 +185,7 @@ fn an_objective_is_kept_only_if_it_was_measured() {
         ["availability", "rto", "rpo"].map(|objective| results[objective].as_str().unwrap().to_owned())
     };
     assert_eq!(results(json!({}), &[]), ["kept"; 3]);
-    assert_eq!(results(json!({ "canary_us": null }), &[]), ["kept", "not_measured", "kept"]);
+    assert_eq!(results(json!({ "canary_us": null }), &[]), ["kept"; 3]);
     assert_eq!(results(json!({ "canary_us": null, "mean_gap_us": null }), &[]), ["not_measured"; 3]);
     let unfinished_failover = results(json!({}), &[(19, "process_crash", &json!("master"))]);
     assert_eq!(unfinished_failover, ["missed", "not_measured", "not_measured"]);

@@ -95,7 +95,8 @@ pub struct Setting(u16);
 
 impl Setting {
     /// `clients.attempts`, which every system has.
-    pub(super) const ATTEMPTS: Self = Self(0);
+    #[doc(hidden)]
+    pub const ATTEMPTS: Self = Self(0);
 
     /// Returns every setting. An optional feature comes before its own options.
     pub fn all() -> impl Iterator<Item = Self> {

@@ -44,6 +44,12 @@ impl Remedy {
 
     pub(super) fn of(cause: Cause, promotion: Option<&Promotion>) -> Self {
         match promotion {
+            // The master can fail during a planned change of another tier.
+            Some(promotion)
+                if !promotion.planned && promotion.suspected.is_some() && promotion.from != Some(promotion.to) =>
+            {
+                Self::Failover
+            }
             _ if cause == Cause::Planned => Self::Planned,
             Some(promotion) if promotion.from != Some(promotion.to) => Self::Failover,
             _ => Self::Repair,

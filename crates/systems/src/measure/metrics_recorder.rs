@@ -27,7 +27,7 @@ use super::reached_limits::{self, ReachedLimit};
 use super::records::{self, Failover, Records};
 use super::responses::Responses;
 use super::service::{READS, Service, StateChange, WRITES};
-use super::shard::{Losses, ShardRecorder};
+use super::shard::{DataLoss, Losses, ShardRecorder};
 use super::split_brain::{self, SplitBrain};
 use super::status::{Level, ServiceIncident, ServiceStatus, StatusRecorder, TrafficBucket};
 use super::tiers::TierRecorder;
@@ -128,6 +128,13 @@ impl MetricsRecorder {
             conflicting: self.sum(|recorder| recorder.losses().conflicting),
             at_risk: self.sum(|recorder| recorder.losses().at_risk),
         }
+    }
+
+    /// Returns the last loss of acknowledged writes, unless a later master has brought them back.
+    #[doc(hidden)]
+    pub fn last_loss(&self) -> Option<DataLoss> {
+        let loss = self.shards.iter().filter_map(|recorder| recorder.last_loss).reduce(DataLoss::latest)?;
+        Some(DataLoss { writes: loss.writes.min(self.losses().lost), ..loss }).filter(|loss| loss.writes > 0)
     }
 
     /// Returns the number of stale reads and the time of the last one, if there were any.
@@ -461,8 +468,10 @@ impl MetricsRecorder {
         let time = |down_us: Micros| Share::of(all_us.saturating_sub(down_us), all_us).filter(|_| self.probes);
         let writes = self.shards.iter().map(ShardRecorder::writes).fold(Writes::default(), Writes::plus);
         let reads = self.shards.iter().map(|recorder| recorder.reads).fold(Reads::default(), Reads::plus);
-        let Writes { acked, failed, unknown, .. } = writes;
-        let Reads { served, failed: unserved, .. } = reads;
+        let [own_writes, own_reads] = [WRITES, READS].map(|kind| self.shards[0].own_requests[kind]);
+        let (acked, all_writes) =
+            (writes.acked - own_writes.0, writes.acked + writes.failed + writes.unknown - own_writes.1);
+        let (served, all_reads) = (reads.served - own_reads.0, reads.served + reads.failed - own_reads.1);
         let longest_us = self.shards.iter().map(|recorder| recorder.longest_us(now)).max();
         let ended_by = [0, 1, 2, 3].map(|remedy: usize| {
             let totals = |recorder: &ShardRecorder| recorder.closed.ended_by[remedy];
@@ -476,9 +485,9 @@ impl MetricsRecorder {
             availability: Availability {
                 time: time(down_us),
                 time_reads: time(down_reads_us),
-                requests: Share::of(acked + served, acked + failed + unknown + served + unserved),
-                reads: Share::of(served, served + unserved),
-                writes: Share::of(acked, acked + failed + unknown),
+                requests: Share::of(acked + served, all_writes + all_reads),
+                reads: Share::of(served, all_reads),
+                writes: Share::of(acked, all_writes),
             },
             downtime_us: down_us / shards,
             downtime_reads_us: down_reads_us / shards,

@@ -79,6 +79,7 @@
 mod budget;
 mod capped;
 mod elections;
+mod fates;
 mod faults;
 mod flights;
 mod history;
@@ -111,6 +112,8 @@ mod user_metrics;
 
 pub use budget::Budget;
 pub use elections::{Election, Elections};
+#[doc(hidden)]
+pub use fates::{Ending, FailedRequest, Fate, FateRecorder};
 pub use faults::FaultRef;
 pub use flights::{Flight, Flights, Lost};
 pub use incident::{Cause, Incident, Remedy};
@@ -129,7 +132,7 @@ pub use records::Failover;
 pub use responses::{Response, Responses};
 pub use service::{Service, State, StateChange};
 #[doc(hidden)]
-pub use shard::Losses;
+pub use shard::{DataLoss, Losses};
 pub use split_brain::SplitBrain;
 pub use status::{Degradation, Level, ServiceIncident, ServiceStatus, TrafficBucket};
 pub use tiers::{Calls, TierCounts, TierRecorder};

@@ -3,7 +3,7 @@
 use ha_lab_sim::{Micros, SimTime};
 
 use super::metrics::{Metrics, Share};
-use super::metrics_recorder::MetricsRecorder;
+use super::{Losses, MetricsRecorder};
 
 /// The result of a run for one objective.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -21,7 +21,7 @@ pub enum Attainment {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub struct Attainments {
-    /// Availability, both by time and by requests.
+    /// The availability of the run.
     pub availability: Attainment,
     /// The recovery time objective (RTO).
     pub recovery: Attainment,
@@ -42,25 +42,20 @@ impl Attainment {
 impl MetricsRecorder {
     /// Compares the run up to `now` with an availability in parts per million, an RTO and an RPO.
     pub fn attainments(&self, now: SimTime, availability_ppm: u32, rto_us: Micros, rpo_writes: u32) -> Attainments {
-        let Metrics { availability, outages, writes, achieved_recovery_us, achieved_loss, .. } = self.metrics(now);
-        let misses = |share: Option<Share>| {
-            share.is_some_and(|Share { good, all }| {
-                u128::from(good) * 1_000_000 < u128::from(all) * u128::from(availability_ppm)
-            })
-        };
-        let probed = availability.time.is_some();
-        let requests_missed = misses(availability.requests) || misses(self.run_availability(now));
-        // The length of an open outage is not known yet, nor what its failover will lose.
-        let recovered = !self.incidents().iter().any(|incident| incident.open());
-        // The probe needs two failures in a row, so it cannot time a failure of one worker out of three.
-        let untimed_failures = requests_missed && outages == 0;
+        let Metrics { availability, writes, achieved_recovery_us, achieved_loss, .. } = self.user_metrics(now);
+        let Losses { lost, at_risk, .. } = self.losses();
+        let is_too_low =
+            |Share { good, all }| u128::from(good) * 1_000_000 < u128::from(all) * u128::from(availability_ppm);
+        let is_measured = availability.time.is_some();
+        // The duration of an open incident is not known yet, nor what its failover will lose.
+        let has_recovered = self.latest_incident(now).is_none_or(|incident| incident.ended.is_some());
         Attainments {
-            availability: Attainment::of(
-                misses(availability.time) || requests_missed,
-                probed || availability.requests.is_some(),
+            availability: Attainment::of(availability.time.is_some_and(is_too_low), is_measured),
+            recovery: Attainment::of(achieved_recovery_us > Some(rto_us), is_measured && has_recovered),
+            data_loss: Attainment::of(
+                achieved_loss.min(lost) > rpo_writes.into(),
+                writes.acked > 0 && has_recovered && at_risk == 0,
             ),
-            recovery: Attainment::of(achieved_recovery_us > Some(rto_us), probed && recovered && !untimed_failures),
-            data_loss: Attainment::of(achieved_loss > rpo_writes.into(), writes.acked > 0 && recovered),
         }
     }
 }

@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 use ha_lab_sim::{Event, Origin, Retention, SimTime, Sink, TraceHash};
 
 use super::flights::Flights;
-use super::{InvariantChecker, MetricsRecorder, limits};
+use super::{FateRecorder, InvariantChecker, MetricsRecorder, limits};
 use crate::ha::message::Timer;
 use crate::ha::note::Note;
 use crate::ha::{Config, Ha};
@@ -34,6 +34,9 @@ pub struct RecorderState {
     pub hash: TraceHash,
     /// The messages in flight.
     pub flights: Flights,
+    /// Where the latest requests failed.
+    #[doc(hidden)]
+    pub fates: FateRecorder,
 }
 
 /// The events recorded on the whole branch, including those after the playhead.
@@ -82,6 +85,7 @@ impl TraceRecorder {
             promises: InvariantChecker::new(config),
             hash: TraceHash::new(seed),
             flights: Flights::default(),
+            fates: FateRecorder::new(config),
         };
         let memory = EventLog {
             ring: VecDeque::new(),
@@ -98,6 +102,7 @@ impl Sink<Ha> for TraceRecorder {
     fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
         if !self.skips_metrics {
             self.instant.ledger.event(at, order, event);
+            self.instant.fates.event(at, event);
             self.instant.promises.event(at, event, &self.instant.ledger);
         }
         self.instant.hash.event(at, order, event);
@@ -155,11 +160,12 @@ impl EventLog {
         }
     }
 
-    /// Returns a copy that has, and records, only the summary events.
+    /// Returns a copy that has only the summary events before number `order`, and records only summary events.
     #[doc(hidden)]
     #[must_use]
-    pub fn without_ring(&self) -> Self {
-        Self { ring: VecDeque::new(), ring_next: u64::MAX, key_events: self.key_events.clone(), ..*self }
+    pub fn summary_before(&self, order: u64) -> Self {
+        let key_events = self.key_events[..self.story(order).1].to_vec();
+        Self { ring: VecDeque::new(), ring_next: u64::MAX, key_events, key_events_next: order, ..*self }
     }
 
     /// Whether the ring stays free of gaps if the run continues from event number `order`.

@@ -12,7 +12,7 @@ use std::rc::Rc;
 
 use ha_lab_sim::{Micros, SimTime, Status};
 
-pub use self::losses::Losses;
+pub use self::losses::{DataLoss, Losses};
 use super::faults::Faults;
 use super::history::History;
 use super::incident::Incident;
@@ -97,6 +97,11 @@ pub(super) struct ShardRecorder {
     outranked: u32,
     /// The lost and the conflicting writes before that.
     undisputed_losses: (u64, u64),
+    /// The lost writes at the last update.
+    known_lost: u64,
+    pub(super) last_loss: Option<DataLoss>,
+    /// How many writes and reads of the user's own value have succeeded, and how many have ended.
+    pub(super) own_requests: [(u64, u64); 2],
     pub(super) last_stale_read: Option<SimTime>,
     pub(super) operations: Operations,
 }
@@ -136,6 +141,9 @@ impl ShardRecorder {
             is_disputed: false,
             outranked: 0,
             undisputed_losses: (0, 0),
+            known_lost: 0,
+            last_loss: None,
+            own_requests: [(0, 0); 2],
             last_stale_read: None,
             operations: Operations::default(),
         }

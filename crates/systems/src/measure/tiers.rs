@@ -1,4 +1,4 @@
-//! The load, errors and latency of a service's tiers, as their callers see them. Probes don't count.
+//! The load, errors and latency of a service's tiers, as their callers see them. Probes and operations on `x` don't count.
 //!
 //! Each retry is a call of its own, so a tier's load can exceed the clients' request rate.
 
@@ -13,9 +13,14 @@ use super::limits;
 use crate::ha::Ha;
 use crate::ha::message::{Command, Kind};
 use crate::ha::note::Note;
+use crate::ha::own_value::OwnRequest;
 use crate::ha::service::{self, CallResult, Failure, FallbackKind};
 
 const SECOND_US: Micros = 1_000_000;
+/// The most calls for `x` that are remembered until they end. A proxy's never do.
+const OWN_CALLS: usize = 32;
+/// By how much a call's length on its caller's clock may differ from the times of its events.
+const CLOCK_ERROR_US: Micros = 500;
 
 /// The calls on one link, or to some machines.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -142,6 +147,8 @@ pub struct TierRecorder {
     steady_from: u64,
     /// All seconds before the current one.
     earlier: TierCounts,
+    /// The caller, server and start of the latest calls for `x`. The note about a call's end doesn't name its request.
+    own_calls: VecDeque<(MachineId, MachineId, SimTime)>,
 }
 
 impl TierRecorder {
@@ -200,14 +207,37 @@ impl TierRecorder {
             Event::Sent { from, to, brief, .. }
                 if matches!(brief.kind, Kind::ReadRequest | Kind::WriteRequest) && !brief.canary =>
             {
-                self.counts_at(at).links.entry((*from, *to)).or_default().sent += 1;
+                if OwnRequest::of_ordinal(brief.number).is_some() {
+                    self.own_calls.push_front((*from, *to, at));
+                    self.own_calls.truncate(OWN_CALLS);
+                } else {
+                    self.counts_at(at).links.entry((*from, *to)).or_default().sent += 1;
+                }
             }
-            Event::Note { note: Note::Issued { id, .. }, .. } if !id.canary => self.counts_at(at).requests += 1,
-            Event::Note { machine, note: Note::Service(note), .. } => self.counts_at(at).note(*machine, *note),
+            Event::Note { note: Note::Issued { id, .. }, .. } if !id.canary && id.own().is_none() => {
+                self.counts_at(at).requests += 1;
+            }
+            Event::Note { machine, note: Note::Service(note), .. } if !self.ends_own_call(at, *machine, *note) => {
+                self.counts_at(at).note(*machine, *note);
+            }
             Event::Fault { fault: Fault::Command(_, Command::Load(_)), .. } => {
                 self.steady_from = at.us().div_ceil(SECOND_US);
             }
             _ => {}
+        }
+    }
+
+    /// Whether a note is about the end of a call for `x`, which is then forgotten.
+    fn ends_own_call(&mut self, at: SimTime, machine: MachineId, note: service::Note) -> bool {
+        match note {
+            service::Note::Called { to, took_us, .. } => {
+                let index = self.own_calls.iter().position(|&(caller, server, sent)| {
+                    (caller, server) == (machine, to) && at.since(sent).abs_diff(took_us) <= CLOCK_ERROR_US
+                });
+                index.and_then(|index| self.own_calls.remove(index)).is_some()
+            }
+            service::Note::Rejected { id, .. } => id.own().is_some(),
+            _ => false,
         }
     }
 

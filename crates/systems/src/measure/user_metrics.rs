@@ -3,11 +3,11 @@
 use ha_lab_sim::SimTime;
 
 use super::metrics::mean;
-use super::{Availability, MeansByRemedy, Metrics, MetricsRecorder, Remedy, ServiceIncident};
+use super::{Availability, Losses, MeansByRemedy, Metrics, MetricsRecorder, Remedy, ServiceIncident, Writes};
 
 impl MetricsRecorder {
     /// Like [`metrics`](Self::metrics), but the availability, the downtime, the longest outage, MTTF and MTTR are those of the
-    /// users' incidents, and not those of the probes' outages. An incident's length is its downtime.
+    /// users' incidents, and not those of the probes' outages. Writes that are only at risk don't count as lost.
     #[doc(hidden)]
     pub fn user_metrics(&self, now: SimTime) -> Metrics {
         let (metrics, time, incidents) = (self.metrics(now), self.run_availability(now), self.service_incidents(now));
@@ -19,10 +19,12 @@ impl MetricsRecorder {
         }
         let [failover_us, planned_us, repair_us, rerouting_us] =
             Remedy::KINDS.map(|remedy| mean(total_us[remedy as usize], counts[remedy as usize]));
+        let Losses { lost, conflicting, .. } = self.losses();
         Metrics {
             availability: Availability { time, ..metrics.availability },
             downtime_us: time.map_or(0, |time| time.all - time.good),
-            achieved_recovery_us: incidents.iter().map(|incident| incident.unavailable_us).max(),
+            achieved_recovery_us: incidents.iter().map(ServiceIncident::failing_us).max(),
+            writes: Writes { lost, conflicting, ..metrics.writes },
             mttf_us: time.zip(incidents.last()).and_then(|(time, latest)| mean(time.good, latest.number)),
             mttr_us: mean(total_us.iter().sum(), counts.iter().sum()),
             mttr_by: MeansByRemedy { failover_us, planned_us, repair_us, rerouting_us },
@@ -30,8 +32,15 @@ impl MetricsRecorder {
         }
     }
 
+    /// Returns how many of the users' requests weren't served within the client timeout.
+    #[doc(hidden)]
+    pub fn failed_requests(&self, now: SimTime) -> u64 {
+        self.expected_traffic(now).iter().map(|bucket| bucket.failed_requests).sum()
+    }
+
     /// Returns what ended an incident. Any other remedy says more than a repair.
-    fn remedy_of(&self, incident: &ServiceIncident) -> Remedy {
+    #[doc(hidden)]
+    pub fn remedy_of(&self, incident: &ServiceIncident) -> Remedy {
         let (outages, failovers) = (self.incidents(), self.failovers());
         let begun = &outages[..outages.partition_point(|outage| Some(outage.started) < incident.ended)];
         let own = begun.iter().rev().take_while(|outage| incident.includes(outage));

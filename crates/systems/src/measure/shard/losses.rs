@@ -1,6 +1,6 @@
 //! Tells lost writes from those that are only at risk, because two masters disagree about them.
 
-use ha_lab_sim::MachineId;
+use ha_lab_sim::{MachineId, Micros, SimTime};
 
 use super::ShardRecorder;
 use crate::measure::OperationState;
@@ -14,6 +14,30 @@ pub struct Losses {
     pub conflicting: u64,
     /// Those about which two masters disagree.
     pub at_risk: u64,
+}
+
+/// Acknowledged writes that were lost at about the same time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct DataLoss {
+    /// When the first of them was lost.
+    pub from: SimTime,
+    /// When the last one was.
+    pub until: SimTime,
+    /// Their number.
+    pub writes: u64,
+}
+
+impl DataLoss {
+    /// The longest time between two parts of one loss.
+    const GAP_US: Micros = 3_000_000;
+
+    /// Returns the later of two losses, or their sum if they are close.
+    pub(in super::super) fn latest(self, other: Self) -> Self {
+        if self.from.max(other.from).since(self.until.min(other.until)) > Self::GAP_US {
+            return std::cmp::max_by_key(self, other, |loss| loss.until);
+        }
+        Self { from: self.from.min(other.from), until: self.until.max(other.until), writes: self.writes + other.writes }
+    }
 }
 
 impl ShardRecorder {
@@ -39,6 +63,11 @@ impl ShardRecorder {
         }
         if !self.is_disputed {
             self.undisputed_losses = self.history.lost();
+        }
+        let lost = self.undisputed_losses.0 + self.writes.lost;
+        if let writes @ 1.. = lost.saturating_sub(std::mem::replace(&mut self.known_lost, lost)) {
+            let loss = DataLoss { from: self.now, until: self.now, writes };
+            self.last_loss = Some(self.last_loss.map_or(loss, |last| last.latest(loss)));
         }
         if may_change_masters {
             self.update_operations();

@@ -29,6 +29,10 @@ impl ShardRecorder {
         match *note {
             Note::Issued { id, kind, key } => self.issued(at, id, kind, key),
             Note::Finished { id, kind, key, outcome, version } => {
+                if id.own().is_some() {
+                    let (served, ended) = &mut self.own_requests[probe_index(kind)];
+                    (*served, *ended) = (*served + u64::from(outcome == Outcome::Done), *ended + 1);
+                }
                 if id.canary {
                     let kind = probe_index(kind);
                     self.groups.detector(id.site, kind).finished(at, id.ordinal, outcome == Outcome::Done);
@@ -348,7 +352,7 @@ impl ShardRecorder {
     }
 
     fn answered(&mut self, id: RequestId, kind: usize) {
-        if let Some(issued) = self.history.issued_at(id) {
+        if let Some(issued) = self.history.issued_at(id).filter(|_| id.own().is_none()) {
             self.responses[kind].add(self.now.since(issued));
         }
     }

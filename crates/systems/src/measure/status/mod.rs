@@ -25,6 +25,7 @@ use ha_lab_sim::{Event, Micros, SimTime};
 
 use self::degradation::Symptoms;
 use self::requests::Requests;
+pub(super) use self::requests::is_light_load;
 use self::series::Series;
 pub use self::series::TrafficBucket;
 use self::slice::Slice;
@@ -114,7 +115,12 @@ pub struct ServiceIncident {
 }
 
 impl ServiceIncident {
-    /// Returns the incident's duration, up to `now` if it still lasts.
+    /// Returns the time for which the service was down or degraded, which the lab shows as the incident's duration.
+    pub fn failing_us(&self) -> Micros {
+        self.down_us + self.degraded_us
+    }
+
+    /// Returns the time from the incident's start to its end, or to `now`. It includes short recoveries.
     pub fn duration_us(&self, now: SimTime) -> Micros {
         self.ended.unwrap_or(now).since(self.started)
     }

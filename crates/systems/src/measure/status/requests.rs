@@ -129,8 +129,7 @@ impl Requests {
 
     fn sent(&mut self, now: SimTime, index: usize, id: RequestId) {
         let permille: u64 = self.loads().sum();
-        // The gap is rounded to microseconds.
-        let is_sparse = self.mean_gap_us.is_none_or(|gap_us| permille * 1_000 < DENSE_LOAD * (gap_us - 1));
+        let is_sparse = is_light_load(self.mean_gap_us, permille);
         let gap_us = self.mean_gap_us.and_then(|gap_us| (gap_us * 1_000).checked_div(permille));
         let count = match (id.canary, is_sparse) {
             (false, _) => Count::REQUEST,
@@ -326,4 +325,10 @@ fn probe_weights(config: &Config) -> Vec<u64> {
 fn slice_of<'a>(slices: &'a mut VecDeque<Slice>, request: &Request) -> Option<&'a mut Slice> {
     let index = slices.binary_search_by_key(&Slice::start_of(request.sent), |slice| slice.start).ok()?;
     slices.get_mut(index)
+}
+
+/// Whether probes count, if the loads of the client groups add up to `permille`.
+pub(in super::super) fn is_light_load(mean_gap_us: Option<Micros>, permille: u64) -> bool {
+    // The gap is rounded to microseconds.
+    mean_gap_us.is_none_or(|gap_us| permille * 1_000 < DENSE_LOAD * (gap_us - 1))
 }
