@@ -64,11 +64,19 @@ pub struct SideResult {
     #[doc(hidden)]
     #[serde(default)]
     pub worst_incident_us: Micros,
+    /// The duration of the longest incident.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub longest_incident_us: Micros,
+    /// The users' requests that weren't served within the client timeout.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub failed_requests: u64,
     /// Whether the service was down at the end.
     pub open: bool,
     /// Acknowledged writes that were lost.
     pub lost: u64,
-    /// Requests that failed or were not answered in time.
+    /// Requests that failed after all retries, including operations on `x`.
     pub unserved: u64,
     /// The median and 99th percentile latency of writes, or of reads if there are no writes.
     pub response_us: Option<[Micros; 2]>,
@@ -193,7 +201,14 @@ fn measure(scenario: &Scenario, until_us: Micros) -> SideResult {
         downtime_us: metrics.downtime_us,
         longest_outage_us: metrics.achieved_recovery_us.unwrap_or(0),
         unavailable_us: of_users.downtime_us,
-        worst_incident_us: of_users.achieved_recovery_us.unwrap_or(0),
+        worst_incident_us: recorder
+            .service_incidents(until)
+            .iter()
+            .map(|incident| incident.unavailable_us)
+            .max()
+            .unwrap_or(0),
+        longest_incident_us: of_users.achieved_recovery_us.unwrap_or(0),
+        failed_requests: recorder.failed_requests(until),
         open: recorder.incidents().iter().any(|incident| incident.open()),
         lost: metrics.writes.lost,
         unserved: metrics.writes.failed + metrics.writes.unknown + metrics.reads.failed,

@@ -6,7 +6,8 @@ use ha_lab_engine::scenario::{Objective, Run, Scenario};
 use ha_lab_sim::{Micros, SimTime, TraceHash};
 use ha_lab_systems::ha::limits::Limit;
 use ha_lab_systems::measure::{
-    Attainments, Elections, Incident, Metrics, MetricsRecorder, Phases, Reads, Remedy, Responses, Writes,
+    Attainments, Elections, Incident, Losses, Metrics, MetricsRecorder, Phases, Reads, Remedy, Responses,
+    ServiceIncident, Writes,
 };
 use ha_lab_systems::sort;
 
@@ -47,6 +48,12 @@ pub struct RunResult {
     pub outages: Vec<Outage>,
     /// Whether an outage was ongoing at the end.
     pub open: bool,
+    /// The users' incidents, each with what ended it. The two fields above are measured by probes.
+    #[doc(hidden)]
+    pub incidents: Vec<(ServiceIncident, Option<Remedy>)>,
+    /// The writes that were lost, apart from those that are only at risk.
+    #[doc(hidden)]
+    pub losses: Losses,
     /// The run's elections.
     pub elections: Vec<ha_lab_systems::measure::Election>,
     /// The write counts.
@@ -87,12 +94,15 @@ impl Study {
             let length_us = incident.outage_us(self.until);
             Some(Outage { length_us, remedy: incident.remedy?, phases: incident.phases })
         };
+        let with_remedy = |incident: ServiceIncident| (incident, incident.ended.map(|_| recorder.remedy_of(&incident)));
         let Metrics { writes, reads, .. } = recorder.metrics(self.until);
         let Objective { availability_ppm, rto_us, rpo_writes } = scenario.objective;
         RunResult {
             seed,
             outages: recorder.incidents().iter().filter_map(|incident| outage(incident)).collect(),
             open: recorder.incidents().iter().any(|incident| incident.open()),
+            incidents: recorder.service_incidents(self.until).into_iter().map(with_remedy).collect(),
+            losses: recorder.losses(),
             elections: elections.list().to_vec(),
             writes,
             reads,

@@ -5,6 +5,8 @@ use std::cmp::Ordering;
 use ha_lab_sim::Micros;
 use ha_lab_systems::measure::{Metrics, Response, Share};
 
+use crate::player::Player;
+
 /// A metric to compare.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Metric {
@@ -139,4 +141,13 @@ pub fn side_by_side(metrics: [&Metrics; 2]) -> Vec<Row> {
     ];
     let latencies = latencies.into_iter().map(|(metric, values)| Row { measure: metric, of: values });
     counted.chain(latencies.filter(|row| row.of != [None; 2])).collect()
+}
+
+/// Like [`side_by_side`], with the metrics that the status shows for two runs at their playheads.
+pub fn rows_of(runs: [&Player; 2]) -> Vec<Row> {
+    let mut rows = side_by_side(runs.map(|run| run.metrics_recorder().user_metrics(run.now())).each_ref());
+    for row in rows.iter_mut().filter(|row| row.measure == Metric::Unserved) {
+        row.of = runs.map(|run| Some(MetricValue::Count(run.metrics_recorder().failed_requests(run.now()))));
+    }
+    rows
 }

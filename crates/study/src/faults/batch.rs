@@ -163,6 +163,7 @@ impl Batch {
             failing_ppm: recent.failing_ppm(),
             downtime_us: blamed.downtime_us,
             failed_requests: blamed.failed_requests,
+            failed_or_late_requests: blamed.users_failed,
             lost_writes: excess.lost_writes,
             split_brain: master_split_brain || vip_split_brain,
             master_split_brain,

@@ -107,6 +107,9 @@ pub struct FaultRun {
     pub downtime_us: Micros,
     /// The users' requests that failed after all retries, without probes.
     pub failed_requests: u64,
+    /// The users' requests that weren't served within the client timeout, which the lab shows as failed.
+    #[serde(default)]
+    pub failed_or_late_requests: u64,
     /// The acknowledged writes that were lost.
     pub lost_writes: u64,
     /// Whether there was a split brain of either kind.
