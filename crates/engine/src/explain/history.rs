@@ -1,6 +1,7 @@
 //! Looks up the key events and the faults before the playhead.
 
 use ha_lab_sim::{Event, Fault, Micros, Origin, SimTime};
+use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::{Ha, Impact};
 
 use crate::player::{Player, RecordedEvent};
@@ -11,13 +12,10 @@ pub fn key_events(player: &Player, from: SimTime, until: SimTime) -> &[RecordedE
     &events[..events.partition_point(|record| record.at <= until)]
 }
 
-/// Returns the faults, repairs and commands in a time range, except those of the fencing device.
-pub(super) fn faults(
-    player: &Player,
-    from: SimTime,
-    until: SimTime,
-) -> impl DoubleEndedIterator<Item = (SimTime, Fault<Ha>)> {
+/// Returns the faults, repairs and commands in a time range, except those of the fencing device and operations on `x`.
+pub fn faults(player: &Player, from: SimTime, until: SimTime) -> impl DoubleEndedIterator<Item = (SimTime, Fault<Ha>)> {
     key_events(player, from, until).iter().filter_map(|record| match record.event {
+        Event::Fault { fault: Fault::Command(_, Command::Own(_)), .. } => None,
         Event::Fault { fault, origin } if origin != Origin::Process => Some((record.at, fault)),
         _ => None,
     })

@@ -1,6 +1,6 @@
 //! Chooses the incident that the caption and "Why?" describe, and tells what belongs to it.
 
-use ha_lab_sim::{Event, MachineId, Micros, Scope, SimTime};
+use ha_lab_sim::{Event, MachineId, Scope, SimTime};
 use ha_lab_systems::ha::ingress::VrrpState;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::{Impact, service};
@@ -9,11 +9,6 @@ use ha_lab_systems::measure::ServiceIncident;
 use super::Condition;
 use super::history::{faults, key_events};
 use crate::player::Player;
-
-/// Returns the time for which requests failed in an incident, without the short recoveries in it.
-pub fn failing_us(incident: &ServiceIncident) -> Micros {
-    incident.down_us + incident.degraded_us
-}
 
 /// Returns the time of the last fault or command up to `until`. Repairs don't count.
 fn last_cause(player: &Player, until: SimTime) -> Option<SimTime> {
@@ -29,8 +24,8 @@ pub fn main_incident(player: &Player) -> Option<ServiceIncident> {
         return Some(latest);
     };
     let of_cause = recorder.service_incidents(now).into_iter().rev().take_while(|other| other.ended > Some(cause));
-    let longest = of_cause.max_by_key(failing_us);
-    longest.filter(|longest| failing_us(longest) > 2 * failing_us(&latest)).or(Some(latest))
+    let longest = of_cause.max_by_key(ServiceIncident::failing_us);
+    longest.filter(|longest| longest.failing_us() > 2 * latest.failing_us()).or(Some(latest))
 }
 
 /// Returns the part of a lasting condition that came about in an incident. The rest is left over from earlier ones.

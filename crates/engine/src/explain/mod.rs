@@ -5,7 +5,7 @@
 //!
 //! - **Beliefs are read from each process**, and facts from the world. Only false beliefs are reported.
 //! - **Forecasts are simulated** ([`Outlook`]), so they come true unless a fault or action intervenes.
-//! - **One function decides what blocks the service** (`blocker.rs`). The situation at the playhead and the waits of an outage are
+//! - **One function decides what blocks the service** (`blocker`). The situation at the playhead and the waits of an outage are
 //!   derived from it.
 //! - **Explaining has no side effects**: the playhead doesn't move.
 //!
@@ -32,6 +32,7 @@ mod assessment;
 mod belief;
 mod blocker;
 mod code;
+mod compat;
 mod history;
 mod incident;
 mod kubernetes;
@@ -41,6 +42,7 @@ mod obstacle;
 mod outage;
 mod outlook;
 mod pending_write;
+mod place;
 mod quorum;
 #[cfg(test)]
 mod tests;
@@ -50,7 +52,10 @@ mod trouble;
 #[doc(hidden)]
 pub use assessment::{Assessment, Situation};
 pub use belief::{ActualState, Belief, StopReason, beliefs};
+#[doc(hidden)]
+pub use blocker::{Reason, Removal};
 pub use code::{Code, code_at};
+pub use compat::ServiceStatus;
 use ha_lab_sim::{Event, MachineId, Micros, SimTime, Status, World};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::cluster::registry::ttl_us;
@@ -59,50 +64,30 @@ use ha_lab_systems::ha::inspect::{best_standby, current_master};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::shape::Masters;
-use ha_lab_systems::measure::{self, Degradation, Health, Level, MetricsRecorder, SplitBrain};
+use ha_lab_systems::measure::{self, Degradation, Level, SplitBrain};
 #[doc(hidden)]
-pub use history::key_events;
+pub use history::{faults, key_events};
 #[doc(hidden)]
-pub use incident::{failing_us, main_incident};
+pub use incident::main_incident;
 #[doc(hidden)]
 pub use kubernetes::{ClusterState, Silence, cluster_state, pod_serves};
 pub use manager::{manager, member, registry, session_time_left};
+#[doc(hidden)]
+pub use obstacle::is_outside_group;
 pub use obstacle::{Obstacle, Votes, why_not_master};
 #[doc(hidden)]
-pub use outage::{Outage, Wait, WaitSamples};
+pub use outage::{Outage, Period, Wait, WaitSamples, totals};
 pub use outlook::Outlook;
 pub use pending_write::{LagReason, PendingWrite, WriteBlocker, oldest_write, oldest_write_of};
+#[doc(hidden)]
+pub use place::{FailurePoint, Place};
+pub(crate) use quorum::lacks_majority;
 pub use quorum::{Quorum, can_communicate, can_vote, configuration, voters};
 pub use tiers::{Condition, ConditionKind, conditions};
 pub use trouble::{Trouble, troubles};
 
 pub use crate::compat::explain::*;
 use crate::player::{Player, RecordedEvent};
-
-/// Whether clients are being served.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ServiceStatus {
-    /// Unknown, because probes are disabled.
-    Unknown,
-    /// Writes succeed.
-    Served,
-    /// Writes get no response, but none has failed yet.
-    Unanswered {
-        /// When responses stopped.
-        since: SimTime,
-    },
-    /// Writes fail.
-    Down {
-        /// When the outage started, if known yet.
-        since: Option<SimTime>,
-        /// Whether reads still succeed.
-        reads: bool,
-    },
-    /// Only some clients are served.
-    Partly,
-    /// Some writes have just failed, and the outcome of the others isn't known yet.
-    Failing,
-}
 
 /// What will happen if there are no further faults or actions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -168,7 +153,7 @@ impl Explanation {
     /// Like [`Self::of`], with an outlook that is valid for the playhead but may be incomplete.
     pub fn with(player: &Player, outlook: &Outlook) -> Self {
         let (now, world) = (player.now(), player.world());
-        let status = service_status(player);
+        let status = player.metrics_recorder().status(now);
         let has_roles = world.config().shape().masters == Masters::One;
         let is_up = |id: &MachineId| world.machine(*id).status() == Status::Up;
         let leader = current_master(world).filter(|id| has_roles && is_up(id));
@@ -184,26 +169,45 @@ impl Explanation {
             troubles: troubles(world),
             conditions: conditions_at(player),
             obstacle: if has_roles && leader.is_none() { best_candidate() } else { None },
-            write: oldest_write(world).filter(|_| !matches!(status, ServiceStatus::Served | ServiceStatus::Unknown)),
+            write: oldest_write(world).filter(|_| !is_up_or_unknown(status)),
             lost: player.metrics_recorder().losses().lost,
             forecast: forecast(world, now, outlook),
             situation: Assessment::of(player).situation,
             leader,
-            fare: status,
-            status: player.metrics_recorder().status(now),
+            fare: compat::service_status(player),
+            status,
         }
+    }
+
+    /// Whether the service is up, or isn't measured.
+    #[doc(hidden)]
+    pub fn is_up(&self) -> bool {
+        is_up_or_unknown(self.status)
+    }
+
+    /// Whether some writes succeed, and others fail.
+    #[doc(hidden)]
+    pub fn is_partly_up(&self) -> bool {
+        serves_some_writes(self.status)
     }
 
     /// Whether clients are served, with no false beliefs, problems or upcoming key events.
     pub fn is_calm(&self) -> bool {
-        matches!(self.fare, ServiceStatus::Served | ServiceStatus::Unknown)
-            && self.status.is_none_or(|status| status.level == Level::Up)
+        self.is_up()
             && self.split.is_none()
             && self.beliefs.is_empty()
             && self.troubles.is_empty()
             && self.conditions.is_empty()
             && self.forecast.next.is_none()
     }
+}
+
+fn is_up_or_unknown(status: Option<measure::ServiceStatus>) -> bool {
+    status.is_none_or(|status| status.level == Level::Up)
+}
+
+fn serves_some_writes(status: Option<measure::ServiceStatus>) -> bool {
+    status.and_then(|status| status.degradation).is_some_and(|which| which != Degradation::ReadsOnly)
 }
 
 /// Returns the [`conditions`] at the playhead. Overload is left out once the service is up and its queues are short.
@@ -228,34 +232,6 @@ fn limit_of_pool(player: &Player) -> Option<Condition> {
         _ if config.clients.rate_limit.is_some() => Condition::RateLimited(Tier::Clients),
         _ => Condition::Shedding,
     })
-}
-
-/// Returns whether writes succeed. A service is judged by its status, because its single probes are often slow or rejected.
-fn write_health(recorder: &MetricsRecorder, now: SimTime) -> Health {
-    match recorder.tiers().and_then(|_| recorder.status(now)).map(|status| (status.level, status.degradation)) {
-        None => recorder.service(now).writes,
-        Some((Level::Up, _)) => Health::Up,
-        Some((Level::Down, _) | (_, Some(Degradation::ReadsOnly))) => Health::Down,
-        Some(_) => Health::PartlyDown,
-    }
-}
-
-fn service_status(player: &Player) -> ServiceStatus {
-    let (now, recorder) = (player.now(), player.metrics_recorder());
-    if player.world().config().clients.canary_us.is_none() {
-        return ServiceStatus::Unknown;
-    }
-    let service = recorder.service(now);
-    match write_health(recorder, now) {
-        Health::Up => ServiceStatus::Served,
-        Health::Unanswered { since } => ServiceStatus::Unanswered { since },
-        Health::Failing => ServiceStatus::Failing,
-        Health::PartlyDown => ServiceStatus::Partly,
-        Health::Down => {
-            let open = recorder.incidents().iter().rev().find(|incident| incident.open());
-            ServiceStatus::Down { since: open.map(|open| open.started), reads: service.reads == Health::Up }
-        }
-    }
 }
 
 /// Returns the shortest timeout that would detect the leader's failure.

@@ -14,11 +14,10 @@ use ha_lab_systems::ha::message::Timer;
 use ha_lab_systems::ha::note::{FencedBy, Note};
 use ha_lab_systems::ha::shards::Database;
 use ha_lab_systems::ha::{Config, Ha, sentinel, service};
-use ha_lab_systems::measure::Health;
 
 use super::belief::beliefs;
 use super::trouble::lossy_link;
-use super::{limits, write_health};
+use super::{is_up_or_unknown, limits, serves_some_writes};
 use crate::player::{Lookahead, Player, RecordedEvent};
 
 /// The near future of a run.
@@ -63,7 +62,7 @@ impl Outlook {
             world.machines().filter_map(|(_, machine)| machine.process()?.data()?.deferral(machine.local(now)));
         let longest_wait_us = longest_wait_us.chain(deferred.map(|(_, left_us)| left_us));
         let longest_wait_us = longest_wait_us.max().unwrap_or(0).min(limits::LONGEST_TIMER_US) + limits::AFTER_TIMER_US;
-        let serves = write_health(player.metrics_recorder(), now) == Health::Up;
+        let serves = is_up_or_unknown(player.metrics_recorder().status(now));
         Self {
             run: Rc::clone(world.config()),
             branch: player.branch(),
@@ -102,10 +101,20 @@ impl Outlook {
                 self.horizon = self.horizon.max(horizon_after(record, self.from));
             }
             self.processed = ahead.story().len();
-            let writes = write_health(ahead.metrics_recorder(), self.until);
-            let serves = writes == Health::Up;
-            self.failed_at = (writes >= Health::Failing).then_some(self.until).or(self.failed_at);
-            self.partly_since = self.partly_since.or(Some(self.until)).filter(|_| writes == Health::PartlyDown);
+            let status = ahead.metrics_recorder().status(self.until);
+            let serves = is_up_or_unknown(status);
+            self.failed_at =
+                status.is_some_and(|status| !serves && !status.is_provisional).then_some(self.until).or(self.failed_at);
+            if !serves {
+                self.partly_since = self.partly_since.or(Some(self.until)).filter(|_| serves_some_writes(status));
+            }
+            // Requests that time out later can show that a recovery was none.
+            if let ([_, .., (recovered, true)], Some(status)) = (&self.service[..], status)
+                && !serves
+                && status.since <= *recovered
+            {
+                self.service.pop();
+            }
             if self.service.last().is_none_or(|(_, before)| *before != serves) {
                 self.service.push((self.until, serves));
             }
@@ -163,7 +172,7 @@ impl Outlook {
 
     /// Returns when a partial outage begins that lasts for the rest of the forecast, if that is after `now`.
     pub fn partly_served(&self, now: SimTime) -> Option<SimTime> {
-        self.partly_since.filter(|since| *since > now)
+        self.partly_since.filter(|since| *since > now && matches!(self.service[..], [.., (_, false)]))
     }
 
     /// Whether a write is forecast to fail after `now`.

@@ -70,25 +70,24 @@ fn check_forecast(label: &str, player: &Player, outlook: &Outlook, forecast: For
     let mut checked = 0;
     for (predicted_at, served) in [(forecast.served, true), (forecast.unserved, false)] {
         let Some(time) = predicted_at.filter(|time| *time < disturbed) else { continue };
-        let serves = write_health(player_at(time).metrics_recorder(), time) == Health::Up;
+        let serves = is_up_or_unknown(player_at(time).metrics_recorder().status(time));
         assert_eq!(serves, served, "{label}: writes at {} µs", time.us());
         checked += 1;
     }
     if let Some(time) = forecast.partly.filter(|time| *time < disturbed) {
-        assert_eq!(
-            write_health(player_at(time).metrics_recorder(), time),
-            Health::PartlyDown,
-            "{label}: at {} µs",
-            time.us()
-        );
+        assert!(serves_some_writes(player_at(time).metrics_recorder().status(time)), "{label}: at {} µs", time.us());
         checked += 1;
     }
     // If the forecast says that writes are only delayed, none may fail.
     if let Some(time) = forecast.served.filter(|time| *time < disturbed && !forecast.fails) {
-        let outages =
-            |player: &Player| player.metrics_recorder().incidents().iter().filter(|incident| !incident.open()).count();
-        let begun = player.metrics_recorder().incidents().len();
-        assert!(outages(&player_at(time)) <= begun, "{label}: an outage before {} µs", time.us());
+        let failed = |player: &Player| {
+            player.metrics_recorder().status(player.now()).is_some_and(|it| it.level != Level::Up && !it.is_provisional)
+        };
+        assert!(
+            !failed(&player_at(SimTime::from_us(time.us() - limits::STEP_US))) || failed(player),
+            "{label}: an outage before {} µs",
+            time.us()
+        );
     }
     if let Some((time, master)) = forecast.master.filter(|(time, _)| *time < disturbed) {
         let promoted = player_at(time);

@@ -38,6 +38,7 @@ mod lookahead;
 mod pace;
 mod replay;
 mod schedule;
+mod scout;
 mod seek;
 mod session;
 
@@ -49,12 +50,13 @@ use ha_lab_sim::{SimTime, World};
 use ha_lab_systems::ha::Ha;
 pub use ha_lab_systems::measure::recorder::RecordedEvent;
 use ha_lab_systems::measure::recorder::TraceRecorder;
+use ha_lab_systems::measure::{FateRecorder, Metrics, MetricsRecorder, Violation};
 pub use ha_lab_systems::measure::{Flight, Lost};
-use ha_lab_systems::measure::{Metrics, MetricsRecorder, Violation};
 pub use history::ActionOutcome;
 pub use lookahead::Lookahead;
 pub use pace::{Pace, SPEEDS};
 pub use replay::Replay;
+pub(crate) use schedule::changes_schedule;
 pub use seek::StepBy;
 pub use session::{CarriedOver, Session, SessionError};
 
@@ -109,24 +111,6 @@ impl Player {
             furthest: None,
             branch: 0,
             slice_us: 1_000,
-        }
-    }
-
-    /// Returns a cheap copy that plays on from the playhead. It can't seek back, and has no [`wire`](Self::wire).
-    #[doc(hidden)]
-    #[must_use]
-    pub fn scout(&self) -> Self {
-        let (run, instant) = (self.run.clone(), self.recorder.instant.clone());
-        let start = Checkpoint { run: run.clone(), instant: instant.clone(), lists: None, bytes: 0, done: self.done };
-        Self {
-            scenario: self.scenario.clone(),
-            run,
-            recorder: TraceRecorder { instant, memory: self.recorder.memory.without_ring(), ..self.recorder },
-            actions: self.actions.clone(),
-            undone: Vec::new(),
-            checkpoints: Checkpoints::new(start),
-            furthest: None,
-            ..*self
         }
     }
 
@@ -210,6 +194,11 @@ impl Player {
     #[deprecated = "use `metrics_recorder`"]
     pub fn ledger(&self) -> &MetricsRecorder {
         self.metrics_recorder()
+    }
+
+    /// Returns where the latest requests failed.
+    pub(crate) fn fates(&self) -> &FateRecorder {
+        &self.recorder.instant.fates
     }
 
     /// Returns the first invariant violation up to the playhead. The run stops there unless an action explains it.

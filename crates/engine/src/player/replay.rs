@@ -1,10 +1,10 @@
 //! Replays past events into a sink that needs more detail than the player stores.
 
-use ha_lab_sim::{SimTime, Sink, World};
+use ha_lab_sim::{Origin, SimTime, Sink, World};
 use ha_lab_systems::ha::Ha;
 
 use super::Player;
-use crate::scenario::Run;
+use crate::scenario::{AppliedAction, Run};
 
 /// A copy of the run that repeats this branch from a checkpoint, without moving the playhead.
 #[derive(Debug)]
@@ -25,6 +25,18 @@ impl Replay<'_> {
             self.done += 1;
         }
         self.run.run_until(until, &mut sink);
+    }
+
+    /// Like [`Self::run_until`], but lists the actions that are applied.
+    pub(crate) fn list_until(&mut self, until: SimTime, applied: &mut Vec<AppliedAction>) {
+        let sink = &mut (&mut () as &mut dyn Sink<Ha>);
+        while let Some((at, action)) = self.player.actions.get(self.done).filter(|(at, _)| *at <= until) {
+            self.run.run_and_list(*at, sink, applied);
+            let hit = self.run.would_hit(Origin::Hand, action);
+            applied.extend(self.run.act(action, sink).ok().and(hit));
+            self.done += 1;
+        }
+        self.run.run_and_list(until, sink, applied);
     }
 
     /// Returns the world at the time reached.

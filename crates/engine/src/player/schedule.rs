@@ -64,7 +64,7 @@ fn is_lasting_fault(action: &Action) -> bool {
 }
 
 /// Whether an action cancels or restores scheduled actions.
-pub(super) fn changes_schedule(action: &Action) -> bool {
+pub(crate) fn changes_schedule(action: &Action) -> bool {
     matches!(action, Action::CancelScheduled { .. } | Action::RestoreScheduled { .. })
 }
 

@@ -126,6 +126,11 @@ impl Run {
         &self.plan.schedule
     }
 
+    /// Cancels or restores scheduled actions, including those that are due in this microsecond.
+    pub(crate) fn change_schedule(&mut self, change: &Action) {
+        self.plan.schedule.apply(change);
+    }
+
     /// Returns the first 64 planned actions that could not be applied.
     pub fn skipped(&self) -> &[Skipped] {
         &self.skipped

@@ -11,16 +11,16 @@ use ha_lab_systems::ha::inspect::{Role, current_master};
 use ha_lab_systems::ha::program::Hold;
 use ha_lab_systems::ha::service::Hop;
 use ha_lab_systems::ha::shape::{Decider, Masters};
-use ha_lab_systems::measure::{Level, ServiceIncident};
+use ha_lab_systems::measure::ServiceIncident;
 pub use situation::Situation;
 
-use super::blocker::{Blocker, Group, lacks_master, with_role};
+use super::blocker::{Blocker, Facts, Group, Reason, lacks_master, with_role};
 use super::cluster_state;
 use super::history::{before, harmed_since};
-use super::incident::{failing_us, main_incident, part_of};
+use super::incident::{main_incident, part_of};
 use super::obstacle::{all_held, hold};
 use super::{
-    Belief, Condition, ConditionKind, Quorum, StopReason, Trouble, beliefs, conditions_at, configuration, troubles,
+    Belief, Condition, ConditionKind, FailurePoint, Outage, Place, Quorum, StopReason, Trouble, configuration, troubles,
 };
 use crate::player::Player;
 
@@ -39,14 +39,32 @@ pub struct Assessment {
     pub has_recent_fault: bool,
     /// Whether writes were lost before the incident that is described.
     pub has_earlier_loss: bool,
+    /// Where requests fail.
+    pub point: Option<FailurePoint>,
+    /// What blocks the service, even if the situation is about something else.
+    pub blocking: Option<Situation>,
 }
 
 impl Assessment {
     /// Assesses the run at the playhead. It replays nothing, so it can run for every frame.
     pub fn of(player: &Player) -> Self {
+        Self::with(player, FailurePoint::at_playhead(player))
+    }
+
+    /// Assesses a run whose playhead is in an incident. If that is known from later, the status may not show it yet.
+    pub fn during(player: &Player, outage: &Outage) -> Self {
+        if outage.is_ongoing {
+            Self::of(player)
+        } else {
+            Self::with(player, FailurePoint::in_past_incident(player, outage.started))
+        }
+    }
+
+    pub(super) fn with(player: &Player, point: Option<FailurePoint>) -> Self {
         let (world, recorder) = (player.world(), player.metrics_recorder());
-        let (conditions, beliefs, incident) = (conditions_at(player), beliefs(world), main_incident(player));
-        let blocker = Blocker::of(world, &conditions, &beliefs, None);
+        let (facts, incident, place) =
+            (Facts::of(player, point), main_incident(player), point.map(|point| point.place));
+        let (blocker, Facts { conditions, beliefs, point, .. }) = (facts.blocker(), facts);
         let split = recorder.split_brain_now().map(|split| Situation::SplitBrain(split.nodes));
         let failsafe = failover::failsafe(player);
         let no_majority = (blocker == Some(Blocker::NoMajority)).then(|| no_majority(world, incident)).flatten();
@@ -54,6 +72,8 @@ impl Assessment {
             .then(|| failover::progress(player, &beliefs, incident).or_else(|| no_majority.clone()))
             .flatten();
         let of_data = || failsafe.clone().or_else(|| failover.clone());
+        let is_taking_over =
+            failover.as_ref().is_some_and(|it| !matches!(it, Situation::Mistaken(_) | Situation::Campaign(_)));
         let of_blocker = || match blocker.clone()? {
             Blocker::Stopped(group, machines) => Some(stopped(world, &beliefs, group, machines)),
             Blocker::NoMajority => failsafe.clone().or(no_majority),
@@ -62,27 +82,50 @@ impl Assessment {
             Blocker::Load(Condition::RetryStorm) if has_failed_over(player, incident) => {
                 Some(Situation::RetryStormAfterFailover)
             }
-            // The counts of traffic lag, so they still show the failover that has just ended.
+            // Failures and the counts of traffic lag, so they still show the failover that has just ended.
             Blocker::Load(
                 Condition::WaitingForDatabase | Condition::BreakerOpen(Hop::Database) | Condition::ReadOnly,
-            ) if failover.is_some() => None,
+            )
+            | Blocker::Trouble(_)
+            | Blocker::Other(
+                Reason::PacketLoss(_) | Reason::Unknown(FailurePoint { place: Place::Router | Place::Database, .. }),
+            ) if is_taking_over => None,
+            Blocker::Trouble(trouble) => Some(Situation::Trouble(trouble)),
+            Blocker::Other(reason) => Some(Situation::Failing(reason)),
+            // A pool is overloaded by its load or by the loss of workers, which come first.
+            Blocker::Load(Condition::Overloaded | Condition::RetryStorm)
+                if let Some(trouble) = behind_pool_overload(world) =>
+            {
+                Some(Situation::Trouble(trouble))
+            }
             Blocker::Entry(condition) | Blocker::Load(condition) => Some(Situation::Tiers(condition)),
         };
         let mistaken = || beliefs.first().cloned().map(Situation::Mistaken);
-        let situation = (split.or_else(of_blocker).or_else(of_data).or_else(mistaken))
-            .or_else(|| harmless(&conditions).map(Situation::Tiers))
-            .or_else(|| of_cluster(world, false))
-            .or_else(|| recovery(player, incident?))
-            .unwrap_or_else(|| steady_state(world));
+        let blocking = of_blocker();
+        // A redirection has a sentence of its own for clients that are cut off from a new master.
+        let is_redirection = |blocking: &Situation| match (blocking, &failover) {
+            (Situation::Failing(Reason::CutOff(id, _)), Some(Situation::Redirecting(_))) => {
+                world.config().layout.clients.contains(id)
+            }
+            _ => false,
+        };
+        let situation =
+            (split.or(blocking.clone().filter(|it| !is_redirection(it))).or_else(of_data).or_else(mistaken))
+                .or_else(|| harmless(&conditions).map(Situation::Tiers))
+                .or_else(|| of_cluster(world, false))
+                .or_else(|| recovery(player, incident?))
+                .unwrap_or_else(|| steady_state(world));
         let (situation, also) = with_context(player, situation, &conditions, incident);
         let also = also.or_else(|| match (blocker, &situation) {
             (Some(Blocker::Stopped(_, mut machines)), Situation::Trouble(_)) => {
                 machines.retain(|id| StopReason::of(world, *id) == Some(StopReason::Starting));
-                (!machines.is_empty()).then_some(Condition::Starting(machines))
+                (!machines.is_empty())
+                    .then_some(Condition::Starting(machines))
+                    .or_else(|| in_front(place?, &conditions))
             }
-            (_, Situation::Trouble(Trouble::Down(_))) => {
-                recorder.status(player.now()).filter(|status| status.level != Level::Up)?;
-                super::tiers::overload_of_pool(world, &recorder.sent_calls()?.recent(player.now()))
+            (Some(Blocker::Load(overload)), Situation::Trouble(Trouble::Down(_))) => Some(overload),
+            (Some(Blocker::Stopped(..) | Blocker::NoMajority | Blocker::Failover(_) | Blocker::Entry(_)), _) => {
+                in_front(place?, &conditions)
             }
             _ => None,
         });
@@ -101,8 +144,28 @@ impl Assessment {
             situation,
             also,
             failover,
+            point,
+            blocking,
         }
     }
+}
+
+/// Returns what fails the requests at a place, if that is in front of the tier which blocks the service.
+fn in_front(place: Place, conditions: &[Condition]) -> Option<Condition> {
+    let is_at_place = |condition: &&Condition| match condition {
+        Condition::BreakerOpen(Hop::Service) => place == Place::Balancer,
+        Condition::WaitingForDatabase
+        | Condition::ReadOnly
+        | Condition::BreakerOpen(Hop::Database)
+        | Condition::BulkheadFull(Hop::Database) => place == Place::Apps,
+        _ => false,
+    };
+    conditions.iter().find(is_at_place).cloned()
+}
+
+fn behind_pool_overload(world: &World<Ha>) -> Option<Trouble> {
+    let is_cause = |trouble: &Trouble| matches!(trouble, Trouble::Down(_) | Trouble::Load(_));
+    troubles(world).into_iter().find(is_cause).filter(|_| !world.config().is_service())
 }
 
 /// Describes a lost majority. While a master is running, its own wrong view may say more.
@@ -157,7 +220,7 @@ fn recovery(player: &Player, incident: ServiceIncident) -> Option<Situation> {
     // A later switchover has nothing to do with the incident's duration, and neither has a failover that no request waited for.
     let waited_until = ended.after(player.world().config().clients.timeout_us);
     let is_over = failover.is_some_and(|failover| failover.at > if failover.planned { ended } else { waited_until });
-    (!is_over).then(|| Situation::Recovered(failing_us(&incident), failover.map(|failover| failover.to)))
+    (!is_over).then(|| Situation::Recovered(incident.failing_us(), failover.map(|failover| failover.to)))
 }
 
 fn steady_state(world: &World<Ha>) -> Situation {
@@ -201,12 +264,17 @@ fn with_context(
             (situation, Some(cluster))
         }
         Situation::Tiers(condition) if condition.kind() > ConditionKind::Blocked => {
-            let also = zone.or(fallback).filter(|also| *also != condition);
+            let missing_pods = find(&|it| matches!(it, Condition::Kubernetes(state, _) if !state.is_settled()));
+            let also = zone
+                .or(fallback)
+                .or(missing_pods.filter(|_| condition == Condition::Overloaded))
+                .filter(|also| *also != condition);
             (Situation::Tiers(condition), also)
         }
-        situation @ (Situation::SplitBrain(_) | Situation::Tiers(_) | Situation::RetryStormAfterFailover) => {
-            (situation, zone)
-        }
+        situation @ (Situation::SplitBrain(_)
+        | Situation::Tiers(_)
+        | Situation::RetryStormAfterFailover
+        | Situation::Failing(_)) => (situation, zone),
         // The zone's name says more than a list of its machines, or of their wrong views.
         Situation::Trouble(Trouble::Down(_) | Trouble::Apart(_) | Trouble::CutOff(_))
         | Situation::Healthy(..)

@@ -3,7 +3,7 @@
 use ha_lab_sim::{MachineId, Micros};
 use ha_lab_systems::ha::shape::Decider;
 
-use crate::explain::{Belief, Condition, Trouble};
+use crate::explain::{Belief, Condition, Reason, Trouble};
 
 /// What the system is doing.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -60,4 +60,7 @@ pub enum Situation {
     RetryStormAfterFailover,
     /// Enough voters are up, but no side of a partition has a majority of them.
     NoSideHasMajority,
+    /// Requests fail for this reason.
+    #[doc(hidden)]
+    Failing(Reason),
 }

@@ -148,7 +148,10 @@ impl Facts<'_> {
                 ClusterState::Tolerating(node.machine, self.deployment.toleration_us)
             }
         };
-        self.cluster.nodes.iter().find_map(|node| self.undetected(*node)).or(holding.map(waiting))
+        // A node without pods is not why the Service has no endpoints.
+        let matters =
+            |node: &&ClusterNode| !self.endpoints.is_empty() || self.active().any(|pod| pod.node == Some(node.machine));
+        self.cluster.nodes.iter().filter(matters).find_map(|node| self.undetected(*node)).or(holding.map(waiting))
     }
 
     /// Returns a failed node whose pods have been evicted.

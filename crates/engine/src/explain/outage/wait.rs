@@ -111,4 +111,8 @@ pub enum Wait {
     Readiness,
     /// For the Kubernetes control plane.
     ControlPlane,
+    /// For a load balancer to use a server again.
+    NoBackend,
+    /// The state of the system shows no reason.
+    Unknown,
 }

@@ -1,10 +1,10 @@
 //! Tests what users do but built-in scenarios don't: killing any machine, or all machines of one kind.
 
 use ha_lab_sim::{MachineId, Micros, SimTime};
-use ha_lab_systems::measure::Health;
+use ha_lab_systems::measure::Level;
 
 use super::{check_forecast, oracle};
-use crate::explain::{Explanation, Outlook, ServiceStatus, beliefs, limits};
+use crate::explain::{Explanation, Outlook, beliefs, limits};
 use crate::player::Player;
 use crate::scenario::{Action, Target, parse, preset};
 
@@ -68,9 +68,9 @@ fn a_service_that_is_forecast_to_stay_up_stays_up() {
             let outlook = Outlook::of(&player);
             let explanation = Explanation::with(&player, &outlook);
             check_forecast(&label, &player, &outlook, explanation.forecast);
-            if explanation.fare == ServiceStatus::Served && explanation.forecast.unserved.is_none() {
+            if explanation.is_up() && explanation.forecast.unserved.is_none() {
                 player.seek(explanation.at.after(WATCHED_US));
-                assert_eq!(player.metrics_recorder().service(player.now()).writes, Health::Up, "{label}");
+                assert_eq!(player.metrics_recorder().status(player.now()).unwrap().level, Level::Up, "{label}");
                 checked += 1;
             }
         }
@@ -83,10 +83,7 @@ fn lease_expiry_is_forecast_when_the_manager_is_down() {
     let player = after_killing("manager-lease", &[0, 1, 2].map(Target::Member));
     let explanation = Explanation::of(&player);
     let end = explanation.forecast.unserved.expect("the lease cannot be renewed");
-    assert!(
-        explanation.fare == ServiceStatus::Served && (3_000_000..15_000_000).contains(&end.since(explanation.at)),
-        "{explanation:?}"
-    );
+    assert!(explanation.is_up() && (3_000_000..15_000_000).contains(&end.since(explanation.at)), "{explanation:?}");
 }
 
 #[test]

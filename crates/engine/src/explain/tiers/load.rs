@@ -165,7 +165,13 @@ impl Traffic<'_> {
         let caches = &self.world.config().layout.service.caches;
         let lookups = self.counts.calls_to(caches);
         let misses = lookups.misses + lookups.failed + self.failures(&self.apps, Failure::NoBackend);
-        !caches.is_empty() && 3 * misses >= 2 * self.database_calls().sent
+        // Just after a failover, the counts still have the calls that went to the old master.
+        let is_lost =
+            |node: &MachineId| running(self.world, *node).is_none() && self.counts.calls_to(&[*node]).failed > 0;
+        !caches.is_empty()
+            && self.database_calls().sent > 0
+            && !self.world.config().layout.data.iter().any(is_lost)
+            && 3 * misses >= 2 * self.database_calls().sent
     }
 
     /// Whether retries add at least a quarter to a load that the app servers could otherwise serve.
