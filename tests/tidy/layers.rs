@@ -16,6 +16,7 @@ const ENGINE: Dependencies = &[
     ("lesson", &["snapshot"]),
     ("compare", &["player"]),
     ("snapshot", &["player"]),
+    ("causes", &["explain"]),
     ("why", &["player"]),
     ("explain", &["player"]),
     ("player", &["scenario", "measure"]),

@@ -16,6 +16,8 @@ pub use {
     ha_lab_typed as typed,
 };
 
+#[doc(hidden)]
+pub mod causes;
 pub mod compare;
 mod compat;
 pub mod explain;
