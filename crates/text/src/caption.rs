@@ -374,6 +374,7 @@ fn outcome(lang: Lang, situation: &Situation, names: &Names) -> String {
             )
         }
         Situation::Tiers(condition) => condition::describe(lang, condition, names),
+        Situation::Failing(reason) => crate::why::account::reason(lang, reason, names),
         Situation::RetryStormAfterFailover => condition::retry_storm_after_failover(lang).into(),
         _ => words!(lang, "All machines are running.", "所有机器都在运行。").into(),
     }

@@ -311,12 +311,6 @@ pub fn budget(lang: Lang, objective_ppm: u32, used_us: Micros, allowed_us: Micro
     )
 }
 
-/// The sentence that follows [`budget`] when too many requests have failed.
-pub fn objective_missed(lang: Lang, succeeded: u64, all: u64) -> String {
-    let share = percent(lang, succeeded, all);
-    say!(lang, " This run misses it: only {share} of requests succeeded.", "本次运行未达标：请求成功率只有 {share}。")
-}
-
 /// The sentence that follows [`budget`] when there are neither probes nor requests.
 pub fn objective_not_measured(lang: Lang) -> &'static str {
     words!(lang, " Availability is not measured in this run.", "本次运行没有测量可用性。")

@@ -43,7 +43,7 @@ texts! {
     play_worlds: "Run both 100 times", "各运行 100 次";
     stop: "Stop", "停止";
     only_there: "This machine exists only in the other run. Use the buttons on its card.", "只有另一边有这台机器，请使用它卡片上的按钮。";
-    outage: "Longest downtime", "最长停机时间";
+    outage: "Longest incident", "最长故障时长";
     lost: "Lost writes", "丢失的写入";
     unserved: "Failed requests", "失败的请求";
     availability: "Availability", "可用性";
@@ -316,4 +316,14 @@ pub fn in_worlds(lang: Lang, better: usize, worse: usize, all: usize) -> String 
             "{second} 有 {better} 次更好，{first} 有 {worse} 次更好。"
         ),
     }
+}
+
+/// Says how a run can have downtime without a failed request.
+#[doc(hidden)]
+pub fn only_probes_failed(lang: Lang) -> &'static str {
+    words!(
+        lang,
+        "Under a light load, probes measure the downtime. The users' few requests missed it, or succeeded on a retry.",
+        "负载较低时，停机时间由探测请求测得。用户的少量请求没有遇上中断，或重试后成功了。"
+    )
 }

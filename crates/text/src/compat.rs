@@ -2,8 +2,11 @@
 //!
 //! Enums are re-exported, because a type alias would break `use Enum::Variant`.
 
+mod objective;
 mod summary;
+pub(crate) mod why;
 
+pub use self::objective::objective_missed;
 #[doc(hidden)]
 pub use self::summary::summary as tale;
 pub use self::summary::{AffectedClients, Data, RunSummary, Service, summary};

@@ -11,7 +11,7 @@ mod reason;
 use std::ops::RangeInclusive;
 
 use ha_lab_engine::explain::{
-    ActualState, Belief, Condition, ConditionKind, Explanation, ServiceStatus, Situation, StopReason, Trouble,
+    ActualState, Belief, Condition, ConditionKind, Explanation, Situation, StopReason, Trouble,
 };
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_systems::measure::Level;
@@ -237,7 +237,7 @@ impl Explainer<'_> {
     fn blocker(&self, situation: &Situation, known: &mut Vec<MachineId>) -> Option<String> {
         let describe = |condition| super::condition::describe(self.lang, condition, self.names);
         match situation {
-            Situation::NoMajority { .. } | Situation::NoSideHasMajority => {
+            Situation::NoMajority { .. } | Situation::NoSideHasMajority | Situation::Failing(_) => {
                 Some(super::caption::transition(self.lang, situation, self.names))
             }
             Situation::RetryStormAfterFailover => Some(describe(&Condition::RetryStorm)),
@@ -276,7 +276,7 @@ impl Explainer<'_> {
         let lang = self.lang;
         let leader =
             state.leader.filter(|_| !self.names.has_apps()).map(|leader| (self.name(leader), self.master_word(leader)));
-        let is_answering = matches!(state.fare, ServiceStatus::Served | ServiceStatus::Unknown);
+
         Some(match (state.status.map(|status| (status.level, status.degradation)), leader) {
             (Some((Level::Down, _)), _) => words!(lang, "The service is down.", "服务已中断。").into(),
             (Some((_, Some(degradation))), _) => {
@@ -284,12 +284,7 @@ impl Explainer<'_> {
                 say!(lang, "The service is degraded: {which}.", "服务部分可用：{which}。")
             }
             _ if state.split.is_some() => return None,
-            (Some(_), _) if !is_answering => words!(
-                lang,
-                "The service is up, but some writes are slow or failing.",
-                "服务可用，但有些写请求变慢或失败。"
-            )
-            .into(),
+
             (Some(_), Some((leader, word))) => {
                 say!(lang, "{leader} is the {word}, and the service is up.", "{leader} 是{word}，服务正常。")
             }
@@ -320,6 +315,15 @@ impl Explainer<'_> {
     fn belief(&self, belief: &Belief) -> String {
         let lang = self.lang;
         match belief {
+            // One follower may be the side that is isolated.
+            Belief::Follow { who, whom, reality: ActualState::CutOff, .. } if let [one] = who[..] => {
+                let (word, one, master) = (self.master_word(*whom), self.name(one), self.name(*whom));
+                say!(
+                    lang,
+                    "{one} is cut off from {master}, but still believes {master} is the {word}.",
+                    "{one} 与 {master} 之间的网络不通，但仍把它当作{word}。"
+                )
+            }
             Belief::Follow { who: subject, whom: target, reality, .. } => {
                 let (reality, is_one) = (self.reality(*target, *reality), subject.len() == 1);
                 let (master_word, subject, target) =

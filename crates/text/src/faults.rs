@@ -219,7 +219,7 @@ pub fn story(lang: Lang, run: &FaultRun, names: &Names) -> String {
             "第 {at}：{failure}，且不做修复。{outcome}。"
         );
     }
-    let (failed, lost) = (count(run.failed_requests), count(run.lost_writes));
+    let (failed, lost) = (count(run.failed_or_late_requests), count(run.lost_writes));
     say!(
         lang,
         "{failure} at {at}, and is not repaired. {outcome}. In the {watched} after the fault: downtime {downtime}, \

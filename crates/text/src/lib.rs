@@ -173,8 +173,8 @@ mod tests;
 
 pub use action::{action, action_among, target, unable, unable_among};
 pub use card::{
-    NodeActivity, budget, cost, cuts_power, doing, doing_briefly, holds, objective_missed, objective_not_measured,
-    only, slowest, was_called,
+    NodeActivity, budget, cost, cuts_power, doing, doing_briefly, holds, objective_not_measured, only, slowest,
+    was_called,
 };
 pub use compat::*;
 pub use condition::condition;

@@ -1,7 +1,7 @@
 //! Short texts about the status of the service, its availability and its incidents.
 
 use ha_lab_sim::{Micros, SimTime};
-use ha_lab_systems::measure::{Degradation, Level, ServiceIncident, ServiceStatus, Share};
+use ha_lab_systems::measure::{Degradation, Level, MetricsRecorder, ServiceIncident, ServiceStatus, Share};
 
 use super::texts::texts;
 use super::{Lang, count, duration, percent_number};
@@ -30,6 +30,20 @@ pub fn label(lang: Lang, status: Option<ServiceStatus>, now: SimTime) -> String 
             let time = elapsed(lang, now.since(status.since));
             say!(lang, "Down for {time}", "已中断 {time}")
         }
+    }
+}
+
+/// Like [`label`], but always with the incident's duration, which may include time at another level.
+#[doc(hidden)]
+pub fn label_of(lang: Lang, recorder: &MetricsRecorder, now: SimTime) -> String {
+    let status = recorder.status(now);
+    let down = status.filter(|status| status.level == Level::Down);
+    match down.and_then(|down| recorder.latest_incident(now).filter(|incident| incident.started < down.since)) {
+        Some(incident) => {
+            let time = elapsed(lang, incident.failing_us());
+            say!(lang, "Down: failing for {time}", "中断：故障已 {time}")
+        }
+        None => label(lang, status, now),
     }
 }
 

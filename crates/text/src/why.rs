@@ -11,12 +11,18 @@ use ha_lab_systems::measure;
 use super::explain::master_word;
 use super::fault::fault_clause;
 use super::texts::texts;
-use super::{Lang, Names, Terminology, about, clock, cluster, duration, event, on_axis};
+use super::{Lang, Names, Terminology, clock, duration, event, on_axis};
 
-mod wait;
+#[doc(hidden)]
+pub mod account;
+#[doc(hidden)]
+pub mod causes;
+pub(crate) mod wait;
 
 #[doc(hidden)]
 pub use wait::wait_label;
+
+pub use crate::compat::why::{longest, settings, what_if, without_fault, zone_down_at};
 
 texts! {
     /// The fixed texts of the dialog that explains an outage.
@@ -82,7 +88,7 @@ pub fn link(lang: Lang, cause: &Cause, names: &Names) -> String {
 }
 
 /// Formats a time of the run to a tenth of a second, or to a second after the first minute.
-fn rounded_time(lang: Lang, at: SimTime) -> String {
+pub(crate) fn rounded_time(lang: Lang, at: SimTime) -> String {
     let unit = match at.us() {
         0..1_000_000 => 1_000,
         1_000_000..60_000_000 => 100_000,
@@ -91,83 +97,10 @@ fn rounded_time(lang: Lang, at: SimTime) -> String {
     on_axis(lang, (at.us() + unit / 2) / unit * unit)
 }
 
-/// Names the fault or command that started an outage.
+/// Names a fault or command, with its time.
 pub fn fault_at(lang: Lang, at: SimTime, fault: &Fault<Ha>, names: &Names) -> String {
     let (at, fault) = (rounded_time(lang, at), fault_clause(lang, fault, names));
     names.finish(lang, say!(lang, "At {at}, {fault}.", "运行到 {at}时，{fault}。"))
-}
-
-/// Names the loss of a zone that started an outage.
-pub fn zone_down_at(lang: Lang, at: SimTime, zones: &[u8], names: &Names) -> String {
-    let (at, loses) = (rounded_time(lang, at), if zones.len() == 1 { "loses" } else { "lose" });
-    let zones = names.zones(lang, zones);
-    names.finish(lang, say!(lang, "At {at}, {zones} {loses} power.", "运行到 {at}时，{zones} 整体断电。"))
-}
-
-/// Names the cause of an outage that no fault started.
-pub fn without_fault(lang: Lang, at: SimTime, cause: measure::Cause) -> String {
-    let at = rounded_time(lang, at);
-    let what = match cause {
-        measure::Cause::Planned => words!(lang, "a planned switchover begins", "开始计划切换"),
-        measure::Cause::Overload => words!(lang, "the load exceeds the capacity", "负载超过了处理能力"),
-        measure::Cause::FalseAlarm => words!(lang, "a healthy master is mistaken for dead", "健康的主节点被误判为宕机"),
-        measure::Cause::Fault => words!(lang, "requests start to fail after a fault", "请求因故障开始失败"),
-        measure::Cause::Unknown => {
-            words!(lang, "requests start to fail without an injected fault", "没有注入故障，但请求开始失败")
-        }
-    };
-    say!(lang, "At {at}, {what}.", "运行到 {at}时，{what}。")
-}
-
-/// Names the longest phase of an outage, with its duration and what happens in it.
-pub fn longest(
-    lang: Lang,
-    (wait, us): (Wait, Micros),
-    total_us: Micros,
-    is_ongoing: bool,
-    shard: Option<u8>,
-) -> String {
-    let (name, reason) = wait::describe(wait, lang);
-    let (part, total) = (duration(lang, us), duration(lang, total_us));
-    let outage = shard.map(|shard| cluster::shard(lang, shard).to_lowercase()).map_or_else(
-        || words!(lang, "The outage", "这次中断").to_owned(),
-        |shard| say!(lang, "The outage of {shard}", "{shard} 的中断"),
-    );
-    match (is_ongoing, part == total) {
-        (true, true) => say!(
-            lang,
-            "{outage} has lasted {total}, and its only phase so far is {name}: {reason}.",
-            "{outage}已持续 {total}，全部用于{name}：{reason}。"
-        ),
-        (false, true) => say!(
-            lang,
-            "{outage} lasts {total}, and its only phase is {name}: {reason}.",
-            "{outage}共 {total}，全部用于{name}：{reason}。"
-        ),
-        (true, false) => say!(
-            lang,
-            "{outage} has lasted {total}, and the longest phase so far is {name} ({part}): {reason}.",
-            "{outage}已持续 {total}，目前最长的阶段是{name}（{part}）：{reason}。"
-        ),
-        (false, false) => say!(
-            lang,
-            "{outage} lasts {total}, and the longest phase is {name} ({part}): {reason}.",
-            "{outage}共 {total}，最长的阶段是{name}（{part}）：{reason}。"
-        ),
-    }
-}
-
-/// Returns the sentence that follows [`longest`] if the outage's incident has another length.
-#[doc(hidden)]
-pub fn in_incident(lang: Lang, us: Micros, is_ongoing: bool) -> String {
-    let (time, failed) = (duration(lang, us), if is_ongoing { "have failed" } else { "failed" });
-    say!(lang, " Over this incident, requests {failed} for {time}.", "在这次故障中，请求累计失败了 {time}。")
-}
-
-/// Returns the title of the dialog that explains a split brain.
-#[doc(hidden)]
-pub fn split_brain_title(lang: Lang) -> &'static str {
-    words!(lang, "Why this split brain?", "这次脑裂的原因")
 }
 
 /// Says how a split brain came about, and how long it lasts.
@@ -191,38 +124,10 @@ pub fn split_brain(lang: Lang, split: &measure::SplitBrain, length_us: Micros, n
     names.finish(lang, text)
 }
 
-/// Says that the lab knows no setting against a split brain in this system.
-#[doc(hidden)]
-pub fn no_setting_prevents(lang: Lang) -> &'static str {
-    words!(
-        lang,
-        "The lab has no further setting against it in this system.",
-        "在这个系统中，实验室没有其他可以防止脑裂的设置。"
-    )
-}
-
-/// Names up to two settings behind a phase, each with its value.
-pub fn settings(lang: Lang, settings: &[(&str, &str)]) -> String {
-    match settings {
-        [] => words!(lang, "No setting shortens this phase.", "没有哪项设置能缩短这个阶段。").into(),
-        [(name, value)] => say!(lang, "The setting behind it is {name} ({value}).", "相关设置是“{name}”（{value}）。"),
-        [(name, value), (other, other_value), ..] => say!(
-            lang,
-            "The settings behind it are {name} ({value}) and {other} ({other_value}).",
-            "相关设置是“{name}”（{value}）和“{other}”（{other_value}）。"
-        ),
-    }
-}
-
 /// Says how much of an outage a phase took.
 pub fn share(lang: Lang, wait: Wait, us: Micros, total_us: Micros) -> String {
     let (name, part, total) = (wait::describe(wait, lang).0, duration(lang, us), duration(lang, total_us));
     say!(lang, "{part} of the {total} outage went to {name}.", "中断共 {total}，其中 {part}用于{name}。")
-}
-
-/// Labels the button that compares the run with another value of a setting.
-pub fn what_if(lang: Lang, change: &str) -> String {
-    about(lang, words!(lang, "What if", "对比"), &change.replace(": ", " = ").replace('：', " = "))
 }
 
 /// Formats the value of a setting that is a range.

@@ -1,6 +1,6 @@
 //! The forecast in an explanation: what happens next without further actions, and whether the service recovers.
 
-use ha_lab_engine::explain::{Explanation, Forecast, ServiceStatus, WriteBlocker};
+use ha_lab_engine::explain::{Belief, Explanation, Forecast, WriteBlocker};
 use ha_lab_engine::player::RecordedEvent;
 use ha_lab_sim::{MachineId, Micros, SimTime};
 
@@ -8,11 +8,6 @@ use super::{Explainer, next, obstacle, waiting};
 
 /// A service is reported as flapping only if it is still unstable after this long.
 const FLAPPING_US: Micros = 20_000_000;
-
-/// Whether some writes can still succeed.
-fn is_partly(state: &Explanation) -> bool {
-    matches!(state.fare, ServiceStatus::Partly | ServiceStatus::Failing)
-}
 
 impl Explainer<'_> {
     /// Describes what happens next, and how the incident ends.
@@ -39,9 +34,20 @@ impl Explainer<'_> {
                     "如果不再发生别的事，服务会时好时坏：接下来的 {span}里，写入会中断 {relapses} 次。"
                 ));
             }
-            (Some((at, node)), served) => all.push(self.outcome(at, node, served, state.fare)),
-            (None, served) if state.fare == ServiceStatus::Served => {
+            (Some((at, node)), served) => all.push(self.outcome(at, node, served, state.is_up())),
+            (None, served) if state.status.is_some() && state.is_up() => {
                 all.extend(self.relapse(state, served));
+                let is_misrouted = state.beliefs.iter().any(|belief| matches!(belief, Belief::Ask { .. }));
+                if is_misrouted && state.split.is_none() && state.forecast.unserved.is_none() {
+                    all.push(
+                        words!(
+                            self.lang,
+                            "If nothing else happens, the service stays up.",
+                            "如果不再发生别的事，服务会保持正常。"
+                        )
+                        .into(),
+                    );
+                }
                 if all.is_empty() {
                     all.push(
                         words!(
@@ -53,7 +59,9 @@ impl Explainer<'_> {
                     );
                 }
             }
-            (None, Some(served)) if !state.forecast.fails && matches!(state.fare, ServiceStatus::Unanswered { .. }) => {
+            (None, Some(served))
+                if !state.forecast.fails && state.status.is_some_and(|status| status.is_provisional) =>
+            {
                 let when = self.until(served);
                 all.push(say!(
                     self.lang,
@@ -69,7 +77,7 @@ impl Explainer<'_> {
                     "如果不再发生别的事，{when}后写入恢复。"
                 ));
             }
-            (None, None) if let Some(partly) = partly.filter(|_| !is_partly(state)) => {
+            (None, None) if let Some(partly) = partly.filter(|_| !state.is_partly_up()) => {
                 let when = self.until(partly);
                 all.push(say!(
                     self.lang,
@@ -77,7 +85,7 @@ impl Explainer<'_> {
                     "如果不再发生别的事，{when}后一部分写入恢复，其余的仍会失败。"
                 ));
             }
-            (None, None) if state.fare != ServiceStatus::Unknown => all.push(self.stuck(state)),
+            (None, None) if state.status.is_some() => all.push(self.stuck(state)),
             (None, None) => {}
         }
         all
@@ -106,7 +114,7 @@ impl Explainer<'_> {
         })
     }
 
-    fn outcome(&self, at: SimTime, node: MachineId, served: Option<SimTime>, client_impact: ServiceStatus) -> String {
+    fn outcome(&self, at: SimTime, node: MachineId, served: Option<SimTime>, is_up: bool) -> String {
         let (node, master_word, when) = (self.name(node), self.master_word(node), self.until(at));
         let promotion = if self.names.shards > 1 {
             words!(self.lang, "takes over a shard", "接管分片").into()
@@ -122,7 +130,7 @@ impl Explainer<'_> {
                     "如果不再发生别的事，{when}后 {node} {promotion}，{later}后写入恢复。"
                 )
             }
-            None if !matches!(client_impact, ServiceStatus::Served | ServiceStatus::Unknown) => say!(
+            None if !is_up => say!(
                 self.lang,
                 "If nothing else happens, {node} {promotion} in {when}, but that does not end the outage.",
                 "如果不再发生别的事，{when}后 {node} {promotion}，但中断不会因此结束。"
@@ -143,7 +151,7 @@ impl Explainer<'_> {
             (Some((node, why)), _) if state.forecast.master.is_none() => obstacle(lang, *node, why, self.names),
             // If some writes are served, the oldest pending write may be one of them.
             (None, Some(write))
-                if !is_partly(state)
+                if !state.is_partly_up()
                     && matches!(write.why, WriteBlocker::Copies { .. } | WriteBlocker::Disk { .. }) =>
             {
                 waiting(lang, write, self.names)

@@ -25,7 +25,7 @@ fn probe(lang: Lang, kind: ProbeKind) -> &'static str {
 }
 
 #[rustfmt::skip]
-fn unschedulable(lang: Lang, why: Unschedulable) -> &'static str {
+pub(crate) fn unschedulable(lang: Lang, why: Unschedulable) -> &'static str {
     match why {
         Unschedulable::NoNode => words!(lang, "every node is NotReady or cordoned", "所有节点都是 NotReady 或已禁止调度"),
         Unschedulable::NoRoom => words!(lang, "the available nodes are full", "可用的节点都已满"),

@@ -18,7 +18,7 @@ pub fn disruption(lang: Lang, fault: &Action) -> &'static str {
 /// Says what a disruption cost the users, and whether a drain or a rollout finished.
 pub fn cost(lang: Lang, run: &FaultRun) -> String {
     let (outcome, watched) = (faults::outcome(lang, run), length(lang, run.watched_us));
-    let (downtime, failed) = (duration(lang, run.downtime_us), count(run.failed_requests));
+    let (downtime, failed) = (duration(lang, run.downtime_us), count(run.failed_or_late_requests));
     let completion = run.completion.map(|completion| match completion {
         Completion::FinishedAfterUs(us) => {
             let time = length(lang, us);

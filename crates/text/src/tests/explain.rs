@@ -39,10 +39,11 @@ fn no_recovery_is_forecast_for_a_flapping_service() {
 #[test]
 fn explanations_have_the_key_facts_and_do_not_exaggerate() {
     for (name, second, expected, misleading) in [
-        ("no-interruption", 13, "none fails", "service is down"),
+        ("no-interruption", 13, "the service stays up", "service is down"),
         ("stale-reads", 15, "degraded: only reads succeed", "service is down"),
         ("crash", 12, "The service is down.", "degraded"),
-        ("stale-reads", 14, "some writes succeed again", "will not recover"),
+        ("stale-reads", 15, "some writes succeed again", "will not recover"),
+        ("stale-reads", 14, "some requests fail", "flapping"),
         ("split-brain", 16, "The network between A and B is cut.", "service is up"),
         ("split-brain", 16, "it stays that way", "succeed again"),
         ("async-loss", 20, "acknowledged writes have been lost", "failing"),

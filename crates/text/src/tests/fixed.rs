@@ -36,6 +36,7 @@ fn fixed_texts_are_well_formed() {
             compare::CompareTexts::ALL,
             tier_facts::TierTexts::ALL,
             crate::why::WhyTexts::ALL,
+            crate::why::causes::AnswerTexts::ALL,
             evaluate::EvaluateTexts::ALL,
             choose::ChooseTexts::ALL,
             partition::PartitionTexts::ALL,

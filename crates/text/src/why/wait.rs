@@ -5,7 +5,7 @@ use crate::Lang;
 use crate::vocabulary::english::capitalized;
 
 /// Returns the phase's name, and a clause that says why it takes time.
-pub(super) fn describe(wait: Wait, lang: Lang) -> (&'static str, &'static str) {
+pub(crate) fn describe(wait: Wait, lang: Lang) -> (&'static str, &'static str) {
     (name(wait, lang), reason(wait, lang))
 }
 
@@ -67,6 +67,8 @@ fn name(wait: Wait, lang: Lang) -> &'static str {
         Wait::Liveness => words!(lang, "restarts after failed probes", "探针失败后的重启"),
         Wait::Readiness => words!(lang, "waiting for readiness", "等待 Pod 就绪"),
         Wait::ControlPlane => words!(lang, "waiting for the control plane", "等待控制平面恢复"),
+        Wait::NoBackend => words!(lang, "waiting for a backend", "等待可用后端"),
+        Wait::Unknown => words!(lang, "other failures", "其他失败"),
         Wait::Limited => words!(lang, "rejecting excess requests", "限流"),
     }
 }
@@ -234,6 +236,12 @@ fn reason(wait: Wait, lang: Lang) -> &'static str {
         Wait::Readiness => words!(lang,
             "the pods are running, but get no requests while their readiness probe fails",
             "Pod 仍在运行，但就绪探针失败期间不会收到请求"),
+        Wait::NoBackend => words!(lang,
+            "the load balancer has taken every server out of rotation",
+            "负载均衡器已摘除全部服务器"),
+        Wait::Unknown => words!(lang,
+            "requests failed outside the phases that could be timed",
+            "这些请求失败时，不在任何可计时的阶段内"),
         Wait::ControlPlane => words!(lang,
             "without it, failed pods are neither removed from the Service nor replaced",
             "没有控制平面，故障的 Pod 既不会被摘除，也不会被替换"),

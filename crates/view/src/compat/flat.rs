@@ -73,7 +73,7 @@ pub use crate::results::noise;
 #[doc(inline)]
 pub use crate::results::objective::objective;
 #[doc(inline)]
-pub use crate::results::status::{default_outage, fallback_share, main_outages, served_share, shows_nines};
+pub use crate::results::status::{fallback_share, served_share, shows_nines};
 #[doc(inline)]
 pub use crate::results::weak_spots;
 #[doc(hidden)]

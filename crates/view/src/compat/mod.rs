@@ -8,6 +8,7 @@ pub(crate) mod cards;
 pub(crate) mod catalog;
 mod flat;
 mod layout;
+mod outages;
 mod outline;
 pub mod service_stage;
 mod summary;
@@ -15,6 +16,7 @@ mod summary;
 pub use self::cards::{CELLS, Cell, cells, window};
 pub use self::flat::*;
 pub use self::layout::{scale_to_fill, scale_to_fit, spread};
+pub use self::outages::{default_outage, main_outages};
 pub use self::summary::{focused_outage, summarize};
 
 #[doc(hidden)]

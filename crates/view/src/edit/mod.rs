@@ -123,6 +123,5 @@ fn last_fault(player: &Player) -> Option<SimTime> {
 /// Returns the length of the outage that followed the fault at this time, if it has ended.
 fn outage_us(player: &Player, fault_at: SimTime) -> Option<Micros> {
     let incident = ha_lab_engine::explain::main_incident(player)?;
-    Some(ha_lab_engine::explain::failing_us(&incident))
-        .filter(|us| *us > 0 && incident.ended.is_some_and(|ended| ended > fault_at))
+    Some(incident.failing_us()).filter(|us| *us > 0 && incident.ended.is_some_and(|ended| ended > fault_at))
 }

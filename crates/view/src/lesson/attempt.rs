@@ -1,11 +1,13 @@
 //! A reader's attempt at a challenge: the settings that may be changed, and the scenario that results.
 
-use ha_lab_engine::explain::Outage;
+use ha_lab_engine::explain::faults;
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::{Player, Session};
 use ha_lab_engine::scenario::{Scenario, parse, read_back};
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_study::judge::graded_scenario;
+use ha_lab_systems::ha::Impact;
+use ha_lab_systems::measure::ServiceIncident;
 use ha_lab_text::Lang;
 use serde_json::Value;
 
@@ -114,12 +116,12 @@ pub fn failure_time(scenario: &Scenario, end: SimTime) -> SimTime {
     player.seek(end);
     let recorder = player.metrics_recorder();
     let split_brain = recorder.split_brains().first().map(|split| (split.from, split.until));
-    let longest = recorder.incidents().iter().max_by_key(|outage| outage.outage_us(end));
+    let longest = recorder.service_incidents(end).into_iter().max_by_key(ServiceIncident::failing_us);
     let failure = split_brain.or(longest.map(|outage| (outage.started, outage.ended)));
     failure.map_or(end, |(from, until)| from.after((until.unwrap_or(end).since(from) / 2).min(INTO_OUTAGE_US)))
 }
 
-/// Returns the time from which a graded run is played: shortly before the fault behind its split brain or its longest outage, or else
+/// Returns the time from which a graded run is played: shortly before the last fault before its split brain or its longest outage, or else
 /// before its first fault.
 #[doc(hidden)]
 pub fn replay_start(scenario: &Scenario, end: SimTime) -> SimTime {
@@ -127,12 +129,12 @@ pub fn replay_start(scenario: &Scenario, end: SimTime) -> SimTime {
     let first = player.run().schedule().upcoming().first().map(|entry| entry.at);
     player.seek(end);
     let recorder = player.metrics_recorder();
-    let longest = recorder.incidents().iter().enumerate().max_by_key(|(_, outage)| outage.outage_us(end));
-    let outage = match recorder.split_brains().first() {
-        Some(split) => Some(Outage::of_split_brain(&player, split)),
-        None => Outage::at_playhead(&player, longest.map(|(index, _)| index)),
-    };
-    let fault = outage.and_then(|outage| outage.fault).map(|(at, _)| at).or(first);
+    let longest = recorder.service_incidents(end).into_iter().max_by_key(ServiceIncident::failing_us);
+    let began = recorder.split_brains().first().map(|split| split.from).or(longest.map(|incident| incident.started));
+    let fault = began.and_then(|began| {
+        faults(&player, SimTime::ZERO, began).rfind(|(_, fault)| Impact::of(fault) != Impact::Repair)
+    });
+    let fault = fault.map(|(at, _)| at).or(first);
     SimTime::from_us(fault.map_or(0, |at| at.us().saturating_sub(BEFORE_FAULT_US)))
 }
 

@@ -3,7 +3,7 @@
 //! Both are mappings of the engine's assessment and of the service's status, so they hold for any settings.
 
 use ha_lab_engine::explain::Assessment;
-use ha_lab_engine::explain::{ClusterState, Condition};
+use ha_lab_engine::explain::{ClusterState, Condition, Reason};
 use ha_lab_engine::player::Player;
 use ha_lab_systems::ha::Config;
 use ha_lab_systems::measure::{Degradation, Level, ServiceStatus};
@@ -34,7 +34,7 @@ pub struct Progress {
 impl Narration {
     /// Narrates the run at the playhead.
     pub fn of(player: &Player) -> Self {
-        let Assessment { situation, also, failover, is_planned, has_recent_fault, has_earlier_loss } =
+        let Assessment { situation, also, failover, is_planned, has_recent_fault, has_earlier_loss, .. } =
             Assessment::of(player);
         let (recorder, current) = (player.metrics_recorder(), failover.as_ref().and_then(step));
         let has_failed_over = matches!(situation, Situation::Recovered(_, Some(_)));
@@ -54,7 +54,8 @@ impl Narration {
             (news::of_data(player, &caption.situation), news::of_partition(player, &caption.situation));
         (caption.also, caption.has_earlier_loss) = (also, has_earlier_loss);
         // Waiting doesn't help clients that are cut off, and the master that is left after a split brain isn't new.
-        Self { progress: progress.filter(|_| caption.partition.is_none()), caption }
+        let is_cut_off = matches!(caption.situation, Situation::Failing(Reason::CutOff(..)));
+        Self { progress: progress.filter(|_| caption.partition.is_none() && !is_cut_off), caption }
     }
 }
 

@@ -1,9 +1,9 @@
-//! The phases of an outage, as the page, the figure and the command line show them.
+//! The phases of an incident, as the page, the figure and the command line show them.
 
-use ha_lab_engine::explain::{Outage, WaitSamples};
+use ha_lab_engine::explain::{Outage, Wait, WaitSamples, totals};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Micros, SimTime};
-use ha_lab_systems::measure::{Cause, Incident, MetricsRecorder};
+use ha_lab_systems::measure::{Cause, MetricsRecorder};
 use ha_lab_text::Lang;
 use ha_lab_text::why::wait_label;
 
@@ -30,76 +30,87 @@ pub struct Phase {
 pub struct Breakdown {
     /// The start.
     pub started: SimTime,
-    /// The end, or the time up to which an ongoing outage is known.
+    /// The end, or the present.
     pub until: SimTime,
     /// Whether the outage hasn't ended yet.
     pub is_ongoing: bool,
-    /// The kind of event that started it.
+    /// The kind of event that started it. It is unknown if the probes had no outage.
     pub cause: Cause,
     /// The time from the fault to the start, if there was any.
     pub notice_us: Option<Micros>,
-    /// The phases in order. They add up to the outage.
+    /// The phases in order. They add up to the duration.
     pub phases: Vec<Phase>,
 }
 
 impl Breakdown {
-    /// Returns the seven phases of a recorded outage.
-    pub fn recorded(recorder: &MetricsRecorder, outage: &Incident, until: SimTime, lang: Lang) -> Self {
-        let (f, times) = (lang.figures(), recorder.phases(outage, until));
-        let phases = [
-            ("detect", f.detect, times.detect_us),
-            ("decide", f.decide, times.decide_us),
-            ("fence", f.fence, times.fence_us),
-            ("promote", f.promote, times.promote_us),
-            ("redirect", f.redirect, times.redirect_us),
-            ("resume", f.resume, times.resume_us),
-            ("repair", f.repair, times.repair_us),
-        ];
-        let phases = phases.into_iter().zip(COLOURS).map(|((id, label, us), colour)| Phase {
-            id,
-            name: label.name.into(),
-            explain: label.explain.into(),
-            colour,
-            us,
+    /// The number of phases that [`Self::timed`] returns.
+    #[doc(hidden)]
+    pub const TIMED_PHASES: usize = 8;
+
+    /// Returns the phases of an incident. On Kubernetes, they are its waits. Otherwise there are none until the probes have an outage.
+    #[doc(hidden)]
+    pub fn of(player: &Player, outage: &Outage, samples: &mut WaitSamples, lang: Lang) -> Option<Self> {
+        if player.scenario().kubernetes().is_none() {
+            return outage.probes.is_some().then(|| Self::timed(player.metrics_recorder(), outage, player.now(), lang));
+        }
+        let waits = totals(&outage.periods(player, samples)).into_iter().zip(COLOURS.into_iter().cycle());
+        let phases = waits.map(|((wait, us), colour)| {
+            let [name, explain] = wait_label(wait, lang);
+            Phase { id: "kubernetes", name, explain, colour, us }
         });
-        Self {
-            started: outage.started,
-            until,
-            is_ongoing: outage.open(),
-            cause: outage.cause,
-            notice_us: outage.notice_us().filter(|us| *us > 0),
-            phases: phases.collect(),
-        }
+        Some(Self::new(outage, phases.collect()))
     }
 
-    /// Returns what Kubernetes waited for in the current or last incident, if that was mostly due to Kubernetes.
-    pub fn of_cluster(player: &Player, known: &mut WaitSamples, lang: Lang) -> Option<Self> {
-        player.scenario().kubernetes()?;
-        Self::of_cluster_in(player, &Outage::at_playhead(player, None)?, known, lang)
+    /// Returns the seven phases that the probes time, and the rest of the incident.
+    #[doc(hidden)]
+    pub fn timed(recorder: &MetricsRecorder, outage: &Outage, now: SimTime, lang: Lang) -> Self {
+        let periods = outage.phases(recorder, now);
+        let total = |wait| periods.iter().filter(|period| period.wait == wait).map(|period| period.us).sum();
+        let phases = failover_phases(lang, &|wait| total(Some(wait))).into_iter();
+        let [name, explain] = wait_label(Wait::Unknown, lang);
+        Self::new(
+            outage,
+            phases.chain([Phase { id: "other", name, explain, colour: "--down", us: total(None) }]).collect(),
+        )
     }
 
-    /// Returns the same for any outage. A wait that recurs, as in a rollout, is one phase.
-    pub fn of_cluster_in(player: &Player, outage: &Outage, known: &mut WaitSamples, lang: Lang) -> Option<Self> {
-        let mut phases: Vec<Phase> = Vec::new();
-        for (from, until, wait) in outage.cluster_periods(player, known)? {
-            let ([name, explain], us) = (wait_label(wait, lang), until.since(from));
-            match phases.iter_mut().find(|phase| phase.name == name) {
-                Some(phase) => phase.us += us,
-                None => phases.push(Phase {
-                    id: "kubernetes",
-                    name,
-                    explain,
-                    colour: COLOURS[phases.len() % COLOURS.len()],
-                    us,
-                }),
-            }
-        }
-        let Outage { started, until, is_ongoing, cause, .. } = *outage;
-        Some(Self { started, until, is_ongoing, cause, notice_us: None, phases })
+    fn new(outage: &Outage, phases: Vec<Phase>) -> Self {
+        let Outage { started, until, is_ongoing, .. } = *outage;
+        let notice_us =
+            outage.probes.as_ref().and_then(|probes| Some(started.since(probes.fault_at?))).filter(|us| *us > 0);
+        Self { started, until, is_ongoing, cause: outage.cause(), notice_us, phases }
+    }
+
+    /// Returns the cause, unless it is unknown.
+    #[doc(hidden)]
+    pub fn known_cause(&self) -> Option<Cause> {
+        Some(self.cause).filter(|cause| *cause != Cause::Unknown)
     }
 
     /// Returns the length of each phase.
     pub fn lengths(&self) -> Vec<Micros> {
         self.phases.iter().map(|phase| phase.us).collect()
     }
+}
+
+/// Returns the seven phases that the probes time.
+pub(crate) fn failover_phases(lang: Lang, length_us: &dyn Fn(Wait) -> Micros) -> Vec<Phase> {
+    let f = lang.figures();
+    let phases = [
+        ("detect", f.detect, Wait::Detection),
+        ("decide", f.decide, Wait::Election),
+        ("fence", f.fence, Wait::Fencing),
+        ("promote", f.promote, Wait::Promotion),
+        ("redirect", f.redirect, Wait::Redirection),
+        ("resume", f.resume, Wait::FirstWrite),
+        ("repair", f.repair, Wait::Repair),
+    ];
+    let phases = phases.into_iter().zip(COLOURS).map(|((id, label, wait), colour)| Phase {
+        id,
+        name: label.name.into(),
+        explain: label.explain.into(),
+        colour,
+        us: length_us(wait),
+    });
+    phases.collect()
 }

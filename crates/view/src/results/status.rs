@@ -3,7 +3,7 @@
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::{Micros, SimTime};
-use ha_lab_systems::measure::{Incident, Level, MetricsRecorder, Share};
+use ha_lab_systems::measure::{MetricsRecorder, Share};
 
 /// The shortest run in which nines mean something.
 const LONG_RUN_US: Micros = 3_600_000_000;
@@ -29,47 +29,17 @@ pub fn fallback_share(player: &Player) -> Option<Share> {
     Share::of(fallbacks.min(answers), answers)
 }
 
-/// Returns the indexes of the outages that deserve a breakdown. It leaves out the flapping after an outage: those with
-/// the same fault and no failover that are less than half as long. It also leaves out the runs of probes that fail
-/// by chance while the service is only degraded.
-pub fn main_outages(recorder: &MetricsRecorder, now: SimTime) -> Vec<usize> {
-    let mut latest: Vec<Option<&Incident>> = vec![None; recorder.shards().into()];
-    let (mut indexes, incidents) = (Vec::new(), recorder.service_incidents(now));
-    for (index, outage) in recorder.incidents().iter().enumerate() {
-        let main = &mut latest[usize::from(outage.shard)];
-        let is_flapping = main.is_some_and(|main| {
-            let has_same_fault = outage.fault_at.is_some() && outage.fault_at == main.fault_at;
-            let incident = incidents[..incidents.partition_point(|incident| incident.started <= outage.started)].last();
-            let is_chance = incident
-                .is_some_and(|incident| incident.worst == Level::Degraded && incident.includes(main))
-                && outage.fault_at <= Some(main.started);
-            outage.promoted.is_none()
-                && (is_chance || has_same_fault && 2 * outage.outage_us(now) < main.outage_us(now))
-        });
-        if !is_flapping {
-            *main = Some(outage);
-            indexes.push(index);
-        }
-    }
-    indexes
-}
-
-/// Returns the index of the outage to show by default: the oldest of the [`main_outages`] that still lasts, or else the
-/// last of them.
-pub fn default_outage(recorder: &MetricsRecorder, now: SimTime) -> usize {
-    let main = main_outages(recorder, now);
-    main.iter().find(|index| recorder.incidents()[**index].open()).or(main.last()).copied().unwrap_or(0)
-}
-
 #[cfg(test)]
 mod tests {
     use ha_lab_engine::scenario::timings::timings;
     use ha_lab_engine::scenario::{parse, preset};
+    use ha_lab_systems::measure::Level;
     use ha_lab_systems::measure::{Degradation, ServiceStatus};
     use ha_lab_text::{Lang, status};
     use serde_json::json;
 
     use super::*;
+    use crate::compat::{default_outage, main_outages};
 
     fn builtin(name: &str) -> Player {
         Player::new(parse(preset(name).unwrap().json).unwrap())

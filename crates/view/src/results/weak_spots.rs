@@ -49,7 +49,7 @@ pub fn cells(lang: Lang, row: &Row, scenario: &Scenario, names: &Names) -> Cells
         i18n::or_identical(lang, i18n::failure(lang, &worst.fault, names), &ha_lab_systems::sort::distinct(others)),
         if alike < all { i18n::in_some_seeds(lang, &outcome, alike, all) } else { outcome },
         if is_known { growing(downtime, worst.outcome.is_lasting()) } else { "–".into() },
-        number(scenario.clients.mean_gap_us.is_some(), worst.failed_requests, worst.outcome.is_lasting()),
+        number(scenario.clients.mean_gap_us.is_some(), worst.failed_or_late_requests, worst.outcome.is_lasting()),
         number(scenario.shape().stores_data, worst.lost_writes, false),
     ]
 }

@@ -6,6 +6,7 @@
 
 pub mod assumed;
 pub mod card;
+pub mod causes;
 mod database;
 pub mod failed_requests;
 pub mod layout;

@@ -99,7 +99,7 @@ fn it_says_so_when_nothing_helps() {
     let player = written("scenario: crash\nevents:\n  - 5s: kill nodes", 20);
     let advice = advice(&player);
     assert!(advice.offers.is_empty() && advice.simulated > 0 && !advice.is_incomplete, "{:?}", names(&advice));
-    assert!(advice.verdict(Lang::En).expect("a verdict").starts_with("No change is suggested."));
+    assert!(advice.verdict(Lang::En).expect("a verdict").contains("no setting that helps"));
 }
 
 #[test]

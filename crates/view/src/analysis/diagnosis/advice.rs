@@ -1,4 +1,4 @@
-//! Simulates the changes that might help with an outage or a split brain, and keeps those that do.
+//! Simulates the changes that might help with a harm, and keeps those that do.
 //!
 //! Each change runs from the start, with the same seed and actions, and for as long as the unchanged run: to the playhead, or until
 //! the trouble is over. The result doesn't depend on how the work is sliced.
@@ -7,11 +7,12 @@
 
 use std::collections::VecDeque;
 
+use ha_lab_engine::causes::{Harm, HarmKind};
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::{Player, Session};
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::ha::limits::Limit;
-use ha_lab_systems::measure::{Level, Share};
+use ha_lab_systems::measure::{Level, OperationState, Share};
 use ha_lab_text::{Lang, advice as say};
 
 use super::{Diagnosis, Setting};
@@ -20,7 +21,9 @@ use super::{Diagnosis, Setting};
 const MAX_EVENTS: u64 = 2_000_000;
 /// The maximum numbers of changes that are simulated, and that are offered.
 const MAX_CANDIDATES: usize = 8;
-const MAX_OFFERS: usize = 3;
+const MAX_OFFERS: usize = 2;
+/// A split brain has three usual cures.
+const MAX_SPLIT_BRAIN_OFFERS: usize = 3;
 /// How far beyond the playhead an ongoing outage is followed, unless the scenario is longer.
 const LOOK_AHEAD_US: Micros = 60_000_000;
 /// How long the runs go on after the outage, in addition to one client timeout.
@@ -56,8 +59,9 @@ pub struct Offer {
     pub before: RunResult,
     /// The result with the change.
     pub after: RunResult,
-    /// Whether the runs end at the playhead, so that the unchanged one has the availability that the page shows.
-    ends_at_playhead: bool,
+    harm: HarmKind,
+    /// The end of the runs, if requests still fail then in the unchanged one.
+    cut_off_us: Option<Micros>,
 }
 
 /// The metrics of a run, from its start to [`Advice::until`].
@@ -70,10 +74,16 @@ pub struct RunResult {
     pub lost_writes: u64,
     /// The time with a split brain.
     pub split_brain_us: Micros,
+    /// The lost writes if the newer master wins a split brain that goes on.
+    doomed_writes: u64,
+    /// What became of the read that is explained.
+    read: Option<OperationState>,
+    is_failing: bool,
 }
 
 impl RunResult {
-    fn downtime_us(self) -> Micros {
+    /// Returns the downtime.
+    pub fn downtime_us(self) -> Micros {
         self.availability.map_or(0, |share| share.all - share.good)
     }
 }
@@ -84,18 +94,13 @@ impl Advice {
         Some(AdviceSearch::new(player, &Diagnosis::of(player, None)?, None, lang).finish())
     }
 
-    /// Returns the sentence that introduces the offers, or says why there are none. It is `None` if there was nothing to try.
+    /// Says why there is no offer. Returns `None` if there is one, or if there was nothing to try.
     pub fn verdict(&self, lang: Lang) -> Option<String> {
         match self.limit_reached {
-            Some(limit) if self.offers.is_empty() => return Some(say::none_verified(lang, limit)),
-            Some(limit) => return Some(say::some_verified(lang, limit, self.until.us())),
-            None => {}
-        }
-        match self.simulated {
-            _ if !self.offers.is_empty() => Some(say::simulated_until(lang, self.until.us())),
-            _ if self.is_incomplete => Some(say::limit_reached(lang, MAX_EVENTS)),
-            0 => None,
-            simulated => Some(say::none_helps(lang, simulated)),
+            _ if !self.offers.is_empty() => None,
+            Some(limit) => Some(say::none_verified(lang, limit)),
+            None if self.is_incomplete => Some(say::limit_reached(lang, MAX_EVENTS)),
+            None => (self.simulated > 0).then(|| say::none_helps(lang).into()),
         }
     }
 }
@@ -104,11 +109,18 @@ impl Offer {
     /// Describes what the change did in the simulation.
     pub fn gain(&self, lang: Lang) -> String {
         let both = [self.before, self.after];
-        let (lost, split_us) = (both.map(|run| run.lost_writes), both.map(|run| run.split_brain_us));
-        if self.ends_at_playhead {
-            say::gain(lang, both.map(|run| run.availability), split_us, lost)
+        let [before_us, after_us] = both.map(RunResult::downtime_us);
+
+        let gain = match self.harm {
+            HarmKind::Outage => return say::downtime(lang, [before_us, after_us], self.cut_off_us),
+            HarmKind::LostWrites => say::lost_writes(lang, both.map(|run| run.lost_writes)),
+            HarmKind::SplitBrain => say::split_brain(lang, both.map(|run| run.split_brain_us)),
+            HarmKind::StaleRead => say::fresh_read(lang, self.after.read == Some(OperationState::Served)).into(),
+        };
+        if after_us > before_us + before_us / NOISE_PARTS + STEP_US / 2 {
+            say::with_more_downtime(lang, &gain)
         } else {
-            say::downtime_gain(lang, both.map(RunResult::downtime_us), split_us, lost)
+            gain
         }
     }
 }
@@ -118,7 +130,7 @@ impl Offer {
 pub struct AdviceSearch {
     /// The unchanged run, at the playhead.
     session: Session,
-    is_split_brain: bool,
+    harm: Harm,
     /// The start of the trouble, and its end unless it is ongoing.
     started: SimTime,
     ended: Option<SimTime>,
@@ -140,18 +152,18 @@ struct Trial {
     /// The time of the next check.
     next: SimTime,
     /// The harm up to the start of the trouble, and up to the end of its tail.
-    harm_before_us: Option<Micros>,
-    harm_after_us: Option<Micros>,
+    harm_before: Option<u64>,
+    harm_after: Option<u64>,
     /// The last check at which the trouble went on.
     last_trouble: SimTime,
 }
 
-/// A finished run. Its *harm* is the unavailable time, or the time with a split brain if that is what is explained.
+/// A finished run. Its *harm* is the downtime, the time with a split brain, or the number of lost writes or stale reads.
 #[derive(Clone, Copy, Debug)]
 struct Measured {
     result: RunResult,
-    harm_us: Micros,
-    harm_in_trouble_us: Micros,
+    harm: u64,
+    harm_in_trouble: u64,
     /// The share of requests that were served, among those with an outcome.
     served: f64,
 }
@@ -160,13 +172,13 @@ impl AdviceSearch {
     /// Prepares the search, without simulating. In a `challenge`, it tries only the changes that the challenge allows.
     pub fn new(player: &Player, diagnosis: &Diagnosis, challenge: Option<&Step>, lang: Lang) -> Self {
         let (candidates, combined) = diagnosis.candidates(player, challenge, lang, MAX_CANDIDATES - 1);
-        let (session, outage) = (Session { undone: Vec::new(), ..player.session() }, &diagnosis.outage);
+        let (session, harm) = (Session { undone: Vec::new(), ..player.session() }, diagnosis.harm.clone());
         Self {
             trial: (!candidates.is_empty()).then(|| Trial::new(session.clone(), None)),
             session,
-            is_split_brain: diagnosis.split_brain.is_some(),
-            started: outage.started,
-            ended: (!outage.is_ongoing).then_some(outage.until),
+            started: SimTime::from_us(harm.began().us().saturating_sub(1)),
+            ended: harm.ended(),
+            harm,
             candidates: candidates.into(),
             combined,
             baseline: None,
@@ -220,10 +232,10 @@ impl AdviceSearch {
         let (now, events) = (trial.player.now(), trial.player.world().events());
         let settled = self.ended.map(|ended| ended.after(self.tail_us()));
         if now == self.started {
-            trial.harm_before_us = Some(self.harm_us(result(&trial.player)));
+            trial.harm_before = Some(self.amount(result(&trial.player, &self.harm)));
         }
         if Some(now) == settled {
-            trial.harm_after_us = Some(self.harm_us(result(&trial.player)));
+            trial.harm_after = Some(self.amount(result(&trial.player, &self.harm)));
         }
         let end = match self.baseline {
             Some(_) if now >= self.advice.until => return self.conclude(trial),
@@ -245,7 +257,7 @@ impl AdviceSearch {
         if now < playhead {
             return false;
         }
-        let goes_on = if self.is_split_brain {
+        let goes_on = if self.harm.kind() == HarmKind::SplitBrain {
             recorder.split_brain_now().is_some()
         } else {
             recorder.status(now).is_some_and(|status| status.level != Level::Up)
@@ -258,23 +270,30 @@ impl AdviceSearch {
         is_over && (now == playhead || now.us().is_multiple_of(STEP_US)) || now >= last
     }
 
-    fn harm_us(&self, result: RunResult) -> Micros {
-        if self.is_split_brain { result.split_brain_us } else { result.downtime_us() }
+    fn amount(&self, result: RunResult) -> u64 {
+        match self.harm.kind() {
+            HarmKind::LostWrites => result.doomed_writes,
+            HarmKind::SplitBrain => result.split_brain_us,
+            HarmKind::Outage => result.downtime_us(),
+            HarmKind::StaleRead => (result.read == Some(OperationState::Stale)).into(),
+        }
     }
 
     /// Records a finished run, and starts the next.
     fn conclude(&mut self, trial: Trial) -> Option<Trial> {
-        let result = result(&trial.player);
-        let harm_us = self.harm_us(result);
-        let harm_in_trouble_us =
-            trial.harm_after_us.unwrap_or(harm_us).saturating_sub(trial.harm_before_us.unwrap_or(0));
-        let measured = Measured { result, harm_us, harm_in_trouble_us, served: served_share(&trial.player) };
+        let result = result(&trial.player, &self.harm);
+        let harm = self.amount(result);
+        let harm_in_trouble = trial.harm_after.unwrap_or(harm).saturating_sub(trial.harm_before.unwrap_or(0));
+        let measured = Measured { result, harm, harm_in_trouble, served: served_share(&trial.player) };
         if let (Some(baseline), Some(setting)) = (self.baseline, trial.setting) {
             self.advice.simulated += 1;
             // An outage's edges lie between two requests, so they can move although no request fares better.
-            if measured.is_better_than(&baseline) && (self.is_split_brain || measured.served > baseline.served) {
-                let ends_at_playhead = self.advice.until == self.session.now;
-                self.advice.offers.push(Offer { setting, before: baseline.result, after: result, ends_at_playhead });
+            let (harm, before) = (self.harm.kind(), baseline.result);
+            if measured.is_better_than(&baseline, harm)
+                && (harm != HarmKind::Outage || measured.served > baseline.served)
+            {
+                let cut_off_us = before.is_failing.then_some(self.advice.until.us());
+                self.advice.offers.push(Offer { setting, before, after: result, harm, cut_off_us });
             }
         } else {
             (self.baseline, self.advice.until) = (Some(measured), trial.player.now());
@@ -290,7 +309,8 @@ impl AdviceSearch {
     fn next_trial(&mut self) -> Option<Trial> {
         let offers = self.advice.offers.len();
         let setting = self.candidates.pop_front().or_else(|| self.combined.take().filter(|_| offers == 0));
-        let setting = setting.filter(|_| offers < MAX_OFFERS)?;
+        let is_split = matches!(self.harm, Harm::SplitBrain(_) | Harm::LostWrites(_, Some(_)));
+        let setting = setting.filter(|_| offers < if is_split { MAX_SPLIT_BRAIN_OFFERS } else { MAX_OFFERS })?;
         let session = Session { scenario: setting.alternative.scenario.clone(), ..self.session.clone() };
         Some(Trial::new(session, Some(setting)))
     }
@@ -299,19 +319,21 @@ impl AdviceSearch {
 impl Trial {
     fn new(session: Session, setting: Option<Setting>) -> Self {
         let (player, next) = (session.resume().0, SimTime::ZERO);
-        Self { setting, player, next, harm_before_us: None, harm_after_us: None, last_trouble: next }
+        Self { setting, player, next, harm_before: None, harm_after: None, last_trouble: next }
     }
 }
 
 impl Measured {
     /// Whether this run has clearly less harm, both in the trouble and in all, and no more lost writes or split brain.
-    fn is_better_than(&self, baseline: &Self) -> bool {
-        let gain_us = (baseline.harm_in_trouble_us.saturating_sub(self.harm_in_trouble_us))
-            .min(baseline.harm_us.saturating_sub(self.harm_us));
-        gain_us * NOISE_PARTS > baseline.harm_in_trouble_us
+    fn is_better_than(&self, baseline: &Self, harm: HarmKind) -> bool {
+        let gain = (baseline.harm_in_trouble.saturating_sub(self.harm_in_trouble))
+            .min(baseline.harm.saturating_sub(self.harm));
+        // The number of lost writes varies more, with the few that are in flight.
+        gain * (if harm == HarmKind::LostWrites { 2 } else { NOISE_PARTS }) > baseline.harm_in_trouble
+            && (harm != HarmKind::SplitBrain || baseline.harm.saturating_sub(self.harm) * NOISE_PARTS > baseline.harm)
             && self.result.availability.is_some() == baseline.result.availability.is_some()
-            && self.result.lost_writes <= baseline.result.lost_writes
-            && self.result.split_brain_us <= baseline.result.split_brain_us
+            && self.result.doomed_writes <= baseline.result.doomed_writes
+            && (harm == HarmKind::LostWrites || self.result.split_brain_us <= baseline.result.split_brain_us)
     }
 }
 
@@ -322,11 +344,16 @@ fn served_share(player: &Player) -> f64 {
     served as f64 / (served + failed).max(1) as f64
 }
 
-fn result(player: &Player) -> RunResult {
-    let metrics = player.metrics();
+fn result(player: &Player, harm: &Harm) -> RunResult {
+    let (recorder, now) = (player.metrics_recorder(), player.now());
+    let read =
+        recorder.operations().iter().find(|it| matches!(harm, Harm::StaleRead(read) if read.request == it.request));
     RunResult {
-        availability: player.metrics_recorder().run_availability(player.now()),
-        lost_writes: metrics.writes.lost,
-        split_brain_us: metrics.split_brain_us,
+        availability: recorder.run_availability(now),
+        lost_writes: recorder.losses().lost,
+        split_brain_us: player.metrics().split_brain_us,
+        doomed_writes: recorder.lost(),
+        read: read.map(|read| read.state),
+        is_failing: recorder.status(now).is_some_and(|status| status.level != Level::Up),
     }
 }

@@ -2,6 +2,7 @@
 
 use std::mem::discriminant;
 
+use ha_lab_engine::causes::Harm;
 use ha_lab_engine::explain::key_events;
 use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_engine::why::{self, Cause, CauseKind};
@@ -20,16 +21,19 @@ impl Diagnosis {
     /// Returns the events that decided the outage, oldest first: its faults and repairs, the causes of its failover, and the changes of
     /// route. Probes are left out, because they only measure the outage. For a split brain, the events end where it began.
     pub fn chain(&self, player: &Player) -> Vec<Cause> {
-        let outage = &self.outage;
-        let until = self.split_brain.map_or(outage.until, |split| split.from);
-        let events = key_events(player, outage.fault.map_or(outage.started, |(at, _)| at.min(outage.started)), until);
+        let (began, split) =
+            (self.harm.began(), if let Harm::SplitBrain(split) = self.harm { Some(split) } else { None });
+        // An incident ends when its last failed request is sent, which may be just before the event that ends it.
+        let timeout_us = if matches!(self.harm, Harm::Outage(_)) { player.scenario().clients.timeout_us } else { 0 };
+        let until = split.map_or(self.until.after(timeout_us), |split| split.from);
+        let events = key_events(player, self.trigger.fault.map_or(began, |(at, _)| at.min(began)), until);
+        let is_node =
+            |record: &RecordedEvent| record.event.machine().is_some_and(|id| player.run().layout().data.contains(&id));
         let is_kind = |record: &RecordedEvent, kind| EventKind::of(record.at, &record.event) == Some(kind);
-        let promotion = events
-            .iter()
-            .rfind(|record| is_kind(record, EventKind::Promotion) && record.event.machine() == outage.promoted);
+        let promotion = events.iter().rfind(|record| is_kind(record, EventKind::Promotion) && is_node(record));
         let last = promotion.or_else(|| events.iter().rfind(|record| is_kind(record, EventKind::Election)));
         let mut chain = last.map(|record| why::chain(player, record.order)).unwrap_or_default();
-        if let Some(began) = self.split_brain.and_then(|split| why::split_brain_began(player, &split)) {
+        if let Some(began) = split.and_then(|split| why::split_brain_began(player, &split)) {
             chain.extend(why::chain(player, began));
         }
         let is_listed = |record: &&RecordedEvent| match record.event {

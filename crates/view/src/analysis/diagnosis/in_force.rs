@@ -2,12 +2,13 @@
 //!
 //! A suggestion starts from these. It is then moved into the run's own scenario, so that it differs from the run in nothing else.
 
+use ha_lab_engine::causes::Harm;
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, Scenario, Scheduled, Setup, parse};
 use ha_lab_sim::SimTime;
 use serde_json::Value;
 
-use super::{Outage, Setting};
+use super::Setting;
 use crate::edit::forget_missing_machines;
 use crate::forms::settings::{self, Draft};
 
@@ -22,8 +23,8 @@ pub(super) struct InForce {
 impl InForce {
     /// Returns the settings at the playhead, or halfway through an outage that is over, because a change may have ended it. Returns
     /// `None` if nothing has been changed by then.
-    pub(super) fn during(outage: &Outage, player: &Player) -> Option<Self> {
-        let at = if outage.is_ongoing { outage.until } else { outage.started.after(outage.length_us() / 2) };
+    pub(super) fn during(harm: &Harm, player: &Player) -> Option<Self> {
+        let at = harm.ended().map_or(player.now(), |ended| harm.began().after(ended.since(harm.began()) / 2));
         let start = player.scenario();
         let fresh = player.session().resume().0;
         let scheduled = fresh.run().schedule().upcoming().iter().map(|entry| (entry.at, &entry.action));

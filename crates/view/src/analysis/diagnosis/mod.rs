@@ -1,5 +1,4 @@
-//! Explains an outage: its cause, what the service waited for and for how long, and the settings behind each wait. A split brain
-//! has a cause and settings too.
+//! Finds the settings that a harm may depend on. For an outage, they follow from what the service waited for.
 //!
 //! "Why?" and "What if" both use it. It replays the past, so the playhead doesn't move.
 //!
@@ -19,20 +18,23 @@
 mod advice;
 pub(crate) mod allowed;
 mod chain;
+mod compat;
 mod in_force;
 mod kubernetes;
 mod settings;
 #[cfg(test)]
 mod tests;
 
-use ha_lab_engine::explain::Outage;
+use ha_lab_engine::causes::{Harm, HarmKind};
+use ha_lab_engine::explain::{Outage, faults};
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::Player;
-use ha_lab_sim::{Fault, MachineId, Micros};
+use ha_lab_sim::{Fault, MachineId, Micros, SimTime};
 use ha_lab_systems::ha::program::Hold;
-use ha_lab_systems::measure::{Cause, ReachedLimit, SplitBrain};
+use ha_lab_systems::ha::{Ha, Impact};
+use ha_lab_systems::measure::{Cause, ReachedLimit};
+use ha_lab_text::Lang;
 use ha_lab_text::why::{self, Wait};
-use ha_lab_text::{Lang, Names, duration, limit};
 
 #[doc(hidden)]
 pub use self::advice::{Advice, AdviceSearch, Offer, RunResult};
@@ -41,16 +43,17 @@ pub use self::settings::Setting;
 pub(crate) use self::settings::timeouts;
 use self::settings::{Form, MAX_SETTINGS};
 
-/// The explanation of one outage, or of one split brain.
+/// The settings behind an outage or another harm.
 #[derive(Clone, Debug)]
 pub struct Diagnosis {
-    outage: Outage,
-    /// What the service waited for, longest first. The durations add up to the outage. Empty only for a split brain.
+    harm: Harm,
+    /// The end of the harm, or the present.
+    until: SimTime,
+    /// What the service waited for in an outage, the most important first. The durations add up to the outage.
     waits: Vec<(Wait, Micros)>,
-    /// The machines that the outage's fault hit, as a bit set.
+    trigger: Trigger,
+    /// The machines that the trigger hit, as a bit set.
     hit: u32,
-    /// The split brain that is explained. `outage` then has its times and its fault.
-    split_brain: Option<SplitBrain>,
     /// The first limit of the simulator that the run has reached.
     limit: Option<ReachedLimit>,
     /// A node that the real program's rules keep from ending the outage.
@@ -59,52 +62,44 @@ pub struct Diagnosis {
     in_force: Option<InForce>,
 }
 
+/// What set a harm off. It only selects the changes to try.
+#[derive(Clone, Copy, Debug)]
+struct Trigger {
+    /// The last of the causes, or without replays the nearest fault.
+    fault: Option<(SimTime, Fault<Ha>)>,
+    cause: Cause,
+}
+
 impl Diagnosis {
-    /// Explains the outage with this index, or else the current or last one. Returns `None` if there has been none.
+    /// Explains the incident with the outage of this index, or else the current or last one. Returns `None` if there has been none.
     pub fn of(player: &Player, index: Option<usize>) -> Option<Self> {
         let outage = Outage::at_playhead(player, index)?;
-        let limit = player.metrics_recorder().reached_limits().first().copied();
-        Some(Self {
-            waits: outage.waits(player),
-            hit: outage.hit(player),
-            hold: outage.hold(player),
-            in_force: InForce::during(&outage, player),
-            outage,
-            split_brain: None,
-            limit,
-        })
+        let waits = outage.waits(player);
+        Some(Self::new(player, Harm::Outage(outage), waits, None))
     }
 
-    /// Explains the current or last split brain. Returns `None` if there has been none.
-    #[doc(hidden)]
-    pub fn of_split_brain(player: &Player) -> Option<Self> {
-        let recorder = player.metrics_recorder();
-        let split = recorder.split_brain_now().or(recorder.split_brains().last().copied())?;
-        let outage = Outage::of_split_brain(player, &split);
-        let limit = recorder.reached_limits().first().copied();
-        let (hit, in_force) = (outage.hit(player), InForce::during(&outage, player));
-        Some(Self { waits: Vec::new(), hit, outage, split_brain: Some(split), limit, hold: None, in_force })
+    /// `caused_at` is the time of the harm's last cause, if that is known.
+    pub(crate) fn new(player: &Player, harm: Harm, waits: Vec<(Wait, Micros)>, caused_at: Option<SimTime>) -> Self {
+        let outage = if let Harm::Outage(outage) = &harm { Some(outage) } else { None };
+        let fault = faults(player, SimTime::ZERO, caused_at.unwrap_or(harm.began()))
+            .rfind(|(_, fault)| Impact::of(fault) != Impact::Repair)
+            .or_else(|| outage?.nearest_fault(player));
+        let together = fault.into_iter().flat_map(|(at, _)| faults(player, at, at));
+        Self {
+            until: harm.ended().unwrap_or(player.now()),
+            waits,
+            trigger: Trigger { fault, cause: outage.map_or(Cause::Unknown, Outage::cause) },
+            hit: together.filter_map(|(_, fault)| fault.machine()).fold(0, |set, machine| set | 1 << machine.index()),
+            limit: player.metrics_recorder().reached_limits().first().copied(),
+            hold: outage.and_then(|outage| outage.hold(player)),
+            in_force: InForce::during(&harm, player),
+            harm,
+        }
     }
 
-    /// Returns a warning if the run has reached a limit of the simulator, which may be the real cause.
-    #[doc(hidden)]
-    pub fn limit_warning(&self, names: &Names, lang: Lang) -> Option<String> {
-        self.limit.map(|reached| limit::reached(lang, &reached, names))
-    }
-
-    /// Returns the settings behind the longest wait, the most important first.
-    pub fn settings(&self, player: &Player, lang: Lang) -> Vec<Setting> {
-        self.settings_in(player, None, lang)
-    }
-
-    /// Like [`Self::settings`], but in a `challenge` only those whose change it allows.
-    #[doc(hidden)]
-    pub fn settings_in(&self, player: &Player, challenge: Option<&Step>, lang: Lang) -> Vec<Setting> {
-        let form = self.form(player, challenge, lang);
-        form.settings(&self.rules(&form)[0])
-            .filter_map(|setting| self.in_run(setting, player))
-            .take(MAX_SETTINGS)
-            .collect()
+    /// Returns the duration of an outage.
+    fn length_us(&self) -> Micros {
+        self.waits.iter().map(|(_, us)| us).sum()
     }
 
     fn form<'a>(&'a self, player: &'a Player, challenge: Option<&'a Step>, lang: Lang) -> Form<'a> {
@@ -119,11 +114,16 @@ impl Diagnosis {
         }
     }
 
-    /// Returns the rules of each wait, or else those of a split brain.
+    /// Returns the rules of each wait of an outage, or else those of the harm.
     fn rules(&self, form: &Form) -> Vec<Vec<settings::Rule>> {
-        match self.split_brain {
-            Some(_) => vec![settings::SPLIT_BRAIN.to_vec()],
-            None => self.waits.iter().map(|(wait, _)| form.rules(*wait, &self.outage)).collect(),
+        match self.harm.kind() {
+            HarmKind::Outage => self.waits.iter().map(|(wait, _)| form.rules(*wait, &self.trigger)).collect(),
+            HarmKind::LostWrites if matches!(self.harm, Harm::LostWrites(_, None)) => {
+                vec![settings::LOST_WRITES.to_vec()]
+            }
+            HarmKind::LostWrites => vec![settings::SPLIT_BRAIN.to_vec(), settings::LOST_WRITES.to_vec()],
+            HarmKind::SplitBrain => vec![settings::SPLIT_BRAIN.to_vec()],
+            HarmKind::StaleRead => vec![settings::STALE_READ.to_vec()],
         }
     }
 
@@ -136,7 +136,11 @@ impl Diagnosis {
         most: usize,
     ) -> (Vec<Setting>, Option<Setting>) {
         let form = self.form(player, challenge, lang);
-        let (rules, mut found) = (self.rules(&form), Vec::<Setting>::new());
+        let (mut rules, mut found) = (self.rules(&form), Vec::<Setting>::new());
+        // A faster network shortens nearly every outage, so it is tried only where messages took longest.
+        for minor in &mut rules[1..] {
+            minor.retain(|(ending, _)| !ending.ends_with("/lo_us"));
+        }
         for setting in
             rules.iter().flat_map(|rules| form.settings(rules)).filter_map(|setting| self.in_run(setting, player))
         {
@@ -159,8 +163,8 @@ impl Diagnosis {
     ) -> Vec<(Setting, String)> {
         let form = self.form(player, challenge, lang);
         let each = |(wait, us): &(Wait, Micros)| {
-            let share = why::share(lang, *wait, *us, self.outage.length_us());
-            let rules = form.rules(*wait, &self.outage);
+            let share = why::share(lang, *wait, *us, self.length_us());
+            let rules = form.rules(*wait, &self.trigger);
             form.settings(&rules)
                 .filter_map(|setting| self.in_run(setting, player))
                 .take(MAX_SETTINGS)
@@ -168,34 +172,5 @@ impl Diagnosis {
                 .collect::<Vec<_>>()
         };
         self.waits.iter().flat_map(each).collect()
-    }
-
-    /// Returns three sentences: the cause, the longest phase, and its `settings`.
-    pub fn sentences(&self, settings: &[Setting], names: &Names, lang: Lang) -> [String; 3] {
-        let Outage { cause, fault, started, shard, is_ongoing, .. } = self.outage;
-        let length_us = self.outage.length_us();
-        let cause = match fault {
-            Some((at, Fault::PowerLoss(_))) if let Some(zones) = names.whole_zones(self.hit) => {
-                why::zone_down_at(lang, at, &zones, names)
-            }
-            Some((at, fault)) if cause != Cause::FalseAlarm => why::fault_at(lang, at, &fault, names),
-            _ => why::without_fault(lang, started, cause),
-        };
-        let named: Vec<_> = settings.iter().map(|setting| (setting.name, setting.value.as_str())).collect();
-        if let Some(split) = &self.split_brain {
-            let settings =
-                if named.is_empty() { why::no_setting_prevents(lang).into() } else { why::settings(lang, &named) };
-            return [cause, why::split_brain(lang, split, length_us, names), settings];
-        }
-        let mut longest = why::longest(lang, self.waits[0], length_us, is_ongoing, shard);
-        // The outage may be one of several in its incident, or concern only the probes of one shard.
-        if let Some(us) = self.outage.incident_us.filter(|us| duration(lang, *us) != duration(lang, length_us)) {
-            longest += &why::in_incident(lang, us, is_ongoing);
-        }
-        if let Some((node, hold)) = self.hold {
-            longest += if lang == Lang::En { " " } else { "" };
-            longest += &ha_lab_text::program::hold(lang, &names.name(lang, node), hold, names);
-        }
-        [cause, longest, why::settings(lang, &named)]
     }
 }

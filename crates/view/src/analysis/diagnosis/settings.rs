@@ -10,7 +10,7 @@ use ha_lab_text::why::{self, Wait};
 use ha_lab_text::{Lang, about, advice, length};
 use serde_json::{Value, json};
 
-use super::{Outage, allowed};
+use super::{Trigger, allowed};
 use crate::forms::settings::{self, Control, Draft, Field, Page, Unit, variant};
 use crate::results::compare::{Alternative, setting_name, value_text};
 
@@ -93,16 +93,35 @@ pub(super) const SPLIT_BRAIN: &[Rule] = &[
     ("/fencing/stonith", SwitchOn),
 ];
 
+/// The settings that make a master wait for another copy or for the disk.
+pub(super) const LOST_WRITES: &[Rule] = &[
+    ("/replication/mode", Choose("semi_sync")),
+    ("/replication/fallback", Choose("strict")),
+    ("/replication/durability", Choose("synced")),
+    ("/replication/mode", Choose("sync")),
+    ("/min_replicas", SwitchOn),
+    ("/workers/copies", Add(1)),
+    ("/system", Choose("master_standby")),
+];
+/// The settings that keep a copy from answering with an old value.
+pub(super) const STALE_READ: &[Rule] = &[
+    ("/reads", Choose("linearizable")),
+    ("/clients/reads_anywhere", SwitchOff),
+    ("/replication/mode", Choose("sync")),
+    ("/standby/serves_reads", SwitchOff),
+    ("/fencing/lease", SwitchOn),
+];
+
 /// Pairs of settings that are the ends of one range, and are changed together.
 const RANGES: [(&str, &str); 3] =
     [("/election_lo_us", "/election_hi_us"), ("/reaction_lo_us", "/reaction_hi_us"), ("/lo_us", "/hi_us")];
 
-fn rules(wait: Wait, outage: &Outage, Form { document, raised_ttl_us, .. }: &Form) -> Vec<Rule> {
+fn rules(wait: Wait, trigger: &Trigger, Form { document, raised_ttl_us, .. }: &Form) -> Vec<Rule> {
     let options = &document["system"][variant(&document["system"])];
     let agent = &options["decision"]["manager"]["agent"];
     let has_sentinels = variant(&options["decision"]) == "sentinels";
-    let fault = outage.fault.map(|(_, fault)| fault);
-    let was_alive = outage.cause == Cause::FalseAlarm || matches!(fault, Some(Fault::Delay(..) | Fault::Loss(..)));
+    let fault = trigger.fault.map(|(_, fault)| fault);
+    let was_alive = trigger.cause == Cause::FalseAlarm || matches!(fault, Some(Fault::Delay(..) | Fault::Loss(..)));
     let rules: &[Rule] = match wait {
         Wait::Detection if has_sentinels => &DETECTION[..1],
         Wait::Detection => DETECTION,
@@ -190,8 +209,8 @@ fn rules(wait: Wait, outage: &Outage, Form { document, raised_ttl_us, .. }: &For
 }
 
 /// Returns the rules of the waits that only a service has, or for which it has other settings.
-fn service_rules(wait: Wait, outage: &Outage, scenario: &Scenario) -> Option<&'static [Rule]> {
-    let is_gray = matches!(outage.fault, Some((_, Fault::Command(_, Command::Gray { .. }))));
+fn service_rules(wait: Wait, trigger: &Trigger, scenario: &Scenario) -> Option<&'static [Rule]> {
+    let is_gray = matches!(trigger.fault, Some((_, Fault::Command(_, Command::Gray { .. }))));
     Some(match wait {
         Wait::Vrrp => &[("/keepalived/advert_us", Halve)],
         Wait::VipStuck => {
@@ -205,6 +224,12 @@ fn service_rules(wait: Wait, outage: &Outage, scenario: &Scenario) -> Option<&'s
             ("/global_balancer/check/interval_us", Halve),
         ],
         Wait::DnsTtl => &[("/ingress/dns/ttl_us", Halve)],
+        Wait::NoBackend => &[
+            ("/fail_timeout_us", Halve),
+            ("/database/timeout_us", Halve),
+            ("/app/nodes", Add(1)),
+            ("/pool/nodes", Add(1)),
+        ],
         Wait::NoApp => &[("/app/nodes", Add(1)), ("/pool/nodes", Add(1))],
         Wait::RetryStorm => &[
             ("/database/circuit_breaker", SwitchOn),
@@ -244,7 +269,7 @@ fn service_rules(wait: Wait, outage: &Outage, scenario: &Scenario) -> Option<&'s
             ("/load_balancers/timeout_us", WithinClientTimeout(2)),
         ],
         Wait::NoRouter
-            if outage
+            if trigger
                 .fault
                 .and_then(|(_, fault)| fault.machine())
                 .is_some_and(|id| scenario.layout().service.load_balancers.contains(&id)) =>
@@ -292,10 +317,10 @@ impl<'a> Form<'a> {
     }
 
     /// Returns the rules of a wait, the most important first.
-    pub(super) fn rules(&self, wait: Wait, outage: &Outage) -> Vec<Rule> {
+    pub(super) fn rules(&self, wait: Wait, trigger: &Trigger) -> Vec<Rule> {
         super::kubernetes::rules(wait, self.scenario)
-            .or_else(|| service_rules(wait, outage, self.scenario))
-            .map_or_else(|| rules(wait, outage, self), <[Rule]>::to_vec)
+            .or_else(|| service_rules(wait, trigger, self.scenario))
+            .map_or_else(|| rules(wait, trigger, self), <[Rule]>::to_vec)
     }
 
     /// Returns the setting of each rule that applies.
@@ -387,7 +412,7 @@ impl Change {
             (SwitchOn, Control::Flag) => json!(true),
             (SwitchOff, Control::Flag) if value == true => json!(false),
             (SwitchOn, Control::Present(contents)) if value.is_null() => contents.clone(),
-            (Choose(name), Control::Choice(choices)) => {
+            (Choose(name), Control::Choice(choices)) if variant(value) != name => {
                 choices.iter().find(|choice| variant(&choice.contents) == name)?.contents.clone()
             }
             (Zero, _) => json!(0),

@@ -1,7 +1,7 @@
 //! The diagnosis names the right wait and setting, and the engine confirms that the setting matters.
 
 use ha_lab_engine::scenario::{Scenario, parse, preset};
-use ha_lab_sim::SimTime;
+use ha_lab_text::Names;
 use ha_lab_text::why::link;
 
 use super::*;
@@ -63,7 +63,7 @@ fn changing_the_named_setting_shortens_the_longest_wait() {
     for (name, seconds, wait, ending) in CASES {
         let player = built_in(name, seconds);
         let diagnosis = Diagnosis::of(&player, None).expect(name);
-        assert_eq!(diagnosis.waits.iter().map(|(_, us)| us).sum::<Micros>(), diagnosis.outage.length_us(), "{name}");
+        assert_eq!(diagnosis.length_us(), Outage::at_playhead(&player, None).unwrap().incident.failing_us(), "{name}");
         let (found, before_us) = diagnosis.waits[0];
         let setting = diagnosis.settings(&player, Lang::En).into_iter().next();
         let Some(setting) = setting.filter(|setting| found == wait && setting.pointer.ends_with(ending)) else {
@@ -86,7 +86,7 @@ fn a_lease_that_expires_under_a_healthy_master_is_made_longer() {
     let before = Diagnosis::of(&player, None).expect("an outage");
     let longer = before.settings(&player, Lang::En).remove(0).alternative.scenario;
     let after = Diagnosis::of(&played(longer, 28), None).expect("the slow link outlasts this lease too");
-    assert!(after.outage.started > before.outage.until);
+    assert!(after.harm.began() > before.until);
 }
 
 #[test]
@@ -126,7 +126,7 @@ fn an_ongoing_outage_is_explained_even_before_a_probe_has_timed_out() {
         let player = built_in(name, seconds);
         let diagnosis = Diagnosis::of(&player, None).expect(name);
         assert_eq!(
-            (diagnosis.waits[0].0, diagnosis.outage.is_ongoing),
+            (diagnosis.waits[0].0, diagnosis.harm.ended().is_none()),
             (wait, true),
             "{name}: {}",
             answer(&player, Lang::En)

@@ -47,7 +47,7 @@ pub fn numbers(player: &Player, options: &FigureOptions) -> String {
             None => "--muted",
         };
         let right = Point::new(WIDTH - MARGIN, 112.0);
-        svg.text(right, 440.0, TextStyle::bold(20.0, ink).to_the_left(), &status::label(lang, current, now));
+        svg.text(right, 440.0, TextStyle::bold(20.0, ink).to_the_left(), &status::label_of(lang, recorder, now));
     } else {
         svg.text(Point::new(MARGIN, 110.0), content_width, TextStyle::bold(24.0, "--ink"), t.not_measured);
     }

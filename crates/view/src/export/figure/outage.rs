@@ -1,6 +1,6 @@
 //! The outage breakdown figure: a bar of the outage's phases, with a legend.
 
-use ha_lab_engine::explain::WaitSamples;
+use ha_lab_engine::explain::{Outage, WaitSamples};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::SimTime;
 use ha_lab_text::{cause, clock, duration, parts};
@@ -10,7 +10,7 @@ use super::{FigureOptions, caption, title_and_time};
 use crate::drawing::geometry::{Point, Rect};
 use crate::results::breakdown::Breakdown;
 use crate::results::metrics;
-use crate::results::status::default_outage;
+
 use crate::stage::card::parts::widest;
 
 /// The width of the view box. The figure is scaled to the requested size.
@@ -23,13 +23,13 @@ const BAR: Rect = Rect { x: MARGIN, y: 112.0, w: WIDTH - 2.0 * MARGIN, h: 52.0 }
 /// Draws the ongoing outage, or else the last one.
 pub fn outage(player: &Player, options: &FigureOptions) -> String {
     let t = options.lang.texts();
-    let (recorder, now, lang) = (player.metrics_recorder(), player.now(), options.lang);
+    let lang = options.lang;
     let title = title_and_time(player, options);
-    let recorded = || {
-        let outage = recorder.incidents().get(default_outage(recorder, now))?;
-        Some(Breakdown::recorded(recorder, outage, recorder.counted_until(outage, now), lang))
+    let breakdown = |outage: Outage| {
+        let timed = || Breakdown::timed(player.metrics_recorder(), &outage, player.now(), lang);
+        Breakdown::of(player, &outage, &mut WaitSamples::default(), lang).unwrap_or_else(timed)
     };
-    let Some(incident) = Breakdown::of_cluster(player, &mut WaitSamples::default(), lang).or_else(recorded) else {
+    let Some(incident) = Outage::at_playhead(player, None).map(breakdown) else {
         let mut svg = Svg::new(Some(player), options, WIDTH, 110.0, &format!("{title}: {}", t.no_outage));
         caption(&mut svg, player, WIDTH, 1.0);
         svg.text(Point::new(MARGIN, 76.0), BAR.w, TextStyle::plain(16.0, "--muted"), t.no_outage);
@@ -43,7 +43,8 @@ pub fn outage(player: &Player, options: &FigureOptions) -> String {
     let mut svg = Svg::new(Some(player), options, WIDTH, height, &format!("{title}. {heading}, {}", shown[0]));
     caption(&mut svg, player, WIDTH, 1.0);
     svg.text(Point::new(MARGIN, 70.0), BAR.w - 320.0, TextStyle::bold(20.0, "--ink"), heading);
-    let summary = format!("{} · {}", shown[0], cause(lang, incident.cause).name);
+    let summary =
+        incident.known_cause().map_or(shown[0].clone(), |kind| format!("{} · {}", shown[0], cause(lang, kind).name));
     svg.text(Point::new(BAR.right(), 70.0), 300.0, TextStyle::bold(20.0, "--ink").to_the_left(), &summary);
 
     // Label the ends of the bar with the start and end times.

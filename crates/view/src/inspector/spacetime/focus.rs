@@ -61,7 +61,7 @@ impl Spacetime {
         (self.axis.top, self.axis.follows) = (from.us() as f64, outage.is_ongoing);
         self.focus = Some(Focus {
             started: outage.started,
-            failed: outage.fault.and_then(|(_, fault)| fault.machine()),
+            failed: outage.nearest_fault(player).and_then(|(_, fault)| fault.machine()),
             range: (from, if outage.is_ongoing { SimTime::NEVER } else { until }),
             branch: player.branch(),
         });

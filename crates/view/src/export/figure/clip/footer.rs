@@ -46,7 +46,7 @@ fn badges(svg: &mut Svg, row: Rect, player: &Player) {
     let counts = counts
         .map(|(number, words)| (format!("{} {words}", count(number)), Some(Icon::Alert), "--down-soft", "--down"));
     let badges = [
-        Some((status::label(lang, current, now), icon, fill, ink)),
+        Some((status::label_of(lang, recorder, now), icon, fill, ink)),
         crate::results::status::fallback_share(player)
             .map(|share| (status::fallbacks(lang, share), None, "--warn-soft", "--warn")),
         recorder

@@ -1,0 +1,155 @@
+//! Where and how a harm happened. It is read from the run's state and records, without a replay.
+
+use std::mem::discriminant;
+
+use ha_lab_engine::causes::Harm;
+use ha_lab_engine::explain::{
+    Assessment, Belief, FailurePoint, Obstacle, Outage, Reason, Situation, beliefs, is_outside_group, key_events,
+    why_not_master,
+};
+use ha_lab_engine::player::Player;
+use ha_lab_sim::{Event, Fault, Micros, SimTime};
+use ha_lab_systems::ha::config::{ReplicationMode, SilenceLimit};
+use ha_lab_systems::ha::inspect::best_standby;
+use ha_lab_systems::ha::message::Command;
+use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::program::Hold;
+use ha_lab_systems::ha::shape::Decider;
+use ha_lab_systems::measure::{DataLoss, Operation, OperationState};
+use ha_lab_text::caption::{Caption, Impact};
+use ha_lab_text::why::account::{self as say, LostBy};
+use ha_lab_text::{Lang, Names, explain, why};
+
+/// How long before a loss the event may be that lost the writes.
+const LOSS_US: Micros = 60_000_000;
+
+pub(super) fn join<const N: usize>(lang: Lang, sentences: [String; N]) -> String {
+    let sentences: Vec<_> = sentences.into_iter().filter(|sentence| !sentence.is_empty()).collect();
+    sentences.join(if lang == Lang::En { " " } else { "" })
+}
+
+/// Returns the account of a harm. That of an outage that has ended is empty, because it needs an earlier state.
+pub(super) fn of_harm(player: &Player, harm: &Harm, lang: Lang) -> String {
+    let (names, operations) =
+        (&Names::in_scenario(player.scenario(), player.world().config()), player.metrics_recorder().operations());
+    match harm {
+        Harm::LostWrites(loss, split) => {
+            let by = split.map_or_else(|| lost_by(player, loss), |split| LostBy::SplitBrain(split.nodes));
+            // After several losses, the user's write may belong to an earlier one.
+            let earlier = player.metrics_recorder().losses().lost - loss.writes;
+            let own = operations.iter().rfind(|write| earlier == 0 && write.state == OperationState::Lost);
+            let rest = (earlier > 0).then(|| say::earlier_losses(lang, earlier));
+            join(
+                lang,
+                [
+                    say::lost_writes(lang, loss.writes, own.and_then(|write| write.value), by, names),
+                    rest.unwrap_or_default(),
+                ],
+            )
+        }
+        Harm::SplitBrain(split) => {
+            let (us, total_us) =
+                (split.until.unwrap_or(player.now()).since(split.from), player.metrics().split_brain_us);
+            let is_repeated = player.metrics_recorder().split_brains().iter().any(|other| other.from < split.from);
+            let rest = is_repeated.then(|| say::last_of_split_brains(lang, total_us));
+            join(lang, [why::split_brain(lang, split, us, names), rest.unwrap_or_default()])
+        }
+        Harm::Outage(outage) if outage.is_ongoing => of_outage(player, outage, lang),
+        Harm::Outage(_) => String::new(),
+        Harm::StaleRead(read) => of_stale_read(read, operations, lang, names).unwrap_or_default(),
+    }
+}
+
+fn of_stale_read(read: &Operation, operations: &[Operation], lang: Lang, names: &Names) -> Option<String> {
+    let missed = operations.iter().rfind(|write| write.state.is_acknowledged() && write.ended <= Some(read.at))?;
+    Some(say::stale_read(lang, read.node?, [read.value?, missed.value?], names))
+}
+
+fn lost_by(player: &Player, loss: &DataLoss) -> LostBy {
+    let (config, failovers) = (player.world().config(), player.metrics_recorder().failovers());
+    let is_async =
+        config.nodes.replication.mode == ReplicationMode::Async && config.shape().decider != Decider::Members;
+    let events = key_events(player, SimTime::from_us(loss.from.us().saturating_sub(LOSS_US)), loss.from);
+    let restore = events.iter().rev().find_map(|record| match record.event {
+        Event::Fault { fault: Fault::Command(node, Command::Restore), .. } => Some(node),
+        _ => None,
+    });
+    let last = events.iter().rev().find_map(|record| match record.event {
+        Event::Fault { fault: Fault::WipeDisk(machine), .. } if record.at == loss.from => Some(LostBy::Disk(machine)),
+        Event::Note { machine, note: Note::BecameMaster { .. }, .. } if config.layout.data.contains(&machine) => {
+            Some(match () {
+                () if restore == Some(machine) => LostBy::Restore(machine),
+                () if failovers.iter().any(|it| it.at == record.at && (it.lost > 0 || config.shards() == 1)) => {
+                    LostBy::Failover(machine, is_async)
+                }
+                () if record.at == loss.from => LostBy::Restart(machine),
+                () => LostBy::Unknown,
+            })
+        }
+        _ => None,
+    });
+    last.unwrap_or(LostBy::Unknown)
+}
+
+/// Says where and why requests fail at the playhead, which is in this incident.
+pub fn of_outage(player: &Player, outage: &Outage, lang: Lang) -> String {
+    let (world, Assessment { situation, also, point, blocking, .. }) =
+        (player.world(), Assessment::during(player, outage));
+    let (config, names) = (world.config(), &Names::in_scenario(player.scenario(), world.config()));
+    let (also, situation) = match blocking {
+        Some(blocking)
+            if matches!(situation, Situation::SplitBrain(_))
+                || blocking != situation && matches!(blocking, Situation::Failing(_)) =>
+        {
+            (None, blocking)
+        }
+        _ => (also, situation),
+    };
+    // Of several machines with the same fault, both sentences name the same one.
+    let situation = match situation {
+        Situation::Mistaken(first) => {
+            let is_alike = |other: &Belief| {
+                discriminant(other) == discriminant(&first) && point.is_some_and(|it| it.fate.machine == other.about())
+            };
+            Situation::Mistaken(beliefs(world).into_iter().find(is_alike).unwrap_or(first))
+        }
+        other => other,
+    };
+    let says_fate = |point: &FailurePoint| match &situation {
+        Situation::Mistaken(belief @ (Belief::Ask { .. } | Belief::Healthy { .. })) => {
+            belief.about() == point.fate.machine
+        }
+        other => matches!(other, Situation::Failing(_)),
+    };
+    let fate = point.filter(|point| !says_fate(point)).map(|point| say::fate(lang, point, names));
+    let obstacle = best_standby(world).and_then(|standby| Some((standby, why_not_master(world, standby)?)));
+    let detail = match (&situation, obstacle, config.nodes.detection.limit) {
+        (
+            Situation::Mistaken(Belief::Follow { who, .. }),
+            Some((_, Obstacle::Follows { silence: Some(_), .. })),
+            SilenceLimit::Missed { heartbeats },
+        ) => say::missed_heartbeats(lang, who, heartbeats.into(), config.nodes.detection.heartbeat_us, names),
+        (Situation::Vacant(_) | Situation::LeaderRace | Situation::Campaign(_), Some((standby, why)), _)
+            if !matches!(
+                why,
+                Obstacle::Asks { .. }
+                    | Obstacle::Follows { .. }
+                    | Obstacle::Sentinels { .. }
+                    | Obstacle::Operator { .. }
+                    | Obstacle::Manager { leaderless: false, .. }
+            ) =>
+        {
+            explain::obstacle(lang, standby, &why, names)
+        }
+        (Situation::Failing(Reason::NoReplica(_, missing)), ..) => {
+            let outside = missing.iter().find(|id| is_outside_group(world, **id));
+            let sentence =
+                |id: &_| Caption::new(Situation::Held(*id, Hold::OutsideGroup), Impact::Unknown, 0).text(lang, names);
+            outside.map(sentence).unwrap_or_default()
+        }
+        _ => String::new(),
+    };
+    let mut caption = Caption::new(situation, Impact::Unknown, 0);
+    caption.also = also;
+    join(lang, [fate.unwrap_or_default(), caption.text(lang, names), detail])
+}
