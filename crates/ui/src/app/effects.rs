@@ -72,6 +72,8 @@ impl App {
             Effect::StartExcursion(excursion) => self.navigate(|lab| lab.start_excursion(*excursion)),
             Effect::EndExcursion => lab.end_excursion(),
             Effect::Compare(scenario) => self.navigate(|lab| lab.compare_with(*scenario)),
+            Effect::CompareChange(change, at) => self.navigate(|lab| lab.compare_with_change(*change, at)),
+            Effect::CompareReplays(runs) => self.navigate(|lab| lab.compare_replays(*runs)),
             Effect::KeepRun(index) => self.navigate(|lab| lab.keep_run(index)),
             Effect::FromTwin(effect) => match lab.translate_from_twin(*effect) {
                 Some(effect) => self.apply(effect),
@@ -79,12 +81,7 @@ impl App {
             },
 
             Effect::Highlight(event) => self.publish(&Event::HighlightChosen(event)),
-            Effect::Why(why) => {
-                if matches!(why, Why::Outage | Why::SplitBrain) {
-                    self.document.opening_dialog(lab);
-                }
-                self.publish(&Event::WhyAsked(why));
-            }
+            Effect::Why(why) => self.ask_why(why),
             Effect::Inspect(machine) => lab.inspect(machine),
             Effect::ToggleDetails => {
                 lab.set_details(!lab.details());
@@ -130,6 +127,13 @@ impl App {
     fn build(&mut self, scenario: Box<Scenario>) {
         self.apply(Effect::Load(scenario));
         self.lab.start_building();
+    }
+
+    fn ask_why(&mut self, why: Why) {
+        if matches!(why, Why::Harm(_)) {
+            self.document.opening_dialog(&self.lab);
+        }
+        self.publish(&Event::WhyAsked(why));
     }
 
     fn retry_loading(&mut self) {

@@ -31,6 +31,8 @@ pub fn of_effect(effect: &Effect, lab: &Lab) -> Option<Group> {
         | Effect::Why(_)
         | Effect::ShowMainView(MainView::Spacetime)
         | Effect::Compare(_)
+        | Effect::CompareChange(..)
+        | Effect::CompareReplays(_)
         | Effect::OpenSnapshot(_, Some(_)) => Some(Group::Tools),
         _ => None,
     }

@@ -10,6 +10,7 @@ use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_view::edit::Edit;
 use ha_lab_view::export::figure::FigureKind;
 use ha_lab_view::inspector::spacetime::Spacetime;
+use ha_lab_view::results::compare::Alternative;
 
 use super::{Dialog, MainView, Menu, Page, Tab, Why};
 
@@ -44,6 +45,7 @@ pub enum Effect {
 
     /// Injects a fault, or makes a repair, at the playhead.
     Act(Action),
+
     /// Cuts or repairs the link with this index in the plan.
     ToggleLink(usize),
     Undo,
@@ -67,6 +69,10 @@ pub enum Effect {
     EndExcursion,
     /// Runs this scenario beside the current one.
     Compare(Box<Scenario>),
+    /// Runs a suggested change beside the current scenario, and pauses at this time, if one is given.
+    CompareChange(Box<Alternative>, Option<SimTime>),
+    /// Opens two runs side by side at the playhead's time, as an excursion.
+    CompareReplays(Box<[Scenario; 2]>),
     /// Ends the comparison, and keeps the run with this index.
     KeepRun(usize),
     /// An effect that the stage of the second run emitted.
@@ -210,8 +216,7 @@ pub enum Event {
     ModelShown(CalculatorModel),
     /// The user wants to calculate this architecture.
     ArchitectureChosen(ha_lab_theory::explore::Architecture),
-    /// The user wants to change the setting at this JSON pointer.
-    SettingChosen(String),
+
     /// The user wants to export this figure.
     FigureChosen(FigureKind),
     /// The part of the space-time diagram that is in view, for exporting it.

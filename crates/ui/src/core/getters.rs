@@ -1,5 +1,6 @@
 //! Read access to the lab's state.
 
+use ha_lab_engine::causes::HarmKind;
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::{Pace, Player, Session};
 use ha_lab_sim::{MachineId, SimTime};
@@ -68,9 +69,9 @@ impl Lab {
         self.outage
     }
 
-    /// Whether "Why?" was last asked about a split brain, and not about an outage.
-    pub fn explains_split_brain(&self) -> bool {
-        self.explains_split_brain
+    /// Returns the kind of harm that "Why?" was asked about, or `None` for the worst.
+    pub fn asked_harm(&self) -> Option<HarmKind> {
+        self.asked_harm
     }
 
     /// The challenge that was on the stage then. It limits what "Why?" suggests.

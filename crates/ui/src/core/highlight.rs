@@ -1,5 +1,6 @@
 //! The highlighted event and its causes, which the log, the stage and the timeline all mark.
 
+use ha_lab_engine::causes::HarmKind;
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::snapshot::ViewState;
 use ha_lab_engine::why;
@@ -43,10 +44,8 @@ pub enum Why {
     Follow(u64),
     /// Lists the causes of this event.
     Event(u64),
-    /// Explains the chosen outage, or else the current or last one, in a dialog.
-    Outage,
-    /// Explains the current or last split brain, in the same dialog.
-    SplitBrain,
+    /// Explains the last harm of this kind, or else the worst one of the current or last incident.
+    Harm(Option<HarmKind>),
 }
 
 impl Lab {
@@ -71,8 +70,8 @@ impl Lab {
                 self.set_highlight(Some(event));
                 (self.highlight.expanded, self.tab) = (true, Tab::Log);
             }
-            Why::Outage | Why::SplitBrain => {
-                self.explains_split_brain = matches!(why, Why::SplitBrain);
+            Why::Harm(kind) => {
+                self.asked_harm = kind;
                 self.set_dialog(Some(Dialog::Why));
             }
         }

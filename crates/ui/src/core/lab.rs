@@ -2,6 +2,8 @@
 
 use std::rc::Rc;
 
+use ha_lab_engine::causes::HarmKind;
+use ha_lab_engine::explain::Outage;
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::{CarriedOver, Flight, Pace, Player, Session};
 use ha_lab_engine::scenario::Scenario;
@@ -11,7 +13,6 @@ use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_text::{Lang, Names};
 use ha_lab_view::guide::Glossary;
 use ha_lab_view::playback::auto_speed::AutoSpeed;
-use ha_lab_view::results::status::default_outage;
 use ha_lab_view::stage::card::node::is_probe_message;
 use ha_lab_view::stage::layout::StageLayout;
 use web_sys::Element;
@@ -57,7 +58,7 @@ pub struct Lab {
     pub(super) builds: bool,
     pub(super) highlight: Highlight,
     pub(super) outage: Option<usize>,
-    pub(super) explains_split_brain: bool,
+    pub(super) asked_harm: Option<HarmKind>,
     pub(super) challenge: Option<Box<Step>>,
 
     pub(super) env: Environment,
@@ -145,7 +146,7 @@ impl Lab {
             builds: false,
             highlight: Highlight::default(),
             outage: None,
-            explains_split_brain: false,
+            asked_harm: None,
             challenge: None,
             env,
             lang,
@@ -305,18 +306,14 @@ impl Lab {
         self.player.world().config().shards() > 1
     }
 
-    /// Returns the index of the outage in the breakdown: the user's choice, or the most relevant one.
-    pub fn shown_outage(&self) -> usize {
-        let recorder = self.player.metrics_recorder();
-        self.outage
-            .filter(|index| *index < recorder.incidents().len())
-            .unwrap_or_else(|| default_outage(recorder, self.player.now()))
+    /// Returns the incident in the breakdown: the user's choice, or the current or last one.
+    pub fn shown_outage(&self) -> Option<Outage> {
+        Outage::at_playhead(&self.player, self.outage)
     }
 
-    /// Shows an outage in the breakdown. Choosing the one that would be shown anyway makes the breakdown follow the run again.
-    pub fn choose_outage(&mut self, index: usize) {
-        self.outage = None;
-        self.outage = (index != self.shown_outage()).then_some(index);
+    /// Shows the incident with this outage of the probes in the breakdown. With `None`, the breakdown follows the run again.
+    pub fn choose_outage(&mut self, index: Option<usize>) {
+        self.outage = index;
     }
 
     /// Whether a message belongs to a probe. Such messages are not drawn.

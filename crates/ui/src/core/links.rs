@@ -3,6 +3,7 @@
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::SimTime;
+use ha_lab_systems::ha::Impact;
 use ha_lab_view::stage::layout::Link;
 use ha_lab_view::stage::{LinkState, is_cut_at_far_end};
 
@@ -13,10 +14,7 @@ use super::Lab;
 pub(super) fn are_one_click(one: &(SimTime, Action), other: &(SimTime, Action)) -> bool {
     let cuts = |action: &Action| matches!(action, Action::Cut { .. });
     let repairs = |action: &Action| {
-        matches!(
-            action,
-            Action::Mend { .. } | Action::Loss { ppm: 0, .. } | Action::Delay { latency_us: 0, jitter_us: 0, .. }
-        )
+        action.impact() == Impact::Repair || matches!(action, Action::Ready { .. } | Action::Scale { .. })
     };
     one.0 == other.0 && (cuts(&one.1) && cuts(&other.1) || repairs(&one.1) && repairs(&other.1))
         || Player::is_cancellation_by(one, other)

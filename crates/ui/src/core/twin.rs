@@ -9,9 +9,11 @@ use ha_lab_engine::snapshot::ComparedRun;
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::sort;
+use ha_lab_text::Lang;
+use ha_lab_view::results::compare::Alternative;
 use ha_lab_view::stage::layout::Link;
 
-use super::{Dialog, Effect, Environment, Event, Lab, MainView, Mode};
+use super::{Dialog, Effect, Environment, Event, Excursion, Lab, MainView, Mode};
 
 /// How much of the first run's past a new twin simulates at once. The rest is simulated when the playhead gets there.
 const CATCH_UP_US: u64 = 600_000_000;
@@ -25,6 +27,10 @@ pub struct Twin {
     pub lab: Lab,
     /// The actions that could be applied only to this run.
     own_actions: Vec<(SimTime, Action)>,
+    /// The name under which its change was suggested, in that language.
+    pub suggested_as: Option<(Lang, String)>,
+    /// The playhead before and after the comparison jumped to the result of a suggestion.
+    jump: Option<(SimTime, SimTime)>,
 }
 
 impl Twin {
@@ -36,7 +42,7 @@ impl Twin {
         player.follow(first.player.seed(), &merged(&shared, &only), until);
         let env = Environment { mode: Mode::Standalone, ..first.env };
         let lab = Lab { is_twin: true, hint: false, ..Lab::new(player, first.pace.clone(), first.lang, env) };
-        Self { lab, own_actions: only }
+        Self { lab, own_actions: only, suggested_as: None, jump: None }
     }
 
     /// Returns the twin as a snapshot stores it.
@@ -116,12 +122,16 @@ impl Lab {
     }
 
     /// Starts a comparison with a scenario. It pauses on the result of a fault, and without one plays both runs from the start.
-    pub fn compare_with(&mut self, mut scenario: Scenario) {
+    pub fn compare_with(&mut self, scenario: Scenario) {
+        self.compare_at(scenario, result_time(&self.player));
+    }
+
+    fn compare_at(&mut self, mut scenario: Scenario, result: Option<SimTime>) {
         scenario.forget_story_of(self.player.scenario());
         // The space-time diagram can show only one run.
         self.set_main_view(MainView::Stage);
         self.set_twin(Some(ComparedRun { scenario, only: Vec::new() }));
-        let result = result_time(&self.player);
+
         match result {
             Some(at) => self.seek_in_background(at, None),
             None => self.seek(SimTime::ZERO),
@@ -130,18 +140,39 @@ impl Lab {
         self.pace.playing = result.is_none();
     }
 
+    /// Starts a comparison with a suggested change. It pauses at `at`, if the suggestion's numbers are those of that time.
+    pub fn compare_with_change(&mut self, change: Alternative, at: Option<SimTime>) {
+        let jump = at.map(|at| (self.player.now(), at));
+        self.compare_at(change.scenario, at.or_else(|| result_time(&self.player)));
+        if let Some(twin) = &mut self.twin {
+            twin.suggested_as = Some((self.lang, change.name));
+            twin.jump = jump;
+        }
+    }
+
+    /// Shows two replays of this run side by side. Their actions are scheduled, so that they can differ, also in a link.
+    pub fn compare_replays(&mut self, [first, second]: [Scenario; 2]) {
+        let now = self.player.now();
+        self.start_excursion(Excursion { scenario: first, at: SimTime::ZERO, outage: None });
+        self.compare_at(second, Some(now));
+    }
+
     /// Ends the comparison, and continues with the first (0) or the second run.
     pub fn keep_run(&mut self, index: usize) {
-        match self.twin.take().filter(|_| index > 0) {
-            Some(twin) => {
-                // Carrying over drops the shared actions that the twin had to skip.
-                let player = twin.lab.player.carry_over(twin.lab.player.scenario().clone()).player;
-                let (pace, now) = (self.pace.clone(), self.destination());
-                self.change_settings(|lab| lab.replace_run(player));
-                self.pace = pace;
-                self.seek_in_background(now, None);
+        let jump = self.twin.as_ref().and_then(|twin| twin.jump).filter(|(_, to)| *to == self.destination());
+        if let Some(twin) = self.twin.take().filter(|_| index > 0) {
+            // Carrying over drops the shared actions that the twin had to skip.
+            let player = twin.lab.player.carry_over(twin.lab.player.scenario().clone()).player;
+            let (pace, now) = (self.pace.clone(), self.destination());
+            self.change_settings(|lab| lab.replace_run(player));
+            self.pace = pace;
+            self.seek_in_background(now, None);
+        } else {
+            self.set_twin(None);
+            // Looking at a suggestion shouldn't make the outage longer.
+            if let Some((from, _)) = jump {
+                self.seek_in_background(from, None);
             }
-            None => self.set_twin(None),
         }
     }
 

@@ -136,7 +136,7 @@ features! {
     TOOLS: inspector::Inspector,
     TOOLS: lessons::Lessons,
     TOOLS: why::Causes,
-    TOOLS: why::OutageAnswer,
+    TOOLS: why::AnswerPanel,
     EMBED: embed::Embed,
     PAGES: calculator::LessonCalculator,
     PAGES: calculator::CalculatorPage,

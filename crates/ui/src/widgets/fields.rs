@@ -112,12 +112,6 @@ fn id_of(field: &Field) -> String {
     format!("{kind}{}", field.pointer.replace('/', "-"))
 }
 
-/// Moves the focus to the field at a JSON pointer, or to its switch if it is off.
-pub fn focus(pointer: &str) {
-    let id = pointer.replace('/', "-");
-    crate::browser::focus(&if crate::browser::by_id(&id).is_some() { id } else { format!("has{id}") });
-}
-
 /// Focuses an element after the next render.
 fn focus_soon(id: String) {
     let focus = move || {

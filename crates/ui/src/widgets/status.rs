@@ -1,17 +1,19 @@
 //! The badge that says whether the service is up, degraded or down.
 
+use ha_lab_engine::causes::HarmKind;
 use ha_lab_engine::scenario::products::{Evidence, tables_of};
 use ha_lab_systems::measure::Level;
 use ha_lab_text::{about, evidence};
 use ha_lab_text::{limit, status};
-use yew::{Html, html};
+use yew::{Callback, Html, html};
 
-use crate::core::Lab;
+use crate::core::{Effect, Lab, Why};
+use crate::widgets::button::on;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::Styles;
 
 /// Renders the status at the playhead, and further badges for fallback answers, a limit of the simulator and a split brain.
-pub fn badges(lab: &Lab) -> Html {
+pub fn badges(lab: &Lab, effects: Option<&Callback<Effect>>) -> Html {
     let (recorder, now) = (lab.player().metrics_recorder(), lab.player().now());
     let current = recorder.status(now);
     let level = current.map(|current| current.level);
@@ -24,7 +26,7 @@ pub fn badges(lab: &Lab) -> Html {
         <Styles css={include_str!("../../../../assets/styles/status.css")} />
         <span class="status-badge" data-testid={lab.id("status")} data-status={level.map(Level::name)}
             title={current.map(|current| status::reason(lab.lang(), current))}>
-            { icon.map(|icon| icon.sized(12)) }{ status::label(lab.lang(), current, now) }
+            { icon.map(|icon| icon.sized(12)) }{ status::label_of(lab.lang(), recorder, now) }
         </span>
         if let Some(share) = ha_lab_view::results::status::fallback_share(lab.player()) {
             <span class="status-badge fallbacks" data-testid={lab.id("status-fallbacks")} title={status::texts(lab.lang()).fallback_help}>
@@ -37,11 +39,27 @@ pub fn badges(lab: &Lab) -> Html {
             </span>
         }
         if recorder.split_brain_now().is_some() {
-            <span class="status-badge split" data-testid={lab.id("status-split")}>
-                { Icon::Alert.sized(12) }{ lab.lang().texts().split_brain_now }
-            </span>
+            { explained(lab, effects, HarmKind::SplitBrain, ["status-badge split", "status-split"],
+                html! { <>{ Icon::Alert.sized(12) }{ lab.lang().texts().split_brain_now }</> }) }
         }
     </> }
+}
+
+/// Renders the sign of a harm. With `effects`, it is a button that opens "Why?".
+pub fn explained(
+    lab: &Lab,
+    effects: Option<&Callback<Effect>>,
+    kind: HarmKind,
+    [class, id]: [&'static str; 2],
+    content: Html,
+) -> Html {
+    match effects {
+        Some(effects) => html! {
+            <button type="button" {class} data-testid={lab.id(id)} title={ha_lab_text::why::why(lab.lang())}
+                onclick={on(effects, Effect::Why(Why::Harm(Some(kind))))}>{ content }</button>
+        },
+        None => html! { <span {class} data-testid={lab.id(id)}>{ content }</span> },
+    }
 }
 
 /// Returns a few words on what the result rests on: the weakest evidence among the scenario's products and its cluster.

@@ -91,22 +91,20 @@ fn why_names_the_phase_and_the_setting_of_an_outage_without_moving_the_playhead(
     let lab = Lab::open("?lang=en&scenario=dns-long-ttl&at=40s", DESKTOP);
     lab.wait_until("the start time is reached", || lab.clock() >= 40.0);
     lab.get("why-outage").click();
-    let answer = lab.get("why-answer").text().replace('\u{a0}', " ");
-    assert!(
-        ["A crashes", "redirecting clients", "DNS TTL (30 s)"].iter().all(|part| answer.contains(part)),
-        "{answer}"
-    );
+    lab.get("why-advice").wait();
     // The buttons move while the suggestions arrive.
     lab.get("why-simulating").wait_gone();
-    assert!(lab.get("why-advice").text().contains("Availability"));
+    let answer = lab.get("why-answer").text().replace('\u{a0}', " ");
+    assert!(["killed A", "redirecting clients", "DNS TTL: 15 s"].iter().all(|part| answer.contains(part)), "{answer}");
+    let is_beside =
+        "const [stage, panel] = ['stage', 'dialog'].map(id => document.getElementById(id).getBoundingClientRect());
+        return stage.right <= panel.left";
+    assert!(lab.browser.eval(is_beside) == true && lab.get("why-mark-0").is_shown());
     lab.get("why-chain").click();
     lab.get("why-events").wait();
     lab.assert_accessible("the explanation of an outage");
     assert!(lab.clock() >= 40.0);
-    lab.get("why-change").click();
-    lab.css("#-router-dns-ttl_us:focus").wait();
-    lab.browser.press(&[key::ESCAPE]);
-    lab.get("why-outage").click();
+
     lab.get("why-what-if").click();
     assert!(lab.css("[data-testid='run-2'] h2").text().contains("15"));
     lab.close();
@@ -121,5 +119,22 @@ fn why_explains_a_split_brain_and_offers_a_change_that_prevents_it() {
     lab.get("why-simulating").wait_gone();
     assert!(lab.get("why-advice").text().contains("split brain"));
     lab.assert_accessible("the explanation of a split brain");
+    lab.close();
+}
+
+#[test]
+fn a_button_beside_the_answer_works_at_the_first_click() {
+    let lab = Lab::open_simple("?lang=en&scenario=crash&at=12s", DESKTOP);
+    lab.wait_until("the start time is reached", || lab.clock() >= 12.0);
+    lab.get("why-status").click();
+    lab.get("why-mark-0").wait();
+    lab.get("why-simulating").wait_gone();
+    let centre = lab.browser.eval(
+        "const { x, y, width, height } = document.querySelector('.node button.go').getBoundingClientRect();
+         return [x + width / 2, y + height / 2]",
+    );
+    lab.browser.click_at(centre[0].as_f64().unwrap(), centre[1].as_f64().unwrap());
+    lab.get("dialog").wait_gone();
+    lab.css(".node button.go").wait_gone();
     lab.close();
 }

@@ -18,7 +18,7 @@ pub fn body(suggestions: &Suggestions, lab: &Lab, effects: &Callback<Effect>) ->
     let card = |index: usize, alternative: &Alternative, text: &str| {
         html! {
             <button type="button" key={index} data-testid={format!("offer-{index}")}
-                onclick={on(effects, Effect::Compare(Box::new(alternative.scenario.clone())))}>
+                onclick={on(effects, Effect::CompareChange(Box::new(alternative.clone()), None))}>
                 <b>{ alternative.name.clone() }</b><span>{ text.to_owned() }</span>
             </button>
         }

@@ -1,6 +1,6 @@
 //! The side panel of a comparison: the divergence, both runs' metrics, and the results for many seeds.
 
-use ha_lab_engine::compare::{Row, side_by_side};
+use ha_lab_engine::compare::{Metric, MetricValue, Row, rows_of};
 use ha_lab_text::{clock, compare as i18n};
 use ha_lab_view::results::noise::is_significant;
 use yew::{Html, html};
@@ -14,14 +14,21 @@ use crate::widgets::terms::terms;
 
 pub fn view(state: &Comparison, lab: &Lab, twin: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang().compare();
-    let metrics = [lab, twin].map(|run| run.player().metrics_recorder().user_metrics(run.player().now()));
-    let rows = side_by_side(metrics.each_ref());
+    let rows = rows_of([lab.player(), twin.player()]);
+    let value = |metric, run: usize| rows.iter().find(|row| row.measure == metric)?.of[run];
+    let only_probes_failed = (0..2).any(|run| {
+        matches!(
+            (value(Metric::Downtime, run), value(Metric::Unserved, run)),
+            (Some(MetricValue::Time(1..)), Some(MetricValue::Count(0)))
+        )
+    });
     html! {
         <aside class="panel w-panel" tabindex="0" aria-label={t.panel}>
             // The stages include these styles too, but the space-time diagram may replace the stages.
             <Styles css={STYLE} />
             { divergence(state, &rows, lab, twin, link) }
             { metrics_table(lab, &rows) }
+            if only_probes_failed { <p class="fine" data-testid="only-probes">{ i18n::only_probes_failed(lab.lang()) }</p> }
             { seeds::view(&state.seeds, lab, link) }
         </aside>
     }

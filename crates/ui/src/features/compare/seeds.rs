@@ -76,9 +76,9 @@ type ReadMetric = fn(&SideResult) -> Option<u64>;
 
 /// The metrics that get histograms.
 const METRICS: [(Metric, ReadMetric); 7] = [
-    (Metric::LongestOutage, |side| Some(side.worst_incident_us)),
+    (Metric::LongestOutage, |side| Some(side.longest_incident_us)),
     (Metric::LostWrites, |side| Some(side.lost)),
-    (Metric::Unserved, |side| Some(side.unserved)),
+    (Metric::Unserved, |side| Some(side.failed_requests)),
     (Metric::WriteMedian, |side| side.write_response_us.map(|[median, _]| median)),
     (Metric::WriteSlowest, |side| side.write_response_us.map(|[_, slowest]| slowest)),
     (Metric::ReadMedian, |side| side.read_response_us.map(|[median, _]| median)),

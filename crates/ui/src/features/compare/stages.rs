@@ -1,6 +1,7 @@
 //! The two stages of a comparison, each with its run's summary.
 
 use ha_lab_text::compare as i18n;
+use ha_lab_text::why::causes;
 use ha_lab_view::results::compare::changes;
 use yew::{Callback, Html, html};
 
@@ -21,13 +22,18 @@ pub fn view(state: &Comparison, lab: &Lab, twin: &Lab, effects: &Callback<Effect
     let columns = runs.into_iter().zip([effects, &twin_effects]).zip(headings);
     let stages = columns.enumerate().map(|(index, ((run, run_effects), heading))| {
         let slots = slots.for_run(run, run_effects);
+        let (text, effect) = if index == 0 && lab.suspended().is_some() {
+            (causes::texts(lab.lang()).back, Effect::EndExcursion)
+        } else {
+            (lab.lang().compare().keep, Effect::KeepRun(index))
+        };
         html! {
             <section class="x-run" key={index} data-testid={format!("run-{}", index + 1)} aria-label={i18n::run(lab.lang(), index)}>
                 <header>
                     <b class="w-number" aria-hidden="true">{ index + 1 }</b>
                     <h2 title={heading.clone()}>{ heading }</h2>
                     <button type="button" class="small-text" data-testid={format!("keep-{}", index + 1)}
-                        onclick={on(effects, Effect::KeepRun(index))}>{ lab.lang().compare().keep }</button>
+                        onclick={on(effects, effect)}>{ text }</button>
                 </header>
                 <p class="w-tale" data-testid={format!("tale-{}", index + 1)}>{ terms(lab, &summary_text(run)) }</p>
                 if lab.env().narrow { { slots.top(Slot::Alarm) } }
@@ -51,7 +57,16 @@ fn summary_text(run: &Lab) -> String {
 }
 
 /// Returns a short heading for each run: the scenarios' titles if they differ, and otherwise the changed settings.
+/// A suggested change keeps its name.
 pub fn headings(runs: [&Lab; 2]) -> [String; 2] {
+    let (lang, derived) = (runs[0].lang(), derived_headings(runs));
+    match runs[0].twin().and_then(|twin| twin.suggested_as.as_ref()) {
+        Some((of, name)) if *of == lang && *name != derived[1] => [causes::texts(lang).your_run.into(), name.clone()],
+        _ => derived,
+    }
+}
+
+fn derived_headings(runs: [&Lab; 2]) -> [String; 2] {
     let lang = runs[0].lang();
     let scenarios = runs.map(|run| run.player().scenario());
     let titles = scenarios.map(|scenario| localized(lang, &scenario.title).to_owned());

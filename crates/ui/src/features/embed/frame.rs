@@ -130,7 +130,7 @@ fn bar(embed: &Embed, lab: &Lab, link: &Link<Msg>) -> Html {
                 <span class="speed" title={text!(lang, speed)}>{ times(lab.pace().speed_permille.into()) }</span>
             }
             <p class="guest-figure" title={status::texts(lang).availability_help}>
-                { badges(lab) }
+                { badges(lab, None) }
                 if let Some((number, words)) = lost { <span class="lost"><b>{ number }</b>{ " " }{ words }</span> }
                 <b data-testid="availability">{ status::availability(lang, availability) }</b>
                 if let Some(availability) = availability { <span class="window">{ status::window(lang, availability.all) }</span> }

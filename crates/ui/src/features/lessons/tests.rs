@@ -174,7 +174,7 @@ fn why_is_limited_to_a_challenge_only_while_its_system_is_on_the_stage() {
     let mut lab = Lab::with_builtin("crash");
     let challenge = r#""challenge": {"goal": {"until": "60s", "lost_writes": 0}, "free": ["router"]}"#;
     let mut lessons = opened(&format!(r#"{{"moment": {{"scenario": "async-loss"}}, {challenge}}}"#), &mut lab);
-    let asking = Event::Applying(Box::new(Effect::Why(crate::core::Why::Outage)));
+    let asking = Event::Applying(Box::new(Effect::Why(crate::core::Why::Harm(None))));
     lessons.on_event(&asking, &mut lab, &Link::noop());
     assert!(lab.challenge().is_some());
     lab.limit_advice_to(None);

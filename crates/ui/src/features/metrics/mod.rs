@@ -9,7 +9,7 @@ use std::cell::RefCell;
 
 use ha_lab_engine::explain::WaitSamples;
 use ha_lab_engine::lesson::Panel;
-use ha_lab_view::results::breakdown::Breakdown;
+
 use yew::{Html, html};
 
 use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};
@@ -25,8 +25,8 @@ pub struct Metrics {
 
 #[derive(Clone, Copy)]
 pub enum Msg {
-    EarlierOutage,
-    LaterOutage,
+    /// Shows the incident with this outage of the probes, or else the current or last one.
+    Show(Option<usize>),
     ToggleComparison,
 }
 
@@ -35,8 +35,7 @@ impl Feature for Metrics {
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match msg {
-            Msg::EarlierOutage => outage::neighbours(lab).0.into_iter().for_each(|index| lab.choose_outage(index)),
-            Msg::LaterOutage => outage::neighbours(lab).1.into_iter().for_each(|index| lab.choose_outage(index)),
+            Msg::Show(index) => lab.choose_outage(index),
             Msg::ToggleComparison => self.compares_outages ^= true,
         }
         Vec::new()
@@ -72,18 +71,10 @@ impl Feature for Metrics {
 }
 
 impl Metrics {
-    fn cluster_outage(&self, lab: &Lab) -> Option<Breakdown> {
-        Breakdown::of_cluster(lab.player(), &mut self.samples.borrow_mut(), lab.lang())
-    }
-
     fn lesson_panel(&self, panel: Panel, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
         let metrics = || lab.player().metrics_recorder().user_metrics(lab.player().now());
         match panel {
-            Panel::Outage => {
-                let has_outage =
-                    !lab.player().metrics_recorder().incidents().is_empty() || self.cluster_outage(lab).is_some();
-                has_outage.then(|| outage::view(self, lab, link, slots))
-            }
+            Panel::Outage => lab.shown_outage().map(|_| outage::view(self, lab, link, slots)),
             Panel::Writes => Some(writes::view(lab, &metrics())),
             Panel::Metrics => {
                 Some(html! { <>{ totals::tiles(lab, &metrics()) }{ totals::responses(lab, &metrics()) }</> })

@@ -1,12 +1,14 @@
-//! The outage breakdown: the phases of one outage, alone or below the outages before it.
+//! The outage breakdown: the phases of one incident, alone or below the incidents before it.
 
-use ha_lab_systems::measure::{Incident, ServiceIncident};
+use ha_lab_engine::causes::HarmKind;
+use ha_lab_engine::explain::{Outage, main_incident};
+use ha_lab_systems::measure::ServiceIncident;
 use ha_lab_text::{cause, clock, duration, parts, status};
 use ha_lab_view::drawing::fixed::fixed;
 use ha_lab_view::results::breakdown::Breakdown;
 use ha_lab_view::results::metrics::{self, aligned};
 use ha_lab_view::results::objective::objective;
-use ha_lab_view::results::status::main_outages;
+
 use yew::{Html, html};
 
 use super::{Metrics, Msg};
@@ -21,31 +23,71 @@ use crate::widgets::text::colon;
 const BAR_WIDTH: f64 = 352.0;
 
 pub fn view(state: &Metrics, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
-    let t = lab.lang().texts();
-    let incidents = lab.player().metrics_recorder().incidents();
-    let latest = || lab.player().metrics_recorder().latest_incident(lab.player().now());
-    if let Some(outage) = state.cluster_outage(lab) {
-        let title = if outage.is_ongoing { t.this_outage } else { t.latest_outage };
-        let footer = incident_line(lab, latest()).unwrap_or_default();
-        return card(lab, &outage, [title.into(), html! {}, bar(lab, &outage), footer], link);
-    }
-    if !incidents.is_empty() {
-        return breakdown(state, lab, lab.shown_outage(), link, slots);
-    }
-    html! {
-        <section class="outage" data-testid="incident-card">
-            <h2>{ t.last_outage }</h2>
-            <div class="phases"></div>
-            { incident_line(lab, latest()).unwrap_or_else(|| html! { <p class="fine">{ t.no_outage }</p> }) }
-            { budget(lab) }
-        </section>
-    }
+    let (t, shown) = (lab.lang().texts(), lab.shown_outage());
+    let breakdown =
+        shown.as_ref().and_then(|it| Breakdown::of(lab.player(), it, &mut state.samples.borrow_mut(), lab.lang()));
+    let (Some(outage), Some(breakdown)) = (&shown, breakdown) else {
+        let incident = shown.map(|outage| outage.incident);
+        return html! {
+            <section class="outage" data-testid="incident-card">
+                <h2>{ t.last_outage }if incident.is_some() { { why(lab, link) } }</h2>
+                <div class="phases"></div>
+                { incident_line(lab, incident).unwrap_or_else(|| html! { <p class="fine">{ t.no_outage }</p> }) }
+                { budget(lab) }
+            </section>
+        };
+    };
+    let pager = pager(state, lab, outage.incident, link);
+    let title = if outage.is_ongoing { t.this_outage } else { t.latest_outage };
+    // The pager already shows which incident this is.
+    let heading = if pager.is_some() { t.one_outage } else { title };
+    let is_compared = state.compares_outages && outage.incident.number > 1;
+    let picture = if is_compared { comparison(lab, outage.incident) } else { bar(lab, &breakdown) };
+    // An incident in which the service was only down needs no line of its own.
+    let line = incident_line(lab, Some(outage.incident).filter(|incident| incident.degraded_us > 0));
+    let projection = lab.player().scenario().kubernetes().is_none().then(|| slots.top(Slot::OutageFooter)).flatten();
+    card(
+        lab,
+        &breakdown,
+        [heading.into(), pager.unwrap_or_default(), picture, html! { <>{ line }{ projection }</> }],
+        link,
+    )
 }
 
-/// Returns the indexes of the main outages before and after the one in the breakdown.
-pub fn neighbours(lab: &Lab) -> (Option<usize>, Option<usize>) {
-    let (main, shown) = (main_outages(lab.player().metrics_recorder(), lab.player().now()), lab.shown_outage());
-    (main.iter().copied().rfind(|index| *index < shown), main.iter().copied().find(|index| *index > shown))
+fn why(lab: &Lab, link: &Link<Msg>) -> Html {
+    why_button(lab, &link.effects, "why-outage", Why::Harm(Some(HarmKind::Outage)))
+}
+
+/// Renders the buttons for the other incidents, if any of them has a breakdown.
+fn pager(state: &Metrics, lab: &Lab, shown: ServiceIncident, link: &Link<Msg>) -> Option<Html> {
+    let (t, recorder) = (lab.lang().texts(), lab.player().metrics_recorder());
+    let (all, main) = (recorder.service_incidents(lab.player().now()), main_incident(lab.player())?);
+    // A link names an incident by one of its outages.
+    let choice = |incident: &ServiceIncident| {
+        Some(Msg::Show(if incident.number == main.number {
+            None
+        } else {
+            Some(recorder.outages_of(*incident).next()?.0)
+        }))
+    };
+    let earlier = all.iter().rev().filter(|other| other.number < shown.number).find_map(choice);
+    let later = all.iter().filter(|other| other.number > shown.number).find_map(choice);
+    earlier.or(later)?;
+    let button = |icon, title, msg: Option<Msg>| {
+        Button { class: "quiet", icon: Some(icon), title, disabled: msg.is_none(), ..Button::default() }
+            .html(link, msg.unwrap_or(Msg::Show(None)))
+    };
+    let position = format!("{}/{}", shown.number, all.last()?.number);
+    Some(html! {
+        <span class="pager">
+            { button(Icon::Left, t.earlier_outage, earlier) }
+            <span>{ position }</span>
+            { button(Icon::Right, t.later_outage, later) }
+            { Button { test_id: "compare-outages".into(), class: "quiet", icon: Some(Icon::BarChart), title: t.compare_outages,
+                disabled: shown.number == 1, pressed: Some(state.compares_outages), ..Button::default() }
+                .html(link, Msg::ToggleComparison) }
+        </span>
+    })
 }
 
 fn incident_line(lab: &Lab, incident: Option<ServiceIncident>) -> Option<Html> {
@@ -53,62 +95,15 @@ fn incident_line(lab: &Lab, incident: Option<ServiceIncident>) -> Option<Html> {
     Some(html! { <p class="fine" data-testid="incident" title={status::texts(lab.lang()).incidents_help}>{ text }</p> })
 }
 
-fn recorded(lab: &Lab, outage: &Incident) -> Breakdown {
-    let recorder = lab.player().metrics_recorder();
-    Breakdown::recorded(recorder, outage, recorder.counted_until(outage, lab.player().now()), lab.lang())
-}
-
-/// Renders a recorded outage, with a pager for the others.
-fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: Slots) -> Html {
-    let t = lab.lang().texts();
-    let incidents = lab.player().metrics_recorder().incidents();
-    let main = main_outages(lab.player().metrics_recorder(), lab.player().now());
-    let (earlier, later) = neighbours(lab);
-    // The recorder drops the oldest outages if there are very many, but still counts them.
-    let dropped = (lab.player().metrics().outages as usize).saturating_sub(incidents.len());
-    let position = format!("{}/{}", dropped + main.partition_point(|main| *main <= index), dropped + main.len());
-    let incident = &incidents[index];
-    let outage = recorded(lab, incident);
-    let pager = (earlier.is_some() || later.is_some()).then(|| {
-        let button = |icon, title, msg, disabled| {
-            Button { class: "quiet", icon: Some(icon), title, disabled, ..Button::default() }.html(link, msg)
-        };
-        html! {
-            <span class="pager">
-                { button(Icon::Left, t.earlier_outage, Msg::EarlierOutage, earlier.is_none()) }
-                <span>{ position }</span>
-                { button(Icon::Right, t.later_outage, Msg::LaterOutage, later.is_none()) }
-                { Button { test_id: "compare-outages".into(), class: "quiet", icon: Some(Icon::BarChart), title: t.compare_outages,
-                    disabled: index == 0, pressed: Some(state.compares_outages), ..Button::default() }.html(link, Msg::ToggleComparison) }
-            </span>
-        }
-    });
-    // An incident that was only this outage needs no line of its own.
-    let all = lab.player().metrics_recorder().service_incidents(lab.player().now());
-    let whole = all.into_iter().rfind(|whole| whole.includes(incident)).filter(|whole| whole.degraded_us > 0);
-    let title = if incident.open() { t.this_outage } else { t.latest_outage };
-    // The shard's name says more than the title, and there is no room for both.
-    let shard = lab.has_shards().then(|| ha_lab_text::cluster::shard(lab.lang(), incident.shard));
-    let heading = match shard {
-        Some(shard) => html! { <span data-testid="incident-shard" title={title}>{ shard }</span> },
-        // The pager already shows which outage this is.
-        None if pager.is_some() => html! { { t.one_outage } },
-        None => html! { { title } },
-    };
-    let picture = if state.compares_outages && index > 0 { comparison(lab, index) } else { bar(lab, &outage) };
-    let footer = html! { <>{ incident_line(lab, whole) }{ slots.top(Slot::OutageFooter) }</> };
-    card(lab, &outage, [heading, pager.unwrap_or_default(), picture, footer], link)
-}
-
 fn card(lab: &Lab, outage: &Breakdown, [heading, pager, picture, footer]: [Html; 4], link: &Link<Msg>) -> Html {
-    let (notice, cause) = (lab.lang().figures().notice, cause(lab.lang(), outage.cause));
+    let (notice, cause) = (lab.lang().figures().notice, outage.known_cause().map(|kind| cause(lab.lang(), kind)));
     let shown = parts(lab.lang(), &outage.lengths());
     html! {
         <section class={class_list(&[("outage", true), ("open", outage.is_ongoing)])} data-testid="incident-card">
             <h2>
                 <span>{ heading }{ colon(lab.lang()) }</span><b>{ shown[0].clone() }</b>
-                <span class="cause" title={cause.explain}>{ cause.name }</span>
-                { why_button(lab, &link.effects, "why-outage", Why::Outage) }
+                if let Some(cause) = cause { <span class="cause" title={cause.explain}>{ cause.name }</span> }
+                { why(lab, link) }
                 { pager }
             </h2>
             { picture }
@@ -142,21 +137,21 @@ fn bar(lab: &Lab, outage: &Breakdown) -> Html {
 const MAX_COMPARED: usize = 4;
 
 /// Renders an outage below the earlier ones, on one time scale. Each phase starts at the same position in all rows.
-fn comparison(lab: &Lab, index: usize) -> Html {
+fn comparison(lab: &Lab, last: ServiceIncident) -> Html {
     let (recorder, now) = (lab.player().metrics_recorder(), lab.player().now());
-    let mut indexes = main_outages(recorder, now);
-    indexes.retain(|earlier| *earlier < index);
-    indexes.push(index);
-    let shown = indexes[indexes.len().saturating_sub(MAX_COMPARED)..].iter().map(|index| &recorder.incidents()[*index]);
-    let shown: Vec<_> = shown.collect();
-    let named: Vec<_> = shown.iter().map(|outage| recorded(lab, outage).phases).collect();
-    let lengths: Vec<[_; 7]> = named.iter().map(|phases| std::array::from_fn(|index| phases[index].us)).collect();
+    let mut all = recorder.service_incidents(now);
+    all.retain(|incident| incident.number <= last.number);
+    let shown = &all[all.len().saturating_sub(MAX_COMPARED)..];
+    let named: Vec<_> = shown
+        .iter()
+        .map(|it| Breakdown::timed(recorder, &Outage::of(recorder, *it, now), now, lab.lang()).phases)
+        .collect();
+    let lengths: Vec<[_; Breakdown::TIMED_PHASES]> =
+        named.iter().map(|phases| std::array::from_fn(|index| phases[index].us)).collect();
     let rows = shown.iter().zip(&named).zip(aligned(&lengths)).map(|((outage, phases), bar)| {
-        // Several shards can go down at the same time.
-        let shard = lab.has_shards().then(|| ha_lab_text::cluster::shard(lab.lang(), outage.shard) + " · ");
         html! {
-            <li key={format!("{}-{}", outage.started.us(), outage.shard)}>
-                <time>{ shard }{ clock(outage.started.us()) }</time>
+            <li key={outage.number}>
+                <time>{ clock(outage.started.us()) }</time>
                 <span>
                     { for bar.iter().map(|part| {
                         let phase = &phases[part.phase];
@@ -166,7 +161,7 @@ fn comparison(lab: &Lab, index: usize) -> Html {
                         html! { <i key={part.phase} {style} title={text.clone()}><span class="sr">{ text }</span></i> }
                     }) }
                 </span>
-                <b>{ duration(lab.lang(), outage.outage_us(recorder.counted_until(outage, now))) }</b>
+                <b>{ duration(lab.lang(), outage.failing_us()) }</b>
             </li>
         }
     });

@@ -70,8 +70,7 @@ impl Feature for Predict {
                 <>if let Some(note) = note(lab) { <p class="fine">{ note }</p> }{ comparison::tab(self, lab) }</>
             }),
             Slot::OutageFooter => {
-                let outage = lab.player().metrics_recorder().incidents().get(lab.shown_outage())?;
-                Some(projection::view(lab, &self.interval, outage, link))
+                Some(projection::view(lab, &self.interval, lab.shown_outage()?.incident.unavailable_us, link))
             }
             _ => None,
         }

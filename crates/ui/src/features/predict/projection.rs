@@ -1,6 +1,6 @@
 //! The downtime in a year, if an outage like the one in the breakdown happens at a given interval.
 
-use ha_lab_systems::measure::Incident;
+use ha_lab_sim::Micros;
 use ha_lab_text::cost;
 use ha_lab_text::predict::once_wrong;
 use ha_lab_view::forms::outage_interval::{IntervalUnit, OutageInterval};
@@ -14,9 +14,9 @@ use crate::widgets::form::{input_value, selected_index};
 /// Renders the yearly downtime if an outage like this one happens at the given interval.
 ///
 /// An ongoing outage counts with its duration so far, so that the field doesn't disappear while the user types in it.
-pub fn view(lab: &Lab, interval: &OutageInterval, incident: &Incident, link: &Link<Msg>) -> Html {
+pub fn view(lab: &Lab, interval: &OutageInterval, outage_us: Micros, link: &Link<Msg>) -> Html {
     let (t, p) = (lab.lang().texts(), lab.lang().predict());
-    let outage_us = incident.outage_us(lab.player().metrics_recorder().counted_until(incident, lab.player().now()));
+
     let year_us: u128 = 365 * 86_400_000_000;
     let yearly_us = year_us * u128::from(outage_us) / u128::from(interval.every_us + outage_us).max(1);
     let nines = nines_of(outage_us, interval.every_us);

@@ -17,8 +17,6 @@ pub struct Settings {
     draft: Option<Draft>,
     /// The JSON pointer of the list item that is expanded.
     open_item: Option<String>,
-    /// The JSON pointer of a field that gets the focus once it is rendered.
-    wanted: Option<String>,
 }
 
 #[derive(Clone)]
@@ -70,8 +68,7 @@ impl Feature for Settings {
             (Event::DialogChanged, Some(Dialog::Settings(_))) => {
                 self.draft.get_or_insert_with(|| Draft::of(lab.player().scenario()));
             }
-            (Event::SettingChosen(pointer), _) => self.wanted = Some(pointer.clone()),
-            (Event::Rendered, _) => self.wanted.take().iter().for_each(|pointer| fields::focus(pointer)),
+
             (Event::DialogChanged, None) => *self = Self::default(),
             _ => {}
         }

@@ -79,6 +79,7 @@ pub fn view(lab: &Lab, draft: &Draft, open_item: Option<&str>, page: Page, link:
         description: &with_note(lab, t.settings_explain),
         body,
         footer,
+        live_buttons: None,
         has_changes: draft.is_changed(),
     }
     .html(lab, &link.effects, slots)

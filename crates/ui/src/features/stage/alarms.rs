@@ -1,5 +1,6 @@
 //! The warnings on the stage, and the first visit's hint.
 
+use ha_lab_engine::causes::HarmKind;
 use ha_lab_engine::explain::Quorum;
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::pool::inspect::{Pressure, load};
@@ -34,7 +35,7 @@ pub fn alarm(lab: &Lab, effects: &Callback<Effect>) -> Html {
     html! {
         <p {class} {style} role="status">
             { Icon::Alert.html() }{ text }
-            if has_why_button { { why_button(lab, effects, "why-split", Why::SplitBrain) } }
+            if has_why_button { { why_button(lab, effects, "why-split", Why::Harm(Some(HarmKind::SplitBrain))) } }
         </p>
     }
 }

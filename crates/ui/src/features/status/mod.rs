@@ -2,7 +2,8 @@
 
 use std::convert::Infallible;
 
-use ha_lab_systems::measure::{Health, Level};
+use ha_lab_engine::causes::{Harm, HarmKind};
+use ha_lab_systems::measure::Level;
 use ha_lab_text::{count, nines, status};
 use ha_lab_view::data;
 use ha_lab_view::drawing::fixed::whole;
@@ -12,7 +13,7 @@ use yew::{Callback, Html, html};
 
 use crate::core::{Effect, Feature, Lab, Link, Slot, Slots, Why};
 use crate::widgets::button::why_button;
-use crate::widgets::status::{badges, evidence_note};
+use crate::widgets::status::{badges, evidence_note, explained};
 use crate::widgets::styles::class_list;
 
 /// How long after a recovery the probes of the outage may still be arriving.
@@ -27,7 +28,7 @@ impl Feature for Status {
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Infallible>, _: Slots) -> Option<Html> {
         (slot == Slot::Status).then(|| match lab.twin() {
             None => {
-                html! { <div class="run-status">{ summary(lab, why(lab, &link.effects)) }{ evidence_note(lab) }</div> }
+                html! { <div class="run-status">{ summary(lab, Some(&link.effects)) }{ evidence_note(lab) }</div> }
             }
             Some(twin) => html! {
                 <ol class="run-statuses">
@@ -39,18 +40,19 @@ impl Feature for Status {
     }
 }
 
-fn summary(lab: &Lab, why: Option<Html>) -> Html {
+/// Renders one run's status. With `effects`, its harms open "Why?".
+fn summary(lab: &Lab, effects: Option<&Callback<Effect>>) -> Html {
     let t = lab.lang().texts();
     let (recorder, now) = (lab.player().metrics_recorder(), lab.player().now());
     let availability = recorder.run_availability(now);
     let is_split = recorder.split_brain_now().is_some();
     html! { <>
         <p class="badges">
-            { badges(lab) }
+            { badges(lab, effects) }
             if !is_split && awaits_effect(lab) {
                 <span class="watching" data-testid={lab.id("watching")} title={t.watching_why}>{ t.watching }</span>
             }
-            { why }
+            { effects.and_then(|effects| why(lab, effects)) }
         </p>
         <p class={class_list(&[("big", true), ("split", is_split)])} title={status::texts(lab.lang()).availability_help}>
             <b class="number" data-testid={lab.id("availability")}>
@@ -59,9 +61,7 @@ fn summary(lab: &Lab, why: Option<Html>) -> Html {
             </b>
             if let Some(availability) = availability { <span>{ status::window(lab.lang(), availability.all) }</span> }
         </p>
-        <>{ for data::counts(lab.player(), lab.lang()).into_iter().map(|(number, words)| html! {
-            <p class="big lost" data-testid={lab.id("status-lost")}><b class="number">{ count(number) }</b><span>{ words }</span></p>
-        }) }</>
+        { counts(lab, effects) }
         if let Some(availability) = availability.filter(|_| lab.details() && shows_nines(lab.player().scenario(), now)) {
             { nine_boxes(lab, availability.nines()) }
         }
@@ -73,22 +73,34 @@ fn awaits_effect(lab: &Lab) -> bool {
     let (recorder, now) = (lab.player().metrics_recorder(), lab.player().now());
     let Some(up) = recorder.status(now).filter(|status| status.level == Level::Up) else { return false };
     let has_just_recovered = up.since.us() > 0 && now.since(up.since) < RECOVERY_US;
-    !has_just_recovered && (recorder.is_unsure() || recorder.service(now).writes >= Health::Failing)
+    !has_just_recovered && recorder.is_unsure()
 }
 
-/// Returns the "Why?" button, if there is a split brain or an incident to explain.
-fn why(lab: &Lab, effects: &Callback<Effect>) -> Option<Html> {
-    let (recorder, now) = (lab.player().metrics_recorder(), lab.player().now());
-    let why = if recorder.split_brain_now().is_some() {
-        Why::SplitBrain
-    } else {
-        recorder
-            .latest_incident(now)
-            .map(|_| Why::Outage)
-            .or(recorder.split_brains().last().map(|_| Why::SplitBrain))?
+/// Renders the numbers of lost writes, writes at risk and stale reads.
+fn counts(lab: &Lab, effects: Option<&Callback<Effect>>) -> Html {
+    let losses = lab.player().metrics_recorder().losses();
+    let kinds = [
+        (losses.lost > 0).then_some(HarmKind::LostWrites),
+        (losses.at_risk > 0).then_some(HarmKind::SplitBrain),
+        Some(HarmKind::StaleRead),
+    ];
+    let each = |((number, words), kind): ((u64, String), HarmKind)| {
+        let content = html! { <><b class="number">{ count(number) }</b><span>{ words }</span></> };
+        explained(
+            lab,
+            effects.filter(|_| Harm::last(lab.player(), kind).is_some()),
+            kind,
+            ["big lost", "status-lost"],
+            content,
+        )
     };
-    // Details has the button in the outage breakdown.
-    (!lab.details()).then(|| why_button(lab, effects, "why-status", why))
+    data::counts(lab.player(), lab.lang()).into_iter().zip(kinds.into_iter().flatten()).map(each).collect()
+}
+
+/// Returns the "Why?" button, if there is a harm to explain. Details has the button in the outage breakdown.
+fn why(lab: &Lab, effects: &Callback<Effect>) -> Option<Html> {
+    (!lab.details() && !Harm::recent(lab.player()).is_empty())
+        .then(|| why_button(lab, effects, "why-status", Why::Harm(None)))
 }
 
 /// Renders the nines as boxes that fill up.

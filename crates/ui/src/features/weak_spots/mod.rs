@@ -103,6 +103,7 @@ impl Feature for WeakSpots {
                     description,
                     body,
                     footer,
+                    live_buttons: None,
                     has_changes: false,
                 };
                 Some(content.html(lab, &link.effects, slots))

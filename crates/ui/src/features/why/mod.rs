@@ -1,6 +1,7 @@
-//! "Why?": the explanation of an outage, and the causes of the highlighted event, in the log, on the stage and on the timeline.
+//! "Why?": the explanation of a harm, and the causes of the highlighted event, in the log, on the stage and on the timeline.
 
-mod outage;
+mod answer;
+mod answer_view;
 #[cfg(test)]
 mod page_tests;
 
@@ -16,7 +17,7 @@ use ha_lab_view::inspector::spacetime::Location;
 use ha_lab_view::timeline::scale::Scale;
 use yew::{Callback, Html, html};
 
-pub use self::outage::OutageAnswer;
+pub use self::answer::AnswerPanel;
 use crate::browser;
 use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots, Tab, Why};
 use crate::widgets::button::{Button, on};

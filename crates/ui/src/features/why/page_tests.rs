@@ -1,4 +1,7 @@
-//! Tests of the causes of an event, on the whole page.
+//! Tests of "Why?", on the whole page.
+
+use ha_lab_engine::scenario::read_event;
+use ha_lab_sim::SimTime;
 
 use crate::core::Effect;
 use crate::headless::Headless;
@@ -16,4 +19,116 @@ fn a_promotion_leads_back_to_the_crash_in_both_languages() {
         page.click_on(first_cause);
         assert_eq!(page.clock_ms(), 10_000);
     }
+}
+
+/// Opens a scenario, does these things at these times in seconds, and goes on to `until`.
+fn after(yaml: &str, events: &[(u64, &str)], until: u64) -> Headless {
+    let mut page = Headless::open_simple("?lang=en");
+    page.paste(yaml);
+    let seek = |page: &mut Headless, seconds| {
+        if page.is_playing() {
+            page.apply(Effect::TogglePlay);
+        }
+        page.apply(Effect::Seek(SimTime::from_secs(seconds)));
+        page.wait_until("the time is reached", |page| page.clock_ms() == seconds * 1_000);
+    };
+    for (seconds, event) in events {
+        seek(&mut page, *seconds);
+        for action in read_event(event, page.lab().player().scenario()).unwrap() {
+            page.apply(Effect::Act(action));
+        }
+    }
+    seek(&mut page, until);
+    page
+}
+
+fn ask(page: &mut Headless, button: &str) {
+    page.click(button);
+    page.wait_until("the answer is complete", |page| page.has("why-answer") && !page.has("why-simulating"));
+}
+
+fn without_majority() -> Headless {
+    let mut page = after("database: 3", &[(3, "kill B"), (5, "write x"), (8, "kill master")], 22);
+    ask(&mut page, "why-status");
+    page
+}
+
+#[test]
+fn the_causes_are_marked_and_a_repair_can_be_undone() {
+    let mut page = without_majority();
+    for words in ["It took both of these", "At 3 s, you killed B.", "At 8 s, you killed A.", "Restart B"] {
+        page.assert_says("why-answer", words);
+    }
+    assert!(page.has("why-mark-0") && page.has("why-mark-1") && !page.has("why-mark-2") && page.clock_ms() == 22_000);
+    page.click("why-repair-0");
+    assert!(page.is_playing() && !page.has("why-answer") && !page.has("why-mark-0"));
+    page.apply(Effect::Seek(SimTime::from_secs(50)));
+    page.wait_for("status", "Up");
+    page.apply(Effect::Undo);
+    page.wait_for("status", "Down");
+}
+
+#[test]
+fn a_replay_without_a_cause_is_shown_beside_the_run_and_leads_back_to_it() {
+    let mut page = without_majority();
+    let session = page.lab().player().session();
+    page.click("why-replay-0");
+    page.wait_until("both runs are at the same moment", |page| page.clock_ms() == 22_000);
+    page.assert_says("run-2", "Without killing B");
+    page.assert_says("status", "Down");
+    page.assert_says("status-beside", "Up");
+    page.click("keep-1");
+    page.wait_until("the run is back", |page| page.lab().player().session() == session && !page.has("run-2"));
+}
+
+#[test]
+fn an_offer_and_its_comparison_have_the_same_name_and_numbers() {
+    let mut page = after("database: 3", &[(3, "kill A")], 12);
+    ask(&mut page, "why-status");
+    page.assert_says("why-account", "B and C wait for 3 missed heartbeats, 1 s apart.");
+    let (name, gain) = (page.text("why-what-if"), page.get("why-advice").first("p").first("span").text());
+    page.click("why-what-if");
+    page.wait_until("the comparison is at its end", |page| !page.lab().is_seeking());
+    page.assert_says("run-2", &name);
+    let row = page.get("w-figures").all(|it| it.tag() == "tr" && it.text().contains("Downtime")).remove(0).children();
+    assert_eq!(gain, format!("downtime {} instead of {}", row[2].text(), row[1].text()));
+}
+
+#[test]
+fn the_signs_of_a_split_brain_and_of_lost_writes_open_their_answers() {
+    let mut page = after("scenario: split-brain", &[], 20);
+    ask(&mut page, "status-split");
+    page.assert_says("why-repairs", "Heal the network");
+    let mut page = after("scenario: split-brain", &[], 35);
+    ask(&mut page, "status-lost");
+    page.assert_says("dialog", "Why were writes lost?");
+    ask(&mut page, "why-harm-split_brain");
+    page.assert_says("why-causes", "At 10 s, the scenario partitioned the network");
+}
+
+#[test]
+fn an_incident_that_got_worse_has_one_length_in_the_status_and_in_the_answer() {
+    let mut page = after("database: 3", &[(3, "disk_full A"), (8, "kill P1")], 15);
+    ask(&mut page, "why-status");
+    page.assert_says("status", "failing for 12.0 s");
+    page.assert_says("dialog", "Duration so far: 12.0 s");
+}
+
+#[test]
+fn a_running_drill_is_not_explained() {
+    let mut page = Headless::open_simple("?lang=en&drill=guided");
+    page.assert_says("drill-alert", "of requests are failing");
+    assert!(!page.body().markup().contains("why-"));
+    page.apply(Effect::Why(crate::core::Why::Harm(None)));
+    page.wait_ms(100);
+    assert!(!page.has("why-account") && !page.has("why-causes"));
+}
+
+#[test]
+fn declining_an_offer_returns_to_the_time_of_the_question() {
+    let mut page = without_majority();
+    page.click("why-what-if");
+    page.wait_until("the comparison is at its end", |page| !page.lab().is_seeking() && page.clock_ms() > 60_000);
+    page.click("keep-1");
+    page.wait_until("the run is back", |page| page.clock_ms() == 22_000);
 }

@@ -3,8 +3,10 @@
 //! Usage: `bench [QUERY]`. Frames are timed for the default scenario and the largest stage.
 //! With `QUERY`, only the frames of that scenario are timed.
 //! `bench views` times only the space-time diagram, the studies of 100 runs and the drills, and `bench loading` only the loading.
+//! `bench why` times only "Why?".
 
 mod loading;
+mod why;
 
 use std::time::{Duration, Instant};
 use std::{env, thread};
@@ -37,10 +39,13 @@ fn main() {
         hundred_runs();
         return drills();
     }
+    if args == ["why"] {
+        return why::run();
+    }
     if args == ["loading"] {
         return loading::run();
     }
-    assert!(args.len() < 2, "usage: bench [views|loading|QUERY]");
+    assert!(args.len() < 2, "usage: bench [views|loading|why|QUERY]");
     if let [query] = args.as_slice() {
         // An address can open paused or playing.
         return frames(query, |lab| {
@@ -59,6 +64,7 @@ fn main() {
     spacetime();
     hundred_runs();
     drills();
+    why::run();
 }
 
 fn frames(query: &str, prepare: impl Fn(&Lab)) {

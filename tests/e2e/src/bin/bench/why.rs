@@ -1,0 +1,39 @@
+//! Times "Why?" after two minutes and five actions on `web-service`.
+
+use ha_lab_e2e::{DESKTOP, Lab};
+
+const ACTIONS: &str = "10s: kill app-3, 30s: kill B, 50s: kill cache-1, 70s: slow app-1 2x";
+/// The fifth action, and what it leads to.
+const LAST_ACTIONS: [(&str, &str); 2] =
+    [("100s: kill A", "an open incident"), ("100s: kill lb-1", "an incident that has ended")];
+
+/// Clicks "Why?", and returns the seconds until its first part and until all of it.
+const TIME_ANSWER: &str = "
+    const find = id => document.querySelector(`[data-testid='${id}']`), start = performance.now();
+    const until = async holds => {
+      do await new Promise(requestAnimationFrame); while (!holds());
+      return (performance.now() - start) / 1000;
+    };
+    find('why-outage').click();
+    return [await until(() => find('why-account')), await until(() => !find('why-simulating'))]";
+
+pub fn run() {
+    println!("\nWhy? after two minutes and five actions on web-service");
+    for (last, label) in LAST_ACTIONS {
+        let file = std::env::temp_dir().join("ha-lab-bench-why.yaml");
+        std::fs::write(&file, format!("scenario: web-service\nuntil: 2m\nevents: [{ACTIONS}, {last}]"))
+            .expect("a temporary file");
+        let lab = Lab::open("", DESKTOP);
+        lab.get("scenario-open").click();
+        lab.get("file-input").type_text(&file.to_string_lossy());
+        lab.get("dialog").wait_gone();
+        for seconds in (5..=120).step_by(5) {
+            lab.wait_until("the run goes on", || lab.clock() >= f64::from(seconds));
+        }
+        lab.pause();
+        let times = lab.browser.eval_async(TIME_ANSWER);
+        for (index, (part, goal)) in [("the first part", 0.3), ("all of it", 5.0)].into_iter().enumerate() {
+            println!("{:>10.2} s  {part}, for {label}; the goal is {goal}", times[index].as_f64().expect("a time"));
+        }
+    }
+}
