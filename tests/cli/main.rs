@@ -14,6 +14,7 @@ mod figures;
 mod guide;
 mod homework;
 mod import;
+mod incidents;
 mod kubernetes;
 mod languages;
 mod lessons;
@@ -30,6 +31,7 @@ mod service;
 mod show;
 mod status;
 mod verdicts;
+mod why;
 mod years;
 
 use std::path::Path;

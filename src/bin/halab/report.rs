@@ -7,10 +7,12 @@ mod operations;
 pub mod text;
 mod tiers;
 mod virtual_ip;
+mod why;
 
 use ha_lab_engine::scenario::{Action, AppliedAction, Objective, Run, Scenario};
-use ha_lab_sim::{MachineId, Micros, SimTime};
+use ha_lab_sim::{Event, MachineId, Micros, SimTime};
 use ha_lab_study::virtual_ip::VipRecorder;
+use ha_lab_systems::ha::Ha;
 use ha_lab_systems::measure::{
     Attainments, Cause, Failover, Incident, Metrics, MetricsRecorder, Phases, Reads, Remedy, Response, Share,
     SplitBrain, Writes,
@@ -41,6 +43,9 @@ pub struct Report<'a> {
     /// `None` if no formula covers the scenario.
     pub prediction: Option<&'a PredictedVsObserved>,
     pub cluster_events: &'a kubernetes::ClusterEvents,
+    /// The notes about switchovers that were given up.
+    pub failed_switchovers: &'a [(SimTime, Event<Ha>)],
+    pub asks_why: bool,
 }
 
 /// The phases of an outage with their names, in order. They add up to the outage, also while it is open.
@@ -168,7 +173,10 @@ impl Report<'_> {
         });
         report["writes_at_risk"] = self.recorder.losses().at_risk.into();
         report["operations"] = self.operations_json().into();
-        report["applied"] = self.applied_json();
+        report["applied"] = self.applied.iter().map(|applied| self.action_json(applied)).collect();
+        if self.asks_why {
+            report["why"] = self.why_json();
+        }
         let limits = self.recorder.reached_limits().iter().map(|reached| {
             json!({
                 "limit": reached.limit,

@@ -49,7 +49,7 @@ pub fn incidents_json(recorder: &MetricsRecorder, now: SimTime) -> Value {
 /// Prints the status at the end of the run, the availability and the downtime.
 pub fn print(recorder: &MetricsRecorder, scenario: &Scenario, now: SimTime, out: &mut impl Write) -> io::Result<()> {
     let current = recorder.status(now);
-    let label = status::label(lang(), current, now).to_lowercase();
+    let label = status::label_of(lang(), recorder, now).to_lowercase();
     let reason = current
         .filter(|current| current.level == Level::Degraded || current.is_provisional)
         .map(|current| status::reason(lang(), current));

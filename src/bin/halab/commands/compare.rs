@@ -124,17 +124,19 @@ type Extractor = fn(&SideResult) -> Option<u64>;
 /// The metrics of the summary, with their JSON names.
 const METRICS: [(&str, Metric, Extractor); 8] = [
     ("unavailable_us", Metric::Downtime, |side| Some(side.unavailable_us)),
-    ("worst_incident_us", Metric::LongestOutage, |side| Some(side.worst_incident_us)),
+    ("longest_incident_us", Metric::LongestOutage, |side| Some(side.longest_incident_us)),
     ("lost_writes", Metric::LostWrites, |side| Some(side.lost)),
-    ("unserved_requests", Metric::Unserved, |side| Some(side.unserved)),
+    ("failed_requests", Metric::Unserved, |side| Some(side.failed_requests)),
     ("write_median_us", Metric::WriteMedian, |side| side.write_response_us.map(|[median, _]| median)),
     ("write_p99_us", Metric::WriteSlowest, |side| side.write_response_us.map(|[_, slowest]| slowest)),
     ("read_median_us", Metric::ReadMedian, |side| side.read_response_us.map(|[median, _]| median)),
     ("read_p99_us", Metric::ReadSlowest, |side| side.read_response_us.map(|[_, slowest]| slowest)),
 ];
 
-/// Metrics that only JSON has: the probes' outages, and the latency of writes, or of reads if there are no writes.
-const JSON_ONLY_METRICS: [(&str, Extractor); 4] = [
+/// Metrics that only JSON has.
+const JSON_ONLY_METRICS: [(&str, Extractor); 6] = [
+    ("worst_incident_us", |side| Some(side.worst_incident_us)),
+    ("unserved_requests", |side| Some(side.unserved)),
     ("downtime_us", |side| Some(side.downtime_us)),
     ("longest_outage_us", |side| Some(side.longest_outage_us)),
     ("response_median_us", |side| side.response_us.map(|[median, _]| median)),
@@ -176,6 +178,8 @@ fn side_json(side: &SideResult) -> Json {
         "longest_outage_us": side.longest_outage_us,
         "unavailable_us": side.unavailable_us,
         "worst_incident_us": side.worst_incident_us,
+        "longest_incident_us": side.longest_incident_us,
+        "failed_requests": side.failed_requests,
         "open": side.open,
         "lost_writes": side.lost,
         "unserved_requests": side.unserved,
@@ -252,6 +256,11 @@ fn print(
         };
         let line = format!("{} {}   {}   {}", left(&row[0], width(0, 24)), side(1), side(3), row[5]);
         writeln!(out, "{}", line.trim_end())?;
+    }
+    let median = |extract: Extractor| ranges(results, extract).map(|range| range.map_or(0, |range| range.median));
+    let (downtime, failed) = (median(|side| Some(side.unavailable_us)), median(|side| Some(side.failed_requests)));
+    if (0..2).any(|side| downtime[side] > 0 && failed[side] == 0) {
+        writeln!(out, "{}", say::only_probes_failed(lang()))?;
     }
     Ok(())
 }

@@ -11,6 +11,7 @@ use ha_lab_study::Progress;
 use ha_lab_study::predict::{Observed, Prediction};
 use ha_lab_study::virtual_ip::VipRecorder;
 use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::measure::MetricsRecorder;
 use ha_lab_text::{self as i18n, Names};
 
@@ -24,6 +25,9 @@ use crate::prediction::{DEFAULT_RATES, PredictedVsObserved};
 use crate::report::Report;
 use crate::report::kubernetes::ClusterEvents;
 use crate::{progress, trace, values};
+
+/// The most failed switchovers that are reported.
+const MAX_SWITCHOVERS: usize = 64;
 
 /// Run a scenario and print its metrics
 ///
@@ -45,6 +49,9 @@ pub struct Args {
     /// Print the metrics as JSON
     #[arg(long)]
     json: bool,
+    /// Explain the current or last incident by replays: its causes, what repairs it now, and what prevents it
+    #[arg(long)]
+    why: bool,
     #[command(flatten)]
     overrides: Overrides,
 }
@@ -56,6 +63,7 @@ struct Sinks {
     virtual_ip: Option<VipRecorder>,
     trace: Option<trace::Writer>,
     cluster: ClusterEvents,
+    failed_switchovers: Vec<(SimTime, Event<Ha>)>,
     events: u64,
 }
 
@@ -67,6 +75,11 @@ impl Sink<Ha> for Sinks {
             virtual_ip.event(at, order, event);
         }
         self.cluster.event(at, order, event);
+        if matches!(event, Event::Note { note: Note::SwitchoverFailed { .. }, .. })
+            && self.failed_switchovers.len() < MAX_SWITCHOVERS
+        {
+            self.failed_switchovers.push((at, *event));
+        }
         self.events += 1;
         if let Some(trace) = &mut self.trace {
             trace.event(at, order, event);
@@ -106,13 +119,14 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         virtual_ip: VipRecorder::of(&scenario),
         trace,
         cluster: ClusterEvents::default(),
+        failed_switchovers: Vec::new(),
         events: 0,
     };
     run.start(&mut sinks);
     let label = i18n::length(lang(), until.us());
     let (reached, applied) =
         progress::track(&label, |progress| advance(&mut run, until, &session.actions, &mut sinks, progress));
-    let Sinks { hash, recorder, virtual_ip, trace, cluster, events } = sinks;
+    let Sinks { hash, recorder, virtual_ip, trace, cluster, failed_switchovers, events } = sinks;
     trace.map_or(Ok(()), trace::Writer::finish).map_err(|error| match &args.trace {
         Some(path) if !traces_to_stdout => Error::File(path.display().to_string(), error),
         _ => Error::Output(error),
@@ -148,6 +162,8 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         virtual_ip: virtual_ip.as_ref(),
         prediction: Prediction::covers(&scenario).then_some(&prediction),
         cluster_events: &cluster,
+        failed_switchovers: &failed_switchovers,
+        asks_why: args.why,
     };
     if args.json {
         let mut json = report.json();

@@ -21,9 +21,9 @@ use crate::report::text::{print_latency, print_reads, print_writes};
 use crate::report::{latency_json, reads_json, remedy, writes_json};
 use crate::{objective, progress, values};
 
-/// Run a scenario with many seeds on all cores, and summarize its outages and elections
+/// Run a scenario with many seeds on all cores, and summarize its incidents and elections
 ///
-/// Prints the minimum, maximum, mean and quantiles (by nearest rank) of their durations. Outages that are still open at the end of a
+/// Prints the minimum, maximum, mean and quantiles (by nearest rank) of their durations. Incidents that are still open at the end of a
 /// run are counted separately. An election lasts from the loss of the leader, or from a start without one, until the next leader is
 /// chosen.
 #[derive(clap::Args)]
@@ -89,8 +89,12 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         preset_report.add_to(&mut json);
         write_json(out, &json)?;
     } else {
-        let [failovers, planned, repairs, reroutings] = ended_by;
-        let no_outages = outages.is_none().then_some((pick("outages", "中断"), None));
+        let incidents = Remedy::KINDS.map(|kind| {
+            let incidents = runs.iter().flat_map(|run| &run.incidents).filter(|(_, remedy)| *remedy == Some(kind));
+            Summary::of(incidents.map(|(incident, _)| incident.failing_us()))
+        });
+        let no_outages = incidents.iter().all(Option::is_none).then_some((pick("incidents", "事故"), None));
+        let [failovers, planned, repairs, reroutings] = incidents;
         let by_remedy = [
             (pick("failovers", "故障转移"), failovers),
             (pick("rerouting", "流量切换"), reroutings),
@@ -123,6 +127,7 @@ fn run_json(run: &RunResult, objective: &Objective) -> Value {
         "ended_by": run.outages.iter().map(|outage| remedy(outage.remedy)).collect::<Vec<_>>(),
         "phases_us": run.outages.iter().map(|outage| phases_json(&outage.phases)).collect::<Vec<_>>(),
         "open": run.open,
+        "incidents_us": run.incidents.iter().map(|(incident, _)| incident.failing_us()).collect::<Vec<_>>(),
         "elections": run.elections.iter().map(|election| json!({
             "started_at_us": election.started.us(),
             "elected_at_us": election.elected.us(),
@@ -184,11 +189,11 @@ fn print(
         acked: sum(|run| run.writes.acked),
         failed: sum(|run| run.writes.failed),
         unknown: sum(|run| run.writes.unknown),
-        lost: sum(|run| run.writes.lost),
-        conflicting: sum(|run| run.writes.conflicting),
+        lost: sum(|run| run.losses.lost),
+        conflicting: sum(|run| run.losses.conflicting),
         ..Writes::default()
     };
-    print_writes(&writes, out)?;
+    print_writes(&writes, sum(|run| run.losses.at_risk), out)?;
     let reads = Reads {
         served: sum(|run| run.reads.served),
         failed: sum(|run| run.reads.failed),
@@ -197,12 +202,12 @@ fn print(
     print_reads(&reads, out)?;
     print_latency(responses(runs), out)?;
     objective::print_study(objective, runs, out)?;
-    let open = sum(|run| u64::from(run.open));
+    let open = sum(|run| run.incidents.iter().any(|(incident, _)| incident.ended.is_none()).into());
     if open > 0 {
         row(
             out,
             pick("still open", "尚未结束"),
-            &tr!("{open} outages, not counted below", "{open} 次中断，未计入下面的统计"),
+            &tr!("{open} incidents, not counted below", "{open} 起事故，未计入下面的统计"),
         )?;
     }
     summaries.iter().try_for_each(|(label, summary)| print_summary(label, summary.as_ref(), out))

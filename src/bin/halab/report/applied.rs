@@ -12,16 +12,13 @@ use crate::language::{lang, pick, tr};
 use crate::output::row;
 
 impl Report<'_> {
-    pub(super) fn applied_json(&self) -> Value {
-        let entry = |applied: &AppliedAction| {
-            json!({
-                "at_us": applied.at.us(),
-                "origin": applied.origin,
-                "action": applied.action,
-                "machines": applied.machines.iter().map(|machine| self.machine(*machine)).collect::<Vec<_>>(),
-            })
-        };
-        self.applied.iter().map(entry).collect()
+    pub(super) fn action_json(&self, applied: &AppliedAction) -> Value {
+        json!({
+            "at_us": applied.at.us(),
+            "origin": applied.origin,
+            "action": applied.action,
+            "machines": applied.machines.iter().map(|machine| self.machine(*machine)).collect::<Vec<_>>(),
+        })
     }
 
     pub(super) fn print_applied(&self, out: &mut impl Write) -> io::Result<()> {

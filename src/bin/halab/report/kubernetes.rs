@@ -2,6 +2,7 @@
 
 use std::io::{self, Write};
 
+use ha_lab_engine::explain::{Condition, cluster_state};
 use ha_lab_sim::{Event, MachineId, SimTime, Sink};
 use ha_lab_systems::ha::kubernetes::{Note, Pod, inspect};
 use ha_lab_systems::ha::{Ha, note};
@@ -10,7 +11,7 @@ use serde_json::{Value, json};
 
 use super::Report;
 use super::text::clock;
-use crate::language::{lang, pick};
+use crate::language::{lang, pick, tr};
 use crate::output::row;
 
 /// How many events are kept for JSON, and how many are printed as text.
@@ -89,6 +90,22 @@ impl Report<'_> {
         }
         if events.next().is_some() {
             row(out, "Kubernetes", pick("--json lists the later events", "之后的事件见 --json"))?;
+        }
+        let state = cluster_state(self.run.world()).map(|(state, fails)| Condition::Kubernetes(state, fails));
+        let state = state.map(|state| ha_lab_text::condition(lang(), &state, self.names)).unwrap_or_default();
+        if cluster.is_rolling_out {
+            row(
+                out,
+                pick("unfinished", "未完成"),
+                &tr!("The rollout hasn't finished. {state}", "滚动更新尚未完成。{state}"),
+            )?;
+        }
+        for node in cluster.nodes.iter().filter(|node| node.is_draining).map(|node| self.name_of(node.machine)) {
+            row(
+                out,
+                pick("unfinished", "未完成"),
+                &tr!("The drain of {node} hasn't finished. {state}", "{node} 的排空尚未完成。{state}"),
+            )?;
         }
         let t = lang().kubernetes();
         for pod in &cluster.pods {

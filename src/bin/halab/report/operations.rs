@@ -10,6 +10,9 @@ use super::text::clock;
 use crate::language::{lang, pick, tr};
 use crate::output::row;
 
+/// An operation that takes this long is listed with its end.
+const NOTICEABLE_US: ha_lab_sim::Micros = 1_000_000;
+
 impl Report<'_> {
     pub(super) fn operations_json(&self) -> Vec<Value> {
         let entry = |operation: &Operation| {
@@ -42,7 +45,12 @@ impl Report<'_> {
         for (operation, line) in
             operations.iter().zip(ha_lab_view::data::history(self.run.world(), operations, lang(), self.names))
         {
-            let text = tr!("{} {}: {}", "{} {}：{}", clock(operation.at), line.request, line.outcome.text);
+            // Operations that overlap may take effect in either order.
+            let overlaps = |end| operations.iter().any(|other| operation.at < other.at && other.at < end);
+            let ended = operation.ended.filter(|end| end.since(operation.at) >= NOTICEABLE_US || overlaps(*end));
+            let ended = ended.map(|end| tr!(" (waited until {})", "（等到 {}）", clock(end))).unwrap_or_default();
+            let text =
+                tr!("{} {}: {}{ended}", "{} {}：{}{ended}", clock(operation.at), line.request, line.outcome.text);
             row(out, pick("operation", "你的操作"), &text)?;
         }
         Ok(())

@@ -12,7 +12,7 @@ use crate::output::row;
 use crate::{objective, status};
 
 /// Prints the outcomes of the writes.
-pub fn print_writes(writes: &Writes, out: &mut impl Write) -> io::Result<()> {
+pub fn print_writes(writes: &Writes, at_risk: u64, out: &mut impl Write) -> io::Result<()> {
     let Writes { acked, failed, unknown, lost, conflicting, .. } = *writes;
     let conflicts = if conflicting == 0 {
         String::new()
@@ -23,7 +23,15 @@ pub fn print_writes(writes: &Writes, out: &mut impl Write) -> io::Result<()> {
         "{acked} acknowledged, {failed} failed, {unknown} unknown; {lost} lost{conflicts}",
         "已确认 {acked} 次，失败 {failed} 次，结果未知 {unknown} 次；丢失 {lost} 次{conflicts}"
     );
-    row(out, pick("writes", "写入"), &text)
+    row(out, pick("writes", "写入"), &text)?;
+    if at_risk > 0 {
+        row(
+            out,
+            "",
+            &tr!("{at_risk} at risk, because two masters disagree", "两个主节点不一致，{at_risk} 次写入有丢失风险"),
+        )?;
+    }
+    Ok(())
 }
 
 /// Prints the outcomes of the reads.
@@ -69,14 +77,8 @@ impl Report<'_> {
         crate::evidence::print(self.scenario, out)?;
         status::print(self.recorder, self.scenario, self.until, out)?;
         let writes = self.writes();
-        print_writes(&writes, out)?;
-        if let at_risk @ 1.. = self.recorder.losses().at_risk {
-            row(
-                out,
-                "",
-                &tr!("{at_risk} at risk, because two masters disagree", "两个主节点不一致，{at_risk} 次写入有丢失风险"),
-            )?;
-        }
+        print_writes(&writes, self.recorder.losses().at_risk, out)?;
+
         if writes.repeated > 0 {
             row(out, "", &tr!("{} applied twice", "重复执行 {} 次", writes.repeated))?;
         }
@@ -95,7 +97,8 @@ impl Report<'_> {
         self.print_kubernetes(out)?;
         self.print_incidents(out)?;
         self.print_virtual_ip(out)?;
-        self.print_lists(out)
+        self.print_lists(out)?;
+        if self.asks_why { self.print_why(out) } else { Ok(()) }
     }
 
     pub(super) fn name_of(&self, machine: MachineId) -> String {
@@ -111,10 +114,15 @@ impl Report<'_> {
         if !self.recorder.failovers().is_empty() {
             writeln!(out)?;
         }
+        // While two masters disagree, the latest losses are not final.
+        let (losses, mut so_far) = (self.recorder.losses(), 0);
         for failover in self.recorder.failovers() {
+            so_far += failover.lost;
+            let is_open = losses.at_risk > 0 && failover.lost > 0 && so_far > losses.lost;
+            let lost = if is_open { pick("at risk", "可能丢失") } else { pick("lost", "丢失") };
             let text = tr!(
-                "{} {} → {} in epoch {}; {} acknowledged writes lost{}",
-                "{} {} → {}，任期 {}；丢失 {} 次已确认的写入{}",
+                "{} {} → {} in epoch {}; {} acknowledged writes {lost}{}",
+                "{} {} → {}，任期 {}；{lost} {} 次已确认的写入{}",
                 clock(failover.at),
                 failover.from.map_or("–".to_owned(), |node| self.name_of(node)),
                 self.name_of(failover.to),
@@ -143,6 +151,19 @@ impl Report<'_> {
                 out,
                 pick("split brain", "脑裂"),
                 &tr!("{from} to {until}: {a} and {b}{shard}", "{from} – {until}：{a} 和 {b}{shard}"),
+            )?;
+        }
+        for (at, note) in self.failed_switchovers {
+            let why = match self.names.dialect {
+                i18n::Terminology::Zab => {
+                    pick(" ZooKeeper can't transfer its leadership.", "ZooKeeper 不支持转移领导权。")
+                }
+                _ => pick(" No successor confirmed in time that it could take over.", "没有继任者按时确认可以接管。"),
+            };
+            row(
+                out,
+                pick("not done", "未执行"),
+                &format!("{} {}{why}", clock(*at), i18n::event(lang(), note, self.names)),
             )?;
         }
         for skipped in self.run.skipped() {
