@@ -9,6 +9,7 @@
 mod advice;
 mod capacity;
 mod captions;
+mod causes;
 mod command_line;
 mod description;
 mod generator;
@@ -16,6 +17,7 @@ mod kubernetes;
 mod naive;
 mod options;
 mod own_value;
+mod places;
 mod predictions;
 mod probes;
 mod search;
