@@ -171,7 +171,8 @@ impl Lab {
             self.set_twin(None);
             // Looking at a suggestion shouldn't make the outage longer.
             if let Some((from, _)) = jump {
-                self.seek_in_background(from, None);
+                self.pending_seek = None;
+                self.jump_to(from);
             }
         }
     }
