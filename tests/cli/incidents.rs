@@ -125,3 +125,9 @@ fn a_command_that_does_not_finish_is_reported() {
     let yaml = "kubernetes: {nodes: 3}\napp: {replicas: 3, podAntiAffinity: node}\nuntil: 30s\nevents: [10s: rollout]";
     assert_row(&report("rollout", yaml), "unfinished", "The rollout hasn't finished. A pod is Pending");
 }
+
+#[test]
+fn the_time_without_a_majority_is_no_phase_of_a_failover() {
+    let text = prints(&["run", "majority-loss"]);
+    assert!(text.lines().any(|line| line.starts_with("phases") && line.contains("waiting for a majority")), "{text}");
+}

@@ -1,6 +1,6 @@
 //! The phases of an incident, as the page, the figure and the command line show them.
 
-use ha_lab_engine::explain::{Outage, Wait, WaitSamples, totals};
+use ha_lab_engine::explain::{Outage, Period, Wait, WaitSamples, totals};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::{Cause, MetricsRecorder};
@@ -53,12 +53,18 @@ impl Breakdown {
         if player.scenario().kubernetes().is_none() {
             return outage.probes.is_some().then(|| Self::timed(player.metrics_recorder(), outage, player.now(), lang));
         }
-        let waits = totals(&outage.periods(player, samples)).into_iter().zip(COLOURS.into_iter().cycle());
+        Some(Self::of_waits(outage, &outage.periods(player, samples), lang))
+    }
+
+    /// Returns an incident's waits as its phases.
+    #[doc(hidden)]
+    pub fn of_waits(outage: &Outage, periods: &[Period], lang: Lang) -> Self {
+        let waits = totals(periods).into_iter().zip(COLOURS.into_iter().cycle());
         let phases = waits.map(|((wait, us), colour)| {
             let [name, explain] = wait_label(wait, lang);
             Phase { id: "kubernetes", name, explain, colour, us }
         });
-        Some(Self::new(outage, phases.collect()))
+        Self::new(outage, phases.collect())
     }
 
     /// Returns the seven phases that the probes time, and the rest of the incident.

@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use ha_lab_engine::explain::{Outage, WaitSamples};
+use ha_lab_engine::explain::{Outage, Wait, WaitSamples};
 use ha_lab_engine::player::{Player, Session};
 use ha_lab_sim::{Origin, SimTime};
 use ha_lab_text::{self as i18n, status};
@@ -55,9 +55,20 @@ impl Report<'_> {
         // The end of an incident is recorded once its requests and probes have ended.
         player.seek(outage.until.after(2 * self.scenario.clients.timeout_us).min(self.until));
         let mut samples = WaitSamples::default();
-        let breakdown = Breakdown::of(player, outage, &mut samples, lang());
+        let periods = outage.periods(player, &mut samples);
+        let (main, at) = main_period(outage, &periods);
+        let breakdown = Breakdown::of(player, outage, &mut samples, lang()).map(|timed| match main.wait {
+            // The probes would count these as a phase of a failover.
+            Wait::NoMajority
+            | Wait::ZoneMajority
+            | Wait::NoBackend
+            | Wait::Overload
+            | Wait::RetryStorm
+            | Wait::Stampede => Breakdown::of_waits(outage, &periods, lang()),
+            _ => timed,
+        });
         if !outage.is_ongoing {
-            player.seek(main_period(outage, &outage.periods(player, &mut samples)).1);
+            player.seek(at);
         }
         (format!("{} {}", clock(player.now()), where_and_how(player, outage, lang())), breakdown)
     }
