@@ -117,10 +117,10 @@ fn on_a_phone_the_runs_are_stacked() {
 
 #[test]
 fn the_outages_of_a_run_are_listed_with_aligned_phases() {
-    let lab = Lab::open("?lang=en&scenario=failback&at=55s", DESKTOP);
+    let lab = Lab::open("?lang=en&scenario=random-failures&at=240s", DESKTOP);
     lab.get("compare-outages").click();
     lab.get("outages").wait();
-    in_both(&lab, ["detect", "检测"], |detect| {
+    in_both(&lab, ["promote", "升主"], |promote| {
         let phases = lab.browser.eval(
             "return [...document.querySelectorAll(\"[data-testid='outages'] li\")]
            .map(outage => [...outage.querySelectorAll('i')]
@@ -134,7 +134,7 @@ fn the_outages_of_a_run_are_listed_with_aligned_phases() {
             .filter_map(|first| Some((first, phases_of(1).iter().find(|second| second[0] == first[0])?)))
             .collect();
         assert!(!shared.is_empty() && shared.iter().all(|(first, second)| first[1] == second[1]), "{phases}");
-        assert!(phases.to_string().to_lowercase().contains(detect), "{phases}");
+        assert!(phases.to_string().to_lowercase().contains(promote), "{phases}");
     });
     lab.assert_accessible("outages compared");
     lab.get("compare-outages").click();

@@ -52,7 +52,7 @@ const CASES: [(&str, u64, Wait, &str); 27] = [
     ("pool-crash", 20, Wait::HealthCheck, "/check/interval_us"),
     ("gray-node", 35, Wait::HealthCheck, "/check/deep"),
     ("overload", 36, Wait::Overload, "/servers"),
-    ("overload-cascade", 50, Wait::Overload, "/retry_budget"),
+    ("overload-cascade", 90, Wait::Overload, "/retry_budget"),
     ("poison-write", 36, Wait::Restore, "/restore_us"),
 ];
 
