@@ -132,3 +132,43 @@ fn progress(search: &AnswerSearch) -> ([bool; 4], usize) {
         answer.advice.offers.len(),
     )
 }
+
+#[cfg(test)]
+mod tests {
+    use ha_lab_sim::SimTime;
+
+    use super::*;
+
+    fn asked(name: &str, seconds: u64, kind: HarmKind) -> (AnswerPanel, Lab) {
+        let (mut feature, mut lab) = (AnswerPanel::default(), Lab::with_builtin(name));
+        lab.seek_silently(SimTime::from_us(seconds * 1_000_000));
+        lab.ask_why(Why::Harm(Some(kind)));
+        feature.on_event(&Event::DialogChanged, &mut lab, &Link::noop());
+        (feature, lab)
+    }
+
+    fn offers(feature: &AnswerPanel) -> usize {
+        feature.search.as_ref().expect("an answer").answer().advice.offers.len()
+    }
+
+    #[test]
+    fn a_change_is_offered_only_after_frames_have_simulated_it() {
+        for (name, seconds, kind) in [("dns-long-ttl", 40, HarmKind::Outage), ("split-brain", 20, HarmKind::SplitBrain)]
+        {
+            let (mut feature, mut lab) = asked(name, seconds, kind);
+            assert!(lab.dialog() == Some(Dialog::Why) && feature.is_busy(&lab) && offers(&feature) == 0, "{name}");
+            lab.mark_rendered();
+            feature.on_event(&Event::Frame { played: false }, &mut lab, &Link::noop());
+            assert!(lab.dirty() && !feature.is_busy(&lab) && offers(&feature) > 0, "{name}");
+            assert_eq!(lab.player().now().us(), seconds * 1_000_000);
+        }
+    }
+
+    #[test]
+    fn closing_the_dialog_ends_the_simulations() {
+        let (mut feature, mut lab) = asked("dns-long-ttl", 40, HarmKind::Outage);
+        lab.set_dialog(None);
+        feature.on_event(&Event::DialogChanged, &mut lab, &Link::noop());
+        assert!(!feature.is_busy(&lab));
+    }
+}
