@@ -1,4 +1,4 @@
-"""Checks that this machine has the programs, and starts `generated.record` with the Python that has their clients."""
+"""Checks that this machine has the programs, and starts a module of `generated` with the Python that has their clients."""
 
 import os
 import sys
@@ -9,4 +9,4 @@ from generated.installed import PYTHON, check_machine
 if __name__ == "__main__":
     check_machine()
     os.chdir(Path(__file__).parent)
-    os.execv(PYTHON, [str(PYTHON), "-Bm", "generated.record", *sys.argv[1:]])
+    os.execv(PYTHON, [str(PYTHON), "-Bm", f"generated.{sys.argv[1]}", *sys.argv[2:]])

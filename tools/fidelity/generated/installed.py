@@ -11,6 +11,8 @@ PYTHON = PREFIX / "python/bin/python"
 PATRONI = PREFIX / "python/bin/patroni"
 MYSQLD = PREFIX / "mysql-server/bin/mysqld"
 MONGOD = PREFIX / "mongodb/bin/mongod"
+# Debian 12's ZooKeeper 3.8.0 can stall after an election (ZOOKEEPER-4685). Debian 13's runs with the same libraries.
+ZOOKEEPER = PREFIX / "zookeeper/usr/share/java/zookeeper-3.9.3.jar"
 KUBE_APISERVER = PREFIX / "kubernetes/bin/kube-apiserver"
 
 DEBIAN = "etcd-server haproxy keepalived nginx postgresql-15 procps python3-venv redis-sentinel redis-server zookeeper"
@@ -19,11 +21,12 @@ COMMANDS = {
     PATRONI: f"{PYTHON} -m pip install 'patroni[etcd3]==4.1.5' psycopg2-binary pymongo pymysql",
     MYSQLD: f"micromamba create -y -p {PREFIX}/mysql-server -c conda-forge mysql-server=9.6",
     MONGOD: f"micromamba create -y -p {PREFIX}/mongodb -c conda-forge mongodb=8",
+    ZOOKEEPER: f"dpkg -x libzookeeper-java_3.9.3-*.deb {PREFIX}/zookeeper  # download that package of Debian 13 first",
     KUBE_APISERVER: f"micromamba create -y -p {PREFIX}/kubernetes -c conda-forge kubernetes-server=1.34 etcd",
 }
 
 
-def check_machine(programs: tuple[Path, ...] = (PYTHON, PATRONI, MYSQLD, MONGOD), packages: str = DEBIAN) -> None:
+def check_machine(programs: tuple[Path, ...] = (PYTHON, PATRONI, MYSQLD, MONGOD, ZOOKEEPER), packages: str = DEBIAN) -> None:
     main.check_machine(packages.split())
     if missing := [COMMANDS[program] for program in programs if not program.exists()]:
         sys.exit("\n  ".join(["fidelity: programs are missing. Install them with:", *missing]))

@@ -92,6 +92,25 @@ def draw_stall(system: System, rng: random.Random) -> list[tuple[int, str]]:
     return events
 
 
+def plan(product: str, system: System, events: list[tuple[int, str]], has_reader: bool) -> Plan:
+    return {
+        "product": product,
+        "settings": system.settings,
+        "events": events,
+        "until_ms": events[-1][0] + round(1000 * system.settle_s()) + LAST_MS,
+        "client": {
+            "every_ms": system.EVERY_MS,
+            "timeout_ms": system.TIMEOUT_MS,
+            "last_ms": LAST_MS,
+            "is_poisson": system.IS_POISSON,
+            "reads": system.settings.get("request") == "GET",
+            **({"has_reader": True} if has_reader else {}),
+        },
+        "table": system.table(),
+        "files": system.files(),
+    }
+
+
 def plans(product: str, seed: int) -> Iterator[Plan]:
     program = PROGRAMS[product]
     for number, settings in enumerate(draw_settings(program, random.Random(f"{product} {seed}"))):
@@ -99,19 +118,4 @@ def plans(product: str, seed: int) -> Iterator[Plan]:
         has_reader = seed >= FIRST_READER_SEED and isinstance(system, DataStore)
         draw = draw_stall if has_reader and number % 4 != 3 else draw_events
         events = draw(system, random.Random(f"{product} {seed} {number}"))
-        yield {
-            "product": product,
-            "settings": settings,
-            "events": events,
-            "until_ms": events[-1][0] + round(1000 * system.settle_s()) + LAST_MS,
-            "client": {
-                "every_ms": system.EVERY_MS,
-                "timeout_ms": system.TIMEOUT_MS,
-                "last_ms": LAST_MS,
-                "is_poisson": system.IS_POISSON,
-                "reads": settings.get("request") == "GET",
-                **({"has_reader": True} if has_reader else {}),
-            },
-            "table": system.table(),
-            "files": system.files(),
-        }
+        yield plan(product, system, events, has_reader)

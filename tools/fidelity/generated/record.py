@@ -13,6 +13,7 @@ import re
 import signal
 import subprocess
 import sys
+from pathlib import Path
 
 from main import START_EVERY_S, positive
 from network import CONFIGS, ROOT
@@ -64,8 +65,11 @@ def recorded_runs(name: str, plan: Plan) -> list[object]:
 
 
 def add_run(name: str, plan: Plan, run: object) -> None:
-    data = {"version": version(plan["product"]), "runs": [*recorded_runs(name, plan), run], **plan}
-    draft = DATA / f"{name}.tmp"
+    save(DATA / name, {"version": version(plan["product"]), "runs": [*recorded_runs(name, plan), run], **plan})
+
+
+def save(path: Path, data: Plan) -> None:
+    draft = path.with_suffix(".tmp")
     draft.parent.mkdir(parents=True, exist_ok=True)
     draft.write_text("{\n" + ",\n".join(f'  "{key}": {json.dumps(value)}' for key, value in data.items()) + "\n}\n")
     draft.replace(draft.with_suffix(".json"))

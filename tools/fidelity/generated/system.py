@@ -136,6 +136,10 @@ class DataStore(System):
     def read(self) -> str | None:
         """Sends one read, with the program's default consistency. Returns the node that served it, if it succeeded."""
 
+    def read_value(self, name: str) -> int | None:
+        """Reads the highest number written from one node, with the default consistency. `None` if that fails."""
+        raise NotImplementedError
+
     def set_link(self, names: list[str], is_cut: bool) -> None:
         """Cuts a link with wrong ARP entries, or restores it. Isolated ports can't cut A-B and A-C, but keep B-C."""
         ends = [self.machines[name] for name in names]

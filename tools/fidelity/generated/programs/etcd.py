@@ -7,7 +7,7 @@ from typing import ClassVar
 
 from experiment import stagger, wait_for
 from products.etcd import PORT, is_leader, put
-from wire import http
+from wire import TIMEOUT_S, http
 
 from ..system import FAULTS, Group, System, lines
 
@@ -71,10 +71,16 @@ class Etcd(Group):
     def read_from(self, name: str) -> object:
         return http(self.machines[name].address, PORT, "POST /v3/kv/range", '{"key":"dzE="}', timeout_s=self.timeout_s)
 
-    def stored(self, name: str) -> set[int]:
+    def numbers(self, name: str, timeout_s: float) -> set[int]:
         host, from_w_to_x = self.machines[name].address, '{"key":"dw==","range_end":"eA=="}'
-        found = wait_for("the keys", lambda: http(host, PORT, "POST /v3/kv/range", from_w_to_x, b'"count"'))
-        return {int(base64.b64decode(key)[1:]) for key in re.findall(rb'"key":"(.*?)"', found[0])}
+        found = http(host, PORT, "POST /v3/kv/range", from_w_to_x, b'"count"', timeout_s)
+        return {int(base64.b64decode(key)[1:]) for key in re.findall(rb'"key":"(.*?)"', found[0] if found else b"")}
+
+    def read_value(self, name: str) -> int | None:
+        return max(self.numbers(name, self.timeout_s), default=None)
+
+    def stored(self, name: str) -> set[int]:
+        return wait_for("the keys", lambda: self.numbers(name, TIMEOUT_S))
 
     def apply(self, verb: str, names: list[str]) -> None:
         if verb != "switchover":

@@ -105,6 +105,10 @@ class MongoDb(Group):
         find = {"find": "t", "filter": {"_id": 1}, "$readPreference": {"mode": "primary"}}
         return self.command(name, find, "t", self.timeout_s)
 
+    def read_value(self, name: str) -> int | None:
+        response = self.command(name, {"distinct": "t", "key": "_id"}, "t", self.timeout_s)
+        return max(map(int, response.get("values", [])), default=None)
+
     def stored(self, name: str) -> set[int]:
         return set(
             wait_for("the documents", lambda: self.command(name, {"distinct": "t", "key": "_id"}, "t"))["values"]

@@ -162,6 +162,10 @@ class Patroni(DataStore):
         found = postgres(self.address("proxy"), PROXY_PORT, select, rb"(192[.\d]+)C.*SELECT 1\x00Z", self.timeout_s)
         return self.name_at(found[1]) if found else None
 
+    def read_value(self, name: str) -> int | None:
+        found = postgres(self.address(name), 5432, "select array[max(n)] from t", rb"\{(\d+)\}", self.timeout_s)
+        return int(found[1]) if found else None
+
     def stored(self, name: str) -> set[int]:
         select = "select json_agg(n) from t"
         return set(

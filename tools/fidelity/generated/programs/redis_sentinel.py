@@ -94,6 +94,10 @@ class RedisSentinel(DataStore):
         master = self.master
         return master if request(self.address(master), PORT, b"SCARD w\r\nQUIT\r\n", rb"^:\d", self.timeout_s) else None
 
+    def read_value(self, name: str) -> int | None:
+        found = request(self.address(name), PORT, b"SORT_RO w DESC\r\nQUIT\r\n", rb"\n(\d+)\r", self.timeout_s)
+        return int(found[1]) if found else None
+
     def stored(self, name: str) -> set[int]:
         found = wait_for("the set", lambda: request(self.address(name), PORT, b"SMEMBERS w\r\nQUIT\r\n", rb"^\*.*\+OK"))
         return set(map(int, re.findall(rb"\n(\d+)\r", found[0])))

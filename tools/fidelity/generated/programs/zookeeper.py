@@ -7,12 +7,24 @@ import struct
 from typing import ClassVar
 
 from experiment import wait_for
-from products.zookeeper import CONNECT, JAVA, PORT, SERVER, SUCCESS
+from products.zookeeper import CONNECT, JAVA, PORT, SUCCESS
 from wire import request
 
+from ..installed import ZOOKEEPER
 from ..system import Group, Settings, lines
 
 CREATE, GET_DATA, GET_CHILDREN, PING = 1, 4, 8, 11
+
+# The first jar comes before the server's, whose manifest names the system's older copy of it.
+CLASS_PATH = f"{ZOOKEEPER.with_name('zookeeper-jute.jar')}:{ZOOKEEPER}:/usr/share/java/slf4j-simple.jar"
+QUORUM = "org.apache.zookeeper.server.quorum"
+LOGGING = (
+    "showDateTime=true",
+    "dateTimeFormat=HH:mm:ss.SSS",
+    "defaultLogLevel=error",
+    *(f"log.{QUORUM}.{name}=info" for name in ("QuorumPeer", "Leader", "Learner")),
+)
+SERVER = (*(f"-Dorg.slf4j.simpleLogger.{option}" for option in LOGGING), "-cp", CLASS_PATH, f"{QUORUM}.QuorumPeerMain")
 
 
 def sized(*parts: bytes) -> bytes:
@@ -28,7 +40,7 @@ def exchange(session: socket.socket, packet: bytes) -> bytes:
 
 class ZooKeeper(Group):
     CHOICES: ClassVar = {"nodes": (3, 3, 4, 5), "tickTime": (500, 1000), "initLimit": (5, 10), "syncLimit": (2, 4)}
-    VERSION = ("dpkg-query", "--show", "zookeeper")
+    VERSION = ("basename", str(ZOOKEEPER))
     WEIGHT = 2
 
     def __init__(self, settings: Settings) -> None:
@@ -53,12 +65,17 @@ class ZooKeeper(Group):
         self.machines[name].start(*JAVA, *SERVER, "/run/zoo.cfg")
 
     def set_up(self) -> None:
+        # IDs break ties, so A has to lead with the lowest one, as in the lab. A newer epoch wins the first election.
+        (self.machines["A"].files / "run/version-2").mkdir()
+        for file in ("acceptedEpoch", "currentEpoch"):
+            self.machines["A"].write(f"version-2/{file}", "1")
         for name, host in self.hosts().items():
             self.machines[name].write("myid", str(host))
             self.launch(name)
+            wait_for("A's start", lambda: request(self.address("A"), PORT, b"srvr", b"\n"))
         for name in self.nodes:
             self.stored(name)
-        self.call_first(wait_for("a leader", self.leaders).pop())
+        wait_for("A as the leader", lambda: self.leaders() == {"A"})
 
     def leaders(self) -> set[str]:
         return {name for name in self.nodes if request(self.machines[name].address, PORT, b"srvr", b"Mode: leader")}
@@ -72,8 +89,15 @@ class ZooKeeper(Group):
         return request(self.machines[name].address, PORT, sized(CONNECT, create), SUCCESS, self.timeout_s)
 
     def read_from(self, name: str) -> object:
+        return self.read_root(name, GET_DATA)
+
+    def read_value(self, name: str) -> int | None:
+        return max(map(int, re.findall(rb"w(\d+);", self.read_root(name, GET_CHILDREN))), default=None)
+
+    def read_root(self, name: str, operation: int) -> bytes:
+        """Returns the response to a read of the root node, which is empty after an error."""
         # Opening a session is a write, which needs a quorum. So the reader keeps its sessions, like a real client.
-        get_data = struct.pack("!ii", 1, GET_DATA) + sized(b"/") + b"\0"
+        packet = struct.pack("!ii", 1, operation) + sized(b"/") + b"\0"
         with contextlib.suppress(OSError), contextlib.ExitStack() as on_failure:
             if session := self.idle_sessions.pop(name, None):
                 on_failure.enter_context(session)
@@ -82,11 +106,11 @@ class ZooKeeper(Group):
                 session = on_failure.enter_context(socket.create_connection(server, self.timeout_s))
                 exchange(session, CONNECT)
             # The error code follows the request number and the zxid.
-            if exchange(session, get_data)[12:16] == bytes(4):
+            if (response := exchange(session, packet))[12:16] == bytes(4):
                 if self.idle_sessions.setdefault(name, session) is session:
                     on_failure.pop_all()
-                return True
-        return False
+                return response
+        return b""
 
     def stored(self, name: str) -> set[int]:
         # The answer to the ping marks the end of the list.
