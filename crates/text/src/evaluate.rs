@@ -273,8 +273,15 @@ pub fn refusal(lang: Lang, error: &EvaluationError) -> String {
         EvaluationError::TooMany => words!(lang, "The list has more than 10,000 rows.", "清单超过 10000 行。").into(),
         EvaluationError::NoColumns { known } => no_columns(lang, known),
         EvaluationError::AmbiguousColumn { role: wanted, candidates } => {
-            let wanted = role(lang, *wanted).to_lowercase();
+            let (is_state, wanted) = (*wanted == Column::State, role(lang, *wanted).to_lowercase());
             let candidates = list(lang, candidates.iter().map(|(index, header)| column(lang, *index, header)));
+            if is_state {
+                return say!(
+                    lang,
+                    "This may be a log of checks. Which column says whether a check succeeded, with Up, true or 1? Candidates: {candidates}.",
+                    "这可能是一份检测日志。哪一列表示检测是否成功（Up、true 或 1 表示成功）？可能是：{candidates}。"
+                );
+            }
             say!(
                 lang,
                 "It isn't clear which column holds the {wanted}. Candidates: {candidates}.",

@@ -303,6 +303,27 @@ impl Name {
         self.only("up online available healthy alive reachable success successful ok", 0).is_some() && !self.has(TIME)
     }
 
+    /// Whether the column may hold the result of a check.
+    pub fn is_result(&self) -> bool {
+        self.has("status state result code http response statuscode connected") && !self.has(TIME) || self.is_success()
+    }
+
+    /// Whether "yes" or a message in this column means that a check failed.
+    pub fn is_failure(&self) -> bool {
+        let words = "down offline failed fail failure error err errors";
+        self.has(words) && !self.has(TIME) && self.unit().is_none() && self.unrelated(&[words, "has message msg"]) == 0
+    }
+
+    /// Whether the column says what was checked.
+    pub fn is_address(&self) -> bool {
+        self.has("url uri endpoint target domain address destination name node instance")
+    }
+
+    /// Whether a duration in this column is certainly that of an outage.
+    pub fn is_downtime(&self) -> bool {
+        self.has(IMPACT) || self.has("down")
+    }
+
     /// Whether "yes" in this column means unplanned.
     pub fn is_negated(&self) -> bool {
         self.has(UNPLANNED) != self.has("not")

@@ -3,12 +3,14 @@
 //! The user's choices come first. A column whose content doesn't fit a role never gets it, whatever its name. If two columns fit the
 //! start, end or duration equally well and disagree, the user has to choose.
 
+mod checks;
+
 use ha_lab_systems::sort;
 use ha_lab_typed::NumberError;
 
 use super::column::{Column, Name, Rank};
 use super::sheet::Row;
-use super::state::{State, kuma_status};
+use super::state::{Reading, State, kuma_status};
 use super::{EvaluationError, Query, datetime, duration, values};
 
 /// The number of non-empty cells per column that decide what it holds.
@@ -31,6 +33,10 @@ pub struct Roles {
     pub is_kuma: bool,
     /// A status column that is not used, because nothing says what its codes mean.
     pub unused_status: Option<usize>,
+    /// How the state column is read.
+    pub reading: Reading,
+    /// A column that tells the checks of one service apart, such as a port or a region.
+    pub series: Option<usize>,
 }
 
 /// Assigns the roles. Fails only if the user named a column that doesn't exist.
@@ -48,15 +54,20 @@ pub fn roles(headers: &[String], rows: &[&Row], query: &Query) -> Result<Roles, 
     if detector.has(Column::Length) {
         detector.disabled.extend([Column::End, Column::EndDate]);
     }
-    detector.checks(kuma_status(headers));
+    let is_duration_chosen = detector.has(Column::Length);
+    detector.checks_by_name(kuma_status(headers));
     detector.times_by_name();
     detector.times_by_content();
+    if !is_duration_chosen {
+        detector.checks_by_content();
+    }
     detector.state();
     detector.last_resort();
     detector.details();
     detector.note_unused_status();
     let is_complete = detector.has_start() && detector.has_extent();
-    let mut roles = Roles { is_complete, ..detector.roles };
+    let reading = detector.get(Column::State).map(Profile::reading).unwrap_or_default();
+    let mut roles = Roles { is_complete, reading, ..detector.roles };
     roles.alternatives.retain(|(_, index)| roles.columns.iter().all(|(_, used)| used != index));
     sort::by_key(&mut roles.columns, |(role, _)| Column::ALL.iter().position(|known| known == role));
     Ok(roles)
@@ -67,7 +78,7 @@ fn find(headers: &[String], name: &str) -> Result<usize, EvaluationError> {
     let name = name.trim();
     let by_number = name.parse::<usize>().ok().filter(|number| (1..=headers.len()).contains(number));
     (by_number.map(|number| number - 1))
-        .or_else(|| headers.iter().position(|header| header.to_lowercase() == name.to_lowercase()))
+        .or_else(|| headers.iter().position(|header| values::service_key(header) == values::service_key(name)))
         .ok_or_else(|| EvaluationError::UnknownColumn { name: name.to_owned(), headers: headers.to_vec() })
 }
 
@@ -230,44 +241,6 @@ impl<'a> Detector<'a> {
         })
     }
 
-    /// Recognizes a log with a row for each check. Its durations and ends are those of the checks, not of outages.
-    fn checks(&mut self, kuma_status: Option<usize>) {
-        let has_codes = |column: &&Profile| column.sample.iter().all(|cell| State::of_kuma(cell).is_some());
-        let kuma = kuma_status.map(|index| &self.profiles[index]).filter(has_codes);
-        let flags =
-            self.unassigned(|column| column.name.is_success() && column.is_boolean() && !column.sample.is_empty());
-        let has_failure =
-            |column: &&Profile| self.rows.iter().any(|row| values::boolean(row.get(column.index)) == Some(false));
-        let Some(column) = kuma.or_else(|| flags.into_iter().find(has_failure)) else { return };
-        // Beside a start and an end, "Success" may be about the repair.
-        if kuma.is_none() && !self.ranked(Column::End, |column| column.times.is_some()).is_empty() {
-            return;
-        }
-        self.assign(Column::State, column.index);
-        if self.get(Column::State).is_none_or(|state| state.index != column.index) {
-            return;
-        }
-        self.disabled.extend([Column::End, Column::EndDate, Column::Length]);
-        self.roles.is_kuma = kuma.is_some();
-        if kuma.is_some()
-            && self.rows.iter().any(|row| State::of_kuma(row.get(column.index)) == Some(State::Maintenance))
-        {
-            self.assign(Column::Planned, column.index);
-        }
-    }
-
-    /// Notes a status that is a number or a flag. To Nagios, 0 is up; to Uptime Kuma, it is down; in a ticket, it may be "open".
-    fn note_unused_status(&mut self) {
-        let is_status = |column: &Profile| {
-            let mut cells = self.rows.iter().map(|row| row.get(column.index)).filter(|cell| !cell.is_empty());
-            let varies = cells.next().is_some_and(|first| cells.any(|cell| cell != first));
-            let is_named = column.name.rank(Column::State).is_some() || column.name.is_success();
-            is_named && (column.is_number || column.is_boolean()) && varies
-        };
-        let unused = self.unassigned(is_status).first().map(|column| column.index);
-        self.roles.unused_status = unused.filter(|_| self.is_open(Column::State));
-    }
-
     fn times_by_name(&mut self) {
         self.timestamp(Column::End, Column::EndDate);
         self.timestamp(Column::Start, Column::Date);
@@ -427,6 +400,8 @@ impl<'a> Detector<'a> {
             |column: &Profile| column.is_number || column.sample.iter().any(|cell| values::boolean(cell).is_none());
         self.take_best(Column::Cause, |column| column.is_text() && has_names(column));
         self.take_best(Column::Service, |column| has_names(column) && !column.has_dates());
+        self.checked_service();
+        self.checked_series();
         // A type or impact column can mark maintenance, in addition to any other role it has.
         let marks_maintenance = |column: &&Profile| {
             let is_planned =

@@ -2,6 +2,7 @@
 
 use super::sheet::Sheet;
 use super::table::{Layout, Table};
+use super::values::service_key;
 use super::{Evaluation, EvaluationError, Query, delimited, json, list, xlsx};
 use crate::limits;
 
@@ -73,7 +74,7 @@ impl IncidentFile {
     /// The sheet that the user named, or the only one with incidents.
     fn sheet(&self, query: &Query) -> Result<&Sheet, EvaluationError> {
         if let Some(name) = &query.sheet {
-            let sheet = self.sheets.iter().find(|sheet| sheet.name.to_lowercase() == name.to_lowercase());
+            let sheet = self.sheets.iter().find(|sheet| service_key(&sheet.name) == service_key(name));
             return sheet
                 .ok_or_else(|| EvaluationError::UnknownSheet { name: name.clone(), sheets: self.sheet_names() });
         }

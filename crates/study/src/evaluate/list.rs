@@ -159,7 +159,7 @@ pub struct Assumptions {
     pub unused_status: Option<usize>,
     /// Whether the rows were read as Uptime Kuma's heartbeats.
     pub is_uptime_kuma: bool,
-    /// Whether they include the checks that changed nothing, so that they show when monitoring began and ended.
+    /// Whether the rows include the checks that changed nothing, so that they show when monitoring began and ended.
     pub has_every_check: bool,
     /// The number of incidents without a time of day that were placed after another one on the same date.
     pub same_day_rows: usize,
@@ -217,7 +217,7 @@ pub fn read(table: &Table, query: &Query) -> Result<List, EvaluationError> {
     };
     let events = if is_event_log { pair_events(table, &starts) } else { vec![Event::Alone; starts.len()] };
     let repeats = events.iter().filter(|event| **event == Event::Repeats).count();
-    reader.assumptions.has_every_check = table.is_kuma && 2 * repeats > events.len();
+    reader.assumptions.has_every_check = 2 * repeats > events.len();
     let (mut incidents, mut remarks) = (Vec::new(), Vec::new());
     for ((record, start), event) in calendar.records.iter().zip(starts).zip(events) {
         let about_row = |why| Remark { line: record.row.line, record: record.row.record, why };
@@ -295,6 +295,8 @@ enum Event {
     Alone,
     /// The state that begins with this row ends at this time.
     EndsAt(i64),
+    /// That state never ends, and the service's last row is at this time.
+    LastsUntil(i64),
     /// The service was already in this state.
     Repeats,
 }
@@ -302,14 +304,20 @@ enum Event {
 /// Ends each row of an event log at the next row of the same service that has another state.
 fn pair_events(table: &Table, starts: &[Result<Time, RemarkKind>]) -> Vec<Event> {
     let log = table.rows.iter().zip(starts).enumerate().filter_map(|(index, (row, start))| {
-        Some((values::service_key(table.cell(row, Column::Service)), start.as_ref().ok()?.at, index))
+        Some((
+            (values::service_key(table.cell(row, Column::Service)), table.series.map(|index| row.get(index))),
+            start.as_ref().ok()?.at,
+            index,
+        ))
     });
     let mut events = vec![Event::Alone; starts.len()];
-    let mut current: Option<(String, State, usize)> = None;
+    let mut current: Option<(_, State, usize)> = None;
     for (service, at, index) in sort::distinct(log) {
         let state = table.state(table.rows[index]).unwrap_or(State::Down);
         match current.clone().filter(|(known, ..)| *known == service) {
-            Some((_, same, _)) if same == state => events[index] = Event::Repeats,
+            Some((_, same, first)) if same == state => {
+                (events[first], events[index]) = (Event::LastsUntil(at), Event::Repeats);
+            }
             before => {
                 if let Some((.., first)) = before {
                     events[first] = Event::EndsAt(at);
@@ -358,7 +366,8 @@ impl Reader<'_> {
             }
             Event::Repeats => (from, None),
             Event::EndsAt(to) => (to, None),
-            Event::Alone => self.end(record, start)?,
+            Event::LastsUntil(to) if self.assumptions.has_every_check && self.until.is_none() => (to, None),
+            Event::Alone | Event::LastsUntil(_) => self.end(record, start)?,
         };
         // An unreadable detection time doesn't invalidate the incident.
         let noticed = self.calendar.time(record, Column::Noticed, Near::Around(from)).ok().flatten();
@@ -383,7 +392,7 @@ impl Reader<'_> {
         let length = || self.parse_duration(self.table.cell(record.row, Column::Length)).unwrap_or(0);
         match event {
             Event::Repeats => 0,
-            Event::EndsAt(to) => to - from,
+            Event::EndsAt(to) | Event::LastsUntil(to) => to - from,
             Event::Alone => {
                 self.calendar.end(record, from).ok().flatten().map_or_else(length, |end| (end.at - from).max(0))
             }

@@ -60,7 +60,7 @@ pub struct Query {
     pub until: Option<i64>,
     /// The date order, if the user gave one.
     pub order: Option<DateOrder>,
-    /// Only incidents of this service. Case and the width of letters are ignored.
+    /// Only incidents of this service. Case, spacing and the Unicode form are ignored.
     pub service: Option<String>,
     /// Roles assigned by the user: the name or number (from 1) of a column, or `None` to use no column. The last entry for a role wins.
     pub columns: Vec<(Column, Option<String>)>,
@@ -200,6 +200,8 @@ pub fn parse_timestamp(text: &str, is_end: bool) -> Option<i64> {
     Some(day * DAY_S + second - found.zone.and_then(|zone| zone.offset_s(false)).unwrap_or(0))
 }
 
+#[cfg(test)]
+mod check_log_tests;
 #[cfg(test)]
 mod format_tests;
 #[cfg(test)]

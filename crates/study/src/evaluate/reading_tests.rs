@@ -159,7 +159,9 @@ fn in_a_log_of_checks_a_duration_is_not_an_outage() {
     assert_eq!((kuma.planned, kuma.assumptions.is_uptime_kuma), ((1, 120), true));
     assert_eq!(found(&log("monitor,success,note,time,code,duration", "1100011")).down_s, 180);
     // Whether 0 is up or down depends on the monitor.
-    assert_eq!(found(&log("monitor,status,note,time,code,duration", "1100011")).assumptions.unused_status, Some(1));
+    let error = evaluate(&log("monitor,status,note,time,code,duration", "1100011"), &Query::default()).unwrap_err();
+    assert!(matches!(error, EvaluationError::AmbiguousColumn { role: Column::State, .. }));
+    assert_eq!(found(&log("monitor,status,note,time,code,downtime", "1100011")).assumptions.unused_status, Some(1));
 }
 
 #[test]

@@ -33,10 +33,31 @@ impl State {
             .or_else(|| values::is_maintenance(text).then_some(Self::Maintenance))
     }
 
+    /// The state that the result of a check names. In a list of incidents, these words could be about a repair.
+    pub fn of_check(text: &str) -> Option<Self> {
+        let name = values::words(text).join("_");
+        let up = is_in("success successful succeeded pass passed good alive reachable running green 成功", &name);
+        let down = is_in("err failure timeout timed_out bad dead lost ko nok red 失败 超时", &name);
+        Self::named(text).or(up.then_some(Self::Up)).or(down.then_some(Self::Down))
+    }
+
+    /// The state that an HTTP status stands for, as in `503` or `200 OK`. curl writes `000` if there was no response.
+    pub fn of_http(text: &str) -> Option<Self> {
+        match text.split(' ').next().filter(|code| code.len() == 3)?.parse::<u16>().ok()? {
+            200..400 => Some(Self::Up),
+            0 | 400..600 => Some(Self::Down),
+            _ => None,
+        }
+    }
+
     /// The state in a cell of the state column. Monitors that log a number write 1 for up and 0 for down.
     pub fn of_cell(text: &str) -> Option<Self> {
         let flag = || values::boolean(text).map(|is_up| if is_up { Self::Up } else { Self::Down });
-        if values::is_blank(text) { Some(Self::Unknown) } else { Self::named(text).or_else(flag) }
+        if values::is_blank(text) {
+            Some(Self::Unknown)
+        } else {
+            Self::of_check(text).or_else(|| Self::of_http(text)).or_else(flag)
+        }
     }
 
     /// The state in Uptime Kuma's `status`. Kuma counts 2, a failed check that is being retried, as down (`flatStatus` in
@@ -47,6 +68,30 @@ impl State {
             "1" => Some(Self::Up),
             "3" => Some(Self::Maintenance),
             _ => Self::named(text),
+        }
+    }
+}
+
+/// How the cells of a state column are read.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Reading {
+    #[default]
+    Plain,
+    /// They record failures, so an empty cell, "no" and 0 mean up.
+    Failures,
+    /// They are HTTP statuses, so an empty cell means that there was no response.
+    Http,
+}
+
+impl Reading {
+    pub fn state(self, cell: &str) -> Option<State> {
+        match self {
+            Self::Failures if values::is_blank(cell) || !cell.contains(' ') && values::boolean(cell) == Some(false) => {
+                Some(State::Up)
+            }
+            Self::Failures => State::named(cell).or(Some(State::Down)),
+            Self::Http if values::is_blank(cell) => Some(State::Down),
+            _ => State::of_cell(cell),
         }
     }
 }

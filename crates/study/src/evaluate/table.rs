@@ -6,7 +6,7 @@ use super::column::{Column, Name};
 use super::detect::{self, Roles};
 use super::duration::Unit;
 use super::sheet::{HEADER_ROWS, Row, Sheet};
-use super::state::State;
+use super::state::{Reading, State};
 use super::{EvaluationError, Query, datetime, values};
 use crate::limits;
 
@@ -47,6 +47,9 @@ pub struct Table<'a> {
     pub is_kuma: bool,
     /// The index of a status column that is not used, because nothing says what its codes mean.
     pub unused_status: Option<usize>,
+    /// The index of a column that tells the checks of one service apart.
+    pub series: Option<usize>,
+    reading: Reading,
     /// Whether the roles are enough to compute outages.
     is_complete: bool,
     /// A role that the user has to assign, and the candidates.
@@ -72,8 +75,17 @@ impl<'a> Table<'a> {
         // An incident whose extent is "Total" has a date.
         let is_summary = |row: &&Row| row.cells().next().is_some_and(values::is_summary) && !has_date(row);
         let (summaries, rows): (Vec<_>, Vec<_>) = below.iter().filter(|row| !is_decoration(row)).partition(is_summary);
-        let Roles { columns, alternatives, is_guessed, is_complete, ambiguous, is_kuma, unused_status } =
-            detect::roles(&headers, &rows, query)?;
+        let Roles {
+            columns,
+            alternatives,
+            is_guessed,
+            is_complete,
+            ambiguous,
+            is_kuma,
+            unused_status,
+            reading,
+            series,
+        } = detect::roles(&headers, &rows, query)?;
         let titles = above.iter().rev().skip(1).flat_map(Row::cells).chain([sheet.name.as_str()]);
         Ok(Self {
             layout: Layout { sheet: sheet.name.clone(), headers, columns, alternatives, is_guessed },
@@ -82,6 +94,8 @@ impl<'a> Table<'a> {
             year: only_year(titles),
             is_kuma,
             unused_status,
+            series,
+            reading,
             is_complete,
             ambiguous,
         })
@@ -121,7 +135,7 @@ impl<'a> Table<'a> {
     /// What a row records. `None` if its state is not a known one.
     pub fn state(&self, row: &Row) -> Option<State> {
         let Some(index) = self.layout.index(Column::State) else { return Some(State::Down) };
-        self.is_kuma.then(|| State::of_kuma(row.get(index))).flatten().or_else(|| State::of_cell(row.get(index)))
+        self.is_kuma.then(|| State::of_kuma(row.get(index))).flatten().or_else(|| self.reading.state(row.get(index)))
     }
 
     /// The cell with this role. Placeholders such as "n/a" are empty.

@@ -1,5 +1,10 @@
 //! Suggests a built-in scenario to test for each incident cause. Causes are free text, so they are matched by keyword.
 
+use super::values;
+
+const UNPLANNED: [&str; 7] =
+    ["unplanned", "unscheduled", "unexpected", "not planned", "non planned", "非计划", "计划外"];
+
 /// Scenario names with their keywords. The first match wins.
 const KEYWORDS: [(&str, &[&str]); 23] = [
     ("split-brain", &["split brain", "split-brain", "dual master", "脑裂", "双主"]),
@@ -20,6 +25,7 @@ const KEYWORDS: [(&str, &[&str]); 23] = [
             "upgrade",
             "update",
             "config",
+            "misconfig",
             "bug",
             "certificate",
             "发布",
@@ -40,8 +46,22 @@ const KEYWORDS: [(&str, &[&str]); 23] = [
     ("stale-reads", &["replication", "replica lag", "stale", "复制", "延迟", "同步"]),
     ("clock-drift", &["clock", "ntp", "时钟", "时间同步"]),
     ("frozen-epoch", &["hang", "hung", "froze", "freeze", "stuck", "deadlock", "卡死", "假死", "死锁", "无响应"]),
-    ("slow-machine", &["slow", "latency", "memory", "oom", "变慢", "缓慢", "内存"]),
-    ("power-loss", &["power", "datacenter", "data center", "data centre", "断电", "停电", "机房", "电源"]),
+    ("slow-machine", &["slow", "latency", "memory", "oom", "oomkill", "slowdown", "变慢", "缓慢", "内存"]),
+    (
+        "power-loss",
+        &[
+            "power",
+            "datacenter",
+            "data center",
+            "data centre",
+            "server room",
+            "cooling",
+            "断电",
+            "停电",
+            "机房",
+            "电源",
+        ],
+    ),
     ("majority-loss", &["zone", "region", "cloud", "provider", "可用区", "云厂商", "云服务", "供应商"]),
     (
         "split-brain-prevented",
@@ -54,6 +74,8 @@ const KEYWORDS: [(&str, &[&str]); 23] = [
             "fiber",
             "fibre",
             "router",
+            "firewall",
+            "防火墙",
             "网络",
             "交换机",
             "专线",
@@ -93,8 +115,24 @@ pub const ALWAYS_SUGGESTED: [&str; 3] = ["crash", "failback", "gray-failure"];
 
 /// Returns the built-in scenario that resembles a cause.
 pub fn scenario_for(cause: &str) -> Option<&'static str> {
-    let cause = cause.to_lowercase();
-    KEYWORDS.iter().find(|(_, words)| words.iter().any(|word| cause.contains(word))).map(|(name, _)| *name)
+    let cause = values::service_key(cause);
+    let is_unplanned = UNPLANNED.iter().any(|keyword| mentions(&cause, keyword));
+    let mut candidates = KEYWORDS.iter().filter(|(name, _)| !is_unplanned || *name != "planned-switchover");
+    candidates.find(|(_, keywords)| keywords.iter().any(|keyword| mentions(&cause, keyword))).map(|(name, _)| *name)
+}
+
+/// Whether a text has a keyword as whole words, with any of the usual endings. Chinese has no spaces, so there it may be anywhere.
+fn mentions(text: &str, keyword: &str) -> bool {
+    const ENDINGS: [&str; 14] =
+        ["", "s", "es", "d", "ed", "n", "ing", "ion", "ment", "ments", "ness", "ly", "ured", "uration"];
+    if !keyword.is_ascii() {
+        return text.contains(keyword);
+    }
+    let words = |text: &str| {
+        text.split(|ch: char| !ch.is_ascii_alphabetic()).filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ")
+    };
+    let (text, keyword) = (format!(" {} ", words(text)), words(keyword));
+    ENDINGS.iter().any(|ending| text.contains(&format!(" {keyword}{ending} ")))
 }
 
 #[cfg(test)]
@@ -121,9 +159,18 @@ mod tests {
             ("交换机故障", "split-brain-prevented"),
             ("DB master crashed", "crash"),
             ("主库宕机", "crash"),
+            ("Unplanned power outage", "power-loss"),
+            ("非计划停电", "power-loss"),
+            ("Server room flooded", "power-loss"),
+            ("Firewall change", "split-brain-prevented"),
+            ("Misconfigured queue", "bad-release"),
+            ("DNS解析失败", "dns-long-ttl"),
+            ("OOMKilled", "slow-machine"),
         ] {
             assert_eq!(scenario_for(cause), Some(scenario), "{cause}");
         }
-        assert_eq!(scenario_for("aliens"), None);
+        for cause in ["aliens", "Upload failed", "Exchange debugging", "Timezone", "Unscheduled maintenance"] {
+            assert_eq!(scenario_for(cause), None, "{cause}");
+        }
     }
 }

@@ -1,5 +1,7 @@
 //! Cells that hold words: maintenance flags, reporters and service names.
 
+use unicode_normalization::UnicodeNormalization as _;
+
 use super::column::is_in;
 
 /// Whether a cell is empty or a placeholder such as "n/a".
@@ -66,16 +68,11 @@ pub fn services(text: &str) -> impl Iterator<Item = &str> {
     text.split([',', ';', '|', '、', '，', '；']).map(str::trim).filter(|name| !name.is_empty())
 }
 
-/// Returns what the spellings of a service's name share, such as `Web Shop` and `ｗｅｂ　ｓｈｏｐ`.
+/// Returns what the spellings of a name share, whatever their case, spacing and Unicode form.
 pub fn service_key(name: &str) -> String {
-    let words: Vec<&str> = name.split_whitespace().collect();
-    words
-        .join(" ")
-        .chars()
-        .filter(|ch| *ch != '\u{200b}')
-        .map(ha_lab_typed::half_width)
-        .collect::<String>()
-        .to_lowercase()
+    let name: String =
+        name.chars().filter(|ch| !matches!(ch, '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{feff}')).nfkc().collect();
+    name.split_whitespace().collect::<Vec<_>>().join(" ").to_lowercase()
 }
 
 #[cfg(test)]

@@ -392,7 +392,7 @@ fn print_advice(evaluation: &Evaluation, out: &mut impl Write) -> io::Result<()>
     heading(
         out,
         pick("to test", "演练建议"),
-        pick("play it here first, then cause it in your system", "先在这里模拟，再到你的系统中演练"),
+        pick("run it here first, then cause it in your system", "先在这里模拟，再到你的系统中演练"),
     )?;
     for test in &evaluation.tests {
         let cause = say::shorten(test.cause.as_deref().unwrap_or(lang().evaluate().always), 160);

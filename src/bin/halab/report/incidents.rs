@@ -16,6 +16,8 @@ use crate::output::row;
 
 /// The reasons need a replay, which gets this many events. That is several simulated hours of a database.
 const REPLAY_EVENTS: u64 = 20_000_000;
+/// The replay rarely seeks back, so its memory needn't grow with the run.
+const REPLAY_CHECKPOINTS: usize = 48;
 
 impl Report<'_> {
     /// Returns a player at the start of the run.
@@ -52,6 +54,7 @@ impl Report<'_> {
             let reason = tr!("not determined this late in a long run", "运行太长，未分析此处的原因");
             return (reason, Some(Breakdown::timed(self.recorder, outage, self.until, lang())));
         }
+        player.limit_checkpoints(REPLAY_CHECKPOINTS);
         // The end of an incident is recorded once its requests and probes have ended.
         player.seek(outage.until.after(2 * self.scenario.clients.timeout_us).min(self.until));
         let mut samples = WaitSamples::default();

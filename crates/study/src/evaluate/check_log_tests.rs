@@ -1,0 +1,79 @@
+//! Logs with a row for each check.
+
+use super::{Column, EvaluationError, Query, evaluate};
+
+/// Returns hourly checks, of which those at 9:00 and 10:00 fail. `@` in a row stands for the time, and `#` for the hour.
+fn log(header: &str, up: &str, down: &str) -> String {
+    let row = |hour: u32| {
+        let row = if (9..11).contains(&hour) { down } else { up };
+        row.replace('@', &format!("2025-03-04 {hour:02}:00:00")).replace('#', &hour.to_string())
+    };
+    [header.to_owned()].into_iter().chain((0..24).map(row)).collect::<Vec<_>>().join("\n")
+}
+
+#[test]
+fn a_log_of_checks_is_recognized_by_its_content() {
+    for text in [
+        log("", "@,https://a.example,True,0.3#", "@,https://a.example,False,"),
+        log("", "@;UP;1#", "@;DOWN;5000"),
+        log("", "@,200,0.#", "@,503,0.#"),
+        log("", "@, success", "@, failed"),
+        log("", "@,shop,OK\n@,blog,OK", "@,shop,FAIL\n@,blog,OK"),
+        log("time,url,status", "@,a.example,UP\n@,b.example,UP", "@,a.example,DOWN\n@,b.example,UP"),
+        log("when,box,alive", "@,a,Y\n@,b,Y", "@,a,N\n@,b,Y"),
+        log("time,host,port,status", "@,a,443,up\n@,a,22,up", "@,a,443,down\n@,a,22,up"),
+        log("time,failed,duration_ms", "@,0,1#", "@,1,1#"),
+        log("time,duration_ms,error", "@,1#,", "@,1#,no route to host"),
+        log("time,health,duration", "@,green,1#", "@,red,1#"),
+        log("time,code", "@,200", "@,"),
+        log("time,http_code,duration_ms", "@,200,1#", "@,000,5000"),
+        log("Zeit,Zustand,Meldung", "@,up,fein", "@,down,kaputt"),
+    ] {
+        let found = evaluate(&text, &Query::default()).unwrap_or_else(|error| panic!("{error:?}{text}"));
+        assert_eq!(
+            (found.outages.len(), found.down_s, found.period.until - found.period.from),
+            (1, 7_200, 82_801),
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn a_doubtful_log_gets_a_question() {
+    for (text, wanted) in [
+        (log("", "@,1,0.#", "@,0,5"), Column::State),
+        (log("time,status", "@,1,0.#", "@,err"), Column::State),
+        (log("", "@,false,0.#", "@,true,5"), Column::State),
+        (log("time,shop,blog", "@,up,up", "@,up,down"), Column::State),
+        (log("time,mood,duration", "@,fine,1#", "@,poor,1#"), Column::Length),
+        (log("", "@,1#.5", "@,"), Column::Length),
+    ] {
+        let error = evaluate(&text, &Query::default()).err();
+        assert!(
+            matches!(error, Some(EvaluationError::AmbiguousColumn { role, .. }) if role == wanted),
+            "{error:?}{text}"
+        );
+    }
+    let answer = Query { columns: vec![(Column::State, Some("2".into()))], ..Query::default() };
+    assert_eq!(evaluate(&log("", "@,1,0.#", "@,0,5"), &answer).unwrap().down_s, 7_200);
+}
+
+#[test]
+fn a_service_matches_in_any_unicode_form() {
+    for (one, other) in
+        [("Café", "Cafe\u{301}"), ("한", "\u{1112}\u{1161}\u{11ab}"), ("ガス", "ｶﾞｽ"), ("office", "O\u{fb03}ce")]
+    {
+        let text = format!("start,minutes,service\n2025-01-14 10:00,5,{one}\n2025-02-03 22:00,5,{other}");
+        assert_eq!(
+            evaluate(&text, &Query { service: Some(one.into()), ..Query::default() }).unwrap().outages.len(),
+            2,
+            "{one}"
+        );
+    }
+}
+
+#[test]
+fn an_outage_that_is_still_open_lasts_until_the_last_check() {
+    let text = log("", "@,up", "@,down") + "\n2025-03-05 00:00:00,down\n2025-03-05 01:00:00,down";
+    assert_eq!(evaluate(&text, &Query::default()).unwrap().down_s, 3 * 3_600);
+}
