@@ -47,7 +47,7 @@ fn judge_replays_hand_ins_and_flags_an_edited_one() {
     let output = halab(&["judge", "drill", &files[0], &files[1], &files[2], "--csv"]);
     let table = String::from_utf8(output.stdout).unwrap();
     assert_eq!(output.status.code(), Some(1));
-    for row in [",1,graded,95,60,15,10,15,1,gray-failure,", ",1,flagged,,", ",unreadable,,"] {
+    for row in [",1,graded,95,60,15,10,15,1,gray-failure,", ",1,flagged,35,", ",unreadable,,"] {
         assert!(table.contains(row), "{row}: {table}");
     }
     let other = halab(&["judge", "drill", &files[0], "--assignment", "77", "--level", "1"]).stdout;

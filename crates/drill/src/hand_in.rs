@@ -76,17 +76,24 @@ impl HandIn {
         format!("{}.json", words.join("-"))
     }
 
+    /// Replays the attempt, and returns a warning too if that doesn't give the runs that the student saw.
+    pub fn grade(&self) -> Result<(Debrief, Option<Error>), Error> {
+        let debrief = Shift::resume(&self.attempt)?.finish(self.attempt.prevention.as_deref());
+        let warning = (debrief.trace() != self.trace).then(|| {
+            error!(
+                0,
+                "The actions no longer replay to the same trace. The hand-in was edited, or made with another release. \
+                 The score is that of the replay.",
+                "回放这些操作得到的轨迹与作业中记录的不同。作业被修改过，或由其他版本生成。得分按回放结果计算。"
+            )
+        });
+        Ok((debrief, warning))
+    }
+
     /// Replays the attempt. Fails unless that gives the runs that the student saw.
     pub fn replay(&self) -> Result<Debrief, Error> {
-        let debrief = Shift::resume(&self.attempt)?.finish(self.attempt.prevention.as_deref());
-        if debrief.trace() == self.trace {
-            return Ok(debrief);
-        }
-        Err(error!(
-            0,
-            "The actions no longer replay to the same trace. The hand-in was edited, or made with another release.",
-            "回放这些操作得到的轨迹与作业中记录的不同。作业被修改过，或由其他版本生成。"
-        ))
+        let (debrief, warning) = self.grade()?;
+        warning.map_or(Ok(debrief), Err)
     }
 }
 

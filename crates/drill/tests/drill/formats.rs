@@ -74,14 +74,20 @@ fn a_stored_hand_in_replays_to_its_score() {
 /// Students have hand-ins like these, so never regenerate the file. Each line has a score and a hand-in.
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
-fn released_hand_ins_of_every_kind_and_level_keep_their_scores() {
-    let mut covered = Vec::new();
+fn released_hand_ins_of_every_kind_and_level_keep_their_scores_or_are_flagged() {
+    let (mut covered, mut flagged) = (Vec::new(), Vec::new());
     for line in include_str!("../../../../tests/data/drill-hand-ins-1.jsonl").lines() {
         let (score, document): (u32, serde_json::Value) = serde_json::from_str(line).unwrap();
-        let debrief = HandIn::from_value(&document).unwrap().unwrap().replay().expect(line);
-        assert_eq!(debrief.score().total(), score, "{line}");
+        let (debrief, warning) = HandIn::from_value(&document).unwrap().unwrap().grade().expect(line);
+        if warning.is_some() {
+            flagged.push((debrief.drill.ticket.number, debrief.drill.ticket.level, score, debrief.score().total()));
+        } else {
+            assert_eq!(debrief.score().total(), score, "{line}");
+        }
         covered.push((debrief.drill.cause.id, debrief.drill.ticket.level));
     }
+    // The drill, the level and the two scores of those that `docs/compatibility.md` lists.
+    assert_eq!(flagged, [(9, 2, 35, 35), (5, 3, 47, 42)]);
     for kind in Kind::built_in() {
         assert!(kind.levels.iter().all(|level| covered.contains(&(kind.name.clone(), *level))), "{}", kind.name);
     }
@@ -102,8 +108,12 @@ fn hand_ins_of_generator_2_keep_their_scores() {
 
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
-fn a_hand_in_that_replays_differently_is_not_scored() {
+fn a_hand_in_that_replays_differently_is_flagged() {
     let original = hand_in();
+    let mut from_other_release = original.clone();
+    from_other_release.trace.clear();
+    let (debrief, warning) = from_other_release.grade().unwrap();
+    assert_eq!((debrief.score().total(), warning.is_some()), (95, true));
     let edits: [fn(&mut HandIn); 5] = [
         |it| drop(it.attempt.orders.remove(0)),
         |it| it.attempt.orders[1].0 = u32::MAX,

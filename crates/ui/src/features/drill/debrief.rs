@@ -53,7 +53,7 @@ pub fn replay(debrief: &Debrief, beside: Beside) -> Effect {
 
 pub fn view(
     debrief: &Debrief,
-    author: Option<&Student>,
+    author: Option<&(Student, Option<ha_lab_drill::Error>)>,
     fields: &Fields,
     cursor: Option<u32>,
     lab: &Lab,
@@ -64,7 +64,7 @@ pub fn view(
     let axis = Axis { lang, seconds, alert_s, journal: &[], cursor, link };
     let title = author.map_or_else(
         || w.debrief.to_owned(),
-        |author| text::labelled(lang, w.hand_in_of, &ha_lab_text::homework::student(lang, author)),
+        |(author, _)| text::labelled(lang, w.hand_in_of, &ha_lab_text::homework::student(lang, author)),
     );
     let markdown = text::postmortem(lang, debrief);
     let save = Effect::Download(
@@ -100,6 +100,10 @@ pub fn view(
     }
     let mut content = vec![
         row("d-top", vec![heading(&title), row("d-buttons", buttons)]),
+        author
+            .and_then(|(_, warning)| warning.as_ref())
+            .map(|it| paragraph("d-cause", text::localized(lang, &it.message)))
+            .unwrap_or_default(),
         score(debrief, lang),
         story(debrief, lang),
         review::actions(debrief, lang),

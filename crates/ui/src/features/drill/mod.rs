@@ -61,8 +61,8 @@ enum Screen {
     /// Asks for the student number that selects the drill. With `true`, all students get the ticket's cause.
     Assignment(Ticket, bool),
     Playing(Box<Play>),
-    /// With the student whose hand-in it is, unless it is the player's own.
-    Debrief(Box<Debrief>, Option<Student>),
+    /// With the student whose hand-in it is, unless it is the player's own, and the reason if it is flagged.
+    Debrief(Box<Debrief>, Option<(Student, Option<Error>)>),
     Failed(Error),
 }
 
@@ -282,7 +282,10 @@ fn open(fragment: &str) -> Result<Screen, Error> {
         Address::Home => return Ok(Screen::Lobby),
         Address::Assignment(ticket) => return Ok(Screen::Assignment(ticket, false)),
         Address::SameCause(ticket) => return Ok(Screen::Assignment(ticket, true)),
-        Address::HandIn(hand_in) => return Ok(Screen::Debrief(Box::new(hand_in.replay()?), Some(hand_in.student))),
+        Address::HandIn(hand_in) => {
+            let (debrief, warning) = hand_in.grade()?;
+            return Ok(Screen::Debrief(Box::new(debrief), Some((hand_in.student, warning))));
+        }
         Address::Guided => (Ticket::guided(), true),
         Address::Drill(ticket) => (ticket, false),
     };

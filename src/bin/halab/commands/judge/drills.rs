@@ -21,7 +21,7 @@ use crate::output::write_json;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Verdict {
     Graded,
-    /// It doesn't replay to the runs that the student saw, so it gets no score.
+    /// It doesn't replay to the runs that the student saw. Any score is that of the replay.
     Flagged,
     OtherTask,
     Unreadable,
@@ -44,6 +44,8 @@ struct Replayed {
     kind: String,
     failed_requests: u64,
     lost_writes: u64,
+    /// Why it is flagged.
+    warning: Option<String>,
 }
 
 struct Grade<'a> {
@@ -108,10 +110,10 @@ impl Assignment {
         let grade = Grade::new(solution, student, self);
         let (en, zh) = grade.verdict().names();
         Mark {
-            is_passed: grade.result.is_ok(),
+            is_passed: grade.verdict() == Verdict::Graded,
             score: grade.total().map(u64::from),
             verdict: pick(en, zh),
-            warnings: grade.result.err().map(|(_, reason)| reason).into_iter().collect(),
+            warnings: Some(grade.reason().to_owned()).filter(|reason| !reason.is_empty()).into_iter().collect(),
         }
     }
 }
@@ -124,8 +126,9 @@ impl<'a> Grade<'a> {
             (Err(failure), _) => Err((Verdict::Unreadable, failure.reason.clone())),
             (_, None) => other_task(tr!("This is not the hand-in of a drill.", "这不是演练的作业。")),
             (_, Some((_, Some(reason)))) => other_task(reason),
-            (_, Some((hand_in, _))) => match hand_in.replay() {
-                Ok(debrief) => Ok(Replayed {
+            (_, Some((hand_in, _))) => match hand_in.grade() {
+                Ok((debrief, warning)) => Ok(Replayed {
+                    warning: warning.map(|warning| localized(&warning.message)),
                     score: debrief.score(),
                     failed_requests: debrief.player.failed_requests,
                     lost_writes: debrief.player.lost_writes,
@@ -138,7 +141,11 @@ impl<'a> Grade<'a> {
     }
 
     fn verdict(&self) -> Verdict {
-        self.result.as_ref().map_or_else(|(verdict, _)| *verdict, |_| Verdict::Graded)
+        match &self.result {
+            Ok(Replayed { warning: None, .. }) => Verdict::Graded,
+            Ok(_) => Verdict::Flagged,
+            Err((verdict, _)) => *verdict,
+        }
     }
 
     fn total(&self) -> Option<u32> {
@@ -146,7 +153,10 @@ impl<'a> Grade<'a> {
     }
 
     fn reason(&self) -> &str {
-        self.result.as_ref().err().map_or("", |(_, reason)| reason)
+        match &self.result {
+            Ok(replayed) => replayed.warning.as_deref().unwrap_or_default(),
+            Err((_, reason)) => reason,
+        }
     }
 }
 
@@ -184,9 +194,10 @@ pub fn execute(
     } else {
         for grade in rows.iter().flat_map(|(_, grades)| grades) {
             let (en, zh) = grade.verdict().names();
-            let failure = || text::labelled(lang(), pick(en, zh), grade.reason());
-            let result =
-                grade.total().map_or_else(failure, |total| tr!("{total} of 100 points", "{total} 分（满分 100）"));
+            let points = grade.total().map(|total| tr!("{total} of 100 points", "{total} 分（满分 100）"));
+            let problem =
+                (grade.verdict() != Verdict::Graded).then(|| text::labelled(lang(), pick(en, zh), grade.reason()));
+            let result = points.into_iter().chain(problem).collect::<Vec<_>>().join(pick("; ", "；"));
             writeln!(out, "{}", text::labelled(lang(), &grade.solution.name, &result))?;
         }
     }
@@ -228,7 +239,7 @@ fn table(rows: &[Row]) -> Vec<[String; 17]> {
         let (en, zh) = best.verdict().names();
         cells.extend(best.ticket.map(|it| [it.number.to_string(), it.level.to_string()]).unwrap_or_default());
         cells.push(pick(en, zh).to_owned());
-        if let Ok(Replayed { score, kind, failed_requests, lost_writes }) = &best.result {
+        if let Ok(Replayed { score, kind, failed_requests, lost_writes, .. }) = &best.result {
             let hints = score.hints / Score::FULL.hints;
             let points = [score.total(), score.response, score.cause, score.place, score.prevention, hints];
             cells.extend(points.map(|points| points.to_string()));

@@ -46,7 +46,7 @@ pub fn not_handed_in() -> &'static str {
 
 /// Returns what the spellings of a name share, such as "Lovelace, Ada" and "ada lovelace", or "张 三" and "张三".
 fn name_key(student: &Student) -> String {
-    let name = student.name.to_lowercase().replace(['-', '\'', '’'], "");
+    let name = names::folded(&student.name).replace(['-', '\'', '’'], "");
     let mut words: Vec<&str> = name.split(|ch: char| !ch.is_alphanumeric()).collect();
     if !name.contains(names::is_chinese) {
         words.sort_unstable();

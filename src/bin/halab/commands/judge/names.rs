@@ -1,6 +1,7 @@
 //! Reads a student's name and number from the name of a file or folder, or from a line of a chat.
 
 use ha_lab_engine::lesson::Student;
+use unicode_normalization::UnicodeNormalization as _;
 
 use super::links::has_link;
 
@@ -122,6 +123,11 @@ fn is_date(number: &str) -> bool {
         number.get(at..at + 2).and_then(|digits| digits.parse().ok()).is_some_and(|value| (1..=most).contains(&value))
     };
     matches!(number.len(), 8 | 14) && number.starts_with("20") && is_within(4, 12) && is_within(6, 31)
+}
+
+/// Returns a name in lowercase and in one Unicode form. File names on macOS have their accents as separate characters.
+pub fn folded(name: &str) -> String {
+    name.nfkc().collect::<String>().to_lowercase()
 }
 
 #[cfg(test)]

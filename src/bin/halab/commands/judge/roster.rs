@@ -121,7 +121,11 @@ fn sheets(bytes: &[u8], name: &str) -> Result<Vec<Sheet>, Error> {
 fn split(text: &str, separator: u8) -> Sheet {
     let reader =
         csv::ReaderBuilder::new().delimiter(separator).has_headers(false).flexible(true).from_reader(text.as_bytes());
-    let cell = |cell: &str| Student::new(cell.trim().trim_matches('"'), "").name;
+    // The reader keeps the quotes of a cell that has a space before them.
+    let cell = |cell: &str| {
+        let quoted = cell.strip_prefix([' ', '\t']).and_then(|rest| rest.trim().strip_prefix('"')?.strip_suffix('"'));
+        Student::new(quoted.unwrap_or(cell), "").name
+    };
     let rows = reader.into_records().flatten().map(|row| row.iter().take(MAX_COLUMNS).map(cell).collect::<Vec<_>>());
     rows.filter(|row| row.iter().any(|cell| !cell.is_empty())).take(MAX_ROWS + 1).collect()
 }
@@ -253,5 +257,15 @@ impl Reader {
             self.warnings.push(tr!("several students have the number {number}", "有多名学生的学号是 {number}"));
         }
         self.entries.push(entry);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn quotes_that_belong_to_a_name_are_kept() {
+        assert_eq!(split(r#""""; x","Robert ""Bob""", "Ada""#, b','), [[r#""; x"#, r#"Robert "Bob""#, "Ada"]]);
     }
 }

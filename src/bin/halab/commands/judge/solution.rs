@@ -126,7 +126,7 @@ impl Collection {
 fn as_document(name: &str, text: &str, links: &[Link], overrides: &Overrides) -> Option<Result<Work, Failure>> {
     let is_json =
         serde_json::from_str::<Value>(text).is_ok_and(|json| json.get("version").or(json.get("moment")).is_some());
-    let is_yaml = matches!(name.rsplit('.').next(), Some("yaml" | "yml"));
+    let is_yaml = matches!(name.to_lowercase().rsplit('.').next(), Some("yaml" | "yml"));
     // A scenario may quote a link, but a chat's export may have a version too.
     let may_be_document = is_json || is_yaml || !links.iter().any(is_snapshot);
     may_be_document.then(|| load(name, text.to_owned(), overrides)).filter(|work| work.is_ok() || links.is_empty())

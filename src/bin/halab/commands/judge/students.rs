@@ -75,7 +75,7 @@ pub fn group_among(solutions: &[Solution], indexes: &[usize]) -> Vec<Row> {
 
 /// Whether two names are the same, apart from case, spaces and punctuation.
 pub fn is_same_name(one: &Student, other: &Student) -> bool {
-    let letters = |student: &Student| student.name.to_lowercase().replace(|ch: char| !ch.is_alphanumeric(), "");
+    let letters = |student: &Student| super::names::folded(&student.name).replace(|ch: char| !ch.is_alphanumeric(), "");
     !one.name.is_empty() && letters(one) == letters(other)
 }
 
