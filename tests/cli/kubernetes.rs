@@ -68,3 +68,16 @@ fn the_formulas_say_that_they_do_not_apply() {
         assert!(refuses(&[command, "kubernetes"]).contains("no formula"));
     }
 }
+
+#[test]
+fn a_backends_process_is_its_pod_and_its_machine_is_the_node() {
+    let path = crate::file(
+        "one-slow-pod.yaml",
+        "kubernetes: 3\nload: 1/s\napp: {startup: 6s, readinessProbe: {periodSeconds: 1}, tolerationSeconds: 1}",
+    );
+    for (fault, on) in [("process", "app"), ("stop", "app"), ("machine", "kubernetes_node")] {
+        let output = prints(&["failover", &path, "--fault", fault, "--runs", "1", "--every", "200ms", "--json"]);
+        let report: Value = serde_json::from_str(&output).unwrap();
+        assert!(report["on"][on] == 0 && report["runs"][0]["outage_us"].as_u64() > Some(5_000_000), "{output}");
+    }
+}

@@ -64,3 +64,25 @@ fn another_key_a_value_or_the_wrong_machine_is_refused() {
         assert!(error.contains(hint), "{event}: {error}");
     }
 }
+
+#[test]
+fn a_write_that_is_sent_twice_counts_as_a_duplicate() {
+    let nginx = "load_balancers: {product: nginx, proxy_read_timeout: 1s, max_fails: 0, proxy_next_upstream: timeout non_idempotent}\n\
+                 app: {nodes: 2, database: {timeout: 10s}}\ndatabase: 1\nclients: {timeout: 30s, attempts: 1, read: 100%}";
+    // With the longest delay, both copies arrive after the client has its error.
+    for (delay, repeated) in [("100ms", 0), ("700ms", 1), ("3s", 1)] {
+        let path = file(
+            "twice",
+            &format!("{nginx}\nload: 1/s\nevents: [1s: [delay app-1 A {delay}, delay app-2 A {delay}], 2s: write x]"),
+        );
+        let report: Value = serde_json::from_str(&prints(&["run", &path, "--until", "9s", "--json"])).unwrap();
+        assert_eq!(report["writes"]["repeated"], repeated, "{delay}");
+    }
+}
+
+#[test]
+fn the_first_line_past_the_limit_of_actions_is_named() {
+    let path = file("many", &format!("database: 3\nevents:\n{}", "- 1s: [write x, read x]\n".repeat(150)));
+    let message = refuses(&["run", &path]);
+    assert!(message.contains(":131:") && message.contains("256 actions") && !message.contains("257"), "{message}");
+}

@@ -204,6 +204,8 @@ pub enum GuestOrder<S: System> {
     Signal(S::Command),
     /// End its process.
     Kill,
+    /// Only answer with the exit notice, if its process is neither running nor starting.
+    Inspect,
 }
 
 /// A component of a process. Maps the component's messages, timers and writes to those of the whole process.

@@ -145,6 +145,7 @@ pub fn announcement(lang: Lang, candidate: &Event<Ha>, names: &Names) -> Option<
                     kubernetes::Note::NodeNotReady { .. }
                         | kubernetes::Note::TaintEviction { .. }
                         | kubernetes::Note::RolledOut { .. }
+                        | kubernetes::Note::ProgressDeadlineExceeded { .. }
                 )
                 | Note::Decided { .. }
                 | Note::CanvassFailed { .. }

@@ -59,6 +59,7 @@ labels! {
     zookeeper: "Zab (ZooKeeper)", "Members exchange votes until a quorum agrees. The new leader synchronizes its followers before it serves requests."; "Zab（ZooKeeper）", "成员交换选票，直到达到法定人数；新领导者先与跟随者同步数据，再对外服务。";
     members: "Members", "From 1 to 7. Three or four members tolerate one failure; two tolerate none."; "成员数", "1 到 7 个。3 个或 4 个成员都只能容忍 1 个故障，2 个成员无法容忍故障。";
     read_level: "Read consistency", "Whether a read can return stale data."; "读一致性", "读请求是否可能返回旧数据。";
+    majority_reads: "Majority", "Like local reads, but MongoDB returns only writes that a majority has."; "多数派读", "与本地读相同，但 MongoDB 只返回多数成员已有的写入。";
     local_reads: "Local", "Any member serves reads from its local data. This is fast and needs no majority, but the data may be stale."; "本地读", "任何成员都用本地数据响应：速度快，不需要多数派，但可能读到旧数据。";
     linearizable: "Linearizable", "A Raft leader confirms its leadership first, so a read sees every acknowledged write. ZooKeeper only does a sync, which can still return stale data."; "线性一致", "Raft 的领导者先确认自己仍是领导者，因此不会漏掉已确认的写入；ZooKeeper 只做一次 sync，仍可能读到旧数据。";
     idempotence: "Idempotence keys", "A write that is retried after a lost response is applied only once."; "幂等键", "响应丢失后重发的写入只生效一次。";

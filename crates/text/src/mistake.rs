@@ -93,6 +93,8 @@ pub fn mistake(lang: Lang, kind: &MistakeKind) -> String {
         MistakeKind::Elsewhere(key, places) => elsewhere(lang, key, places),
         MistakeKind::Needs(what, example) => needs(lang, what, example),
         MistakeKind::AlreadyInZone { machine, zone } => already_in_zone(lang, machine, zone),
+        MistakeKind::TooManyActions(most) => past_limit(lang, *most, words!(lang, "actions", "个操作")),
+        MistakeKind::TooManyCaptions(most) => past_limit(lang, *most, words!(lang, "captions", "条字幕")),
         MistakeKind::TooManyMachines { found, most } => too_many_machines(lang, *found, *most),
         MistakeKind::TooManyAttempts { each, most } => too_many_attempts(lang, *each, *most),
         MistakeKind::Indented(key) => {
@@ -391,4 +393,12 @@ pub(crate) fn syntax(lang: Lang, kind: &ErrorKind) -> String {
             "这一行有字符在 YAML 中具有特殊含义，请给文本加上引号。"
         ),
     }
+}
+
+fn past_limit(lang: Lang, most: usize, things: &str) -> String {
+    say!(
+        lang,
+        "A scenario can have {most} {things}, and this line goes past that.",
+        "一个场景最多可以有 {most} {things}，从这一行起超出了上限。"
+    )
 }

@@ -40,11 +40,13 @@ impl Checkpoint {
 pub(super) struct Checkpoints {
     list: Vec<Checkpoint>,
     every_us: Micros,
+    /// The number at which every other one is dropped.
+    pub(super) limit: usize,
 }
 
 impl Checkpoints {
     pub(super) fn new(start: Checkpoint) -> Self {
-        Self { list: vec![start], every_us: limits::CHECKPOINT_US }
+        Self { list: vec![start], every_us: limits::CHECKPOINT_US, limit: limits::CHECKPOINTS }
     }
 
     /// Returns the number of checkpoints and the interval between them.
@@ -68,7 +70,7 @@ impl Checkpoints {
         let earlier = self.list.last().and_then(|earlier| earlier.lists.as_ref());
         checkpoint.lists = Some(checkpoint.instant.ledger.put_away(earlier));
         self.list.push(checkpoint);
-        while self.list.len() >= limits::CHECKPOINTS || self.bytes() > limits::CHECKPOINT_BYTES {
+        while self.list.len() >= self.limit || self.bytes() > limits::CHECKPOINT_BYTES {
             self.every_us *= 2;
             let every_us = self.every_us;
             self.list.retain(|checkpoint| checkpoint.at().us().is_multiple_of(every_us));

@@ -202,6 +202,12 @@ impl Player {
         self.done += 1;
     }
 
+    /// Keeps fewer than `limit` checkpoints, which saves memory and makes seeking back slower.
+    #[doc(hidden)]
+    pub fn limit_checkpoints(&mut self, limit: usize) {
+        self.checkpoints.limit = limit.clamp(2, limits::CHECKPOINTS);
+    }
+
     /// Takes a checkpoint if one is due.
     fn save_checkpoint(&mut self) {
         if self.checkpoints.is_due(self.now()) {

@@ -212,6 +212,7 @@ impl Run {
             Some(Planned::Scheduled(action)) => {
                 if let Err(why) = self.execute(Origin::Schedule, &action, sink)
                     && self.skipped.len() < SKIPPED
+                    && !(matches!(why, ActionError::NoSuchPod(_)) && self.is_for_all_pods(&action))
                 {
                     self.skipped.push(Skipped { at: self.now(), action, why });
                 }

@@ -24,7 +24,8 @@ impl<S: System> World<S> {
         self.network.set_host(guest, host);
         let status = self.machines[guest.index()].status;
         match order {
-            GuestOrder::Start(_) if status.has_process() || status == Status::Starting => {}
+            GuestOrder::Start(_) | GuestOrder::Inspect if status.has_process() || status == Status::Starting => {}
+            GuestOrder::Inspect => self.report_exit(guest, sink),
             GuestOrder::Start(write) => {
                 let slow_permille = self.machines[host.index()].slow_permille;
                 let machine = &mut self.machines[guest.index()];

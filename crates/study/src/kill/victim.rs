@@ -35,6 +35,19 @@ impl Victim {
         }
     }
 
+    /// Returns the machine that gets a fault. On Kubernetes, a backend's process is its pod's, and its machine is the node.
+    #[doc(hidden)]
+    pub fn target_of(self, fault: &str, scenario: &Scenario) -> Option<Target> {
+        let hits_node = |node| {
+            !matches!(fault, "process_crash" | "stop" | "crash_loop")
+                && super::faults(node).iter().any(|(name, _)| name == fault)
+        };
+        match self.target(scenario)? {
+            node @ Target::KubernetesNode(_) if !hits_node(node) => Some(Target::App(0)),
+            target => Some(target),
+        }
+    }
+
     /// Returns the fault that kills only the program under an agent or beside keepalived, or `None` if this machine has neither.
     pub fn service_crash(self, scenario: &Scenario) -> Option<Action> {
         let on = self.target(scenario)?;

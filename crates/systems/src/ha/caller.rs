@@ -22,8 +22,6 @@ use super::system::Ha;
 
 /// The timer number at which the second ranges of the hops begin.
 const SECOND_RANGES: usize = 1 << 15;
-/// The lowest load of the drills and built-in scenarios in which users only read. Below it, none of their traces can change.
-const FEW_READS_PER_SECOND: u64 = 20;
 
 /// A call to make.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -98,8 +96,7 @@ pub(super) struct Caller {
     route: Route,
     guard: Guard,
     reporter: Reporter,
-    /// Whether a write probe's timeout leaves the connections and routes alone, because the users only read. It doesn't where
-    /// their requests outnumber the probes and reach [`FEW_READS_PER_SECOND`]: stored drills depend on those traces.
+    /// Whether a write probe's timeout leaves the connections and routes alone, because the users only read.
     ignores_write_probes: bool,
     slots: Slots<Pending>,
     /// The state of each connection.
@@ -118,10 +115,7 @@ impl Caller {
             route,
             guard: Guard::new(policy, hop),
             reporter: Reporter::new(config),
-            ignores_write_probes: config.clients.read_permille == 1_000
-                && (config.clients.mean_gap_us >= config.clients.canary_us
-                    || config.clients.mean_gap_us
-                        > Some(u64::from(config.clients.sites) * 1_000_000 / FEW_READS_PER_SECOND)),
+            ignores_write_probes: config.clients.read_permille == 1_000,
             slots: Slots::new(),
             links: LiteMap::new(),
             silent_since: LiteMap::new(),

@@ -108,6 +108,8 @@ impl Proxy {
                 }
                 Message::Stopping { .. } => {
                     if let Some(index) = self.config.layout.data_index(from) {
+                        // The answer to a check in flight must not bring the node back. Its timeout schedules the next one.
+                        self.backends[index].answered = true;
                         self.mark_down(index, out);
                     }
                 }

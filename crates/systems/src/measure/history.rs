@@ -17,6 +17,7 @@
 //! This relies on an invariant of the protocols: each epoch belongs to one node, so no two are ever master in the same
 //! one.
 
+use std::collections::VecDeque;
 use std::rc::Rc;
 
 use ha_lab_sim::{MachineId, SimTime};
@@ -153,6 +154,8 @@ pub(super) struct History {
     conflicting: u64,
     /// Newest acknowledged version of each item: each key, unless there is a cache.
     newest: Rc<Vec<Pos>>,
+    /// The request, branch and index of the latest acknowledgements, for duplicates that arrive after their request has ended.
+    recent: VecDeque<(RequestId, u32, u32)>,
     pending: LiteMap<RequestId, PendingRequest>,
 }
 
@@ -325,6 +328,22 @@ impl History {
             pending.acknowledged.remove(0);
         }
         pending.acknowledged.push(Acknowledgement { pos, branch, during_dual_master, by_stale_holder });
+    }
+
+    /// Remembers an acknowledgement, and returns whether the surviving log has an earlier one for the same request.
+    pub(super) fn repeats(&mut self, master: MachineId, id: RequestId, pos: Pos) -> bool {
+        let Some(branch) = self.find(pos.epoch, Some(master)) else { return false };
+        let open = self
+            .pending
+            .get(&id)
+            .into_iter()
+            .flat_map(|pending| &pending.acknowledged)
+            .map(|ack| (ack.branch, ack.pos.index));
+        let recent = self.recent.iter().filter(|(other, ..)| *other == id).map(|(_, branch, index)| (*branch, *index));
+        let repeats = open.chain(recent).any(|(first, index)| index < pos.index && self.is_kept(first, index));
+        self.recent.truncate(limits::RECENT_WRITES - 1);
+        self.recent.push_front((id, branch, pos.index));
+        repeats && self.is_kept(branch, pos.index)
     }
 
     /// Records a successful read of `version`. Returns whether it was stale.

@@ -63,3 +63,6 @@ pub const LOSSES: usize = 64;
 // Released names.
 #[doc(hidden)]
 pub use self::{KEY_EVENTS as STORY, TIMELINE as RIBBON};
+
+/// The acknowledged writes that are remembered after their requests have ended, to count late duplicates.
+pub(super) const RECENT_WRITES: usize = 128;

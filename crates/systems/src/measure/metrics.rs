@@ -67,7 +67,7 @@ pub struct Writes {
     pub lost: u64,
     /// Lost writes that were acknowledged while another node was also master.
     pub conflicting: u64,
-    /// Applied twice, because the client retried.
+    /// Applied twice, because a client or a load balancer retried.
     pub repeated: u64,
     /// Acknowledged by a worker that no longer owned the shard, according to the manager.
     pub by_stale_holders: u64,

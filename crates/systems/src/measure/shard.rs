@@ -78,6 +78,8 @@ pub(super) struct ShardRecorder {
     /// The shard's owner according to the manager. `None` without a manager.
     pub(super) ownership: Option<Ownership>,
     history: History,
+    /// Whether the nodes report duplicate writes themselves, as those with an ensemble do.
+    has_duplicate_notes: bool,
     popularity: Option<Popularity>,
     pub(super) open: Option<OpenOutage>,
     pub(super) closed: OutageTotals,
@@ -127,6 +129,7 @@ impl ShardRecorder {
             nodes: NodeViews::new(config, shard),
             ownership: shape.is_managed().then(Ownership::default),
             history: History::default(),
+            has_duplicate_notes: config.ensemble().is_some(),
             popularity: Popularity::of(config),
             by_epoch: config.nodes.fencing.epochs
                 || !matches!(shape.decider, Decider::Standby | Decider::Operator)

@@ -77,6 +77,8 @@ labels! {
         "副本数的比例", "副本数的百分比。";
     min_ready: "Minimum time ready", "How long a new pod must be ready before a rollout continues (minReadySeconds).";
         "最短就绪时间", "新 Pod 就绪多久之后，发布才继续（minReadySeconds）。";
+    progress_deadline: "Progress deadline", "A rollout without progress for this long (by default 600 s) is reported as failed.";
+        "发布进度期限", "发布在这段时间（默认 600 秒）内没有进展，就会被标记为失败。";
     pre_stop: "preStop delay", "A terminating pod keeps serving for this long before it gets SIGTERM.";
         "preStop 延迟", "正在终止的 Pod 继续服务这么久，才会收到 SIGTERM。";
     shutdown_delay: "Serving after SIGTERM", "How long the app still accepts connections after SIGTERM.";
@@ -101,6 +103,8 @@ labels! {
         "分布方式", "Pod 按什么分布（topologyKey）。";
     max_skew: "Maximum skew", "How many more pods one place may have than another (maxSkew).";
         "最大偏差", "各位置的 Pod 数最多相差几个（maxSkew）。";
+    honor_taints: "Leave out tainted nodes", "Nodes that are NotReady or cordoned don't count (nodeTaintsPolicy: Honor).";
+        "不计有污点的节点", "NotReady 或已封锁的节点不参与计算（nodeTaintsPolicy: Honor）。";
     disruption_budget: "Disruption budget", "Limits the evictions of a drain, but not a rollout. Without a limit set, one pod may be unavailable.";
         "中断预算（PDB）", "限制排空时的驱逐，但不限制发布；不设置限额时，允许一个 Pod 不可用。";
     always_evict_unhealthy: "Always evict unready pods", "The budget doesn't protect a pod that isn't ready (AlwaysAllow).";

@@ -28,6 +28,11 @@ pub fn note(lang: Lang, actor: &str, note: Note, names: &Names) -> String {
         Note::EvictionRefused { .. } => say!(lang, "{actor} refuses to evict {name}, because of the disruption budget.", "{actor} 因中断预算拒绝驱逐 {name}。"),
         Note::Scaled { version, from, to } => say!(lang, "{actor} scales v{version} from {from} to {to}.", "{actor} 把 v{version} 的副本数从 {from} 调整为 {to}。"),
         Note::RolledOut { version } => say!(lang, "{actor} has rolled out v{version}.", "{actor} 已完成 v{version} 的发布。"),
+        Note::ProgressDeadlineExceeded { version } => say!(
+            lang,
+            "{actor} reports that the rollout of v{version} has exceeded its progress deadline, but doesn't roll it back.",
+            "{actor} 报告 v{version} 的发布已超过进度期限，但不会回滚。"
+        ),
         Note::Created { version, .. } => say!(lang, "{actor} creates {name} with v{version}.", "{actor} 创建了 {name}，版本为 v{version}。"),
         Note::Deleted { .. } => say!(lang, "{actor} deletes {name}, which its ReplicaSet no longer needs.", "{actor} 删除了 ReplicaSet 不再需要的 {name}。"),
         Note::Removed { .. } => say!(lang, "{actor} removes {name}, which has terminated.", "{actor} 移除了已终止的 {name}。"),
@@ -66,6 +71,10 @@ pub fn mark(lang: Lang, note: Note, name: &str) -> Option<[String; 2]> {
         Note::Drained { .. } => {
             [say!(lang, "{name} drained", "{name} 已排空"), words!(lang, "drained", "已排空").into()]
         }
+        Note::ProgressDeadlineExceeded { version } => [
+            say!(lang, "v{version} misses its deadline", "v{version} 发布超时"),
+            words!(lang, "deadline", "发布超时").into(),
+        ],
         Note::RolledOut { version } => {
             [say!(lang, "v{version} rolled out", "v{version} 发布完成"), format!("v{version}")]
         }
@@ -109,6 +118,7 @@ pub(crate) fn timer(lang: Lang, timer: Timer) -> &'static str {
         Timer::Taint => words!(lang, "next taint", "下一次添加污点"),
         Timer::Toleration(_) => words!(lang, "end of the toleration", "容忍时间结束"),
         Timer::Drain(_) => words!(lang, "retry of an eviction", "重试驱逐"),
+        Timer::Progress => words!(lang, "progress deadline", "发布进度期限"),
         Timer::MinReady => words!(lang, "end of minReadySeconds", "minReadySeconds 结束"),
         Timer::Reconnect(_) => words!(lang, "next attempt to connect", "下一次重连"),
         Timer::Endpoints => words!(lang, "update of the endpoints", "更新端点"),

@@ -3,7 +3,7 @@
 use ha_lab_engine::explain::can_communicate;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{MachineId, World};
-use ha_lab_systems::ha::cluster::{LogRef, Member, Reads};
+use ha_lab_systems::ha::cluster::{LogRef, Member};
 use ha_lab_systems::ha::config::ReplicationMode;
 use ha_lab_systems::ha::inspect::{Role, current_master, log_of};
 use ha_lab_systems::ha::master_standby::DataNode;
@@ -82,11 +82,11 @@ pub(crate) fn read_line(player: &Player, node: &NodeView, lang: Lang) -> Option<
         (is_read && node.health == Health::Up).then(|| current_master(world))?.filter(|id| *id != node.machine)?;
     let is_cut_off = !can_communicate(world, master, node.machine);
     let serves = match world.machine(node.machine).process()?.member() {
-        Some(member) => match config.ensemble()?.reads == Reads::Local && member.may_read() {
+        Some(member) => match config.ensemble()?.reads.is_local() && member.may_read() {
             false if is_cut_off => return Some(t.refuses_reads.to_owned()),
             is_local => is_local && !member.is_arbiter(node.machine) && (config.clients.reads_anywhere || is_cut_off),
         },
-        None => config.nodes.standby.serves_reads && matches!(node.role, Some(Role::Standby | Role::Suspecting)),
+        None => config.serves_direct_reads() && matches!(node.role, Some(Role::Standby | Role::Suspecting)),
     };
     serves.then(|| match node.lag {
         0 => t.serves_reads.to_owned(),

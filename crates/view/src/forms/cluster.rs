@@ -31,7 +31,7 @@ pub(crate) fn fields(form: &mut Form, lang: Lang) {
     form.choice(
         &format!("{BASE}/reads"),
         o.read_level,
-        vec![plain("linearizable", o.linearizable), plain("local", o.local_reads)],
+        vec![plain("linearizable", o.linearizable), plain("local", o.local_reads), plain("majority", o.majority_reads)],
     );
     // Only local reads are balanced over replicas. All other requests go to the shard's owner.
     if form.document().pointer(&format!("{BASE}/reads")).and_then(Value::as_str) == Some("local") {

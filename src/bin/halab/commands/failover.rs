@@ -149,7 +149,7 @@ fn fault(args: &Args, scenario: &Scenario, name: &str) -> Result<(Victim, String
     if SHORT_NAMES.contains(&wanted.as_str()) {
         wanted += "_crash";
     }
-    let available = available(victims[0]);
+    let available = victims[0].target_of(&wanted, scenario).map(faults).unwrap_or_default();
     let found = available.iter().find(|(name, _)| *name == wanted).cloned();
     found.map(|(name, action)| (victims[0], name, action)).ok_or_else(|| {
         let names: Vec<&str> = available.iter().map(|(name, _)| name.as_str()).chain(SHORT_NAMES).collect();
@@ -238,7 +238,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
             "engine_version": env!("CARGO_PKG_VERSION"),
             "scenario": name,
             "fault": fault_name,
-            "on": victim.target(&scenario),
+            "on": victim.target_of(&fault_name, &scenario),
             "seed": first_seed,
             "runs": killed.iter().map(run_json).collect::<Vec<_>>(),
             "summary": summary.as_ref().map(summary_json),

@@ -65,6 +65,7 @@ impl Report<'_> {
         };
         Some(json!({
             "events": self.cluster_events.kept.iter().map(event).collect::<Value>(),
+            "progress_deadline_exceeded": cluster.is_past_deadline(),
             "events_omitted": self.cluster_events.omitted,
             "pods": cluster.pods.iter().map(pod).collect::<Value>(),
         }))

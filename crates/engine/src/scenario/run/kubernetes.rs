@@ -9,6 +9,17 @@ use super::Run;
 use crate::scenario::{Action, ActionError, Target, kubernetes};
 
 impl Run {
+    /// Whether an action is one of those that a group, as in `kill apps`, has scheduled for every name that a pod can have.
+    pub(super) fn is_for_all_pods(&self, action: &Action) -> bool {
+        (0..self.layout().service.apps.len() as u8).all(|index| {
+            let mut sibling = action.clone();
+            if let TargetsMut::Machine(on) | TargetsMut::Node(on) = sibling.row(ANY, ANY).whom {
+                *on = Target::App(index);
+            }
+            self.schedule().entries().iter().any(|entry| entry.action == sibling)
+        })
+    }
+
     /// Returns the commands of an action for the control plane, or `None` for any other action.
     pub(super) fn kubernetes_commands(&self, action: &Action) -> Result<Option<Vec<Fault<Ha>>>, ActionError> {
         if let Some(rule) = kubernetes::broken_by(action, self.layout()) {

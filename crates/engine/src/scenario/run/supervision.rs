@@ -3,7 +3,7 @@
 //! A supervisor is local to its machine, so it looks at the process directly instead of sending messages.
 
 use ha_lab_sim::{Fault, Machine, MachineId, Origin, SimTime, Sink, Status};
-use ha_lab_systems::ha::kubernetes::restart::STABLE_US;
+use ha_lab_systems::ha::kubernetes::restart::BackOff;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::pool::Worker;
 use ha_lab_systems::ha::{Ha, Node};
@@ -27,9 +27,7 @@ struct Watched {
     /// Whether the process was stopped on purpose, or the supervisor has given up.
     is_left_down: bool,
     restart_at: Option<SimTime>,
-    /// The restarts since the process last ran stably, and the time of the latest.
-    restarts: u8,
-    restarted: SimTime,
+    back_off: BackOff,
     /// The restarts in the start limit's current period, and when that began.
     starts: u8,
     period_began: SimTime,
@@ -80,6 +78,7 @@ impl Supervision {
 impl Watched {
     /// Decides when a process that has just been found dead is restarted. Returns the trace's record of a crash loop.
     fn plan_restart(&mut self, options: &Supervisor, now: SimTime) -> Option<Command> {
+        let by_probe = options.liveness_probe.is_some_and(|probe| self.failed_probes >= probe.failures);
         (self.probe_at, self.failed_probes) = (None, 0);
         if let Some(limit) = options.start_limit {
             if self.starts == 0 || now.since(self.period_began) > limit.within_us {
@@ -91,10 +90,8 @@ impl Watched {
             }
             self.starts += 1;
         }
-        let earlier = if now.since(self.restarted) > STABLE_US { 0 } else { self.restarts };
-        let delay_us = options.delay_us(earlier);
-        (self.restarts, self.restarted) = (earlier.saturating_add(1), now.after(delay_us));
-        self.restart_at = Some(self.restarted);
+        let delay_us = self.back_off.exited(now.us(), by_probe, |earlier| options.delay_us(earlier));
+        self.restart_at = Some(now.after(delay_us));
         (delay_us > options.delay_us(0)).then_some(Command::BackOff((delay_us / 1_000) as u32))
     }
 

@@ -1,8 +1,6 @@
 //! A cluster: a consensus ensemble that either stores the data in its log or assigns shards to workers.
 
-use ha_lab_systems::ha::cluster::{
-    ClusterConfig, DataPath, Election, EnsembleConfig, ManagerLease, Members, Reads, Timing,
-};
+use ha_lab_systems::ha::cluster::{ClusterConfig, DataPath, Election, EnsembleConfig, ManagerLease, Members, Timing};
 use ha_lab_systems::ha::config::{
     Decision, Detection, Fencing, Lease, NodeConfig, Replication, ReplicationMode, Standby, SystemKind,
 };
@@ -49,7 +47,7 @@ impl System for Cluster {
             }
         };
         // Any worker that holds a shard serves reads from its local copy.
-        let reads_anywhere = self.reads == Reads::Local && matches!(self.data, DataPath::Workers(_));
+        let reads_anywhere = self.reads.is_local() && matches!(self.data, DataPath::Workers(_));
         ProcessConfig { system, nodes, cold_start: self.cold_start, reads_anywhere }
     }
 

@@ -124,6 +124,12 @@ pub enum MistakeKind {
     Invalid(Box<Problem>),
     /// The line is an ordinary one, but the lab can't run it.
     Unsupported(Unsupported),
+    /// The line has the first action past this limit.
+    #[doc(hidden)]
+    TooManyActions(usize),
+    /// The line has the first caption or highlight past this limit.
+    #[doc(hidden)]
+    TooManyCaptions(usize),
 }
 
 /// Why the lab can't run an ordinary line.

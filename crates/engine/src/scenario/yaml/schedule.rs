@@ -142,11 +142,13 @@ impl Compiler {
         let actions =
             if let Content::List(actions) = &value.content { &actions[..] } else { std::slice::from_ref(value) };
         for action in actions {
-            // Validation reports a schedule that is too long.
             if schedule.entries.len() > SCHEDULED || schedule.cues.len() > MAX_CUES || self.is_full() {
                 return;
             }
             if self.cue((line, key), (time, trigger), action, &mut schedule.cues) {
+                if schedule.cues.len() > MAX_CUES {
+                    self.report(action.line, || MistakeKind::TooManyCaptions(MAX_CUES));
+                }
                 continue;
             }
             if trigger.is_some() {
@@ -162,6 +164,9 @@ impl Compiler {
                     self.record(&path.key("do"), action.line, text.split_whitespace().next().unwrap_or(text), text);
                 }
                 schedule.entries.push(entry);
+            }
+            if schedule.entries.len() > SCHEDULED {
+                self.report(action.line, || MistakeKind::TooManyActions(SCHEDULED));
             }
         }
     }

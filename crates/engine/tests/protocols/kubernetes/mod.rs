@@ -11,4 +11,5 @@ mod random;
 mod reports;
 mod rollouts;
 mod scheduler;
+mod upstream;
 mod yaml;

@@ -61,15 +61,16 @@ fn each_zone_taints_one_node_every_ten_seconds() {
 #[test]
 fn evictions_pause_while_most_of_a_zone_is_not_ready() {
     let mut lab = Lab::idle(SIX_NODES);
-    assert_eq!(lab.until(10).act("kill node-1 node-2 node-3 node-4").until(500).count("Tainted"), 0);
-    assert_eq!(lab.act("restart node-1").until(600).count("Tainted"), 3);
+    assert_eq!(lab.until(10).act("kill node-1 node-2 node-3 node-4").until(500).count("Tainted"), 1);
+    let is_tainted = |lab: &Lab| lab.cluster().nodes.iter().map(|node| node.is_tainted).collect::<Vec<_>>();
+    assert_eq!(is_tainted(lab.act("restart node-1").until(600)), [false, true, true, true, false, false]);
 }
 
 #[test]
-fn nothing_is_evicted_if_no_node_is_ready() {
+fn if_no_node_is_ready_only_the_last_check_taints_one() {
     let mut lab = Lab::idle(SIX_NODES);
     lab.act("kill node-1").until(100).act("kill node-2 node-3 node-4 node-5 node-6").until(900);
-    assert_eq!(["Tainted", "Untainted", "TaintManagerEviction"].map(|reason| lab.count(reason)), [1, 1, 0]);
+    assert_eq!(["Tainted", "Untainted", "TaintManagerEviction"].map(|reason| lab.count(reason)), [2, 1, 1]);
 }
 
 #[test]

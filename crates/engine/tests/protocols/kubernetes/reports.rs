@@ -37,7 +37,7 @@ fn a_rolling_update_drops_requests_unless_pre_stop_waits() {
 /// The report has no capacity. This test assumes 24,000 requests a minute, which is between its last two loads.
 #[test]
 fn a_liveness_probe_in_the_request_queue_restarts_an_overloaded_pod() {
-    for (load, depends_on, backs_off) in
+    for (load, depends_on, restarts) in
         [(10_000, "load", false), (15_000, "load", false), (35_000, "load", true), (35_000, "app", false)]
     {
         let probe = format!("livenessProbe: {{periodSeconds: 2, dependsOn: {depends_on}}}");
@@ -45,7 +45,7 @@ fn a_liveness_probe_in_the_request_queue_restarts_an_overloaded_pod() {
         let mut lab =
             Lab::loaded(&format!("kubernetes: 1\nload: {load}/min\nclients: {{attempts: 1}}\napp: {{{app}}}"));
         lab.until(40);
-        assert_eq!([lab.count("Unhealthy") > 0, lab.count("BackOff") > 0], [backs_off; 2], "{load}, {depends_on}");
+        assert_eq!([lab.count("Unhealthy") > 0, lab.count("Started") > 1], [restarts; 2], "{load}, {depends_on}");
     }
 }
 

@@ -17,3 +17,14 @@ fn a_terminating_pod_gets_no_more_requests() {
         assert!(incident.degraded_us == 0 && incident.down_us < 11_000_000, "{incident:?}");
     }
 }
+
+#[test]
+fn a_terminating_pod_never_returns_to_the_service() {
+    // One of the stops meets a probe that is in flight.
+    for ms in (4_996..5_012).step_by(2) {
+        let outcome =
+            super::database("kubernetes, periodSeconds: 5, failureThreshold: 10", &format!("{ms}ms: stop leader"))
+                .run(8, 1);
+        assert!(!outcome.notes.iter().any(|(.., note)| matches!(note, super::Note::Health { up: true, .. })), "{ms}");
+    }
+}

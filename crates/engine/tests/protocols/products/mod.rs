@@ -13,6 +13,7 @@ mod patroni;
 mod patroni_modes;
 mod probes;
 mod shutdown;
+mod values;
 mod zookeeper;
 
 use ha_lab_engine::scenario::timings::{set, timings};

@@ -2,8 +2,9 @@
 
 use ha_lab_sim::{LocalTime, MachineId, Outbox};
 
-use super::{Release, Unschedulable, options, replica_set, scheduler};
-use crate::ha::Config;
+use super::progress::Progress;
+use super::{Note, Release, Unschedulable, options, replica_set, scheduler};
+use crate::ha::{Config, Ha};
 
 /// The nodes, the Deployment, its replica sets and its pods.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -20,6 +21,9 @@ pub struct Cluster {
     pub is_rolling_out: bool,
     /// Whether a pod is missing because all app machines are taken.
     pub is_out_of_slots: bool,
+    /// The pods that were removed without a grace period. Each keeps its machine until its kubelet has stopped it.
+    pub(super) orphans: Vec<Pod>,
+    pub(super) progress: Progress,
     pub(super) next_uid: u32,
     /// The index of the app machine to try next. Taking them in turn keeps a name or a stale endpoint from being reused soon.
     pub(super) next_slot: usize,
@@ -74,6 +78,8 @@ pub struct Pod {
     pub is_terminating: bool,
     /// How often its container has been restarted.
     pub restarts: u16,
+    /// When its container last started, by the node's clock. `None` if that was not during the run.
+    pub(super) started_at: Option<LocalTime>,
 }
 
 impl Pod {
@@ -124,6 +130,8 @@ impl Cluster {
             replicas,
             is_rolling_out: false,
             is_out_of_slots: false,
+            orphans: Vec::new(),
+            progress: Progress::default(),
             next_uid: 0,
             next_slot: 0,
         };
@@ -170,11 +178,25 @@ impl Cluster {
         self.replica_sets.iter().find(|set| set.version == pod.spec.version).map_or(1, |set| set.revision)
     }
 
-    /// Returns the ready pods. Without any, kube-proxy falls back on those that are terminating but still serve.
-    pub fn endpoints(&self) -> Vec<Endpoint> {
-        let has_healthy = self.pods.iter().any(Pod::is_healthy);
-        let pods = self.pods.iter().filter(|pod| pod.ready_since.is_some() && pod.is_terminating != has_healthy);
+    /// Returns the ready pods. Without any, kube-proxy falls back on those that are terminating but still serve. An
+    /// ingress controller doesn't.
+    pub fn endpoints(&self, config: &Config) -> Vec<Endpoint> {
+        let falls_back = config.load_balancers().is_none() && !self.pods.iter().any(Pod::is_healthy);
+        let pods = self.pods.iter().filter(|pod| pod.ready_since.is_some() && pod.is_terminating == falls_back);
         pods.filter_map(|pod| Some(Endpoint { pod: pod.spec.machine, node: pod.node? })).collect()
+    }
+
+    /// Whether a pod has an app machine, or may still be running on it.
+    pub fn is_taken(&self, machine: MachineId) -> bool {
+        self.pods.iter().chain(&self.orphans).any(|pod| pod.spec.machine == machine)
+    }
+
+    /// Removes the terminating pods without waiting for their kubelets, as the API server does if there is no grace period.
+    pub(super) fn remove_terminating(&mut self, out: &mut Outbox<Ha>) {
+        for pod in self.pods.extract_if(.., |pod| pod.is_terminating) {
+            out.note(Note::Removed { pod: pod.spec.machine }.into());
+            self.orphans.push(pod);
+        }
     }
 
     /// Deletes a pod. One that has no node is gone at once.

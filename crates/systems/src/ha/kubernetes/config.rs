@@ -4,7 +4,9 @@ use ha_lab_sim::Micros;
 use serde::{Deserialize, Serialize};
 
 use crate::ha::limits;
-use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, SECOND, Unit, count, flag, number, part, seconds, up_to};
+use crate::ha::options::{
+    DAY, Field, HOUR, HasOptions, MS, SECOND, Unit, count, flag, is_off, number, part, seconds, up_to,
+};
 
 /// The Kubernetes cluster on which the app servers run as pods.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -92,6 +94,9 @@ pub struct Deployment {
     pub max_unavailable: PodCount,
     /// How long a pod must be ready before a rollout counts it as available.
     pub min_ready_us: Micros,
+    /// How long a rollout may make no progress before it is reported as failed, but not rolled back; `null`: 600 s.
+    #[serde(skip_serializing_if = "is_off")]
+    pub progress_deadline_us: Option<Micros>,
     /// How long the `preStop` hook delays SIGTERM. The pod serves meanwhile.
     pub pre_stop_us: Micros,
     /// How long the app still accepts connections after SIGTERM.
@@ -109,6 +114,7 @@ pub struct Deployment {
 }
 
 const TOLERATION_US: Micros = 300_000_000;
+const PROGRESS_DEADLINE_US: Micros = 600_000_000;
 
 impl Default for Deployment {
     fn default() -> Self {
@@ -121,6 +127,7 @@ impl Default for Deployment {
             max_surge: PodCount::SharePermille(250),
             max_unavailable: PodCount::SharePermille(250),
             min_ready_us: 0,
+            progress_deadline_us: None,
             pre_stop_us: 0,
             shutdown_delay_us: 0,
             termination_grace_period_us: 30_000_000,
@@ -141,6 +148,7 @@ impl HasOptions for Deployment {
         part::<PodCount>("max_surge"),
         part::<PodCount>("max_unavailable"),
         seconds("min_ready_us", 0, HOUR),
+        seconds("progress_deadline_us", SECOND, DAY).or_none(PROGRESS_DEADLINE_US),
         seconds("pre_stop_us", 0, HOUR),
         seconds("shutdown_delay_us", 0, HOUR),
         seconds("termination_grace_period_us", 0, DAY),
@@ -151,6 +159,12 @@ impl HasOptions for Deployment {
 }
 
 impl Deployment {
+    /// Returns the progress deadline in effect.
+    #[doc(hidden)]
+    pub fn deadline_us(&self) -> Micros {
+        self.progress_deadline_us.unwrap_or(PROGRESS_DEADLINE_US)
+    }
+
     /// Returns how many pods a rollout may add to the replicas.
     #[doc(hidden)]
     pub fn surge(&self, replicas: u8) -> u8 {
@@ -302,18 +316,21 @@ pub enum Topology {
 pub struct TopologySpread {
     /// What the pods are spread over.
     pub topology: Topology,
-    /// How many more pods one node or zone may have than another, including those that are down or cordoned.
+    /// How many more pods one node or zone may have than another.
     pub max_skew: u8,
+    /// Whether nodes that are `NotReady` or cordoned are left out (`nodeTaintsPolicy: Honor`).
+    #[serde(skip_serializing_if = "is_off")]
+    pub honor_taints: bool,
 }
 
 impl Default for TopologySpread {
     fn default() -> Self {
-        Self { topology: Topology::Node, max_skew: 1 }
+        Self { topology: Topology::Node, max_skew: 1, honor_taints: false }
     }
 }
 
 impl HasOptions for TopologySpread {
-    const OPTIONS: &'static [Field] = &[count("max_skew", 1, 100)];
+    const OPTIONS: &'static [Field] = &[count("max_skew", 1, 100), flag("honor_taints")];
 }
 
 /// A `PodDisruptionBudget`. With neither of its limits, one pod may be unavailable.

@@ -9,8 +9,8 @@ use ha_lab_sim::{Input, LocalTime, MachineId, Micros, Outbox, Ticket};
 use super::message::{Assigned, PodStatus};
 use super::node_lifecycle::{self, NodeLifecycle};
 use super::{
-    Cluster, Command, Message, Note, Pod, RECONNECT_US, Timer, deployment, drain, options, replica_set, scheduler,
-    set_timer,
+    Cluster, Command, Message, Note, Pod, RECONNECT_US, Timer, deployment, drain, options, progress, replica_set,
+    scheduler, set_timer,
 };
 use crate::ha::{Config, Durable, Ha, Write, message};
 
@@ -75,6 +75,7 @@ impl ControlPlane {
         }
         self.update_availability(now, out);
         self.reconcile(out);
+        progress::check(now, &mut self.cluster, options(&self.config), out);
         if self.writing.is_none() && self.cluster != *self.published {
             let cluster = Rc::new(self.cluster.clone());
             self.writing = Some((out.persist(Write::Cluster(Rc::clone(&cluster))), cluster));
@@ -144,9 +145,10 @@ impl ControlPlane {
     }
 
     fn record_status(&mut self, now: LocalTime, status: PodStatus, out: &mut Outbox<Ha>) {
+        self.cluster.orphans.retain(|pod| pod.spec.uid != status.uid || !status.has_terminated);
         let Some(index) = self.cluster.pods.iter().position(|pod| pod.spec.uid == status.uid) else { return };
         let pod = &mut self.cluster.pods[index];
-        (pod.has_started, pod.restarts) = (true, status.restarts);
+        (pod.has_started, pod.restarts, pod.started_at) = (true, status.restarts, status.started_at);
         pod.set_ready(now, status.is_ready, out);
         if status.has_terminated {
             out.note(Note::Removed { pod: self.cluster.pods.remove(index).spec.machine }.into());
@@ -170,6 +172,9 @@ impl ControlPlane {
         loop {
             let before = cluster.clone();
             replica_set::reconcile(cluster, &self.config.layout.service.apps, out);
+            if options.deployment.termination_grace_period_us == 0 {
+                cluster.remove_terminating(out);
+            }
             scheduler::schedule(cluster, options, out);
             deployment::reconcile(cluster, &options.deployment, out);
             if *cluster == before {
@@ -183,11 +188,14 @@ impl ControlPlane {
         let Some((_, written)) = self.writing.take_if(|(ticket, _)| *ticket <= synced) else { return };
         let before = std::mem::replace(&mut self.published, written);
         for node in &self.config.layout.service.kubernetes_nodes {
-            if assigned(&self.published, *node) != assigned(&before, *node) {
+            // The kubelet itself has reported when its containers started.
+            let news =
+                |cluster| assigned(cluster, *node).into_iter().map(|pod| (pod.spec, pod.is_deleted, pod.restarts));
+            if !news(&self.published).eq(news(&before)) {
                 self.send_pods(*node, out);
             }
         }
-        if self.published.endpoints() != before.endpoints() {
+        if self.published.endpoints(&self.config) != before.endpoints(&self.config) {
             self.config.layout.entry_points().iter().for_each(|proxy| self.send_endpoints(*proxy, out));
         }
     }
@@ -195,12 +203,14 @@ impl ControlPlane {
     fn send_pods(&self, node: MachineId, out: &mut Outbox<Ha>) {
         let mut pods = assigned(&self.published, node);
         // A restarted kubelet must not stop a removed pod again, because its machine may have another one by then.
-        pods.retain(|assigned| self.cluster.pods.iter().any(|pod| pod.spec == assigned.spec));
+        pods.retain(|assigned| {
+            self.cluster.pods.iter().chain(&self.cluster.orphans).any(|pod| pod.spec == assigned.spec)
+        });
         out.stream(node, Message::Pods(pods.into()).into());
     }
 
     fn send_endpoints(&self, proxy: MachineId, out: &mut Outbox<Ha>) {
-        out.stream(proxy, Message::Endpoints(self.published.endpoints().into()).into());
+        out.stream(proxy, Message::Endpoints(self.published.endpoints(&self.config).into()).into());
     }
 }
 
@@ -216,6 +226,12 @@ impl Pod {
 }
 
 fn assigned(cluster: &Cluster, node: MachineId) -> Vec<Assigned> {
-    let assigned = |pod: &Pod| Assigned { spec: pod.spec, is_deleted: pod.is_terminating, restarts: pod.restarts };
-    cluster.pods_on(node).map(assigned).collect()
+    let assigned = |pod: &Pod| Assigned {
+        spec: pod.spec,
+        is_deleted: pod.is_terminating,
+        has_started: pod.has_started,
+        restarts: pod.restarts,
+        started_at: pod.started_at,
+    };
+    cluster.pods.iter().chain(&cluster.orphans).filter(|pod| pod.node == Some(node)).map(assigned).collect()
 }

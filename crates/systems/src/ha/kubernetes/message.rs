@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ha_lab_sim::MachineId;
+use ha_lab_sim::{LocalTime, MachineId};
 use serde::Serialize;
 
 use super::{Endpoint, PodSpec, ProbeKind, ProbeTarget, Release};
@@ -41,6 +41,7 @@ pub struct PodStatus {
     pub(super) uid: u32,
     pub(super) is_ready: bool,
     pub(super) restarts: u16,
+    pub(super) started_at: Option<LocalTime>,
     pub(super) has_terminated: bool,
 }
 
@@ -49,7 +50,9 @@ pub struct PodStatus {
 pub struct Assigned {
     pub(super) spec: PodSpec,
     pub(super) is_deleted: bool,
+    pub(super) has_started: bool,
     pub(super) restarts: u16,
+    pub(super) started_at: Option<LocalTime>,
 }
 
 impl Message {
@@ -103,6 +106,8 @@ pub enum Timer {
     Stop(MachineId),
     /// This pod's grace period ends.
     Kill(MachineId),
+    /// The rollout's progress deadline.
+    Progress,
 }
 
 impl Timer {
@@ -123,6 +128,7 @@ impl Timer {
             Self::Restart(pod) => about(11, pod),
             Self::Stop(pod) => about(12, pod),
             Self::Kill(pod) => about(13, pod),
+            Self::Progress => 14,
         }
     }
 }

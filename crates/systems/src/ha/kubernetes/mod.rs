@@ -21,6 +21,7 @@ mod message;
 mod node_lifecycle;
 mod note;
 mod probe;
+mod progress;
 mod proxy;
 mod replica_set;
 #[doc(hidden)]

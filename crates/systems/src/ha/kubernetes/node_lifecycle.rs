@@ -13,7 +13,7 @@ pub(super) struct NodeLifecycle {
     /// For each node, the check that last saw a new Lease. `None` if the next check will see one.
     seen: Vec<Option<LocalTime>>,
     zones: Vec<Zone>,
-    /// Whether no node was ready at the last check. The fault is then more likely the control plane's, so nothing is evicted.
+    /// Whether no node was ready at the last check. The fault is then more likely the control plane's, so evictions pause.
     is_fully_disrupted: bool,
 }
 
@@ -67,16 +67,19 @@ impl NodeLifecycle {
                 }
             }
         }
-        self.is_fully_disrupted = cluster.nodes.iter().all(|node| !node.is_ready);
-        for node in
-            cluster.nodes.iter_mut().filter(|node| node.is_tainted && (node.is_ready || self.is_fully_disrupted))
-        {
+        let was_fully_disrupted =
+            std::mem::replace(&mut self.is_fully_disrupted, cluster.nodes.iter().all(|node| !node.is_ready));
+        let clears_taints = self.is_fully_disrupted && !was_fully_disrupted;
+        self.zones.iter_mut().for_each(|zone| zone.queue_failed(cluster));
+        for node in cluster.nodes.iter_mut().filter(|node| node.is_tainted && (node.is_ready || clears_taints)) {
             node.is_tainted = false;
             out.note(Note::Tainted { node: node.machine, on: false }.into());
             out.cancel_timer(Timer::Toleration(node.machine).into());
         }
         for zone in &mut self.zones {
-            zone.update(now, cluster, options, self.is_fully_disrupted);
+            // The check that pauses evictions still taints one node, as it did in every recorded run.
+            zone.taint_next(now, cluster, options, out);
+            zone.set_rate(now, cluster, options, self.is_fully_disrupted);
         }
         self.taint(now, cluster, options, out);
     }
@@ -84,14 +87,7 @@ impl NodeLifecycle {
     /// Taints the next node of each zone whose rate limit allows it.
     pub fn taint(&mut self, now: LocalTime, cluster: &mut Cluster, options: &KubernetesConfig, out: &mut Outbox<Ha>) {
         for zone in &mut self.zones {
-            zone.queue.retain(|index| !cluster.nodes[*index].is_ready);
-            if !zone.queue.is_empty() && zone.next_taint.is_some_and(|at| at <= now) {
-                let node = &mut cluster.nodes[zone.queue.remove(0)];
-                node.is_tainted = true;
-                out.note(Note::Tainted { node: node.machine, on: true }.into());
-                start_toleration(node.machine, options, out);
-                zone.next_taint = taint_interval_us(options).map(|us| now.after(us));
-            }
+            zone.taint_next(now, cluster, options, out);
         }
         if let Some(next) =
             self.zones.iter().filter(|zone| !zone.queue.is_empty()).filter_map(|zone| zone.next_taint).min()
@@ -102,15 +98,29 @@ impl NodeLifecycle {
 }
 
 impl Zone {
-    /// Queues the zone's failed nodes, and sets its rate. Up to 50 nodes, an unhealthy zone's rate is zero (`handleDisruption`).
-    fn update(&mut self, now: LocalTime, cluster: &Cluster, options: &KubernetesConfig, is_fully_disrupted: bool) {
-        let (mut all, mut failed) = (0, 0);
+    fn queue_failed(&mut self, cluster: &Cluster) {
         for (index, node) in cluster.nodes.iter().enumerate().filter(|(_, node)| node.zone == self.index) {
-            (all, failed) = (all + 1, failed + u32::from(!node.is_ready));
             if !node.is_ready && !node.is_tainted && !self.queue.contains(&index) {
                 self.queue.push(index);
             }
         }
+    }
+
+    fn taint_next(&mut self, now: LocalTime, cluster: &mut Cluster, options: &KubernetesConfig, out: &mut Outbox<Ha>) {
+        self.queue.retain(|index| !cluster.nodes[*index].is_ready);
+        if !self.queue.is_empty() && self.next_taint.is_some_and(|at| at <= now) {
+            let node = &mut cluster.nodes[self.queue.remove(0)];
+            node.is_tainted = true;
+            out.note(Note::Tainted { node: node.machine, on: true }.into());
+            start_toleration(node.machine, options, out);
+            self.next_taint = taint_interval_us(options).map(|us| now.after(us));
+        }
+    }
+
+    /// Sets the zone's rate. Up to 50 nodes, an unhealthy zone's rate is zero (`handleDisruption`).
+    fn set_rate(&mut self, now: LocalTime, cluster: &Cluster, options: &KubernetesConfig, is_fully_disrupted: bool) {
+        let nodes = || cluster.nodes.iter().filter(|node| node.zone == self.index);
+        let (all, failed) = (nodes().count() as u32, nodes().filter(|node| !node.is_ready).count() as u32);
         let is_unhealthy = (3..all).contains(&failed) && failed * 1_000 >= all * options.unhealthy_zone_threshold_milli;
         let interval_us = taint_interval_us(options).filter(|_| !is_unhealthy && !is_fully_disrupted);
         // After a pause, the limiter starts without a token.

@@ -45,6 +45,8 @@ pub enum Note {
     Scaled { version: u32, from: u8, to: u8 },
     /// All replicas have this version, and are available.
     RolledOut { version: u32 },
+    /// The rollout of this version has made no progress within its deadline.
+    ProgressDeadlineExceeded { version: u32 },
     /// A replica set creates a pod.
     Created { pod: MachineId, version: u32 },
     /// A replica set deletes a pod.
@@ -83,6 +85,7 @@ impl Note {
             Self::EvictionRefused { pod, node } => ("DisruptionBudget", Some(pod), node.number().into()),
             Self::Scaled { version, to, .. } => ("ScalingReplicaSet", None, u64::from(version) << 8 | u64::from(to)),
             Self::RolledOut { version } => ("NewReplicaSetAvailable", None, version.into()),
+            Self::ProgressDeadlineExceeded { version } => ("ProgressDeadlineExceeded", None, version.into()),
             Self::Created { pod, version } => ("SuccessfulCreate", Some(pod), version.into()),
             Self::Deleted { pod } => ("SuccessfulDelete", Some(pod), 0),
             Self::Removed { pod } => ("Removed", Some(pod), 0),

@@ -27,7 +27,7 @@ pub(in crate::ha) struct EndpointWatch {
 
 impl EndpointWatch {
     pub fn new(config: &Config, first: bool) -> Self {
-        Self { current: first.then(|| Cluster::initial(config).endpoints().into()), pending: Vec::new() }
+        Self { current: first.then(|| Cluster::initial(config).endpoints(config).into()), pending: Vec::new() }
     }
 
     /// Returns a pod's node, if the pod is an endpoint.

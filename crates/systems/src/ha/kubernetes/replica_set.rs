@@ -28,7 +28,7 @@ pub(super) fn reconcile(cluster: &mut Cluster, slots: &[MachineId], out: &mut Ou
 
 fn create(cluster: &mut Cluster, set: ReplicaSet, slots: &[MachineId], out: &mut Outbox<Ha>) -> Option<()> {
     let mut in_turn = (0..slots.len()).map(|step| (cluster.next_slot + step) % slots.len());
-    let slot = in_turn.find(|slot| cluster.pod(slots[*slot]).is_none())?;
+    let slot = in_turn.find(|slot| !cluster.is_taken(slots[*slot]))?;
     cluster.pods.push(Pod {
         spec: PodSpec { machine: slots[slot], uid: cluster.next_uid, version: set.version, release: set.release },
         node: None,
@@ -38,6 +38,7 @@ fn create(cluster: &mut Cluster, set: ReplicaSet, slots: &[MachineId], out: &mut
         is_available: false,
         is_terminating: false,
         restarts: 0,
+        started_at: None,
     });
     (cluster.next_uid, cluster.next_slot) = (cluster.next_uid + 1, slot + 1);
     out.note(Note::Created { pod: slots[slot], version: set.version }.into());

@@ -36,9 +36,11 @@ fn choose(cluster: &Cluster, options: &KubernetesConfig, version: u32) -> Result
 /// Returns the first filter that rules a node out.
 fn obstacle(cluster: &Cluster, options: &KubernetesConfig, node: ClusterNode) -> Option<Unschedulable> {
     let is_taken = |topology| cluster.pods.iter().any(|pod| is_beside(cluster, pod, node, topology));
-    let is_skewed = |TopologySpread { topology, max_skew }| {
-        let pods = |node| cluster.count(|pod| is_beside(cluster, pod, node, topology));
-        cluster.nodes.iter().any(|other| pods(node) >= pods(*other) + max_skew)
+    let is_skewed = |TopologySpread { topology, max_skew, honor_taints }| {
+        let counts = |node: &ClusterNode| !honor_taints || node.is_ready && !node.is_cordoned;
+        let is_counted = |pod: &Pod| pod.node.and_then(|own| cluster.node(own)).is_some_and(counts);
+        let pods = |node| cluster.count(|pod| is_counted(pod) && is_beside(cluster, pod, node, topology));
+        cluster.nodes.iter().filter(|other| counts(other)).any(|other| pods(node) >= pods(*other) + max_skew)
     };
     if !node.is_ready || node.is_cordoned {
         Some(Unschedulable::NoNode)

@@ -228,6 +228,16 @@ pub enum Reads {
     /// Reads see every earlier acknowledged write: a Raft leader confirms that it still leads, and other members ask
     /// it. Zab only does a `sync`, which a deposed leader can answer with stale data, as in ZooKeeper.
     Linearizable,
+    /// Like `local`, but only committed writes are returned. That makes a difference only in MongoDB.
+    Majority,
+}
+
+impl Reads {
+    /// Whether a member answers without asking another.
+    #[doc(hidden)]
+    pub fn is_local(self) -> bool {
+        self != Self::Linearizable
+    }
 }
 
 /// An ensemble's current term, commit position and membership.

@@ -49,7 +49,7 @@ use session::Session;
 pub use view::CoreRef;
 use zab::ZabCore;
 
-use super::config::{EnsembleConfig, Protocol, Reads};
+use super::config::{EnsembleConfig, Protocol};
 use super::disk::MemberDisk;
 use super::raft::Change;
 use super::service::{Cmd, State};
@@ -103,6 +103,8 @@ pub struct Member {
     registry_server: RegistryServer,
     /// MongoDB: the liveness of the other members.
     heartbeats: Heartbeats,
+    /// MongoDB: the entries that are held back while the user's write is delayed.
+    delayed: Option<mongodb::HeldEntries>,
 }
 
 /// The protocol.
@@ -183,6 +185,7 @@ impl Member {
             sessions: LiteMap::new(),
             registry_server: RegistryServer::default(),
             heartbeats: Heartbeats::default(),
+            delayed: None,
             config,
         }
     }
@@ -222,6 +225,7 @@ impl Member {
             _ if self.outside => {}
             Input::Timer(Timer::Registry(timer)) => self.registry_timer(now, timer, out),
             Input::Timer(Timer::PrimaryCatchUp) => self.continue_catch_up(now, out),
+            Input::Timer(Timer::DelayedWrite) => self.end_delay(now, out),
             Input::Timer(Timer::Passed) => self.expire_forwarded(now, out),
             Input::Timer(Timer::Session(client)) => {
                 self.session_opened(now, MachineId::from_index(client.into()), out);
@@ -442,6 +446,7 @@ impl Member {
         } else if self.no_space || !may_wait(id, self.writes.iter().map(|write| write.request.id), out) {
             self.answer(request, Answer::Failed, out);
         } else {
+            self.begin_delay(id, out);
             let cmd = Cmd::Write { request: Some(id), op };
             match self.core {
                 Core::Raft(_) => self.step_raft(now, super::raft::Input::Propose(cmd), Some(request), out),
@@ -457,10 +462,10 @@ impl Member {
     }
 
     fn read(&mut self, now: LocalTime, request: ClientRequest, out: &mut Outbox<Ha>) {
-        if self.reads_uncommitted(request, out) {
+        if self.read_from_replica_set(now, request, out) {
             return;
         }
-        if self.options().reads == Reads::Local && !self.awaits_validation(request.from) {
+        if self.options().reads.is_local() && !self.awaits_validation(request) {
             return if self.may_read() {
                 self.answer(request, Answer::Done(self.state.version(request.key)), out);
             } else {
@@ -531,8 +536,11 @@ impl Member {
         applied.version
     }
 
-    /// Acknowledges a committed write to its client.
+    /// Acknowledges a committed write to its client, or answers the read that waited for it.
     fn acknowledge(&self, request: ClientRequest, at: Pos, version: Pos, out: &mut Outbox<Ha>) {
+        if request.kind == OpKind::Read {
+            return self.answer(request, Answer::Done(self.state.version(request.key)), out);
+        }
         out.note(Note::Acknowledged { id: request.id, pos: version, standbys: self.replicas_of(at) });
         self.answer(request, Answer::Done(version), out);
     }

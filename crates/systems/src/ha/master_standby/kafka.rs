@@ -7,7 +7,7 @@ use ha_lab_sim::{LocalTime, Micros, Outbox};
 
 use super::DataNode;
 use crate::ha::config::{Config, Fallback, ReplicationMode};
-use crate::ha::message::Timer;
+use crate::ha::message::{Pos, Timer};
 use crate::ha::node_set::{bits, indexes};
 use crate::ha::program::Program;
 use crate::ha::system::Ha;
@@ -42,15 +42,33 @@ impl DataNode {
         wait_us.inspect(|us| out.set_timer(Timer::Degrade, *us, *us)).is_some()
     }
 
-    /// Returns the last index that reads see, and advances the high watermark to it.
-    pub(super) fn readable_index(&mut self) -> u32 {
-        let Some(master) = self.as_master().filter(|_| self.config.has_unawaited_isr()) else {
-            return self.acknowledged();
-        };
+    /// Returns the last index that reads from this node see.
+    pub(super) fn readable_index(&self) -> u32 {
+        match self.as_master() {
+            Some(_) if self.config.has_unawaited_isr() => self.high_watermark,
+            Some(_) => self.acknowledged(),
+            None if self.config.runs(Program::Kafka) => self.committed,
+            None => self.log.last_index(),
+        }
+    }
+
+    /// Returns the commit index that the standbys are told. Kafka's followers get the high watermark.
+    pub(super) fn announced_commit(&self) -> u32 {
+        if self.config.has_unawaited_isr() { self.high_watermark } else { self.committed }
+    }
+
+    /// Raises the high watermark to what the whole ISR has.
+    pub(super) fn advance_high_watermark(&mut self) {
+        let Some(master) = self.as_master().filter(|_| self.config.has_unawaited_isr()) else { return };
         let followers = indexes(master.in_sync.members & !(1 << self.index));
         let replicated = followers.map(|node| master.peers[usize::from(node)].has).fold(self.acknowledged(), u32::min);
         self.high_watermark = self.high_watermark.max(replicated);
-        self.high_watermark
+    }
+
+    /// Returns the version of a key that a read gets, or `None` if a newer one has replaced it in the snapshot.
+    pub(super) fn readable_version(&self, key: u8) -> Option<Pos> {
+        let index = self.readable_index();
+        Some(self.log.version(key, index)).filter(|version| version.index <= index || !self.config.runs(Program::Kafka))
     }
 
     /// Removes the followers that have lagged for `replica.lag.time.max.ms`, and adds those that have caught up.

@@ -156,7 +156,7 @@ impl DataNode {
             self.pending.persist(Write::Provisioned, AfterSync::Remembers, out);
         }
         self.end_resync(out);
-        (self.matched, self.high_watermark) = (base.index, base.index);
+        (self.matched, self.high_watermark) = (base.index, self.committed);
         self.waits_for_all = false;
         self.votes_are_late = false;
         (self.hold, self.topology) = (None, Topology::default());
@@ -224,7 +224,7 @@ impl DataNode {
         };
         *round += 1;
         let round = *round - 1;
-        let (epoch, last, committed) = (self.voter.epoch, self.log.last(), self.committed);
+        let (epoch, last, committed) = (self.voter.epoch, self.log.last(), self.announced_commit());
         for voter in self.other_voters() {
             out.datagram(voter, Message::Heartbeat { epoch, round, last, committed, open: true });
         }
@@ -319,6 +319,7 @@ impl DataNode {
     pub(super) fn step_down(&mut self, now: LocalTime, why: StepDown, out: &mut Outbox<Ha>) {
         let State::Master(master) = std::mem::replace(&mut self.state, State::Standby) else { return };
         out.note(Note::SteppedDown { epoch: master.epoch, why });
+        self.committed = self.committed.min(self.announced_commit());
         self.unmount();
         for Waiting { id, attempt, from, .. } in master.waiting {
             let epoch = master.epoch;
@@ -501,7 +502,7 @@ impl DataNode {
 
     /// Starts a planned switchover: stop accepting writes, wait for the target to catch up, then hand over.
     pub(super) fn switchover(&mut self, now: LocalTime, to: Option<MachineId>, out: &mut Outbox<Ha>) {
-        let limit = self.silence_limit_us();
+        let limit = self.silence_limit_us() + self.extra_wait_us();
         let State::Master(master) = &mut self.state else { return };
         let best = (0..master.peers.len())
             .filter(|index| *index != self.index && master.peers[*index].linked && self.config.is_candidate(*index))

@@ -156,6 +156,8 @@ pub struct DataNode {
     high_watermark: u32,
     /// The user's delayed write. Its master replicates nothing from there on, until the delay is over.
     delayed_write: Option<Pos>,
+    /// When a Redis master that is stopping gives up waiting for its replicas.
+    shutdown_deadline: LocalTime,
     /// Under Patroni: the confirmations that a write needs. The node then changes no in-sync set itself.
     standby_names: Option<super::write_quorum::Confirmations>,
 }
@@ -201,13 +203,14 @@ impl DataNode {
             topology: topology::Topology::default(),
             high_watermark: 0,
             delayed_write: None,
+            shutdown_deadline: LocalTime::default(),
             was_last_owner: durable.voted_for == Some(me),
             log,
         }
     }
 
     pub(super) fn step(&mut self, now: LocalTime, input: Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
-        let stop_timed_out = matches!(input, Input::Timer(Timer::Shutdown));
+        let stop_timed_out = matches!(input, Input::Timer(Timer::Shutdown)) && !self.awaits_offsets_again(now, out);
         match input {
             Input::Start => self.start(now, first, out),
             Input::Message { from, body, .. } => self.message(now, from, body, out),
@@ -409,7 +412,7 @@ impl DataNode {
             }
             Command::Stop => {
                 self.begin_stop();
-                let limit = self.silence_limit_us();
+                let limit = self.silence_limit_us() + self.extra_wait_us();
                 out.set_timer(Timer::Shutdown, limit, limit);
             }
             _ => self.gray.command(command, out, |write, out| self.pending.persist(write, AfterSync::Log(0), out)),

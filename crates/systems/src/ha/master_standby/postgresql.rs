@@ -37,6 +37,18 @@ impl DataNode {
         }
     }
 
+    /// Sets whether PostgreSQL is shutting down, and so takes no writes.
+    pub(in crate::ha) fn set_shutting_down(&mut self, is_on: bool) {
+        self.stopping = is_on;
+    }
+
+    /// Whether any of these replicas (a bit set) is connected, and none of those has every acknowledged write.
+    pub(in crate::ha) fn awaits_any_of(&self, replicas: u8) -> bool {
+        let peers = self.as_master().into_iter().flat_map(|master| master.peers.iter().enumerate());
+        let connected = peers.filter(|(index, peer)| replicas >> index & 1 == 1 && peer.linked);
+        connected.map(|(_, peer)| peer.has).max().is_some_and(|has| has < self.committed)
+    }
+
     /// Ends the database process while its agent keeps running. The operating system finishes its disk writes.
     pub(in crate::ha) fn halt(&mut self, now: LocalTime, why: StepDown, out: &mut Outbox<Ha>) {
         self.step_down(now, why, out);

@@ -22,12 +22,17 @@ impl DataNode {
             && self.as_master().is_some_and(|master| master.peers.iter().any(|peer| peer.linked))
     }
 
-    pub(super) fn await_offsets(&self, now: LocalTime, out: &mut Outbox<Ha>) {
-        let mut linked = self.as_master().into_iter().flat_map(|master| &master.peers).filter(|peer| peer.linked);
-        if linked.any(|peer| peer.has < self.committed && now.since(peer.heard_at) > ACK_US) {
-            out.set_timer(Timer::Shutdown, SHUTDOWN_TIMEOUT_US, SHUTDOWN_TIMEOUT_US);
-        } else {
-            out.set_timer(Timer::Shutdown, CRON_US, CRON_US + ACK_US);
+    /// Schedules another check if a replica still lags and there is time left. Returns whether it did.
+    pub(super) fn awaits_offsets_again(&self, now: LocalTime, out: &mut Outbox<Ha>) -> bool {
+        let waits = now < self.shutdown_deadline && !self.is_flushed();
+        if waits {
+            out.set_timer(Timer::Shutdown, CRON_US, CRON_US);
         }
+        waits
+    }
+
+    pub(super) fn await_offsets(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+        self.shutdown_deadline = now.after(SHUTDOWN_TIMEOUT_US);
+        out.set_timer(Timer::Shutdown, CRON_US, CRON_US + ACK_US);
     }
 }

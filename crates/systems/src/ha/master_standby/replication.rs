@@ -113,7 +113,7 @@ impl DataNode {
 
     /// Sends a standby the entries that it lacks.
     fn send_log(&mut self, index: usize, out: &mut Outbox<Ha>) {
-        let committed = self.committed;
+        let committed = self.announced_commit();
         let State::Master(master) = &mut self.state else { return };
         let to = self.config.layout.data[index];
         let epoch = master.epoch;
@@ -174,7 +174,7 @@ impl DataNode {
         let shared = (self.log.base_index().max(base)..=highest)
             .rev()
             .find(|i| self.log.pos(*i).is_some_and(|pos| pos.epoch <= last.epoch && (*i < last.index || pos == last)));
-        let committed = self.committed;
+        let committed = self.announced_commit();
         let to = self.config.layout.data[index];
         let State::Master(master) = &mut self.state else { return };
         let epoch = master.epoch;
@@ -261,6 +261,7 @@ impl DataNode {
             self.consider_failback(out); // it catches up fully during the switchover
         }
         self.commit(now, out);
+        self.advance_high_watermark();
         self.readmit_standby(now, index, out);
         self.try_handover(now, out);
     }

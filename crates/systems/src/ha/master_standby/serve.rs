@@ -13,11 +13,21 @@ use super::super::voter::AfterSync;
 use super::replication::WaitingRead;
 use super::{DataNode, State};
 use crate::ha::GrayFailure;
-use crate::ha::config::{ReplicationMode, Router};
+use crate::ha::config::{Config, ReplicationMode, Router};
 use crate::ha::log::Log;
+use crate::ha::program::Program;
 
 /// The heartbeat rounds within which a running standby connects to a new master.
 const LINK_ROUNDS: u32 = 2;
+
+impl Config {
+    /// Whether a standby answers a read that is sent to it directly. The replicas of Redis and MySQL always do.
+    #[doc(hidden)]
+    pub fn serves_direct_reads(&self) -> bool {
+        let programs = [Program::Redis, Program::GroupReplication, Program::Mha, Program::Orchestrator];
+        self.nodes.standby.serves_reads || programs.into_iter().any(|program| self.runs(program))
+    }
+}
 
 impl DataNode {
     #[expect(clippy::too_many_arguments, reason = "the fields of the message")]
@@ -51,9 +61,8 @@ impl DataNode {
 
     /// Whether clients send `op` directly to this node rather than to the master's address.
     fn reads_here(&self, id: RequestId, op: Op) -> bool {
-        self.config.nodes.standby.serves_reads
-            && (self.config.clients.reads_anywhere || id.direct_node().is_some())
-            && op.kind == OpKind::Read
+        let is_spread = self.config.nodes.standby.serves_reads && self.config.clients.reads_anywhere;
+        op.kind == OpKind::Read && (is_spread || id.direct_node().is_some() && self.config.serves_direct_reads())
     }
 
     /// Returns the answer to a request, or `None` if the request has to wait.
@@ -107,15 +116,15 @@ impl DataNode {
     /// guarantees that a value once read is never lost, reads of those writes wait for the master's first own entry, as
     /// in Raft (Ongaro §6.4). Asynchronous replication gives no such guarantee, so the master returns what it has.
     fn read(&mut self, read: WaitingRead, out: &mut Outbox<Ha>) -> Option<Answer> {
-        let index = self.readable_index();
-        let version = self.log.version(read.key, index);
+        self.advance_high_watermark();
+        let Some(version) = self.readable_version(read.key) else { return Some(Answer::Failed) };
         let is_synchronous = self.config.nodes.replication.mode != ReplicationMode::Async && self.storage().is_none();
         let committed = self.committed;
         match &mut self.state {
             State::Master(master) if is_synchronous && !master.degraded && version.index > committed => {
                 // The probes' key nearly always has such a write, and the users' keys rarely do. Without a standby, it is
                 // never committed, and the probes' timeouts would close the users' connections.
-                // With fewer reads, blocked writes close them anyway, and stored links keep their traces.
+                // With fewer reads, blocked writes close them anyway.
                 let mostly_reads = self.config.clients.read_permille > 500;
                 let skips_wait = self.standby_names.is_some() || mostly_reads && master.round > LINK_ROUNDS;
                 if read.id.canary && skips_wait && !master.peers.iter().any(|peer| peer.linked) {
@@ -141,7 +150,7 @@ impl DataNode {
             if self.poisoned {
                 return Answer::Failed;
             }
-            return Answer::Done(self.log.version(op.key, self.log.last_index()));
+            return self.readable_version(op.key).map_or(Answer::Failed, Answer::Done);
         }
         Answer::NotMaster(self.voter.master.filter(|master| *master != self.me && !self.voter.suspects))
     }

@@ -6,12 +6,13 @@
 //!
 //! The announcement only saves time: a node that misses it treats the stop as a crash.
 
-use ha_lab_sim::{LocalTime, MachineId, Outbox};
+use ha_lab_sim::{LocalTime, MachineId, Micros, Outbox};
 
 use super::{DataNode, State};
 use crate::ha::config::{Fallback, ReplicationMode};
 use crate::ha::message::Message;
 use crate::ha::note::{Note, StepDown};
+use crate::ha::own_value;
 use crate::ha::program::Program;
 use crate::ha::system::Ha;
 
@@ -19,6 +20,11 @@ impl DataNode {
     /// Stops taking writes.
     pub(in crate::ha) fn begin_stop(&mut self) {
         self.stopping = true;
+    }
+
+    /// Returns how much longer than usual a stop or switchover may wait, because the user's write is being delayed.
+    pub(in crate::ha) fn extra_wait_us(&self) -> Micros {
+        if self.delays_replication() { own_value::DELAY_US } else { 0 }
     }
 
     /// Whether every write is answered, and has reached every connected standby.

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use ha_lab_sim::LocalTime;
+use ha_lab_sim::{LocalTime, Micros};
 
 use super::rest::{Purpose, Status};
 use super::{Patroni, SECOND_US, Task, members};
@@ -12,6 +12,19 @@ use crate::ha::manager::registry::{Registry, RegistryCommand};
 use crate::ha::message::Timer;
 use crate::ha::node_set::{bits, indexes};
 use crate::ha::note::{Note, StepDown};
+
+/// PostgreSQL's default `wal_sender_timeout`, after which a shutdown no longer waits for a replica.
+const WAL_SENDER_TIMEOUT_US: Micros = 60 * SECOND_US;
+const FLUSH_POLL_US: Micros = 20_000;
+
+/// A shutdown that waits for a replica.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Flush {
+    why: StepDown,
+    /// The members that could take over, as a bit set.
+    successors: u8,
+    until: LocalTime,
+}
 
 /// Returns the members that may replace the primary, as a bit set (`get_failover_candidates`).
 pub(in crate::ha) fn candidates(config: &Config, keys: &Registry, request: Option<FailoverKey>) -> u8 {
@@ -66,13 +79,24 @@ impl Patroni<'_> {
                 Note::SwitchoverFailed { to }
             });
         }
-        if successor.is_some() { self.shut_down_primary(StepDown::Handover) } else { self.choose_standbys() }
+        if successor.is_some() {
+            self.shut_down_primary(StepDown::Handover, bits(successor));
+        } else {
+            self.choose_standbys();
+        }
     }
 
-    /// Stops PostgreSQL. The agent polls for its exit once a second (`STOP_POLLING_INTERVAL`), and sleeps another second
-    /// if it sees the shutdown checkpoint first.
-    fn shut_down_primary(&mut self, why: StepDown) {
-        self.with_node(|node, now, out| node.announce_stop(now, why, out));
+    fn shut_down_primary(&mut self, why: StepDown, successors: u8) {
+        self.finish_shutdown(Flush { why, successors, until: self.now.after(WAL_SENDER_TIMEOUT_US) });
+    }
+
+    /// Stops PostgreSQL once a successor has its WAL (`on_shutdown`). The agent polls for its exit once a second
+    /// (`STOP_POLLING_INTERVAL`), and sleeps another second if it sees the shutdown checkpoint first.
+    pub(super) fn finish_shutdown(&mut self, flush: Flush) {
+        if self.now < flush.until && self.node.awaits_any_of(flush.successors) {
+            return self.wait(Task::Flush(flush), FLUSH_POLL_US);
+        }
+        self.with_node(|node, now, out| node.announce_stop(now, flush.why, out));
         self.record_position();
         self.agent.task = Some(Task::Shutdown);
         self.out.set_timer(Timer::Agent, SECOND_US, 2 * SECOND_US);
@@ -95,7 +119,7 @@ impl Patroni<'_> {
         if self.agent.options.pause || !self.has_current_keys() {
             self.out.exit();
         } else if self.has_lock() {
-            self.shut_down_primary(StepDown::Stopped);
+            self.shut_down_primary(StepDown::Stopped, candidates(self.config, self.keys(), None));
         } else {
             self.await_replacement(self.now.after(2 * self.loop_wait_us()));
         }

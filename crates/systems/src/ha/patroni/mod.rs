@@ -71,6 +71,8 @@ enum Task {
     Promotion,
     /// New synchronous standbys have time to catch up.
     Confirmation,
+    /// The primary's PostgreSQL takes no more writes, and sends the rest of its WAL.
+    Flush(handover::Flush),
     /// The primary's PostgreSQL shuts down.
     Shutdown,
     /// The other nodes have time to take the lock that this one has released.
@@ -94,10 +96,15 @@ impl Agent {
         Self { options, me, ..Self::default() }
     }
 
+    fn is_flushing(&self) -> bool {
+        matches!(self.task, Some(Task::Flush(_)))
+    }
+
     /// Returns the record that the database acts on: it is primary exactly if the record names it.
     pub fn visible_record(&self, shard: Shard, node: &DataNode, now: LocalTime) -> Shard {
         let keeps_role = shard.owner.is_none() && (self.options.pause || self.failsafe.keeps_role(now));
-        let may_lead = self.is_serving() && self.released != Some(shard.token) && !self.is_stopping;
+        let may_lead =
+            self.is_serving() && self.released != Some(shard.token) && (!self.is_stopping || self.is_flushing());
         match node.as_master() {
             Some(master) if keeps_role && master.epoch == shard.token => Shard { owner: Some(self.me), ..shard },
             _ => Shard { owner: shard.owner.filter(|owner| *owner != self.me || may_lead), ..shard },
@@ -149,6 +156,7 @@ impl Patroni<'_> {
                 self.run_loop();
             }
         }
+        self.node.set_shutting_down(self.agent.is_flushing());
         RegistrarUpdate { lost, ..update }
     }
 
@@ -201,6 +209,7 @@ impl Patroni<'_> {
             Some(Task::Survey(purpose)) => self.end_survey(purpose),
             Some(Task::Race) => self.enter_race(),
             Some(Task::Confirmation) => self.confirm_standbys(),
+            Some(Task::Flush(flush)) => self.finish_shutdown(flush),
             Some(Task::Shutdown) => self.release_lock(),
             Some(Task::Replacement(until)) => self.await_replacement(until),
             Some(Task::Yielding) if self.agent.is_stopping => self.out.exit(),

@@ -8,7 +8,7 @@ use litemap::LiteMap;
 use super::Routing;
 use super::nearby::Nearby;
 use crate::ha::config::{Config, Dns, Router, SystemKind};
-use crate::ha::manager::Reads;
+
 use crate::ha::message::{Message, Op, OpKind, RequestId, Timer};
 use crate::ha::note::Note;
 use crate::ha::program::Program;
@@ -191,7 +191,7 @@ impl DataRoute {
     /// Whether the product's client stays with a member whose writes wait for a majority, so that reads still succeed.
     fn stays_for_reads(&self) -> bool {
         (self.config.runs(Program::MongoDb) || self.config.runs(Program::ZooKeeper))
-            && self.config.ensemble().is_some_and(|ensemble| ensemble.reads == Reads::Local)
+            && self.config.ensemble().is_some_and(|ensemble| ensemble.reads.is_local())
     }
 
     fn is_mongodb_driver(&self) -> bool {

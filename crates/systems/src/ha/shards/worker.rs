@@ -213,6 +213,9 @@ impl Worker {
                         out.stream(from, Message::Response { id, attempt, answer, epoch: 0 });
                     }
                 }
+                Message::Check { round, .. } if self.is_terminating_pod() => {
+                    out.datagram(from, Message::CheckReply { round, master: false, epoch: 0, well: false });
+                }
                 // When the master holds a manager's lease, proxies and clients query the node directly.
                 Message::Check { .. } | Message::WhoHas => {
                     self.step_shard(0, now, Input::Message { from, wire, body }, out);

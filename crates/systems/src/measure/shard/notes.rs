@@ -56,6 +56,7 @@ impl ShardRecorder {
             Note::Acknowledged { id, pos, .. } => {
                 let stale = self.acts_as_master(at, machine);
                 let dual_master = self.data_index(machine).is_some_and(|node| self.nodes.has_other_master(node));
+                self.writes.repeated += u64::from(!self.has_duplicate_notes && self.history.repeats(machine, id, pos));
                 self.history.acknowledged(machine, id, pos, (dual_master, stale));
             }
             Note::Routed { to, .. } | Note::Tries { node: to } => match self.parts[machine.index()] {

@@ -351,8 +351,29 @@ impl<'a> Reference<'a> {
         (!stopped).then_some(issued.0)
     }
 
+    /// Counts the acknowledgements of requests that the surviving log then had at an earlier position too.
+    fn duplicates(&self) -> u64 {
+        let acknowledged = self.notes().filter_map(|(position, _, _, note)| match note {
+            Note::Acknowledged { id, pos, .. } if !id.canary => Some((position, id, pos)),
+            _ => None,
+        });
+        let all: Vec<_> = acknowledged.collect();
+        let repeats = |&&(now, id, pos): &&(usize, _, Pos)| {
+            all.iter().any(|&(then, other, first)| {
+                other == id
+                    && then < now
+                    && first.index < pos.index
+                    && self.contains(first, now)
+                    && self.contains(pos, now)
+            })
+        };
+        all.iter().filter(repeats).count() as u64
+    }
+
     fn writes(&self) -> (Writes, u64) {
-        let mut writes = Writes::default();
+        // With an ensemble, only the nodes' own notes count, and these runs have none.
+        let repeated = if self.config.ensemble().is_some() { 0 } else { self.duplicates() };
+        let mut writes = Writes { repeated, ..Writes::default() };
         let (_, stale) = self.stale_holders();
         let mut lost_by = vec![0_u64; self.logs.len() + 1];
         for (position, id, kind, _, outcome, version) in self.finished() {

@@ -76,6 +76,7 @@ fn ensemble_chips(lab: &Lab, ensemble: &EnsembleConfig, effects: &Callback<Effec
         Protocol::Zab(_) => o.zookeeper.name,
     };
     let reads = match ensemble.reads {
+        Reads::Majority => o.majority_reads.name,
         Reads::Local => o.local_reads.name,
         Reads::Linearizable => o.linearizable.name,
     };

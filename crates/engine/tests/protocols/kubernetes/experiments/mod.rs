@@ -17,15 +17,12 @@ const ALL: &[Aspect] = &[Counts, Spread, Events, Order, Times];
 
 /// The experiments that the lab doesn't reproduce.
 const KNOWN_DIFFERENCES: &[(&str, &[Aspect])] = &[
-    // Both nodes became NotReady in one check, and the real controller tainted one before it stopped evictions. With
-    // `node-eviction-rate: 1`, it then never tainted the other one, because `SwapLimiter` sees no change: the
+    // With `node-eviction-rate: 1`, the real controller never resumed tainting, because `SwapLimiter` sees no change: the
     // limiter that stops evictions also reports a rate of 1.
     ("kubernetes/1-13", ALL),
     // Parallel evictions were refused 500 ms late in two rounds, so the drain ended 1.2 s later.
     ("kubernetes/2-06", &[Times]),
-    // The same early taint as in 1-13, in a zone that became unhealthy in one check.
-    ("kubernetes/2-07", &[Order, Times]),
-    // The same early taint as in 1-13. It evicted two pods that the lab keeps.
+    // Of two nodes that failed together, the real controller tainted the second, which then returned. The lab takes the first.
     ("kubernetes/2-13", &[Events, Order, Times]),
 ];
 

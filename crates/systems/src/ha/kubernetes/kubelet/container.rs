@@ -30,8 +30,7 @@ pub struct Container {
     is_deleted: bool,
     /// When it was last started; `None` if that was before the run.
     started: Option<LocalTime>,
-    /// The restarts since it last ran for a long time.
-    recent_restarts: u8,
+    back_off: restart::BackOff,
     probers: [Prober; 3],
     probes_sent: u32,
 }
@@ -62,7 +61,7 @@ impl Container {
             options,
             is_deleted: false,
             started: None,
-            recent_restarts: 0,
+            back_off: restart::BackOff::default(),
             probers: [Prober::new(is_ready); 3],
             probes_sent: 0,
         }
@@ -76,7 +75,7 @@ impl Container {
         Self::new(spec, node, options, true)
     }
 
-    /// Starts a pod that is new to this kubelet. After a restart of the kubelet alone, its container may still be running.
+    /// Takes on a pod that is new to this kubelet process.
     pub(super) fn admit(
         now: LocalTime,
         pod: Assigned,
@@ -88,12 +87,24 @@ impl Container {
         if pod.is_deleted {
             container.state = ContainerState::BackOff;
             container.delete(out);
+        } else if pod.has_started {
+            container.adopt(now, pod.started_at, out);
         } else {
             container.start(now, out);
             container.schedule_probe(ProbeKind::Startup, out);
             container.schedule_probe(ProbeKind::Liveness, out);
         }
         container
+    }
+
+    /// Takes over a container from before the kubelet's restart. If that has exited meanwhile, it is restarted as usual.
+    fn adopt(&mut self, now: LocalTime, started: Option<LocalTime>, out: &mut Outbox<Ha>) {
+        self.started = started;
+        self.reset_probes();
+        out.order_guest(self.spec.machine, GuestOrder::Inspect);
+        self.tick(now, ProbeKind::Startup, out);
+        self.tick(now, ProbeKind::Readiness, out);
+        self.schedule_probe(ProbeKind::Liveness, out);
     }
 
     /// Whether the kubelet considers it ready.
@@ -116,7 +127,13 @@ impl Container {
 
     pub(super) fn status(&self) -> PodStatus {
         let has_terminated = self.state == ContainerState::Terminated;
-        PodStatus { uid: self.spec.uid, is_ready: self.is_ready(), restarts: self.restarts, has_terminated }
+        PodStatus {
+            uid: self.spec.uid,
+            is_ready: self.is_ready(),
+            restarts: self.restarts,
+            started_at: self.started,
+            has_terminated,
+        }
     }
 
     /// Handles an input of the kubelet, if it concerns this container.
@@ -150,10 +167,14 @@ impl Container {
 
     fn start(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         (self.state, self.started, self.was_ready) = (ContainerState::Running, Some(now), false);
-        self.probers = ProbeKind::ALL.map(|kind| Prober::new(kind.of(&self.options).is_none()));
+        self.reset_probes();
         out.note(Note::Started { pod: self.spec.machine }.into());
         out.order_guest(self.spec.machine, GuestOrder::Start(Write::Pod(self.spec, self.node)));
         self.tick(now, ProbeKind::Readiness, out);
+    }
+
+    fn reset_probes(&mut self) {
+        self.probers = ProbeKind::ALL.map(|kind| Prober::new(kind.of(&self.options).is_none()));
     }
 
     /// Probes now, and again after a period. Readiness also gets a tick when the container has started (`manualTriggerCh`).
@@ -255,12 +276,10 @@ impl Container {
             self.state = ContainerState::Terminated;
             return;
         }
-        if self.started.is_some_and(|started| now.since(started) > restart::STABLE_US) {
-            self.recent_restarts = 0;
-        }
-        let for_us = restart::back_off_us(self.recent_restarts, restart::FIRST_BACK_OFF_US, restart::MAX_BACK_OFF_US);
         self.killed_by = self.killed_by.filter(|_| self.state == ContainerState::Stopping);
-        (self.state, self.recent_restarts) = (ContainerState::BackOff, self.recent_restarts.saturating_add(1));
+        self.state = ContainerState::BackOff;
+        let wait_us = |earlier| restart::back_off_us(earlier, restart::FIRST_BACK_OFF_US, restart::MAX_BACK_OFF_US);
+        let for_us = self.back_off.exited(now.us(), self.killed_by.is_some(), wait_us);
         if for_us > 0 {
             out.note(Note::BackOff { pod, for_us }.into());
         }

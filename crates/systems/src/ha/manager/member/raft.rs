@@ -19,7 +19,7 @@ use super::ticks::Ticker;
 use super::{ClientRequest, Core, Leadership, Member, PendingWrite};
 use crate::ha::durable::Write;
 use crate::ha::limits::FOLD_EVERY;
-use crate::ha::message::{Answer, Message, Pos, Refusal, Timer};
+use crate::ha::message::{Answer, Message, OpKind, Pos, Refusal, Timer};
 use crate::ha::note::{Note, StepDown};
 use crate::ha::system::Ha;
 
@@ -219,7 +219,10 @@ impl Member {
     }
 
     /// Sends a message of the core, or holds it back while the disk is stalled.
-    fn send_raft(&mut self, now: LocalTime, to: MachineId, message: RaftMessage<Cmd>, out: &mut Outbox<Ha>) {
+    pub(super) fn send_raft(&mut self, now: LocalTime, to: MachineId, message: RaftMessage<Cmd>, out: &mut Outbox<Ha>) {
+        if self.delays(to, &message) {
+            return;
+        }
         if let Core::Raft(core) = &mut self.core
             && core.stall.blocks(now, core.raft.config())
         {
@@ -263,7 +266,7 @@ impl Member {
                 }
                 self.registry_changed(out);
             }
-            Effect::Proposed(pos) if self.acknowledges_early() => {
+            Effect::Proposed(pos) if self.acknowledges_early() && request.is_some_and(|it| it.kind != OpKind::Read) => {
                 if let Some(request) = request {
                     self.acknowledge(request, to_pos(pos), to_pos(pos), out);
                 }

@@ -52,11 +52,13 @@ impl Member {
     }
 
     /// Whether a local read has to wait for the leader, which a follower asks about each new client
-    /// (`Learner.validateSession`). A `sync` takes the same round trip.
-    pub(super) fn awaits_validation(&self, client: MachineId) -> bool {
+    /// (`Learner.validateSession`). A `sync` takes the same round trip. The user's direct reads are those of a client
+    /// that is already connected.
+    pub(super) fn awaits_validation(&self, request: ClientRequest) -> bool {
         self.config.runs(Program::ZooKeeper)
             && self.leadership.is_none()
-            && self.sessions.get(&client) == Some(&Session::Open)
+            && request.id.direct_node().is_none()
+            && self.sessions.get(&request.from) == Some(&Session::Open)
     }
 
     pub(super) fn session_validated(&mut self, client: MachineId) {

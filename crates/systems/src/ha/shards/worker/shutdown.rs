@@ -29,14 +29,18 @@ impl Worker {
             for node in self.nodes_mut() {
                 node.begin_stop();
             }
-            // Kubernetes takes a terminating pod out of its Service, whatever the readiness probe says.
-            if matches!(self.config.router, Router::Proxy(proxy) if proxy.node_grace_us.is_some()) {
+            if self.is_terminating_pod() {
                 for proxy in &self.config.layout.proxies {
                     out.datagram(*proxy, Message::Stopping { epoch: 0 });
                 }
             }
             self.limit_wait(out);
         }
+    }
+
+    /// Whether this is a pod that Kubernetes has taken out of its Service, whatever the readiness probe says.
+    pub(super) fn is_terminating_pod(&self) -> bool {
+        self.shutdown.is_some() && matches!(self.config.router, Router::Proxy(proxy) if proxy.node_grace_us.is_some())
     }
 
     /// Steps down and revokes the lease, once the standbys have caught up or the wait has timed out.
@@ -75,7 +79,8 @@ impl Worker {
     }
 
     fn limit_wait(&self, out: &mut Outbox<Ha>) {
-        let limit_us = crate::ha::Detector::default().limit_us(&self.config.nodes.detection);
+        let extra_us = self.nodes.iter().flatten().map(|node| node.extra_wait_us()).max().unwrap_or(0);
+        let limit_us = crate::ha::Detector::default().limit_us(&self.config.nodes.detection) + extra_us;
         out.set_timer(Timer::Shutdown, limit_us, limit_us);
     }
 }
