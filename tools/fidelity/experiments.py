@@ -1,4 +1,4 @@
-"""Checks that this machine has the programs, and starts a module of `generated` with the Python that has their clients."""
+"""Checks that this machine has the programs, and runs a module of `generated` with their Python."""
 
 import os
 import sys

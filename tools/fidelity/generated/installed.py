@@ -26,7 +26,9 @@ COMMANDS = {
 }
 
 
-def check_machine(programs: tuple[Path, ...] = (PYTHON, PATRONI, MYSQLD, MONGOD, ZOOKEEPER), packages: str = DEBIAN) -> None:
+def check_machine(
+    programs: tuple[Path, ...] = (PYTHON, PATRONI, MYSQLD, MONGOD, ZOOKEEPER), packages: str = DEBIAN
+) -> None:
     main.check_machine(packages.split())
     if missing := [COMMANDS[program] for program in programs if not program.exists()]:
         sys.exit("\n  ".join(["fidelity: programs are missing. Install them with:", *missing]))

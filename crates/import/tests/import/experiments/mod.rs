@@ -160,3 +160,16 @@ fn patroni_has_run_with_every_pair_of_values() {
         }
     }
 }
+
+#[test]
+fn each_member_returns_the_same_value_as_the_real_one() {
+    let all = recorded::recordings("values");
+    assert_eq!(all.len(), 10);
+    let mut differing = Vec::new();
+    for experiment in &all {
+        let simulation = simulated::Simulation::of(experiment).unwrap();
+        let other = (1..=3).map(|seed| simulation.values(seed)).find(|values| *values != experiment.values);
+        differing.extend(other.map(|values| (&experiment.name, values)));
+    }
+    assert_eq!(differing, []);
+}

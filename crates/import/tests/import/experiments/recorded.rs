@@ -25,7 +25,11 @@ pub struct Experiment {
     /// The settings of a product that has no importer.
     table: Option<Map<String, Value>>,
     files: BTreeMap<String, String>,
+    #[serde(default)]
     pub runs: Vec<Observed>,
+    /// The value of each write and read of `x` among the events, unless it failed.
+    #[serde(default)]
+    pub values: Vec<Option<u8>>,
 }
 
 #[derive(Deserialize)]
@@ -67,6 +71,11 @@ pub fn root() -> PathBuf {
 
 /// Returns all experiments, sorted by name.
 pub fn experiments() -> Vec<Experiment> {
+    recordings("experiments")
+}
+
+/// Returns the recordings in a folder of `tests/measured`, sorted by name.
+pub fn recordings(folder: &str) -> Vec<Experiment> {
     let list = |folder: PathBuf| fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("an entry").path());
     let read = |path: PathBuf| {
         let experiment: Experiment = serde_json::from_slice(&fs::read(&path).expect("a file")).expect("an experiment");
@@ -75,7 +84,7 @@ pub fn experiments() -> Vec<Experiment> {
             ..experiment
         }
     };
-    let mut all: Vec<_> = list(root().join("tests/measured/experiments")).flat_map(list).map(read).collect();
+    let mut all: Vec<_> = list(root().join("tests/measured").join(folder)).flat_map(list).map(read).collect();
     all.sort_by(|first, second| first.name.cmp(&second.name));
     all
 }

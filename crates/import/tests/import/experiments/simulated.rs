@@ -9,6 +9,7 @@ use ha_lab_systems::ha::ingress::VrrpState;
 use ha_lab_systems::ha::message::{Kind, OpKind, Pos};
 use ha_lab_systems::ha::note::{Note, Outcome};
 use ha_lab_systems::ha::{Ha, Node};
+use ha_lab_systems::measure::MetricsRecorder;
 
 use super::recorded::{Experiment, Observed, Requests, real_position};
 
@@ -139,6 +140,25 @@ impl<'a> Simulation<'a> {
             requests,
             reads: client.has_reader.then_some(reads),
         }
+    }
+
+    /// Returns the value of each write and read of `x`, unless it failed.
+    pub fn values(&self, seed: u64) -> Vec<Option<u8>> {
+        let time = |ms: u64| SimTime::from_us(1_000 * (10_000 + ms));
+        let mut run = Run::new(&self.scenario, seed);
+        let mut recorder = MetricsRecorder::new(run.world().config());
+        let mut sink: &mut dyn Sink<Ha> = &mut recorder;
+        run.start(&mut sink);
+        for (at_ms, action) in &self.actions {
+            run.run_until(time(*at_ms), &mut sink);
+            run.act(action, &mut sink).unwrap();
+        }
+        run.run_until(run.now().after(2_000 * self.experiment.client.timeout_ms), &mut sink);
+        recorder
+            .operations()
+            .iter()
+            .map(|it| it.value.filter(|_| it.request.is_read || it.state.is_acknowledged()))
+            .collect()
     }
 
     /// Returns the holders of the virtual IP if there is one, or else the nodes among `servers`.
