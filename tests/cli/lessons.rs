@@ -252,3 +252,12 @@ fn a_text_only_step_refuses_what_needs_a_run() {
         assert!(refuses(&["check", &lesson]).contains(path), "{steps}");
     }
 }
+
+#[test]
+fn a_lesson_in_markdown_is_recognized_in_any_case() {
+    for name in ["upper.en.MD", "mixed.ZH.Md", "long.en.markdown"] {
+        let path =
+            file(name, "# One\n\nTwo.\n\n## Three\n\n```lab\n{\"moment\": {\"scenario\": \"crash\"}}\n```\n\nFour.\n");
+        assert!(prints(&["check", &path]).contains("is a valid lesson"), "{name}");
+    }
+}

@@ -107,13 +107,17 @@ fn kind_of(text: &str) -> Kind {
 
 /// Opens a Markdown lesson, and its translation if that exists: `name.en.md` and `name.zh.md`.
 fn open_markdown(location: &str) -> Result<Document, Error> {
-    let (stem, is_chinese) = match location.strip_suffix(".zh.md") {
-        Some(stem) => (stem, true),
-        None => (location.strip_suffix(".en.md").unwrap_or(location), false),
-    };
+    let (name, extension) = location.rsplit_once('.').unwrap_or((location, "md"));
+    let (stem, language) = name
+        .rsplit_once('.')
+        .filter(|(_, code)| ["en", "zh"].contains(&code.to_lowercase().as_str()))
+        .unwrap_or((location, "en"));
+    let is_chinese = language.eq_ignore_ascii_case("zh");
     let (this, name) = input::read(location, lesson::limits::DOCUMENT_BYTES)?;
-    let translation = format!("{stem}.{}.md", if is_chinese { "en" } else { "zh" });
-    let other = if Path::new(&translation).exists() {
+    let codes = if is_chinese { ["en", "EN"] } else { ["zh", "ZH"] };
+    let mut translations =
+        codes.iter().flat_map(|code| [extension, "md", "MD"].map(|extension| format!("{stem}.{code}.{extension}")));
+    let other = if let Some(translation) = translations.find(|path| Path::new(path).exists()) {
         input::read(&translation, lesson::limits::DOCUMENT_BYTES)?.0
     } else {
         String::new()
@@ -165,7 +169,10 @@ impl Source {
 
     /// Like [`Self::read`], but `origin` may give the file and the line where the text starts.
     pub fn read_at(location: &str, origin: Option<(&str, usize)>) -> Result<Self, Error> {
-        if Path::new(location).extension().is_some_and(|extension| extension == "md") {
+        if Path::new(location)
+            .extension()
+            .is_some_and(|extension| ["md", "markdown"].iter().any(|own| extension.eq_ignore_ascii_case(own)))
+        {
             return Ok(Self::Markdown(location.to_owned()));
         }
         let (text, name) = if is_link(location) && !Path::new(location).exists() {
