@@ -163,3 +163,29 @@ fn a_deployment_takes_its_nodes_and_its_start_up_time() {
     assert!(refuses(&["import", &manifest, "--nodes", "7"]).contains("1 to 6 nodes, not 7"));
     assert!(refuses(&["import", &file("import-startup.yml", PATRONI), "--startup", "8s"]).contains("Deployment"));
 }
+
+#[test]
+#[ignore = "slow; ./dev ci runs it"]
+fn a_review_names_the_reached_app_its_outage_and_its_caveat_and_keeps_line_ends() {
+    let app = |name: &str, kind: &str| {
+        format!(
+            "---\napiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: {name}}}\nspec:\n  replicas: 1\n  \
+             selector: {{matchLabels: {{app: {name}}}}}\n  template:\n    metadata: {{labels: {{app: {name}}}}}\n    \
+             spec: {{nodeName: a, containers: [{{image: a, livenessProbe: {{httpGet: {{port: 80}}}}, \
+             env: [{{name: A, value: plum-7731}}]}}]}}\n\
+             ---\napiVersion: v1\nkind: Service\nmetadata: {{name: {name}}}\nspec: {{type: {kind}, selector: {{app: {name}}}}}\n"
+        )
+    };
+    let path = file("two-apps.yaml", &(app("cart", "ClusterIP") + &app("till", "LoadBalancer")).replace('\n', "\r\n"));
+    let output = halab(&["import", &path, "--nodes", "2", "--startup", "1s", "--review"]);
+    let [review, report] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
+    assert!(report.starts_with("Use --pick till "), "{report}");
+    for text in [
+        "+  replicas: 2\r\n",
+        "take the service down for 5 min",
+        "service down, assuming that what isn't simulated (pod.nodeName)",
+    ] {
+        assert!(review.contains(text), "{text}: {review}");
+    }
+    assert!(!review.contains("plum-7731") && !review.contains("survives"), "{review}");
+}

@@ -69,6 +69,10 @@ pub enum DefectKind {
     Misplaced(&'static str),
     /// ZooKeeper ignores this setting, because its name is in the wrong case.
     WrongCase(&'static str),
+    /// Every Sentinel monitors a loopback address.
+    LocalMaster,
+    /// The Kubernetes API server rejects this field.
+    Rejected(&'static str, crate::Violation),
 }
 
 impl DefectKind {
@@ -80,6 +84,7 @@ impl DefectKind {
                 Self::PeersDiffer("advert_int" | "auth_pass")
                     | Self::Paused
                     | Self::NoCandidate("replica-priority")
+                    | Self::Rejected(..)
                     | Self::ScriptAfterInstance
                     | Self::ScriptUndefined
             )

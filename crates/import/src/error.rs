@@ -69,6 +69,20 @@ pub enum Problem {
     /// A Kubernetes Deployment can't be imported.
     #[doc(hidden)]
     Deployment(crate::DeploymentProblem),
+    /// The files are past this limit.
+    #[doc(hidden)]
+    Limit(Limit),
+}
+
+/// What there is too much of.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Limit {
+    /// Kubernetes resources.
+    Resources,
+    /// Kubernetes Deployments.
+    Deployments,
+    /// Included files.
+    Includes,
 }
 
 impl Problem {

@@ -32,11 +32,15 @@ pub fn select(mut files: Vec<File>) -> (Vec<File>, Vec<String>) {
     let mut named = Vec::new();
     let mut relevance: Vec<Relevance> = files.iter().map(|file| by_content(file, &mut named)).collect();
     let is_dockerfile = |file: &File| paths::base_name(&file.name).to_lowercase().contains("dockerfile");
+    let has_include = |file: &File| {
+        !is_code(file) && file.text.lines().any(|line| line.trim().starts_with("include ") && line.contains(';'))
+    };
     let readers: Vec<&File> = files
         .iter()
         .zip(&relevance)
         .filter(|(file, own)| {
-            (**own >= Relevance::Loose || is_dockerfile(file)) && paths::extension(&file.name) != "md"
+            (**own >= Relevance::Loose || is_dockerfile(file) || has_include(file))
+                && paths::extension(&file.name) != "md"
         })
         .map(|(file, _)| file)
         .collect();
@@ -46,7 +50,9 @@ pub fn select(mut files: Vec<File>) -> (Vec<File>, Vec<String>) {
         let is_mentioned = |by_dockerfile: bool| {
             readers.iter().any(|other| (by_dockerfile || !is_dockerfile(other)) && other.text.contains(name))
         };
-        let is_script = file.text.starts_with("#!") || ["sh", "env", "conf", "cfg"].contains(&paths::extension(name));
+        let is_script = file.text.starts_with("#!")
+            || name.ends_with("_params")
+            || ["sh", "env", "conf", "cfg", "inc"].contains(&paths::extension(name));
         if is_script && is_mentioned(false) {
             *own = Relevance::Loose.max(*own);
         }
@@ -88,7 +94,7 @@ fn by_content(file: &File, named: &mut Vec<Foreign>) -> Relevance {
             named.push(kind);
             Relevance::Foreign
         }
-        _ if paths::base_name(&file.name).starts_with("kustomization.") => Relevance::Foreign,
+        Some(Foreign::Kustomize) => Relevance::Foreign,
         _ => Relevance::None,
     }
 }

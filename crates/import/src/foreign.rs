@@ -61,7 +61,10 @@ const HELM_KEYS: [&str; 10] = [
 pub(crate) fn recognize(source: &Source) -> Option<Foreign> {
     let has_key = |wanted: &str| source.text.lines().any(|line| indent(line) == 0 && key(line) == Some(wanted));
     let starts = |prefix: &str| source.text.lines().any(|line| line.starts_with(prefix));
-    if let Some((_, kind)) = MARKERS.iter().find(|(marker, _)| source.text.contains(marker)) {
+    // A kustomization needn't state its kind.
+    if crate::paths::base_name(&source.name).to_lowercase().split('.').next() == Some("kustomization") {
+        Some(Foreign::Kustomize)
+    } else if let Some((_, kind)) = MARKERS.iter().find(|(marker, _)| source.text.contains(marker)) {
         Some(*kind)
     } else if crate::containers::is_manifest(source) {
         Some(Foreign::Containers)

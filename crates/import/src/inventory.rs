@@ -79,7 +79,7 @@ impl Inventory {
 /// Returns the texts in the files, without what a terminal, a tutorial or a template has around them.
 pub(crate) fn texts<'a>(files: impl Iterator<Item = &'a Source>) -> Vec<Source> {
     let mut texts = Vec::new();
-    for file in files.filter(|file| !read::is_lab_file(file) || crate::deployment::is_manifest(&file.text)) {
+    for file in files.filter(|file| !read::is_lab_file(file) || crate::resource::is_manifest(&file.text)) {
         for piece in transcript::pieces(file) {
             let mut text = template::first_branches(&piece);
             text.is_in_folder = file.is_in_folder;

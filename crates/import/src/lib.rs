@@ -18,10 +18,12 @@
 //! assert_eq!((imported.used[0].value.as_str(), imported.used[0].place.line), ("500ms", 1));
 //! ```
 
+mod apps;
 mod assemble;
 mod containers;
 mod defect;
 mod deployment;
+mod diff;
 mod document;
 mod error;
 #[doc(hidden)]
@@ -29,6 +31,7 @@ pub mod folder;
 mod foreign;
 mod inventory;
 pub mod limits;
+mod manifest;
 mod names;
 mod part;
 mod patch;
@@ -37,7 +40,9 @@ mod paths;
 pub mod properties;
 mod read;
 mod report;
+mod resource;
 pub mod review;
+mod selector;
 mod source;
 mod template;
 mod transcript;
@@ -45,9 +50,13 @@ mod transcript;
 use std::sync::Arc;
 
 #[doc(hidden)]
+pub use apps::import_reached_app;
+#[doc(hidden)]
 pub use defect::{Defect, DefectKind};
 #[doc(hidden)]
-pub use deployment::{DeploymentNote, DeploymentProblem};
+pub use deployment::{DeploymentNote, DeploymentProblem, Violation};
+#[doc(hidden)]
+pub use error::Limit;
 pub use error::{ImportError, Problem};
 #[doc(hidden)]
 pub use foreign::Foreign;
@@ -59,7 +68,7 @@ pub use report::{Assumed, Choice, CountSource, NodeCount, Note, Place, Reason, U
 pub use report::{ScopeNote, Startup};
 
 use self::inventory::{Inventory, Remarks};
-use self::part::{Part, Script, table};
+use self::part::{Part, Script};
 use self::source::Source;
 
 /// A configuration file.
@@ -134,6 +143,9 @@ pub struct Import {
     /// What is broken without any fault, worst first.
     #[doc(hidden)]
     pub defects: Vec<Defect>,
+    /// The name of the app that users seem to reach, if nothing is picked and the default is something else.
+    #[doc(hidden)]
+    pub reached_app: Option<String>,
     parts: Vec<Part>,
     workload: Option<deployment::Workload>,
     inputs: Inputs,
@@ -234,10 +246,10 @@ impl Import {
         Some(same)
     }
 
-    /// Applies edits to the files. Returns the import of the result, and the diff.
-    fn patched(&self, edits: &[patch::LineEdit]) -> Option<(Self, String)> {
+    /// Applies edits to the files. Returns the import of the result, and the diff if it can be shown.
+    fn patched(&self, edits: &[patch::LineEdit]) -> Option<(Self, Option<String>)> {
         let files = patch::apply(&self.inputs.files, edits)?;
-        Some((read_files(&files, &self.options).ok()?, patch::diff(&self.inputs.files, &files)))
+        Some((read_files(&files, &self.options).ok()?, diff::unified(&self.inputs.files, &files)))
     }
 }
 
@@ -253,7 +265,7 @@ pub fn recognize(text: &str) -> Option<&'static Product> {
 pub fn is_configuration(text: &str) -> bool {
     let source = Source::new("", text);
     !read::is_lab_file(&source) && foreign::recognize(&source).is_some()
-        || deployment::is_manifest(text)
+        || resource::is_manifest(text)
         || recognize(text).is_some()
 }
 
@@ -272,6 +284,12 @@ pub fn import(files: &[File], options: &Options) -> Result<Import, ImportError> 
     if files.iter().map(|file| file.text.len()).sum::<usize>() > limits::MAX_FOLDER_BYTES {
         return Err(Problem::FolderTooLarge.into());
     }
+    let mut imported = read_system(files, options)?;
+    apps::offer(&mut imported, files);
+    Ok(imported)
+}
+
+fn read_system(files: &[File], options: &Options) -> Result<Import, ImportError> {
     let mut imported = match read_readable(files, options) {
         Ok(imported) => imported,
         Err(error) => return deployment_instead(files, options, error),
@@ -281,10 +299,10 @@ pub fn import(files: &[File], options: &Options) -> Result<Import, ImportError> 
     }
     for index in 0..imported.defects.len() {
         let Defect { kind, product, fix, .. } = &imported.defects[index];
-        let is_fixed = |(after, _): &(Import, String)| {
+        let is_fixed = |(after, _): &(Import, Option<String>)| {
             !after.defects.iter().any(|left| left.kind == *kind && left.product == *product)
         };
-        imported.defects[index].diff = imported.patched(fix).filter(is_fixed).map(|(_, diff)| diff);
+        imported.defects[index].diff = imported.patched(fix).filter(is_fixed).and_then(|(_, diff)| diff);
     }
     Ok(imported)
 }
@@ -296,6 +314,7 @@ fn deployment_instead(files: &[File], options: &Options, error: ImportError) -> 
             deployment::import(files, options)?.ok_or(error)
         }
         Problem::NoSuchSection(..) => deployment::import(files, options).ok().flatten().ok_or(error),
+        Problem::TooManyConfigurations if !options.pick.is_empty() => deployment::import(files, options)?.ok_or(error),
         // The files may have another system, so only a more exact cause replaces these.
         Problem::TooManyConfigurations | Problem::Yaml(_) => {
             let cause = deployment::import(files, options).err();
@@ -346,7 +365,7 @@ fn read_files(files: &[File], options: &Options) -> Result<Import, ImportError> 
     let product = |name: &String| {
         inventory
             .product_of(name)
-            .or_else(|| parts.iter().any(|part| part.scripts.contains(name)).then(|| table("keepalived")))
+            .or_else(|| parts.iter().find(|part| part.scripts.contains(name)).map(|part| part.product))
     };
     let products = files.iter().map(|file| (file.name.clone(), product(&file.name))).collect();
     assemble::assemble(parts, &Inputs { files: files.into(), products, remarks }, options)

@@ -16,4 +16,8 @@ pub const MAX_CONFIGURATIONS: usize = 128;
 #[doc(hidden)]
 pub const MAX_EXPANDED_BYTES: usize = 32 << 20;
 /// The maximum number of Kubernetes resources.
-pub(crate) const MAX_RESOURCES: usize = 1_000;
+#[doc(hidden)]
+pub const MAX_RESOURCES: usize = 1_000;
+/// The maximum number of included files, counted each time that one is included.
+#[doc(hidden)]
+pub const MAX_INCLUDES: usize = 256;

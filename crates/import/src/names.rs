@@ -81,6 +81,11 @@ fn hides_address(name: &str) -> bool {
     numbers.len() >= 4 || numbers.iter().any(|digits| digits.len() >= 6) || hex_groups >= 4 || name.contains("--")
 }
 
+/// Whether a host is the machine itself.
+pub(crate) fn is_loopback(host: &str) -> bool {
+    ["localhost", "::1", "[::1", "0.0.0.0"].contains(&host) || host.starts_with("127.")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

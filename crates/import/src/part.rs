@@ -43,7 +43,7 @@ pub(crate) struct Part {
     pub ports: Vec<String>,
     /// What keepalived's check does when it fails, if the configuration has one.
     pub script: Option<Script>,
-    /// The names of the files that were read as check scripts.
+    /// The names of the files that were read as check scripts, or through an `include`.
     pub scripts: Vec<String>,
 }
 

@@ -1,9 +1,6 @@
-//! Changes lines of the user's files, and shows the change as a diff. Everything else in a file stays as it is.
+//! Changes lines of the user's files. Everything else in a file stays as it is.
 
 use std::ops::Range;
-
-use diffy::{DiffOptions, PatchFormatter};
-use ha_lab_typed::secrets::{MASK, mask_secrets};
 
 use crate::report::Place;
 use crate::{File, paths, template};
@@ -67,36 +64,6 @@ pub(crate) fn apply(files: &[File], edits: &[LineEdit]) -> Option<Vec<File>> {
         Some(if own.is_empty() { file.clone() } else { File { text: edit_text(&file.text, &own)?, ..file.clone() } })
     };
     files.iter().map(change).collect::<Option<Vec<_>>>().filter(|changed| changed != files)
-}
-
-/// Returns a unified diff, with secrets masked.
-pub(crate) fn diff(before: &[File], after: &[File]) -> String {
-    let of_file = |(old, new): (&File, &File)| {
-        let [old_text, new_text] = [old, new].map(|file| mask_secrets(&file.text));
-        if old_text == new_text {
-            return String::new();
-        }
-        let with_context = |lines| {
-            let patch = DiffOptions::new()
-                .set_context_len(lines)
-                .set_original_filename(old.name.clone())
-                .set_modified_filename(new.name.clone())
-                .create_patch(&old_text, &new_text);
-            PatchFormatter::new().suppress_blank_empty(false).fmt_patch(&patch).to_string()
-        };
-        let text = with_context(1);
-        // A masked line wouldn't match the file, and an address needn't be shown.
-        if text.lines().any(|line| line.starts_with(' ') && (line.contains(MASK) || has_address(line))) {
-            with_context(0)
-        } else {
-            text
-        }
-    };
-    before.iter().zip(after).filter(|(old, new)| old != new).map(of_file).collect()
-}
-
-fn has_address(line: &str) -> bool {
-    line.split(|ch: char| !ch.is_ascii_digit() && ch != '.').any(|word| word.parse::<std::net::Ipv4Addr>().is_ok())
 }
 
 fn edit_text(text: &str, edits: &[(usize, &Operation)]) -> Option<String> {

@@ -112,3 +112,21 @@ pub(crate) fn distinguishing(paths: &[&str]) -> Vec<Option<String>> {
     };
     paths.iter().map(name).collect()
 }
+
+/// Returns the number of folders with which two paths start alike.
+pub(crate) fn shared_folders(first: &str, second: &str) -> usize {
+    components(folder(first))
+        .into_iter()
+        .zip(components(folder(second)))
+        .take_while(|(first, second)| first == second)
+        .count()
+}
+
+/// Returns the environments that a path names, as `overlays/staging/hpa.yaml` and `web-prod.yaml` do.
+pub(crate) fn environments(path: &str) -> Vec<&'static str> {
+    const NAMES: [&str; 7] =
+        ["dev develop development", "test testing", "qa", "uat", "stage staging stg", "preprod", "prod production prd"];
+    let is_named =
+        |name: &str| path.split(|ch: char| !ch.is_ascii_alphabetic()).any(|word| word.eq_ignore_ascii_case(name));
+    NAMES.into_iter().filter(|spellings| spellings.split(' ').any(is_named)).collect()
+}

@@ -13,6 +13,19 @@ pub fn read(files: &[File], options: &Options) -> Result<Import, Error> {
     import(files, options).map_err(|error| refusal(&error))
 }
 
+/// Names the app that users seem to reach, if something else was imported.
+pub fn suggest_app(imported: &Import) {
+    if let Some(app) = &imported.reached_app {
+        eprintln!(
+            "{}\n",
+            tr!(
+                "Use --pick {app} to import the app that your users seem to reach.",
+                "用户访问的应用可能是 {app}，可用 --pick {app} 导入。"
+            )
+        );
+    }
+}
+
 pub fn refusal(error: &ImportError) -> Error {
     Error::Import(i18n::error(lang(), error))
 }

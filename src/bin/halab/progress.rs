@@ -1,6 +1,6 @@
 //! Progress reporting and Ctrl-C handling for long jobs.
 //!
-//! The progress line goes to standard error, only if that is a terminal, and is erased before anything else is written. The
+//! The progress line goes to standard error. On a terminal, it is erased before anything else is written. The
 //! first Ctrl-C stops the job, which keeps its partial results. The second one ends the program immediately.
 
 use std::io::{self, IsTerminal, Write};
@@ -21,6 +21,8 @@ use crate::language::{lang, tr};
 
 /// The progress line appears after this delay, so short jobs never show it.
 const INITIAL_DELAY: Duration = Duration::from_millis(800);
+/// When a file or a pipe gets its first line. Each further one comes twice as late.
+const FIRST_LINE: Duration = Duration::from_secs(4);
 const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Returns the number of threads that a parallel job uses by default.
@@ -30,23 +32,28 @@ pub fn cores() -> usize {
 
 /// Runs a job and shows its progress. `label` describes the whole job, such as "100 runs".
 pub fn track<T>(label: &str, job: impl FnOnce(&Progress) -> T) -> T {
-    let progress = Progress::until(interrupt_flag());
-    if !io::stderr().is_terminal() {
-        return job(&progress);
-    }
+    if io::stderr().is_terminal() { track_anywhere(label, job) } else { job(&Progress::until(interrupt_flag())) }
+}
+
+/// Like [`track`], for a job whose length the user can't foresee. A file or a pipe gets a line now and then.
+pub fn track_anywhere<T>(label: &str, job: impl FnOnce(&Progress) -> T) -> T {
+    let (progress, is_terminal) = (Progress::until(interrupt_flag()), io::stderr().is_terminal());
     thread::scope(|scope| {
         // The sender is dropped when the job returns or panics, which ends the thread.
         let (_sender, receiver) = mpsc::channel::<()>();
         let progress = &progress;
         scope.spawn(move || {
-            let mut elapsed = Duration::ZERO;
+            let (mut elapsed, mut next_line) = (Duration::ZERO, FIRST_LINE);
             while receiver.recv_timeout(REFRESH_INTERVAL) == Err(RecvTimeoutError::Timeout) {
                 elapsed += REFRESH_INTERVAL;
-                if elapsed >= INITIAL_DELAY {
+                if is_terminal && elapsed >= INITIAL_DELAY {
                     draw(&line(label, progress, elapsed));
+                } else if elapsed >= next_line {
+                    next_line *= 2;
+                    eprintln!("{}", line(label, progress, elapsed));
                 }
             }
-            if elapsed >= INITIAL_DELAY {
+            if is_terminal && elapsed >= INITIAL_DELAY {
                 draw("");
             }
         });

@@ -39,6 +39,7 @@ impl Writer {
         let product = balancer.product;
         let range = if roles.database.is_some() { range_of("service.app.nodes") } else { product.node_range() };
         let backends = count(product, range, &balancer.others, by_user, &mut self.lists.notes)?;
+        let balancer = &with_weights(balancer, backends.count);
         if roles.database.is_some() && backends.source == CountSource::Assumed {
             self.lists.notes.push(Note::BackendsAssumed(backends.count));
         }
@@ -175,4 +176,17 @@ impl Table {
         let document = product.install(&json!({ "version": 1, "service": { "app": { "nodes": apps } } }));
         Self { product, document, implied: Vec::new() }
     }
+}
+
+/// Gives the servers that the files don't list the weight of the last one that they do.
+fn with_weights(balancer: &Part, servers: usize) -> Part {
+    let mut part = balancer.clone();
+    for given in part.given.iter_mut().filter(|given| given.name == "weight") {
+        if let Value::Literal(text) = &mut given.value {
+            let mut weights: Vec<&str> = text.split(' ').collect();
+            weights.resize(servers.max(weights.len()), weights[weights.len() - 1]);
+            *text = weights.join(" ");
+        }
+    }
+    part
 }

@@ -79,6 +79,7 @@ pub(crate) fn assemble(parts: Vec<Part>, inputs: &Inputs, options: &Options) -> 
         notes,
         parts,
         workload: None,
+        reached_app: None,
         options: options.clone(),
     })
 }

@@ -81,6 +81,28 @@ fn named(text: &str) -> Option<Program> {
     NAMES.iter().find(|(word, _)| has_word(text, word)).map(|(_, program)| *program)
 }
 
+/// Whether a service's name ends like that of a Patroni node, as `patroni-2` does and `patroni-watcher` doesn't.
+fn is_node_name(name: &str) -> bool {
+    const WORDS: &str =
+        "patroni spilo node master primary leader replica standby slave postgres postgresql one two three";
+    let last = name.rsplit(|ch: char| !ch.is_ascii_alphabetic()).find(|word| word.len() > 2);
+    last.is_some_and(|word| has_word(WORDS, word))
+}
+
+/// Whether a container is a Consul server. Without a command, the image runs one in development mode.
+pub(super) fn is_consul_server(container: &Container) -> bool {
+    let command = &container.command.text;
+    let is_on = |text: &String| text.replace([' ', '"'], "").replace(':', "=").contains("server=true");
+    let mut texts =
+        container.files.iter().map(|(_, file)| &file.text).chain(container.variables.iter().map(|each| &each.value));
+    paths::base_name(&container.image).split([':', '@']).next() == Some("consul")
+        && container.variable("CONSUL_AGENT_MODE").is_none_or(|mode| mode.value == "server")
+        && (command.trim().is_empty()
+            || is_on(command)
+            || command.split_whitespace().any(|word| matches!(word, "-server" | "--server" | "-dev"))
+            || texts.any(is_on))
+}
+
 /// Whether a text has the name of a program.
 pub(super) fn names_program(text: &str) -> bool {
     named(text).is_some()
@@ -124,11 +146,13 @@ impl Program {
             .first()
             .copied()
             .filter(|first| files.iter().all(|other| other == first) && first.product().name != "redis-sentinel");
+        let is_script = ["python", "ruby", "perl", "php", "curl"].iter().any(|word| has_word(program, word));
         let by_name = named(&container.name).filter(|program| {
             files.contains(program)
                 || images.is_empty()
+                    && !is_script
                     && !["app", "api", "demo", "test"].iter().any(|word| has_word(&container.name, word))
-                || *program == Self::Patroni
+                || *program == Self::Patroni && is_node_name(&container.name)
         });
         let mut programs = match named(command)
             .or_else(|| named(&images))

@@ -10,7 +10,7 @@ mod container;
 mod dockerfile;
 mod images;
 mod kubernetes;
-mod manifest;
+
 mod redis;
 mod variants;
 
@@ -19,6 +19,7 @@ use std::rc::Rc;
 use ha_lab_engine::scenario::products::Product;
 use ha_lab_systems::sort;
 
+pub(crate) use self::compose::{Environment, is_json_project};
 use self::container::Container;
 pub(crate) use self::container::{Platform, Variable};
 use self::images::Program;
@@ -55,7 +56,7 @@ pub(crate) struct Member {
     pub variables: Rc<[Variable]>,
 }
 
-/// A Compose service, as the other containers find it.
+/// A service of Compose or Kubernetes, as the other containers find it.
 #[derive(Clone)]
 pub(crate) struct Service {
     /// Its names and its fixed address.
@@ -72,6 +73,8 @@ pub(crate) struct Deployment {
     /// The files that were read or that a note names, each with a product.
     pub files: Vec<(String, &'static Product)>,
     pub services: Vec<Service>,
+    /// The number of Consul servers, and where the first is.
+    pub consul_servers: Option<(usize, Place)>,
 }
 
 impl Deployment {
@@ -85,6 +88,18 @@ impl Deployment {
         self.services.iter().find(|service| service.names.iter().any(|name| name == host.trim_start_matches("tasks.")))
     }
 
+    /// Adds a workload's pods to the Kubernetes Services that select them.
+    fn add_pods(&mut self, container: &Container) {
+        for name in &container.aliases {
+            match self.services.iter_mut().find(|service| service.names.contains(name)) {
+                Some(service) => service.copies = sort::distinct(service.copies.drain(..).chain(container.copies())),
+                None => {
+                    self.services.push(Service { names: vec![name.clone()], copies: container.copies(), host: None });
+                }
+            }
+        }
+    }
+
     fn note(&mut self, note: fn(Vec<String>) -> ScopeNote, mut names: Vec<String>) {
         sort::by(&mut names, Ord::cmp);
         names.dedup();
@@ -93,7 +108,7 @@ impl Deployment {
 }
 
 pub(crate) fn is_manifest(source: &Source) -> bool {
-    compose::is_compose(source) || crate::deployment::is_manifest(&source.text)
+    compose::is_compose(source) || crate::resource::is_manifest(&source.text)
 }
 
 /// Returns the names of the files that the containers of any variant depend on.
@@ -138,6 +153,11 @@ pub(crate) fn read(files: &[Source], pick: &[String]) -> Result<(Vec<Source>, De
         if container.namespace.is_none() {
             let names = [std::slice::from_ref(&container.name), &container.aliases].concat();
             deployment.services.push(Service { names, copies: container.copies(), host: container.host.clone() });
+        } else if matches!(program, None | Some(Program::Nginx)) {
+            deployment.add_pods(&container);
+        }
+        if let Some((count, place)) = container.replicas.clone().filter(|_| images::is_consul_server(&container)) {
+            deployment.consul_servers.get_or_insert((0, place)).0 += count;
         }
         match program.filter(|program| *program != Program::Redis || has_sentinel) {
             Some(program) => known.push((program, container)),
@@ -180,7 +200,7 @@ impl Listing {
     fn of(files: &[Source]) -> Self {
         let mut listing = Self::default();
         compose::read(files, &mut listing);
-        if let Some(first) = files.iter().find(|file| crate::deployment::is_manifest(&file.text)) {
+        if let Some(first) = files.iter().find(|file| crate::resource::is_manifest(&file.text)) {
             listing.attempt(first, |listing| kubernetes::read(files, listing));
         }
         listing
@@ -200,8 +220,11 @@ impl Listing {
 
     fn add(&mut self, mut container: Container) -> Result<(), ImportError> {
         let copies = container.replicas.as_ref().map_or(1, |(count, _)| *count);
-        self.copies = self.copies.saturating_add(copies);
-        if self.copies > MAX_CONFIGURATIONS || self.containers.len() >= MAX_CONFIGURATIONS * MAX_VARIANTS {
+        // An app's pods don't become machines with configurations of their own.
+        if container.platform != Platform::Kubernetes || !Program::of(&container).is_empty() {
+            self.copies = self.copies.saturating_add(copies);
+        }
+        if self.copies.max(copies) > MAX_CONFIGURATIONS || self.containers.len() >= MAX_CONFIGURATIONS * MAX_VARIANTS {
             return Err(Problem::TooManyConfigurations.into());
         }
         let budget = MAX_EXPANDED_BYTES.saturating_sub(self.bytes) / copies.max(1);

@@ -3,13 +3,14 @@
 use ha_lab_sim::Micros;
 use ha_lab_systems::ha::kubernetes::{Probe, ProbeTarget};
 
-use super::record::{HOUR_S, Record, invalid, time_text};
-use super::resource::{Field, Resource};
+use super::record::{HOUR_S, Record, time_text};
 use super::sleep::leading_sleep;
 use super::{DeploymentNote, SECOND_US, fields};
+use crate::resource::{Field, Resource};
 use crate::{ImportError, Reason, paths};
 
-const PROBES: [&str; 3] = ["startupProbe", "readinessProbe", "livenessProbe"];
+pub(super) const HANDLERS: [&str; 4] = ["httpGet", "tcpSocket", "exec", "grpc"];
+pub(super) const PROBES: [&str; 3] = ["startupProbe", "readinessProbe", "livenessProbe"];
 /// Words in the names of containers that usually assist another.
 const SIDECARS: [&str; 9] =
     ["sidecar", "proxy", "exporter", "metrics", "agent", "envoy", "fluent", "filebeat", "reloader"];
@@ -57,7 +58,25 @@ pub(super) fn port(container: Field, services: &[&Resource]) -> Option<String> {
     served_port(container, &targets).or(probed).or_else(numbered).or_else(declared).map(str::to_owned)
 }
 
-pub(super) fn is_database(container: Field) -> bool {
+/// Whether a container seems to keep data, by its image, its name, its ports, its folders or its variables.
+pub(super) fn keeps_data(container: Field) -> bool {
+    const PORTS: &str = "1433 1521 2181 2379 3306 5432 5672 5984 6379 7687 9042 9092 9300 26257 27017";
+    let is_known = |word: &str| ["db", "database"].contains(&word) || DATABASES.split(' ').any(|name| name == word);
+    let has = |list: &str, key: &str, is_sign: &dyn Fn(&str) -> bool| {
+        container.items(list).iter().any(|item| is_sign(item.text(key)))
+    };
+    let name = container.text("name");
+    let has_sign = name.rsplit('-').next().is_some_and(is_known)
+        || has("ports", "containerPort", &|port| PORTS.split(' ').any(|known| known == port))
+        || has("volumeMounts", "mountPath", &|path| {
+            (path.starts_with("/var/lib/") || path.starts_with("/data/")) && path.split('/').any(is_known)
+        })
+        || has("env", "name", &|name| name == "PGDATA" || name.contains("INITDB"))
+        || has("env", "value", &|value| value.contains("sqlite"));
+    is_database(container) || has_sign && !SIDECARS.iter().chain(&["pgbouncer"]).any(|word| name.contains(word))
+}
+
+fn is_database(container: Field) -> bool {
     let image = paths::base_name(container.text("image")).split([':', '@']).next();
     DATABASES.split(' ').any(|name| image == Some(name))
 }
@@ -68,9 +87,6 @@ impl Record {
         self.check("container", Some(containers[main]), &fields::CONTAINER)?;
         self.check("lifecycle", containers[main].get("lifecycle"), &fields::LIFECYCLE)?;
         for (index, container) in containers.iter().enumerate() {
-            if let Some(port) = container.items("ports").iter().find_map(|port| port.stated("hostPort")) {
-                self.unmodelled("hostPort", port);
-            }
             if index != main {
                 let name = format!("containers[{}]", container.text("name"));
                 self.unmodelled(&name, *container);
@@ -88,9 +104,10 @@ impl Record {
             return Ok(None);
         };
         self.check(name, Some(field), &fields::PROBE)?;
-        let handlers: Vec<_> =
-            field.entries().filter(|(key, _)| ["httpGet", "tcpSocket", "exec", "grpc"].contains(key)).collect();
-        let [(kind, handler)] = handlers[..] else { return Err(invalid(name, field)) };
+        let Some((kind, handler)) = field.entries().find(|(key, _)| HANDLERS.contains(key)) else {
+            self.assume(name, "off", Reason::Simplified(field.place()));
+            return Ok(None);
+        };
         self.check(kind, Some(handler), &fields::HANDLER)?;
         self.used(name, kind, handler);
         let mut probe = Probe::default();
@@ -114,8 +131,8 @@ impl Record {
         }
         probe.failure_threshold = number("failureThreshold", probe.failure_threshold.into(), 10_000, "")? as u16;
         probe.success_threshold = number("successThreshold", probe.success_threshold.into(), 100, "")? as u16;
-        if probe.success_threshold != 1 && name != "readinessProbe" {
-            return Err(invalid(&format!("{name}.successThreshold"), field));
+        if name != "readinessProbe" {
+            probe.success_threshold = 1;
         }
         Ok(Some(probe))
     }

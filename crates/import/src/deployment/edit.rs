@@ -6,10 +6,12 @@
 use ha_lab_typed::yaml::{Content, Node};
 use serde_json::{Value as Json, json};
 
-use super::resource::{self, Resource, ResourceId, is_json};
+use super::files::read;
 use crate::read::indent;
+use crate::resource::{Resource, ResourceId, is_json};
 use crate::review::Edit;
-use crate::{File, Place, paths, template};
+use crate::source::Source;
+use crate::{File, paths, template};
 
 /// The step of a path that stands for a new first item of a list.
 pub(crate) const NEW_ITEM: &str = "+";
@@ -19,10 +21,11 @@ const MAX_TRIED_BYTES: usize = 4 << 20;
 /// Sets the field at a path of keys and indices, and describes the edit. A variable is never overwritten.
 pub(crate) fn set(files: &mut [File], id: &ResourceId, path: &str, value: &Json) -> Option<Edit> {
     let file = files.iter_mut().find(|file| file.name == id.file)?;
-    let resources = resource::read(file).ok()?;
+    let resources = read(file).ok()?;
     let trees = |all: &[Resource]| all.iter().map(|each| to_json(&each.node)).collect::<Vec<_>>();
     let mut expected = trees(&resources);
-    let (mut node, mut tree) = (&resources.get(id.index)?.node, &mut expected[id.index]);
+    let Resource { node: root, manifest, .. } = resources.get(id.index)?;
+    let (mut node, mut tree) = (root, &mut expected[id.index]);
     let mut steps = path.split('.').peekable();
     while let Some(child) = steps.peek().and_then(|step| child(node, step)) {
         (node, tree) = (child, tree.pointer_mut(&format!("/{}", steps.next()?))?);
@@ -36,7 +39,7 @@ pub(crate) fn set(files: &mut [File], id: &ResourceId, path: &str, value: &Json)
     };
     let edit = match steps.peek() {
         Some(_) => Edit::Add { file: file.name.clone(), section: None, line },
-        None => Edit::Set(Place::new(&file.name, node.line), line),
+        None => Edit::Set(manifest.place(node), line),
     };
     let added = steps
         .rfold(value.clone(), |inner, step| if step == NEW_ITEM { json!([inner]) } else { json!({ step: inner }) });
@@ -45,14 +48,15 @@ pub(crate) fn set(files: &mut [File], id: &ResourceId, path: &str, value: &Json)
         (Json::Array(items), Json::Array(new)) => *items = [new, std::mem::take(items)].concat(),
         (tree, new) => *tree = new,
     }
-    let splices = splices(&file.text, node, &added).into_iter().take(MAX_TRIED_BYTES / file.text.len());
+    let splices =
+        splices(&file.text, &manifest.source, node, &added).into_iter().take(MAX_TRIED_BYTES / file.text.len());
     let mut candidates = splices.map(|(at, len, new)| {
         File::new(
             &file.name,
             [&file.text[..at], &with_line_breaks_of(&file.text, &new), &file.text[at + len..]].concat(),
         )
     });
-    *file = candidates.find(|changed| resource::read(changed).is_ok_and(|all| trees(&all) == expected))?;
+    *file = candidates.find(|changed| read(changed).is_ok_and(|all| trees(&all) == expected))?;
     Some(edit)
 }
 
@@ -60,15 +64,18 @@ pub(crate) fn set(files: &mut [File], id: &ResourceId, path: &str, value: &Json)
 pub(crate) fn add(files: &mut Vec<File>, beside: &ResourceId, resource: &Json) -> Option<Edit> {
     let file = files.iter_mut().find(|file| file.name == beside.file)?;
     let mut name = file.name.clone();
-    if is_json(&file.text) || file.text.lines().any(|line| line.starts_with("```") || line == "EOF") {
+    // Without a final line break, the diff would have to show the last line.
+    if is_json(&file.text)
+        || !file.text.ends_with('\n')
+        || file.text.lines().any(|line| line.starts_with("```") || line == "EOF")
+    {
         name = format!("{}-pdb.yaml", name.trim_end_matches(paths::extension(&name)).trim_end_matches('.'));
         if files.iter().any(|other| other.name == name) {
             return None;
         }
         files.push(File::new(&name, block(resource, 0)));
     } else {
-        let separator = if file.text.ends_with('\n') { "---\n" } else { "\n---\n" };
-        file.text += &with_line_breaks_of(&file.text, &[separator, &block(resource, 0)].concat());
+        file.text += &with_line_breaks_of(&file.text, &["---\n", &block(resource, 0)].concat());
     }
     Some(Edit::Add { file: name, section: None, line: flow(resource) })
 }
@@ -91,9 +98,10 @@ pub(super) fn to_json(node: &Node) -> Json {
 }
 
 /// Returns the edits that may merge a value into a node: a position, the number of bytes to remove, and the new text.
-fn splices(text: &str, node: &Node, added: &Json) -> Vec<(usize, usize, String)> {
+fn splices(text: &str, document: &Source, node: &Node, added: &Json) -> Vec<(usize, usize, String)> {
     let line_at = |number: usize| {
-        let start: usize = text.split_inclusive('\n').take(number.saturating_sub(1)).map(str::len).sum();
+        let start: usize =
+            text.split_inclusive('\n').take(document.place(number).line.saturating_sub(1)).map(str::len).sum();
         (start, text[start..].lines().next().unwrap_or_default())
     };
     let ((start, line), mut splices) = (line_at(node.line), Vec::new());
@@ -111,7 +119,7 @@ fn splices(text: &str, node: &Node, added: &Json) -> Vec<(usize, usize, String)>
         Content::Empty => splices.extend(line.find(':').map(|at| (start + at + 1, 0, format!(" {inline}")))),
         Content::Map(_) | Content::List(_) => {
             let entries = node.entries().unwrap_or_default();
-            // After the image, the diff's context is unlikely to show a variable's value.
+            // The first key of a container shares its line with the dash.
             if let Some(image) = entries.iter().find(|entry| entry.key == "image") {
                 let (start, line) = line_at(image.line);
                 let depth = line.len() - line.trim_start_matches([' ', '-']).len();

@@ -2,8 +2,8 @@
 
 use super::DeploymentNote;
 use super::record::{Record, invalid};
-use super::resource::Field;
 use crate::ImportError;
+use crate::resource::Field;
 
 /// The fields of a mapping, separated by spaces.
 pub(super) struct Fields {
@@ -19,8 +19,8 @@ const fn only(covered: &'static str) -> Fields {
 
 pub(super) const RESOURCE: Fields = only("apiVersion kind metadata spec status");
 pub(super) const DEPLOYMENT: Fields = Fields {
-    covered: "replicas selector template strategy minReadySeconds revisionHistoryLimit",
-    unmodelled: "paused=false progressDeadlineSeconds=600",
+    covered: "replicas selector template strategy minReadySeconds revisionHistoryLimit progressDeadlineSeconds",
+    unmodelled: "paused=false",
 };
 pub(super) const STRATEGY: Fields = only("type rollingUpdate");
 pub(super) const ROLLING_UPDATE: Fields = only("maxSurge maxUnavailable");
@@ -53,8 +53,8 @@ pub(super) const ANTI_AFFINITY: Fields = Fields {
     unmodelled: "preferredDuringSchedulingIgnoredDuringExecution",
 };
 pub(super) const SPREAD: Fields = Fields {
-    covered: "maxSkew topologyKey whenUnsatisfiable labelSelector",
-    unmodelled: "minDomains=1 matchLabelKeys nodeAffinityPolicy=Honor nodeTaintsPolicy=Ignore",
+    covered: "maxSkew topologyKey whenUnsatisfiable labelSelector nodeTaintsPolicy",
+    unmodelled: "minDomains=1 matchLabelKeys nodeAffinityPolicy=Honor",
 };
 pub(super) const BUDGET: Fields = only("selector minAvailable maxUnavailable unhealthyPodEvictionPolicy");
 pub(super) const SERVICE: Fields = Fields {

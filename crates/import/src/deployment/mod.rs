@@ -1,6 +1,6 @@
 //! Imports an ordinary Kubernetes Deployment, whose containers run none of the products that `read` knows.
 //!
-//! 1. `resource` finds the resources in the files.
+//! 1. `files` finds the resources in the files.
 //! 2. `spec` reads each Deployment with the resources that apply to it, and one of them is chosen.
 //! 3. `cluster` writes the scenario.
 //!
@@ -9,30 +9,34 @@
 mod cluster;
 mod container;
 pub(crate) mod edit;
+mod exposure;
 mod fields;
+mod files;
 mod note;
 mod record;
 mod related;
-mod resource;
 mod scheduling;
-mod selector;
+mod validation;
+
 mod sleep;
 mod spec;
 
 use ha_lab_engine::scenario::products::Product;
 use ha_lab_sim::Micros;
 
+pub(crate) use self::exposure::{App, Exposure};
+use self::files::resources;
 pub use self::note::{DeploymentNote, DeploymentProblem};
 use self::record::Record;
-use self::resource::Resource;
-pub(crate) use self::resource::{ResourceId, documents, is_manifest};
 pub(crate) use self::scheduling::UNREACHABLE;
 use self::spec::Spec;
 pub(crate) use self::spec::Workload;
-use crate::inventory::{Remarks, is_secondary};
+pub use self::validation::Violation;
+use crate::inventory::Remarks;
 use crate::limits::{MAX_CONFIGURATIONS, MAX_RESOURCES};
+use crate::resource::Resource;
 use crate::source::Source;
-use crate::{Choice, File, Foreign, Import, ImportError, Inputs, Note, Options, Problem, ScopeNote, foreign};
+use crate::{Choice, File, Foreign, Import, ImportError, Inputs, Limit, Note, Options, Problem, ScopeNote, foreign};
 
 pub(crate) const SECOND_US: Micros = 1_000_000;
 
@@ -70,9 +74,7 @@ pub(crate) fn import(files: &[File], options: &Options) -> Result<Option<Import>
     for file in files {
         let is_read = all.iter().any(|resource| resource.id.file == file.name);
         products.push((file.name.clone(), is_read.then(product)));
-        // A kustomization needn't state its kind.
-        let by_name = crate::paths::base_name(&file.name).starts_with("kustomization.").then_some(Foreign::Kustomize);
-        let kind = by_name.or_else(|| foreign::recognize(&Source::new("", &file.text)));
+        let kind = foreign::recognize(&Source::of(file));
         let kind = kind.filter(|kind| *kind == Foreign::Kustomize || *kind == Foreign::Helm && !is_read);
         notes.extend(kind.map(|kind| Note::Scope(ScopeNote::Foreign(file.name.clone(), kind))));
     }
@@ -87,7 +89,8 @@ pub(crate) fn import(files: &[File], options: &Options) -> Result<Option<Import>
         unmodelled,
         notes,
         dcs_members: None,
-        defects: Vec::new(),
+        defects: spec.defects,
+        reached_app: None,
         parts: Vec::new(),
         workload: Some(spec.workload),
         inputs: Inputs { files: files.into(), products, remarks: Remarks::default() },
@@ -95,41 +98,35 @@ pub(crate) fn import(files: &[File], options: &Options) -> Result<Option<Import>
     }))
 }
 
-/// Returns the resources outside Helm's templates. READMEs and backups count only if no other file has a Deployment.
-fn resources(files: &[File], unreadable: &mut Vec<(String, ImportError)>) -> Result<Vec<Resource>, ImportError> {
-    let is_helm = |line: &str| line.contains("{{") && line.contains(" .Values.") && !line.trim_start().starts_with('#');
-    let plain = files.iter().filter(|file| !file.text.lines().any(is_helm));
-    let (secondary, primary): (Vec<_>, Vec<_>) =
-        plain.partition(|file| is_secondary(&Source::new(&file.name, &file.text)));
-    let mut all = Vec::new();
-    for group in [primary, secondary] {
-        for file in group {
-            match resource::read(file) {
-                Ok(read) => all.extend(read.into_iter().filter(|resource| !resource.is_generated())),
-                Err(error) if file.is_in_folder => unreadable.push((file.name.clone(), error)),
-                Err(error) => return Err(error),
-            }
-        }
-        if all.iter().any(is_deployment) {
-            break;
-        }
+fn deployments(all: &[Resource]) -> Result<Vec<&Resource>, Problem> {
+    let deployments: Vec<&Resource> = all.iter().filter(|resource| is_deployment(resource)).collect();
+    if all.len() > MAX_RESOURCES {
+        return Err(Problem::Limit(Limit::Resources));
     }
-    match unreadable.first() {
-        Some((_, error)) if !all.iter().any(is_deployment) => Err(error.clone()),
-        _ => Ok(all),
+    if deployments.len() > MAX_CONFIGURATIONS {
+        return Err(Problem::Limit(Limit::Deployments));
     }
+    Ok(deployments)
+}
+
+/// Returns the Deployments that can be imported.
+pub(crate) fn apps(files: &[File]) -> Vec<App> {
+    let all = resources(files, &mut Vec::new()).unwrap_or_default();
+    let deployments = deployments(&all).unwrap_or_default();
+    let app = |own: &&Resource| {
+        let spec = spec::read(unique_name(own, &deployments), own, &all, &[]).ok()?;
+        Some(App::new(spec.workload.name, own, &all))
+    };
+    deployments.iter().filter_map(app).collect()
 }
 
 /// Returns the Deployment that the user picked, or else the first stateless one that has a Service.
 fn choose(all: &[Resource], pick: &[String]) -> Result<Option<(Spec, Choice)>, ImportError> {
-    let deployments: Vec<&Resource> = all.iter().filter(|resource| is_deployment(resource)).collect();
-    if deployments.len() > MAX_CONFIGURATIONS || all.len() > MAX_RESOURCES {
-        return Err(Problem::TooManyConfigurations.into());
-    }
+    let deployments = deployments(all)?;
     let (mut names, mut specs, mut refused) = (Vec::new(), Vec::new(), Vec::new());
     for deployment in &deployments {
         let name = unique_name(deployment, &deployments);
-        match spec::read(deployment, all, pick) {
+        match spec::read(name.clone(), deployment, all, pick) {
             Ok(spec) => {
                 names.push(name);
                 specs.push(spec);

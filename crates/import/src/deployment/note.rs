@@ -39,6 +39,10 @@ pub enum DeploymentNote {
     Zones(usize),
     /// This many replicas have no node from the start.
     Pending(u8),
+    /// This budget has neither `minAvailable` nor `maxUnavailable`.
+    BudgetWithoutLimit(Place),
+    /// This port is opened on the node.
+    HostPort(Place),
 }
 
 /// Why a Deployment can't be imported.
@@ -46,9 +50,9 @@ pub enum DeploymentNote {
 pub enum DeploymentProblem {
     /// A template decides which fields there are.
     Template,
-    /// It has no container with an image, as in a patch.
+    /// It has no image, or neither a selector nor labels, as in a patch.
     Incomplete,
-    /// Kubernetes would reject this field.
+    /// This field's value can't be read.
     Invalid(String),
     /// It has no replicas.
     ScaledToZero,

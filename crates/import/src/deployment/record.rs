@@ -3,8 +3,8 @@
 use ha_lab_sim::Micros;
 use ha_lab_systems::ha::kubernetes::PodCount;
 
-use super::resource::Field;
 use super::{DeploymentNote, DeploymentProblem, SECOND_US, product};
+use crate::resource::Field;
 use crate::template::{self, Value};
 use crate::{Assumed, ImportError, Note, Reason, Unmodelled, Used};
 

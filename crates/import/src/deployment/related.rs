@@ -3,9 +3,11 @@
 use ha_lab_systems::ha::kubernetes::{DisruptionBudget, PodCount};
 use ha_lab_systems::sort;
 
-use super::record::{Record, invalid};
-use super::resource::Resource;
-use super::{DeploymentNote, fields, selector};
+use super::record::Record;
+use super::{DeploymentNote, fields};
+use crate::paths;
+use crate::resource::Resource;
+use crate::selector::applies;
 use crate::{ImportError, Reason};
 
 const BUDGET: &str = "PodDisruptionBudget";
@@ -20,25 +22,12 @@ pub(super) struct Related<'a> {
     pub autoscalers: Vec<&'a Resource>,
 }
 
-/// Whether a Service, a budget or an autoscaler is for a workload.
-fn applies(resource: &Resource, workload: &Resource) -> bool {
-    let root = resource.root();
-    resource.namespace() == workload.namespace()
-        && match resource.kind.as_str() {
-            "Service" => {
-                root.text("spec.type") != "ExternalName"
-                    && root.stated("spec.selector").is_some_and(|labels| selector::has_labels(workload, labels))
-            }
-            // An empty selector has matched all pods only since `policy/v1`.
-            BUDGET => root.get("spec.selector").is_some_and(|labels| {
-                selector::matches(workload, labels)
-                    && !(labels.is_empty() && root.text("apiVersion") == "policy/v1beta1")
-            }),
-            _ => {
-                root.text("spec.scaleTargetRef.kind") == workload.kind
-                    && root.text("spec.scaleTargetRef.name") == workload.name()
-            }
-        }
+/// Whether a resource is nearer to another version of the Deployment, or its path names an environment that the Deployment's doesn't.
+fn is_of_other_environment(resource: &Resource, deployment: &Resource, twins: &[&Resource]) -> bool {
+    let file = &resource.id.file;
+    let nearness = |other: &Resource| (other.id.file == *file, paths::shared_folders(&other.id.file, file));
+    twins.iter().any(|twin| nearness(twin) > nearness(deployment))
+        || paths::environments(file).iter().any(|name| !paths::environments(&deployment.id.file).contains(name))
 }
 
 impl Record {
@@ -47,6 +36,9 @@ impl Record {
         let is_neighbour =
             |other: &&Resource| other.root().get("spec.template").is_some() && other.title() != deployment.title();
         let neighbours: Vec<&Resource> = all.iter().filter(is_neighbour).collect();
+        let is_twin =
+            |other: &&Resource| other.title() == deployment.title() && other.namespace() == deployment.namespace();
+        let twins: Vec<&Resource> = all.iter().filter(is_twin).collect();
         // Of several variants of a resource, the one in the Deployment's own file counts.
         let (near, far): (Vec<_>, Vec<_>) = all.iter().partition(|resource| resource.id.file == deployment.id.file);
         for resource in near.into_iter().chain(far) {
@@ -61,12 +53,16 @@ impl Record {
             };
             if !applies(resource, deployment) {
                 unmatched.push(resource.title());
-            } else if list.iter().any(|known| known.name() == resource.name()) {
+            } else if is_of_other_environment(resource, deployment, &twins)
+                || list.iter().any(|known| known.name() == resource.name())
+            {
                 others.push(format!("{} ({})", resource.title(), resource.root().place()));
             } else {
                 list.push(resource);
-                if let Some(other) = neighbours.iter().find(|other| applies(resource, other)) {
-                    self.note(DeploymentNote::SharedSelector(resource.title(), other.title()));
+                let sharing: Vec<String> =
+                    neighbours.iter().filter(|other| applies(resource, other)).map(|other| other.title()).collect();
+                if !sharing.is_empty() {
+                    self.note(DeploymentNote::SharedSelector(resource.title(), sort::distinct(sharing).join(", ")));
                 }
             }
         }
@@ -112,13 +108,13 @@ impl Record {
         };
         self.check(BUDGET, root.get("spec"), &fields::BUDGET)?;
         match (root.get("spec.minAvailable"), root.get("spec.maxUnavailable")) {
-            (Some(_), Some(max)) => return Err(invalid("minAvailable + maxUnavailable", max)),
             (None, None) => {
-                self.unmodelled(BUDGET, root);
-                return Ok(None);
+                self.note(DeploymentNote::BudgetWithoutLimit(root.place()));
+                self.assume(&max_name, "0", Reason::Simplified(root.place()));
+                budget.max_unavailable = Some(PodCount::Pods(0));
             }
             (min, None) => budget.min_available = Some(self.pods(&min_name, min, "1")?),
-            (None, max) => budget.max_unavailable = Some(self.pods(&max_name, max, "1")?),
+            (_, max) => budget.max_unavailable = Some(self.pods(&max_name, max, "1")?),
         }
         let policy = root.get("spec.unhealthyPodEvictionPolicy");
         budget.always_evict_unhealthy =

@@ -4,8 +4,9 @@ use ha_lab_sim::Micros;
 use ha_lab_systems::ha::kubernetes::{Deployment, Topology, TopologySpread};
 
 use super::record::{DAY_S, Record};
-use super::resource::{Field, Resource};
-use super::{DeploymentNote, fields, selector};
+use super::{DeploymentNote, fields};
+use crate::resource::{Field, Resource};
+use crate::selector;
 use crate::{ImportError, Reason};
 
 /// The taint of a node that has stopped reporting.
@@ -87,12 +88,22 @@ impl Record {
         Ok(widest.map(|((topology, _), _)| topology))
     }
 
+    /// Returns the anti-affinity that a port of the node amounts to. With `hostNetwork`, every declared port is one.
+    pub fn host_port(&mut self, pod: Field) -> Option<Topology> {
+        let key = if pod.text("hostNetwork") == "true" { "containerPort" } else { "hostPort" };
+        let ports = pod.items("containers").into_iter().flat_map(|container| container.items("ports"));
+        let port = ports.filter_map(|port| port.stated(key)).find(|port| port.value() != "0")?;
+        self.used("hostPort", port.value(), port);
+        self.note(DeploymentNote::HostPort(port.place()));
+        Some(Topology::Node)
+    }
+
     /// Returns the first constraint that can leave a pod Pending. The lab has only one.
     pub fn spread(&mut self, deployment: &Resource, pod: Field) -> Result<Option<TopologySpread>, ImportError> {
         const NAME: &str = "topologySpreadConstraints";
         let mut spread: Option<TopologySpread> = None;
         for (index, rule) in fields::list(pod, NAME)?.into_iter().enumerate() {
-            let is_required = matches!(rule.text("whenUnsatisfiable"), "" | "DoNotSchedule");
+            let is_required = !rule.text("whenUnsatisfiable").to_lowercase().contains("anyway");
             match topology(rule) {
                 Some((topology, name))
                     if is_required && self.selects_own_pods(deployment, rule) && spread.is_none() =>
@@ -101,7 +112,9 @@ impl Record {
                     self.used(NAME, name, rule);
                     let spread = spread.get_or_insert_default();
                     spread.topology = topology;
-                    spread.max_skew = self.number("maxSkew", rule.get("maxSkew"), 1, 100, "")? as u8;
+                    spread.max_skew = self.number("maxSkew", rule.get("maxSkew"), 1, 100, "")?.max(1) as u8;
+                    spread.honor_taints =
+                        self.text("nodeTaintsPolicy", rule.get("nodeTaintsPolicy"), "Ignore", "") == "Honor";
                 }
                 _ => self.unmodelled(&format!("{NAME}[{index}]"), rule),
             }

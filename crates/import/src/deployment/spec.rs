@@ -6,9 +6,10 @@ use serde_json::{Value as Json, json};
 
 use super::edit::to_json;
 use super::record::{DAY_S, HOUR_S, Record, invalid};
-use super::resource::{Field, Resource, ResourceId};
-use super::{DeploymentNote, DeploymentProblem, container, fields, product, scheduling, selector};
-use crate::{Choice, ImportError};
+use super::{DeploymentNote, DeploymentProblem, container, fields, product, scheduling};
+use crate::resource::{Field, Resource, ResourceId};
+
+use crate::{Choice, Defect, ImportError};
 
 /// The keys of a volume that keeps no data.
 const EPHEMERAL: [&str; 8] =
@@ -22,6 +23,7 @@ pub(super) struct Spec {
     pub options: Deployment,
     pub containers: Choice,
     pub has_service: bool,
+    pub defects: Vec<Defect>,
     pub record: Record,
     pub workload: Workload,
 }
@@ -29,6 +31,8 @@ pub(super) struct Spec {
 /// Where a Deployment's settings are, and what limits the changes to them.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Workload {
+    /// The name by which it is picked.
+    pub name: String,
     pub deployment: ResourceId,
     pub budgets: Vec<ResourceId>,
     /// The autoscaler, and whether its `maxReplicas` is 1.
@@ -45,11 +49,17 @@ pub(crate) struct Workload {
     pub new_budget: Option<Json>,
 }
 
-pub(super) fn read(deployment: &Resource, all: &[Resource], pick: &[String]) -> Result<Spec, ImportError> {
+pub(super) fn read(
+    name: String,
+    deployment: &Resource,
+    all: &[Resource],
+    pick: &[String],
+) -> Result<Spec, ImportError> {
     let (root, mut record) = (deployment.root(), Record::default());
     let containers = root.items("spec.template.spec.containers");
     let pod = root.get("spec.template.spec").filter(|_| containers.iter().any(|each| each.get("image").is_some()));
-    let pod = pod.ok_or_else(|| DeploymentProblem::Incomplete.at(root.place()))?;
+    let has_labels = root.stated("spec.selector").or(root.stated("spec.template.metadata.labels")).is_some();
+    let pod = pod.filter(|_| has_labels).ok_or_else(|| DeploymentProblem::Incomplete.at(root.place()))?;
     record.outline(deployment, pod)?;
     let related = record.related(deployment, all);
     let names: Vec<String> = containers.iter().map(|each| format!("container/{}", each.text("name"))).collect();
@@ -61,6 +71,9 @@ pub(super) fn read(deployment: &Resource, all: &[Resource], pick: &[String]) -> 
     record.strategy(root, &mut options)?;
     let replicas = record.replicas(root, autoscaler, &options)?;
     options.min_ready_us = record.seconds("minReadySeconds", root.get("spec.minReadySeconds"), 0, HOUR_S)?;
+    let deadline = root.get("spec.progressDeadlineSeconds").filter(|seconds| seconds.value() != "0");
+    let deadline_us = record.seconds("progressDeadlineSeconds", deadline, options.deadline_us(), DAY_S)?;
+    options.progress_deadline_us = Some(deadline_us).filter(|us| *us != options.deadline_us());
     record.containers(&containers, chosen)?;
     options.startup_probe = record.probe(main, "startupProbe")?;
     options.readiness_probe = record.probe(main, "readinessProbe")?;
@@ -70,12 +83,13 @@ pub(super) fn read(deployment: &Resource, all: &[Resource], pick: &[String]) -> 
     options.termination_grace_period_us =
         record.seconds(grace, pod.get(grace), options.termination_grace_period_us, DAY_S)?;
     options.toleration_us = record.toleration(pod)?;
-    options.pod_anti_affinity = record.anti_affinity(deployment, pod)?;
+    options.pod_anti_affinity = record.anti_affinity(deployment, pod)?.or(record.host_port(pod));
     options.topology_spread = record.spread(deployment, pod)?;
     options.disruption_budget = record.budget(&related.budgets)?;
     record.services(&related.services)?;
 
     let workload = Workload {
+        name,
         deployment: deployment.id.clone(),
         budgets: related.budgets.iter().map(|budget| budget.id.clone()).collect(),
         autoscaler: autoscaler.map(|own| (own.id.clone(), own.root().text("spec.maxReplicas") == "1")),
@@ -90,7 +104,8 @@ pub(super) fn read(deployment: &Resource, all: &[Resource], pick: &[String]) -> 
         new_budget: new_budget(deployment),
     };
     let containers = Choice { product: product(), names, chosen };
-    Ok(Spec { replicas, options, containers, has_service: !related.services.is_empty(), record, workload })
+    let defects = super::validation::defects(deployment, &related);
+    Ok(Spec { defects, replicas, options, containers, has_service: !related.services.is_empty(), record, workload })
 }
 
 fn new_budget(deployment: &Resource) -> Option<Json> {
@@ -113,9 +128,7 @@ impl Record {
         if let Some(version) = root.get("apiVersion").filter(|version| version.value() != "apps/v1") {
             self.note(DeploymentNote::OldApi(version.place()));
         }
-        if let Some(labels) = root.stated("spec.selector").filter(|labels| !selector::matches(deployment, *labels)) {
-            return Err(invalid("selector + template.metadata.labels", labels));
-        }
+
         let metadata = root.get("spec.template.metadata").into_iter().flat_map(Field::entries);
         for (key, field) in metadata.flat_map(|(_, mapping)| mapping.entries()) {
             if INJECTORS.iter().any(|end| key.ends_with(end)) && !matches!(field.value(), "false" | "disabled") {
@@ -132,17 +145,16 @@ impl Record {
         let (kind, rolling) = (root.stated("spec.strategy.type"), root.stated("spec.strategy.rollingUpdate"));
         self.check("strategy", root.get("spec.strategy"), &fields::STRATEGY)?;
         self.check("rollingUpdate", rolling, &fields::ROLLING_UPDATE)?;
-        match (self.text("strategy", kind, "RollingUpdate", "").as_str(), rolling) {
-            ("Recreate", None) => options.strategy = Strategy::Recreate,
-            ("Recreate", Some(rolling)) => return Err(invalid("Recreate + rollingUpdate", rolling)),
-            ("RollingUpdate", _) => {
+        match self.text("strategy", kind, "RollingUpdate", "").to_lowercase().as_str() {
+            "recreate" => options.strategy = Strategy::Recreate,
+            "rollingupdate" => {
                 for (key, count) in
                     [("maxSurge", &mut options.max_surge), ("maxUnavailable", &mut options.max_unavailable)]
                 {
                     *count = self.pods(key, rolling.and_then(|rolling| rolling.get(key)), "25%")?;
                 }
                 if options.max_surge.is_zero() && options.max_unavailable.is_zero() {
-                    return Err(invalid("maxSurge: 0 + maxUnavailable: 0", rolling.unwrap_or(root)));
+                    options.max_unavailable = PodCount::Pods(1);
                 }
             }
             _ => return Err(invalid("strategy.type", kind.unwrap_or(root))),
@@ -178,7 +190,7 @@ impl Record {
 
     /// Lists the volumes that outlive a pod, and returns whether the pods seem to store data.
     fn storage(&mut self, pod: Field, containers: &[Field]) -> bool {
-        let mut sign = containers.iter().find(|each| container::is_database(**each)).and_then(|each| each.get("image"));
+        let mut sign = containers.iter().find(|each| container::keeps_data(**each)).and_then(|each| each.get("image"));
         for (key, field) in
             pod.items("volumes").into_iter().flat_map(Field::entries).filter(|(key, _)| !EPHEMERAL.contains(key))
         {

@@ -65,13 +65,21 @@ pub(crate) fn parts(inventory: &Inventory, options: &Options, remarks: &mut Rema
     if let Some(error) = empty.filter(|_| parts.is_empty()) {
         return Err(error);
     }
+    if let Some((count, place)) = &inventory.deployment.consul_servers {
+        let is_consul = |note: &Note| matches!(note, Note::Database(DatabaseNote::OtherDcs("Consul", _)));
+        for patroni in parts.iter_mut().filter(|part| part.notes.iter().any(is_consul)) {
+            patroni.set("etcd_members", &count.to_string(), place.clone());
+        }
+    }
     let mut sections: Vec<String> =
         parts.iter().filter_map(|part| part.choice.clone()).flat_map(|choice| choice.names).collect();
     rivals::keep_one_system(&mut parts, &options.pick, remarks);
     sections.extend(remarks.choices.iter().flat_map(|choice| choice.names.clone()));
     let is_manifest =
         |name: &str| remarks.choices.iter().any(|choice| crate::paths::base_name(&choice.names[choice.chosen]) == name);
-    match options.pick.iter().find(|name| !sections.contains(name) && !is_manifest(name)) {
+    let is_product =
+        |name: &str| parts.iter().any(|part| name.strip_prefix(crate::apps::PRODUCT) == Some(&part.product.name));
+    match options.pick.iter().find(|name| !sections.contains(name) && !is_product(name) && !is_manifest(name)) {
         Some(unknown) => Err(Problem::NoSuchSection(unknown.clone(), sections).into()),
         None => Ok(parts),
     }

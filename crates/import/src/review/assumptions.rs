@@ -40,6 +40,10 @@ pub enum Assumption {
     DcsMembers(usize),
     /// The check script stops keepalived.
     ScriptStops,
+    /// The kustomization changes nothing that matters.
+    NotKustomized,
+    /// These fields and resources, which aren't simulated, make no difference.
+    NoEffect(Vec<String>),
 }
 
 pub(super) fn of(import: &Import, part: &Part, topic: Topic, changes: &[Change]) -> Vec<Assumption> {

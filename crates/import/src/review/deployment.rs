@@ -3,13 +3,14 @@
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_study::faults::FollowUp;
 use ha_lab_systems::ha::kubernetes::{Deployment, PodCount, Release, Strategy};
-use ha_lab_typed::secrets::MASK;
+
 use serde_json::{Value as Json, json};
 
 use super::{Assumption, Experiment, Topic};
 use crate::deployment::edit::{self, NEW_ITEM};
-use crate::deployment::{self, ResourceId, SECOND_US, UNREACHABLE, Workload};
-use crate::{CountSource, File, Import, Reason, patch};
+use crate::deployment::{self, SECOND_US, UNREACHABLE, Workload};
+use crate::resource::ResourceId;
+use crate::{CountSource, File, Import, Reason, diff};
 
 /// The first node has the most pods.
 const NODE_FAILURE: Action = Action::MachineCrash { on: Target::KubernetesNode(0) };
@@ -222,7 +223,7 @@ impl<'a> Reviewer<'a> {
             systems: [self.import.scenario.clone(), changed.scenario],
             fault,
             follow_ups: if topic == DeploymentTopic::NoBudget { self.further_drains() } else { Vec::new() },
-            diff: Some(patch::diff(&before, &after)).filter(|diff| is_usable(diff)),
+            diff: diff::unified(&before, &after),
             command: None,
             assumptions: self.assumptions(topic, &changes),
         })
@@ -253,11 +254,4 @@ impl<'a> Reviewer<'a> {
             .chain(variables.map(|row| Assumption::Setting(row.setting.clone(), row.value.clone())))
             .collect()
     }
-}
-
-/// Whether a diff applies, which it doesn't with a masked line, and doesn't quote variables, as that of one-line JSON would.
-fn is_usable(diff: &str) -> bool {
-    !diff.is_empty()
-        && !diff.contains(MASK)
-        && !diff.lines().any(|line| line.contains("\"apiVersion\"") && line.contains("\"spec\""))
 }

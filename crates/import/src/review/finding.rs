@@ -98,7 +98,8 @@ pub struct Experiment {
     pub fault: Action,
     /// The actions that follow it.
     pub follow_ups: Vec<FollowUp>,
-    /// The changes as a unified diff, with secrets masked. If there is one, the second system is the import of the changed files.
+    /// The changes as a unified diff, unless that might show a secret. If there is one, the second system is the
+    /// import of the changed files.
     pub diff: Option<String>,
     /// The command that makes the changes in the running system, if editing the files doesn't.
     pub command: Option<String>,

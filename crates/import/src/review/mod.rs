@@ -8,6 +8,7 @@
 //! 4. All this is repeated with each of the `unknowns` at its extremes. One that changes the findings becomes a [`Question`].
 
 mod assumptions;
+mod caveats;
 mod changes;
 mod deployment;
 mod finding;
@@ -181,7 +182,11 @@ impl Plan {
 }
 
 fn experiments(import: &Import, has_diffs: bool) -> Vec<Experiment> {
-    deployment::experiments(import).unwrap_or_else(|| rules::experiments(import, has_diffs))
+    let mut all = deployment::experiments(import).unwrap_or_else(|| rules::experiments(import, has_diffs));
+    for experiment in &mut all {
+        experiment.assumptions.extend(import.caveats_for(experiment.topic));
+    }
+    all
 }
 
 /// Returns the experiments that their runs bear out, worst first.

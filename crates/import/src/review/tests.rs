@@ -220,7 +220,7 @@ fn a_diff_applies_and_gives_the_system_that_was_simulated() {
         HAPROXY,
         NGINX,
         &KEEPALIVED.replace("track_script {\nup\n}\n", ""),
-        &HAPROXY.replace(" inter 5s fall 3", " # web"),
+        &HAPROXY.replace(" inter 5s fall 3", ""),
         &NGINX.replace('\n', "\r\n"),
         "ttl: 30\nloop_wait: 10",
         &format!("ExecStart=/bin/etcd \\\n  --initial-cluster {members}\n"),

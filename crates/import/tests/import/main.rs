@@ -11,6 +11,7 @@ mod folders;
 mod manifests;
 mod pasted;
 mod random;
+mod references;
 mod support;
 mod systems;
 mod topology;

@@ -45,7 +45,8 @@ pub fn title(lang: Lang, defect: &Defect) -> String {
             "One host is a single point of failure, unless you deploy this with Swarm",
             "所在主机是单点故障（除非用 Swarm 部署）"
         ),
-        DefectKind::SharedHost(..) | DefectKind::LocalBackends => {
+        DefectKind::Rejected(..) => say!(lang, "Kubernetes would reject this manifest", "Kubernetes 会拒绝这份清单"),
+        DefectKind::LocalMaster | DefectKind::SharedHost(..) | DefectKind::LocalBackends => {
             say!(lang, "One host is a single point of failure", "所在主机是单点故障")
         }
         DefectKind::OneNode => {
@@ -65,7 +66,10 @@ pub fn explanation(lang: Lang, defect: &Defect) -> String {
     let (place, cause) = (&defect.place, cause(lang, defect));
     let caveat = match defect.kind {
         kind if kind.is_simulated() => "",
-        DefectKind::SharedHost(..) | DefectKind::OneComposeHost | DefectKind::LocalBackends => {
+        DefectKind::LocalMaster
+        | DefectKind::SharedHost(..)
+        | DefectKind::OneComposeHost
+        | DefectKind::LocalBackends => {
             words!(lang, " The runs below fail one machine at a time.", "下面的模拟每次只让一台机器故障。")
         }
         _ => words!(lang, " The runs below assume that you have fixed this.", "下面的模拟假定此问题已修复。"),
@@ -157,6 +161,12 @@ fn cause(lang: Lang, defect: &Defect) -> String {
             lang,
             "no vrrp_script has this name. Define it before vrrp_instance, on every node.",
             "没有这个名字的 vrrp_script。请在每个节点的 vrrp_instance 之前定义它。"
+        ),
+        DefectKind::Rejected(field, violation) => super::deployment::violation(lang, field, violation),
+        DefectKind::LocalMaster => say!(
+            lang,
+            "Every Sentinel monitors a loopback address, so they all run on the master's host. Give each its own host.",
+            "所有哨兵监控的都是回环地址，说明它们与主节点在同一台主机上。请分别部署到不同的主机上。"
         ),
         DefectKind::SharedHost(sharing, all) => say!(
             lang,

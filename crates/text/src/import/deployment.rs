@@ -1,6 +1,6 @@
 //! The texts of an imported Kubernetes Deployment: its notes, its refusals and its start-up time.
 
-use ha_lab_import::{CountSource, DeploymentNote, DeploymentProblem, Startup};
+use ha_lab_import::{CountSource, DeploymentNote, DeploymentProblem, Startup, Violation};
 use ha_lab_systems::ha::limits::APPS;
 
 use crate::{Lang, length};
@@ -12,6 +12,24 @@ pub fn startup(lang: Lang, startup: Startup) -> String {
     super::with_source(lang, &say!(lang, "Start-up time: {time}", "应用启动时间：{time}"), &source)
 }
 
+pub(super) fn violation(lang: Lang, field: &str, violation: Violation) -> String {
+    let any = |list: &str| list.replace('|', words!(lang, " or ", " 或 "));
+    match violation {
+        Violation::Conflicts(other) => say!(lang, "{field} conflicts with {other}.", "{field} 与 {other} 冲突。"),
+        Violation::Exceeds(limit) => say!(lang, "{field} must not exceed {limit}.", "{field} 不能超过 {limit}。"),
+        Violation::NotBelow(limit) => say!(lang, "{field} must be less than {limit}.", "{field} 必须小于 {limit}。"),
+        Violation::Needs(others) => {
+            let others = any(others);
+            say!(lang, "{field} needs {others}.", "{field} 需要 {others}。")
+        }
+        Violation::MustBe(values) => {
+            let values = any(values);
+            say!(lang, "{field} must be {values}.", "{field} 必须为 {values}。")
+        }
+        Violation::Quoted => say!(lang, "{field} is a number, so remove its quotes.", "{field} 是数字，请去掉引号。"),
+    }
+}
+
 pub(super) fn problem(lang: Lang, problem: &DeploymentProblem) -> String {
     match problem {
         DeploymentProblem::Template => say!(
@@ -21,22 +39,17 @@ pub(super) fn problem(lang: Lang, problem: &DeploymentProblem) -> String {
         ),
         DeploymentProblem::Incomplete => say!(
             lang,
-            "This Deployment has no image under spec.template.spec.containers. \
+            "This Deployment has no image, or neither a selector nor labels. \
              If it is a patch, import the output of: kubectl kustomize",
-            "这个 Deployment 的 spec.template.spec.containers 下没有镜像。如果它是补丁，请导入这条命令的输出：kubectl kustomize"
+            "这个 Deployment 没有镜像，或者既没有选择器也没有标签。如果它是补丁，请导入这条命令的输出：kubectl kustomize"
         ),
-        DeploymentProblem::Invalid(field) => match field.split_once(" + ") {
-            Some((first, second)) => say!(
-                lang,
-                "Kubernetes would reject this, because {first} conflicts with {second}.",
-                "{first} 与 {second} 冲突，Kubernetes 会拒绝这份清单。"
-            ),
-            None => say!(
+        DeploymentProblem::Invalid(field) => {
+            say!(
                 lang,
                 "Kubernetes would reject this value of {field}.",
                 "{field} 的取值无效，Kubernetes 会拒绝这份清单。"
-            ),
-        },
+            )
+        }
         DeploymentProblem::ScaledToZero => say!(
             lang,
             "This Deployment has 0 replicas. Set the number that it has when it runs.",
@@ -62,6 +75,7 @@ pub(super) fn problem(lang: Lang, problem: &DeploymentProblem) -> String {
     }
 }
 
+#[expect(clippy::too_many_lines, reason = "a table with one short arm per variant")]
 pub(super) fn note(lang: Lang, note: &DeploymentNote) -> String {
     let list = |names: &[String]| names.join(words!(lang, ", ", "、"));
     match note {
@@ -148,6 +162,16 @@ pub(super) fn note(lang: Lang, note: &DeploymentNote) -> String {
             lang,
             "The pods must be spread over zones. The files don't say how many there are, so {zones} are assumed.",
             "Pod 必须分散到各可用区。文件中没有写明可用区数量，假定为 {zones} 个。"
+        ),
+        DeploymentNote::BudgetWithoutLimit(place) => say!(
+            lang,
+            "{place}: this budget has neither minAvailable nor maxUnavailable, so it allows no eviction.",
+            "{place}：这个中断预算既没有 minAvailable 也没有 maxUnavailable，因此不允许任何驱逐。"
+        ),
+        DeploymentNote::HostPort(place) => say!(
+            lang,
+            "{place}: only one pod on each node can have this host port. That is simulated as anti-affinity by node.",
+            "{place}：每个节点上只有一个 Pod 能占用这个主机端口，这里按节点级反亲和性模拟。"
         ),
         DeploymentNote::Pending(pods) => say!(
             lang,

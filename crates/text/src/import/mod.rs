@@ -10,8 +10,9 @@ mod scope;
 
 use ha_lab_import::limits::{
     MAX_CONFIGURATIONS, MAX_DEPTH, MAX_EXPANDED_BYTES, MAX_FILE_BYTES, MAX_FILES, MAX_FOLDER_BYTES, MAX_FOLDER_FILES,
+    MAX_INCLUDES, MAX_RESOURCES,
 };
-use ha_lab_import::{Choice, CountSource, ImportError, NodeCount, Note, Problem, Reason};
+use ha_lab_import::{Choice, CountSource, ImportError, Limit, NodeCount, Note, Problem, Reason};
 
 use super::texts::texts;
 use super::{Lang, mistake, products};
@@ -135,10 +136,11 @@ fn problem(lang: Lang, problem: &Problem) -> String {
             let size = MAX_FOLDER_BYTES >> 20;
             say!(
                 lang,
-                "A folder can have at most {MAX_FOLDER_FILES} files and {size} MiB. Choose the subfolder of one system.",
-                "文件夹最多可有 {MAX_FOLDER_FILES} 个文件、{size} MiB。请选择某一个系统所在的子文件夹。"
+                "A folder can have at most {MAX_FOLDER_FILES} files, and an import {size} MiB. Choose the files of one system.",
+                "文件夹最多可有 {MAX_FOLDER_FILES} 个文件，一次最多导入 {size} MiB。请只选择某一个系统的文件。"
             )
         }
+        Problem::Limit(limit) => past_limit(lang, *limit),
         Problem::TooManyConfigurations => say!(
             lang,
             "The files have more than {MAX_CONFIGURATIONS} containers or configurations.",
@@ -354,5 +356,25 @@ pub fn note(lang: Lang, note: &Note) -> String {
         Note::Scope(note) => scope::note(lang, note),
         Note::Database(note) => databases::note(lang, note),
         Note::Balancer(note) => balancers::note(lang, note),
+    }
+}
+
+fn past_limit(lang: Lang, limit: Limit) -> String {
+    match limit {
+        Limit::Resources => say!(
+            lang,
+            "The files have more than {MAX_RESOURCES} Kubernetes resources. Import one namespace.",
+            "文件中的 Kubernetes 资源超过了 {MAX_RESOURCES} 个，请只导入一个命名空间。"
+        ),
+        Limit::Deployments => say!(
+            lang,
+            "The files have more than {MAX_CONFIGURATIONS} Deployments. Import one namespace.",
+            "文件中的 Deployment 超过了 {MAX_CONFIGURATIONS} 个，请只导入一个命名空间。"
+        ),
+        Limit::Includes => say!(
+            lang,
+            "Files are included more than {MAX_INCLUDES} times.",
+            "引用其他文件的次数超过了 {MAX_INCLUDES} 次。"
+        ),
     }
 }

@@ -105,8 +105,8 @@ pub(super) fn problem(lang: Lang, topic: DeploymentTopic) -> &'static str {
         ),
         DeploymentTopic::RolloutBlocked => words!(
             lang,
-            "The anti-affinity leaves no node for a new pod, so a rollout is stuck",
-            "反亲和性使新 Pod 无法调度，发布会卡住"
+            "Anti-affinity or a host port leaves no node for a new pod, so a rollout is stuck",
+            "反亲和性或主机端口使新 Pod 无法调度，发布会卡住"
         ),
         DeploymentTopic::NoBudget => words!(
             lang,
@@ -171,4 +171,14 @@ pub(super) fn price(lang: Lang, topic: DeploymentTopic) -> &'static str {
             words!(lang, "one replica is unavailable during a drain.", "排空期间会有一个副本不可用。")
         }
     }
+}
+
+/// Says that the service recovers from every failure, but only after an outage.
+pub fn recovers_after(lang: Lang, downtime_us: u64) -> String {
+    let time = crate::duration(lang, downtime_us);
+    say!(
+        lang,
+        "One failure can take the service down for {time}, until it recovers by itself.",
+        "单个故障就可能使服务中断 {time}，之后才会自行恢复。"
+    )
 }

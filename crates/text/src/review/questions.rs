@@ -27,6 +27,13 @@ pub(super) fn condition(lang: Lang, assumption: &Assumption, product: &str) -> S
         Assumption::Zones(count) => say!(lang, "there are {count} zones", "共有 {count} 个可用区"),
         Assumption::DcsMembers(1) => say!(lang, "the DCS has one member", "DCS 只有 1 个成员"),
         Assumption::DcsMembers(count) => say!(lang, "the DCS has {count} members", "DCS 有 {count} 个成员"),
+        Assumption::NotKustomized => {
+            say!(lang, "kubectl kustomize changes nothing here", "执行 kubectl kustomize 后相关配置不变")
+        }
+        Assumption::NoEffect(names) => {
+            let names = names.join(words!(lang, ", ", "、"));
+            say!(lang, "what isn't simulated ({names}) makes no difference", "未模拟的 {names} 不影响结果")
+        }
         Assumption::ScriptStops => say!(lang, "the script stops keepalived", "脚本会停止 keepalived"),
         Assumption::HasProgram => say!(lang, "a program serves the VIP", "有进程通过 VIP 提供服务"),
     }
@@ -69,4 +76,17 @@ pub fn case(lang: Lang, answer: &Assumption, findings: &[Finding]) -> String {
     }
     let problems = problems.join(words!(lang, ". ", "；"));
     say!(lang, "If {condition}: {problems}.", "如果{condition}：{problems}。")
+}
+
+/// Says that the results hold only under these assumptions, if there are any.
+pub fn caveat(lang: Lang, assumptions: &[Assumption]) -> Option<String> {
+    let conditions: Vec<String> = assumptions.iter().map(|assumption| condition(lang, assumption, "")).collect();
+    let conditions = conditions.join(words!(lang, " and ", "，且"));
+    (!assumptions.is_empty()).then(|| {
+        say!(
+            lang,
+            "These results may not hold. They assume that {conditions}.",
+            "这些结果不一定成立：它们假定{conditions}。"
+        )
+    })
 }

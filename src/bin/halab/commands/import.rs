@@ -58,6 +58,9 @@ pub struct Args {
 
 pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let imported = read(args)?;
+    if !args.json {
+        configuration::suggest_app(&imported);
+    }
     if args.report.review {
         let (review, code) = review::run(&imported);
         if args.json {
@@ -238,6 +241,7 @@ fn to_json(imported: &Import) -> Value {
         "startup_assumed": imported.startup().map(|startup| startup.is_assumed),
         "sentinels": imported.sentinels.as_ref().map(|sentinels| sentinels.count),
         "dcs_members": imported.dcs_members.as_ref().map(|members| members.count),
+        "suggested_pick": imported.reached_app,
         "broken": broken.collect::<Vec<_>>(),
         "used": used.collect::<Vec<_>>(),
         "assumed": assumed.collect::<Vec<_>>(),

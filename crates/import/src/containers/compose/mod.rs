@@ -7,7 +7,7 @@ mod service;
 mod variables;
 
 use self::project::Project;
-pub(super) use self::variables::Environment;
+pub(crate) use self::variables::Environment;
 use super::{Container, Listing, Platform};
 use crate::read::{indent, key};
 use crate::source::Source;
@@ -28,7 +28,17 @@ pub(super) fn is_compose(source: &Source) -> bool {
     let is_named = paths::base_name(&source.name).contains("compose");
     // The first version of the format has its services at the top.
     (has("services", true) || has("links", false)) && ["image", "build", "extends"].iter().any(|key| has(key, false))
+        || is_json_project(&source.text)
         || is_named && (has("services", true) || has("include", true) || has("image", false))
+}
+
+/// Whether a text is a project in JSON, as `docker compose config --format json` prints it.
+pub(crate) fn is_json_project(text: &str) -> bool {
+    let has = |key: &str| text.split(key).skip(1).any(|rest| rest.trim_start().starts_with(':'));
+    crate::resource::is_json(text)
+        && has("\"services\"")
+        && (has("\"image\"") || has("\"build\""))
+        && !has("\"apiVersion\"")
 }
 
 pub(super) fn has_default_name(file: &str) -> bool {
@@ -79,8 +89,12 @@ fn load<'a>(file: &Source, files: &'a [Source]) -> Result<Project<'a>, ImportErr
 }
 
 fn add(file: &Source, project: &Project<'_>, listing: &mut Listing) -> Result<(), ImportError> {
-    let is_swarm =
-        project.layers.iter().any(|layer| SWARM.iter().any(|word| layer.manifest.source.text.contains(word)));
+    // In JSON, `docker compose config` adds an empty placement.
+    let mut texts = project
+        .layers
+        .iter()
+        .map(|layer| layer.manifest.source.text.replace('"', "").replace(": {}", "").replace(":{}", ""));
+    let is_swarm = texts.any(|text| SWARM.iter().any(|word| text.contains(word)));
     let active = project.layers[0].environment.get("COMPOSE_PROFILES").unwrap_or_default();
     let is_active = |profile: &String| active.split(',').any(|name| [profile, "*"].contains(&name.trim()));
     for service in &project.services {

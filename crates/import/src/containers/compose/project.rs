@@ -5,11 +5,11 @@ use std::rc::Rc;
 use ha_lab_typed::yaml::Node;
 
 use super::Environment;
-use crate::containers::manifest::{Manifest, at, items};
-use crate::limits::{MAX_CONFIGURATIONS, MAX_DEPTH};
+use crate::limits::{MAX_CONFIGURATIONS, MAX_DEPTH, MAX_EXPANDED_BYTES, MAX_INCLUDES};
+use crate::manifest::{Manifest, at, items};
 use crate::report::Place;
 use crate::source::Source;
-use crate::{ImportError, Problem, paths};
+use crate::{ImportError, Limit, Problem, paths};
 
 /// The tags that remove or replace an earlier file's value. They are moved into the key, since the YAML tree has no tags.
 pub(super) const RESET: &str = "!reset";
@@ -38,6 +38,8 @@ pub(super) struct Project<'a> {
     /// The names of the files that were read.
     pub inputs: Vec<String>,
     pub unresolved: Vec<(String, Place)>,
+    /// The number of includes around the file that is being read.
+    depth: usize,
 }
 
 impl Layer {
@@ -83,8 +85,14 @@ impl Service {
 impl<'a> Project<'a> {
     /// Loads the files as `docker compose -f FIRST -f SECOND` does.
     pub fn load(stack: &[&Source], files: &'a [Source]) -> Result<Self, ImportError> {
-        let mut project =
-            Self { files, services: Vec::new(), layers: Vec::new(), inputs: Vec::new(), unresolved: Vec::new() };
+        let mut project = Self {
+            files,
+            services: Vec::new(),
+            layers: Vec::new(),
+            inputs: Vec::new(),
+            unresolved: Vec::new(),
+            depth: 0,
+        };
         let folder = paths::folder(&stack[0].name);
         let dotenv = paths::file(files, &format!("{folder}.env"));
         project.add(stack, folder, &Environment::default(), dotenv.as_slice())?;
@@ -128,9 +136,11 @@ impl<'a> Project<'a> {
     }
 
     fn parse(&mut self, file: &Source, folder: &str, environment: &Rc<Environment>) -> Result<Layer, ImportError> {
-        // This also ends a cycle of includes.
-        if self.layers.len() >= MAX_DEPTH {
-            return Err(Problem::TooDeep.at(file.place(1)));
+        if self.layers.len() > MAX_INCLUDES {
+            return Err(Problem::Limit(Limit::Includes).at(file.place(1)));
+        }
+        if self.layers.iter().map(|layer| layer.manifest.source.text.len()).sum::<usize>() > MAX_EXPANDED_BYTES {
+            return Err(Problem::ExpandsTooFar(file.name.clone()).into());
         }
         self.inputs.push(file.name.clone());
         let source = file.map(|line| {
@@ -161,7 +171,14 @@ impl<'a> Project<'a> {
         if include.get("env_file").is_none() {
             dotenv.extend(paths::file(self.files, &format!("{folder}.env")));
         }
-        self.add(&stack, folder, &layer.environment, &dotenv)
+        // This also ends a cycle of includes.
+        if self.depth == MAX_DEPTH {
+            return Err(Problem::TooDeep.at(layer.manifest.place(include)));
+        }
+        self.depth += 1;
+        self.add(&stack, folder, &layer.environment, &dotenv)?;
+        self.depth -= 1;
+        Ok(())
     }
 
     /// Returns a service's definition, after those that it extends.

@@ -3,8 +3,8 @@
 use ha_lab_typed::yaml::{Content, Entry, Node};
 
 use super::project::{Layer, OVERRIDE, Project, RESET, Service};
-use crate::containers::manifest::{at, items};
 use crate::containers::{Container, Variable, dockerfile};
+use crate::manifest::{at, items};
 use crate::paths;
 use crate::source::Source;
 use crate::template::{self, Variables};

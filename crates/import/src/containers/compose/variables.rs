@@ -9,7 +9,7 @@ use crate::template::Variables;
 
 /// The variables that a project interpolates. The user's shell isn't known, so they come from files alone.
 #[derive(Clone, Default)]
-pub(in crate::containers) struct Environment {
+pub(crate) struct Environment {
     values: Variables,
     /// The number of bytes that have been substituted. Values that refer to each other can grow exponentially.
     substituted: Cell<usize>,

@@ -5,11 +5,11 @@ use base64::engine::general_purpose::STANDARD;
 use ha_lab_typed::secrets::is_secret_name;
 use ha_lab_typed::yaml::Node;
 
-use super::Resource;
-use crate::containers::manifest::{Manifest, at, entries, items};
 use crate::containers::{Container, Variable};
 use crate::limits::MAX_EXPANDED_BYTES;
+use crate::manifest::{Manifest, at, entries, items};
 use crate::report::Place;
+use crate::resource::Resource;
 use crate::source::Source;
 use crate::{paths, template};
 
@@ -20,9 +20,9 @@ const KINDS: [(&str, [&str; 3]); 2] = [
 ];
 
 pub(super) struct Pod<'a> {
-    pub workload: Resource<'a>,
+    pub workload: &'a Resource,
     pub spec: &'a Node,
-    pub resources: &'a [Resource<'a>],
+    pub resources: &'a [Resource],
 }
 
 /// A reference to a `ConfigMap` or a `Secret`.
@@ -30,14 +30,14 @@ struct Reference<'a> {
     node: &'a Node,
     /// Its name as `kubectl` takes it: `ConfigMap/timing`.
     title: String,
-    target: Option<Resource<'a>>,
+    target: Option<&'a Resource>,
 }
 
 impl<'a> Reference<'a> {
     /// Returns the keys, each with its value as a file. A later one takes precedence.
     fn data(&self, is_wanted: impl Fn(&str) -> bool) -> Vec<(&'a str, Source)> {
-        let Some(target @ Resource { manifest, node }) = self.target else { return Vec::new() };
-        let is_secret = target.kind() == "Secret";
+        let Some(target @ Resource { manifest, node, .. }) = self.target else { return Vec::new() };
+        let is_secret = target.kind == "Secret";
         let mut data = Vec::new();
         for (section, is_encoded) in [("data", is_secret), ("binaryData", true), ("stringData", false)] {
             for entry in entries(node, section).iter().filter(|entry| is_wanted(&entry.key)) {
@@ -80,7 +80,7 @@ impl<'a> Pod<'a> {
     }
 
     fn own(&self, node: &'a Node, mut container: Container) -> Container {
-        let manifest = self.workload.manifest;
+        let manifest = &self.workload.manifest;
         container.image = manifest.text_at(node, "image").unwrap_or_default();
         container.command = manifest.command(node, &["command", "args"]);
         for mount in items(node, "volumeMounts") {
@@ -106,10 +106,10 @@ impl<'a> Pod<'a> {
         let name = self.workload.manifest.text(node.get("secretName").or(node.get("name"))?);
         let own = &self.workload.manifest.source.name;
         let candidates = self.resources.iter().rev().filter(|other| {
-            other.kind() == kind && other.name() == name && other.namespace() == self.workload.namespace()
+            other.kind == kind && other.name() == name && other.namespace() == self.workload.namespace()
         });
         // A folder may have several variants of a deployment, each with its own object of this name.
-        let target = candidates.max_by_key(|other| paths::common_len(&other.manifest.source.name, own)).copied();
+        let target = candidates.max_by_key(|other| paths::common_len(&other.manifest.source.name, own));
         Some(Reference { node, title: format!("{kind}/{name}"), target })
     }
 
@@ -122,7 +122,7 @@ impl<'a> Pod<'a> {
     }
 
     fn read_mount(&self, mount: &Node, source: &Reference<'a>, container: &mut Container) {
-        let manifest = self.workload.manifest;
+        let manifest = &self.workload.manifest;
         let to = manifest.text_at(mount, "mountPath").unwrap_or_default();
         let sub_path = manifest.text_at(mount, "subPath").filter(|path| !path.is_empty());
         let listed = items(source.node, "items");
@@ -146,7 +146,7 @@ impl<'a> Pod<'a> {
     }
 
     fn read_environment(&self, node: &'a Node, container: &mut Container) {
-        let manifest = self.workload.manifest;
+        let manifest = &self.workload.manifest;
         for item in items(node, "envFrom") {
             let Some(source) = self.reference(item, 1).filter(|_| container.size() <= MAX_EXPANDED_BYTES) else {
                 continue;

@@ -3,6 +3,7 @@
 mod backend;
 mod check_script;
 mod haproxy;
+mod includes;
 mod keepalived;
 mod nginx;
 mod record;

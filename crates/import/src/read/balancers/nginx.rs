@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ha_lab_systems::sort;
 
+use super::includes::Includes;
 use super::record::{self, MAX_SERVERS, Server, Values, known};
 use super::syntax::{self, Dialect, Statement};
 use crate::containers::Platform;
@@ -48,7 +49,9 @@ const HARMLESS_INCLUDES: [&str; 6] =
 
 pub(super) fn score(source: &Source) -> usize {
     let keywords = syntax::keywords(source, &KEYWORDS);
-    if source.text.contains(';') && source.text.contains('{') { keywords.len() } else { 0 }
+    // A main file may do nothing but include the others.
+    let is_main = syntax::keywords(source, &["http", "include"]).len() == 2;
+    if source.text.contains(';') && source.text.contains('{') { keywords.len() + usize::from(is_main) } else { 0 }
 }
 
 /// Whether a word is the name of a directive that matters here, and so can't be the argument of another.
@@ -158,7 +161,10 @@ impl<'a> Configuration<'a> {
 
 pub(super) fn read(sources: &[&Source], context: &Context<'_>) -> Result<Vec<Part>, ImportError> {
     let mut part = Part::new("nginx");
-    let files = sources.iter().map(|source| syntax::parse(source, Dialect::Nginx, &mut part.notes));
+    let files = sources.iter().map(|source| {
+        let statements = syntax::parse(source, Dialect::Nginx, &mut part.notes)?;
+        Includes::new(&context.inventory.texts).expand(statements, 0, &mut part)
+    });
     let files = files.collect::<Result<Vec<_>, _>>()?;
     let http = files.iter().flatten().find(|statement| statement.name() == "http");
     let http = http.map(|http| Scope::default().with(&http.block)).unwrap_or_default();

@@ -111,7 +111,7 @@ pub(super) fn filled(text: &str) -> String {
     }
 }
 
-/// Returns a server for each copy of a Compose service, whose name resolves to all of them.
+/// Returns a server for each copy of a service, whose name leads to all of them.
 pub(super) fn copies<'a>(server: Server<'a>, context: &Context<'_>) -> Vec<Server<'a>> {
     match context.inventory.deployment.service(server.host()).filter(|service| service.copies.len() > 1) {
         Some(service) => {
@@ -181,10 +181,7 @@ pub(super) fn check_own_host(part: &mut Part, sources: &[&Source], context: &Con
     };
     let host = sources.iter().find_map(|source| source.member.as_ref()?.host.as_ref());
     let is_local = |name: &String| {
-        ["unix", "localhost", "[::1", "0.0.0.0"].contains(&name.as_str())
-            || name.starts_with("127.")
-            || name.starts_with("unix@")
-            || name.starts_with('/')
+        crate::names::is_loopback(name) || name == "unix" || name.starts_with("unix@") || name.starts_with('/')
     };
     let is_in_project = |name: &String| {
         let service = context.inventory.deployment.service(name);

@@ -97,12 +97,19 @@ pub(super) fn read(sources: &[&Source], options: &Options) -> Part {
         masters.extend(master);
     }
     let chosen = if masters.is_empty() { 0 } else { part.choose(masters.clone(), &options.pick, 0) };
-    let mut monitoring = 0;
+    let (mut monitoring, mut local) = (0, Vec::new());
     for (source, lines) in &sentinels {
         let own: Vec<_> =
             lines.iter().filter(|line| line.master.is_some() && line.master.as_ref() == masters.get(chosen)).collect();
         monitoring += usize::from(own.iter().any(|line| line.name == "monitor"));
+        let monitor = own.iter().find(|line| line.name == "monitor" && crate::names::is_loopback(&line.arguments[0]));
+        // In an image's file, the address is usually a placeholder.
+        local.extend(monitor.filter(|_| source.member.is_none()).map(|line| source.place(line.line)));
         read_sentinel(source, &own, &mut part);
+    }
+    let is_reported = part.defects.iter().any(|defect| matches!(defect.kind, DefectKind::SharedHost(..)));
+    if monitoring > 1 && local.len() == monitoring && !is_reported {
+        part.defect(DefectKind::LocalMaster, local.swap_remove(0), None);
     }
     if let Some(containers) = Machines::of_containers(sentinels.iter().map(|(source, _)| *source)) {
         part.others = containers;

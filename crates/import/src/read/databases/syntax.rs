@@ -36,7 +36,7 @@ pub(crate) fn key(line: &str) -> Option<&str> {
 /// Whether a file is a scenario or a lesson. These use the products' names for their settings too.
 pub(crate) fn is_lab_file(source: &Source) -> bool {
     const KEYS: [&str; 9] = ["database", "product", "preset", "system", "events", "scenario", "steps", "title", "pool"];
-    let is_json = source.text.trim_start().strip_prefix('{').is_some_and(|rest| rest.trim_start().starts_with('"'));
+    let is_json = crate::resource::is_json(&source.text) && !crate::containers::is_json_project(&source.text);
     // A tutorial's front matter has a title too.
     let is_markdown = source.text.lines().any(|line| line.starts_with("```"));
     is_json

@@ -47,7 +47,7 @@ impl Rules<'_> {
         let count = self.experiments.len();
         self.propose(topic, self.part.product, edits, patched.or(changed), faults);
         let experiment = self.experiments.get_mut(count)?;
-        experiment.diff = diff;
+        experiment.diff = diff.flatten();
         Some(experiment)
     }
 

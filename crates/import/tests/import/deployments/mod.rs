@@ -2,6 +2,8 @@
 
 mod reading;
 mod review;
+mod scope;
+mod validation;
 
 /// Returns a Deployment with more lines in its spec, its pod and its container.
 fn manifest(spec: &str, pod: &str, container: &str) -> String {

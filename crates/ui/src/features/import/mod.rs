@@ -13,7 +13,8 @@ mod review;
 mod view;
 
 use ha_lab_engine::scenario::Scenario;
-use ha_lab_import::{CountSource, ImportError, NodeCount, Options, Problem, import};
+use ha_lab_import::import_reached_app as import;
+use ha_lab_import::{CountSource, ImportError, NodeCount, Options, Problem};
 use ha_lab_view::export::file_name;
 use ha_lab_view::results::weak_spots;
 use yew::Html;

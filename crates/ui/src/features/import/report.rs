@@ -141,7 +141,7 @@ fn disruptions(reviewed: &Reviewed, lab: &Lab, open: Option<&Callback<Run>>) -> 
             <div class="im-runs im-disruptions" data-testid="disruptions">
                 { for reviewed.review.disruptions.iter().enumerate().map(run) }
             </div>
-            <p class="fine">{ t.disruptions_method }</p>
+            <p class="fine">{ ha_lab_view::analysis::review::disruptions_method(lab.lang(), &reviewed.import) }</p>
         </>
     }
 }

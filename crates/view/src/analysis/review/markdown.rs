@@ -89,7 +89,7 @@ impl Report<'_> {
         }
         self.heading(2, lang.review().disruptions);
         self.list(items.into_iter());
-        self.paragraph(lang.review().disruptions_method);
+        self.paragraph(&super::disruptions_method(lang, imported));
     }
 
     fn questions(&mut self, review: &Review) {
@@ -180,7 +180,7 @@ impl Report<'_> {
 fn fenced(listing: &str) -> String {
     let fence = "`".repeat(listing.split(|ch| ch != '`').map(str::len).max().unwrap_or(0).max(2) + 1);
     let language = if listing.starts_with("--- ") { "diff" } else { "sh" };
-    format!("{fence}{language}\n{}\n{fence}", listing.lines().collect::<Vec<_>>().join("\n"))
+    format!("{fence}{language}\n{}\n{fence}", listing.trim_end_matches('\n'))
 }
 
 /// Returns a text's columns in a terminal. It only pads tables, which doesn't justify Unicode's width tables in the page.

@@ -4,7 +4,7 @@ mod markdown;
 
 use ha_lab_engine::scenario::{Scenario, Text};
 use ha_lab_import::Import;
-use ha_lab_import::review::{DeploymentTopic, Finding, Question, Review, Topic};
+use ha_lab_import::review::{Finding, Question, Review};
 use ha_lab_sim::SimTime;
 use ha_lab_study::faults::{FaultRun, Row, has_verdict};
 use ha_lab_text::{Lang, Names, review as i18n};
@@ -87,6 +87,14 @@ pub fn disruption(lang: Lang, run: &FaultRun) -> Outcome {
     Outcome { label: i18n::deployment::disruption(lang, &run.fault), text: i18n::deployment::cost(lang, run) }
 }
 
+/// Says what the costs of a Deployment's disruptions assume, and how they were measured.
+#[doc(hidden)]
+pub fn disruptions_method(lang: Lang, imported: &Import) -> String {
+    let method = lang.review().disruptions_method;
+    i18n::questions::caveat(lang, &imported.caveats())
+        .map_or_else(|| method.to_owned(), |caveat| i18n::story(lang, &caveat, method))
+}
+
 /// Returns the scenario that replays one of a Deployment's disruptions, and the time at which to open it.
 #[doc(hidden)]
 pub fn disruption_replay(run: &FaultRun, imported: &Import) -> (Scenario, SimTime) {
@@ -113,10 +121,6 @@ fn is_broken(imported: &Import, review: &Review) -> bool {
         || review
             .findings
             .iter()
-            .any(|finding| finding.experiment.topic == Topic::Deployment(DeploymentTopic::OneReplica))
-        || review
-            .findings
-            .iter()
             .any(|finding| finding.experiment.follow_ups.is_empty() && finding.runs[0].outcome.is_lasting())
 }
 
@@ -140,6 +144,7 @@ fn has_worse_answer(review: &Review) -> bool {
 pub fn verdict_name(imported: &Import, review: &Review) -> &'static str {
     let is_conditional = rests_on_assumption(review)
         || imported.has_gaps()
+        || !imported.caveats().is_empty()
         || has_worse_answer(review)
         || imported.startup().is_some_and(|startup| startup.is_assumed)
         || !imported.scenario.machines.assumed.is_empty()
@@ -154,10 +159,25 @@ pub fn summary(lang: Lang, imported: &Import, review: &Review, names: &Names) ->
     let is_all_clear = |line: &&mut String| {
         [true, false].iter().any(|is_complete| **line == ha_lab_text::faults::single_points(lang, &[], *is_complete))
     };
-    if let Some(line) = lines.iter_mut().find(is_all_clear) {
-        if is_broken(imported, review) {
+    let runs = || review.rows.iter().map(Row::worst);
+    let has_one_pod = imported
+        .scenario
+        .service
+        .as_ref()
+        .is_some_and(|service| service.kubernetes.is_some() && service.app.nodes == 1);
+    let assumed: Vec<String> = imported.scenario.machines.assumed.iter().map(|on| names.target(lang, *on)).collect();
+    let survives = lines
+        .first_mut()
+        .filter(|line| is_all_clear(line) || **line == ha_lab_text::faults::conditional_verdict(lang, &assumed));
+    let longest_us = runs().filter(|run| run.outcome.ends_up()).map(|run| run.downtime_us).max().unwrap_or(0);
+    if let Some(line) = survives {
+        if has_one_pod && longest_us > 0 {
+            *line = i18n::deployment::recovers_after(lang, longest_us);
+        } else if !assumed.is_empty() && is_broken(imported, review) {
+            *line = i18n::story(lang, line, lang.review().also_broken);
+        } else if is_broken(imported, review) {
             lang.review().see_above.clone_into(line);
-        } else if imported.scenario.network.zones.is_empty() {
+        } else if imported.scenario.network.zones.is_empty() && assumed.is_empty() {
             *line = i18n::story(lang, line, lang.review().own_hosts);
         }
     } else if let Some(line) = lines.first_mut().filter(|_| rests_on_assumption(review)) {
@@ -165,6 +185,7 @@ pub fn summary(lang: Lang, imported: &Import, review: &Review, names: &Names) ->
     }
     lines.extend(has_worse_answer(review).then(|| lang.review().has_worse_answer.to_owned()));
     lines.extend(imported.has_gaps().then(|| lang.review().has_gaps.to_owned()));
+    lines.extend(i18n::questions::caveat(lang, &imported.caveats()));
     lines
 }
 

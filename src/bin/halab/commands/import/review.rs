@@ -31,7 +31,7 @@ pub struct Args {
 /// Runs the review. If it is interrupted, it has the failures so far and no findings.
 pub fn run(imported: &Import) -> (Review, ExitCode) {
     let label = |jobs: u64| tr!("{jobs} steps of the review", "评审的 {jobs} 个步骤");
-    progress::track(pick("review", "评审"), |progress| {
+    progress::track_anywhere(pick("review", "评审"), |progress| {
         let review = Plan::new(imported).run(progress::cores(), progress);
         let is_stopped = progress.is_stopped();
         (review, if is_stopped { progress::finish(progress.done(), progress.all(), label) } else { ExitCode::SUCCESS })

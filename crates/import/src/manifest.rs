@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use ha_lab_typed::yaml::{Content, Entry, Node};
 
-use super::compose::Environment;
 use crate::ImportError;
+use crate::containers::Environment;
 use crate::document::Document;
 use crate::report::Place;
 use crate::source::Source;
@@ -14,7 +14,7 @@ use crate::template;
 /// How far ahead a word of a scalar is looked for in the file. An escaped word is not found at all.
 const LOOK_AHEAD_BYTES: usize = 300;
 
-pub(super) struct Manifest {
+pub(crate) struct Manifest {
     pub source: Source,
     document: Document,
     /// The position of each line in the text.
@@ -24,12 +24,12 @@ pub(super) struct Manifest {
 }
 
 /// Returns the node at a path of keys, which may be empty.
-pub(super) fn at<'a>(node: &'a Node, path: &str) -> Option<&'a Node> {
+pub(crate) fn at<'a>(node: &'a Node, path: &str) -> Option<&'a Node> {
     path.split_terminator('.').try_fold(node, Node::get)
 }
 
 /// Returns the items of the list at a path. A scalar is a list of one.
-pub(super) fn items<'a>(node: &'a Node, path: &str) -> &'a [Node] {
+pub(crate) fn items<'a>(node: &'a Node, path: &str) -> &'a [Node] {
     match at(node, path) {
         Some(Node { content: Content::List(items), .. }) => items,
         Some(scalar) if scalar.text().is_some() => std::slice::from_ref(scalar),
@@ -37,7 +37,7 @@ pub(super) fn items<'a>(node: &'a Node, path: &str) -> &'a [Node] {
     }
 }
 
-pub(super) fn entries<'a>(node: &'a Node, path: &str) -> &'a [Entry] {
+pub(crate) fn entries<'a>(node: &'a Node, path: &str) -> &'a [Entry] {
     at(node, path).and_then(Node::entries).unwrap_or_default()
 }
 
@@ -49,6 +49,21 @@ impl Manifest {
 
     pub fn root(&self) -> &Node {
         &self.document.root
+    }
+
+    /// Returns a copy of a node with the texts that it has in the file.
+    pub fn as_written(&self, node: &Node) -> Node {
+        fn restore(node: &mut Node, document: &Document) {
+            match (document.text(node), &mut node.content) {
+                (Some(written), Content::Plain(text) | Content::Quoted(text)) => *text = written,
+                (_, Content::List(items)) => items.iter_mut().for_each(|item| restore(item, document)),
+                (_, Content::Map(entries)) => entries.iter_mut().for_each(|entry| restore(&mut entry.value, document)),
+                _ => {}
+            }
+        }
+        let mut copy = node.clone();
+        restore(&mut copy, &self.document);
+        copy
     }
 
     pub fn place(&self, node: &Node) -> Place {

@@ -1,21 +1,27 @@
 //! Finds the Kubernetes resources in a file: YAML documents, JSON objects, and the items of lists.
 
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
 use ha_lab_typed::yaml::{Content, Node};
 
-use super::DeploymentProblem;
-use crate::document::Document;
+use crate::manifest::Manifest;
 use crate::read::{indent, is_lab_file, key};
 use crate::source::Source;
-use crate::{File, ImportError, Place, template, transcript};
+use crate::{ImportError, Place, transcript};
 
-/// The kinds that the scenario depends on. A document of another kind may be malformed.
-const KINDS: [&str; 4] = ["Deployment", "Service", "PodDisruptionBudget", "HorizontalPodAutoscaler"];
+/// The kinds that are read. They are recognized in any case, although the API server is strict.
+const KINDS: &str =
+    "Deployment StatefulSet DaemonSet Pod Service PodDisruptionBudget HorizontalPodAutoscaler ConfigMap Secret";
+const WORKLOADS: [&str; 7] =
+    ["StatefulSet", "Deployment", "ReplicaSet", "ReplicationController", "DaemonSet", "Pod", "postgresql"];
 
-/// A resource, whose nodes have the line numbers of its file.
-pub(super) struct Resource {
+/// A resource, whose nodes have the line numbers of its document.
+pub(crate) struct Resource {
     pub id: ResourceId,
     pub kind: String,
     pub node: Node,
+    pub manifest: Rc<Manifest>,
 }
 
 /// A file's name, and an index among its resources. Unlike a line, it survives edits.
@@ -27,15 +33,15 @@ pub(crate) struct ResourceId {
 
 /// A value in a resource, and the line of its key.
 #[derive(Clone, Copy)]
-pub(super) struct Field<'a> {
-    file: &'a str,
+pub(crate) struct Field<'a> {
+    source: &'a Source,
     line: usize,
     pub node: &'a Node,
 }
 
 impl Resource {
     pub fn root(&self) -> Field<'_> {
-        Field { file: &self.id.file, line: self.node.line, node: &self.node }
+        Field { source: &self.manifest.source, line: self.node.line, node: &self.node }
     }
 
     pub fn name(&self) -> &str {
@@ -51,6 +57,24 @@ impl Resource {
         format!("{}/{}", self.kind, self.name())
     }
 
+    pub fn is_workload(&self) -> bool {
+        WORKLOADS.contains(&self.kind.as_str())
+    }
+
+    /// Whether the controller of another workload has made this one.
+    pub fn is_owned_by(&self, other: &Self) -> bool {
+        let is_owner = |owner: &Field| {
+            let (kind, name) = (owner.text("kind"), owner.text("name"));
+            // A list may have a Deployment and its pods, but not the ReplicaSet between them.
+            let is_indirect = kind == "ReplicaSet" && other.kind == "Deployment";
+            kind == other.kind && name == other.name()
+                || is_indirect && name.rsplit_once('-').is_some_and(|(start, _)| start == other.name())
+        };
+        self.root().items("metadata.ownerReferences").iter().any(is_owner)
+            && other.is_workload()
+            && (other.namespace() == self.namespace() || self.root().get("metadata.namespace").is_none())
+    }
+
     /// Whether a controller has made it from a workload, as `kubectl get all` shows.
     pub fn is_generated(&self) -> bool {
         matches!(self.kind.as_str(), "Pod" | "ReplicaSet") && self.root().stated("metadata.ownerReferences").is_some()
@@ -59,7 +83,7 @@ impl Resource {
 
 impl<'a> Field<'a> {
     pub fn place(self) -> Place {
-        Place::new(self.file, self.line)
+        self.source.place(self.line)
     }
 
     /// Returns the entries of a mapping that aren't null.
@@ -112,31 +136,28 @@ pub(crate) fn is_manifest(text: &str) -> bool {
     !documents(&Source::new("", text)).is_empty()
 }
 
-pub(super) fn read(file: &File) -> Result<Vec<Resource>, ImportError> {
-    let mut resources = Vec::new();
-    for source in documents(&Source::new(&file.name, &file.text)) {
-        let root = match parse(&source) {
-            Ok(root) => root,
-            Err(error) if source.text.lines().any(names_needed_kind) => return Err(error),
-            Err(_) => continue,
-        };
-        let kind_of = |node: &Node| node.get("kind").and_then(Node::text).map(str::to_owned);
+/// Adds the resources of one of a file's [`documents`] to the file's earlier ones.
+pub(crate) fn read(document: &Source, resources: &mut Vec<Resource>) -> Result<(), ImportError> {
+    let manifest = Rc::new(Manifest::parse(document.clone(), None)?);
+    let root = manifest.root();
+    let nodes = match root.get("items").or(root.get("objects")).map(|list| &list.content) {
+        Some(Content::List(items)) => items,
+        _ => std::slice::from_ref(root),
+    };
+    for node in nodes {
         // The items of the API's own lists, such as a `DeploymentList`, have no kind.
-        let item_kind = kind_of(&root).unwrap_or_default().trim_end_matches("List").to_owned();
-        let nodes = match root.get("items").or(root.get("objects")).map(|list| &list.content) {
-            Some(Content::List(items)) => items.clone(),
-            _ => vec![root],
-        };
-        for node in nodes {
-            let id = ResourceId { file: file.name.clone(), index: resources.len() };
-            resources.push(Resource { id, kind: kind_of(&node).unwrap_or_else(|| item_kind.clone()), node });
-        }
+        let written = node.get("kind").or(root.get("kind")).map(|kind| manifest.text(kind)).unwrap_or_default();
+        let written = written.trim_end_matches("List");
+        let kind = known_kind(written).unwrap_or(written).to_owned();
+        let id = ResourceId { file: document.name.clone(), index: resources.len() };
+        resources.push(Resource { id, kind, node: manifest.as_written(node), manifest: Rc::clone(&manifest) });
     }
-    Ok(resources)
+    Ok(())
 }
 
-fn names_needed_kind(line: &str) -> bool {
-    line.contains("kind") && line.split(|ch: char| !ch.is_alphabetic()).any(|word| KINDS.contains(&word))
+/// Returns the right spelling of a kind that is read.
+pub(crate) fn known_kind(written: &str) -> Option<&'static str> {
+    KINDS.split(' ').find(|kind| kind.eq_ignore_ascii_case(written))
 }
 
 /// Returns the YAML documents and JSON objects of a file that are resources.
@@ -155,9 +176,18 @@ pub(crate) fn documents(file: &Source) -> Vec<Source> {
     };
     let mut documents = Vec::new();
     for piece in pieces {
-        let mut current = Source::empty(&file.name);
+        let (mut current, mut keys) = (Source::empty(&file.name), BTreeSet::new());
         for (line, text) in piece.lines() {
             let is_separator = transcript::separates_manifests(text);
+            // `cat` joins files without a separator, so a repeated `apiVersion` or `kind` starts the next resource.
+            let top_key = key(text).filter(|_| indent(text) == 0).unwrap_or_default();
+            if matches!(top_key, "apiVersion" | "kind") && keys.contains(top_key) && keys.contains("metadata") {
+                documents.push(std::mem::replace(&mut current, Source::empty(&file.name)));
+            }
+            if current.text.is_empty() {
+                keys.clear();
+            }
+            keys.insert(top_key);
             if !is_separator {
                 current.push(text, piece.place(line));
             }
@@ -171,7 +201,7 @@ pub(crate) fn documents(file: &Source) -> Vec<Source> {
     documents
 }
 
-pub(super) fn is_json(text: &str) -> bool {
+pub(crate) fn is_json(text: &str) -> bool {
     let start = text.trim_start_matches('\u{feff}').trim_start();
     start.strip_prefix('{').is_some_and(|rest| rest.trim_start().starts_with('"'))
 }
@@ -188,47 +218,4 @@ fn is_resource(text: &str) -> bool {
                 keys().any(|own| own == (margin, wanted))
             }
     })
-}
-
-fn parse(source: &Source) -> Result<Node, ImportError> {
-    if let Some(line) = first_template_line(source) {
-        return Err(DeploymentProblem::Template.at(source.place(line)));
-    }
-    let document = Document::parse(source, &[])?;
-    let mut root = document.root.clone();
-    restore(&mut root, &document, source);
-    Ok(root)
-}
-
-/// Returns the first line that may add or remove fields. Templates in a block scalar are for the app or a sidecar.
-fn first_template_line(source: &Source) -> Option<usize> {
-    let mut block = None;
-    for (number, line) in source.lines().filter(|(_, line)| !line.trim().is_empty()) {
-        if block.is_some_and(|outer| indent(line) > outer) {
-            continue;
-        }
-        let text = line.trim();
-        if template::is_control_line(text) || template::expression_len(text) == Some(text.len()) {
-            return Some(number);
-        }
-        let last = text.split(" #").next().and_then(|code| code.split_whitespace().last()).unwrap_or_default();
-        block = last.starts_with(['|', '>']).then(|| indent(line));
-    }
-    None
-}
-
-/// Gives the nodes the texts and the line numbers that they have in the file.
-fn restore(node: &mut Node, document: &Document, source: &Source) {
-    node.line = source.place(node.line).line;
-    match (document.text(node), &mut node.content) {
-        (Some(written), Content::Plain(text) | Content::Quoted(text)) => *text = written,
-        (_, Content::List(items)) => items.iter_mut().for_each(|item| restore(item, document, source)),
-        (_, Content::Map(entries)) => {
-            for entry in entries {
-                entry.line = source.place(entry.line).line;
-                restore(&mut entry.value, document, source);
-            }
-        }
-        _ => {}
-    }
 }

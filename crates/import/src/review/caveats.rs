@@ -1,0 +1,51 @@
+//! What the lab has left out, although it can change where pods run, when they are evicted, or how many there are.
+
+use ha_lab_systems::sort;
+
+use super::{Assumption, DeploymentTopic, Topic};
+use crate::{DeploymentNote, Foreign, Import, Note, ScopeNote};
+
+/// The starts of such fields' names in the report.
+const FIELDS: &str = "spec.paused pod.node pod.hostNetwork pod.priority pod.preemptionPolicy pod.schedul pod.resource pod.overhead \
+    pod.runtimeClassName pod.readinessGates container.resources affinity podAntiAffinity topologySpreadConstraints tolerations \
+    volumes HorizontalPodAutoscaler";
+const KINDS: [&str; 5] = ["ScaledObject/", "VerticalPodAutoscaler/", "ResourceQuota/", "Rollout/", "Canary/"];
+
+impl Import {
+    /// Returns the assumptions under which the results hold, in spite of what isn't simulated.
+    #[doc(hidden)]
+    pub fn caveats(&self) -> Vec<Assumption> {
+        let fields = self.unmodelled.iter().filter(|_| self.workload.is_some()).map(|row| row.setting.as_str());
+        let mut names: Vec<&str> =
+            fields.filter(|name| FIELDS.split(' ').any(|start| name.starts_with(start))).collect();
+        let mut has_kustomization = false;
+        for note in &self.notes {
+            match note {
+                Note::Scope(ScopeNote::Foreign(_, Foreign::Kustomize)) => has_kustomization = true,
+                Note::Deployment(DeploymentNote::SharedSelector(_, name) | DeploymentNote::UnknownField(name, _)) => {
+                    names.push(name);
+                }
+                Note::Deployment(DeploymentNote::OtherResources(titles)) => {
+                    names.extend(
+                        titles
+                            .iter()
+                            .map(String::as_str)
+                            .filter(|title| KINDS.iter().any(|kind| title.starts_with(kind))),
+                    );
+                }
+                _ => {}
+            }
+        }
+        let names = sort::distinct(names.into_iter().map(str::to_owned));
+        let left_out = (!names.is_empty()).then_some(Assumption::NoEffect(names));
+        has_kustomization.then_some(Assumption::NotKustomized).into_iter().chain(left_out).collect()
+    }
+
+    /// Returns the caveats of one finding. How a single pod starts and stops doesn't depend on scheduling.
+    pub(super) fn caveats_for(&self, topic: Topic) -> impl Iterator<Item = Assumption> {
+        use DeploymentTopic::{NoPreStop, NoReadiness, NoReadinessOrPreStop, SlowStart};
+        let is_about_one_pod =
+            matches!(topic, Topic::Deployment(NoPreStop | NoReadiness | NoReadinessOrPreStop | SlowStart));
+        self.caveats().into_iter().filter(move |caveat| !is_about_one_pod || *caveat == Assumption::NotKustomized)
+    }
+}
