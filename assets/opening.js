@@ -17,7 +17,7 @@
 
   const root = document.documentElement, notice = document.getElementById('start');
   const label = notice?.firstElementChild, json = document.getElementById('opening')?.textContent;
-  if (!notice || !label) return;
+  if (!notice || !label || 'unsupported' in root.dataset) return;
   const showWait = (hasClick = false) => {
     const [loading, promise] = root.lang === 'en' ? ['Loading…', ' Your click will take effect in a moment.'] : ['正在加载…', '完成后会执行你的操作。'];
     label.textContent = hasClick ? loading + promise : loading;

@@ -18,6 +18,11 @@
   root.toggleAttribute('data-details', (query.get('details') ?? kept('details')) === '1');
   const say = (en, zh) => root.lang === 'en' ? en : zh;
 
+  // The newest features that the lab needs. assets/embed/ha-lab.js has the same check.
+  const isSupported = 'adoptedStyleSheets' in document && 'DecompressionStream' in window
+    && CSS.supports('(color: color-mix(in srgb, red, red)) and selector(:has(a))');
+  root.toggleAttribute('data-unsupported', !isSupported);
+
   // An embedded lab pauses while it isn't visible. Slide decks report the current slide by message.
   if (query.has('embed')) {
     // A lesson needs the full lab.
@@ -77,11 +82,13 @@
     const session = saved();
     const add = (parent, tag, content, more) => Object.assign(parent.appendChild(document.createElement(tag)), { textContent: content, ...more });
     const app = document.getElementById('app');
-    app.replaceChildren();
-    const page = add(app, 'main', '', { className: 'shell failure', role: 'alert' });
-    if (root.dataset.embed) add(page, 'img', '', { src: 'ha-lab.svg', alt: '' });
+    app.textContent = '';
+    const page = add(app, 'main', '', { className: 'shell failure' });
+    page.setAttribute('role', 'alert');
+    if (root.dataset.embed || !isSupported) add(page, 'img', '', { src: 'ha-lab.svg', alt: '' });
     add(page, 'h1', title);
     add(page, 'p', text);
+    if (!isSupported) return;
     if (root.dataset.panic && session) {
       add(page, 'p', say('Seed: ', '种子：') + JSON.parse(session).seed);
       const row = add(page, 'p', '', { className: 'row' });
@@ -98,14 +105,16 @@
     add(report, 'pre', detail + (root.dataset.panic && session ? '\n\n' + session : ''), { tabIndex: 0 });
   };
   const missing = (detail) => {
-    fail(say('HA Lab could not start', '实验室无法启动'), /DecompressionStream/.test(detail)
-      ? say('This browser is too old to unpack this page. Use Chrome 80, Firefox 113, Safari 16.4 or later.',
-            '此浏览器版本过旧，无法解压本页面。请使用 Chrome 80、Firefox 113、Safari 16.4 或更新的版本。')
-      : typeof WebAssembly === 'object'
+    fail(say('HA Lab could not start', '实验室无法启动'), typeof WebAssembly === 'object'
       ? say('Part of the page failed to load. Check your connection, or try a newer browser.', '页面没有加载完整。请检查网络连接，或换用较新的浏览器。')
       : say('HA Lab needs WebAssembly, which this browser does not support or has disabled.',
             '实验室需要 WebAssembly，但此浏览器不支持或已禁用它。'), String(detail));
   };
+
+  if (!isSupported) {
+    return addEventListener('DOMContentLoaded', () => fail(say('This browser is too old', '浏览器版本过旧'),
+      say('HA Lab needs Safari 16.4, Chrome 111, Firefox 121 or later.', '实验室需要 Safari 16.4、Chrome 111、Firefox 121 或更新的版本。')));
+  }
 
   const cannotLoad = (detail) => { if (!root.dataset.ready) missing(detail) };
   addEventListener('error', (e) => cannotLoad(e.message || e.target.src || e.target.href || e.type), true);

@@ -9,7 +9,9 @@ if (!customElements.get('ha-lab')) {
   // Files have no origin that a message could name.
   const origins = home.protocol === 'file:' ? ['null', 'file://'] : [home.origin];
   const target = home.protocol === 'file:' ? '*' : home.origin;
-  const runs = typeof WebAssembly === 'object';
+  const isSupported = 'adoptedStyleSheets' in document && 'DecompressionStream' in window
+    && CSS.supports('(color: color-mix(in srgb, red, red)) and selector(:has(a))');
+  const runs = isSupported && typeof WebAssembly === 'object';
 
   const OPTIONS = ['scenario', 'seed', 'start', 'end', 'controls', 'autoplay', 'loop'];
   const SOURCES = ['scenario', 'moment', 'yaml', 'src', 'lesson'];
@@ -18,9 +20,8 @@ if (!customElements.get('ha-lab')) {
   // Between the margins of A4 and Letter, in pixels.
   const PAPER_WIDTH = 640;
 
-  const styles = new CSSStyleSheet();
   // The frame's transition reports changes of the inherited colour or visibility.
-  styles.replaceSync(`:host, iframe, img { display: block } :host([hidden]) { display: none }
+  const css = `:host, iframe, img { display: block } :host([hidden]) { display: none }
     iframe { width: 100%; border: 0; transition: color 1ms, visibility 1ms }
     slot { color: color-mix(in srgb, currentColor, currentColor) }
     a { word-break: break-all } pre { overflow: auto }
@@ -38,7 +39,7 @@ if (!customElements.get('ha-lab')) {
       div { overflow: clip; break-inside: avoid } :is(.own, .poster) iframe, .own > [name=poster] { display: none }
       .runs a { font-size: small }
       iframe { width: var(--width, 100%); scale: var(--scale); transform-origin: 0 0; margin-bottom: var(--saved) }
-    }`);
+    }`;
 
   /** @type {<Tag extends keyof HTMLElementTagNameMap>(tag: Tag, more?: Fields) => HTMLElementTagNameMap[Tag]} */
   const make = (tag, more) => Object.assign(document.createElement(tag), more);
@@ -89,6 +90,7 @@ if (!customElements.get('ha-lab')) {
     #slot = make('slot');
     #link = make('a');
     #source = make('pre');
+    #notice = make('p');
     /** @type {HTMLIFrameElement | undefined} */
     #frame;
     /** Stops the listeners and observers on removal. @type {AbortController | undefined} */
@@ -107,8 +109,10 @@ if (!customElements.get('ha-lab')) {
     constructor() {
       super();
       const root = this.attachShadow({ mode: 'open' });
-      root.adoptedStyleSheets = [styles];
+      if (isSupported) (root.adoptedStyleSheets = [new CSSStyleSheet()])[0].replaceSync(css);
+      else root.append(make('style', { textContent: css }));
       root.appendChild(this.#box).append(this.#slot, make('slot', { name: 'poster' }), this.#source, this.#link);
+      if (!isSupported) root.append(this.#notice);
       this.#box.classList.toggle('runs', runs);
     }
 
@@ -179,9 +183,11 @@ if (!customElements.get('ha-lab')) {
       const fields = Object.fromEntries([...OPTIONS, ...SOURCES].map((name) => [name, this.getAttribute(name)]));
       fields.yaml = this.#yaml = this.#inlineYaml();
       this.#point(fields);
+      const isChinese = /^zh/i.test(this.#looks().lang);
+      this.#notice.textContent = isChinese ? '实验室需要 Safari 16.4、Chrome 111、Firefox 121 或更新的版本。'
+        : 'HA Lab needs Safari 16.4, Chrome 111, Firefox 121 or later.';
       if (!runs) return;
-      const looks = this.#looks();
-      const title = this.title || (/^zh/i.test(looks.lang) ? '高可用实验室' : 'HA Lab');
+      const title = this.title || (isChinese ? '高可用实验室' : 'HA Lab');
       const name = 'ha-lab-' + [...document.querySelectorAll('ha-lab')].indexOf(this);
       const frame = make('iframe', { loading: 'lazy', title, name }), before = this.#frame;
       [this.#frame, this.#queue, this.#look, this.#shown] = [frame, this.#queue ?? [], '', true];

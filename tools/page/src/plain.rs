@@ -33,6 +33,7 @@ const unpacked = (packed) => new Response(new Blob([Uint8Array.from(atob(packed)
   .stream().pipeThrough(new DecompressionStream('gzip')));
 window.haLabTexts = () => unpacked('%TEXTS%').json();
 (async () => {
+  if ('unsupported' in document.documentElement.dataset) return;
   const worker = `onmessage = ({ data }) => (${program})()({ module_or_path: data })`;
   document.querySelector('meta[name=ha-lab-worker]').content = URL.createObjectURL(new Blob([worker], { type: 'text/javascript' }));
   await program()({ module_or_path: await unpacked('%PACKED%').arrayBuffer() });

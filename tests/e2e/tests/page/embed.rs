@@ -519,9 +519,24 @@ fn without_webassembly_there_is_a_picture_and_a_link() {
 }
 
 #[test]
-fn the_script_has_at_most_16_kb() {
+fn an_old_browser_keeps_the_picture_or_the_poster_and_names_the_versions() {
+    let server = host(&format!(
+        "<!doctype html><title>t</title><script>{}</script><script src=lab/ha-lab.js></script>
+         <ha-lab id=a scenario=crash></ha-lab><ha-lab id=b lang=zh><p id=own slot=poster>Two masters</p></ha-lab>",
+        crate::loading::OLD_BROWSERS[0]
+    ));
+    let browser = open_browser(&server, DESKTOP);
+    until(&browser, "the picture is there", "a.shadowRoot.querySelector('img').offsetHeight > 100");
+    let found =
+        "const names = (lab, start) => lab.shadowRoot.querySelector('p').innerText.includes(start + ' Safari 16.4');
+        return [names(a, 'needs'), names(b, '需要'), own.checkVisibility(), a.shadowRoot.querySelector('iframe')]";
+    assert_eq!(browser.eval(found), json!([true, true, true, null]));
+}
+
+#[test]
+fn the_script_has_at_most_17_kb() {
     let bytes = fs::read(page_folder().join("ha-lab.js")).expect("the page is built").len();
-    assert!(bytes <= 16 * 1_024, "{bytes}");
+    assert!(bytes <= 17 * 1_024, "{bytes}");
 }
 
 #[test]

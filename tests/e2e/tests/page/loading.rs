@@ -249,3 +249,23 @@ fn after_a_panic_the_seed_is_shown_and_a_restart_leads_to_just_before_it() {
     });
     assert!(lab.clock() > 1.0, "the run resumes shortly before the panic");
 }
+
+/// Scripts that take away what Safari 16.3, Chrome 110 and Firefox 120 lack.
+pub const OLD_BROWSERS: [&str; 3] = [
+    "window.CSSStyleSheet = window.Node; for (const it of [Document, ShadowRoot]) delete it.prototype.adoptedStyleSheets",
+    "const real = CSS.supports; CSS.supports = (text) => real(text.replace('color-mix', 'unknown'))",
+    "const real = CSS.supports; CSS.supports = (text) => real(text.replace(':has', ':unknown'))",
+];
+
+#[test]
+fn an_old_browser_gets_the_versions_that_it_needs_and_no_program() {
+    for (script, query) in OLD_BROWSERS.into_iter().zip(["lang=en", "lang=zh&lesson=kubernetes", "embed"]) {
+        let lab = Lab::start(DESKTOP);
+        lab.before_each_page(&format!("{script}; window.fetch = () => window.hasFetched = true"));
+        lab.browser.goto(&format!("{}?{query}", lab.url()));
+        lab.wait_until("the picture is shown", || lab.browser.find(".failure[role='alert'] img").is_some());
+        let text = lab.css(".failure").text();
+        assert!(["Safari 16.4", "Chrome 111", "Firefox 121"].iter().all(|version| text.contains(version)), "{text}");
+        assert_eq!(lab.browser.eval("return 'hasFetched' in window"), false);
+    }
+}
