@@ -84,10 +84,7 @@ fn a_slow_start_needs_a_startup_probe() {
 #[ignore = "slow; ./dev ci runs it"]
 fn a_strategy_can_stop_all_pods_or_none() {
     let container = [PROBE, HOOK].concat();
-    finds(
-        manifest("replicas: 2\nstrategy:\n  type: Recreate # old", "", &container).trim_end(),
-        &[AllAtOnce, NoBudget],
-    );
+    finds(manifest("replicas: 2\nstrategy:\n  type: Recreate", "", &container).trim_end(), &[AllAtOnce, NoBudget]);
     finds(
         &(manifest("replicas: 3", ANTI_AFFINITY, &container) + &budget("minAvailable: '100%'")),
         &[RolloutBlocked, DrainBlocked],
@@ -98,4 +95,13 @@ fn a_strategy_can_stop_all_pods_or_none() {
 #[ignore = "slow; ./dev ci runs it"]
 fn a_database_gets_no_second_instance() {
     finds(&manifest("strategy: {type: Recreate}", "", &[PROBE, HOOK].concat()).replace("nginx", "mysql:8"), &[]);
+}
+
+#[test]
+#[ignore = "slow; ./dev ci runs it"]
+fn a_line_with_a_comment_has_its_finding_but_no_diff() {
+    let text = manifest("replicas: 2\nstrategy:\n  type: Recreate # plum-7731", "", &[PROBE, HOOK].concat());
+    let review = Plan::new(&import(&[File::new("f", text)], &Options::default()).unwrap()).run(2, &Progress::default());
+    let finding = review.findings.iter().find(|finding| finding.experiment.topic == Topic::Deployment(AllAtOnce));
+    assert_eq!(finding.unwrap().experiment.diff, None);
 }
