@@ -184,8 +184,8 @@ if (!customElements.get('ha-lab')) {
       fields.yaml = this.#yaml = this.#inlineYaml();
       this.#point(fields);
       const isChinese = /^zh/i.test(this.#looks().lang);
-      this.#notice.textContent = isChinese ? '实验室需要 Safari 16.4、Chrome 111、Firefox 121 或更新的版本。'
-        : 'HA Lab needs Safari 16.4, Chrome 111, Firefox 121 or later.';
+      this.#notice.textContent = isChinese ? '浏览器版本过旧。实验室需要 Safari 16.4、Chrome 111、Firefox 121 或更新的版本。'
+        : 'This browser is too old. HA Lab needs Safari 16.4, Chrome 111, Firefox 121 or later.';
       if (!runs) return;
       const title = this.title || (isChinese ? '高可用实验室' : 'HA Lab');
       const name = 'ha-lab-' + [...document.querySelectorAll('ha-lab')].indexOf(this);
