@@ -386,5 +386,5 @@ fn without_workers_the_page_simulates_on_its_main_thread() {
 fn a_browser_that_cannot_unpack_the_file_shows_an_error() {
     let (lab, _folder) = from_a_disk("delete window.DecompressionStream");
     lab.css(".failure[role='alert']").wait();
-    assert!(lab.css(".failure").text().contains("too old to unpack"));
+    assert!(lab.css(".failure").text().contains("needs Safari 16.4"));
 }
