@@ -245,7 +245,7 @@ pub enum Rule {
         /// The limit, including spares.
         most: u8,
     },
-    /// The number of copies must not exceed the number of workers.
+    /// There are more copies than workers. It is never reported, because the missing copies are placed as workers join.
     EnoughWorkers {
         /// The number of workers.
         count: u8,

@@ -131,6 +131,8 @@ impl Managed<'_> {
         let stall = stall(config.write_quorum(), ttl_us.min(limit_us as u64) as f64, &times);
         // Patroni replaces it only in the loop after its member key has expired.
         let stall = if config.agent().is_some() { patroni_stall(&config, ttl_us) } else { stall };
+        // Copies that wait for further workers can't fail.
+        let stall = stall.filter(|_| self.nodes > 1);
         let succession = Succession {
             write: write_nodes(&config),
             in_sync: agrees_in_sync(scenario),

@@ -156,10 +156,7 @@ fn check_workers(options: &Cluster, workers: &Workers, rules: &mut Checker<'_>) 
         let found = Actual::Counts(workers.count, workers.spares);
         rules.refuse(Rule::MostWorkers { most: max }, found, &[&at("spares"), &at("count")]);
     }
-    if workers.copies > workers.count {
-        let rule = Rule::EnoughWorkers { count: workers.count };
-        rules.refuse(rule, Actual::literal(workers.copies), &[&at("copies"), &at("count")]);
-    }
+
     if workers.min_in_sync > workers.copies {
         let rule = Rule::EnoughCopies { copies: workers.copies };
         rules.refuse(rule, Actual::literal(workers.min_in_sync), &[&at("min_in_sync"), &at("copies")]);
@@ -252,7 +249,7 @@ pub(super) fn failsafe(lease_config: &LeaseConfig) -> Option<Lease> {
 
 fn managed(cluster: &Cluster, jvm: Jvm, workers: &Workers, layout: &Layout) -> ClusterConfig {
     let shards = workers.shards.clamp(1, limits::SHARDS);
-    let copies = workers.copies.clamp(1, workers.count.max(1));
+    let copies = workers.copies.max(1);
     ClusterConfig {
         manager: EnsembleConfig::of(cluster, jvm, &layout.members),
         workers: Workers { shards, copies, ..workers.clone() },

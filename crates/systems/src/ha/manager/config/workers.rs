@@ -24,7 +24,7 @@ pub struct Workers {
     pub spares: u8,
     /// The number of shards.
     pub shards: u8,
-    /// The number of replicas of each shard.
+    /// The number of replicas of each shard. With fewer workers, the others are placed as workers join.
     pub copies: u8,
     /// When the owner of a shard acknowledges a write.
     pub replication: Replication,

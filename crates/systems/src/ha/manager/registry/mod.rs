@@ -124,6 +124,9 @@ pub struct Registry {
     copies_to_all: bool,
     /// Whether a replica that isn't in sync becomes owner when no other can.
     elects_unclean: bool,
+    /// Whether a planned move stands until it is done. A cluster that starts with too few workers gets several copies at once, and
+    /// would otherwise plan another move as each catches up, while the owner already carries out the last.
+    keeps_moves: bool,
 }
 
 /// The record of a worker that the manager considers alive.
@@ -292,7 +295,13 @@ impl Registry {
         let never_promoted = never_promoted.fold(0, |bits, index| bits | bit(index as u8));
 
         let (max_workers, copies_to_all) = (config.max_nodes() as u8, config.layout.balancers.is_empty());
-        let registry = Self { elects_unclean: cluster.workers.unclean_election, ..registry };
+        // Copies that the first workers can't hold are placed as others join.
+        let registry = Self {
+            copies: cluster.workers.copies.max(1),
+            keeps_moves: cluster.workers.copies > registry.copies,
+            elects_unclean: cluster.workers.unclean_election,
+            ..registry
+        };
         let registry = Self { durable, strict, no_failover: never_promoted, max_workers, copies_to_all, ..registry }
             .with_patroni_keys(config);
         if matches!(cluster.manager.protocol, Protocol::Zab(_)) { registry.with_sequences() } else { registry }
@@ -338,6 +347,7 @@ impl Registry {
             max_workers: workers,
             copies_to_all: false,
             elects_unclean: false,
+            keeps_moves: false,
         }
     }
 

@@ -140,8 +140,11 @@ impl Registry {
 
     /// Recomputes all successors, which drops moves that are no longer needed.
     fn choose_successors(&mut self) {
-        for shard in &mut self.shards {
-            shard.successor = None;
+        for index in 0..self.shards.len() {
+            let shard = self.shards[index];
+            let is_kept = self.keeps_moves && shard.owner.is_some_and(|owner| self.is_active(owner));
+            self.shards[index].successor =
+                shard.successor.filter(|to| is_kept && self.is_active(*to) && self.may_follow(&shard, *to));
         }
         for index in 0..self.shards.len() {
             let shard = self.shards[index];
