@@ -10,7 +10,7 @@ use ha_lab_systems::ha::message::Timer;
 use ha_lab_systems::ha::shards::Database;
 use ha_lab_systems::ha::{Ha, Node};
 
-use super::quorum::{can_communicate, running};
+use super::quorum::{can_communicate, lacks_majority, reaches_majority, running, voters};
 
 /// Returns the manager's leader in the newest term, whether running or frozen.
 pub fn manager(world: &World<Ha>) -> Option<MachineId> {
@@ -25,6 +25,11 @@ pub fn registry(world: &World<Ha>) -> Option<Rc<Registry>> {
     if let Some(leader) = leader {
         return Some(Rc::clone(leader.registry()));
     }
+    newest_copy(world)
+}
+
+/// Returns the newest registry that a member has applied, or that a worker or a balancer has received.
+fn newest_copy(world: &World<Ha>) -> Option<Rc<Registry>> {
     let known = world.machines().filter_map(|(_, machine)| {
         let process = machine.process()?;
         let member_registry = process.member().map(Member::registry);
@@ -37,6 +42,39 @@ pub fn registry(world: &World<Ha>) -> Option<Rc<Registry>> {
     known.max_by_key(|registry| registry.revision())
 }
 
+/// What a manager has committed.
+#[doc(hidden)]
+pub struct Committed<'a> {
+    pub registry: Rc<Registry>,
+    /// The member that has applied the most, unless all are down.
+    pub member: Option<&'a Member>,
+    /// Whether a leader is timing the leases, and can commit.
+    pub has_leader: bool,
+    pub has_majority: bool,
+}
+
+impl<'a> Committed<'a> {
+    /// Returns the newest committed state that is in any machine's memory, or `None` in a system without a manager.
+    pub fn of(world: &'a World<Ha>) -> Option<Self> {
+        world.config().cluster()?;
+        let voters = voters(world)?;
+        let newest = voters.iter().filter_map(|id| member(world.machine(*id))).max_by_key(|member| member.committed());
+        let leader =
+            manager(world).filter(|id| reaches_majority(world, *id, &voters)).and_then(|id| member(world.machine(id)));
+        let is_current = |leader: &&Member| Some(leader.committed()) >= newest.map(Member::committed);
+        let leader = leader.filter(|leader| leader.serves_as_leader().is_some()).filter(is_current);
+        Some(Self {
+            registry: leader
+                .map(|leader| Rc::clone(leader.registry()))
+                .or_else(|| newest_copy(world))
+                .unwrap_or_default(),
+            member: leader.or(newest),
+            has_leader: leader.is_some(),
+            has_majority: leader.is_some() || !lacks_majority(world),
+        })
+    }
+}
+
 /// Returns the ensemble member running on a machine, if any.
 pub fn member(machine: &Machine<Ha>) -> Option<&Member> {
     machine.process().and_then(Node::member)
@@ -47,6 +85,10 @@ pub fn session_time_left(world: &World<Ha>, worker: u8) -> Option<Micros> {
     let machine = world.machine(manager(world)?);
     let leader = member(machine)?;
     leader.claims().find(|(holder, _)| *holder == worker)?;
+    // The timer now counts down to the next attempt to revoke it.
+    if leader.has_expired(worker) {
+        return Some(0);
+    }
     let now = machine.local(world.now());
     let left = |wanted: RegistryTimer| {
         let armed = machine.timers().iter().find(|armed| armed.timer == Timer::Registry(wanted));

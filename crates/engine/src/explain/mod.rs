@@ -71,6 +71,8 @@ pub use history::{faults, key_events};
 pub use incident::main_incident;
 #[doc(hidden)]
 pub use kubernetes::{ClusterState, Silence, cluster_state, pod_serves};
+#[doc(hidden)]
+pub use manager::Committed;
 pub use manager::{manager, member, registry, session_time_left};
 #[doc(hidden)]
 pub use obstacle::is_outside_group;

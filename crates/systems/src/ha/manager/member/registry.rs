@@ -92,6 +92,12 @@ impl Member {
         self.registry_server.leases.get(&worker).filter(|_| self.is_zab()).map(|lease_timer| lease_timer.ticks)
     }
 
+    /// On the leader: whether a worker's lease has expired, but isn't revoked yet.
+    #[doc(hidden)]
+    pub fn has_expired(&self, worker: u8) -> bool {
+        self.registry_server.leases.get(&worker).is_some_and(|lease_timer| lease_timer.expired)
+    }
+
     /// Returns the workers and balancers connected to this member.
     pub fn registry_clients(&self) -> impl Iterator<Item = MachineId> {
         self.registry_server.clients.keys().copied()
@@ -396,6 +402,12 @@ impl Member {
     /// Returns the number of watches on a znode at this member.
     pub fn watches_on(&self, path: Path) -> usize {
         self.registry_server.watches.on(path)
+    }
+
+    /// Returns the znodes that a client watches at this member.
+    #[doc(hidden)]
+    pub fn watches_of(&self, client: MachineId) -> impl Iterator<Item = Path> {
+        self.registry_server.watches.of(client)
     }
 
     /// Answers a client's read of a znode from the applied state, unless the client has seen a newer state.

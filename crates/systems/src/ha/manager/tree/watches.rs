@@ -52,6 +52,11 @@ impl Watches {
         self.nodes.iter().chain(&self.children).filter(|(watched, _)| *watched == path).count()
     }
 
+    /// Returns the nodes that a client watches.
+    pub(in crate::ha) fn of(&self, client: MachineId) -> impl Iterator<Item = Path> {
+        self.nodes.iter().chain(&self.children).filter(move |(_, watcher)| *watcher == client).map(|(path, _)| *path)
+    }
+
     /// Removes and returns the watches that a change of the tree fires.
     pub fn fire(&mut self, before: &Tree, after: &Tree) -> Vec<(MachineId, Path, Event)> {
         let mut fired = Vec::new();
