@@ -8,6 +8,7 @@ use ha_lab_systems::ha::shape::Decider;
 
 use super::data::{DataNews, PartitionNews};
 use super::explain::{describe_belief, describe_trouble, list, master_word};
+use super::manager::{ShardNews, step_of_shard};
 use super::{Lang, Names, Terminology, condition, count, duration};
 
 /// The facts that a caption reports.
@@ -31,6 +32,9 @@ pub struct Caption {
     /// What a partition has to do with the change of master.
     #[doc(hidden)]
     pub partition: Option<PartitionNews>,
+    /// What the situation means for the shards of a cluster.
+    #[doc(hidden)]
+    pub shards: Option<ShardNews>,
 }
 
 /// How clients are affected.
@@ -80,6 +84,12 @@ pub enum Step {
 }
 
 impl Step {
+    /// Like [`Self::name`], in a system with this many shards.
+    #[doc(hidden)]
+    pub fn name_with(self, lang: Lang, shards: u8) -> &'static str {
+        step_of_shard(lang, self).filter(|_| shards > 1).map_or(self.name(lang), |[name, _]| name)
+    }
+
     /// Returns the step's name, which is that of its phase in the outage breakdown.
     pub fn name(self, lang: Lang) -> &'static str {
         macro_rules! phase {
@@ -110,7 +120,7 @@ impl Step {
 impl Caption {
     /// Creates a caption.
     pub fn new(situation: Situation, impact: Impact, lost: u64) -> Self {
-        Self { situation, impact, lost, also: None, has_earlier_loss: false, data: None, partition: None }
+        Self { situation, impact, lost, also: None, has_earlier_loss: false, data: None, partition: None, shards: None }
     }
 
     /// Returns the caption's sentences.
@@ -141,6 +151,7 @@ impl Caption {
                 say!(lang, "In all, requests failed for {time}.", "请求共失败了 {time}。")
             }
             _ if let Some(news) = self.partition => news.text(lang, names),
+            _ if let Some(news) = &self.shards => news.text(lang, names),
             Situation::Healthy(master, others) => healthy(lang, *master, others, names),
             Situation::Mistaken(belief) => describe_belief(lang, belief, names),
             Situation::Trouble(trouble) => describe_trouble(lang, trouble, names).unwrap_or_default(),
@@ -224,8 +235,8 @@ pub(super) fn transition(lang: Lang, situation: &Situation, names: &Names) -> St
         }
         Situation::NoMajority { up, voters } if names.shards > 1 => say!(
             lang,
-            "The manager has no majority ({up} of {voters} up), so the workers lose their shards.",
-            "集群管理器失去多数派（{voters} 个成员只剩 {up} 个），工作节点无法继续持有分片。"
+            "The manager has no majority ({up} of {voters} up), so it can't answer keep-alives or reassign shards.",
+            "集群管理器失去多数派（{voters} 个成员只剩 {up} 个），既不能续约，也不能重新分配分片。"
         ),
         Situation::NoMajority { up, voters } => say!(
             lang,
@@ -259,8 +270,8 @@ pub(super) fn transition(lang: Lang, situation: &Situation, names: &Names) -> St
         }
         Situation::Vacant(Decider::Manager) if names.shards > 1 => words!(
             lang,
-            "A shard has no owner. The manager has to assign one.",
-            "有分片没有所有者，要由集群管理器重新分配。"
+            "A shard has no active owner. The manager has to assign one.",
+            "有分片没有可用的归属节点，要由集群管理器重新分配。"
         )
         .into(),
         Situation::Vacant(Decider::Manager) => {

@@ -88,6 +88,11 @@ pub(super) fn describe_belief(lang: Lang, belief: &Belief, names: &Names) -> Str
     Explainer { lang, names, at: SimTime::ZERO }.belief(belief)
 }
 
+/// Describes a machine's actual state: "A is down".
+pub(super) fn describe_state(lang: Lang, machine: MachineId, state: ActualState, names: &Names) -> String {
+    Explainer { lang, names, at: SimTime::ZERO }.reality(machine, state)
+}
+
 /// Describes one problem.
 pub(super) fn describe_trouble(lang: Lang, trouble: &Trouble, names: &Names) -> Option<String> {
     Explainer { lang, names, at: SimTime::ZERO }.further_problem(trouble, &[])
@@ -100,9 +105,10 @@ struct Explainer<'a> {
     at: SimTime,
 }
 
-/// Returns "master" or "leader", whichever the tier of the machine `among` uses.
+/// Returns "master", "owner" or "leader", whichever the tier of the machine `among` uses.
 pub(super) fn master_word(lang: Lang, names: &Names, among: MachineId) -> &'static str {
     match names.spoken_by(among).dialect {
+        Terminology::Pair if names.shards > 1 => words!(lang, "owner", "归属节点"),
         Terminology::Pair => words!(lang, "master", "主节点"),
         Terminology::Raft | Terminology::Zab => words!(lang, "leader", "领导者"),
     }
@@ -262,12 +268,12 @@ impl Explainer<'_> {
     }
 
     fn split(&self, [first, other]: [MachineId; 2]) -> String {
-        let (first, other) = (self.name(first), self.name(other));
+        let (word, first, other) = (self.master_word(first), self.name(first), self.name(other));
         say!(
             self.lang,
-            "{first} and {other} both believe they are the master, and can acknowledge conflicting writes: that is \
+            "{first} and {other} both believe they are the {word}, and can acknowledge conflicting writes: that is \
              split brain.",
-            "{first} 和 {other} 都以为自己是主节点，可能确认互相冲突的写入：这就是脑裂。"
+            "{first} 和 {other} 都以为自己是{word}，可能确认互相冲突的写入：这就是脑裂。"
         )
     }
 

@@ -116,6 +116,8 @@ mod lesson_texts;
 pub mod limit;
 #[doc(hidden)]
 pub mod loading;
+#[doc(hidden)]
+pub mod manager;
 mod mark;
 #[doc(hidden)]
 pub mod mechanism;

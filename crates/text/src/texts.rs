@@ -448,8 +448,8 @@ texts! {
     holders: "Replicas", "副本";
     lasts: "Expires in", "剩余";
     draining_word: "draining", "排空中";
-    legend_keep_alive: "Keep-alive", "保活";
-    legend_registry: "Registry", "注册表";
+    legend_keep_alive: "Keep-alive", "续约";
+    legend_registry: "Registry", "注册信息";
     failed_requests: "Failed", "失败请求";
     outages_word: "Outages", "中断次数";
 }

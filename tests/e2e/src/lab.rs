@@ -204,6 +204,14 @@ impl Lab {
         }
     }
 
+    /// Pastes a text into the page, outside any field.
+    pub fn paste(&self, text: &str) {
+        self.browser.eval(&format!(
+            "const clipboardData = new DataTransfer(); clipboardData.setData('text/plain', {text:?});
+             document.body.dispatchEvent(new ClipboardEvent('paste', {{ clipboardData, bubbles: true }}))"
+        ));
+    }
+
     /// Checks accessibility with axe-core.
     ///
     /// # Panics

@@ -214,6 +214,8 @@ pub enum Event {
     ConfigurationPasted(Rc<str>),
     /// A lesson's step shows this model in the calculator.
     ModelShown(CalculatorModel),
+    /// The user wants the manager with this name.
+    ManagerChosen(&'static str),
     /// The user wants to calculate this architecture.
     ArchitectureChosen(ha_lab_theory::explore::Architecture),
 

@@ -173,6 +173,8 @@ pub enum Slot {
     Picture,
     /// The background of the drawn system, behind its links.
     PictureGround,
+    /// The switch between etcd and ZooKeeper, in the manager's box.
+    ManagerSwitch,
     /// The buttons of a service's picture that come first in the tab order.
     PictureTools,
     /// List: marks on top of the drawn system.

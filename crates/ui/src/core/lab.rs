@@ -15,6 +15,7 @@ use ha_lab_view::guide::Glossary;
 use ha_lab_view::playback::auto_speed::AutoSpeed;
 use ha_lab_view::stage::card::node::is_probe_message;
 use ha_lab_view::stage::layout::StageLayout;
+use ha_lab_view::stage::service::GaugeChoice;
 use web_sys::Element;
 use yew::{Callback, Html};
 
@@ -53,7 +54,7 @@ pub struct Lab {
     pub(super) is_twin: bool,
 
     pub(super) selected: MachineId,
-    pub(super) subject: Vec<(MachineId, String)>,
+    pub(super) subject: Vec<(MachineId, GaugeChoice)>,
     /// Whether the user has chosen Build.
     pub(super) builds: bool,
     pub(super) highlight: Highlight,

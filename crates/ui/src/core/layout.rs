@@ -11,7 +11,7 @@ use ha_lab_view::stage::View;
 use ha_lab_view::stage::layout::scaling::{Zoom, fit_stage};
 use ha_lab_view::stage::layout::{Density, RouterKind, StageLayout, StageOptions};
 use ha_lab_view::stage::partition::Cuts;
-use ha_lab_view::stage::service::{Condition, conditions};
+use ha_lab_view::stage::service::{Condition, GaugeChoice, conditions};
 
 use super::{Controls, Environment, Event, Lab, Menu, Mode};
 
@@ -33,6 +33,7 @@ pub(super) struct PlanInputs {
     machines: usize,
     service: Option<ServiceInputs>,
     details: bool,
+    is_manager_selected: bool,
 }
 
 /// What decides which cards a service has, and what they show.
@@ -154,6 +155,9 @@ impl Lab {
             Some(service) => service_plan(&self.player, &self.names, &self.env, service.is_building, &service.open),
             None => plan_for(&self.player, &self.names, &self.env, self.details, self.is_half()),
         };
+        if let Some(frame) = &mut self.plan.manager {
+            frame.is_selected = self.planned_for.is_manager_selected;
+        }
         self.events.push(Event::LayoutChanged);
         self.dirty = true;
     }
@@ -161,7 +165,17 @@ impl Lab {
     fn plan_inputs(&self) -> PlanInputs {
         let world = self.player.world();
         let service = world.config().has_tiers().then(|| self.service_inputs());
-        PlanInputs { cuts: Cuts::of(world), service, machines: world.config().layout.machines(), details: self.details }
+        let is_selected = |member: &MachineId| {
+            self.menu == Some(Menu::Machine(*member))
+                || self.selected == *member && (self.details || self.is_stage_only())
+        };
+        PlanInputs {
+            is_manager_selected: world.config().layout.members.iter().any(is_selected),
+            cuts: Cuts::of(world),
+            service,
+            machines: world.config().layout.machines(),
+            details: self.details,
+        }
     }
 
     fn service_inputs(&self) -> ServiceInputs {
@@ -195,11 +209,11 @@ impl Lab {
         }
     }
 
-    /// Returns the machines that are selected or pointed at, each with the words that a lesson wants it to show.
-    pub fn focus(&self) -> Vec<(MachineId, String)> {
+    /// Returns the machines that are selected or pointed at, each with the gauge that a lesson wants it to show.
+    pub fn focus(&self) -> Vec<(MachineId, GaugeChoice)> {
         let selected = if let Some(Menu::Machine(machine)) = self.menu { Some(machine) } else { None };
         let others = captions::highlighted(&self.player).into_iter().chain(selected);
-        self.subject.iter().cloned().chain(others.map(|machine| (machine, String::new()))).collect()
+        self.subject.iter().cloned().chain(others.map(|machine| (machine, GaugeChoice::default()))).collect()
     }
 
     /// Returns how much the stage shows. The audience window has less text, in larger type.

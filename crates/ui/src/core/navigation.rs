@@ -2,6 +2,7 @@
 
 use ha_lab_sim::MachineId;
 use ha_lab_text::Lang;
+use ha_lab_view::stage::service::GaugeChoice;
 
 use super::{Dialog, Event, Lab, MainView, Menu, Mode, Page, Tab, TermLinks};
 
@@ -67,7 +68,8 @@ impl Lab {
 
     /// Sets the machines that a lesson's step is about.
     pub fn point_at(&mut self, subject: Vec<(MachineId, String)>) {
-        self.subject = subject;
+        self.subject =
+            subject.into_iter().map(|(machine, words)| (machine, GaugeChoice::parse(&words, &self.names))).collect();
     }
 
     /// Opens Details, with this machine in the inspector.

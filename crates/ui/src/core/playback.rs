@@ -266,7 +266,9 @@ impl Lab {
         let for_twin =
             (self.twin.is_some() && !matches!(action, Action::RestoreScheduled { .. })).then(|| action.clone());
         self.dismiss();
-        let plays = action.is_operation() || self.is_stepwise() && data::is_following(&self.player);
+        // A lesson's step starts paused, and a worker that joins changes nothing until it has registered.
+        let joins = self.env.is_lesson && matches!(action, Action::Join { .. });
+        let plays = action.is_operation() || joins || self.is_stepwise() && data::is_following(&self.player);
         match self.player.act(action) {
             Ok(acted) if acted.moved_to_redo > 0 => self.notify(i18n::moved_to_redo(self.lang, acted.moved_to_redo)),
             Ok(_) => {}

@@ -17,6 +17,7 @@ mod help;
 mod import;
 mod inspector;
 mod lessons;
+mod manager_switch;
 mod menu;
 mod metrics;
 mod partition;
@@ -116,6 +117,8 @@ features! {
     TOOLS: compare::Compare,
     LAB: faults::Faults,
     LAB: edit::Editor,
+    LAB: manager_switch::Buttons,
+    TOOLS: manager_switch::Switcher,
     LAB: builder::BuildButton,
     TOOLS: builder::Builder,
     STAGE: data::Data,

@@ -6,11 +6,11 @@ use ha_lab_systems::ha::cluster::LogRef;
 use ha_lab_systems::ha::message::Entry;
 use ha_lab_systems::ha::pool::inspect::BackendStatus;
 
+use super::CardText;
 use crate::lesson::subject::texts_about;
 use crate::stage::card::log::LogView;
 use crate::stage::card::node::Health;
 use crate::stage::card::pool::WorkerView;
-use crate::stage::card::text::CardText;
 
 /// The number of cells in a log bar.
 pub const CELLS: usize = 12;

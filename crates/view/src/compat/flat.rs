@@ -91,7 +91,7 @@ pub use crate::stage::card::pool;
 #[doc(inline)]
 pub use crate::stage::card::simple as simple_card;
 #[doc(inline)]
-pub use crate::stage::card::text::{Badge, CardFormatter, CardText, Flag, Icon, SLIM, Tone};
+pub use crate::stage::card::text::{Badge, CardFormatter, Flag, Icon, SLIM, Tone};
 #[doc(inline)]
 pub use crate::stage::failed_requests;
 #[doc(inline)]

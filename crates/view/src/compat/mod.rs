@@ -4,6 +4,7 @@
 //! A module that has kept its name has its own `compat` block.
 
 pub mod caption;
+pub(crate) mod card_text;
 pub(crate) mod cards;
 pub(crate) mod catalog;
 mod flat;
@@ -13,6 +14,7 @@ mod outline;
 pub mod service_stage;
 mod summary;
 
+pub use self::card_text::CardText;
 pub use self::cards::{CELLS, Cell, cells, window};
 pub use self::flat::*;
 pub use self::layout::{scale_to_fill, scale_to_fit, spread};
@@ -29,7 +31,7 @@ pub use crate::stage::layout::RouterKind as Way;
 pub type Place = crate::stage::layout::Placement;
 #[doc(hidden)]
 #[deprecated = "use `CardText`"]
-pub type Wording = crate::stage::card::text::CardText;
+pub type Wording = CardText;
 #[doc(hidden)]
 #[deprecated = "use `CardFormatter`"]
 pub type Speaker<'a> = crate::stage::card::text::CardFormatter<'a>;

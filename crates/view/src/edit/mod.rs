@@ -4,6 +4,8 @@
 //! scenario, which is always valid.
 
 pub mod build;
+#[doc(hidden)]
+pub mod manager;
 mod names;
 mod nodes;
 mod quick;

@@ -8,6 +8,7 @@ use crate::stage::View;
 use crate::stage::card::node::Health;
 use crate::stage::layout::scaling::{Zoom, fit_stage};
 use crate::stage::layout::{RouterKind, StageLayout, StageOptions};
+use crate::stage::service::GaugeChoice;
 
 /// The space for the stage on a lesson's page: in a window of 1366×768, and on a phone.
 pub const STAGE_SIZES: [(f64, f64); 2] = [(900.0, 500.0), (375.0, 280.0)];
@@ -24,6 +25,7 @@ pub fn texts_about(player: &Player, focus: &[(MachineId, String)], size: (f64, f
     let options = StageOptions::of(player, &names, true).with_open(subject).read_only();
     let zoom = if config.has_tiers() { Zoom::ENLARGE } else { Zoom::NONE };
     let (stage, _) = fit_stage(&config.layout, RouterKind::from(&config.router), size, &options, zoom);
+    let focus = &focus.iter().map(|(machine, words)| (*machine, GaugeChoice::parse(words, &names))).collect::<Vec<_>>();
     let cards = View { focus, ..View::new(player, &stage, &names, lang) }.picture().cards;
     let of = |machine: &MachineId| {
         cards.iter().filter(|card| card.machine == *machine).flat_map(|card| card.texts(&names, lang)).collect()
@@ -43,10 +45,16 @@ pub fn scroll_target(player: &Player, stage: &StageLayout, subject: &[MachineId]
     let stopped = all.clone().filter(|machine| Health::of(world.machine(*machine).status()) != Health::Up);
     let others = world.config().layout.data.iter().copied().chain(all).filter(|_| stage.service.is_none());
     let cards = subject.iter().copied().chain(stopped).chain(others).map(|machine| stage.rect(machine));
-    let (top, bottom) = cards.map(|card| (card.y - MARGINS.0, card.bottom() + MARGINS.1)).reduce(|shown, card| {
-        let both = (shown.0.min(card.0), shown.1.max(card.1));
-        if both.1 - both.0 <= height { both } else { shown }
-    })?;
+    // The manager's record comes right after the first of them.
+    let mut cards: Vec<_> = cards.collect();
+    if let Some(frame) = stage.manager.as_ref().filter(|_| stage.service.is_none()) {
+        cards.insert(subject.len().max(1).min(cards.len()), frame.record);
+    }
+    let (top, bottom) =
+        cards.into_iter().map(|card| (card.y - MARGINS.0, card.bottom() + MARGINS.1)).reduce(|shown, card| {
+            let both = (shown.0.min(card.0), shown.1.max(card.1));
+            if both.1 - both.0 <= height { both } else { shown }
+        })?;
     Some(f64::midpoint(top, bottom))
 }
 

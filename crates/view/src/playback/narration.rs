@@ -8,8 +8,10 @@ use ha_lab_engine::player::Player;
 use ha_lab_systems::ha::Config;
 use ha_lab_systems::measure::{Degradation, Level, ServiceStatus};
 use ha_lab_text::caption::{Caption, Impact, Situation, Step};
+use ha_lab_text::manager::ShardNews;
 
 use crate::data::news;
+use crate::stage::manager::news::of_shards;
 
 /// The caption and the failover's progress.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,6 +39,19 @@ impl Narration {
         let Assessment { situation, also, failover, is_planned, has_recent_fault, has_earlier_loss, .. } =
             Assessment::of(player);
         let (recorder, current) = (player.metrics_recorder(), failover.as_ref().and_then(step));
+        let shards = of_shards(player, &situation);
+        let current = match shards {
+            Some(ShardNews::Expired(..)) => current.and(Some(Step::Elect)),
+            Some(ShardNews::Redirecting(..)) => Some(Step::Redirect),
+            Some(ShardNews::Held(..) | ShardNews::Stalled(..)) => current.and(Some(Step::Detect)),
+            // Without a majority, no lease expires.
+            None if recorder.shards() > 1
+                && matches!(situation, Situation::NoMajority { .. } | Situation::NoSideHasMajority) =>
+            {
+                None
+            }
+            _ => current,
+        };
         let has_failed_over = matches!(situation, Situation::Recovered(_, Some(_)));
         let progress = (current.is_some() || has_failed_over)
             .then(|| Progress { steps: steps(player.world().config(), current, is_planned), current });
@@ -52,7 +67,7 @@ impl Narration {
         let mut caption = Caption::new(situation, impact, recorder.losses().lost);
         (caption.data, caption.partition) =
             (news::of_data(player, &caption.situation), news::of_partition(player, &caption.situation));
-        (caption.also, caption.has_earlier_loss) = (also, has_earlier_loss);
+        (caption.also, caption.has_earlier_loss, caption.shards) = (also, has_earlier_loss, shards);
         // Waiting doesn't help clients that are cut off, and the master that is left after a split brain isn't new.
         let is_cut_off = matches!(caption.situation, Situation::Failing(Reason::CutOff(..)));
         Self { progress: progress.filter(|_| caption.partition.is_none() && !is_cut_off), caption }

@@ -5,6 +5,8 @@ use ha_lab_engine::player::Player;
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::{Cause, MetricsRecorder};
 use ha_lab_text::Lang;
+use ha_lab_text::caption::Step;
+use ha_lab_text::manager::step_of_shard;
 use ha_lab_text::why::wait_label;
 
 /// The colours of the phases, as CSS custom properties.
@@ -72,11 +74,19 @@ impl Breakdown {
     pub fn timed(recorder: &MetricsRecorder, outage: &Outage, now: SimTime, lang: Lang) -> Self {
         let periods = outage.phases(recorder, now);
         let total = |wait| periods.iter().filter(|period| period.wait == wait).map(|period| period.us).sum();
-        let phases = failover_phases(lang, &|wait| total(Some(wait))).into_iter();
+        let mut phases = failover_phases(lang, &|wait| total(Some(wait)));
+        for (phase, step) in phases.iter_mut().zip([Step::Detect, Step::Elect, Step::Fence, Step::Promote]) {
+            if let Some([name, explain]) = step_of_shard(lang, step).filter(|_| recorder.shards() > 1) {
+                (phase.name, phase.explain) = (name.into(), explain.into());
+            }
+        }
         let [name, explain] = wait_label(Wait::Unknown, lang);
         Self::new(
             outage,
-            phases.chain([Phase { id: "other", name, explain, colour: "--down", us: total(None) }]).collect(),
+            phases
+                .into_iter()
+                .chain([Phase { id: "other", name, explain, colour: "--down", us: total(None) }])
+                .collect(),
         )
     }
 

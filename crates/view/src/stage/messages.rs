@@ -43,9 +43,10 @@ pub fn nearest(
     point: Point,
     radius: f64,
 ) -> Option<(Flight, Point)> {
+    let is_hidden = super::manager::hidden_messages(player, plan);
     let nearest = |marks: &mut dyn Iterator<Item = (Flight, Point)>| {
         marks
-            .filter(|(_, at)| at.distance(point) <= radius)
+            .filter(|(flight, at)| at.distance(point) <= radius && !is_hidden(flight))
             .min_by(|a, b| a.1.distance(point).total_cmp(&b.1.distance(point)))
     };
     if plan.service.is_some() {

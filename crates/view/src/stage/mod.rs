@@ -11,6 +11,7 @@ mod database;
 pub mod failed_requests;
 pub mod layout;
 pub mod legend;
+pub mod manager;
 pub mod marks;
 pub mod messages;
 pub mod partition;

@@ -4,7 +4,7 @@ use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
 use ha_lab_text::{Lang, Names};
 
-use super::service::Tiers;
+use super::service::{GaugeChoice, Tiers};
 use super::{Card, Wire, database, service};
 use crate::drawing::geometry::{Point, Rect};
 use crate::stage::card::text::CardFormatter;
@@ -29,8 +29,8 @@ pub struct View<'a> {
     pub has_buttons: bool,
     /// Whether healthy tiers show their settings too.
     pub shows_settings: bool,
-    /// The machines that are selected or pointed at. Each shows its numbers, and the mechanism that has these English words.
-    pub focus: &'a [(MachineId, String)],
+    /// The machines that are selected or pointed at. Each shows its numbers, and the chosen mechanism.
+    pub focus: &'a [(MachineId, GaugeChoice)],
     /// The playback speed, which decides how long a failure stays labelled.
     pub speed_permille: u32,
 }

@@ -1,12 +1,15 @@
 //! The messages on the stage.
 
+use ha_lab_engine::explain::registry;
 use ha_lab_engine::player::{Flight, Pace};
 use ha_lab_sim::{Loss, MachineId};
-use ha_lab_text::gist;
+use ha_lab_systems::ha::message::{Brief, Kind};
+use ha_lab_text::{gist, manager};
 use litemap::LiteMap;
 
 use super::card::parts::widest;
 use super::database::is_cut;
+use super::manager::hidden_messages;
 use super::marks::mark_of;
 use super::{View, service};
 use crate::data::messages::OwnMessage;
@@ -27,7 +30,7 @@ const VOTE_LABEL: (f64, f64) = (44.0, 26.0);
 /// Something that is drawn over the wires.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Traffic<'a> {
-    /// A message in flight, with the word above it if it is part of an election.
+    /// A message in flight, with the word above it if it is a vote or a notification.
     Moving(Point, Mark, Option<&'static str>),
     /// A message that waits in front of a cut or a machine that doesn't run.
     Held(Point, Mark),
@@ -78,10 +81,12 @@ impl View<'_> {
     }
 
     fn marks(&self, pace: &Pace, reduced_motion: bool, paths: &mut Paths, mut paint: impl FnMut(Traffic)) {
-        let now = self.player.now();
+        let (now, is_hidden) = (self.player.now(), hidden_messages(self.player, self.stage));
         if self.stage.service.is_some() {
-            for message in
-                service::moving(self.player, self.stage, pace.speed_permille.max(pace.speed_now(now)), reduced_motion)
+            let speed_permille = pace.speed_permille.max(pace.speed_now(now));
+            for message in service::moving(self.player, self.stage, speed_permille, reduced_motion)
+                .into_iter()
+                .filter(|it| !is_hidden(&it.flight))
             {
                 paint(if message.is_lost {
                     Traffic::Lost(message.at, 1.0)
@@ -92,7 +97,7 @@ impl View<'_> {
             return;
         }
         let mut groups: LiteMap<(MachineId, MachineId), Vec<&Flight>> = LiteMap::new();
-        for flight in self.player.flights().filter(|flight| self.is_drawn(flight)) {
+        for flight in self.player.flights().filter(|flight| self.is_drawn(flight) && !is_hidden(flight)) {
             groups.entry((flight.from, flight.to)).or_default().push(flight);
         }
         let mut labelled = Vec::new();
@@ -106,6 +111,7 @@ impl View<'_> {
                 for flight in moving {
                     let (at, kind) = (position(route, flight, now, reduced_motion), flight.brief.kind);
                     let label = gist::vote_label(self.lang, kind)
+                        .or_else(|| self.notification_label(&flight.brief))
                         .filter(|_| !self.stage.is_minimal() && self.is_clear(at) && claim_room(&mut labelled, at));
                     paint(Traffic::Moving(at, mark_of(&flight.brief), label));
                 }
@@ -119,7 +125,7 @@ impl View<'_> {
         let visible_us = (CROSS_MS * f64::from(pace.speed_now(now))).max(1.0);
         for lost in self.player.losses() {
             let opacity = 1.0 - now.since(lost.at) as f64 / visible_us;
-            if opacity <= 0.0 || !self.is_drawn(&lost.flight) {
+            if opacity <= 0.0 || !self.is_drawn(&lost.flight) || is_hidden(&lost.flight) {
                 continue;
             }
             let Flight { from, to, sent, arrives, .. } = lost.flight;
@@ -130,10 +136,22 @@ impl View<'_> {
         }
     }
 
-    /// Whether the label above a message would cover no card.
+    /// Labels the notification of a znode's watch, or of a new owner. ZooKeeper sends the record itself only on request.
+    fn notification_label(&self, brief: &Brief) -> Option<&'static str> {
+        let is_of_record = brief.kind == if self.names.sessions { Kind::WatchFired } else { Kind::Map };
+        let has_new_owner = || {
+            registry(self.player.world())
+                .is_some_and(|record| record.shards().iter().any(|shard| shard.token == brief.number))
+        };
+        (brief.kind == Kind::NodeFired || is_of_record && has_new_owner()).then_some(manager::texts(self.lang).notify)
+    }
+
+    /// Whether the label above a message would cover neither a card nor the manager's box.
     fn is_clear(&self, at: Point) -> bool {
         let label = Rect::centred(at.x, at.y - 22.0, 36.0, 13.0);
-        !self.stage.places.iter().any(|place| place.rect.overlaps(label))
+        label.right() <= self.stage.width
+            && !self.stage.places.iter().any(|place| place.rect.overlaps(label))
+            && self.stage.manager.iter().all(|frame| !frame.rect.overlaps(label))
     }
 
     /// Whether both ends of a message are on the stage.

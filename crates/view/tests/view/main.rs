@@ -6,6 +6,8 @@ mod blockers;
 mod captions;
 mod glossary;
 mod incidents;
+mod manager_box;
+mod manager_record;
 mod random_actions;
 mod service_availability;
 mod service_parts;

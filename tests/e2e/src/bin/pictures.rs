@@ -10,8 +10,9 @@ const WINDOW: Size = Size { width: 1200, height: 720 };
 /// A picture's name, the page's query, and the steps that lead to it.
 type Picture = (&'static str, &'static str, fn(&Lab));
 
-const PICTURES: [Picture; 9] = [
+const PICTURES: [Picture; 10] = [
     ("lab", "scenario=crash&at=12.6s", |lab| follow(lab, &[], "ballots")),
+    ("cluster", "scenario=worker-crash&at=13.5s", |lab| follow(lab, &[], "manager")),
     ("compare", "scenario=crash&at=22s", |lab| follow(lab, &["why-status", "why-what-if"], "to-difference")),
     ("service", "at=3s", |lab| {
         follow(lab, &["build-open", "template-0", "add-tier", "offer-nginx-keepalived"], "tier-open-apps");
@@ -20,12 +21,9 @@ const PICTURES: [Picture; 9] = [
         lab.pause();
     }),
     ("data", "at=3s", |lab| {
-        let scenario = "database: {nodes: 3, replication: {mode: async}}\\n\
+        let scenario = "database: {nodes: 3, replication: {mode: async}}\n\
             events: [2s: write x, 5s: write x delayed, 6s: kill A, 15s: read x]";
-        lab.browser.eval(&format!(
-            "const clipboardData = new DataTransfer(); clipboardData.setData('text/plain', '{scenario}');
-             document.body.dispatchEvent(new ClipboardEvent('paste', {{ clipboardData, bubbles: true }}))"
-        ));
+        lab.paste(scenario);
         lab.get("write-0").wait();
         lab.wait_until("the read has been answered", || lab.clock() > 17.0);
         lab.pause();

@@ -97,6 +97,18 @@ fn the_largest_cluster_fits_a_projector_and_a_phone() {
     }
 }
 
+#[test]
+fn the_first_screen_leads_to_a_cluster_whose_manager_can_be_switched() {
+    let lab = Lab::open_simple("?lang=en", DESKTOP);
+    lab.get("see-cluster").click();
+    lab.get("manager").wait();
+    lab.get("kill-1").click();
+    lab.get("manager-ZooKeeper").click();
+    lab.wait_until("the crash is replayed with a session", || lab.get("node-1").text().contains("session expires in"));
+    lab.assert_accessible("the manager's box");
+    lab.close();
+}
+
 /// The only copy of a shard is wiped two seconds after the start.
 const WIPED: &str = r#"{ "version": 1, "system": { "cluster": { "data": { "workers": { "copies": 1 } } } },
     "faults": { "scheduled": [

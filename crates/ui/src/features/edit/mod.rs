@@ -132,9 +132,12 @@ impl Editor {
         let add =
             Button { test_id: "add-node".into(), class: "text", icon: Some(Icon::Plus), text, ..Button::default() };
         let settings = if lab.details() { &[] } else { self.settings(lab) };
+        // The first screen has few controls, and replication matters only after a fault or with the logs.
+        let is_first_screen = lab.is_default_scenario() && lab.player().actions().is_empty() && !lab.shows_logs();
+        let settings = settings.iter().take(if is_first_screen { 1 } else { usize::MAX });
         html! {
             <>
-                { for settings.iter().enumerate().map(|(index, setting)| quick_setting(index, setting, link)) }
+                { for settings.enumerate().map(|(index, setting)| quick_setting(index, setting, link)) }
                 if space_beside_cards(lab).is_none() { { add.html(link, Msg::Add) } }
             </>
         }
@@ -162,10 +165,9 @@ fn space_beside_cards(lab: &Lab) -> Option<Rect> {
     let last = *lab.player().run().layout().data.last().filter(|_| lab.plan().service.is_none())?;
     let card = lab.plan().rect(last);
     let rect = Rect { x: card.right() + gap, y: card.y + (card.h - size) / 2.0, w: size, h: size };
-    let overlaps = |other: Rect| {
-        other.x < rect.right() && rect.x < other.right() && other.y < rect.bottom() && rect.y < other.bottom()
-    };
-    (rect.right() <= lab.plan().width && !lab.plan().places.iter().any(|place| overlaps(place.rect))).then_some(rect)
+    let mut taken =
+        lab.plan().places.iter().map(|place| place.rect).chain(lab.plan().manager.iter().map(|frame| frame.rect));
+    (rect.right() <= lab.plan().width && !taken.any(|other| other.overlaps(rect))).then_some(rect)
 }
 
 fn add_beside_cards(lab: &Lab, link: &Link<Msg>) -> Option<Html> {

@@ -24,7 +24,7 @@ fn a_workers_shards_move_and_the_manager_survives_its_leader() {
     page.paste(r#"{ "version": 1, "system": { "cluster": { "data": { "workers": {} } } } }"#);
     page.wait_until("the first worker has its shard", |page| owned(page, 0) == ["1"]);
     page.click("kill-0");
-    page.wait_for("node-0", "manager timeout in");
+    page.wait_for("node-0", "lease expires in");
     page.wait_until("its shard has another owner", |page| {
         [1, 2].iter().any(|&it| owned(page, it).contains(&"1".into()))
     });

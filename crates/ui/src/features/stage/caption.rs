@@ -1,7 +1,7 @@
 //! The caption above the picture, and below it the steps of a failover or a line about the scenario.
 
 use ha_lab_engine::snapshot::base_preset;
-use ha_lab_text::{text, unbroken};
+use ha_lab_text::{manager, text, unbroken};
 use ha_lab_view::playback::narration::{Narration, Progress};
 use ha_lab_view::playback::phases;
 use yew::{Callback, Html, html};
@@ -52,6 +52,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
                         <p data-testid="tagline" data-verbatim={(!is_introduction).then_some("")}>
                             { if is_introduction { introduction } else { first_sentence(description) } }
                         </p>
+                        { cluster_link(lab, effects) }
                     }
                     if !description.is_empty() && (lab.details() || !is_introduction) {
                         { about.html(effects, Effect::Open(Dialog::Description)) }
@@ -60,6 +61,19 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
             }
         </section>
     }
+}
+
+/// Renders the way from the first screen to the other architecture.
+fn cluster_link(lab: &Lab, effects: &Callback<Effect>) -> Option<Html> {
+    let index = builtin_index("worker-crash")
+        .filter(|_| lab.is_default_scenario() && lab.is_editable() && !lab.is_embedded())?;
+    let button = Button {
+        test_id: "see-cluster".into(),
+        class: "quiet",
+        text: manager::texts(lab.lang()).see_cluster,
+        ..Button::default()
+    };
+    Some(button.html(effects, Effect::LoadBuiltin(index)))
 }
 
 /// Returns the built-in scenario that the run is named after, if it has started with nodes that the user added.
@@ -77,7 +91,7 @@ fn steps(lab: &Lab, progress: &Progress, effects: &Callback<Effect>) -> Html {
                 <button type="button" data-testid={format!("failover-step-{}", *step as u8)} disabled={at.is_none()}
                     title={at.map(|_| text!(lab.lang(), go_to_step))} onclick={at.map(|at| on(effects, Effect::PauseAt(at)))}>
                     if is_done { { Icon::Check.sized(11) } }
-                    { step.name(lab.lang()) }
+                    { step.name_with(lab.lang(), lab.names().shards) }
                 </button>
             </li>
         }

@@ -5,6 +5,7 @@ use ha_lab_systems::ha::Part;
 use ha_lab_text::{node_name, unbroken};
 use ha_lab_view::drawing::fixed::tenths;
 use ha_lab_view::drawing::geometry::Rect;
+use ha_lab_view::export::figure::TextStyle;
 use ha_lab_view::stage::card::Inset;
 use ha_lab_view::stage::card::simple::name_width;
 use ha_lab_view::stage::card::text::{Badge, Flag};
@@ -160,13 +161,18 @@ fn flags(flags: [Option<Flag>; 2]) -> Html {
     html! { <>{ for flags.into_iter().flatten().map(flag) }</> }
 }
 
-fn inset(rect: Rect, inset: &Inset, effects: &Callback<Effect>) -> Html {
+pub fn inset(rect: Rect, inset: &Inset, effects: &Callback<Effect>) -> Html {
     let (class, colours, content) = match inset {
         Inset::Chip(text, ink, fill) => {
             ("badge", format!(";color:var({ink});background:var({fill})"), text.clone().into())
         }
         Inset::Row(name, value, ink) => {
             ("card-row", format!(";color:var({ink})"), html! { <><b>{ name.clone() }</b>{ value.clone() }</> })
+        }
+        Inset::Text(text, TextStyle { size, colour, bold, anchor }) => {
+            let (size, weight) = (tenths(*size), if *bold { 650 } else { 400 });
+            let style = format!(";color:var({colour});--size:{size}px;font-weight:{weight};justify-content:{anchor}");
+            ("inset-text", style, text.clone().into())
         }
         Inset::Marks(marks) => ("gauge", String::new(), gauge::marks(marks, rect)),
         Inset::Button(id, text, action) => (

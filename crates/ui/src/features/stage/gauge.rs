@@ -4,7 +4,7 @@ use ha_lab_sim::MachineId;
 use ha_lab_text::cluster as i18n;
 use ha_lab_view::drawing::geometry::Rect;
 use ha_lab_view::stage::Gauge;
-use ha_lab_view::stage::card::cluster::ShardView;
+use ha_lab_view::stage::card::cluster::{ShardView, shard_labels};
 use ha_lab_view::stage::card::marks::Marks;
 use ha_lab_view::stage::card::simple::Ballots;
 use yew::{Html, html};
@@ -21,7 +21,7 @@ pub fn view(lab: &Lab, machine: MachineId, gauge: &Gauge, room: Rect) -> Html {
         Gauge::Timer(_) => timer_bar(lab, machine),
         Gauge::Votes(votes) => ballots(*votes),
         Gauge::Meter(meter) => marks(&meter.marks, room),
-        Gauge::Shards(shards) => shard_list(lab, shards),
+        Gauge::Shards(shards) => shard_list(lab, shards, &shard_labels(shards, room.w, lab.lang())),
     }
 }
 
@@ -62,16 +62,16 @@ fn ballots(Ballots { votes, needed, voters, .. }: Ballots) -> Html {
     }
 }
 
-fn shard_list(lab: &Lab, shards: &[ShardView]) -> Html {
+fn shard_list(lab: &Lab, shards: &[ShardView], labels: &[String]) -> Html {
     let w = lab.lang().cluster_texts();
     html! {
-        <ul class="shards">
-            { for shards.iter().map(|shard| {
+        <ul class={class_list(&[("shards", true), ("worded", labels.iter().any(|label| label.len() > 1))])}>
+            { for shards.iter().zip(labels).map(|(shard, label)| {
                 let (class, wording) = shard_role(w, shard.hold);
                 let title = format!("{}: {wording}", i18n::shard(lab.lang(), shard.shard));
                 html! {
                     <li key={shard.shard} class={class} title={title.clone()} data-shard={(shard.shard + 1).to_string()}>
-                        <span aria-hidden="true">{ shard.shard + 1 }</span><span class="sr">{ title }</span>
+                        <span aria-hidden="true">{ label.clone() }</span><span class="sr">{ title }</span>
                     </li>
                 }
             }) }

@@ -11,6 +11,7 @@ mod frame;
 mod gauge;
 mod legend;
 mod machine_menu;
+mod manager;
 mod painter;
 mod picture;
 mod tiers;

@@ -5,7 +5,7 @@ use ha_lab_view::stage::{FailureLabel, HubLabel, Picture, View};
 use yew::{Callback, Html, html};
 
 use super::alarms::{alarm, hint};
-use super::{card, frame, tiers, wires};
+use super::{card, frame, manager, tiers, wires};
 use crate::core::{Effect, Lab, Slot, Slots};
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::{class_list, position_style};
@@ -48,6 +48,7 @@ fn picture(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -
             { slots.top(Slot::PictureTools) }
             { tiers.map(|(service, picture)| tiers::ground(service, picture)) }
             { slots.top(Slot::PictureGround) }
+            { manager::view(lab, effects, slots) }
             { wires::view(lab, &wires, effects) }
             <canvas id={lab.id("canvas")} aria-hidden="true"></canvas>
             { tiers.map(|(service, picture)| tiers::labels(lab, service, picture, effects)) }

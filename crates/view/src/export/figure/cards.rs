@@ -96,7 +96,7 @@ fn compact(card: &Card, view: View, svg: &mut Svg) {
     svg.close_group();
 }
 
-fn inset(rect: Rect, inset: &Inset, svg: &mut Svg) {
+pub(super) fn inset(rect: Rect, inset: &Inset, svg: &mut Svg) {
     let at = |x| Point::new(x, rect.centre().y + 4.0);
     match inset {
         Inset::Chip(text, ink, fill) => {
@@ -107,6 +107,9 @@ fn inset(rect: Rect, inset: &Inset, svg: &mut Svg) {
             let style = TextStyle::bold(11.0, ink);
             svg.text(at(rect.x), rect.w - svg.width(value, style) - 4.0, TextStyle::bold(11.0, "--ink"), name);
             svg.text(at(rect.right()), rect.w, style.to_the_left(), value);
+        }
+        Inset::Text(text, style) => {
+            svg.text(at(if style.anchor == "end" { rect.right() } else { rect.x }), rect.w + 1.0, *style, text);
         }
         Inset::Marks(marks) => marks.draw(rect).iter().for_each(|area| svg.path(&area.d, Paint::fill(area.colour))),
         Inset::Button(..) => {}

@@ -2,7 +2,7 @@
 
 use super::svg::{Paint, Svg, TextStyle};
 use crate::drawing::geometry::{Point, Rect};
-use crate::stage::card::cluster::{ShardRole, ShardView};
+use crate::stage::card::cluster::{ShardRole, ShardView, shard_labels};
 use crate::stage::card::simple::Ballots;
 use crate::stage::card::text::Icon;
 use crate::stage::{Card, Form, Gauge};
@@ -24,7 +24,7 @@ pub(super) fn draw(card: &Card, at: Rect, svg: &mut Svg) {
         Gauge::Timer(share) => timer(*share, timer_track(at), svg),
         Gauge::Votes(votes) => ballots(*votes, at, svg),
         Gauge::Meter(meter) => meter.marks.draw(at).iter().for_each(|area| svg.path(&area.d, Paint::fill(area.colour))),
-        Gauge::Shards(list) => shards(list, at, svg),
+        Gauge::Shards(list) => shards(list, &shard_labels(list, card.rect.w, svg.options.lang), at, svg),
     }
 }
 
@@ -33,8 +33,9 @@ pub(super) fn timer_track(at: Rect) -> Rect {
     if at.h <= 6.0 { at } else { Rect { y: at.bottom() - 6.0, h: 5.0, ..at } }
 }
 
-fn shards(shards: &[ShardView], at: Rect, svg: &mut Svg) {
-    for (index, ShardView { shard, hold, .. }) in shards.iter().enumerate() {
+fn shards(shards: &[ShardView], labels: &[String], at: Rect, svg: &mut Svg) {
+    let (most, size): (f64, f64) = if labels.iter().any(|label| label.len() > 1) { (90.0, 11.0) } else { (26.0, 12.5) };
+    for (index, (ShardView { hold, .. }, label)) in shards.iter().zip(labels).enumerate() {
         let (round, paint, ink) = match hold {
             ShardRole::Owner => (4.0, Paint::fill("--accent"), "--on-accent"),
             ShardRole::Opening => (4.0, Paint::fill("--vote-soft").framed("--vote", 1.5), "--vote"),
@@ -44,11 +45,11 @@ fn shards(shards: &[ShardView], at: Rect, svg: &mut Svg) {
             ShardRole::LostOwner => (4.0, Paint::fill("--down-soft").framed("--down-line", 1.5), "--down"),
             ShardRole::LostCopy => (10.0, Paint::fill("--surface").framed("--edge", 1.5).dashed("3 2"), "--ink"),
         };
-        let each = 26.0_f64.min(at.w / shards.len() as f64);
+        let each = most.min((at.w + 4.0) / shards.len() as f64);
         let rect = Rect { x: at.x + index as f64 * each, y: at.y - 4.0, w: each - 4.0, h: 20.0 };
         svg.rect(rect, round, paint);
         let middle = Point::new(rect.x + rect.w / 2.0, rect.y + 14.5);
-        svg.text(middle, 30.0, TextStyle::bold(12.5, ink).centred(), &(shard + 1).to_string());
+        svg.text(middle, most, TextStyle::bold(size, ink).centred(), label);
     }
 }
 

@@ -12,7 +12,8 @@ use crate::drawing::geometry::{Point, Rect};
 use crate::playback::captions;
 use crate::stage::layout::{RouterKind, StageLayout, StageOptions};
 use crate::stage::marks::Shape;
-use crate::stage::{FailureLabel, HubLabel, Paths, Traffic, View, Wire, WireState, spotlight};
+use crate::stage::service::GaugeChoice;
+use crate::stage::{FailureLabel, HubLabel, Paths, Traffic, View, Wire, WireState, manager, spotlight};
 
 /// The heights of the title and the legend.
 const HEADER_HEIGHT: f64 = 40.0;
@@ -93,6 +94,19 @@ impl Scene<'_> {
         }
     }
 
+    /// Draws the manager's box, without its members.
+    fn manager(&self, view: View, svg: &mut Svg) {
+        let Some((frame, content)) = self.stage.manager.as_ref().zip(view.manager_box()) else { return };
+        let [fill, edge] = content.record_colours;
+        svg.rect(frame.rect, 10.0, Paint::fill("--sunken").framed("--edge", 1.0));
+        svg.rect(frame.record, 6.0, Paint::fill(fill).framed(edge, 1.0));
+        if let Some(product) = manager::product(self.player) {
+            let at = Point::new(frame.header.right() - 3.0, frame.header.centre().y + 4.7);
+            svg.verbatim(at, TextStyle::bold(13.0, "--accent").to_the_left(), product);
+        }
+        content.insets.iter().for_each(|(rect, each)| cards::inset(*rect, each, svg));
+    }
+
     /// Marks the machines that an import assumed.
     fn assumed(&self, svg: &mut Svg) {
         let (text, style) = (self.options.lang.texts().assumed, TextStyle::plain(11.0, "--muted"));
@@ -107,7 +121,8 @@ impl Scene<'_> {
     /// Draws a run that plays at this pace, as Details or the simple view shows it. Returns the shapes of its messages.
     pub(super) fn draw(&self, svg: &mut Svg, pace: &Pace, details: bool, background: &'static str) -> Vec<Shape> {
         let Self { player, stage, names, options } = *self;
-        let focus: Vec<_> = captions::highlighted(player).into_iter().map(|machine| (machine, String::new())).collect();
+        let focus: Vec<_> =
+            captions::highlighted(player).into_iter().map(|machine| (machine, GaugeChoice::default())).collect();
         let view = View {
             details,
             has_buttons: false,
@@ -121,6 +136,7 @@ impl Scene<'_> {
             Some((service, tiers)) => tiers::ground(service, tiers, svg),
             None => self.areas(svg),
         }
+        self.manager(view, svg);
         for line in stage.network.iter().flat_map(|network| &network.lines) {
             svg.path(&line.d, Paint::line("--wire", 3.0));
         }

@@ -18,7 +18,7 @@ use ha_lab_systems::ha::message::{NodeTimer, Timer};
 use ha_lab_systems::ha::shards::Database;
 use ha_lab_systems::ha::{Ha, Node};
 use ha_lab_systems::sort;
-use ha_lab_text::NodeActivity;
+use ha_lab_text::{Lang, NodeActivity};
 
 use crate::stage::card::node::{Health, displayed_role, doing, membership, since_status_change};
 
@@ -69,6 +69,18 @@ pub struct ShardView {
     pub hold: ShardRole,
     /// The newest fencing token that the worker knows of.
     pub token: u32,
+}
+
+/// Labels the shards on a card of this width: in words if they fit, and otherwise by their numbers.
+#[doc(hidden)]
+pub fn shard_labels(shards: &[ShardView], card_width: f64, lang: Lang) -> Vec<String> {
+    const WORDS_WIDTH: f64 = 67.0;
+    let label = |&ShardView { shard, hold, .. }: &ShardView| match hold {
+        _ if shards.len() as f64 * WORDS_WIDTH + 16.0 > card_width => (shard + 1).to_string(),
+        ShardRole::Follower | ShardRole::Behind | ShardRole::LostCopy => ha_lab_text::manager::copy_of(lang, shard),
+        _ => ha_lab_text::cluster::shards(lang, &[shard]),
+    };
+    shards.iter().map(label).collect()
 }
 
 /// The contents of a worker's card.

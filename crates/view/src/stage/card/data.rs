@@ -6,12 +6,12 @@ use ha_lab_text::cluster::member_numbers;
 use ha_lab_text::{MemberActivity, NodeActivity, doing, gist};
 
 use super::{Card, Control, Form, Gauge};
-use crate::stage::View;
 use crate::stage::card::cluster::{self, WorkerStatus, member_view};
 use crate::stage::card::node::{Health, NodeView, nodes};
-use crate::stage::card::simple::{SimpleCard, ballots, must_rejoin, timer_bar};
-use crate::stage::card::text::CardText;
+use crate::stage::card::simple::{self, ballots, must_rejoin, timer_bar};
+use crate::stage::card::text::{Badge, warning};
 use crate::stage::layout::Density;
+use crate::stage::{View, manager};
 
 impl View<'_> {
     /// Returns the cards of all data nodes. A pool has none.
@@ -25,15 +25,11 @@ impl View<'_> {
         nodes(self.player).iter().map(|node| self.node_card(node)).collect()
     }
 
-    fn large_card(&self, machine: MachineId, role: &'static str, text: CardText, gauge: Gauge) -> Card {
-        let CardText { badge, line, ends: footer, flags } = text;
+    fn large_card(&self, machine: MachineId, role: &'static str, badge: Badge, gauge: Gauge) -> Card {
         Card {
             form: Form::Large,
             badge: Some(badge),
             tone: badge.tone,
-            line,
-            footer,
-            flags,
             gauge,
             role,
             has_faults_button: self.details,
@@ -42,25 +38,30 @@ impl View<'_> {
     }
 
     fn node_card(&self, node: &NodeView) -> Card {
-        let (mut text, simple) =
-            (self.formatter().node(node), SimpleCard::of(self.player, node, self.lang, self.names));
-        if !self.details {
-            text.line = simple.line;
-        }
-        let gauge = match simple.ballots {
+        let (say, config) = (self.formatter(), self.player.world().config());
+        let gauge = match ballots(self.player, node.machine, node.doing) {
             Some(votes) => Gauge::Votes(votes),
-            None if simple.has_timer && !self.details => Gauge::Timer(timer_bar(self.player.world(), node.machine)),
+            None if simple::has_timer(config, node) && !self.details => {
+                Gauge::Timer(timer_bar(self.player.world(), node.machine))
+            }
             None => Gauge::None,
         };
         let can_freeze = self.stage.density != Density::Chip && (self.details || node.health == Health::Frozen);
         let is_candidate = matches!(node.doing, NodeActivity::Member(MemberActivity::Stands { .. }));
         Card {
             election_timer: (is_candidate && !self.details).then(|| timer_bar(self.player.world(), node.machine)),
-            is_overdue: simple.is_overdue,
+            is_overdue: simple::is_overdue(config, node),
+            line: if self.details {
+                say.node_line(node)
+            } else {
+                simple::line(self.player, node, self.lang, self.names)
+            },
+            footer: say.node_footer(node),
+            flags: say.node_flags(node),
             control: must_rejoin(self.player.world(), node)
                 .then_some(Control::Join)
                 .or(can_freeze.then_some(Control::Freeze)),
-            ..self.large_card(node.machine, node.role_word(), text, gauge)
+            ..self.large_card(node.machine, node.role_word(), say.node_badge(node), gauge)
         }
     }
 
@@ -68,17 +69,24 @@ impl View<'_> {
     pub(in crate::stage) fn member_card(&self, machine: MachineId) -> Card {
         let (lang, card) = (self.lang, self.card(machine));
         let (view, names) = (member_view(self.player, machine), self.names.spoken_by(machine));
-        let CardText { badge, line, .. } = self.formatter().member(machine, &view, card.rect.w);
+        let badge = self.formatter().member_badge(machine, &view);
+        let is_quiet = !self.details
+            && manager::is_quiet(self.player, self.stage)
+            && self.focus.iter().all(|(other, _)| *other != machine);
         let (mut detail, is_up) = (doing(lang, view.doing, &names), view.health == Health::Up);
         if is_up {
             detail = format!("{detail} · {}", member_numbers(lang, (view.term, view.committed, view.last), &names));
         }
-        let has_timer = is_up && view.role != Some(Role::Leader);
+        let has_timer = is_up && !is_quiet && view.role != Some(Role::Leader);
         let timer = if has_timer { Gauge::Timer(timer_bar(self.player.world(), machine)) } else { Gauge::None };
         Card {
             badge: Some(badge),
             tone: badge.tone,
-            line: if self.details || !is_up { line } else { gist::term(lang, view.term, &names) },
+            line: match is_up && !self.details {
+                true if is_quiet => String::new(),
+                true => gist::term(lang, view.term, &names),
+                false => self.formatter().member_line(machine, &view, card.rect.w),
+            },
             detail,
             gauge: ballots(self.player, machine, view.doing).map_or(timer, Gauge::Votes),
             role: view.role.map_or("none", |role| if role == Role::Leader { "leader" } else { "member" }),
@@ -96,15 +104,18 @@ impl View<'_> {
                 _ if worker.leaving => Some(Control::Undrain),
                 _ => (self.details && worker.health == Health::Up).then_some(Control::Drain),
             };
-            let text = self.formatter().holder(&worker);
+            let say = self.formatter();
             Card {
+                line: say.holder_line(&worker),
+                footer: say.holder_footer(&worker),
+                flags: [None, warning(worker.gray, self.lang.texts().gray)],
                 standing: Some(worker_status(worker.standing)),
                 sequence: worker.sequence.map(|number| (number, worker.coordinates)),
                 control,
                 // It doesn't fit beside "Restart" on a small card, or beside "Accept loss" on a large one.
                 has_faults_button: self.details
                     && if is_small { worker.health != Health::Down } else { worker.ownerless.is_empty() },
-                ..self.large_card(worker.machine, "holder", text, Gauge::Shards(worker.shards))
+                ..self.large_card(worker.machine, "holder", say.holder_badge(&worker), Gauge::Shards(worker.shards))
             }
         };
         cluster::workers(self.player.world()).into_iter().map(card).collect()
@@ -120,5 +131,21 @@ fn worker_status(status: WorkerStatus) -> &'static str {
         WorkerStatus::Failsafe => "failsafe",
         WorkerStatus::Spare => "spare",
         WorkerStatus::Gone => "gone",
+    }
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use ha_lab_engine::player::Player;
+    use ha_lab_text::{Lang, Names};
+
+    use super::*;
+    use crate::stage::layout::{RouterKind, StageLayout};
+
+    /// Returns the data nodes' cards in the simple view.
+    pub fn data_cards(player: &Player) -> Vec<Card> {
+        let config = player.world().config();
+        let stage = StageLayout::new(&config.layout, RouterKind::from(&config.router), 900.0, 500.0);
+        View::new(player, &stage, &Names::of(config), Lang::En).data_cards()
     }
 }

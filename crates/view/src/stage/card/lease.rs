@@ -39,20 +39,15 @@ mod tests {
     use ha_lab_text::{Lang, Names};
 
     use crate::playback::narration::Narration;
-    use crate::stage::card::node::nodes;
-    use crate::stage::card::simple::SimpleCard;
-    use crate::stage::card::text::CardFormatter;
-    use crate::stage::layout::Density;
+    use crate::stage::card::data::tests::data_cards;
 
     /// Returns the first node's simple line, its detailed footer and flags, and the caption.
     fn texts(player: &mut Player, seconds: u64) -> [String; 3] {
         player.seek(SimTime::from_us(seconds * 1_000_000));
-        let (world, lang, names) = (player.world(), Lang::En, &Names::of(player.world().config()));
-        let node = &nodes(player)[0];
-        let card = CardFormatter { world, names, lang, density: Density::Compact }.node(node);
+        let (card, lang, names) = (data_cards(player).remove(0), Lang::En, &Names::of(player.world().config()));
         let flags: String = card.flags.iter().flatten().map(|flag| flag.word).collect();
         let caption = Narration::of(player).caption.text(lang, names);
-        [SimpleCard::of(player, node, lang, names).line, format!("{}{flags}", card.ends[1]), caption]
+        [card.line, format!("{}{flags}", card.footer[1]), caption]
     }
 
     fn failsafe() -> Player {

@@ -2,7 +2,7 @@
 
 use ha_lab_text::{Lang, Names};
 
-use super::{Card, Gauge};
+use super::{Card, Gauge, Inset};
 use crate::drawing::geometry::Rect;
 use crate::export::figure::{TextStyle, width};
 use crate::stage::card::node::Health;
@@ -112,7 +112,11 @@ impl Card {
             parts.reading.map(|_| self.reading()),
             self.tag.as_ref().map(|tag| tag.text.as_str()),
         ];
-        let texts = texts.into_iter().chain(self.flags.map(|flag| Some(flag?.word))).flatten();
+        let chips = self
+            .insets
+            .iter()
+            .map(|(_, inset)| if let Inset::Chip(text, ..) = inset { Some(text.as_str()) } else { None });
+        let texts = texts.into_iter().chain(self.flags.map(|flag| Some(flag?.word))).chain(chips).flatten();
         texts.filter(|text| !text.is_empty()).map(|text| names.reword(lang, text).into_owned()).collect()
     }
 

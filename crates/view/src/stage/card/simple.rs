@@ -9,7 +9,7 @@ use ha_lab_systems::ha::inspect::{Role, current_master};
 use ha_lab_systems::ha::message::Refusal;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::shape::Decider;
-use ha_lab_systems::ha::{Ha, Node};
+use ha_lab_systems::ha::{Config, Ha, Node};
 use ha_lab_systems::measure::{Degradation, Level};
 use ha_lab_text::{Lang, MemberActivity, Names, NodeActivity, gist, program};
 
@@ -21,20 +21,6 @@ use crate::stage::partition::Cuts;
 
 /// How many of the latest key events are searched for the current election.
 const ELECTION_EVENTS: usize = 200;
-
-/// The content of a simple card, below its name and role.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct SimpleCard {
-    /// What matters right now.
-    pub line: String,
-    /// Whether the node's timer is shown.
-    pub has_timer: bool,
-    /// Whether the node has missed a heartbeat.
-    pub is_overdue: bool,
-    /// The votes of a candidate, or of a winner that isn't serving yet.
-    pub ballots: Option<Ballots>,
-}
 
 /// The votes in an election.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,61 +34,68 @@ pub struct Ballots {
     pub voters: u32,
 }
 
-impl SimpleCard {
-    /// Returns the card of a master, a standby or an ensemble member.
-    pub fn of(player: &Player, node: &NodeView, lang: Lang, names: &Names) -> Self {
-        let config = player.world().config();
-        // Under Sentinels or a manager, a standby's own timer decides nothing.
-        let detects = matches!(config.shape().decider, Decider::Standby | Decider::Majority | Decider::Operator);
-        let heartbeat_us = config.nodes.detection.heartbeat_us;
-        let is_overdue = detects
-            && matches!(node.doing, NodeActivity::Follows { silent_us, .. } if silent_us > heartbeat_us * 5 / 4);
-        let has_timer = match node.doing {
-            NodeActivity::Follows { .. } | NodeActivity::Alone { .. } => detects,
-            NodeActivity::Master { lease_us, .. } => lease_us.is_some() && config.shape().is_managed(),
-            NodeActivity::Fences { .. }
-            | NodeActivity::Replays { .. }
-            | NodeActivity::Copies { .. }
-            | NodeActivity::Restores { .. } => !config.shape().is_managed(),
-            NodeActivity::Member(MemberActivity::Follows { .. } | MemberActivity::Waits { .. }) => true,
-            _ => false,
-        };
-        let ballots = ballots(player, node.machine, node.doing);
-        let has_won =
-            matches!(node.doing, NodeActivity::Replays { .. } | NodeActivity::Member(MemberActivity::Takes { .. }));
-        // During a split brain, both masters really do accept writes.
-        let is_replaced = node.answers()
-            && node.health == Health::Up
-            && current_master(player.world()) != Some(node.machine)
-            && player.metrics_recorder().split_brain_now().is_none();
-        let is_cut = node.role == Some(Role::Master) && Cuts::of(player.world()) != Cuts::default();
-        let is_gray_master = matches!(node.doing, NodeActivity::Master { .. })
-            && player.world().machine(node.machine).process().is_some_and(Node::is_gray);
-        let line = match (ballots, vote_of(player, node.machine)) {
-            _ if !has_won && let Some(line) = replicas::read_line(player, node, lang) => line,
-            (Some(Ballots { votes, voters, .. }), _) if has_won => gist::elected(lang, votes, voters),
-            (None, Some((candidate, is_granted, term))) => gist::voted(lang, candidate, is_granted, term, names),
-            _ if is_replaced => gist::replaced_in(lang, node.doing, names),
-            _ if let Some(line) = is_cut.then(|| isolation(player.world(), node, lang)).flatten() => line.to_owned(),
-            _ if must_rejoin(player.world(), node) => program::replaced(lang).to_owned(),
-            _ if is_gray_master => gist::gray_master(lang).to_owned(),
-            _ if let Some(line) = blocked_writes(player, node, lang) => line.to_owned(),
-            _ if let Some(member) = blocks_joining(player.world(), node) => gist::cannot_join(lang, member, names),
-            _ if node.log.strays > 0 && node.role == Some(Role::Rejoining) => gist::diverged(lang).to_owned(),
-            _ if let Some(line) = special_role(player.world(), node, lang) => line.to_owned(),
-            _ if let NodeActivity::Follows { master, .. } = node.doing
-                && let Some(mode) =
-                    replicas::replication_word(player, master, node.machine, lang).filter(|_| !is_overdue) =>
-            {
-                format!("{} · {mode}", gist::activity(lang, node.doing, false, names))
-            }
-            _ => match Lease::of(player.world(), node) {
-                Some(Lease::Left(left)) => gist::lease(lang, left),
-                Some(Lease::Failsafe) => gist::failsafe(lang).to_owned(),
-                None => gist::activity(lang, node.doing, is_overdue, names),
-            },
-        };
-        Self { line, has_timer, is_overdue, ballots }
+/// Whether the standbys detect a master's failure. Under Sentinels or a manager, their own timers decide nothing.
+fn standbys_detect(config: &Config) -> bool {
+    matches!(config.shape().decider, Decider::Standby | Decider::Majority | Decider::Operator)
+}
+
+/// Whether a node has missed a heartbeat.
+pub(crate) fn is_overdue(config: &Config, node: &NodeView) -> bool {
+    let heartbeat_us = config.nodes.detection.heartbeat_us;
+    standbys_detect(config)
+        && matches!(node.doing, NodeActivity::Follows { silent_us, .. } if silent_us > heartbeat_us * 5 / 4)
+}
+
+/// Whether a node's timer is shown.
+pub(crate) fn has_timer(config: &Config, node: &NodeView) -> bool {
+    match node.doing {
+        NodeActivity::Follows { .. } | NodeActivity::Alone { .. } => standbys_detect(config),
+        NodeActivity::Master { lease_us, .. } => lease_us.is_some() && config.shape().is_managed(),
+        NodeActivity::Fences { .. }
+        | NodeActivity::Replays { .. }
+        | NodeActivity::Copies { .. }
+        | NodeActivity::Restores { .. } => !config.shape().is_managed(),
+        NodeActivity::Member(MemberActivity::Follows { .. } | MemberActivity::Waits { .. }) => true,
+        _ => false,
+    }
+}
+
+/// Says what matters right now about a master, a standby or an ensemble member.
+pub(crate) fn line(player: &Player, node: &NodeView, lang: Lang, names: &Names) -> String {
+    let (ballots, is_overdue) = (ballots(player, node.machine, node.doing), is_overdue(player.world().config(), node));
+    let has_won =
+        matches!(node.doing, NodeActivity::Replays { .. } | NodeActivity::Member(MemberActivity::Takes { .. }));
+    // During a split brain, both masters really do accept writes.
+    let is_replaced = node.answers()
+        && node.health == Health::Up
+        && current_master(player.world()) != Some(node.machine)
+        && player.metrics_recorder().split_brain_now().is_none();
+    let is_cut = node.role == Some(Role::Master) && Cuts::of(player.world()) != Cuts::default();
+    let is_gray_master = matches!(node.doing, NodeActivity::Master { .. })
+        && player.world().machine(node.machine).process().is_some_and(Node::is_gray);
+    match (ballots, vote_of(player, node.machine)) {
+        _ if !has_won && let Some(line) = replicas::read_line(player, node, lang) => line,
+        (Some(Ballots { votes, voters, .. }), _) if has_won => gist::elected(lang, votes, voters),
+        (None, Some((candidate, is_granted, term))) => gist::voted(lang, candidate, is_granted, term, names),
+        _ if is_replaced => gist::replaced_in(lang, node.doing, names),
+        _ if let Some(line) = is_cut.then(|| isolation(player.world(), node, lang)).flatten() => line.to_owned(),
+        _ if must_rejoin(player.world(), node) => program::replaced(lang).to_owned(),
+        _ if is_gray_master => gist::gray_master(lang).to_owned(),
+        _ if let Some(line) = blocked_writes(player, node, lang) => line.to_owned(),
+        _ if let Some(member) = blocks_joining(player.world(), node) => gist::cannot_join(lang, member, names),
+        _ if node.log.strays > 0 && node.role == Some(Role::Rejoining) => gist::diverged(lang).to_owned(),
+        _ if let Some(line) = special_role(player.world(), node, lang) => line.to_owned(),
+        _ if let NodeActivity::Follows { master, .. } = node.doing
+            && let Some(mode) =
+                replicas::replication_word(player, master, node.machine, lang).filter(|_| !is_overdue) =>
+        {
+            format!("{} · {mode}", gist::activity(lang, node.doing, false, names))
+        }
+        _ => match Lease::of(player.world(), node) {
+            Some(Lease::Left(left)) => gist::lease(lang, left),
+            Some(Lease::Failsafe) => gist::failsafe(lang).to_owned(),
+            None => gist::activity(lang, node.doing, is_overdue, names),
+        },
     }
 }
 
@@ -282,6 +275,7 @@ pub fn name_width(name: &str) -> f64 {
 
 /// Released items that the lab no longer uses.
 mod compat {
+    pub use crate::compat::card_text::SimpleCard;
     pub use crate::compat::cards::worker_line;
 }
 pub use compat::*;
@@ -292,16 +286,17 @@ mod tests {
     use ha_lab_sim::SimTime;
 
     use super::*;
-    use crate::stage::card::node::nodes;
+    use crate::stage::card::data::tests::data_cards;
+    use crate::stage::{Card, Gauge};
 
     /// Returns each node's cards during the failover of a built-in scenario.
-    fn cards(name: &str) -> Vec<SimpleCard> {
+    fn cards(name: &str) -> Vec<Card> {
         let mut player = Player::new(parse(preset(name).unwrap().json).unwrap());
-        let names = Names::of(player.world().config());
+
         let mut all = Vec::new();
         for step in 0..500 {
             player.seek(SimTime::from_us(9_000_000 + step * 20_000));
-            all.extend(nodes(&player).iter().map(|node| SimpleCard::of(&player, node, Lang::En, &names)));
+            all.extend(data_cards(&player));
         }
         all
     }
@@ -314,9 +309,8 @@ mod tests {
         ] {
             let mut player = Player::new(ha_lab_engine::scenario::read(&format!("database: {{{keys}}}")).unwrap());
             player.seek(SimTime::from_us(5_000_000));
-            let names = Names::of(player.world().config());
-            for (node, line) in nodes(&player)[1..3].iter().zip(lines) {
-                let card = SimpleCard::of(&player, node, Lang::En, &names);
+
+            for (card, line) in data_cards(&player)[1..3].iter().zip(lines) {
                 assert!(card.line.starts_with(line), "{card:?}");
             }
         }
@@ -334,8 +328,8 @@ mod tests {
             );
             let mut player = Player::new(ha_lab_engine::scenario::read(&yaml).unwrap());
             player.seek(SimTime::from_us(6_000_000));
-            let names = Names::of(player.world().config());
-            assert_eq!(SimpleCard::of(&player, &nodes(&player)[0], Lang::En, &names).line, line);
+
+            assert_eq!(data_cards(&player)[0].line, line);
         }
     }
 
@@ -349,13 +343,14 @@ mod tests {
     fn votes_are_counted_towards_a_majority() {
         for name in ["crash", "leader-crash"] {
             let cards = cards(name);
-            let position =
-                |votes| cards.iter().position(|card| card.ballots == Some(Ballots { votes, needed: 2, voters: 3 }));
+            let position = |votes| {
+                cards.iter().position(|card| card.gauge == Gauge::Votes(Ballots { votes, needed: 2, voters: 3 }))
+            };
             assert!(position(1).is_some() && position(1) < position(2), "{name}");
             assert!(cards.iter().any(|card| card.line.contains("voted for")), "{name}");
             let after = &cards[cards.len() - 3..];
             assert!(
-                after.iter().all(|card| card.ballots.is_none() && !card.line.contains("voted")),
+                after.iter().all(|card| !matches!(card.gauge, Gauge::Votes(_)) && !card.line.contains("voted")),
                 "{name}: {after:?}"
             );
         }
@@ -365,6 +360,8 @@ mod tests {
     fn a_standby_mentions_heartbeats_only_when_one_is_missing() {
         let cards = cards("crash");
         assert!(cards[..150].iter().all(|card| !card.is_overdue && !card.line.contains("heartbeat")));
-        assert!(cards.iter().any(|card| card.is_overdue && card.has_timer && card.line.starts_with("no heartbeat")));
+        assert!(cards.iter().any(|card| card.is_overdue
+            && matches!(card.gauge, Gauge::Timer(_))
+            && card.line.starts_with("no heartbeat")));
     }
 }

@@ -7,7 +7,7 @@ use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::pool::inspect::BackendStatus;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_text::{
-    Lang, MemberActivity, Names, NodeActivity, Terminology, cluster as say, doing, doing_briefly, pool, role,
+    Lang, MemberActivity, Names, NodeActivity, Terminology, cluster as say, doing, doing_briefly, manager, role,
     role_briefly, status, text,
 };
 
@@ -139,19 +139,6 @@ pub struct Flag {
     pub is_bad: bool,
 }
 
-/// All text on a card, except the name.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct CardText {
-    /// The role or status.
-    pub badge: Badge,
-    /// The current activity.
-    pub line: String,
-    /// The left and right text of the footer.
-    pub ends: [String; 2],
-    /// The extra tags.
-    pub flags: [Option<Flag>; 2],
-}
-
 /// Produces the text of the cards on one stage.
 #[derive(Clone, Copy)]
 pub struct CardFormatter<'a> {
@@ -174,7 +161,7 @@ pub(crate) fn is_only_server(world: &World<Ha>) -> bool {
     world.config().shape().decider == Decider::Nobody && world.config().layout.data.len() == 1
 }
 
-fn warning(applies: bool, word: &'static str) -> Option<Flag> {
+pub(crate) fn warning(applies: bool, word: &'static str) -> Option<Flag> {
     applies.then_some(Flag { word, is_bad: true })
 }
 
@@ -193,31 +180,37 @@ impl CardFormatter<'_> {
         status(self.lang, self.world.machine(machine).status())
     }
 
-    /// Returns the text for a master, a standby or an ensemble member that holds data.
-    pub fn node(&self, node: &NodeView) -> CardText {
-        let lang = self.lang;
+    /// Returns the badge of a master, a standby or an ensemble member that holds data.
+    pub(crate) fn node_badge(&self, node: &NodeView) -> Badge {
+        self.not_running_badge(node.machine, node.health).unwrap_or_else(|| self.role(node))
+    }
+
+    /// Returns a node's line under Details.
+    pub(crate) fn node_line(&self, node: &NodeView) -> String {
         let line = if self.density == Density::Full { doing } else { doing_briefly };
-        let log = if node.dataless { String::new() } else { format!("{} {}", text!(lang, log), node.log.last) };
-        let has_address = matches!(self.world.config().router, Router::Vip) && node.answers();
-        let lease = Lease::of(self.world, node);
+        line(self.lang, node.doing, self.names)
+    }
+
+    pub(crate) fn node_footer(&self, node: &NodeView) -> [String; 2] {
+        let log = if node.dataless { String::new() } else { format!("{} {}", text!(self.lang, log), node.log.last) };
         // The line of a running master's full card has the lease already.
-        let progress = match lease {
+        let progress = match Lease::of(self.world, node) {
             Some(Lease::Left(left)) if self.density != Density::Full || !node.answers() => {
-                say::claim_left(lang, left, self.names)
+                say::claim_left(self.lang, left, self.names)
             }
             _ => self.progress(node),
         };
-        CardText {
-            badge: self.not_running_badge(node.machine, node.health).unwrap_or_else(|| self.role(node)),
-            line: line(lang, node.doing, self.names),
-            ends: [log, progress],
-            flags: [
-                has_address.then_some(Flag { word: "VIP", is_bad: false }),
-                warning(node.gray, text!(lang, gray))
-                    .or(warning(lease == Some(Lease::Failsafe), say::failsafe_flag(lang)))
-                    .or(warning(node.degraded, text!(lang, degraded_word))),
-            ],
-        }
+        [log, progress]
+    }
+
+    pub(crate) fn node_flags(&self, node: &NodeView) -> [Option<Flag>; 2] {
+        let (lang, has_address) = (self.lang, matches!(self.world.config().router, Router::Vip) && node.answers());
+        [
+            has_address.then_some(Flag { word: "VIP", is_bad: false }),
+            warning(node.gray, text!(lang, gray))
+                .or(warning(Lease::of(self.world, node) == Some(Lease::Failsafe), say::failsafe_flag(lang)))
+                .or(warning(node.degraded, text!(lang, degraded_word))),
+        ]
     }
 
     fn role(&self, node: &NodeView) -> Badge {
@@ -293,9 +286,9 @@ impl CardFormatter<'_> {
         }
     }
 
-    /// Returns the text for a pool worker.
-    pub fn worker(&self, worker: &WorkerView) -> CardText {
-        let (t, lang) = (self.lang.texts(), self.lang);
+    /// Returns the badge of a pool worker.
+    pub(crate) fn backend_badge(&self, worker: &WorkerView) -> Badge {
+        let t = self.lang.texts();
         let status_badge = || match worker.standing {
             _ if worker.overflows => badge(Icon::Alert, t.worker_overloaded, Tone::Warn),
             BackendStatus::Draining(_) => badge(Icon::Turn, t.worker_draining, Tone::Busy),
@@ -304,28 +297,12 @@ impl CardFormatter<'_> {
             BackendStatus::Warming(_) => badge(Icon::Rise, t.worker_warming, Tone::Busy),
             BackendStatus::In | BackendStatus::Unknown => badge(Icon::Check, t.worker_in, Tone::Standby),
         };
-        let line = match worker.health {
-            Health::Up if self.density == Density::Full => pool::standing(lang, worker.standing),
-            Health::Up => pool::standing_briefly(lang, worker.standing),
-            _ => format!("{} · {}", self.status(worker.machine), pool::standing_briefly(lang, worker.standing)),
-        };
-        let ends = if self.density == Density::Chip {
-            [format!("{}/{}", worker.busy, worker.servers), format!("{}/{}", worker.queued, worker.queue)]
-        } else {
-            [pool::busy(lang, worker.busy, worker.servers), pool::waiting(lang, worker.queued, worker.queue)]
-        };
-        let cold = worker.cold_permille > 1_000 && !worker.gray;
-        CardText {
-            badge: self.not_running_badge(worker.machine, worker.health).unwrap_or_else(status_badge),
-            line,
-            ends,
-            flags: [cold.then_some(Flag { word: t.cold, is_bad: false }), warning(worker.gray, t.gray)],
-        }
+        self.not_running_badge(worker.machine, worker.health).unwrap_or_else(status_badge)
     }
 
-    /// Returns the text for a cluster worker.
-    pub fn holder(&self, worker: &ClusterWorkerView) -> CardText {
-        let (t, w, lang) = (self.lang.texts(), self.lang.cluster_texts(), self.lang);
+    /// Returns the badge of a cluster worker.
+    pub(crate) fn holder_badge(&self, worker: &ClusterWorkerView) -> Badge {
+        let (t, w) = (self.lang.texts(), self.lang.cluster_texts());
         let status_badge = || match worker.standing {
             _ if worker.poisoned => badge(Icon::Alert, t.poisoned, Tone::Warn),
             WorkerStatus::Claiming | WorkerStatus::Gone => badge(Icon::Alert, w.standing_claiming, Tone::Warn),
@@ -336,7 +313,17 @@ impl CardFormatter<'_> {
             WorkerStatus::Idle => badge(Icon::Check, w.standing_idle, Tone::Standby),
             WorkerStatus::Spare => badge(Icon::Person, w.standing_spare, Tone::Spare),
         };
-        let line = match worker.standing {
+        self.not_running_badge(worker.machine, worker.health).unwrap_or_else(status_badge)
+    }
+
+    pub(crate) fn holder_line(&self, worker: &ClusterWorkerView) -> String {
+        let (w, lang) = (self.lang.cluster_texts(), self.lang);
+        match worker.standing {
+            WorkerStatus::Gone if let Some(left_us) = worker.manager_left_us => {
+                manager::lease_expires_in(lang, left_us, self.names)
+            }
+
+            WorkerStatus::Gone if !worker.claimed => manager::lease_ended(lang, self.names),
             WorkerStatus::Gone => say::manager_waits(lang, worker.manager_left_us, worker.claimed, worker.shards.len()),
             WorkerStatus::Claiming => w.asks_for_claim.to_owned(),
             WorkerStatus::Failsafe => w.failsafe.to_owned(),
@@ -350,40 +337,37 @@ impl CardFormatter<'_> {
                 };
                 say::owns(lang, &shards_where(true), &shards_where(false))
             }
-        };
-        let small = self.density == Density::Chip;
+        }
+    }
+
+    pub(crate) fn holder_footer(&self, worker: &ClusterWorkerView) -> [String; 2] {
+        let (lang, small) = (self.lang, self.density == Density::Chip);
         let left = match (worker.claim_left_us, worker.standing) {
             (Some(left), _) => say::claim_left(lang, left, self.names),
             (None, WorkerStatus::Gone) if small => say::waits(lang, worker.manager_left_us),
             _ => String::new(),
         };
         let via = worker.member.filter(|_| !small && worker.standing != WorkerStatus::Spare);
-        CardText {
-            badge: self.not_running_badge(worker.machine, worker.health).unwrap_or_else(status_badge),
-            line,
-            ends: [left, via.map_or_else(String::new, |member| say::via(lang, member, self.names))],
-            flags: [None, warning(worker.gray, t.gray)],
-        }
+        [left, via.map_or_else(String::new, |member| say::via(lang, member, self.names))]
     }
 
-    /// Returns the text for a manager member in a box of this width.
-    pub fn member(&self, machine: MachineId, view: &MemberView, width: f64) -> CardText {
-        let tier_names = self.names.spoken_by(machine);
+    /// Returns the badge of a manager's member.
+    pub(crate) fn member_badge(&self, machine: MachineId, view: &MemberView) -> Badge {
         let role_badge = || match view.role {
             Some(role) => self.member_role(role, view.doing),
             None => badge(Icon::Turn, self.status(machine), Tone::Busy),
         };
-        let line = if view.health == Health::Up {
+        self.not_running_badge(machine, view.health).unwrap_or_else(role_badge)
+    }
+
+    /// Returns a member's line under Details, on a card of this width.
+    pub(crate) fn member_line(&self, machine: MachineId, view: &MemberView, width: f64) -> String {
+        let tier_names = self.names.spoken_by(machine);
+        if view.health == Health::Up {
             let line = if width < SLIM { say::member_line_briefly } else { say::member_line };
             line(self.lang, (view.term, view.committed, view.last), &tier_names)
         } else {
             doing_briefly(self.lang, view.doing, &tier_names)
-        };
-        CardText {
-            badge: self.not_running_badge(machine, view.health).unwrap_or_else(role_badge),
-            line,
-            ends: [String::new(), String::new()],
-            flags: [None; 2],
         }
     }
 }

@@ -48,8 +48,11 @@ pub(super) fn wires(view: View) -> Vec<Wire> {
 
 pub(super) fn picture(view: View) -> Picture {
     let (source, stage) = (Source::of(view), view.stage);
+    let mut cards: Vec<_> =
+        stage.places.iter().filter_map(|place| source.small_card(place)).chain(view.data_cards()).collect();
+    view.compare_with_record(&mut cards);
     Picture {
-        cards: stage.places.iter().filter_map(|place| source.small_card(place)).chain(view.data_cards()).collect(),
+        cards,
         wires: source.wires(),
         failures: source.failures(view.speed_permille),
         hubs: stage.hubs.iter().map(|hub| source.hub(hub)).collect(),

@@ -3,11 +3,12 @@
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::config::Router;
 use ha_lab_systems::ha::{NodeKind, Part};
-use ha_lab_text::{Lang, cuts_power, holds, option_name, sentinel_believes, status, text, was_called};
+use ha_lab_text::{Lang, cuts_power, holds, manager, option_name, sentinel_believes, status, text, was_called};
 
 use super::Source;
 use crate::stage::card::cluster::routes;
 use crate::stage::card::node::Health;
+use crate::stage::card::text::SLIM;
 use crate::stage::layout::{Hub, Placement};
 use crate::stage::{Card, Form, HubLabel};
 
@@ -30,9 +31,19 @@ impl Source<'_> {
         match place.part {
             Part::Data(_) => None,
             Part::Client(_) => Some(Card { form: Form::Bare, ..self.view.card(place.machine) }),
-            Part::Member(_) => Some(self.view.member_card(place.machine)),
+            Part::Member(_) => Some(self.member(place.machine)),
             _ => Some(self.device(place)),
         }
+    }
+
+    /// Returns the card of a manager's member. Outside the manager's box, its name says what it is.
+    fn member(&self, machine: MachineId) -> Card {
+        let mut card = self.view.member_card(machine);
+        let is_outside = self.stage.manager.as_ref().is_some_and(|frame| !frame.rect.overlaps(card.rect));
+        if is_outside && card.rect.w >= SLIM && self.names.own(machine).is_none() {
+            card.name = format!("{} {}", manager::texts(self.lang).server, card.name);
+        }
+        card
     }
 
     fn device(&self, &Placement { machine, part, rect }: &Placement) -> Card {
@@ -68,6 +79,9 @@ impl Source<'_> {
     fn shard_routes(&self, balancer: MachineId, width: f64) -> String {
         let name = |to: Option<MachineId>| to.map_or_else(|| "?".to_owned(), |to| self.names.name(self.lang, to));
         let (arrow, separator) = if width < NARROW_BALANCER { ("→", " ") } else { (" → ", " · ") };
+        if let [(_, to)] = routes(self.world, balancer)[..] {
+            return format!("→ {}", name(to));
+        }
         let routes = (1..).zip(routes(self.world, balancer));
         routes.map(|(shard, (_, to))| format!("{shard}{arrow}{}", name(to))).collect::<Vec<_>>().join(separator)
     }

@@ -5,8 +5,9 @@ use ha_lab_systems::ha::{Function, Layout, Part};
 
 use super::columns::{Column, Item, band_range};
 use super::links::{Wiring, arc_depth};
-use super::{Area, AreaKind, Density, Hub, Placement, RouterKind, StageLayout, StageOptions};
+use super::{Area, AreaKind, Density, Hub, Placement, RouterKind, StageLayout, StageOptions, manager_box};
 use crate::drawing::geometry::{Point, Rect};
+use crate::stage::manager::Shape;
 
 const NARROW_WIDTH: f64 = 600.0;
 /// The height of every box but a data node's card and a hub.
@@ -17,9 +18,9 @@ pub(super) const JUNCTION: f64 = 8.0;
 /// The width that is kept free beside the data nodes, for the button that adds one.
 const ADD_BUTTON_WIDTH: f64 = 44.0;
 /// The height of the label at the top of an [`Area`].
-const LABEL_HEIGHT: f64 = 26.0;
+pub(super) const LABEL_HEIGHT: f64 = 26.0;
 /// The distance between the boxes in an [`Area`] and its bottom.
-const AREA_BOTTOM: f64 = 8.0;
+pub(super) const AREA_BOTTOM: f64 = 8.0;
 
 /// A horizontal band of the stage. They are ordered from top to bottom.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -75,13 +76,18 @@ impl Sizes {
         let for_network = if layout.deciders().is_empty() { 0.0 } else { 8.0 };
         // `around_name` is the width of what a box shows beside its name.
         let size = |band: Band, (least, most): (f64, f64), pitch: f64, around_name: f64| {
-            let machines = items.iter().filter(|item| item.band == band).filter_map(|item| item.machine);
+            let machines =
+                items.iter().filter(|item| item.band == band && !item.is_boxed).filter_map(|item| item.machine);
             let name = 14.0 * machines.filter_map(|id| options.name_widths.get(id.index())).fold(0.0, |a, b| b.max(a));
             let most = most.max(name + around_name);
             Size { least: least.max((name + 16.0).min(112.0)), most, gap: 8.0, pitch: pitch.max(most + 32.0), name }
         };
-        // A balancer's box is wider, because it shows the pool's load.
-        let router = if layout.proxies.is_empty() && layout.dns.is_none() { 264.0 } else { 200.0 };
+        // A balancer's box is wider, because it shows a route for each shard.
+        let router = match () {
+            () if options.manager.is_some() && !layout.balancers.is_empty() => 330.0,
+            () if layout.proxies.is_empty() && layout.dns.is_none() => 264.0,
+            () => 200.0,
+        };
         Self {
             narrow,
             margin: for_network + if narrow { 10.0 } else { 18.0 },
@@ -128,6 +134,8 @@ struct Stack {
     tap: f64,
     /// How far the middle of a ring lies below its ends.
     ring_depth: f64,
+    /// The top of the manager's box, if it is a strip.
+    strip_top: f64,
     height: f64,
 }
 
@@ -140,20 +148,30 @@ struct Grid<'a> {
     density: Density,
     /// The width and height of a data node's card.
     card: (f64, f64),
+    /// The manager's box, and its column.
+    manager: Option<(&'a Column, Shape)>,
 }
 
-/// Returns a stage with all boxes but without links, and what is needed to add them.
+/// Returns a stage with all boxes but without links, and what is needed to add them. Without a `panel_width`, a manager's box is a strip.
 pub(super) fn place(
     layout: &Layout,
     router: RouterKind,
     (width, height): (f64, f64),
     options: &StageOptions,
     may_shrink: bool,
+    panel_width: Option<f64>,
 ) -> (StageLayout, Wiring) {
-    let items = items(layout, router, options);
+    let (home, boxed) = manager_box::home(layout, options, panel_width).unwrap_or_default();
+    let items = items(layout, router, options, &boxed);
     let sizes = Sizes::new(layout, &items, width, options);
-    let root = Column::arrange(items, width, &sizes);
-    let mut grid = Grid { layout, options, sizes, columns: root.all(), density: Density::Full, card: (0.0, 0.0) };
+    let root = Column::arrange(items, width, &sizes, home);
+    let column = root.all().into_iter().find(|column| column.kind == home.side.map(AreaKind::Side));
+    let manager = column.zip(options.manager.as_ref()).map(|(column, plan)| {
+        let width = panel_width.unwrap_or(column.inner_width().min(Shape::STRIP_WIDTHS.1));
+        (column, plan.shape(width, panel_width.is_some(), boxed, !options.simple))
+    });
+    let mut grid =
+        Grid { layout, options, sizes, columns: root.all(), density: Density::Full, card: (0.0, 0.0), manager };
     grid.choose_cards(true);
     if may_shrink && grid.stack(0.0, 0.0).height > height {
         grid.choose_cards(false);
@@ -181,17 +199,21 @@ pub(super) fn place(
         areas: grid.areas(&stack),
         service: None,
         reduced: None,
+        manager: None,
     };
     let mut wiring = Wiring { simple: options.simple, tap: stack.tap, anchors: Vec::new() };
     for item in &root.items {
         grid.place(*item, &stack, &mut stage, &mut wiring);
+    }
+    if let Some(manager) = &grid.manager {
+        manager_box::add(&mut stage, layout, manager, stack.strip_top, may_shrink);
     }
     stage.hub = stage.hubs.first().map(|hub| hub.rect);
     (stage, wiring)
 }
 
 /// Returns all boxes, band by band. Their order doesn't depend on the groups, so that the page can animate them.
-fn items(layout: &Layout, router: RouterKind, options: &StageOptions) -> Vec<Item> {
+fn items(layout: &Layout, router: RouterKind, options: &StageOptions, boxed: &[MachineId]) -> Vec<Item> {
     let group = |groups: &[Vec<MachineId>], machine| groups.iter().position(|group| group.contains(&machine));
     let has_hub = !matches!(router, RouterKind::Proxy | RouterKind::Balancer) || layout.fronts().is_empty();
     let (parts, mut items) = (layout.parts(), Vec::<Item>::new());
@@ -199,12 +221,19 @@ fn items(layout: &Layout, router: RouterKind, options: &StageOptions) -> Vec<Ite
         for client in layout.clients.iter().filter(|_| has_hub && band == Band::Routers) {
             let side = group(&options.sides, *client);
             if !items.iter().any(|item| item.machine.is_none() && item.side == side) {
-                items.push(Item { machine: None, band, side, zone: None });
+                items.push(Item { machine: None, band, side, zone: None, is_boxed: false });
             }
         }
         for &(machine, _) in parts.iter().filter(|(_, part)| Band::of(*part) == band) {
             let (side, zone) = (group(&options.sides, machine), group(&options.zones, machine));
-            items.push(Item { machine: Some(machine), band, side, zone });
+            let is_boxed = boxed.contains(&machine);
+            items.push(Item {
+                machine: Some(machine),
+                band: if is_boxed { Band::Data } else { band },
+                side,
+                zone,
+                is_boxed,
+            });
         }
     }
     items
@@ -217,7 +246,12 @@ impl Grid<'_> {
 
     /// Returns the width that the data nodes leave free in a column if they can. It is the same on both ends.
     fn reserved(&self, column: &Column) -> f64 {
-        if self.columns.len() > 1 || self.sizes.narrow { 0.0 } else { 2.0 * (ADD_BUTTON_WIDTH + 8.0 - column.padding) }
+        if self.columns.len() > 1 || self.sizes.narrow || self.manager.is_some() && column.inner_width() < NARROW_WIDTH
+        {
+            0.0
+        } else {
+            2.0 * (ADD_BUTTON_WIDTH + 8.0 - column.padding)
+        }
     }
 
     /// Chooses the density and size of the data nodes' cards, which are the same in all columns.
@@ -239,7 +273,8 @@ impl Grid<'_> {
         (self.density, self.card) = if may_be_full && full >= 196.0 {
             (Density::Full, (full.min(size.most), if simple { 132.0 } else { 164.0 }))
         } else if compact >= 148.0 {
-            let most = (size.name + 110.0).max(if simple { 190.0 } else { 176.0 });
+            let usual = if simple { 190.0 } else { 176.0 };
+            let most = (size.name + 110.0).max(if self.manager.is_some() { 226.0 } else { usual });
             (Density::Compact, (compact.min(most), if simple { 112.0 } else { 136.0 }))
         } else {
             let width = compact.max(size.least).min(available(size.gap, false)).min((size.name + 40.0).max(132.0));
@@ -266,7 +301,7 @@ impl Grid<'_> {
         let simple = self.options.simple;
         let has_arcs = match band {
             Band::Data => !self.has_network() && !self.layout.is_pool() && !self.is_ring(column),
-            Band::Deciders => simple,
+            Band::Deciders => simple && self.manager.is_none(),
             _ => false,
         };
         // Arcs cross the borders of zones, but not those of a side.
@@ -312,6 +347,7 @@ impl Grid<'_> {
         let ring_depth = at_level([72.0, 90.0, 210.0], level);
         let mut stack = Stack { tap, ring_depth, ..Stack::default() };
         let (mut y, mut has_arcs) = (top, false);
+        let has_deciders = self.columns.iter().any(|column| column.count(Band::Deciders) > 0);
         for band in Band::ALL {
             let row_gap = match band {
                 Band::Data | Band::Deciders if self.has_network() => tap + gap([16.0, 24.0, 24.0], [14.0; 3]),
@@ -342,12 +378,26 @@ impl Grid<'_> {
             let (starts, ends) = self.borders(band);
             // A label may use the gap above its band, except for the top margin.
             y += above.max(starts * LABEL_HEIGHT + above.min(10.0));
+            if band == Band::Data && self.has_network() {
+                stack.strip_top =
+                    y + height + tap + if self.options.zones.is_empty() { 6.0 } else { 6.0 + AREA_BOTTOM };
+                // The network runs below the last row.
+                with_arcs += if has_deciders { 0.0 } else { tap };
+            }
             stack.bands[band as usize] = (y, y + with_arcs);
             stack.row_pitch[band as usize] = row_pitch;
             has_arcs = with_arcs > height;
             // The network lies exactly between the workers and the deciders.
-            y += with_arcs
-                + if band == Band::Data && self.has_network() && ends < 2.0 { 0.0 } else { ends * AREA_BOTTOM };
+            y += with_arcs + if band == Band::Data && has_deciders && ends < 2.0 { 0.0 } else { ends * AREA_BOTTOM };
+        }
+        match &self.manager {
+            // Below the network is its label.
+            Some((_, shape)) if shape.is_panel() => y += gap([0.0, 18.0, 18.0], [0.0; 3]),
+            Some((column, shape)) => {
+                stack.strip_top = if shape.members.is_empty() { y + 4.0 } else { stack.strip_top };
+                y = y.max(stack.strip_top + shape.heights()[0] + column.kind.map_or(0.0, |_| AREA_BOTTOM));
+            }
+            None => {}
         }
         stack.height = y + gap([4.0, 6.0, 6.0], [4.0, 6.0, 6.0]);
         stack
@@ -374,7 +424,7 @@ impl Grid<'_> {
     fn place(&self, item: Item, stack: &Stack, stage: &mut StageLayout, wiring: &mut Wiring) {
         let (band, size) = (item.band, self.sizes.of(item.band));
         let found = self.columns.iter().find_map(|column| {
-            let mut peers = column.own.iter().filter(|other| other.band == band);
+            let mut peers = column.own.iter().filter(|other| other.band == band && !other.is_boxed);
             Some((column, peers.position(|other| (other.machine, other.side) == (item.machine, item.side))?))
         });
         let Some((column, index)) = found else { return };
@@ -391,7 +441,7 @@ impl Grid<'_> {
         let least_pitch = w + if self.options.simple { 16.0 } else { 28.0 };
         let pitch = size.pitch.min(pitch_in(inner - reserved).max(least_pitch)).min(pitch_in(inner));
         let middle = (count - 1.0) / 2.0;
-        let mut x = column.x + column.width / 2.0 + (position - middle) * pitch;
+        let mut x = column.middle() + (position - middle) * pitch;
         if band == Band::Routers && self.layout.dns.is_some() {
             // Center the hub instead of the whole row, as far as the DNS server beside it allows.
             x += (middle * pitch).min((inner - w) / 2.0 - middle * pitch);

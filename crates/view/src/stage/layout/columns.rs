@@ -18,6 +18,19 @@ pub(super) struct Item {
     pub band: Band,
     pub side: Option<usize>,
     pub zone: Option<usize>,
+    /// Whether it is inside the manager's box, and so takes no room in its band.
+    pub is_boxed: bool,
+}
+
+/// The room that the manager's box takes in a column.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Home {
+    /// The column's side of a partition, or `None` for the whole stage.
+    pub side: Option<usize>,
+    /// The width at the column's right end.
+    pub aside: f64,
+    /// The least width of the rest.
+    pub least_width: f64,
 }
 
 /// A vertical strip of the stage.
@@ -34,6 +47,7 @@ pub(super) struct Column {
     pub padding: f64,
     /// The distance between its children.
     spacing: f64,
+    home: Home,
     pub x: f64,
     pub width: f64,
 }
@@ -43,11 +57,16 @@ const LABEL_WIDTH: (f64, f64) = (104.0, 250.0);
 
 impl Column {
     /// Returns the columns for a stage of this width. The result is wider if they don't fit.
-    pub fn arrange(items: Vec<Item>, width: f64, sizes: &Sizes) -> Self {
+    pub fn arrange(items: Vec<Item>, width: f64, sizes: &Sizes, home: Home) -> Self {
         let mut stage = Self { padding: sizes.margin, own: items.clone(), items, ..Self::default() };
         if stage.items.iter().any(|item| item.side.is_some() || item.zone.is_some()) {
             stage.padding = if sizes.narrow { 4.0 } else { 12.0 };
             stage.divide(true, sizes);
+        }
+        match stage.children.iter_mut().find(|child| home.side.is_some() && child.kind == home.side.map(AreaKind::Side))
+        {
+            Some(side) => side.home = home,
+            None => stage.home = home,
         }
         let most = stage.items.len();
         let rows = (1..most).find(|rows| stage.span(*rows, false, sizes) <= width).unwrap_or(most);
@@ -96,7 +115,7 @@ impl Column {
 
     /// Returns the width for at most `rows` rows in each band: the least one, or one that `is_comfortable`.
     fn span(&self, rows: usize, is_comfortable: bool, sizes: &Sizes) -> f64 {
-        let mut widest = self.children_span(rows, is_comfortable, sizes);
+        let mut widest = self.children_span(rows, is_comfortable, sizes).max(self.home.least_width);
         for band in Band::ALL {
             let (size, per_row) = (sizes.of(band), self.count(band).div_ceil(rows) as f64);
             let width =
@@ -104,7 +123,7 @@ impl Column {
             widest = widest.max(width);
         }
         let label = if is_comfortable { LABEL_WIDTH.1 } else { LABEL_WIDTH.0 };
-        (widest + 2.0 * self.padding).max(self.kind.map_or(0.0, |_| label))
+        (widest + 2.0 * self.padding + self.home.aside).max(self.kind.map_or(0.0, |_| label))
     }
 
     fn children_span(&self, rows: usize, is_comfortable: bool, sizes: &Sizes) -> f64 {
@@ -117,7 +136,7 @@ impl Column {
         (self.x, self.width) = (x, width);
         let [least, most] = [false, true].map(|is_comfortable| self.children_span(rows, is_comfortable, sizes));
         let share = ((self.inner_width() - least) / (most - least).max(1.0)).clamp(0.0, 1.0);
-        let mut x = x + (width - least - (most - least) * share) / 2.0;
+        let mut x = self.middle() - f64::midpoint(least, (most - least) * share);
         for child in &mut self.children {
             let [least, most] = [false, true].map(|is_comfortable| child.span(rows, is_comfortable, sizes));
             child.spread(x, least + (most - least) * share, rows, sizes);
@@ -126,12 +145,17 @@ impl Column {
     }
 
     pub fn inner_width(&self) -> f64 {
-        self.width - 2.0 * self.padding
+        self.width - self.home.aside - 2.0 * self.padding
+    }
+
+    /// Returns the x on which its bands are centered.
+    pub fn middle(&self) -> f64 {
+        self.x + (self.width - self.home.aside) / 2.0
     }
 
     /// Returns how many of its own items are in a band.
     pub fn count(&self, band: Band) -> usize {
-        self.own.iter().filter(|item| item.band == band).count()
+        self.own.iter().filter(|item| item.band == band && !item.is_boxed).count()
     }
 
     /// Returns this column and all columns in it, each before its children.

@@ -1,4 +1,5 @@
-//! The layout of the stage. From top to bottom: clients, the router, the data nodes, a cluster's manager, and helpers.
+//! The layout of the stage. From top to bottom: clients, the router, the data nodes, Sentinels, and helpers. A manager's box
+//! is beside them, or else below.
 //!
 //! The sides of a partition and the zones divide these bands into columns. Boxes never overlap or leave the stage. Link
 //! handles are kept far enough apart for touch wherever there is space.
@@ -6,6 +7,7 @@
 mod bands;
 mod columns;
 mod links;
+mod manager_box;
 pub mod network;
 mod options;
 pub mod scaling;
@@ -159,6 +161,9 @@ pub struct StageLayout {
     /// Present if an author has reduced the stage. It then has no hubs, network or `service`.
     #[doc(hidden)]
     pub reduced: Option<Box<super::reduced::Reduced>>,
+    /// The manager's box.
+    #[doc(hidden)]
+    pub manager: Option<Box<super::manager::Frame>>,
 }
 
 /// How far a message gets into the gap of a partition.
@@ -186,7 +191,9 @@ impl StageLayout {
         options: &StageOptions,
         may_shrink: bool,
     ) -> Self {
-        let (mut stage, wiring) = bands::place(layout, router, size, options, may_shrink);
+        let place = |panel_width| bands::place(layout, router, size, options, may_shrink, panel_width);
+        let (mut stage, wiring) =
+            if options.manager.is_some() { manager_box::best(size, may_shrink, &place) } else { place(None) };
         stage.join(layout, &wiring);
         stage
     }

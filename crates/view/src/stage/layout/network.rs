@@ -13,7 +13,8 @@
 //! the network. The network runs below each row of workers and above each row of members. It connects rows along the
 //! right margin, so that no wire passes behind a card. Each side of a partition has a network of its own.
 //!
-//! In the simple view, the members also have a path to each other, so that an election can be followed.
+//! A manager's members are in its box, which the network enters from the side. Sentinels also have a path to each other in the
+//! simple view, so that an election can be followed.
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Layout;
@@ -47,7 +48,11 @@ struct Tap {
 impl Network {
     /// Connects the workers, members and balancers of a stage, and adds their links to it.
     pub(crate) fn join(stage: &mut StageLayout, layout: &Layout, wiring: &Wiring) -> Self {
-        let peers = if wiring.simple { stage.peer_paths(layout.deciders(), wiring) } else { Vec::new() };
+        let peers = if wiring.simple && stage.manager.is_none() {
+            stage.peer_paths(layout.deciders(), wiring)
+        } else {
+            Vec::new()
+        };
         let mut network = Self { lines: Vec::new(), taps: Vec::new(), peers };
         // A balancer between two sides connects to the first one that has a member.
         for machine in layout.deciders().iter().chain(&layout.data) {
@@ -72,7 +77,14 @@ impl Network {
         let edge = stage.side_of(first).map_or(stage.width, Rect::right);
         let right =
             machines.iter().map(|machine| stage.rect(*machine).right()).filter(|x| *x < edge).fold(0.0, f64::max);
-        let margin = right + CLEARANCE.min(((edge - right) / 2.0).max(edge - right - 13.0));
+        let frame =
+            stage.manager.as_deref().filter(|frame| stage.side_of(first).is_none_or(|side| side.overlaps(frame.rect)));
+        let right = frame.map_or(right, |frame| right.max(frame.rect.right()));
+        let margin = match frame {
+            Some(frame) if !frame.is_collapsed() => frame.rect.x - 7.0,
+            _ => right + CLEARANCE.min(((edge - right) / 2.0).max(edge - right - 13.0)),
+        };
+        let above_member = frame.filter(|frame| !frame.members.is_empty()).map_or(length, |frame| frame.tap);
         let vertical = |machine: MachineId, from: Point, by: f64| Tap {
             machine,
             points: vec![from, Point::new(from.x, from.y + by)],
@@ -80,7 +92,7 @@ impl Network {
         };
         let mut taps: Vec<Tap> =
             workers.iter().map(|id| vertical(*id, stage.rect(*id).bottom_middle(), length)).collect();
-        taps.extend(members.iter().map(|id| vertical(*id, stage.rect(*id).top_middle(), -length)));
+        taps.extend(members.iter().map(|id| vertical(*id, stage.rect(*id).top_middle(), -above_member)));
         let top = taps.iter().map(|tap| tap.end().y).fold(f64::INFINITY, f64::min);
         for (index, machine) in balancers.iter().enumerate() {
             let others = (balancers.len() - 1 - index) as f64;
@@ -159,7 +171,7 @@ fn lines(taps: &[Tap], margin: f64) -> Vec<Path> {
         }
         let on_line = || ends().filter(|end| is_near(end.y, y)).map(|end| end.x);
         let left = on_line().fold(margin, f64::min);
-        let right = if is_near(top, bottom) { on_line().fold(left, f64::max) } else { margin };
+        let right = on_line().fold(if is_near(top, bottom) { left } else { margin }, f64::max);
         lines.push(Path::line(Point::new(left, y), Point::new(right, y)));
     }
     if !is_near(top, bottom) {

@@ -9,8 +9,8 @@ use ha_lab_text::Names;
 
 use crate::export::figure::{TextStyle, width};
 use crate::stage::partition::Cuts;
-use crate::stage::reduced;
 use crate::stage::service::Plan;
+use crate::stage::{manager, reduced};
 
 /// The inputs of [`StageLayout::with_options`](super::StageLayout::with_options). The default is detailed cards with
 /// short names, without zones or a partition.
@@ -34,6 +34,8 @@ pub struct StageOptions {
     pub(crate) service: Option<Plan>,
     /// The rows, if the author has reduced the stage. Only [`fit_stage`](crate::stage::layout::scaling::fit_stage) uses them.
     pub(crate) reduced: Option<reduced::Plan>,
+    /// The manager's box, if the system has a manager.
+    pub(super) manager: Option<manager::Plan>,
 }
 
 impl StageOptions {
@@ -49,6 +51,7 @@ impl StageOptions {
             simple,
             without_buttons: false,
             reduced: None,
+            manager: manager::Plan::of(player.world(), names),
             ensemble,
             has_junction: simple
                 && matches!(config.router, Router::Discovery)

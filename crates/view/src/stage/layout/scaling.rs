@@ -59,7 +59,9 @@ pub fn fit_stage(
         }
         let is_too_wide = stage.width * scale > width + 0.5;
         let is_too_high = height > 0.0 && stage.height * scale > height + 0.5;
-        if scale < zoom.least + STEP / 2.0 || !(is_too_wide || is_too_high) {
+        // The manager's whole record matters more than larger text.
+        let hides_record = scale > 1.0 + STEP / 2.0 && stage.manager.as_ref().is_some_and(|frame| frame.is_collapsed());
+        if scale < zoom.least + STEP / 2.0 || !(is_too_wide || is_too_high || hides_record) {
             let scale = if is_too_wide { width / stage.width } else { scale };
             return (stage, scale);
         }

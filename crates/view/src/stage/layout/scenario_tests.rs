@@ -58,6 +58,18 @@ fn assert_tidy(name: &str, stage: &StageLayout) {
         assert!(contains(picture, *rect) && (rect.w >= 59.0 || is_junction), "{name}: {rect:?} in {picture:?}");
         assert!(boxes[..index].iter().all(|other| !other.overlaps(*rect)), "{name}: {rect:?} overlaps");
     }
+    if let Some(frame) = &stage.manager {
+        assert!(contains(picture, frame.rect), "{name}: {frame:?} in {picture:?}");
+        for rect in &boxes {
+            let is_member = frame.members.iter().any(|(_, card)| card == rect);
+            let is_right = if is_member {
+                contains(frame.rect, *rect) && !frame.record.overlaps(*rect)
+            } else {
+                !frame.rect.overlaps(*rect)
+            };
+            assert!(is_right, "{name}: {rect:?} and {frame:?}");
+        }
+    }
     for (index, area) in stage.areas.iter().enumerate() {
         assert!(contains(picture, area.rect), "{name}: {area:?} in {picture:?}");
         let label = Rect { h: 22.0, ..area.rect };

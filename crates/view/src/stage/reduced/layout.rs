@@ -7,6 +7,7 @@ use super::plan::{Plan, Row};
 use crate::drawing::geometry::{Path, Rect};
 use crate::stage::card::parts::HEIGHTS;
 use crate::stage::layout::{Area, AreaKind, Density, Placement, StageLayout, Wiring};
+use crate::stage::manager::Shape;
 
 const MARGIN: f64 = 6.0;
 const CARD_GAP: f64 = 8.0;
@@ -50,9 +51,15 @@ pub(crate) fn fit(
     let columns = Some(columns_of(sides, AreaKind::Side))
         .filter(|sides| sides.len() > 1)
         .unwrap_or_else(|| columns_of(zones, AreaKind::Zone));
+    let has_manager = !plan.reduced.is_minimal && layout.members.iter().any(|member| visible.contains(member));
     let mut scale = if width >= WIDE.0 && plan.rows.len() <= 3 { WIDE.1 } else { 1.0 };
     loop {
-        let mut stage = place(layout, plan, columns.clone(), (width / scale, height / scale));
+        let strip = has_manager.then(|| Shape::strip(width / scale));
+        let below = strip.as_ref().map_or(0.0, |strip| strip.heights()[0] + MARGIN);
+        let mut stage = place(layout, plan, columns.clone(), (width / scale, height / scale - below));
+        stage.manager =
+            strip.map(|strip| Box::new(strip.at((stage.width - strip.width) / 2.0, stage.height, below - MARGIN)));
+        (stage.height, stage.least_height) = (stage.height + below, stage.least_height + below);
         let is_cramped = stage.places.iter().any(|place| place.rect.w < 80.0);
         if scale <= LEAST_SCALE || !is_cramped && (height <= 0.0 || stage.least_height * scale <= height + 0.5) {
             join(&mut stage, &plan.rows);
@@ -150,6 +157,7 @@ fn place(layout: &Layout, plan: &Plan, mut columns: Vec<Column>, (width, height)
         hubs: Vec::new(),
         areas: columns.into_iter().enumerate().filter_map(area).collect(),
         service: None,
+        manager: None,
         reduced: Some(Box::new(plan.reduced.clone())),
     }
 }

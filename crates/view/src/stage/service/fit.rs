@@ -19,6 +19,9 @@ const DENSE_HEIGHT: f64 = 390.0;
 /// The scale down to which a stage that may shrink stays wide.
 const LEAST_WIDE_SCALE: f64 = 0.75;
 
+/// The most width for the manager's strip. An enlarged stage is still that wide.
+const MANAGER_ROOM: f64 = 620.0;
+
 /// The room for a stage, and the least and the largest scale. A height of zero means any height.
 #[derive(Clone, Copy)]
 struct Room {
@@ -31,11 +34,13 @@ struct Room {
 /// any height.
 pub(crate) fn fit(layout: &Layout, plan: &Plan, (width, height): (f64, f64), zoom: (f64, f64)) -> (StageLayout, f64) {
     let room = Room { width: width.max(1.0), height, zoom };
+    let mut plan = plan.clone();
+    plan.manager_room = layout.members.first().map(|_| room.width.min(MANAGER_ROOM));
     let mut with_panel = plan.clone();
     with_panel.cluster.iter_mut().for_each(|cluster| cluster.is_beside = true);
     let has_room =
         plan.cluster.is_some() && room.scale_for(room.best(&with_panel, &[&TIGHT], Cells::Open).least_size()) >= 1.0;
-    let plan = if has_room { &with_panel } else { plan };
+    let plan = if has_room { &with_panel } else { &plan };
     let may_collapse = plan.machines() > MAX_SMALL;
     let is_wide =
         room.is_wide_enough(&room.best(plan, &[&TIGHT], if may_collapse { Cells::Collapsed } else { Cells::Open }));

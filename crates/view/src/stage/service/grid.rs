@@ -15,6 +15,7 @@ use super::plan::{ColumnPlan, Plan};
 use crate::drawing::geometry::Rect;
 use crate::stage::card::parts::HEIGHTS;
 use crate::stage::layout::{Density, Placement, StageLayout};
+use crate::stage::manager::Shape;
 
 /// The width of a card: the least, with mechanisms, and with a row of workers or a sentence.
 const CARD_WIDTHS: [f64; 3] = [106.0, 132.0, 168.0];
@@ -386,6 +387,11 @@ impl<'a> Grid<'a> {
         let place = |(machine, part)| Placement { machine, part, rect: service.router.card(machine) };
         StageLayout {
             reduced: None,
+            manager: self.plan.manager_room.map(|room| {
+                let shape = Shape::strip(room);
+                let x = if is_upright { (width - shape.width) / 2.0 } else { width - shape.width - 4.0 };
+                Box::new(shape.at(x, height - shape.heights()[0], shape.heights()[0]))
+            }),
             width,
             height,
             least_height,
@@ -412,6 +418,7 @@ impl<'a> Grid<'a> {
 
     /// Returns the width and height of what is outside the grid.
     fn extra(&self) -> (f64, f64) {
-        self.plan.cluster.as_ref().map_or((0.0, 0.0), ClusterPlan::extra)
+        let (width, height) = self.plan.cluster.as_ref().map_or((0.0, 0.0), ClusterPlan::extra);
+        (width, height + self.plan.manager_room.map_or(0.0, |room| Shape::strip(room).heights()[0]))
     }
 }

@@ -7,6 +7,7 @@
 mod cluster;
 mod fit;
 mod flow;
+mod gauge_choice;
 mod grid;
 mod measures;
 mod mechanism;
@@ -20,6 +21,8 @@ use ha_lab_systems::ha::service::Tier;
 
 pub(crate) use self::fit::fit;
 pub use self::flow::{Moving, moving};
+#[doc(hidden)]
+pub use self::gauge_choice::GaugeChoice;
 pub(super) use self::picture::picture;
 pub use self::picture::{Heading, Label, Load, Tiers, Zone, ZoneLink};
 pub(crate) use self::plan::Plan;

@@ -37,6 +37,8 @@ pub(crate) struct Plan {
     pub(crate) is_editable: bool,
     conditions: Vec<Condition>,
     pub(super) cluster: Option<ClusterPlan>,
+    /// The width that the strip of a manager may take, below the grid. It is known once the room is.
+    pub(super) manager_room: Option<f64>,
 }
 
 /// What faults have done to a machine. It changes seldom, unlike the machine's load, so the layout can depend on it.
@@ -123,6 +125,7 @@ impl Plan {
             is_editable: true,
             conditions: conditions(player.world()),
             cluster: ClusterPlan::of(player.world()),
+            manager_room: None,
         }
     }
 

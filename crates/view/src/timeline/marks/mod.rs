@@ -48,6 +48,8 @@ pub enum MarkKind {
 enum What {
     Fault(Origin, Fault<Ha>),
     Promotion,
+    /// A shard has a new owner.
+    Takeover,
     /// One of two masters has won, and starts a new epoch.
     Survivor,
     /// The only data node serves again.
@@ -93,7 +95,7 @@ pub struct TimelineMark {
 impl TimelineMark {
     fn new(at: SimTime, order: Option<u64>, what: What, names: Vec<String>) -> Self {
         let kind = match what {
-            What::Promotion | What::Survivor | What::Vip => MarkKind::Promotion,
+            What::Promotion | What::Takeover | What::Survivor | What::Vip => MarkKind::Promotion,
             What::Kubernetes(_) => MarkKind::Kubernetes,
             What::Breaker(true) => MarkKind::Breaker,
             What::Breaker(false) | What::Recovery => MarkKind::Repair,
@@ -119,6 +121,7 @@ impl TimelineMark {
         let words = match &self.what {
             What::Fault(origin, fault) => fault_mark(lang, *origin, fault, &names),
             What::Promotion => promotion_mark(lang, &names),
+            What::Takeover => ha_lab_text::manager::takeover_mark(lang, &names),
             What::Survivor => ha_lab_text::data::survivor_mark(lang, &names),
             What::Recovery => recovery_mark(lang, &names),
             What::Command(name) => (*name).to_owned(),
@@ -278,7 +281,9 @@ impl<'a> MarkWriter<'a> {
             }
             Event::Fault { origin, fault } => (What::Fault(origin, fault), about(&fault)),
             Event::Note { machine, note: Note::BecameMaster { .. }, .. } if record.at > setup_ends => {
-                (if self.layout.data == [machine] { What::Recovery } else { What::Promotion }, Some(machine))
+                let is_worker = !self.layout.balancers.is_empty() && self.layout.data.contains(&machine);
+                let what = if is_worker { What::Takeover } else { What::Promotion };
+                (if self.layout.data == [machine] { What::Recovery } else { what }, Some(machine))
             }
             Event::Note { note: Note::Kubernetes(note), .. } if kubernetes::mark(self.lang, note, "").is_some() => {
                 (What::Kubernetes(note), note.object())

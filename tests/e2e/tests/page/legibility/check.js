@@ -5,7 +5,7 @@ const MAX_WAIT_FRAMES = 1000;
 const SETTLE_FRAMES = 30;
 const PICTURES = "main .picture, .ribbon";
 // The timeline and a service's stage may not shorten any text. A database's may shorten a sentence, but not a name.
-const NEVER_CLIPPED = ".tiered *, .name, .name *, .who b, .site *, .ribbon *";
+const NEVER_CLIPPED = ".tiered *, .manager *, .name, .name *, .who b, .site *, .ribbon *";
 
 // Returns the factor by which transforms scale an element.
 function scaleOf(element) {

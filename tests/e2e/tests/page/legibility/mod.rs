@@ -77,6 +77,27 @@ fn every_scenario_is_legible_on_a_phone() {
 }
 
 #[test]
+fn eight_workers_and_five_members_are_legible() {
+    for (size, base) in [(LAPTOP, "worker-crash"), (LAPTOP, "no-herd"), (PHONE, "no-herd")] {
+        let lab = Lab::open_simple("?lang=en&scenario=crash&at=1s", size);
+        lab.paste(&format!("scenario: {base}\ndatabase: {{members: 5, data: {{workers: {{count: 8, shards: 4}}}}}}\nevents: [100ms: kill A M2]"));
+        lab.get("restart-0").wait();
+        lab.browser.eval(CHECK);
+        for text in ["expires", "expired|woken"] {
+            lab.wait_until(text, || text.split('|').any(|part| lab.get("manager-record").text().contains(part)));
+            for _ in 0..2 {
+                assert_eq!(
+                    lab.browser.eval_async("return (await inBothLanguages(illegible)).join(', ')"),
+                    "",
+                    "{base}, {size:?}"
+                );
+            }
+        }
+        lab.close();
+    }
+}
+
+#[test]
 fn the_check_finds_scaled_clipped_and_overlapping_text() {
     let lab = Lab::open_simple("?lang=en&scenario=slow-dependency&at=1s", PHONE);
     lab.pause();

@@ -80,13 +80,13 @@ impl Source<'_> {
 
     /// Adds what a pool's balancers think of one of its workers.
     fn describe_backend(&self, card: &mut Card, worker: &WorkerView) {
-        let text = self.view.formatter().worker(worker);
+        let badge = self.view.formatter().backend_badge(worker);
         (card.role, card.standing) = ("worker", Some(backend_status(worker.standing)));
         card.control = worker.draining.then_some(Control::Undrain);
-        card.tag = text.flags[0].map(|flag| note(flag.word));
+        card.tag = (worker.cold_permille > USUAL && !worker.gray).then(|| note(self.lang.texts().cold));
         if worker.health != Health::Up || !matches!(worker.standing, BackendStatus::In | BackendStatus::Unknown) {
             card.line = ha_lab_text::pool::standing_briefly(self.lang, worker.standing);
-            (card.badge, card.tone) = (Some(text.badge), text.badge.tone);
+            (card.badge, card.tone) = (Some(badge), badge.tone);
         }
     }
 

@@ -1,6 +1,5 @@
 //! The heading of a tier: its name, its main settings, and its load, errors and latency.
 
-use ha_lab_systems::ha::cluster::Protocol;
 use ha_lab_systems::ha::config::{ReplicationMode, Router, SystemKind};
 use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::pool::{BalancerConfig, WorkerConfig};
@@ -13,10 +12,10 @@ use ha_lab_text::{length, service_stage as say, tiers};
 use super::{Label, Source, fits};
 use crate::drawing::geometry::Rect;
 use crate::export::figure::TextStyle;
-use crate::stage::Card;
 use crate::stage::card::text::Tone;
 use crate::stage::service::Column;
 use crate::stage::service::measures::BUTTON;
+use crate::stage::{Card, manager};
 
 /// The heading of a column.
 #[derive(Clone, Debug)]
@@ -200,19 +199,13 @@ impl Source<'_> {
         ])
     }
 
-    fn ensemble_name(&self) -> Option<&'static str> {
-        self.world.config().ensemble().map(|ensemble| match ensemble.protocol {
-            Protocol::Raft(_) if self.world.config().runs(ha_lab_systems::ha::program::Program::Kafka) => "KRaft",
-            Protocol::Raft(_) => "etcd",
-            Protocol::Zab(_) => "ZooKeeper",
-        })
-    }
-
     fn database_settings(&self) -> Vec<String> {
         let (config, o) = (self.world.config(), self.lang.options());
         let product = self.player.scenario().product.as_deref().and_then(ha_lab_engine::scenario::products::product);
         let kind = match config.nodes.replication.mode {
-            _ if config.shape().decider == Decider::Members => self.ensemble_name().filter(|_| product.is_none()),
+            _ if config.shape().decider == Decider::Members => {
+                manager::product(self.player).filter(|_| product.is_none())
+            }
             _ if config.layout.data.len() == 1 => Some(o.single.name),
             _ if config.layout.storage.is_some() => Some(o.shared_storage.name),
             ReplicationMode::Async | ReplicationMode::SharedStorage => Some(o.asynchronous.name),
@@ -230,7 +223,6 @@ impl Source<'_> {
                 !layout.members.is_empty(),
                 if self.world.config().shards() > 1 { stage.assigns_shards } else { stage.picks_master },
             ),
-            (!layout.members.is_empty(), self.ensemble_name().unwrap_or_default()),
             (!layout.sentinels.is_empty(), "Sentinel"),
             (layout.witness.is_some(), t.witness),
             (layout.fencer.is_some(), "STONITH"),

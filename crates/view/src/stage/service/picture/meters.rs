@@ -14,6 +14,7 @@ use crate::stage::card::marks::Marks;
 use crate::stage::card::parts::PADDING;
 use crate::stage::legend::{BUSY, SATURATED, queue_colours};
 use crate::stage::marks::Tint;
+use crate::stage::service::gauge_choice::GaugeKind;
 use crate::stage::service::mechanism::Mechanism;
 use crate::stage::{Card, Gauge, Meter};
 
@@ -65,7 +66,7 @@ impl Source<'_> {
             .filter(|text| !text.is_empty())
             .collect::<Vec<_>>()
             .join(" · ");
-        let subject = all.iter().find(|(mechanism, _)| self.is_subject(machine, *mechanism, width));
+        let subject = all.iter().find(|(mechanism, reading)| self.is_subject(machine, *mechanism, &reading.marks));
         // The protection that is at work explains more than the queue does.
         let alarming =
             all.iter().filter(|(_, reading)| reading.is_alarming).min_by_key(|(mechanism, _)| match mechanism {
@@ -96,14 +97,39 @@ impl Source<'_> {
         });
     }
 
-    fn is_subject(&self, machine: MachineId, mechanism: Mechanism, max_width: f64) -> bool {
-        let mut wanted = self.view.focus.iter().filter(|(focus, words)| *focus == machine && !words.is_empty());
-        wanted.any(|(_, words)| {
-            let reading = self.read(machine, mechanism, max_width, Lang::En);
-            reading.is_some_and(|reading| {
-                self.names.reword(Lang::En, &reading.text).to_ascii_lowercase().contains(&words.to_ascii_lowercase())
-            })
-        })
+    fn is_subject(&self, machine: MachineId, mechanism: Mechanism, marks: &Marks) -> bool {
+        let kind = match mechanism {
+            Mechanism::Workers => GaugeKind::Workers,
+            Mechanism::Queue => GaugeKind::Queue,
+            Mechanism::Bucket(_) => GaugeKind::Bucket,
+            Mechanism::Breaker(_) => GaugeKind::Breaker,
+            Mechanism::Bulkhead(hop) if self.is_connection_pool(hop) => GaugeKind::ConnectionPool,
+            Mechanism::Bulkhead(_) => GaugeKind::Bulkhead,
+            Mechanism::RetryBudget => GaugeKind::RetryBudget,
+            Mechanism::Retries => GaugeKind::Retries,
+            Mechanism::VrrpPriority => GaugeKind::VrrpPriority,
+            Mechanism::ArpEntry => GaugeKind::ArpEntry,
+            Mechanism::DnsEntry => GaugeKind::DnsEntry,
+            Mechanism::CacheEntries => GaugeKind::CacheEntries,
+            Mechanism::Latency => GaugeKind::Latency,
+            Mechanism::Backlog => GaugeKind::Backlog,
+        };
+        let capacity = match (kind, marks, self.process(machine).and_then(Node::worker)) {
+            (GaugeKind::Workers, _, Some(worker)) => Some(worker.options().servers.into()),
+            (GaugeKind::Queue, _, Some(worker)) => Some(worker.options().queue.into()),
+            // The number of a cache's entries varies.
+            (GaugeKind::CacheEntries, ..) => None,
+            (_, Marks::Slots(_, all), _) => Some(*all),
+            _ => Some(0),
+        };
+        self.view.focus.iter().any(|(focus, choice)| *focus == machine && choice.matches(kind, capacity))
+    }
+
+    /// Whether it is the connection pool that limits the calls on a hop, and not a bulkhead.
+    fn is_connection_pool(&self, hop: Hop) -> bool {
+        let service = self.world.config().service.as_ref();
+        hop == Hop::Database
+            && service.is_some_and(|service| service.app.database.bulkhead != service.app.database_policy().bulkhead)
     }
 
     /// Whether a cache node is down, so that the database's load explains something.
@@ -234,8 +260,7 @@ impl Source<'_> {
 
     fn bulkhead(&self, machine: MachineId, hop: Hop, guard: &Guard, lang: Lang) -> Option<Reading> {
         let (used, limit) = (guard.in_flight(), guard.policy().bulkhead?);
-        let is_pool =
-            hop == Hop::Database && self.world.config().service.as_ref()?.app.database.bulkhead != Some(limit);
+        let is_pool = self.is_connection_pool(hop);
         let text = if is_pool { say::connections } else { say::bulkhead }(lang, used, limit.calls);
         let is_alarming = used >= limit.calls || !is_pool && self.rejects(machine, Failure::BulkheadFull);
         Some(Reading {

@@ -1,0 +1,195 @@
+//! The geometry of the manager's box: a panel beside the system, or a strip with one row below it.
+
+use ha_lab_engine::explain::voters;
+use ha_lab_sim::{MachineId, World};
+use ha_lab_systems::ha::Ha;
+use ha_lab_text::{Lang, Names};
+
+use crate::drawing::geometry::Rect;
+use crate::export::figure::TextStyle;
+use crate::stage::card::parts::widest;
+
+/// The least and the most height of a row of the record.
+pub(super) const ROW: (f64, f64) = (15.0, 26.0);
+/// The distance between the edges of a panel's record and its rows.
+pub(super) const RECORD_PADDING: f64 = 4.0;
+/// The fewest rows for which a panel has room.
+const LEAST_ROWS: usize = 6;
+const HEADER: f64 = 24.0;
+const STRIP_ROW: f64 = 22.0;
+const CAPTION: f64 = 18.0;
+const MEMBER_HEIGHT: f64 = 46.0;
+/// The width of the header in a strip that has its row beside it, and the least width of such a strip.
+const INLINE: (f64, f64) = (280.0, 580.0);
+const PANEL_WIDTHS: [f64; 3] = [400.0, 330.0, 264.0];
+/// The least width that a panel leaves to the system.
+const BESIDE_PANEL: f64 = 372.0;
+
+/// What the box's layout depends on.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Plan {
+    voters: Vec<MachineId>,
+    /// The number of rows when every worker is registered, with the headings.
+    rows: usize,
+    /// The least width of a member's card.
+    card_width: f64,
+}
+
+impl Plan {
+    /// Returns the plan, if the system has a manager.
+    pub fn of(world: &World<Ha>, names: &Names) -> Option<Self> {
+        let (config, layout) = (world.config(), &world.config().layout);
+        let name_width = |id: &MachineId| widest(&names.heading(Lang::En, *id), TextStyle::bold(11.0, ""));
+        Some(Self {
+            rows: 2 + layout.data.len() + usize::from(config.cluster()?.workers.shards).max(2),
+            voters: voters(world)?,
+            card_width: (layout.members.iter().map(name_width).fold(0.0, f64::max) + 38.0).clamp(78.0, 170.0),
+        })
+    }
+
+    /// Returns the side of a partition that has the most voters.
+    pub fn side(&self, sides: &[Vec<MachineId>]) -> Option<usize> {
+        let votes = |side: &usize| sides[*side].iter().filter(|machine| self.voters.contains(machine)).count();
+        (0..sides.len()).rev().max_by_key(votes).filter(|side| votes(side) > 0)
+    }
+
+    /// Returns the widths that a panel may have on a stage, the best first.
+    pub fn panel_widths(stage_width: f64) -> impl Iterator<Item = f64> {
+        let is_balanced = move |width: f64| width <= (0.39 * stage_width).max(PANEL_WIDTHS[2]);
+        PANEL_WIDTHS.into_iter().filter(move |width| is_balanced(*width) && width + BESIDE_PANEL <= stage_width)
+    }
+
+    /// Returns the shape of a box with these members inside. With `has_handles`, their links have room for a button.
+    pub fn shape(&self, width: f64, is_panel: bool, members: Vec<MachineId>, has_handles: bool) -> Shape {
+        let (rows, tap) = (if is_panel { self.rows } else { 1 }, if has_handles { 22.0 } else { 8.0 });
+        Shape { width, rows, members, card_width: self.card_width, tap }
+    }
+}
+
+/// A box whose width is known.
+pub(crate) struct Shape {
+    pub width: f64,
+    rows: usize,
+    pub members: Vec<MachineId>,
+    card_width: f64,
+    tap: f64,
+}
+
+/// The parts of the box on the stage.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Frame {
+    /// Its bounds.
+    pub rect: Rect,
+    /// The title, with the product's name at its right end.
+    pub header: Rect,
+    /// The record.
+    pub record: Rect,
+    /// The line about its servers. A strip has none.
+    pub caption: Option<Rect>,
+    /// The members inside it, with their cards.
+    pub members: Vec<(MachineId, Rect)>,
+    /// Whether one of its members is selected.
+    pub is_selected: bool,
+    /// The length of a member's link to the shared network.
+    pub(crate) tap: f64,
+}
+
+impl Frame {
+    /// Whether it has only the row that matters.
+    pub fn is_collapsed(&self) -> bool {
+        self.caption.is_none()
+    }
+
+    /// Whether its header has room for the switch between etcd and ZooKeeper.
+    pub fn has_room_to_switch(&self) -> bool {
+        self.header.w >= 240.0
+    }
+}
+
+impl Shape {
+    /// The least and the most width of a strip.
+    pub const STRIP_WIDTHS: (f64, f64) = (180.0, 660.0);
+
+    /// Returns a strip without members, for a stage of this width.
+    pub fn strip(stage_width: f64) -> Self {
+        Self {
+            width: (stage_width - 8.0).min(Self::STRIP_WIDTHS.1),
+            rows: 1,
+            members: Vec::new(),
+            card_width: 0.0,
+            tap: 0.0,
+        }
+    }
+
+    pub fn is_panel(&self) -> bool {
+        self.rows > 1
+    }
+
+    fn is_inline(&self) -> bool {
+        !self.is_panel() && self.width >= INLINE.1
+    }
+
+    fn padding(&self) -> f64 {
+        if self.is_panel() { 7.0 } else { 4.0 }
+    }
+
+    fn member_rows(&self) -> usize {
+        let fitting = (self.width - self.padding()) / (self.card_width + self.padding());
+        self.members.len().div_ceil((fitting as usize).max(1))
+    }
+
+    fn member_pitch(&self) -> f64 {
+        MEMBER_HEIGHT + self.tap + 5.0
+    }
+
+    /// Returns the distance between the top of the box and its record.
+    fn above_record(&self) -> f64 {
+        if self.is_inline() { self.padding() } else { HEADER + 1.5 * self.padding() }
+    }
+
+    fn below_record(&self) -> f64 {
+        self.member_rows() as f64 * self.member_pitch() + self.padding() + if self.is_panel() { CAPTION } else { 0.0 }
+    }
+
+    /// Returns the least height, the least one with all rows, and the most.
+    pub fn heights(&self) -> [f64; 3] {
+        let rows = [self.rows.min(LEAST_ROWS) as f64 * ROW.0, self.rows as f64 * ROW.0, self.rows as f64 * ROW.1];
+        let record = |rows| if self.is_panel() { rows + 2.0 * RECORD_PADDING } else { STRIP_ROW };
+        rows.map(|rows| self.above_record() + record(rows) + self.below_record())
+    }
+
+    /// Places the box.
+    pub fn at(&self, x: f64, y: f64, h: f64) -> Frame {
+        let (padding, w) = (self.padding(), self.width - 2.0 * self.padding());
+        let row =
+            Rect { x: x + padding, y: y + self.above_record(), w, h: h - self.above_record() - self.below_record() };
+        let (header, record) = if self.is_inline() {
+            (
+                Rect { y: row.y - 1.0, w: INLINE.0 - 8.0, h: HEADER, ..row },
+                Rect { x: row.x + INLINE.0, w: w - INLINE.0, ..row },
+            )
+        } else {
+            (Rect { y: y + 0.75 * padding, h: HEADER, ..row }, row)
+        };
+        let caption = self.is_panel().then_some(Rect { y: y + h - padding - CAPTION + 5.0, h: CAPTION - 3.0, ..row });
+        let per_row = self.members.len().div_ceil(self.member_rows().max(1)).max(1);
+        let (pitch, top) = ((w + padding) / per_row as f64, row.bottom());
+        let card = |index: usize| Rect {
+            x: row.x + (index % per_row) as f64 * pitch,
+            y: top + (index / per_row + 1) as f64 * self.member_pitch() - MEMBER_HEIGHT,
+            w: pitch - padding,
+            h: MEMBER_HEIGHT,
+        };
+        let members = self.members.iter().copied().zip((0..).map(card)).collect();
+        Frame {
+            rect: Rect { x, y, w: self.width, h },
+            header,
+            record,
+            caption,
+            members,
+            is_selected: false,
+            tap: self.tap,
+        }
+    }
+}
