@@ -4,9 +4,10 @@ use std::path::Path;
 use std::{env, fs};
 
 /// The sort keys of the chapters without a number. A name is part of an address, so chapters can't be renumbered.
-const POSITIONS: [(&str, &str); 7] = [
+const POSITIONS: [(&str, &str); 8] = [
     ("raft-election", "2a"),
     ("your-write", "2b"),
+    ("locks", "3a"),
     ("service", "5a"),
     ("overload", "5b"),
     ("zones", "5c"),

@@ -71,8 +71,8 @@ fn ambiguous_terms_are_linked_only_in_the_lessons_about_them() {
     const ONLY_IN: [(&str, &[&str]); 4] = [
         ("backup", &["1-availability", "6-where-it-goes", "outage-gitlab", "outage-github", "zones"]),
         ("vrrp-backup", &["service", "8-challenges"]),
-        ("worker", &["3-clusters", "8-challenges"]),
-        ("fencing-token", &["2-master-and-standbys"]),
+        ("worker", &["3-clusters", "locks", "8-challenges", "first-lecture"]),
+        ("fencing-token", &["2-master-and-standbys", "3-clusters", "locks"]),
     ];
     let (glossary, mut wrong) = (glossary(), Vec::new());
     for (name, lesson) in lessons() {
