@@ -28,7 +28,7 @@ fn a_workers_shards_move_and_the_manager_survives_its_leader() {
     page.wait_until("its shard has another owner", |page| {
         [1, 2].iter().any(|&it| owned(page, it).contains(&"1".into()))
     });
-    page.wait_for("incident-card", "Detect");
+    page.wait_for("incident-card", "Expire");
     assert!(page.log().contains("Shard 1: the manager has made"), "{}", page.log());
     let first = leaders(&page)[0];
     page.click(&format!("kill-{first}"));

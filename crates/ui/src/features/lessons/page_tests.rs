@@ -162,7 +162,7 @@ fn the_core_path_takes_about_an_hour_and_leaves_out_the_other_chapters() {
     page.wait_for("operations", "acknowledged by A");
     page.visit("?lang=en&lesson=your-write&step=7");
     page.click("lesson-next");
-    page.assert_says("lesson-text", "Shards and leases");
+    page.assert_says("lesson-text", "A manager and one worker");
     page.click("course-open");
     assert!(page.text("core-path").contains("Clusters") && !page.text("core-path").contains("Calculating"));
     let minutes: usize = chapters().iter().filter(|chapter| chapter.is_core()).map(|chapter| chapter.minutes).sum();

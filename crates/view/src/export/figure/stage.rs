@@ -100,7 +100,7 @@ impl Scene<'_> {
         let [fill, edge] = content.record_colours;
         svg.rect(frame.rect, 10.0, Paint::fill("--sunken").framed("--edge", 1.0));
         svg.rect(frame.record, 6.0, Paint::fill(fill).framed(edge, 1.0));
-        if let Some(product) = manager::product(self.player) {
+        if let Some(product) = manager::product(self.player).filter(|_| frame.has_header()) {
             let at = Point::new(frame.header.right() - 3.0, frame.header.centre().y + 4.7);
             svg.verbatim(at, TextStyle::bold(13.0, "--accent").to_the_left(), product);
         }

@@ -158,7 +158,9 @@ impl Card {
         // A warning says less than the texts that explain it.
         let is_explained = self.badge.is_some_and(|badge| badge.tone == Tone::Warn)
             && rows <= usize::from(has_reading) + usize::from((1.0..=row.w).contains(&widths.line));
-        if self.badge.is_some() && parts.badge.is_none() && rows > reserved && !is_explained {
+        // On a small card of the manager, the votes take the badge's row.
+        let is_voting = self.role == "member" && rows == 1 && matches!(self.gauge, Gauge::Votes(_));
+        if self.badge.is_some() && parts.badge.is_none() && rows > reserved && !is_explained && !is_voting {
             parts.badge = Some(Rect { w: widths.badge.min(row.w + 4.0), ..row });
             let beside = Rect { x: row.x + widths.badge + 4.0, w: row.w - widths.badge - 4.0, ..row };
             parts.line = (1.0..=beside.w).contains(&widths.line).then(|| TextBox::fitting(beside, widths.line, 12.0));

@@ -380,7 +380,7 @@ impl Grid<'_> {
             y += above.max(starts * LABEL_HEIGHT + above.min(10.0));
             if band == Band::Data && self.has_network() {
                 stack.strip_top =
-                    y + height + tap + if self.options.zones.is_empty() { 6.0 } else { 6.0 + AREA_BOTTOM };
+                    y + height + tap + if self.options.zones.is_empty() { 3.0 } else { 3.0 + AREA_BOTTOM };
                 // The network runs below the last row.
                 with_arcs += if has_deciders { 0.0 } else { tap };
             }

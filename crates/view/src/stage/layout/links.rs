@@ -97,13 +97,16 @@ impl StageLayout {
     /// Returns a path between every two machines of a band that are on the same side.
     pub(crate) fn peer_paths(&self, peers: &[MachineId], wiring: &Wiring) -> Vec<(MachineId, MachineId, Path)> {
         let anchor = |machine| wiring.anchors.iter().find(|(other, _)| *other == machine).map(|(_, at)| *at);
+        // Beside a manager's box, the stage may end right below the shared network.
+        let most_depth =
+            if self.manager.is_some() && self.reduced.is_none() { wiring.tap - 3.0 } else { f64::INFINITY };
         let mut paths = Vec::new();
         for (index, b) in peers.iter().enumerate() {
             let rects: Vec<Rect> = self.within_reach(*b, peers).into_iter().map(|peer| self.rect(peer)).collect();
             for a in self.within_reach(*b, &peers[..index]) {
                 let path = match (anchor(a), anchor(*b)) {
                     (Some(from), Some(to)) => Path::line(from, to),
-                    _ => peer_path(self.rect(a), self.rect(*b), &rects, wiring.simple),
+                    _ => peer_path(self.rect(a), self.rect(*b), &rects, wiring.simple, most_depth),
                 };
                 paths.push((a, *b, path));
             }
@@ -159,7 +162,7 @@ impl StageLayout {
 }
 
 /// Returns a path between two of the boxes `all`, which avoids those in the same row or column.
-fn peer_path(a: Rect, b: Rect, all: &[Rect], simple: bool) -> Path {
+fn peer_path(a: Rect, b: Rect, all: &[Rect], simple: bool, most_depth: f64) -> Path {
     let straight = Path::between(a, b);
     let is_between = |at: f64, a: f64, b: f64| a.min(b) + 0.5 < at && at < a.max(b) - 0.5;
     if !a.is_level_with(b) {
@@ -180,5 +183,5 @@ fn peer_path(a: Rect, b: Rect, all: &[Rect], simple: bool) -> Path {
     let shift = if simple { a.w * 0.3 / (skipped + 1) as f64 } else { 10.0 * skipped as f64 } * (b.x - a.x).signum();
     let (from, to) = (a.bottom_middle(), b.bottom_middle());
     let depth = if is_last_row { arc_depth(skipped + 1, simple) } else { arc_depth(skipped + 1, simple).min(22.0) };
-    Path::bow(Point::new(from.x + shift, from.y), Point::new(to.x - shift, to.y), depth)
+    Path::bow(Point::new(from.x + shift, from.y), Point::new(to.x - shift, to.y), depth.min(most_depth))
 }

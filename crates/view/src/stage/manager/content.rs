@@ -72,7 +72,9 @@ impl View<'_> {
         let mut writer = Writer { view: self, insets: Vec::new() };
         let (title, ink) =
             trouble.filter(|_| frame.is_collapsed()).map_or((t.title, "--ink"), |([short, _], ink)| (short, ink));
-        writer.title(frame, title, ink);
+        if frame.has_header() {
+            writer.title(frame, title, ink);
+        }
         writer.rows(frame, rows);
         if let Some((rect, quorum)) = frame.caption.zip(Quorum::of(self.player.world())) {
             match trouble {

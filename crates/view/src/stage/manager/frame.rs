@@ -20,7 +20,7 @@ const STRIP_ROW: f64 = 22.0;
 const CAPTION: f64 = 18.0;
 const MEMBER_HEIGHT: f64 = 46.0;
 /// The width of the header in a strip that has its row beside it, and the least width of such a strip.
-const INLINE: (f64, f64) = (280.0, 580.0);
+const INLINE: (f64, f64) = (280.0, 560.0);
 const PANEL_WIDTHS: [f64; 3] = [400.0, 330.0, 264.0];
 /// The least width that a panel leaves to the system.
 const BESIDE_PANEL: f64 = 372.0;
@@ -96,6 +96,25 @@ pub struct Frame {
 }
 
 impl Frame {
+    /// Returns a single row at the bottom of a column's heading, which takes the place of the box's own header.
+    pub(crate) fn in_heading(heading: Rect) -> Self {
+        let rect = Rect { y: heading.bottom() - STRIP_ROW, h: STRIP_ROW, ..heading };
+        Self {
+            rect,
+            header: Rect::default(),
+            record: rect,
+            caption: None,
+            members: Vec::new(),
+            is_selected: false,
+            tap: 0.0,
+        }
+    }
+
+    /// Whether it has its own title.
+    pub fn has_header(&self) -> bool {
+        self.header.w > 0.0
+    }
+
     /// Whether it has only the row that matters.
     pub fn is_collapsed(&self) -> bool {
         self.caption.is_none()

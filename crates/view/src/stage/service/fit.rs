@@ -9,6 +9,7 @@ use super::grid::{Cells, Grid};
 use super::measures::{DENSE, Measures, TIGHT, UPRIGHT, UPRIGHT_WITH_GUTTER, WIDE};
 use super::plan::Plan;
 use crate::stage::layout::StageLayout;
+use crate::stage::manager::Frame;
 
 /// The most cards that a band has side by side.
 const MAX_ROWS: usize = 6;
@@ -34,13 +35,29 @@ struct Room {
 /// any height.
 pub(crate) fn fit(layout: &Layout, plan: &Plan, (width, height): (f64, f64), zoom: (f64, f64)) -> (StageLayout, f64) {
     let room = Room { width: width.max(1.0), height, zoom };
-    let mut plan = plan.clone();
-    plan.manager_room = layout.members.first().map(|_| room.width.min(MANAGER_ROOM));
+    let manager_room = layout.members.first().map(|_| room.width.min(MANAGER_ROOM));
+    let mut with_strip = plan.clone();
+    with_strip.manager_room = manager_room;
+    let (stage, scale) = fit_grid(layout, &with_strip, room);
+    if manager_room.is_some() && height > 0.0 && stage.height * scale > height + 0.5 {
+        // The manager's strip would be scrolled out of view, so its row goes into its column's heading.
+        let (mut stage, scale) = fit_grid(layout, plan, room);
+        let mut columns =
+            stage.service.iter().filter(|service| !service.is_upright).flat_map(|service| &service.columns);
+        if let Some(heading) = columns.find(|column| column.is_failover).map(|column| column.heading) {
+            stage.manager = Some(Box::new(Frame::in_heading(heading)));
+            return (stage, scale);
+        }
+    }
+    (stage, scale)
+}
+
+fn fit_grid(layout: &Layout, plan: &Plan, room @ Room { height, zoom, .. }: Room) -> (StageLayout, f64) {
     let mut with_panel = plan.clone();
     with_panel.cluster.iter_mut().for_each(|cluster| cluster.is_beside = true);
     let has_room =
         plan.cluster.is_some() && room.scale_for(room.best(&with_panel, &[&TIGHT], Cells::Open).least_size()) >= 1.0;
-    let plan = if has_room { &with_panel } else { &plan };
+    let plan = if has_room { &with_panel } else { plan };
     let may_collapse = plan.machines() > MAX_SMALL;
     let is_wide =
         room.is_wide_enough(&room.best(plan, &[&TIGHT], if may_collapse { Cells::Collapsed } else { Cells::Open }));

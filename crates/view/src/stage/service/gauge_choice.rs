@@ -18,11 +18,12 @@ pub(super) enum GaugeKind {
     DnsEntry,
     CacheEntries,
     Latency,
+    UsualLatency,
     Backlog,
 }
 
 /// The words by which a lesson's `subject` names each gauge. They are part of the lesson format, so they stay when a label changes.
-const KEYWORDS: [(GaugeKind, &str); 14] = [
+const KEYWORDS: [(GaugeKind, &str); 15] = [
     (GaugeKind::Workers, "workers"),
     (GaugeKind::Queue, "queued"),
     (GaugeKind::Bucket, "tokens"),
@@ -35,7 +36,8 @@ const KEYWORDS: [(GaugeKind, &str); 14] = [
     (GaugeKind::ArpEntry, "stale arp"),
     (GaugeKind::DnsEntry, "stale cached dns s"),
     (GaugeKind::CacheEntries, "cached expired"),
-    (GaugeKind::Latency, "usually ms s per call"),
+    (GaugeKind::Latency, "ms s per call"),
+    (GaugeKind::UsualLatency, "usually ms"),
     (GaugeKind::Backlog, "req s queued"),
 ];
 

@@ -80,7 +80,8 @@ fn every_scenario_is_legible_on_a_phone() {
 fn eight_workers_and_five_members_are_legible() {
     for (size, base) in [(LAPTOP, "worker-crash"), (LAPTOP, "no-herd"), (PHONE, "no-herd")] {
         let lab = Lab::open_simple("?lang=en&scenario=crash&at=1s", size);
-        lab.paste(&format!("scenario: {base}\ndatabase: {{members: 5, data: {{workers: {{count: 8, shards: 4}}}}}}\nevents: [100ms: kill A M2]"));
+        let database = "{members: 5, data: {workers: {count: 8, shards: 4}}}";
+        lab.paste(&format!("scenario: {base}\ndatabase: {database}\nevents: [100ms: kill A M2]"));
         lab.get("restart-0").wait();
         lab.browser.eval(CHECK);
         for text in ["expires", "expired|woken"] {

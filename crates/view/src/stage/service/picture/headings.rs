@@ -67,9 +67,11 @@ impl Source<'_> {
         let (bold, small) = (TextStyle::bold(13.0, ""), TextStyle::plain(11.5, ""));
         let is_notable = |card: &Card| card.tone == Tone::Warn || self.shows_numbers(card.machine);
         let is_notable = cards.iter().any(|card| column.machines.contains(&card.machine) && is_notable(card));
-        let (metrics, is_failing) = if is_notable { self.metrics(column) } else { Default::default() };
+        let has_record = column.is_failover && self.stage.manager.as_ref().is_some_and(|frame| !frame.has_header());
+        let title = manager::product(self.player).filter(|_| has_record).unwrap_or(title);
+        let (metrics, is_failing) = if is_notable && !has_record { self.metrics(column) } else { Default::default() };
         let settings = match column.is_failover {
-            _ if !is_notable && !self.view.shows_settings => Vec::new(),
+            _ if has_record || !is_notable && !self.view.shows_settings => Vec::new(),
             true => self.failover_settings(),
             false => self.settings(column.tier),
         };

@@ -66,7 +66,7 @@ impl Source<'_> {
             .filter(|text| !text.is_empty())
             .collect::<Vec<_>>()
             .join(" · ");
-        let subject = all.iter().find(|(mechanism, reading)| self.is_subject(machine, *mechanism, &reading.marks));
+        let subject = all.iter().find(|(mechanism, reading)| self.is_subject(machine, *mechanism, reading));
         // The protection that is at work explains more than the queue does.
         let alarming =
             all.iter().filter(|(_, reading)| reading.is_alarming).min_by_key(|(mechanism, _)| match mechanism {
@@ -97,7 +97,7 @@ impl Source<'_> {
         });
     }
 
-    fn is_subject(&self, machine: MachineId, mechanism: Mechanism, marks: &Marks) -> bool {
+    fn is_subject(&self, machine: MachineId, mechanism: Mechanism, reading: &Reading) -> bool {
         let kind = match mechanism {
             Mechanism::Workers => GaugeKind::Workers,
             Mechanism::Queue => GaugeKind::Queue,
@@ -111,10 +111,11 @@ impl Source<'_> {
             Mechanism::ArpEntry => GaugeKind::ArpEntry,
             Mechanism::DnsEntry => GaugeKind::DnsEntry,
             Mechanism::CacheEntries => GaugeKind::CacheEntries,
+            Mechanism::Latency if reading.is_alarming => GaugeKind::UsualLatency,
             Mechanism::Latency => GaugeKind::Latency,
             Mechanism::Backlog => GaugeKind::Backlog,
         };
-        let capacity = match (kind, marks, self.process(machine).and_then(Node::worker)) {
+        let capacity = match (kind, &reading.marks, self.process(machine).and_then(Node::worker)) {
             (GaugeKind::Workers, _, Some(worker)) => Some(worker.options().servers.into()),
             (GaugeKind::Queue, _, Some(worker)) => Some(worker.options().queue.into()),
             // The number of a cache's entries varies.
