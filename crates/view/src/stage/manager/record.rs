@@ -4,7 +4,7 @@ use ha_lab_engine::explain::{Committed, member, session_time_left};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Event, MachineId};
 use ha_lab_systems::ha::cluster::registry::{Note, Shard, ttl_us};
-use ha_lab_systems::ha::cluster::tree::{Change, Path};
+use ha_lab_systems::ha::cluster::tree::{Change, Path, Tree};
 use ha_lab_systems::ha::cluster::{ClusterConfig, Election, Protocol};
 use ha_lab_systems::ha::program::Program;
 use ha_lab_systems::ha::{Config, note};
@@ -190,14 +190,37 @@ impl Reader<'_> {
         self.recent.iter().any(|(own, note)| *own == machine && matches!(note, Note::NodeFired { .. }))
     }
 
+    /// Returns the nodes of the queue in order, each with its worker.
+    fn numbered_nodes(&self) -> Vec<(Path, u8)> {
+        let of_tree = |tree: &Tree| -> Vec<(Path, u8)> {
+            let nodes = tree.nodes().filter_map(|(path, node)| Some((path, node.owner?)));
+            nodes
+                .filter_map(|(path, (worker, lease))| {
+                    self.state.registry.has_lease(worker, lease).then_some((path, worker))
+                })
+                .collect()
+        };
+        if let Some(member) = self.state.member {
+            return of_tree(&member.applied().tree);
+        }
+        // No client keeps a copy of the tree, so with every server down, only the trace has its changes.
+        let mut nodes = of_tree(&Tree::provision(self.config));
+        for record in self.player.story() {
+            if let Event::Note { note: note::Note::Registry(Note::Znode { path, change }), .. } = record.event {
+                nodes.retain(|(other, _)| *other != path);
+                if let Change::Created { owner: Some(worker) } = change {
+                    nodes.push((path, worker));
+                }
+            }
+        }
+        nodes
+    }
+
     /// Returns the numbered nodes in order, each with its session and its watch, and then the sessions without a node.
     fn queue(&self) -> Vec<Row> {
-        let nodes = self.state.member.into_iter().flat_map(|member| member.applied().tree.nodes());
-        let nodes = nodes.filter_map(|(path, node)| Some((path, node.owner?)));
-        let nodes: Vec<_> =
-            nodes.filter(|(_, (worker, lease))| self.state.registry.has_lease(*worker, *lease)).collect();
+        let nodes = self.numbered_nodes();
         let mut rows: Vec<(Path, Row)> =
-            nodes.iter().map(|&(path, (worker, _))| (path, self.candidate(worker, path == nodes[0].0))).collect();
+            nodes.iter().map(|&(path, worker)| (path, self.candidate(worker, path == nodes[0].0))).collect();
         for (_, note) in &self.recent {
             if let Note::Znode { path, change: Change::Deleted } = *note
                 && rows.iter().all(|(other, _)| *other != path)
@@ -211,8 +234,7 @@ impl Reader<'_> {
             woken => Row { note: say::woken(self.lang, woken), status: Status::Changed, ..heading(self.t.queue) },
         };
         let rows = rows.into_iter().filter_map(|(path, row)| Some(Row { key: node_name(path)?, ..row }));
-        let others =
-            self.state.registry.workers().filter(|(worker, _)| nodes.iter().all(|(_, (own, _))| own != worker));
+        let others = self.state.registry.workers().filter(|(worker, _)| nodes.iter().all(|(_, own)| own != worker));
         [title].into_iter().chain(rows).chain(others.filter_map(|(worker, _)| self.worker(worker))).collect()
     }
 
