@@ -47,7 +47,7 @@ texts! {
     notify: "notify", "通知";
     watches_owners: "watches the owners", "监听分片归属";
     keep_alives: "keep-alives", "续约";
-    see_cluster: "See a cluster", "看看集群";
+    see_cluster: "Cluster example", "集群示例";
 }
 
 /// Returns the fixed texts.
