@@ -58,7 +58,7 @@ pub struct Record {
     pub rows: Vec<Row>,
     /// Whether a leader times the leases.
     pub has_leader: bool,
-    /// Whether there is no majority, so that nothing can change.
+    /// Whether the majority is lost, so that nothing can change.
     pub is_frozen: bool,
 }
 
