@@ -190,29 +190,37 @@ impl Reader<'_> {
         self.recent.iter().any(|(own, note)| *own == machine && matches!(note, Note::NodeFired { .. }))
     }
 
+    /// Returns the changes in the trace while there is no leader. The last one may have stopped before any other machine heard
+    /// of its last commits.
+    fn logged_changes(&self) -> impl Iterator<Item = Note> {
+        let records = self.player.story().iter().take(if self.state.has_leader { 0 } else { usize::MAX });
+        records.filter_map(|record| match record.event {
+            Event::Note { note: note::Note::Registry(note), .. } => Some(note),
+            _ => None,
+        })
+    }
+
     /// Returns the nodes of the queue in order, each with its worker.
     fn numbered_nodes(&self) -> Vec<(Path, u8)> {
-        let of_tree = |tree: &Tree| -> Vec<(Path, u8)> {
-            let nodes = tree.nodes().filter_map(|(path, node)| Some((path, node.owner?)));
-            nodes
-                .filter_map(|(path, (worker, lease))| {
-                    self.state.registry.has_lease(worker, lease).then_some((path, worker))
-                })
-                .collect()
-        };
-        if let Some(member) = self.state.member {
-            return of_tree(&member.applied().tree);
-        }
-        // No client keeps a copy of the tree, so with every server down, only the trace has its changes.
-        let mut nodes = of_tree(&Tree::provision(self.config));
-        for record in self.player.story() {
-            if let Event::Note { note: note::Note::Registry(Note::Znode { path, change }), .. } = record.event {
-                nodes.retain(|(other, _)| *other != path);
-                if let Change::Created { owner: Some(worker) } = change {
-                    nodes.push((path, worker));
+        let tree =
+            self.state.member.map_or_else(|| Tree::provision(self.config), |member| member.applied().tree.clone());
+        let owned = tree.nodes().filter_map(|(path, node)| Some((path, node.owner?)));
+        let alive = owned.filter(|(_, (worker, lease))| self.state.registry.has_lease(*worker, *lease));
+        let (mut nodes, mut deleted): (Vec<_>, _) =
+            (alive.map(|(path, (worker, _))| (path, worker)).collect(), Vec::new());
+        for note in self.logged_changes() {
+            match note {
+                Note::Znode { path, change: Change::Created { owner: Some(worker) } }
+                    if !nodes.contains(&(path, worker)) =>
+                {
+                    nodes.push((path, worker))
                 }
+                Note::Znode { path, change: Change::Deleted } => deleted.push(path),
+                _ => {}
             }
         }
+        // A number is never used again.
+        nodes.retain(|(path, _)| !deleted.contains(path));
         nodes
     }
 
@@ -287,7 +295,17 @@ impl Reader<'_> {
     }
 
     fn shard(&self, number: u8) -> Shard {
-        self.state.registry.shard(number).copied().unwrap_or_default()
+        let mut shard = self.state.registry.shard(number).copied().unwrap_or_default();
+        for note in self.logged_changes() {
+            if let Note::Assigned { shard: own, worker, token } | Note::HandedOver { shard: own, to: worker, token, .. } =
+                note
+                && own == number
+                && token > shard.token
+            {
+                (shard.owner, shard.token) = (Some(worker), token);
+            }
+        }
+        shard
     }
 
     fn shards(&self) -> Vec<Row> {
