@@ -93,13 +93,13 @@ fn claim(draw: &mut Draw, safety: Safety) -> LeaseConfig {
 
 fn workers(draw: &mut Draw, reads: &mut Draw, safety: Safety) -> Setup {
     let count = draw.pick(&[2, 3, 3, 4]);
-    let copies = draw.pick(&[2, 2, 3, 1]).min(count);
+    let copies = draw.pick(&[2, 2, 3, 1]);
     let mut replication = replication(draw, safety);
     if copies == 1 {
         // Strict replication would never acknowledge with one copy.
         replication.fallback = Fallback::Degrade { after_us: 400 * MS };
     }
-    let workers = Workers {
+    let mut workers = Workers {
         count,
         spares: draw.pick(&[0, 0, 1]),
         shards: draw.pick(&[1, 2, 3, 4]),
@@ -116,6 +116,8 @@ fn workers(draw: &mut Draw, reads: &mut Draw, safety: Safety) -> Setup {
         election: Election::None,
         ..Workers::default()
     };
+    // The last copy is placed when the spare joins.
+    workers.copies = copies.min(count + workers.spares);
     Setup::Cluster(Cluster {
         manager: manager(draw),
         members: draw.pick(&[1, 3, 3, 5]),
