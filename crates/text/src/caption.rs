@@ -84,10 +84,10 @@ pub enum Step {
 }
 
 impl Step {
-    /// Like [`Self::name`], in a system with this many shards.
+    /// Like [`Self::name`], in a system's own words.
     #[doc(hidden)]
-    pub fn name_with(self, lang: Lang, shards: u8) -> &'static str {
-        step_of_shard(lang, self).filter(|_| shards > 1).map_or(self.name(lang), |[name, _]| name)
+    pub fn name_with(self, lang: Lang, names: &Names) -> &'static str {
+        step_of_shard(lang, self).filter(|_| names.has_owners).map_or(self.name(lang), |[name, _]| name)
     }
 
     /// Returns the step's name, which is that of its phase in the outage breakdown.
@@ -233,7 +233,7 @@ pub(super) fn transition(lang: Lang, situation: &Situation, names: &Names) -> St
                 "{node} 已停止工作，没有备节点可以接管。"
             )
         }
-        Situation::NoMajority { up, voters } if names.shards > 1 => say!(
+        Situation::NoMajority { up, voters } if names.has_owners => say!(
             lang,
             "The manager has no majority ({up} of {voters} up), so it can't answer keep-alives or reassign shards.",
             "集群管理器失去多数派（{voters} 个成员只剩 {up} 个），既不能续约，也不能重新分配分片。"
@@ -268,7 +268,7 @@ pub(super) fn transition(lang: Lang, situation: &Situation, names: &Names) -> St
                 "没有{word}，要由哨兵共同选出新的{word}。"
             )
         }
-        Situation::Vacant(Decider::Manager) if names.shards > 1 => words!(
+        Situation::Vacant(Decider::Manager) if names.has_owners => words!(
             lang,
             "A shard has no active owner. The manager has to assign one.",
             "有分片没有可用的归属节点，要由集群管理器重新分配。"

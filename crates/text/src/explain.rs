@@ -108,7 +108,7 @@ struct Explainer<'a> {
 /// Returns "master", "owner" or "leader", whichever the tier of the machine `among` uses.
 pub(super) fn master_word(lang: Lang, names: &Names, among: MachineId) -> &'static str {
     match names.spoken_by(among).dialect {
-        Terminology::Pair if names.shards > 1 => words!(lang, "owner", "归属节点"),
+        Terminology::Pair if names.has_owners => words!(lang, "owner", "归属节点"),
         Terminology::Pair => words!(lang, "master", "主节点"),
         Terminology::Raft | Terminology::Zab => words!(lang, "leader", "领导者"),
     }

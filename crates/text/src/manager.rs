@@ -2,6 +2,8 @@
 
 use ha_lab_engine::explain::ActualState;
 use ha_lab_sim::{MachineId, Micros};
+use ha_lab_systems::ha::Config;
+use ha_lab_systems::ha::program::Program;
 
 use super::caption::Step;
 use super::cluster::shards;
@@ -149,6 +151,12 @@ pub fn was_refused(lang: Lang, is_write: bool, old: u32, newest: u32) -> String 
 /// Returns the timeline's label for a shard's new owner.
 pub fn takeover_mark(lang: Lang, name: &str) -> String {
     say!(lang, "{name} takes over", "{name} 接管")
+}
+
+/// Whether a system's data nodes are called the owners of shards. Kafka's single partition has a leader instead.
+pub fn has_owners(config: &Config) -> bool {
+    config.shards() > 1
+        || config.cluster().is_some() && !config.layout.balancers.is_empty() && !config.runs(Program::Kafka)
 }
 
 /// Returns the name and explanation of a step, if a cluster with shards has its own.

@@ -54,6 +54,9 @@ pub struct Names {
     pub sessions: bool,
     /// The number of shards.
     pub shards: u8,
+    /// Whether the data nodes are workers that own shards, and not a master with standbys.
+    #[doc(hidden)]
+    pub has_owners: bool,
     /// The manager's terms and number of members, if it is a separate tier that clients don't talk to.
     pub manager: Option<(Terminology, usize)>,
 }
@@ -105,6 +108,7 @@ impl Names {
         stateless: false,
         sessions: false,
         shards: 1,
+        has_owners: false,
         manager: None,
     };
 
@@ -191,6 +195,7 @@ impl Names {
             stateless: layout.is_stateless(),
             sessions: false,
             shards: 1,
+            has_owners: false,
             manager: None,
         }
     }
@@ -217,6 +222,7 @@ impl Names {
             dialect,
             sessions,
             shards,
+            has_owners: crate::manager::has_owners(config),
             manager,
             ..Self::new(&config.layout)
         }

@@ -116,7 +116,7 @@ impl Explainer<'_> {
 
     fn outcome(&self, at: SimTime, node: MachineId, served: Option<SimTime>, is_up: bool) -> String {
         let (node, master_word, when) = (self.name(node), self.master_word(node), self.until(at));
-        let promotion = if self.names.shards > 1 {
+        let promotion = if self.names.has_owners {
             words!(self.lang, "takes over a shard", "接管分片").into()
         } else {
             say!(self.lang, "becomes {master_word}", "成为{master_word}")

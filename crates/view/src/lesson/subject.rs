@@ -4,11 +4,11 @@ use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
 use ha_lab_text::{Lang, Names};
 
-use crate::stage::View;
 use crate::stage::card::node::Health;
 use crate::stage::layout::scaling::{Zoom, fit_stage};
 use crate::stage::layout::{RouterKind, StageLayout, StageOptions};
 use crate::stage::service::GaugeChoice;
+use crate::stage::{Card, View};
 
 /// The space for the stage on a lesson's page: in a window of 1366×768, and on a phone.
 pub const STAGE_SIZES: [(f64, f64); 2] = [(900.0, 500.0), (375.0, 280.0)];
@@ -25,10 +25,16 @@ pub fn texts_about(player: &Player, focus: &[(MachineId, String)], size: (f64, f
     let options = StageOptions::of(player, &names, true).with_open(subject).read_only();
     let zoom = if config.has_tiers() { Zoom::ENLARGE } else { Zoom::NONE };
     let (stage, _) = fit_stage(&config.layout, RouterKind::from(&config.router), size, &options, zoom);
+    // A stored lesson may name a cluster's route as "1 → A", which the card draws as a chip.
+    let names_route =
+        |card: &&Card| focus.iter().any(|(machine, words)| *machine == card.machine && words.contains('→'));
     let focus = &focus.iter().map(|(machine, words)| (*machine, GaugeChoice::parse(words, &names))).collect::<Vec<_>>();
     let cards = View { focus, ..View::new(player, &stage, &names, lang) }.picture().cards;
     let of = |machine: &MachineId| {
-        cards.iter().filter(|card| card.machine == *machine).flat_map(|card| card.texts(&names, lang)).collect()
+        let own = cards.iter().filter(|card| card.machine == *machine);
+        let routes =
+            own.clone().filter(|card| !card.insets.is_empty()).filter(names_route).map(|card| card.line.clone());
+        own.flat_map(|card| card.texts(&names, lang)).chain(routes).collect()
     };
     subject.iter().map(of).collect()
 }

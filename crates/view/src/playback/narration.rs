@@ -45,7 +45,7 @@ impl Narration {
             Some(ShardNews::Redirecting(..)) => Some(Step::Redirect),
             Some(ShardNews::Held(..) | ShardNews::Stalled(..)) => current.and(Some(Step::Detect)),
             // Without a majority, no lease expires.
-            None if recorder.shards() > 1
+            None if ha_lab_text::manager::has_owners(player.world().config())
                 && matches!(situation, Situation::NoMajority { .. } | Situation::NoSideHasMajority) =>
             {
                 None

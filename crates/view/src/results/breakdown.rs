@@ -6,7 +6,7 @@ use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::{Cause, MetricsRecorder};
 use ha_lab_text::Lang;
 use ha_lab_text::caption::Step;
-use ha_lab_text::manager::step_of_shard;
+use ha_lab_text::manager::{has_owners, step_of_shard};
 use ha_lab_text::why::wait_label;
 
 /// The colours of the phases, as CSS custom properties.
@@ -53,7 +53,9 @@ impl Breakdown {
     #[doc(hidden)]
     pub fn of(player: &Player, outage: &Outage, samples: &mut WaitSamples, lang: Lang) -> Option<Self> {
         if player.scenario().kubernetes().is_none() {
-            return outage.probes.is_some().then(|| Self::timed(player.metrics_recorder(), outage, player.now(), lang));
+            return outage.probes.is_some().then(|| {
+                Self::named(player.metrics_recorder(), outage, player.now(), lang, has_owners(player.world().config()))
+            });
         }
         Some(Self::of_waits(outage, &outage.periods(player, samples), lang))
     }
@@ -72,11 +74,16 @@ impl Breakdown {
     /// Returns the seven phases that the probes time, and the rest of the incident.
     #[doc(hidden)]
     pub fn timed(recorder: &MetricsRecorder, outage: &Outage, now: SimTime, lang: Lang) -> Self {
+        Self::named(recorder, outage, now, lang, recorder.shards() > 1)
+    }
+
+    /// Like [`Self::timed`]. With `has_owners`, the phases have a cluster's names.
+    fn named(recorder: &MetricsRecorder, outage: &Outage, now: SimTime, lang: Lang, has_owners: bool) -> Self {
         let periods = outage.phases(recorder, now);
         let total = |wait| periods.iter().filter(|period| period.wait == wait).map(|period| period.us).sum();
         let mut phases = failover_phases(lang, &|wait| total(Some(wait)));
         for (phase, step) in phases.iter_mut().zip([Step::Detect, Step::Elect, Step::Fence, Step::Promote]) {
-            if let Some([name, explain]) = step_of_shard(lang, step).filter(|_| recorder.shards() > 1) {
+            if let Some([name, explain]) = step_of_shard(lang, step).filter(|_| has_owners) {
                 (phase.name, phase.explain) = (name.into(), explain.into());
             }
         }

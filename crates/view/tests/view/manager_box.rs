@@ -218,3 +218,16 @@ fn a_gauge_is_chosen_by_any_word_or_fraction_of_its_label() {
     }
     assert!(checked > 100, "{checked}");
 }
+
+#[test]
+fn a_single_shard_has_an_owner_too() {
+    let yaml = "scenario: worker-crash\nsystem: {cluster: {data: {workers: {shards: 1}}}}";
+    Scene::new(yaml, 0, LAPTOP).shows(14_000, &["nobody may take shard 1"]);
+}
+
+#[test]
+fn a_stored_lesson_still_finds_a_route_by_its_arrow() {
+    let player = Scene::new("scenario: worker-crash", 2_000, LAPTOP).player;
+    let subject = [(player.world().config().layout.balancers[0], "1 → A".to_owned())];
+    assert!(ha_lab_view::lesson::subject::texts_about(&player, &subject, LAPTOP)[0].concat().contains("1 → A"));
+}

@@ -91,7 +91,7 @@ fn steps(lab: &Lab, progress: &Progress, effects: &Callback<Effect>) -> Html {
                 <button type="button" data-testid={format!("failover-step-{}", *step as u8)} disabled={at.is_none()}
                     title={at.map(|_| text!(lab.lang(), go_to_step))} onclick={at.map(|at| on(effects, Effect::PauseAt(at)))}>
                     if is_done { { Icon::Check.sized(11) } }
-                    { step.name_with(lab.lang(), lab.names().shards) }
+                    { step.name_with(lab.lang(), lab.names()) }
                 </button>
             </li>
         }

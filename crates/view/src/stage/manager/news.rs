@@ -5,16 +5,17 @@ use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::master_standby::DataNode;
-use ha_lab_text::manager::ShardNews;
+use ha_lab_text::manager::{ShardNews, has_owners};
 
 use super::failure;
 use crate::stage::card::cluster::routes;
 use crate::stage::card::node::Health;
 
-/// Returns what a situation means for the shards, in a cluster that has several.
+/// Returns what a situation means for the shards of a cluster.
 pub(crate) fn of_shards(player: &Player, situation: &Situation) -> Option<ShardNews> {
     let (world, layout) = (player.world(), &player.world().config().layout);
-    let state = Committed::of(world).filter(|state| state.registry.shards().len() > 1)?;
+    let state =
+        Committed::of(world).filter(|state| has_owners(world.config()) && !state.registry.shards().is_empty())?;
     let owned_by = |worker: MachineId, matches: &dyn Fn(u8) -> bool| {
         let is_owned =
             |shard: u8| state.registry.shards()[usize::from(shard)].owner.map(usize::from) == layout.data_index(worker);

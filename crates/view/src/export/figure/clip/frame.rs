@@ -150,7 +150,7 @@ impl Canvas {
 
         let below = Point::new(w / 2.0, self.caption_height);
         match &Narration::of(player).progress {
-            Some(progress) => steps(&mut svg, progress, player.world().config().shards(), below, w - MARGIN),
+            Some(progress) => steps(&mut svg, progress, &Names::of(player.world().config()), below, w - MARGIN),
             None => svg.text(
                 Point::new(below.x, below.y + 16.0),
                 w - 2.0 * MARGIN,
@@ -169,19 +169,18 @@ impl Canvas {
 }
 
 /// Draws the steps of a failover as a row of pills, centered below `top`. They shrink to fit `max_width`.
-fn steps(svg: &mut Svg, progress: &Progress, shards: u8, top: Point, max_width: f64) {
+fn steps(svg: &mut Svg, progress: &Progress, names: &Names, top: Point, max_width: f64) {
     const CHECK_WIDTH: f64 = 14.0;
     const GAP: f64 = 5.0;
     let lang = svg.options.lang;
     // A pill keeps its width when it gets its check mark.
     let pill_width = |svg: &Svg, name: &str| svg.width(name, TextStyle::plain(13.5, "")) + CHECK_WIDTH + 16.0;
-    let total =
-        progress.steps.iter().map(|step| pill_width(svg, step.name_with(lang, shards)) + GAP).sum::<f64>() - GAP;
+    let total = progress.steps.iter().map(|step| pill_width(svg, step.name_with(lang, names)) + GAP).sum::<f64>() - GAP;
     let scale = (max_width / total).min(1.0);
     svg.open_scaled_group(Point::new(top.x - scale * total / 2.0, top.y), scale);
     let mut x = 0.0;
     for step in &progress.steps {
-        let (name, is_done) = (step.name_with(lang, shards), progress.current.is_none_or(|current| *step < current));
+        let (name, is_done) = (step.name_with(lang, names), progress.current.is_none_or(|current| *step < current));
         let (fill, style) = match progress.current {
             _ if is_done => ("--up-soft", TextStyle::plain(13.5, "--up")),
             Some(current) if current == *step => ("--accent", TextStyle::bold(13.5, "--on-accent")),
