@@ -95,7 +95,10 @@ pub fn view(lab: &Lab, kind: ChartKind, chart: &TimelineChart, axis: Axis) -> Ht
     let split_brain = lab.lang().texts().split_brain_now;
     let splits = recorder.split_brains().iter().rev().take(MAX_SPANS).map(|split| {
         // The label of a faded band would have too little contrast.
-        let label = (split.until.unwrap_or(explored) <= now).then_some(split_brain);
+        let until = split.until.unwrap_or(explored);
+        let has_room = (scale.share(until) - scale.share(split.from)) * axis.width
+            > figure::width(split_brain, TextStyle::bold(11.0, "")) + 16.0;
+        let label = (until <= now && has_room).then_some(split_brain);
         let class = if split.from > now { "split ahead" } else { "split" };
         html! { <i {class} style={span(split.from, split.until)} title={split_brain}>{ label }</i> }
     });

@@ -128,7 +128,7 @@ impl Frame {
 
 impl Shape {
     /// The least and the most width of a strip.
-    pub const STRIP_WIDTHS: (f64, f64) = (180.0, 660.0);
+    pub const STRIP_WIDTHS: (f64, f64) = (174.0, 660.0);
 
     /// Returns a strip without members, for a stage of this width.
     pub fn strip(stage_width: f64) -> Self {
