@@ -111,7 +111,7 @@ fn printed(arguments: &[&str]) -> String {
 #[test]
 fn no_terminal_escape_in_a_name_is_printed() {
     let backend = |name| format!("backend {name}\x1b[2J\u{9b}1m\n server a a:80 check\n server b b:80 check\n");
-    let haproxy = file("import-escapes.cfg", &(backend("one") + &backend("two")));
+    let haproxy = file("import-escapes.cfg", &(backend("one") + backend("two").as_str()));
     assert!(printed(&["import", &haproxy]).contains("\\u001b[2J"));
     for arguments in [
         &["import", &haproxy][..],
@@ -176,7 +176,8 @@ fn a_review_names_the_reached_app_its_outage_and_its_caveat_and_keeps_line_ends(
              ---\napiVersion: v1\nkind: Service\nmetadata: {{name: {name}}}\nspec: {{type: {kind}, selector: {{app: {name}}}}}\n"
         )
     };
-    let path = file("two-apps.yaml", &(app("cart", "ClusterIP") + &app("till", "LoadBalancer")).replace('\n', "\r\n"));
+    let path =
+        file("two-apps.yaml", &(app("cart", "ClusterIP") + app("till", "LoadBalancer").as_str()).replace('\n', "\r\n"));
     let output = halab(&["import", &path, "--nodes", "2", "--startup", "1s", "--review"]);
     let [review, report] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
     assert!(report.starts_with("Use --pick till "), "{report}");

@@ -26,6 +26,7 @@ mod overrides;
 mod own_value;
 mod products;
 mod results;
+mod scripts;
 mod serve;
 mod service;
 mod show;

@@ -15,7 +15,7 @@ use crate::{files, page, system, tools};
 const LIMIT: usize = 1_700_000;
 
 /// The split points in `crates/page/src/bin/app.rs`.
-const GROUPS: [&str; 3] = ["embed", "tools", "pages"];
+const GROUPS: [&str; 4] = ["embed", "tools", "pages", "code"];
 
 /// The WebAssembly features that rustc uses. With all features on, wasm-opt would emit code that browsers reject.
 const WASM_FEATURES: [&str; 6] =

@@ -168,7 +168,8 @@ pub fn unable_among(lang: Lang, error: &ActionError, names: &Names) -> String {
             say!(lang, "{target} has no backup to restore.", "{target} 没有可供恢复的备份。")
         }
         ActionError::SoAlready => words!(lang, "This action would have no effect.", "此操作不会产生任何效果。").into(),
-        ActionError::MembersElect => words!(
+        ActionError::ScriptDecides => words!(lang, "Only your program can change the master.", "只有你的程序才能更换主节点。").into(),
+ActionError::MembersElect => words!(
             lang,
             "The members elect their leader. To change it, crash the leader or, in Raft, start a switchover.",
             "领导者由成员选举产生。要更换领导者，请让它宕机；Raft 也可以执行计划切换。"

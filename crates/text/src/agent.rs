@@ -9,6 +9,7 @@ use super::{Lang, length};
 /// Returns the log message for a note of the agent on `actor`.
 pub(super) fn note(lang: Lang, actor: &str, note: AgentNote) -> String {
     match note {
+        AgentNote::Script(note) => crate::script::note(lang, actor, note),
         AgentNote::Crashed => {
             say!(
                 lang,

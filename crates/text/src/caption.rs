@@ -254,6 +254,12 @@ pub(super) fn transition(lang: Lang, situation: &Situation, names: &Names) -> St
             "There is no {word}. A node needs the leader lock and a running database to take over.",
             "没有{word}。节点要拿到领导者锁且数据库正常运行，才能接管。"
         ),
+        Situation::Vacant(Decider::Script) => words!(
+            lang,
+            "No master is running until the program calls promote().",
+            "程序调用 promote() 之前，没有运行中的主节点。"
+        )
+        .into(),
         Situation::Vacant(Decider::Operator) => {
             say!(
                 lang,

@@ -29,6 +29,7 @@ pub fn breach(lang: Lang, violation: &Violation, seed: u64, names: &Names) -> St
             "{writes} acknowledged writes are missing from the surviving log.",
             "最终的日志中缺少 {writes} 次已确认的写入。"
         ),
+        Invariant::ScriptRuns(node) => return crate::script::stopped(lang, &name(node)),
         Invariant::SameState { first, second, index } => {
             let (first, second) = (name(first), name(second));
             say!(

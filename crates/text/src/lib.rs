@@ -146,6 +146,8 @@ pub mod released_log;
 pub mod review;
 mod schedule;
 #[doc(hidden)]
+pub mod script;
+#[doc(hidden)]
 pub mod search;
 mod sentinel;
 pub mod series;

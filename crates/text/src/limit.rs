@@ -16,6 +16,7 @@ pub(super) fn allowed(lang: Lang, limit: Limit) -> String {
         Limit::WaitingProbes => words!(lang, "queued probes", "个排队的探测请求"),
         Limit::UnacknowledgedRequests => words!(lang, "requests waiting for replication", "个等待复制的请求"),
         Limit::RememberedWrites => words!(lang, "writes remembered to detect duplicates", "条用于去重的写入记录"),
+        Limit::ScriptError => words!(lang, "error in the script", "个程序错误"),
         Limit::Pods => words!(lang, "pods", "个 Pod"),
         Limit::Inbox => words!(lang, "unread messages", "条未处理的消息"),
         Limit::ConnectionBuffer => words!(lang, "unsent messages on a connection", "条在同一连接上等待发送的消息"),
@@ -34,6 +35,9 @@ pub(super) fn note(lang: Lang, actor: &str, limit: Limit) -> String {
 /// Says which limit a run has reached, and what that means for its results.
 pub fn reached(lang: Lang, reached: &ReachedLimit, names: &Names) -> String {
     let (at, actor) = (clock_fine(reached.at.us()), names.name(lang, reached.machine));
+    if reached.limit == Limit::ScriptError {
+        return crate::script::stopped(lang, &actor);
+    }
     let allowed = allowed(lang, reached.limit);
     say!(
         lang,
@@ -49,6 +53,13 @@ pub fn marked(lang: Lang, result: &str) -> String {
 
 /// Explains that mark.
 pub fn in_some_runs(lang: Lang, limit: Limit) -> String {
+    if limit == Limit::ScriptError {
+        return say!(
+            lang,
+            "In the marked runs, the script stopped with an error.",
+            "在带标记的运行中，程序因出错而停止。"
+        );
+    }
     let allowed = allowed(lang, limit);
     say!(
         lang,

@@ -47,6 +47,8 @@ pub fn kind(lang: Lang, kind: Kind) -> &'static str {
         Kind::PodStatus => words!(lang, "pod status", "Pod 状态"),
         Kind::Pods => words!(lang, "assigned pods", "分配的 Pod"),
         Kind::Endpoints => words!(lang, "endpoints", "端点列表"),
+        Kind::Script => words!(lang, "program's message", "程序的消息"),
+        Kind::ReplicationStart => words!(lang, "start of replication", "开始复制"),
         Kind::Exited => words!(lang, "container exited", "容器已退出"),
         Kind::Accepted => words!(lang, "connection accepted", "连接已建立"),
         Kind::Miss => words!(lang, "cache miss", "缓存未命中"),
@@ -81,6 +83,8 @@ pub fn message(lang: Lang, brief: &Brief, names: &Names) -> String {
                 again => say!(lang, "{no}, retry {again}", "{no}，第 {again} 次重试"),
             }
         }
+        Kind::Script => ha_lab_systems::ha::script::label_of(brief),
+        Kind::ReplicationStart => return name.into(),
         Kind::Check if count == 1 => words!(lang, "deep", "深度").into(),
         Kind::Check => words!(lang, "shallow", "浅层").into(),
         Kind::CheckReply if count == 1 => say!(lang, "healthy, epoch {epoch}", "正常，任期 {epoch}"),
@@ -204,6 +208,7 @@ pub fn timer_among(lang: Lang, timer: Timer, names: &Names) -> String {
         Timer::Restore => words!(lang, "end of the restore", "备份恢复完成").into(),
         Timer::Kubernetes(timer) => crate::kubernetes::timer(lang, timer).into(),
         Timer::DelayedWrite => words!(lang, "replication of your delayed write", "复制你的延迟写入").into(),
+        Timer::Script => words!(lang, "next on_tick", "下一次 on_tick").into(),
         Timer::DiskRetry => words!(lang, "next disk write retry", "下一次重试写盘").into(),
         Timer::Check(index) => {
             let node = node(index);

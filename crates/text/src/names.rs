@@ -57,6 +57,8 @@ pub struct Names {
     /// Whether the data nodes are workers that own shards, and not a master with standbys.
     #[doc(hidden)]
     pub has_owners: bool,
+    /// Whether the user's program chooses the master.
+    pub(super) is_scripted: bool,
     /// The manager's terms and number of members, if it is a separate tier that clients don't talk to.
     pub manager: Option<(Terminology, usize)>,
 }
@@ -109,6 +111,7 @@ impl Names {
         sessions: false,
         shards: 1,
         has_owners: false,
+        is_scripted: false,
         manager: None,
     };
 
@@ -196,6 +199,7 @@ impl Names {
             sessions: false,
             shards: 1,
             has_owners: false,
+            is_scripted: false,
             manager: None,
         }
     }
@@ -223,6 +227,7 @@ impl Names {
             sessions,
             shards,
             has_owners: crate::manager::has_owners(config),
+            is_scripted: config.is_scripted(),
             manager,
             ..Self::new(&config.layout)
         }

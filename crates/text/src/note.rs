@@ -27,6 +27,11 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Strin
     let actor = &name(machine);
     let tally = |votes, needed| Tally { votes, needed, voters: names.voters };
     match *note {
+        _ if names.is_scripted
+            && let Some(message) = crate::script::role_note(lang, machine, note, names) =>
+        {
+            message
+        }
         Note::Issued { id, kind, key } => requests::issued(lang, actor, id, kind, key),
         Note::Finished { id, kind, key, outcome, version } => {
             requests::finished(lang, actor, id, (kind, key), outcome, version, names)

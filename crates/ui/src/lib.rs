@@ -24,9 +24,12 @@ use app::headless;
 #[cfg(feature = "prerender")]
 #[doc(hidden)]
 pub use app::prerender::opening_picture;
-pub use browser::worker::run as work;
+#[doc(hidden)]
+pub use browser::worker::run as work_without_scripts;
 #[doc(hidden)]
 pub use features::{Features, Group};
+#[doc(hidden)]
+pub use ha_lab_script::install as install_interpreter;
 
 /// Starts the application in the element `#app`.
 ///
@@ -40,6 +43,12 @@ pub fn run() {
         return work();
     }
     mount(app::linked);
+}
+
+/// Starts listening for jobs in a Web Worker, and reports that it is ready.
+pub fn work() {
+    install_interpreter();
+    work_without_scripts();
 }
 
 /// Starts an embedded lab that has few controls or none. A binary that calls only this contains neither the tools nor the other pages.

@@ -285,6 +285,7 @@ fn parse(text: &str, name: &str, overrides: &Overrides) -> Result<(Content, Pres
     Ok(match kind {
         Kind::Scenario => {
             let (scenario, preset_report) = overrides.parse(text, name)?;
+            crate::script::check_syntax(name, &scenario)?;
             (Content::Scenario(Box::new(scenario)), preset_report)
         }
         Kind::Snapshot => {
@@ -362,5 +363,7 @@ pub struct Loaded {
 
 /// Reads a scenario from a file, a built-in name, a link, or standard input.
 pub fn load(location: &str, overrides: &Overrides) -> Result<Loaded, Error> {
-    Source::read(location)?.load(overrides)
+    let loaded = Source::read(location)?.load(overrides)?;
+    crate::script::check_syntax(&loaded.name, &loaded.scenario)?;
+    Ok(loaded)
 }

@@ -44,6 +44,9 @@ pub enum Error {
     /// Configuration files can't be imported.
     #[error("{0}")]
     Import(String),
+    /// A scenario's script has an error.
+    #[error("{0}")]
+    Script(String),
     /// A drill can't be generated.
     #[error("{0}")]
     Drill(String),

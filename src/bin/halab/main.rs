@@ -33,6 +33,7 @@ mod products;
 mod progress;
 mod raster;
 mod report;
+mod script;
 mod status;
 mod trace;
 mod values;
@@ -44,6 +45,7 @@ use commands::Command;
 use error::{BAD_INPUT, Error};
 
 fn main() -> ExitCode {
+    ha_lab_script::install();
     match run() {
         Ok(code) => code,
         // The reader has closed the pipe, as in `halab list | head`.

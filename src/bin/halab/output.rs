@@ -38,7 +38,7 @@ pub fn row(out: &mut impl Write, label: &str, value: &str) -> io::Result<()> {
 
 /// Left-aligns a text in this many terminal columns. A Han character takes two, so `{:width$}` doesn't align it.
 pub fn left(text: &str, columns: usize) -> String {
-    text.to_owned() + &padding(text, columns)
+    text.to_owned() + padding(text, columns).as_str()
 }
 
 /// Right-aligns a text in this many terminal columns.

@@ -296,6 +296,6 @@ pub fn require_formulas(scenario: &Scenario) -> Result<(), Error> {
     if Prediction::covers(scenario) {
         Ok(())
     } else {
-        Err(Error::Usage(i18n::kubernetes::no_formula(lang()).to_owned()))
+        Err(Error::Usage(i18n::script::no_formula(lang(), scenario).to_owned()))
     }
 }

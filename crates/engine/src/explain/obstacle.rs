@@ -113,6 +113,9 @@ pub enum Obstacle {
     /// The real program's own rules exclude the node.
     #[doc(hidden)]
     Held(Hold),
+    /// The user's program hasn't promoted it.
+    #[doc(hidden)]
+    Script,
 }
 
 /// The expected result of a vote.
@@ -189,6 +192,7 @@ fn node_obstacle(world: &World<Ha>, id: MachineId, process: &Node, node: &DataNo
     }
     match config.shape().decider {
         Decider::Manager => return Some(manager_obstacle(world)),
+        Decider::Script => return Some(Obstacle::Script),
         Decider::Sentinels => {
             let sentinels = config.layout.sentinels.iter().filter_map(|id| world.machine(*id).process()?.sentinel());
             return sentinels.map(|sentinel| Obstacle::Sentinels { master: sentinel.master() }).next();

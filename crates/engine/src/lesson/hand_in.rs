@@ -112,9 +112,7 @@ impl HandIn {
 
     /// Returns a file name such as `2021007-Ada-Lovelace-challenge-5.json`.
     pub fn file_name(&self) -> String {
-        let name = format!("{} {} challenge {}", self.student.number, self.student.name, self.task.challenge);
-        let words: Vec<&str> = name.split(|ch: char| !ch.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
-        format!("{}.json", words.join("-"))
+        self.student.file_name(&format!("challenge {}", self.task.challenge))
     }
 }
 

@@ -24,6 +24,14 @@ impl Student {
         Self { name: name.chars().take(limits::NAME).collect(), number: number.take(limits::NAME).collect() }
     }
 
+    /// Returns the name of the student's hand-in for a task.
+    #[doc(hidden)]
+    pub fn file_name(&self, task: &str) -> String {
+        let name = format!("{} {} {task}", self.number, self.name);
+        let words: Vec<&str> = name.split(|ch: char| !ch.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
+        format!("{}.json", words.join("-"))
+    }
+
     /// Returns the student's variant out of `count`, counted from 1: the remainder of the number's digits, plus one.
     ///
     /// Consecutive numbers get different variants. Students keep theirs across releases, so the rule must not change.

@@ -105,4 +105,7 @@ pub enum ActionError {
     /// No pod has this name now.
     #[error("there is no pod {0:?} now")]
     NoSuchPod(Target),
+    /// The user's program chooses the master.
+    #[error("only the script can change the master")]
+    ScriptDecides,
 }

@@ -325,6 +325,8 @@ pub enum Rule {
     ClientGroup,
     /// A rule of Kubernetes, or of its model.
     Kubernetes(super::KubernetesRule),
+    /// A script replaces this option.
+    ScriptDecides,
 }
 
 impl fmt::Display for Rule {
@@ -429,6 +431,7 @@ impl fmt::Display for Rule {
                 write!(f, "null: the manager's lease keeps the old master from writing, and knows no preferred master")
             }
             Self::QuorumOfAll { count } => write!(f, "at most {count}, for there are no more Sentinels"),
+            Self::ScriptDecides => write!(f, "the default, because this option has no effect beside a script"),
             Self::SentinelsDoNotFence => write!(f, "null: Sentinels fence nobody, and know no preferred master"),
             Self::Readable => write!(f, "a name such as db-1, without spaces around it and hidden characters"),
             Self::NameOfItsOwn => write!(f, "a name that no other machine has"),

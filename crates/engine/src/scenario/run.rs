@@ -12,7 +12,7 @@ mod tiers;
 use ha_lab_sim::{Fault, MachineId, Origin, SimTime, Sink, Status, TraceHash, World};
 use ha_lab_systems::ha::cluster::EnsembleConfig;
 use ha_lab_systems::ha::cluster::registry::UNHEARD;
-use ha_lab_systems::ha::inspect::best_standby;
+use ha_lab_systems::ha::inspect::{best_standby, current_master};
 use ha_lab_systems::ha::kubernetes::inspect::is_free_slot;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::roles::{Roles, Watch};
@@ -185,6 +185,8 @@ impl Run {
     /// Fails if the machine doesn't exist or no machine has the role.
     pub fn resolve(&self, target: Target) -> Result<MachineId, ActionError> {
         let found = match target {
+            // A program can go back to the master of an older epoch.
+            Target::Master if self.world.config().is_scripted() => current_master(&self.world).or(self.roles.master),
             Target::Master => self.roles.master,
             Target::OldMaster => self.roles.old,
             Target::Leader => self.roles.leader.filter(|_| self.shape().has_ensemble()),
@@ -416,6 +418,9 @@ impl Run {
         let send = |id: MachineId, command: Command| Fault::Command(id, command);
         let layout = self.layout();
         Ok(match *action {
+            Action::Promote { .. } | Action::Switchover { .. } if self.shape().decider == Decider::Script => {
+                return Err(ActionError::ScriptDecides);
+            }
             Action::Promote { on } => {
                 match self.shape().decider {
                     Decider::Manager if self.world.config().agent().is_none() => {

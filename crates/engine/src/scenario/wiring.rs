@@ -113,6 +113,12 @@ impl Scenario {
         }
     }
 
+    /// Returns the source of the user's program, if one chooses the master.
+    #[doc(hidden)]
+    pub fn script(&self) -> Option<&str> {
+        if let super::Setup::MasterStandby(options) = &self.system { options.decision.script() } else { None }
+    }
+
     /// Returns the product's program, unless the options have turned it into another kind of system.
     fn program(&self, nodes: &config::NodeConfig) -> Option<Program> {
         let is_sync = nodes.replication.mode == config::ReplicationMode::Sync;

@@ -33,7 +33,8 @@ mod validation;
 
 pub use comparison::ComparedRun;
 use ha_lab_typed::json::shorten;
-pub(crate) use link::pack;
+#[doc(hidden)]
+pub use link::pack;
 pub use link::unpack;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};

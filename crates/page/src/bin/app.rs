@@ -17,7 +17,10 @@ mod split {
     use wasm_split_helpers::{SplitLoaderError, wasm_split};
 
     pub fn run() {
-        ha_lab_ui::run_split(|group| Box::pin(fetch(group)), async { work().await.ok() });
+        ha_lab_ui::run_split(|group| Box::pin(fetch(group)), async {
+            install_interpreter().await.ok()?;
+            work().await.ok()
+        });
     }
 
     async fn fetch(group: Group) -> Option<Features> {
@@ -25,6 +28,7 @@ mod split {
             Group::Embed => embed().await.ok(),
             Group::Tools => tools().await.ok(),
             Group::Pages => pages().await.ok(),
+            Group::Code => code().await.ok(),
         }
     }
 
@@ -43,9 +47,21 @@ mod split {
         Ok(Features::PAGES)
     }
 
+    #[wasm_split(code, fallible)]
+    fn code() -> Result<Features, SplitLoaderError> {
+        Ok(Features::CODE)
+    }
+
+    /// It is apart from [`work`], so that the calculator doesn't need the interpreter.
+    #[wasm_split(code, fallible)]
+    fn install_interpreter() -> Result<(), SplitLoaderError> {
+        ha_lab_ui::install_interpreter();
+        Ok(())
+    }
+
     /// Only the single file's workers call this. It is a split point to keep the studies out of the main module.
     #[wasm_split(pages, fallible)]
     fn work() -> Result<fn(), SplitLoaderError> {
-        Ok(ha_lab_ui::work)
+        Ok(ha_lab_ui::work_without_scripts)
     }
 }

@@ -256,7 +256,7 @@ fn decide(pair: &MasterStandby, times: &Latencies, is_restart: bool) -> (Vec<Par
             };
             (vec![trips(4, times.node_us), reaction], 4.0 * times.node_us + reaction.us)
         }
-        Decision::Manager(_) => (Vec::new(), 0.0),
+        Decision::Manager(_) | Decision::Script(_) => (Vec::new(), 0.0),
         // A restarted node resumes its previous role.
         Decision::Sentinels(_) if is_restart => (Vec::new(), 0.0),
         Decision::Sentinels(sentinels) => {

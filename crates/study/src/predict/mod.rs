@@ -196,9 +196,9 @@ fn permanently_down(scenario: &Scenario) -> u32 {
 }
 
 impl Prediction {
-    /// Whether the formulas describe a scenario. They leave out Kubernetes, so only a database's failover time holds there.
+    /// Whether the formulas describe a scenario. They leave out scripts, and Kubernetes except for its database's failover time.
     pub fn covers(scenario: &Scenario) -> bool {
-        scenario.kubernetes().is_none()
+        scenario.kubernetes().is_none() && scenario.script().is_none()
     }
 
     /// Predicts a scenario. If it has no random faults, its nodes get the `assumed` rates, and in a service all machines do.

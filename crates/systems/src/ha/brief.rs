@@ -7,7 +7,7 @@ use super::patroni::Call;
 
 use super::manager::briefs;
 use super::message::{Answer, Message, OpKind, Refusal};
-use super::sentinel;
+use super::{script, sentinel};
 
 /// A message summary for the trace and the visualization.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -121,6 +121,8 @@ pub enum Kind {
     Pods,
     Endpoints,
     Exited,
+    Script,
+    ReplicationStart,
 }
 
 impl StableHash for Brief {
@@ -161,6 +163,12 @@ impl MessageBrief<Brief> for Message {
                 let (kind, number) = message.summary();
                 summary(kind, 0, number, 0)
             }
+            Self::Script(message) => match **message {
+                script::Message::Own { summary: [epoch, number, count], .. } => {
+                    summary(Kind::Script, epoch, number, count)
+                }
+                script::Message::Labels { epoch, .. } => summary(Kind::ReplicationStart, epoch, 0, 0),
+            },
             Self::WhoHas => summary(Kind::WhoHas, 0, 0, 0),
             Self::DnsUpdate { epoch } => summary(Kind::DnsUpdate, *epoch, 0, 0),
             Self::DnsQuery => summary(Kind::DnsQuery, 0, 0, 0),

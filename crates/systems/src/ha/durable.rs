@@ -52,6 +52,9 @@ pub struct Durable {
     /// The pod that an app machine runs, and its node.
     #[doc(hidden)]
     pub pod: Option<(PodSpec, MachineId)>,
+    /// What the user's program has saved.
+    #[doc(hidden)]
+    pub script: Option<Rc<super::script::Disk>>,
 }
 
 /// A change to the durable state.
@@ -115,6 +118,9 @@ pub enum Write {
     /// Installs a pod on this node, unless the machine has it already.
     #[doc(hidden)]
     Pod(PodSpec, MachineId),
+    /// Replaces [`Durable::script`].
+    #[doc(hidden)]
+    Script(Rc<super::script::Disk>),
 }
 
 impl Durable {
@@ -145,6 +151,7 @@ impl Durable {
                     self.crashes_at_start = spec.release == Release::Crashing;
                 }
             }
+            Write::Script(disk) => self.script = Some(disk),
             Write::Provisioned => self.provisioned = true,
             Write::Outdated(outdated) => self.outdated = outdated,
             Write::Release { bad } => self.bad_release = bad,

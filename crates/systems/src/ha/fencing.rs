@@ -192,7 +192,11 @@ impl Operator {
         let (lo, hi) = match self.config.nodes.decision {
             Decision::Operator { reaction_lo_us, reaction_hi_us } => (reaction_lo_us, reaction_hi_us),
             // Paged only because the fencing device failed, to check the machine and power it off.
-            Decision::Alone { .. } | Decision::Majority | Decision::Manager(_) | Decision::Sentinels(_) => {
+            Decision::Alone { .. }
+            | Decision::Majority
+            | Decision::Manager(_)
+            | Decision::Sentinels(_)
+            | Decision::Script(_) => {
                 let duration_us = self.config.nodes.fencing.stonith.map_or(0, |stonith| stonith.operator_us);
                 (duration_us, duration_us)
             }

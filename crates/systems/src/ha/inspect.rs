@@ -91,6 +91,7 @@ impl DataNode {
             State::Fencing(_) => Role::Fencing,
             State::Promoting(_) => Role::Promoting,
             State::Restoring(..) => Role::Restoring,
+            State::Standby if self.scripted().is_some() => Role::Standby,
             State::Standby if self.voter().master.is_none() || self.is_copying() => Role::Rejoining,
             State::Standby if self.voter().suspects => Role::Suspecting,
             State::Standby => Role::Standby,
@@ -250,6 +251,7 @@ impl Node {
     /// Returns the timer for the next event that the process waits for.
     pub fn countdown(&self) -> Option<Timer> {
         match &self.kind {
+            NodeKind::Data(node) if node.scripted().is_some() => None,
             NodeKind::Data(node) => Some(match node.state() {
                 State::Master(_) => Timer::Heartbeat,
                 State::Candidate(_) => Timer::Canvass,

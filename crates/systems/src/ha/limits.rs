@@ -114,6 +114,9 @@ pub enum Limit {
     DiskQueue,
     /// The pods of a Deployment, including pending and terminating ones. A further one is created only when one is gone.
     Pods,
+    /// An error has stopped the user's program on a node, which does nothing from then on.
+    #[doc(hidden)]
+    ScriptError,
 }
 
 impl Limit {
@@ -128,6 +131,7 @@ impl Limit {
             Self::RememberedWrites => REMEMBERED,
             Self::Inbox => INBOX,
             Self::Pods => APPS,
+            Self::ScriptError => 1,
             Self::ConnectionBuffer => LANE,
             Self::DiskQueue => DISK_QUEUE,
         }

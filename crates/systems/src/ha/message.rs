@@ -304,6 +304,9 @@ pub enum Message {
     /// A message of Kubernetes.
     #[doc(hidden)]
     Kubernetes(super::kubernetes::Message),
+    /// Between nodes that run the user's program.
+    #[doc(hidden)]
+    Script(Box<super::script::Message>),
 }
 
 /// A timer of a process.
@@ -396,6 +399,9 @@ pub enum Timer {
     /// A timer of Kubernetes.
     #[doc(hidden)]
     Kubernetes(super::kubernetes::Timer),
+    /// The next tick of the user's program.
+    #[doc(hidden)]
+    Script,
 }
 
 /// An operator command, or a fault injected inside a process.
@@ -519,6 +525,7 @@ impl StableHash for Timer {
             Self::Vrrp(timer) => (70, timer as u64),
             Self::ReadOnly => (71, 0),
             Self::DelayedWrite => (80, 0),
+            Self::Script => (81, 0),
             Self::Kubernetes(timer) => (90, timer.code()),
         };
         sink(tag << 32 | detail);

@@ -45,6 +45,8 @@ pub mod protection;
 pub mod roles;
 mod route;
 pub mod router;
+#[doc(hidden)]
+pub mod script;
 pub mod sentinel;
 pub mod service;
 mod setting;

@@ -114,6 +114,9 @@ pub enum AgentNote {
         /// How many are allowed.
         limit: u32,
     },
+    /// An event of the user's program, which takes an agent's place.
+    #[doc(hidden)]
+    Script(super::script::Note),
 }
 
 /// What a sender with a stale epoch tried to do.
@@ -684,6 +687,7 @@ impl StableHash for Note {
             Self::Produced { key, version, .. } => {
                 (121, key.into(), version.map_or(0, |pos| pair(pos.epoch, pos.index.into())))
             }
+            Self::Agent(AgentNote::Script(note)) => (124, note.words().0, note.words().1),
             Self::Logged { id, pos } => (122, request(id), at(pos)),
             Self::Agent(AgentNote::Started) => (102, 2, 0),
             Self::Agent(AgentNote::ReleasesLock) => (102, 3, 0),

@@ -54,6 +54,8 @@ pub enum Decider {
     Manager,
     /// The members of the ensemble that holds the data: they elect their leader.
     Members,
+    /// The user's program.
+    Script,
 }
 
 impl Shape {
@@ -78,6 +80,7 @@ impl From<&Decision> for Decider {
     fn from(decision: &Decision) -> Self {
         match decision {
             Decision::Alone { .. } => Self::Standby,
+            Decision::Script(_) => Self::Script,
             Decision::Majority => Self::Majority,
             Decision::Operator { .. } => Self::Operator,
             Decision::Manager(_) => Self::Manager,

@@ -373,6 +373,7 @@ impl Process<Ha> for Node {
             return out.exit();
         }
         match &mut self.kind {
+            NodeKind::Data(node) if node.scripted().is_some() => node.step_scripted(now, input, first, rng, out),
             NodeKind::Data(node) => node.step(now, input, first, out),
             NodeKind::Member(member) => member.step(now, input, first, out),
             NodeKind::Witness(witness) => witness.step(now, input, first, out),

@@ -157,9 +157,15 @@ pub(super) struct History {
     /// The request, branch and index of the latest acknowledgements, for duplicates that arrive after their request has ended.
     recent: VecDeque<(RequestId, u32, u32)>,
     pending: LiteMap<RequestId, PendingRequest>,
+    /// Whether a master of an older epoch can replace one of a newer epoch, and keep its own.
+    has_unordered_epochs: bool,
 }
 
 impl History {
+    pub(super) fn new(has_unordered_epochs: bool) -> Self {
+        Self { has_unordered_epochs, ..Self::default() }
+    }
+
     fn branch(&self, number: u32) -> Option<&Rc<Branch>> {
         self.branches.get(number.checked_sub(self.first)? as usize)
     }
@@ -368,7 +374,9 @@ impl History {
     pub(super) fn written(&mut self, id: RequestId, item: u16, version: Pos) -> bool {
         let (newest, item) = (Rc::make_mut(&mut self.newest), usize::from(item));
         newest.resize(newest.len().max(item + 1), Pos::default());
-        newest[item] = version.max(newest[item]);
+        if version > newest[item] || self.has_unordered_epochs && version.epoch != newest[item].epoch {
+            newest[item] = version;
+        }
         let request = self.pending.remove(&id).unwrap_or_default();
         let acknowledged = request.acknowledged.iter().rfind(|ack| ack.pos == version);
         let Some(number) = acknowledged.map(|ack| ack.branch).or_else(|| self.find(version.epoch, None)) else {

@@ -20,7 +20,7 @@ use crate::ha::cluster::Member;
 use crate::ha::cluster::registry::Note as RegistryNote;
 use crate::ha::config::ReplicationMode;
 use crate::ha::message::Command;
-use crate::ha::note::Note;
+use crate::ha::note::{AgentNote, Note};
 use crate::ha::shape::Decider;
 use crate::ha::{Config, Ha, Node, Part};
 
@@ -61,6 +61,9 @@ pub enum Invariant {
         /// The log index up to which they were compared.
         index: u32,
     },
+    /// The user's program has stopped with an error on this node.
+    #[doc(hidden)]
+    ScriptRuns(MachineId),
 }
 
 /// An assumption of the invariants that was broken.
@@ -141,6 +144,13 @@ impl InvariantChecker {
             Event::Fault { fault, .. } => self.assumption = self.assumption.or(broken_by(&fault)),
             Event::Note { note: Note::Registry(RegistryNote::LossAccepted { shard, .. }), .. } => {
                 self.loss_accepted |= 1 << shard;
+            }
+            Event::Note {
+                machine,
+                note: Note::Agent(AgentNote::Script(crate::ha::script::Note::Failed { .. })),
+                ..
+            } => {
+                self.violation.get_or_insert(Violation { at, promise: Invariant::ScriptRuns(machine), because: None });
             }
             Event::Note { machine, lane, note: Note::BecameMaster { epoch, .. } } => {
                 let shard = match self.parts.get(machine.index()) {

@@ -32,12 +32,12 @@ use super::split_brain::{self, SplitBrain};
 use super::status::{Level, ServiceIncident, ServiceStatus, StatusRecorder, TrafficBucket};
 use super::tiers::TierRecorder;
 use crate::ha::cluster::registry;
-use crate::ha::limits::KEYS;
+use crate::ha::limits::{KEYS, Limit};
 use crate::ha::message::{Brief, Command, Kind, Pos};
-use crate::ha::note::Note;
+use crate::ha::note::{AgentNote, Note};
 use crate::ha::own_value::{KEY as OWN_KEY, OwnRequest};
 use crate::ha::service::{self, Failure};
-use crate::ha::{Config, Ha, Part};
+use crate::ha::{Config, Ha, Part, script};
 
 /// The metrics recorder of a run. It is fed only by the trace, and is cheap to clone.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -174,6 +174,10 @@ impl MetricsRecorder {
         let shard = match (self.parts[machine.index()], note) {
             (_, Note::LimitReached(limit)) => {
                 return reached_limits::record(&mut self.reached_limits, at, machine, *limit);
+            }
+            (_, Note::Agent(AgentNote::Script(script::Note::Failed { .. }))) => {
+                reached_limits::record(&mut self.reached_limits, at, machine, Limit::ScriptError);
+                lane
             }
             (Part::Member(_), Note::Registry(note)) => return self.on_registry_note(at, machine, note),
             (Part::Member(_), _) => return,

@@ -128,11 +128,11 @@ impl ShardRecorder {
             promotions: Promotions::default(),
             nodes: NodeViews::new(config, shard),
             ownership: shape.is_managed().then(Ownership::default),
-            history: History::default(),
+            history: History::new(config.is_scripted()),
             has_duplicate_notes: config.ensemble().is_some(),
             popularity: Popularity::of(config),
             by_epoch: config.nodes.fencing.epochs
-                || !matches!(shape.decider, Decider::Standby | Decider::Operator)
+                || !matches!(shape.decider, Decider::Standby | Decider::Operator | Decider::Script)
                 || config.layout.storage.is_some(),
             open: None,
             closed: OutageTotals::default(),

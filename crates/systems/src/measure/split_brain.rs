@@ -121,6 +121,8 @@ struct Mastership {
     takes_writes: bool,
     /// Whether too few standbys are connected for it to accept writes (`min-replicas-to-write`).
     short_of_standbys: bool,
+    /// The standbys that the user's program waits for.
+    awaited: u8,
     /// Whether it continues without standbys.
     degraded: bool,
     /// Whether it has been frozen, and has not yet shown by acting that its lease is still valid.
@@ -195,7 +197,7 @@ impl NodeViews {
             is_ensemble: config.shape().decider == Decider::Members,
             mode: config.nodes.replication.mode,
             degrades: matches!(config.nodes.replication.fallback, Fallback::Degrade { .. }),
-            leased: config.nodes.fencing.lease.is_some() || config.checks_claims(),
+            leased: config.nodes.fencing.lease.is_some() || config.checks_claims() || config.is_scripted(),
             epochs: config.nodes.fencing.epochs,
             views: [NodeView::default(); SEATS],
             volume: config.layout.storage.map(|_| Volume::default()),
@@ -268,6 +270,7 @@ impl NodeViews {
             short_of_standbys: false,
             degraded: false,
             unproven: false,
+            awaited: 0,
             number: self.promotions,
         });
         (view.follows, view.has_data) = (false, true);
@@ -284,6 +287,14 @@ impl NodeViews {
     pub(super) fn takes_writes(&mut self, at: SimTime, node: usize, takes: bool) {
         if let Some(mastership) = &mut self.views[node].mastership {
             mastership.takes_writes = takes;
+        }
+        self.update(at);
+    }
+
+    /// Records the copies with which a program acknowledges writes, or that it acknowledges none.
+    pub(super) fn needs_copies(&mut self, at: SimTime, node: usize, copies: Option<u8>) {
+        if let Some(mastership) = &mut self.views[node].mastership {
+            mastership.awaited = copies.map_or(u8::MAX, |copies| copies - 1);
         }
         self.update(at);
     }
@@ -404,6 +415,7 @@ impl NodeViews {
         match self.mode {
             _ if mastership.short_of_standbys => false,
             _ if mastership.degraded => true,
+            _ if mastership.awaited > 0 => others().filter(follows).count() >= usize::from(mastership.awaited),
             ReplicationMode::Async | ReplicationMode::SharedStorage => true,
             ReplicationMode::SemiSync { standbys: needed } => {
                 let confirming = others().filter(|other| self.candidates >> other & 1 == 1 && follows(other));

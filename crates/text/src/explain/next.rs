@@ -78,6 +78,7 @@ fn note(lang: Lang, machine: MachineId, lane: u8, note: &Note, names: &Names) ->
         Note::BecameMaster { .. } => {
             say!(lang, "{actor} becomes the new {master_word}", "{actor} 成为新的{master_word}")
         }
+        Note::SteppedDown { .. } if names.is_scripted => say!(lang, "{actor} steps down", "{actor} 降为备节点"),
         Note::SteppedDown { why, .. } => steps_down(lang, &actor, master_word, why),
         Note::Degraded { on: true, .. } => {
             say!(

@@ -22,15 +22,12 @@ pub fn obstacle(lang: Lang, machine: MachineId, why: &Obstacle, names: &Names) -
         Obstacle::Follows { master, silence, left_us } => {
             follows(lang, &subject, master_word, &name(*master), *silence, left(*left_us))
         }
-        Obstacle::Amnesia => say!(
-            lang,
-            "{subject} has lost its disk, including its votes, and has to resync first.",
-            "{subject} 的磁盘已损坏，投票记录丢失，必须先重新同步数据。"
-        ),
+        Obstacle::Amnesia => amnesia(lang, &subject),
         Obstacle::DatabaseDown => say!(lang, "The database on {subject} is down.", "{subject} 的数据库没有运行。"),
         Obstacle::Held(hold) => crate::program::hold(lang, &subject, *hold, names),
         Obstacle::Lagging { behind } => agent::lagging(lang, &subject, *behind),
         Obstacle::Deferred { why, left_us } => agent::deferred(lang, &subject, *why, *left_us),
+        Obstacle::Script => crate::script::stays_standby(lang, &subject),
         Obstacle::Barred => say!(
             lang,
             "{subject} is never promoted automatically: only an operator can promote it.",
@@ -344,4 +341,12 @@ pub fn guard(lang: Lang, machine: MachineId, note: &Note, config: &Config, names
         _ => return None,
     };
     Some(rendered)
+}
+
+fn amnesia(lang: Lang, subject: &str) -> String {
+    say!(
+        lang,
+        "{subject} has lost its disk, including its votes, and has to resync first.",
+        "{subject} 的磁盘已损坏，投票记录丢失，必须先重新同步数据。"
+    )
 }

@@ -118,6 +118,8 @@ pub(crate) fn reason(lang: Lang, reason: &Reason, names: &Names) -> String {
             let (word, machine, master) = (master_word(lang, names, *master), name(machine), name(master));
             say!(lang, "{master} is the {word}, but the network cuts {machine} off from it.", "{master} 是{word}，但 {machine} 与它之间的网络不通。")
         }
+        Reason::ScriptRefuses(master, copies) => crate::script::refuses(lang, &names.name(lang, *master), *copies),
+        Reason::ScriptFailed(node) => crate::script::stopped(lang, &names.name(lang, *node)),
         Reason::PacketLoss(ppm) => {
             let share = crate::ppm(lang, *ppm);
             say!(lang, "Requests time out on a network that drops {share} of all packets.", "网络丢包率为 {share}，请求超时。")

@@ -26,6 +26,7 @@ pub fn linked(group: Group) -> Pin<Box<dyn Future<Output = Option<Features>>>> {
         Group::Embed => Features::EMBED,
         Group::Tools => Features::TOOLS,
         Group::Pages => Features::PAGES,
+        Group::Code => Features::CODE,
     })))
 }
 
@@ -42,7 +43,7 @@ enum State {
 pub struct Loader {
     fetch: Fetch,
     send: Callback<Msg>,
-    states: [State; 3],
+    states: [State; 4],
     /// The groups that the postponed address needs.
     for_address: Vec<Group>,
     postponed: Vec<(Group, Effect)>,
@@ -114,7 +115,12 @@ impl Loader {
         let mut needed = self.for_address.clone();
         needed.extend(self.postponed.iter().map(|(group, _)| *group));
         let can_cancel = !needed.is_empty() && (lab.has_started() || Page::from_hash(&browser::hash()) != Page::Lab);
-        needed.extend(needs::of_view(lab).filter(|group| self.state(*group) != State::Loaded));
+        needed.extend(
+            needs::of_view(lab)
+                .into_iter()
+                .chain(needs::of_run(lab))
+                .filter(|group| self.state(*group) != State::Loaded),
+        );
         let prefetched: &[Group] = if lab.is_embedded() { &[] } else { &PREFETCHED };
         for &group in needed.iter().chain(prefetched) {
             let is_due = needed.contains(&group) || needed.is_empty() && !self.states.contains(&State::Fetching);
@@ -151,7 +157,11 @@ impl App {
         let loader = &mut self.loader;
         loader.states[group as usize] = if features.is_some() { State::Loaded } else { State::Failed };
         let Some(features) = features else { return };
+        let was_waiting = self.lab.lacks_interpreter();
         features.register(&mut self.features, &self.lab);
+        if was_waiting && !self.lab.lacks_interpreter() {
+            self.lab.rebuild_run();
+        }
         let due: Vec<_> = loader.postponed.extract_if(.., |(needed, _)| *needed == group).collect();
         if loader.for_address.contains(&group) {
             self.read_address();

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use crate::browser::{self, Storage};
 use crate::core::{Dialog, Effect, Event, Lab, MainView, Menu, Page, request};
-use crate::features::{Group, LESSON_FIELDS, LESSON_KEYS};
+use crate::features::{Group, LESSON_FIELDS, LESSON_KEYS, LEVEL_FIELD};
 
 /// Returns the group without which an effect can't be applied.
 pub fn of_effect(effect: &Effect, lab: &Lab) -> Option<Group> {
@@ -21,6 +21,7 @@ pub fn of_effect(effect: &Effect, lab: &Lab) -> Option<Group> {
             | Event::ModelShown(_)
             | Event::ArchitectureChosen(_),
         ) => Some(Group::Pages),
+        Effect::Publish(Event::LevelsChosen) => Some(Group::Code),
         Effect::ToggleDetails if !lab.details() => Some(Group::Tools),
         Effect::Open(_)
         | Effect::ToggleMenu(_)
@@ -52,6 +53,7 @@ pub fn of_address(lab: &Lab) -> Vec<Group> {
         (Group::Embed, lab.is_embedded()),
         (Group::Tools, lab.is_embedded() || has_lesson || is_comparison_or_hand_in()),
         (Group::Pages, Page::from_hash(&hash) != Page::Lab || hash.is_empty() && has_field("drill")),
+        (Group::Code, is_startup && lab.has_script() || hash.is_empty() && has_field(LEVEL_FIELD)),
     ];
     needs.into_iter().filter_map(|(group, is_needed)| is_needed.then_some(group)).collect()
 }
@@ -67,4 +69,9 @@ fn is_comparison_or_hand_in() -> bool {
 pub fn of_view(lab: &Lab) -> Option<Group> {
     let is_shown = lab.has_started() && lab.page() == Page::Lab;
     (is_shown && (lab.has_panel() || lab.main_view() == MainView::Spacetime)).then_some(Group::Tools)
+}
+
+/// Returns the group without which the run can't play. A file, a typed text or an embedding page may bring a script at any time.
+pub fn of_run(lab: &Lab) -> Option<Group> {
+    lab.has_script().then_some(Group::Code)
 }

@@ -1,5 +1,8 @@
 //! Web storage. A browser may refuse to store anything, so reads can come back empty and writes can fail.
 
+/// The local storage key of the name and the student number, for all kinds of hand-in.
+pub const STUDENT_KEY: &str = "student";
+
 /// One of the browser's two stores.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Storage {

@@ -196,6 +196,8 @@ pub enum Event {
     TextPasted(Rc<str>),
     /// The user chose a built-in lesson or a chapter, by its name and the index of a step.
     LessonChosen(&'static str, usize),
+    /// The user wants to write their own failover.
+    LevelsChosen,
     /// The user typed this into a search field.
     Searched(Rc<str>),
     /// The user pressed Enter in a search field.

@@ -30,6 +30,26 @@ impl Lab {
         self.has_started
     }
 
+    /// Whether the run, or the one beside it, has a program of the user's.
+    pub fn has_script(&self) -> bool {
+        self.player.scenario().script().is_some() || self.twin.as_ref().is_some_and(|twin| twin.lab.has_script())
+    }
+
+    /// Whether the run waits at its start until the interpreter has arrived.
+    pub fn lacks_interpreter(&self) -> bool {
+        self.has_script() && !ha_lab_systems::ha::script::is_installed()
+    }
+
+    /// Starts such a run again, and keeps its pending seek.
+    pub fn rebuild_run(&mut self) {
+        let (player, at) = self.player.session().resume();
+        self.player = player;
+        self.player.seek(at);
+        if let Some(twin) = self.twin.as_ref().map(|twin| twin.snapshot()) {
+            self.set_twin(Some(twin));
+        }
+    }
+
     pub fn mark_started(&mut self) {
         self.has_started = true;
     }

@@ -61,7 +61,7 @@ impl Lab {
 
     /// Reports a new invariant violation, and hides a notice that has expired.
     pub fn update_notice(&mut self) {
-        if self.player.violation() != self.notices.violation {
+        if self.player.violation() != self.notices.violation && !self.lacks_interpreter() {
             self.report_violation();
         }
         if self.notices.text.is_some() && browser::now_ms() > self.notices.until_ms {
@@ -75,7 +75,11 @@ impl Lab {
         self.notices.violation = self.player.violation();
         if let Some(violation) = self.notices.violation {
             self.pace.playing &= violation.because.is_some();
-            self.notify(ha_lab_text::breach(self.lang, &violation, self.player.seed(), &self.names));
+            let of_script = ha_lab_text::script::error(self.lang, self.player.world(), &self.names);
+            self.notify(of_script.map_or_else(
+                || ha_lab_text::breach(self.lang, &violation, self.player.seed(), &self.names),
+                |text| text.replace('`', ""),
+            ));
             self.notices.until_ms = f64::INFINITY;
         } else if self.notices.until_ms.is_infinite() {
             // The playhead is before the violation, or this is another run.

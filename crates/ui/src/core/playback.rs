@@ -125,6 +125,9 @@ impl Lab {
 
     /// Continues a pending seek, or plays `elapsed_us` of real time, but not past `limit`.
     pub fn advance(&mut self, elapsed_us: u64, limit: Option<SimTime>) -> Advance {
+        if self.lacks_interpreter() {
+            return Advance::None;
+        }
         let budget_ms = if self.is_seeking() { SEEK_BUDGET_MS } else { PLAY_BUDGET_MS };
         let deadline_ms = browser::now_ms() + budget_ms;
         let out_of_time = || browser::now_ms() > deadline_ms;

@@ -4,6 +4,7 @@ mod announcer;
 mod builder;
 mod calculator;
 mod captions;
+mod code;
 mod compare;
 mod data;
 mod drill;
@@ -37,6 +38,7 @@ mod weak_spots;
 mod why;
 mod years;
 
+pub use self::code::LEVEL_FIELD;
 pub use self::lessons::{QUERY_FIELDS as LESSON_FIELDS, TAB_KEYS as LESSON_KEYS};
 use crate::core::{Lab, Registry};
 
@@ -49,6 +51,8 @@ pub enum Group {
     Tools,
     /// The calculator, the drills and the import of configurations.
     Pages,
+    /// The interpreter of the user's programs, their editor and the levels.
+    Code,
 }
 
 /// The code of a [`Group`]. A module that names one of these constants contains that code.
@@ -62,6 +66,8 @@ impl Features {
     pub const TOOLS: Self = Self(register::<TOOLS>);
     /// The code of [`Group::Pages`].
     pub const PAGES: Self = Self(register::<PAGES>);
+    /// The code of [`Group::Code`].
+    pub const CODE: Self = Self(register::<CODE>);
 
     pub(crate) fn register(self, features: &mut Registry, lab: &Lab) {
         self.0(features, lab);
@@ -82,6 +88,7 @@ const LAB: u8 = 1;
 const EMBED: u8 = 2;
 const TOOLS: u8 = 3;
 const PAGES: u8 = 4;
+const CODE: u8 = 5;
 
 /// Defines `register`, which registers one set. The set is a constant, so that no instance refers to another set's code.
 macro_rules! features {
@@ -127,6 +134,7 @@ features! {
     TOOLS: schedule::Schedule,
     STAGE: drop_message::DropMessage,
     TOOLS: settings::Settings,
+    CODE: code::CodePanel,
     TOOLS: text_view::TextView,
     TOOLS: share::Share,
     TOOLS: import::ImportButton,

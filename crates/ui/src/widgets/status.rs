@@ -2,6 +2,7 @@
 
 use ha_lab_engine::causes::HarmKind;
 use ha_lab_engine::scenario::products::{Evidence, tables_of};
+use ha_lab_systems::ha::limits::Limit;
 use ha_lab_systems::measure::Level;
 use ha_lab_text::{about, evidence};
 use ha_lab_text::{limit, status};
@@ -33,7 +34,7 @@ pub fn badges(lab: &Lab, effects: Option<&Callback<Effect>>) -> Html {
                 { status::fallbacks(lab.lang(), share) }
             </span>
         }
-        if let Some(reached) = recorder.reached_limits().first() {
+        if let Some(reached) = recorder.reached_limits().iter().find(|reached| reached.limit != Limit::ScriptError) {
             <span class="status-badge limit" data-testid={lab.id("status-limit")} title={limit::reached(lab.lang(), reached, lab.names())}>
                 { Icon::Alert.sized(12) }{ limit::label(lab.lang()) }
             </span>

@@ -8,6 +8,7 @@ use ha_lab_sim::{Event, MachineId, Micros};
 use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_systems::ha::message::{Entry, Pos};
 use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::script::shown_epoch;
 use ha_lab_systems::measure::{Operation, OperationState};
 use ha_lab_systems::sort;
 use ha_lab_text::{Lang, Names, data as say};
@@ -59,7 +60,7 @@ pub struct Cell {
 impl Cell {
     /// Returns the colors of its fill, its border and its text, as CSS custom properties, and whether the border is dashed.
     pub fn style(self) -> ([&'static str; 3], bool) {
-        let colour = EPOCH_COLOURS[(self.epoch.unwrap_or(1) as usize + 3) % 4];
+        let colour = EPOCH_COLOURS[(self.epoch.unwrap_or(1) as usize % 4 + 3) % 4];
         match self.state {
             CellState::Committed | CellState::OnDisk => ([colour, colour, "--on-phase"], false),
             CellState::Uncommitted => (["--surface", colour, colour], true),
@@ -214,7 +215,7 @@ impl Logs<'_> {
             _ if replica.committed.is_none() => CellState::OnDisk,
             _ => CellState::Uncommitted,
         };
-        Cell { state, epoch: entry.map(|entry| entry.epoch), value }
+        Cell { state, epoch: entry.map(|entry| shown_epoch(self.player.world(), entry.epoch)), value }
     }
 
     fn note(&self, replica: &Replica, cells: &[Cell], lang: Lang) -> Option<Tag> {

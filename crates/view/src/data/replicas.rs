@@ -97,6 +97,11 @@ pub(crate) fn read_line(player: &Player, node: &NodeView, lang: Lang) -> Option<
 /// Returns how a master replicates to one standby now. That can be less than is configured.
 pub(crate) fn replication(world: &World<Ha>, master: MachineId, standby: MachineId) -> Option<ReplicationMode> {
     let (config, index) = (world.config(), world.config().layout.data_index(standby)?);
+    if let Some(program) = ha_lab_systems::ha::script::on(world, master) {
+        let source = |id| world.machine(id).process()?.data()?.voter().master;
+        let standbys = program.copies.filter(|_| [source(master), source(standby)] == [Some(master); 2])? - 1;
+        return Some(if standbys == 0 { ReplicationMode::Async } else { ReplicationMode::SemiSync { standbys } });
+    }
     let master =
         only_node(world.machine(master).process()?)?.as_master().filter(|_| config.layout.storage.is_none())?;
     Some(match config.nodes.replication.mode {

@@ -30,7 +30,8 @@ impl StateMachine {
     pub fn of(player: &Player, names: &Names, machine: MachineId, width: f64) -> Option<Self> {
         let config = player.world().config();
         let has_log = config.layout.data_index(machine).is_some() && config.shape().stores_data && config.shards() == 1;
-        if !has_log && !config.layout.members.contains(&machine) {
+        // Only the user's program knows its states.
+        if (!has_log || config.is_scripted()) && !config.layout.members.contains(&machine) {
             let mut guards = player.world().machine(machine).process()?.guards();
             return guards
                 .find_map(|(hop, guard)| Some(Self::of_breaker(player, machine, hop, guard.breaker()?, width)));

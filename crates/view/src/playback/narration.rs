@@ -36,6 +36,12 @@ pub struct Progress {
 impl Narration {
     /// Narrates the run at the playhead.
     pub fn of(player: &Player) -> Self {
+        if let Some((node, _)) = ha_lab_systems::ha::script::error(player.world()) {
+            return Self {
+                progress: None,
+                caption: Caption::new(Situation::Failing(Reason::ScriptFailed(node)), Impact::Unknown, 0),
+            };
+        }
         let Assessment { situation, also, failover, is_planned, has_recent_fault, has_earlier_loss, .. } =
             Assessment::of(player);
         let (recorder, current) = (player.metrics_recorder(), failover.as_ref().and_then(step));
@@ -70,7 +76,11 @@ impl Narration {
         (caption.also, caption.has_earlier_loss, caption.shards) = (also, has_earlier_loss, shards);
         // Waiting doesn't help clients that are cut off, and the master that is left after a split brain isn't new.
         let is_cut_off = matches!(caption.situation, Situation::Failing(Reason::CutOff(..)));
-        Self { progress: progress.filter(|_| caption.partition.is_none() && !is_cut_off), caption }
+        Self {
+            progress: progress
+                .filter(|_| caption.partition.is_none() && !is_cut_off && !player.world().config().is_scripted()),
+            caption,
+        }
     }
 }
 

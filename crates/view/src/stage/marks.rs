@@ -162,7 +162,7 @@ pub fn mark(kind: Kind) -> Mark {
         Kind::Copy | Kind::Mounted => new_mark(Shape::Square, Tint::Replication, 8.0),
         Kind::AppendReply => new_mark(Shape::Frame, Tint::Replication, 4.5),
         Kind::AppendRefused => new_mark(Shape::Frame, Tint::Down, 4.5),
-        Kind::Follow | Kind::Mount => new_mark(Shape::Frame, Tint::Replication, 6.0),
+        Kind::Follow | Kind::Mount | Kind::ReplicationStart => new_mark(Shape::Frame, Tint::Replication, 6.0),
         Kind::Canvass => new_mark(Shape::Diamond, Tint::Vote, 7.0),
         Kind::VoteGranted | Kind::SetInSync | Kind::InSyncRecorded => new_mark(Shape::Lozenge, Tint::Vote, 6.5),
         Kind::VoteRefused => new_mark(Shape::Lozenge, Tint::Down, 6.5),
@@ -179,7 +179,7 @@ pub fn mark(kind: Kind) -> Mark {
 fn ensemble_mark(kind: Kind) -> Mark {
     let new_mark = |shape, tint, size| Mark { shape, tint, size };
     match kind {
-        Kind::Notification => new_mark(Shape::Diamond, Tint::Vote, 6.0),
+        Kind::Notification | Kind::Script => new_mark(Shape::Diamond, Tint::Vote, 6.0),
         Kind::FollowerInfo | Kind::LeaderInfo => new_mark(Shape::Flag, Tint::Vote, 6.0),
         Kind::AckEpoch | Kind::MasterDown => new_mark(Shape::Lozenge, Tint::Vote, 6.5),
         Kind::NewLeader | Kind::UpToDate | Kind::Designate => new_mark(Shape::Triangle, Tint::Accent, 6.5),

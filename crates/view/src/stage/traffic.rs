@@ -4,6 +4,7 @@ use ha_lab_engine::explain::registry;
 use ha_lab_engine::player::{Flight, Pace};
 use ha_lab_sim::{Loss, MachineId};
 use ha_lab_systems::ha::message::{Brief, Kind};
+use ha_lab_systems::ha::script;
 use ha_lab_text::{gist, manager};
 use litemap::LiteMap;
 
@@ -38,7 +39,7 @@ pub enum Traffic<'a> {
     Stream(&'a Path, Tint, f64),
     /// The cross for a lost message, and its opacity.
     Lost(Point, f64),
-    /// A message with the user's own write or read, as a label in these bounds.
+    /// A message with the user's own write or read, or from their program, as a label in these bounds.
     Own(Rect, &'a str, Tint),
 }
 
@@ -65,17 +66,23 @@ impl View<'_> {
     /// Calls `paint` for the messages of a run that plays at this pace, and then for those that were lost. Probes are left out.
     pub fn traffic(&self, pace: &Pace, reduced_motion: bool, paths: &mut Paths, mut paint: impl FnMut(Traffic)) {
         self.marks(pace, reduced_motion, paths, &mut paint);
+        let mut labelled = Vec::new();
         for flight in
             self.player.flights().filter(|flight| !flight.held && !self.stage.is_minimal() && self.has_route(flight))
         {
-            if let Some((text, tint)) = OwnMessage::of(self.player, flight).map(|message| message.label(self.lang)) {
+            let of_script =
+                || (flight.brief.kind == Kind::Script).then(|| (script::label_of(&flight.brief), Tint::Vote));
+            if let Some((text, tint)) =
+                OwnMessage::of(self.player, flight).map(|message| message.label(self.lang)).or_else(of_script)
+            {
                 let at =
                     position(paths.get(self.stage, flight.from, flight.to), flight, self.player.now(), reduced_motion);
-                paint(Traffic::Own(
-                    Rect::centred(at.x, at.y - 10.0, widest(&text, TextStyle::bold(13.0, "")) + 10.0, 20.0),
-                    &text,
-                    tint,
-                ));
+                let rect = Rect::centred(at.x, at.y - 10.0, widest(&text, TextStyle::bold(13.0, "")) + 10.0, 20.0);
+                if flight.brief.kind != Kind::Script {
+                    paint(Traffic::Own(rect, &text, tint));
+                } else if claim_room(&mut labelled, at) {
+                    paint(Traffic::Own(Rect { y: rect.y + 10.0, ..rect }, &text, tint));
+                }
             }
         }
     }

@@ -1,6 +1,7 @@
 //! `halab judge`: tests solutions to a challenge with many seeds, and grades a class.
 
 mod class_list;
+mod code;
 mod drills;
 mod enrollment;
 mod files;
@@ -52,13 +53,14 @@ Examples:
   halab judge 5 hand-ins.zip -o grades.csv
   halab judge 1 hand-ins/ --lesson lesson.json --csv --lang zh
   halab judge drill hand-ins.zip --assignment 4821 --level 2 -o grades.csv
+  halab judge code failover.rhai
   halab judge 3,5,9-11,drill:4821:2 hand-ins/ --roster class.xlsx -o grades.xlsx
 
 Only the settings that the challenge leaves open are taken from a solution. The clients, faults and network are always the \
 challenge's, in the variant that the student number selects. --timings and --set change each solution before that.
 
 The score is the percentage of the runs that meet the goal. It is 0 for an unchanged system, and for work on another task. If a \
-student has several solutions, the best counts. See docs/homework.md, and docs/drills.md for the score of a drill.
+student has several solutions, the best counts. See docs/homework.md, docs/drills.md for drills, and docs/scripts.md for programs.
 
 Exit status: 0 if every solution meets the goal (with --csv, if every student has solved the challenge) \
 and nobody on the roster is missing, and 1 otherwise.";
@@ -70,7 +72,8 @@ and nobody on the roster is missing, and 1 otherwise.";
 #[derive(clap::Args)]
 #[command(after_help = AFTER_HELP)]
 pub struct Args {
-    /// The challenge's number in the list, or 'drill' for on-call drills. Several: 3,5,9-11,drill:ASSIGNMENT:LEVEL
+    /// The challenge's number in the list, 'drill' for on-call drills, or 'code' for failover programs.
+    /// Several: 3,5,9-11,drill:ASSIGNMENT:LEVEL
     #[arg(value_parser = tasks::parse, requires = "solutions")]
     challenge: Option<Tasks>,
     /// A hand-in, a scenario, a link, a file with links in it, or a folder or zip archive of those
@@ -165,6 +168,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         [] => report::list(&lesson(args.lesson.as_deref())?, args.json, out),
         [Task::Challenge(number)] => judge_challenge(number, roster.as_deref(), args, out),
         [Task::Drill(listed)] => drills::execute(&drills::Assignment::new(listed, args)?, roster.as_deref(), args, out),
+        [Task::Code] => code::execute(roster.as_deref(), args, out),
         _ => gradebook::execute(tasks, roster.as_deref(), args, out),
     }
 }

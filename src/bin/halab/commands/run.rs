@@ -10,8 +10,8 @@ use ha_lab_sim::{Event, Micros, Origin, SimTime, Sink, TraceHash};
 use ha_lab_study::Progress;
 use ha_lab_study::predict::{Observed, Prediction};
 use ha_lab_study::virtual_ip::VipRecorder;
-use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::{Ha, script};
 use ha_lab_systems::measure::MetricsRecorder;
 use ha_lab_text::{self as i18n, Names};
 
@@ -131,6 +131,8 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         Some(path) if !traces_to_stdout => Error::File(path.display().to_string(), error),
         _ => Error::Output(error),
     })?;
+    crate::script::print_output(run.world());
+    crate::script::check_run(&name, run.world(), &recorder)?;
     let code = progress::finish(reached.us(), until.us(), |us| i18n::length(lang(), us));
     if reached == until && expected_hash.is_some_and(|expected_hash| expected_hash != hash.value()) {
         let warning = tr!(
@@ -203,7 +205,7 @@ fn advance(
         progress.reach(reached.us());
         // For example, `head` has closed the pipe.
         let cannot_write = sinks.trace.as_ref().is_some_and(trace::Writer::has_failed);
-        if reached >= until || progress.is_stopped() || cannot_write {
+        if reached >= until || progress.is_stopped() || cannot_write || script::error(run.world()).is_some() {
             return (reached, applied);
         }
         reached = until.min(reached.after(STEP_US));

@@ -4,7 +4,7 @@ use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::inspect::{Role, current_master};
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::shape::{Decider, Masters};
-use ha_lab_systems::ha::{Ha, Node, Part};
+use ha_lab_systems::ha::{Ha, Node, Part, script};
 use ha_lab_systems::measure::{Ending, Fate};
 
 use super::{Blocker, Facts, Group, Reason};
@@ -16,7 +16,10 @@ use crate::explain::{Belief, Condition, Trouble, can_communicate, voters};
 impl Facts<'_> {
     /// Returns what is wrong with the data system, whether or not requests get there.
     pub(in crate::explain) fn of_data_system(&self) -> Option<Blocker> {
-        self.stopped_routers().or_else(|| self.stopped_data()).or_else(|| self.failover(Tier::Router))
+        self.stopped_routers()
+            .or_else(|| self.stopped_data())
+            .or_else(|| self.refused_by_script())
+            .or_else(|| self.failover(Tier::Router))
     }
 
     pub(super) fn at_database(&self, fate: Fate) -> Option<Blocker> {
@@ -24,6 +27,7 @@ impl Facts<'_> {
         let replicas = || Some(unreachable_replicas(self.world, fate.machine)).filter(|missing| !missing.is_empty());
         (self.stopped_data())
             .or_else(|| self.fault_of_node(fate))
+            .or_else(|| self.refused_by_script())
             .or_else(|| self.cut_off_from_master(fate))
             .or_else(|| self.failover(Tier::Database))
             .or_else(|| Some(Blocker::Other(Reason::NoReplica(fate.machine, replicas()?))))
@@ -60,6 +64,26 @@ impl Facts<'_> {
             }
             _ => None,
         }
+    }
+
+    /// Returns the refusal of the user's program, if every running master refuses.
+    pub(super) fn refused_by_script(&self) -> Option<Blocker> {
+        let refusal = |master: MachineId| {
+            let program = script::on(self.world, master)?;
+            let is_copy = |node: &&MachineId| {
+                let source = running(self.world, **node).and_then(|process| process.data()?.voter().master);
+                source == Some(master) && (**node == master || can_communicate(self.world, master, **node))
+            };
+            let copies = self.world.config().layout.data.iter().filter(is_copy).count() as u8;
+            let is_refused = !program.serves || program.copies.is_none_or(|needed| needed > copies);
+            is_refused.then_some(Reason::ScriptRefuses(master, program.serves.then_some(copies)))
+        };
+        with_role(self.world, &[Role::Master])
+            .into_iter()
+            .map(refusal)
+            .collect::<Option<Vec<_>>>()?
+            .pop()
+            .map(Blocker::Other)
     }
 
     fn cut_off_from_master(&self, fate: Fate) -> Option<Blocker> {

@@ -63,6 +63,10 @@ pub enum Reason {
     CutOff(MachineId, MachineId),
     /// Requests time out, and every link drops this many packets in a million.
     PacketLoss(u32),
+    /// This master's program doesn't serve, or doesn't acknowledge writes with the number of copies that they can get.
+    ScriptRefuses(MachineId, Option<u8>),
+    /// This node's program has stopped with an error.
+    ScriptFailed(MachineId),
     /// Only the fate of the requests is known.
     Unknown(FailurePoint),
 }

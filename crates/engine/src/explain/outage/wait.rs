@@ -115,4 +115,6 @@ pub enum Wait {
     NoBackend,
     /// The state of the system shows no reason.
     Unknown,
+    /// The user's program has no master that serves.
+    Script,
 }

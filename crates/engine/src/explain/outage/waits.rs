@@ -84,6 +84,7 @@ fn classify(player: &Player, outage: &Outage, Period { from, until, wait: phase,
         until.since(from) > STUCK_US + STUCK_MESSAGES * network.between_nodes.hi_us.max(network.to_clients.hi_us);
 
     match phase {
+        Wait::Detection | Wait::Election | Wait::Undetected if shape.decider == Decider::Script => Wait::Script,
         // A faster detection wouldn't have helped.
         Wait::Detection | Wait::Election if outage.hold(player).is_some() => Wait::NoSuccessor,
         Wait::Election if outage.cause() == Cause::Planned && is_handover() => Wait::Handover,

@@ -9,6 +9,7 @@ use ha_lab_systems::ha::{self, Layout, WriteQuorum, limits};
 
 use super::super::problem::{Actual, Rule};
 use super::super::rules::Checker;
+use super::super::to_value;
 use super::{
     Clients, Jvm, LeaseConfig, Manager, NodeOption, ProcessConfig, Redundancy, Surroundings, System, Target, Theory,
     cluster,
@@ -49,6 +50,7 @@ impl System for MasterStandby {
         match &self.decision {
             Decision::Manager(lease) => check_lease(self, lease, rules),
             Decision::Sentinels(sentinels) => check_sentinels(self, sentinels, rules),
+            Decision::Script(_) => check_script(self, rules),
             _ => {}
         }
         let standbys = self.standbys;
@@ -130,7 +132,7 @@ impl System for MasterStandby {
     }
 
     fn theory(&self) -> Theory<'_> {
-        Theory::Failover(self)
+        if self.decision.script().is_some() { Theory::None } else { Theory::Failover(self) }
     }
 
     fn has_backups(&self) -> bool {
@@ -180,6 +182,19 @@ fn check_sentinels(options: &MasterStandby, sentinels: &Sentinels, rules: &mut C
     check_external_decider(options, Rule::SentinelsDoNotFence, &decision, rules);
 }
 
+/// Rejects the options whose work a program does itself.
+fn check_script(options: &MasterStandby, rules: &mut Checker<'_>) {
+    const KEPT: [&str; 6] = ["standbys", "decision", "announce_again_us", "write_us", "read_us", "cold_start"];
+    let mut defaults = MasterStandby::default();
+    defaults.standby.serves_reads = options.standby.serves_reads;
+    let (given, defaults) = (to_value(options), to_value(&defaults));
+    for (name, value) in given.as_object().into_iter().flatten() {
+        if *value != defaults[name] && !KEPT.contains(&name.as_str()) {
+            rules.refuse(Rule::ScriptDecides, Actual::json(value), &[&at(name), &at("decision")]);
+        }
+    }
+}
+
 /// Rejects options that require the nodes to decide failover themselves. `no_fencing` is the rule reported for fencing
 /// and failback.
 fn check_external_decider(options: &MasterStandby, no_fencing: Rule, decision: &str, rules: &mut Checker<'_>) {
@@ -227,6 +242,9 @@ pub(super) fn nodes(options: MasterStandby) -> NodeConfig {
     match &nodes.decision {
         Decision::Manager(lease) => {
             nodes.fencing.lease = cluster::failsafe(&lease.claim).filter(|_| lease.agent.is_none());
+        }
+        Decision::Script(_) => {
+            (nodes.fencing.epochs, nodes.replication.mode, nodes.recovery_us) = (false, ReplicationMode::Async, 0);
         }
         // Redis servers don't check epochs.
         Decision::Sentinels(_) => nodes.fencing = Fencing { stonith: None, lease: None, epochs: false },

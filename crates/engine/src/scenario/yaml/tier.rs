@@ -18,7 +18,7 @@ use crate::scenario::products::{Product, is_redis_cluster, product, products};
 use crate::scenario::systems::NodeOption;
 use crate::scenario::{Target, range_of};
 
-const OWN_KEYS: [&str; 4] = ["product", "type", "nodes", READ_REPLICAS];
+const OWN_KEYS: [&str; 5] = ["product", "type", "nodes", READ_REPLICAS, "script"];
 const DATABASES: [&str; 3] = ["master_standby", "single_node", "cluster"];
 
 /// Whether a key is valid in some tier.
@@ -150,7 +150,29 @@ impl Compiler {
         if let Some(nodes) = nodes {
             self.set_nodes(&nodes, &options)?;
         }
+        if let Some(script) = find("script") {
+            if let Some(other) =
+                find("product").or(others.iter().find(|entry| field_named(&entry.key, &["decision"]).is_some()))
+            {
+                return self.check(script.line, Err(MistakeKind::Conflict(other.key.clone(), script.key.clone())));
+            }
+            self.script(script)?;
+        }
         find(READ_REPLICAS).map_or(Some(()), |entry| self.read_replicas(entry))
+    }
+
+    /// Lets a program choose the master. Without a built-in scenario, clients try each node until one serves them.
+    fn script(&mut self, Entry { line, key, value, .. }: &Entry) -> Option<()> {
+        if self.scenario().system.name() != "master_standby" {
+            return self.check(*line, Err(MistakeKind::Needs(shorten(key), "database: {type: master_standby}")));
+        }
+        let source = self.check(*line, value.text().ok_or_else(|| MistakeKind::node(key, value, Wanted::Text)))?;
+        self.document["system"]["master_standby"]["decision"] = json!({ "script": source });
+        self.record(&Path::of("system.master_standby.decision.script"), *line, key, "…");
+        if self.base.is_none() {
+            self.document["router"] = "discovery".into();
+        }
+        Some(())
     }
 
     /// Starts from a product's typical deployment, or applies its defaults to the built-in scenario.

@@ -268,6 +268,8 @@ pub enum Decision {
     Manager(ManagerLease),
     /// Redis Sentinels. The old master is not fenced, and clients ask the Sentinels for the new one.
     Sentinels(Sentinels),
+    /// Your own program in Rhai, which runs on every node.
+    Script(String),
 }
 
 impl HasOptions for Decision {
@@ -276,6 +278,7 @@ impl HasOptions for Decision {
         fields("operator", &[seconds("reaction_lo_us", 0, DAY), seconds("reaction_hi_us", 0, DAY)]),
         part::<ManagerLease>("manager"),
         part::<Sentinels>("sentinels"),
+        length("script", crate::ha::script::MAX_CHARACTERS),
     ];
 }
 

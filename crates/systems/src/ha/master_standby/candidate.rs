@@ -114,9 +114,11 @@ impl DataNode {
         let round_us = self.election_round_us();
         let (lo, hi) = match self.config.nodes.decision {
             Decision::Alone { canvass_us } => (canvass_us, canvass_us),
-            Decision::Majority | Decision::Operator { .. } | Decision::Manager(_) | Decision::Sentinels(_) => {
-                (round_us, round_us + round_us / 2)
-            }
+            Decision::Majority
+            | Decision::Operator { .. }
+            | Decision::Manager(_)
+            | Decision::Sentinels(_)
+            | Decision::Script(_) => (round_us, round_us + round_us / 2),
         };
         out.set_timer(Timer::Canvass, lo, hi);
         self.end_election_if_complete(out);

@@ -303,7 +303,7 @@ impl DataNode {
             (State::Master(master), lease) if lease.is_some() || self.config.checks_claims() => {
                 master.lease_until.is_some_and(|until| now < until)
             }
-            (State::Master(_), _) => true,
+            (State::Master(_), _) => self.is_allowed_to_serve(),
             _ => false,
         }
     }
@@ -362,7 +362,7 @@ impl DataNode {
             Decision::Operator { .. } => self.config.layout.operator.into_iter().collect(),
             // A standby that decides alone consults nobody, so there is nowhere to record the set. Under a manager, the
             // worker records it in the registry.
-            Decision::Alone { .. } | Decision::Manager(_) | Decision::Sentinels(_) => Vec::new(),
+            Decision::Alone { .. } | Decision::Manager(_) | Decision::Sentinels(_) | Decision::Script(_) => Vec::new(),
         }
     }
 
@@ -416,7 +416,7 @@ impl DataNode {
             }
             Decision::Majority => recorded_by.count_ones() >= majority,
             Decision::Operator { .. } => operator.is_some_and(|operator| *recorded_by >> operator.index() & 1 == 1),
-            Decision::Alone { .. } | Decision::Sentinels(_) => true,
+            Decision::Alone { .. } | Decision::Sentinels(_) | Decision::Script(_) => true,
             Decision::Manager(_) => false,
         };
         if enough {

@@ -18,6 +18,7 @@
 //! - `shared_storage`: shared storage, which replaces replication.
 //! - `managed`: a cluster manager chooses the master, which replaces elections.
 //! - `sentinels`: Redis Sentinels choose the master, and the node obeys them.
+//! - `scripted`: the user's program chooses the master.
 //! - `monitor`: the rules by which an external monitor holds a failover back.
 //! - `topology`: which nodes such a monitor counts.
 //! - `postgresql`, `group_replication`, `mha`, `kafka`, `redis`: the rules of those programs.
@@ -39,6 +40,7 @@ mod promotion;
 mod redis;
 mod replication;
 mod resync;
+mod scripted;
 mod sentinels;
 mod serve;
 mod shared_storage;
@@ -56,6 +58,8 @@ pub(in crate::ha) use managed::ManagerUpdate;
 pub use master::{Master, Peer};
 pub use promotion::{Fencing, Promotion, Stage};
 pub use resync::Rebuild;
+#[doc(hidden)]
+pub use scripted::Scripted;
 pub use shared_storage::Stored;
 pub(in crate::ha) use topology::report_reachable;
 
@@ -160,6 +164,7 @@ pub struct DataNode {
     shutdown_deadline: LocalTime,
     /// Under Patroni: the confirmations that a write needs. The node then changes no in-sync set itself.
     standby_names: Option<super::write_quorum::Confirmations>,
+    script: Option<Box<Scripted>>,
 }
 
 impl DataNode {
@@ -168,6 +173,7 @@ impl DataNode {
         let last = log.last();
         let all_nodes = ((1_u16 << config.layout.data.len()) - 1) as u8;
         Self {
+            script: config.is_scripted().then(|| Box::new(Scripted::new(durable))),
             config,
             me,
             index,
@@ -221,8 +227,12 @@ impl DataNode {
             Input::Closed { peer, reason } => self.closed(now, peer, reason, out),
             Input::Command(command) => self.command(now, command, out),
         }
-        // Under a manager the worker exits, after it has given up its lease.
-        if self.stopping && !self.is_managed() && (stop_timed_out || self.is_flushed() && !self.awaits_offsets()) {
+        // Under a manager the worker exits, after it has given up its lease. A program is told first.
+        if self.stopping
+            && !self.is_managed()
+            && self.script.is_none()
+            && (stop_timed_out || self.is_flushed() && !self.awaits_offsets())
+        {
             self.announce_stop(now, StepDown::Stopped, out);
             out.exit();
         }
@@ -337,6 +347,7 @@ impl DataNode {
             | Message::CacheUpdate { .. }
             | Message::Kubernetes(_)
             | Message::Patroni(_)
+            | Message::Script(_)
             | Message::Accepted { .. }
             | Message::Raft(_)
             | Message::Zab(_)
@@ -380,6 +391,7 @@ impl DataNode {
             | Timer::Tally
             | Timer::Passed
             | Timer::Sentinel
+            | Timer::Script
             | Timer::Shutdown
             | Timer::DatabaseStart
             | Timer::Agent
@@ -548,6 +560,9 @@ impl DataNode {
     fn other_voters(&self) -> Vec<MachineId> {
         if self.is_managed() {
             return self.other_holders();
+        }
+        if self.script.is_some() {
+            return Vec::new();
         }
         let layout = &self.config.layout;
         layout

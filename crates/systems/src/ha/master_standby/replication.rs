@@ -93,7 +93,8 @@ impl DataNode {
     fn own_write_logged(&mut self, id: RequestId, out: &mut Outbox<Ha>) {
         let pos = self.log.last();
         out.note(Note::Logged { id, pos });
-        let is_async = self.config.nodes.replication.mode == ReplicationMode::Async;
+        let is_async = self.config.nodes.replication.mode == ReplicationMode::Async
+            && self.scripted().is_none_or(|program| program.copies == Some(1));
         if is_async && self.delayed_write.is_none() && id.own().is_some_and(|request| request.is_delayed) {
             self.delayed_write = Some(pos);
             out.set_timer(Timer::DelayedWrite, own_value::DELAY_US, own_value::DELAY_US);
@@ -314,7 +315,8 @@ impl DataNode {
         let of_program = self
             .standby_names
             .map(|names| Confirmations { from: names.from & nodes, ..names })
-            .or_else(|| self.group_majority(master));
+            .or_else(|| self.group_majority(master))
+            .or_else(|| Some(self.scripted()?.confirmations(nodes & !(1 << self.index))));
         of_program
             .unwrap_or_else(|| self.config.write_quorum().confirmations(master.quorum_state(&self.config, self.index)))
     }

@@ -152,7 +152,10 @@ impl DataNode {
             }
             return self.readable_version(op.key).map_or(Answer::Failed, Answer::Done);
         }
-        Answer::NotMaster(self.voter.master.filter(|master| *master != self.me && !self.voter.suspects))
+        // A program may follow a dead node for ever.
+        Answer::NotMaster(
+            self.voter.master.filter(|master| *master != self.me && !self.voter.suspects && self.script.is_none()),
+        )
     }
 
     /// Returns the epoch of the newest known master. An epoch in which this node has only voted has no master yet.
@@ -169,7 +172,8 @@ impl DataNode {
         if deep && self.gray.trouble == GrayFailure::Hangs {
             return; // a deep check hangs like a request
         }
-        let master = matches!(&self.state, State::Master(master) if master.switching_to.is_none());
+        let master =
+            matches!(&self.state, State::Master(master) if master.switching_to.is_none()) && self.is_allowed_to_serve();
         let healthy = (!deep || self.is_healthy()) && !self.is_replaced();
         let epoch = self.master_epoch();
         out.datagram(from, Message::CheckReply { round, master, epoch, well: healthy });

@@ -86,7 +86,7 @@ impl DataNode {
         self.voter.give_time(&self.config, from, out);
     }
 
-    fn notice_caught_up(&mut self, last: Pos, out: &mut Outbox<Ha>) {
+    pub(super) fn notice_caught_up(&mut self, last: Pos, out: &mut Outbox<Ha>) {
         if !self.caught_up && !self.is_outdated() && self.matched >= last.index && self.voter.may_remember(&self.config)
         {
             out.note(Note::CaughtUp { pos: self.log.last() });
@@ -171,7 +171,7 @@ impl DataNode {
         }
         match self.config.nodes.decision {
             Decision::Operator { .. } => self.page_operator(out),
-            Decision::Manager(_) | Decision::Sentinels(_) => {}
+            Decision::Manager(_) | Decision::Sentinels(_) | Decision::Script(_) => {}
             _ if !self.config.is_candidate(self.index) || self.hold.is_some() => {}
             _ if self.defers(now, Deferral::Cooldown, Timer::Canvass, out) => {}
             Decision::Alone { .. } | Decision::Majority => {

@@ -12,7 +12,7 @@ use crate::ha::kubernetes;
 use crate::ha::limits::SEATS;
 use crate::ha::message::{OpKind, Pos, Refusal, RequestId};
 use crate::ha::note::{AgentNote, Note, Outcome, StepDown};
-use crate::ha::{Part, own_value, service};
+use crate::ha::{Part, own_value, script, service};
 
 impl ShardRecorder {
     pub(in super::super) fn note(&mut self, at: SimTime, machine: MachineId, note: &Note, records: &mut Records) {
@@ -216,6 +216,7 @@ impl ShardRecorder {
                 self.promotions.decided(at, node);
                 self.nodes.rejects_entries(at, node);
             }
+            Note::Agent(AgentNote::Script(note)) => self.script_note(at, node, note),
             Note::Fenced { by, .. } => self.promotions.fenced(at, node, by),
             Note::BecameMaster { epoch, base, .. } => self.became_master(at, machine, (node, epoch, base), records),
             Note::SteppedDown { why, .. } => {
@@ -259,6 +260,21 @@ impl ShardRecorder {
                 self.nodes.takes_writes(at, node, true);
             }
             _ => {}
+        }
+    }
+
+    fn script_note(&mut self, at: SimTime, node: usize, note: script::Note) {
+        match note {
+            script::Note::Called { change, .. } => {
+                if matches!(change, script::RoleChange::Promote(_)) {
+                    // The trace doesn't show when the program noticed the failure.
+                    self.promotions.suspected(at, node, false);
+                    self.promotions.decided(at, node);
+                }
+                self.nodes.rejects_entries(at, node);
+            }
+            script::Note::Serves { on, copies } => self.nodes.needs_copies(at, node, copies.filter(|_| on)),
+            script::Note::Failed { .. } => self.nodes.needs_copies(at, node, None),
         }
     }
 

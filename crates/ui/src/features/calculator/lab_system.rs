@@ -1,7 +1,7 @@
 //! Shows the lab's system as a block diagram. It replaces the user's own inputs or diagram only when they ask for it.
 
 use ha_lab_study::predict::Prediction;
-use ha_lab_text::kubernetes::no_formula;
+use ha_lab_text::script::no_formula;
 use ha_lab_text::series;
 use ha_lab_theory::blocks::Block;
 use ha_lab_view::calculator::Calculator;
@@ -61,7 +61,7 @@ impl LabSystem {
         html! {
             <div class="n-lab">
                 if !Prediction::covers(lab.player().scenario()) {
-                    <p data-testid="no-formula">{ no_formula(lab.lang()) }</p>
+                    <p data-testid="no-formula">{ no_formula(lab.lang(), lab.player().scenario()) }</p>
                 } else if self.is_shown(calculator) {
                     <p data-testid="n-is-lab">{ with_note(lab, w.b_is_lab) }</p>
                     if let Some(overload) = series::overload_warning(lab.lang(), lab.player().scenario()) {

@@ -15,7 +15,9 @@ use crate::widgets::button::{Button, on};
 /// Whether the master acknowledges a write before a standby has it.
 fn is_asynchronous(lab: &Lab) -> bool {
     let config = lab.player().world().config();
-    config.nodes.replication.mode == ReplicationMode::Async && config.layout.data.len() > 1
+    config.nodes.replication.mode == ReplicationMode::Async
+        && config.layout.data.len() > 1
+        && !(config.is_scripted() && ha_lab_view::data::waits_for_standby(lab.player().world()))
 }
 
 /// Returns the effects that write and read from a client group.

@@ -147,7 +147,7 @@ pub fn field(id: &'static str, label: &'static str, value: &str, changed: fn(Str
 
 /// Renders a link for other people, with a button that copies it.
 pub fn link_field(id: &str, label: &'static str, address: &Address, lab: &Lab, link: &Link<Msg>) -> Html {
-    let url = browser::public_url() + &address.fragment();
+    let url = browser::public_url() + address.fragment().as_str();
     let onfocus = |event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select();
     html! {
         <>

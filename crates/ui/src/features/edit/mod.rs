@@ -131,7 +131,7 @@ impl Editor {
         let text = edit::add_label(lab.player().world().config(), lab.lang());
         let add =
             Button { test_id: "add-node".into(), class: "text", icon: Some(Icon::Plus), text, ..Button::default() };
-        let settings = if lab.details() { &[] } else { self.settings(lab) };
+        let settings = if lab.details() || lab.has_script() { &[] } else { self.settings(lab) };
         // The first screen has few controls, and replication matters only after a fault or with the logs.
         let is_first_screen = lab.is_default_scenario() && lab.player().actions().is_empty() && !lab.shows_logs();
         let settings = settings.iter().take(if is_first_screen { 1 } else { usize::MAX });

@@ -107,7 +107,7 @@ fn last_change_view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     // A machine records the source location of its latest transition only.
     let is_newest =
         last_change(lab.player(), lab.selected(), None).is_some_and(|newest| newest.order == recorded.order);
-    let code = lab.player().world().machine(lab.selected()).turned_at().filter(|_| is_newest);
+    let code = lab.player().world().machine(lab.selected()).turned_at().filter(|_| is_newest && !lab.has_script());
     let t = lab.lang().texts();
     let note = if let Event::Note { note, .. } = &recorded.event { Some(note) } else { None };
     html! {
@@ -133,7 +133,9 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let local = machine.local(lab.player().now());
     let yes_or_no = |is_true: bool| if is_true { t.yes } else { t.no }.to_owned();
     let mut facts: Vec<(&'static str, String)> = vec![(t.status, status(lab.lang(), machine.status()).to_owned())];
-    if let Some(process) = machine.process().filter(|process| process.epoch() > 0 && !has_revision(process)) {
+    if let Some(process) =
+        machine.process().filter(|process| process.epoch() > 0 && !has_revision(process) && !lab.has_script())
+    {
         let raft = lab.names().spoken_by(lab.selected()).dialect == Terminology::Raft;
         let heading = if raft { term_heading(lab.lang()) } else { t.epoch_heading };
         facts.push((heading, process.epoch().to_string()));
@@ -262,7 +264,8 @@ fn log_tail(lab: &Lab) -> Html {
         };
         let state = if pos.index <= committed { t.acknowledged } else { t.unacknowledged };
         let epoch_label = if lab.names().dialect == Terminology::Raft { term_heading(lab.lang()) } else { t.epoch };
-        let epoch = format!("{epoch_label} {}", pos.epoch);
+        let epoch =
+            format!("{epoch_label} {}", ha_lab_systems::ha::script::shown_epoch(lab.player().world(), pos.epoch));
         html! { <tr><td>{ pos.index }</td><td>{ epoch }</td><td>{ content }</td><td class="right">{ state }</td></tr> }
     });
     html! {

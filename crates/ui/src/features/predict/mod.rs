@@ -9,7 +9,7 @@ use std::cell::OnceCell;
 use std::rc::Rc;
 
 use ha_lab_study::predict::Prediction;
-use ha_lab_text::kubernetes::no_formula;
+use ha_lab_text::script::no_formula;
 use ha_lab_view::forms::outage_interval::OutageInterval;
 use yew::{Html, html};
 
@@ -61,7 +61,7 @@ impl Feature for Predict {
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
         if !Prediction::covers(lab.player().scenario()) && slot != Slot::OutageFooter {
-            let note = || html! { <p class="fine" data-testid="no-formula">{ no_formula(lab.lang()) }</p> };
+            let note = || html! { <p class="fine" data-testid="no-formula">{ no_formula(lab.lang(), lab.player().scenario()) }</p> };
             return (slot == Slot::InspectorTab(Tab::Theory)).then(note);
         }
         match slot {

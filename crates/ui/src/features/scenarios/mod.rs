@@ -81,7 +81,7 @@ impl Feature for Scenarios {
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
         match slot {
-            Slot::NextStep => Some(next_step::view(self.position(lab), lab, &link.effects)),
+            Slot::NextStep if !lab.has_script() => Some(next_step::view(self.position(lab), lab, &link.effects)),
             Slot::Dialog(Dialog::Scenarios) => {
                 let t = lab.lang().texts();
                 let body = catalog::view(self, lab, link, slots);

@@ -139,7 +139,7 @@ impl Schedule {
         let chart = lab.env().available.0 - if lab.env().narrow { 90.0 } else { 400.0 };
         let room = mark.room * chart - 34.0;
         let labels = [
-            action_among(lab.lang(), &main.action, lab.names()) + &more,
+            action_among(lab.lang(), &main.action, lab.names()) + more.as_str(),
             action_label(lab.lang(), &main.action).name.to_owned(),
         ];
         let label = labels.into_iter().find(|label| width(label, TextStyle::plain(12.5, "")) <= room);

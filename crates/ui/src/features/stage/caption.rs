@@ -18,6 +18,8 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let is_blank = description.is_empty() && lab.player().world().config().layout.data.len() == 1;
     let introduction = if is_blank && !lab.player().scenario().is_service() {
         text!(lab.lang(), hint_add)
+    } else if lab.has_script() {
+        ha_lab_text::script::tagline(lab.lang())
     } else if lab.player().scenario().kubernetes().is_some() {
         lab.lang().kubernetes().tagline
     } else if lab.player().scenario().network.geography.is_some() {

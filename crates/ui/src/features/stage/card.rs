@@ -181,5 +181,5 @@ pub fn inset(rect: Rect, inset: &Inset, effects: &Callback<Effect>) -> Html {
             Button { test_id: (*id).to_owned(), text, ..Button::default() }.html(effects, Effect::Act(action.clone())),
         ),
     };
-    html! { <div {class} style={position_style(rect) + &colours}>{ content }</div> }
+    html! { <div {class} style={position_style(rect) + colours.as_str()}>{ content }</div> }
 }

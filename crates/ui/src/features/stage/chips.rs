@@ -36,6 +36,14 @@ pub fn chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
     };
     let decision = match nodes.decision {
         Decision::Alone { .. } => option_name!(lang, alone),
+        Decision::Script(_) => {
+            return chip(
+                effects,
+                option_name!(lang, decision),
+                ha_lab_text::script::name(lang),
+                settings::Page::System,
+            );
+        }
         Decision::Majority => option_name!(lang, majority),
         Decision::Operator { .. } => option_name!(lang, by_operator),
         Decision::Manager(_) => option_name!(lang, by_manager),

@@ -18,6 +18,7 @@ use crate::widgets::styles::class_list;
 pub fn view(lab: &Lab, machine: MachineId, gauge: &Gauge, room: Rect) -> Html {
     match gauge {
         Gauge::None => html! { <div class="bar"></div> },
+        Gauge::Variables(rows) => html! { <samp class="variables" data-verbatim="">{ rows.join("\n") }</samp> },
         Gauge::Timer(_) => timer_bar(lab, machine),
         Gauge::Votes(votes) => ballots(*votes),
         Gauge::Meter(meter) => marks(&meter.marks, room),

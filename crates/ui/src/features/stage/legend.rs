@@ -25,6 +25,8 @@ pub fn view(lab: &Lab) -> Html {
     let several = config.layout.data.len() > 1 && config.shape().has_roles() && !is_brief;
     let managed = config.shape().is_managed() && !is_brief;
     let w = lab.lang().cluster_texts();
+    let diamond = html! { <path d="M0-6.500L6.500 0 0 6.500-6.500 0z" fill="var(--vote)" /> };
+    let of_script = ha_lab_text::script::name(lab.lang());
     html! {
         <>
             if lab.details() || config.clients.mean_gap_us.is_some() {
@@ -35,8 +37,8 @@ pub fn view(lab: &Lab) -> Html {
             }
             if several {
                 { item(html! { <rect x="-5" y="-5" width="10" height="10" fill="var(--repl)" /> }, t.legend_replication) }
-                if lab.details() { { item(html! { <path d="M0-6.500L6.500 0 0 6.500-6.500 0z" fill="var(--vote)" /> }, t.legend_vote) } }
-                { item(html! { <circle r="3.2" fill="var(--heartbeat)" /> }, t.legend_heartbeat) }
+                if lab.details() || config.is_scripted() { { item(diamond, if config.is_scripted() { of_script } else { t.legend_vote }) } }
+                if !config.is_scripted() { { item(html! { <circle r="3.2" fill="var(--heartbeat)" /> }, t.legend_heartbeat) } }
             }
             if managed {
                 { item(html! { <circle r="3.4" fill="none" stroke="var(--vote)" stroke-width="1.6" /> }, w.legend_keep_alive) }

@@ -11,7 +11,7 @@ mod study;
 mod view;
 
 use ha_lab_study::predict::Prediction;
-use ha_lab_text::kubernetes::no_formula;
+use ha_lab_text::script::no_formula;
 use yew::{Callback, Html, html};
 
 use self::study::Study;
@@ -87,10 +87,10 @@ impl Feature for YearsDialog {
             Slot::PanelSections => Some(buttons(lab, &link.effects)),
             Slot::Dialog(Dialog::Years) => {
                 let t = lab.lang().years();
-                let body = self
-                    .study
-                    .as_ref()
-                    .map_or_else(|| html! { <p>{ no_formula(lab.lang()) }</p> }, |study| view::body(study, lab, link));
+                let body = self.study.as_ref().map_or_else(
+                    || html! { <p>{ no_formula(lab.lang(), lab.player().scenario()) }</p> },
+                    |study| view::body(study, lab, link),
+                );
                 let description = &with_note(lab, t.lab_explain);
                 let content = dialog::Content { title: t.lab_title, description, body, ..Default::default() };
                 Some(content.html(lab, &link.effects, slots))

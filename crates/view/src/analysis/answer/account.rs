@@ -67,8 +67,8 @@ fn of_stale_read(read: &Operation, operations: &[Operation], lang: Lang, names: 
 
 fn lost_by(player: &Player, loss: &DataLoss) -> LostBy {
     let (config, failovers) = (player.world().config(), player.metrics_recorder().failovers());
-    let is_async =
-        config.nodes.replication.mode == ReplicationMode::Async && config.shape().decider != Decider::Members;
+    let is_async = config.nodes.replication.mode == ReplicationMode::Async
+        && !matches!(config.shape().decider, Decider::Members | Decider::Script);
     let events = key_events(player, SimTime::from_us(loss.from.us().saturating_sub(LOSS_US)), loss.from);
     let restore = events.iter().rev().find_map(|record| match record.event {
         Event::Fault { fault: Fault::Command(node, Command::Restore), .. } => Some(node),

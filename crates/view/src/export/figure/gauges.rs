@@ -3,6 +3,7 @@
 use super::svg::{Paint, Svg, TextStyle};
 use crate::drawing::geometry::{Point, Rect};
 use crate::stage::card::cluster::{ShardRole, ShardView, shard_labels};
+use crate::stage::card::script::{EXTRA_HEIGHT, ROW_HEIGHT};
 use crate::stage::card::simple::Ballots;
 use crate::stage::card::text::Icon;
 use crate::stage::{Card, Form, Gauge};
@@ -21,6 +22,16 @@ pub(super) fn draw(card: &Card, at: Rect, svg: &mut Svg) {
     }
     match &card.gauge {
         Gauge::None => {}
+        Gauge::Variables(rows) => {
+            for (index, row) in rows.iter().enumerate() {
+                svg.text(
+                    Point::new(at.x, at.bottom() - EXTRA_HEIGHT + (index as f64 + 0.5) * ROW_HEIGHT),
+                    at.w,
+                    TextStyle::plain(11.5, "--muted"),
+                    row,
+                );
+            }
+        }
         Gauge::Timer(share) => timer(*share, timer_track(at), svg),
         Gauge::Votes(votes) => ballots(*votes, at, svg),
         Gauge::Meter(meter) => meter.marks.draw(at).iter().for_each(|area| svg.path(&area.d, Paint::fill(area.colour))),

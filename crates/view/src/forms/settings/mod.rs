@@ -384,6 +384,8 @@ pub(crate) fn system_fields(document: &Value, page: Page, lang: Lang) -> Vec<Fie
     let mut form = Form { document, lang, fields: Vec::new() };
     match page {
         Page::System => system(&mut form, lang),
+        // A script does the work of these options.
+        Page::Replication | Page::Failover if document.pointer("/system/master_standby/decision/script").is_some() => {}
         Page::Replication => replication(&mut form, lang.options()),
         Page::Failover => failover(&mut form, lang),
         Page::Balancer => pool_form::fields(&mut form, lang),

@@ -22,7 +22,7 @@ impl View<'_> {
         if self.player.world().config().shards() > 1 {
             return self.cluster_cards();
         }
-        nodes(self.player).iter().map(|node| self.node_card(node)).collect()
+        nodes(self.player).iter().map(|node| self.with_program(self.node_card(node))).collect()
     }
 
     fn large_card(&self, machine: MachineId, role: &'static str, badge: Badge, gauge: Gauge) -> Card {

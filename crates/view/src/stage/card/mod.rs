@@ -11,6 +11,7 @@ pub mod node;
 pub(crate) mod parts;
 pub mod pool;
 pub(crate) mod quorum;
+pub(crate) mod script;
 pub mod simple;
 pub mod text;
 
@@ -131,6 +132,9 @@ pub enum Gauge {
     Meter(Meter),
     /// A cluster worker's shards.
     Shards(Vec<ShardView>),
+    /// The variables of the user's program, as lines.
+    #[doc(hidden)]
+    Variables(Vec<String>),
 }
 
 /// What a card offers besides killing and restarting its machine.

@@ -268,6 +268,7 @@ impl Grid<'_> {
         let gap = if self.sizes.narrow || count > 5 { size.gap } else { 22.0 };
         let full = if simple { available(48.0, true) } else { available(gap, false) };
         let compact = available(if simple { gap.max(16.0) } else { gap }, simple);
+        let apart = available(84.0, true);
         let may_be_full =
             may_be_full && !self.has_network() && !self.sizes.narrow && count <= if simple { 5 } else { 3 };
         (self.density, self.card) = if may_be_full && full >= 196.0 {
@@ -282,6 +283,11 @@ impl Grid<'_> {
         };
         if self.options.without_buttons && self.density != Density::Chip {
             self.card.1 = 100.0;
+        }
+        if self.options.has_variables {
+            // The labels of a program's messages need room between the cards.
+            let width = if simple { self.card.0.min(apart.max(168.0)) } else { self.card.0 };
+            self.card = (width, self.card.1 + crate::stage::card::script::EXTRA_HEIGHT);
         }
     }
 

@@ -22,6 +22,8 @@ pub struct StageOptions {
     pub(crate) without_buttons: bool,
     /// Whether the data nodes are the members of an ensemble.
     pub(super) ensemble: bool,
+    /// Whether their cards show the variables of the user's program.
+    pub(super) has_variables: bool,
     /// Whether the clients' routes meet in a plain dot, because how they find their server is beside the point.
     pub(super) has_junction: bool,
     /// The width of each machine's custom name, in units of the font size.
@@ -52,10 +54,11 @@ impl StageOptions {
             without_buttons: false,
             reduced: None,
             manager: manager::Plan::of(player.world(), names),
+            has_variables: config.is_scripted(),
             ensemble,
             has_junction: simple
                 && matches!(config.router, Router::Discovery)
-                && (ensemble || config.layout.data.len() == 1),
+                && (ensemble || config.is_scripted() || config.layout.data.len() == 1),
             name_widths: names.machines().map(name_width).collect(),
             zones: player.scenario().network.zones.iter().map(machines_of).collect(),
             sides: Cuts::of(player.world()).sides(config),

@@ -213,7 +213,7 @@ impl Reader<'_> {
                 Note::Znode { path, change: Change::Created { owner: Some(worker) } }
                     if !nodes.contains(&(path, worker)) =>
                 {
-                    nodes.push((path, worker))
+                    nodes.push((path, worker));
                 }
                 Note::Znode { path, change: Change::Deleted } => deleted.push(path),
                 _ => {}

@@ -176,6 +176,9 @@ fn is_valid_link(target: &str) -> bool {
         return is_file_address(name)
             || step.zip(step_count(name)).is_some_and(|(step, steps)| (1..=steps).contains(&step));
     }
+    if let Some(level) = field("failover") {
+        return level.parse::<u8>().is_ok_and(|level| ha_lab_levels::Level::try_from(level).is_ok());
+    }
     let is_time = |at: &str| read(&at.replace('+', " "), Quantity::Time { unit_us: 1_000_000 }).is_ok();
     match field("scenario") {
         Some(name) => preset(name).is_some() && field("at").is_none_or(is_time),

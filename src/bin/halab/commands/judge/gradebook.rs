@@ -48,6 +48,10 @@ impl Column {
                     Some(Graded { solution, grade }.mark())
                 })
             }
+            Task::Code => {
+                let rows = rows(&|solution| solution.work.as_ref().is_ok_and(|work| work.scenario.script().is_some()));
+                Self::graded(task, rows, |index, _| Some(super::code::Grade::of(&solutions[index]).mark))
+            }
             Task::Drill(assigned) => {
                 let assignment = Assignment::new(assigned, args)?;
                 let rows = rows(&|solution| assignment.accepts(solution));

@@ -31,12 +31,15 @@ pub struct Solution {
 }
 
 /// A solution that could be read.
+#[derive(Default)]
 pub struct Work {
     pub scenario: Scenario,
     /// The hand-in, unless the solution is a plain scenario or snapshot.
     pub hand_in: Option<Box<HandIn>>,
     /// The hand-in of a drill. The scenario is then the default one.
     pub drill: Option<Box<ha_lab_drill::HandIn>>,
+    /// The hand-in of a failover program, which is in the scenario.
+    pub code: Option<ha_lab_levels::HandIn>,
     pub preset_report: PresetReport,
 }
 
@@ -63,6 +66,7 @@ impl Solution {
             .as_ref()
             .map(|hand_in| &hand_in.student)
             .or(of_drill)
+            .or(work.code.as_ref().map(|hand_in| &hand_in.student))
             .filter(|student| **student != Student::default())
     }
 }
@@ -106,6 +110,17 @@ impl Collection {
         let work = match text {
             Err(why @ Unreadable::Argument(_)) => Err(Failure { reason: why.reason(), message: why.reason() }),
             Err(why) => Err(Failure::new(name, &why.reason())),
+            // Notepad adds its own extension.
+            Ok(text)
+                if name
+                    .to_lowercase()
+                    .trim_end_matches(".txt")
+                    .rsplit_once('.')
+                    .is_some_and(|(_, end)| end == "rhai") =>
+            {
+                let source = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+                Ok(Work { scenario: ha_lab_levels::system(&source), ..Work::default() })
+            }
             Ok(text) => match links::find(text) {
                 Err(why) => Err(Failure::new(name, &why.reason())),
                 Ok(links) => match as_document(name, text, &links, overrides) {
@@ -181,12 +196,7 @@ fn load(name: &str, text: String, overrides: &Overrides) -> Result<Work, Failure
     let (json, is_json) = (serde_json::from_str(&text).unwrap_or_default(), text.trim_start().starts_with('{'));
     if let Some(hand_in) = ha_lab_drill::HandIn::from_value(&json) {
         let drill = Some(Box::new(hand_in.map_err(|error| Failure::new(name, &localized(&error.message)))?));
-        return Ok(Work {
-            scenario: Scenario::default(),
-            hand_in: None,
-            drill,
-            preset_report: PresetReport::default(),
-        });
+        return Ok(Work { drill, ..Work::default() });
     }
     let invalid = |error: Error| {
         let reason = if is_json {
@@ -199,5 +209,6 @@ fn load(name: &str, text: String, overrides: &Overrides) -> Result<Work, Failure
     let source = Source::Text { text, name: name.to_owned() };
     let Loaded { scenario, preset_report, .. } = source.load(overrides).map_err(invalid)?;
     let hand_in = HandIn::from_value(&json).map_err(|why| unopened(name, &why))?;
-    Ok(Work { scenario, hand_in: hand_in.map(Box::new), drill: None, preset_report })
+    let code = ha_lab_levels::HandIn::from_value(&json).map_err(|why| unopened(name, &why))?;
+    Ok(Work { scenario, hand_in: hand_in.map(Box::new), drill: None, code, preset_report })
 }

@@ -13,6 +13,8 @@ pub enum Task {
     Challenge(usize),
     /// A drill, with the number and the level of its assignment if it has one.
     Drill(Option<(u32, u8)>),
+    /// The levels of "Write your own failover".
+    Code,
 }
 
 /// At least one task, and none twice.
@@ -24,6 +26,7 @@ impl Task {
         match self {
             Self::Challenge(number) => tr!("Challenge {number}", "第 {number} 题"),
             Self::Drill(Some((number, level))) => tr!("Drill {number}:{level}", "演练 {number}:{level}"),
+            Self::Code => tr!("Code", "编程"),
             Self::Drill(None) => tr!("Drill", "演练"),
         }
     }
@@ -44,6 +47,7 @@ pub fn parse(text: &str) -> Result<Tasks, &'static str> {
 
 fn parse_item(item: &str) -> Option<Vec<Task>> {
     match item.split([':', '：']).collect::<Vec<_>>()[..] {
+        ["code"] => Some(vec![Task::Code]),
         ["drill"] => Some(vec![Task::Drill(None)]),
         ["drill", number, level @ ("1" | "2" | "3")] => {
             Some(vec![Task::Drill(Some((number.parse().ok()?, level.parse().ok()?)))])

@@ -96,7 +96,7 @@ impl Summary<'_> {
         }
         let nines = i18n::nines(lang(), (observed > 0.0).then(|| Share::but(observed).nines()));
         let exact = exact.as_ref().map(|exact| exactly(&i18n::nines(lang(), Some(exact.availability.nines()))));
-        row(out, pick("nines", "几个九"), &(nines + &exact.unwrap_or_default()))
+        row(out, pick("nines", "几个九"), &(nines + exact.unwrap_or_default().as_str()))
     }
 
     fn print_outages(&self, out: &mut impl Write) -> io::Result<()> {

@@ -140,6 +140,9 @@ fn system(scenario: &Scenario, product: Option<&Product>, names: &mut &[NameOf],
         return false;
     }
     add("nodes", take_nodes(names, count, Target::Node));
+    if let Some(source) = scenario.script().filter(|_| product.is_none()) {
+        add("script", Item::Code(source.to_owned()));
+    }
     if scenario.has_read_replicas() && scenario.service.is_some() {
         add(READ_REPLICAS, Item::Word("true".to_owned()));
     }

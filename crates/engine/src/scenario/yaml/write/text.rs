@@ -16,6 +16,8 @@ pub(super) enum Item {
     Word(String),
     /// Any text.
     Text(String),
+    /// A program, which keeps its lines if YAML allows that.
+    Code(String),
     /// A list, on one line if it has only scalars or is short.
     List(Vec<Item>),
     /// A list with a line for each item.
@@ -36,7 +38,7 @@ impl Item {
         match self {
             Self::Word(word) => word.clone(),
             Self::Text(text) if is_plain(text, is_nested) => text.clone(),
-            Self::Text(text) => quoted(text),
+            Self::Text(text) | Self::Code(text) => quoted(text),
             Self::List(items) | Self::Lines(items) => {
                 format!("[{}]", items.iter().map(|item| item.inline(true)).collect::<Vec<_>>().join(", "))
             }
@@ -62,7 +64,7 @@ impl Item {
             {
                 None
             }
-            Self::Word(_) | Self::Text(_) => None,
+            Self::Word(_) | Self::Text(_) | Self::Code(_) => None,
             Self::Map(entries) | Self::Block(entries) => Some(lines(entries)),
             Self::List(items) | Self::Lines(items) => {
                 let mut all = Vec::new();
@@ -93,10 +95,23 @@ fn lines(entries: &[(String, Item)]) -> Vec<String> {
                 all.push(format!("{key}:"));
                 all.extend(block.iter().map(|line| format!("  {line}")));
             }
+            None if let Item::Code(code) = item
+                && let Some(block) = literal(key, code) =>
+            {
+                all.extend(block);
+            }
             None => all.push(format!("{key}: {}", item.inline(false))),
         }
     }
     all
+}
+
+/// Returns the lines of a literal block, if it is read back unchanged.
+fn literal(key: &str, text: &str) -> Option<Vec<String>> {
+    let header = format!("{key}: |{}", if text.ends_with('\n') { "" } else { "-" });
+    let lines: Vec<String> = [header].into_iter().chain(text.lines().map(|line| format!("  {line}"))).collect();
+    let root = yaml::parse(&(lines.join("\n") + "\n"), MAX_BYTES).ok()?;
+    (root.get(key)?.text() == Some(text) && text.lines().all(|line| is_readable(&format!("a{line}a")))).then_some(lines)
 }
 
 /// Whether a text is read back unchanged without quotes, and other YAML readers take it for a text too.

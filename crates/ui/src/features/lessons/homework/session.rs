@@ -5,11 +5,9 @@ use ha_lab_engine::scenario::read_back;
 use ha_lab_engine::snapshot::unpack;
 use ha_lab_view::lesson::{CHALLENGES, Scorm};
 
-use crate::browser::{self, Storage};
+use crate::browser::{self, STUDENT_KEY, Storage};
 use crate::core::{Effect, request};
 
-/// The local storage key of the name and the student number.
-const STUDENT_KEY: &str = "student";
 /// The tab storage key of the hand-in that is open.
 const REVIEW_KEY: &str = "hand-in";
 

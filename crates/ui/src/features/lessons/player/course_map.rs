@@ -189,7 +189,7 @@ fn body(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html {
                 <div data-testid="course">
                     <h3 class="c-core">{ core_path(lab.lang(), minutes) }</h3>
                     <ol class="c-list c-path" data-testid="core-path">{ list(&core) }{ drill_row(lab, link) }{ list(&summary) }</ol>
-                    <h3>{ w.more_chapters }</h3><ul class="c-list">{ list(&more) }</ul>
+                    <h3>{ w.more_chapters }</h3><ul class="c-list">{ levels_row(lab, link) }{ list(&more) }</ul>
                 </div>
             </section>
             <section>
@@ -277,6 +277,19 @@ fn drill_row(lab: &Lab, link: &Link<Msg>) -> Html {
                 <b>{ ha_lab_drill::text::page(lab.lang()).guided_title }</b>
                 <span class="c-time">{ chapter_time(lab.lang(), DRILL_MINUTES) }</span>
                 <span class="c-progress"></span>
+            </button>
+        </li>
+    }
+}
+
+/// Renders the way to the levels, which aren't a lesson.
+fn levels_row(lab: &Lab, link: &Link<Msg>) -> Html {
+    let [title, size] = ha_lab_text::script::course_entry(lab.lang());
+    let onclick = on(&link.effects, Effect::Publish(crate::core::Event::LevelsChosen));
+    html! {
+        <li key="levels">
+            <button type="button" class="c-drill" data-testid="map-levels" {onclick}>
+                <i class="c-mark"></i><b>{ title }</b><span class="c-time">{ size }</span><span class="c-progress"></span>
             </button>
         </li>
     }

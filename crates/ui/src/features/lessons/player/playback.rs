@@ -174,8 +174,10 @@ impl LessonPlayer {
 
     /// Goes to a step in this window.
     pub fn go_to(&mut self, lab: &mut Lab, to: Move) {
+        // The next step's text doesn't describe what this step's program has done.
+        let had_program = self.program.as_mut().is_some_and(super::program::Program::stop);
         let to = match to {
-            Move::Play(step) if self.has_passed_next_step(lab) => Move::Show(step),
+            Move::Play(step) if had_program || self.has_passed_next_step(lab) => Move::Show(step),
             to => to,
         };
         let Some(playback) = &mut self.playback else { return };

@@ -233,6 +233,11 @@ pub(super) fn on_answer(state: &mut LessonPlayer, lab: &mut Lab, answer: Answer)
 }
 
 impl Program {
+    /// Stops it, and returns whether it was running.
+    pub(super) fn stop(&mut self) -> bool {
+        self.runner.take().is_some()
+    }
+
     /// Returns the time of the running program's next call. The run waits there for the answer.
     pub fn next_call(&self) -> Option<SimTime> {
         self.runner.as_ref().map(|runner| runner.next)

@@ -210,6 +210,7 @@ impl Source<'_> {
             }
             _ if config.layout.data.len() == 1 => Some(o.single.name),
             _ if config.layout.storage.is_some() => Some(o.shared_storage.name),
+            _ if self.world.config().is_scripted() => None,
             ReplicationMode::Async | ReplicationMode::SharedStorage => Some(o.asynchronous.name),
             ReplicationMode::SemiSync { .. } => Some(o.semi_sync.name),
             ReplicationMode::Sync => Some(o.sync.name),

@@ -1,0 +1,20 @@
+//! The eight levels of "Write your own failover": their faults, goals and texts, a student's progress, and hand-ins.
+//!
+//! The page and `halab judge code` run the same check, with fixed seeds, so their verdicts agree.
+#![doc(hidden)]
+
+mod cases;
+mod check;
+mod hand_in;
+mod level;
+mod monitor;
+mod progress;
+pub mod text;
+mod trial;
+
+pub use check::{Check, Replay, Report};
+pub use hand_in::HandIn;
+pub use level::Level;
+pub use monitor::Harm;
+pub use progress::Progress;
+pub use trial::system;

@@ -1,0 +1,48 @@
+//! The limits of a program. `docs/scripts.md` lists them for users.
+
+use ha_lab_systems::ha::script::{Error, Usage};
+
+pub const OPERATIONS_PER_CALL: u64 = 10_000;
+pub const EFFECTS_PER_CALL: usize = 64;
+pub const CALL_DEPTH: usize = 8;
+pub const EXPRESSION_DEPTH: usize = 64;
+pub const FUNCTIONS: usize = 64;
+pub const VARIABLES: usize = 128;
+pub const TEXT_BYTES: usize = 1_024;
+/// The items of an array or a map, including nested ones.
+pub const ITEMS: usize = 256;
+pub const VALUE_DEPTH: usize = 8;
+/// What each value adds to the sizes below, besides its text.
+pub const ITEM_BYTES: usize = 16;
+/// The size of `this`, and of all that is saved.
+pub const STATE_BYTES: usize = 8_192;
+pub const MESSAGE_BYTES: usize = 1_024;
+pub const OUTPUT_LINES: usize = 20;
+pub const OUTPUT_COLUMNS: usize = 200;
+
+const OPERATIONS_PER_SECOND: u64 = 100_000;
+const EFFECTS_PER_SECOND: u64 = 1_000;
+/// How far a node may draw on later seconds. One that thaws handles its whole inbox at once.
+const BURST_SECONDS: u64 = 20;
+
+/// Charges a call to its node's budgets, which bound the work of a whole run by its length.
+pub fn charge(usage: &mut Usage, now_ms: u64, operations: u64, effects: usize) -> Result<(), Error> {
+    let passed_ms = now_ms.saturating_sub(std::mem::replace(&mut usage.at_ms, now_ms));
+    let exceeds = |used: &mut u64, added: u64, per_second: u64| {
+        *used = used.saturating_sub(passed_ms.saturating_mul(per_second / 1_000)) + added;
+        *used > BURST_SECONDS * per_second
+    };
+    if exceeds(&mut usage.effects, effects as u64, EFFECTS_PER_SECOND) {
+        return Err(error!(
+            "More than {EFFECTS_PER_SECOND} messages and other actions a second. Does each message cause several more?",
+            "每秒的消息和其他动作超过 {EFFECTS_PER_SECOND} 个。是不是每条消息都会引发好几条新消息？"
+        ));
+    }
+    if exceeds(&mut usage.operations, operations, OPERATIONS_PER_SECOND) {
+        return Err(error!(
+            "More than {OPERATIONS_PER_SECOND} operations a second. Look for a long loop, or a flood of messages.",
+            "每秒的运算超过 {OPERATIONS_PER_SECOND} 次。请检查是否有很长的循环或大量消息。"
+        ));
+    }
+    Ok(())
+}

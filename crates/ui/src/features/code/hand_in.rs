@@ -1,0 +1,84 @@
+//! Handing the program in, as a file or a link.
+
+use ha_lab_engine::lesson::{Student, limits};
+use ha_lab_engine::scenario::read_back;
+use ha_lab_levels::{HandIn, Progress};
+use ha_lab_systems::ha::script::MAX_CHARACTERS;
+use yew::{Html, InputEvent, html};
+
+use super::Msg;
+use super::view::button;
+use crate::browser::{self, STUDENT_KEY, Storage};
+use crate::core::request::SNAPSHOT_PREFIX;
+use crate::core::{Effect, Lab, Link};
+use crate::widgets::form::input_value;
+
+/// The student's name and number, as they are typed.
+#[derive(Clone, Default)]
+pub struct Author(pub [String; 2]);
+
+#[derive(Clone, Copy)]
+pub enum Delivery {
+    File,
+    Link,
+    /// Only the program, as a `.rhai` file.
+    Source,
+}
+
+impl Author {
+    pub fn stored() -> Self {
+        let stored = Storage::Local.get(STUDENT_KEY).and_then(|text| read_back::<(u8, String, String)>(&text).ok());
+        stored.map(|(_, name, number)| Self([name, number])).unwrap_or_default()
+    }
+
+    pub fn store(&self) -> Effect {
+        Effect::Store(STUDENT_KEY, serde_json::json!([1, self.0[0], self.0[1]]).to_string())
+    }
+
+    fn student(&self) -> Student {
+        Student::new(&self.0[0], &self.0[1])
+    }
+
+    pub fn deliver(&self, delivery: Delivery, progress: &Progress) -> Effect {
+        let (hand_in, source) = (HandIn::new(self.student(), progress), &progress.source);
+        match delivery {
+            Delivery::File => {
+                Effect::Download(hand_in.file_name(), browser::data_url("application/json", &hand_in.to_json(source)))
+            }
+            Delivery::Link => {
+                Effect::CopyLink(format!("{}{SNAPSHOT_PREFIX}{}", browser::public_url(), hand_in.to_link(source)))
+            }
+            Delivery::Source => {
+                Effect::Download("failover.rhai".into(), browser::data_url("application/octet-stream", source))
+            }
+        }
+    }
+
+    pub fn view(&self, source: &str, lab: &Lab, link: &Link<Msg>) -> Html {
+        let w = lab.lang().homework();
+        let field = |index: usize, id: &'static str, label: &'static str| {
+            let author = self.clone();
+            let oninput = link.reform(move |event: InputEvent| {
+                let mut author = author.clone();
+                author.0[index] = input_value(&event);
+                Msg::Author(author)
+            });
+            let (value, maxlength) = (self.0[index].clone(), limits::NAME.to_string());
+            html! { <label>{ label }<input type="text" data-testid={id} {value} {maxlength} spellcheck="false" {oninput} /></label> }
+        };
+        html! {
+            <>
+                <p>{ ha_lab_text::script::editor(lab.lang()).hand_in_explain }</p>
+                <div class="code-actions">{ field(0, "code-name", w.name) }{ field(1, "code-number", w.number) }</div>
+                if self.student().name.is_empty() {
+                    <p class="fine">{ w.name_missing }</p>
+                } else if source.chars().count() <= MAX_CHARACTERS {
+                    <div class="code-actions">
+                        { button("code-hand-in-save", "primary", w.save).html(link, Msg::Deliver(Delivery::File)) }
+                        { button("code-hand-in-copy", "", lab.lang().texts().link_copy).html(link, Msg::Deliver(Delivery::Link)) }
+                    </div>
+                }
+            </>
+        }
+    }
+}

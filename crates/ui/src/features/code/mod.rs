@@ -1,0 +1,266 @@
+//! The editor of the nodes' program beside the stage, and the levels of "Write your own failover".
+//!
+//! It opens for every scenario with a script. A program from a link or a file is edited apart from the student's own.
+
+mod editor;
+mod hand_in;
+#[cfg(test)]
+mod page_tests;
+mod verdict;
+mod view;
+mod workspace;
+
+use ha_lab_engine::player::Session;
+use ha_lab_engine::scenario::Setup;
+use ha_lab_engine::snapshot::{Snapshot, ViewState};
+use ha_lab_levels::{Check, Level, Replay, Report, system};
+use ha_lab_sim::SimTime;
+use ha_lab_systems::ha::config::Decision;
+use ha_lab_systems::ha::script::Error;
+use ha_lab_text::script::editor as texts;
+use yew::Html;
+
+use self::workspace::Workspace;
+use crate::browser::{self, Timeout};
+use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};
+
+/// The field of the query that links to a level.
+pub const LEVEL_FIELD: &str = "failover";
+/// The pause in typing after which the syntax is checked.
+const PAUSE_MS: u32 = 900;
+/// The time that a check may use in one frame.
+const CHECK_BUDGET_MS: f64 = 60.0;
+
+#[derive(Default)]
+pub struct CodePanel {
+    work: Workspace,
+    syntax_error: Option<Error>,
+    pause: Option<Timeout>,
+    check: Option<Check>,
+    /// Whether the check is a single run, which gives no verdict.
+    is_preview: bool,
+    report: Option<Report>,
+    /// The time of the harm on the stage, until playback has paused there.
+    pause_at: Option<SimTime>,
+    section: Option<Section>,
+    /// The number of hints that were asked for, after the first.
+    hints: usize,
+    author: hand_in::Author,
+    /// The line that the editor has last scrolled to.
+    scrolled_to: Option<u16>,
+}
+
+/// What can be opened below the editor.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Section {
+    StartingPoint,
+    Hints,
+    Functions,
+    HandIn,
+    More,
+}
+
+#[derive(Clone)]
+pub enum Msg {
+    Typed(String),
+    /// The user has stopped typing.
+    Paused,
+    /// Starts a check, or cancels it.
+    Check,
+    Run,
+    WatchAgain,
+    Choose(Level),
+    Toggle(Section),
+    NextHint,
+    Reveal,
+    /// Replaces the program, and keeps the old one.
+    Replace(String),
+    Author(hand_in::Author),
+    Deliver(hand_in::Delivery),
+}
+
+impl Feature for CodePanel {
+    type Msg = Msg;
+    const IS_VERBATIM: bool = true;
+
+    fn start(&mut self, lab: &Lab, _: &Link<Msg>) {
+        ha_lab_script::install();
+        (self.work, self.author) = (Workspace::restore(lab), hand_in::Author::stored());
+        self.check_syntax();
+    }
+
+    fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
+        match msg {
+            Msg::Typed(text) => {
+                let link = link.clone();
+                self.pause = Some(Timeout::new(PAUSE_MS, move || link.emit(Msg::Paused)));
+                self.syntax_error = None;
+                return self.work.type_in(text, lab);
+            }
+            Msg::Paused => self.check_syntax(),
+            Msg::Check if self.check.is_some() => self.check = None,
+            Msg::Check => {
+                let last = self.work.level().and_then(Level::next).unwrap_or(Level::LAST);
+                self.begin(Check::up_to(last, self.work.source()), false, lab);
+            }
+            Msg::Run => return self.run(lab),
+            Msg::WatchAgain => return self.watch(),
+            Msg::Choose(level) => return self.choose(level, lab),
+            Msg::Toggle(section) => self.section = (self.section != Some(section)).then_some(section),
+            Msg::NextHint => self.hints += 1,
+            Msg::Reveal => return self.replace(lab, ha_lab_levels::Progress::reveal),
+            Msg::Replace(source) => return self.replace(lab, |progress| progress.replace(&source)),
+            Msg::Author(author) => {
+                self.author = author;
+                return vec![self.author.store()];
+            }
+            Msg::Deliver(delivery) => return vec![self.author.deliver(delivery, self.work.progress())],
+        }
+        Vec::new()
+    }
+
+    fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        match event {
+            Event::LevelsChosen => return self.open_levels(self.work.progress().level, lab),
+            Event::AddressRead
+                if !lab.has_started()
+                    && browser::hash().is_empty()
+                    && let Some(number) = browser::query(LEVEL_FIELD) =>
+            {
+                let level = number.trim().parse::<u8>().ok().and_then(|number| Level::try_from(number).ok());
+                let mut effects = self.open_levels(level.unwrap_or(self.work.progress().level), lab);
+                effects.extend(level.is_none().then(|| Effect::Notify(texts(lab.lang()).no_level.into())));
+                return effects;
+            }
+            Event::RunReplaced => {
+                if self.work.follow(lab) {
+                    (self.check, self.report, self.section) = (None, None, None);
+                    self.check_syntax();
+                }
+                self.pause_at = self.on_stage(lab).filter(|replay| replay.harm.is_some()).map(|replay| replay.end);
+            }
+            Event::Frame { .. } => return self.on_frame(lab),
+            Event::Rendered => {
+                let line = verdict::marked_line(self, lab);
+                // An unfinished line can cause an error far away, while the user is still typing.
+                if std::mem::replace(&mut self.scrolled_to, line) != line && self.pause.is_none() {
+                    editor::scroll_to_mark();
+                }
+            }
+            _ => {}
+        }
+        Vec::new()
+    }
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
+        // Details and a comparison need the same space.
+        if !lab.has_script() || lab.env().is_lesson || lab.has_panel() || lab.is_stage_only() {
+            return None;
+        }
+        match slot {
+            Slot::TextView => Some(view::panel(self, lab, link)),
+            Slot::Caption => verdict::caption(self, lab),
+            _ => None,
+        }
+    }
+
+    fn play_limit(&self, lab: &Lab) -> Option<SimTime> {
+        self.pause_at.filter(|_| lab.player().actions().is_empty())
+    }
+
+    fn seek_limit(&self, _: &Lab) -> Option<SimTime> {
+        None
+    }
+
+    fn is_busy(&self, _: &Lab) -> bool {
+        self.check.is_some()
+    }
+}
+
+impl CodePanel {
+    fn check_syntax(&mut self) {
+        self.syntax_error = ha_lab_script::check_syntax(self.work.source()).err();
+    }
+
+    /// Returns the check's run, if the stage shows it unchanged.
+    fn on_stage(&self, lab: &Lab) -> Option<&Replay> {
+        let (replay, player) = (self.report.as_ref()?.replay.as_ref()?, lab.player());
+        (replay.scenario == *player.scenario() && replay.scenario.seed == player.seed() && player.actions().is_empty())
+            .then_some(replay)
+    }
+
+    fn open_levels(&mut self, level: Level, lab: &mut Lab) -> Vec<Effect> {
+        self.work.open_own();
+        self.check_syntax();
+        self.report = None;
+        lab.set_details(false);
+        let source = if self.syntax_error.is_none() { self.work.source() } else { "" };
+        let session = Session::of(system(source));
+        [self.choose(level, lab), self.play(session)].concat()
+    }
+
+    fn choose(&mut self, level: Level, lab: &Lab) -> Vec<Effect> {
+        // After a pass, the report is already about the next level.
+        self.report.take_if(|report| self.is_preview || report.passed + 1 != level.number() || report.failed_runs == 0);
+        (self.check, self.hints) = (None, 0);
+        self.section = (level != Level::FIRST).then_some(Section::StartingPoint);
+        self.work.change(lab, |progress| progress.level = level)
+    }
+
+    fn replace(&mut self, lab: &mut Lab, change: impl FnOnce(&mut ha_lab_levels::Progress)) -> Vec<Effect> {
+        let effects = self.work.change(lab, change);
+        (self.check, self.report) = (None, None);
+        self.check_syntax();
+        lab.notify(texts(lab.lang()).is_kept);
+        effects
+    }
+
+    fn begin(&mut self, check: Result<Check, Error>, is_preview: bool, lab: &mut Lab) {
+        (self.syntax_error, self.check) = (check.as_ref().err().cloned(), check.ok());
+        (self.is_preview, self.report, self.pause_at) = (is_preview, None, None);
+        (self.pause, self.scrolled_to) = (None, None);
+        lab.pause();
+    }
+
+    fn run(&mut self, lab: &mut Lab) -> Vec<Effect> {
+        if let Some(level) = self.work.level() {
+            self.begin(Check::preview(level, self.work.source()), true, lab);
+            return Vec::new();
+        }
+        self.check_syntax();
+        let mut scenario = lab.player().scenario().clone();
+        let (Setup::MasterStandby(options), None) = (&mut scenario.system, &self.syntax_error) else {
+            return Vec::new();
+        };
+        options.decision = Decision::Script(self.work.source().to_owned());
+        self.work.expect(&scenario);
+        (self.check, self.report) = (None, None);
+        vec![Effect::Reconfigure(Box::new(scenario))]
+    }
+
+    fn on_frame(&mut self, lab: &mut Lab) -> Vec<Effect> {
+        if self.pause_at.take_if(|at| *at <= lab.player().now()) == Some(lab.player().now()) {
+            lab.pause();
+            lab.request_render();
+        }
+        let Some(check) = &mut self.check else { return Vec::new() };
+        let deadline_ms = browser::now_ms() + CHECK_BUDGET_MS;
+        lab.request_render();
+        let Some(report) = check.advance(&mut || browser::now_ms() > deadline_ms) else { return Vec::new() };
+        let saved = self.work.level().map(|_| self.work.change(lab, |progress| progress.record_pass(report.passed)));
+        self.section.take_if(|_| Some(report.passed) >= self.work.level().map(Level::number));
+        (self.check, self.report) = (None, Some(report));
+        [self.watch(), saved.unwrap_or_default()].concat()
+    }
+
+    fn watch(&mut self) -> Vec<Effect> {
+        let Some(replay) = self.report.as_ref().and_then(|report| report.replay.as_ref()) else { return Vec::new() };
+        self.play(if self.is_preview { replay.before_faults() } else { replay.before_harm() })
+    }
+
+    fn play(&mut self, session: Session) -> Vec<Effect> {
+        self.work.expect(&session.scenario);
+        let snapshot = Snapshot { session, hash: None, shown: ViewState::default() };
+        vec![Effect::OpenSnapshot(Box::new(snapshot), None), Effect::TogglePlay]
+    }
+}

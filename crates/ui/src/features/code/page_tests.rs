@@ -1,0 +1,66 @@
+//! Tests of the levels, on the whole page.
+
+use ha_lab_levels::{Level, Progress, system};
+
+use super::Msg;
+use crate::browser::Storage;
+use crate::core::{Dialog, Effect, Tab};
+use crate::headless::Headless;
+
+fn level(number: u8) -> Level {
+    Level::try_from(number).unwrap()
+}
+
+fn stored() -> Progress {
+    Progress::from_json(&Storage::Local.get("levels").unwrap()).unwrap()
+}
+
+#[test]
+fn after_a_pass_the_next_fault_plays_up_to_the_line_that_acted() {
+    let mut page = Headless::open_simple("?lang=en&failover=2");
+    page.send(Msg::Typed(level(2).solution().into()));
+    page.click("code-check");
+    page.wait_for("code-verdict", "Levels 1 and 2 passed");
+    page.wait_for("caption", "Two masters: B promoted itself on line 9");
+    assert!(!page.is_playing() && page.masters() == [0, 1]);
+    page.assert_says("code-mark", "promote();");
+    page.assert_says("node-1", "heard=");
+    page.click("code-next");
+    page.assert_says("code-verdict", "Level 3 failed in 3 of 5 runs");
+    assert!(stored().is_solved(level(2)) && !stored().is_solved(level(3)));
+}
+
+#[test]
+fn the_students_program_survives_a_solution_a_link_another_tab_and_a_reload() {
+    let mut page = Headless::open_simple("?lang=en&failover=1");
+    page.send(Msg::Typed("// mine".into()));
+    for id in ["code-more", "code-reveal", "code-check"] {
+        page.click(id);
+    }
+    page.wait_for("code-verdict", "doesn't count as solved");
+    page.click("code-more");
+    page.click("code-earlier-1");
+    page.apply(Effect::Load(Box::new(system("// theirs"))));
+    assert!(page.get("code-text").value() == "// theirs" && !page.has("code-goal"));
+    page.send(Msg::Typed("// theirs, edited".into()));
+    Storage::Local.set("levels", &Progress::new("// other tab").to_json());
+    page.click("code-to-levels");
+    page.visit("?lang=en");
+    assert!(page.get("code-text").value() == "// mine" && page.has("code-goal"));
+    assert!(stored().earlier.contains(&"// other tab".to_owned()) && !stored().is_solved(level(1)));
+}
+
+#[test]
+fn the_course_leads_to_the_levels_and_an_error_stops_the_run() {
+    let mut page = Headless::open_simple("?lang=en&lesson=5-code");
+    page.wait_until("the chapter is open", |page| page.lab().env().is_lesson);
+    page.apply(Effect::Open(Dialog::Course));
+    page.click("map-levels");
+    page.send(Msg::Typed("fn on_stop() {\n print(me);\n promot(); }".into()));
+    page.click("code-run");
+    page.wait_for("code-output", "A: A");
+    page.assert_says("code-verdict", "Error on A in on_stop at line 3");
+    page.wait_until("the run has stopped", |page| !page.is_playing());
+    page.apply(Effect::ShowTab(Tab::Theory));
+    page.assert_says("no-formula", "script");
+}
