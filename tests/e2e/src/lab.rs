@@ -212,6 +212,15 @@ impl Lab {
         ));
     }
 
+    /// Replaces a field's text at once, without the key presses that an editor would react to.
+    pub fn fill(&self, id: &str, text: &str) {
+        self.get(id).click();
+        self.browser.eval(&format!(
+            "document.activeElement.select(); document.execCommand('insertText', false, {})",
+            serde_json::json!(text)
+        ));
+    }
+
     /// Checks accessibility with axe-core.
     ///
     /// # Panics

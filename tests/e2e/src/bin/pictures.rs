@@ -10,7 +10,12 @@ const WINDOW: Size = Size { width: 1200, height: 720 };
 /// A picture's name, the page's query, and the steps that lead to it.
 type Picture = (&'static str, &'static str, fn(&Lab));
 
-const PICTURES: [Picture; 10] = [
+const PICTURES: [Picture; 11] = [
+    ("code", "failover=3", |lab| {
+        lab.fill("code-text", include_str!("../../../../assets/levels/2.rhai"));
+        follow(lab, &["code-start", "code-check"], "code-mark");
+        lab.wait_until("the run has paused at the harm", || !lab.is_playing());
+    }),
     ("lab", "scenario=crash&at=12.6s", |lab| follow(lab, &[], "ballots")),
     ("cluster", "scenario=worker-crash&at=13.5s", |lab| follow(lab, &[], "manager")),
     ("compare", "scenario=crash&at=22s", |lab| follow(lab, &["why-status", "why-what-if"], "to-difference")),
@@ -47,7 +52,9 @@ fn follow(lab: &Lab, clicks: &[&str], result: &str) {
 }
 
 fn main() {
-    for (name, query, steps) in PICTURES {
+    for (name, query, steps) in
+        PICTURES.into_iter().filter(|(name, ..)| std::env::args().nth(1).is_none_or(|only| only == *name))
+    {
         for language in ["en", "zh"] {
             let lab = Lab::open_simple(&format!("?lang={language}&theme=light&{query}"), WINDOW);
             steps(&lab);

@@ -328,6 +328,13 @@ fn inline_yaml_plays_by_itself_in_the_small_program_and_ends_with_a_replay_butto
 }
 
 #[test]
+fn an_embedded_script_fetches_the_interpreter_and_runs() {
+    let yaml = "database: {nodes: 3, script: 'fn on_tick() { this.started = now() > 2000; }'}";
+    let server = element_with("start=3s autoplay=false", &format!("<script type=text/yaml>{yaml}</script>"));
+    wait_for_text(&open_browser(&server, DESKTOP), ".variables", "started=true");
+}
+
+#[test]
 fn a_mistake_is_shown_in_place_of_the_lab_until_a_file_is_loaded() {
     let server = element("src=missing.yaml autoplay=false");
     let browser = open_browser(&server, DESKTOP);

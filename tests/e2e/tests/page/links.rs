@@ -185,3 +185,20 @@ fn numbers_in_addresses_and_lessons_are_parsed_or_reported() {
     lab.shot("misread");
     lab.close();
 }
+
+#[test]
+fn a_script_has_the_same_trace_as_on_the_command_line_also_after_a_reload() {
+    let source = json!(include_str!("../../../../assets/levels/8.rhai"));
+    let path = env::temp_dir().join(format!("ha-lab-script-{}.yaml", std::process::id()));
+    fs::write(&path, format!("database: {{nodes: 3, script: {source}}}\nevents: [2s: kill A for 6s]")).unwrap();
+    let link = halab(&["link", path.to_str().unwrap(), "--at", "15s"]);
+    let _ = fs::remove_file(path);
+    let lab = Lab::open_simple("?lang=en&at=1s", DESKTOP);
+    assert_opens(&lab, "a script", &link);
+    lab.visit("?lang=en");
+    lab.get("code-text").wait();
+    lab.wait_until("the run is restored", || {
+        unpacked(&lab, &lab.browser.url())["hash"] == unpacked(&lab, &link)["hash"]
+    });
+    lab.close();
+}

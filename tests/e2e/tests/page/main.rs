@@ -8,6 +8,7 @@ mod builder;
 mod by_hand;
 mod calculator;
 mod cluster;
+mod code;
 mod compare;
 mod course;
 mod data;
