@@ -56,7 +56,7 @@ fn every_ending_links_to_another_lesson() {
         let last = lesson.steps.pop().expect("a lesson has steps");
         let solution = last.challenge.map(|challenge| challenge.solution).or(last.task.map(|task| task.why));
         let text = solution.unwrap_or(last.text);
-        let is_link = |span: &Span| matches!(span, Span::Link(_, to) if to.starts_with("?lesson="));
+        let is_link = |span: &Span| matches!(span, Span::Link(_, to) if to.starts_with("?lesson=") || to.starts_with("?failover="));
         let has_link = |line: &Line| match line {
             Line::Words(spans) => spans.iter().any(is_link),
             Line::List(items) => items.iter().flat_map(|item| &item.spans).any(is_link),
