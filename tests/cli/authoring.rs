@@ -26,6 +26,16 @@ fn a_caption_fails_the_check_if_its_event_never_happens() {
 }
 
 #[test]
+fn a_leader_that_is_elected_again_is_a_promotion_but_the_first_one_is_not() {
+    let healthy =
+        "seed: 1\ndatabase: {product: etcd, nodes: [a, b, c]}\nuntil: 25s\nevents:\n- on promotion: say \"Hi.\"\n";
+    assert!(fails("first-leader.yaml", healthy).contains("never happens"));
+    let path = file("re-elected.yaml", &format!("{healthy}- 3s: kill b\n- 5s: kill c\n- 10s: restart b\n"));
+    assert!(!prints(&["run", &path]).contains("a → b"));
+    assert!(prints(&["check", &path]).contains("on promotion"));
+}
+
+#[test]
 fn every_lab_of_the_example_pages_passes() {
     let pages = [
         include_str!("../../examples/pages/etcd-failures.html"),

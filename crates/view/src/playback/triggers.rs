@@ -5,6 +5,7 @@ use ha_lab_engine::scenario::{Cue, Trigger};
 use ha_lab_sim::{Event, Fault, Micros, SimTime};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::sort;
 
 /// Returns the times up to the playhead at which the cue with this index has appeared because of its event.
 pub fn appearances(player: &Player, index: usize) -> Vec<Micros> {
@@ -30,7 +31,7 @@ fn times(player: &Player, trigger: Trigger) -> Vec<SimTime> {
     let recorder = player.metrics_recorder();
     let failovers = recorder.failovers().iter().filter(|failover| failover.from != Some(failover.to));
     match trigger {
-        Trigger::Promotion => failovers.map(|failover| failover.at).collect(),
+        Trigger::Promotion => sort::distinct(failovers.map(|failover| failover.at).chain(re_elections(player))),
         Trigger::LostWrite if recorder.losses().lost == 0 => Vec::new(),
         Trigger::LostWrite => {
             recorder.failovers().iter().filter(|failover| failover.lost > 0).map(|failover| failover.at).collect()
@@ -48,6 +49,19 @@ fn times(player: &Player, trigger: Trigger) -> Vec<SimTime> {
             .map(|record| record.at)
             .collect(),
     }
+}
+
+/// Returns the times at which the last master was elected again, which the metrics don't count as failovers.
+fn re_elections(player: &Player) -> impl Iterator<Item = SimTime> {
+    let nodes = &player.run().layout().data;
+    let has_elections = nodes.len() > 1 && player.metrics_recorder().shards() == 1;
+    let mut last = None;
+    player.story().iter().filter_map(move |record| {
+        let Event::Note { note: Note::BecameMaster { epoch, .. }, .. } = record.event else { return None };
+        let node = record.event.machine().filter(|node| has_elections && nodes.contains(node))?;
+        let (last_node, last_epoch) = last.replace((node, epoch))?;
+        (last_node == node && last_epoch < epoch).then_some(record.at)
+    })
 }
 
 fn of_event(event: &Event<Ha>) -> Option<Trigger> {
