@@ -58,6 +58,8 @@ pub struct LessonPlayer {
     keeps_details: bool,
     /// Whether the run has already paused for missing the step's task.
     has_missed_task: bool,
+    /// The turn's option whose action is being applied.
+    option_on_stage: Option<usize>,
     course: CourseProgress,
     /// The text of the course map's search field, and the lesson whose steps it lists.
     query: String,

@@ -2,7 +2,8 @@
 //!
 //! Every attempt starts at its option's moment, so its result is the one that `halab check` has verified.
 
-use ha_lab_engine::lesson::{Condition, Turn, TurnOption};
+use ha_lab_engine::lesson::{Condition, Step, Turn, TurnOption};
+use ha_lab_engine::scenario::Action;
 use ha_lab_text::lesson::{claimed, found};
 use ha_lab_text::running_for;
 use ha_lab_view::lesson::{Playback, TurnAttempt, letter};
@@ -10,11 +11,32 @@ use yew::{Html, html};
 
 use super::prose::{inline, paragraphs};
 use super::{Change, LessonPlayer, Msg};
-use crate::core::{Lab, Link};
+use crate::core::{Effect, Event, Lab, Link};
 use crate::widgets::button::on;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::class_list;
 use crate::widgets::text::colon;
+
+/// Starts an option's attempt when the reader takes its action on the stage.
+pub(super) fn on_event(state: &mut LessonPlayer, event: &Event, lab: &mut Lab) {
+    match event {
+        Event::Applying(effect) if let Effect::Act(action) = &**effect => {
+            let playback = state.playback.as_ref().filter(|playback| playback.has_open_turn() && !lab.is_audience());
+            state.option_on_stage = playback.and_then(|playback| option_with(playback.step(), action));
+        }
+        Event::Applied if let Some(option) = state.option_on_stage.take() => attempt(state, lab, option),
+        _ => {}
+    }
+}
+
+/// Returns the index of the option that only adds this action to the step's run.
+fn option_with(step: &Step, action: &Action) -> Option<usize> {
+    let start = &step.moment.session;
+    let earlier = start.actions.partition_point(|(at, _)| *at <= start.now);
+    step.turn.as_ref()?.options.iter().map(|option| &option.moment.session).position(|run| {
+        run.scenario == start.scenario && matches!(run.actions.get(earlier..), Some([(_, own)]) if own == action)
+    })
+}
 
 /// Plays the run with the option at this index.
 pub(super) fn attempt(state: &mut LessonPlayer, lab: &mut Lab, option: usize) {

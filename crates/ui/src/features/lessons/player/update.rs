@@ -54,6 +54,7 @@ impl LessonPlayer {
 
     pub fn on_event(&mut self, event: &Event, lab: &mut Lab, link: &Link<Msg>) {
         task::on_event(self, event, lab);
+        turn::on_event(self, event, lab);
         match event {
             Event::Frame { played } => {
                 if *played && self.pause_at.is_some_and(|pause_at| pause_at <= lab.player().now()) {
