@@ -8,7 +8,8 @@ texts! {
     TaskTexts;
 
     how: "Use the buttons in the picture, or select a machine for more.", "使用图中的按钮；点击机器还有更多操作。";
-    running: "Not met yet. Watch, or act again if you have an action left.", "尚未达成。可以继续观察；还有操作次数的话，也可以再操作。";
+    running: "Not met yet. Watch, or act again.", "尚未达成。可以继续观察，也可以再操作。";
+    watching: "Not met yet. Watch what happens.", "尚未达成，请继续观察。";
     too_many: "That was too many actions.", "操作次数超过了限制。";
     again: "Start over", "重来";
     show_solution: "Show a solution", "演示一种解法";

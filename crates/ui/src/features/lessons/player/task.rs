@@ -62,6 +62,7 @@ pub fn view(lab: &Lab, playback: &Playback, task: &Task, link: &Link<Msg>) -> Ht
         _ if is_met => html! { <><b>{ w.goal_met }</b>{ paragraphs(lab, &task.why) }</> },
         TaskState::Missed => html! { <><b>{ w.goal_missed }</b>if Some(used) > task.actions { { t.too_many } }</> },
         TaskState::Waiting => t.how.into(),
+        _ if task.actions == Some(used) => t.watching.into(),
         _ => t.running.into(),
     };
     html! {
