@@ -335,6 +335,17 @@ fn an_embedded_script_fetches_the_interpreter_and_runs() {
 }
 
 #[test]
+fn an_authors_button_keeps_the_focus_while_it_can_do_nothing() {
+    let yaml = "database: 3\nview: {buttons: [{label: Stop, do: kill A}]}";
+    let server = element_with("", &format!("<script type=text/yaml>{yaml}</script>"));
+    let browser = open_browser(&server, DESKTOP);
+    wait_for_text(&browser, ".embed-controls button", "Stop");
+    browser.eval("const button = inside('.embed-controls button'); button.focus(); button.click()");
+    until(&browser, "the button is unavailable", "!!inside('.embed-controls [aria-disabled]')");
+    assert_eq!(browser.eval("return inside('button').ownerDocument.activeElement.textContent"), "Stop");
+}
+
+#[test]
 fn a_mistake_is_shown_in_place_of_the_lab_until_a_file_is_loaded() {
     let server = element("src=missing.yaml autoplay=false");
     let browser = open_browser(&server, DESKTOP);

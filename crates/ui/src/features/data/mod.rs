@@ -9,7 +9,8 @@ use ha_lab_text::data::texts;
 use ha_lab_view::data::{HistoryLine, history};
 use yew::{Html, html};
 
-use crate::core::{Effect, Feature, Lab, Link, Slot, Slots};
+use crate::browser;
+use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::Styles;
@@ -21,6 +22,8 @@ const STYLES: &str = include_str!("../../../../../assets/styles/data.css");
 pub struct Data {
     /// Whether an asynchronous master replicates the user's writes at once.
     skips_delay: bool,
+    /// Whether the panel gets the focus after the next render. It comes before its button in the tab order.
+    wants_focus: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -36,9 +39,19 @@ impl Feature for Data {
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match msg {
-            Msg::Toggle => lab.show_logs(!lab.shows_logs()),
+            Msg::Toggle => {
+                lab.show_logs(!lab.shows_logs());
+                self.wants_focus = lab.shows_logs();
+            }
             Msg::Stepwise => lab.toggle_stepwise(),
             Msg::Delay => self.skips_delay ^= true,
+        }
+        Vec::new()
+    }
+
+    fn on_event(&mut self, event: &Event, _: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        if matches!(event, Event::Rendered) && std::mem::take(&mut self.wants_focus) {
+            browser::focus("data-panel");
         }
         Vec::new()
     }
@@ -63,7 +76,7 @@ impl Feature for Data {
             }
             Slot::MachineMenu(machine) => buttons::for_node(lab, machine, !self.skips_delay, link),
             Slot::Data => Some(html! {
-                <section class="data" data-testid="data-panel" aria-label={t.data}>
+                <section class="data" id="data-panel" tabindex="-1" data-testid="data-panel" aria-label={t.data}>
                     <Styles css={STYLES} />
                     if lab.can_write() { { buttons::view(lab, !self.skips_delay, link) } }
                     { grid::view(lab) }

@@ -6,7 +6,7 @@ use yew::{Html, InputEvent, html};
 
 use super::Msg;
 use crate::core::{Lab, Link};
-use crate::widgets::button::Button;
+use crate::widgets::button::{Button, on};
 use crate::widgets::form::input_value;
 
 /// Renders the controls. `position` is the index of the setting's current value.
@@ -14,13 +14,11 @@ pub fn view(lab: &Lab, position: usize, link: &Link<Msg>) -> Option<Html> {
     let view = &lab.player().scenario().view;
     let button = |(index, EventButton { label, actions, .. }): (usize, &EventButton)| {
         let disabled = actions.iter().all(|action| lab.player().can(action).is_err());
-        Button {
-            test_id: format!("own-button-{}", index + 1),
-            text: either(lab.lang(), label),
-            disabled,
-            ..Button::default()
+        // A `disabled` button would lose the keyboard focus.
+        html! {
+            <button type="button" data-testid={format!("own-button-{}", index + 1)} aria-disabled={disabled.then_some("true")}
+                onclick={(!disabled).then(|| on(link, Msg::Press(index)))}>{ either(lab.lang(), label) }</button>
         }
-        .html(link, Msg::Press(index))
     };
     (!view.buttons.is_empty() || view.control.is_some()).then(|| {
         html! {
