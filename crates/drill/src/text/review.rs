@@ -5,8 +5,8 @@ use ha_lab_text::{Lang, count};
 
 use super::{action, clock, glossary, labelled, localized, metric, name, page, progress, value};
 use crate::{
-    Clue, Contradiction, Cost, Debrief, Effect, Group, LOST_WRITE_WEIGHT, Leftover, Message, Outcome, Progress,
-    REACTION_S, Refusal, Risk, Verdict,
+    Clue, Contradiction, Cost, Debrief, Effect, Group, LOST_WRITE_WEIGHT, Leftover, Message, Order, Outcome, Progress,
+    REACTION_S, Refusal, Risk, Verb, Verdict,
 };
 
 /// Returns a verdict in a word or two.
@@ -96,7 +96,7 @@ fn reason(lang: Lang, debrief: &Debrief, index: usize) -> Option<String> {
             labelled(lang, words!(lang, "But it repaired this", "但它修复了这个问题"), &leftover(lang, left))
         }
         Verdict::Left(left) => {
-            labelled(lang, words!(lang, "But it left this behind", "但它留下了这个问题"), &leftover(lang, left))
+            labelled(lang, words!(lang, "It also left this behind", "它还留下了这个问题"), &leftover(lang, left))
         }
         Verdict::Precaution => say!(
             lang,
@@ -135,6 +135,16 @@ pub fn risk(lang: Lang, debrief: &Debrief, risk: &Risk) -> String {
                 lang,
                 "“{order}” interrupted a healthy machine without need.",
                 "“{order}”不必要地中断了一台健康的机器。"
+            )
+        }
+        // A fence would have cost more points than it saves.
+        Risk::Unfenced { master, was_alive: true }
+            if !debrief.drill.response.contains(&Order::new(Verb::Fence, master)) =>
+        {
+            say!(
+                lang,
+                "You promoted a node while {master} was still master, so both could have taken writes. You didn't need to replace {master} by force.",
+                "{master} 仍是主节点时，你提升了另一个节点，两者可能同时接受写入。这次故障不需要强制替换 {master}。"
             )
         }
         Risk::Unfenced { master, was_alive: true } => say!(
