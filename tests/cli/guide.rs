@@ -5,6 +5,7 @@
 //! | block | check |
 //! | --- | --- |
 //! | `yaml`, `ha-lab`, and YAML inside `md` or `html` | it runs without a warning. A first line `# NAME` saves it |
+//! | `css` | it gives `<ha-lab>` colours, through custom properties that the element reads |
 //! | `sh` | every command succeeds, unless a comment says `exit 1` |
 //! | `text`, `diff` | the commands before it have printed each line |
 
@@ -61,6 +62,19 @@ fn run_scenario(folder: &Path, yaml: &str) {
     assert_eq!(warnings, "", "{yaml}");
 }
 
+fn check_style(css: &str) {
+    let rule = css.trim().strip_prefix("ha-lab {").and_then(|rest| rest.strip_suffix('}'));
+    let declarations = rule.unwrap_or_else(|| panic!("not one rule for ha-lab:\n{css}"));
+    let script = read("assets/embed/ha-lab.js".as_ref());
+    for declaration in declarations.trim().trim_end_matches(';').split(';') {
+        let (property, value) = declaration.trim().split_once(": ").expect("a property and its value");
+        let is_read = property.strip_prefix("--ha-lab-").is_some_and(|name| script.contains(&format!("own('{name}')")));
+        assert!(is_read, "<ha-lab> doesn't read {property}");
+        let digits = value.strip_prefix('#').filter(|digits| digits.chars().all(|digit| digit.is_ascii_hexdigit()));
+        assert!(digits.is_some_and(|digits| [3, 6].contains(&digits.len())), "{value} is not a colour");
+    }
+}
+
 fn run_blocks(folder: &Path, markdown: &str) {
     let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
     let mut printed = String::new();
@@ -72,6 +86,7 @@ fn run_blocks(folder: &Path, markdown: &str) {
                 let (_, script) = code.split_once("<script type=\"text/yaml\">").expect("a scenario");
                 run_scenario(folder, script.split("</script>").next().unwrap());
             }
+            "css" => check_style(&code),
             "sh" => printed = shell(folder, &code).concat(),
             "text" | "diff" => {
                 let missing = code.lines().find(|line| !words(&printed).contains(&words(line)));
