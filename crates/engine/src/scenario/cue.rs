@@ -25,7 +25,7 @@ pub enum Trigger {
     Partition,
     /// The network or a link is repaired.
     Heal,
-    /// Another node becomes master or leader.
+    /// A node becomes master or leader, also if it is elected again. The first one doesn't count.
     Promotion,
     /// A master or leader gives up its role.
     Demotion,

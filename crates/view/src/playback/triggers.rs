@@ -51,16 +51,15 @@ fn times(player: &Player, trigger: Trigger) -> Vec<SimTime> {
     }
 }
 
-/// Returns the times at which the last master was elected again, which the metrics don't count as failovers.
+/// Returns the times at which a shard's last master was elected again, which the metrics don't count as failovers.
 fn re_elections(player: &Player) -> impl Iterator<Item = SimTime> {
     let nodes = &player.run().layout().data;
-    let has_elections = nodes.len() > 1 && player.metrics_recorder().shards() == 1;
-    let mut last = None;
+    let mut last_by_shard = vec![None; player.world().config().shards().into()];
     player.story().iter().filter_map(move |record| {
-        let Event::Note { note: Note::BecameMaster { epoch, .. }, .. } = record.event else { return None };
-        let node = record.event.machine().filter(|node| has_elections && nodes.contains(node))?;
-        let (last_node, last_epoch) = last.replace((node, epoch))?;
-        (last_node == node && last_epoch < epoch).then_some(record.at)
+        let Event::Note { machine, lane, note: Note::BecameMaster { epoch, .. } } = record.event else { return None };
+        let last = last_by_shard.get_mut(usize::from(lane)).filter(|_| nodes.len() > 1 && nodes.contains(&machine))?;
+        let (last_machine, last_epoch) = last.replace((machine, epoch))?;
+        (last_machine == machine && last_epoch < epoch).then_some(record.at)
     })
 }
 
@@ -76,5 +75,29 @@ fn of_event(event: &Event<Ha>) -> Option<Trigger> {
         Event::Fault { fault: Fault::Heal | Fault::Mend(..) | Fault::MendBetween(..), .. } => Some(Trigger::Heal),
         Event::Note { note: Note::SteppedDown { .. }, .. } => Some(Trigger::Demotion),
         _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ha_lab_engine::scenario::read;
+
+    use super::*;
+
+    #[test]
+    fn every_shard_that_its_owner_wins_again_is_a_promotion() {
+        let yaml = "database: {type: cluster, data: {workers: {count: 2, shards: 2}}}
+events: [2s: kill A B, 20s: restart A B]";
+        let mut player = Player::new(read(yaml).unwrap());
+        player.seek(SimTime::from_secs(1));
+        assert_eq!(times(&player, Trigger::Promotion), []);
+        player.seek(SimTime::from_secs(40));
+        let nodes = &player.run().layout().data;
+        let won = player.story().iter().filter(|record| record.at > SimTime::from_secs(1)).filter(|record| {
+            matches!(record.event, Event::Note { machine, note: Note::BecameMaster { .. }, .. } if nodes.contains(&machine))
+        });
+        let won: Vec<SimTime> = won.map(|record| record.at).collect();
+        assert!(player.metrics_recorder().failovers().len() < won.len(), "an owner has kept its shard");
+        assert_eq!(times(&player, Trigger::Promotion), sort::distinct(won));
     }
 }
