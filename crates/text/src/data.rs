@@ -1,9 +1,12 @@
 //! The data: the user's own value `x`, the logs side by side, replication lag and stale reads.
 
+mod labels;
+
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::own_value::OwnRequest;
 use ha_lab_systems::measure::{Losses, Operation, OperationState};
 
+pub use self::labels::Labels;
 use super::explain::master_word;
 use super::texts::texts;
 use super::{Lang, Names, Terminology, count, status};

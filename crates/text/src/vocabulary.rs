@@ -123,7 +123,7 @@ impl Rules {
             if has_language && !rules.terms.contains(&term) {
                 rules.terms.push(term);
                 for spelling in spellings(term, lang, scenario) {
-                    rules.add(spelling, word);
+                    rules.add(term, spelling, word);
                 }
             }
         }
@@ -144,7 +144,7 @@ impl Rules {
     }
 
     /// Adds the replacements of one spelling: in English, its singular and plural, with and without a capital.
-    fn add(&mut self, spelling: &str, word: &Word) {
+    fn add(&mut self, term: Term, spelling: &str, word: &Word) {
         let mut add = |from, to, article| self.replacements.push(Replacement { from, to, article });
         if self.lang == Lang::Zh {
             return add(spelling.to_owned(), word.zh.clone(), None);
@@ -155,8 +155,13 @@ impl Rules {
             let capitalized = english::capitalized(&from);
             if capitalized != from {
                 add(capitalized, english::capitalized(&to), None);
+                add(from, to, Some(article));
+            } else if term == Term::Sentinel {
+                // As a name, it has its capital within a sentence too.
+                add(from, to, Some(article));
+            } else {
+                add(from, english::capitalized(&to), Some(article));
             }
-            add(from, to, Some(article));
         }
     }
 
@@ -256,6 +261,13 @@ mod tests {
             ("a proxy, two proxies, Witnesses", "an nginx, two nginxes, Umpiring nodes"),
             ("It releases masterpieces.", "It releases masterpieces."),
         ];
+        check(&names(json!({"words": words})), Lang::En, &cases);
+    }
+
+    #[test]
+    fn a_label_gets_its_capital_in_any_alphabet() {
+        let words = json!({"down": "caído", "frozen": "завис", "epoch": "época", "sentinel": "centinela"});
+        let cases = [("Down", "Caído"), ("Frozen", "Завис"), ("Epoch 2", "Época 2"), ("2 Sentinels", "2 centinelas")];
         check(&names(json!({"words": words})), Lang::En, &cases);
     }
 

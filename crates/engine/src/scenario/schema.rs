@@ -25,7 +25,7 @@ impl JsonSchema for Words {
         let forms = json!({"en": text("English."), "zh": text("Chinese."), "plural": text("The English plural, if it is irregular.")});
         json_schema!({
             "type": "object",
-            "propertyNames": {"enum": Term::NAMES},
+            "propertyNames": {"enum": Term::NAMES.as_slice()},
             "additionalProperties": {"anyOf": [
                 text("One word for both languages."),
                 {"type": "object", "properties": forms, "additionalProperties": false},

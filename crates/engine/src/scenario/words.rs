@@ -64,11 +64,61 @@ pub enum Term {
     Replay,
     /// The link from an embedded lab to the full one.
     FullLab,
+    /// The heading of the logs.
+    Logs,
+    /// Their heading in a system with several shards.
+    ShardLogs,
+    /// A position in a log.
+    Position,
+    /// The note of an empty log.
+    NoWrites,
+    /// The note of a log that lacks writes, before their number.
+    Behind,
+    /// The note of a log that lacks only probes.
+    ShorterLog,
+    /// A committed entry.
+    Committed,
+    /// An entry on the disk of a node that is down.
+    OnDisk,
+    /// An entry that isn't committed.
+    Uncommitted,
+    /// An entry that differs from the master's.
+    Diverged,
+    /// An entry that was removed.
+    Truncated,
+    /// An entry that hasn't arrived.
+    Missing,
+    /// An entry that a snapshot has replaced.
+    Snapshot,
+    /// An entry that isn't the user's.
+    OtherEntry,
+    /// The heading of the user's writes and reads.
+    History,
+    /// A write of `x`.
+    Write,
+    /// A read of `x`.
+    Read,
+    /// An operation without an answer yet.
+    Pending,
+    /// An operation that had no effect.
+    Failed,
+    /// A write that may or may not be saved.
+    Unknown,
+    /// An acknowledged write.
+    Acknowledged,
+    /// An acknowledged write that a failover could lose.
+    AtRisk,
+    /// An acknowledged write that was lost.
+    Lost,
+    /// A lost write that has come back.
+    Restored,
+    /// A read that missed an acknowledged write.
+    Stale,
 }
 
 impl Term {
     /// The names of all terms, in the order of the variants.
-    pub(super) const NAMES: [&str; 21] = [
+    pub(super) const NAMES: [&str; 46] = [
         "master",
         "standby",
         "leader",
@@ -90,6 +140,31 @@ impl Term {
         "pause",
         "replay",
         "full_lab",
+        "logs",
+        "shard_logs",
+        "position",
+        "no_writes",
+        "behind",
+        "shorter_log",
+        "committed",
+        "on_disk",
+        "uncommitted",
+        "diverged",
+        "truncated",
+        "missing",
+        "snapshot",
+        "other_entry",
+        "history",
+        "write",
+        "read",
+        "pending",
+        "failed",
+        "unknown",
+        "acknowledged",
+        "at_risk",
+        "lost",
+        "restored",
+        "stale",
     ];
 
     /// Returns the term's key in a file.

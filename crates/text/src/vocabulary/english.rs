@@ -17,14 +17,13 @@ pub fn plural(word: &str) -> String {
 /// Returns the word as it starts a sentence. Names such as `etcd` and `vCenter` keep their spelling.
 pub fn capitalized(word: &str) -> String {
     let first = word.split(' ').next().unwrap_or_default();
-    let mut word = word.to_owned();
-    if !LOWER_CASE.contains(&first)
-        && !first.contains(char::is_uppercase)
-        && let Some(initial) = word.get_mut(..1)
-    {
-        initial.make_ascii_uppercase();
+    let mut letters = word.chars();
+    match letters.next() {
+        Some(initial) if !LOWER_CASE.contains(&first) && !first.contains(char::is_uppercase) => {
+            initial.to_uppercase().chain(letters).collect()
+        }
+        _ => word.to_owned(),
     }
-    word
 }
 
 /// Returns the article that a word takes, and the word without it. An article that isn't given follows from the spelling.

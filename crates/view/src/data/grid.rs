@@ -4,6 +4,7 @@
 //! first, which holds `x`.
 
 use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::Term;
 use ha_lab_sim::{Event, MachineId, Micros};
 use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_systems::ha::message::{Entry, Pos};
@@ -11,7 +12,8 @@ use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::script::shown_epoch;
 use ha_lab_systems::measure::{Operation, OperationState};
 use ha_lab_systems::sort;
-use ha_lab_text::{Lang, Names, data as say};
+use ha_lab_text::data::Labels;
+use ha_lab_text::{Lang, Names};
 
 use super::replicas::{Replica, replicas};
 use crate::stage::Tag;
@@ -84,18 +86,17 @@ impl Cell {
     }
 
     /// Names its state.
-    pub fn meaning(self, lang: Lang) -> &'static str {
-        let t = say::texts(lang);
-        match self.state {
-            CellState::Committed => t.committed,
-            CellState::OnDisk => t.on_disk,
-            CellState::Uncommitted => t.uncommitted,
-            CellState::Diverged => t.diverged,
-            CellState::Truncated => t.truncated,
-            CellState::Snapshot => t.snapshot,
-            CellState::Folded => t.other_entry,
-            CellState::Missing => t.missing,
-        }
+    pub fn meaning(self, labels: Labels) -> String {
+        labels.word(match self.state {
+            CellState::Committed => Term::Committed,
+            CellState::OnDisk => Term::OnDisk,
+            CellState::Uncommitted => Term::Uncommitted,
+            CellState::Diverged => Term::Diverged,
+            CellState::Truncated => Term::Truncated,
+            CellState::Snapshot => Term::Snapshot,
+            CellState::Folded => Term::OtherEntry,
+            CellState::Missing => Term::Missing,
+        })
     }
 }
 
@@ -114,7 +115,7 @@ pub struct Row {
 #[derive(Clone, Debug)]
 pub struct LogGrid {
     /// Its heading.
-    pub title: &'static str,
+    pub title: String,
     /// The log index of each column.
     pub columns: Vec<u32>,
     /// The number of columns for which to leave room.
@@ -131,18 +132,18 @@ impl LogGrid {
         let writes = player.metrics_recorder().operations().iter().filter(|it| !it.request.is_read).collect();
         let logs = Logs { player, replicas, master, writes };
         let capacity = if logs.writes.is_empty() { MAX_COLUMNS } else { MAX_OWN_COLUMNS };
-        let (columns, t) = (logs.columns(capacity), say::texts(lang));
+        let (columns, labels) = (logs.columns(capacity), Labels::of(player.scenario(), lang));
         let row = |replica: &Replica| {
             let diverged = logs.diverged(replica);
             let cells: Vec<Cell> = columns.iter().map(|index| logs.cell(replica, *index, diverged)).collect();
-            Row { machine: replica.machine, note: logs.note(replica, &cells, lang), cells }
+            Row { machine: replica.machine, note: logs.note(replica, &cells, labels), cells }
         };
-        let title = if player.world().config().shards() > 1 { t.first_shard } else { t.logs };
+        let title = labels.word(if player.world().config().shards() > 1 { Term::ShardLogs } else { Term::Logs });
         Self { title, rows: logs.replicas.iter().map(row).collect(), columns, capacity }
     }
 
     /// Returns the legend: a sample of each epoch, and of each other state that a cell has.
-    pub fn keys(&self, lang: Lang, names: &Names) -> Vec<(Cell, String)> {
+    pub fn keys(&self, labels: Labels, names: &Names) -> Vec<(Cell, String)> {
         let cells = || self.rows.iter().flat_map(|row| &row.cells);
         let sample = |state, epoch| Cell { state, epoch, value: None };
         let epochs =
@@ -150,8 +151,8 @@ impl LogGrid {
                 .into_iter();
         let states =
             sort::distinct(cells().map(|cell| cell.state).filter(|state| *state > CellState::OnDisk)).into_iter();
-        (epochs.map(|epoch| (sample(CellState::Committed, Some(epoch)), say::epoch(lang, epoch, names))))
-            .chain(states.map(|state| (sample(state, None), sample(state, None).meaning(lang).to_owned())))
+        (epochs.map(|epoch| (sample(CellState::Committed, Some(epoch)), labels.epoch(epoch, names))))
+            .chain(states.map(|state| (sample(state, None), sample(state, None).meaning(labels))))
             .collect()
     }
 }
@@ -218,8 +219,7 @@ impl Logs<'_> {
         Cell { state, epoch: entry.map(|entry| shown_epoch(self.player.world(), entry.epoch)), value }
     }
 
-    fn note(&self, replica: &Replica, cells: &[Cell], lang: Lang) -> Option<Tag> {
-        let t = say::texts(lang);
+    fn note(&self, replica: &Replica, cells: &[Cell], labels: Labels) -> Option<Tag> {
         let has = |state| cells.iter().any(|cell| cell.state == state);
         let shows = |state| {
             self.writes.iter().any(|write| write.state == state && cells.iter().any(|cell| cell.value == write.value))
@@ -231,15 +231,17 @@ impl Logs<'_> {
         // Even a gap of probes decides a vote.
         let is_ahead = |other: &Replica| other.committed.is_some() && other.log.last() > replica.log.last();
         let (text, ink) = match () {
-            () if shows(OperationState::Lost) => (t.lost.to_owned(), "--down"),
-            () if shows(OperationState::Disputed) => (t.at_risk.to_owned(), "--warn"),
-            () if has(CellState::Diverged) => (t.diverged.to_owned(), "--down"),
+            () if shows(OperationState::Lost) => (labels.word(Term::Lost), "--down"),
+            () if shows(OperationState::Disputed) => (labels.word(Term::AtRisk), "--warn"),
+            () if has(CellState::Diverged) => (labels.word(Term::Diverged), "--down"),
             () if has(CellState::Truncated) || self.was_truncated(replica.machine) => {
-                (t.truncated.to_owned(), "--warn")
+                (labels.word(Term::Truncated), "--warn")
             }
-            () if behind > 0 => (say::behind(lang, behind), "--muted"),
-            () if self.master.is_none() && self.replicas.iter().any(is_ahead) => (t.shorter.to_owned(), "--muted"),
-            () if !self.writes.is_empty() && has(CellState::Uncommitted) => (t.uncommitted.to_owned(), "--muted"),
+            () if behind > 0 => (labels.behind(behind), "--muted"),
+            () if self.master.is_none() && self.replicas.iter().any(is_ahead) => {
+                (labels.word(Term::ShorterLog), "--muted")
+            }
+            () if !self.writes.is_empty() && has(CellState::Uncommitted) => (labels.word(Term::Uncommitted), "--muted"),
             () => return None,
         };
         Some(Tag { text, ink })

@@ -4,7 +4,8 @@ use ha_lab_engine::player::Player;
 use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::measure::{Operation, OperationState};
-use ha_lab_text::{Lang, Names, data as say, status};
+use ha_lab_text::data::Labels;
+use ha_lab_text::{Names, status};
 
 use super::replicas::only_copy;
 use crate::stage::Tag;
@@ -22,10 +23,10 @@ pub struct HistoryLine {
 }
 
 /// Describes operations, in their order.
-pub fn history(world: &World<Ha>, operations: &[Operation], lang: Lang, names: &Names) -> Vec<HistoryLine> {
-    let has_groups = operations.iter().any(|operation| operation.site > 0);
+pub fn history(world: &World<Ha>, operations: &[Operation], labels: Labels, names: &Names) -> Vec<HistoryLine> {
+    let (lang, has_groups) = (labels.lang, operations.iter().any(|operation| operation.site > 0));
     let line = |operation: &Operation| {
-        let (only_copy, mut request) = (only_copy(world, operation), say::request(lang, operation.request));
+        let (only_copy, mut request) = (only_copy(world, operation), labels.request(operation.request));
         if has_groups {
             request = format!(
                 "{request} · {}",
@@ -40,7 +41,7 @@ pub fn history(world: &World<Ha>, operations: &[Operation], lang: Lang, names: &
             }
             _ => "--warn",
         };
-        let outcome = Tag { text: say::outcome(lang, operation, only_copy, names), ink };
+        let outcome = Tag { text: labels.outcome(operation, only_copy, names), ink };
         HistoryLine { time: status::elapsed(lang, operation.at.us()), request, outcome }
     };
     operations.iter().map(line).collect()

@@ -1,13 +1,14 @@
 //! The messages that carry the user's writes and reads, and playing the run slowly enough to follow them.
 
 use ha_lab_engine::player::{Flight, Player};
+use ha_lab_engine::scenario::Term;
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::log_of;
 use ha_lab_systems::ha::master_standby::DataNode;
 use ha_lab_systems::ha::message::{Brief, Kind};
 use ha_lab_systems::ha::own_value::OwnRequest;
-use ha_lab_text::{Lang, data as say};
+use ha_lab_text::data::{self as say, Labels};
 
 use crate::playback::pacing::speed_permille;
 use crate::stage::card::node::only_node;
@@ -50,14 +51,16 @@ impl OwnMessage {
     }
 
     /// Returns its label and color.
-    pub(crate) fn label(self, lang: Lang) -> (String, Tint) {
+    pub(crate) fn label(self, labels: Labels) -> (String, Tint) {
         match self {
             Self::Request(OwnRequest { is_read: true, .. }) => ("x = ?".to_owned(), Tint::Accent),
             Self::Request(write) => (say::value(write.number), Tint::Accent),
             Self::Replication(value) => (say::value(value), Tint::Replication),
             Self::Success(OwnRequest { is_read: true, .. }) => ("x".to_owned(), Tint::Up),
-            Self::Success(_) => (say::texts(lang).saved.to_owned(), Tint::Up),
-            Self::Failure => (say::texts(lang).refused.to_owned(), Tint::Down),
+            Self::Success(_) => {
+                (labels.own(Term::Acknowledged).unwrap_or(say::texts(labels.lang).saved).to_owned(), Tint::Up)
+            }
+            Self::Failure => (labels.word(Term::Failed), Tint::Down),
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use ha_lab_engine::scenario::{parse, read};
 use ha_lab_sim::SimTime;
+use ha_lab_text::data::Labels;
 use ha_lab_text::{Lang, Names};
 
 use super::*;
@@ -61,7 +62,8 @@ fn a_write_is_at_risk_then_lost_then_truncated() {
     let player = at(ASYNC_LOSS, 19_000);
     assert!(caption(&player).ends_with("Your acknowledged write x = 2 is lost."), "{}", caption(&player));
     assert_eq!(states(&player, 0), [Committed, Diverged]);
-    let lines = history(player.world(), player.metrics_recorder().operations(), Lang::En, &names(&player));
+    let labels = Labels::of(player.scenario(), Lang::En);
+    let lines = history(player.world(), player.metrics_recorder().operations(), labels, &names(&player));
     assert_eq!(lines[1].outcome.text, "acknowledged by A, then lost");
     assert!(lines[2].outcome.text.starts_with("got 1, from ") && lines[2].outcome.text.contains("stale"), "{lines:?}");
 
@@ -170,4 +172,29 @@ fn the_logs_open_for_scenarios_about_data() {
         ["database: 3", ASYNC_LOSS, &hidden].map(|yaml| wants_logs(&at(yaml, 0))),
         [None, Some(true), Some(false)]
     );
+}
+
+#[test]
+fn the_authors_words_replace_every_word_of_the_logs_and_the_operations() {
+    let terms = "epoch logs shard_logs position no_writes behind shorter_log committed on_disk uncommitted diverged truncated \
+        missing snapshot other_entry history write read pending failed unknown acknowledged at_risk lost restored stale";
+    let words: Vec<String> = terms.split(' ').map(|term| format!("{term}: ю{}", term.len())).collect();
+    let raft = "database: etcd\nevents: [2s: write x, 4s: kill B C, 5s: write x, 9s: read x on A, 15s: restart B]";
+    for yaml in [ASYNC_LOSS, raft] {
+        let mut player = at(&format!("{yaml}\nwords: {{{}}}", words.join(", ")), 0);
+        for ms in [2_001, 5_900, 7_000, 14_000, 17_000, 25_000] {
+            player.seek(SimTime::from_us(ms * 1_000));
+            let (grid, names) = (LogGrid::of(&player, Lang::En), names(&player));
+            let labels = Labels::of(player.scenario(), Lang::En);
+            let lines = history(player.world(), player.metrics_recorder().operations(), labels, &names);
+            let mut texts = vec![grid.title.clone()];
+            texts.extend(grid.keys(labels, &names).into_iter().map(|(_, text)| text));
+            texts.extend(grid.rows.iter().flat_map(|row| &row.cells).map(|cell| cell.meaning(labels)));
+            texts.extend(grid.rows.into_iter().filter_map(|row| Some(row.note?.text)));
+            texts.extend(lines.into_iter().flat_map(|line| [line.request, line.outcome.text]));
+            let text = names.reword(Lang::En, &texts.join(" | ")).into_owned();
+            // The nodes and the value have one letter each.
+            assert!(text.split(|sign: char| !sign.is_ascii_alphabetic()).all(|word| word.len() < 2), "{text}");
+        }
+    }
 }

@@ -42,8 +42,9 @@ impl Report<'_> {
         if !operations.is_empty() {
             writeln!(out)?;
         }
+        let labels = ha_lab_text::data::Labels::of(self.scenario, lang());
         for (operation, line) in
-            operations.iter().zip(ha_lab_view::data::history(self.run.world(), operations, lang(), self.names))
+            operations.iter().zip(ha_lab_view::data::history(self.run.world(), operations, labels, self.names))
         {
             // Operations that overlap may take effect in either order.
             let overlaps = |end| operations.iter().any(|other| operation.at < other.at && other.at < end);

@@ -4,7 +4,7 @@ use ha_lab_engine::explain::can_communicate;
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::config::ReplicationMode;
-use ha_lab_text::data::{self as say, texts};
+use ha_lab_text::data::{Labels, texts};
 use ha_lab_view::data::{is_following, senders, waits_for_standby};
 use yew::{Html, html};
 
@@ -30,14 +30,15 @@ fn effects(lab: &Lab, client: MachineId, node: Option<MachineId>, delays: bool) 
 pub fn view(lab: &Lab, delays: bool, link: &Link<Msg>) -> Html {
     let (t, senders) = (texts(lab.lang()), senders(lab.player()));
     let written = lab.player().metrics_recorder().operations().iter().filter(|it| !it.request.is_read).count();
-    let text = &say::write(lab.lang(), written + 1);
+    let labels = Labels::of(lab.player().scenario(), lab.lang());
+    let (text, read_text) = (&labels.write(written + 1), &labels.read());
     let side = |(side, client): (usize, &MachineId)| {
         let ([write, read], name) = (effects(lab, *client, None, delays), lab.names().heading(lab.lang(), *client));
         html! {
             <div role="group" aria-label={name.clone()}>
                 if senders.len() > 1 { <span>{ name }</span> }
                 { Button { test_id: format!("write-{side}"), class: "primary", text, ..Button::default() }.html(&link.effects, write) }
-                { Button { test_id: format!("read-{side}"), text: t.read, ..Button::default() }.html(&link.effects, read) }
+                { Button { test_id: format!("read-{side}"), text: read_text, ..Button::default() }.html(&link.effects, read) }
             </div>
         }
     };

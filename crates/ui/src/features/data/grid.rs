@@ -1,6 +1,7 @@
 //! The logs side by side, as a table.
 
-use ha_lab_text::data::texts;
+use ha_lab_engine::scenario::Term;
+use ha_lab_text::data::Labels;
 use ha_lab_view::data::{Cell, CellState, LogGrid, Row};
 use yew::{Html, html};
 
@@ -8,9 +9,10 @@ use crate::core::Lab;
 use crate::widgets::styles::class_list;
 
 pub fn view(lab: &Lab) -> Html {
-    let (lang, t, grid) = (lab.lang(), texts(lab.lang()), LogGrid::of(lab.player(), lab.lang()));
+    let (lang, grid) = (lab.lang(), LogGrid::of(lab.player(), lab.lang()));
+    let labels = Labels::of(lab.player().scenario(), lang);
     let entry = |(each, index): (&Cell, &u32)| {
-        let title = format!("{} · {} {index}", each.meaning(lang), t.position);
+        let title = format!("{} · {} {index}", each.meaning(labels), labels.word(Term::Position));
         html! { <td {title}>{ cell(*each) }</td> }
     };
     let row = |Row { machine, cells, note }: &Row| {
@@ -19,18 +21,18 @@ pub fn view(lab: &Lab) -> Html {
                 <th scope="row">{ lab.names().name(lang, *machine) }</th>
                 { for cells.iter().zip(&grid.columns).map(entry) }
                 <td class="log-note" style={note.as_ref().map(|note| format!("color:var({})", note.ink))}>
-                    if let Some(note) = note { { note.text.clone() } } else if cells.is_empty() { { t.no_entries } }
+                    if let Some(note) = note { { note.text.clone() } } else if cells.is_empty() { { labels.word(Term::NoWrites) } }
                 </td>
             </tr>
         }
     };
     html! {
         <div class="data-logs">
-            <h2>{ grid.title }</h2>
-            <table aria-label={grid.title} style={format!("--columns:{}", grid.capacity)}>
+            <h2>{ grid.title.clone() }</h2>
+            <table aria-label={grid.title.clone()} style={format!("--columns:{}", grid.capacity)}>
                 <tbody>{ for grid.rows.iter().map(row) }</tbody>
             </table>
-            <ul>{ for grid.keys(lang, lab.names()).into_iter().map(|(sample, text)| html! { <li>{ cell(sample) }{ text }</li> }) }</ul>
+            <ul>{ for grid.keys(labels, lab.names()).into_iter().map(|(sample, text)| html! { <li>{ cell(sample) }{ text }</li> }) }</ul>
         </div>
     }
 }

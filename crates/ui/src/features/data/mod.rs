@@ -5,7 +5,8 @@ mod grid;
 #[cfg(test)]
 mod page_tests;
 
-use ha_lab_text::data::texts;
+use ha_lab_engine::scenario::Term;
+use ha_lab_text::data::{Labels, texts};
 use ha_lab_view::data::{HistoryLine, history};
 use yew::{Html, html};
 
@@ -76,7 +77,8 @@ impl Feature for Data {
             }
             Slot::MachineMenu(machine) => buttons::for_node(lab, machine, !self.skips_delay, link),
             Slot::Data => Some(html! {
-                <section class="data" id="data-panel" tabindex="-1" data-testid="data-panel" aria-label={t.data}>
+                <section class="data" id="data-panel" tabindex="-1" data-testid="data-panel"
+                    aria-label={Labels::of(lab.player().scenario(), lab.lang()).own(Term::Logs).unwrap_or(t.data).to_owned()}>
                     <Styles css={STYLES} />
                     if lab.can_write() { { buttons::view(lab, !self.skips_delay, link) } }
                     { grid::view(lab) }
@@ -90,16 +92,16 @@ impl Feature for Data {
 
 /// Renders "What you saw". Its box is laid out in reverse, so it stays scrolled to the newest line.
 fn operations(lab: &Lab) -> Option<Html> {
-    let t = texts(lab.lang());
-    let lines = history(lab.player().world(), lab.player().metrics_recorder().operations(), lab.lang(), lab.names());
+    let (t, labels) = (texts(lab.lang()), Labels::of(lab.player().scenario(), lab.lang()));
+    let lines = history(lab.player().world(), lab.player().metrics_recorder().operations(), labels, lab.names());
     let line = |HistoryLine { time, request, outcome }| {
         let style = format!("color:var({})", outcome.ink);
         html! { <li><span>{ time }</span>{ " " }{ request }{ " " }<b {style}>{ outcome.text }</b></li> }
     };
     (lab.can_write() || !lines.is_empty()).then(|| html! {
         <div class="data-history">
-            <h2>{ t.history }</h2>
-            <div role="log" aria-label={t.history} tabindex="0" data-testid="operations">
+            <h2>{ labels.word(Term::History) }</h2>
+            <div role="log" aria-label={labels.word(Term::History)} tabindex="0" data-testid="operations">
                 if lines.is_empty() { <p>{ t.invitation }</p> } else { <ol>{ for lines.into_iter().map(line) }</ol> }
             </div>
         </div>

@@ -57,3 +57,16 @@ fn each_side_of_a_partition_has_its_buttons() {
     page.click("data");
     assert!(!page.has("data-panel"));
 }
+
+#[test]
+fn the_panel_uses_the_authors_words() {
+    let yaml = "database: {nodes: [madrid, lima, quito], replication: {mode: async}}
+words: {logs: registros, history: lo que viste, write: escribir, read: leer, acknowledged: confirmada, lost: perdida, stale: obsoleto}
+events: [1s: write x delayed, 2s: kill madrid, 9s: read x]";
+    let mut page = Headless::open_simple("?lang=en");
+    page.apply(Effect::Load(Box::new(read(yaml).unwrap())));
+    page.wait_for("operations", ": x = 0, obsoleto");
+    for text in ["Escribir x = 2", "Leer x", "Registros", "Lo que viste", "madrid: confirmada, perdida"] {
+        page.assert_says("data-panel", text);
+    }
+}

@@ -1,7 +1,9 @@
 //! Draws the logs side by side, and the user's last writes and reads, below the stage.
 
 use ha_lab_engine::player::Player;
-use ha_lab_text::{Names, data as say};
+use ha_lab_engine::scenario::Term;
+use ha_lab_text::Names;
+use ha_lab_text::data::Labels;
 
 use super::svg::{Paint, Svg, TextStyle};
 use crate::data::{Cell, CellState, LogGrid, history, wants_logs};
@@ -36,12 +38,13 @@ pub(super) fn draw(player: &Player, names: &Names, top: f64, width: f64, svg: &m
     }
     svg.rect(Rect { x: 4.0, y: top, w: width - 8.0, h: h - 2.0 }, 10.0, Paint::fill("--surface").framed("--line", 1.0));
     let w = if width < WIDE { width } else { 0.55 * width } - 2.0 * PADDING;
-    grid(&LogGrid::of(player, lang), names, Rect { x: PADDING, y: top, w, h }, svg);
+    let labels = Labels::of(player.scenario(), lang);
+    grid(&LogGrid::of(player, lang), labels, names, Rect { x: PADDING, y: top, w, h }, svg);
     let (x, mut y) = if width < WIDE { (PADDING, top + grid_height(player)) } else { (w + 3.0 * PADDING, top) };
     let (lines, w) =
-        (history(player.world(), player.metrics_recorder().operations(), lang, names), width - x - PADDING);
+        (history(player.world(), player.metrics_recorder().operations(), labels, names), width - x - PADDING);
     if !lines.is_empty() {
-        svg.text(Point::new(x, y + 19.0), w, TextStyle::bold(13.5, "--ink"), say::texts(lang).history);
+        svg.text(Point::new(x, y + 19.0), w, TextStyle::bold(13.5, "--ink"), &labels.word(Term::History));
     }
     for line in &lines[lines.len().saturating_sub(OPERATIONS.0)..] {
         y += OPERATIONS.1;
@@ -55,10 +58,10 @@ pub(super) fn draw(player: &Player, names: &Names, top: f64, width: f64, svg: &m
     }
 }
 
-fn grid(grid: &LogGrid, names: &Names, area: Rect, svg: &mut Svg) {
+fn grid(grid: &LogGrid, labels: Labels, names: &Names, area: Rect, svg: &mut Svg) {
     const NOTE_WIDTH: f64 = 110.0;
     let (lang, bold, small) = (svg.options.lang, TextStyle::bold(13.5, "--ink"), TextStyle::plain(11.5, "--muted"));
-    svg.text(Point::new(area.x, area.y + 19.0), area.w, bold, grid.title);
+    svg.text(Point::new(area.x, area.y + 19.0), area.w, bold, &grid.title);
     let name_width =
         grid.rows.iter().map(|row| svg.widest(&names.name(lang, row.machine), bold)).fold(0.0, f64::max).min(90.0);
     let pitch = (area.w - name_width - 8.0 - NOTE_WIDTH) / grid.capacity as f64;
@@ -76,7 +79,7 @@ fn grid(grid: &LogGrid, names: &Names, area: Rect, svg: &mut Svg) {
         y += ROW;
     }
     let mut x = area.x;
-    for (sample, text) in grid.keys(lang, names) {
+    for (sample, text) in grid.keys(labels, names) {
         let w = svg.width(&text, small) + 28.0;
         (x, y) = if x + w > area.right() { (area.x, y + 18.0) } else { (x, y) };
         cell(sample, Rect { x, y: y + 4.0, w: 13.0, h: 13.0 }, svg);
