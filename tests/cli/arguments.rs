@@ -79,9 +79,17 @@ fn every_command_has_help() {
 }
 
 #[test]
-fn the_version_is_the_crate_version() {
-    for flag in ["--version", "-V"] {
-        assert_eq!(prints(&[flag]), format!("halab {}\n", env!("CARGO_PKG_VERSION")));
+fn the_version_is_the_crate_version_and_in_a_checkout_names_a_commit() {
+    let version = prints(&["--version"]);
+    assert_eq!(prints(&["-V"]), version);
+    let suffix = version.strip_prefix(concat!("halab ", env!("CARGO_PKG_VERSION"))).expect(&version);
+    // The program may be older than HEAD, because a commit alone doesn't recompile it.
+    let commit = suffix.strip_prefix(" (").and_then(|rest| rest.strip_suffix(")\n"));
+    if let Some(hash) = commit.map(|commit| commit.trim_end_matches("-dirty")) {
+        assert!(hash.len() >= 8 && hash.chars().all(|digit| digit.is_ascii_hexdigit()), "{version}");
+    } else {
+        let head = std::process::Command::new("git").args(["--git-dir", ".git", "rev-parse", "HEAD"]).output();
+        assert!(suffix == "\n" && !head.is_ok_and(|head| head.status.success()), "{version}");
     }
 }
 

@@ -93,18 +93,17 @@ fn no_module_has_a_path_attribute() {
 #[test]
 fn every_dependency_is_justified() {
     let manifest = read(&root().join("Cargo.toml"));
-    let reasons = read(&root().join("docs/build.md"));
     let mut violations = Vec::new();
-    let mut in_dependencies = false;
+    let (mut in_dependencies, mut previous) = (false, "");
     for (number, line) in (1..).zip(manifest.lines()) {
         if line.starts_with('[') {
             in_dependencies = line.trim_end_matches(']').ends_with("dependencies");
-        } else if let Some((name, _)) = line.split_once([' ', '.']).filter(|_| in_dependencies && line.contains('='))
-            && !name.starts_with("ha-lab")
-            && !reasons.contains(&format!("`{name}`"))
+        } else if let Some((name, _)) = line.split_once(" = ").filter(|_| in_dependencies)
+            && !(name.starts_with("ha-lab") || name.ends_with(".workspace") || previous.starts_with('#'))
         {
-            violations.push(format!("Cargo.toml:{number}: say in docs/build.md why `{name}` is needed"));
+            violations.push(format!("Cargo.toml:{number}: say in a comment why `{name}` is needed"));
         }
+        previous = line;
     }
     assert_none(&violations);
 }

@@ -38,6 +38,9 @@ use clap::{Arg, CommandFactory, FromArgMatches, Parser};
 use crate::error::Error;
 use crate::language;
 
+/// The version, and the commit if it is known.
+const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), ha_lab_commit::version_suffix!());
+
 /// The help of a `SCENARIO` argument.
 const SCENARIO_HELP: &str = "A scenario file (YAML or JSON), a configuration file (see 'halab import'), \
     a built-in scenario (see 'halab list'), a link, or - for standard input";
@@ -64,7 +67,7 @@ Exit status:
 
 /// HA Lab on the command line: simulate and analyze highly available systems
 #[derive(Parser)]
-#[command(name = "halab", version, after_help = AFTER_HELP, args_override_self = true, max_term_width = 120)]
+#[command(name = "halab", version = VERSION, after_help = AFTER_HELP, args_override_self = true, max_term_width = 120)]
 pub enum Command {
     Run(run::Args),
     Study(study::Args),
