@@ -73,7 +73,7 @@ jobs:
           tar -xzf "ha-lab-$version.tar.gz"
           cargo install --locked --path "ha-lab-$version" --root .
           "bin/$PROGRAM" run crash
-          cp "ha-lab-$version"/LICENSE-* bin/
+          cp "ha-lab-$version"/{LICENSE-*,THIRD-PARTY-NOTICES.txt} bin/
           (cd bin && tar -czf "../halab-$version-$PLATFORM.tar.gz" -- *)
       - name: Check that glibc 2.35 is enough, as in Ubuntu 22.04
         if: runner.os == 'Linux'

@@ -8,6 +8,7 @@ mod determinism;
 mod hygiene;
 mod ignored;
 mod layers;
+mod notices;
 mod source;
 
 #[track_caller]

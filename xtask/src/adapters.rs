@@ -7,7 +7,7 @@ use anyhow::Result;
 
 use crate::cmd::{Run as _, cmd, program};
 use crate::paths::{self, DIST};
-use crate::{fidelity, files, tools};
+use crate::{fidelity, files, notices, tools};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 
@@ -41,10 +41,9 @@ pub fn wheel(out: &Path) -> Result<PathBuf> {
 
 /// Sets the version in a package's manifest, and adds the licences, the page and the list of options at the given paths.
 fn add_shared_files(package: &Path, manifest: &str, page: &str, options: &str) -> Result<()> {
-    let licences = ["LICENSE-APACHE", "LICENSE-MIT"].map(|name| (name, name));
-    for (from, to) in licences.into_iter().chain([(DIST, page), ("adapters/options.txt", options)]) {
-        files::copy(from, package.join(to))?;
-    }
+    notices::add_to(package)?;
+    files::copy(DIST, package.join(page))?;
+    files::copy("adapters/options.txt", package.join(options))?;
     let manifest = package.join(manifest);
     files::write(&manifest, files::read_text(&manifest)?.replace("\"0.0.0\"", &format!("\"{VERSION}\"")))
 }

@@ -10,6 +10,7 @@ mod adapters;
 mod bench;
 mod checks;
 mod cmd;
+mod commit;
 mod docs;
 mod e2e;
 mod fidelity;
@@ -17,6 +18,7 @@ mod files;
 mod fonts;
 mod fuzz;
 mod hosts;
+mod notices;
 mod package;
 mod page;
 mod paths;
@@ -50,6 +52,7 @@ const USAGE: &str = "\
 ./dev docs [--address URL]
                          build the site to publish, which is the page and the manual, into target/site/
 ./dev pictures           redraw the pictures of the manual and the READMEs
+./dev notices            regenerate the licence notices of the dependencies
 ./dev single-file        build the page as one HTML file that runs from disk, into target/single/
 ./dev package            build a release: an archive, the branch 'release', an npm package, a wheel and a SCORM package
 ./dev lint               formatting, clippy, type checks for Windows and macOS, JavaScript, Python, licences, code style
@@ -106,6 +109,7 @@ fn run(args: &[&str]) -> Result<()> {
         }
         ["docs", args @ ..] => docs::run(args),
         ["pictures", ..] => docs::pictures(),
+        ["notices", ..] => notices::write(),
         ["single-file", ..] => {
             page::build()?;
             let file = page::single_file()?;

@@ -13,7 +13,7 @@ use anyhow::{Context as _, Result, ensure};
 use crate::cmd::{Run as _, cmd, program};
 use crate::files::{self, TempDir, Tree};
 use crate::paths::{self, DIST};
-use crate::{adapters, docs, e2e, hosts, page, scorm, system};
+use crate::{adapters, commit, docs, e2e, hosts, notices, page, scorm, system};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 const NAME: &str = concat!("ha-lab-", env!("CARGO_PKG_VERSION"));
@@ -36,13 +36,14 @@ pub fn build_and_test() -> Result<()> {
     system::require("curl", "curl")?;
     let out = paths::output("package");
     files::recreate(&out)?;
-    package_sources(&out)?;
+    let commit = commit::current().context("git can't name the commit of this checkout")?;
+    package_sources(&out, &commit)?;
     let single_file = page::single_file()?;
     files::copy(&single_file, out.join(format!("{NAME}.html")))?;
     scorm::package(&single_file, &out.join(format!("{NAME}-scorm.zip")))?;
     package_site(&out)?;
     adapters::npm_package(&out)?;
-    test_installations(&out, &adapters::wheel(&out)?)
+    test_installations(&out, &adapters::wheel(&out)?, &commit)
 }
 
 fn package_site(out: &Path) -> Result<()> {
@@ -50,10 +51,11 @@ fn package_site(out: &Path) -> Result<()> {
     let temp = TempDir::new("site")?;
     let site = temp.0.join(format!("{NAME}-site"));
     docs::assemble(Path::new(DIST), &e2e::halab()?, &site)?;
+    notices::add_to(&site)?;
     cmd("python3 -m zipfile -c").arg(out.join(format!("{NAME}-site.zip"))).arg(site).run()
 }
 
-fn package_sources(out: &Path) -> Result<()> {
+fn package_sources(out: &Path, commit: &str) -> Result<()> {
     let repository = out.join("git");
     for file in cmd("git ls-files -z").read()?.split_terminator('\0') {
         files::copy(file, repository.join(file))?;
@@ -62,7 +64,10 @@ fn package_sources(out: &Path) -> Result<()> {
         let compressed = cmd("gzip -9 -n -c").arg(Path::new(DIST).join(&name)).read_bytes()?;
         files::write(repository.join(format!("crates/serve/site/{name}.gz")), compressed)?;
     }
-    commit(&repository)?;
+    // For tools/commit. The archive has no repository, and the branch has commits of its own.
+    files::write(repository.join("crates/serve/site/commit.txt"), format!("{commit}\n"))?;
+    notices::add_to(&repository)?;
+    commit_release(&repository)?;
     git(&repository, &format!("archive --prefix {NAME}/ --output"))
         .arg(out.join(format!("{NAME}.tar.gz")))
         .arg("release")
@@ -72,7 +77,7 @@ fn package_sources(out: &Path) -> Result<()> {
 /// Makes `repository` a git repository, with its files as one more commit on the branch `release`.
 ///
 /// The author and date are those of the commit that is being packaged, so the result is reproducible.
-fn commit(repository: &Path) -> Result<()> {
+fn commit_release(repository: &Path) -> Result<()> {
     git(repository, "init --quiet --initial-branch release").run()?;
     if cmd("git rev-parse --quiet --verify release").probe().is_some() {
         git(repository, "fetch --quiet").arg(paths::root()).arg("release").run()?;
@@ -97,8 +102,8 @@ fn git(repository: &Path, args: &str) -> Command {
     command
 }
 
-/// Installs each package in an empty directory, and checks that it provides the files of `dist/`.
-fn test_installations(out: &Path, wheel: &Path) -> Result<()> {
+/// Installs each package in an empty directory, and checks that it provides the files of `dist/` and the notices.
+fn test_installations(out: &Path, wheel: &Path, commit: &str) -> Result<()> {
     let page = files::read_tree(DIST)?;
     let temp = TempDir::new("package")?;
     let directory = temp.0.as_path();
@@ -110,6 +115,8 @@ fn test_installations(out: &Path, wheel: &Path) -> Result<()> {
     for (root, source) in sources {
         cargo_install(directory, root, source)?;
         let halab = paths::program(&directory.join(root).join("bin"), "halab");
+        let version = program(&halab).arg("--version").read()?;
+        ensure!(version == format!("halab {VERSION} ({commit})"), "'{version}' does not name the commit {commit}");
         check_server(&halab, &page)?;
         let in_book = files::read_tree(hosts::build_book_with(&halab, &directory.join(root).join("book"))?)?;
         ensure!(in_book == page, "the installed halab does not add the files of {DIST}/ to an mdBook");
@@ -125,6 +132,10 @@ fn test_installations(out: &Path, wheel: &Path) -> Result<()> {
     cmd("python3 -m pip install --quiet --target site-packages").arg(wheel).current_dir(directory).run_to_stderr()?;
     let installed = files::read_tree(directory.join("site-packages/ha_lab/static/ha-lab"))?;
     ensure!(installed == page, "the wheel does not contain the files of {DIST}/");
+
+    for folder in [NAME, "node_modules/ha-lab", &format!("site-packages/ha_lab-{VERSION}.dist-info/licenses")] {
+        ensure!(directory.join(folder).join(notices::IN_PACKAGE).is_file(), "{folder} has no licence notices");
+    }
     Ok(())
 }
 

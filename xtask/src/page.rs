@@ -10,7 +10,7 @@ use anyhow::{Result, anyhow};
 
 use crate::cmd::{Run as _, cmd};
 use crate::paths::{self, DIST};
-use crate::{files, system};
+use crate::{commit, files, system};
 
 /// The package of the page builder.
 pub const BUILDER: &str = "ha-lab-page-maker";
@@ -82,10 +82,12 @@ impl Variant {
     /// Compiles and assembles the page into `dist/`.
     pub fn build(self) -> Result<()> {
         system::require_target(system::WASM)?;
-        self.compile()?;
-        let site = self.assemble("dev")?;
+        let site = commit::stamped(|| {
+            self.compile()?;
+            files::read_tree(self.assemble("dev")?)
+        })?;
         files::remove(DIST)?;
-        files::copy(site, DIST)
+        files::write_tree(Path::new(DIST), &site)
     }
 
     /// Whether the modules are missing, or older than one of the page's sources.

@@ -12,7 +12,7 @@ use crate::cmd::{Run as _, cmd};
 use crate::e2e::{self, Browser};
 use crate::steps::{self, OnFailure, Step};
 use crate::wasm_runner::WasmRunner;
-use crate::{docs, fonts, fuzz, package, page, paths, size, system, tools, trunk};
+use crate::{docs, fonts, fuzz, notices, package, page, paths, size, system, tools, trunk};
 
 const PARTS: &[Step] = &[
     Step { name: "workflows", description: "the GitHub workflows, with actionlint", run: actionlint },
@@ -22,6 +22,7 @@ const PARTS: &[Step] = &[
         description: "docs/api-changes.md and the last release's programs, against the last commit",
         run: api,
     },
+    Step { name: "notices", description: "the licence notices, against the dependencies", run: notices::check },
     Step { name: "cross", description: "type checks for Windows and macOS", run: cross_check },
     Step {
         name: "samples",

@@ -11,7 +11,7 @@ use crate::cmd::{Run as _, cmd};
 use crate::files::{self, Tree};
 use crate::page::{self, Variant};
 use crate::site::Site;
-use crate::{UsageError, paths, system};
+use crate::{UsageError, commit, paths, system};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
@@ -121,9 +121,11 @@ fn optimize_builder() -> JoinHandle<bool> {
 }
 
 fn quick_build(site: &Site, builder_profile: &str) -> Result<Tree> {
-    Variant::QUICK.compile()?;
-    site.begin("page");
-    files::read_tree(Variant::QUICK.assemble(builder_profile)?)
+    commit::stamped(|| {
+        Variant::QUICK.compile()?;
+        site.begin("page");
+        files::read_tree(Variant::QUICK.assemble(builder_profile)?)
+    })
 }
 
 #[cfg(test)]
