@@ -1,6 +1,6 @@
-//! Imports the configuration files that the real programs ran with, and checks the table of results in `docs/fidelity.md`.
+//! Imports the configuration files that the real programs ran with, and checks the predictions in `docs/fidelity-tables.md`.
 //!
-//! `./dev fidelity --record` writes the files in `tests/measured/imported`, and prints that table.
+//! `./dev fidelity --record` writes the files in `tests/measured/imported`.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -28,44 +28,43 @@ struct Measured {
 }
 
 /// A row of the table, with its medians in milliseconds.
-struct Row {
-    system: &'static str,
-    fault: &'static str,
-    runs: usize,
-    measured: f64,
-    predicted: f64,
+pub struct Row {
+    pub system: &'static str,
+    pub fault: &'static str,
+    /// The measured outages, sorted.
+    pub outages_ms: Vec<f64>,
+    pub every_ms: u32,
+    pub measured: f64,
+    pub predicted: f64,
 }
 
-fn table() -> Vec<Row> {
-    let lines = include_str!("../../docs/fidelity.md").lines();
-    let rows = lines.skip_while(|line| !line.starts_with("| system | fault | runs |")).skip(2);
+/// Returns the rows that have a prediction in this column of `predictions.csv`.
+fn rows(column: usize) -> Vec<Row> {
+    let measurements = measurements();
     let row = |line: &'static str| {
-        let cells: Vec<_> = line.split('|').map(str::trim).collect();
-        let ms = |column: usize| cells[column].parse().expect("a number");
-        let runs = cells[3].parse().expect("a count");
-        Row { system: cells[1], fault: cells[2], runs, measured: ms(4), predicted: ms(6) }
+        let cells: Vec<_> = line.split(',').collect();
+        let predicted = Some(cells[column]).filter(|cell| !cell.is_empty())?.parse().expect("a number");
+        let (system, fault, every_ms) = (cells[0], cells[1], measurements[cells[0]].every_ms);
+        let mut outages_ms = measurements[system].outages_ms[fault].clone();
+        outages_ms.sort_unstable_by(f64::total_cmp);
+        Some(Row { system, fault, measured: median(&outages_ms), outages_ms, every_ms, predicted })
     };
-    rows.take_while(|line| line.starts_with('|')).map(row).collect()
+    include_str!("../measured/results/predictions.csv").lines().skip(1).filter_map(row).collect()
+}
+
+pub fn table() -> Vec<Row> {
+    rows(2)
 }
 
 /// Returns the rows whose options include a load, with their predictions from the files alone.
-fn without_load() -> Vec<Row> {
-    let lines = include_str!("../../docs/fidelity.md").lines();
-    let rows =
-        lines.skip_while(|line| !line.starts_with("| system | fault | measured | from the files alone |")).skip(2);
-    let row = |line: &'static str| {
-        let cells: Vec<_> = line.split('|').map(str::trim).collect();
-        let loaded = table().into_iter().find(|row| [row.system, row.fault] == cells[1..3]).expect("a measured row");
-        assert_eq!(cells[3], loaded.measured.to_string(), "{line}");
-        Row { predicted: cells[4].parse().expect("a number"), ..loaded }
-    };
-    rows.take_while(|line| line.starts_with('|')).map(row).collect()
+pub fn without_load() -> Vec<Row> {
+    rows(3)
 }
 
 impl Row {
-    fn meets_goal(&self, measured: &Measured) -> bool {
+    fn meets_goal(&self) -> bool {
         // The client can't resolve less than its own interval.
-        (self.predicted - self.measured).abs() <= f64::from(measured.every_ms).max(GOAL * self.measured)
+        (self.predicted - self.measured).abs() <= f64::from(self.every_ms).max(GOAL * self.measured)
     }
 }
 
@@ -111,15 +110,7 @@ fn predict(row: &Row, measured: &Measured, runs: usize) -> Vec<f64> {
 fn the_table_has_every_measurement_and_only_the_known_misses() {
     let (table, measurements) = (table(), measurements());
     assert_eq!(table.len(), measurements.values().map(|measured| measured.outages_ms.len()).sum::<usize>());
-    let mut misses = Vec::new();
-    for row in table {
-        let Row { system, fault, runs, measured, .. } = row;
-        let times = &measurements[system].outages_ms[fault];
-        assert!(runs == times.len() && (measured - median(times)).abs() <= 0.5, "{system}, {fault}: update the table");
-        if !row.meets_goal(&measurements[system]) {
-            misses.push((system, fault));
-        }
-    }
+    let misses: Vec<_> = table.iter().filter(|row| !row.meets_goal()).map(|row| (row.system, row.fault)).collect();
     assert_eq!(misses, MISSES);
 }
 
@@ -140,7 +131,7 @@ fn the_readme_counts_what_the_files_alone_predict() {
         loaded.iter().map(|row| (row.system, row.fault)).eq(without_load().iter().map(|row| (row.system, row.fault)))
     );
     rows.extend(without_load());
-    let (met, all) = (rows.iter().filter(|row| row.meets_goal(&measurements[row.system])).count(), rows.len());
+    let (met, all) = (rows.iter().filter(|row| row.meets_goal()).count(), rows.len());
     assert!(include_str!("../../docs/fidelity.md").contains(&format!("alone), {met} of the {all} rows")));
     for measured in measurements.values_mut() {
         measured.options = format!("--every {}ms", measured.every_ms);
@@ -157,6 +148,12 @@ fn check_predictions(rows: Vec<Row>, measurements: &BTreeMap<String, Measured>) 
         let above = times.iter().filter(|time| **time > row.predicted + 1.0).count();
         // By chance, more than 16 of 20 runs are on one side of the median in 3 of 1,000 samples.
         let most = sampling::sample_or(16, runs / 2);
-        assert!(below.max(above) <= most, "{}, {}: the median is {:.0} ms", row.system, row.fault, median(&times));
+        assert!(
+            below.max(above) <= most,
+            "{}, {}: the median is {:.0} ms, unlike in predictions.csv",
+            row.system,
+            row.fault,
+            median(&times)
+        );
     });
 }

@@ -3,6 +3,7 @@
 
 mod built_in_lessons;
 mod course;
+mod fidelity_tables;
 mod generated_page;
 mod imported_systems;
 mod options;

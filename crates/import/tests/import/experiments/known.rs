@@ -1,4 +1,4 @@
-//! The table of known differences in `docs/fidelity.md`.
+//! The table of known differences in `docs/fidelity-tables.md`, which is generated from `differences.json`.
 
 use std::collections::BTreeSet;
 

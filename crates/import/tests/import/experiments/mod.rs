@@ -11,7 +11,7 @@ use std::sync::Mutex;
 use comparison::{Comparison, Difference};
 use ha_lab_engine::scenario::products::{Evidence, Setting, products, tables_of};
 use ha_lab_engine::scenario::to_value;
-use ha_lab_test_support::sampling;
+use ha_lab_test_support::{is_updating, sampling};
 use known::{is_as_listed, known_differences};
 use recorded::{Experiment, experiments, root};
 
@@ -26,13 +26,13 @@ fn compare(experiments: &[Experiment], all_seeds: bool) -> Vec<Comparison<'_>> {
     all
 }
 
-/// Returns the manual's sections on the results and the known differences.
+/// Returns the manual's section on the known differences.
 fn manual() -> String {
-    let page = std::fs::read_to_string(root().join("docs/fidelity.md")).unwrap();
-    page[page.find("### Results").unwrap()..page.find("### Evidence").unwrap()].to_owned()
+    let page = std::fs::read_to_string(root().join("docs/fidelity-tables.md")).unwrap();
+    page[page.find("## Known differences").unwrap()..page.find("## Imported").unwrap()].to_owned()
 }
 
-/// Returns a row of the manual's table of results.
+/// Returns a row of `agreement.csv`.
 fn result_row(label: &str, comparisons: &[&Comparison<'_>]) -> String {
     let count = |holds: &dyn Fn(&Comparison<'_>) -> bool| comparisons.iter().filter(|it| holds(it)).count();
     let [outcomes, times] =
@@ -45,10 +45,7 @@ fn result_row(label: &str, comparisons: &[&Comparison<'_>]) -> String {
     let mut widths: Vec<u64> = comparisons.iter().map(|it| it.range_ms()).collect();
     widths.sort_unstable();
     let [median, widest] = [widths.len() / 2, widths.len() - 1].map(|rank| widths[rank] as f64 / 1e3);
-    format!(
-        "| {label} | {} | {outcomes} | {times} | {reads} | {losses} | {races} | {median:.1} s | {widest:.1} s |",
-        comparisons.len()
-    )
+    format!("{label},{},{outcomes},{times},{reads},{losses},{races},{median:.1} s,{widest:.1} s\n", comparisons.len())
 }
 
 /// `HALAB_EXPERIMENTS` selects experiments by parts of their names.
@@ -65,17 +62,22 @@ fn only_the_known_differences_remain() {
         let products = all.chunk_by(|first, second| first.experiment.product == second.experiment.product);
         let rows: Vec<_> =
             products.map(|own| result_row(&own[0].experiment.product, own)).chain([result_row("all", &all)]).collect();
-        let table = rows.join("\n");
-        println!(
-            "\n| product | experiments | same outcome | same times | same read times | lost writes | races \
-             | median range | widest range |\n{table}"
-        );
-        assert!(!filter.is_empty() || manual.contains(&table), "update the results in docs/fidelity.md");
+        let header =
+            "product,experiments,same outcome,same times,same read times,lost writes,races,median range,widest range";
+        let (table, file) =
+            (format!("{header}\n{}", rows.concat()), root().join("tests/measured/results/agreement.csv"));
+        println!("\n{table}");
+        if filter.is_empty() {
+            if is_updating() {
+                std::fs::write(&file, &table).unwrap();
+            }
+            assert!(std::fs::read_to_string(file).unwrap() == table, "run HALAB_UPDATE=1 ./dev fidelity compare");
+        }
     }
     let known = known_differences(&manual);
     let changed = all.iter().filter(|it| !is_as_listed(&known, it));
     let changed: Vec<_> = changed.map(|comparison| &comparison.experiment.name).collect();
-    assert!(changed.is_empty(), "docs/fidelity.md lists other differences or lower bounds for {changed:?}");
+    assert!(changed.is_empty(), "differences.json lists other differences or lower bounds for {changed:?}");
 }
 
 #[test]
