@@ -198,6 +198,8 @@ pub enum Event {
     LessonChosen(&'static str, usize),
     /// The user wants to write their own failover.
     LevelsChosen,
+    /// The user chose the level of it with this number.
+    LevelChosen(u8),
     /// The user typed this into a search field.
     Searched(Rc<str>),
     /// The user pressed Enter in a search field.

@@ -122,6 +122,9 @@ impl Feature for CodePanel {
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match event {
             Event::LevelsChosen => return self.open_levels(self.work.progress().level, lab),
+            Event::LevelChosen(number) if let Ok(level) = Level::try_from(*number) => {
+                return self.open_levels(level, lab);
+            }
             Event::AddressRead
                 if !lab.has_started()
                     && browser::hash().is_empty()

@@ -64,3 +64,14 @@ fn the_course_leads_to_the_levels_and_an_error_stops_the_run() {
     page.apply(Effect::ShowTab(Tab::Theory));
     page.assert_says("no-formula", "script");
 }
+
+#[test]
+fn a_search_result_opens_its_level() {
+    let mut page = Headless::open_simple("?lang=en");
+    page.click("course-open");
+    page.apply(Effect::Publish(crate::core::Event::Searched("level 5".into())));
+    page.wait_ms(500);
+    page.apply(Effect::Publish(crate::core::Event::SearchSubmitted));
+    page.wait_until("the editor opens", |page| page.lab().has_script());
+    assert!(stored().level == level(5) && page.lab().dialog().is_none());
+}

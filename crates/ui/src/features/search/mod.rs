@@ -142,6 +142,7 @@ fn open(destination: Destination) -> Vec<Effect> {
         Destination::Scenario(index) => vec![Effect::LoadBuiltin(index)],
         Destination::Yaml(text) => read(&text).into_iter().map(|scenario| Effect::Load(Box::new(scenario))).collect(),
         Destination::Step(lesson, step) => vec![Effect::Publish(Event::LessonChosen(lesson, step))],
+        Destination::Level(number) => vec![Effect::Publish(Event::LevelChosen(number))],
         Destination::Page(hash) => vec![Effect::CloseDialog, Effect::Navigate(Page::from_hash(&hash))],
         Destination::Architecture(architecture) => vec![Effect::Publish(Event::ArchitectureChosen(architecture))],
     }

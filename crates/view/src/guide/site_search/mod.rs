@@ -1,7 +1,8 @@
-//! One search over the scenarios, the course, the glossary, the products and the calculator, in both languages.
+//! One search over the scenarios, the course, the levels, the glossary, the products and the calculator, in both languages.
 //!
 //! `assets/texts/search.json` adds synonyms, keywords, and what the lab doesn't model.
 
+mod formula;
 mod ranking;
 mod sources;
 #[cfg(test)]
@@ -30,6 +31,8 @@ pub enum Destination {
     Yaml(String),
     /// The lesson with this name, at the step with this index.
     Step(&'static str, usize),
+    /// The level of "Write your own failover" with this number.
+    Level(u8),
     /// The page with this fragment.
     Page(String),
     /// The calculator, with this architecture.

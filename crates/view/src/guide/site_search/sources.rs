@@ -9,7 +9,7 @@ use ha_lab_text::{Lang, calculator};
 use ha_lab_theory::explore::Architecture;
 use serde::Deserialize;
 
-use super::{Destination, Entry};
+use super::{Destination, Entry, formula};
 use crate::guide::{Glossary, Term, questions};
 use crate::lesson::{Chapter, Line, Markup, Span, blocks, chapters, either, topics};
 
@@ -26,7 +26,18 @@ pub(super) struct Extras {
     /// The products that aren't a database, each with the address of a scenario.
     products: Vec<(String, String)>,
     pub pages: Vec<Extra>,
+    pub levels: Levels,
     pub not_modelled: Vec<Extra>,
+}
+
+/// "Write your own failover". Its own files are part of the editor, which the search doesn't load.
+#[derive(Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Levels {
+    pub title: Text,
+    keywords: String,
+    /// The heading and the goal of each level.
+    pub list: Vec<(Text, Text)>,
 }
 
 #[derive(Deserialize)]
@@ -67,6 +78,7 @@ pub(super) fn read<'a>(
         }
     }
     entries.extend(products().iter().filter_map(|product| of_product(product, &extras)));
+    entries.extend(of_levels(extras.levels));
     entries.extend(Architecture::ALL.map(of_architecture));
     for (kind, list) in [(ResultKind::Page, extras.pages), (ResultKind::NotModelled, extras.not_modelled)] {
         let extra = |Extra { title, names, text, opens }| {
@@ -176,9 +188,7 @@ fn plain(text: &str) -> String {
         Span::Plain(text) | Span::Strong(text) | Span::Emphasis(text) | Span::Code(text) | Span::Link(text, _) => {
             text.to_owned()
         }
-        Span::Formula(tex) => {
-            Some(tex.replace("\\times", "×")).filter(|text| !text.contains('\\')).unwrap_or_else(|| "…".to_owned())
-        }
+        Span::Formula(tex) => formula::plain(tex),
     };
     let words = |spans: &Vec<Span>| spans.iter().map(word).collect::<String>();
     let block = |block| match block {
@@ -187,7 +197,8 @@ fn plain(text: &str) -> String {
         Line::Table(rows) => {
             rows.iter().map(|row| row.iter().map(words).collect::<Vec<_>>().join(" · ") + ".").collect()
         }
-        Line::Heading(_) | Line::Code(_) | Line::Formula(_) => Vec::new(),
+        Line::Formula(tex) => vec![formula::plain(&tex) + "."],
+        Line::Heading(_) | Line::Code(_) => Vec::new(),
     };
     blocks(text, Markup::Full).into_iter().flat_map(block).collect::<Vec<_>>().join(" ")
 }
@@ -206,6 +217,15 @@ fn of_lesson(name: &'static str, json: &str) -> Vec<Entry> {
         entries.push(Entry { place: lesson.title.clone(), ..entry });
     }
     entries
+}
+
+fn of_levels(Levels { title, keywords, list }: Levels) -> impl Iterator<Item = Entry> {
+    (1..).zip(list).map(move |(number, (heading, goal))| Entry {
+        place: title.clone(),
+        names: if number == 1 { vec![title.en.clone(), title.zh.clone()] } else { Vec::new() },
+        keywords: format!("{keywords} {} {}", title.en, title.zh),
+        ..Entry::new(ResultKind::Challenge, heading, goal, Destination::Level(number))
+    })
 }
 
 fn of_product(product: &Product, extras: &Extras) -> Option<Entry> {

@@ -72,3 +72,38 @@ fn every_entry_leads_somewhere() {
         }
     }
 }
+
+#[test]
+#[ignore = "slow; ./dev ci runs it"]
+fn no_result_omits_a_formula() {
+    let texts = || SEARCH.entries.iter().flat_map(|entry| [&entry.text.en, &entry.text.zh]);
+    assert!(texts().any(|text| text.contains("availability is MTTF / (MTTF + MTTR).")));
+    assert_eq!(texts().find(|text| text.contains("\\frac") || text.contains(" ….")), None);
+}
+
+#[test]
+#[ignore = "slow; ./dev ci runs it"]
+fn each_level_is_found_by_its_heading_and_the_first_by_the_title_of_all() {
+    let levels = serde_json::from_str::<sources::Extras>(&file("search.json")).unwrap().levels;
+    let headings = (1..).zip(levels.list.iter().map(|(heading, _)| heading));
+    for (number, text) in headings.chain([(1, &levels.title)]) {
+        for lang in Lang::ALL {
+            let query = either(lang, text);
+            assert_eq!(SEARCH.find(query, lang)[0].entry.destination, Destination::Level(number), "{query}");
+        }
+    }
+}
+
+#[test]
+fn the_levels_have_the_headings_and_goals_of_their_files() {
+    let levels = serde_json::from_str::<sources::Extras>(&file("search.json")).unwrap().levels;
+    for (lang, name) in [(Lang::En, "../levels/levels.en.md"), (Lang::Zh, "../levels/levels.zh.md")] {
+        let markdown = file(name);
+        let sections: Vec<&str> = markdown.split("\n## ").collect();
+        assert!(sections[0].contains(either(lang, &levels.title)) && sections.len() == levels.list.len() + 1);
+        for (section, (heading, goal)) in sections[1..].iter().zip(&levels.list) {
+            let lines: Vec<&str> = section.lines().collect();
+            assert!(either(lang, heading).ends_with(lines[0]) && either(lang, goal) == lines[2], "{lines:?}");
+        }
+    }
+}

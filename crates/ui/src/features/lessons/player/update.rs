@@ -73,7 +73,11 @@ impl LessonPlayer {
             {
                 self.leave(lab);
             }
-            Event::Applying(effect) if matches!(**effect, Effect::Publish(Event::LevelsChosen)) => self.leave(lab),
+            Event::Applying(effect)
+                if matches!(**effect, Effect::Publish(Event::LevelsChosen | Event::LevelChosen(_))) =>
+            {
+                self.leave(lab);
+            }
             Event::LessonOpened(lesson) => self.open(lab, Lesson::clone(lesson), None, 0),
             // The user's own system needs the lab's page, and the lesson's text doesn't describe it.
             Event::Applying(effect) if matches!(**effect, Effect::LoadUndoably(..)) && lab.env().is_lesson => {
