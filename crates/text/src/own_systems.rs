@@ -41,3 +41,12 @@ pub fn evicted(lang: Lang, name: &str, most: usize) -> String {
         "场景列表最多保留 {most} 个你的系统，最早的一个已被删除：{name}。"
     )
 }
+
+/// Reports that the run which a tab has restored no longer has the same events.
+pub fn session_differs(lang: Lang) -> &'static str {
+    words!(
+        lang,
+        "This run was saved by another version. Its actions were replayed, but the events differ, and so may the outcome.",
+        "这次运行是由其他版本保存的。操作已重放，但事件序列不同，结果也可能不同。"
+    )
+}

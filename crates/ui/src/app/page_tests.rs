@@ -107,6 +107,28 @@ fn a_session_saved_by_an_older_release_opens() {
 }
 
 #[test]
+fn a_restored_tab_says_so_if_another_version_saved_other_events() {
+    let mut page = Headless::open("?lang=en");
+    page.fail_over();
+    page.reload();
+    assert_eq!(page.lab().notice(), None);
+    page.click("play");
+    page.wait_ms(1_000);
+    let mut snapshot = page.lab().snapshot();
+    snapshot.hash = Some(1);
+    let (trace, address) = (format!("{} 1", snapshot.session.now.us()), snapshot.to_link());
+    for is_earlier_release in [false, true] {
+        Storage::Tab.set("session-trace", &trace);
+        if is_earlier_release {
+            Storage::Tab.remove("session-trace");
+        }
+        Storage::Tab.set("address", &address);
+        let restored = Headless::open(&format!("?lang=en#m={address}"));
+        assert!(restored.lab().notice().is_some_and(|notice| notice.contains("saved by another version")));
+    }
+}
+
+#[test]
 fn a_link_restores_the_same_state_in_another_browser() {
     let state =
         |page: &Headless| (page.clock_ms(), page.lab().player().seed(), page.log(), page.masters(), page.down());

@@ -4,11 +4,11 @@
 
 use ha_lab_engine::player::{Pace, Session};
 use ha_lab_engine::scenario::{read_back, to_value};
-use ha_lab_engine::snapshot::ViewState;
+use ha_lab_engine::snapshot::{Snapshot, ViewState};
 use ha_lab_sim::{Micros, SimTime};
 
-use super::App;
 use super::startup::{Restored, Start};
+use super::{App, address};
 use crate::browser::{self, Storage};
 use crate::core::Lab;
 use crate::features::LESSON_KEYS;
@@ -19,6 +19,8 @@ const SUSPENDED: &str = "left";
 const BEFORE_LESSON: &str = "before-lesson";
 const PACE: &str = "pace";
 const VIEW_STATE: &str = "shown";
+/// The session's time and the hash of its trace, which shows whether a later release simulates the same events.
+const TRACE: &str = "session-trace";
 /// Present if the session's system has been offered to Your systems. Earlier releases don't write it.
 const LISTED: &str = "session-listed";
 /// The user's choice after a panic: `1` to go back to just before it, `0` to start over.
@@ -85,7 +87,10 @@ impl SavedSession {
         let Pace { playing, speed_permille, slow_at_faults, .. } = *lab.pace();
         // 0 stands for Auto.
         let speed_permille = if lab.pace().auto_permille.is_some() { 0 } else { speed_permille };
+        let Snapshot { session, hash, .. } = lab.snapshot();
+        let trace = hash.filter(|_| !lab.is_seeking()).map(|hash| format!("{} {hash}", session.now.us()));
         let values = [
+            (TRACE, trace.unwrap_or_default()),
             (SESSION, lab.session().to_json()),
             (LISTED, "1".to_owned()),
             (PACE, format!("{} {speed_permille} {}", u8::from(playing), u8::from(slow_at_faults))),
@@ -138,7 +143,9 @@ fn parse(text: &str) -> Option<Start> {
         Storage::Local.remove(SESSION);
         return None;
     }
-    let (player, mut to) = Session::from_json(text).ok()?.resume();
+    let session = Session::from_json(text).ok()?;
+    let hash = saved_hash(&session).filter(|_| after_panic.is_none() && session.now > SimTime::ZERO);
+    let (player, mut to) = session.resume();
     let mut pace = Pace::new(player.scenario().view.speed_permille);
     if let Some([playing, speed_permille, slow_at_faults]) = Storage::Tab.get(PACE).and_then(|text| numbers(&text)) {
         match speed_permille {
@@ -154,7 +161,16 @@ fn parse(text: &str) -> Option<Start> {
     let suspended = stored(SUSPENDED).map(Box::new);
     // The view may be what caused the panic.
     let restored = view_state().filter(|_| after_panic.is_none()).map(|shown| Restored { shown, is_link: false });
-    Some(Start { player, to, hash: None, pace, suspended, restored })
+    Some(Start { player, to, hash, pace, suspended, restored })
+}
+
+/// Returns the hash that the trace had when the session was saved. Earlier releases kept it only in the address.
+fn saved_hash(session: &Session) -> Option<u64> {
+    if let Some(trace) = Storage::Tab.get(TRACE) {
+        return trace.strip_prefix(&format!("{} ", session.now.us()))?.parse().ok();
+    }
+    let Snapshot { session: linked, hash, .. } = address::last_snapshot()?;
+    hash.filter(|_| linked.now == session.now && linked.seed == session.seed && linked.actions == session.actions)
 }
 
 fn stored(key: &str) -> Option<Session> {
@@ -191,7 +207,7 @@ fn view_state() -> Option<ViewState> {
 }
 
 fn clear() {
-    for key in [SESSION, PACE, SUSPENDED, BEFORE_LESSON, VIEW_STATE] {
+    for key in [SESSION, TRACE, PACE, SUSPENDED, BEFORE_LESSON, VIEW_STATE] {
         Storage::Tab.remove(key);
     }
 }

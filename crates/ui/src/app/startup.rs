@@ -19,7 +19,7 @@ pub struct Start {
     pub player: Player,
     /// The time to seek to.
     pub to: SimTime,
-    /// The hash that the trace must have there, according to a link.
+    /// The hash that the trace must have there, according to the link or the saved session.
     pub hash: Option<u64>,
     pub pace: Pace,
     pub suspended: Option<Box<Session>>,
@@ -54,7 +54,11 @@ pub fn lab() -> (Lab, Option<Restored>) {
     // Each player seeks before the first render, so that the machines have their roles.
     player.seek(player.now());
     let mut lab = Lab::new(player, pace, language(), environment());
-    lab.seek_in_background(to, hash);
+    if restored.as_ref().is_some_and(|restored| restored.is_link) {
+        lab.seek_in_background(to, hash);
+    } else {
+        lab.seek_to_saved(to, hash);
+    }
     lab.restore_suspended(suspended);
     (lab, restored)
 }

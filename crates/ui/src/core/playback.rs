@@ -26,6 +26,8 @@ pub(super) struct PendingSeek {
     to: SimTime,
     /// The hash that the trace must have at the target, according to a link.
     hash: Option<u64>,
+    /// Whether that hash is from the tab's saved session instead.
+    is_restored: bool,
     /// The event and the outage to show at the target.
     pub shown: Option<Box<ViewState>>,
 }
@@ -201,19 +203,26 @@ impl Lab {
 
     /// Simulates up to `to` over the next frames, and then compares the trace's hash with `hash`.
     pub fn seek_in_background(&mut self, to: SimTime, hash: Option<u64>) {
-        self.pending_seek = Some(PendingSeek { to, hash, shown: None });
+        self.pending_seek = Some(PendingSeek { to, hash, is_restored: false, shown: None });
+        self.hint = false;
+    }
+
+    /// Like [`Self::seek_in_background`], for the tab's saved session.
+    pub fn seek_to_saved(&mut self, to: SimTime, hash: Option<u64>) {
+        self.pending_seek = Some(PendingSeek { to, hash, is_restored: true, shown: None });
         self.hint = false;
     }
 
     fn finish_seek(&mut self) {
-        let Some(PendingSeek { hash, shown, .. }) = self.pending_seek.take() else { return };
+        let Some(PendingSeek { hash, is_restored, shown, .. }) = self.pending_seek.take() else { return };
         self.after_seek();
         // The selected node may have been added on the way.
         if let Some(shown) = &shown {
             self.restore_selection(shown);
         }
         if hash.is_some_and(|hash| hash != self.player.hash()) {
-            self.notify(self.lang.texts().link_differs);
+            let of_session = i18n::own_systems::session_differs(self.lang);
+            self.notify(if is_restored { of_session } else { self.lang.texts().link_differs });
         } else if let Some(shown) = shown {
             self.restore_highlight(&shown);
         }
