@@ -1,6 +1,7 @@
 //! Keeping a snapshot in the address bar, so that a reload, a bookmark or a copied address leads to the current state.
 //!
-//! Each run has one entry in the browser's history, so the back button returns to the previous run.
+//! The browser's history gets an entry for each run, page and lesson step, and for the course map. Playback and actions only update
+//! the current entry. What the address doesn't say is in its [`HistoryEntry`].
 
 use ha_lab_engine::lesson::LINK_PREFIX;
 use ha_lab_engine::snapshot::{ComparedRun, PresetDiff, Snapshot, SnapshotError};
@@ -8,7 +9,7 @@ use ha_lab_engine::snapshot::{ComparedRun, PresetDiff, Snapshot, SnapshotError};
 use super::startup::Restored;
 use crate::browser::{self, Storage};
 use crate::core::request::{self, SNAPSHOT_PREFIX};
-use crate::core::{Lab, Page};
+use crate::core::{Dialog, HistoryEntry, Lab, Page};
 
 /// The storage key of the snapshot that this tab last wrote or opened.
 const LAST_SNAPSHOT: &str = "address";
@@ -26,6 +27,19 @@ pub struct AddressBar {
     /// How links refer to the current scenario. Finding out is slow, so it is cached.
     origin: Option<PresetDiff>,
     restored: Option<Restored>,
+    /// The state of the history's entry when it was last read or written.
+    seen_state: Option<String>,
+    /// The entry for what the page showed then.
+    entry: HistoryEntry,
+    /// Whether the page has yet to show what the address leads to. That adds no entry.
+    is_arriving: bool,
+    /// Whether the run has been replaced since the entry was written.
+    has_new_run: bool,
+}
+
+/// Returns the snapshot that this tab last wrote or opened.
+pub fn last_snapshot() -> Option<Snapshot> {
+    Snapshot::from_link(&Storage::Tab.get(LAST_SNAPSHOT)?).ok()
 }
 
 /// Returns the snapshot that the address requests.
@@ -42,7 +56,7 @@ pub fn requested() -> Option<Result<Snapshot, SnapshotError>> {
 
 impl AddressBar {
     pub fn new(restored: Option<Restored>) -> Self {
-        Self { restored, ..Self::default() }
+        Self { restored, has_new_run: HistoryEntry::current().is_none(), ..Self::default() }
     }
 
     /// Whether the page was loaded from a link, until [`Self::open`] has been called.
@@ -55,21 +69,46 @@ impl AddressBar {
         self.origin = None;
     }
 
+    /// Whether Back or Forward has led to an entry with the same address, for which no `hashchange` event arrives.
+    pub fn has_only_new_state(&self) -> bool {
+        self.seen_hash == Some(browser::hash()) && !self.is_current()
+    }
+
+    /// Whether the browser is still at the entry that was last read or written. It leaves an entry before it sends the event.
+    fn is_current(&self) -> bool {
+        self.seen_hash == Some(browser::hash())
+            && browser::history_state().is_none_or(|state| Some(state) == self.seen_state)
+    }
+
+    /// Returns the entry that Back or Forward has led to, if it has another lesson step or course map.
+    pub fn revisited(lab: &Lab) -> Option<HistoryEntry> {
+        HistoryEntry::current().filter(|entry| !lab.is_embedded() && !entry.describes(lab))
+    }
+
     /// Writes the current state into the current entry of the history.
     pub fn replace(&mut self, lab: &Lab) {
-        // During a seek, the address already holds its target. And a link or the back button changes the address before the
-        // `hashchange` event arrives, so a fragment that has not been read yet must not be overwritten.
-        if !lab.is_seeking() && self.seen_hash == Some(browser::hash()) {
-            self.write(lab, false);
+        // During a seek, the address already holds its target.
+        if !lab.is_seeking() && self.entry.describes(lab) && self.is_current() {
+            self.write_snapshot(lab, false);
         }
     }
 
-    /// Writes the current state into a new entry of the history.
+    /// Writes the current state, which has another run, into a new entry of the history.
     pub fn push(&mut self, lab: &Lab) {
-        self.write(lab, true);
+        self.has_new_run = true;
+        self.write_snapshot(lab, true);
     }
 
-    fn write(&mut self, lab: &Lab, is_new_entry: bool) {
+    /// Adds an entry if the page has gone to another lesson step, or has opened or closed the course map.
+    pub fn follow(&mut self, lab: &Lab) {
+        if lab.lesson_in_history().is_none() {
+            self.is_arriving = true;
+        } else if (self.is_arriving || !self.entry.describes(lab)) && !lab.is_embedded() && self.is_current() {
+            self.write_entry(lab, None, !self.is_arriving);
+        }
+    }
+
+    fn write_snapshot(&mut self, lab: &Lab, is_new_entry: bool) {
         if lab.page() != Page::Lab || lab.is_embedded() {
             return;
         }
@@ -78,17 +117,76 @@ impl AddressBar {
             return;
         }
         let encoded = lab.encode_snapshot(self.origin.get_or_insert_with(|| PresetDiff::of(lab.player().scenario())));
-        if encoded.len() <= MAX_LENGTH && browser::write_address(&format!("{SNAPSHOT_PREFIX}{encoded}"), is_new_entry) {
+        if encoded.len() <= MAX_LENGTH
+            && self.write_entry(lab, Some(&format!("{SNAPSHOT_PREFIX}{encoded}")), is_new_entry)
+        {
             Storage::Tab.set(LAST_SNAPSHOT, &encoded);
             self.snapshot = encoded;
-            self.seen_hash = Some(browser::hash());
         }
+    }
+
+    fn write_entry(&mut self, lab: &Lab, hash: Option<&str>, is_new_entry: bool) -> bool {
+        let lesson = lab.lesson_in_history().unwrap_or(&self.entry.lesson).to_owned();
+        // A random distance keeps this run apart from those of the entries before a reload.
+        let is_new_run = std::mem::take(&mut self.has_new_run) || lesson != self.entry.lesson;
+        let run = self.entry.run + if is_new_run { 1 + (browser::random() * 1e9) as u64 } else { 0 };
+        let entry = HistoryEntry { run, has_course_map: lab.dialog() == Some(Dialog::Course), lesson };
+        let is_written = browser::write_history(Some(&entry.to_state()), hash, is_new_entry && lab.has_started());
+        (self.entry, self.is_arriving) = (entry, false);
+        self.mark_seen();
+        is_written
+    }
+
+    fn mark_seen(&mut self) {
+        (self.seen_hash, self.seen_state) = (Some(browser::hash()), browser::history_state());
+    }
+
+    /// Completes the browser's current entry, after the features have opened what it leads to.
+    pub fn arrive(&mut self, lab: &Lab) {
+        // A feature may have completed the address.
+        if Page::from_hash(&browser::hash()) == lab.page() && lab.page() != Page::Lab {
+            self.mark_seen();
+        }
+        self.is_arriving = true;
+        self.follow(lab);
+    }
+
+    /// Whether the lab already has the run of an entry that Back or Forward has led to. It may be newer than the entry's snapshot.
+    fn has_run_of(&self, entry: &HistoryEntry, lab: &Lab, encoded: &str) -> bool {
+        // A lesson shows its step's run, and brings back the user's own run when it ends.
+        let is_back = || {
+            Snapshot::from_link(encoded).is_ok_and(|Snapshot { session, .. }| {
+                let player = lab.player();
+                session.scenario == *player.scenario()
+                    && session.seed == player.seed()
+                    && session.actions == player.actions()
+            })
+        };
+        entry.run == self.entry.run
+            || entry.lesson != self.entry.lesson && (lab.lesson_in_history() != Some("") || is_back())
     }
 
     /// Opens what the address requests, unless it is already shown. Returns true if the page was loaded from a link.
     pub fn open(&mut self, lab: &mut Lab) -> bool {
-        self.seen_hash = Some(browser::hash());
+        self.mark_seen();
         let encoded = request::encoded_in_address();
+        match (HistoryEntry::current(), &encoded) {
+            (Some(entry), _) if !lab.has_started() => self.entry = entry,
+            (Some(entry), Some(encoded)) => {
+                let has_run = self.has_run_of(&entry, lab, encoded);
+                self.entry = entry;
+                if has_run {
+                    self.mark_opened(Some(encoded));
+                    return false;
+                }
+                // Another run may have replaced this snapshot before it was written to the address.
+                self.snapshot.clear();
+                Storage::Tab.remove(LAST_SNAPSHOT);
+            }
+            (None, Some(encoded)) => self.has_new_run |= *encoded != self.snapshot,
+            // The run stays as it is.
+            (_, None) => {}
+        }
         let from_link = encoded.as_ref() != Some(&self.snapshot) && self.open_snapshot(lab, encoded.as_deref());
         let encoded = encoded.filter(|_| lab.twin().is_none());
         if let Some(Ok(Some(twin))) = encoded.as_deref().map(ComparedRun::from_link) {

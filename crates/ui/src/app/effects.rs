@@ -65,6 +65,10 @@ impl App {
             }
             Effect::Reconfigure(scenario) => self.navigate(|lab| lab.reconfigure(*scenario)),
             Effect::Edit(edit) => self.edit(|lab| lab.edit(*edit)),
+            // A check of the levels opens a run each time, and Back should leave them.
+            Effect::OpenSnapshot(snapshot, None) if is_next_program(lab, &snapshot.session.scenario) => {
+                self.edit(|lab| lab.open_shared(*snapshot));
+            }
             Effect::OpenSnapshot(snapshot, twin) => self.navigate(|lab| {
                 lab.open_shared(*snapshot);
                 lab.set_twin(twin.map(|twin| *twin));
@@ -95,6 +99,10 @@ impl App {
 
             Effect::Open(dialog) => {
                 self.document.opening_dialog(lab);
+                if dialog == Dialog::Course {
+                    // Back returns to this entry of the history.
+                    self.address.replace(lab);
+                }
                 lab.set_dialog(Some(dialog));
             }
             Effect::CloseTopmost if lab.popover() => {
@@ -185,4 +193,9 @@ impl App {
             effects.emit(Effect::Notify(if copied.await { t.link_copied } else { t.link_by_hand }.into()));
         });
     }
+}
+
+/// Whether a scenario has a program, and the page shows only the run of another one.
+fn is_next_program(lab: &Lab, scenario: &Scenario) -> bool {
+    lab.has_script() && scenario.script().is_some() && lab.page() == Page::Lab && lab.dialog().is_none()
 }

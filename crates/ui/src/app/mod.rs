@@ -6,6 +6,8 @@ mod effects;
 mod frame;
 #[cfg(test)]
 pub mod headless;
+#[cfg(test)]
+mod history_tests;
 mod keys;
 mod loading;
 #[cfg(test)]
@@ -26,7 +28,7 @@ use yew::{Callback, Component, Context, Html, Properties};
 
 pub use self::loading::{Fetch, linked};
 use crate::browser;
-use crate::core::{Effect, Envelope, Event, Lab, Page, Registry, Slot};
+use crate::core::{Dialog, Effect, Envelope, Event, Lab, Page, Registry, Slot};
 use crate::features::{self, Features, Group};
 
 /// The application.
@@ -64,6 +66,8 @@ pub enum Msg {
     Fetched(Group, Option<Features>),
     Resized,
     AddressChanged,
+    /// The browser has gone to another entry of the history.
+    Traversed,
     /// The page is about to be unloaded.
     Leaving,
     /// A key press that no element has handled.
@@ -149,7 +153,8 @@ impl App {
             }
             Msg::Fetched(group, features) => self.on_fetched(group, features),
             Msg::Resized => measure::fit(&mut self.lab),
-            Msg::AddressChanged => self.read_address(),
+            Msg::Traversed if self.lab.is_embedded() || !self.address.has_only_new_state() => return false,
+            Msg::AddressChanged | Msg::Traversed => self.read_address(),
             Msg::Effect(effect) => self.apply(effect),
             Msg::Feature(envelope) => {
                 let is_frequent = envelope.is_frequent;
@@ -179,6 +184,13 @@ impl App {
         }
         // The next save then replaces a fragment such as `#lab` with a snapshot, even while the run is paused.
         self.session.invalidate();
+        let revisited = address::AddressBar::revisited(&self.lab);
+        if let Some(entry) = &revisited
+            && self.lab.has_started()
+            && self.lab.lesson_in_history() != Some(&entry.lesson)
+        {
+            self.publish(&Event::LessonRevisited(entry.lesson.as_str().into()));
+        }
         if !self.lab.is_embedded() && self.address.open(&mut self.lab) {
             self.publish(&Event::LoadedFromLink);
         }
@@ -189,7 +201,12 @@ impl App {
             self.lab.show_page(page);
             self.publish(&Event::PageChanged);
         }
+        if let Some(entry) = revisited.filter(|entry| entry.has_course_map || self.lab.has_started()) {
+            self.lab.set_dialog(entry.has_course_map.then_some(Dialog::Course));
+        }
         self.lab.mark_started();
+        self.publish_pending();
+        self.address.arrive(&self.lab);
     }
 
     /// Publishes an event to all features, and applies their effects.
@@ -228,6 +245,7 @@ impl App {
             self.publish(&event);
         }
         self.publish_pending();
+        self.address.follow(&self.lab);
     }
 }
 
@@ -254,6 +272,8 @@ fn listen(ctx: &Context<App>) {
     };
     forward(browser::WAKE_EVENT, || Msg::Wake);
     forward("hashchange", || Msg::AddressChanged);
+    forward("popstate", || Msg::Traversed);
+    browser::listen("click", |event| _ = browser::follow_link_in_frame(&event));
     forward("resize", || Msg::Resized);
     forward("pagehide", || Msg::Leaving);
     browser::listen("mouseup", |_| browser::refocus_stage("button, a, summary"));

@@ -5,7 +5,7 @@ use ha_lab_engine::snapshot::{ComparedRun, unpack};
 use serde_json::Value;
 
 use crate::browser::{self, Storage};
-use crate::core::{Dialog, Effect, Event, Lab, MainView, Menu, Page, request};
+use crate::core::{Dialog, Effect, Event, HistoryEntry, Lab, MainView, Menu, Page, request};
 use crate::features::{Group, LESSON_FIELDS, LESSON_KEYS, LEVEL_FIELD};
 
 /// Returns the group without which an effect can't be applied.
@@ -47,6 +47,7 @@ pub fn of_address(lab: &Lab) -> Vec<Group> {
     let (hash, is_startup) = (browser::hash(), !lab.has_started());
     let has_field = |name| is_startup && browser::query(name).is_some();
     let has_lesson = hash.starts_with(LINK_PREFIX)
+        || HistoryEntry::current().is_some_and(|entry| entry.has_course_map || !entry.lesson.is_empty())
         || LESSON_FIELDS.into_iter().any(has_field)
         || is_startup && LESSON_KEYS.iter().any(|key| Storage::Tab.get(key).is_some());
     let needs = [

@@ -16,9 +16,18 @@ const FRAME_MS: u32 = 100;
 type Task = Rc<Cell<Option<Box<dyn FnOnce()>>>>;
 
 #[derive(Default)]
+struct Entry {
+    hash: String,
+    state: Option<String>,
+}
+
+#[derive(Default)]
 struct Window {
     search: String,
-    hash: String,
+    /// The history's current entry, those that Back leads to, and those that Forward leads to, each with the nearest last.
+    entry: Entry,
+    earlier: Vec<Entry>,
+    later: Vec<Entry>,
     /// Whether a `hashchange` event is due.
     has_new_hash: bool,
     /// The attributes of `<html>`.
@@ -30,6 +39,13 @@ struct Window {
     downloads: Vec<(String, String)>,
 }
 
+impl Window {
+    fn push(&mut self, entry: Entry) {
+        self.earlier.push(std::mem::replace(&mut self.entry, entry));
+        self.later.clear();
+    }
+}
+
 thread_local! {
     static WINDOW: RefCell<Window> = RefCell::default();
     /// While [`click`] runs: how many handlers it has called.
@@ -39,11 +55,28 @@ thread_local! {
 /// Replaces the window with a new one at this address, such as `?lang=en#numbers`. The storage stays.
 pub fn load(address: &str) {
     let (search, hash) = address.split_at(address.find('#').unwrap_or(address.len()));
-    WINDOW.set(Window { search: search.into(), hash: hash.into(), ..Window::default() });
+    WINDOW.set(Window { search: search.into(), entry: Entry { hash: hash.into(), state: None }, ..Window::default() });
+}
+
+/// Replaces the window with a new one that has the same address and history.
+pub fn reload() {
+    let Window { search, entry, earlier, later, .. } = WINDOW.take();
+    WINDOW.set(Window { search, entry, earlier, later, ..Window::default() });
+}
+
+/// Goes to the previous or the next entry of the history. Returns false if there is none.
+pub fn traverse(is_forward: bool) -> bool {
+    WINDOW.with_borrow_mut(|Window { entry, earlier, later, has_new_hash, .. }| {
+        let (from, to) = if is_forward { (later, earlier) } else { (earlier, later) };
+        let Some(next) = from.pop() else { return false };
+        *has_new_hash |= next.hash != entry.hash;
+        to.push(std::mem::replace(entry, next));
+        true
+    })
 }
 
 pub fn hash() -> String {
-    WINDOW.with_borrow(|window| window.hash.clone())
+    WINDOW.with_borrow(|window| window.entry.hash.clone())
 }
 
 pub fn search() -> String {
@@ -54,13 +87,21 @@ pub fn page_url() -> String {
     "https://example.org/".into()
 }
 
-pub fn write_address(hash: &str, _push: bool) -> bool {
-    WINDOW.with_borrow_mut(|window| window.hash = hash.into());
+pub fn history_state() -> Option<String> {
+    WINDOW.with_borrow(|window| window.entry.state.clone())
+}
+
+pub fn write_history(state: Option<&str>, new_hash: Option<&str>, push: bool) -> bool {
+    let entry = Entry { hash: new_hash.map_or_else(hash, str::to_owned), state: state.map(str::to_owned) };
+    WINDOW.with_borrow_mut(|window| if push { window.push(entry) } else { window.entry = entry });
     true
 }
 
-pub fn set_hash(hash: &str) {
-    WINDOW.with_borrow_mut(|window| window.has_new_hash |= std::mem::replace(&mut window.hash, hash.into()) != hash);
+pub fn set_hash(new_hash: &str) {
+    if new_hash != hash() {
+        write_history(None, Some(new_hash), true);
+        WINDOW.with_borrow_mut(|window| window.has_new_hash = true);
+    }
 }
 
 /// Whether [`set_hash`] has changed the fragment since the last call.

@@ -1,6 +1,7 @@
 //! The address bar, the history and other windows.
 
-use wasm_bindgen::JsValue;
+use wasm_bindgen::{JsCast as _, JsValue};
+use web_sys::{Element, MouseEvent};
 
 use super::{Storage, window};
 
@@ -30,20 +31,49 @@ pub fn public_url() -> String {
     Storage::Local.get(PUBLIC_ADDRESS).filter(|address| address.starts_with("http")).unwrap_or_else(super::page_url)
 }
 
-/// Sets the URL's fragment without navigating, and returns whether the browser allowed it. `push` adds a history entry.
-pub fn write_address(hash: &str, push: bool) -> bool {
-    let Ok(history) = window().history() else { return false };
-    let written = if push {
-        history.push_state_with_url(&JsValue::NULL, "", Some(hash))
+/// Whether the page is in a frame. A frame shares its host's history, so it never adds an entry.
+fn is_framed() -> bool {
+    window().top().ok().flatten().is_some_and(|top| top != window())
+}
+
+/// Returns the state of the history's current entry. An entry that a link has just made has none.
+pub fn history_state() -> Option<String> {
+    window().history().ok()?.state().ok()?.as_string()
+}
+
+/// Sets the history's current entry without navigating, or adds one. Returns whether the browser allowed it.
+///
+/// Without a fragment, the address stays as it is.
+pub fn write_history(state: Option<&str>, hash: Option<&str>, push: bool) -> bool {
+    let (Ok(history), state) = (window().history(), JsValue::from(state)) else { return false };
+    let written = if push && !is_framed() {
+        history.push_state_with_url(&state, "", hash)
     } else {
-        history.replace_state_with_url(&JsValue::NULL, "", Some(hash))
+        history.replace_state_with_url(&state, "", hash)
     };
     written.is_ok()
 }
 
 /// Navigates to a fragment, as a link would.
 pub fn set_hash(hash: &str) {
-    let _ = window().location().set_hash(hash);
+    let location = window().location();
+    let _ = if is_framed() {
+        location.replace(&format!("{}{}{hash}", page_url(), search()))
+    } else {
+        location.set_hash(hash)
+    };
+}
+
+/// Follows a clicked link within a frame, without an entry in the host's history.
+pub fn follow_link_in_frame(event: &web_sys::Event) -> Option<()> {
+    let click = event.dyn_ref::<MouseEvent>().filter(|click| is_framed() && !click.default_prevented())?;
+    let link =
+        click.target()?.dyn_into::<Element>().ok()?.closest("a:is([href^='#'], [href^='?']):not([target])").ok()??;
+    if !(click.ctrl_key() || click.meta_key() || click.shift_key()) {
+        click.prevent_default();
+        window().location().replace(&link.get_attribute("href")?).ok()?;
+    }
+    Some(())
 }
 
 /// Opens a URL in a new tab.

@@ -22,9 +22,9 @@ pub use dom::*;
 // A name that is listed takes precedence over the same name from a `*`.
 #[cfg(not(target_arch = "wasm32"))]
 pub use fake::{
-    AnimationFrame, Timeout, by_id, date_text, dispatch_event, download, focus, focused, hash, intercept, listen,
-    matches, now_ms, page_url, random, request_animation_frame, root, search, set_hash, spawn_local, style_property,
-    texts, viewport, wake, with_light_theme, write_address,
+    AnimationFrame, Timeout, by_id, date_text, dispatch_event, download, focus, focused, hash, history_state,
+    intercept, listen, matches, now_ms, page_url, random, request_animation_frame, root, search, set_hash, spawn_local,
+    style_property, texts, viewport, wake, with_light_theme, write_history,
 };
 pub use files::*;
 pub use location::*;

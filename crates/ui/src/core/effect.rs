@@ -175,7 +175,9 @@ pub enum Event {
     PageChanged,
     MainViewChanged,
     LanguageChanged,
-    /// The app has read the address: after loading, and whenever the fragment changes.
+    /// Back or Forward has led to an entry with another [lesson step](super::HistoryEntry::lesson). [`Event::AddressRead`] follows.
+    LessonRevisited(Rc<str>),
+    /// The app has read the address: after loading, and whenever the fragment or the entry of the history changes.
     AddressRead,
     /// The page was loaded from a link to a snapshot. [`Event::AddressRead`] follows.
     LoadedFromLink,

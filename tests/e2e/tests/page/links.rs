@@ -63,6 +63,29 @@ fn back_leads_to_the_run_before() {
     lab.close();
 }
 
+#[test]
+fn back_and_forward_move_through_the_course_map_and_a_lesson() {
+    let lab = Lab::open_simple("?lang=en", DESKTOP);
+    let master = lab.master();
+    lab.get(&format!("kill-{master}")).click();
+    lab.get("course-open").click();
+    lab.get("chapter-1-availability").click();
+    let at_step = |step| _ = lab.css(&format!("[data-testid='lesson-step'][data-step='{step}']")).wait();
+    at_step(1);
+    lab.get("lesson-next").click();
+    at_step(2);
+    lab.browser.eval("history.back()");
+    at_step(1);
+    lab.browser.eval("history.back()");
+    lab.get("chapter-1-availability").wait();
+    lab.browser.eval("history.back()");
+    lab.get("dialog").wait_gone();
+    lab.css(&format!("[data-testid='node-{master}'][data-state='down']")).wait();
+    lab.browser.eval("history.go(3)");
+    at_step(2);
+    lab.close();
+}
+
 /// A browser changes the address at once, but fires `hashchange` later. On a busy machine, the page saves in between.
 #[test]
 fn a_changed_address_is_not_overwritten_before_its_event() {

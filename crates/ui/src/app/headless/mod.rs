@@ -42,6 +42,10 @@ impl Headless {
     /// Opens the page in the simple view, with this way to fetch its groups.
     pub fn open_with(address: &str, fetch: Fetch) -> Self {
         fake::load(address);
+        Self::start(fetch)
+    }
+
+    fn start(fetch: Fetch) -> Self {
         // In a browser, `assets/start.js` sets these attributes.
         let setting = |name| browser::query(name).or_else(|| Storage::Local.get(name)).unwrap_or_default();
         let details = (setting("details") == "1").then_some(("data-details", String::new()));
@@ -61,6 +65,29 @@ impl Headless {
     pub fn visit(&mut self, address: &str) {
         self.app.handle(Msg::Leaving);
         *self = Self::open_simple(address);
+    }
+
+    /// Reloads the page, and keeps its history.
+    pub fn reload(&mut self) {
+        self.app.handle(Msg::Leaving);
+        fake::reload();
+        *self = Self::start(linked);
+    }
+
+    /// Presses the browser's Back. Returns false if that would leave the page.
+    pub fn back(&mut self) -> bool {
+        self.traverse(false)
+    }
+
+    /// Presses the browser's Forward. Returns false if it is disabled.
+    pub fn forward(&mut self) -> bool {
+        self.traverse(true)
+    }
+
+    fn traverse(&mut self, is_forward: bool) -> bool {
+        let has_moved = fake::traverse(is_forward);
+        self.act(Msg::Traversed);
+        has_moved
     }
 
     pub fn lab(&self) -> &Lab {

@@ -200,7 +200,7 @@ impl OnCall {
         // The query stays in the address when the user moves on, so it counts only on arrival.
         let is_arrival = !lab.has_started() && browser::hash().is_empty();
         if is_arrival && browser::query("drill").is_some() {
-            browser::write_address(&query_as_fragment(), false);
+            browser::write_history(None, Some(&query_as_fragment()), false);
         }
         let mut fragment = browser::hash();
         if Page::from_hash(&fragment) != Page::Drill {
@@ -210,10 +210,11 @@ impl OnCall {
             self.fields.assignment = any_number();
             self.fields.student_number = Storage::Tab.get(STUDENT_NUMBER).unwrap_or_default();
         }
-        if fragment == Page::Drill.hash() {
+        // A link to the page continues the last drill, but Back returns to the lobby.
+        if fragment == Page::Drill.hash() && browser::history_state().is_none() {
             fragment = Storage::Tab.get(ADDRESS).unwrap_or_else(|| self.address.clone());
             if !fragment.is_empty() {
-                browser::write_address(&fragment, false);
+                browser::write_history(None, Some(&fragment), false);
             }
         }
         if fragment != self.address {

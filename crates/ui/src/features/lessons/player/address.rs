@@ -7,10 +7,10 @@ use ha_lab_engine::lesson::{LINK_PREFIX, Lesson, limits};
 use ha_lab_view::lesson::{Chapter, OpenError, Playback, Progress, check_file_address, is_file_address, read_file};
 use yew::{Html, html};
 
-use super::{LessonPlayer, Msg, builtin, chapter, playback};
+use super::{LessonPlayer, Msg, builtin, chapter, history, playback};
 use crate::browser;
 use crate::browser::own_origin::{self, FetchError};
-use crate::core::{Dialog, Effect, Lab, Link, Page, Slots};
+use crate::core::{Dialog, Effect, HistoryEntry, Lab, Link, Page, Slots};
 use crate::widgets::dialog;
 use crate::widgets::text::problem_item;
 
@@ -66,6 +66,12 @@ impl LessonPlayer {
         // A lesson with a name may have to be fetched, and would then replace the link's.
         if is_first && !lab.is_embedded() && name.is_none() && !(is_link && playback::has_stored_name()) {
             self.restore(lab, link);
+            // Back or Forward from another site may lead to an entry that is not the tab's last one.
+            if let Some(entry) = HistoryEntry::current().filter(|_| self.playback.is_none() && !self.awaits_lesson)
+                && !entry.lesson.is_empty()
+            {
+                self.revisit(&entry.lesson, lab, link);
+            }
         }
         Request { hash, name, is_new }
     }
@@ -80,6 +86,7 @@ impl LessonPlayer {
             if hash.starts_with(LINK_PREFIX) {
                 // As a message, it arrives after the app has left another page, which closes any dialog.
                 let lesson = Lesson::from_link(&hash).map(Rc::new).map_err(OpenError::Link);
+                self.awaits_lesson = true;
                 link.emit(Msg::Loaded(Loaded { file: None, start, lesson }));
             }
             return;
@@ -90,14 +97,24 @@ impl LessonPlayer {
     }
 
     /// Opens a built-in lesson, a chapter or a file. Returns the name if it is none of them.
-    fn open_by_name(&mut self, name: String, start: Start, lab: &mut Lab, link: &Link<Msg>) -> Result<(), String> {
+    pub(super) fn open_by_name(
+        &mut self,
+        name: String,
+        start: Start,
+        lab: &mut Lab,
+        link: &Link<Msg>,
+    ) -> Result<(), String> {
         let step = if let Start::Step(step) = start { step } else { 0 };
         match (builtin::find(&name), chapter::find(&name)) {
-            (Some(lesson), _) => self.open(lab, lesson, Some(name), step),
+            (Some(lesson), _) => {
+                self.open(lab, lesson, Some(name), step);
+                return Ok(());
+            }
             (None, Some(chapter)) => chapter::fetch(chapter, chapter::Start::Step(step), link),
             (None, None) if is_file_address(&name) => fetch(name, start, link),
             (None, None) => return Err(name),
         }
+        self.awaits_lesson = true;
         Ok(())
     }
 
@@ -121,11 +138,20 @@ impl LessonPlayer {
         playback::clear_storage();
         (self.is_package, self.solved) = (true, solved);
         // The teachers' editor would show the solutions.
-        self.is_teaching = false;
+        (self.is_teaching, self.awaits_lesson) = (false, true);
         chapter::fetch(chapter, chapter::Start::Step(step), link);
     }
 
+    /// Notes that a lesson has arrived, and returns whether it is still wanted.
+    pub(super) fn end_wait(&mut self) -> bool {
+        self.awaits_lesson &= self.is_superseded;
+        !std::mem::take(&mut self.is_superseded)
+    }
+
     pub(super) fn on_loaded(&mut self, lab: &mut Lab, Loaded { file, start, lesson }: Loaded) {
+        if !self.end_wait() {
+            return;
+        }
         let is_link = file.is_none();
         let loaded = match lesson {
             Ok(lesson) => Playback::new(Rc::unwrap_or_clone(lesson), file),
@@ -141,7 +167,10 @@ impl LessonPlayer {
         match start {
             Start::Restored(progress) => self.resume_at(lab, Some(loaded), progress),
             Start::Last if is_playing => {}
-            Start::Last => self.open(lab, loaded.lesson, loaded.name, self.course.last(&key)),
+            Start::Last => {
+                let step = history::current_step(&key).unwrap_or_else(|| self.course.last(&key));
+                self.open(lab, loaded.lesson, loaded.name, step);
+            }
             Start::Step(step) => self.open(lab, loaded.lesson, loaded.name, step),
         }
         self.linked = is_link.then_some(key);

@@ -58,6 +58,9 @@ pub fn before_effect(state: &mut LessonPlayer, effect: &Effect, lab: &mut Lab, l
 /// Opens a fetched chapter, or offers to try again.
 pub(super) fn on_fetched(state: &mut LessonPlayer, lab: &mut Lab, Fetched { chapter, start, texts }: Fetched) {
     lab.show_loading_chapter(None);
+    if !state.end_wait() {
+        return;
+    }
     let name = Some(chapter.name.to_owned());
     match (texts.and_then(|(en, zh)| Lesson::from_prose(&en, &zh).ok()), start) {
         (Some(lesson), Start::Step(step)) => {

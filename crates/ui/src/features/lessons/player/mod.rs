@@ -12,6 +12,7 @@ pub mod course_map;
 pub mod drawing;
 mod formula;
 pub mod goal;
+mod history;
 pub mod page;
 mod playback;
 pub mod prediction;
@@ -78,6 +79,11 @@ pub struct LessonPlayer {
     /// Whether the page runs as a SCORM package.
     is_package: bool,
 
+    visited: history::Visited,
+    /// Whether the lesson of the address or of the history's entry is loading.
+    awaits_lesson: bool,
+    /// Whether Back or Forward has left that entry before the lesson arrived.
+    is_superseded: bool,
     /// The key of the lesson whose link is in the address bar. It is empty if that link can't be opened.
     linked: Option<String>,
     /// Why the lesson in the address can't be opened, while that is shown.
@@ -187,6 +193,11 @@ impl LessonPlayer {
     /// Whether the current step's declarations have been applied to the lab.
     pub fn is_step_applied(&self) -> bool {
         self.applied_step.is_some()
+    }
+
+    /// Whether the step has a task whose goal hasn't been met.
+    pub fn has_open_task(&self) -> bool {
+        self.playback.as_ref().is_some_and(|playback| playback.step().task.is_some() && playback.has_open_turn())
     }
 
     /// Whether the teachers' controls are shown.

@@ -8,7 +8,7 @@ use ha_lab_view::lesson::{Move, Operation, Playback, Progress, is_file_address};
 use super::{
     Change, LessonPlayer, Msg, address, builtin, chapter, course_map, position, prediction, stored_progress, turn,
 };
-use crate::browser::Storage;
+use crate::browser::{self, Storage};
 use crate::core::{Effect, Lab, Link, Page};
 
 /// The tab storage key of the lesson: its JSON, or its name as in [`Playback::name`].
@@ -53,9 +53,11 @@ impl LessonPlayer {
             self.notify(lab.lang().lesson().answers_dropped);
         }
         if let Some(chapter) = name.as_deref().and_then(chapter::find) {
+            self.awaits_lesson = true;
             return chapter::fetch(chapter, chapter::Start::Restored(progress), link);
         }
         if let Some(file) = name.as_ref().filter(|name| is_file_address(name)) {
+            self.awaits_lesson = true;
             return address::fetch(file.clone(), address::Start::Restored(progress), link);
         }
         self.resume_at(lab, lesson.and_then(|lesson| Playback::new(lesson, name)), progress);
@@ -72,7 +74,10 @@ impl LessonPlayer {
         self.pause_at = playback.as_ref().and_then(pause_time);
         lab.set_lesson_playing(playback.is_some());
         lab.point_at(Vec::new());
-        (self.playback, self.applied_step) = (playback, None);
+        if let Some(previous) = std::mem::replace(&mut self.playback, playback) {
+            self.visited.keep_lesson(previous);
+        }
+        self.applied_step = None;
         self.update_details(lab);
     }
 
@@ -93,7 +98,8 @@ impl LessonPlayer {
 
     /// Starts a lesson at a step.
     pub fn open(&mut self, lab: &mut Lab, lesson: Lesson, name: Option<String>, step: usize) {
-        if lab.page() != Page::Lab {
+        // After Back or Forward, the address leads to the lab already.
+        if Page::from_hash(&browser::hash()) != Page::Lab {
             self.effects.push(Effect::Navigate(Page::Lab));
         }
         let (steps, step) = (lesson.steps.len(), self.take_wanted_step(&lesson).unwrap_or(step));
@@ -148,8 +154,9 @@ impl LessonPlayer {
     }
 
     /// Closes the lesson, and returns to the user's system if it has replaced one.
-    pub(super) fn leave(&mut self, lab: &mut Lab) {
-        if self.playback.take().is_some() {
+    pub fn leave(&mut self, lab: &mut Lab) {
+        if let Some(playback) = self.playback.take() {
+            self.visited.keep_lesson(playback);
             lab.leave_lesson();
         }
         self.close(lab);

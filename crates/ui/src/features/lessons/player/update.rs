@@ -64,6 +64,7 @@ impl LessonPlayer {
             }
             // A link to another snapshot leaves the lesson that this tab was in.
             Event::LoadedFromLink => playback::clear_storage(),
+            Event::LessonRevisited(entry) => self.revisit(entry, lab, link),
             Event::LessonChosen(name, step) => self.update(course_map::open(name, *step), lab, link),
 
             // A search result on the course map.
