@@ -66,6 +66,8 @@ macro_rules! text {
     };
 }
 
+#[doc(hidden)]
+pub mod about;
 mod action;
 #[doc(hidden)]
 pub mod advice;
@@ -160,6 +162,8 @@ pub mod spacetime;
 pub mod status;
 #[doc(hidden)]
 pub mod task;
+#[doc(hidden)]
+pub mod task_editor;
 pub mod text_view;
 mod texts;
 pub mod tier_facts;

@@ -37,4 +37,7 @@ pub const NAME: usize = 60;
 pub const SUBJECTS: usize = 12;
 
 /// The maximum number of actions that a task allows, and of events in its solution.
-pub(super) const TASK_ACTIONS: u8 = 16;
+#[doc(hidden)]
+pub const TASK_ACTIONS: u8 = 16;
+/// The maximum time in a task, in hours.
+pub(super) const TASK_HOURS: u64 = 1;

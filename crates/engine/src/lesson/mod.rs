@@ -66,7 +66,7 @@ pub use link::{LINK_PREFIX, LinkError, is_link};
 pub use panel::Panel;
 pub use student::Student;
 #[doc(hidden)]
-pub use task::{Task, TaskEvent, TaskState};
+pub use task::{RecordError, Task, TaskCheck, TaskEvent, TaskState};
 #[doc(hidden)]
 pub use turn::{Turn, TurnOption};
 pub use variant::Variant;

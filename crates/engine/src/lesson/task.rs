@@ -2,9 +2,9 @@
 
 use ha_lab_sim::{Micros, SimTime};
 
-use super::{Assertion, Step};
+use super::{Assertion, Step, limits};
 use crate::player::{Player, Session};
-use crate::scenario::{Action, Text};
+use crate::scenario::{Action, Text, write_event};
 
 /// The default of [`Task::within_us`].
 pub(super) const WITHIN_US: Micros = 20_000_000;
@@ -55,6 +55,37 @@ pub enum TaskState {
     Missed,
 }
 
+/// Whether a task is fit for readers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum TaskCheck {
+    /// The goal is met without any action.
+    MetUnaided,
+    /// There is no solution to check.
+    NoSolution,
+    /// The solution misses the goal, or takes too many actions.
+    Missed,
+    /// The solution meets the goal at this time.
+    Solved(SimTime),
+}
+
+/// Why a run can't be a task's solution.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum RecordError {
+    /// It has more events, or takes longer, than a solution may.
+    TooLong,
+    /// No event describes this action.
+    NoEvent(Action),
+}
+
+impl Default for Task {
+    fn default() -> Self {
+        let (ask, goal, solution, why) = Default::default();
+        Self { ask, goal, actions: None, within_us: WITHIN_US, solution, why }
+    }
+}
+
 /// Returns the reader's actions up to the playhead, or `None` if this is not the step's run.
 fn own_actions<'a>(step: &Step, player: &'a Player) -> Option<&'a [(SimTime, Action)]> {
     let start = &step.moment.session;
@@ -99,6 +130,45 @@ impl Task {
             session.actions.extend(event.actions.iter().map(|action| (now.after(event.after_us), action.clone())));
         }
         session
+    }
+
+    /// Makes the actions up to the playhead the solution, and extends [`Self::within_us`] if they have needed longer.
+    ///
+    /// # Errors
+    ///
+    /// Fails, and changes nothing, if the lesson format can't hold them.
+    pub fn record(&mut self, step: &Step, player: &Player) -> Result<(), RecordError> {
+        let (start, mut solution) = (&step.moment.session, Vec::new());
+        for together in own_actions(step, player).unwrap_or_default().chunk_by(|one, next| one.0 == next.0) {
+            let after_us = together[0].0.since(start.now);
+            let mut rest: Vec<Action> = together.iter().map(|(_, action)| action.clone()).collect();
+            while let Some(first) = rest.first() {
+                // A click on a link has an action for each pair of machines, and one line may describe them all.
+                let line = |count| Some((count, write_event(&rest[..count], &start.scenario)?));
+                let found = (1..=rest.len()).rev().find_map(line);
+                let (count, line) = found.ok_or_else(|| RecordError::NoEvent(first.clone()))?;
+                solution.push(TaskEvent { after_us, line, actions: rest.drain(..count).collect() });
+            }
+        }
+        let length_us = player.now().since(start.now);
+        if solution.len() > limits::TASK_ACTIONS.into() || length_us >= limits::TASK_HOURS * 3_600_000_000 {
+            return Err(RecordError::TooLong);
+        }
+        let needed_us = length_us.saturating_sub(solution.last().map_or(0, |last| last.after_us));
+        self.within_us = self.within_us.max((needed_us + 1).next_multiple_of(WITHIN_US));
+        self.solution = solution;
+        Ok(())
+    }
+
+    /// Simulates the task without any action, and with its solution.
+    pub fn check(&self, step: &Step, should_stop: impl Fn() -> bool) -> TaskCheck {
+        if self.is_met_unaided(step, &should_stop) {
+            TaskCheck::MetUnaided
+        } else if self.solution.is_empty() {
+            TaskCheck::NoSolution
+        } else {
+            self.solved_at(step, should_stop).map_or(TaskCheck::Missed, TaskCheck::Solved)
+        }
     }
 
     /// Returns the time at which the solution meets the goal, if it does.

@@ -86,6 +86,7 @@ pub use supervisor::{LivenessProbe, StartLimit, Supervisor};
 pub use systems::{Redundancy, Setup, SingleNode, Stateless, Theory};
 pub use words::{Term, Word, Words};
 pub use write::{to_text, to_value};
+pub(crate) use yaml::write_event;
 pub use yaml::{
     Mistake, MistakeKind, Noun, ReadError, Wanted, is_json, is_yaml, read, read_event, read_machine, set_service_key,
     to_yaml,

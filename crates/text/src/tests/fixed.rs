@@ -32,6 +32,7 @@ fn fixed_texts_are_well_formed() {
             crate::clip::ClipTexts::ALL,
             LessonTexts::ALL,
             task::TaskTexts::ALL,
+            task_editor::TaskEditorTexts::ALL,
             search::SearchTexts::ALL,
             compare::CompareTexts::ALL,
             tier_facts::TierTexts::ALL,

@@ -32,6 +32,9 @@ impl NumberInput {
     pub const LESSON_TIME: Self = Self { quantity: SECONDS, min: 0, max: limits::HOURS * 3_600_000_000 };
     /// A challenge's limit on the number of machines.
     pub const MACHINES: Self = Self { quantity: Quantity::Count, min: 1, max: limits::MACHINES };
+    /// A task's limit on the number of actions.
+    #[doc(hidden)]
+    pub const TASK_ACTIONS: Self = Self { quantity: Quantity::Count, min: 1, max: limits::TASK_ACTIONS as u64 };
     /// A count in a challenge's goal.
     pub(crate) const GOAL_COUNT: Self = Self { quantity: Quantity::Count, min: 0, max: limits::COUNT };
     /// An availability, in parts per million.

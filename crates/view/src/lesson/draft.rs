@@ -6,6 +6,7 @@
 mod challenge;
 mod first_goal;
 mod stored;
+pub mod task;
 
 pub use challenge::{ChallengeEdit, GoalLimit, Setting, settings, unused_metrics};
 use ha_lab_engine::lesson::{
@@ -46,11 +47,11 @@ pub enum Field {
     Text(usize),
     /// A step's notes, for the presenter.
     Notes(usize),
-    /// A step's question.
+    /// A step's question, or what its task asks for.
     Ask(usize),
     /// The text of a choice, by step and choice.
     Choice(usize, usize),
-    /// The explanation of a choice, or of a prediction question.
+    /// The explanation of a choice, of a prediction question, or of a task.
     Why(usize, usize),
     /// A hint of a challenge, by step and hint.
     Hint(usize, usize),
@@ -225,7 +226,10 @@ impl Draft {
     pub fn text(&self, field: Field) -> Option<&Text> {
         let step = |step: usize| self.lesson.steps.get(step);
         let question = |step_index: usize| step(step_index)?.question.as_ref();
+        let task = |step_index: usize| step(step_index)?.task.as_ref();
         match field {
+            Field::Ask(step_index) if question(step_index).is_none() => Some(&task(step_index)?.ask),
+            Field::Why(step_index, _) if question(step_index).is_none() => Some(&task(step_index)?.why),
             Field::Title => Some(&self.lesson.title),
             Field::About => Some(&self.lesson.notes),
             Field::Text(step_index) => Some(&step(step_index)?.text),
@@ -242,6 +246,12 @@ impl Draft {
     }
 
     fn text_mut(&mut self, field: Field) -> Option<&mut Text> {
+        if let Field::Ask(step_index) | Field::Why(step_index, _) = field
+            && self.question(step_index).is_none()
+        {
+            let task = self.lesson.steps.get_mut(step_index)?.task.as_mut()?;
+            return Some(if matches!(field, Field::Ask(_)) { &mut task.ask } else { &mut task.why });
+        }
         match field {
             Field::Title => Some(&mut self.lesson.title),
             Field::About => Some(&mut self.lesson.notes),
@@ -307,7 +317,7 @@ impl Draft {
             Edit::Asks(step_index) => {
                 if let Some(step) = self.lesson.steps.get_mut(step_index) {
                     let new = || Question { ask: Text::default(), choices: blank(), forecast: None };
-                    step.question = if step.question.is_some() { None } else { Some(new()) };
+                    step.question = (step.question.is_none() && step.task.is_none()).then(new);
                 }
             }
             Edit::MoreChoices(step_index) => {

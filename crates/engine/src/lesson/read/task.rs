@@ -9,9 +9,6 @@ use crate::player::Session;
 use crate::scenario::{Advice, Expected, read_event};
 use crate::snapshot::{Snapshot, SnapshotError};
 
-/// The longest time in a task.
-const MAX_HOURS: u64 = 1;
-
 impl Reader {
     pub(super) fn task(&mut self, node: &Node, snapshot: &Snapshot) -> Option<Task> {
         if !self.object(node, &["ask", "goal", "actions", "within", "solution", "why"]) {
@@ -49,9 +46,9 @@ impl Reader {
     }
 
     fn task_time(&mut self, node: &Node) -> Option<u64> {
-        let time = Some(self.time(node)?).filter(|us| *us <= MAX_HOURS * 3_600_000_000);
+        let time = Some(self.time(node)?).filter(|us| *us <= limits::TASK_HOURS * 3_600_000_000);
         if time.is_none() {
-            self.advise(node, Advice::Time { hours: MAX_HOURS });
+            self.advise(node, Advice::Time { hours: limits::TASK_HOURS });
         }
         time
     }

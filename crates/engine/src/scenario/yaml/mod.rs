@@ -36,6 +36,7 @@ pub use mistake::{Mistake, MistakeKind, Noun, ReadError, Unsupported, Wanted};
 use serde_json::Value;
 pub use warning::{Warning, WarningKind};
 pub use write::to_yaml;
+pub(crate) use write::write_event;
 
 use self::compile::Compiler;
 use self::machines::Directory;

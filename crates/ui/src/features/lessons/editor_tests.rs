@@ -1,12 +1,13 @@
-//! Tests of text-only steps, the editor's languages, and what it says about challenges.
+//! Tests of text-only steps, tasks, the editor's languages, and what it says about challenges.
 
-use ha_lab_engine::lesson::Lesson;
+use ha_lab_engine::lesson::{Bounds, Condition, Lesson, Metric, TaskCheck};
 use ha_lab_text::Lang;
+use ha_lab_view::lesson::task_editor::TaskEdit;
 use ha_lab_view::lesson::{ChallengeEdit, Edit, Field};
 use serde_json::{Value, json};
 
 use super::editor::{DraftMsg, Edition, Msg};
-use crate::browser::Storage;
+use crate::browser::{Storage, fake};
 use crate::features::lessons;
 use crate::features::lessons::player::solved::task_key;
 use crate::headless::Headless;
@@ -78,6 +79,41 @@ fn the_editor_shows_one_language_and_sends_both() {
     send(&mut page, DraftMsg::ShowLanguage(Some(Lang::Zh)));
     assert_eq!(fields(&page), [false, true]);
     assert_eq!(sent(&mut page), ["New", "中文"]);
+}
+
+#[test]
+fn a_task_is_made_by_choosing_a_goal_and_doing_it_once() {
+    let mut page = Headless::open_simple("?lang=en");
+    page.wait_ms(3_000);
+    page.press("a");
+    page.click("maker-task-0");
+    assert!(!page.has("maker-asks-0") && !page.has("maker-challenge-0"));
+    page.click("maker-save");
+    page.assert_says("maker-missing", "Step 1: Add a goal");
+    send(&mut page, DraftMsg::Edit(Edit::Type(Field::Ask(0), Lang::En, "Cause a failover.".into())));
+    send(&mut page, DraftMsg::Task(0, TaskEdit::SetGoal(Condition::Within(Metric::Failovers, Bounds::exactly(0)))));
+    page.wait_for("maker-task-status", "met without any action");
+    send(&mut page, DraftMsg::Task(0, TaskEdit::Amount(0, "1".into())));
+    page.click("maker-send");
+    page.assert_says("maker-missing", "no solution yet");
+
+    page.click("maker-record");
+    page.reload();
+    page.click("kill-0");
+    page.wait_for("maker-task-status", "meets the goal after");
+    page.assert_says("maker-events", "kill A");
+    page.click("maker-save");
+    let step = Lesson::parse(&fake::last_download().1).unwrap().steps.remove(0);
+    assert!(matches!(step.task.as_ref().unwrap().check(&step, || false), TaskCheck::Solved(_)));
+    page.click("maker-send");
+    assert!(page.has("code"), "a short lesson has a QR code");
+    page.click("send-back");
+
+    send(&mut page, DraftMsg::Task(0, TaskEdit::Amount(0, "2".into())));
+    page.click("maker-save");
+    page.assert_says("maker-missing", "misses the goal");
+    page.click("maker-task-0");
+    assert!(page.has("maker-asks-0") && !page.has("maker-events"));
 }
 
 fn challenge(longest_outage: &str) -> Lesson {

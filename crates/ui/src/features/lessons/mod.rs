@@ -81,9 +81,13 @@ impl Feature for Lessons {
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
         if !lab.is_small_frame() {
+            let had_open_task = self.player.has_open_task();
             self.player.on_event(event, lab, &link.map(Msg::Player));
             self.relay_changes(lab);
             match event {
+                Event::Frame { .. } if had_open_task && !self.player.has_open_task() => {
+                    self.deliver(Msg::Editor(editor::Msg::Draft(DraftMsg::TaskMet)), lab, link);
+                }
                 Event::AddressRead => self.read_address(lab, link),
                 Event::HandInOpened(hand_in) => self.open_hand_in(hand_in, lab, link),
                 Event::LessonTextOpened(text) => self.editor.read_warnings(text),
@@ -214,6 +218,7 @@ impl Lessons {
     fn settle(&mut self, lab: &mut Lab) {
         self.relay_changes(lab);
         self.player.release_address();
+        self.player.report_history(lab);
         self.player.apply_layout(lab);
         // Opening a challenge may replace the run, and the step applies to the new one.
         homework::follow_step(&mut self.homework, &self.player, lab);

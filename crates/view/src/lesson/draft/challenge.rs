@@ -63,12 +63,25 @@ impl GoalLimit {
             (None | Some(0), Some(most)) => (false, most),
             _ => return None,
         };
-        let (value, input) = match metric.measure() {
-            MetricUnit::Count => (amount.to_string(), NumberInput::GOAL_COUNT),
-            MetricUnit::Time => (time_text(amount), NumberInput::LESSON_TIME),
-            MetricUnit::Share => (format!("{}%", amount as f64 / 1e4), NumberInput::AVAILABILITY),
-        };
+        let (value, input) = amount_field(metric, amount);
         Some(Self { metric, is_minimum, value, input })
+    }
+}
+
+/// Returns an amount with its unit, and what can be typed in its place.
+pub(super) fn amount_field(metric: Metric, amount: u64) -> (String, NumberInput) {
+    match metric.measure() {
+        MetricUnit::Count => (amount.to_string(), NumberInput::GOAL_COUNT),
+        MetricUnit::Time => (time_text(amount), NumberInput::LESSON_TIME),
+        MetricUnit::Share => (format!("{}%", amount as f64 / 1e4), NumberInput::AVAILABILITY),
+    }
+}
+
+/// Returns the metric of a goal, or `None` for the master. A saved lesson's goals are read in this order.
+pub(super) fn metric_of(goal: &Condition) -> Option<Metric> {
+    match goal {
+        Condition::Master(_) => None,
+        Condition::Within(metric, _) => Some(*metric),
     }
 }
 
@@ -102,7 +115,7 @@ pub fn unused_metrics(challenge: &Challenge) -> Vec<Metric> {
 
 pub(super) fn apply(step: &mut Step, edit: ChallengeEdit) {
     let Some(challenge) = &mut step.challenge else {
-        if edit == ChallengeEdit::Toggle {
+        if edit == ChallengeEdit::Toggle && step.task.is_none() {
             add(step);
         }
         return;
@@ -114,11 +127,7 @@ pub(super) fn apply(step: &mut Step, edit: ChallengeEdit) {
         ChallengeEdit::AddGoal(metric) => {
             if unused_metrics(challenge).contains(&metric) {
                 challenge.goal.facts.push(default_goal(metric));
-                // This is the order in which a saved lesson is read.
-                sort::by_key(&mut challenge.goal.facts, |goal| match goal {
-                    Condition::Master(_) => None,
-                    Condition::Within(metric, _) => Some(*metric),
-                });
+                sort::by_key(&mut challenge.goal.facts, metric_of);
             }
         }
         ChallengeEdit::DropGoal(index) => {

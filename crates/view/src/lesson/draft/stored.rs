@@ -27,6 +27,9 @@ struct StoredDraft {
     /// The end time and the conditions of each challenge's goal, in the order of the steps.
     #[serde(default)]
     goals: Vec<(Option<u64>, Vec<Condition>)>,
+    /// The indexes of the steps whose task has no goal yet.
+    #[serde(default)]
+    tasks_without_goal: Vec<usize>,
     /// The tag of the only language.
     #[serde(default)]
     language: Option<String>,
@@ -49,9 +52,16 @@ impl Draft {
             Some(StoredQuestion { ask, choices, forecast })
         });
         let questions = questions.collect();
+        let valid = Assertion { until: None, facts: vec![Condition::Within(Metric::Outages, Bounds::exactly(0))] };
+        let mut tasks_without_goal = Vec::new();
+        for (index, step) in lesson.steps.iter_mut().enumerate() {
+            if let Some(task) = step.task.as_mut().filter(|task| task.goal.facts.is_empty()) {
+                task.goal = valid.clone();
+                tasks_without_goal.push(index);
+            }
+        }
         let goals = lesson.steps.iter_mut().flat_map(|step| &mut step.challenge).map(|challenge| {
-            let valid = Assertion { until: None, facts: vec![Condition::Within(Metric::Outages, Bounds::exactly(0))] };
-            let Assertion { until, facts } = std::mem::replace(&mut challenge.goal, valid);
+            let Assertion { until, facts } = std::mem::replace(&mut challenge.goal, valid.clone());
             (until.map(SimTime::us), facts)
         });
         let (goals, language) = (goals.collect(), self.language.map(|lang| lang.tag().to_owned()));
@@ -59,6 +69,7 @@ impl Draft {
             lesson: lesson.to_json(),
             questions,
             goals,
+            tasks_without_goal,
             language,
             is_masked: true,
             has_full_markup: !lesson.has_literal_marks,
@@ -103,7 +114,7 @@ impl Draft {
     }
 
     fn from_stored(
-        StoredDraft { lesson, questions, goals, language, has_full_markup, .. }: StoredDraft,
+        StoredDraft { lesson, questions, goals, tasks_without_goal, language, has_full_markup, .. }: StoredDraft,
     ) -> Option<Self> {
         let mut lesson = Lesson::parse(&lesson).ok()?;
         for (step, question) in lesson.steps.iter_mut().zip(questions) {
@@ -112,6 +123,9 @@ impl Draft {
                 let forecast = forecast.map(|(kind, us, why)| Forecast { of: kind, until: SimTime::from_us(us), why });
                 Question { ask, choices, forecast }
             });
+        }
+        for index in tasks_without_goal {
+            lesson.steps.get_mut(index)?.task.as_mut()?.goal = Assertion::default();
         }
         lesson.has_literal_marks = !has_full_markup && lesson.has_marks();
         for (challenge, (until_us, facts)) in lesson.steps.iter_mut().flat_map(|step| &mut step.challenge).zip(goals) {

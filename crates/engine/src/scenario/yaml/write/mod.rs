@@ -29,6 +29,11 @@ use crate::scenario::{
     DataPath, MAX_BYTES, NameOf, Router, Scenario, Setup, Target, Text, add_omitted_options, to_value,
 };
 
+/// Returns the line that [`read_event`](super::read_event) reads as exactly these actions, if there is one.
+pub(crate) fn write_event(actions: &[crate::scenario::Action], scenario: &Scenario) -> Option<String> {
+    events::line(actions, None, &Directory::of(scenario))
+}
+
 type Entries = Vec<(String, Item)>;
 
 /// Returns a valid scenario as YAML that has only what differs from the defaults, or from its product's defaults.

@@ -1,13 +1,15 @@
-//! The editor's form: a list of steps, each with a snapshot, a text and an optional question or challenge.
+//! The editor's form: a list of steps, each with a snapshot, a text and an optional question, task or challenge.
 
 mod challenge;
 mod declarations;
+pub mod task;
 
 use ha_lab_engine::lesson::{ForecastKind, Question, Step, limits};
 use ha_lab_engine::scenario::time_text;
 use ha_lab_sim::SimTime;
 use ha_lab_text::{Lang, clock, lesson_editor as i18n};
 use ha_lab_view::forms::number_input::NumberInput;
+use ha_lab_view::lesson::task_editor::{self, TaskEdit};
 use ha_lab_view::lesson::{ChallengeEdit, Draft, Edit, Field, either, formulas, tex};
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlTextAreaElement;
@@ -111,17 +113,22 @@ fn language_selector(lab: &Lab, editor: &Editor, link: &Link<Msg>) -> Html {
 
 /// Renders the problems that prevented saving or sending.
 fn problems(editor: &Editor, lab: &Lab) -> Html {
-    if editor.missing.is_empty() && editor.problems.is_empty() {
+    let lang = lab.lang();
+    let of_tasks = editor
+        .task_gaps
+        .iter()
+        .map(|(step, gap)| format!("{}{}", i18n::challenge(lang, step + 1, None), either(lang, gap)));
+    let parts: Vec<String> = editor.missing.iter().map(|part| part.text(lang)).chain(of_tasks).collect();
+    if parts.is_empty() && editor.problems.is_empty() {
         return html! {};
     }
-    let parts = &editor.missing;
     html! {
         <div class="error" role="alert" id={ALERT_ID} tabindex="-1" data-testid="maker-missing">
             <h3>{ lab.lang().lesson().missing }</h3>
             if parts.is_empty() {
                 <ul>{ for editor.problems.iter().map(|problem| problem_item(lab, problem)) }</ul>
             } else {
-                <ul class="m-gaps">{ for parts.iter().map(|part| html! { <li>{ part.text(lab.lang()) }</li> }) }</ul>
+                <ul class="m-gaps">{ for parts.iter().map(|part| html! { <li>{ part }</li> }) }</ul>
             }
         </div>
     }
@@ -177,7 +184,7 @@ fn step_item(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<
     let (w, draft) = (lab.lang().lesson(), &editor.draft);
     let (is_open, lang) = (draft.open == Some(index), editor.shown_languages(lab)[0]);
     let excerpt = [&step.text, &step.notes].map(|text| either(lang, text)).into_iter().find(|text| !text.is_empty());
-    let question_text = step.question.as_ref().map(|question| either(lang, &question.ask));
+    let question_text = draft.text(Field::Ask(index)).map(|ask| either(lang, ask));
     let title = localized(lab.lang(), &step.moment.session.scenario.title);
     let excerpt = excerpt
         .or(question_text)
@@ -231,20 +238,31 @@ fn step_item(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<
                 if !step.is_text_only { { declarations::view(lab, draft, index, step, link) } }
                 if let Some(question) = &step.question { { question_fields(lab, editor, index, question, link) } }
                 { challenge::view(lab, editor, index, step, link) }
-                <p class="m-row m-add">
-                    { Button { test_id: format!("maker-asks-{index}"), class: "small-text",
-                        text: if step.question.is_some() { w.no_question } else { w.ask }, ..Button::default() }
-                        .html(link, edit(Edit::Asks(index))) }
-                    if !step.is_text_only {
-                        { Button { test_id: format!("maker-challenge-{index}"), class: "small-text",
-                            text: if step.challenge.is_some() { w.drop_challenge } else { w.add_challenge },
-                            ..Button::default() }.html(link, edit(Edit::Challenge(index, ChallengeEdit::Toggle))) }
-                    }
-                </p>
+                { task::view(lab, editor, index, step, link) }
+                { part_buttons(lab, index, step, link) }
             } else {
                 { editor.solvability.view(Some(index), lab) }
             }
         </li>
+    }
+}
+
+/// Renders the buttons that remove a step's question, task and challenge, or add those that it can have.
+fn part_buttons(lab: &Lab, index: usize, step: &Step, link: &Link<Msg>) -> Html {
+    let (w, t) = (lab.lang().lesson(), ha_lab_text::task_editor::texts(lab.lang()));
+    let button = |name: &str, has: bool, can_add: bool, [add, remove]: [&'static str; 2], msg| {
+        let (test_id, text) = (format!("maker-{name}-{index}"), if has { remove } else { add });
+        (has || can_add).then(|| Button { test_id, class: "small-text", text, ..Button::default() }.html(link, msg))
+    };
+    let has_task = step.task.is_some();
+    html! {
+        <p class="m-row m-add">
+            { button("asks", step.question.is_some(), !has_task, [w.ask, w.no_question], edit(Edit::Asks(index))) }
+            { button("task", has_task, task_editor::has_room(step), [t.add, t.remove],
+                Msg::Draft(DraftMsg::Task(index, TaskEdit::Toggle))) }
+            { button("challenge", step.challenge.is_some(), !has_task && !step.is_text_only, [w.add_challenge, w.drop_challenge],
+                edit(Edit::Challenge(index, ChallengeEdit::Toggle))) }
+        </p>
     }
 }
 
@@ -293,10 +311,16 @@ fn question_fields(lab: &Lab, editor: &Editor, index: usize, question: &Question
 /// Renders the selector for the kind of question and, for a prediction, the time until its outcome.
 fn kind_selector(lab: &Lab, draft: &Draft, index: usize, question: &Question, link: &Link<Msg>) -> Html {
     let f = lab.lang().forecast();
-    let kinds =
-        [None, Some(ForecastKind::Master), Some(ForecastKind::MasterOrNobody), Some(ForecastKind::Availability)];
-    let names = [f.by_choice, f.by_master, f.by_master_or_nobody, f.by_drawing];
     let of = question.forecast.as_ref().map(|forecast| forecast.of);
+    let has_one_master = !task_editor::masters(&draft.lesson.steps[index]).is_empty();
+    let all = [
+        (None, f.by_choice, true),
+        (Some(ForecastKind::Master), f.by_master, has_one_master),
+        (Some(ForecastKind::MasterOrNobody), f.by_master_or_nobody, has_one_master),
+        (Some(ForecastKind::Availability), f.by_drawing, true),
+    ];
+    let offered = all.into_iter().filter(|(kind, _, fits)| *fits || *kind == of);
+    let (kinds, names): (Vec<_>, Vec<_>) = offered.map(|(kind, name, _)| (kind, name)).unzip();
     let selected = kinds.iter().position(|kind| *kind == of).unwrap_or_default();
     let now = draft.lesson.steps.get(index).map_or(SimTime::ZERO, |step| step.moment.session.now);
     let on_select = link.clone();

@@ -6,6 +6,7 @@ mod send;
 mod solvability;
 mod start_check;
 mod state;
+mod task_check;
 
 use ha_lab_engine::lesson;
 use yew::Html;
@@ -77,10 +78,13 @@ impl Editor {
         }
     }
 
-    /// Gives the focus to an alert that has just been rendered.
+    /// Gives the focus to an alert or a recorded solution that has just been rendered.
     pub fn focus_alert(&mut self) {
         if std::mem::take(&mut self.focuses_alert) {
             browser::focus(state::ALERT_ID);
+        }
+        if std::mem::take(&mut self.focuses_task) {
+            browser::focus(form::task::STATUS_ID);
         }
     }
 

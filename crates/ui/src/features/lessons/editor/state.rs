@@ -1,9 +1,10 @@
 //! The editor's state, and the messages that change its draft. The stored draft is never replaced without the user's consent.
 
-use ha_lab_engine::lesson::{ScenarioWarnings, Step};
-use ha_lab_engine::scenario::Problem;
+use ha_lab_engine::lesson::{ScenarioWarnings, Step, TaskCheck};
+use ha_lab_engine::scenario::{Problem, Text};
 use ha_lab_text::Lang;
 use ha_lab_view::forms::pasted;
+use ha_lab_view::lesson::task_editor::{self, TaskEdit};
 use ha_lab_view::lesson::{Draft, Edit, MissingPart};
 
 use super::Msg;
@@ -11,6 +12,7 @@ use super::handout::Handout;
 use super::send::Sending;
 use super::solvability::Solvability;
 use super::start_check::StartCheck;
+use super::task_check::TaskChecks;
 use crate::browser::pool::PoolMessage;
 use crate::browser::{self, Storage};
 use crate::core::{Dialog, Effect, Lab, Link};
@@ -31,7 +33,9 @@ pub struct Editor {
     /// What prevented the last attempt to save or send the lesson.
     pub missing: Vec<MissingPart>,
     pub problems: Vec<Problem>,
+    pub task_gaps: Vec<(usize, Text)>,
     pub start_check: StartCheck,
+    pub task_checks: TaskChecks,
     pub solvability: Solvability,
     /// The languages in which the draft has texts.
     pub used_languages: Vec<Lang>,
@@ -39,6 +43,8 @@ pub struct Editor {
     chosen_languages: Vec<Lang>,
     /// Whether the alert gets the focus once it is rendered.
     pub focuses_alert: bool,
+    /// The same for the solution that has just been recorded.
+    pub focuses_task: bool,
     /// The warnings about the lesson file that was opened last.
     pub warnings: Vec<ScenarioWarnings>,
     /// The lesson in the Send dialog.
@@ -61,6 +67,14 @@ pub enum DraftMsg {
     /// Shows the fields of one language, or of both.
     ShowLanguage(Option<Lang>),
     Edit(Edit),
+    /// Changes the task of the step with this index.
+    Task(usize, TaskEdit),
+    /// Opens that task on the stage, to record its solution.
+    Record(usize),
+    /// The goal of the task on the stage is met, which ends a recording.
+    TaskMet,
+    /// The user has stopped typing, so the task can be simulated.
+    CheckTask,
     /// Plays the draft.
     Preview,
     /// Saves the draft as a file.
@@ -118,11 +132,56 @@ impl Editor {
         None
     }
 
-    /// Whether the lesson is complete. If it isn't, the editor lists what it lacks.
-    fn validate(&mut self) -> bool {
+    /// Whether the lesson is complete. If it isn't, the editor lists what it lacks. Only readers need a task's solution.
+    fn validate(&mut self, has_readers: bool) -> bool {
         (self.missing, self.problems) = (MissingPart::all(&self.draft.finished()), self.draft.problems());
-        self.focuses_alert = !self.missing.is_empty() || !self.problems.is_empty();
+        self.task_gaps = if has_readers { self.task_checks.gaps(&self.draft.finished()) } else { Vec::new() };
+        self.focuses_alert = !self.missing.is_empty() || !self.problems.is_empty() || !self.task_gaps.is_empty();
         !self.focuses_alert
+    }
+
+    fn edit(&mut self, mut edit: Edit, lab: &Lab) {
+        if let Edit::Type(field, lang, text) = &mut edit
+            && let Some(before) = self.draft.text(*field)
+            && let Some(masked) = pasted::masked(if *lang == Lang::En { &before.en } else { &before.zh }, text)
+        {
+            *text = masked;
+        }
+        self.chosen_languages = self.shown_languages(lab);
+        self.draft.edit(edit);
+        self.mark_edited();
+    }
+
+    /// Notes an edit, which outdates what the editor has reported.
+    fn mark_edited(&mut self) {
+        (self.missing, self.problems, self.task_gaps) = Default::default();
+        (self.task_checks.rejected, self.is_dirty) = (None, true);
+    }
+
+    /// Opens a task on the stage, unless it would be met without any action.
+    fn start_recording(&mut self, index: usize, player: &mut LessonPlayer, lab: &mut Lab, effects: &mut Vec<Effect>) {
+        if let Some(step) = self.draft.lesson.steps.get(index)
+            && self.task_checks.run(step).is_some_and(|result| result != TaskCheck::MetUnaided)
+            && let Some(mut lesson) = task_editor::recording(step)
+        {
+            (lesson.title, lesson.has_literal_marks) =
+                (self.draft.lesson.title.clone(), self.draft.lesson.has_literal_marks);
+            effects.push(Effect::CloseDialog);
+            player.preview(lab, lesson, 0);
+        }
+    }
+
+    /// Keeps the solution and returns to the editor, if the lesson that is playing is a recording. Returns whether it is.
+    fn end_recording(&mut self, player: &mut LessonPlayer, lab: &mut Lab, effects: &mut Vec<Effect>) -> bool {
+        let played = player.playback().filter(|_| !lab.is_embedded()).map(|playback| &playback.lesson);
+        let is_recording = played.is_some_and(|played| self.task_checks.record(&mut self.draft, played, lab));
+        if is_recording {
+            (self.missing, self.problems, self.task_gaps) = Default::default();
+            (self.is_dirty, self.focuses_task) = (true, true);
+            player.leave(lab);
+            effects.push(Effect::Open(Dialog::LessonEditor));
+        }
+        is_recording
     }
 
     /// Replaces the draft, or asks first if that would lose something.
@@ -144,7 +203,7 @@ impl Editor {
         link: &Link<Msg>,
         effects: &mut Vec<Effect>,
     ) {
-        if !matches!(msg, DraftMsg::CheckStart | DraftMsg::Search | DraftMsg::Worker(_)) {
+        if !matches!(msg, DraftMsg::CheckStart | DraftMsg::CheckTask | DraftMsg::Search | DraftMsg::Worker(_)) {
             self.refresh();
         }
         // Serializing a long lesson is too slow for every key press.
@@ -172,31 +231,37 @@ impl Editor {
                 self.is_dirty = true;
                 effects.push(Effect::Open(Dialog::LessonEditor));
             }
-            DraftMsg::Edit(mut edit) => {
-                if let Edit::Type(field, lang, text) = &mut edit
-                    && let Some(before) = self.draft.text(*field)
-                    && let Some(masked) = pasted::masked(if *lang == Lang::En { &before.en } else { &before.zh }, text)
-                {
-                    *text = masked;
+            DraftMsg::Edit(edit) => self.edit(edit, lab),
+            DraftMsg::Task(index, edit) => {
+                if let Some(step) = self.draft.lesson.steps.get_mut(index) {
+                    task_editor::apply(step, edit);
                 }
-                self.chosen_languages = self.shown_languages(lab);
-                self.draft.edit(edit);
-                (self.missing, self.problems, self.is_dirty) = (Vec::new(), Vec::new(), true);
+                self.mark_edited();
+            }
+            DraftMsg::Record(index) => self.start_recording(index, player, lab, effects),
+            DraftMsg::TaskMet if self.end_recording(player, lab, effects) => {}
+            DraftMsg::TaskMet => return,
+            DraftMsg::CheckTask => {
+                let open = self.draft.open.and_then(|open| self.draft.lesson.steps.get(open));
+                if let Some(step) = open {
+                    self.task_checks.run(step);
+                }
+                return;
             }
             DraftMsg::Preview => {
                 // An unfinished question can be previewed, but a challenge can't be graded without its goals and settings.
                 let has_challenge = self.draft.lesson.steps.iter().any(|step| step.challenge.is_some());
-                if !has_challenge || self.validate() {
+                if !has_challenge || self.validate(false) {
                     let (lesson, step) = (self.draft.finished(), self.draft.open.unwrap_or_default());
                     effects.push(Effect::CloseDialog);
                     player.preview(lab, lesson, step);
                 }
             }
-            DraftMsg::Save if self.validate() => {
+            DraftMsg::Save if self.validate(true) => {
                 let url = browser::data_url("application/json", &self.draft.finished().to_json());
                 effects.push(Effect::Download(self.draft.file_name(), url));
             }
-            DraftMsg::Send if self.validate() => {
+            DraftMsg::Send if self.validate(true) => {
                 self.sending = Some(Sending::new(self.draft.finished(), None, true));
                 effects.push(Effect::Open(Dialog::SendLesson));
             }
@@ -219,8 +284,7 @@ impl Editor {
                 }
             }
         }
-        self.start_check.schedule(&self.draft, link);
-        self.used_languages = self.draft.used_languages();
+        self.follow_draft(link);
         if changes_tasks {
             self.search_solutions(player, lab, link);
         }
@@ -229,12 +293,17 @@ impl Editor {
         }
     }
 
+    fn follow_draft(&mut self, link: &Link<Msg>) {
+        self.start_check.schedule(&self.draft, link);
+        self.task_checks.schedule(&self.draft, link);
+        self.used_languages = self.draft.used_languages();
+    }
+
     /// Prepares the editor when its dialog opens, and stores the draft when it closes.
     pub fn follow_dialog(&mut self, player: &LessonPlayer, lab: &Lab, link: &Link<Msg>, effects: &mut Vec<Effect>) {
         if lab.dialog() == Some(Dialog::LessonEditor) {
             self.refresh();
-            self.start_check.schedule(&self.draft, link);
-            self.used_languages = self.draft.used_languages();
+            self.follow_draft(link);
         } else {
             (self.replacement, self.start_check) = (None, StartCheck::default());
             effects.extend(self.flush());

@@ -103,7 +103,7 @@ pub fn view(
         Some(framed(lab, panel, content?))
     });
     // Without playback controls, an action would have no visible effect.
-    let is_read_only = !has_footer && step.challenge.is_none();
+    let is_read_only = !has_footer && step.challenge.is_none() && step.task.is_none();
     let classes =
         [("l-page", true), ("read-only", is_read_only), ("detailed", lab.details()), ("two", lab.twin().is_some())];
     html! {

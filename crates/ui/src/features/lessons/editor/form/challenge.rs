@@ -49,7 +49,7 @@ pub fn view(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<M
     }
 }
 
-fn remove_button(lab: &Lab, name: &str, change: &Callback<ChallengeEdit>, edit: ChallengeEdit) -> Html {
+pub fn remove_button<E: Clone + 'static>(lab: &Lab, name: &str, change: &Callback<E>, edit: E) -> Html {
     let title = format!("{} {name}", lab.lang().lesson().drop);
     Button { class: "quiet icon", icon: Some(Icon::Cross), title: &title, ..Button::default() }.html(change, edit)
 }
@@ -72,12 +72,12 @@ fn goal_row(lab: &Lab, row: usize, goal: &Condition, change: &Callback<Challenge
 }
 
 /// Renders a selector that makes the chosen edit, and returns to its prompt. `options` has an option for each edit.
-fn adder(
+pub fn adder<E: Clone + 'static>(
     test_id: &'static str,
     prompt: &'static str,
     options: Html,
-    edits: Vec<ChallengeEdit>,
-    change: &Callback<ChallengeEdit>,
+    edits: Vec<E>,
+    change: &Callback<E>,
 ) -> Html {
     let (is_empty, change) = (edits.is_empty(), change.clone());
     let onchange = move |event: yew::Event| {
