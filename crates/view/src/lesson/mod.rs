@@ -9,6 +9,8 @@ mod drawing;
 mod handout_links;
 mod markdown;
 mod missing;
+#[doc(hidden)]
+pub mod outline;
 mod pictures;
 mod playback;
 pub mod program;
@@ -34,6 +36,8 @@ pub use course::{CHALLENGES, Chapter, challenge_key, chapters, is_own_heading};
 #[doc(hidden)]
 pub use course::{Heading, SUMMARY, Topic, topics};
 pub use course_progress::CourseProgress;
+#[doc(hidden)]
+pub use draft::task as task_editor;
 pub use draft::{ChallengeEdit, Declaration, Draft, Edit, Field, GoalLimit, Setting, settings, unused_metrics};
 pub use drawing::{Drawing, Grid, PenInput, curve_of};
 use ha_lab_engine::scenario::Text;

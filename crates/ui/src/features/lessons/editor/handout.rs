@@ -2,9 +2,9 @@
 
 use ha_lab_engine::lesson::{self, Challenge, ForecastOutcome, Lesson, Question, Step};
 use ha_lab_text::lesson::claimed;
-use ha_lab_text::{Lang, clock, step_of};
+use ha_lab_text::{Lang, clock};
 use ha_lab_view::export::figure::{FigureOptions, Palette};
-use ha_lab_view::lesson::{Codes, HandoutLinks, Pictures, Playback, number};
+use ha_lab_view::lesson::{Codes, HandoutLinks, Pictures, Playback, number, outline};
 use yew::{AttrValue, Html, html};
 
 use super::Msg;
@@ -137,7 +137,7 @@ pub fn view(handout: &Handout, lab: &Lab, playback: &Playback, link: &Link<Msg>)
 
 fn card(handout: &Handout, lab: &Lab, lesson: &Lesson, index: usize, base: &str) -> Html {
     let (w, edition, step) = (lab.lang().lesson(), handout.edition, &lesson.steps[index]);
-    let heading = step_of(lab.lang(), index + 1, lesson.steps.len());
+    let heading = outline::position(lab.lang(), lesson, index);
     let outcome = handout.outcomes.get(index).and_then(Option::as_ref).filter(|_| edition == Edition::Lecturer);
     let description = format!("{heading}, {}", clock(step.moment.session.now.us()));
     let codes = handout.links.codes(base);

@@ -4,8 +4,8 @@
 
 use ha_lab_engine::lesson::{Question, Step};
 use ha_lab_text::homework::challenge_of;
-use ha_lab_text::{optional_steps, step_of};
-use ha_lab_view::lesson::{Line, Move, Playback, either, lines};
+use ha_lab_text::optional_steps;
+use ha_lab_view::lesson::{Move, Playback, either, outline};
 use yew::{Html, html};
 
 use super::prose::{paragraphs, with_terms};
@@ -87,11 +87,7 @@ pub fn view(state: &LessonPlayer, lab: &Lab, playback: &Playback, extras: Extras
 pub fn optional_offer(lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Option<Html> {
     let skipped = playback.skipped();
     let first = *skipped.first()?;
-    let heading = match lines(either(lab.lang(), &playback.lesson.steps[first].text)).first() {
-        Some(Line::Heading(heading)) => (*heading).to_owned(),
-        _ => step_of(lab.lang(), first + 1, playback.lesson.steps.len()),
-    };
-    let text = optional_steps(lab.lang(), &heading, skipped.len());
+    let text = optional_steps(lab.lang(), &outline::subject(lab.lang(), &playback.lesson, first), skipped.len());
     let button = Button { test_id: "lesson-optional".into(), class: "l-optional", text: &text, ..Button::default() };
     Some(button.html(link, Msg::Show(first)))
 }
@@ -110,10 +106,7 @@ pub fn navigation(
     let core = playback.core_steps();
     let position = match (&playback.step().challenge, &playback.lesson.steps) {
         (Some(_), all) => challenge_of(lab.lang(), challenges(&all[..=current]), challenges(all)),
-        (None, _) => match core.binary_search(&current) {
-            Ok(before) => step_of(lab.lang(), before + 1, core.len()),
-            Err(_) => lab.lang().lesson().optional.to_owned(),
-        },
+        (None, _) => outline::position(lab.lang(), &playback.lesson, current),
     };
     let is_on_map = lab.env().is_lesson && course_map::name_of(playback).is_some();
     let segment = |step: usize| {
@@ -163,6 +156,9 @@ fn main_button(
         _ if playback.is_asking() && state.has_audience(lab) && !is_open => next(w.reveal, true),
         Some(_) if challenge.is_some() && playback.ahead().is_some_and(|step| step.challenge.is_some()) => {
             next(lab.lang().challenge().next, challenge.is_some_and(|open| open.is_solved))
+        }
+        None if state.is_preview => {
+            button(w.back_to_editor, !playback.has_open_turn()).html(&link.effects, Effect::Open(Dialog::LessonEditor))
         }
         None if course_map::ends_core_path(playback) || leads_to_drill => {
             button(w.go_on_call, !playback.has_open_turn()).html(link, Msg::OpenDrill)
