@@ -166,4 +166,6 @@ pub enum Dialog {
     /// The explanation of an outage.
     Why,
     Help,
+    /// The version and the licences.
+    About,
 }

@@ -140,6 +140,7 @@ features! {
     TOOLS: import::ImportButton,
     PAGES: import::Importer,
     TOOLS: help::Help,
+    TOOLS: help::About,
     LAB: menu::Menus,
     TOOLS: spacetime::Diagram,
     TOOLS: years::YearsDialog,

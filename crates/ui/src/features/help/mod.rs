@@ -1,9 +1,14 @@
-//! The help dialog, with the keyboard shortcuts.
+//! The help dialog, with the keyboard shortcuts, and the dialog with the version and the licences.
+
+mod about;
+#[cfg(test)]
+mod page_tests;
 
 use std::convert::Infallible;
 
 use yew::{Callback, Html, html};
 
+pub use self::about::About;
 use crate::core::{Dialog, Effect, Feature, Lab, Link, Slot, Slots};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
@@ -59,6 +64,9 @@ const KEYS: [(&str, Description); 26] = [
 fn help(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let t = lab.lang().texts();
     let w = lab.lang().guide();
+    // With Details, the header has no menu.
+    let title = ha_lab_text::about::title(lab.lang());
+    let about = Button { test_id: "about".into(), text: &title, ..Button::default() };
     html! {
         <div class="body" tabindex="0">
             <p>{ t.help_what }</p>
@@ -66,7 +74,8 @@ fn help(lab: &Lab, effects: &Callback<Effect>) -> Html {
             <p>{ t.help_time }</p>
             <p class="fine">{ t.mtbf_note }</p>
             <p>{ Button { test_id: "words-open".into(), icon: Some(Icon::Book), text: w.words, title: w.words_explain, ..Button::default() }
-                .html(effects, Effect::Open(Dialog::Glossary)) }{ " " }{ manual::link(lab.lang()) }</p>
+                .html(effects, Effect::Open(Dialog::Glossary)) }{ " " }{ manual::link(lab.lang()) }{ " " }
+                { about.html(effects, Effect::Open(Dialog::About)) }</p>
             <h3 class="section">{ t.keys }</h3>
             <dl class="help">
                 { for KEYS.iter().map(|(keys, description)| html! {

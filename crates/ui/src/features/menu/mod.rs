@@ -72,7 +72,7 @@ impl Feature for Menus {
 }
 
 fn main_items(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
-    let t = lab.lang().texts();
+    let (t, about) = (lab.lang().texts(), ha_lab_text::about::title(lab.lang()));
     let item = |test_id: &str, text, effect| {
         Button { test_id: test_id.to_owned(), text, ..Button::default() }.html(effects, effect)
     };
@@ -84,6 +84,7 @@ fn main_items(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
             { item("theme", if lab.env().dark { t.to_light } else { t.to_dark }, Effect::ToggleTheme) }
             { manual::link(lab.lang()) }
             { item("help", t.help, Effect::Open(Dialog::Help)) }
+            { item("about", &about, Effect::Open(Dialog::About)) }
         </>
     }
 }
