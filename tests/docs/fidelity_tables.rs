@@ -45,9 +45,9 @@ struct Difference {
 impl Difference {
     fn cells(self) -> String {
         let code = |text: &String| format!("`{text}`");
-        let experiments = Vec::from_iter(self.experiments.iter().map(code)).join(", ");
+        let experiments = self.experiments.iter().map(code).collect::<Vec<_>>().join(", ");
         let bound = [format!("{} s", self.bound_s)].into_iter().chain(self.lab_outcomes.iter().map(code));
-        [experiments, self.differs_in.join(", "), Vec::from_iter(bound).join(", "), self.cause].join(" | ")
+        [experiments, self.differs_in.join(", "), bound.collect::<Vec<_>>().join(", "), self.cause].join(" | ")
     }
 }
 
@@ -55,7 +55,7 @@ impl Difference {
 fn table(header: &str, rows: impl Iterator<Item = String>) -> String {
     let rule = vec!["---"; header.split('|').count()].join(" | ");
     let lines = [header.to_owned(), rule].into_iter().chain(rows);
-    Vec::from_iter(lines.map(|cells| format!("| {cells} |"))).join("\n")
+    lines.map(|cells| format!("| {cells} |")).collect::<Vec<_>>().join("\n")
 }
 
 fn error(row: &Row) -> String {

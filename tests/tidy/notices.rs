@@ -40,5 +40,5 @@ fn dependencies(manifest: &str) -> impl Iterator<Item = &str> {
 fn only_dependencies_that_ship_need_a_notice() {
     let manifest = "[package]\n\n[dependencies]\na.workspace = true\n# b\nc = { optional = true }\n\n[dev-dependencies]\n\
         d = \"1\"\n\n[workspace.dependencies]\ne = \"1\"\n\n[target.'cfg(unix)'.dependencies]\nf = \"1\"\n";
-    assert_eq!(Vec::from_iter(dependencies(manifest)), ["a", "f"]);
+    assert_eq!(dependencies(manifest).collect::<Vec<_>>(), ["a", "f"]);
 }
