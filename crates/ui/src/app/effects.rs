@@ -1,6 +1,7 @@
 //! Applying effects.
 
 use ha_lab_engine::scenario::{Scenario, parse, presets};
+use ha_lab_engine::snapshot::{ComparedRun, Snapshot};
 
 use super::App;
 use crate::browser::{self, Storage};
@@ -65,14 +66,7 @@ impl App {
             }
             Effect::Reconfigure(scenario) => self.navigate(|lab| lab.reconfigure(*scenario)),
             Effect::Edit(edit) => self.edit(|lab| lab.edit(*edit)),
-            // A check of the levels opens a run each time, and Back should leave them.
-            Effect::OpenSnapshot(snapshot, None) if is_next_program(lab, &snapshot.session.scenario) => {
-                self.edit(|lab| lab.open_shared(*snapshot));
-            }
-            Effect::OpenSnapshot(snapshot, twin) => self.navigate(|lab| {
-                lab.open_shared(*snapshot);
-                lab.set_twin(twin.map(|twin| *twin));
-            }),
+            Effect::OpenSnapshot(snapshot, twin) => self.open_snapshot(snapshot, twin),
             Effect::StartExcursion(excursion) => self.navigate(|lab| lab.start_excursion(*excursion)),
             Effect::EndExcursion => lab.end_excursion(),
             Effect::Compare(scenario) => self.navigate(|lab| lab.compare_with(*scenario)),
@@ -97,14 +91,7 @@ impl App {
             Effect::ShowTab(tab) => lab.show_tab(tab),
             Effect::ShowMainView(view) => lab.set_main_view(view),
 
-            Effect::Open(dialog) => {
-                self.document.opening_dialog(lab);
-                if dialog == Dialog::Course {
-                    // Back returns to this entry of the history.
-                    self.address.replace(lab);
-                }
-                lab.set_dialog(Some(dialog));
-            }
+            Effect::Open(dialog) => self.open_dialog(dialog),
             Effect::CloseTopmost if lab.popover() => {
                 lab.close_popover();
                 self.publish(&Event::PopoverClosed);
@@ -130,6 +117,26 @@ impl App {
                 browser::dispatch_event("ha-lab-renew");
             }
         }
+    }
+
+    fn open_dialog(&mut self, dialog: Dialog) {
+        self.document.opening_dialog(&self.lab);
+        if dialog == Dialog::Course {
+            // Back returns to this entry of the history.
+            self.address.replace(&self.lab);
+        }
+        self.lab.set_dialog(Some(dialog));
+    }
+
+    fn open_snapshot(&mut self, snapshot: Box<Snapshot>, twin: Option<Box<ComparedRun>>) {
+        let shows_program = self.lab.has_script() && self.lab.page() == Page::Lab && self.lab.dialog().is_none();
+        let is_next_program = shows_program && snapshot.session.scenario.script().is_some();
+        let open = move |lab: &mut Lab| {
+            lab.open_shared(*snapshot);
+            lab.set_twin(twin.map(|twin| *twin));
+        };
+        // Each check of the levels opens a run, and one Back should leave them all.
+        if is_next_program { self.edit(open) } else { self.navigate(open) }
     }
 
     fn build(&mut self, scenario: Box<Scenario>) {
@@ -193,9 +200,4 @@ impl App {
             effects.emit(Effect::Notify(if copied.await { t.link_copied } else { t.link_by_hand }.into()));
         });
     }
-}
-
-/// Whether a scenario has a program, and the page shows only the run of another one.
-fn is_next_program(lab: &Lab, scenario: &Scenario) -> bool {
-    lab.has_script() && scenario.script().is_some() && lab.page() == Page::Lab && lab.dialog().is_none()
 }

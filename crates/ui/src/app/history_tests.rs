@@ -97,3 +97,11 @@ fn a_scenario_from_the_map_is_one_entry_and_back_returns_to_the_run_before() {
     assert_eq!(walk(&mut page, Headless::forward), ["map", "lab"]);
     assert!(!page.lab().is_default_scenario());
 }
+
+#[test]
+fn the_runs_of_a_level_share_one_entry() {
+    let mut page = Headless::open_simple("?lang=en&failover=1");
+    assert!(page.lab().has_script());
+    page.apply(Effect::OpenSnapshot(Box::new(page.lab().snapshot()), None));
+    assert!(!page.back());
+}
