@@ -20,6 +20,8 @@ pub struct LastError {
     cause: Option<(SimTime, u16)>,
     /// The status code of its last error, which a load balancer passes on.
     status: Option<u16>,
+    /// Whether its program is down or shutting down, so that it refuses new connections.
+    is_closed: bool,
 }
 
 impl Exporter {
@@ -47,6 +49,16 @@ impl Exporter {
             log.remove(0);
         }
         log.push(LogLine { at_s, message, repeats: 0 });
+    }
+
+    pub(super) fn set_closed(&mut self, machine: MachineId, is_closed: bool) {
+        self.errors[machine.index()].is_closed = is_closed;
+    }
+
+    /// Whether a failure that a machine sends now is a refused connection, which its program neither sees nor counts.
+    pub(super) fn is_refusal(&self, at: SimTime, machine: MachineId) -> bool {
+        let error = &self.errors[machine.index()];
+        error.is_closed && error.cause.is_none_or(|(when, _)| when != at)
     }
 
     pub(super) fn log_failed_call(&mut self, at: SimTime, machine: MachineId, to: MachineId, why: Failure) {

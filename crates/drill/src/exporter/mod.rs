@@ -217,6 +217,11 @@ impl Exporter {
     }
 
     fn note(&mut self, at: SimTime, machine: MachineId, note: &Note) {
+        match *note {
+            Note::Service(ServiceNote::Program { up }) => self.set_closed(machine, !up),
+            Note::ShuttingDown => self.set_closed(machine, true),
+            _ => {}
+        }
         let sample = &mut self.samples[machine.index()];
         match *note {
             Note::Issued { id, .. } if !id.canary => {
@@ -265,6 +270,7 @@ impl Sink<Ha> for Exporter {
                 self.samples[to.index()].add(Metric::Requests, 1, 0);
             }
             Event::Sent { from, to, brief, .. } if !brief.canary => match brief.kind {
+                Kind::Failed if self.is_refusal(at, *from) => {}
                 Kind::Done | Kind::Failed => {
                     self.samples[from.index()].add(Metric::Errors, 100 * u32::from(brief.kind == Kind::Failed), 1);
                     self.log_answer(at, *from, brief.kind == Kind::Done);
@@ -282,7 +288,10 @@ impl Sink<Ha> for Exporter {
                 }
                 _ => {}
             },
-            Event::Machine { machine, status: Status::Up, .. } => self.log(at, *machine, Message::Started),
+            Event::Machine { machine, status: Status::Up, .. } => {
+                self.set_closed(*machine, false);
+                self.log(at, *machine, Message::Started);
+            }
             Event::Machine { machine, status: Status::Crashed, .. } => self.log(at, *machine, Message::Exited),
             Event::Note { machine, note, .. } => self.note(at, *machine, note),
             _ => {}
