@@ -4,7 +4,10 @@
 
 use std::sync::LazyLock;
 
-use crate::Kind;
+use ha_lab_engine::scenario::Scenario;
+use ha_lab_systems::ha::ingress::Ingress;
+
+use crate::{Group, Kind, Monitoring};
 
 macro_rules! files {
     ($($name:literal),*) => {
@@ -60,5 +63,18 @@ pub fn kinds(generator: u32) -> &'static [Kind] {
         1 => &FIRST_KINDS,
         2 => &SECOND_KINDS,
         _ => &[],
+    }
+}
+
+/// Whether a system has the parts that the built-in kind of this name is about.
+pub fn can_occur(kind: &str, scenario: &Scenario, monitoring: &Monitoring) -> bool {
+    let has = |group| monitoring.group(group).next().is_some();
+    match kind {
+        "dead-node" | "bad-rollout" | "unreachable-node" | "forgotten-cordon" => has(Group::Node),
+        "slow-dependency" | "tight-bulkhead" | "hung-dependency" => has(Group::Dependency),
+        "cache-stampede" => has(Group::Cache),
+        "stuck-virtual-ip" => matches!(scenario.ingress, Some(Ingress::Keepalived(_))),
+        "zone-loss" => !monitoring.zones.is_empty(),
+        _ => true,
     }
 }

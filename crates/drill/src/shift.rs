@@ -11,7 +11,7 @@ use crate::review::MAX_REVIEWED;
 use crate::simulation::Simulation;
 use crate::{
     Alert, Attempt, Check, Choice, Debrief, Diagnosis, Drill, Entry, Group, Machine, Metric, Monitoring, Order,
-    Progress, Ticket, Verb,
+    Progress, Ticket, Verb, catalog,
 };
 
 /// How long a drill lasts after the alert.
@@ -28,6 +28,8 @@ pub struct Shift {
     /// The run at the alert, from which the debrief's other runs start.
     at_alert: Simulation,
     alert_s: u32,
+    /// The drill's causes, without those that its system can't have.
+    causes: Vec<Choice>,
     hints: usize,
     diagnosis: Option<Diagnosis>,
 }
@@ -57,8 +59,11 @@ impl Shift {
                 0
             };
         }
+        let mut causes = drill.causes.clone();
+        causes.retain(|it| *it == drill.cause || catalog::can_occur(&it.id, &drill.scenario, simulation.monitoring()));
         Ok(Self {
             alert_s: simulation.now_s(),
+            causes,
             drill,
             at_alert: simulation.clone(),
             simulation,
@@ -193,7 +198,7 @@ impl Shift {
     }
 
     pub fn causes(&self) -> &[Choice] {
-        &self.drill.causes
+        &self.causes
     }
 
     /// Names the cause. The first diagnosis is final, and ends the player's orders.

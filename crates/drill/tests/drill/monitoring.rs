@@ -96,3 +96,30 @@ fn a_kind_without_an_alert_gets_the_measured_error_rate() {
     let error = Shift::start(&own(&OWN_KIND.replace("0s: cut $app $primary", "0s: load 1.1x"))).err().unwrap();
     assert!(error.message.en.contains("0% of the requests fail, and it needs 5%"), "{error:?}");
 }
+
+#[test]
+fn a_dead_process_answers_nothing() {
+    let drill = newest("stuck-virtual-ip", 2);
+    let mut shift = with_orders(&drill.ticket, &[]);
+    let answers = |shift: &Shift| {
+        let log = &shift.monitoring().machine("lb-1").unwrap().log;
+        log.iter().filter(|line| line.at_s > drill.fault_s && matches!(line.message, Message::Answered(_))).count()
+    };
+    shift.advance(10);
+    assert_eq!((answers(&shift), shift.monitoring().machine("lb-1").unwrap().series.latest(Metric::Errors)), (0, None));
+    assert!(shift.give(drill.response[0].clone()));
+    shift.advance(25);
+    assert!(answers(&shift) > 0, "it answers again after a restart");
+}
+
+#[test]
+fn only_causes_that_fit_the_system_are_offered() {
+    for (kind, level, offered, others) in [
+        ("unmonitored-master", 3, "hung-dependency", ["cache-stampede", "bad-rollout", "forgotten-cordon"]),
+        ("dead-node", 2, "full-disk", ["slow-dependency", "stuck-virtual-ip", "zone-loss"]),
+    ] {
+        let shift = with_orders(&newest(kind, level).ticket, &[]);
+        let has = |id: &str| shift.causes().iter().any(|cause| cause.id == id);
+        assert!(has(kind) && has(offered) && !others.into_iter().any(has), "{kind}");
+    }
+}
