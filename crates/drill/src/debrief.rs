@@ -1,7 +1,7 @@
 //! The end of a drill: the player's run beside the run without a response and the reference response, and the score.
 
 use ha_lab_engine::scenario::{Action, Scenario};
-use ha_lab_sim::SimTime;
+use ha_lab_sim::{MachineId, SimTime};
 
 use crate::clue::Signature;
 use crate::review::Runs;
@@ -21,6 +21,9 @@ pub struct Outcome {
     /// The writes that were lost up to each second.
     pub lost_by_second: Vec<u32>,
     pub leftovers: Vec<Leftover>,
+    /// The senders and receivers behind [`Leftover::Network`].
+    #[doc(hidden)]
+    pub cut_links: Vec<(MachineId, MachineId)>,
     /// The dangerous orders, by their index in the journal.
     pub hazards: Vec<(usize, Hazard)>,
     pub monitoring: Monitoring,
@@ -47,6 +50,13 @@ impl Outcome {
 
     pub fn harm(&self) -> u64 {
         self.failed_requests + LOST_WRITE_WEIGHT * self.lost_writes
+    }
+
+    /// The avoided share is cubed. Otherwise, trying one action after another would cost only a few points.
+    pub(crate) fn response_points(&self, nothing: &Self, reference: &Self) -> u32 {
+        let avoidable = nothing.harm().saturating_sub(reference.harm()).max(1);
+        let avoided = nothing.harm().saturating_sub(self.harm()).min(avoidable);
+        (u128::from(Score::FULL.response) * u128::from(avoided).pow(3) / u128::from(avoidable).pow(3)) as u32
     }
 
     /// Whether this run does at most half the harm of another.
@@ -110,12 +120,8 @@ impl Debrief {
     }
 
     /// Returns the points for a run's response: none for the harm of doing nothing, and all for that of the reference.
-    ///
-    /// The avoided share is cubed. Otherwise, trying one action after another would cost only a few points.
     pub fn response_points(&self, outcome: &Outcome) -> u32 {
-        let avoidable = self.nothing.harm().saturating_sub(self.reference.harm()).max(1);
-        let avoided = self.nothing.harm().saturating_sub(outcome.harm()).min(avoidable);
-        (u128::from(Score::FULL.response) * u128::from(avoided).pow(3) / u128::from(avoidable).pow(3)) as u32
+        outcome.response_points(&self.nothing, &self.reference)
     }
 
     pub fn score(&self) -> Score {

@@ -1,6 +1,6 @@
 //! What is still wrong with the system when a drill ends.
 
-use ha_lab_sim::{Status, World};
+use ha_lab_sim::{MachineId, Status, World};
 use ha_lab_systems::ha::ingress::Keepalived;
 use ha_lab_systems::ha::{Ha, Node};
 
@@ -32,9 +32,7 @@ impl Leftover {
             2.. => Some(Self::TwoMasters),
             _ => None,
         });
-        let machines = || monitoring.machines.iter().map(|machine| machine.id);
-        let is_cut = machines().any(|from| machines().any(|to| from != to && !world.network().passes(from, to)));
-        all.extend(is_cut.then_some(Self::Network));
+        all.extend((!cut_links(world, monitoring).is_empty()).then_some(Self::Network));
         for machine in monitoring.in_order() {
             let is_drained = machine.check == Some(Check::Drained) || machine.series.is(Metric::Cordoned);
             let drained = is_drained.then(|| Self::Drained(machine.name.clone()));
@@ -64,4 +62,11 @@ impl Leftover {
         };
         Some(fault(machine.place().to_owned()))
     }
+}
+
+/// Returns each sender and receiver between which the network passes nothing.
+pub(crate) fn cut_links(world: &World<Ha>, monitoring: &Monitoring) -> Vec<(MachineId, MachineId)> {
+    let machines = || monitoring.machines.iter().map(|machine| machine.id);
+    let links = machines().flat_map(|from| machines().map(move |to| (from, to)));
+    links.filter(|(from, to)| from != to && !world.network().passes(*from, *to)).collect()
 }

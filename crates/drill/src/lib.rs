@@ -36,6 +36,7 @@ macro_rules! error {
     };
 }
 
+mod advice;
 mod catalog;
 mod clue;
 mod debrief;

@@ -1,5 +1,6 @@
 //! What each of the player's actions did, found by replaying the incident without it, and what was unsafe.
 
+use crate::advice::Advice;
 use crate::simulation::{Hazard, Simulation};
 use crate::{Drill, Leftover, Order, Outcome, Progress, Verb};
 
@@ -66,6 +67,7 @@ pub struct Review {
     /// The run without any of the actions that are [redundant](Verdict::Redundant) or didn't help.
     pub without_redundant: Cost,
     pub risks: Vec<Risk>,
+    pub(crate) advice: Advice,
 }
 
 impl Risk {
@@ -85,7 +87,7 @@ impl Cost {
     }
 }
 
-fn is_worse(run: &Outcome, other: &Outcome) -> bool {
+pub fn is_worse(run: &Outcome, other: &Outcome) -> bool {
     run.harm() > other.harm() + NOISE_REQUESTS.max(run.harm() * NOISE_PERCENT / 100)
 }
 
@@ -101,26 +103,37 @@ pub struct Runs<'a> {
 impl Runs<'_> {
     pub fn review(&self) -> Review {
         let count = self.player.journal.len().min(MAX_REVIEWED);
-        let mut review = Review { effects: (0..count).map(|index| self.effect(index)).collect(), ..Review::default() };
+        let (effects, least_without): (_, Vec<i64>) = (0..count).map(|index| self.effect(index)).unzip();
+        let mut review = Review { effects, ..Review::default() };
         self.find_redundant(&mut review);
-        review.risks = self.risks(&review.effects);
+        let has_helped = |index: usize| review.effects.get(index).is_none_or(|it| it.verdict == Verdict::Helped);
+        review.risks = self.risks(self.player, &has_helped);
+        review.advice = self.advice(&review, &least_without);
         review
     }
 
     /// Replays the player's run without some of its orders. The others are given at the same times, so they may start sooner.
-    fn without(&self, omitted: &[usize]) -> Outcome {
+    pub fn without(&self, omitted: &[usize]) -> Outcome {
         if omitted.len() == self.player.journal.len() {
             return self.nothing.clone();
         }
+        self.replay(&|index, order| Vec::from_iter((!omitted.contains(&index)).then(|| order.clone())))
+    }
+
+    /// Replays the player's run with the orders that `replace` returns for each index and order of the journal.
+    pub fn replay(&self, replace: &dyn Fn(usize, &Order) -> Vec<Order>) -> Outcome {
         let mut simulation = self.at_alert.clone();
-        for (_, entry) in self.player.journal.iter().enumerate().filter(|(index, _)| !omitted.contains(index)) {
-            simulation.run_until(entry.given_s);
-            simulation.give(entry.order.clone());
+        for (index, entry) in self.player.journal.iter().enumerate() {
+            for order in replace(index, &entry.order) {
+                simulation.run_until(entry.given_s);
+                simulation.give(order);
+            }
         }
         simulation.finish(self.player.monitoring.now_s())
     }
 
-    fn effect(&self, index: usize) -> Effect {
+    /// Returns an action's effect, and the least points without it.
+    fn effect(&self, index: usize) -> (Effect, i64) {
         let (player, without) = (self.player, self.without(&[index]));
         let (entry, later) = (&player.journal[index], &player.journal[index + 1..]);
         let only_in =
@@ -138,7 +151,7 @@ impl Runs<'_> {
         };
         let next = later.first().zip(without.journal.get(index)).filter(|(next, sooner)| next.order == sooner.order);
         let delay_s = next.map_or(0, |(next, sooner)| next.done_s.saturating_sub(sooner.done_s));
-        Effect { verdict, without: Cost::of(&without), delay_s }
+        (Effect { verdict, without: Cost::of(&without), delay_s }, self.least_points(&without, &[]))
     }
 
     /// Finds the actions that seem useless only because each makes up for the other.
@@ -165,12 +178,12 @@ impl Runs<'_> {
         review.without_redundant = Cost::of(&none);
     }
 
-    fn risks(&self, effects: &[Effect]) -> Vec<Risk> {
+    /// Returns a run's risks. `has_helped` takes an index of its journal.
+    pub fn risks(&self, run: &Outcome, has_helped: &dyn Fn(usize) -> bool) -> Vec<Risk> {
         let (drill, mut risks) = (self.drill, Vec::new());
-        for (index, hazard) in &self.player.hazards {
-            let order = &self.player.journal[*index].order;
-            let verdict = effects.get(*index).map(|effect| &effect.verdict);
-            let is_justified = drill.response.contains(order) || matches!(verdict, None | Some(Verdict::Helped));
+        for (index, hazard) in &run.hazards {
+            let order = &run.journal[*index].order;
+            let is_justified = drill.response.contains(order) || has_helped(*index);
             risks.extend(match hazard {
                 Hazard::Interrupts => (!is_justified).then(|| Risk::Needless(order.clone())),
                 Hazard::Unfenced { master, was_alive } => {
@@ -186,7 +199,7 @@ impl Runs<'_> {
             }
             _ => false,
         };
-        risks.extend(self.player.leftovers.iter().filter(is_unsafe).cloned().map(Risk::Left));
+        risks.extend(run.leftovers.iter().filter(is_unsafe).cloned().map(Risk::Left));
         risks
     }
 }

@@ -222,6 +222,7 @@ impl Simulation {
             lost_writes: recorder.lost(),
             lost_by_second: self.lost_by_second,
             leftovers: Leftover::all(self.run.world(), &exporter.monitoring),
+            cut_links: crate::leftover::cut_links(self.run.world(), &exporter.monitoring),
             hazards: self.hazards,
             monitoring: exporter.monitoring,
             journal: self.journal,

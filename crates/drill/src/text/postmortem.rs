@@ -55,7 +55,7 @@ pub fn postmortem(lang: Lang, debrief: &Debrief) -> String {
 pub fn still_broken(lang: Lang, Debrief { player, .. }: &Debrief) -> Vec<String> {
     let mut lines: Vec<String> =
         player.monitoring.alert().map(|firing| alert(lang, Some(firing))).into_iter().collect();
-    lines.extend(player.leftovers.iter().map(|leftover| review::leftover(lang, leftover)));
+    lines.extend(player.leftovers.iter().map(|leftover| review::leftover_of(lang, player, leftover)));
     if lines.is_empty() {
         lines.push(say!(
             lang,
@@ -71,10 +71,13 @@ fn action_items(lang: Lang, debrief: &Debrief) -> Vec<String> {
     let mut items = vec![localized(lang, &best.text).to_owned()];
     let chosen = debrief.prevented.iter().filter(|(choice, run)| choice != best && run.halves(&debrief.nothing));
     items.extend(chosen.map(|(choice, _)| localized(lang, &choice.text).to_owned()));
-    items.extend(
-        (!player.leftovers.is_empty())
-            .then(|| say!(lang, "Repair or put back what is listed above", "修复或恢复上面列出的各项")),
-    );
+    items.extend((!player.leftovers.is_empty()).then(|| {
+        say!(
+            lang,
+            "After the incident, repair what is listed above before it returns to service",
+            "故障处理结束后，先修复上面列出的各项，再让它们重新上线"
+        )
+    }));
     let done = || player.journal.iter().filter(|entry| entry.progress == Progress::Done);
     let last_switch = |(on, off): (Verb, Verb)| {
         let mut switches = done().filter(|entry| [on, off].contains(&entry.order.verb));

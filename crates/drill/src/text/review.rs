@@ -1,13 +1,17 @@
 //! The debrief's sentences: what each action did, what was unsafe, what is still broken, and what rules out a wrong answer.
 
+use ha_lab_sim::MachineId;
 use ha_lab_systems::sort;
 use ha_lab_text::{Lang, count};
 
 use super::{action, clock, glossary, labelled, localized, metric, name, page, progress, value};
 use crate::{
-    Clue, Contradiction, Cost, Debrief, Effect, Group, LOST_WRITE_WEIGHT, Leftover, Message, Order, Outcome, Progress,
+    Clue, Contradiction, Cost, Debrief, Effect, Group, LOST_WRITE_WEIGHT, Leftover, Message, Outcome, Progress,
     REACTION_S, Refusal, Risk, Verb, Verdict,
 };
+
+/// The most links that a sentence names.
+const MAX_LINKS: usize = 6;
 
 /// Returns a verdict in a word or two.
 pub fn verdict(lang: Lang, verdict: &Verdict) -> &'static str {
@@ -55,9 +59,13 @@ pub fn effect(lang: Lang, debrief: &Debrief, index: usize) -> String {
     if entry.refusal == Some(Refusal::MasterDisk) {
         sentences.push(say!(
             lang,
-            "A switchover waits for the master's last writes. Repair its disk, or fence it so that a standby can take over.",
-            "计划切换要等主节点完成最后的写入。应先修复它的磁盘，或将它断电隔离，让备节点接管。"
+            "A switchover waits for the master's last writes.",
+            "计划切换要等主节点完成最后的写入。"
         ));
+    }
+    if let Some((_, order)) = debrief.review.advice.instead.as_ref().filter(|(stopped, _)| *stopped == index) {
+        let order = action(lang, &player.monitoring, order);
+        sentences.push(say!(lang, "Use “{order}” instead.", "应改用“{order}”。"));
     }
     if let Some(Effect { verdict, without, delay_s }) = debrief.review.effects.get(index) {
         let without = compared(lang, *without, player);
@@ -70,8 +78,20 @@ pub fn effect(lang: Lang, debrief: &Debrief, index: usize) -> String {
                 "它让下一个操作推迟了 {delay_s} 秒。"
             ));
         }
+        if matches!(verdict, Verdict::NoEffect | Verdict::Left(_) | Verdict::Harmed) && is_needed(debrief, index) {
+            sentences.push(say!(
+                lang,
+                "Still, leaving it out would have cost you points.",
+                "不过，省去这个操作会让得分更低。"
+            ));
+        }
     }
     sentences.join(words!(lang, " ", ""))
+}
+
+/// Whether the score is lower without the journal's entry with this index.
+fn is_needed(debrief: &Debrief, index: usize) -> bool {
+    debrief.review.advice.needed.contains(&index)
 }
 
 fn reason(lang: Lang, debrief: &Debrief, index: usize) -> Option<String> {
@@ -92,22 +112,47 @@ fn reason(lang: Lang, debrief: &Debrief, index: usize) -> Option<String> {
                 "这是因为{others}也能起到同样的作用。如果都不做，{without}。"
             )
         }
-        Verdict::Repaired(left) => {
-            labelled(lang, words!(lang, "But it repaired this", "但它修复了这个问题"), &leftover(lang, left))
-        }
-        Verdict::Left(left) => {
-            labelled(lang, words!(lang, "It also left this behind", "它还留下了这个问题"), &leftover(lang, left))
-        }
+        Verdict::Repaired(left) => labelled(
+            lang,
+            words!(lang, "But it repaired this", "但它修复了这个问题"),
+            &leftover_of(lang, &debrief.nothing, left),
+        ),
+        Verdict::Left(left) => labelled(
+            lang,
+            words!(lang, "It also left this behind", "它还留下了这个问题"),
+            &leftover_of(lang, player, left),
+        ),
         Verdict::Precaution => say!(
             lang,
             "That is the price of being sure: a master that has stopped reporting may still take writes.",
             "这是为确保安全付出的代价：不再上报数据的主节点，可能仍在接受写入。"
         ),
-        Verdict::NoEffect if effects[index].without.failed_requests != player.failed_requests => {
+        Verdict::NoEffect
+            if effects[index].without.failed_requests != player.failed_requests && !is_needed(debrief, index) =>
+        {
             say!(lang, "That difference is too small to count.", "这点差别小到可以忽略。")
         }
         Verdict::Helped | Verdict::NoEffect | Verdict::Harmed => return None,
     })
+}
+
+/// Describes a defect at the end of a run, with the names of the links that are down.
+pub(super) fn leftover_of(lang: Lang, run: &Outcome, left: &Leftover) -> String {
+    let machine = |id: MachineId| &run.monitoring.machines[id.index()];
+    let link = |&(from, to): &(MachineId, MachineId)| {
+        let is_mutual = run.cut_links.contains(&(to, from));
+        // A pod uses the links of its node.
+        let is_listed = (from < to || !is_mutual) && [from, to].iter().all(|end| machine(*end).group != Group::Pod);
+        is_listed.then(|| format!("{} {} {}", machine(from).name, if is_mutual { "↔" } else { "→" }, machine(to).name))
+    };
+    let links: Vec<String> = run.cut_links.iter().filter_map(link).collect();
+    let (all, listed) = (links.len(), links[..links.len().min(MAX_LINKS)].join(words!(lang, ", ", "、")));
+    match all {
+        _ if *left != Leftover::Network || all == 0 => leftover(lang, left),
+        1 => say!(lang, "The link {listed} is down.", "链路 {listed} 中断。"),
+        ..=MAX_LINKS => say!(lang, "These links are down: {listed}.", "以下链路中断：{listed}。"),
+        _ => say!(lang, "{all} links are down, including {listed}.", "有 {all} 条链路中断，包括 {listed}。"),
+    }
 }
 
 #[rustfmt::skip]
@@ -128,37 +173,49 @@ pub fn leftover(lang: Lang, leftover: &Leftover) -> String {
 }
 
 pub fn risk(lang: Lang, debrief: &Debrief, risk: &Risk) -> String {
+    let player = &debrief.player;
     match risk {
         Risk::Needless(order) => {
-            let order = action(lang, &debrief.player.monitoring, order);
+            let mut given = player.journal.iter().enumerate().filter(|(_, entry)| entry.order == *order);
+            let (is_needed, order) =
+                (given.any(|(index, _)| is_needed(debrief, index)), action(lang, &player.monitoring, order));
+            if is_needed {
+                return say!(lang, "“{order}” interrupted a healthy machine.", "“{order}”中断了一台健康的机器。");
+            }
             say!(
                 lang,
                 "“{order}” interrupted a healthy machine without need.",
                 "“{order}”不必要地中断了一台健康的机器。"
             )
         }
-        // A fence would have cost more points than it saves.
-        Risk::Unfenced { master, was_alive: true }
-            if !debrief.drill.response.contains(&Order::new(Verb::Fence, master)) =>
-        {
-            say!(
-                lang,
-                "You promoted a node while {master} was still master, so both could have taken writes. You didn't need to replace {master} by force.",
-                "{master} 仍是主节点时，你提升了另一个节点，两者可能同时接受写入。这次故障不需要强制替换 {master}。"
-            )
-        }
-        Risk::Unfenced { master, was_alive: true } => say!(
-            lang,
-            "You promoted a node while {master} was still master. Fence the old master first, or both can take writes.",
-            "{master} 仍是主节点时，你提升了另一个节点。应先隔离旧主节点，否则两者可能同时接受写入。"
-        ),
-        Risk::Unfenced { master, was_alive: false } => say!(
-            lang,
-            "You promoted a node without fencing {master}. It was luck that {master} was dead: a silent master can be alive, and cause a split brain.",
-            "你没有隔离 {master} 就提升了另一个节点。{master} 确实已宕机，但这只是运气：失联的主节点可能还活着，造成脑裂。"
-        ),
-        Risk::Left(left) => labelled(lang, words!(lang, "Left behind", "遗留问题"), &leftover(lang, left)),
+        Risk::Unfenced { master, was_alive } => unfenced(lang, debrief, master, *was_alive),
+        Risk::Left(left) => labelled(lang, words!(lang, "Left behind", "遗留问题"), &leftover_of(lang, player, left)),
     }
+}
+
+/// Says what a promotion without a fence has risked, and what to do instead.
+fn unfenced(lang: Lang, debrief: &Debrief, master: &str, was_alive: bool) -> String {
+    let danger = if was_alive {
+        say!(
+            lang,
+            "You promoted a node while {master} was still master, so both could have taken writes.",
+            "{master} 仍是主节点时，你提升了另一个节点，两者可能同时接受写入。"
+        )
+    } else {
+        say!(
+            lang,
+            "You promoted a node while {master} was silent. It was luck that {master} was dead: a silent master can be alive, and cause a split brain.",
+            "{master} 失联时，你提升了另一个节点。{master} 确实已宕机，但这只是运气：失联的主节点可能还活着，造成脑裂。"
+        )
+    };
+    let advice = if debrief.review.advice.fence_first.iter().any(|other| other == master) {
+        words!(lang, " Fence the old master first.", "应先隔离旧主节点。")
+    } else if debrief.drill.response.iter().all(|order| order.verb != Verb::Promote) {
+        words!(lang, " The reference response needs no forced promotion.", "参考处置不需要强制提升。")
+    } else {
+        ""
+    };
+    danger + advice
 }
 
 /// Says how long the alert lasted.

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::sync::Mutex;
 
-use ha_lab_drill::{Debrief, Drill, Kind, LEVELS, Order, Outcome, Risk, Score, Shift, Ticket, Verb, text, verify};
+use ha_lab_drill::{Debrief, Drill, Kind, LEVELS, Order, Outcome, Score, Shift, Ticket, text, verify};
 use ha_lab_test_support::sampling::{on_all_cores, sample_every, sample_or, times};
 use ha_lab_text::Lang;
 
-use crate::{newest, one_of_each_kind, rounds, ticket, with_orders};
+use crate::{newest, one_of_each_kind, rounds, ticket};
 
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
@@ -176,28 +176,4 @@ fn no_log_or_status_announces_the_fault() {
             }
         }
     }
-}
-
-#[test]
-#[ignore = "slow; ./dev ci runs it"]
-fn following_the_advice_to_fence_never_lowers_the_score() {
-    let fences =
-        |ticket: &Ticket| Drill::generate(ticket).unwrap().response.iter().any(|order| order.verb == Verb::Fence);
-    let sample = one_of_each_kind(2).into_iter().filter(fences).take(1).chain([ticket(2, 9042, 3)]).collect();
-    let advised = Mutex::new(0);
-    on_all_cores(sample_or::<Vec<_>>(sample, [1, 2].map(one_of_each_kind).concat()), |ticket| {
-        for promotion in ["promote db-1", "promote db-2", "promote db-3"] {
-            let debrief = with_orders(&ticket, &[promotion]).finish(None);
-            for risk in &debrief.review.risks {
-                if let Risk::Unfenced { master, .. } = risk
-                    && text::review::risk(Lang::En, &debrief, risk).contains("Fence the old master first")
-                {
-                    let fenced = with_orders(&ticket, &[&format!("fence {master}"), promotion]).finish(None).score();
-                    assert!(fenced.total() >= debrief.score().total(), "{ticket:?}, {promotion}: {fenced:?}");
-                    *advised.lock().unwrap() += 1;
-                }
-            }
-        }
-    });
-    assert!(advised.into_inner().unwrap() > 0);
 }

@@ -1,6 +1,7 @@
 //! Tests of generated drills.
 #![cfg(not(target_arch = "wasm32"))]
 
+mod advice;
 mod fairness;
 mod formats;
 mod monitoring;

@@ -102,11 +102,17 @@ fn promoting_without_fencing_is_luck_or_a_split_brain() {
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn a_switchover_that_the_master_aborts_has_failed_and_says_why() {
-    for (number, level, order) in [(5317, 1, "switchover db-1"), (6011, 2, "switchover db-2")] {
+    for (number, level, order, cure) in
+        [(5317, 1, "switchover db-1", "Free disk"), (6011, 2, "switchover db-2", "Fence")]
+    {
         let debrief = with_orders(&Ticket::new(number, level), &[order]).finish(None);
         let entry = &debrief.player.journal[0];
         assert_eq!((entry.progress, entry.refusal), (Progress::Failed, Some(Refusal::MasterDisk)));
-        assert!(review::effect(Lang::En, &debrief, 0).contains("fence it"));
+        let text = review::effect(Lang::En, &debrief, 0);
+        assert!(
+            text.contains("waits for the master's last writes") && text.contains(&format!("Use “{cure}")),
+            "{text}"
+        );
     }
 }
 
@@ -134,4 +140,14 @@ fn the_postmortem_has_the_causal_events_and_what_is_still_broken() {
         assert!(text.contains(part), "{part}: {text}");
     }
     assert!(!text.contains("five times"), "{text}");
+}
+
+#[test]
+#[ignore = "slow; ./dev ci runs it"]
+fn the_links_that_are_still_down_are_named() {
+    let debrief = with_orders(&newest("one-way-partition", 2).ticket, &[]).finish(None);
+    let (app, master) = (&debrief.drill.places[0], &debrief.drill.places[1]);
+    assert!(text::still_broken(Lang::En, &debrief).contains(&format!("The link {master} → {app} is down.")));
+    let broken = text::still_broken(Lang::En, &with_orders(&Ticket::newest(9042, 3), &[]).finish(None)).concat();
+    assert!(broken.matches('↔').count() == 2 && broken.contains("lb-1"), "{broken}");
 }
