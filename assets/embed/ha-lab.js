@@ -132,8 +132,9 @@ if (!customElements.get('ha-lab')) {
 
       // The parser connects the element before reading its content.
       const waits = document.readyState === 'loading' && !SOURCES.some((name) => this.hasAttribute(name));
-      if (waits) document.addEventListener('DOMContentLoaded', () => this.#open(), { signal });
-      else this.#open();
+      if (!waits) return void this.#open();
+      document.addEventListener('DOMContentLoaded', () => this.#open(), { signal });
+      this.#size(this.#firstHeight());
     }
 
     disconnectedCallback() {
@@ -191,7 +192,7 @@ if (!customElements.get('ha-lab')) {
       const name = 'ha-lab-' + [...document.querySelectorAll('ha-lab')].indexOf(this);
       const frame = make('iframe', { loading: 'lazy', title, name }), before = this.#frame;
       [this.#frame, this.#queue, this.#look, this.#shown] = [frame, this.#queue ?? [], '', true];
-      this.#size(before?.offsetHeight ?? (fields.controls === 'none' ? 360 : 560));
+      this.#size(before?.offsetHeight ?? this.#firstHeight());
       before?.remove();
       this.#slot.before(frame);
       this.#box.classList.add('waits');
@@ -272,8 +273,14 @@ if (!customElements.get('ha-lab')) {
       if (own !== null && !isValid) console.warn(`<ha-lab>: height="${own}" is not a length. Try height="560".`);
       this.#box.classList.toggle('sized', isValid);
       if (this.#hasPoster()) wanted = this.#reservedHeight();
-      if (this.#frame && (isValid || wanted)) this.#frame.style.height = isValid ? length : wanted + 'px';
+      if (!runs || !(isValid || wanted)) return;
+      const height = isValid ? length : wanted + 'px';
+      // The box reserves the room until there is a frame.
+      this.#box.style.minHeight = this.#frame ? '' : height;
+      if (this.#frame) this.#frame.style.height = height;
     }
+
+    #firstHeight() { return this.getAttribute('controls') === 'none' ? 360 : 560 }
 
     // The least height of a poster and its lab, so that the page doesn't jump.
     #reservedHeight() {

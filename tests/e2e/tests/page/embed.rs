@@ -404,6 +404,14 @@ fn a_poster_stands_in_until_the_reader_comes_near_and_on_paper() {
 }
 
 #[test]
+fn a_lab_has_its_height_before_the_page_is_parsed() {
+    let content = "<script type=text/yaml>database: 3</script><script>window.first = a.offsetHeight</script>";
+    let server = element_with("height=480", content);
+    let browser = open_browser(&server, DESKTOP);
+    assert_eq!(browser.eval("return [first, a.offsetHeight]"), json!([480, 480]));
+}
+
+#[test]
 fn a_minimal_lab_has_only_the_authors_words_and_colours() {
     let yaml = "<script type=text/yaml>
 database: {nodes: [eins, zwei, drei]}

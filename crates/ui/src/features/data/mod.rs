@@ -5,7 +5,7 @@ mod grid;
 #[cfg(test)]
 mod page_tests;
 
-use ha_lab_engine::scenario::Term;
+use ha_lab_engine::scenario::{Action, Term};
 use ha_lab_text::data::{Labels, texts};
 use ha_lab_view::data::{HistoryLine, history};
 use yew::{Html, html};
@@ -98,12 +98,23 @@ fn operations(lab: &Lab) -> Option<Html> {
         let style = format!("color:var({})", outcome.ink);
         html! { <li><span>{ time }</span>{ " " }{ request }{ " " }<b {style}>{ outcome.text }</b></li> }
     };
-    (lab.can_write() || !lines.is_empty()).then(|| html! {
-        <div class="data-history">
-            <h2>{ labels.word(Term::History) }</h2>
-            <div role="log" aria-label={labels.word(Term::History)} tabindex="0" data-testid="operations">
-                if lines.is_empty() { <p>{ t.invitation }</p> } else { <ol>{ for lines.into_iter().map(line) }</ol> }
+    let scenario = lab.player().scenario();
+    let scheduled = scenario.faults.scheduled.iter().map(|entry| &entry.action);
+    let mut actions = scheduled.chain(scenario.view.buttons.iter().flat_map(|button| &button.actions));
+    // Otherwise, an embedded lab would grow at its first operation.
+    let is_reserved = lab.is_small_frame() && actions.any(Action::is_operation);
+    (lab.can_write() || is_reserved || !lines.is_empty()).then(|| {
+        html! {
+            <div class="data-history">
+                <h2>{ labels.word(Term::History) }</h2>
+                <div role="log" aria-label={labels.word(Term::History)} tabindex="0" data-testid="operations">
+                    if !lines.is_empty() {
+                        <ol>{ for lines.into_iter().map(line) }</ol>
+                    } else if lab.can_write() {
+                        <p>{ t.invitation }</p>
+                    }
+                </div>
             </div>
-        </div>
+        }
     })
 }
