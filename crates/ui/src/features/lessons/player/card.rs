@@ -158,7 +158,7 @@ fn main_button(
             next(lab.lang().challenge().next, challenge.is_some_and(|open| open.is_solved))
         }
         None if state.is_preview => {
-            button(w.back_to_editor, !playback.has_open_turn()).html(&link.effects, Effect::Open(Dialog::LessonEditor))
+            button(w.edit, !playback.has_open_turn()).html(&link.effects, Effect::Open(Dialog::LessonEditor))
         }
         None if course_map::ends_core_path(playback) || leads_to_drill => {
             button(w.go_on_call, !playback.has_open_turn()).html(link, Msg::OpenDrill)
