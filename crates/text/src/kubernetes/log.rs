@@ -103,7 +103,7 @@ pub(crate) fn command_mark(lang: Lang, command: Command, name: &str) -> String {
         Command::Rollout(Release::Working) => words!(lang, "Rollout", "发布").into(),
         Command::Rollout(_) => words!(lang, "Bad release", "错误发布").into(),
         Command::Undo => words!(lang, "Rollback", "回滚").into(),
-        Command::Scale(replicas) => say!(lang, "Scale to {replicas}", "副本数改为 {replicas}"),
+        Command::Scale(replicas) => super::scale_to(lang, replicas),
         Command::Cordon(_) => say!(lang, "Cordon {name}", "{name} 禁止调度"),
         Command::Uncordon(_) => say!(lang, "Uncordon {name}", "{name} 恢复调度"),
         Command::Drain(_) => say!(lang, "Drain {name}", "排空 {name}"),

@@ -101,3 +101,9 @@ pub fn probe_failures(lang: Lang, kind: ProbeKind, failures: u16, threshold: u16
 pub fn roll_out(lang: Lang, version: u32) -> String {
     say!(lang, "Roll out v{version}", "发布 v{version}")
 }
+
+/// Names the change to a number of replicas.
+#[doc(hidden)]
+pub fn scale_to(lang: Lang, replicas: u8) -> String {
+    say!(lang, "Scale to {replicas}", "副本数改为 {replicas}")
+}

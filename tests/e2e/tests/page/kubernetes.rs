@@ -21,7 +21,9 @@ fn the_breakdown_and_why_explain_both_waits() {
 fn on_a_phone_you_roll_out_a_version() {
     let lab = Lab::open_simple("?lang=en&scenario=kubernetes&at=3s", PHONE);
     shows(&lab, "roll-out", "v2");
-    lab.browser.eval("document.querySelector('[data-testid=roll-out]').scrollIntoView({block: 'center'})");
+    let is_in_view = "const {left, bottom} = document.querySelector('[data-testid=roll-out]').getBoundingClientRect();
+        return document.elementFromPoint(left + 9, bottom - 2).dataset.testid";
+    assert_eq!(lab.browser.eval(is_in_view), "roll-out", "the whole cluster fits");
     lab.get("roll-out").click();
     shows(&lab, "caption", "Rolling out v2");
     lab.get("roll-back").wait();

@@ -2,7 +2,7 @@
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Part;
-use ha_lab_text::{node_name, unbroken};
+use ha_lab_text::{kubernetes, node_name, unbroken};
 use ha_lab_view::drawing::fixed::tenths;
 use ha_lab_view::drawing::geometry::Rect;
 use ha_lab_view::export::figure::TextStyle;
@@ -23,6 +23,8 @@ use crate::widgets::styles::{class_list, position_style};
 
 /// The width that a card's first row needs besides the name: its padding, the timer ring and the badge.
 const BESIDE_NAME: f64 = 122.0;
+/// The width of a column that has a client's icon in its middle, and a label beside it.
+const CLIENT_WITH_LABEL: f64 = 170.0;
 
 pub fn view(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
     let (is_large, width, density) = (card.form == Form::Large, name_width(&card.name), lab.plan().density);
@@ -38,6 +40,7 @@ pub fn view(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
         (card.tone.word(), true),
         ("worker", has_shards),
         ("uneasy", card.is_overdue),
+        ("crowded", card.form == Form::Bare && are_clients_crowded(lab)),
         ("host", matches!(lab.part(card.machine), Part::KubernetesNode(_))),
         ("selected", lab.details() && lab.selected() == card.machine),
         ("plain", is_large && !lab.details()),
@@ -57,10 +60,16 @@ pub fn view(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
             { content }
             { flags(card.flags) }
             if let Some(tag) = &card.tag {
-                <span class="edge-tag" style={format!("color:var({})", tag.ink)}>{ tag.text.clone() }</span>
+                <span class="edge-tag" style={format!("color:var({})", tag.ink)}>{ unbroken(&tag.text) }</span>
             }
         </article>
     }
+}
+
+/// Whether the clients have no room for a label beside their icon, so that it takes the icon's place.
+fn are_clients_crowded(lab: &Lab) -> bool {
+    let columns = lab.player().run().layout().clients.len() + lab.plan().gaps().count();
+    lab.plan().width < CLIENT_WITH_LABEL * columns as f64
 }
 
 /// Whether a card opens a menu or the inspector. Clients do only under Details and while you build.
@@ -124,7 +133,7 @@ fn compact(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
         { parts.gauge.map(|rect| place("gauge", rect, gauge::view(lab, machine, &card.gauge, rect))) }
         { parts.control.zip(card.control).map(control) }
         { parts.button.map(|rect| place("card-button", rect, button(rect))) }
-            <>{ for card.insets.iter().map(|(rect, each)| inset(*rect, each, effects)) }</>
+            <>{ for card.insets.iter().map(|(rect, each)| inset(lab, *rect, each, effects)) }</>
     </> }
 }
 
@@ -161,7 +170,7 @@ fn flags(flags: [Option<Flag>; 2]) -> Html {
     html! { <>{ for flags.into_iter().flatten().map(flag) }</> }
 }
 
-pub fn inset(rect: Rect, inset: &Inset, effects: &Callback<Effect>) -> Html {
+pub fn inset(lab: &Lab, rect: Rect, inset: &Inset, effects: &Callback<Effect>) -> Html {
     let (class, colours, content) = match inset {
         Inset::Chip(text, ink, fill) => {
             ("badge", format!(";color:var({ink});background:var({fill})"), text.clone().into())
@@ -175,11 +184,17 @@ pub fn inset(rect: Rect, inset: &Inset, effects: &Callback<Effect>) -> Html {
             ("inset-text", style, text.clone().into())
         }
         Inset::Marks(marks) => ("gauge", String::new(), gauge::marks(marks, rect)),
-        Inset::Button(id, text, action) => (
-            "card-button",
-            String::new(),
-            Button { test_id: (*id).to_owned(), text, ..Button::default() }.html(effects, Effect::Act(action.clone())),
-        ),
+        Inset::Button(id, text, action) => {
+            let mut button = Button { test_id: (*id).to_owned(), text, ..Button::default() };
+            // A sign alone doesn't say what the button does.
+            let title = action.scales_to().map(|replicas| kubernetes::scale_to(lab.lang(), replicas));
+            if let Some(title) = &title {
+                let icon = if text == "+" { Icon::Plus } else { Icon::Minus };
+                button =
+                    Button { icon: Some(icon), text: "", title, disabled: action.scales_to() == Some(0), ..button };
+            }
+            ("card-button", String::new(), button.html(effects, Effect::Act(action.clone())))
+        }
     };
     html! { <div {class} style={position_style(rect) + colours.as_str()}>{ content }</div> }
 }

@@ -22,7 +22,9 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Option<Html>
             <div class="manager-product" style={position_style(frame.header)}>
                 { slots.top(Slot::ManagerSwitch).or_else(|| product(lab.player()).filter(|_| frame.has_header()).map(Html::from)) }
             </div>
-            <section data-testid="manager-record">{ for content.insets.iter().map(|(rect, each)| inset(*rect, each, effects)) }</section>
+            <section data-testid="manager-record">
+                { for content.insets.iter().map(|(rect, each)| inset(lab, *rect, each, effects)) }
+            </section>
         </div>
     })
 }

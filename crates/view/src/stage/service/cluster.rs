@@ -13,7 +13,7 @@ use crate::stage::card::parts::HEIGHTS;
 
 /// The room that the control plane takes beside the grid, or below it.
 pub(super) const PANEL_WIDTH: f64 = 236.0;
-pub(super) const STRIP_HEIGHT: f64 = 52.0;
+pub(super) const STRIP_HEIGHT: f64 = HEIGHTS[2] + 4.0;
 /// The height of a node's row in the panel.
 pub(super) const ROW_HEIGHT: f64 = 27.0;
 /// The height at which a node has room for two rows of pods.
@@ -70,7 +70,7 @@ impl ClusterPlan {
     }
 
     pub fn panel_height(&self) -> f64 {
-        HEIGHTS[3] + self.nodes.len() as f64 * ROW_HEIGHT + 16.0
+        HEIGHTS[3] + (self.nodes.len() + 1) as f64 * ROW_HEIGHT + 16.0
     }
 
     /// Adds the seats of the pods and the control plane to those of a grid of this size. A machine without a pod has an empty card.
@@ -97,7 +97,7 @@ impl ClusterPlan {
             let h = self.panel_height();
             Rect { x: width, y: (height - h) / 2.0, w: PANEL_WIDTH - 12.0, h }
         } else {
-            Rect::centred(width / 2.0, height + 2.0, (width - 6.0).min(560.0), HEIGHTS[1])
+            Rect::centred(width / 2.0, height + 2.0, (width - 6.0).min(560.0), HEIGHTS[2])
         };
         let card = card.transposed_if(is_upright);
         seats.push(Seat {

@@ -64,8 +64,8 @@ fn fit_grid(layout: &Layout, plan: &Plan, room @ Room { height, zoom, .. }: Room
     let all: &[&Measures] = if is_wide { &[&TIGHT, &WIDE] } else { &[&UPRIGHT, &UPRIGHT_WITH_GUTTER] };
     let (open, collapsed) = (room.best(plan, all, Cells::Open), room.best(plan, all, Cells::Collapsed));
     let fits = |size| room.scale_for(size) >= 1.0;
-    let needs_dense =
-        if height > 0.0 { !fits(open.size_with_mechanisms()) } else { may_collapse || !plan.zones.is_empty() };
+    let is_tall = may_collapse || !plan.zones.is_empty() || plan.cluster.is_some();
+    let needs_dense = if height > 0.0 { !fits(open.size_with_mechanisms()) } else { is_tall };
     if !is_wide && !plan.is_editable && needs_dense {
         let grid = room.best(
             plan,

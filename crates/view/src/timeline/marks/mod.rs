@@ -7,6 +7,7 @@ use ha_lab_engine::scenario::ScheduleEntry;
 use ha_lab_sim::{Event, Fault, MachineId, Origin, SimTime};
 use ha_lab_systems::ha::action::{ANY, Row};
 use ha_lab_systems::ha::inspect::short_name;
+use ha_lab_systems::ha::kubernetes::Command::Scale;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::note::{Note, StepDown};
 use ha_lab_systems::ha::protection::BreakerState;
@@ -243,6 +244,10 @@ impl<'a> MarkWriter<'a> {
                     let new: Vec<_> = next.names.into_iter().filter(|name| !mark.names.contains(name)).collect();
                     mark.names.extend(new);
                     mark.machines |= next.machines;
+                    // Several clicks on a paused run change the replicas at the same time, and the last one counts.
+                    if matches!(next.what, What::Fault(_, Fault::Command(_, Command::Kubernetes(Scale(_))))) {
+                        mark.what = next.what;
+                    }
                 }
                 None => marks.push(next),
             }

@@ -22,6 +22,8 @@ use crate::stage::service::mechanism::Mechanism;
 
 /// The height of an endpoint's chip, and the gap between two.
 const CHIP: (f64, f64) = (15.0, 3.0);
+/// The width of the control plane's buttons, when it is a strip.
+const STRIP_BUTTONS: f64 = 136.0;
 
 /// What the control plane believes about a node.
 struct NodeBelief {
@@ -137,7 +139,7 @@ impl Source<'_> {
         if is_panel(&card) {
             (card.header, card.insets) = (Some((w, HEIGHTS[1])), self.panel_rows(cluster, buttons.w));
         } else if self.view.has_buttons {
-            buttons = Rect { x: w - 104.0, y: (h - BUTTON) / 2.0, w: 104.0 - PADDING, h: BUTTON };
+            buttons = Rect { x: w - STRIP_BUTTONS - PADDING, y: h - BUTTON - 4.0, w: STRIP_BUTTONS, h: BUTTON };
             card.header = Some((buttons.x, h));
         }
         let version = cluster.replica_sets.last().map_or(1, |set| set.version + 1);
@@ -146,8 +148,23 @@ impl Source<'_> {
         } else {
             Inset::Button("roll-out", say::roll_out(self.lang, version), Action::Rollout { release: Release::Working })
         };
-        card.insets.extend(self.view.has_buttons.then_some((buttons, button)));
+        if self.view.has_buttons {
+            card.insets.extend(self.replicas(Rect { y: buttons.y - BUTTON - 3.0, ..buttons }, cluster.replicas));
+            card.insets.push((buttons, button));
+        }
         card
+    }
+
+    /// Returns the number of replicas, and the buttons that change it.
+    fn replicas(&self, row: Rect, replicas: u8) -> [(Rect, Inset); 3] {
+        let more = Rect { x: row.right() - BUTTON, w: BUTTON, ..row };
+        let fewer = Rect { x: more.x - BUTTON - 3.0, ..more };
+        let label = Inset::Row(self.lang.kubernetes().replicas.to_owned(), replicas.to_string(), "--ink");
+        [
+            (Rect { y: row.y + 5.0, w: fewer.x - row.x - 6.0, h: 15.0, ..row }, label),
+            (fewer, Inset::Button("fewer-replicas", "−".to_owned(), Action::Scale { apps: replicas - 1 })),
+            (more, Inset::Button("more-replicas", "+".to_owned(), Action::Scale { apps: replicas + 1 })),
+        ]
     }
 
     /// Returns a row with a bar for each node, and one row for the pods that have none.
