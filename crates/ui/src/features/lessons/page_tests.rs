@@ -152,9 +152,9 @@ fn a_turn_changes_the_running_system_and_counts_once_its_goal_is_met() {
 
 #[test]
 fn an_options_action_also_counts_on_the_stage() {
-    let mut page = Headless::open_simple("?lang=en&lesson=kubernetes&step=19");
-    page.assert_says("option-C", "Restart the control plane");
-    attempt(&mut page, "restart-17");
+    let mut page = Headless::open_simple("?lang=en&lesson=kubernetes&step=17");
+    page.assert_says("option-A", "Scale to two pods");
+    attempt(&mut page, "more-replicas");
     page.assert_says("turn-result", "Goal met.");
     assert_eq!(page.lab().player().actions().len(), 1);
 }
