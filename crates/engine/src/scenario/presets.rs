@@ -70,6 +70,7 @@ pub fn presets() -> &'static [Preset] {
         Data:
             "async-loss"
             "silent-fallback"
+            "kafka-acks"
             "power-loss"
             "lost-disk"
             "standby-reads"

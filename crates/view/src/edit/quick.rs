@@ -1,12 +1,14 @@
 //! The two settings of a system that matter most, with a few values for each. They are fields of the settings form.
 
 use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::products::product;
 use ha_lab_engine::scenario::{Scenario, parse};
 use ha_lab_systems::ha::manager::registry::ttl_us;
 use ha_lab_text::{Lang, edit, length};
 use serde_json::{Value, json};
 
 use super::Edit;
+use crate::export::control::with_setting;
 use crate::forms::settings::{self, Control, Draft, Field, Page, Unit};
 
 /// The number of quick settings.
@@ -84,11 +86,24 @@ pub(crate) fn quick_names(scenario: &Scenario, lang: Lang) -> Vec<(&'static str,
 
 /// Returns the quick settings of a scenario.
 pub fn quick_settings(scenario: &Scenario, lang: Lang) -> Vec<QuickSetting> {
-    on_pages(
-        scenario,
-        &[Page::Kubernetes, Page::System, Page::Replication, Page::Failover, Page::Balancer, Page::Machines],
-        lang,
-    )
+    let pages = [Page::Kubernetes, Page::System, Page::Replication, Page::Failover, Page::Balancer, Page::Machines];
+    let mut settings = on_pages(scenario, &pages, lang);
+    if let Some(acks) = kafka_acks(scenario, lang) {
+        settings.truncate(SETTINGS - 1);
+        settings.push(acks);
+    }
+    settings
+}
+
+/// Returns Kafka's `acks`, which its users know instead of a replication mode.
+fn kafka_acks(scenario: &Scenario, lang: Lang) -> Option<QuickSetting> {
+    let kafka = product(scenario.product.as_deref()?).filter(|product| product.name == "kafka")?;
+    let acks = kafka.settings.iter().find(|setting| setting.name == "acks")?;
+    let choice = |value: &str| Some((value.to_owned(), with_setting(scenario, &acks.name, value, lang).ok()?));
+    let choices: Vec<_> = ["0", "1", "all"].into_iter().filter_map(choice).collect();
+    let selected = choices.iter().position(|(_, other)| other.system == scenario.system)?;
+    let explain = if lang == Lang::En { &acks.help.en } else { &acks.help.zh };
+    Some(QuickSetting { name: &acks.name, explain, choices, selected })
 }
 
 /// Returns the quick settings among the fields of some pages.
