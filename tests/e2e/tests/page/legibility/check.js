@@ -1,4 +1,4 @@
-// Finds text that is too small anywhere on the page, and clipped or overlapping text on the stage and timeline.
+// Finds text that is too small anywhere on the page, and clipped, overlapping or covered text on the stage and timeline.
 
 const MIN_FONT_SIZE = 11;
 const MAX_WAIT_FRAMES = 1000;
@@ -6,6 +6,9 @@ const SETTLE_FRAMES = 30;
 const PICTURES = "main .picture, .ribbon";
 // The timeline and a service's stage may not shorten any text. A database's may shorten a sentence, but not a name.
 const NEVER_CLIPPED = ".tiered *, .manager *, .name, .name *, .who b, .site *, .ribbon *";
+
+// The labels with a background of their own.
+const BADGES = ".badge, .edge-tag, .flag, .failed, .alarm";
 
 // Returns the factor by which transforms scale an element.
 function scaleOf(element) {
@@ -50,6 +53,23 @@ function shownPart(line, { element, size }) {
 const overlap = (a, b) =>
   Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1 && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
 
+// Returns the texts and icons that are under a badge.
+function covered(labels) {
+  const problems = [];
+  const isShown = (element) => element.checkVisibility({ visibilityProperty: true, opacityProperty: true });
+  for (const picture of document.querySelectorAll("main .picture")) {
+    const icons = [...picture.querySelectorAll(".box svg:not(.gauge *, .timer)")].filter(isShown)
+      .map((element) => ({ name: "an icon", element, shown: [element.getBoundingClientRect()] }));
+    const words = labels.filter(({ element }) => picture.contains(element)).map((label) => ({ ...label, name: `"${label.text}"` }));
+    for (const badge of [...picture.querySelectorAll(BADGES)].filter(isShown)) {
+      const box = badge.getBoundingClientRect();
+      const under = [...words, ...icons].filter(({ element, shown }) => !badge.contains(element) && shown.some((part) => overlap(part, box)));
+      problems.push(...under.map(({ name }) => `"${badge.textContent.trim()}" covers ${name}`));
+    }
+  }
+  return problems;
+}
+
 window.illegible = () => {
   const all = texts();
   const problems = all
@@ -70,7 +90,7 @@ window.illegible = () => {
       if (shown.some((a) => other.shown.some((b) => overlap(a, b)))) problems.push(`"${text}" overlaps "${other.text}"`);
     }
   });
-  return [...new Set(problems)];
+  return [...new Set([...problems, ...covered(onStage)])];
 };
 
 window.until = async (condition) => {

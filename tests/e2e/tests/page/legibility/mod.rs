@@ -1,4 +1,5 @@
-//! No text is too small, clipped or overlapped in any built-in scenario. `lesson_layout` checks the same in every lesson step.
+//! No text is too small, clipped, overlapped or covered by a badge in any built-in scenario.
+//! `lesson_layout` checks the same in every lesson step.
 
 use std::fs;
 
@@ -107,6 +108,7 @@ fn the_check_finds_scaled_clipped_and_overlapping_text() {
         (".picture { transform: scale(.8) }", " px"),
         (".name span { width: 40px; overflow: hidden }", "\"Dependency\" is clipped"),
         (".placed > .card-state { margin-top: -18px }", "overlaps"),
+        (".placed > .badge { left: 4px !important; top: 4px !important }", "covers an icon"),
     ] {
         assert!(!problems(&lab).contains(problem));
         add_style(&lab, style);
