@@ -1,6 +1,6 @@
 //! The logs side by side: a row for each node, and a column for each position at which some log has a write to show.
 //!
-//! Probes get no column. Once the user has written, neither do the other clients' writes. With shards, these are the logs of the
+//! Probes get a column only in an election. Once the user has written, neither do the other clients' writes. With shards, these are the logs of the
 //! first, which holds `x`.
 
 use ha_lab_engine::player::Player;
@@ -185,6 +185,10 @@ impl Logs<'_> {
                 columns.extend((pos.index >= diverged).then_some(pos.index));
             }
         }
+        // Even a probe's entry decides a vote, so the newest one that some log lacks gets a column.
+        let running = self.replicas.iter().filter(|replica| self.master.is_none() && replica.committed.is_some());
+        let latest = running.map(|replica| replica.log.last()).max();
+        newest.extend(latest.filter(|pos| self.replicas.iter().any(|it| it.log.last() < *pos)).map(|pos| pos.index));
         let mut columns: Vec<u32> = sort::distinct(columns).into_iter().rev().take(capacity * 2 / 3).collect();
         for index in sort::distinct(newest).into_iter().rev() {
             if columns.len() < capacity && !columns.contains(&index) {

@@ -198,3 +198,18 @@ fn the_authors_words_replace_every_word_of_the_logs_and_the_operations() {
         }
     }
 }
+
+#[test]
+fn a_log_that_is_called_shorter_looks_different_from_the_longest() {
+    let mut player = at("scenario: leader-crash\nevents: [3s: write x, 6s: isolate B, 8s: kill A, 8s: heal]", 0);
+    let mut shorter = 0;
+    for ms in (8_000..14_000).step_by(250) {
+        player.seek(SimTime::from_us(ms * 1_000));
+        let rows = LogGrid::of(&player, Lang::En).rows;
+        if rows[1].note.as_ref().is_some_and(|note| note.text == "shorter log") {
+            shorter += 1;
+            assert_ne!(rows[1].cells, rows[2].cells, "{ms} ms");
+        }
+    }
+    assert!(shorter > 0);
+}
