@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::ScheduleEntry;
 use ha_lab_sim::SimTime;
 use ha_lab_view::export::embed;
-use ha_lab_view::timeline::chart::place_labels;
+use ha_lab_view::timeline::chart::{MarkLabel, place_labels};
 use ha_lab_view::timeline::marks::{MarkKind, MarkWriter, TimelineMark, add_cache_expiry};
 use ha_lab_view::timeline::scale::Scale;
 use ha_lab_view::timeline::schedule_marks::min_mark_width;
@@ -71,6 +71,22 @@ fn share_for_labels(lab: &Lab, scale: Scale) -> f64 {
         .map_or(1.0, |entry| scale.share(entry.at).min(1.0 - min_mark_width(lab.env().narrow)))
 }
 
+/// Places the labels. One that leaves no room for a later fault's label gives way.
+fn place_faults_first(
+    mut sizes: Vec<(f64, [f64; 2])>,
+    is_fault: impl Fn(usize) -> bool,
+    width: f64,
+) -> Vec<Option<MarkLabel>> {
+    loop {
+        let places = place_labels(&sizes, width);
+        let covering =
+            |fault: usize| (0..fault).rfind(|other| places[*other].is_some_and(|it| it.span.1 > sizes[fault].0));
+        let without_label = (0..places.len()).filter(|index| is_fault(*index) && places[*index].is_none());
+        let Some(other) = without_label.filter_map(covering).find(|other| !is_fault(*other)) else { return places };
+        sizes[other].1 = [f64::INFINITY; 2];
+    }
+}
+
 /// Renders the marks of one run, and returns their click targets.
 pub fn view(lab: &Lab, Axis { scale, width, .. }: Axis) -> (Html, Vec<ClickTarget>) {
     let marks = marks(lab, scale);
@@ -78,7 +94,8 @@ pub fn view(lab: &Lab, Axis { scale, width, .. }: Axis) -> (Html, Vec<ClickTarge
     let x = |mark: &TimelineMark| scale.share(mark.at) * width;
     let sizes =
         marks.iter().zip(&texts).map(|(mark, [words, names])| (x(mark), [label_width(words), label_width(names)]));
-    let places = place_labels(&sizes.collect::<Vec<_>>(), share_for_labels(lab, scale) * width);
+    let is_fault = |index: usize| matches!(marks[index].kind, MarkKind::Fault | MarkKind::Cut | MarkKind::Freeze);
+    let places = place_faults_first(sizes.collect(), is_fault, share_for_labels(lab, scale) * width);
     let targets = marks.iter().zip(&places).filter_map(|(mark, place)| {
         let (left, right) = place.map_or((x(mark), x(mark)), |place| place.span);
         Some(ClickTarget {
@@ -100,4 +117,19 @@ pub fn view(lab: &Lab, Axis { scale, width, .. }: Axis) -> (Html, Vec<ClickTarge
         }
     });
     (html! { <>{ for marks }</> }, targets)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_fault_gets_its_label_before_an_earlier_command() {
+        let labelled = |faults: [bool; 3]| {
+            let sizes = [10.0, 20.0, 300.0].map(|x| (x, [90.0, 40.0])).to_vec();
+            place_faults_first(sizes, |index| faults[index], 500.0).iter().map(Option::is_some).collect::<Vec<_>>()
+        };
+        assert_eq!(labelled([false, true, false]), [false, true, true]);
+        assert_eq!(labelled([true, true, false]), [true, false, true]);
+    }
 }
