@@ -8,8 +8,10 @@ use super::App;
 use crate::browser::{self, AnimationFrame, Timeout, request_animation_frame};
 use crate::core::{Advance, Event, Lab, Page};
 
-/// The shortest time between two renders that the frame loop causes.
-const TICK_MS: f64 = 100.0;
+/// The time between two renders that the frame loop causes: usually, and at most on a slow device.
+const TICK_MS: (f64, f64) = (100.0, 250.0);
+/// The share of the time that frames with a render may take during playback. The rest keeps the messages moving.
+const RENDER_SHARE: f64 = 0.125;
 
 pub struct FrameLoop {
     on_frame: Callback<f64>,
@@ -19,11 +21,30 @@ pub struct FrameLoop {
     /// `None` if the loop had stopped.
     last_frame_ms: Option<f64>,
     last_render_ms: f64,
+    /// When the frame began whose render is in progress.
+    rendering_since_ms: Option<f64>,
+    /// The moving average of the time that such a frame takes.
+    render_cost_ms: f64,
 }
 
 impl FrameLoop {
     pub fn new(on_frame: Callback<f64>) -> Self {
-        Self { on_frame, request: None, timeout: None, last_frame_ms: None, last_render_ms: 0.0 }
+        Self {
+            on_frame,
+            request: None,
+            timeout: None,
+            last_frame_ms: None,
+            last_render_ms: 0.0,
+            rendering_since_ms: None,
+            render_cost_ms: 0.0,
+        }
+    }
+
+    /// Records that the page has been rendered and laid out.
+    pub fn on_rendered(&mut self) {
+        if let Some(since_ms) = self.rendering_since_ms.take() {
+            self.render_cost_ms += (browser::now_ms() - since_ms - self.render_cost_ms) / 4.0;
+        }
     }
 
     /// Requests a frame, unless one is requested already.
@@ -44,11 +65,13 @@ impl App {
     /// Runs one frame, and returns whether the page needs to be rendered.
     pub(super) fn frame(&mut self, at_ms: f64) -> bool {
         self.frames.request = None;
+        let start_ms = browser::now_ms();
         let elapsed_ms = (at_ms - self.frames.last_frame_ms.replace(at_ms).unwrap_or(at_ms)).max(0.0);
         let is_moving = self.lab.has_started() && self.lab.page() == Page::Lab && self.simulate(at_ms, elapsed_ms);
         let renders = self.is_tick(at_ms) && (is_moving || self.lab.dirty());
         if renders {
             self.frames.last_render_ms = at_ms;
+            self.frames.rendering_since_ms = Some(start_ms);
             self.lab.mark_rendered();
         } else if is_moving {
             // Movement since the last render must be shown, even if this frame is the last one that moves.
@@ -73,7 +96,8 @@ impl App {
     }
 
     fn is_tick(&self, at_ms: f64) -> bool {
-        at_ms - self.frames.last_render_ms >= TICK_MS
+        let affordable_ms = if self.lab.pace().playing { self.frames.render_cost_ms / RENDER_SHARE } else { 0.0 };
+        at_ms - self.frames.last_render_ms >= affordable_ms.clamp(TICK_MS.0, TICK_MS.1)
     }
 
     /// Advances and paints the run, and returns whether it is moving.

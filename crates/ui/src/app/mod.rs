@@ -102,6 +102,7 @@ impl Component for App {
         }
         // Any view can change the space around the stage, so it is measured after every render.
         let measured = Some(measure::Measurement::take(&self.lab));
+        self.frames.on_rendered();
         if measured != self.measured {
             self.measured = measured;
             ctx.link().send_message(Msg::Resized);

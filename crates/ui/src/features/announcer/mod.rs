@@ -41,9 +41,10 @@ impl Feature for Announcer {
         match event {
             Event::RunReplaced => self.restart_at(0),
             Event::Seeked => self.restart_at(lab.player().world().events()),
-            Event::Paint => self.collect(lab),
+            Event::Paint => self.collect_events(lab),
             Event::Tick { at_ms, .. } => {
-                self.collect(lab);
+                self.collect_events(lab);
+                self.collect_state(lab);
                 if !self.queue.is_empty() && at_ms - self.announced_ms >= INTERVAL_MS {
                     self.announced_ms = *at_ms;
                     self.text = self.queue[self.queue.len().saturating_sub(MAX_SENTENCES)..].join(" ");
@@ -73,14 +74,18 @@ impl Announcer {
         self.text.clear();
     }
 
-    /// Queues the sentences for new events, for a service's most important new condition, and for a change in the status.
-    fn collect(&mut self, lab: &Lab) {
+    /// Queues the sentences for new events.
+    fn collect_events(&mut self, lab: &Lab) {
         let new =
             lab.player().story().iter().rev().take_while(|recorded| recorded.order >= self.next_event).take(MAX_EVENTS);
         let sentences: Vec<_> =
             new.filter_map(|recorded| announcement(lab.lang(), &recorded.event, lab.names())).collect();
         self.queue.extend(sentences.into_iter().rev());
         self.next_event = lab.player().world().events();
+    }
+
+    /// Queues the sentences for a service's most important new condition, and for a change in the status.
+    fn collect_state(&mut self, lab: &Lab) {
         let conditions = conditions_at(lab.player());
         let new = conditions.iter().find(|found| !self.conditions.contains(found));
         self.queue.extend(new.map(|new| condition(lab.lang(), new, lab.names())));

@@ -10,11 +10,15 @@ use crate::core::Lab;
 
 /// The circumference of a countdown ring.
 const RING_LENGTH: f64 = std::f64::consts::TAU * 7.0;
+/// The frames between two updates of the rings during playback. They move slowly, and each update repaints the cards.
+const RING_FRAMES: u8 = 3;
 
 /// The canvas of one run's stage.
 pub struct Animation {
     painter: Painter,
     paths: Paths,
+    /// The number of frames since the rings were updated.
+    ring_age: u8,
 }
 
 impl Animation {
@@ -22,7 +26,7 @@ impl Animation {
     pub fn attach(lab: &Lab) -> Option<Self> {
         let mut painter = Painter::new(&lab.id("canvas"))?;
         painter.resize(lab.plan().width, lab.plan().height);
-        Some(Self { painter, paths: Paths::default() })
+        Some(Self { painter, paths: Paths::default(), ring_age: 0 })
     }
 
     /// Whether the canvas is still on the page.
@@ -32,8 +36,11 @@ impl Animation {
 
     /// Paints the messages and the countdown rings at the playhead.
     pub fn paint(&mut self, lab: &Lab) {
-        update_rings(lab);
-        let Self { painter, paths } = self;
+        self.ring_age = (self.ring_age + 1) % RING_FRAMES;
+        if self.ring_age == 0 || !lab.pace().playing {
+            update_rings(lab);
+        }
+        let Self { painter, paths, .. } = self;
         painter.clear();
         lab.stage_view().traffic(lab.pace(), lab.env().reduced_motion, paths, |traffic| match traffic {
             Traffic::Moving(at, mark, label) => {
@@ -50,7 +57,7 @@ impl Animation {
     }
 }
 
-/// Sets the countdown ring on each card. This writes to the DOM directly, because it changes in every frame.
+/// Sets the countdown ring on each card. This writes to the DOM directly, because it changes between renders.
 pub fn update_rings(lab: &Lab) {
     let world = lab.player().world();
     let layout = &world.config().layout;

@@ -3,9 +3,10 @@
 //! Usage: `bench [QUERY]`. Frames are timed for the default scenario and the largest stage.
 //! With `QUERY`, only the frames of that scenario are timed.
 //! `bench views` times only the space-time diagram, the studies of 100 runs and the drills, and `bench loading` only the loading.
-//! `bench why` times only "Why?".
+//! `bench why` times only "Why?", and `bench phone` only the frame rate on a slow phone.
 
 mod loading;
+mod phone;
 mod why;
 
 use std::time::{Duration, Instant};
@@ -42,10 +43,13 @@ fn main() {
     if args == ["why"] {
         return why::run();
     }
+    if args == ["phone"] {
+        return phone::run();
+    }
     if args == ["loading"] {
         return loading::run();
     }
-    assert!(args.len() < 2, "usage: bench [views|loading|why|QUERY]");
+    assert!(args.len() < 2, "usage: bench [views|loading|phone|why|QUERY]");
     if let [query] = args.as_slice() {
         // An address can open paused or playing.
         return frames(query, |lab| {
@@ -61,6 +65,7 @@ fn main() {
         lab.get("file-input").type_text(&file.to_string_lossy());
         lab.wait_until("the largest stage is shown", || lab.machines("").len() > 13);
     });
+    phone::run();
     spacetime();
     hundred_runs();
     drills();
@@ -175,15 +180,29 @@ fn hundred_runs() {
     }
 }
 
-/// Times five drills from the change of address to the alert.
+/// Times five drills from the change of address to the alert, and from the last answer to the debrief.
 fn drills() {
-    let mut seconds = [1, 2, 3, 4, 5].map(|number| {
+    let seconds = [1, 2, 3, 4, 5].map(|number| {
         let (lab, start) = (Lab::open("", DESKTOP), Instant::now());
         lab.browser.eval(&format!("location.hash = 'drill={number}&level=2&v=2'"));
         lab.get("drill-alert").wait();
-        start.elapsed().as_secs_f64()
+        let opening = start.elapsed();
+        lab.get("drill-diagnose").click();
+        let choose = |name: &str| lab.css(&format!("button[data-testid^='drill-{name}-']")).wait().click();
+        choose("place");
+        choose("cause");
+        lab.get("drill-confirm").click();
+        choose("prevention");
+        let start = Instant::now();
+        lab.get("drill-finish").click();
+        lab.get("drill-score").wait();
+        [opening, start.elapsed()].map(|time| time.as_secs_f64())
     });
-    println!("\n{:>10.1} s  opening a drill, the median of five; the goal is 2", quantile(&mut seconds, 0.5));
+    println!();
+    for (index, (name, goal)) in [("opening a drill", 2), ("its debrief", 5)].into_iter().enumerate() {
+        let median = quantile(&mut seconds.map(|times| times[index]), 0.5);
+        println!("{median:>10.1} s  {name}, the median of five; the goal is {goal}");
+    }
 }
 
 fn quantile(values: &mut [f64], share: f64) -> f64 {
