@@ -305,6 +305,7 @@ impl Names {
             (Some(own), _) => own.in_text(),
             (None, Target::Site(index)) => self.clients(lang, index),
             (None, Target::Ingress) => self.part_name(lang, Part::Ingress),
+            (None, Target::Master) if self.dialect != Terminology::Pair => say!(lang, "the leader", "领导者"),
             (None, _) => target(lang, wanted),
         }
     }

@@ -5,7 +5,9 @@
 use ha_lab_engine::explain::Assessment;
 use ha_lab_engine::explain::{ClusterState, Condition, Reason};
 use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::Target;
 use ha_lab_systems::ha::Config;
+use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::measure::{Degradation, Level, ServiceStatus};
 use ha_lab_text::caption::{Caption, Impact, Situation, Step};
 use ha_lab_text::manager::ShardNews;
@@ -76,12 +78,19 @@ impl Narration {
         (caption.also, caption.has_earlier_loss, caption.shards) = (also, has_earlier_loss, shards);
         // Waiting doesn't help clients that are cut off, and the master that is left after a split brain isn't new.
         let is_cut_off = matches!(caption.situation, Situation::Failing(Reason::CutOff(..)));
-        Self {
-            progress: progress
-                .filter(|_| caption.partition.is_none() && !is_cut_off && !player.world().config().is_scripted()),
-            caption,
-        }
+        let has_steps = !player.world().config().is_scripted() && !is_first_election(player, current);
+        Self { progress: progress.filter(|_| has_steps && caption.partition.is_none() && !is_cut_off), caption }
     }
+}
+
+/// Whether an ensemble is getting its first leader, which isn't a failover.
+fn is_first_election(player: &Player, step: Option<Step>) -> bool {
+    let lacks = |role| player.run().resolve(role).is_err();
+    let is_taking_office =
+        || step >= Some(Step::Promote) && player.metrics_recorder().latest_incident(player.now()).is_none();
+    player.world().config().shape().decider == Decider::Members
+        && lacks(Target::OldMaster)
+        && (lacks(Target::Master) || is_taking_office())
 }
 
 /// Returns how far Kubernetes has come in replacing a failed node's pods.

@@ -12,6 +12,8 @@ mod gauge;
 mod legend;
 mod machine_menu;
 mod manager;
+#[cfg(test)]
+mod page_tests;
 mod painter;
 mod picture;
 mod tiers;
@@ -42,8 +44,8 @@ impl Feature for Stage {
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Infallible>) -> Vec<Effect> {
         match event {
             Event::LayoutChanged => self.animations = Default::default(),
-            // A timer that has just appeared would stay full in a paused lab, which gets no further frame.
-            Event::Rendered if !lab.pace().playing => {
+            // A timer that has just appeared is full until it is updated.
+            Event::Rendered => {
                 std::iter::once(&*lab).chain(lab.twin().map(|twin| &twin.lab)).for_each(animation::update_rings);
             }
             Event::Paint => {

@@ -13,7 +13,7 @@ use ha_lab_text::{
 
 use crate::stage::card::cluster::{MemberView, ShardRole, WorkerStatus, WorkerView as ClusterWorkerView};
 use crate::stage::card::lease::Lease;
-use crate::stage::card::node::{Health, NodeView};
+use crate::stage::card::node::{Health, NodeView, leading_log};
 use crate::stage::card::pool::WorkerView;
 use crate::stage::layout::Density;
 
@@ -282,7 +282,8 @@ impl CardFormatter<'_> {
         } else if is_master {
             String::new()
         } else {
-            format!("{} {}", text!(lang, lag), node.lag)
+            // In log entries, like the positions beside it.
+            format!("{} {}", text!(lang, lag), leading_log(self.world).last_index().saturating_sub(node.log.last))
         }
     }
 
