@@ -7,7 +7,7 @@ use ha_lab_systems::ha::action::{ANY, Menu, TargetsMut, USUAL};
 use ha_lab_systems::ha::cluster::EnsembleConfig;
 use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::service::Tier;
-use ha_lab_systems::ha::{Config, Ha, Layout, Node};
+use ha_lab_systems::ha::{Config, Ha, Layout, Node, kubernetes};
 use ha_lab_text::{Label, Lang, Names, Terminology, about, action_label, choice_among};
 
 /// The buttons for one kind of action.
@@ -75,10 +75,21 @@ const SLOW_PERMILLE: u32 = 50_000;
 /// Returns the items of a machine's menu in a service: each fault that is typical of it, or that fault's repair.
 pub fn shortcuts(world: &World<Ha>, machine: MachineId, lang: Lang) -> Vec<(String, Action)> {
     let (layout, state) = (&world.config().layout, world.machine(machine));
-    let Some(process) = state.process().filter(|_| state.status() == Status::Up && world.config().is_service()) else {
-        return Vec::new();
-    };
     let on = Target::of(layout, machine);
+    let name = |action: &Action| {
+        let amount = if matches!(action, Action::Slow { .. }) {
+            choice_among(lang, action, &Names::PLAIN)
+        } else {
+            String::new()
+        };
+        about(lang, action_label(lang, action).name, &amount)
+    };
+    // A pod can be deleted even if it isn't running.
+    let pod = kubernetes::inspect::cluster(world).and_then(|cluster| cluster.pod(machine));
+    let deletion = pod.filter(|pod| !pod.is_terminating).map(|_| Action::DeletePod { on });
+    let Some(process) = state.process().filter(|_| state.status() == Status::Up && world.config().is_service()) else {
+        return deletion.map(|action| (name(&action), action)).into_iter().collect();
+    };
     let mut actions = Vec::new();
     if let Some(keepalived) = process.keepalived() {
         actions.push(if keepalived.is_program_up() { Action::ServiceCrash { on } } else { Action::Restart { on } });
@@ -90,20 +101,12 @@ pub fn shortcuts(world: &World<Ha>, machine: MachineId, lang: Lang) -> Vec<(Stri
     let mut balancers = world.machines().filter_map(|(_, other)| other.process().and_then(Node::balancer));
     let backend = balancers
         .find_map(|balancer| Some(balancer.backends()[balancer.nodes().iter().position(|id| *id == machine)?]));
-    actions.extend(layout.is_pod(machine).then_some(Action::DeletePod { on }));
+    actions.extend(deletion);
     actions.extend(
         backend
             .filter(|_| layout.is_physical(machine))
             .map(|backend| if backend.draining { Action::Ready { on } } else { Action::Drain { on } }),
     );
-    let name = |action: &Action| {
-        let amount = if matches!(action, Action::Slow { .. }) {
-            choice_among(lang, action, &Names::PLAIN)
-        } else {
-            String::new()
-        };
-        about(lang, action_label(lang, action).name, &amount)
-    };
     actions.into_iter().map(|action| (name(&action), action)).collect()
 }
 

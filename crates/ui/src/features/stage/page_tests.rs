@@ -41,3 +41,13 @@ fn a_nodes_log_and_lag_add_up_to_the_masters_log() {
     assert!(number(0, "lag") > 0);
     assert_eq!(number(0, "log") + number(0, "lag"), number(1, "log"));
 }
+
+#[test]
+fn a_pod_on_a_dead_node_can_be_deleted_from_its_menu() {
+    let mut page = Headless::open_simple("?lang=en&lesson=kubernetes&step=4");
+    let pod = page.lab().player().run().layout().service.apps[0];
+    page.apply(crate::core::Effect::ToggleMenu(crate::core::Menu::Machine(pod)));
+    page.assert_says("menu-shortcut", "Delete");
+    page.click("menu-shortcut");
+    page.wait_for("task-result", "Goal met.");
+}
