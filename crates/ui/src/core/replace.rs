@@ -88,6 +88,9 @@ impl Lab {
 
     /// Keeps the user's run until the lesson that is about to replace it ends.
     pub fn begin_lesson(&mut self) {
+        if self.notice() == Some(self.lang.own_systems().is_back) {
+            self.dismiss();
+        }
         // After a reload, the run is still that of an earlier lesson.
         let is_kept = self.before_lesson.is_some() && !self.has_edits();
         if !is_kept && self.has_work() {
