@@ -56,7 +56,9 @@ mod tests {
             assert_eq!(parse(&document.to_string()).as_ref(), Ok(&scenario), "{}", preset.name);
             let mut complete = to_value_with_omitted(&scenario);
             // The vocabulary is not an option that a form switches on.
-            complete.as_object_mut().unwrap().retain(|name, _| !["product", "words"].contains(&name.as_str()));
+            for value in [&mut document, &mut complete] {
+                value.as_object_mut().unwrap().retain(|name, _| !["product", "words"].contains(&name.as_str()));
+            }
             // Without `logs`, the run decides, so it isn't off.
             complete["view"].as_object_mut().unwrap().remove("logs");
             complete["view"].as_object_mut().unwrap().remove("control");
