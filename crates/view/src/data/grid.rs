@@ -1,7 +1,7 @@
 //! The logs side by side: a row for each node, and a column for each position at which some log has a write to show.
 //!
-//! Probes get a column only in an election. Once the user has written, neither do the other clients' writes. With shards, these are the logs of the
-//! first, which holds `x`.
+//! Probes get a column only in an election. Once the user has written, the other clients' writes get none. With shards, these
+//! are the logs of the first, which holds `x`.
 
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Term;
