@@ -341,6 +341,17 @@ fn checkpoints_stay_within_their_size_limit() {
     );
 }
 
+/// A run of 100 hours has 750 checkpoints. If those were thinned for their size, seeking would take twice as long.
+#[test]
+fn a_long_run_of_a_small_system_keeps_all_its_checkpoints() {
+    let mut player = Player::new(crate::scenario::parse(crate::scenario::preset("crash").unwrap().json).unwrap());
+    player.seek(at(450_000));
+    let before = player.checkpoints.bytes();
+    player.seek(at(480_000));
+    let each = player.checkpoints.bytes() - before;
+    assert!(750 * each < limits::CHECKPOINT_BYTES, "{each} bytes each");
+}
+
 /// An overloaded pool has no logs and few machines, yet a thousand of its checkpoints take 200 MiB.
 #[test]
 fn checkpoint_sizes_include_queued_requests() {
@@ -351,7 +362,7 @@ fn checkpoint_sizes_include_queued_requests() {
     assert!(each * limits::CHECKPOINTS > limits::CHECKPOINT_BYTES, "{each} bytes each: they are thinned too late");
 }
 
-/// Measured with a counting allocator, each checkpoint of this service takes about 265 KiB.
+/// Measured with a counting allocator, each checkpoint of this service takes about 240 KiB.
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn checkpoint_sizes_include_a_services_traffic_counts() {
@@ -360,7 +371,7 @@ fn checkpoint_sizes_include_a_services_traffic_counts() {
     let before = player.checkpoints.bytes();
     player.seek(at(330_000));
     let kib = (player.checkpoints.bytes() - before) >> 10;
-    assert!((240..330).contains(&kib), "{kib} KiB");
+    assert!((218..299).contains(&kib), "{kib} KiB");
 }
 
 #[test]

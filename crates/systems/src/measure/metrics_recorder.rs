@@ -80,7 +80,7 @@ impl MetricsRecorder {
         }
     }
 
-    /// Returns the approximate size of the traffic counts. They change all the time, so checkpoints can't share them.
+    /// Returns the approximate size of the traffic counts that checkpoints can't share.
     #[doc(hidden)]
     pub fn traffic_bytes(&self) -> usize {
         self.status.series_bytes() + self.tiers.as_ref().map_or(0, |tiers| tiers.bytes())

@@ -9,6 +9,9 @@ use super::super::metrics::Share;
 use super::slice::{SLICE_US, Slice};
 use super::tracker::{Totals, Tracker};
 
+/// The number of buckets in a page.
+const PAGE: usize = 16;
+
 /// The requests that were first sent in one period. While users send fewer than 40 a second, probes count as requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -90,16 +93,35 @@ impl Counts {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Series {
     bucket_us: Micros,
-    counts: Rc<Vec<Counts>>,
+    /// The buckets, in pages. Usually only the last page changes, so checkpoints share the others.
+    pages: Vec<Rc<[Counts; PAGE]>>,
+    len: usize,
 }
 
 impl Series {
     pub(super) fn new() -> Self {
-        Self { bucket_us: 2 * SLICE_US, counts: Rc::default() }
+        Self { bucket_us: 2 * SLICE_US, pages: Vec::new(), len: 0 }
     }
 
+    /// Returns the size of what a checkpoint doesn't share with the one before it.
     pub(super) fn bytes(&self) -> usize {
-        self.counts.capacity() * size_of::<Counts>()
+        self.pages.len().min(2) * size_of::<[Counts; PAGE]>()
+    }
+
+    fn counts(&self) -> impl Iterator<Item = &Counts> {
+        self.pages.iter().flat_map(|page| page.iter()).take(self.len)
+    }
+
+    fn bucket_mut(&mut self, index: usize) -> &mut Counts {
+        &mut Rc::make_mut(&mut self.pages[index / PAGE])[index % PAGE]
+    }
+
+    fn push(&mut self, counts: Counts) {
+        if self.len.is_multiple_of(PAGE) {
+            self.pages.push(Rc::default());
+        }
+        *self.bucket_mut(self.len) = counts;
+        self.len += 1;
     }
 
     pub(super) fn add(&mut self, slice: &Slice, tracker: &Tracker) {
@@ -121,17 +143,20 @@ impl Series {
     }
 
     fn add_counts(&mut self, at: SimTime, counts: Counts) {
-        let list = Rc::make_mut(&mut self.counts);
         while at.us() / self.bucket_us >= limits::TRAFFIC_BUCKETS as u64 {
-            *list = list.chunks(2).map(|pair| pair.iter().copied().fold(Counts::default(), Counts::then)).collect();
-            self.bucket_us *= 2;
+            let list: Vec<Counts> = self.counts().copied().collect();
+            *self = Self { bucket_us: 2 * self.bucket_us, ..Self::new() };
+            for pair in list.chunks(2) {
+                self.push(pair.iter().copied().fold(Counts::default(), Counts::then));
+            }
         }
         let index = (at.us() / self.bucket_us) as usize;
-        if list.len() <= index {
-            let totals = list.last().map(|last| last.totals).unwrap_or_default();
-            list.resize(index + 1, Counts { totals, ..Counts::default() });
+        while self.len <= index {
+            let totals = self.len.checked_sub(1).map(|last| self.pages[last / PAGE][last % PAGE].totals);
+            self.push(Counts { totals: totals.unwrap_or_default(), ..Counts::default() });
         }
-        list[index] = list[index].then(counts);
+        let bucket = self.bucket_mut(index);
+        *bucket = bucket.then(counts);
     }
 
     /// Returns the buckets up to the end of the last complete slice before `now`. `totals` are those at `now`.
@@ -157,6 +182,6 @@ impl Series {
             latency_us: counts.latency_us.checked_div(counts.served),
             availability: counts.totals.availability(),
         };
-        (0..).zip(self.counts.iter()).map(bucket).collect()
+        (0..).zip(self.counts()).map(bucket).collect()
     }
 }
