@@ -2,13 +2,12 @@
 
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::products::product;
-use ha_lab_engine::scenario::{Scenario, parse};
+use ha_lab_engine::scenario::{Scenario, parse, to_value};
 use ha_lab_systems::ha::manager::registry::ttl_us;
 use ha_lab_text::{Lang, edit, length};
 use serde_json::{Value, json};
 
 use super::Edit;
-use crate::export::control::with_setting;
 use crate::forms::settings::{self, Control, Draft, Field, Page, Unit};
 
 /// The number of quick settings.
@@ -99,9 +98,15 @@ pub fn quick_settings(scenario: &Scenario, lang: Lang) -> Vec<QuickSetting> {
 fn kafka_acks(scenario: &Scenario, lang: Lang) -> Option<QuickSetting> {
     let kafka = product(scenario.product.as_deref()?).filter(|product| product.name == "kafka")?;
     let acks = kafka.settings.iter().find(|setting| setting.name == "acks")?;
-    let choice = |value: &str| Some((value.to_owned(), with_setting(scenario, &acks.name, value, lang).ok()?));
-    let choices: Vec<_> = ["0", "1", "all"].into_iter().filter_map(choice).collect();
-    let selected = choices.iter().position(|(_, other)| other.system == scenario.system)?;
+    // The product's own way to apply a setting would add its code to the first load.
+    let (document, workers) = (to_value(scenario), "/system/cluster/data/workers");
+    document.pointer(workers).filter(|workers| workers["fire_and_forget"] != true)?;
+    let choice = |(name, mode): (&str, &str)| {
+        Some((name.to_owned(), with_value(&document, &format!("{workers}/replication/mode"), mode.into(), &[])?))
+    };
+    let choices: Vec<_> = [("1", "async"), ("all", "sync")].into_iter().filter_map(choice).collect();
+    let selected =
+        choices.iter().position(|(_, other)| other.system == scenario.system).filter(|_| choices.len() > 1)?;
     let explain = if lang == Lang::En { &acks.help.en } else { &acks.help.zh };
     Some(QuickSetting { name: &acks.name, explain, choices, selected })
 }

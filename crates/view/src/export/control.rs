@@ -18,7 +18,7 @@ pub fn positions(scenario: &Scenario, lang: Lang) -> Result<Vec<Scenario>, Strin
     control.values.iter().map(position).collect()
 }
 
-pub(crate) fn with_setting(scenario: &Scenario, key: &str, value: &str, lang: Lang) -> Result<Scenario, String> {
+fn with_setting(scenario: &Scenario, key: &str, value: &str, lang: Lang) -> Result<Scenario, String> {
     let (document, name) = (to_value(scenario), key.trim_start_matches("database.").trim_start_matches("pool."));
     let changed = match scenario.product.as_deref().and_then(product).filter(|product| product.has_setting(name)) {
         Some(product) => {

@@ -27,10 +27,10 @@ fn a_name_is_checked_and_survives_a_changed_setting_and_a_reload() {
 fn kafkas_acks_decides_whether_your_write_survives() {
     let mut page = Headless::open_simple("?lang=en&scenario=kafka-acks&at=28s");
     page.assert_says("operations", "then lost");
-    assert_eq!(page.get("quick-1").children().into_iter().map(|it| it.text()).collect::<Vec<_>>(), ["0", "1", "all"]);
-    page.send(Msg::Select(1, 2));
+    assert_eq!(page.get("quick-1").children().into_iter().map(|it| it.text()).collect::<Vec<_>>(), ["1", "all"]);
+    page.send(Msg::Select(1, 1));
     page.apply(crate::core::Effect::PauseAt(ha_lab_sim::SimTime::from_us(28_000_000)));
     page.wait_for("operations", "got 2");
-    assert_eq!(page.get("quick-1").attribute("data-index"), Some("2"));
+    assert_eq!(page.get("quick-1").attribute("data-index"), Some("1"));
     assert!(!page.text("operations").contains("lost"));
 }
