@@ -162,6 +162,8 @@ fn amounts(form: &mut Form, base: &str, tag: &str, lang: Lang) {
     let at = |field: &str| format!("{base}/{field}");
     let one_of_two = |no: Label, yes: Label| vec![Choice::new(no, json!(false)), Choice::new(yes, json!(true))];
     form.add(&at("both_ways"), s.both_ways, Control::Flag, true);
+    let data = ha_lab_text::data::texts(lang);
+    form.add(&at("delayed"), Label { name: data.delay, explain: data.delay_explain }, Control::Flag, true);
     form.add(&at("full"), s.disk, Control::Choice(one_of_two(s.has_room, s.is_full)), true);
     form.add(&at("hang"), s.requests, Control::Choice(one_of_two(s.requests_fail, s.requests_hang)), true);
     let releases = [Release::Working, Release::Crashing, Release::Failing].map(|release| Choice {

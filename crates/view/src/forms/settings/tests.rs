@@ -65,6 +65,8 @@ fn hidden(document: &Value) -> Vec<String> {
     leaves(document, "", &mut expected);
     let fields = all_fields(document);
     expected.remove("/version");
+    // The product has a menu of its own, above the fields.
+    expected.remove("/product");
     if document.pointer("/system/cluster/manager/zookeeper").is_none() {
         // The election recipe requires ZooKeeper's znodes.
         expected.remove("/system/cluster/data/workers/election");

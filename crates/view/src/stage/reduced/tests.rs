@@ -57,8 +57,10 @@ fn every_word_of_a_minimal_stage_is_a_name_or_can_be_replaced() {
             svg.split("</text>").filter_map(|before| Some(before.rsplit_once('>')?.1.trim())).collect();
         assert!(texts.len() > 2);
         for text in texts {
+            // The user's value has the same name in every language.
+            let words = text.trim_start_matches("x = ").trim_start_matches("x=");
             assert!(
-                all_names.contains(text) || !text.contains(|ch: char| ch.is_ascii_alphabetic()),
+                all_names.contains(text) || !words.contains(|ch: char| ch.is_ascii_alphabetic()),
                 "{}: {text}",
                 preset.name
             );
