@@ -15,7 +15,7 @@ use super::pacing::{MIN_READING_US, hurried_us, speed_permille};
 const NORMAL: u32 = 1_000;
 /// The speed while it isn't known how long a caption lasts, and the lowest one.
 const SLOWEST: u32 = 100;
-/// The real time for which a caption is kept. The page renders it up to a tenth of a second late.
+/// The real time for which a caption is kept. The page usually renders it up to a tenth of a second late.
 const READING_US: Micros = MIN_READING_US + 150_000;
 /// A shorter phase shares the caption before it.
 const BRIEF_US: Micros = 300_000;
