@@ -45,7 +45,7 @@ impl Ending {
 /// Where and how a request failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Fate {
-    /// The machine that rejected the request, or else the one that it spent most of its time on.
+    /// The machine that rejected the request or refused its connection, or else the one that it spent most of its time on.
     pub machine: MachineId,
     /// The machine that sent it there. It is the same machine if the request had come back from a call, or never left its client.
     pub sender: MachineId,
@@ -245,6 +245,12 @@ impl FateRecorder {
         });
         if let Some(request) = requests.min_by_key(|request| (!is_here(request), request.current.1)) {
             request.move_to(now, fate);
+        } else if brief.kind == Kind::Failed {
+            // A refused call takes less time than the work before it, but it is why the request failed.
+            let is_refused = |fate: Fate| (fate.sender, fate.ending) == (from, Ending::Undelivered);
+            if let Some(request) = self.with_number(brief).find(|request| is_refused(request.current.0)) {
+                request.longest.1 = 0;
+            }
         }
     }
 

@@ -38,6 +38,20 @@ fn a_fault_that_no_failover_helps_with_is_named_everywhere() {
     }
 }
 
+#[test]
+fn a_refused_connection_is_blamed_on_the_database_although_the_app_server_took_longer() {
+    let text = "seed: 395
+database: {type: cluster, data: through_the_log}
+router: {dns: {ttl: 6s}}
+cache: {coalesce: true}
+clients: {retry_budget: 10%}
+events: [11514ms: crash_loop A]";
+    let mut player = Player::new(read(text).expect("it is valid"));
+    player.seek(SimTime::from_us(14_700_000));
+    let caption = Narration::of(&player).caption.text(Lang::En, &Names::of(player.world().config()));
+    assert!(!caption.contains("app-") && caption.contains(" A "), "{caption}");
+}
+
 /// Whether a situation is one in which the service has this wait.
 fn agrees(situation: &Situation, wait: Wait) -> bool {
     match (situation, wait) {
