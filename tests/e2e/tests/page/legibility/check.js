@@ -70,6 +70,13 @@ function covered(labels) {
   return problems;
 }
 
+// Returns those of `all` texts that are on the stage or the timeline, each with the boxes that show.
+const labelsOf = (all) => all
+  .filter(({ element }) => element.closest(PICTURES))
+  .map((label) => ({ ...label, shown: label.lines.map((line) => shownPart(line, label)) }));
+
+window.coveredByBadges = () => covered(labelsOf(texts()));
+
 window.illegible = () => {
   const all = texts();
   const problems = all
@@ -78,8 +85,7 @@ window.illegible = () => {
   for (const { text, element } of all) {
     if (text.length === 1 && getComputedStyle(element).textTransform === "math-auto") problems.push(`"${text}" needs a math font`);
   }
-  const onStage = all.filter(({ element }) => element.closest(PICTURES));
-  for (const label of onStage) label.shown = label.lines.map((line) => shownPart(line, label));
+  const onStage = labelsOf(all);
   onStage.forEach(({ text, element, lines, shown }, index) => {
     const picture = element.closest(PICTURES);
     const stage = picture.getBoundingClientRect();

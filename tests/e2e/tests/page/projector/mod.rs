@@ -21,6 +21,7 @@ fn walk_the_course(size: Size) {
             let open = |step: u64| {
                 lab.visit(&format!("?lang={lang}&lesson={name}&step={step}&hall=walk"));
                 lab.css(&format!(".hall[data-step^='{step}/']")).wait();
+                lab.browser.eval(crate::legibility::CHECK);
                 lab.browser.eval(WALK);
             };
             open(1);
@@ -39,7 +40,7 @@ fn walk_the_course(size: Size) {
             }
         }
     }
-    assert!(problems.is_empty(), "out of view or too small:\n{}", problems.join("\n"));
+    assert!(problems.is_empty(), "out of view, too small or covered:\n{}", problems.join("\n"));
     lab.close();
 }
 

@@ -1,4 +1,5 @@
-// Walks the steps of the lesson in the audience window with a clicker's key, and reports what is out of view or too small.
+// Walks the steps of the lesson in the audience window with a clicker's key, and reports what is out of view, too small or covered.
+// It needs legibility/check.js.
 
 const get = (id) => document.querySelector(`[data-testid="${id}"]`);
 const frame = () => new Promise(requestAnimationFrame);
@@ -48,7 +49,7 @@ function problems() {
     const isSmall = (part) => parseFloat(getComputedStyle(part).fontSize) < 0.03 * innerHeight;
     if (name in large && parts.some(isSmall)) found.push(`${name} is too small`);
   }
-  return found;
+  return [...found, ...coveredByBadges()];
 }
 
 // The stage adapts to a new step in the next render, so a problem counts if it is still there afterwards.
