@@ -1,7 +1,7 @@
 //! Lesson playback: the current step, and the transitions between steps.
 //!
 //! The current step always exists. A step with the same snapshot as the previous one doesn't reset the run, so it can
-//! ask about what the user just did.
+//! ask about what the user just did. A step with a program always resets it, because that run was another program's.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use ha_lab_engine::lesson::{Importance, Lesson, Step, Turn, TurnOption, Verdict}
 use ha_lab_sim::SimTime;
 use serde::{Deserialize, Serialize};
 
-use super::{Answers, Grid};
+use super::{Answers, Grid, program};
 
 /// A lesson being played.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -141,6 +141,7 @@ impl Playback {
             if self.progress.on_the_way
                 || current.task.is_some()
                 || next_step.task.is_some()
+                || program::of(next_step).is_some()
                 || self.progress.attempt.is_some()
             {
                 Move::Show(next)
@@ -163,8 +164,11 @@ impl Playback {
             return Some(Move::Show(step));
         }
         let before = (0..step).rfind(|index| self.is_on_path(*index))?;
-        let is_same =
-            self.lesson.steps[before].moment == self.step().moment && !self.has_outcome() && self.step().task.is_none();
+        let previous = &self.lesson.steps[before];
+        let is_same = previous.moment == self.step().moment
+            && !self.has_outcome()
+            && self.step().task.is_none()
+            && program::of(previous).is_none();
         Some(if is_same { Move::Stay(before) } else { Move::Show(before) })
     }
 

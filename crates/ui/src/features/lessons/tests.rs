@@ -1,7 +1,7 @@
 //! Tests of playing and editing a lesson.
 
 use ha_lab_engine::lesson::Lesson;
-use ha_lab_view::lesson::{Draft, Playback};
+use ha_lab_view::lesson::{Draft, Move, Playback};
 
 use super::editor::DRAFT_KEY;
 use super::player::stored_progress;
@@ -100,6 +100,17 @@ fn only_a_chapter_has_a_program() {
         program::original(&playback).is_some()
     };
     assert_eq!([Some("5-code"), Some("./5-code"), None].map(has_program), [true, false, false]);
+}
+
+#[test]
+fn a_step_with_another_program_resets_the_run() {
+    let lesson = Lesson::from_prose(include_str!("../../../../../assets/course/5-code.en.md"), "").unwrap();
+    assert_eq!(lesson.steps[3].moment, lesson.steps[4].moment);
+    let mut playback = Playback::new(lesson, None).unwrap();
+    playback.make(Move::Show(3));
+    assert_eq!(playback.next(), Some(Move::Show(4)));
+    playback.make(Move::Show(4));
+    assert_eq!(playback.back(), Some(Move::Show(3)));
 }
 
 #[test]
