@@ -210,8 +210,13 @@ impl<'a> MarkWriter<'a> {
         let setup_ends =
             if self.names.manager.is_some() { setup_ends.max(crate::export::embed::START) } else { setup_ends };
         for record in events.filter(|record| !sides.places_added_node(record)) {
-            // The request to add a member is repeated until the leader accepts it.
+            // A new node asks to become a member until the leader accepts it.
             let is_repeated = match record.event {
+                Event::Fault { fault: Fault::Command(node, Command::AddNode(_)), .. } => {
+                    joining = Some(node);
+                    false
+                }
+                Event::Fault { fault: Fault::Command(node, Command::BeAdded(_)), .. } => joining == Some(node),
                 Event::Fault { fault: Fault::Command(_, Command::AddMember(node)), .. } => {
                     joining.replace(node) == Some(node)
                 }
@@ -340,5 +345,11 @@ mod tests {
         assert_eq!(labels("scenario: cache-stampede", 11), [load, expiry]);
         let killed = labels("scenario: cache-stampede\nevents: [5s: kill cache-1]", 11);
         assert_eq!(killed, [["cache-1 crashed", "cache-1"]]);
+    }
+
+    #[test]
+    fn a_node_that_keeps_asking_to_join_has_one_mark() {
+        let marks = labels("scenario: leader-crash\nevents: [3s: kill master, 14s: add node]", 26);
+        assert_eq!(marks.iter().filter(|[_, short]| short == "D").count(), 1, "{marks:?}");
     }
 }
