@@ -2,6 +2,7 @@
 
 use ha_lab_engine::causes::Cause;
 use ha_lab_engine::scenario::Action;
+use ha_lab_systems::ha::Part;
 
 use super::layout::{Placement, StageLayout};
 use crate::drawing::geometry::Point;
@@ -20,7 +21,9 @@ pub fn anchors(causes: &[Cause], plan: &StageLayout) -> Vec<(usize, Point)> {
     let mut marks: Vec<(usize, Point)> = Vec::new();
     for (index, cause) in causes.iter().enumerate() {
         for place in plan.places.iter().filter(|place| is_hit(cause, place)) {
-            let mut at = Point::new(place.rect.x, place.rect.y);
+            // The title of a partition's side is just above the clients.
+            let lowered = if matches!(place.part, Part::Client(_)) { SPACING / 2.0 } else { 0.0 };
+            let mut at = Point::new(place.rect.x, place.rect.y + lowered);
             while marks.iter().any(|(other, taken)| *other != index && *taken == at) {
                 at.x += SPACING;
             }
