@@ -54,10 +54,9 @@ fn member(lang: Lang, state: MemberActivity, names: &Names) -> String {
             let left = countdown(lang, left_us);
             say!(lang, "{word} {term} · timeout in {left}", "{word} {term} · {left}后超时")
         }
-        MemberActivity::Stands { term, pre, votes, needed } => {
-            let round = if pre { words!(lang, "pre-vote", "预投票").to_owned() } else { format!("{word} {term}") };
-            format!("{round} · {}", tally(lang, votes, needed))
-        }
+        // The card's badge says that it is a pre-vote.
+        MemberActivity::Stands { pre: true, votes, needed, .. } => tally(lang, votes, needed),
+        MemberActivity::Stands { term, votes, needed, .. } => format!("{word} {term} · {}", tally(lang, votes, needed)),
         _ => doing(lang, NodeActivity::Member(state), names),
     }
 }
