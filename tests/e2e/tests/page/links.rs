@@ -183,7 +183,7 @@ fn thirty_actions_open_to_their_trace_and_a_wrong_hash_is_reported() {
         "moment": 1, "seed": 4_711, "at": 60_000_000, "did": (0..30).map(action).collect::<Value>(),
         "but": {
             "title": [{ "en": "Our orders database", "zh": "订单数据库" }],
-            "story": [{ "en": "Five machines in two rooms, on a bad day.", "zh": "五台机器，两个机房，故障不断的一天。" }],
+            "story": [{ "en": "Five machines in two zones, on a bad day.", "zh": "五台机器，两个机房，故障不断的一天。" }],
             "system": { "master_standby": { "standbys": [4], "recovery_us": [750_000] } },
         },
     });
