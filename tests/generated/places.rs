@@ -20,7 +20,7 @@ use ha_lab_view::playback::narration::Narration;
 use crate::description::Description;
 use crate::generator::generate;
 use crate::naive::SECOND;
-use crate::search::{Findings, search};
+use crate::search::{Findings, check_seeds, search};
 
 const PLACE: &str = "the caption names the tier in which most requests failed";
 const RECOVERY: &str = "the recovery objective is missed exactly if an incident was longer";
@@ -31,6 +31,12 @@ const LOSS: &str = "the loss objective is missed only if more writes were lost";
 #[ignore = "slow; ./dev ci runs it"]
 fn generated_captions_name_where_requests_fail_and_objectives_follow_the_incidents() {
     search(52, generate, check, &[PLACE, RECOVERY, AVAILABILITY, LOSS]);
+}
+
+#[test]
+#[ignore = "slow; ./dev ci runs it"]
+fn generated_captions_name_the_place_while_a_node_restarts() {
+    check_seeds(&[754, 1_007], generate, check, &[PLACE]);
 }
 
 /// The last machine that got, rejected or answered a request. It is `None` for a request that was still moving in the second half of

@@ -109,19 +109,24 @@ impl Assessment {
             }
             _ => false,
         };
-        let situation =
-            (split.or(blocking.clone().filter(|it| !is_redirection(it))).or_else(of_data).or_else(mistaken))
-                .or_else(|| harmless(&conditions).map(Situation::Tiers))
-                .or_else(|| of_cluster(world, false))
-                .or_else(|| recovery(player, incident?))
-                .unwrap_or_else(|| steady_state(world));
+        let situation = (split
+            .or(blocking.clone().filter(|it| !is_redirection(it)))
+            .or_else(of_data)
+            .or_else(mistaken))
+        .or_else(|| harmless(&conditions).map(Situation::Tiers))
+        .or_else(|| of_cluster(world, false))
+        .or_else(|| recovery(player, incident?))
+        .unwrap_or_else(|| match (steady_state(world), point) {
+            // A node has just restarted, and requests don't reach it yet.
+            (Situation::Healthy(..) | Situation::Running, Some(point)) => Situation::Failing(Reason::Unknown(point)),
+            (situation, _) => situation,
+        });
         let (situation, also) = with_context(player, situation, &conditions, incident);
         let also = also.or_else(|| match (blocker, &situation) {
             (Some(Blocker::Stopped(_, mut machines)), Situation::Trouble(_)) => {
                 machines.retain(|id| StopReason::of(world, *id) == Some(StopReason::Starting));
-                (!machines.is_empty())
-                    .then_some(Condition::Starting(machines))
-                    .or_else(|| in_front(place?, &conditions))
+                (place.and_then(|place| in_front(place, &conditions)))
+                    .or_else(|| (!machines.is_empty()).then_some(Condition::Starting(machines)))
             }
             (Some(Blocker::Load(overload)), Situation::Trouble(Trouble::Down(_))) => Some(overload),
             (Some(Blocker::Stopped(..) | Blocker::NoMajority | Blocker::Failover(_) | Blocker::Entry(_)), _) => {
