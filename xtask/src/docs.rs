@@ -22,7 +22,7 @@ const DRAWN_PICTURES: [&str; 3] = [
 /// Builds the site into `target/site`.
 pub fn run(args: &[&str]) -> Result<()> {
     let (address, site) = (preview::address(args)?, paths::output("site"));
-    let halab = halab()?;
+    let halab = e2e::halab()?;
     assemble(&built_page()?, &halab, &site)?;
     if let Some(address) = address {
         preview::set_address(&site, &address)?;
@@ -45,20 +45,12 @@ pub fn pictures() -> Result<()> {
     system::prefer_chinese_font();
     let has_font = cmd("fc-list Roboto").probe().is_some_and(|fonts| !fonts.trim().is_empty());
     ensure!(has_font, "the pictures need the font Roboto (Debian: fonts-roboto-unhinted)");
-    let halab = halab()?;
+    let halab = e2e::halab()?;
     DRAWN_PICTURES.iter().try_for_each(|args| program(&halab).args(args.split(' ')).run())?;
     built_page()?;
     cmd("cargo run --locked --quiet -p ha-lab-e2e --bin pictures")
         .env("FONTCONFIG_FILE", paths::root().join("xtask/fonts.conf"))
         .run()
-}
-
-/// Returns the program that `HALAB` names, or else builds the one that the tests use.
-fn halab() -> Result<PathBuf> {
-    match paths::var("HALAB") {
-        Some(halab) => Ok(paths::root().join(halab)),
-        None => e2e::halab(),
-    }
 }
 
 /// Returns the folder that `HALAB_DIST` names, or else builds the page.

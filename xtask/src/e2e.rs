@@ -75,8 +75,11 @@ pub fn tests(browser: Browser, args: &[&str]) -> Result<Command> {
     Ok(tests)
 }
 
-/// Builds `halab` as the native tests do, and returns its path.
+/// Returns the program that `HALAB` names, or else builds `halab` as the native tests do.
 pub fn halab() -> Result<PathBuf> {
+    if let Some(halab) = var("HALAB") {
+        return Ok(paths::root().join(halab));
+    }
     // Naming a test enables the features of the dev-dependencies, so Cargo reuses what it compiled for the native tests.
     cmd("cargo build --locked --bin halab --test tidy").run()?;
     Ok(paths::program(&paths::target().join("debug"), "halab"))
