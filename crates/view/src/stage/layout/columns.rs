@@ -69,6 +69,11 @@ impl Column {
             None => stage.home = home,
         }
         let most = stage.items.len();
+        // A narrower gap between the groups is better than smaller text.
+        let excess = stage.span(most.max(1), false, sizes) - width;
+        if sizes.narrow && (0.0..=stage.spacing / 2.0).contains(&excess) {
+            stage.spacing -= excess;
+        }
         let rows = (1..most).find(|rows| stage.span(*rows, false, sizes) <= width).unwrap_or(most);
         stage.spread(0.0, width.max(stage.span(rows, false, sizes)), rows, sizes);
         stage
