@@ -50,9 +50,9 @@ fn no_majority(lab: &Lab) -> Html {
         _ => MajorityDecides::Promotions,
     };
     let text = ha_lab_text::cluster::no_majority(lab.lang(), of, quorum.up, quorum.voters);
-    // The warning goes in the free space beside the last client.
+    // The warning goes in the free space beside the last client and its label.
     let clients = lab.plan().places.iter().filter(|place| matches!(place.part, Part::Client(_)));
-    let free_width = lab.plan().width - clients.map(|place| place.rect.right()).fold(0.0, f64::max) - 32.0;
+    let free_width = lab.plan().width - clients.map(|place| place.rect.right()).fold(0.0, f64::max) - 80.0;
     let style = (!lab.env().narrow).then(|| format!("max-width:{}px", whole(free_width.clamp(130.0, 300.0))));
     html! { <p class="alarm pressure" {style} role="status" data-testid="no-majority">{ Icon::Alert.html() }{ text }</p> }
 }
