@@ -122,15 +122,17 @@ impl Assessment {
             (situation, _) => situation,
         });
         let (situation, also) = with_context(player, situation, &conditions, incident);
+        // Where requests fail matters more than which machines are starting.
+        let in_front = place.and_then(|place| in_front(place, &conditions));
+        let also = also.filter(|also| in_front.is_none() || !matches!(also, Condition::Starting(_)));
         let also = also.or_else(|| match (blocker, &situation) {
             (Some(Blocker::Stopped(_, mut machines)), Situation::Trouble(_)) => {
                 machines.retain(|id| StopReason::of(world, *id) == Some(StopReason::Starting));
-                (place.and_then(|place| in_front(place, &conditions)))
-                    .or_else(|| (!machines.is_empty()).then_some(Condition::Starting(machines)))
+                in_front.or_else(|| (!machines.is_empty()).then_some(Condition::Starting(machines)))
             }
             (Some(Blocker::Load(overload)), Situation::Trouble(Trouble::Down(_))) => Some(overload),
             (Some(Blocker::Stopped(..) | Blocker::NoMajority | Blocker::Failover(_) | Blocker::Entry(_)), _) => {
-                in_front(place?, &conditions)
+                in_front
             }
             _ => None,
         });
