@@ -125,13 +125,15 @@ fn isolation(world: &World<Ha>, node: &NodeView, lang: Lang) -> Option<&'static 
     }
 }
 
-/// Says why a master completes no writes, if the status says that they fail.
+/// Says why a master completes no writes, if the status says that they fail, or if no standby is left to confirm them.
 fn blocked_writes(player: &Player, node: &NodeView, lang: Lang) -> Option<&'static str> {
     let NodeActivity::Master { lease_us: None, .. } = node.doing else { return None };
     let (world, config) = (player.world(), player.world().config());
     let status = player.metrics_recorder().status(player.now())?;
     let has_writes = status.level != Level::Down && status.degradation != Some(Degradation::ReadsOnly);
-    if has_writes || matches!(Lease::of(world, node), Some(Lease::Failsafe)) {
+    // The status changes only after requests have gone unanswered for a while.
+    let is_alone = awaits_only_stopped_standbys(world, node);
+    if (has_writes && !is_alone) || matches!(Lease::of(world, node), Some(Lease::Failsafe)) {
         return None;
     }
     let running = config.layout.data.iter().filter(|id| Health::of(world.machine(**id).status()) == Health::Up).count();
@@ -144,7 +146,7 @@ fn blocked_writes(player: &Player, node: &NodeView, lang: Lang) -> Option<&'stat
     let t = gist::blocked_writes(lang);
     Some(if world.machine(node.machine).disk().is_full() {
         t.disk_full
-    } else if running < needed {
+    } else if is_alone || running < needed {
         t.needs_standby
     } else if config.is_service() {
         // The cause may be in any tier.
@@ -154,6 +156,14 @@ fn blocked_writes(player: &Player, node: &NodeView, lang: Lang) -> Option<&'stat
     } else {
         t.none_completes
     })
+}
+
+/// Whether a master needs confirmations, and none of the standbys that could send one is running.
+fn awaits_only_stopped_standbys(world: &World<Ha>, node: &NodeView) -> bool {
+    let data = world.machine(node.machine).process().and_then(Node::data);
+    let is_up = |index: usize| Health::of(world.machine(world.config().layout.data[index]).status()) == Health::Up;
+    data.and_then(|data| Some(data.confirmations(data.as_master()?)))
+        .is_some_and(|awaited| (awaited.needed > 0 || awaited.is_blocked) && !awaited.standbys().any(is_up))
 }
 
 /// Returns a member that is down, if etcd therefore refuses to add this spare (`--strict-reconfig-check`).

@@ -239,8 +239,10 @@ fn a_timeouts_bar_drains() {
 fn a_master_without_a_standby_says_why_writes_fail() {
     let mut run = Run::at("crash", 18_000);
     run.act(Action::MachineCrash { on: Target::Node(2) });
-    run.player.seek(SimTime::from_us(22_000_000));
-    assert_eq!(run.cards(false)[1].line, "writes wait for a standby");
+    for us in [18_100_000, 22_000_000] {
+        run.player.seek(SimTime::from_us(us));
+        assert_eq!(run.cards(false)[1].line, "writes wait for a standby", "at {us}");
+    }
 }
 
 #[test]
