@@ -117,7 +117,7 @@ impl Assessment {
         .or_else(|| of_cluster(world, false))
         .or_else(|| recovery(player, incident?))
         .unwrap_or_else(|| match (steady_state(world), point) {
-            // A node has just restarted, and requests don't reach it yet.
+            // Requests fail although all nodes are healthy, as when they don't yet reach one that has restarted.
             (Situation::Healthy(..) | Situation::Running, Some(point)) => Situation::Failing(Reason::Unknown(point)),
             (situation, _) => situation,
         });
