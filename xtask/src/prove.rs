@@ -43,7 +43,6 @@ const PARTS: &[Step] = &[
         description: "the page's size after wasm-opt",
         run: || with_page(size::check_with_wasm_opt),
     },
-    Step { name: "trunk", description: "the same page from Trunk", run: trunk::check },
     Step {
         name: "package",
         description: "installation without a checkout",
@@ -65,6 +64,8 @@ const PARTS: &[Step] = &[
         description: "the main end-to-end tests in WebKit",
         run: || with_page(|| with_ignored(Browser::WebKit, &e2e::WEBKIT_TESTS)?.run()),
     },
+    // Trunk links the program without split points, so a later part that needs the page would link it again.
+    Step { name: "trunk", description: "the same page from Trunk", run: trunk::check },
     Step { name: "fuzz", description: "fuzzing the import of configurations", run: || fuzz::run(120) },
 ];
 
