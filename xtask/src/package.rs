@@ -139,20 +139,20 @@ fn test_installations(out: &Path, wheel: &Path, commit: &str) -> Result<()> {
     Ok(())
 }
 
-/// Installs an unoptimized `halab` into `root`. The dependencies are compiled once, for all test installations.
+/// Installs a barely optimized `halab` into `root`. The dependencies are compiled once, for all test installations.
 fn cargo_install(directory: &Path, root: &str, source: &[&str]) -> Result<()> {
     let target = paths::target().join("try");
     // Cargo would mistake the sources of an earlier installation for these.
-    let fingerprints = target.join("debug/.fingerprint");
+    let fingerprints = target.join("quick/.fingerprint");
     for name in files::names(&fingerprints).unwrap_or_default().iter().filter(|name| name.starts_with("ha-lab")) {
         files::remove(fingerprints.join(name))?;
     }
-    cmd("cargo install --locked --debug --root")
+    cmd("cargo install --locked --profile quick --root")
         .arg(root)
         .args(source)
         .current_dir(directory)
         .env("CARGO_TARGET_DIR", target)
-        .envs([("CARGO_INCREMENTAL", "0"), ("CARGO_PROFILE_DEV_OPT_LEVEL", "0"), ("CARGO_PROFILE_DEV_DEBUG", "false")])
+        .env("CARGO_INCREMENTAL", "0")
         .env_remove("HALAB_SPLIT")
         .run()
 }
