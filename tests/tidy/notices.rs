@@ -8,7 +8,10 @@ use crate::source::{files, read, root};
 #[test]
 fn the_notices_have_every_direct_dependency_and_only_locked_versions() {
     let [notices, lock] = ["assets/texts/third-party-notices.txt", "Cargo.lock"].map(|file| read(&root().join(file)));
-    let list = notices.lines().take_while(|line| !line.starts_with('=')).filter_map(|line| line.strip_prefix("- "));
+    let list = notices
+        .split("\nLibraries in ")
+        .flat_map(|part| part.lines().take_while(|line| !line.starts_with("--")))
+        .filter_map(|line| line.strip_prefix("- "));
     let listed: Vec<_> = list.filter_map(|line| line.split_once(" (")?.0.split_once(' ')).collect();
     let mut violations = BTreeSet::new();
     for (name, version) in &listed {

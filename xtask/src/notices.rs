@@ -1,16 +1,14 @@
 //! `notices`: generates the licence notices of the libraries in the page and in `halab`.
 //!
-//! cargo-deny lists the crates and their licences, and the texts are the files that each crate ships. The result is
-//! committed, so building needs no tool. It is one of the page's texts, so every copy of the page has it.
+//! cargo-about collects them. The result is committed, so building needs no tool. It is one of the page's texts, so
+//! every copy of the page has it.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::Write as _;
 use std::path::Path;
 
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Result, bail, ensure};
 
 use crate::cmd::{Run as _, cmd, program};
-use crate::{files, paths, tools};
+use crate::{files, tools};
 
 const FILE: &str = "assets/texts/third-party-notices.txt";
 
@@ -19,21 +17,18 @@ pub const IN_PACKAGE: &str = "THIRD-PARTY-NOTICES.txt";
 
 const OWN_LICENCES: [&str; 2] = ["LICENSE-MIT", "LICENSE-APACHE"];
 
-/// The manifests of what is distributed, with the targets in `.github/workflows/release.yml`.
-const PROGRAMS: [(&str, &[&str]); 2] = [
-    ("Cargo.toml", &["x86_64-unknown-linux-gnu", "aarch64-apple-darwin", "x86_64-pc-windows-msvc"]),
-    ("crates/page/Cargo.toml", &["wasm32-unknown-unknown"]),
+/// The names and manifests of what is distributed, with the targets in `.github/workflows/release.yml`.
+const PROGRAMS: [(&str, &str, &[&str]); 2] = [
+    ("the page", "crates/page/Cargo.toml", &["wasm32-unknown-unknown"]),
+    ("halab", "Cargo.toml", &["x86_64-unknown-linux-gnu", "aarch64-apple-darwin", "x86_64-pc-windows-msvc"]),
 ];
-
-/// The lowercase prefixes of the files and folders that hold notices.
-const NAMES: [&str; 6] = ["licen", ".licen", "unlicen", "copying", "copyright", "notice"];
 
 const INTRODUCTION: &str = "\
 HA Lab is licensed under MIT or Apache-2.0, at your option.
 
 The page and halab are compiled from the libraries below, and from Rust's standard library (MIT or Apache-2.0). \
 Each is listed with the licences that it names and the address of its source code, which HA Lab uses unchanged. \
-Their licence texts follow the list.
+Their licence texts follow each list, and HA Lab's own come last.
 ";
 
 pub fn write() -> Result<()> {
@@ -52,124 +47,43 @@ pub fn add_to(package: &Path) -> Result<()> {
 }
 
 fn generate() -> Result<String> {
-    let metadata = cmd("cargo metadata --locked --format-version 1").read()?;
-    let (mut list, mut texts) = (String::new(), Texts::default());
+    // Offline, cargo-about reads only the crates' own files, so its result doesn't depend on their repositories.
+    cmd("cargo fetch --locked --quiet").run()?;
+    let mut notices = INTRODUCTION.to_owned();
+    for (name, manifest, targets) in PROGRAMS {
+        let libraries = program(tools::rust_program("cargo-about")?)
+            .args(["generate", "xtask/about.hbs", "--config", "xtask/about.toml", "--frozen", "--fail"])
+            .args(["--manifest-path", manifest])
+            .args(targets.iter().flat_map(|target| ["--target", target]))
+            .read()?;
+        notices += &section(&format!("Libraries in {name}"), &libraries)?;
+    }
     for file in OWN_LICENCES {
-        texts.add("HA Lab", &files::read_text(file)?);
-    }
-    for (id, licences) in crates()? {
-        let manifest = manifest_path(&metadata, &id).with_context(|| format!("Cargo has no sources of {id}"))?;
-        let (name, fields) = (id.replacen('@', " ", 1), files::read_text(manifest)?);
-        let field = |key: &str| fields.lines().find_map(|line| line.strip_prefix(key)?.strip_prefix(" = "));
-        let address = field("repository").or(field("homepage")).unwrap_or_default().trim_matches('"');
-        writeln!(list, "{}", format!("- {name} ({licences}) {address}").trim_end())?;
-        let folder = manifest.parent().context("a manifest is in a folder")?;
-        for text in texts_of(folder, &licences).with_context(|| format!("found no licence text for {name}"))? {
-            texts.add(&name, &text);
-        }
-    }
-    let mut notices = format!("{INTRODUCTION}\n{list}");
-    for (text, users) in texts.0 {
-        write!(notices, "\n{0}\n{1}\n{0}\n\n{text}\n", "=".repeat(32), Vec::from_iter(users).join(", "))?;
+        notices += &section(&format!("HA Lab: {file}"), &files::read_text(file)?)?;
     }
     Ok(notices)
 }
 
-/// Returns the licences of each third-party crate, by `NAME@VERSION`.
-fn crates() -> Result<BTreeMap<String, String>> {
-    let mut crates = BTreeMap::new();
-    for (manifest, targets) in PROGRAMS {
-        let listing = program(tools::rust_program("cargo-deny")?)
-            .args(["--locked", "--exclude-dev", "--color", "never", "--manifest-path", manifest])
-            .args(targets.iter().flat_map(|target| ["--target", target]))
-            .args(["list", "--layout", "crate"])
-            .read()?;
-        for line in listing.lines().filter(|line| !line.starts_with("ha-lab")) {
-            // For example, "ahash@0.8.12 (2): MIT, Apache-2.0".
-            let parts = line.split_once(' ').and_then(|(id, rest)| Some((id, rest.split_once(": ")?.1)));
-            let (id, licences) = parts.with_context(|| format!("cargo-deny printed '{line}'"))?;
-            crates.insert(id.to_owned(), licences.to_owned());
-        }
+/// Returns a text under a heading, without indentation, which wraps badly on a phone.
+fn section(title: &str, text: &str) -> Result<String> {
+    // If cargo-about finds no licence file, it silently uses the licence's template.
+    if let Some((before, _)) = text.split_once("Copyright (c) <year>") {
+        let libraries = before.rsplit(&"-".repeat(32)).nth(1).unwrap_or(title).trim();
+        bail!("found no copyright notice for {libraries}\n  Add a clarification to xtask/about.toml.");
     }
-    Ok(crates)
-}
-
-/// Finds a crate's manifest in the JSON of `cargo metadata`.
-fn manifest_path<'a>(metadata: &'a str, id: &str) -> Option<&'a Path> {
-    let end = Path::new(&id.replacen('@', "-", 1)).join("Cargo.toml");
-    let values = metadata.split(r#""manifest_path":""#).skip(1).filter_map(|rest| rest.split('"').next());
-    values.map(Path::new).find(|path| path.ends_with(&end))
-}
-
-/// Returns the notices that a crate ships, in files or else in its opening comment. Without any, the crate must be
-/// available under Apache-2.0, whose text names no copyright holder.
-fn texts_of(folder: &Path, licences: &str) -> Result<Vec<String>> {
-    let mut texts = Vec::new();
-    for name in files::names(folder)? {
-        if NAMES.iter().any(|prefix| name.to_lowercase().starts_with(prefix)) {
-            let path = folder.join(name);
-            if path.is_dir() {
-                texts.extend(files::read_tree(path)?.into_values());
-            } else {
-                texts.push(files::read(path)?);
-            }
-        }
-    }
-    if !texts.is_empty() {
-        return Ok(texts.iter().map(|bytes| String::from_utf8_lossy(bytes).into_owned()).collect());
-    }
-    let code = files::read_text(folder.join("src/lib.rs"))?;
-    let comment = code.strip_prefix("/*").and_then(|rest| rest.split("*/").next());
-    if let Some(comment) = comment.filter(|comment| comment.contains("Copyright")) {
-        return Ok(vec![comment.replace("\n * ", "\n")]);
-    }
-    ensure!(licences.split(", ").any(|licence| licence == "Apache-2.0"), "it ships none for {licences}");
-    Ok(vec![files::read_text(paths::root().join("LICENSE-APACHE"))?])
-}
-
-/// Each distinct text, with the libraries that have it.
-#[derive(Default)]
-struct Texts(Vec<(String, BTreeSet<String>)>);
-
-impl Texts {
-    fn add(&mut self, library: &str, text: &str) {
-        if let Some((_, users)) = self.0.iter_mut().find(|(old, _)| old.split_whitespace().eq(text.split_whitespace()))
-        {
-            users.insert(library.to_owned());
-        } else {
-            let lines: Vec<_> = text.trim().lines().map(|line| line.trim().replace('\t', " ")).collect();
-            self.0.push((lines.join("\n"), BTreeSet::from([library.to_owned()])));
-        }
-    }
+    let lines: Vec<_> = text.trim().lines().map(|line| line.trim().replace('\t', " ")).collect();
+    Ok(format!("\n{0}\n{title}\n{0}\n\n{1}\n", "=".repeat(32), lines.join("\n")))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::files::TempDir;
 
     #[test]
-    fn texts_are_merged_only_if_they_have_the_same_words() {
-        let mut texts = Texts::default();
-        for (library, text) in [("a", "Copyright A\r\n"), ("b", "  Copyright\nA"), ("c", "Copyright C")] {
-            texts.add(library, text);
-        }
-        let users: Vec<_> = texts.0.iter().map(|(text, users)| (text.as_str(), users.len())).collect();
-        assert_eq!(users, [("Copyright A", 2), ("Copyright C", 1)]);
-    }
-
-    #[test]
-    fn a_crate_needs_a_notice_of_its_own_unless_it_allows_apache() -> Result<()> {
-        let temp = TempDir::new("notices")?;
-        let add = |name: &str, text: &str| files::write_tree(&temp.0, &[(name.into(), text.into())].into());
-        add("src/lib.rs", "")?;
-        assert!(texts_of(&temp.0, "MIT").is_err());
-        assert!(texts_of(&temp.0, "MIT, Apache-2.0")?[0].contains("Apache License"));
-        add("src/lib.rs", "/*\n * Copyright A\n */ fn a() {}")?;
-        assert_eq!(texts_of(&temp.0, "MIT")?[0].trim(), "Copyright A");
-        add("NOTICE.md", "B")?;
-        add(".licenses/MIT", "C")?;
-        assert_eq!(texts_of(&temp.0, "MIT")?, ["C", "B"]);
-        Ok(())
+    fn a_licence_without_a_copyright_holder_is_refused() {
+        let text = |holder| format!("{0}\nMIT License: a 1.0\n{0}\n\n  Copyright (c) {holder}\r\n", "-".repeat(32));
+        assert!(section("All", &text("2020 A")).unwrap().ends_with("\nCopyright (c) 2020 A\n"));
+        let error = section("All", &text("<year> <copyright holders>")).unwrap_err();
+        assert!(error.to_string().contains("for MIT License: a 1.0\n"), "{error}");
     }
 }

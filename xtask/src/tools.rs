@@ -67,6 +67,7 @@ fn install_rust_package(pin: &Pin, directory: &Path) -> Result<()> {
         .arg(package)
         // The lock file of wasm-bindgen-cli names a version of a crate that is missing from the registry.
         .args((name != "wasm-bindgen-cli").then_some("--locked"))
+        .args((name == "cargo-about").then_some("--features=cli"))
         .env("CARGO_PROFILE_DEV_DEBUG", "false")
         .env("CARGO_TARGET_DIR", &build)
         .run_to_stderr()?;
