@@ -135,12 +135,7 @@ impl Lab {
         let start = Instant::now();
         while !condition() {
             if start.elapsed() > timeout {
-                let screenshot = self.shot_of_failure();
-                let errors = self.browser.errors().join("\n  ");
-                panic!(
-                    "timed out after {timeout:?} waiting until {description}\n  screenshot: {}\n  {errors}",
-                    screenshot.display()
-                );
+                self.fail(&format!("timed out after {timeout:?} waiting until {description}"));
             }
             pace::poll_delay(&self.browser, start);
         }
@@ -280,10 +275,13 @@ impl Lab {
         path
     }
 
-    /// Saves a screenshot named after the current test.
-    fn shot_of_failure(&self) -> PathBuf {
-        let thread = thread::current();
-        self.shot(&format!("failed-{}", thread.name().unwrap_or("main").replace("::", "-")))
+    /// Fails the test, with the console's errors and a screenshot that is named after it.
+    fn fail(&self, reason: &str) -> ! {
+        // A browser that hangs makes the screenshot panic too, which would hide the reason.
+        eprintln!("{reason}");
+        let screenshot =
+            self.shot(&format!("failed-{}", thread::current().name().unwrap_or("main").replace("::", "-")));
+        panic!("{reason}\n  screenshot: {}\n  {}", screenshot.display(), self.browser.errors().join("\n  "));
     }
 
     /// Checks the console for errors. Every test ends with this call.
@@ -319,12 +317,7 @@ impl Locator<'_> {
                 pace::poll_delay(&self.lab.browser, start);
             }
         }
-        result.unwrap_or_else(|| {
-            panic!(
-                "timed out waiting until {description}: {last_error}\n  screenshot: {}",
-                self.lab.shot_of_failure().display()
-            )
-        })
+        result.unwrap_or_else(|| self.lab.fail(&format!("timed out waiting until {description}: {last_error}")))
     }
 
     pub fn click(&self) {
