@@ -14,7 +14,7 @@ jobs:
   run:
     name: ./dev ${{ inputs.command }}
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 360
     permissions:
       contents: read
     # As root on Debian, ./dev installs the browsers and other packages that it needs.
