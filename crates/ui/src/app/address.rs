@@ -10,6 +10,7 @@ use super::startup::Restored;
 use crate::browser::{self, Storage};
 use crate::core::request::{self, SNAPSHOT_PREFIX};
 use crate::core::{Dialog, HistoryEntry, Lab, Page};
+use crate::features::{lesson_query, record_lesson_request};
 
 /// The storage key of the snapshot that this tab last wrote or opened.
 const LAST_SNAPSHOT: &str = "address";
@@ -24,6 +25,8 @@ pub struct AddressBar {
     snapshot: String,
     /// The fragment when the address was last read or written.
     seen_hash: Option<String>,
+    /// The query at that time.
+    seen_query: Option<String>,
     /// How links refer to the current scenario. Finding out is slow, so it is cached.
     origin: Option<PresetDiff>,
     restored: Option<Restored>,
@@ -69,9 +72,10 @@ impl AddressBar {
         self.origin = None;
     }
 
-    /// Whether Back or Forward has led to an entry with the same address, for which no `hashchange` event arrives.
-    pub fn has_only_new_state(&self) -> bool {
-        self.seen_hash == Some(browser::hash()) && !self.is_current()
+    /// Whether Back or Forward has led to an entry for which `hashchange` may not fire: one with the same fragment,
+    /// or with another query.
+    pub fn has_moved_without_hashchange(&self) -> bool {
+        (self.seen_hash == Some(browser::hash()) || self.seen_query != Some(browser::search())) && !self.is_current()
     }
 
     /// Whether the browser is still at the entry that was last read or written. It leaves an entry before it sends the event.
@@ -130,8 +134,12 @@ impl AddressBar {
         // A random distance keeps this run apart from those of the entries before a reload.
         let is_new_run = std::mem::take(&mut self.has_new_run) || lesson != self.entry.lesson;
         let run = self.entry.run + if is_new_run { 1 + (browser::random() * 1e9) as u64 } else { 0 };
+        let has_moved = !self.is_arriving && lab.has_started() && lesson != self.entry.lesson;
+        let query = has_moved.then(|| lesson_query(&self.entry.lesson, &lesson)).flatten();
+        let url = query.map(|query| format!("{}{query}{}", browser::page_url(), hash.unwrap_or(&browser::hash())));
         let entry = HistoryEntry { run, has_course_map: lab.dialog() == Some(Dialog::Course), lesson };
-        let is_written = browser::write_history(Some(&entry.to_state()), hash, is_new_entry && lab.has_started());
+        let is_written =
+            browser::write_history(Some(&entry.to_state()), url.as_deref().or(hash), is_new_entry && lab.has_started());
         (self.entry, self.is_arriving) = (entry, false);
         self.mark_seen();
         is_written
@@ -139,6 +147,11 @@ impl AddressBar {
 
     fn mark_seen(&mut self) {
         (self.seen_hash, self.seen_state) = (Some(browser::hash()), browser::history_state());
+        // A query that changes without a page load is not a request: a reload must restore the reader's answers.
+        let query = browser::search();
+        if self.seen_query.replace(query.clone()).is_some_and(|seen| seen != query) {
+            record_lesson_request(&query);
+        }
     }
 
     /// Completes the browser's current entry, after the features have opened what it leads to.

@@ -87,6 +87,29 @@ fn a_lesson_in_the_address_has_one_entry_for_each_step() {
 }
 
 #[test]
+fn the_query_follows_the_step_and_a_reload_keeps_the_answers() {
+    let query = |step: u8| format!("?lang=en&lesson=who-may-write&step={step}");
+    let mut page = Headless::open_simple(&query(1));
+    page.click("lesson-next");
+    page.wait_for("choice-A", "");
+    page.click("choice-A");
+    page.reload();
+    assert!(page.has("why-A"), "the answer is kept");
+    assert_eq!((place(&page), browser::search()), ("step 2".into(), query(2)));
+
+    page.back();
+    page.reload();
+    assert_eq!((place(&page), browser::search()), ("step 1".into(), query(1)));
+    page.forward();
+    assert!(page.has("why-A"), "the answer is still kept");
+
+    page.click("lesson-leave");
+    assert_eq!(browser::search(), "?lang=en");
+    page.visit(&query(1));
+    assert_eq!(place(&page), "step 1", "the first link works again");
+}
+
+#[test]
 fn a_scenario_from_the_map_is_one_entry_and_back_returns_to_the_run_before() {
     let mut page = Headless::open_simple("?lang=en");
     page.click("kill-0");

@@ -154,7 +154,7 @@ impl App {
             }
             Msg::Fetched(group, features) => self.on_fetched(group, features),
             Msg::Resized => measure::fit(&mut self.lab),
-            Msg::Traversed if self.lab.is_embedded() || !self.address.has_only_new_state() => return false,
+            Msg::Traversed if self.lab.is_embedded() || !self.address.has_moved_without_hashchange() => return false,
             Msg::AddressChanged | Msg::Traversed => self.read_address(),
             Msg::Effect(effect) => self.apply(effect),
             Msg::Feature(envelope) => {

@@ -17,13 +17,20 @@ type Task = Rc<Cell<Option<Box<dyn FnOnce()>>>>;
 
 #[derive(Default)]
 struct Entry {
+    search: String,
     hash: String,
     state: Option<String>,
 }
 
+impl Entry {
+    fn new(address: &str, state: Option<&str>) -> Self {
+        let (search, hash) = address.split_at(address.find('#').unwrap_or(address.len()));
+        Self { search: search.into(), hash: hash.into(), state: state.map(str::to_owned) }
+    }
+}
+
 #[derive(Default)]
 struct Window {
-    search: String,
     /// The history's current entry, those that Back leads to, and those that Forward leads to, each with the nearest last.
     entry: Entry,
     earlier: Vec<Entry>,
@@ -54,14 +61,13 @@ thread_local! {
 
 /// Replaces the window with a new one at this address, such as `?lang=en#numbers`. The storage stays.
 pub fn load(address: &str) {
-    let (search, hash) = address.split_at(address.find('#').unwrap_or(address.len()));
-    WINDOW.set(Window { search: search.into(), entry: Entry { hash: hash.into(), state: None }, ..Window::default() });
+    WINDOW.set(Window { entry: Entry::new(address, None), ..Window::default() });
 }
 
 /// Replaces the window with a new one that has the same address and history.
 pub fn reload() {
-    let Window { search, entry, earlier, later, .. } = WINDOW.take();
-    WINDOW.set(Window { search, entry, earlier, later, ..Window::default() });
+    let Window { entry, earlier, later, .. } = WINDOW.take();
+    WINDOW.set(Window { entry, earlier, later, ..Window::default() });
 }
 
 /// Goes to the previous or the next entry of the history. Returns false if there is none.
@@ -69,7 +75,7 @@ pub fn traverse(is_forward: bool) -> bool {
     WINDOW.with_borrow_mut(|Window { entry, earlier, later, has_new_hash, .. }| {
         let (from, to) = if is_forward { (later, earlier) } else { (earlier, later) };
         let Some(next) = from.pop() else { return false };
-        *has_new_hash |= next.hash != entry.hash;
+        *has_new_hash |= next.hash != entry.hash && next.search == entry.search;
         to.push(std::mem::replace(entry, next));
         true
     })
@@ -80,7 +86,7 @@ pub fn hash() -> String {
 }
 
 pub fn search() -> String {
-    WINDOW.with_borrow(|window| window.search.clone())
+    WINDOW.with_borrow(|window| window.entry.search.clone())
 }
 
 pub fn page_url() -> String {
@@ -91,8 +97,10 @@ pub fn history_state() -> Option<String> {
     WINDOW.with_borrow(|window| window.entry.state.clone())
 }
 
-pub fn write_history(state: Option<&str>, new_hash: Option<&str>, push: bool) -> bool {
-    let entry = Entry { hash: new_hash.map_or_else(hash, str::to_owned), state: state.map(str::to_owned) };
+pub fn write_history(state: Option<&str>, url: Option<&str>, push: bool) -> bool {
+    let url = url.map_or_else(hash, str::to_owned);
+    let address = url.strip_prefix(&page_url()).map_or_else(|| format!("{}{url}", search()), str::to_owned);
+    let entry = Entry::new(&address, state);
     WINDOW.with_borrow_mut(|window| if push { window.push(entry) } else { window.entry = entry });
     true
 }

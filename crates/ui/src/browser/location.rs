@@ -43,13 +43,13 @@ pub fn history_state() -> Option<String> {
 
 /// Sets the history's current entry without navigating, or adds one. Returns whether the browser allowed it.
 ///
-/// Without a fragment, the address stays as it is.
-pub fn write_history(state: Option<&str>, hash: Option<&str>, push: bool) -> bool {
+/// `url` is a fragment or a whole address. Without it, the address stays as it is.
+pub fn write_history(state: Option<&str>, url: Option<&str>, push: bool) -> bool {
     let (Ok(history), state) = (window().history(), JsValue::from(state)) else { return false };
     let written = if push && !is_framed() {
-        history.push_state_with_url(&state, "", hash)
+        history.push_state_with_url(&state, "", url)
     } else {
-        history.replace_state_with_url(&state, "", hash)
+        history.replace_state_with_url(&state, "", url)
     };
     written.is_ok()
 }

@@ -39,7 +39,10 @@ mod why;
 mod years;
 
 pub use self::code::LEVEL_FIELD;
-pub use self::lessons::{QUERY_FIELDS as LESSON_FIELDS, TAB_KEYS as LESSON_KEYS};
+pub use self::lessons::{
+    QUERY_FIELDS as LESSON_FIELDS, TAB_KEYS as LESSON_KEYS, query_after_move as lesson_query,
+    record_request as record_lesson_request,
+};
 use crate::core::{Lab, Registry};
 
 /// Features that are fetched together, after the main module. `docs/build.md` explains the choice.

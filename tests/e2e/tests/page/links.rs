@@ -86,6 +86,26 @@ fn back_and_forward_move_through_the_course_map_and_a_lesson() {
     lab.close();
 }
 
+#[test]
+fn the_address_follows_a_lesson_that_it_opened() {
+    let lab = Lab::open_simple("?lang=en&lesson=1-availability&step=1", DESKTOP);
+    let at_step = |step| {
+        lab.css(&format!("[data-testid='lesson-step'][data-step='{step}']")).wait();
+        assert_eq!(lab.browser.eval("return new URLSearchParams(location.search).get('step')"), step);
+    };
+    at_step("1");
+    lab.get("lesson-next").click();
+    at_step("2");
+    lab.get("lesson-leave").click();
+    lab.get("lesson-step").wait_gone();
+    assert_eq!(lab.browser.eval("return location.search.includes('lesson')"), false);
+    for step in ["2", "1"] {
+        lab.browser.eval("history.back()");
+        at_step(step);
+    }
+    lab.close();
+}
+
 /// A browser changes the address at once, but fires `hashchange` later. On a busy machine, the page saves in between.
 #[test]
 fn a_changed_address_is_not_overwritten_before_its_event() {

@@ -29,6 +29,7 @@ use yew::{Html, html};
 use self::editor::{DraftMsg, Editor};
 use self::homework::{Homework, hand_in};
 use self::player::{LessonPlayer, card, chapter, course_map, page, prediction, program, subject};
+pub use self::player::{query_after_move, record_request};
 use self::presenter::{Presenter, audience, column};
 use crate::browser;
 use crate::core::{Dialog, Effect, Event, Feature, Key, Lab, Link, Mode, Page, Shortcut, Slot, Slots};

@@ -5,6 +5,7 @@ use ha_lab_view::lesson::{Move, Playback};
 
 use super::address::Start;
 use super::{Change, LessonPlayer, Msg};
+use crate::browser;
 use crate::core::{HistoryEntry, Lab, Link};
 
 /// The most lessons, and the most runs, that are kept for Back and Forward.
@@ -51,6 +52,21 @@ fn parse(entry: &str) -> Option<(usize, &str)> {
 /// Returns the step of the history's current entry, if that is in the lesson with this key.
 pub fn current_step(key: &str) -> Option<usize> {
     parse(&HistoryEntry::current()?.lesson).filter(|(_, other)| *other == key).map(|(step, _)| step)
+}
+
+/// Returns the query after a move between two entries: with the new step, or without the lesson that the reader has left.
+///
+/// Returns `None` if the query stays as it is. One without a step gets none, so that it still resumes its lesson.
+pub fn query_after_move(from: &str, to: &str) -> Option<String> {
+    let in_same_lesson = parse(to).filter(|(_, key)| parse(from).is_some_and(|(_, other)| other == *key));
+    let outdated: &[&str] =
+        if in_same_lesson.is_some() { &["step", "challenge"] } else { &["lesson", "step", "challenge"] };
+    outdated.iter().find_map(|name| browser::query(name))?;
+    let step = in_same_lesson.map(|(index, _)| format!("step={}", index + 1));
+    let is_kept = |field: &&str| !outdated.contains(&field.split('=').next().unwrap_or_default());
+    let query = browser::search();
+    let fields: Vec<_> = query.trim_start_matches('?').split('&').filter(is_kept).chain(step.as_deref()).collect();
+    Some(if fields.is_empty() { String::new() } else { format!("?{}", fields.join("&")) })
 }
 
 impl LessonPlayer {
