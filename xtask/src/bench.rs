@@ -30,9 +30,7 @@ fn engine() -> Result<()> {
     eprintln!("native:");
     cmd(ENGINE).run()?;
     eprintln!("in Chromium:");
-    runner.run_cargo(&mut cmd(
-        "cargo test --locked --quiet --profile page --target wasm32-unknown-unknown --example engine -- --nocapture",
-    ))
+    runner.run_example("ha-lab", "engine")
 }
 
 /// Compares the simulator's core with the `simcore` crate.

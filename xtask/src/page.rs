@@ -50,8 +50,13 @@ impl Variant {
     }
 
     /// Returns the command that compiles the modules.
-    pub fn compile_command(self) -> Command {
-        let mut build = cmd("cargo build --locked --target wasm32-unknown-unknown -p ha-lab-page --bins");
+    fn compile_command(self) -> Command {
+        self.cargo_build("--bins")
+    }
+
+    /// Returns the command that compiles the given targets with the page's settings and features.
+    pub fn cargo_build(self, targets: &str) -> Command {
+        let mut build = cmd(&format!("cargo build --locked --target wasm32-unknown-unknown -p ha-lab-page {targets}"));
         build.args(["--profile", self.profile]).env("HALAB_SPLIT", if self.is_split { "1" } else { "" });
         build
     }

@@ -192,13 +192,8 @@ fn model_checks(args: &[&str]) -> Result<()> {
         .run()
 }
 
-/// Builds the browser tests together with the page, with which they share nearly all code; see
-/// `crates/study/examples/determinism.rs`.
 fn wasm_tests() -> Result<()> {
-    system::require_target(system::WASM)?;
-    let runner = WasmRunner::install()?;
-    page::Variant::RELEASE.compile_command().args(["-p", "ha-lab-study", "--example", "determinism"]).run()?;
-    runner.run_module(&paths::wasm("page").join("examples/determinism.wasm"))
+    WasmRunner::install()?.run_example("ha-lab-study", "determinism")
 }
 
 fn random_input() -> Result<()> {

@@ -1,12 +1,11 @@
 //! Runs Rust tests in Chromium with `wasm-bindgen-test-runner`.
 
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::PathBuf;
 
 use anyhow::Result;
 
 use crate::cmd::{Run as _, program};
-use crate::{paths, system, tools};
+use crate::{page, paths, system, tools};
 
 pub struct WasmRunner {
     runner: PathBuf,
@@ -19,17 +18,17 @@ impl WasmRunner {
         Ok(Self { runner: paths::program(&tools::wasm_bindgen()?, "wasm-bindgen-test-runner"), chromedriver })
     }
 
-    /// Runs the tests in a compiled module.
-    pub fn run_module(&self, module: &Path) -> Result<()> {
-        self.run(program(&self.runner).arg(module))
-    }
-
-    /// Runs a `cargo test` command for the WebAssembly target.
-    pub fn run_cargo(&self, cargo: &mut Command) -> Result<()> {
-        self.run(cargo.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", &self.runner))
-    }
-
-    fn run(&self, command: &mut Command) -> Result<()> {
-        command.env("CHROMEDRIVER", &self.chromedriver).env("WASM_BINDGEN_TEST_TIMEOUT", "600").run()
+    /// Runs the tests of an example. It is built like the page, with which it shares nearly all code; see
+    /// `crates/study/examples/determinism.rs`.
+    pub fn run_example(&self, package: &str, name: &str) -> Result<()> {
+        system::require_target(system::WASM)?;
+        page::Variant::RELEASE.cargo_build(&format!("-p {package} --example {name}")).run()?;
+        program(&self.runner)
+            .arg(paths::wasm("page").join(format!("examples/{name}.wasm")))
+            .arg("--nocapture")
+            .env("CHROMEDRIVER", &self.chromedriver)
+            // The benchmark simulates a session of 100 hours.
+            .env("WASM_BINDGEN_TEST_TIMEOUT", "3600")
+            .run()
     }
 }
