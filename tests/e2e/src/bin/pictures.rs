@@ -18,7 +18,12 @@ const PICTURES: [Picture; 11] = [
     }),
     ("lab", "scenario=crash&at=12.6s", |lab| follow(lab, &[], "ballots")),
     ("cluster", "scenario=worker-crash&at=13.5s", |lab| follow(lab, &[], "manager")),
-    ("compare", "scenario=crash&at=22s", |lab| follow(lab, &["why-status", "why-what-if"], "to-difference")),
+    ("compare", "scenario=crash&at=22s", |lab| {
+        follow(lab, &["why-status"], "why-what-if");
+        // A better change may still take the first place.
+        lab.get("why-simulating").wait_gone();
+        follow(lab, &["why-what-if"], "to-difference");
+    }),
     ("service", "at=3s", |lab| {
         follow(lab, &["build-open", "template-0", "add-tier", "offer-nginx-keepalived"], "tier-open-apps");
         follow(lab, &["add-database-0", "add-database-0"], "weak-spots");
