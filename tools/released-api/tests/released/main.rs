@@ -62,3 +62,5 @@ mod bbe6df20;
 mod release_2ff03af3;
 #[rustfmt::skip]
 mod release_4c5baaf7;
+#[rustfmt::skip]
+mod release_4c49b82c;
