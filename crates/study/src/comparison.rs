@@ -209,7 +209,7 @@ fn measure(scenario: &Scenario, until_us: Micros) -> SideResult {
             .unwrap_or(0),
         longest_incident_us: of_users.achieved_recovery_us.unwrap_or(0),
         failed_requests: recorder.failed_requests(until),
-        open: recorder.incidents().iter().any(|incident| incident.open()),
+        open: recorder.outages().iter().any(|outage| outage.open()),
         lost: metrics.writes.lost,
         unserved: metrics.writes.failed + metrics.writes.unknown + metrics.reads.failed,
         response_us: write_response_us.or(read_response_us),

@@ -145,10 +145,10 @@ impl Trial {
         if until < noticed_at_us {
             return None;
         }
-        let shard_incidents = || recorder.incidents().iter().filter(|incident| incident.shard == SHARD);
-        let since_crash = || shard_incidents().filter(|incident| incident.started.us() >= crash_at_us);
-        if !since_crash().any(|incident| incident.open()) {
-            let total_us = since_crash().map(|incident| incident.outage_us(run.now())).sum();
+        let shard_outages = || recorder.outages().iter().filter(|outage| outage.shard == SHARD);
+        let since_crash = || shard_outages().filter(|outage| outage.started.us() >= crash_at_us);
+        if !since_crash().any(|outage| outage.open()) {
+            let total_us = since_crash().map(|outage| outage.outage_us(run.now())).sum();
             return Some(Measurement { seed, crash_at_us, outage_us: Some(total_us) });
         }
         (until >= crash_at_us + *timeout_us).then_some(Measurement { seed, crash_at_us, outage_us: None })

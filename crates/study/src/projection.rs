@@ -196,7 +196,7 @@ impl Replay {
         let mut recorder = MetricsRecorder::new(run.world().config());
         run.start(&mut recorder);
         run.run_until(SimTime::from_us(self.scenario.until_us), &mut recorder);
-        recorder.incidents().iter().position(|incident| incident.shard == SHARD && incident.started >= self.at)
+        recorder.outages().iter().position(|outage| outage.shard == SHARD && outage.started >= self.at)
     }
 }
 
@@ -392,14 +392,11 @@ mod tests {
         let mut recorder = MetricsRecorder::new(run.world().config());
         run.start(&mut recorder);
         run.run_until(replay.at, &mut recorder);
-        assert!(recorder.incidents().iter().all(|incident| !incident.open()), "the playhead is before the outage");
+        assert!(recorder.outages().iter().all(|outage| !outage.open()), "the playhead is before the outage");
         run.run_until(SimTime::from_us(scenario.until_us), &mut recorder);
         assert_eq!(run.skipped(), [], "no action was skipped");
         let until = run.now();
-        (
-            scenario.faults.scheduled.len(),
-            recorder.incidents().iter().map(|incident| incident.outage_us(until)).collect(),
-        )
+        (scenario.faults.scheduled.len(), recorder.outages().iter().map(|outage| outage.outage_us(until)).collect())
     }
 
     #[test]

@@ -6,8 +6,8 @@ use ha_lab_engine::scenario::{Objective, Run, Scenario};
 use ha_lab_sim::{Micros, SimTime, TraceHash};
 use ha_lab_systems::ha::limits::Limit;
 use ha_lab_systems::measure::{
-    Attainments, Elections, Incident, Losses, Metrics, MetricsRecorder, Phases, Reads, Remedy, Responses,
-    ServiceIncident, Writes,
+    self, Attainments, Elections, Losses, Metrics, MetricsRecorder, Phases, Reads, Remedy, Responses, ServiceIncident,
+    Writes,
 };
 use ha_lab_systems::sort;
 
@@ -90,17 +90,17 @@ impl Study {
         run.start(&mut sinks);
         run.run_until(self.until, &mut sinks);
         let (hash, (recorder, elections)) = sinks;
-        let outage = |incident: &Incident| {
-            let length_us = incident.outage_us(self.until);
-            Some(Outage { length_us, remedy: incident.remedy?, phases: incident.phases })
+        let finished = |outage: &measure::Outage| {
+            let length_us = outage.outage_us(self.until);
+            Some(Outage { length_us, remedy: outage.remedy?, phases: outage.phases })
         };
         let with_remedy = |incident: ServiceIncident| (incident, incident.ended.map(|_| recorder.remedy_of(&incident)));
         let Metrics { writes, reads, .. } = recorder.metrics(self.until);
         let Objective { availability_ppm, rto_us, rpo_writes } = scenario.objective;
         RunResult {
             seed,
-            outages: recorder.incidents().iter().filter_map(|incident| outage(incident)).collect(),
-            open: recorder.incidents().iter().any(|incident| incident.open()),
+            outages: recorder.outages().iter().filter_map(|outage| finished(outage)).collect(),
+            open: recorder.outages().iter().any(|outage| outage.open()),
             incidents: recorder.service_incidents(self.until).into_iter().map(with_remedy).collect(),
             losses: recorder.losses(),
             elections: elections.list().to_vec(),

@@ -14,8 +14,8 @@ use ha_lab_sim::{Event, MachineId, Micros, SimTime};
 use ha_lab_study::virtual_ip::VipRecorder;
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::measure::{
-    Attainments, Cause, Failover, Incident, Metrics, MetricsRecorder, Phases, Reads, Remedy, Response, Share,
-    SplitBrain, Writes,
+    Attainments, Cause, Failover, Metrics, MetricsRecorder, Outage, Phases, Reads, Remedy, Response, Share, SplitBrain,
+    Writes,
 };
 use ha_lab_text::Names;
 use serde_json::{Value, json};
@@ -141,7 +141,7 @@ impl Report<'_> {
             "downtime_us": metrics.downtime_us,
             "downtime_reads_us": metrics.downtime_reads_us,
             "partial_us": metrics.partial_us,
-            "incidents": self.recorder.incidents().iter().map(|incident| self.incident(incident)).collect::<Vec<_>>(),
+            "incidents": self.recorder.outages().iter().map(|outage| self.outage(outage)).collect::<Vec<_>>(),
             "failovers": self.recorder.failovers().iter().map(|failover| self.failover(failover)).collect::<Vec<_>>(),
             "split_brains": self.recorder.split_brains().iter().map(|split| self.split(split)).collect::<Vec<_>>(),
             "split_brain_us": metrics.split_brain_us,
@@ -219,12 +219,12 @@ impl Report<'_> {
         entry
     }
 
-    fn incident(&self, incident: &Incident) -> Value {
-        let phases: serde_json::Map<_, _> = phases(self.recorder.phases(incident, self.until))
+    fn outage(&self, outage: &Outage) -> Value {
+        let phases: serde_json::Map<_, _> = phases(self.recorder.phases(outage, self.until))
             .iter()
             .map(|(name, us)| ((*name).to_owned(), json!(us)))
             .collect();
-        let faults: Vec<_> = incident
+        let faults: Vec<_> = outage
             .faults
             .iter()
             .map(|fault| {
@@ -236,19 +236,19 @@ impl Report<'_> {
             })
             .collect();
         let entry = json!({
-            "cause": cause(incident.cause),
+            "cause": cause(outage.cause),
             "faults": faults,
-            "fault_at_us": incident.fault_at.map(SimTime::us),
-            "notice_us": incident.notice_us(),
-            "started_us": incident.started.us(),
-            "ended_us": incident.ended.map(SimTime::us),
-            "outage_us": incident.outage_us(self.until),
-            "ended_by": incident.remedy.map(remedy),
-            "open": incident.open(),
-            "promoted": incident.promoted.map(|(node, epoch)| json!({"node": self.machine(node), "epoch": epoch})),
+            "fault_at_us": outage.fault_at.map(SimTime::us),
+            "notice_us": outage.notice_us(),
+            "started_us": outage.started.us(),
+            "ended_us": outage.ended.map(SimTime::us),
+            "outage_us": outage.outage_us(self.until),
+            "ended_by": outage.remedy.map(remedy),
+            "open": outage.open(),
+            "promoted": outage.promoted.map(|(node, epoch)| json!({"node": self.machine(node), "epoch": epoch})),
             "phases_us": phases,
         });
-        self.with_shard(incident.shard, entry)
+        self.with_shard(outage.shard, entry)
     }
 
     fn failover(&self, failover: &Failover) -> Value {

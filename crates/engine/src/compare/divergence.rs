@@ -119,9 +119,9 @@ impl Side {
 
     /// Returns the starts and ends of a shard's outages.
     fn outages(&self, shard: u8) -> Vec<(SimTime, KeyEvent)> {
-        let incidents = self.metrics_recorder().incidents().iter().filter(|incident| incident.shard == shard);
+        let outages = self.metrics_recorder().outages().iter().filter(|outage| outage.shard == shard);
         let events =
-            incidents.flat_map(|incident| [(Some(incident.started), KeyEvent::Down), (incident.ended, KeyEvent::Back)]);
+            outages.flat_map(|outage| [(Some(outage.started), KeyEvent::Down), (outage.ended, KeyEvent::Back)]);
         events.filter_map(|(at, event)| Some((at?, event))).collect()
     }
 }

@@ -52,7 +52,7 @@ pub(super) fn service_status(player: &Player) -> ServiceStatus {
         Health::Failing => ServiceStatus::Failing,
         Health::PartlyDown => ServiceStatus::Partly,
         Health::Down => {
-            let open = recorder.incidents().iter().rev().find(|incident| incident.open());
+            let open = recorder.outages().iter().rev().find(|outage| outage.open());
             ServiceStatus::Down { since: open.map(|open| open.started), reads: service.reads == Health::Up }
         }
     }

@@ -78,10 +78,10 @@ impl Curve {
     pub fn of(recorder: &MetricsRecorder, from: SimTime, until: SimTime) -> Self {
         let shards = i64::from(recorder.shards().max(1));
         let mut changes = vec![(from, 0)];
-        for incident in recorder.incidents().iter().filter(|incident| incident.started < until) {
-            let ended = incident.ended.filter(|ended| *ended < until);
+        for outage in recorder.outages().iter().filter(|outage| outage.started < until) {
+            let ended = outage.ended.filter(|ended| *ended < until);
             if ended.is_none_or(|ended| ended > from) {
-                changes.push((incident.started.max(from), 1));
+                changes.push((outage.started.max(from), 1));
                 changes.extend(ended.map(|ended| (ended, -1)));
             }
         }

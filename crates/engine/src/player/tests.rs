@@ -332,12 +332,11 @@ fn checkpoints_stay_within_their_size_limit() {
     }
     assert!(max_bytes <= limits::CHECKPOINT_BYTES, "{max_bytes} bytes");
     assert!(player.checkpoints.bytes() > limits::CHECKPOINT_BYTES / 4, "the limit was approached");
-    let list = player.metrics_recorder().incidents().to_vec();
+    let list = player.metrics_recorder().outages().to_vec();
     player.seek(at(3_600_000));
-    let count = player.metrics_recorder().incidents().len();
+    let count = player.metrics_recorder().outages().len();
     assert!(
-        count > 0
-            && list[..count].iter().zip(player.metrics_recorder().incidents()).all(|(a, b)| a.started == b.started)
+        count > 0 && list[..count].iter().zip(player.metrics_recorder().outages()).all(|(a, b)| a.started == b.started)
     );
 }
 
@@ -385,9 +384,8 @@ fn the_downtime_counter_never_decreases() {
             player.seek(at(ms));
             let (recorder, now) = (player.metrics_recorder(), player.now());
             let mut counted = vec![recorder.counted_downtime_us(now)];
-            counted.extend(
-                recorder.incidents().iter().map(|incident| incident.outage_us(recorder.counted_until(incident, now))),
-            );
+            counted
+                .extend(recorder.outages().iter().map(|outage| outage.outage_us(recorder.counted_until(outage, now))));
             let label = format!("halab link {} --at {ms}ms", preset.name);
             assert!(
                 before.iter().zip(&counted).all(|(previous, current)| previous <= current),

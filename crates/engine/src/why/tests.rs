@@ -50,7 +50,7 @@ fn every_key_event_traces_back_to_a_root_cause() {
         let mut player = Player::new(parse(preset.json).expect("a built-in scenario"));
         player.seek(SimTime::from_us(60_000_000));
         let recorder = player.metrics_recorder();
-        let outages = recorder.incidents().iter().take(if is_thorough { 10 } else { 1 });
+        let outages = recorder.outages().iter().take(if is_thorough { 10 } else { 1 });
         let ends = outages.clone().filter(|outage| !outage.open()).map(|outage| outage_ended(&player, outage));
         let mut events: Vec<Option<u64>> = outages.map(|outage| outage_began(&player, outage)).chain(ends).collect();
         events.extend(recorder.split_brains().iter().take(3).map(|split| split_brain_began(&player, split)));
@@ -103,7 +103,7 @@ fn batched_chains_equal_single_chains() {
 fn the_end_of_an_outage_traces_back_to_the_promotion() {
     let mut player = Player::new(parse(preset("crash")).expect("a built-in scenario"));
     player.seek(SimTime::from_us(30_000_000));
-    let order = outage_ended(&player, &player.metrics_recorder().incidents()[0]).expect("the outage has ended");
+    let order = outage_ended(&player, &player.metrics_recorder().outages()[0]).expect("the outage has ended");
     let chain = chain(&player, order);
     let took_over = |link: &Cause| matches!(link.event, Event::Note { note: Note::BecameMaster { epoch: 2, .. }, .. });
     assert!(chain.iter().any(took_over), "{chain:#?}");

@@ -8,7 +8,7 @@ use ha_lab_sim::{Event, Fault, MachineId, Micros, Origin, SimTime};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::message::Refusal;
 use ha_lab_systems::ha::note::{FencedBy, Note, Outcome, Stale, StepDown};
-use ha_lab_systems::measure::{Cause, Health, Incident, Metrics, MetricsRecorder, Phases, State};
+use ha_lab_systems::measure::{Cause, Health, Metrics, MetricsRecorder, Outage, Phases, State};
 
 /// A finished run of a built-in scenario.
 struct Observed {
@@ -36,9 +36,9 @@ fn run(name: &'static str, scenario: &Scenario) -> Observed {
     assert_eq!(run.skipped(), [], "{name}: every planned action applies");
     let (recorder, trace) = sinks;
     let observed = Observed { name, seed, until, recorder, trace };
-    for incident in observed.recorder.incidents().iter().filter(|incident| !incident.open()) {
-        let sum = incident.phases.sum_us();
-        assert_eq!(sum, incident.outage_us(until), "{}: the phases add up", observed.replay());
+    for outage in observed.recorder.outages().iter().filter(|outage| !outage.open()) {
+        let sum = outage.phases.sum_us();
+        assert_eq!(sum, outage.outage_us(until), "{}: the phases add up", observed.replay());
     }
     observed
 }
@@ -53,14 +53,14 @@ impl Observed {
         self.recorder.metrics(self.until)
     }
 
-    fn incidents(&self) -> &[Rc<Incident>] {
-        self.recorder.incidents()
+    fn outages(&self) -> &[Rc<Outage>] {
+        self.recorder.outages()
     }
 
     /// Returns the only outage.
-    fn outage(&self) -> &Incident {
-        match self.incidents() {
-            [incident] => incident,
+    fn outage(&self) -> &Outage {
+        match self.outages() {
+            [outage] => outage,
             other => panic!("{}: one outage expected, not {other:#?}", self.replay()),
         }
     }
@@ -78,7 +78,7 @@ impl Observed {
 
     #[track_caller]
     fn holds(&self, condition: bool, expectation: &str) {
-        assert!(condition, "{expectation}\n{}\n{:#?}\n{:#?}", self.replay(), self.metrics(), self.incidents());
+        assert!(condition, "{expectation}\n{}\n{:#?}\n{:#?}", self.replay(), self.metrics(), self.outages());
     }
 }
 
@@ -127,7 +127,7 @@ fn a_planned_switchover_detects_nothing_and_loses_nothing() {
     );
     planned.holds(planned.recorder.failovers().len() == 2, "two switchovers");
     planned.holds(planned.metrics().writes.lost == 0, "nothing is lost");
-    for pause in planned.incidents() {
+    for pause in planned.outages() {
         planned.holds(pause.cause == Cause::Planned && pause.phases.detect_us == 0, "nothing had to be detected");
         let shorter = pause.outage_us(planned.until) < crash.outage().outage_us(crash.until);
         planned.holds(shorter, "shorter than a crash");
@@ -254,7 +254,7 @@ fn a_fence_race_causes_more_downtime_than_the_cut_link() {
     let power_cuts = race.trace.iter().filter(power_cuts).count();
     race.holds(power_cuts >= 6, "the nodes fence each other repeatedly");
     race.holds(race.metrics().downtime_us > 30 * SECOND, "over 30 s of downtime");
-    race.holds(race.incidents().iter().all(|incident| !incident.open()), "the outages end when the link is restored");
+    race.holds(race.outages().iter().all(|outage| !outage.open()), "the outages end when the link is restored");
     race.holds(race.metrics().split_brains == 0, "no split brain");
 }
 
@@ -334,7 +334,7 @@ fn availability_settles_near_its_formula() {
     let up = random.metrics().availability.time.expect("there is a probe").fraction();
     // Booting, log replay and reconnecting add to the repair time of 7 s.
     let formula = 60.0 / (60.0 + 12.7);
-    random.holds(random.incidents().len() >= 30, "enough outages for a mean");
+    random.holds(random.outages().len() >= 30, "enough outages for a mean");
     random.holds((up - formula).abs() < 0.05, "availability matches the formula");
 }
 
@@ -383,7 +383,7 @@ fn a_node_with_an_empty_disk_does_not_take_over() {
 fn standby_reads_are_stale_without_any_error() {
     let reads = built_in_run("standby-reads");
     reads.holds(reads.metrics().reads.stale > 0, "lagging standbys return stale data");
-    reads.holds(reads.incidents().is_empty() && reads.metrics().reads.failed == 0, "no outage and no failed read");
+    reads.holds(reads.outages().is_empty() && reads.metrics().reads.failed == 0, "no outage and no failed read");
 }
 
 #[test]
@@ -442,7 +442,7 @@ fn a_standby_does_not_help_against_a_bad_release_or_overload() {
     release.holds(release.recorder.failovers().is_empty(), "no failover");
     release.holds(release.outage().outage_us(release.until) > 15 * SECOND, "the outage lasts until the rollback");
     let overload = built_in_run("overload");
-    let outages = overload.recorder.incidents();
+    let outages = overload.recorder.outages();
     let by_load = outages.iter().all(|outage| outage.cause == Cause::Overload && !outage.open());
     overload.holds(!outages.is_empty() && by_load, "the outages end with the overload");
 }
@@ -524,7 +524,7 @@ fn the_breakdown_of_an_open_outage_is_consistent_with_the_final_one() {
     for json in built_in.into_iter().chain([alone]) {
         let mut player = Player::new(scenario::parse(json).expect("a valid scenario"));
         player.seek(SimTime::from_us(40 * SECOND));
-        let finished = player.metrics_recorder().incidents()[0].clone();
+        let finished = player.metrics_recorder().outages()[0].clone();
         let parts = |phases: Phases| {
             let Phases { detect_us, decide_us, fence_us, promote_us, redirect_us, resume_us, repair_us } = phases;
             [detect_us, decide_us, fence_us, promote_us, redirect_us, resume_us, repair_us]
@@ -532,8 +532,7 @@ fn the_breakdown_of_an_open_outage_is_consistent_with_the_final_one() {
         let mut observed = 0;
         for at in (finished.started.us()..finished.ended.expect("the outage has ended").us()).step_by(250_000) {
             player.seek(SimTime::from_us(at));
-            let Some(open) = player.metrics_recorder().incidents().first().filter(|incident| incident.open()).cloned()
-            else {
+            let Some(open) = player.metrics_recorder().outages().first().filter(|outage| outage.open()).cloned() else {
                 continue;
             };
             let so_far = player.metrics_recorder().phases(&open, player.now());
@@ -551,21 +550,17 @@ fn requests_that_hang_on_an_old_connection_are_shown_as_unanswered() {
     let mut player = Player::new(scenario::parse(scenario::preset("vip-hanging-connections").unwrap().json).unwrap());
     let finished = {
         player.seek(SimTime::from_us(40 * SECOND));
-        player.metrics_recorder().incidents()[0].clone()
+        player.metrics_recorder().outages()[0].clone()
     };
     let served = finished.ended.expect("the outage has ended");
     player.seek(served.after(SECOND));
-    assert!(player.metrics_recorder().incidents().is_empty(), "no request has timed out yet");
+    assert!(player.metrics_recorder().outages().is_empty(), "no request has timed out yet");
     let writes = player.metrics_recorder().service(player.now()).writes;
     assert!(matches!(writes, Health::Unanswered { since } if since < served), "{writes:?}");
-    while player.metrics_recorder().incidents().is_empty() {
+    while player.metrics_recorder().outages().is_empty() {
         player.seek(player.now().after(SECOND / 10));
     }
-    assert_eq!(
-        player.metrics_recorder().incidents()[0].ended,
-        Some(served),
-        "the outage is recorded after it has ended"
-    );
+    assert_eq!(player.metrics_recorder().outages()[0].ended, Some(served), "the outage is recorded after it has ended");
 }
 
 #[test]
@@ -582,5 +577,5 @@ fn failback_to_the_preferred_master_costs_a_second_pause() {
     let metrics = observed.metrics();
     assert_eq!((metrics.failovers, metrics.switchovers), (1, 1), "{}", observed.replay());
     assert_eq!(metrics.writes.lost, 0, "{}", observed.replay());
-    assert_eq!(observed.incidents().len(), 2, "{}", observed.replay());
+    assert_eq!(observed.outages().len(), 2, "{}", observed.replay());
 }

@@ -121,7 +121,7 @@ fn probes_find_an_outage_with_a_long_client_timeout() {
     let yaml = "database: 1\nrouter: discovery\nclients: {timeout: 60s}\nevents: [10s: hang A]";
     let observed = run(yaml, 80);
     assert_eq!(observed.limits(), []);
-    assert_eq!(observed.recorder.incidents()[0].started.us().div_ceil(S), 10);
+    assert_eq!(observed.recorder.outages()[0].started.us().div_ceil(S), 10);
 }
 
 #[test]
@@ -193,5 +193,5 @@ fn a_lease_is_renewed_although_a_round_trip_takes_many_heartbeats() {
     let detection = "{heartbeat: 10ms, limit: {missed: {heartbeats: 100}}}";
     let observed =
         run(&format!("database: {{nodes: 3, detection: {detection}, fencing: {{lease: {{length: 1s}}}}}}"), 10);
-    assert_eq!((observed.step_downs, observed.recorder.incidents().len()), (0, 0));
+    assert_eq!((observed.step_downs, observed.recorder.outages().len()), (0, 0));
 }

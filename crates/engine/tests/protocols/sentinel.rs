@@ -97,7 +97,7 @@ fn three_sentinels_replace_a_master_that_died() {
     assert_ne!(old, new);
     let switched = observed.note_times(|note| matches!(note, SentinelNote::Switched { to, epoch: 1 } if *to == new));
     assert_eq!(switched.len(), 3, "all Sentinels switch to the same master");
-    assert_eq!(observed.recorder.incidents().len(), 1, "clients ask the Sentinels, and find it");
+    assert_eq!(observed.recorder.outages().len(), 1, "clients ask the Sentinels, and find it");
 }
 
 /// A replica reports how long its master has been down, by its own clock.
@@ -255,7 +255,7 @@ fn promoting_a_stale_old_master_is_a_failover_that_loses_the_writes_of_its_succe
     let metrics = observed.recorder.metrics(SimTime::from_us(100 * S));
     assert!(second.lost > 100);
     assert_eq!([second.lost, metrics.writes.lost - first.lost], [acknowledged_by(&observed, 1); 2]);
-    let outage = &observed.recorder.incidents()[second.outage.expect("clients noticed")];
+    let outage = &observed.recorder.outages()[second.outage.expect("clients noticed")];
     assert_eq!(outage.remedy, Some(Remedy::Failover));
     assert!(outage.phases.detect_us < 2 * S && outage.phases.decide_us > 39 * S, "{:?}", outage.phases);
 }

@@ -194,11 +194,11 @@ impl Trial {
         if now_us < self.settled_us || !now_us.is_multiple_of(CHECK_EVERY_US) {
             return None;
         }
-        let is_open = self.recorder.incidents().iter().any(|incident| incident.open());
+        let is_open = self.recorder.outages().iter().any(|outage| outage.open());
         if is_open && now_us < self.until_us {
             return None;
         }
-        let lengths = self.recorder.incidents().iter().map(|incident| incident.outage_us(self.run.now()));
+        let lengths = self.recorder.outages().iter().map(|outage| outage.outage_us(self.run.now()));
         let outage_us = (!is_open).then(|| lengths.max().unwrap_or(0));
         Some(FaultImpact { outage_us, lost: self.recorder.metrics(self.run.now()).writes.lost })
     }

@@ -8,7 +8,7 @@ use ha_lab_systems::ha::action::{ANY, Kind, Row, TargetsMut};
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Ha, Impact, remedy};
-use ha_lab_systems::measure::{Cause, Incident};
+use ha_lab_systems::measure::{Cause, Outage};
 
 use super::capacity::Load;
 use super::failover::Latencies;
@@ -243,7 +243,7 @@ fn until_marked_down_us(proxy: &Proxy) -> f64 {
 
 impl Prediction {
     /// Returns the assumptions, including the violations that these outages show.
-    pub fn premises_after<'a>(&self, outages: impl IntoIterator<Item = &'a Incident>) -> Vec<CheckedAssumption> {
+    pub fn premises_after<'a>(&self, outages: impl IntoIterator<Item = &'a Outage>) -> Vec<CheckedAssumption> {
         let mut assumptions = self.premises.clone();
         let mut mark_violated = |assumption: Assumption| {
             if let Some(checked) = assumptions.iter_mut().find(|checked| checked.assumption == assumption) {

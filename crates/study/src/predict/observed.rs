@@ -2,7 +2,7 @@
 
 use ha_lab_sim::{Fault, Micros, SimTime};
 use ha_lab_systems::ha::message::Command;
-use ha_lab_systems::measure::{Cause, FaultRef, Incident, MetricsRecorder};
+use ha_lab_systems::measure::{Cause, FaultRef, MetricsRecorder, Outage};
 use ha_lab_systems::sort;
 
 use super::Prediction;
@@ -52,10 +52,9 @@ impl Observed {
         let metrics = recorder.metrics(now);
         let time = metrics.availability.time;
         let unavailability = time.map_or(0.0, |share| (share.all - share.good) as f64 / share.all as f64);
-        let finished = || recorder.incidents().iter().filter(|incident| !incident.open());
-        let mut ended: Vec<_> = finished()
-            .map(|incident| (incident.ended.unwrap_or(now), incident.shard, incident.outage_us(now)))
-            .collect();
+        let finished = || recorder.outages().iter().filter(|outage| !outage.open());
+        let mut ended: Vec<_> =
+            finished().map(|outage| (outage.ended.unwrap_or(now), outage.shard, outage.outage_us(now))).collect();
         sort::by_key(&mut ended, |entry| *entry);
         let (mut cycles, mut last, mut down_us) = (Cycles::default(), None, 0);
         for (at, shard, outage_us) in ended {
@@ -69,7 +68,7 @@ impl Observed {
         }
         let (_, standard_error) = cycles.spread(unavailability);
         let promoted: Vec<Micros> =
-            finished().filter(|incident| failed_over(incident)).map(|incident| incident.outage_us(now)).collect();
+            finished().filter(|outage| failed_over(outage)).map(|outage| outage.outage_us(now)).collect();
         let failovers = promoted.len() as u64;
         let sum: u128 = promoted.iter().map(|us| u128::from(*us)).sum();
         Self {
@@ -108,9 +107,9 @@ impl Observed {
 
 /// Whether an outage was a plain failover: one node failed, and another took over without waiting for a repair. Planned
 /// switchovers don't count, because they have no detection phase.
-fn failed_over(incident: &Incident) -> bool {
+fn failed_over(outage: &Outage) -> bool {
     // The prediction is for a crash. A node that stops in order, or whose agent survives, doesn't wait for a timeout.
     let reacts = |active: &FaultRef| matches!(active.fault, Fault::Command(_, Command::Stop | Command::DatabaseCrash));
-    let failed = incident.cause == Cause::Fault && !incident.faults.iter().any(reacts);
-    failed && incident.promoted.is_some() && incident.phases.repair_us == 0 && incident.faults.len() <= 1
+    let failed = outage.cause == Cause::Fault && !outage.faults.iter().any(reacts);
+    failed && outage.promoted.is_some() && outage.phases.repair_us == 0 && outage.faults.len() <= 1
 }

@@ -19,7 +19,7 @@ use ha_lab_engine::scenario::{
 use ha_lab_sim::SimTime;
 use ha_lab_study::failover::measure_all;
 use ha_lab_study::predict::{Assumption, Model, Observed, Prediction, Rates, Verdict, Violation};
-use ha_lab_systems::measure::{Incident, MetricsRecorder};
+use ha_lab_systems::measure::{MetricsRecorder, Outage};
 use ha_lab_test_support::sampling::{is_full_size, sample_or};
 use ha_lab_theory::SteadyState;
 use ha_lab_theory::models::Succession;
@@ -78,30 +78,26 @@ fn observe(scenario: &Scenario, seed: u64) -> (Observed, MetricsRecorder) {
 }
 
 /// Returns the length of one phase of an outage.
-type Length = fn(&Incident) -> u64;
+type Length = fn(&Outage) -> u64;
 
 /// Formats the prediction and the observation, with the phases of a failover.
 fn side_by_side(seed: u64, prediction: &Prediction, observed: &Observed, recorder: &MetricsRecorder) -> String {
     let (low, high) = observed.interval(STANDARD_ERRORS).unwrap_or_default();
     let down = prediction.availability.down;
     let year_us = 365.0 * 86_400e6;
-    let failovers: Vec<&Incident> = recorder
-        .incidents()
-        .iter()
-        .map(|incident| &**incident)
-        .filter(|incident| incident.promoted.is_some())
-        .collect();
+    let failovers: Vec<&Outage> =
+        recorder.outages().iter().map(|outage| &**outage).filter(|outage| outage.promoted.is_some()).collect();
     let mean = |length: Length| {
-        failovers.iter().map(|incident| length(incident) as f64).sum::<f64>() / failovers.len().max(1) as f64 / 1e6
+        failovers.iter().map(|outage| length(outage) as f64).sum::<f64>() / failovers.len().max(1) as f64 / 1e6
     };
     let phases: [(&str, Length); 7] = [
-        ("repair", |incident| incident.phases.repair_us),
-        ("detect", |incident| incident.phases.detect_us),
-        ("decide", |incident| incident.phases.decide_us),
-        ("fence", |incident| incident.phases.fence_us),
-        ("promote", |incident| incident.phases.promote_us),
-        ("redirect", |incident| incident.phases.redirect_us),
-        ("resume", |incident| incident.phases.resume_us),
+        ("repair", |outage| outage.phases.repair_us),
+        ("detect", |outage| outage.phases.detect_us),
+        ("decide", |outage| outage.phases.decide_us),
+        ("fence", |outage| outage.phases.fence_us),
+        ("promote", |outage| outage.phases.promote_us),
+        ("redirect", |outage| outage.phases.redirect_us),
+        ("resume", |outage| outage.phases.resume_us),
     ];
     let measured: Vec<_> = phases.iter().map(|(name, length)| format!("{name} {:.3}", mean(*length))).collect();
     let format_steps = |steps: &[ha_lab_study::predict::Step]| {
@@ -194,7 +190,7 @@ fn assert_disagrees(scenario: &Scenario, seed: u64, reason: Assumption) {
     let (observed, recorder) = observe(scenario, seed);
     let details = side_by_side(seed, &prediction, &observed, &recorder);
     assert_eq!(observed.verdict(&prediction, STANDARD_ERRORS), Verdict::Parts, "{details}");
-    let assumptions = prediction.premises_after(recorder.incidents().iter().map(|incident| &**incident));
+    let assumptions = prediction.premises_after(recorder.outages().iter().map(|outage| &**outage));
     let broken: Vec<_> = assumptions.iter().filter(|checked| checked.broken.is_some()).collect();
     assert!(broken.iter().any(|checked| checked.assumption == reason), "{broken:?}\n{details}");
 }

@@ -274,7 +274,7 @@ fn a_synchronous_master_with_a_lease_stalls_as_predicted_when_a_standby_crashes(
     let mut recorder = MetricsRecorder::new(run.world().config());
     run.start(&mut recorder);
     run.run_until(SimTime::from_us(55_000_000), &mut recorder);
-    let [stall] = recorder.incidents().iter().collect::<Vec<_>>()[..] else { panic!("only the standby has crashed") };
+    let [stall] = recorder.outages().iter().collect::<Vec<_>>()[..] else { panic!("only the standby has crashed") };
     let observed_s = stall.outage_us(run.now()) as f64 / 1e6;
     assert!((observed_s / predicted_s - 1.0).abs() < 0.1, "predicted {predicted_s} s, observed {observed_s} s");
 }

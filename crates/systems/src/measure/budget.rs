@@ -2,7 +2,7 @@
 
 use ha_lab_sim::{Micros, SimTime};
 
-use super::incident::Incident;
+use super::outage::Outage;
 
 /// The error budget of one window of time that ends now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -20,19 +20,13 @@ pub struct Budget {
 impl Budget {
     /// Computes the budget of an objective in parts per million (999,000 is three nines), for a system with `shards`
     /// shards and a window that ends at `now`.
-    pub fn of(
-        incidents: &[impl AsRef<Incident>],
-        shards: u8,
-        now: SimTime,
-        objective_ppm: u32,
-        window_us: Micros,
-    ) -> Self {
+    pub fn of(outages: &[impl AsRef<Outage>], shards: u8, now: SimTime, objective_ppm: u32, window_us: Micros) -> Self {
         let from = SimTime::from_us(now.us().saturating_sub(window_us));
-        let used = |incident: &Incident| {
-            let ended = incident.ended.unwrap_or(now).min(now);
-            ended.since(incident.started.max(from))
+        let used = |outage: &Outage| {
+            let ended = outage.ended.unwrap_or(now).min(now);
+            ended.since(outage.started.max(from))
         };
-        let used_us: Micros = incidents.iter().map(|incident| used(incident.as_ref())).sum();
+        let used_us: Micros = outages.iter().map(|outage| used(outage.as_ref())).sum();
         let error_ppm = 1_000_000_u32.saturating_sub(objective_ppm);
         Self {
             allowed_us: (u128::from(window_us) * u128::from(error_ppm) / 1_000_000) as Micros,

@@ -8,7 +8,7 @@ use super::limits;
 use crate::ha::message::Command;
 use crate::ha::{Ha, Impact, is_momentary, remedy};
 
-/// A fault that was active in an incident.
+/// A fault that was active in an outage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FaultRef {
     /// When the fault was injected.

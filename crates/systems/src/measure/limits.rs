@@ -9,8 +9,10 @@ pub const CANARIES: usize = crate::ha::limits::REQUESTS;
 pub const TURNS: usize = 1_024;
 /// Incidents that are kept with all their details.
 pub const INCIDENTS: usize = 4_096;
-/// Faults listed with one incident.
-pub const INCIDENT_FAULTS: usize = 8;
+/// Outages that are kept with all their details.
+pub const OUTAGES: usize = 4_096;
+/// Faults listed with one outage.
+pub const OUTAGE_FAULTS: usize = 8;
 /// Failovers that are kept.
 pub const FAILOVERS: usize = 2_048;
 /// Split brains that are kept.
@@ -66,3 +68,11 @@ pub use self::{KEY_EVENTS as STORY, TIMELINE as RIBBON};
 
 /// The acknowledged writes that are remembered after their requests have ended, to count late duplicates.
 pub(super) const RECENT_WRITES: usize = 128;
+
+pub use compat::*;
+
+mod compat {
+    #[doc(hidden)]
+    #[deprecated = "use `OUTAGE_FAULTS`"]
+    pub const INCIDENT_FAULTS: usize = super::OUTAGE_FAULTS;
+}

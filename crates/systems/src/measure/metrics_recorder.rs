@@ -16,10 +16,10 @@ use ha_lab_sim::{Event, Fault, MachineId, Micros, SimTime, Sink};
 
 use super::budget::Budget;
 use super::capped::Archive;
-use super::incident::Incident;
 use super::metrics::{Availability, MeansByRemedy, Metrics, Reads, Share, Writes, mean};
 use super::nodes::NodeTally;
 use super::operations::Operation;
+use super::outage::Outage;
 use super::overall::{AffectedShards, Overall};
 use super::phases::Phases;
 use super::probe::Health;
@@ -317,10 +317,10 @@ impl MetricsRecorder {
         self.status.latest_incident(now)
     }
 
-    /// Returns the outages of an incident, with their indexes in [`incidents`](Self::incidents). There are none if
+    /// Returns the outages of an incident, with their indexes in [`outages`](Self::outages). There are none if
     /// every shard kept serving most client groups.
-    pub fn outages_of(&self, incident: ServiceIncident) -> impl Iterator<Item = (usize, &Incident)> {
-        self.incidents().iter().map(Rc::as_ref).enumerate().filter(move |(_, outage)| incident.includes(outage))
+    pub fn outages_of(&self, incident: ServiceIncident) -> impl Iterator<Item = (usize, &Outage)> {
+        self.outages().iter().map(Rc::as_ref).enumerate().filter(move |(_, outage)| incident.includes(outage))
     }
 
     /// Returns the served, failed and pending requests from the start of the run to `now`. The buckets are 200 ms
@@ -359,13 +359,13 @@ impl MetricsRecorder {
     }
 
     /// Returns every outage of a shard, including those in progress, ordered by start time.
-    pub fn incidents(&self) -> &[Rc<Incident>] {
-        &self.records.incidents
+    pub fn outages(&self) -> &[Rc<Outage>] {
+        &self.records.outages
     }
 
     /// Returns an outage's breakdown, up to `now` if it still lasts.
-    pub fn phases(&self, incident: &Incident, now: SimTime) -> Phases {
-        if incident.open() { self.shards[usize::from(incident.shard)].phases_so_far(now) } else { incident.phases }
+    pub fn phases(&self, outage: &Outage, now: SimTime) -> Phases {
+        if outage.open() { self.shards[usize::from(outage.shard)].phases_so_far(now) } else { outage.phases }
     }
 
     /// Returns the limits of the simulator that the run has reached, earliest first.
@@ -406,9 +406,9 @@ impl MetricsRecorder {
 
     /// Returns the time up to which a live display should count an outage at `now`. An outage's end is recorded with a
     /// delay, so a counter that ran up to `now` would have to go backwards.
-    pub fn counted_until(&self, incident: &Incident, now: SimTime) -> SimTime {
-        let groups = &self.shards[usize::from(incident.shard)].groups;
-        incident.ended.unwrap_or_else(|| groups.surely_down_until(now).max(incident.started))
+    pub fn counted_until(&self, outage: &Outage, now: SimTime) -> SimTime {
+        let groups = &self.shards[usize::from(outage.shard)].groups;
+        outage.ended.unwrap_or_else(|| groups.surely_down_until(now).max(outage.started))
     }
 
     /// Returns the downtime, counted in the same way.
@@ -446,7 +446,7 @@ impl MetricsRecorder {
 
     /// Returns an objective's error budget for a window that ends at `now`.
     pub fn budget(&self, now: SimTime, objective_ppm: u32, window_us: Micros) -> Budget {
-        Budget::of(&self.records.incidents, self.shards(), now, objective_ppm, window_us)
+        Budget::of(&self.records.outages, self.shards(), now, objective_ppm, window_us)
     }
 
     /// Returns the response times of successful writes and reads.

@@ -68,7 +68,7 @@
 //!     recorder.event(issued.after(2_000), 0, &Event::Note { machine: client, lane: 0, note });
 //! }
 //!
-//! let outage = &recorder.incidents()[0];
+//! let outage = &recorder.outages()[0];
 //! assert_eq!(outage.started.us(), 100_000); // the first failed probe is sent
 //! assert_eq!(outage.ended.unwrap().us(), 302_000); // the first successful one returns
 //! let metrics = recorder.metrics(SimTime::from_us(1_000_000));
@@ -78,12 +78,12 @@
 
 mod budget;
 mod capped;
+mod compat;
 mod elections;
 mod fates;
 mod faults;
 mod flights;
 mod history;
-mod incident;
 mod invariants;
 pub mod limits;
 pub mod loops;
@@ -92,6 +92,7 @@ mod metrics_recorder;
 mod nodes;
 mod objective;
 mod operations;
+mod outage;
 mod overall;
 mod ownership;
 mod phases;
@@ -111,12 +112,12 @@ mod tiers;
 mod user_metrics;
 
 pub use budget::Budget;
+pub use compat::*;
 pub use elections::{Election, Elections};
 #[doc(hidden)]
 pub use fates::{Ending, FailedRequest, Fate, FateRecorder};
 pub use faults::FaultRef;
 pub use flights::{Flight, Flights, Lost};
-pub use incident::{Cause, Incident, Remedy};
 pub use invariants::{Assumption, Invariant, InvariantChecker, Violation, audit};
 pub use metrics::{Availability, MeansByRemedy, Metrics, Reads, Share, Writes};
 pub use metrics_recorder::{ArchivedLists, MetricsRecorder};
@@ -124,6 +125,7 @@ pub use nodes::NodeMetrics;
 pub use objective::{Attainment, Attainments};
 #[doc(hidden)]
 pub use operations::{Operation, OperationState};
+pub use outage::{Cause, Outage, Remedy};
 pub use phases::Phases;
 pub use probe::Health;
 #[doc(hidden)]
@@ -136,28 +138,3 @@ pub use shard::{DataLoss, Losses};
 pub use split_brain::SplitBrain;
 pub use status::{Degradation, Level, ServiceIncident, ServiceStatus, TrafficBucket};
 pub use tiers::{Calls, TierCounts, TierRecorder};
-
-// Released names.
-#[doc(hidden)]
-pub use self::{Health as Live, Invariant as Promise};
-#[doc(hidden)]
-#[deprecated = "use `Violation`"]
-pub type Breach = Violation;
-#[doc(hidden)]
-#[deprecated = "use `Metrics`"]
-pub type Figures = Metrics;
-#[doc(hidden)]
-#[deprecated = "use `MetricsRecorder`"]
-pub type Ledger = MetricsRecorder;
-#[doc(hidden)]
-#[deprecated = "use `ArchivedLists`"]
-pub type Lists = ArchivedLists;
-#[doc(hidden)]
-#[deprecated = "use `NodeMetrics`"]
-pub type NodeFigures = NodeMetrics;
-#[doc(hidden)]
-#[deprecated = "use `InvariantChecker`"]
-pub type Promises = InvariantChecker;
-#[doc(hidden)]
-#[deprecated = "use `StateChange`"]
-pub type Stretch = StateChange;

@@ -8,8 +8,8 @@ use std::rc::Rc;
 use ha_lab_sim::{MachineId, SimTime};
 
 use super::capped::{Archive, Capped};
-use super::incident::Incident;
 use super::limits;
+use super::outage::Outage;
 use super::split_brain::{SplitBrain, SplitBrains};
 
 /// A change of master.
@@ -27,7 +27,7 @@ pub struct Failover {
     pub to: MachineId,
     /// Whether the change was planned: a switchover or a failback.
     pub planned: bool,
-    /// The index of the related incident. `None` if no client noticed.
+    /// The index of the related outage. `None` if no client noticed.
     pub outage: Option<usize>,
     /// Acknowledged writes lost in the failover.
     pub lost: u64,
@@ -36,8 +36,8 @@ pub struct Failover {
 /// The lists that all shard recorders write into.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Records {
-    pub(super) incidents: Capped<Rc<Incident>>,
-    /// Number of the first incident that is kept.
+    pub(super) outages: Capped<Rc<Outage>>,
+    /// Number of the first outage that is kept.
     first: u64,
     pub(super) failovers: Capped<Failover>,
     pub(super) failover_count: u32,
@@ -48,7 +48,7 @@ pub(super) struct Records {
 /// The lists in archived form.
 #[derive(Clone, Debug)]
 pub(super) struct ArchivedRecords {
-    incidents: Archive<Rc<Incident>>,
+    outages: Archive<Rc<Outage>>,
     failovers: Archive<Failover>,
     split_brains: Archive<SplitBrain>,
 }
@@ -57,7 +57,7 @@ impl Records {
     /// Moves the lists into an archive that shares memory with an earlier one.
     pub(super) fn archive(&mut self, earlier: Option<&ArchivedRecords>) -> ArchivedRecords {
         ArchivedRecords {
-            incidents: self.incidents.archive(earlier.map(|earlier| &earlier.incidents)),
+            outages: self.outages.archive(earlier.map(|earlier| &earlier.outages)),
             failovers: self.failovers.archive(earlier.map(|earlier| &earlier.failovers)),
             split_brains: self.split_brains.list.archive(earlier.map(|earlier| &earlier.split_brains)),
         }
@@ -65,14 +65,14 @@ impl Records {
 
     /// Restores the lists from an archive.
     pub(super) fn restore(&mut self, archived: &ArchivedRecords) {
-        self.incidents.restore(&archived.incidents);
+        self.outages.restore(&archived.outages);
         self.failovers.restore(&archived.failovers);
         self.split_brains.list.restore(&archived.split_brains);
     }
 
     pub(super) fn new() -> Self {
         Self {
-            incidents: Capped::new(limits::INCIDENTS),
+            outages: Capped::new(limits::OUTAGES),
             first: 0,
             failovers: Capped::new(limits::FAILOVERS),
             failover_count: 0,
@@ -82,15 +82,15 @@ impl Records {
     }
 
     /// Records the start of an outage, and returns its number.
-    pub(super) fn open_outage(&mut self, incident: &Rc<Incident>) -> u64 {
-        let dropped = self.incidents.push(Rc::clone(incident));
+    pub(super) fn open_outage(&mut self, outage: &Rc<Outage>) -> u64 {
+        let dropped = self.outages.push(Rc::clone(outage));
         if dropped > 0 {
             self.first += dropped as u64;
             for failover in self.failovers.items_mut() {
                 failover.outage = failover.outage.and_then(|outage| outage.checked_sub(dropped));
             }
         }
-        self.first + self.incidents.len() as u64 - 1
+        self.first + self.outages.len() as u64 - 1
     }
 
     /// Returns an outage's index, unless it has been dropped.
@@ -99,9 +99,9 @@ impl Records {
     }
 
     /// Updates the record of an outage.
-    pub(super) fn update_outage(&mut self, number: u64, incident: &Rc<Incident>) {
+    pub(super) fn update_outage(&mut self, number: u64, outage: &Rc<Outage>) {
         if let Some(position) = self.index_of(number) {
-            self.incidents.items_mut()[position] = Rc::clone(incident);
+            self.outages.items_mut()[position] = Rc::clone(outage);
         }
     }
 

@@ -15,11 +15,11 @@ use ha_lab_sim::{Micros, SimTime, Status};
 pub use self::losses::{DataLoss, Losses};
 use super::faults::Faults;
 use super::history::History;
-use super::incident::Incident;
-#[cfg(doc)]
-use super::incident::Remedy;
 use super::metrics::{Reads, Writes};
 use super::operations::Operations;
+use super::outage::Outage;
+#[cfg(doc)]
+use super::outage::Remedy;
 use super::ownership::Ownership;
 use super::probe::Health;
 use super::promotions::Promotions;
@@ -49,7 +49,7 @@ pub(super) struct OpenOutage {
     /// How the outage began.
     onset: Onset,
     /// The outage's record in `Records`. `number` is its number there.
-    pub(super) incident: Rc<Incident>,
+    pub(super) outage: Rc<Outage>,
     number: u64,
 }
 
@@ -174,7 +174,7 @@ impl ShardRecorder {
 
     /// Returns the length of the longest outage up to `now`.
     pub(super) fn longest_us(&self, now: SimTime) -> Micros {
-        self.open.as_ref().map_or(0, |open| open.incident.outage_us(now)).max(self.closed.longest_us)
+        self.open.as_ref().map_or(0, |open| open.outage.outage_us(now)).max(self.closed.longest_us)
     }
 
     /// Returns the write counts.

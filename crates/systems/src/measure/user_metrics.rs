@@ -41,7 +41,7 @@ impl MetricsRecorder {
     /// Returns what ended an incident. Any other remedy says more than a repair.
     #[doc(hidden)]
     pub fn remedy_of(&self, incident: &ServiceIncident) -> Remedy {
-        let (outages, failovers) = (self.incidents(), self.failovers());
+        let (outages, failovers) = (self.outages(), self.failovers());
         let begun = &outages[..outages.partition_point(|outage| Some(outage.started) < incident.ended)];
         let own = begun.iter().rev().take_while(|outage| incident.includes(outage));
         let of_outages = own.filter_map(|outage| outage.remedy).filter(|remedy| *remedy != Remedy::Repair).min();

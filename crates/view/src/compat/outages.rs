@@ -3,7 +3,7 @@
 use ha_lab_engine::explain::{Outage, Wait, WaitSamples};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::SimTime;
-use ha_lab_systems::measure::{Incident, Level, MetricsRecorder};
+use ha_lab_systems::measure::{self, Level, MetricsRecorder};
 use ha_lab_text::Lang;
 
 use crate::results::breakdown::{Breakdown, failover_phases};
@@ -12,9 +12,9 @@ use crate::results::breakdown::{Breakdown, failover_phases};
 /// the same fault and no failover that are less than half as long. It also leaves out the runs of probes that fail
 /// by chance while the service is only degraded.
 pub fn main_outages(recorder: &MetricsRecorder, now: SimTime) -> Vec<usize> {
-    let mut latest: Vec<Option<&Incident>> = vec![None; recorder.shards().into()];
+    let mut latest: Vec<Option<&measure::Outage>> = vec![None; recorder.shards().into()];
     let (mut indexes, incidents) = (Vec::new(), recorder.service_incidents(now));
-    for (index, outage) in recorder.incidents().iter().enumerate() {
+    for (index, outage) in recorder.outages().iter().enumerate() {
         let main = &mut latest[usize::from(outage.shard)];
         let is_flapping = main.is_some_and(|main| {
             let has_same_fault = outage.fault_at.is_some() && outage.fault_at == main.fault_at;
@@ -37,12 +37,12 @@ pub fn main_outages(recorder: &MetricsRecorder, now: SimTime) -> Vec<usize> {
 /// last of them.
 pub fn default_outage(recorder: &MetricsRecorder, now: SimTime) -> usize {
     let main = main_outages(recorder, now);
-    main.iter().find(|index| recorder.incidents()[**index].open()).or(main.last()).copied().unwrap_or(0)
+    main.iter().find(|index| recorder.outages()[**index].open()).or(main.last()).copied().unwrap_or(0)
 }
 
 impl Breakdown {
     /// Returns the seven phases of a recorded outage.
-    pub fn recorded(recorder: &MetricsRecorder, outage: &Incident, until: SimTime, lang: Lang) -> Self {
+    pub fn recorded(recorder: &MetricsRecorder, outage: &measure::Outage, until: SimTime, lang: Lang) -> Self {
         let times = recorder.phases(outage, until);
         let phases = failover_phases(lang, &|wait| match wait {
             Wait::Detection => times.detect_us,

@@ -8,7 +8,7 @@ use ha_lab_sim::{Event, Fault, SimTime};
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_systems::ha::{Ha, Impact};
 use ha_lab_systems::measure::MetricsRecorder;
-use ha_lab_systems::measure::{Cause, Health, Incident, Remedy};
+use ha_lab_systems::measure::{Cause, Health, Outage, Remedy};
 use ha_lab_systems::sort;
 use ha_lab_text::{AffectedClients, Data, RunSummary, Service};
 
@@ -17,19 +17,18 @@ pub fn summarize(player: &Player) -> Option<RunSummary> {
     let (recorder, now) = (player.metrics_recorder(), player.now());
     let metrics = recorder.metrics(now);
     let shape = player.world().config().shape();
-    let all = || recorder.incidents().iter().map(|incident| &**incident);
+    let all = || recorder.outages().iter().map(|outage| &**outage);
     let last = all().nth(focused_outage(recorder));
     // A fault that takes several shards down is one incident, which ends when the last shard recovers.
     let is_one_event = usize::from(recorder.shards()) >= all().len()
         && last.is_some_and(|last| {
-            all().all(|incident| incident.fault_at.is_some() && incident.fault_at == last.fault_at && !incident.open())
+            all().all(|outage| outage.fault_at.is_some() && outage.fault_at == last.fault_at && !outage.open())
         })
-        && sort::distinct(all().map(|incident| incident.shard)).len() == all().len();
-    let last = if is_one_event { all().max_by_key(|incident| incident.ended) } else { last };
+        && sort::distinct(all().map(|outage| outage.shard)).len() == all().len();
+    let last = if is_one_event { all().max_by_key(|outage| outage.ended) } else { last };
     let latest_fault = last_fault(player);
     // A fault after the last outage takes precedence.
-    let is_newer =
-        |at: SimTime| recorder.incidents().iter().all(|incident| incident.ended.is_some_and(|ended| at > ended));
+    let is_newer = |at: SimTime| recorder.outages().iter().all(|outage| outage.ended.is_some_and(|ended| at > ended));
     let (fault, service) = match (latest_fault, last) {
         (Some((at, fault)), _) if is_newer(at) => {
             (Some(fault), if would_be_noticed(player, at) { Service::Unhurt } else { Service::Unsure })
@@ -76,15 +75,15 @@ fn would_be_noticed(player: &Player, at: SimTime) -> bool {
     !player.metrics_recorder().is_unsure() && player.now() > at.after(notice_us)
 }
 
-fn cause_of(incident: &Incident) -> Option<Fault<Ha>> {
-    let cause = || incident.faults.iter().find(|fault| Some(fault.at) == incident.fault_at).or(incident.faults.last());
-    (incident.cause == Cause::Fault).then(cause).flatten().map(|fault| fault.fault)
+fn cause_of(outage: &Outage) -> Option<Fault<Ha>> {
+    let cause = || outage.faults.iter().find(|fault| Some(fault.at) == outage.fault_at).or(outage.faults.last());
+    (outage.cause == Cause::Fault).then(cause).flatten().map(|fault| fault.fault)
 }
 
-fn service_in(incident: &Incident, now: SimTime, is_served: bool) -> Service {
-    let us = incident.outage_us(now);
-    let master = incident.promoted.map(|(node, _)| node);
-    match (incident.remedy, master) {
+fn service_in(outage: &Outage, now: SimTime, is_served: bool) -> Service {
+    let us = outage.outage_us(now);
+    let master = outage.promoted.map(|(node, _)| node);
+    match (outage.remedy, master) {
         (None, _) if is_served => Service::Back(us),
         (None, _) => Service::Down(us),
         (Some(Remedy::Planned), master) => Service::HandedOver(master, us),
@@ -96,9 +95,9 @@ fn service_in(incident: &Incident, now: SimTime, is_served: bool) -> Service {
 
 /// Returns the index of the outage to show by default: the oldest ongoing one, or else the last one.
 pub fn focused_outage(recorder: &MetricsRecorder) -> usize {
-    let incidents = recorder.incidents();
-    let open = incidents.iter().position(|incident| incident.open());
-    open.unwrap_or(incidents.len().saturating_sub(1))
+    let outages = recorder.outages();
+    let open = outages.iter().position(|outage| outage.open());
+    open.unwrap_or(outages.len().saturating_sub(1))
 }
 
 #[cfg(test)]
@@ -178,8 +177,8 @@ mod tests {
                     continue;
                 };
                 let is_of_one =
-                    |us| recorder.incidents().iter().any(|incident| !incident.open() && incident.outage_us(at) == us);
-                let is_down = recorder.incidents().iter().any(|incident| incident.open());
+                    |us| recorder.outages().iter().any(|outage| !outage.open() && outage.outage_us(at) == us);
+                let is_down = recorder.outages().iter().any(|outage| outage.open());
                 // When requests go around a failed load balancer or app server, an outage ends without a new master.
                 let is_rerouted =
                     matches!(service, Service::Back(us) if player.scenario().is_service() && is_of_one(us));
@@ -196,7 +195,7 @@ mod tests {
                     Service::Back(_) => is_served,
                     Service::TakenOver(node, us) => {
                         is_of_one(us)
-                            && recorder.failovers().iter().any(|incident| incident.to == node && !incident.planned)
+                            && recorder.failovers().iter().any(|failover| failover.to == node && !failover.planned)
                     }
                     Service::HandedOver(_, us) | Service::Mended(us) => is_of_one(us),
                     Service::Often(outages, us) => (outages, us) == (metrics.outages, metrics.any_down_us),

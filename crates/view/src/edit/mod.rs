@@ -83,7 +83,7 @@ impl Edit {
         let carried = actions.carry_over(scenario);
         let fault_at = last_fault(player);
         let now = fault_at.map_or(player.now(), |at| SimTime::from_us(at.us().saturating_sub(LEAD_US)));
-        let replayed = edit::replayed(lang, fault_at.is_some(), fault_at.and_then(|at| outage_us(player, at)));
+        let replayed = edit::replayed(lang, fault_at.is_some(), fault_at.and_then(|at| incident_us(player, at)));
         let dropped = carried_over(lang, 0, &carried.dropped);
         let notice = [done, &replayed, &dropped].join(if lang == Lang::En { " " } else { "" }).trim_end().to_owned();
         Self {
@@ -122,8 +122,8 @@ fn last_fault(player: &Player) -> Option<SimTime> {
     player.story().iter().rfind(|recorded| is_fault(&recorded.event)).map(|recorded| recorded.at)
 }
 
-/// Returns the length of the outage that followed the fault at this time, if it has ended.
-fn outage_us(player: &Player, fault_at: SimTime) -> Option<Micros> {
+/// Returns the duration of the incident that followed the fault at this time, if it has ended.
+fn incident_us(player: &Player, fault_at: SimTime) -> Option<Micros> {
     let incident = ha_lab_engine::explain::main_incident(player)?;
     Some(incident.failing_us()).filter(|us| *us > 0 && incident.ended.is_some_and(|ended| ended > fault_at))
 }

@@ -51,16 +51,16 @@ pub fn observe(scenario: &Scenario) -> DemoResult {
     run.start(&mut recorder);
     run.run_until(until, &mut recorder);
     let metrics = recorder.metrics(until);
-    let incidents = recorder.incidents();
-    let shards = incidents.iter().map(|incident| incident.shard).max().map_or(0, |last| last + 1);
+    let outages = recorder.outages();
+    let shards = outages.iter().map(|outage| outage.shard).max().map_or(0, |last| last + 1);
     let of_shard = |shard| {
-        let of_this_shard = incidents.iter().filter(|incident| incident.shard == shard);
-        of_this_shard.map(|incident| incident.outage_us(until)).sum::<Micros>()
+        let of_this_shard = outages.iter().filter(|outage| outage.shard == shard);
+        of_this_shard.map(|outage| outage.outage_us(until)).sum::<Micros>()
     };
     let end = |ended: Option<SimTime>| ended.unwrap_or(until).us();
     DemoResult {
         until_us: scenario.until_us,
-        down: incidents.iter().map(|incident| (incident.started.us(), end(incident.ended))).collect(),
+        down: outages.iter().map(|outage| (outage.started.us(), end(outage.ended))).collect(),
         downtime_us: (0..shards).map(of_shard).max().unwrap_or(0),
         failed: metrics.writes.failed + metrics.writes.unknown + metrics.reads.failed,
         requests: metrics.writes.acked

@@ -51,7 +51,7 @@ impl Pictures {
                 player.seek(reached);
                 let draw = if panels.contains(&Panel::Diagram) { figure::spacetime } else { figure::stage };
                 self.drawn[*step].push(draw(player, &self.options));
-                if panels.contains(&Panel::Outage) && !player.metrics_recorder().incidents().is_empty() {
+                if panels.contains(&Panel::Outage) && !player.metrics_recorder().outages().is_empty() {
                     let options = FigureOptions { width: BREAKDOWN_WIDTH, ..self.options.clone() };
                     self.breakdowns[*step].get_or_insert_with(|| figure::outage(player, &options));
                 }

@@ -17,7 +17,7 @@ pub fn time_of(player: &Player, step: Step) -> Option<SimTime> {
         return of_replacement(player, step);
     }
     let recorder = player.explored_metrics_recorder();
-    let outage = recorder.incidents().iter().rfind(|outage| outage.started <= player.now())?;
+    let outage = recorder.outages().iter().rfind(|outage| outage.started <= player.now())?;
     let phases = recorder.phases(outage, recorder.counted_until(outage, player.explored()));
     let lengths =
         [phases.detect_us, phases.decide_us, phases.fence_us, phases.promote_us, phases.redirect_us, phases.resume_us];

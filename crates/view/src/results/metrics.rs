@@ -118,19 +118,19 @@ mod tests {
             assert!(player.step_forward(StepBy::Story), "a leader is elected");
         }
         player.seek(player.now().after(100_000));
-        let incident = player.metrics_recorder().incidents().last().unwrap().clone();
-        let phases = player.metrics_recorder().phases(&incident, player.now());
-        assert!(incident.open() && phases.fence_us == 0 && phases.promote_us >= 100_000, "{phases:?}");
-        assert_eq!(phases.sum_us(), incident.outage_us(player.now()));
+        let outage = player.metrics_recorder().outages().last().unwrap().clone();
+        let phases = player.metrics_recorder().phases(&outage, player.now());
+        assert!(outage.open() && phases.fence_us == 0 && phases.promote_us >= 100_000, "{phases:?}");
+        assert_eq!(phases.sum_us(), outage.outage_us(player.now()));
     }
 
     #[test]
     fn an_ongoing_outage_is_preferred_to_a_finished_one() {
         let mut player = Player::new(parse(preset("lease-too-long").unwrap().json).unwrap());
         player.seek(SimTime::from_us(25_000_000));
-        let incidents = player.metrics_recorder().incidents();
-        let shown = &incidents[crate::compat::focused_outage(player.metrics_recorder())];
-        assert!(shown.open() && !incidents.last().unwrap().open(), "{incidents:?}");
+        let outages = player.metrics_recorder().outages();
+        let shown = &outages[crate::compat::focused_outage(player.metrics_recorder())];
+        assert!(shown.open() && !outages.last().unwrap().open(), "{outages:?}");
     }
 
     #[test]

@@ -68,7 +68,7 @@ mod tests {
         assert_eq!(changes(&mut player, 20_000), [(50, Level::Up), (10_800, Level::Down), (15_750, Level::Up)]);
         let (recorder, now) = (player.metrics_recorder(), player.now());
         let [incident] = recorder.service_incidents(now)[..] else { panic!("one incident") };
-        let outage = &recorder.incidents()[0];
+        let outage = &recorder.outages()[0];
         assert_eq!((incident.started, incident.ended), (outage.started, outage.ended));
         assert_eq!(recorder.run_availability(now), player.metrics().availability.time);
         assert!(!shows_nines(player.scenario(), now));
@@ -147,7 +147,7 @@ mod tests {
         assert_eq!(status_at(&mut player, 60_000).level, Level::Up);
         let (recorder, now) = (player.metrics_recorder(), player.now());
         let [incident] = recorder.service_incidents(now)[..] else { panic!("one incident") };
-        assert!(recorder.incidents().len() > 20);
+        assert!(recorder.outages().len() > 20);
         // The last probes fail after the last request that does.
         assert!(recorder.outages_of(incident).count() > 20);
         assert_eq!((main_outages(recorder, now), default_outage(recorder, now)), (vec![0], 0));

@@ -111,7 +111,7 @@ fn the_virtual_ip_moves_after_a_load_balancer_fails() {
             &["Nobody answers at the virtual IP", "has moved to lb-2. The service is up again"],
         );
         assert_eq!(marks(&player)[1..], ["VIP → lb-2"]);
-        let phases = player.metrics_recorder().incidents()[0].phases;
+        let phases = player.metrics_recorder().outages()[0].phases;
         assert!(phases.detect_us > phases.redirect_us && phases.redirect_us > 0 && phases.repair_us == 0, "{phases:?}");
         assert!(why(&player).contains("the VRRP timeout"), "{}", why(&player));
         assert!(leads_to_the_action(&player, |note| matches!(note, Note::Service(service::Note::UsesFront { .. }))));

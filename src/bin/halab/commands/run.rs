@@ -144,7 +144,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let until = reached;
     let recorder = &recorder;
     let prediction = Prediction::of(&scenario, DEFAULT_RATES);
-    let assumptions = prediction.premises_after(recorder.incidents().iter().map(|incident| &**incident));
+    let assumptions = prediction.premises_after(recorder.outages().iter().map(|outage| &**outage));
     let prediction = PredictedVsObserved::new(prediction, Observed::of(recorder, until), assumptions);
     // JSON uses the standard machine names, and text uses the scenario's own.
     let config = run.world().config();

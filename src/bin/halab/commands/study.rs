@@ -93,7 +93,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
             let incidents = runs.iter().flat_map(|run| &run.incidents).filter(|(_, remedy)| *remedy == Some(kind));
             Summary::of(incidents.map(|(incident, _)| incident.failing_us()))
         });
-        let no_outages = incidents.iter().all(Option::is_none).then_some((pick("incidents", "事故"), None));
+        let no_incidents = incidents.iter().all(Option::is_none).then_some((pick("incidents", "事故"), None));
         let [failovers, planned, repairs, reroutings] = incidents;
         let by_remedy = [
             (pick("failovers", "故障转移"), failovers),
@@ -103,7 +103,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         ];
         let by_remedy = by_remedy.into_iter().filter(|(_, summary)| summary.is_some());
         let summaries: Vec<_> =
-            no_outages.into_iter().chain(by_remedy).chain([(pick("elections", "选举"), elections)]).collect();
+            no_incidents.into_iter().chain(by_remedy).chain([(pick("elections", "选举"), elections)]).collect();
         print(&name, &study, &scenario.objective, &runs, &summaries, out)?;
         preset_report.print(out)?;
         crate::evidence::print(&scenario, out)?;

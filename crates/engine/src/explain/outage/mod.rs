@@ -9,7 +9,7 @@ use ha_lab_sim::{Fault, MachineId, Micros, SimTime};
 use ha_lab_systems::ha::patroni::Ineligible;
 use ha_lab_systems::ha::program::Hold;
 use ha_lab_systems::ha::{Ha, Impact};
-use ha_lab_systems::measure::{Cause, Incident, MetricsRecorder, ServiceIncident};
+use ha_lab_systems::measure::{self, Cause, MetricsRecorder, ServiceIncident};
 pub use periods::{Period, totals};
 pub use samples::WaitSamples;
 pub use wait::Wait;
@@ -30,14 +30,14 @@ pub struct Outage {
     /// Whether it hasn't ended yet.
     pub is_ongoing: bool,
     /// The longest outage of the probes in it.
-    pub probes: Option<Box<Incident>>,
+    pub probes: Option<Box<measure::Outage>>,
 }
 
 impl Outage {
     /// Returns the incident that contains the probes' outage with this index, or else the current or last one.
     pub fn at_playhead(player: &Player, index: Option<usize>) -> Option<Self> {
         let (recorder, now) = (player.metrics_recorder(), player.now());
-        let chosen = index.and_then(|index| recorder.incidents().get(index));
+        let chosen = index.and_then(|index| recorder.outages().get(index));
         let chosen =
             chosen.and_then(|outage| recorder.service_incidents(now).into_iter().find(|it| it.includes(outage)));
         Some(Self::of(recorder, chosen.or_else(|| main_incident(player))?, now))

@@ -206,9 +206,9 @@ impl Record {
     }
 
     fn check_phases(&mut self, now: SimTime) {
-        let ended = self.recorder.incidents().iter().filter(|incident| !incident.open());
-        let inconsistent = ended.filter(|incident| incident.phases.sum_us() != incident.outage_us(now));
-        self.violations.extend(inconsistent.map(|incident| format!("the phases do not add up: {incident:?}")));
+        let ended = self.recorder.outages().iter().filter(|outage| !outage.open());
+        let inconsistent = ended.filter(|outage| outage.phases.sum_us() != outage.outage_us(now));
+        self.violations.extend(inconsistent.map(|outage| format!("the phases do not add up: {outage:?}")));
     }
 
     /// Checks that, long after the repair, every shard has an owner and all clients are served. Shards without a

@@ -105,7 +105,7 @@ impl Observed {
 
     #[track_caller]
     pub fn holds(&self, condition: bool, expectation: &str) {
-        assert!(condition, "{expectation}\n{:#?}\n{:#?}\n{}", self.metrics(), self.recorder.incidents(), self.replay);
+        assert!(condition, "{expectation}\n{:#?}\n{:#?}\n{}", self.metrics(), self.recorder.outages(), self.replay);
     }
 
     #[track_caller]

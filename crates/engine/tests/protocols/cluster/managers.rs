@@ -51,7 +51,7 @@ fn while_members_are_restarted_one_by_one_no_shard_moves() {
         let observed = simulate(&Scenario { seed, ..built_in("rolling-restart-members") });
         observed.assert_no_loss();
         observed.holds(
-            observed.recorder.failovers().is_empty() && observed.recorder.incidents().is_empty(),
+            observed.recorder.failovers().is_empty() && observed.recorder.outages().is_empty(),
             "no failover and no outage",
         );
         let leaders = observed
@@ -161,7 +161,7 @@ fn in_failsafe_mode_a_master_that_reaches_all_standbys_continues_without_the_man
     healed.faults.scheduled.push(Scheduled::at(70 * S, Action::MachineCrash { on: Target::Node(0) }));
     let observed = simulate(&healed);
     observed.assert_no_loss();
-    let outages = observed.recorder.incidents();
+    let outages = observed.recorder.outages();
     observed.holds(outages.len() == 1 && outages[0].started.us() >= 70 * S, "only the crash causes an outage");
     observed.holds(!observed.acknowledged(0, 110, 120).is_empty(), "a standby takes over");
 }

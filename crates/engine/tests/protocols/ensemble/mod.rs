@@ -13,7 +13,7 @@ use ha_lab_sim::{Domain, Event, MachineId, Micros, Rng, SimTime};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::cluster::raft::{Busy, Note as RaftNote};
 use ha_lab_systems::ha::note::{Note, StepDown};
-use ha_lab_systems::measure::{Incident, Metrics, MetricsRecorder};
+use ha_lab_systems::measure::{Metrics, MetricsRecorder, Outage};
 use ha_lab_test_support::sampling;
 use ha_lab_test_support::sampling::sample_or;
 
@@ -64,8 +64,8 @@ fn simulate_unchecked(scenario: &Scenario) -> Observed {
     let (recorder, events) = sinks;
     let replay = format!("seed {}; halab run of\n{}", scenario.seed, scenario.to_json());
     let observed = Observed { replay, until, recorder, events };
-    for incident in observed.recorder.incidents().iter().filter(|incident| !incident.open()) {
-        assert_eq!(incident.phases.sum_us(), incident.outage_us(until), "the phases add up; {}", observed.replay);
+    for outage in observed.recorder.outages().iter().filter(|outage| !outage.open()) {
+        assert_eq!(outage.phases.sum_us(), outage.outage_us(until), "the phases add up; {}", observed.replay);
     }
     observed
 }
@@ -75,9 +75,9 @@ impl Observed {
         self.recorder.metrics(self.until)
     }
 
-    fn outage(&self) -> &Incident {
-        match self.recorder.incidents() {
-            [incident] => incident,
+    fn outage(&self) -> &Outage {
+        match self.recorder.outages() {
+            [outage] => outage,
             other => panic!("one outage expected, not {other:#?}\n{}", self.replay),
         }
     }
@@ -114,7 +114,7 @@ impl Observed {
 
     #[track_caller]
     fn holds(&self, condition: bool, expectation: &str) {
-        assert!(condition, "{expectation}\n{:#?}\n{:#?}\n{}", self.metrics(), self.recorder.incidents(), self.replay);
+        assert!(condition, "{expectation}\n{:#?}\n{:#?}\n{}", self.metrics(), self.recorder.outages(), self.replay);
     }
 }
 
@@ -260,20 +260,18 @@ fn narrow_timeouts_split_the_votes() {
 fn a_one_way_link_deposes_leaders_without_pre_vote_or_check_quorum() {
     let unprotected = simulate(&built_in("asymmetric-link"));
     unprotected.holds(unprotected.led_terms().len() >= 3, "a healthy leader is deposed again and again");
-    unprotected.holds(unprotected.recorder.incidents().len() >= 2, "the elections cause outages");
+    unprotected.holds(unprotected.recorder.outages().len() >= 2, "the elections cause outages");
     for (pre_vote, check_quorum) in [(true, false), (false, true), (true, true)] {
         let mut scenario = built_in("asymmetric-link");
         let etcd = etcd(&mut scenario);
         (etcd.pre_vote, etcd.check_quorum) = (pre_vote, check_quorum);
         let observed = simulate(&Scenario { until_us: 44 * SECOND, ..scenario.clone() });
-        observed.holds(
-            observed.led_terms() == [1] && observed.recorder.incidents().is_empty(),
-            "no election and no outage",
-        );
+        observed
+            .holds(observed.led_terms() == [1] && observed.recorder.outages().is_empty(), "no election and no outage");
         // Without pre-vote the member's term has grown, so repairing the link costs an election (Ongaro §9.6).
         let observed = simulate(&scenario);
         observed
-            .holds(observed.recorder.incidents().len() == usize::from(!pre_vote), "only pre-vote keeps the term down");
+            .holds(observed.recorder.outages().len() == usize::from(!pre_vote), "only pre-vote keeps the term down");
     }
 }
 
@@ -440,7 +438,7 @@ fn a_leader_that_is_told_to_stop_hands_over_first() {
     let observed = simulate(&scenario);
     let hands_over = |note: &Note| matches!(note, Note::SteppedDown { why: StepDown::Handover, .. });
     observed.holds(observed.count(hands_over) == 1 && observed.led_terms().len() == 2, "leadership is handed over");
-    let down_us: Micros = observed.recorder.incidents().iter().map(|incident| incident.outage_us(observed.until)).sum();
+    let down_us: Micros = observed.recorder.outages().iter().map(|outage| outage.outage_us(observed.until)).sum();
     observed.holds(down_us < 3 * SECOND, "the handover needs no election timeout");
     observed.holds(!observed.acknowledged(12, 30).contains(&m(0)), "the stopped member acknowledges nothing");
 }

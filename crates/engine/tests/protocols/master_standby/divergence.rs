@@ -24,6 +24,6 @@ fn refused_batches_do_not_multiply() {
         assert!(pending < 1_000, "{pending} events are pending after {} s of: {IN_TURN}", tenth / 10);
     }
     assert!(recorder.metrics(run.now()).failovers >= 6, "the master changes repeatedly");
-    let last = recorder.incidents().last().expect("each turn is an outage");
+    let last = recorder.outages().last().expect("each turn is an outage");
     assert!(last.started.us() > 240_000_000, "C catches up with each master, so the service recovers");
 }

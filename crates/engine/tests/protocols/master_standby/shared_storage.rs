@@ -48,7 +48,7 @@ fn the_storage_is_a_single_point_of_failure() {
     assert!(observed.writes_done(7_500, 9_000) > 10, "writes resume when the storage is back");
     assert!(observed.record.lost().is_empty());
     let recorder = record_metrics(&builder, 9_000);
-    let [outage] = recorder.incidents() else { panic!("one outage, not {:?}", recorder.incidents()) };
+    let [outage] = recorder.outages() else { panic!("one outage, not {:?}", recorder.outages()) };
     assert_eq!(outage.fault_at, Some(SimTime::from_us(3_000 * MS)), "the storage fault caused the outage");
 }
 

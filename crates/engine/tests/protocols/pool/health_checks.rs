@@ -113,7 +113,7 @@ fn a_drained_node_can_be_stopped_without_a_failed_request() {
     let observed = stop(true);
     let (done, failed) = observed.ended(0, 12_000);
     assert!(done > 80 && failed == 0, "{done} done, {failed} failed");
-    assert!(observed.recorder.incidents().is_empty(), "no outage: {:?}", observed.recorder.incidents());
+    assert!(observed.recorder.outages().is_empty(), "no outage: {:?}", observed.recorder.outages());
     assert_eq!(observed.count(|note| matches!(note, Note::Drained { .. })), 3);
     assert_eq!(observed.shares(2_000, 4_000)[0], 0, "a node that drains gets nothing new");
     assert!(observed.shares(4_000, 5_000)[0] > 0, "the node gets requests again when it is ready");
@@ -124,9 +124,9 @@ fn a_drained_node_can_be_stopped_without_a_failed_request() {
 fn draining_the_last_node_is_a_planned_outage() {
     let lone = builder().with(|pool| pool.nodes = 1).at(2_000, Action::Drain { on: node(0) });
     let observed = lone.at(3_000, Action::Ready { on: node(0) }).run(5_000);
-    let incidents = observed.recorder.incidents();
-    assert_eq!(incidents.len(), 1, "{incidents:?}");
-    assert_eq!(incidents[0].cause, Cause::Planned);
+    let outages = observed.recorder.outages();
+    assert_eq!(outages.len(), 1, "{outages:?}");
+    assert_eq!(outages[0].cause, Cause::Planned);
     assert!(observed.first(|note| matches!(note, Note::NobodyIn)).is_some());
 }
 
@@ -148,15 +148,15 @@ fn a_total_outage_breaks_down_into_detection_and_repair() {
         builder = builder.at(2_000, crash(index)).at(4_000, restart(index));
     }
     let observed = builder.run(8_000);
-    let incident = &observed.recorder.incidents()[0];
-    assert_eq!((incident.cause, incident.promoted), (Cause::Fault, None));
+    let outage = &observed.recorder.outages()[0];
+    assert_eq!((outage.cause, outage.promoted), (Cause::Fault, None));
     let noticed = marked_down_at(&observed).expect("the checks fail");
-    assert_eq!(incident.noticed, Some(ha_lab_sim::SimTime::from_us(noticed)));
-    let phases = incident.phases;
-    assert_eq!(phases.detect_us, noticed - incident.started.us());
+    assert_eq!(outage.noticed, Some(ha_lab_sim::SimTime::from_us(noticed)));
+    let phases = outage.phases;
+    assert_eq!(phases.detect_us, noticed - outage.started.us());
     assert_eq!(
         phases.detect_us + phases.repair_us,
-        incident.outage_us(observed.run.now()),
+        outage.outage_us(observed.run.now()),
         "detection and repair make up the whole outage"
     );
     assert!(observed.recorder.failovers().is_empty() && observed.recorder.split_brains().is_empty());

@@ -56,8 +56,8 @@ fn too_many_requests_are_an_overload_not_a_fault() {
     let mut builder = near_the_limit(None, 1).at(5_000, Action::Load { permille: 2_000 });
     builder.0.clients.attempts = 1;
     let observed = builder.at(8_000, Action::Load { permille: 1_000 }).run(16_000);
-    let incident = observed.recorder.incidents().first().expect("twice the load is too much");
-    assert_eq!(incident.cause, Cause::Overload, "{incident:?}");
+    let outage = observed.recorder.outages().first().expect("twice the load is too much");
+    assert_eq!(outage.cause, Cause::Overload, "{outage:?}");
     let (done, failed) = observed.ended(12_000, 16_000);
     assert!(failed * 20 < done, "without retries the outage ends with the load: {done} done, {failed} failed");
 }
@@ -129,7 +129,7 @@ fn probes_queue_like_requests_but_use_no_capacity() {
     lone.0.clients.canary_us = Some(5 * MS);
     lone.0.clients.mean_gap_us = None;
     let idle = lone.run(3_000);
-    assert_eq!(idle.recorder.incidents().len(), 0, "{:?}", idle.recorder.incidents());
+    assert_eq!(idle.recorder.outages().len(), 0, "{:?}", idle.recorder.outages());
     assert_eq!(idle.count(|note| matches!(note, Note::QueueFull { .. })), 0);
     assert_eq!(
         idle.balancer(0).map(ha_lab_systems::ha::pool::Balancer::sent_lately),
@@ -139,5 +139,5 @@ fn probes_queue_like_requests_but_use_no_capacity() {
     // When client requests are rejected, so are probes.
     lone.0.clients.mean_gap_us = Some(2 * MS);
     let busy = lone.run(3_000);
-    assert_eq!(busy.recorder.incidents().first().map(|incident| incident.started.us() < S), Some(true));
+    assert_eq!(busy.recorder.outages().first().map(|outage| outage.started.us() < S), Some(true));
 }

@@ -43,7 +43,7 @@ fn a_write_whose_connection_was_refused_is_retried_on_another_worker() {
         let observed = unchecked(Some(retries)).at(2_000, kill()).run(6_000);
         let (done, failed) = observed.ended(2_100, 6_000);
         assert!(done > 150 && failed == 0, "{done} done, {failed} failed with {retries:?}");
-        assert!(observed.recorder.incidents().is_empty());
+        assert!(observed.recorder.outages().is_empty());
     }
 }
 

@@ -25,9 +25,9 @@ fn every_deployment_recovers_from_a_crash_within_its_duration() {
         let setup = deployment(&product.name, &[]);
         let seconds = setup.document["until_us"].as_u64().expect("a duration") / 1_000_000;
         let run = setup.at(10.0, "machine_crash", node(0)).run(seconds, 1);
-        let incidents = run.recorder.incidents();
+        let outages = run.recorder.outages();
         let recovered = 10.0 + run.downtime();
-        assert!(!incidents.is_empty() && recovered < 0.7 * seconds as f64, "{}: {:?}", product.name, run.outages());
+        assert!(!outages.is_empty() && recovered < 0.7 * seconds as f64, "{}: {:?}", product.name, run.outages());
         assert_eq!(run.metrics().writes.lost, 0, "{}", product.name);
     }
 }

@@ -120,11 +120,11 @@ impl Outcome {
 
     /// The length of each outage, in seconds.
     fn outages(&self) -> Vec<f64> {
-        self.recorder.incidents().iter().map(|incident| incident.outage_us(self.end) as f64 / 1e6).collect()
+        self.recorder.outages().iter().map(|outage| outage.outage_us(self.end) as f64 / 1e6).collect()
     }
 
     fn is_down(&self) -> bool {
-        self.recorder.incidents().last().is_some_and(|incident| incident.ended.is_none())
+        self.recorder.outages().last().is_some_and(|outage| outage.ended.is_none())
     }
 
     fn downtime(&self) -> f64 {

@@ -157,8 +157,8 @@ impl ShardRecorder {
 
     /// Records that a node of the system has detected the outage.
     fn outage_detected(&mut self, at: SimTime, records: &mut Records) {
-        self.update_outage(records, |incident| {
-            incident.noticed.get_or_insert(at);
+        self.update_outage(records, |outage| {
+            outage.noticed.get_or_insert(at);
         });
     }
 
@@ -326,7 +326,7 @@ impl ShardRecorder {
         let shard = self.shard;
         records.record_failover(Failover { shard, at, epoch, from, to, planned, outage: None, lost });
         if let Some(open) = &self.open {
-            let since = self.related_since(open.incident.fault_at, open.incident.started);
+            let since = self.related_since(open.outage.fault_at, open.outage.started);
             records.link_failovers(shard, open.number, since, at);
         }
     }

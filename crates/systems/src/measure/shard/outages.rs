@@ -6,8 +6,8 @@ use std::rc::Rc;
 use ha_lab_sim::{Fault, MachineId, Micros, Origin, SimTime, Status};
 
 use super::super::faults::FaultRef;
-use super::super::incident::{Cause, Incident, Remedy};
 use super::super::limits;
+use super::super::outage::{Cause, Outage, Remedy};
 use super::super::phases::Phases;
 use super::super::probe::{Failure, Transition};
 use super::super::records::Records;
@@ -118,9 +118,9 @@ impl ShardRecorder {
         self.update_storage_access(at);
         let added = self.faults.newest().filter(|_| self.faults.newest() != newest);
         if let Some(added) = added {
-            self.update_outage(records, |incident| {
-                if incident.faults.len() < limits::INCIDENT_FAULTS {
-                    incident.faults.push(added);
+            self.update_outage(records, |outage| {
+                if outage.faults.len() < limits::OUTAGE_FAULTS {
+                    outage.faults.push(added);
                 }
             });
         }
@@ -147,10 +147,10 @@ impl ShardRecorder {
     }
 
     /// Updates the outage in progress, if there is one.
-    pub(super) fn update_outage(&mut self, records: &mut Records, change: impl FnOnce(&mut Incident)) {
+    pub(super) fn update_outage(&mut self, records: &mut Records, change: impl FnOnce(&mut Outage)) {
         if let Some(open) = &mut self.open {
-            change(Rc::make_mut(&mut open.incident));
-            records.update_outage(open.number, &open.incident);
+            change(Rc::make_mut(&mut open.outage));
+            records.update_outage(open.number, &open.outage);
         }
     }
 
@@ -219,14 +219,14 @@ impl ShardRecorder {
 
     /// Whether requests can go around an outage's fault: it hit a tier in front of the data, it is still active at `at`, and
     /// another machine of that tier is up and has no fault.
-    fn has_detour(&self, incident: &Incident, at: SimTime) -> bool {
+    fn has_detour(&self, outage: &Outage, at: SimTime) -> bool {
         let is_faulty = |machine| self.faults.active_since(at).any(|active| active.fault.machine() == Some(machine));
         let can_replace = |other: usize, part: Part| {
             discriminant(&self.parts[other]) == discriminant(&part)
                 && self.statuses[other] == Some(Status::Up)
                 && !is_faulty(MachineId::from_index(other))
         };
-        let causes = incident.faults.iter().filter(|fault| Some(fault.at) == incident.fault_at);
+        let causes = outage.faults.iter().filter(|fault| Some(fault.at) == outage.fault_at);
         let hit = causes.filter_map(|cause| cause.fault.machine()).filter(|machine| is_faulty(*machine));
         self.is_service
             && hit.map(|machine| self.parts[machine.index()]).any(|part| {
@@ -237,8 +237,8 @@ impl ShardRecorder {
 
     /// Returns the breakdown of the outage in progress as if it ended at `now`. The current phase is still growing.
     pub(in super::super) fn phases_so_far(&self, now: SimTime) -> Phases {
-        let Some(OpenOutage { incident, .. }) = &self.open else { return Phases::default() };
-        let since = self.related_since(incident.fault_at, incident.started);
+        let Some(OpenOutage { outage, .. }) = &self.open else { return Phases::default() };
+        let since = self.related_since(outage.fault_at, outage.started);
         let mut promotion = self.promotions.ending_outage(since, now, None);
         match &mut promotion {
             Some(promotion) => _ = promotion.routed.get_or_insert(now),
@@ -246,19 +246,19 @@ impl ShardRecorder {
                 promotion = self.promotions.in_progress(since, now, self.fences, |node| self.machine_of(node as u8));
             }
         }
-        if promotion.is_none() && self.has_detour(incident, now) {
-            return Phases::of_detour(incident.started, now, incident.noticed);
+        if promotion.is_none() && self.has_detour(outage, now) {
+            return Phases::of_detour(outage.started, now, outage.noticed);
         }
         let is_unreachable = self.promotions.newest().is_some_and(|(master, _)| self.is_master_unreachable(master));
-        Phases::of(incident.started, now, promotion.as_ref(), incident.noticed.or(is_unreachable.then_some(now)))
+        Phases::of(outage.started, now, promotion.as_ref(), outage.noticed.or(is_unreachable.then_some(now)))
     }
 
     fn outage_begins(&mut self, started: SimTime, onset: Onset, records: &mut Records) {
         let (cause, fault_at) = self.cause(started, self.now, &onset);
         let since = self.related_since(fault_at, started);
-        let faults = self.faults.active_since(since).take(limits::INCIDENT_FAULTS).collect();
+        let faults = self.faults.active_since(since).take(limits::OUTAGE_FAULTS).collect();
         let noticed = self.promotions.first_suspicion(since, self.now);
-        let incident = Rc::new(Incident {
+        let outage = Rc::new(Outage {
             shard: self.shard,
             cause,
             faults,
@@ -270,52 +270,52 @@ impl ShardRecorder {
             phases: Phases::default(),
             noticed,
         });
-        let number = records.open_outage(&incident);
-        self.open = Some(OpenOutage { onset, incident, number });
+        let number = records.open_outage(&outage);
+        self.open = Some(OpenOutage { onset, outage, number });
         records.link_failovers(self.shard, number, since, self.now);
     }
 
     fn outage_ends(&mut self, ended: SimTime, by: Option<MachineId>, records: &mut Records) {
-        let OpenOutage { onset, incident, number } = self.open.take().expect("an outage is open");
-        let mut incident = Rc::unwrap_or_clone(incident);
-        let started = incident.started;
-        let since = self.related_since(incident.fault_at, started);
-        if onset.trigger.is_none() && incident.cause != Cause::Planned {
+        let OpenOutage { onset, outage, number } = self.open.take().expect("an outage is open");
+        let mut outage = Rc::unwrap_or_clone(outage);
+        let started = outage.started;
+        let since = self.related_since(outage.fault_at, started);
+        if onset.trigger.is_none() && outage.cause != Cause::Planned {
             // Events after the outage began may explain it better.
             if let (cause @ (Cause::Planned | Cause::FalseAlarm), fault_at) = self.cause(started, ended, &onset) {
-                (incident.cause, incident.fault_at) = (cause, fault_at);
+                (outage.cause, outage.fault_at) = (cause, fault_at);
             }
         }
         let mut promotion = self.promotions.ending_outage(since, ended, by);
         if let Some(promotion) = &mut promotion {
             promotion.routed = promotion.routed.max(self.switched_at.filter(|at| *at <= ended));
         }
-        incident.faults.retain(|fault| fault.at <= ended);
-        incident.ended = Some(ended);
-        let noticed = incident.noticed.or_else(|| self.promotions.first_suspicion(since, ended));
-        incident.noticed = noticed.filter(|noticed| *noticed <= ended);
-        incident.promoted = promotion.map(|promotion| (promotion.to, promotion.epoch));
-        let took_detour = promotion.is_none() && self.has_detour(&incident, ended);
-        incident.phases = if took_detour {
-            Phases::of_detour(started, ended, incident.noticed)
+        outage.faults.retain(|fault| fault.at <= ended);
+        outage.ended = Some(ended);
+        let noticed = outage.noticed.or_else(|| self.promotions.first_suspicion(since, ended));
+        outage.noticed = noticed.filter(|noticed| *noticed <= ended);
+        outage.promoted = promotion.map(|promotion| (promotion.to, promotion.epoch));
+        let took_detour = promotion.is_none() && self.has_detour(&outage, ended);
+        outage.phases = if took_detour {
+            Phases::of_detour(started, ended, outage.noticed)
         } else {
-            Phases::of(started, ended, promotion.as_ref(), incident.noticed)
+            Phases::of(started, ended, promotion.as_ref(), outage.noticed)
         };
         let outage_us = ended.since(started);
-        let remedy = if took_detour && incident.cause != Cause::Planned {
+        let remedy = if took_detour && outage.cause != Cause::Planned {
             if self.vip_taken_at.is_some_and(|at| at > since) { Remedy::Failover } else { Remedy::Rerouting }
         } else {
-            Remedy::of(incident.cause, promotion.as_ref())
+            Remedy::of(outage.cause, promotion.as_ref())
         };
-        incident.remedy = Some(remedy);
+        outage.remedy = Some(remedy);
         let totals = &mut self.closed.ended_by[remedy as usize];
         *totals = (totals.0 + 1, totals.1 + outage_us);
         self.closed.longest_us = self.closed.longest_us.max(outage_us);
-        if promotion.map_or(incident.noticed, |promotion| promotion.suspected).is_some() {
+        if promotion.map_or(outage.noticed, |promotion| promotion.suspected).is_some() {
             self.closed.detected += 1;
-            self.closed.detect_us += incident.phases.detect_us;
+            self.closed.detect_us += outage.phases.detect_us;
         }
-        records.update_outage(number, &Rc::new(incident));
+        records.update_outage(number, &Rc::new(outage));
         records.link_failovers(self.shard, number, since, ended);
         self.closed.last_end = ended;
     }

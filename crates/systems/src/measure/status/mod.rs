@@ -31,9 +31,9 @@ pub use self::series::TrafficBucket;
 use self::slice::Slice;
 use self::tracker::Tracker;
 use super::capped::Capped;
-use super::incident::Incident;
 use super::limits;
 use super::metrics::Share;
+use super::outage::Outage;
 use crate::ha::{Config, Ha};
 
 /// The three statuses, from best to worst.
@@ -126,7 +126,7 @@ impl ServiceIncident {
     }
 
     /// Whether an outage of a shard overlaps this incident.
-    pub fn includes(&self, outage: &Incident) -> bool {
+    pub fn includes(&self, outage: &Outage) -> bool {
         self.ended.is_none_or(|ended| outage.started < ended) && outage.ended.is_none_or(|ended| ended > self.started)
     }
 }

@@ -16,7 +16,7 @@ fn one_failed_probe_is_not_an_outage() {
     let mut trace = trace();
     trace.served_except(1000, &[(200, 250), (300, 350)]);
     let recorder = trace.recorder();
-    assert!(recorder.incidents().is_empty());
+    assert!(recorder.outages().is_empty());
     let time = recorder.metrics(ms(1000)).availability.time.unwrap();
     assert_eq!(time.good, time.all);
     assert_eq!(time.nines(), None, "a run without downtime has no number of nines");
@@ -27,8 +27,8 @@ fn an_outage_runs_from_the_first_failed_issue_to_the_first_good_completion() {
     let mut trace = trace();
     trace.served_except(1000, &[(200, 400)]);
     let recorder = trace.recorder();
-    let [incident] = recorder.incidents() else { panic!("one outage") };
-    assert_eq!((incident.started, incident.ended), (ms(200), Some(ms(402))));
+    let [outage] = recorder.outages() else { panic!("one outage") };
+    assert_eq!((outage.started, outage.ended), (ms(200), Some(ms(402))));
     let metrics = recorder.metrics(ms(1000));
     assert_eq!(metrics.downtime_us, 202_000);
     assert_eq!(metrics.downtime_reads_us, 202_000);
@@ -43,8 +43,8 @@ fn one_good_probe_does_not_end_an_outage() {
     let mut trace = trace();
     trace.served_except(1000, &[(200, 400), (450, 500)]);
     let recorder = trace.recorder();
-    let [incident] = recorder.incidents() else { panic!("one outage") };
-    assert_eq!(incident.ended, Some(ms(502)));
+    let [outage] = recorder.outages() else { panic!("one outage") };
+    assert_eq!(outage.ended, Some(ms(502)));
 }
 
 #[test]
@@ -83,8 +83,8 @@ fn a_hanging_probe_is_evaluated_in_issue_order() {
     assert_eq!(trace.recorder_at(1100).service(ms(1100)).writes, Health::Unanswered { since: ms(200) });
     assert_eq!(trace.recorder_at(1200).service(ms(1200)).writes, Health::Failing);
     let recorder = trace.recorder();
-    let [incident] = recorder.incidents() else { panic!("one outage") };
-    assert_eq!((incident.started, incident.ended), (ms(200), Some(ms(302))));
+    let [outage] = recorder.outages() else { panic!("one outage") };
+    assert_eq!((outage.started, outage.ended), (ms(200), Some(ms(302))));
 }
 
 #[test]
@@ -95,12 +95,12 @@ fn an_outage_does_not_begin_before_its_cause() {
     trace.kill(201, A);
     trace.kill(205, C); // comes too late to be the cause
     let recorder = trace.recorder();
-    let [incident] = recorder.incidents() else { panic!("one outage") };
-    assert_eq!(incident.started, ms(201));
-    assert_eq!(incident.fault_at, Some(ms(201)));
-    assert_eq!(incident.notice_us(), Some(0));
-    assert_eq!(incident.cause, Cause::Fault);
-    assert_eq!(incident.faults.iter().map(|fault| fault.at).collect::<Vec<_>>(), [ms(201), ms(205)]);
+    let [outage] = recorder.outages() else { panic!("one outage") };
+    assert_eq!(outage.started, ms(201));
+    assert_eq!(outage.fault_at, Some(ms(201)));
+    assert_eq!(outage.notice_us(), Some(0));
+    assert_eq!(outage.cause, Cause::Fault);
+    assert_eq!(outage.faults.iter().map(|fault| fault.at).collect::<Vec<_>>(), [ms(201), ms(205)]);
     assert_eq!(recorder.metrics(ms(2000)).downtime_us, 1_799_000);
 }
 
@@ -112,11 +112,11 @@ fn a_failover_can_finish_before_the_first_probe_times_out() {
     trace.probes(0, 1300, 4000, Outcome::Done);
     trace.kill(1001, A); // while the first probe was in flight
     trace.promoted(1200, B, 2, pos(1, 0));
-    assert!(trace.recorder_at(1900).incidents().is_empty());
+    assert!(trace.recorder_at(1900).outages().is_empty());
     let recorder = trace.recorder();
-    let [incident] = recorder.incidents() else { panic!("one outage") };
-    assert_eq!((incident.cause, incident.started, incident.ended), (Cause::Fault, ms(1001), Some(ms(1302))));
-    assert_eq!(incident.promoted, Some((B, 2)));
+    let [outage] = recorder.outages() else { panic!("one outage") };
+    assert_eq!((outage.cause, outage.started, outage.ended), (Cause::Fault, ms(1001), Some(ms(1302))));
+    assert_eq!(outage.promoted, Some((B, 2)));
     assert_eq!(recorder.failovers()[0].outage, Some(0));
 }
 
@@ -127,7 +127,7 @@ fn the_later_of_two_faults_between_probes_is_the_cause() {
     trace.fault(960, Fault::Delay(A, B, 1000, 0)); // a possible cause
     trace.kill(980, A); // the cause
     trace.kill(990, C); // cannot be the cause
-    assert_eq!(trace.recorder().incidents()[0].fault_at, Some(ms(980)));
+    assert_eq!(trace.recorder().outages()[0].fault_at, Some(ms(980)));
 }
 
 #[test]
@@ -135,7 +135,7 @@ fn an_ongoing_outage_counts_up_to_now() {
     let mut trace = trace();
     trace.served_except(600, &[(200, 600)]);
     let recorder = trace.recorder();
-    assert!(recorder.incidents()[0].open());
+    assert!(recorder.outages()[0].open());
     let metrics = recorder.metrics(ms(600));
     assert_eq!(metrics.downtime_us, 400_000);
     assert_eq!(metrics.outages, 1);
@@ -154,8 +154,8 @@ fn losing_half_of_the_client_groups_is_an_outage_and_fewer_is_partial() {
         trace.probes(site, to, 1000, Outcome::Done);
     }
     let recorder = trace.recorder();
-    let [incident] = recorder.incidents() else { panic!("one outage") };
-    assert_eq!((incident.started, incident.ended), (ms(400), Some(ms(502))));
+    let [outage] = recorder.outages() else { panic!("one outage") };
+    assert_eq!((outage.started, outage.ended), (ms(400), Some(ms(502))));
     let metrics = recorder.metrics(ms(1000));
     assert_eq!(metrics.downtime_us, 102_000);
     assert_eq!(metrics.partial_us, 200_000 + 100_000);
@@ -171,10 +171,10 @@ fn a_client_groups_late_result_is_backdated() {
     trace.probes(1, 0, 200, Outcome::Done);
     trace.probes(1, 200, 600, Outcome::Unknown);
     trace.probes(1, 600, 3000, Outcome::Done);
-    assert!(trace.recorder_at(900).incidents().is_empty(), "the start of the outage is not known yet");
+    assert!(trace.recorder_at(900).outages().is_empty(), "the start of the outage is not known yet");
     let recorder = trace.recorder();
-    let [incident] = recorder.incidents() else { panic!("one outage") };
-    assert_eq!((incident.started, incident.ended), (ms(200), Some(ms(602))));
+    let [outage] = recorder.outages() else { panic!("one outage") };
+    assert_eq!((outage.started, outage.ended), (ms(200), Some(ms(602))));
 }
 
 #[test]
@@ -190,7 +190,7 @@ fn a_client_group_whose_machine_is_down_reports_nothing() {
     trace.fault(5000, Fault::Thaw(client));
     trace.status(5000, client, Status::Up);
     trace.probes(0, 5000, 6000, Outcome::Done);
-    assert!(trace.recorder().incidents().is_empty());
+    assert!(trace.recorder().outages().is_empty());
 }
 
 #[test]
@@ -219,7 +219,7 @@ fn a_read_only_workload_is_measured_by_its_reads() {
         trace.probe_of(0, OpKind::Read, n * 50, 2, outcome);
     }
     let recorder = trace.recorder();
-    assert_eq!(recorder.incidents().len(), 1);
+    assert_eq!(recorder.outages().len(), 1);
     assert_eq!(recorder.metrics(ms(1000)).downtime_us, 202_000);
 }
 
@@ -243,7 +243,7 @@ fn the_phases_of_a_failover_add_up_to_its_outage() {
     let mut trace = failover();
     trace.restart(2500, A);
     let recorder = trace.recorder();
-    let [incident] = recorder.incidents() else { panic!("one outage") };
+    let [outage] = recorder.outages() else { panic!("one outage") };
     let expected = Phases {
         detect_us: 350_000,
         decide_us: 300_000, // including the failed election
@@ -253,10 +253,10 @@ fn the_phases_of_a_failover_add_up_to_its_outage() {
         resume_us: 102_000,
         repair_us: 0,
     };
-    assert_eq!(incident.phases, expected);
-    assert_eq!(incident.phases.sum_us(), incident.outage_us(ms(9999)));
-    assert_eq!(incident.promoted, Some((B, 3)));
-    assert_eq!(incident.notice_us(), Some(30_000));
+    assert_eq!(outage.phases, expected);
+    assert_eq!(outage.phases.sum_us(), outage.outage_us(ms(9999)));
+    assert_eq!(outage.promoted, Some((B, 3)));
+    assert_eq!(outage.notice_us(), Some(30_000));
     let [failover] = recorder.failovers() else { panic!("one failover") };
     assert_eq!((failover.from, failover.to, failover.epoch), (Some(A), B, 3));
     assert_eq!((failover.planned, failover.outage), (false, Some(0)));
@@ -276,8 +276,8 @@ fn a_phase_whose_milestone_is_out_of_order_takes_no_time() {
     trace.fenced(1600, B, 2, FencedBy::Operator); // fenced first,
     trace.decided(1700, B, 2); // then decided
     trace.promoted(1900, B, 2, pos(1, 0));
-    let incident = trace.recorder().incidents()[0].clone();
-    let Phases { detect_us, decide_us, fence_us, promote_us, redirect_us, resume_us, repair_us } = incident.phases;
+    let outage = trace.recorder().outages()[0].clone();
+    let Phases { detect_us, decide_us, fence_us, promote_us, redirect_us, resume_us, repair_us } = outage.phases;
     assert_eq!((detect_us, decide_us, fence_us, promote_us), (0, 650_000, 0, 200_000));
     assert_eq!((redirect_us, resume_us, repair_us), (0, 202_000, 0));
 }
@@ -295,7 +295,7 @@ fn each_promotion_has_its_own_milestones() {
     trace.promoted(5500, A, 4, pos(2, 0)); // manual, without detection or decision
     trace.restart(5600, B);
     trace.promoted(5700, B, 5, pos(4, 0)); // and back
-    let phases: Vec<_> = trace.recorder().incidents().iter().map(|incident| incident.phases).collect();
+    let phases: Vec<_> = trace.recorder().outages().iter().map(|outage| outage.phases).collect();
     assert_eq!((phases[0].detect_us, phases[0].decide_us), (350_000, 100_000));
     assert_eq!((phases[1].detect_us, phases[1].decide_us), (0, 0));
 }
@@ -307,7 +307,7 @@ fn a_promotion_in_an_earlier_outage_does_not_end_a_later_one() {
     trace.kill(1020, A); // permanently
     trace.promoted(1600, B, 2, pos(1, 0));
     let recorder = trace.recorder();
-    let [first, second] = recorder.incidents() else { panic!("two outages") };
+    let [first, second] = recorder.outages() else { panic!("two outages") };
     assert_eq!((first.promoted, second.promoted), (Some((B, 2)), None));
     assert_eq!((second.cause, second.phases.repair_us), (Cause::Fault, 1_002_000));
     assert_eq!(recorder.failovers()[0].outage, Some(0));
@@ -326,7 +326,7 @@ fn redirection_ends_when_half_of_the_client_groups_have_switched() {
     for (site, at) in [(3, 1600), (0, 1700), (1, 1800), (2, 1900)] {
         trace.routed(at, site, B, 2);
     }
-    assert_eq!(trace.recorder().incidents()[0].phases.redirect_us, 200_000);
+    assert_eq!(trace.recorder().outages()[0].phases.redirect_us, 200_000);
 }
 
 #[test]
@@ -338,7 +338,7 @@ fn clients_that_found_the_node_before_it_was_master_need_no_redirection() {
     trace.promoted(1500, B, 2, pos(1, 0));
     trace.routed(1600, 0, C, 1);
     trace.routed(1700, 0, B, 2);
-    let Phases { promote_us, redirect_us, .. } = trace.recorder().incidents()[0].phases;
+    let Phases { promote_us, redirect_us, .. } = trace.recorder().outages()[0].phases;
     assert_eq!((promote_us, redirect_us), (500_000, 0));
 }
 
@@ -351,9 +351,9 @@ fn an_outage_that_ends_without_a_promotion_is_a_repair() {
     trace.note(1500, B, Note::CanvassFailed { epoch: 2, votes: 1, needed: 2 });
     trace.fault(2990, Fault::Heal);
     trace.note(2995, B, Note::Trusted { master: A });
-    let incident = trace.recorder().incidents()[0].clone();
-    assert_eq!(incident.promoted, None);
-    assert_eq!(incident.phases, Phases { detect_us: 300_000, repair_us: 1_702_000, ..Phases::default() });
+    let outage = trace.recorder().outages()[0].clone();
+    assert_eq!(outage.promoted, None);
+    assert_eq!(outage.phases, Phases { detect_us: 300_000, repair_us: 1_702_000, ..Phases::default() });
 }
 
 #[test]
@@ -365,7 +365,7 @@ fn a_restarted_master_counts_as_a_repair() {
     trace.promoted(4500, A, 2, pos(1, 0));
     let recorder = trace.recorder();
     let expected = Phases { repair_us: 3_000_000, promote_us: 500_000, resume_us: 502_000, ..Phases::default() };
-    assert_eq!(recorder.incidents()[0].phases, expected);
+    assert_eq!(recorder.outages()[0].phases, expected);
     assert!(recorder.failovers().is_empty(), "there was no failover");
 }
 
@@ -377,7 +377,7 @@ fn a_master_that_lost_its_lease_and_is_chosen_again_was_not_repaired() {
     trace.decided(1500, A, 2);
     trace.promoted(1600, A, 2, pos(1, 0));
     let expected = Phases { decide_us: 500_000, promote_us: 100_000, resume_us: 402_000, ..Phases::default() };
-    assert_eq!(trace.recorder().incidents()[0].phases, expected);
+    assert_eq!(trace.recorder().outages()[0].phases, expected);
 }
 
 #[test]
@@ -390,8 +390,8 @@ fn slow_successes_among_fast_failures_do_not_split_an_outage() {
     trace.probes(0, 400, 600, Outcome::Failed); // refused before they are back
     trace.probes(0, 600, 1000, Outcome::Done);
     let recorder = trace.recorder();
-    let [incident] = recorder.incidents() else { panic!("one outage: {:?}", recorder.incidents()) };
-    assert_eq!((incident.started, incident.ended), (ms(200), Some(ms(602))));
+    let [outage] = recorder.outages() else { panic!("one outage: {:?}", recorder.outages()) };
+    assert_eq!((outage.started, outage.ended), (ms(200), Some(ms(602))));
 }
 
 #[test]
@@ -403,9 +403,9 @@ fn an_outage_caused_by_an_operator_command_is_planned() {
     trace.fenced(1100, B, 2, FencedBy::Handover);
     trace.promoted(1110, B, 2, pos(1, 0));
     let recorder = trace.recorder();
-    let incident = &recorder.incidents()[0];
-    assert_eq!((incident.cause, incident.fault_at), (Cause::Planned, None));
-    assert_eq!(incident.phases.detect_us, 0);
+    let outage = &recorder.outages()[0];
+    assert_eq!((outage.cause, outage.fault_at), (Cause::Planned, None));
+    assert_eq!(outage.phases.detect_us, 0);
     assert!(recorder.failovers()[0].planned);
 }
 
@@ -415,7 +415,7 @@ fn a_fault_during_a_switchover_is_a_fault() {
     trace.served_except(3000, &[(1050, 1200)]);
     trace.note(1010, A, Note::SwitchoverBegan { to: B });
     trace.kill(1020, A);
-    assert_eq!(trace.recorder().incidents()[0].cause, Cause::Fault);
+    assert_eq!(trace.recorder().outages()[0].cause, Cause::Fault);
 }
 
 #[test]
@@ -425,8 +425,8 @@ fn an_old_fault_elsewhere_does_not_make_a_switchover_a_fault() {
     trace.kill(1000, C);
     trace.note(80_010, A, Note::SwitchoverBegan { to: B });
     let recorder = trace.recorder();
-    assert_eq!(recorder.incidents()[0].cause, Cause::Planned);
-    assert_eq!(recorder.incidents()[0].faults.len(), 1, "the old fault is still listed");
+    assert_eq!(recorder.outages()[0].cause, Cause::Planned);
+    assert_eq!(recorder.outages()[0].faults.len(), 1, "the old fault is still listed");
 }
 
 #[test]
@@ -435,8 +435,8 @@ fn too_much_load_is_not_a_fault() {
     trace.served_except(9000, &[(5000, 6000)]);
     let client = trace.client(0);
     trace.fault(1000, Fault::Command(client, Command::Load(9000)));
-    let incident = trace.recorder().incidents()[0].clone();
-    assert_eq!((incident.cause, incident.fault_at), (Cause::Overload, Some(ms(1000))));
+    let outage = trace.recorder().outages()[0].clone();
+    assert_eq!((outage.cause, outage.fault_at), (Cause::Overload, Some(ms(1000))));
 }
 
 #[test]
@@ -445,11 +445,11 @@ fn replacing_a_healthy_master_is_a_false_alarm() {
     trace.served_except(9000, &[(5000, 6000)]);
     trace.suspects(4800, B, A);
     trace.promoted(4990, B, 2, pos(1, 0));
-    assert_eq!(trace.recorder().incidents()[0].cause, Cause::FalseAlarm);
+    assert_eq!(trace.recorder().outages()[0].cause, Cause::FalseAlarm);
 
     // If the link between the two was faulty, the link is the cause.
     trace.fault(4000, Fault::Loss(A, B, 900_000));
-    assert_eq!(trace.recorder().incidents()[0].cause, Cause::Fault);
+    assert_eq!(trace.recorder().outages()[0].cause, Cause::Fault);
 }
 
 #[test]
@@ -457,10 +457,10 @@ fn a_fault_that_has_ended_can_cause_a_later_outage() {
     let mut trace = trace();
     trace.served_except(9000, &[(5000, 6000)]);
     trace.fault(2000, Fault::partition(4, |machine| u8::from(machine == A)));
-    let ongoing = trace.recorder().incidents()[0].clone();
+    let ongoing = trace.recorder().outages()[0].clone();
     assert_eq!((ongoing.cause, ongoing.notice_us()), (Cause::Fault, Some(3_000_000)));
     trace.fault(4000, Fault::Heal);
-    assert_eq!(trace.recorder().incidents()[0].cause, Cause::Fault);
+    assert_eq!(trace.recorder().outages()[0].cause, Cause::Fault);
 }
 
 #[test]
@@ -469,8 +469,8 @@ fn an_outage_without_a_cause_in_the_trace_is_unknown() {
     trace.served_except(90_000, &[(80_000, 81_000)]);
     trace.kill(1000, C);
     trace.restart(2000, C); // repaired long ago
-    let incident = trace.recorder().incidents()[0].clone();
-    assert_eq!((incident.cause, incident.faults.len()), (Cause::Unknown, 0));
+    let outage = trace.recorder().outages()[0].clone();
+    assert_eq!((outage.cause, outage.faults.len()), (Cause::Unknown, 0));
 }
 
 #[test]
@@ -478,7 +478,7 @@ fn fencing_is_not_a_fault() {
     let mut trace = trace();
     trace.served_except(9000, &[(5000, 6000)]);
     trace.event(4990, ha_lab_sim::Event::Fault { origin: ha_lab_sim::Origin::Process, fault: Fault::PowerLoss(A) });
-    assert_eq!(trace.recorder().incidents()[0].cause, Cause::Unknown);
+    assert_eq!(trace.recorder().outages()[0].cause, Cause::Unknown);
 }
 
 #[test]
@@ -556,12 +556,12 @@ fn a_long_run_keeps_exact_totals_and_the_newest_list_entries() {
     let recorder = trace.recorder();
     let metrics = recorder.metrics(ms(cycles * 400));
     assert_eq!((metrics.outages, u64::from(metrics.failovers)), (cycles, cycles));
-    assert!(recorder.incidents().len() <= INCIDENTS && recorder.failovers().len() <= FAILOVERS);
+    assert!(recorder.outages().len() <= INCIDENTS && recorder.failovers().len() <= FAILOVERS);
     assert_eq!(metrics.mttr_us, Some(202_000));
     for failover in recorder.failovers() {
-        let incident = &recorder.incidents()[failover.outage.expect("every failover belongs to an outage")];
-        assert!(incident.started <= failover.at && incident.ended.is_none_or(|ended| failover.at <= ended));
-        assert!(incident.promoted.is_none_or(|by| by == (failover.to, failover.epoch)));
+        let outage = &recorder.outages()[failover.outage.expect("every failover belongs to an outage")];
+        assert!(outage.started <= failover.at && outage.ended.is_none_or(|ended| failover.at <= ended));
+        assert!(outage.promoted.is_none_or(|by| by == (failover.to, failover.epoch)));
     }
 }
 
@@ -571,14 +571,10 @@ fn the_service_is_up_again_while_older_probes_still_hang() {
     trace.probes(0, 0, 200, Outcome::Done);
     trace.probes(0, 200, 900, Outcome::Unknown); // hang for 1 s each
     trace.probes(0, 900, 3000, Outcome::Done); // answered after 2 ms
-    assert!(trace.recorder_at(1_190).incidents().is_empty(), "no probe has timed out yet");
+    assert!(trace.recorder_at(1_190).outages().is_empty(), "no probe has timed out yet");
     let recorder = trace.recorder_at(1_400);
-    let [incident] = recorder.incidents() else { panic!("one outage") };
-    assert_eq!(
-        (incident.started, incident.ended),
-        (ms(200), Some(ms(902))),
-        "the hanging probes don't change the result"
-    );
+    let [outage] = recorder.outages() else { panic!("one outage") };
+    assert_eq!((outage.started, outage.ended), (ms(200), Some(ms(902))), "the hanging probes don't change the result");
     assert_eq!(recorder.metrics(ms(1_400)).downtime_us, 702_000);
 }
 
@@ -590,6 +586,6 @@ fn a_planned_outage_does_not_begin_before_its_command() {
     trace.probes(0, 1_200, 4_000, Outcome::Done);
     trace.fault(1_030, Fault::Command(A, Command::Switchover(Some(B))));
     let recorder = trace.recorder();
-    let [incident] = recorder.incidents() else { panic!("one outage") };
-    assert_eq!((incident.cause, incident.started), (Cause::Planned, ms(1_030)));
+    let [outage] = recorder.outages() else { panic!("one outage") };
+    assert_eq!((outage.cause, outage.started), (Cause::Planned, ms(1_030)));
 }

@@ -31,10 +31,10 @@ fn compare(config: &Config, events: &[(SimTime, Event<Ha>)], seed: u64, checks: 
         (metrics.mttd_us, metrics.mttr_by) = (None, MeansByRemedy::default());
         metrics.failovers += std::mem::take(&mut metrics.switchovers); // the reference doesn't track which changes were requested
         assert_eq!(metrics, reference.metrics(), "seed {seed}, after {position} events, at {} µs", at.us());
-        assert!(recorder.incidents().is_sorted_by_key(|incident| incident.started), "seed {seed}");
-        let mut incidents: Vec<_> = recorder.incidents().iter().map(|i| (i.started, i.shard, i.ended)).collect();
-        incidents.sort();
-        assert_eq!(incidents, reference.outages(), "seed {seed}");
+        assert!(recorder.outages().is_sorted_by_key(|outage| outage.started), "seed {seed}");
+        let mut outages: Vec<_> = recorder.outages().iter().map(|i| (i.started, i.shard, i.ended)).collect();
+        outages.sort();
+        assert_eq!(outages, reference.outages(), "seed {seed}");
         check_sums(&recorder, *at, seed);
     }
 }
@@ -42,22 +42,22 @@ fn compare(config: &Config, events: &[(SimTime, Event<Ha>)], seed: u64, checks: 
 /// Checks the invariants of the metrics recorder.
 fn check_sums(recorder: &MetricsRecorder, now: SimTime, seed: u64) {
     let metrics = recorder.metrics(now);
-    let outages: u64 = recorder.incidents().iter().map(|incident| incident.outage_us(now)).sum();
+    let outages: u64 = recorder.outages().iter().map(|outage| outage.outage_us(now)).sum();
     let shards = u64::from(recorder.shards());
     assert_eq!(outages / shards, metrics.downtime_us, "seed {seed}: the outages add up to the downtime");
     assert!(metrics.downtime_us <= metrics.any_down_us, "seed {seed}: a mean does not exceed the total");
-    for incident in recorder.incidents() {
-        let expected_us = if incident.open() { 0 } else { incident.outage_us(now) };
-        assert_eq!(incident.phases.sum_us(), expected_us, "seed {seed}: the phases add up to the outage: {incident:?}");
-        if incident.open() {
-            assert_eq!(incident.phases, Phases::default());
+    for outage in recorder.outages() {
+        let expected_us = if outage.open() { 0 } else { outage.outage_us(now) };
+        assert_eq!(outage.phases.sum_us(), expected_us, "seed {seed}: the phases add up to the outage: {outage:?}");
+        if outage.open() {
+            assert_eq!(outage.phases, Phases::default());
         }
     }
     let by = metrics.mttr_by;
     for (remedy, mean) in Remedy::KINDS.into_iter().zip([by.failover_us, by.planned_us, by.repair_us, by.rerouting_us])
     {
-        let matching = recorder.incidents().iter().filter(|incident| incident.remedy == Some(remedy));
-        let lengths: Vec<u64> = matching.map(|incident| incident.outage_us(now)).collect();
+        let matching = recorder.outages().iter().filter(|outage| outage.remedy == Some(remedy));
+        let lengths: Vec<u64> = matching.map(|outage| outage.outage_us(now)).collect();
         assert_eq!(mean, lengths.iter().sum::<u64>().checked_div(lengths.len() as u64), "seed {seed}: {remedy:?}");
     }
     let splits = recorder.split_brains().iter().map(|split| split.until.unwrap_or(now).since(split.from)).sum::<u64>();

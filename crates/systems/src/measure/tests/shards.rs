@@ -45,10 +45,10 @@ fn the_time_availability_is_that_of_an_average_key() {
 #[test]
 fn an_outage_records_its_shard_and_its_phases() {
     let recorder = one_owner_lost().recorder();
-    let [incident] = recorder.incidents() else { panic!("one outage: {:?}", recorder.incidents()) };
-    assert_eq!((incident.shard, incident.cause, incident.fault_at), (0, Cause::Fault, Some(ms(1000))));
-    assert_eq!((incident.started, incident.ended), (ms(1050), Some(ms(2502))));
-    assert_eq!((incident.noticed, incident.promoted), (Some(ms(1900)), Some((B, 7))));
+    let [outage] = recorder.outages() else { panic!("one outage: {:?}", recorder.outages()) };
+    assert_eq!((outage.shard, outage.cause, outage.fault_at), (0, Cause::Fault, Some(ms(1000))));
+    assert_eq!((outage.started, outage.ended), (ms(1050), Some(ms(2502))));
+    assert_eq!((outage.noticed, outage.promoted), (Some(ms(1900)), Some((B, 7))));
     let expected = Phases {
         detect_us: 850_000, // the manager detects the expired lease
         decide_us: 100_000,
@@ -58,7 +58,7 @@ fn an_outage_records_its_shard_and_its_phases() {
         resume_us: 202_000,
         repair_us: 0,
     };
-    assert_eq!(incident.phases, expected);
+    assert_eq!(outage.phases, expected);
     assert_eq!(recorder.metrics(ms(4000)).mttd_us, Some(850_000));
     let [failover] = recorder.failovers() else { panic!("one failover") };
     assert_eq!((failover.shard, failover.from, failover.to, failover.outage), (0, Some(A), B, Some(0)));
@@ -75,9 +75,9 @@ fn a_balancer_that_follows_late_redirects_late() {
     trace.on_shard(0).balancer_routes(2100, C, 7); // of another shard
     trace.on_shard(1).balancer_routes(2600, C, 7);
     let recorder = trace.recorder();
-    let incident = &recorder.incidents()[0];
-    assert_eq!((incident.shard, incident.promoted), (1, Some((C, 7))));
-    assert_eq!((incident.phases.redirect_us, incident.phases.resume_us), (600_000, 402_000));
+    let outage = &recorder.outages()[0];
+    assert_eq!((outage.shard, outage.promoted), (1, Some((C, 7))));
+    assert_eq!((outage.phases.redirect_us, outage.phases.resume_us), (600_000, 402_000));
 }
 
 #[test]
@@ -95,7 +95,7 @@ fn the_timeline_is_down_only_if_all_shards_are() {
     let metrics = recorder.metrics(ms(4000));
     assert_eq!((metrics.any_down_us, metrics.partial_us), (2_002_000, 1_500_000));
     assert_eq!(metrics.downtime_us, u64::midpoint(1_002_000, 1_502_000));
-    let outages: Vec<_> = recorder.incidents().iter().map(|incident| (incident.shard, incident.started)).collect();
+    let outages: Vec<_> = recorder.outages().iter().map(|outage| (outage.shard, outage.started)).collect();
     assert_eq!(outages, [(0, ms(1000)), (1, ms(1500))], "ordered by start time");
 
     let health_at = |at| trace.recorder_at(at).service(ms(at)).writes;
@@ -112,9 +112,9 @@ fn a_shards_late_result_is_backdated() {
     trace.on_shard(1).probes(0, 0, 900, Outcome::Done);
     trace.probes(0, 900, 1500, Outcome::Unknown); // hang for 1 s
     trace.probes(0, 1500, 3500, Outcome::Done);
-    assert!(trace.recorder_at(1800).incidents().is_empty(), "the order of the outages is not known yet");
+    assert!(trace.recorder_at(1800).outages().is_empty(), "the order of the outages is not known yet");
     let recorder = trace.recorder();
-    let outages: Vec<_> = recorder.incidents().iter().map(|incident| (incident.shard, incident.started)).collect();
+    let outages: Vec<_> = recorder.outages().iter().map(|outage| (outage.shard, outage.started)).collect();
     assert_eq!(outages, [(1, ms(900)), (0, ms(1000))]);
 }
 
@@ -133,7 +133,7 @@ fn each_outage_has_the_fault_and_the_failover_of_its_shard() {
     trace.promoted(2800, C, 7, pos(1, 0));
     let recorder = trace.recorder();
     let found: Vec<_> =
-        recorder.incidents().iter().map(|i| (i.shard, i.fault_at, i.noticed, i.phases.decide_us)).collect();
+        recorder.outages().iter().map(|i| (i.shard, i.fault_at, i.noticed, i.phases.decide_us)).collect();
     assert_eq!(
         found,
         [(0, Some(ms(1000)), Some(ms(1400)), 300_000), (1, Some(ms(1500)), Some(ms(1900)), 800_000)],
@@ -151,15 +151,15 @@ fn a_worker_that_returns_before_its_lease_expires_counts_as_a_repair() {
     trace.on_shard(0).kill(1000, A);
     trace.restart(1400, A);
     let recorder = trace.recorder();
-    let [incident] = recorder.incidents() else { panic!("one outage") };
-    assert_eq!((incident.promoted, incident.noticed), (None, None));
-    assert_eq!(incident.phases, Phases { repair_us: 552_000, ..Phases::default() });
+    let [outage] = recorder.outages() else { panic!("one outage") };
+    assert_eq!((outage.promoted, outage.noticed), (None, None));
+    assert_eq!(outage.phases, Phases { repair_us: 552_000, ..Phases::default() });
     assert!(recorder.failovers().is_empty());
 
     // It resumes as master in its old epoch, so there was no failover.
     trace.promoted(1500, A, 1, pos(1, 0));
     let recorder = trace.recorder();
-    let phases = recorder.incidents()[0].phases;
+    let phases = recorder.outages()[0].phases;
     assert_eq!(
         (phases.repair_us, phases.decide_us, phases.detect_us),
         (350_000, 0, 0),
@@ -181,7 +181,7 @@ fn a_healthy_workers_expired_lease_is_a_false_alarm() {
         trace.on_shard(0).lease_expired(1950, 0);
         trace.decided(2200, B, 7);
         trace.promoted(2400, B, 7, pos(1, 0));
-        assert_eq!(trace.recorder().incidents()[0].cause, cause);
+        assert_eq!(trace.recorder().outages()[0].cause, cause);
     }
 }
 

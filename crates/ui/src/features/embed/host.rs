@@ -99,11 +99,11 @@ impl Host {
             self.post("failover", json!({ "at_s": at_s, "to": to, "name": name, "planned": failover.planned }));
         }
         self.failovers = recorder.failovers().len();
-        let incidents = recorder.incidents();
-        let last = (incidents.len(), incidents.last().is_none_or(|last| !last.open()));
-        if let Some(incident) = incidents.last().filter(|_| last.0 >= self.outages.0 && last != self.outages) {
-            let lasted_s = incident.outage_us(now) as f64 / 1e6;
-            self.post("outage", json!({ "at_s": seconds(incident.started), "over": last.1, "lasted_s": lasted_s }));
+        let outages = recorder.outages();
+        let last = (outages.len(), outages.last().is_none_or(|last| !last.open()));
+        if let Some(outage) = outages.last().filter(|_| last.0 >= self.outages.0 && last != self.outages) {
+            let lasted_s = outage.outage_us(now) as f64 / 1e6;
+            self.post("outage", json!({ "at_s": seconds(outage.started), "over": last.1, "lasted_s": lasted_s }));
         }
         self.outages = last;
         let share = recorder.metrics(now).availability.time;

@@ -36,8 +36,7 @@ impl Comparison {
         let prediction = state.prediction(lab);
         let observed = Observed::of(lab.player().metrics_recorder(), now);
         let verdict = observed.verdict(&prediction, Z_95);
-        let assumptions =
-            prediction.premises_after(lab.player().metrics_recorder().incidents().iter().map(|one| &**one));
+        let assumptions = prediction.premises_after(lab.player().metrics_recorder().outages().iter().map(|one| &**one));
         Self { prediction, observed, verdict, assumptions }
     }
 

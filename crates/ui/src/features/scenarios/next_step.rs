@@ -43,7 +43,7 @@ pub fn view(position: &Position, lab: &Lab, effects: &Callback<Effect>) -> Html 
     // A changed setting clears the description.
     if scenario.faults.scheduled.is_empty() && (lab.is_default_scenario() || scenario.story.en.is_empty()) {
         let recorder = lab.player().metrics_recorder();
-        let is_over = recorder.incidents().last().is_some_and(|last| !last.open() && last.promoted.is_some());
+        let is_over = recorder.outages().last().is_some_and(|last| !last.open() && last.promoted.is_some());
         if !is_over {
             return html! {};
         }

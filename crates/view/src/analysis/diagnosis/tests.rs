@@ -142,7 +142,7 @@ fn the_answer_has_the_cause_the_phase_and_the_setting() {
         answer.starts_with("At 10 s, A crashes. ") && answer.ends_with("Election timeout (3 s to 6 s)."),
         "{answer}"
     );
-    let detect_us = player.metrics_recorder().incidents()[0].phases.detect_us;
+    let detect_us = player.metrics_recorder().outages()[0].phases.detect_us;
     assert!(answer.contains(&ha_lab_text::duration(Lang::En, detect_us)), "{answer}");
 }
 

@@ -239,7 +239,7 @@ impl Spacetime {
         let now = player.now().us();
         let usual = (self.axis.per_px * self.axis.height) as Micros;
         let (from, until) =
-            player.metrics_recorder().incidents().last().map_or((now.saturating_sub(usual), now), |last| {
+            player.metrics_recorder().outages().last().map_or((now.saturating_sub(usual), now), |last| {
                 let from = last.fault_at.unwrap_or(last.started).us();
                 let until = last.ended.map_or(now, SimTime::us);
                 let margin = (until.saturating_sub(from) / 6).max(usual / 16);

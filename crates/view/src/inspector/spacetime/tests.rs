@@ -395,8 +395,8 @@ fn last_outage(name: &str, seconds: u64) -> (Player, Spacetime, Vec<Message>) {
 fn the_last_outage_shows_its_votes_and_few_other_messages() {
     for name in ["crash", "leader-crash", "leader-crash-zookeeper"] {
         let (player, diagram, shown) = last_outage(name, 25);
-        let (incident, (from, until)) = (&player.metrics_recorder().incidents()[0], diagram.in_sight());
-        assert!(from < incident.started && incident.ended < Some(until), "{name}");
+        let (outage, (from, until)) = (&player.metrics_recorder().outages()[0], diagram.in_sight());
+        assert!(from < outage.started && outage.ended < Some(until), "{name}");
         assert!(
             shown.iter().any(|message| message.family == Category::Vote) && shown.len() < 60,
             "{name}: {}",

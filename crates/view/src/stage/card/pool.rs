@@ -102,7 +102,7 @@ mod tests {
         let before = load(player.world()).unwrap();
         assert!((550..800).contains(&before.permille), "{before:?}");
         assert_eq!(before.pressure(), Pressure::Tight, "{before:?}");
-        assert!(player.metrics_recorder().incidents().is_empty());
+        assert!(player.metrics_recorder().outages().is_empty());
         player.seek(SimTime::from_us(60_000_000));
         assert_eq!(self::load(player.world()).unwrap().pressure(), Pressure::Over);
         let workers = workers(player.world());
@@ -115,8 +115,8 @@ mod tests {
         player.seek(SimTime::from_us(40_000_000));
         // The first outage lasts until the balancer removes the dead node. The retry storm that follows has nothing to
         // detect.
-        let incidents = player.metrics_recorder().incidents().to_vec();
-        let [crash, storm] = &incidents[..] else { panic!("{incidents:#?}") };
+        let outages = player.metrics_recorder().outages().to_vec();
+        let [crash, storm] = &outages[..] else { panic!("{outages:#?}") };
         let phases = player.metrics_recorder().phases(crash, player.now());
         assert_eq!(phases.detect_us, crash.noticed.unwrap().since(crash.started));
         assert_eq!(phases.sum_us(), crash.outage_us(player.now()));

@@ -52,7 +52,7 @@ fn defect(panel: Panel, step: &Step, progress: &Progress) -> Option<&'static str
     };
     match panel {
         // In a challenge, the reader plays the run.
-        Panel::Outage if step.challenge.is_none() && player().metrics_recorder().incidents().is_empty() => {
+        Panel::Outage if step.challenge.is_none() && player().metrics_recorder().outages().is_empty() => {
             Some(pick("would be empty: there has been no outage by this moment", "会是空的：此时还没有发生中断"))
         }
         Panel::Writes if !session.scenario.config(session.seed).shape().stores_data => {

@@ -160,7 +160,7 @@ fn the_four_views_agree_on_every_key_event_of_every_built_in_scenario() {
             }
             events += 1;
         }
-        for outage in full_run.metrics_recorder().incidents() {
+        for outage in full_run.metrics_recorder().outages() {
             // A shard's outage lies within the service's outage.
             let y = views.diagram.y_at(outage.started.after(outage.outage_us(full_run.now()) / 2));
             let is_marked = views.drawn.fills.iter().any(|(rect, colour)| {

@@ -1,4 +1,4 @@
-//! One outage of the service, with its cause and what ended it.
+//! One outage as the probes see it, with its cause and what ended it.
 
 use ha_lab_sim::{MachineId, Micros, SimTime};
 
@@ -57,15 +57,17 @@ impl Remedy {
     }
 }
 
-/// One outage of the service.
+/// A period in which the probes of at least half of the client groups failed on one shard.
+///
+/// Outages time the phases within the users' [`ServiceIncident`](super::ServiceIncident).
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Incident {
+pub struct Outage {
     /// The shard that was down, or 0 if there is only one.
     pub shard: u8,
     /// The cause.
     pub cause: Cause,
     /// The faults that were active during the outage, at most
-    /// [`limits::INCIDENT_FAULTS`](super::limits::INCIDENT_FAULTS).
+    /// [`limits::OUTAGE_FAULTS`](super::limits::OUTAGE_FAULTS).
     pub faults: Vec<FaultRef>,
     /// When the fault that broke the service was injected.
     pub fault_at: Option<SimTime>,
@@ -84,7 +86,7 @@ pub struct Incident {
     pub noticed: Option<SimTime>,
 }
 
-impl Incident {
+impl Outage {
     /// Returns the outage's duration, up to `now` if it still lasts.
     pub fn outage_us(&self, now: SimTime) -> Micros {
         self.ended.unwrap_or(now).since(self.started)
