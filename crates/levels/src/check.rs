@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use ha_lab_engine::causes::Task;
+use ha_lab_engine::causes::SlicedWork;
 use ha_lab_engine::player::Session;
 use ha_lab_engine::scenario::{Scenario, Text};
 use ha_lab_script::tokens::code;
@@ -65,7 +65,7 @@ pub struct Report {
 
 /// A check in progress.
 pub struct Check {
-    task: Task,
+    work: SlicedWork,
     report: Rc<RefCell<Report>>,
     runs: u64,
 }
@@ -91,7 +91,7 @@ impl Check {
         ha_lab_script::check_syntax(source)?;
         let report = Rc::default();
         Ok(Self {
-            task: Task::new(run_all(cases, seeds, source.to_owned(), Rc::clone(&report))),
+            work: SlicedWork::new(run_all(cases, seeds, source.to_owned(), Rc::clone(&report))),
             report,
             runs: cases.len() as u64 * seeds,
         })
@@ -99,13 +99,13 @@ impl Check {
 
     /// Works until `should_stop` returns true. Returns the report once it is complete.
     pub fn advance(&mut self, should_stop: &mut dyn FnMut() -> bool) -> Option<Report> {
-        self.task.advance(should_stop);
-        self.task.is_done().then(|| self.report.borrow().clone())
+        self.work.advance(should_stop);
+        self.work.is_done().then(|| self.report.borrow().clone())
     }
 
     /// Works until the report is complete.
     pub fn finish(mut self) -> Report {
-        self.task.advance(&mut || false);
+        self.work.advance(&mut || false);
         self.report.take()
     }
 

@@ -5,7 +5,7 @@ use ha_lab_systems::measure::{FailedRequest, OperationState};
 use ha_lab_systems::sort;
 
 use super::script::earlier;
-use super::task::Budget;
+use super::sliced_work::Budget;
 use super::{Harm, Script, state_at};
 use crate::explain::{Assessment, FailurePoint, Place, lacks_majority};
 use crate::player::Player;

@@ -8,8 +8,8 @@ use ha_lab_systems::ha::inspect::best_standby;
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::measure::Level;
 
-use super::task::Budget;
-use super::{Cause, Harm, Script};
+use super::sliced_work::Budget;
+use super::{CausalAction, Harm, Script};
 use crate::explain::key_events;
 use crate::player::Player;
 use crate::scenario::{Action, Setting, SettingValue, Target};
@@ -48,7 +48,7 @@ pub struct Repair {
 }
 
 /// Returns the repairs of a harm that goes on. Waiting comes last, if it is enough.
-pub async fn repairs(player: &Player, script: Option<&Script>, harm: &Harm, causes: &[Cause]) -> Vec<Repair> {
+pub async fn repairs(player: &Player, script: Option<&Script>, harm: &Harm, causes: &[CausalAction]) -> Vec<Repair> {
     let allows_split = matches!(harm, Harm::Outage(_)) && player.metrics_recorder().split_brain_now().is_some();
     let is_intermittent =
         matches!(harm, Harm::Outage(it) if it.until.since(it.started) > it.incident.failing_us() + MIN_GAIN_US);

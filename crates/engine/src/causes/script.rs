@@ -9,7 +9,7 @@ use ha_lab_systems::ha::kubernetes::Release;
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::sort;
 
-use super::task::{Budget, pause};
+use super::sliced_work::{Budget, pause};
 use crate::explain::key_events;
 use crate::player::{Player, changes_schedule};
 use crate::scenario::{Action, AppliedAction, Scenario, Scheduled, Target};

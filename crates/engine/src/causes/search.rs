@@ -17,7 +17,7 @@ const DELAY_US: Micros = 3_000_000;
 
 /// An action without which a harm doesn't happen.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Cause {
+pub struct CausalAction {
     /// Its index in the [`Script`].
     pub index: usize,
     /// The action.
@@ -39,9 +39,9 @@ pub enum Background {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Causes {
     /// The actions that produce it together, oldest first.
-    pub needed: Vec<Cause>,
+    pub needed: Vec<CausalAction>,
     /// Another set that would have produced it, if there is one.
-    pub also_enough: Vec<Cause>,
+    pub also_enough: Vec<CausalAction>,
     /// What produces it, if no action is needed.
     pub background: Option<Background>,
 }
@@ -73,8 +73,9 @@ impl Causes {
         }
         let needed = experiment.without_races(&candidates, set).await?;
         let also_enough = experiment.another_set(&candidates, &needed).await.unwrap_or_default();
-        let [needed, also_enough] = [needed, also_enough]
-            .map(|set| set.into_iter().map(|index| Cause { index, applied: script.actions[index].clone() }).collect());
+        let [needed, also_enough] = [needed, also_enough].map(|set| {
+            set.into_iter().map(|index| CausalAction { index, applied: script.actions[index].clone() }).collect()
+        });
         Some(Self { needed, also_enough, background: None })
     }
 }

@@ -66,7 +66,7 @@ pub use link::{LINK_PREFIX, LinkError, is_link};
 pub use panel::Panel;
 pub use student::Student;
 #[doc(hidden)]
-pub use task::{RecordError, Task, TaskCheck, TaskEvent, TaskState};
+pub use task::{LessonTask, RecordError, TaskCheck, TaskEvent, TaskState};
 #[doc(hidden)]
 pub use turn::{Turn, TurnOption};
 pub use variant::Variant;
@@ -130,7 +130,7 @@ pub struct Step {
     pub turn: Option<Turn>,
     /// The goal that the reader reaches on the stage.
     #[doc(hidden)]
-    pub task: Option<Task>,
+    pub task: Option<LessonTask>,
     /// Whether the text takes the place of the stage. The step then has its neighbour's snapshot.
     #[doc(hidden)]
     pub is_text_only: bool,

@@ -6,7 +6,7 @@ use super::{Assertion, Step, limits};
 use crate::player::{Player, Session};
 use crate::scenario::{Action, Text, write_event};
 
-/// The default of [`Task::within_us`].
+/// The default of [`LessonTask::within_us`].
 pub(super) const WITHIN_US: Micros = 20_000_000;
 
 /// How often a simulated attempt is checked.
@@ -15,7 +15,7 @@ const CHECK_US: Micros = 100_000;
 /// A goal to reach by acting on the stage.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Task {
+pub struct LessonTask {
     /// What the reader is to do.
     pub ask: Text,
     /// The conditions, which have to hold at the same time.
@@ -79,7 +79,7 @@ pub enum RecordError {
     NoEvent(Action),
 }
 
-impl Default for Task {
+impl Default for LessonTask {
     fn default() -> Self {
         let (ask, goal, solution, why) = Default::default();
         Self { ask, goal, actions: None, within_us: WITHIN_US, solution, why }
@@ -94,7 +94,7 @@ fn own_actions<'a>(step: &Step, player: &'a Player) -> Option<&'a [(SimTime, Act
     (*player.scenario() == start.scenario).then_some(own)
 }
 
-impl Task {
+impl LessonTask {
     /// Returns how many of its actions the reader has used. Those of one click on a link count as one.
     pub fn used(step: &Step, player: &Player) -> usize {
         let is_on_link = |action: &Action| {

@@ -7,7 +7,7 @@ use serde::Serialize;
 use serde_json::{Map, Value, json};
 
 use super::assertion::{Assertion, Condition, Master, Metric, MetricUnit};
-use super::{Challenge, Importance, Lesson, Question, Step, Subject, Task, Turn, TurnOption, Variant, limits};
+use super::{Challenge, Importance, Lesson, LessonTask, Question, Step, Subject, Turn, TurnOption, Variant, limits};
 use crate::scenario::{Target, Text, parse, presets, time_text, to_text, to_value};
 use crate::snapshot::{Snapshot, ViewState};
 
@@ -148,7 +148,7 @@ fn turn(turn: &Turn, step: &Snapshot) -> Value {
     json!({ "ask": turn.ask, "goal": assertion(&turn.goal), "choices": choices })
 }
 
-fn task(task: &Task) -> Value {
+fn task(task: &LessonTask) -> Value {
     let solution: Vec<String> =
         task.solution.iter().map(|event| format!("{}: {}", time_text(event.after_us), event.line)).collect();
     let (goal, within) = (assertion(&task.goal), time_text(task.within_us));

@@ -1,6 +1,6 @@
 //! The reasons a text can't be read as YAML, in terms of what its author has to change.
 
-use granit_parser::{ErrorKind as Cause, ScanError};
+use granit_parser::{ErrorKind as ScanErrorKind, ScanError};
 
 /// Why a text can't be read as YAML, and where.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,48 +53,52 @@ impl Error {
             |source: &str| source.chars().take_while(|ch| ch.is_whitespace()).any(|ch| ch == '\t');
         // The parser reports a tab after a value at the start of that value.
         let tab = text.lines().skip(line - 1).position(is_indented_with_tab);
-        if let Some(below) = tab.filter(|below| *below == 0 || *error.kind() == Cause::TabInPlainScalar) {
+        if let Some(below) = tab.filter(|below| *below == 0 || *error.kind() == ScanErrorKind::TabInPlainScalar) {
             return Self { line: line + below, kind: ErrorKind::Tab };
         }
         // The parser notices a missing bracket only at a later line, and as another error.
-        if let Some(line) = unclosed_bracket(text, line).filter(|_| *error.kind() != Cause::RecursionLimitExceeded) {
+        if let Some(line) =
+            unclosed_bracket(text, line).filter(|_| *error.kind() != ScanErrorKind::RecursionLimitExceeded)
+        {
             return Self { line, kind: ErrorKind::Brackets };
         }
         let kind = match error.kind() {
-            Cause::RecursionLimitExceeded => ErrorKind::TooDeep,
-            Cause::TabNotAllowed
-            | Cause::TabInBlockIndentation
-            | Cause::TabAtBlockScalarStart
-            | Cause::TabInIndentation
-            | Cause::TabInPlainScalar
-            | Cause::InvalidMappingValueWhitespace
-            | Cause::InvalidBlockEntryWhitespace => ErrorKind::Tab,
-            Cause::MappingValueNotAllowed | Cause::InvalidColonPlacement => return Self::misplaced_colon(text, line),
-            Cause::SimpleKeyExpected | Cause::InvalidSimpleKey => ErrorKind::MissingColon,
-            Cause::UnclosedQuotedScalar
-            | Cause::InvalidQuotedScalarIndent
-            | Cause::DocumentIndicatorInQuotedScalar
-            | Cause::InvalidTrailingSingleQuotedScalar
-            | Cause::InvalidTrailingDoubleQuotedScalar => ErrorKind::Quotes,
-            Cause::UnexpectedEofFlowSequence
-            | Cause::UnexpectedEofFlowMapping
-            | Cause::UnexpectedEofImplicitFlowMapping
-            | Cause::ExpectedFlowMappingSeparator
-            | Cause::ExpectedFlowSequenceSeparator
-            | Cause::MisplacedFlowCollectionEnd
-            | Cause::MismatchedFlowCollectionEnd { .. }
-            | Cause::UnclosedFlowCollection { .. }
-            | Cause::BlockEntryInFlowCollection => ErrorKind::Brackets,
-            Cause::UnknownQuotedScalarEscape | Cause::InvalidQuotedScalarHexEscape | Cause::InvalidUnicodeEscape => {
-                ErrorKind::Backslash
+            ScanErrorKind::RecursionLimitExceeded => ErrorKind::TooDeep,
+            ScanErrorKind::TabNotAllowed
+            | ScanErrorKind::TabInBlockIndentation
+            | ScanErrorKind::TabAtBlockScalarStart
+            | ScanErrorKind::TabInIndentation
+            | ScanErrorKind::TabInPlainScalar
+            | ScanErrorKind::InvalidMappingValueWhitespace
+            | ScanErrorKind::InvalidBlockEntryWhitespace => ErrorKind::Tab,
+            ScanErrorKind::MappingValueNotAllowed | ScanErrorKind::InvalidColonPlacement => {
+                return Self::misplaced_colon(text, line);
             }
-            Cause::UnknownAnchor => ErrorKind::UnknownAlias,
-            Cause::InvalidIndentation
-            | Cause::ExpectedBlockMappingKey
-            | Cause::ExpectedBlockSequenceEntry
-            | Cause::BlockSequenceEntryNotAllowed
-            | Cause::ExpectedDocumentStart
-            | Cause::InvalidBlockScalarIndent => ErrorKind::Indentation,
+            ScanErrorKind::SimpleKeyExpected | ScanErrorKind::InvalidSimpleKey => ErrorKind::MissingColon,
+            ScanErrorKind::UnclosedQuotedScalar
+            | ScanErrorKind::InvalidQuotedScalarIndent
+            | ScanErrorKind::DocumentIndicatorInQuotedScalar
+            | ScanErrorKind::InvalidTrailingSingleQuotedScalar
+            | ScanErrorKind::InvalidTrailingDoubleQuotedScalar => ErrorKind::Quotes,
+            ScanErrorKind::UnexpectedEofFlowSequence
+            | ScanErrorKind::UnexpectedEofFlowMapping
+            | ScanErrorKind::UnexpectedEofImplicitFlowMapping
+            | ScanErrorKind::ExpectedFlowMappingSeparator
+            | ScanErrorKind::ExpectedFlowSequenceSeparator
+            | ScanErrorKind::MisplacedFlowCollectionEnd
+            | ScanErrorKind::MismatchedFlowCollectionEnd { .. }
+            | ScanErrorKind::UnclosedFlowCollection { .. }
+            | ScanErrorKind::BlockEntryInFlowCollection => ErrorKind::Brackets,
+            ScanErrorKind::UnknownQuotedScalarEscape
+            | ScanErrorKind::InvalidQuotedScalarHexEscape
+            | ScanErrorKind::InvalidUnicodeEscape => ErrorKind::Backslash,
+            ScanErrorKind::UnknownAnchor => ErrorKind::UnknownAlias,
+            ScanErrorKind::InvalidIndentation
+            | ScanErrorKind::ExpectedBlockMappingKey
+            | ScanErrorKind::ExpectedBlockSequenceEntry
+            | ScanErrorKind::BlockSequenceEntryNotAllowed
+            | ScanErrorKind::ExpectedDocumentStart
+            | ScanErrorKind::InvalidBlockScalarIndent => ErrorKind::Indentation,
             _ => ErrorKind::SpecialCharacter,
         };
         Self { line, kind }

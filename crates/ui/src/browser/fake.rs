@@ -13,7 +13,7 @@ use web_sys::{Element, Event};
 const FRAME_MS: u32 = 100;
 
 /// A timer's callback, until it has run or is cancelled.
-type Task = Rc<Cell<Option<Box<dyn FnOnce()>>>>;
+type TimerCallback = Rc<Cell<Option<Box<dyn FnOnce()>>>>;
 
 #[derive(Default)]
 struct Entry {
@@ -41,7 +41,7 @@ struct Window {
     attributes: BTreeMap<String, String>,
     now_ms: u32,
     /// The timers with their deadlines, in the order in which they were set.
-    timers: Vec<(u32, Task)>,
+    timers: Vec<(u32, TimerCallback)>,
     /// The name and the URL of each saved file.
     downloads: Vec<(String, String)>,
 }
@@ -211,19 +211,20 @@ pub fn now_ms() -> f64 {
 }
 
 /// A timer, which is cancelled when it is dropped.
-pub struct Timeout(Task);
+pub struct Timeout(TimerCallback);
 
 pub type AnimationFrame = Timeout;
 
 impl Timeout {
     pub fn new(after_ms: u32, callback: impl FnOnce() + 'static) -> Self {
-        let task: Task = Rc::new(Cell::new(Some(Box::new(callback))));
-        WINDOW.with_borrow_mut(|window| window.timers.push((window.now_ms.saturating_add(after_ms), Rc::clone(&task))));
-        Self(task)
+        let timer: TimerCallback = Rc::new(Cell::new(Some(Box::new(callback))));
+        WINDOW
+            .with_borrow_mut(|window| window.timers.push((window.now_ms.saturating_add(after_ms), Rc::clone(&timer))));
+        Self(timer)
     }
 
     pub fn forget(mut self) {
-        self.0 = Task::default();
+        self.0 = TimerCallback::default();
     }
 }
 
@@ -245,16 +246,16 @@ pub fn spawn_local(future: impl Future<Output = ()> + 'static) {
 
 /// Runs the first timer that is due by `until_ms`. If there is none, it advances the clock to that time and returns `false`.
 pub fn run_next_timer(until_ms: u32) -> bool {
-    let task = WINDOW.with_borrow_mut(|window| {
+    let timer = WINDOW.with_borrow_mut(|window| {
         let next = (0..window.timers.len()).min_by_key(|index| window.timers[*index].0);
         let next = next.filter(|index| window.timers[*index].0 <= until_ms).map(|index| window.timers.remove(index));
         window.now_ms = next.as_ref().map_or(until_ms, |(at_ms, _)| *at_ms);
-        next.map(|(_, task)| task)
+        next.map(|(_, timer)| timer)
     });
-    if let Some(callback) = task.as_ref().and_then(|task| task.take()) {
+    if let Some(callback) = timer.as_ref().and_then(|timer| timer.take()) {
         callback();
     }
-    task.is_some()
+    timer.is_some()
 }
 
 /// Wraps a click handler so that [`click`] can call it.

@@ -1,6 +1,6 @@
 //! Where the stage marks the causes of a harm.
 
-use ha_lab_engine::causes::Cause;
+use ha_lab_engine::causes::CausalAction;
 use ha_lab_engine::scenario::Action;
 use ha_lab_systems::ha::Part;
 
@@ -11,8 +11,8 @@ use crate::drawing::geometry::Point;
 const SPACING: f64 = 24.0;
 
 /// Returns a corner of each card that a cause hit, with the cause's index. A partition marks its smaller side.
-pub fn anchors(causes: &[Cause], plan: &StageLayout) -> Vec<(usize, Point)> {
-    let is_hit = |Cause { applied, .. }: &Cause, place: &Placement| match &applied.resolved {
+pub fn anchors(causes: &[CausalAction], plan: &StageLayout) -> Vec<(usize, Point)> {
+    let is_hit = |CausalAction { applied, .. }: &CausalAction, place: &Placement| match &applied.resolved {
         Action::Partition { groups } => {
             groups.iter().min_by_key(|group| group.len()).is_some_and(|side| side.contains(&place.part.target()))
         }

@@ -31,7 +31,7 @@ use self::enrollment::Enrollment;
 use self::grade::{Grade, Grader, lesson_advice};
 use self::roster::Entry;
 use self::table::{Graded, Table};
-use self::tasks::{Task, Tasks};
+use self::tasks::{GradedTask, GradedTasks};
 use crate::document::{Content, open};
 use crate::error::Error;
 use crate::language::{pick, tr};
@@ -75,7 +75,7 @@ pub struct Args {
     /// The challenge's number in the list, 'drill' for on-call drills, or 'code' for failover programs.
     /// Several: 3,5,9-11,drill:ASSIGNMENT:LEVEL
     #[arg(value_parser = tasks::parse, requires = "solutions")]
-    challenge: Option<Tasks>,
+    challenge: Option<GradedTasks>,
     /// A hand-in, a scenario, a link, a file with links in it, or a folder or zip archive of those
     #[arg(value_name = "SOLUTION")]
     solutions: Vec<String>,
@@ -146,8 +146,8 @@ fn lesson(location: Option<&str>) -> Result<Lesson, Error> {
 pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let tasks = args.challenge.as_ref().map_or(&[][..], |tasks| &tasks.0);
     let has_drill_option = args.kind.is_some() || args.generator.is_some() || args.same_cause;
-    let has_drill = tasks.iter().any(|task| matches!(task, Task::Drill(_)));
-    if args.assignment.is_some() && !tasks.contains(&Task::Drill(None)) || has_drill_option && !has_drill {
+    let has_drill = tasks.iter().any(|task| matches!(task, GradedTask::Drill(_)));
+    if args.assignment.is_some() && !tasks.contains(&GradedTask::Drill(None)) || has_drill_option && !has_drill {
         return Err(Error::Usage(tr!(
             "--assignment, --level, --generator, --same-cause and --kind are for 'halab judge drill'.",
             "--assignment、--level、--generator、--same-cause 和 --kind 只能用于 halab judge drill。"
@@ -166,9 +166,11 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let roster = args.roster.as_deref().map(roster::read).transpose()?;
     match *tasks {
         [] => report::list(&lesson(args.lesson.as_deref())?, args.json, out),
-        [Task::Challenge(number)] => judge_challenge(number, roster.as_deref(), args, out),
-        [Task::Drill(listed)] => drills::execute(&drills::Assignment::new(listed, args)?, roster.as_deref(), args, out),
-        [Task::Code] => code::execute(roster.as_deref(), args, out),
+        [GradedTask::Challenge(number)] => judge_challenge(number, roster.as_deref(), args, out),
+        [GradedTask::Drill(listed)] => {
+            drills::execute(&drills::Assignment::new(listed, args)?, roster.as_deref(), args, out)
+        }
+        [GradedTask::Code] => code::execute(roster.as_deref(), args, out),
         _ => gradebook::execute(tasks, roster.as_deref(), args, out),
     }
 }

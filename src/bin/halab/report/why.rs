@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use ha_lab_engine::causes::{Background, Cause, Harm, Repair};
+use ha_lab_engine::causes::{Background, CausalAction, Harm, Repair};
 use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
 use ha_lab_text::why::causes as say;
@@ -26,7 +26,8 @@ impl Report<'_> {
     }
 
     fn answer_json(&self, answer: &Answer) -> Value {
-        let causes = |causes: &[Cause]| causes.iter().map(|cause| self.action_json(&cause.applied)).collect::<Value>();
+        let causes =
+            |causes: &[CausalAction]| causes.iter().map(|cause| self.action_json(&cause.applied)).collect::<Value>();
         let repair = |repair: &Repair| {
             json!({
                 "name": say::repair(Lang::En, repair, self.names),

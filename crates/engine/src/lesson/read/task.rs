@@ -4,13 +4,13 @@ use ha_lab_typed::json::quote;
 
 use super::{Node, Reader};
 use crate::lesson::task::WITHIN_US;
-use crate::lesson::{Step, Task, TaskEvent, limits};
+use crate::lesson::{LessonTask, Step, TaskEvent, limits};
 use crate::player::Session;
 use crate::scenario::{Advice, Expected, read_event};
 use crate::snapshot::{Snapshot, SnapshotError};
 
 impl Reader {
-    pub(super) fn task(&mut self, node: &Node, snapshot: &Snapshot) -> Option<Task> {
+    pub(super) fn task(&mut self, node: &Node, snapshot: &Snapshot) -> Option<LessonTask> {
         if !self.object(node, &["ask", "goal", "actions", "within", "solution", "why"]) {
             return None;
         }
@@ -35,7 +35,7 @@ impl Reader {
                 solution.extend(self.task_event(&item, snapshot, solution.last().map_or(0, |last| last.after_us)));
             }
         }
-        let task = Task { ask, goal: goal?, actions, within_us, solution, why };
+        let task = LessonTask { ask, goal: goal?, actions, within_us, solution, why };
         // Reading the session back checks that the actions apply to its system.
         if let Some(field) = node.field("solution")
             && let Err(error) = Session::from_json(&task.solved_run(&Step::of(snapshot.clone())).to_json())

@@ -6,7 +6,7 @@
 use ha_lab_sim::{Input, LocalTime};
 
 use super::rest::Purpose;
-use super::{Agent, Ineligible, Patroni, Task, candidates};
+use super::{Agent, Awaited, Ineligible, Patroni, candidates};
 use crate::ha::message::{Answer, Command, Message, Timer};
 use crate::ha::note::{AgentNote, Note, StepDown};
 use crate::ha::system::Ha;
@@ -27,7 +27,7 @@ pub enum Database {
 impl Agent {
     /// Whether PostgreSQL accepts connections.
     pub(super) fn is_serving(&self) -> bool {
-        self.database == Database::Running && !matches!(self.task, Some(Task::Shutdown | Task::Yielding))
+        self.database == Database::Running && !matches!(self.awaited, Some(Awaited::Shutdown | Awaited::Yielding))
     }
 }
 

@@ -6,7 +6,7 @@
 use ha_lab_sim::LocalTime;
 
 use super::rest::{Purpose, Status};
-use super::{Patroni, Task, members};
+use super::{Awaited, Patroni, members};
 use crate::ha::manager::registry::patroni::KeyWrite;
 use crate::ha::manager::registry::ttl_us;
 use crate::ha::note::{Note, StepDown};
@@ -57,7 +57,7 @@ impl Patroni<'_> {
         let Some(members) = self.failsafe_members() else { return false };
         // Without a retry timeout, the loss of the lease leaves no time for a check.
         let is_due = self.registrar.claim().is_none() || self.config.retry_timeout_us().is_none();
-        if is_due && !matches!(self.agent.task, Some(Task::Survey(Purpose::Failsafe { .. }))) {
+        if is_due && !matches!(self.agent.awaited, Some(Awaited::Survey(Purpose::Failsafe { .. }))) {
             self.agent.failsafe.checked_at = self.now;
             self.begin_survey(Purpose::Failsafe { is_retry: false }, members);
         }

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use ha_lab_sim::{LocalTime, Micros};
 
 use super::rest::{Purpose, Status};
-use super::{Patroni, SECOND_US, Task, members};
+use super::{Awaited, Patroni, SECOND_US, members};
 use crate::ha::config::Config;
 use crate::ha::manager::registry::patroni::{FailoverKey, KeyWrite};
 use crate::ha::manager::registry::{Registry, RegistryCommand};
@@ -94,11 +94,11 @@ impl Patroni<'_> {
     /// (`STOP_POLLING_INTERVAL`), and sleeps another second if it sees the shutdown checkpoint first.
     pub(super) fn finish_shutdown(&mut self, flush: Flush) {
         if self.now < flush.until && self.node.awaits_any_of(flush.successors) {
-            return self.wait(Task::Flush(flush), FLUSH_POLL_US);
+            return self.wait(Awaited::Flush(flush), FLUSH_POLL_US);
         }
         self.with_node(|node, now, out| node.announce_stop(now, flush.why, out));
         self.record_position();
-        self.agent.task = Some(Task::Shutdown);
+        self.agent.awaited = Some(Awaited::Shutdown);
         self.out.set_timer(Timer::Agent, SECOND_US, 2 * SECOND_US);
     }
 
@@ -108,7 +108,7 @@ impl Patroni<'_> {
             self.agent.released = Some(self.lock().token);
             self.write(KeyWrite::Release);
         }
-        self.wait(Task::Yielding, 2 * SECOND_US);
+        self.wait(Awaited::Yielding, 2 * SECOND_US);
     }
 
     /// Handles SIGTERM. The member key stays until it expires, and in maintenance mode so does the leader key.
@@ -134,6 +134,6 @@ impl Patroni<'_> {
             return self.out.exit();
         }
         self.registrar.ask(RegistryCommand::Fitness { worker, fit: false }, self.out);
-        self.wait(Task::Replacement(until), 2 * SECOND_US);
+        self.wait(Awaited::Replacement(until), 2 * SECOND_US);
     }
 }

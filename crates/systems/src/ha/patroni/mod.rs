@@ -45,7 +45,7 @@ pub(in crate::ha) struct Agent {
     me: u8,
     pub database: Database,
     pub ineligible: Option<Ineligible>,
-    task: Option<Task>,
+    awaited: Option<Awaited>,
     /// Whether the loop should run as soon as it can.
     is_due: bool,
     /// The watched keys, as last seen: the leader with its token, the operator's request, and the leader's position.
@@ -62,7 +62,7 @@ pub(in crate::ha) struct Agent {
 
 /// What the agent waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-enum Task {
+enum Awaited {
     /// The answers of other agents.
     Survey(rest::Purpose),
     /// The loop's own work before it races for the lock.
@@ -97,7 +97,7 @@ impl Agent {
     }
 
     fn is_flushing(&self) -> bool {
-        matches!(self.task, Some(Task::Flush(_)))
+        matches!(self.awaited, Some(Awaited::Flush(_)))
     }
 
     /// Returns the record that the database acts on: it is primary exactly if the record names it.
@@ -128,7 +128,7 @@ impl Patroni<'_> {
                 self.inherit_standby_names();
                 return false;
             }
-            Input::Timer(Timer::Agent) => self.end_task(),
+            Input::Timer(Timer::Agent) => self.end_wait(),
             Input::Message { from, body: Message::Patroni(call), .. } => self.on_call(from, call),
             Input::Command(Command::Stop) => self.stop(),
             Input::Command(Command::Promote) => self.request_failover(Some(self.agent.me), true),
@@ -152,7 +152,7 @@ impl Patroni<'_> {
                 self.watch();
                 self.apply_sync_key();
             }
-            if self.agent.task.is_none() && !self.agent.is_stopping && std::mem::take(&mut self.agent.is_due) {
+            if self.agent.awaited.is_none() && !self.agent.is_stopping && std::mem::take(&mut self.agent.is_due) {
                 self.run_loop();
             }
         }
@@ -168,7 +168,7 @@ impl Patroni<'_> {
         if owner.is_some() {
             self.agent.ineligible = None;
         }
-        if self.agent.is_stopping && self.agent.task == Some(Task::Yielding) && !self.has_lock() {
+        if self.agent.is_stopping && self.agent.awaited == Some(Awaited::Yielding) && !self.has_lock() {
             self.out.exit();
         } else if self.agent.watched.replace(watched) != Some(watched) {
             self.wake();
@@ -191,10 +191,10 @@ impl Patroni<'_> {
         } else if self.agent.database != Database::Running {
             self.recover();
         } else if owner.is_none() {
-            self.agent.task = Some(Task::Race);
+            self.agent.awaited = Some(Awaited::Race);
             self.out.set_timer(Timer::Agent, 0, WORK_US);
         } else if self.has_lock() && self.node.as_master().is_none() {
-            self.wait(Task::Promotion, SECOND_US);
+            self.wait(Awaited::Promotion, SECOND_US);
         } else if self.has_lock() {
             self.record_position();
             self.record_failsafe_members();
@@ -204,22 +204,22 @@ impl Patroni<'_> {
         }
     }
 
-    fn end_task(&mut self) {
-        match self.agent.task.take() {
-            Some(Task::Survey(purpose)) => self.end_survey(purpose),
-            Some(Task::Race) => self.enter_race(),
-            Some(Task::Confirmation) => self.confirm_standbys(),
-            Some(Task::Flush(flush)) => self.finish_shutdown(flush),
-            Some(Task::Shutdown) => self.release_lock(),
-            Some(Task::Replacement(until)) => self.await_replacement(until),
-            Some(Task::Yielding) if self.agent.is_stopping => self.out.exit(),
-            Some(Task::Promotion | Task::Yielding) => self.wake(),
+    fn end_wait(&mut self) {
+        match self.agent.awaited.take() {
+            Some(Awaited::Survey(purpose)) => self.end_survey(purpose),
+            Some(Awaited::Race) => self.enter_race(),
+            Some(Awaited::Confirmation) => self.confirm_standbys(),
+            Some(Awaited::Flush(flush)) => self.finish_shutdown(flush),
+            Some(Awaited::Shutdown) => self.release_lock(),
+            Some(Awaited::Replacement(until)) => self.await_replacement(until),
+            Some(Awaited::Yielding) if self.agent.is_stopping => self.out.exit(),
+            Some(Awaited::Promotion | Awaited::Yielding) => self.wake(),
             None => {}
         }
     }
 
-    fn wait(&mut self, task: Task, duration_us: Micros) {
-        self.agent.task = Some(task);
+    fn wait(&mut self, awaited: Awaited, duration_us: Micros) {
+        self.agent.awaited = Some(awaited);
         self.out.set_timer(Timer::Agent, duration_us, duration_us);
     }
 

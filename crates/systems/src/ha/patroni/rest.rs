@@ -2,7 +2,7 @@
 
 use ha_lab_sim::{MachineId, Micros};
 
-use super::{Patroni, SECOND_US, Task};
+use super::{Awaited, Patroni, SECOND_US};
 use crate::ha::manager::registry::Revision;
 use crate::ha::message::{Message, Timer};
 use crate::ha::node_set::indexes;
@@ -59,7 +59,7 @@ impl Patroni<'_> {
         for node in indexes(asked) {
             self.out.datagram(self.config.layout.data[usize::from(node)], Message::Patroni(request));
         }
-        self.wait(Task::Survey(purpose), if asked == 0 { 0 } else { STATUS_TIMEOUT_US });
+        self.wait(Awaited::Survey(purpose), if asked == 0 { 0 } else { STATUS_TIMEOUT_US });
     }
 
     pub(super) fn on_call(&mut self, from: MachineId, call: Call) {
@@ -72,7 +72,7 @@ impl Patroni<'_> {
             }
             (Call::Response { round, status }, Some(node)) => {
                 let survey = &mut self.agent.survey;
-                if matches!(self.agent.task, Some(Task::Survey(_)))
+                if matches!(self.agent.awaited, Some(Awaited::Survey(_)))
                     && round == survey.round
                     && survey.silent >> node & 1 == 1
                 {
@@ -80,7 +80,7 @@ impl Patroni<'_> {
                     survey.answers.extend(status.map(|status| (node as u8, status)));
                     if survey.silent == 0 {
                         self.out.cancel_timer(Timer::Agent);
-                        self.end_task();
+                        self.end_wait();
                     }
                 }
             }

@@ -10,7 +10,7 @@ use std::cmp::Reverse;
 
 use ha_lab_sim::{CloseReason, Input, Micros};
 
-use super::{Patroni, SECOND_US, Task, members};
+use super::{Awaited, Patroni, SECOND_US, members};
 use crate::ha::config::{Config, Fallback, ReplicationMode};
 use crate::ha::manager::registry::patroni::{KeyWrite, SyncKey};
 use crate::ha::node_set::{bits, indexes};
@@ -130,9 +130,9 @@ impl Patroni<'_> {
         self.with_node(|node, now, out| node.set_standby_names(now, names, out));
         if wanted.voters & !interim.voters == 0 {
             self.confirm_standbys();
-        } else if self.agent.task.is_none() {
+        } else if self.agent.awaited.is_none() {
             let seconds = if self.config.nodes.replication.mode == ReplicationMode::Sync { 2 } else { 1 };
-            self.wait(Task::Confirmation, seconds * SECOND_US);
+            self.wait(Awaited::Confirmation, seconds * SECOND_US);
         }
     }
 

@@ -37,7 +37,7 @@ pub struct App {
     dependency: Option<Caller>,
     popularity: Option<Popularity>,
     /// The progress of each request, by its worker slot.
-    tasks: Vec<Task>,
+    request_states: Vec<RequestState>,
     /// With coalescing: the items that are being read from the data system, each with the slots that wait for that read.
     fetching: LiteMap<u16, Vec<u16>>,
     is_read_only: bool,
@@ -47,7 +47,7 @@ pub struct App {
 
 /// What a request has found out so far.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-struct Task {
+struct RequestState {
     /// The version of the expired cache entry.
     expired: Option<Pos>,
     /// The item that the request reads for others too.
@@ -74,7 +74,7 @@ impl App {
             dependency: (config.dependency().zip(config.layout.service.dependency))
                 .map(|(dependency, server)| caller(Hop::Dependency, dependency.call, Route::Fixed(server))),
             popularity,
-            tasks: Vec::new(),
+            request_states: Vec::new(),
             fetching: LiteMap::new(),
             is_read_only: false,
             pod: durable.pod,
@@ -191,10 +191,10 @@ impl App {
             // A deep check tests only this server.
             return self.worker.finish(now, slot, Answer::Done(Pos::default()), out);
         };
-        if self.tasks.len() <= slot.into() {
-            self.tasks.resize(usize::from(slot) + 1, Task::default());
+        if self.request_states.len() <= slot.into() {
+            self.request_states.resize(usize::from(slot) + 1, RequestState::default());
         }
-        *self.task(slot) = Task::default();
+        *self.request_state(slot) = RequestState::default();
         let share_permille = self.config.dependency().map_or(0, |dependency| dependency.share_permille);
         match &mut self.dependency {
             Some(dependency) if call.id.rng(self.config.seed, Domain::Item, 1).chance_ppm(share_permille * 1_000) => {
@@ -204,8 +204,8 @@ impl App {
         }
     }
 
-    fn task(&mut self, slot: u16) -> &mut Task {
-        &mut self.tasks[usize::from(slot)]
+    fn request_state(&mut self, slot: u16) -> &mut RequestState {
+        &mut self.request_states[usize::from(slot)]
     }
 
     fn dependency_returned(&mut self, now: LocalTime, Ended { call, answer, .. }: Ended, out: &mut Outbox<Ha>) {
@@ -213,7 +213,7 @@ impl App {
             if !self.config.skips_dependency() {
                 return self.worker.finish(now, call.owner, Answer::Failed, out);
             }
-            self.task(call.owner).fallback = Some(FallbackKind::SkippedDependency);
+            self.request_state(call.owner).fallback = Some(FallbackKind::SkippedDependency);
         }
         self.access_data(now, call, out);
     }
@@ -225,7 +225,7 @@ impl App {
             return self.worker.finish(now, call.owner, Answer::Failed, out);
         }
         if self.is_read_only {
-            self.task(call.owner).fallback = Some(FallbackKind::ReadOnly);
+            self.request_state(call.owner).fallback = Some(FallbackKind::ReadOnly);
         }
         match self.cache.as_mut().filter(|_| is_read) {
             Some(cache) => cache.call(now, call, out),
@@ -243,7 +243,7 @@ impl App {
     fn cache_returned(&mut self, now: LocalTime, Ended { call, answer, .. }: Ended, out: &mut Outbox<Ha>) {
         match answer {
             Answer::Done(version) => return self.succeed(now, call.owner, version, out),
-            Answer::Miss(expired) => self.task(call.owner).expired = expired,
+            Answer::Miss(expired) => self.request_state(call.owner).expired = expired,
             _ => {}
         }
         if let Some(item) = self.coalesced_item(call) {
@@ -252,7 +252,7 @@ impl App {
             }
             if !call.id.canary {
                 self.fetching.insert(item, Vec::new());
-                self.task(call.owner).fetches = Some(item);
+                self.request_state(call.owner).fetches = Some(item);
             }
         }
         self.call_database(now, call, out);
@@ -268,11 +268,11 @@ impl App {
         if let Answer::Done(version) = answer {
             self.update_cache(now, call, Some(version), out);
         }
-        let item = self.task(call.owner).fetches.take();
+        let item = self.request_state(call.owner).fetches.take();
         let waiting = item.and_then(|item| self.fetching.remove(&item)).unwrap_or_default();
         let serves_stale = options(&self.config).app.fallbacks.stale_cache;
         for slot in std::iter::once(call.owner).chain(waiting) {
-            match (answer, self.task(slot).expired) {
+            match (answer, self.request_state(slot).expired) {
                 (Answer::Done(version), _) => self.succeed(now, slot, version, out),
                 (_, Some(version)) if serves_stale => {
                     self.worker.finish(now, slot, Answer::Fallback(FallbackKind::StaleCache, version), out);
@@ -309,7 +309,8 @@ impl App {
     }
 
     fn succeed(&mut self, now: LocalTime, slot: u16, version: Pos, out: &mut Outbox<Ha>) {
-        let answer = self.task(slot).fallback.map_or(Answer::Done(version), |kind| Answer::Fallback(kind, version));
+        let answer =
+            self.request_state(slot).fallback.map_or(Answer::Done(version), |kind| Answer::Fallback(kind, version));
         self.worker.finish(now, slot, answer, out);
     }
 

@@ -31,7 +31,7 @@ pub struct ClipExport {
     for_phones: bool,
     stage: Stage,
     /// The work in progress.
-    task: Option<Task>,
+    work: Option<BackgroundWork>,
 }
 
 #[derive(Default)]
@@ -74,9 +74,9 @@ pub enum Msg {
 }
 
 /// Work in the background, which stops when this is dropped.
-struct Task(Rc<Cell<bool>>);
+struct BackgroundWork(Rc<Cell<bool>>);
 
-impl Task {
+impl BackgroundWork {
     /// Starts work that must end, without a message, once its flag is set.
     fn start<F: Future<Output = ()> + 'static>(work: impl FnOnce(Rc<Cell<bool>>) -> F) -> Self {
         let is_cancelled = Rc::new(Cell::new(false));
@@ -85,7 +85,7 @@ impl Task {
     }
 }
 
-impl Drop for Task {
+impl Drop for BackgroundWork {
     fn drop(&mut self) {
         self.0.set(true);
     }
@@ -133,23 +133,23 @@ impl ClipExport {
                 let (clip, link) = (planned.clip.clone(), link.clone());
                 let name =
                     file_name::of_scenario(lab.player().scenario(), lab.lang(), "clip", Some(clip.stretch().0), "gif");
-                self.task = Some(Task::start(|is_cancelled| async move {
+                self.work = Some(BackgroundWork::start(|is_cancelled| async move {
                     let outcome = save(clip, &name, &is_cancelled, &link).await;
                     if !is_cancelled.get() {
                         link.emit(Msg::Export(outcome.unwrap_or(Export::Failed)));
                     }
                 }));
             }
-            (Msg::Cancel, Stage::Planned(planned)) => (planned.export, self.task) = (Export::NotStarted, None),
+            (Msg::Cancel, Stage::Planned(planned)) => (planned.export, self.work) = (Export::NotStarted, None),
             // A frame that was being drawn during Cancel still reports its progress.
-            (Msg::Export(export), Stage::Planned(planned)) if self.task.is_some() => planned.export = export,
+            (Msg::Export(export), Stage::Planned(planned)) if self.work.is_some() => planned.export = export,
             _ => {}
         }
     }
 
     /// Stops any work, and plans the clip that the fields describe.
     fn plan(&mut self, lab: &Lab, link: &Callback<Msg>) {
-        self.task = None;
+        self.work = None;
         let read = |text: &String| {
             if text.trim().is_empty() {
                 Some(None)
@@ -162,7 +162,7 @@ impl ClipExport {
         (options.from, options.to, options.for_phones) = (from, to, self.for_phones);
         self.stage = match ClipPlanner::new(lab.player().clone(), options) {
             Ok(planner) => {
-                self.task = Some(Task::start(|is_cancelled| plan(planner, is_cancelled, link.clone())));
+                self.work = Some(BackgroundWork::start(|is_cancelled| plan(planner, is_cancelled, link.clone())));
                 Stage::Planning
             }
             Err(error) => Stage::Refused(error),

@@ -8,7 +8,7 @@ use std::cell::{Ref, RefCell};
 use std::cmp::Reverse;
 use std::rc::Rc;
 
-use ha_lab_engine::causes::{Cause, Causes, Harm, Repair, Script, Task, pause, repairs, state_at};
+use ha_lab_engine::causes::{CausalAction, Causes, Harm, Repair, Script, SlicedWork, pause, repairs, state_at};
 use ha_lab_engine::explain::{Outage, Period, Wait, WaitSamples, totals};
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::Player;
@@ -56,12 +56,12 @@ impl Answer {
     }
 
     /// Returns the actions that produce the harm together.
-    pub fn needed(&self) -> &[Cause] {
+    pub fn needed(&self) -> &[CausalAction] {
         self.causes.as_ref().map_or(&[], |causes| &causes.needed)
     }
 
     /// Returns the run as a scenario, and the same without one of its causes.
-    pub fn replay_without(&self, player: &Player, cause: &Cause) -> Option<[Scenario; 2]> {
+    pub fn replay_without(&self, player: &Player, cause: &CausalAction) -> Option<[Scenario; 2]> {
         let (script, names) = (self.script.as_ref()?, Names::in_scenario(player.scenario(), player.world().config()));
         let titled = |omitted: &[usize], title: &dyn Fn(Lang) -> String| {
             let title = Text { en: title(Lang::En), zh: title(Lang::Zh) };
@@ -75,7 +75,7 @@ impl Answer {
 /// Works out an [`Answer`], in as many steps as the caller wants.
 pub struct AnswerSearch {
     answer: Rc<RefCell<Answer>>,
-    task: Task,
+    work: SlicedWork,
 }
 
 impl AnswerSearch {
@@ -96,7 +96,7 @@ impl AnswerSearch {
             diagnosis: None,
             script: None,
         }));
-        Self { task: Task::new(search(player.clone(), challenge.cloned(), lang, Rc::clone(&answer))), answer }
+        Self { work: SlicedWork::new(search(player.clone(), challenge.cloned(), lang, Rc::clone(&answer))), answer }
     }
 
     /// Returns the answer so far. Its parts are only ever added.
@@ -106,12 +106,12 @@ impl AnswerSearch {
 
     /// Simulates until the answer is complete, or `should_stop` returns true.
     pub fn advance(&mut self, should_stop: &mut dyn FnMut() -> bool) {
-        self.task.advance(should_stop);
+        self.work.advance(should_stop);
     }
 
     /// Whether the answer is complete.
     pub fn is_done(&self) -> bool {
-        self.task.is_done()
+        self.work.is_done()
     }
 }
 

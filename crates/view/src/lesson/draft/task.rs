@@ -1,6 +1,6 @@
 //! Editing a step's task: its goals and its limit, and the lesson in which the teacher records its solution.
 
-use ha_lab_engine::lesson::{Bounds, Condition, Importance, Lesson, Master, Metric, MetricUnit, Step, Task};
+use ha_lab_engine::lesson::{Bounds, Condition, Importance, Lesson, LessonTask, Master, Metric, MetricUnit, Step};
 use ha_lab_engine::scenario::{Target, Text};
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_systems::sort;
@@ -116,7 +116,7 @@ pub fn unused_goals(step: &Step) -> Vec<Condition> {
 /// Applies an edit.
 pub fn apply(step: &mut Step, edit: TaskEdit) {
     let Some(task) = &mut step.task else {
-        step.task = (edit == TaskEdit::Toggle && has_room(step)).then(Task::default);
+        step.task = (edit == TaskEdit::Toggle && has_room(step)).then(LessonTask::default);
         return;
     };
     let goals = &mut task.goal.facts;

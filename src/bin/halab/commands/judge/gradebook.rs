@@ -16,7 +16,7 @@ use super::roster::Entry;
 use super::solution::{self, Solution};
 use super::students::{Row, group_among};
 use super::table::Graded;
-use super::tasks::Task;
+use super::tasks::GradedTask;
 use super::{Args, find_challenge, lesson, report, write_table};
 use crate::error::Error;
 use crate::language::{clauses, lang, pick, tr};
@@ -33,12 +33,12 @@ struct Column {
 
 impl Column {
     /// Grades the solutions that were made for a task. Returns `None` after Ctrl-C.
-    fn of(task: Task, lesson: &Lesson, solutions: &[Solution], args: &Args) -> Result<Option<Self>, Error> {
+    fn of(task: GradedTask, lesson: &Lesson, solutions: &[Solution], args: &Args) -> Result<Option<Self>, Error> {
         let rows = |accepts: &dyn Fn(&Solution) -> bool| {
             group_among(solutions, &(0..solutions.len()).filter(|at| accepts(&solutions[*at])).collect::<Vec<_>>())
         };
         Ok(match task {
-            Task::Challenge(number) => {
+            GradedTask::Challenge(number) => {
                 let (step, name) = find_challenge(lesson, number, args)?;
                 let mut grader = Grader::new(&lesson.steps[step], &name, args.runs);
                 let rows = rows(&|solution| solution.work.as_ref().is_ok_and(|work| grader.accepts(work)));
@@ -48,11 +48,11 @@ impl Column {
                     Some(Graded { solution, grade }.mark())
                 })
             }
-            Task::Code => {
+            GradedTask::Code => {
                 let rows = rows(&|solution| solution.work.as_ref().is_ok_and(|work| work.scenario.script().is_some()));
                 Self::graded(task, rows, |index, _| Some(super::code::Grade::of(&solutions[index]).mark))
             }
-            Task::Drill(assigned) => {
+            GradedTask::Drill(assigned) => {
                 let assignment = Assignment::new(assigned, args)?;
                 let rows = rows(&|solution| assignment.accepts(solution));
                 Self::graded(task, rows, |index, who| Some(assignment.mark(&solutions[index], who)))
@@ -60,7 +60,7 @@ impl Column {
         })
     }
 
-    fn graded(task: Task, rows: Vec<Row>, mut mark: impl FnMut(usize, &Student) -> Option<Mark>) -> Option<Self> {
+    fn graded(task: GradedTask, rows: Vec<Row>, mut mark: impl FnMut(usize, &Student) -> Option<Mark>) -> Option<Self> {
         let all = rows.iter().flat_map(|row| row.solutions.iter().map(|index| (*index, &row.who.student)));
         let marks = all.map(|(index, who)| Some((index, mark(index, who)?))).collect::<Option<_>>()?;
         Some(Self { name: task.name(), rows, marks })
@@ -74,10 +74,15 @@ struct Gradebook<'a> {
     solutions: &'a [Solution],
 }
 
-pub fn execute(tasks: &[Task], roster: Option<&[Entry]>, args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
+pub fn execute(
+    tasks: &[GradedTask],
+    roster: Option<&[Entry]>,
+    args: &Args,
+    out: &mut impl Write,
+) -> Result<ExitCode, Error> {
     let lesson = lesson(args.lesson.as_deref())?;
     for task in tasks {
-        if let Task::Challenge(number) = task {
+        if let GradedTask::Challenge(number) = task {
             find_challenge(&lesson, *number, args)?;
         }
     }

@@ -9,7 +9,7 @@ const EXPECTED: &str = "expected the number of a challenge; 'halab judge' lists 
 
 /// What solutions were made for.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Task {
+pub enum GradedTask {
     Challenge(usize),
     /// A drill, with the number and the level of its assignment if it has one.
     Drill(Option<(u32, u8)>),
@@ -19,9 +19,9 @@ pub enum Task {
 
 /// At least one task, and none twice.
 #[derive(Clone)]
-pub struct Tasks(pub Vec<Task>);
+pub struct GradedTasks(pub Vec<GradedTask>);
 
-impl Task {
+impl GradedTask {
     pub fn name(self) -> String {
         match self {
             Self::Challenge(number) => tr!("Challenge {number}", "第 {number} 题"),
@@ -32,7 +32,7 @@ impl Task {
     }
 }
 
-pub fn parse(text: &str) -> Result<Tasks, &'static str> {
+pub fn parse(text: &str) -> Result<GradedTasks, &'static str> {
     let mut tasks = Vec::new();
     // PowerShell may pass a list with spaces in place of its commas.
     for item in text.to_lowercase().split([',', '，', '、', ' ']).filter(|item| !item.is_empty()) {
@@ -42,20 +42,20 @@ pub fn parse(text: &str) -> Result<Tasks, &'static str> {
             }
         }
     }
-    (1..=limits::STEPS).contains(&tasks.len()).then_some(Tasks(tasks)).ok_or(EXPECTED)
+    (1..=limits::STEPS).contains(&tasks.len()).then_some(GradedTasks(tasks)).ok_or(EXPECTED)
 }
 
-fn parse_item(item: &str) -> Option<Vec<Task>> {
+fn parse_item(item: &str) -> Option<Vec<GradedTask>> {
     match item.split([':', '：']).collect::<Vec<_>>()[..] {
-        ["code"] => Some(vec![Task::Code]),
-        ["drill"] => Some(vec![Task::Drill(None)]),
+        ["code"] => Some(vec![GradedTask::Code]),
+        ["drill"] => Some(vec![GradedTask::Drill(None)]),
         ["drill", number, level @ ("1" | "2" | "3")] => {
-            Some(vec![Task::Drill(Some((number.parse().ok()?, level.parse().ok()?)))])
+            Some(vec![GradedTask::Drill(Some((number.parse().ok()?, level.parse().ok()?)))])
         }
         _ => {
             let (first, last) = item.split_once('-').unwrap_or((item, item));
             let (first, last): (usize, usize) = (first.parse().ok()?, last.parse().ok()?);
-            (last.checked_sub(first)? < limits::STEPS).then(|| (first..=last).map(Task::Challenge).collect())
+            (last.checked_sub(first)? < limits::STEPS).then(|| (first..=last).map(GradedTask::Challenge).collect())
         }
     }
 }

@@ -1,6 +1,6 @@
 //! A task on the stage. The run plays from the reader's first action, and pauses when the goal is met or can no longer be.
 
-use ha_lab_engine::lesson::{Task, TaskState, Verdict};
+use ha_lab_engine::lesson::{LessonTask, TaskState, Verdict};
 use ha_lab_text::lesson::{claimed, found};
 use ha_lab_text::task::{actions_used, so_far, texts};
 use ha_lab_view::lesson::{Playback, TurnAttempt};
@@ -50,10 +50,10 @@ pub(super) fn show_solution(state: &mut LessonPlayer, lab: &mut Lab) {
 }
 
 /// Renders the task, its goal with the current values, and the result.
-pub fn view(lab: &Lab, playback: &Playback, task: &Task, link: &Link<Msg>) -> Html {
+pub fn view(lab: &Lab, playback: &Playback, task: &LessonTask, link: &Link<Msg>) -> Html {
     let (lang, step, is_met) = (lab.lang(), playback.step(), !playback.has_open_turn());
     let (w, t) = (lang.lesson(), texts(lang));
-    let (state, used) = (task.state(step, lab.player()), Task::used(step, lab.player()));
+    let (state, used) = (task.state(step, lab.player()), LessonTask::used(step, lab.player()));
     let condition =
         |verdict: &Verdict| html! { <li>{ claimed(lang, &verdict.fact) }{ so_far(lang, &found(lang, verdict)) }</li> };
     let button =

@@ -1,6 +1,6 @@
 //! The editor's fields for a task: what it asks for, its goals, its solution and its explanation.
 
-use ha_lab_engine::lesson::{Condition, Master, Step, Task, TaskCheck, TaskEvent};
+use ha_lab_engine::lesson::{Condition, LessonTask, Master, Step, TaskCheck, TaskEvent};
 use ha_lab_text::lesson::{claimed, figure};
 use ha_lab_text::{clock, task_editor as i18n};
 use ha_lab_view::forms::number_input::NumberInput;
@@ -98,7 +98,7 @@ fn selector(label: &'static str, options: Vec<(String, bool, TaskEdit)>, change:
 }
 
 /// Renders the solution's events, the result of its check, and the button that records it.
-fn solution(lab: &Lab, editor: &Editor, index: usize, step: &Step, task: &Task, link: &Link<Msg>) -> Html {
+fn solution(lab: &Lab, editor: &Editor, index: usize, step: &Step, task: &LessonTask, link: &Link<Msg>) -> Html {
     let (t, checks) = (i18n::texts(lab.lang()), &editor.task_checks);
     let (result, rejected) = (checks.result(step), checks.rejected.as_ref().filter(|(other, _)| *other == index));
     let is_wrong = rejected.is_some() || matches!(result, Some(TaskCheck::MetUnaided | TaskCheck::Missed));

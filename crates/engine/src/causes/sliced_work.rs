@@ -12,15 +12,15 @@ use crate::player::Player;
 const SLICES: u32 = 8;
 
 /// Work that its owner advances. It waits for nothing, so it needs no executor.
-pub struct Task(Option<Pin<Box<dyn Future<Output = ()>>>>);
+pub struct SlicedWork(Option<Pin<Box<dyn Future<Output = ()>>>>);
 
-impl Task {
+impl SlicedWork {
     /// Prepares the work, without starting it.
     pub fn new(work: impl Future<Output = ()> + 'static) -> Self {
         Self(Some(Box::pin(work)))
     }
 
-    /// Works until the task is done, or `should_stop` returns true at a [`pause`].
+    /// Works until it is done, or `should_stop` returns true at a [`pause`].
     pub fn advance(&mut self, should_stop: &mut dyn FnMut() -> bool) {
         let mut context = Context::from_waker(Waker::noop());
         loop {
@@ -37,7 +37,7 @@ impl Task {
     }
 }
 
-/// Lets the owner of the [`Task`] stop.
+/// Lets the owner of the [`SlicedWork`] stop.
 pub async fn pause() {
     let mut has_paused = false;
     poll_fn(|_| if std::mem::replace(&mut has_paused, true) { Poll::Ready(()) } else { Poll::Pending }).await;
