@@ -111,7 +111,7 @@ pub struct Options {
     #[doc(hidden)]
     pub startup_us: Option<ha_lab_sim::Micros>,
     /// Whether keepalived has a program beside it even if it tracks none, so that the review can crash that program.
-    has_program: bool,
+    has_daemon: bool,
     /// How much lower an unknown keepalived priority is than the one before it, if the review tries another gap.
     priority_gap: Option<u64>,
 }

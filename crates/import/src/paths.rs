@@ -74,15 +74,15 @@ pub(crate) fn by_tail<'a>(files: &'a [Source], folder: &str, path: &str) -> Vec<
     tails.find(|found| !found.is_empty()).unwrap_or_default()
 }
 
-/// Whether a file or a folder is named as those with a program's settings are.
+/// Whether a file or a folder is named as those with a daemon's settings are.
 pub(crate) fn may_configure(path: &str) -> bool {
     const EXTENSIONS: [&str; 10] = ["conf", "cfg", "yml", "yaml", "env", "sh", "template", "tmpl", "tpl", "j2"];
     const FOLDERS: [&str; 7] = ["conf", "conf.d", "config", "sites-available", "sites-enabled", "templates", "scripts"];
-    const PROGRAMS: [&str; 7] = ["etcd", "haproxy", "keepalived", "nginx", "patroni", "redis", "zookeeper"];
+    const DAEMONS: [&str; 7] = ["etcd", "haproxy", "keepalived", "nginx", "patroni", "redis", "zookeeper"];
     let name = base_name(path.trim_end_matches('/'));
     EXTENSIONS.contains(&extension(name))
         || FOLDERS.contains(&name)
-        || folder(path.trim_end_matches('/')).ends_with("/etc/") && PROGRAMS.contains(&name)
+        || folder(path.trim_end_matches('/')).ends_with("/etc/") && DAEMONS.contains(&name)
 }
 
 /// Returns the number of bytes with which two paths start alike.

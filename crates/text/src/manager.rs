@@ -3,7 +3,7 @@
 use ha_lab_engine::explain::ActualState;
 use ha_lab_sim::{MachineId, Micros};
 use ha_lab_systems::ha::Config;
-use ha_lab_systems::ha::program::Program;
+use ha_lab_systems::ha::product::ProductKind;
 
 use super::caption::Step;
 use super::cluster::shards;
@@ -156,7 +156,7 @@ pub fn takeover_mark(lang: Lang, name: &str) -> String {
 /// Whether a system's data nodes are called the owners of shards. Kafka's single partition has a leader instead.
 pub fn has_owners(config: &Config) -> bool {
     config.shards() > 1
-        || config.cluster().is_some() && !config.layout.balancers.is_empty() && !config.runs(Program::Kafka)
+        || config.cluster().is_some() && !config.layout.balancers.is_empty() && !config.runs(ProductKind::Kafka)
 }
 
 /// Returns the name and explanation of a step, if a cluster with shards has its own.

@@ -128,10 +128,10 @@ pub fn mistake(lang: Lang, kind: &MistakeKind) -> String {
 
 fn unsupported(lang: Lang, reason: &Unsupported) -> String {
     match reason {
-        Unsupported::Program { program, machine } => say!(
+        Unsupported::Daemon { daemon, machine } => say!(
             lang,
-            "The lab doesn't model “{program}” as a program of its own on {machine}.",
-            "本实验室没有把“{program}”模拟为 {machine} 上的独立进程。"
+            "The lab doesn't model “{daemon}” as a program of its own on {machine}.",
+            "本实验室没有把“{daemon}”模拟为 {machine} 上的独立进程。"
         ),
         Unsupported::RedisCluster => crate::program::no_redis_cluster(lang).into(),
         Unsupported::ClusterReadReplicas => say!(

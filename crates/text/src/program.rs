@@ -1,7 +1,7 @@
-//! The texts for the real programs' own rules.
+//! The texts for the products' own rules.
 
 use ha_lab_systems::ha::patroni::Ineligible;
-use ha_lab_systems::ha::program::Hold;
+use ha_lab_systems::ha::product::Hold;
 
 use super::{Lang, Names};
 

@@ -111,7 +111,7 @@ fn single_notes() -> Vec<Note> {
         Note::Agent(AgentNote::Crashed),
         Note::Agent(AgentNote::Restarting { takes_us: 3_000_000 }),
         Note::Agent(AgentNote::Started),
-        Note::Held(ha_lab_systems::ha::program::Hold::OutsideGroup),
+        Note::Held(ha_lab_systems::ha::product::Hold::OutsideGroup),
         Note::Agent(AgentNote::ReleasesLock),
         Note::Agent(AgentNote::Lagging { behind: 200, limit: 128 }),
         Note::Trusted { master: m(0) },

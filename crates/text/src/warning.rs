@@ -74,11 +74,11 @@ pub fn warning(lang: Lang, kind: &WarningKind) -> String {
              the time.",
             "“reboot”没有写时长，已按“for {time}”理解：正常关闭，{time} 后再启动。可以用“for”指定时长。"
         ),
-        WarningKind::MainProgram { program, machine } => say!(
+        WarningKind::MainDaemon { daemon, machine } => say!(
             lang,
-            "{machine} doesn't run “{program}”, so the event hits the program that it does run. Write “process on {machine}” if \
+            "{machine} doesn't run “{daemon}”, so the event hits the program that it does run. Write “process on {machine}” if \
              you mean that, or name the load balancer's machine.",
-            "{machine} 上没有运行“{program}”，该事件会作用于它实际运行的程序。如果这正是你的意思，请写“process on {machine}”；\
+            "{machine} 上没有运行“{daemon}”，该事件会作用于它实际运行的程序。如果这正是你的意思，请写“process on {machine}”；\
              否则请写负载均衡器所在的机器。"
         ),
         WarningKind::IsolationReplaces => say!(

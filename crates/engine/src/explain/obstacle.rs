@@ -8,7 +8,7 @@ use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::master_standby::{DataNode, State};
 use ha_lab_systems::ha::message::{NodeTimer, Refusal, Timer};
 use ha_lab_systems::ha::note::Deferral;
-use ha_lab_systems::ha::program::Hold;
+use ha_lab_systems::ha::product::Hold;
 use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::ha::shards::{Database, Worker};
 use ha_lab_systems::ha::{Ha, Node, NodeKind, VoteRequest};

@@ -3,7 +3,7 @@
 use ha_lab_sim::{MachineId, Status, World};
 use ha_lab_systems::ha::cluster::Member;
 use ha_lab_systems::ha::cluster::member::CoreRef;
-use ha_lab_systems::ha::program::{Hold, Program};
+use ha_lab_systems::ha::product::{Hold, ProductKind};
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Ha, Node};
 
@@ -65,7 +65,7 @@ pub fn can_vote(world: &World<Ha>, id: MachineId) -> bool {
 /// those that its proxy reaches.
 pub(crate) fn lacks_majority(world: &World<Ha>) -> bool {
     let config = world.config();
-    !(config.runs(Program::Mha) || config.runs(Program::Orchestrator) && !config.layout.proxies.is_empty())
+    !(config.runs(ProductKind::Mha) || config.runs(ProductKind::Orchestrator) && !config.layout.proxies.is_empty())
         && voters(world).is_some_and(|voters| !voters.iter().any(|one| reaches_majority(world, *one, &voters)))
 }
 

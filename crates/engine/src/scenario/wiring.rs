@@ -6,7 +6,7 @@ use ha_lab_sim::{LinkSpec, MachineId, MachineSpec, Micros, WorldSpec};
 use ha_lab_systems::ha::kubernetes::Cluster;
 use ha_lab_systems::ha::master_standby::expel_detection;
 use ha_lab_systems::ha::pool::BalancerProduct;
-use ha_lab_systems::ha::program::Program;
+use ha_lab_systems::ha::product::ProductKind;
 use ha_lab_systems::ha::service::{DependencyConfig, Placement};
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Config, Ha, Layout, Part, config, limits};
@@ -89,14 +89,14 @@ impl Scenario {
                 _ => None,
             });
         }
-        let program = self.program(&nodes);
-        if program == Some(Program::GroupReplication) {
+        let product = self.product_kind(&nodes);
+        if product == Some(ProductKind::GroupReplication) {
             nodes.detection = expel_detection(nodes.detection);
         }
         let placement = self.network.placement(&layout);
         Config {
             seed,
-            program,
+            program: product,
             system,
             nodes,
             router: if self.shape().has_balancers { config::Router::Balancer } else { router(&self.router) },
@@ -119,17 +119,17 @@ impl Scenario {
         if let super::Setup::MasterStandby(options) = &self.system { options.decision.script() } else { None }
     }
 
-    /// Returns the product's program, unless the options have turned it into another kind of system.
-    fn program(&self, nodes: &config::NodeConfig) -> Option<Program> {
+    /// Returns the product whose own rules apply, unless the options have turned it into another kind of system.
+    fn product_kind(&self, nodes: &config::NodeConfig) -> Option<ProductKind> {
         let is_sync = nodes.replication.mode == config::ReplicationMode::Sync;
         Some(match (self.product.as_deref()?, self.shape().decider) {
-            ("kafka", Decider::Manager) => Program::Kafka,
-            ("mha", Decider::Majority) if !is_sync => Program::Mha,
-            ("mysql-group-replication", Decider::Majority) if is_sync => Program::GroupReplication,
-            ("orchestrator", Decider::Majority) if !is_sync => Program::Orchestrator,
-            ("redis-sentinel", Decider::Sentinels) => Program::Redis,
-            ("mongodb", Decider::Members) => Program::MongoDb,
-            ("zookeeper", Decider::Members) => Program::ZooKeeper,
+            ("kafka", Decider::Manager) => ProductKind::Kafka,
+            ("mha", Decider::Majority) if !is_sync => ProductKind::Mha,
+            ("mysql-group-replication", Decider::Majority) if is_sync => ProductKind::GroupReplication,
+            ("orchestrator", Decider::Majority) if !is_sync => ProductKind::Orchestrator,
+            ("redis-sentinel", Decider::Sentinels) => ProductKind::Redis,
+            ("mongodb", Decider::Members) => ProductKind::MongoDb,
+            ("zookeeper", Decider::Members) => ProductKind::ZooKeeper,
             _ => return None,
         })
     }

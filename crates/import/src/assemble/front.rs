@@ -21,14 +21,14 @@ impl Writer {
         let Some(balancer) = &roles.balancer else {
             let alone = roles.keepalived.as_ref().filter(|_| roles.database.is_none());
             // The table of keepalived as a system has no program that could crash, and no settings for each node.
-            let needs_program = |part: &Part| {
-                options.has_program
+            let needs_daemon = |part: &Part| {
+                options.has_daemon
                     || part.script.is_some()
                     || part.defects.iter().any(|defect| matches!(defect.kind, crate::DefectKind::PeersDiffer(_)))
             };
             return alone
                 .map(|part| {
-                    if needs_program(part) {
+                    if needs_daemon(part) {
                         self.keepalived_on_servers(part, by_user)
                     } else {
                         self.keepalived_alone(part, by_user)

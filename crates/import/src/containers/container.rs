@@ -183,7 +183,7 @@ impl Container {
         }
     }
 
-    /// Returns the configurations that the command names or writes, or else those under the program's `usual` file name, or
+    /// Returns the configurations that the command names or writes, or else those under the daemon's `usual` file name, or
     /// else all.
     pub fn configurations(&self, usual: Option<&str>, is_wanted: impl Fn(&Source) -> bool) -> Vec<Source> {
         let found = |file: &Source| configurations(file).into_iter().filter(&is_wanted).collect::<Vec<_>>();

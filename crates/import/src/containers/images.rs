@@ -1,4 +1,4 @@
-//! Decides which program a container runs, and writes its configuration as the common images do when they start.
+//! Decides which daemon a container runs, and writes its configuration as the common images do when they start.
 
 use ha_lab_engine::scenario::products::Product;
 
@@ -22,21 +22,21 @@ const VARIABLES: [(&str, &[&str]); 6] = [
 ];
 
 /// The words in the names of commands, images and services. An earlier one takes precedence.
-const NAMES: [(&str, Program); 14] = [
-    ("keepalived", Program::Keepalived),
-    ("haproxy", Program::Haproxy),
-    ("nginx", Program::Nginx),
-    ("openresty", Program::Nginx),
-    ("patroni", Program::Patroni),
-    ("spilo", Program::Patroni),
-    ("etcd", Program::Etcd),
-    ("zookeeper", Program::Zookeeper),
-    ("zkserver", Program::Zookeeper),
-    ("k8szk", Program::Zookeeper),
-    ("redis", Program::Redis),
-    ("valkey", Program::Redis),
-    ("keydb", Program::Redis),
-    ("sentinel", Program::Redis),
+const NAMES: [(&str, Daemon); 14] = [
+    ("keepalived", Daemon::Keepalived),
+    ("haproxy", Daemon::Haproxy),
+    ("nginx", Daemon::Nginx),
+    ("openresty", Daemon::Nginx),
+    ("patroni", Daemon::Patroni),
+    ("spilo", Daemon::Patroni),
+    ("etcd", Daemon::Etcd),
+    ("zookeeper", Daemon::Zookeeper),
+    ("zkserver", Daemon::Zookeeper),
+    ("k8szk", Daemon::Zookeeper),
+    ("redis", Daemon::Redis),
+    ("valkey", Daemon::Redis),
+    ("keydb", Daemon::Redis),
+    ("sentinel", Daemon::Redis),
 ];
 /// The words in the names of tools that are named after a product.
 const TOOLS: [&str; 16] = [
@@ -59,7 +59,7 @@ const TOOLS: [&str; 16] = [
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Program {
+pub(super) enum Daemon {
     Patroni,
     Etcd,
     Zookeeper,
@@ -77,8 +77,8 @@ fn has_word(text: &str, wanted: &str) -> bool {
         .any(|word| word.eq_ignore_ascii_case(wanted))
 }
 
-fn named(text: &str) -> Option<Program> {
-    NAMES.iter().find(|(word, _)| has_word(text, word)).map(|(_, program)| *program)
+fn named(text: &str) -> Option<Daemon> {
+    NAMES.iter().find(|(word, _)| has_word(text, word)).map(|(_, daemon)| *daemon)
 }
 
 /// Whether a service's name ends like that of a Patroni node, as `patroni-2` does and `patroni-watcher` doesn't.
@@ -103,13 +103,13 @@ pub(super) fn is_consul_server(container: &Container) -> bool {
             || texts.any(is_on))
 }
 
-/// Whether a text has the name of a program.
-pub(super) fn names_program(text: &str) -> bool {
+/// Whether a text has the name of a daemon.
+pub(super) fn names_daemon(text: &str) -> bool {
     named(text).is_some()
 }
 
-impl Program {
-    /// Returns the programs of a container. It has two if keepalived runs beside a load balancer.
+impl Daemon {
+    /// Returns the daemons of a container. It has two if keepalived runs beside a load balancer.
     pub fn of(container: &Container) -> Vec<Self> {
         let is_wrapper =
             |word: &&str| word.starts_with('-') || ["sh", "bash", "exec", "tini", "dumb-init"].contains(word);
@@ -121,14 +121,14 @@ impl Program {
             .unwrap_or_default();
         let images: Vec<&str> = container.image.split(' ').map(paths::base_name).collect();
         let images = images.join(" ");
-        let program = if command.contains('.') { "" } else { command };
+        let executable = if command.contains('.') { "" } else { command };
         // An application's image is often named after the database that it uses.
         let is_application =
-            ["app", "api"].iter().any(|word| has_word(&images, word)) || ["node", "npm", "dotnet"].contains(&program);
+            ["app", "api"].iter().any(|word| has_word(&images, word)) || ["node", "npm", "dotnet"].contains(&executable);
         let is_proxy = ["grpc-proxy", "gateway start"].iter().any(|mode| container.command.text.contains(mode));
         if is_application
             || is_proxy
-            || TOOLS.iter().any(|tool| [program, &images, &container.name].iter().any(|text| has_word(text, tool)))
+            || TOOLS.iter().any(|tool| [executable, &images, &container.name].iter().any(|text| has_word(text, tool)))
         {
             return Vec::new();
         }
@@ -146,35 +146,35 @@ impl Program {
             .first()
             .copied()
             .filter(|first| files.iter().all(|other| other == first) && first.product().name != "redis-sentinel");
-        let is_script = ["python", "ruby", "perl", "php", "curl"].iter().any(|word| has_word(program, word));
-        let by_name = named(&container.name).filter(|program| {
-            files.contains(program)
+        let is_script = ["python", "ruby", "perl", "php", "curl"].iter().any(|word| has_word(executable, word));
+        let by_name = named(&container.name).filter(|daemon| {
+            files.contains(daemon)
                 || images.is_empty()
                     && !is_script
                     && !["app", "api", "demo", "test"].iter().any(|word| has_word(&container.name, word))
-                || *program == Self::Patroni && is_node_name(&container.name)
+                || *daemon == Self::Patroni && is_node_name(&container.name)
         });
-        let mut programs = match named(command)
+        let mut daemons = match named(command)
             .or_else(|| named(&images))
             .or(has_variables.then_some(Self::Patroni))
             .or(by_name)
             .or(by_files)
         {
             Some(Self::Redis) if redis::is_sentinel(container) => vec![Self::Sentinel],
-            Some(program) => vec![program],
+            Some(daemon) => vec![daemon],
             None => Vec::new(),
         };
         let front = [Self::Keepalived, Self::Haproxy, Self::Nginx];
-        if files.contains(&Self::Keepalived) && programs.iter().all(|program| front.contains(program)) {
-            programs = front.into_iter().filter(|program| files.contains(program)).collect();
+        if files.contains(&Self::Keepalived) && daemons.iter().all(|daemon| front.contains(daemon)) {
+            daemons = front.into_iter().filter(|daemon| files.contains(daemon)).collect();
         }
-        programs
+        daemons
     }
 
     pub fn of_file(file: &Source) -> Option<Self> {
         match named(&file.product?.name)? {
             Self::Redis if redis::monitors(file) => Some(Self::Sentinel),
-            program => Some(program),
+            daemon => Some(daemon),
         }
     }
 
@@ -221,7 +221,7 @@ impl Program {
         needs_file && self.files(container).is_empty()
     }
 
-    /// Returns the container's configuration, in the program's own format.
+    /// Returns the container's configuration, in the daemon's own format.
     pub fn configurations(self, container: &Container) -> Vec<Source> {
         let mut files = self.files(container);
         let first = files.first().cloned();

@@ -1,7 +1,7 @@
-//! Resolves Compose files and Kubernetes manifests into machines, each with its host, platform, program, files and environment.
+//! Resolves Compose files and Kubernetes manifests into machines, each with its host, platform, daemon, files and environment.
 //!
 //! 1. `compose` and `kubernetes` list the containers, and follow their references.
-//! 2. `images` decides which program each runs, and `variants` which of them run together.
+//! 2. `images` decides which daemon each runs, and `variants` which of them run together.
 //! 3. `images` writes each machine's configuration in its product's own format, so that the readers need not know about
 //!    containers. Every line of it keeps its place in the user's files.
 
@@ -22,7 +22,7 @@ use ha_lab_systems::sort;
 pub(crate) use self::compose::{Environment, is_json_project};
 use self::container::Container;
 pub(crate) use self::container::{Platform, Variable};
-use self::images::Program;
+use self::images::Daemon;
 pub(crate) use self::images::variable_for;
 use crate::inventory::{Remarks, configurations};
 use crate::limits::{MAX_CONFIGURATIONS, MAX_EXPANDED_BYTES};
@@ -36,8 +36,8 @@ const MAX_UNRESOLVED: usize = 20;
 /// The number of projects of the largest size that are listed.
 const MAX_VARIANTS: usize = 4;
 
-/// Containers, once for each program that they run, or once without a program.
-type Machines = Vec<(Option<Program>, Container)>;
+/// Containers, once for each daemon that they run, or once without a daemon.
+type Machines = Vec<(Option<Daemon>, Container)>;
 
 /// What a reader needs to know about the container that has a configuration.
 #[derive(Clone)]
@@ -118,8 +118,8 @@ pub(crate) fn references(files: &[Source]) -> Vec<String> {
     if listing.failures.iter().any(|failure| failure.error.place.is_none()) {
         names.extend(files.iter().map(|file| file.name.clone()));
     }
-    for (program, container) in listing.machines() {
-        let mounted = container.files.into_iter().filter(|_| program.is_some()).map(|(_, file)| file.name);
+    for (daemon, container) in listing.machines() {
+        let mounted = container.files.into_iter().filter(|_| daemon.is_some()).map(|(_, file)| file.name);
         names.extend(mounted.chain(container.inputs));
     }
     names
@@ -130,7 +130,7 @@ pub(crate) fn read(files: &[Source], pick: &[String]) -> Result<(Vec<Source>, De
     let (mut listing, mut deployment) = (Listing::of(files), Deployment::default());
     let failures = std::mem::take(&mut listing.failures);
     let mut all = listing.machines();
-    let product = all.iter().find_map(|(program, _)| program.map(Program::product));
+    let product = all.iter().find_map(|(daemon, _)| daemon.map(Daemon::product));
     for Failure { file, error, is_required, may_matter } in failures {
         let is_picked = pick.iter().any(|name| [&file, crate::paths::base_name(&file)].contains(&name.as_str()));
         if is_required || is_picked || may_matter && product.is_none() {
@@ -139,28 +139,28 @@ pub(crate) fn read(files: &[Source], pick: &[String]) -> Result<(Vec<Source>, De
         deployment.remarks.notes.push(Note::Scope(ScopeNote::Unreadable(file, Box::new(error))));
     }
     let Some(product) = product else { return Ok((Vec::new(), deployment)) };
-    for (program, container) in &all {
+    for (daemon, container) in &all {
         let names =
             container.files.iter().map(|(_, file)| &file.name).chain(&container.inputs).chain([&container.manifest]);
-        deployment.files.extend(names.filter_map(|name| Some((name.clone(), program.as_ref()?.product()))));
+        deployment.files.extend(names.filter_map(|name| Some((name.clone(), daemon.as_ref()?.product()))));
     }
     variants::choose_system(&mut all, product, pick, &mut deployment.remarks);
     variants::choose_profiles(&mut all, product, pick, &mut deployment.remarks);
     // Redis without a Sentinel is a cache beside the system, or a Redis Cluster.
-    let has_sentinel = all.iter().any(|(program, _)| *program == Some(Program::Sentinel));
+    let has_sentinel = all.iter().any(|(daemon, _)| *daemon == Some(Daemon::Sentinel));
     let (mut known, mut others) = (Vec::new(), Vec::new());
-    for (program, container) in all {
+    for (daemon, container) in all {
         if container.namespace.is_none() {
             let names = [std::slice::from_ref(&container.name), &container.aliases].concat();
             deployment.services.push(Service { names, copies: container.copies(), host: container.host.clone() });
-        } else if matches!(program, None | Some(Program::Nginx)) {
+        } else if matches!(daemon, None | Some(Daemon::Nginx)) {
             deployment.add_pods(&container);
         }
         if let Some((count, place)) = container.replicas.clone().filter(|_| images::is_consul_server(&container)) {
             deployment.consul_servers.get_or_insert((0, place)).0 += count;
         }
-        match program.filter(|program| *program != Program::Redis || has_sentinel) {
-            Some(program) => known.push((program, container)),
+        match daemon.filter(|daemon| *daemon != Daemon::Redis || has_sentinel) {
+            Some(daemon) => known.push((daemon, container)),
             None => others.push(container.name),
         }
     }
@@ -213,7 +213,7 @@ impl Listing {
         if let Err(error) = read(self) {
             self.containers.truncate(count);
             self.bytes = bytes;
-            let may_matter = error.place.is_none() || images::names_program(&file.text);
+            let may_matter = error.place.is_none() || images::names_daemon(&file.text);
             self.failures.push(Failure { file: file.name.clone(), error, is_required: !file.is_in_folder, may_matter });
         }
     }
@@ -221,7 +221,7 @@ impl Listing {
     fn add(&mut self, mut container: Container) -> Result<(), ImportError> {
         let copies = container.replicas.as_ref().map_or(1, |(count, _)| *count);
         // An app's pods don't become machines with configurations of their own.
-        if container.platform != Platform::Kubernetes || !Program::of(&container).is_empty() {
+        if container.platform != Platform::Kubernetes || !Daemon::of(&container).is_empty() {
             self.copies = self.copies.saturating_add(copies);
         }
         if self.copies.max(copies) > MAX_CONFIGURATIONS || self.containers.len() >= MAX_CONFIGURATIONS * MAX_VARIANTS {
@@ -239,44 +239,44 @@ impl Listing {
     fn machines(self) -> Machines {
         let mut all = Machines::new();
         for container in self.containers {
-            let mut programs = Program::of(&container);
+            let mut daemons = Daemon::of(&container);
             // A sidecar often uses the image of the pod's main container.
-            programs.retain(|program| {
+            daemons.retain(|daemon| {
                 !all.iter().any(|(own, other)| {
-                    *own == Some(*program)
+                    *own == Some(*daemon)
                         && (&other.name, &other.manifest, &other.system)
                             == (&container.name, &container.manifest, &container.system)
                 })
             });
-            all.extend(programs.iter().map(|program| (Some(*program), container.clone())));
-            all.extend(programs.is_empty().then_some((None, container)));
+            all.extend(daemons.iter().map(|daemon| (Some(*daemon), container.clone())));
+            all.extend(daemons.is_empty().then_some((None, container)));
         }
         all
     }
 }
 
 /// Gives a configuration that the user has named to the containers that lack one, and notes those that remain unused.
-fn adopt_named_files(known: &mut [(Program, Container)], files: &[Source], deployment: &mut Deployment) {
+fn adopt_named_files(known: &mut [(Daemon, Container)], files: &[Source], deployment: &mut Deployment) {
     let mut unused = Vec::new();
     let loose: Vec<&Source> =
         files.iter().filter(|file| !file.is_in_folder && !deployment.accounts_for(file)).collect();
     let loose: Vec<Source> = loose.into_iter().flat_map(configurations).take(MAX_CONFIGURATIONS).collect();
     for (index, file) in loose.iter().enumerate() {
         // keepalived would have to run beside the load balancers, so a file that their containers lack is another deployment's.
-        let is_covered = |program: &Program| {
+        let is_covered = |daemon: &Daemon| {
             known
                 .iter()
-                .any(|(own, _)| own == program || *program == Program::Keepalived && own.product().is_load_balancer())
+                .any(|(own, _)| own == daemon || *daemon == Daemon::Keepalived && own.product().is_load_balancer())
         };
-        let Some(program) = Program::of_file(file).filter(is_covered) else { continue };
+        let Some(daemon) = Daemon::of_file(file).filter(is_covered) else { continue };
         // The output of `patronictl show-config` adds to any deployment.
-        if program == Program::Patroni && !["bootstrap:", "restapi:"].iter().any(|key| file.text.contains(key)) {
+        if daemon == Daemon::Patroni && !["bootstrap:", "restapi:"].iter().any(|key| file.text.contains(key)) {
             continue;
         }
-        deployment.files.push((file.name.clone(), program.product()));
+        deployment.files.push((file.name.clone(), daemon.product()));
         let mut lacking: Vec<_> =
-            known.iter_mut().filter(|(own, container)| *own == program && own.lacks_file(container)).collect();
-        if loose[index..].iter().filter(|other| Program::of_file(other) == Some(program)).count() == lacking.len() {
+            known.iter_mut().filter(|(own, container)| *own == daemon && own.lacks_file(container)).collect();
+        if loose[index..].iter().filter(|other| Daemon::of_file(other) == Some(daemon)).count() == lacking.len() {
             lacking.truncate(1);
         }
         if lacking.is_empty() {
@@ -291,20 +291,20 @@ fn adopt_named_files(known: &mut [(Program, Container)], files: &[Source], deplo
     deployment.note(ScopeNote::Unused, unused);
 }
 
-fn sources(known: &[(Program, Container)], deployment: &mut Deployment) -> Vec<Source> {
+fn sources(known: &[(Daemon, Container)], deployment: &mut Deployment) -> Vec<Source> {
     let (mut sources, mut partial, mut unknown) = (Vec::new(), Vec::new(), Vec::new());
-    for (index, (program, container)) in known.iter().enumerate() {
-        let (texts, is_partial) = (program.configurations(container), program.lacks_file(container));
+    for (index, (daemon, container)) in known.iter().enumerate() {
+        let (texts, is_partial) = (daemon.configurations(container), daemon.lacks_file(container));
         // An nginx without a file of its own only serves pages.
-        let is_web_server = *program == Program::Nginx
+        let is_web_server = *daemon == Daemon::Nginx
             && known.iter().any(|(own, other)| own.product().is_load_balancer() && !own.lacks_file(other));
         partial.extend((is_partial && !is_web_server).then(|| container.name.clone()));
-        let skipped = redis::first_conditional(container).filter(|_| *program == Program::Redis);
+        let skipped = redis::first_conditional(container).filter(|_| *daemon == Daemon::Redis);
         deployment.remarks.notes.extend(skipped.map(|place| Note::Scope(ScopeNote::InScriptBlock(place))));
         unknown.extend(images::unknown_variables(container, &texts));
         // Each host's Compose file may use the same name for its service.
-        let namesakes = |among: &[(Program, Container)]| {
-            among.iter().filter(|(own, other)| own == program && other.name == container.name).count()
+        let namesakes = |among: &[(Daemon, Container)]| {
+            among.iter().filter(|(own, other)| own == daemon && other.name == container.name).count()
         };
         let suffix = if namesakes(known) > 1 { format!("-{}", namesakes(&known[..=index])) } else { String::new() };
         let variables: Rc<[Variable]> = container.variables.clone().into();
@@ -317,12 +317,12 @@ fn sources(known: &[(Program, Container)], deployment: &mut Deployment) -> Vec<S
                 platform: container.platform,
                 host: container.host.clone(),
                 counted: container.replicas.clone().map(|(_, place)| place),
-                is_sentinel: *program == Program::Sentinel,
+                is_sentinel: *daemon == Daemon::Sentinel,
                 is_partial: is_partial || !container.unresolved.is_empty(),
                 variables: Rc::clone(&variables),
             };
             for mut source in texts.iter().cloned() {
-                (source.product, source.member) = (Some(program.product()), Some(member.clone()));
+                (source.product, source.member) = (Some(daemon.product()), Some(member.clone()));
                 sources.push(source);
             }
         }
@@ -333,7 +333,7 @@ fn sources(known: &[(Program, Container)], deployment: &mut Deployment) -> Vec<S
 }
 
 /// Names the references that lead nowhere or to a stand-in, and what the platform does that the lab doesn't.
-fn note_references(known: &[(Program, Container)], notes: &mut Vec<Note>) {
+fn note_references(known: &[(Daemon, Container)], notes: &mut Vec<Note>) {
     let mut named: Vec<&String> = Vec::new();
     for (_, container) in known {
         for (name, place) in &container.unresolved {
@@ -349,11 +349,11 @@ fn note_references(known: &[(Program, Container)], notes: &mut Vec<Note>) {
 }
 
 /// Returns the defect of redundant containers that are all on one host.
-fn one_host(known: &[(Program, Container)]) -> Option<Defect> {
-    let running = |program: Program| known.iter().filter(move |(own, _)| *own == program).map(|(_, each)| each);
-    let (program, first) = known.iter().find(|(program, first)| {
-        running(*program).map(|each| each.copies().len()).sum::<usize>() > 1
-            && running(*program).all(|each| each.host.is_some() && each.host == first.host)
+fn one_host(known: &[(Daemon, Container)]) -> Option<Defect> {
+    let running = |daemon: Daemon| known.iter().filter(move |(own, _)| *own == daemon).map(|(_, each)| each);
+    let (daemon, first) = known.iter().find(|(daemon, first)| {
+        running(*daemon).map(|each| each.copies().len()).sum::<usize>() > 1
+            && running(*daemon).all(|each| each.host.is_some() && each.host == first.host)
     })?;
-    Some(Defect::new(DefectKind::OneComposeHost, program.product(), first.replicas.clone()?.1))
+    Some(Defect::new(DefectKind::OneComposeHost, daemon.product(), first.replicas.clone()?.1))
 }

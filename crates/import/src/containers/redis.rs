@@ -1,6 +1,6 @@
 //! Writes the configuration of a Redis or Sentinel container, from its file, its scripts, its flags and Bitnami's variables.
 
-use super::images::{Program, setting};
+use super::images::{Daemon, setting};
 use super::{Container, Platform};
 use crate::source::Source;
 use crate::{paths, template};
@@ -48,14 +48,14 @@ pub(super) fn is_sentinel(container: &Container) -> bool {
     }
 }
 
-pub(super) fn configuration(program: Program, container: &Container) -> Source {
+pub(super) fn configuration(daemon: Daemon, container: &Container) -> Source {
     let mut source = Source::empty(&container.manifest);
     let scripts: Vec<&Source> = container.scripts().collect();
-    let file = program.files(container).into_iter().find(|file| scripts.iter().all(|script| script.text != file.text));
+    let file = daemon.files(container).into_iter().find(|file| scripts.iter().all(|script| script.text != file.text));
     if let Some(file) = &file {
         source.append(file);
     }
-    let directives = if program == Program::Sentinel { &SENTINEL_DIRECTIVES[..] } else { &NODE_DIRECTIVES };
+    let directives = if daemon == Daemon::Sentinel { &SENTINEL_DIRECTIVES[..] } else { &NODE_DIRECTIVES };
     for (script, is_command) in scripts.into_iter().map(|script| (script, false)).chain([(&container.command, true)]) {
         for (line, text) in script.lines().filter(|(_, text)| is_command || !is_conditional(text)) {
             for directive in directives_in(text, directives) {
@@ -63,7 +63,7 @@ pub(super) fn configuration(program: Program, container: &Container) -> Source {
             }
         }
     }
-    if program == Program::Redis {
+    if daemon == Daemon::Redis {
         bitnami_node(container, &mut source);
     } else if container.image.contains("bitnami") && !monitors(&source) {
         bitnami_sentinel(container, &mut source);

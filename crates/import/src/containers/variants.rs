@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::products::Product;
 use ha_lab_systems::sort;
 
-use super::images::Program;
+use super::images::Daemon;
 use super::{Container, Machines, compose};
 use crate::inventory::Remarks;
 use crate::paths;
@@ -14,29 +14,28 @@ const NO_PROFILE: &str = "profile/none";
 /// Keeps one of several variants of a system. Files that each describe one host or one tier all stay.
 pub(super) fn choose_system(all: &mut Machines, product: &'static Product, pick: &[String], remarks: &mut Remarks) {
     separate_clusters(all);
-    let known: Vec<(Program, &Container)> =
-        all.iter().filter_map(|(program, each)| Some(((*program)?, each))).collect();
-    let count = |program: Program, system: &str| -> usize {
+    let known: Vec<(Daemon, &Container)> = all.iter().filter_map(|(daemon, each)| Some(((*daemon)?, each))).collect();
+    let count = |daemon: Daemon, system: &str| -> usize {
         known
             .iter()
-            .filter(|(own, each)| *own == program && each.system == system)
+            .filter(|(own, each)| *own == daemon && each.system == system)
             .map(|(_, each)| each.copies().len())
             .sum()
     };
-    let are_rivals = |program: Program, first: &Container, second: &Container| {
+    let are_rivals = |daemon: Daemon, first: &Container, second: &Container| {
         let is_default_beside = compose::has_default_name(&first.system)
             && second.namespace.is_none()
             && paths::folder(&first.system) == paths::folder(&second.system);
-        let is_lone_balancer = program.product().is_load_balancer() && count(Program::Keepalived, &first.system) == 0;
+        let is_lone_balancer = daemon.product().is_load_balancer() && count(Daemon::Keepalived, &first.system) == 0;
         first.system != second.system
-            && (count(program, &first.system) > 1
+            && (count(daemon, &first.system) > 1
                 || is_default_beside
                 || is_lone_balancer
                 || first.namespace != second.namespace)
     };
-    let has_rival = |(program, first): &&(Program, &Container)| {
-        let mut others = known.iter().filter(|(own, _)| own == program);
-        others.any(|(_, second)| are_rivals(*program, first, second) || are_rivals(*program, second, first))
+    let has_rival = |(daemon, first): &&(Daemon, &Container)| {
+        let mut others = known.iter().filter(|(own, _)| own == daemon);
+        others.any(|(_, second)| are_rivals(*daemon, first, second) || are_rivals(*daemon, second, first))
     };
     let mut names: Vec<String> = Vec::new();
     for (_, container) in known.iter().filter(has_rival) {
@@ -44,8 +43,8 @@ pub(super) fn choose_system(all: &mut Machines, product: &'static Product, pick:
     }
     let rank = |at: &usize| {
         let own = || known.iter().filter(|(_, each)| each.system == names[*at]);
-        let fails_over = |(program, each): &(Program, &Container)| {
-            *program != Program::Redis && !(program.product().is_load_balancer() && program.lacks_file(each))
+        let fails_over = |(daemon, each): &(Daemon, &Container)| {
+            *daemon != Daemon::Redis && !(daemon.product().is_load_balancer() && daemon.lacks_file(each))
         };
         let depth = own().map(|(_, each)| each.manifest.matches(['/', '\\']).count()).min();
         let is_kubernetes = own().any(|(_, each)| each.namespace.is_some());
@@ -60,12 +59,12 @@ pub(super) fn choose_system(all: &mut Machines, product: &'static Product, pick:
 
 /// Gives a system of its own to each workload that is a whole cluster, where one system has several.
 fn separate_clusters(all: &mut Machines) {
-    let is_cluster = |(program, each): &(Option<Program>, Container)| {
-        matches!(program, Some(Program::Patroni | Program::Etcd | Program::Zookeeper))
+    let is_cluster = |(daemon, each): &(Option<Daemon>, Container)| {
+        matches!(daemon, Some(Daemon::Patroni | Daemon::Etcd | Daemon::Zookeeper))
             && each.namespace.is_some()
             && (each.copies().len() > 1 || each.platform == super::Platform::Operator)
     };
-    let has_sibling = |one: &(Option<Program>, Container)| {
+    let has_sibling = |one: &(Option<Daemon>, Container)| {
         all.iter().filter(|other| is_cluster(other) && other.0 == one.0 && other.1.system == one.1.system).count() > 1
     };
     let separate: Vec<bool> = all.iter().map(|each| is_cluster(each) && has_sibling(each)).collect();
@@ -78,7 +77,7 @@ fn separate_clusters(all: &mut Machines) {
 pub(super) fn choose_profiles(all: &mut Machines, product: &'static Product, pick: &[String], remarks: &mut Remarks) {
     let names_of =
         |container: &Container| container.profiles.iter().map(|name| format!("profile/{name}")).collect::<Vec<_>>();
-    let known = || all.iter().filter(|(program, _)| program.is_some()).map(|(_, container)| container);
+    let known = || all.iter().filter(|(daemon, _)| daemon.is_some()).map(|(_, container)| container);
     let mut names: Vec<String> = all.iter().flat_map(|(_, container)| names_of(container)).collect();
     sort::by(&mut names, Ord::cmp);
     names.dedup();

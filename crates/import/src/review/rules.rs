@@ -197,7 +197,7 @@ impl Rules<'_> {
         if import.scenario.ingress.is_some() {
             self.tracked_script();
         } else if let Some(import) =
-            &assemble(import.parts.clone(), &import.inputs, &Options { has_program: true, ..import.options.clone() })
+            &assemble(import.parts.clone(), &import.inputs, &Options { has_daemon: true, ..import.options.clone() })
                 .ok()
         {
             let mut rules = Rules { import, part: self.part, has_diffs: self.has_diffs, experiments: Vec::new() };

@@ -8,7 +8,7 @@ use ha_lab_sim::{Micros, limits};
 use ha_lab_systems::ha::manager::member::mongodb_heartbeats::{
     HEARTBEAT_TIMEOUT_US, catch_up_us, sync_source_timeout_us,
 };
-use ha_lab_systems::ha::program::Program;
+use ha_lab_systems::ha::product::ProductKind;
 use ha_lab_theory::models::Succession;
 
 use super::failover::{ClientPath, Latencies, probe_latency_us, write};
@@ -82,7 +82,7 @@ pub(super) fn ensemble(scenario: &Scenario, cluster: &Cluster, rates: Rates) -> 
 fn mongodb_wait(scenario: &Scenario, cluster: &Cluster, waiting: u32) -> Option<Part> {
     const POINTS: u32 = 20;
     let Manager::Etcd(Etcd { timing: Timing::Continuous(timing), .. }) = &cluster.manager else { return None };
-    if cluster.members < 3 || !scenario.config(scenario.seed).runs(Program::MongoDb) {
+    if cluster.members < 3 || !scenario.config(scenario.seed).runs(ProductKind::MongoDb) {
         return None;
     }
     let (lo_us, hi_us, interval_us) = (timing.election_lo_us, timing.election_hi_us, timing.heartbeat_us);

@@ -9,7 +9,7 @@ use ha_lab_engine::scenario::{
     SilenceLimit, SingleNode,
 };
 use ha_lab_sim::{LocalTime, Micros};
-use ha_lab_systems::ha::program::Program;
+use ha_lab_systems::ha::product::ProductKind;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Config, Detector, ReplicationTimeout, WriteQuorum};
 use ha_lab_theory::Share;
@@ -451,7 +451,7 @@ fn election_quorum(scenario: &Scenario, nodes: u32) -> u32 {
 }
 
 fn is_group(scenario: &Scenario) -> bool {
-    scenario.config(scenario.seed).runs(Program::GroupReplication)
+    scenario.config(scenario.seed).runs(ProductKind::GroupReplication)
 }
 
 /// Returns the generic options that behave like the scenario's. Group Replication waits for a majority.

@@ -19,7 +19,7 @@ use super::limits;
 use super::manager::{Agent, ClusterConfig, EnsembleConfig};
 use super::part::MACHINE_KINDS;
 pub use super::part::Part;
-use super::program::Program;
+use super::product::ProductKind;
 pub use super::sentinel::{MinReplicas, Sentinels};
 use super::service::{Placement, ServiceConfig, ServiceLayout};
 pub use super::system::SystemKind;
@@ -49,9 +49,9 @@ pub struct Config {
     pub placement: Option<Placement>,
     /// The longest time that a vote takes without a fault: the round trip between two voters, and the voter's disk write.
     pub vote_round_trip_us: ha_lab_sim::Micros,
-    /// The real program whose own rules apply.
+    /// The product whose own rules apply.
     #[doc(hidden)]
-    pub program: Option<Program>,
+    pub program: Option<ProductKind>,
 }
 
 impl Config {
@@ -93,10 +93,10 @@ impl Config {
         self.agent().is_none() && self.cluster().is_some_and(|cluster| cluster.workers.claim.failsafe)
     }
 
-    /// Whether the data nodes run this program.
+    /// Whether the data nodes run this product.
     #[doc(hidden)]
-    pub fn runs(&self, program: Program) -> bool {
-        self.program == Some(program)
+    pub fn runs(&self, product: ProductKind) -> bool {
+        self.program == Some(product)
     }
 
     /// Returns how many standbys a master needs in order to accept writes, if it needs any.
@@ -108,7 +108,7 @@ impl Config {
         let mut min = from_sentinels.or(self.nodes.min_replicas)?;
         // A Redis master disconnects a replica after `repl-timeout`, and then no longer counts it (`replicationCron`).
         if let SilenceLimit::Missed { heartbeats } = self.nodes.detection.limit
-            && self.runs(Program::Redis)
+            && self.runs(ProductKind::Redis)
         {
             min.max_lag_us = min.max_lag_us.min(u64::from(heartbeats) * self.nodes.detection.heartbeat_us);
         }

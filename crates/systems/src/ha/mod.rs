@@ -40,7 +40,13 @@ mod part;
 pub mod patroni;
 pub mod pool;
 #[doc(hidden)]
-pub mod program;
+pub mod product;
+/// The name by which a release's integration tests import `product`.
+#[doc(hidden)]
+#[deprecated = "use `product`"]
+pub mod program {
+    pub use super::product::Hold;
+}
 pub mod protection;
 pub mod roles;
 mod route;

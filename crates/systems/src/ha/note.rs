@@ -531,9 +531,9 @@ pub enum Note {
     },
     /// What an agent reports.
     Agent(AgentNote),
-    /// A program's own rules keep this node from becoming master.
+    /// A product's own rules keep this node from becoming master.
     #[doc(hidden)]
-    Held(super::program::Hold),
+    Held(super::product::Hold),
     /// The fate of a write that was sent to Kafka with `acks=0`. It has no version if it never reached the log.
     #[doc(hidden)]
     Produced { key: u8, id: RequestId, version: Option<Pos> },

@@ -154,7 +154,7 @@ impl Config {
         self.nodes.fencing.lease.is_some()
             || self.duels()
             || self.min_replicas().is_some()
-            || self.runs(crate::ha::program::Program::GroupReplication)
+            || self.runs(crate::ha::product::ProductKind::GroupReplication)
             || self.has_unawaited_isr()
     }
 

@@ -5,7 +5,7 @@ use ha_lab_systems::ha::cluster::registry;
 use ha_lab_systems::ha::inspect::{Role, current_master};
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::note::{Note, StepDown};
-use ha_lab_systems::ha::program::Hold;
+use ha_lab_systems::ha::product::Hold;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Ha, NodeKind, sentinel};
 use ha_lab_systems::measure::ServiceIncident;

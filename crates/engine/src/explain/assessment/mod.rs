@@ -8,7 +8,7 @@ mod situation;
 use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::inspect::{Role, current_master};
-use ha_lab_systems::ha::program::Hold;
+use ha_lab_systems::ha::product::Hold;
 use ha_lab_systems::ha::service::Hop;
 use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::measure::ServiceIncident;

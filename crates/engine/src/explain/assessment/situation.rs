@@ -35,7 +35,7 @@ pub enum Situation {
     LeaderRace,
     /// There is no master, and the real program's rules exclude this node and the others.
     #[doc(hidden)]
-    Held(MachineId, ha_lab_systems::ha::program::Hold),
+    Held(MachineId, ha_lab_systems::ha::product::Hold),
     /// These nodes are requesting votes.
     Campaign(Vec<MachineId>),
     /// This node was chosen, and waits until the old master can't write.

@@ -7,7 +7,7 @@ mod waits;
 
 use ha_lab_sim::{Fault, MachineId, Micros, SimTime};
 use ha_lab_systems::ha::patroni::Ineligible;
-use ha_lab_systems::ha::program::Hold;
+use ha_lab_systems::ha::product::Hold;
 use ha_lab_systems::ha::{Ha, Impact};
 use ha_lab_systems::measure::{self, Cause, MetricsRecorder, ServiceIncident};
 pub use periods::{Period, totals};

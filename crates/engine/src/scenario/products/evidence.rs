@@ -14,9 +14,9 @@ use crate::scenario::{Scenario, Setup};
 pub enum Evidence {
     /// A generic protocol runs with the product's timeouts.
     TimingsOnly,
-    /// It is written from the program's source or manual.
+    /// It is written from the product's source or manual.
     FromSource,
-    /// Recorded experiments on the real program cover it, and the lab agrees.
+    /// Recorded experiments on the real product cover it, and the lab agrees.
     Compared,
 }
 

@@ -1,10 +1,10 @@
-//! Recognizes other programs' YAML files, which people open by mistake.
+//! Recognizes other products' YAML files, which people open by mistake.
 
 use ha_lab_typed::yaml::Node;
 
 use super::mistake::MistakeKind;
 
-/// A program, the lab's product for it, and top-level keys of its configuration.
+/// A product's name, the lab's table for it, and top-level keys of its configuration.
 const FILES: [(&str, Option<&str>, &[&str]); 5] = [
     (
         "Patroni",
@@ -21,7 +21,7 @@ const FILES: [(&str, Option<&str>, &[&str]); 5] = [
     ("Docker Compose", None, &["services", "volumes", "networks", "version"]),
 ];
 
-/// Returns the mistake to report if a document has at least two keys of another program's file.
+/// Returns the mistake to report if a document has at least two keys of a product's file.
 pub(super) fn recognize(root: &Node) -> Option<MistakeKind> {
     if ["database", "pool", "app", "load_balancers", "events"].iter().any(|key| root.get(key).is_some()) {
         return None;

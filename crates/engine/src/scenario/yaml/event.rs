@@ -3,9 +3,9 @@
 //! The verb is an action's name, and the action's fields determine what follows it. A group of machines gives one action each.
 
 pub(super) mod cue;
+mod daemon;
 mod own_value;
 mod phrases;
-mod program;
 mod service;
 pub(super) mod setting;
 
@@ -14,7 +14,7 @@ use ha_lab_typed::Path;
 use ha_lab_typed::json::{self, shorten};
 use serde_json::{Value, json};
 
-pub(super) use self::program::Programs;
+pub(super) use self::daemon::Daemons;
 use super::machines::Directory;
 use super::mistake::{MistakeKind, Noun, Wanted};
 use super::schema::{Names, names_in};
@@ -117,7 +117,7 @@ pub(super) fn parse(text: &str, directory: &Directory) -> Result<Event, MistakeK
     }
     let duration = line.take_option("for", Unit::Microseconds)?;
     line.take_signal();
-    line.take_program()?;
+    line.take_daemon()?;
     let assumed = line.rephrase(duration.is_some())?;
     let mut actions = line.actions()?;
     let Some(duration) = duration.or(assumed) else { return Ok(Event { actions, end: None, without_roles: None }) };

@@ -11,7 +11,7 @@ use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Layout, Part};
 
-use super::event::Programs;
+use super::event::Daemons;
 use super::mistake::{MistakeKind, Noun, Unsupported, Wanted};
 use super::rate::Workload;
 use super::section::Section;
@@ -42,7 +42,7 @@ pub(super) struct Directory {
     pub(super) workload: Workload,
     /// The usual time of a disk sync, which an event's time is relative to.
     pub(super) sync_us: u64,
-    pub(super) programs: Programs,
+    pub(super) daemons: Daemons,
     /// Whether the first data node is the master until the first scheduled event.
     pub(super) has_known_master: bool,
     /// Whether the app servers are the workers of a pool.
@@ -104,7 +104,7 @@ impl Directory {
             zones: ZoneNames::of(scenario),
             workload: Workload::of(scenario),
             sync_us: scenario.machines.sync_us,
-            programs: Programs::of(scenario, &layout),
+            daemons: Daemons::of(scenario, &layout),
             has_known_master: has_known_master(scenario),
             is_pool: layout.is_pool(),
             is_on_kubernetes: layout.is_on_kubernetes(),

@@ -136,10 +136,10 @@ pub enum MistakeKind {
 #[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Unsupported {
-    /// The machine doesn't run this program as a process of its own.
-    Program {
-        /// The program.
-        program: String,
+    /// The machine doesn't run this daemon as a process of its own.
+    Daemon {
+        /// The daemon.
+        daemon: String,
         /// The machine.
         machine: String,
     },

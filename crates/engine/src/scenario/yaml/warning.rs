@@ -32,10 +32,10 @@ pub enum WarningKind {
     Unplug(String),
     /// `reboot` has no `for`, and takes this time.
     RebootTime(String),
-    /// A load balancer's name is the main program of a machine that runs something else.
-    MainProgram {
-        /// The program, as it was typed.
-        program: String,
+    /// A load balancer's name is the main daemon of a machine that runs something else.
+    MainDaemon {
+        /// The daemon, as it was typed.
+        daemon: String,
         /// The machine.
         machine: String,
     },

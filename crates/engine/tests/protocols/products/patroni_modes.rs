@@ -2,7 +2,7 @@
 
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::patroni::Ineligible;
-use ha_lab_systems::ha::program::Hold;
+use ha_lab_systems::ha::product::Hold;
 
 use super::{Outcome, database};
 

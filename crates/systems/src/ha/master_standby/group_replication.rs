@@ -12,7 +12,7 @@ use crate::ha::config::{Config, Detection, SilenceLimit};
 use crate::ha::message::{InSync, Message};
 use crate::ha::node_set::{bits, indexes};
 use crate::ha::note::Note;
-use crate::ha::program::{Hold, Program};
+use crate::ha::product::{Hold, ProductKind};
 use crate::ha::system::Ha;
 use crate::ha::write_quorum::Confirmations;
 
@@ -50,7 +50,7 @@ pub(super) fn is_agreed(config: &Config, group: InSync, recorded_by: u32, leavin
 
 impl DataNode {
     pub(super) fn is_group_member(&self) -> bool {
-        self.config.runs(Program::GroupReplication)
+        self.config.runs(ProductKind::GroupReplication)
     }
 
     /// Returns the number of votes that an election needs.

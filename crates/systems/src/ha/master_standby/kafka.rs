@@ -9,13 +9,13 @@ use super::DataNode;
 use crate::ha::config::{Config, Fallback, ReplicationMode};
 use crate::ha::message::{Pos, Timer};
 use crate::ha::node_set::{bits, indexes};
-use crate::ha::program::Program;
+use crate::ha::product::ProductKind;
 use crate::ha::system::Ha;
 
 impl Config {
     /// Whether there is an ISR that writes don't wait for.
     pub(in crate::ha) fn has_unawaited_isr(&self) -> bool {
-        self.runs(Program::Kafka) && self.nodes.replication.mode == ReplicationMode::Async
+        self.runs(ProductKind::Kafka) && self.nodes.replication.mode == ReplicationMode::Async
     }
 }
 
@@ -38,7 +38,7 @@ impl DataNode {
 
     /// Postpones the replication timeout to the next check, and returns whether it did.
     pub(super) fn awaits_lag_check(&self, now: LocalTime, out: &mut Outbox<Ha>) -> bool {
-        let wait_us = self.until_lag_check_us(now).filter(|_| self.config.runs(Program::Kafka));
+        let wait_us = self.until_lag_check_us(now).filter(|_| self.config.runs(ProductKind::Kafka));
         wait_us.inspect(|us| out.set_timer(Timer::Degrade, *us, *us)).is_some()
     }
 
@@ -47,7 +47,7 @@ impl DataNode {
         match self.as_master() {
             Some(_) if self.config.has_unawaited_isr() => self.high_watermark,
             Some(_) => self.acknowledged(),
-            None if self.config.runs(Program::Kafka) => self.committed,
+            None if self.config.runs(ProductKind::Kafka) => self.committed,
             None => self.log.last_index(),
         }
     }
@@ -68,7 +68,8 @@ impl DataNode {
     /// Returns the version of a key that a read gets, or `None` if a newer one has replaced it in the snapshot.
     pub(super) fn readable_version(&self, key: u8) -> Option<Pos> {
         let index = self.readable_index();
-        Some(self.log.version(key, index)).filter(|version| version.index <= index || !self.config.runs(Program::Kafka))
+        Some(self.log.version(key, index))
+            .filter(|version| version.index <= index || !self.config.runs(ProductKind::Kafka))
     }
 
     /// Removes the followers that have lagged for `replica.lag.time.max.ms`, and adds those that have caught up.

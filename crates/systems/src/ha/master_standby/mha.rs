@@ -6,13 +6,13 @@ use ha_lab_sim::{MachineId, Outbox};
 
 use super::{Candidate, DataNode};
 use crate::ha::note::Note;
-use crate::ha::program::{Hold, Program};
+use crate::ha::product::{Hold, ProductKind};
 use crate::ha::system::Ha;
 
 impl DataNode {
     /// Returns a replica that hasn't answered the check.
     pub(super) fn dead_replica(&self, candidate: &Candidate) -> Option<MachineId> {
-        let master = self.voter.master.filter(|_| self.config.runs(Program::Mha) && candidate.pre)?;
+        let master = self.voter.master.filter(|_| self.config.runs(ProductKind::Mha) && candidate.pre)?;
         let mut nodes = self.config.layout.data.iter().copied().enumerate();
         let is_awaited = |node| node != master && !self.config.layout.is_learner(node);
         nodes.find(|(index, node)| candidate.logs >> index & 1 == 0 && is_awaited(*node)).map(|(_, node)| node)

@@ -21,7 +21,7 @@
 //! - `scripted`: the user's program chooses the master.
 //! - `monitor`: the rules by which an external monitor holds a failover back.
 //! - `topology`: which nodes such a monitor counts.
-//! - `postgresql`, `group_replication`, `mha`, `kafka`, `redis`: the rules of those programs.
+//! - `postgresql`, `group_replication`, `mha`, `kafka`, `redis`: the rules of those products.
 //! - `shutdown`: an orderly stop, and how the other nodes react to it.
 //!
 //! Invariants: each epoch belongs to one node (derived from its number), a vote is on disk before it is sent, and a
@@ -71,7 +71,7 @@ pub use super::gray::GrayFailure;
 use super::log::Log;
 use super::message::{Command, Message, Pos, Snapshot, Timer};
 use super::note::{Note, Stale, StepDown};
-use super::program::Hold;
+use super::product::Hold;
 use super::shape::{Decider, Masters, Shape};
 use super::system::Ha;
 use super::voter::{AfterSync, PendingWrites, Voter};
@@ -153,7 +153,7 @@ pub struct DataNode {
     cooldown_until: LocalTime,
     /// Whether no other node has owned the shard since this one did.
     was_last_owner: bool,
-    /// Why the program's own rules keep this node from starting an election.
+    /// Why the product's own rules keep this node from starting an election.
     hold: Option<Hold>,
     topology: topology::Topology,
     /// Under Kafka: the last index that consumers can read.
@@ -619,7 +619,7 @@ impl DataNode {
         &mut self.log
     }
 
-    /// Returns why the program's own rules keep this node from starting an election.
+    /// Returns why the product's own rules keep this node from starting an election.
     #[doc(hidden)]
     pub fn hold(&self) -> Option<Hold> {
         self.hold

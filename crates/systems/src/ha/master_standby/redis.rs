@@ -6,7 +6,7 @@ use ha_lab_sim::{LocalTime, Micros, Outbox};
 
 use super::DataNode;
 use crate::ha::message::Timer;
-use crate::ha::program::Program;
+use crate::ha::product::ProductKind;
 use crate::ha::system::Ha;
 
 /// The interval of `serverCron`, which checks whether the master may exit.
@@ -18,7 +18,7 @@ const SHUTDOWN_TIMEOUT_US: Micros = 10_000_000;
 impl DataNode {
     /// Whether this is a Redis master that has replicas to wait for.
     pub(super) fn awaits_offsets(&self) -> bool {
-        self.config.runs(Program::Redis)
+        self.config.runs(ProductKind::Redis)
             && self.as_master().is_some_and(|master| master.peers.iter().any(|peer| peer.linked))
     }
 

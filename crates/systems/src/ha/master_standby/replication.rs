@@ -11,7 +11,7 @@ use super::{DataNode, Master, Peer, State};
 use crate::ha::config::{Config, Decision, Durability, Fallback, MinReplicas, ReplicationMode};
 use crate::ha::limits::BATCH;
 use crate::ha::own_value;
-use crate::ha::program::Program;
+use crate::ha::product::ProductKind;
 use crate::ha::write_quorum::{Confirmations, QuorumState};
 
 /// A read that waits until the value it would return is committed.
@@ -280,7 +280,7 @@ impl DataNode {
         let has_caught_up = master.peers[index].keeps_up(u64::MAX);
         match (replication.mode, replication.fallback) {
             _ if self.standby_names.is_some() => {}
-            _ if self.config.runs(Program::GroupReplication) => self.update_group(now, out),
+            _ if self.config.runs(ProductKind::GroupReplication) => self.update_group(now, out),
             (ReplicationMode::SemiSync { standbys: needed }, Fallback::Degrade { after_us }) if master.degraded => {
                 // Count the standbys that would have confirmed a write within the replication timeout.
                 let state = QuorumState { is_degraded: false, ..master.quorum_state(&self.config, self.index) };
@@ -312,12 +312,12 @@ impl DataNode {
     /// Returns the confirmations that a write needs, given this node's state as master.
     pub fn confirmations(&self, master: &Master) -> Confirmations {
         let nodes = ((1_u16 << master.peers.len()) - 1) as u8;
-        let of_program = self
+        let of_product = self
             .standby_names
             .map(|names| Confirmations { from: names.from & nodes, ..names })
             .or_else(|| self.group_majority(master))
             .or_else(|| Some(self.scripted()?.confirmations(nodes & !(1 << self.index))));
-        of_program
+        of_product
             .unwrap_or_else(|| self.config.write_quorum().confirmations(master.quorum_state(&self.config, self.index)))
     }
 

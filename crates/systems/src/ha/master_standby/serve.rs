@@ -15,7 +15,7 @@ use super::{DataNode, State};
 use crate::ha::GrayFailure;
 use crate::ha::config::{Config, ReplicationMode, Router};
 use crate::ha::log::Log;
-use crate::ha::program::Program;
+use crate::ha::product::ProductKind;
 
 /// The heartbeat rounds within which a running standby connects to a new master.
 const LINK_ROUNDS: u32 = 2;
@@ -24,8 +24,8 @@ impl Config {
     /// Whether a standby answers a read that is sent to it directly. The replicas of Redis and MySQL always do.
     #[doc(hidden)]
     pub fn serves_direct_reads(&self) -> bool {
-        let programs = [Program::Redis, Program::GroupReplication, Program::Mha, Program::Orchestrator];
-        self.nodes.standby.serves_reads || programs.into_iter().any(|program| self.runs(program))
+        let products = [ProductKind::Redis, ProductKind::GroupReplication, ProductKind::Mha, ProductKind::Orchestrator];
+        self.nodes.standby.serves_reads || products.into_iter().any(|program| self.runs(program))
     }
 }
 

@@ -13,7 +13,7 @@ use crate::ha::config::{Fallback, ReplicationMode};
 use crate::ha::message::Message;
 use crate::ha::note::{Note, StepDown};
 use crate::ha::own_value;
-use crate::ha::program::Program;
+use crate::ha::product::ProductKind;
 use crate::ha::system::Ha;
 
 impl DataNode {
@@ -95,7 +95,7 @@ impl DataNode {
         let State::Master(master) = &mut self.state else { return };
         match replication.mode {
             _ if absent == 0 || self.standby_names.is_some() => {}
-            _ if self.config.runs(Program::GroupReplication) => self.update_group(now, out),
+            _ if self.config.runs(ProductKind::GroupReplication) => self.update_group(now, out),
             ReplicationMode::SemiSync { standbys: needed } if may_be_alone && !master.degraded && !has_quorum => {
                 master.degraded = true;
                 out.note(Note::Degraded { on: true, needed });

@@ -11,7 +11,7 @@ use crate::ha::config::{Config, Router};
 use crate::ha::durable::Write;
 use crate::ha::message::{InSync, Message, Timer};
 use crate::ha::note::{Note, StepDown};
-use crate::ha::program::{Hold, Program};
+use crate::ha::product::{Hold, ProductKind};
 use crate::ha::system::Ha;
 use crate::ha::voter::AfterSync;
 
@@ -38,14 +38,14 @@ impl Config {
     /// Whether a master that was replaced needs the operator to become a standby.
     #[doc(hidden)]
     pub fn rejoins_by_hand(&self) -> bool {
-        (self.runs(Program::Mha) || self.runs(Program::Orchestrator)) && self.layout.storage.is_none()
+        (self.runs(ProductKind::Mha) || self.runs(ProductKind::Orchestrator)) && self.layout.storage.is_none()
     }
 }
 
 /// Tells a data node which nodes are `up`, if a majority would keep them from replacing the master.
 pub(in crate::ha) fn report_reachable(config: &Config, node: usize, up: u8, out: &mut Outbox<Ha>) {
     let votes = up.count_ones() as usize + usize::from(config.layout.witness.is_some());
-    if config.runs(Program::Orchestrator) && up >> node & 1 == 1 && votes < config.layout.majority() {
+    if config.runs(ProductKind::Orchestrator) && up >> node & 1 == 1 && votes < config.layout.majority() {
         let set = InSync { members: up, ..InSync::default() };
         out.datagram(config.layout.data[node], Message::SetInSync { epoch: 0, set });
     }

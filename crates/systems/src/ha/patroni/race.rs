@@ -13,7 +13,7 @@ use crate::ha::manager::registry::patroni::KeyWrite;
 use crate::ha::manager::registry::{Registry, Revision};
 use crate::ha::node_set::{bits, indexes};
 use crate::ha::note::{AgentNote, Note};
-use crate::ha::program::Hold;
+use crate::ha::product::Hold;
 
 /// Why an agent doesn't take the free leader lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]

@@ -11,7 +11,7 @@ use crate::ha::config::{Config, Dns, Router, SystemKind};
 
 use crate::ha::message::{Message, Op, OpKind, RequestId, Timer};
 use crate::ha::note::Note;
-use crate::ha::program::Program;
+use crate::ha::product::ProductKind;
 use crate::ha::system::Ha;
 
 /// What a client group, app server or cache node knows about where the master is.
@@ -190,12 +190,12 @@ impl DataRoute {
 
     /// Whether the product's client stays with a member whose writes wait for a majority, so that reads still succeed.
     fn stays_for_reads(&self) -> bool {
-        (self.config.runs(Program::MongoDb) || self.config.runs(Program::ZooKeeper))
+        (self.config.runs(ProductKind::MongoDb) || self.config.runs(ProductKind::ZooKeeper))
             && self.config.ensemble().is_some_and(|ensemble| ensemble.reads.is_local())
     }
 
     fn is_mongodb_driver(&self) -> bool {
-        self.config.runs(Program::MongoDb) && self.config.router == Router::Discovery
+        self.config.runs(ProductKind::MongoDb) && self.config.router == Router::Discovery
     }
 
     /// Avoids a member of an ensemble that doesn't respond. Its followers keep redirecting to it until their election

@@ -7,7 +7,7 @@ use ha_lab_sim::{Domain, LocalTime, MachineId, Micros, Outbox, Rng};
 use super::instance::{INFO_US, Instance, PING_US, ReconfigState};
 use super::message::{Abort, Message, Note, Report};
 use super::{HELLO_US, HaNote, Sentinel};
-use crate::ha::program::Program;
+use crate::ha::product::ProductKind;
 use crate::ha::system::Ha;
 
 /// `sentinel_ask_period`.
@@ -231,7 +231,7 @@ impl Sentinel {
         let eligible = self.nodes.iter().enumerate().filter(|(_, node)| is_eligible(node));
         // Redis breaks a tie by the random run ID.
         let tie = |index: usize| {
-            if self.config.runs(Program::Redis) {
+            if self.config.runs(ProductKind::Redis) {
                 Rng::keyed(self.config.seed, Domain::Attempt, u64::MAX, index as u64).word()
             } else {
                 index as u64

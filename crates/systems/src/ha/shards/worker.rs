@@ -29,7 +29,7 @@ use crate::ha::master_standby::{DataNode, ManagerUpdate};
 use crate::ha::message::{Answer, Command, Message, NodeTimer, Pos, Timer};
 use crate::ha::note::{Note, StepDown};
 use crate::ha::patroni::Agent;
-use crate::ha::program::Program;
+use crate::ha::product::ProductKind;
 use crate::ha::system::Ha;
 
 /// A worker of a sharded cluster.
@@ -226,7 +226,7 @@ impl Worker {
             Input::Timer(Timer::Shard(shard, timer)) => self.step_shard(shard, now, Input::Timer(timer.plain()), out),
             Input::Synced(ticket) => self.for_each_node(now, || Input::Synced(ticket), out),
             // A broker halts when its only log directory fails (`LogManager.handleLogDirFailure`).
-            Input::WriteFailed(_) if self.config.runs(Program::Kafka) => {
+            Input::WriteFailed(_) if self.config.runs(ProductKind::Kafka) => {
                 out.note(Note::DiskFailed);
                 return out.exit();
             }

@@ -28,7 +28,7 @@ use yew::{Html, html};
 
 use self::editor::{DraftMsg, Editor};
 use self::homework::{Homework, hand_in};
-use self::player::{LessonPlayer, card, chapter, course_map, page, prediction, program, subject};
+use self::player::{LessonPlayer, card, chapter, course_map, javascript, page, prediction, subject};
 pub use self::player::{query_after_move, record_request};
 use self::presenter::{Presenter, audience, column};
 use crate::browser;
@@ -113,7 +113,7 @@ impl Feature for Lessons {
 
     fn is_busy(&self, lab: &Lab) -> bool {
         // The audience window also mirrors what changes without a message, such as scrolling.
-        lab.env().mode == Mode::Presenter || program::is_awaited(&self.player)
+        lab.env().mode == Mode::Presenter || javascript::is_awaited(&self.player)
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {

@@ -94,12 +94,12 @@ fn only_a_chapter_has_a_program() {
     let en = include_str!("../../../../../assets/course/5-code.en.md");
     let lesson = Lesson::from_prose(en, "").unwrap();
     let step = lesson.steps.iter().position(|step| ha_lab_view::lesson::program::of(step).is_some()).unwrap();
-    let has_program = |name: Option<&str>| {
+    let has_javascript = |name: Option<&str>| {
         let mut playback = Playback::new(lesson.clone(), name.map(str::to_owned)).unwrap();
         playback.progress.step = step;
-        program::original(&playback).is_some()
+        javascript::original(&playback).is_some()
     };
-    assert_eq!([Some("5-code"), Some("./5-code"), None].map(has_program), [true, false, false]);
+    assert_eq!([Some("5-code"), Some("./5-code"), None].map(has_javascript), [true, false, false]);
 }
 
 #[test]

@@ -13,7 +13,7 @@ use ha_lab_systems::ha::config::{ReplicationMode, SilenceLimit};
 use ha_lab_systems::ha::inspect::best_standby;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::note::Note;
-use ha_lab_systems::ha::program::Hold;
+use ha_lab_systems::ha::product::Hold;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::measure::{DataLoss, Operation, OperationState};
 use ha_lab_text::caption::{Caption, Impact};

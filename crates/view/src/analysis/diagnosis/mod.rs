@@ -30,7 +30,7 @@ use ha_lab_engine::explain::{Outage, faults};
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Fault, MachineId, Micros, SimTime};
-use ha_lab_systems::ha::program::Hold;
+use ha_lab_systems::ha::product::Hold;
 use ha_lab_systems::ha::{Ha, Impact};
 use ha_lab_systems::measure::{Cause, ReachedLimit};
 use ha_lab_text::Lang;
@@ -56,7 +56,7 @@ pub struct Diagnosis {
     hit: u32,
     /// The first limit of the simulator that the run has reached.
     limit: Option<ReachedLimit>,
-    /// A node that the real program's rules keep from ending the outage.
+    /// A node that the product's rules keep from ending the outage.
     hold: Option<(MachineId, Hold)>,
     /// The settings during the outage, if they are not those of the scenario.
     in_force: Option<InForce>,

@@ -17,7 +17,7 @@ use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::cluster::Protocol;
 use ha_lab_systems::ha::message::Kind;
 use ha_lab_systems::ha::note::Note;
-use ha_lab_systems::ha::program::Program;
+use ha_lab_systems::ha::product::ProductKind;
 
 pub use self::content::ManagerBox;
 pub use self::frame::Frame;
@@ -34,7 +34,7 @@ pub fn product(player: &Player) -> Option<&'static str> {
     let (config, is_renamed) =
         (player.world().config(), player.scenario().words.iter().any(|(term, _)| term == Term::Manager));
     Some(match config.ensemble().filter(|_| !is_renamed)?.protocol {
-        Protocol::Raft(_) if config.runs(Program::Kafka) => "KRaft",
+        Protocol::Raft(_) if config.runs(ProductKind::Kafka) => "KRaft",
         Protocol::Raft(_) => "etcd",
         Protocol::Zab(_) => "ZooKeeper",
     })

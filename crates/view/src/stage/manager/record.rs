@@ -6,7 +6,7 @@ use ha_lab_sim::{Event, MachineId};
 use ha_lab_systems::ha::cluster::registry::{Note, Shard, ttl_us};
 use ha_lab_systems::ha::cluster::tree::{Change, Path, Tree};
 use ha_lab_systems::ha::cluster::{ClusterConfig, Election, Protocol};
-use ha_lab_systems::ha::program::Program;
+use ha_lab_systems::ha::product::ProductKind;
 use ha_lab_systems::ha::{Config, note};
 use ha_lab_text::manager::{self as say, ManagerTexts};
 use ha_lab_text::{Lang, Names};
@@ -81,7 +81,7 @@ impl Record {
         };
         let sections = match reader.cluster.workers.election {
             _ if config.layout.balancers.is_empty() => [reader.leader_key(), reader.workers()],
-            _ if config.runs(Program::Kafka) && config.shards() == 1 => [reader.partition(), reader.workers()],
+            _ if config.runs(ProductKind::Kafka) && config.shards() == 1 => [reader.partition(), reader.workers()],
             Election::None => [reader.workers(), reader.shards()],
             _ => [reader.queue(), reader.shards()],
         };
@@ -145,7 +145,7 @@ impl Reader<'_> {
     /// Returns a worker's registration, unless it has never had one.
     fn worker(&self, worker: u8) -> Option<Row> {
         let key = match self.name(worker) {
-            name if self.config.runs(Program::Kafka) => format!("/brokers/{name}"),
+            name if self.config.runs(ProductKind::Kafka) => format!("/brokers/{name}"),
             name if self.config.layout.balancers.is_empty() => format!("/members/{name}"),
             name => format!("/workers/{name}"),
         };
@@ -178,7 +178,7 @@ impl Reader<'_> {
     fn workers(&self) -> Vec<Row> {
         let title = match self.cluster.manager.protocol {
             _ if self.config.layout.balancers.is_empty() => self.t.members,
-            _ if self.config.runs(Program::Kafka) => self.t.sessions,
+            _ if self.config.runs(ProductKind::Kafka) => self.t.sessions,
             Protocol::Raft(_) => self.t.leases,
             Protocol::Zab(_) => self.t.ephemeral_nodes,
         };

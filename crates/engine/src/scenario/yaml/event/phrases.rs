@@ -24,7 +24,7 @@ impl Line<'_> {
             }
             "stepdown" | "step_down" => {
                 let is_master = |found: Vec<Target>| match found[..] {
-                    [role @ (Target::Master | Target::Leader)] => self.directory.programs.is_data(role),
+                    [role @ (Target::Master | Target::Leader)] => self.directory.daemons.is_data(role),
                     _ => false,
                 };
                 if !rest.is_empty() && !self.directory.find(&rest).is_some_and(is_master) {
@@ -63,7 +63,7 @@ impl Line<'_> {
         const FIRST: Target = Target::Node(0);
         let directory = self.directory;
         let is_master =
-            |role: Target| matches!(role, Target::Master | Target::Leader) && directory.programs.is_data(role);
+            |role: Target| matches!(role, Target::Master | Target::Leader) && directory.daemons.is_data(role);
         let [(typed, role)] = &self.roles[..] else { return false };
         // In `cut master A`, A can't be meant as the master.
         if !directory.has_known_master || !is_master(*role) || targets(actions).iter().any(|target| **target == FIRST) {

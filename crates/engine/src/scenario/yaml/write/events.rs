@@ -104,7 +104,7 @@ pub(super) fn line(actions: &[Action], end: Option<(u64, Vec<Action>)>, director
         .iter()
         .find(|(_, action, flag)| *action == name && flag.is_none_or(|(flag, value)| options[flag] == value));
     let verb = match actions[0] {
-        Action::ServiceCrash { .. } if directory.programs.has_keepalived() => "kill process on",
+        Action::ServiceCrash { .. } if directory.daemons.has_keepalived() => "kill process on",
         Action::Ready { on: Target::KubernetesNode(_) } => "uncordon",
         Action::RollBack if directory.is_on_kubernetes => "rollout undo",
         _ => verb.map_or(name, |verb| verb.0),

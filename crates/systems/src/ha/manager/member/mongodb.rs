@@ -15,7 +15,7 @@ use crate::ha::manager::raft::{Input, Message, Payload};
 use crate::ha::manager::service::Cmd;
 use crate::ha::message::{Answer, Op, OpKind, Pos, RequestId, Timer};
 use crate::ha::own_value::DELAY_US;
-use crate::ha::program::Program;
+use crate::ha::product::ProductKind;
 use crate::ha::system::Ha;
 
 /// The most messages that a delayed write holds back. Raft tolerates the loss of the others.
@@ -30,7 +30,7 @@ impl Member {
     }
 
     pub(super) fn is_mongodb(&self) -> bool {
-        self.config.runs(Program::MongoDb) && matches!(self.core, Core::Raft(_))
+        self.config.runs(ProductKind::MongoDb) && matches!(self.core, Core::Raft(_))
     }
 
     pub(super) fn acknowledges_early(&self) -> bool {

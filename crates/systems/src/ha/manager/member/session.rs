@@ -7,7 +7,7 @@ use ha_lab_sim::{LocalTime, MachineId, Outbox};
 
 use super::{ClientRequest, Core, Member};
 use crate::ha::message::{Answer, Op, RequestId, Timer};
-use crate::ha::program::Program;
+use crate::ha::product::ProductKind;
 use crate::ha::system::Ha;
 
 /// A request's ID, attempt number and operation.
@@ -55,7 +55,7 @@ impl Member {
     /// (`Learner.validateSession`). A `sync` takes the same round trip. The user's direct reads are those of a client
     /// that is already connected.
     pub(super) fn awaits_validation(&self, request: ClientRequest) -> bool {
-        self.config.runs(Program::ZooKeeper)
+        self.config.runs(ProductKind::ZooKeeper)
             && self.leadership.is_none()
             && request.id.direct_node().is_none()
             && self.sessions.get(&request.from) == Some(&Session::Open)

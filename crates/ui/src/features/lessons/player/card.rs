@@ -9,7 +9,7 @@ use ha_lab_view::lesson::{Move, Playback, either, outline};
 use yew::{Html, html};
 
 use super::prose::{paragraphs, with_terms};
-use super::{LessonPlayer, Msg, course_map, program, question, task, turn};
+use super::{LessonPlayer, Msg, course_map, javascript, question, task, turn};
 use crate::core::{Dialog, Effect, Lab, Link};
 use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
@@ -45,8 +45,9 @@ pub fn view(state: &LessonPlayer, lab: &Lab, playback: &Playback, extras: Extras
     let (step, index) = (challenge.map_or(playback.step(), |open| open.step), playback.progress.step);
     let mode = if state.counts_votes() { question::Mode::Polling } else { question::Mode::Solo };
     // A program and a question together are too high to stay in view, so the program then scrolls with the text.
-    let program = Some(program::view(lab, playback, state.program.as_ref(), link));
-    let (scrolled_program, program) = if step.question.is_some() { (program, None) } else { (None, program) };
+    let javascript = Some(javascript::view(lab, playback, state.javascript.as_ref(), link));
+    let (scrolled_javascript, javascript) =
+        if step.question.is_some() { (javascript, None) } else { (None, javascript) };
     let notes = either(lab.lang(), &step.notes);
     let is_done = !playback.is_asking() && !playback.has_open_turn();
     let is_main = super::page::is_text_only(lab, playback);
@@ -57,8 +58,8 @@ pub fn view(state: &LessonPlayer, lab: &Lab, playback: &Playback, extras: Extras
             // The live region must outlast the steps, and the key resets the scroll position for each.
             <div class="l-reading" aria-live="polite">
                 <div class="l-text" tabindex="0" key={index}>
-                    <div data-testid="lesson-text">{ with_terms(lab, &step.text, program::original(playback).as_deref()) }</div>
-                    { scrolled_program }
+                    <div data-testid="lesson-text">{ with_terms(lab, &step.text, javascript::original(playback).as_deref()) }</div>
+                    { scrolled_javascript }
                     { challenge.map(|open| open.workspace.clone()).unwrap_or_default() }
                     if is_done { { optional_offer(lab, playback, link) } }
                     if state.is_teaching && !notes.is_empty() {
@@ -69,7 +70,7 @@ pub fn view(state: &LessonPlayer, lab: &Lab, playback: &Playback, extras: Extras
                 </div>
             </div>
             <div class="l-task" data-testid="lesson-task">
-                { program }
+                { javascript }
                 { challenge.map(|open| open.task.clone()).unwrap_or_default() }
                 if let Some(question) = &step.question { { question::view(lab, playback, question, mode, link) } }
                 if let Some(own) = &step.task { { task::view(lab, playback, own, link) } }

@@ -1,4 +1,4 @@
-//! Playing a lesson: opening it, its steps and questions, the reader's program, and the course map.
+//! Playing a lesson: opening it, its steps and questions, the reader's JavaScript, and the course map.
 //!
 //! The other parts of `lessons` use the player, and it uses none of them. They learn what it has done from its [`Change`]s.
 
@@ -13,10 +13,10 @@ pub mod drawing;
 mod formula;
 pub mod goal;
 mod history;
+pub mod javascript;
 pub mod page;
 mod playback;
 pub mod prediction;
-pub mod program;
 pub mod prose;
 pub mod question;
 pub mod solved;
@@ -72,7 +72,7 @@ pub struct LessonPlayer {
     is_preview: bool,
     /// Whether questions are answered by a show of hands, even without a presenter window.
     is_polling: bool,
-    program: Option<program::Program>,
+    javascript: Option<javascript::JavaScript>,
     /// The keys of the challenges that were solved in this browser.
     solved: BTreeSet<String>,
     /// The number of the challenge at which the next lesson opens.
@@ -131,11 +131,11 @@ pub enum Msg {
     /// Closes the lesson.
     Close,
 
-    /// The source of the reader's program.
-    EditProgram(String),
-    RunProgram,
+    /// The source of the reader's JavaScript.
+    EditJavaScript(String),
+    RunJavaScript,
     /// The result of a call of the program.
-    ProgramAnswered(Answer),
+    JavaScriptAnswered(Answer),
 
     Question(QuestionMsg),
 }
@@ -255,13 +255,13 @@ impl LessonPlayer {
 
     /// See [`Feature::play_limit`](crate::core::Feature::play_limit).
     pub fn play_limit(&self) -> Option<SimTime> {
-        self.pause_at.into_iter().chain(self.program.as_ref().and_then(program::Program::next_call)).min()
+        self.pause_at.into_iter().chain(self.javascript.as_ref().and_then(javascript::JavaScript::next_call)).min()
     }
 
     /// See [`Feature::seek_limit`](crate::core::Feature::seek_limit).
     pub fn seek_limit(&self, lab: &Lab) -> Option<SimTime> {
         // Seeking ahead would give an open question's answer away, and skip the calls of a running program.
-        let is_running = self.program.as_ref().and_then(program::Program::next_call).is_some();
+        let is_running = self.javascript.as_ref().and_then(javascript::JavaScript::next_call).is_some();
         let is_asking =
             self.playback.as_ref().is_some_and(|playback| playback.is_asking() && !playback.progress.on_the_way);
         if is_running || is_asking { Some(lab.player().explored()) } else { self.pause_at }

@@ -105,7 +105,7 @@ impl LessonPlayer {
         let (steps, step) = (lesson.steps.len(), self.take_wanted_step(&lesson).unwrap_or(step));
         let Some(playback) = Playback::new(lesson, name) else { return self.notify(lab.lang().lesson().empty) };
         // The previous lesson's program must not run in this one.
-        self.program = None;
+        self.javascript = None;
         self.is_preview = false;
         self.changes.push(Change::Opened);
         if self.playback.is_none() {
@@ -182,9 +182,9 @@ impl LessonPlayer {
     /// Goes to a step in this window.
     pub fn go_to(&mut self, lab: &mut Lab, to: Move) {
         // The next step's text doesn't describe what this step's program has done.
-        let had_program = self.program.as_mut().is_some_and(super::program::Program::stop);
+        let had_javascript = self.javascript.as_mut().is_some_and(super::javascript::JavaScript::stop);
         let to = match to {
-            Move::Play(step) if had_program || self.has_passed_next_step(lab) => Move::Show(step),
+            Move::Play(step) if had_javascript || self.has_passed_next_step(lab) => Move::Show(step),
             to => to,
         };
         let Some(playback) = &mut self.playback else { return };

@@ -39,11 +39,12 @@ pub fn paragraphs(lab: &Lab, text: &Text) -> Html {
     html! { <>{ for lines(lab, text).into_iter().map(|line| render_line(line, lang, &|text| html! { { text } })) }</> }
 }
 
-/// Renders a text as paragraphs with glossary terms. It omits the code block of `program`, which has its own editor.
-pub fn with_terms(lab: &Lab, text: &Text, program: Option<&str>) -> Html {
+/// Renders a text as paragraphs with glossary terms. It omits the code block of `javascript`, which has its own editor.
+pub fn with_terms(lab: &Lab, text: &Text, javascript: Option<&str>) -> Html {
     let lines = lines(lab, text).into_iter();
-    let lines = lines
-        .filter(|line| !matches!(line, Line::Code(code) if program.is_some_and(|program| code.starts_with(program))));
+    let lines = lines.filter(
+        |line| !matches!(line, Line::Code(code) if javascript.is_some_and(|javascript| code.starts_with(javascript))),
+    );
     html! { <>{ for lines.map(|line| render_line(line, fallback(lab, text), &|text| lesson_terms(lab, &text))) }</> }
 }
 

@@ -4,7 +4,7 @@ use ha_lab_engine::lesson::Lesson;
 use ha_lab_view::lesson::{Answers, Move, Playback};
 
 use super::{
-    LessonPlayer, Msg, QuestionMsg, TEACHING_KEY, builtin, chapter, course_map, playback, prediction, program,
+    LessonPlayer, Msg, QuestionMsg, TEACHING_KEY, builtin, chapter, course_map, javascript, playback, prediction,
     question, subject, task, turn,
 };
 use crate::browser;
@@ -44,9 +44,9 @@ impl LessonPlayer {
             }
             Msg::Close => self.leave(lab),
 
-            Msg::EditProgram(text) => program::edit(self, text),
-            Msg::RunProgram => program::run(self, lab, link),
-            Msg::ProgramAnswered(answer) => program::on_answer(self, lab, answer),
+            Msg::EditJavaScript(text) => javascript::edit(self, text),
+            Msg::RunJavaScript => javascript::run(self, lab, link),
+            Msg::JavaScriptAnswered(answer) => javascript::on_answer(self, lab, answer),
 
             Msg::Question(msg) => self.update_question(msg, lab),
         }
@@ -60,7 +60,7 @@ impl LessonPlayer {
                 if *played && self.pause_at.is_some_and(|pause_at| pause_at <= lab.player().now()) {
                     self.on_pause_reached(lab);
                 }
-                program::poll(self, lab);
+                javascript::poll(self, lab);
             }
             // A link to another snapshot leaves the lesson that this tab was in.
             Event::LoadedFromLink => playback::clear_storage(),

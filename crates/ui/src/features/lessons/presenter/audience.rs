@@ -14,7 +14,7 @@ use crate::browser;
 use crate::core::{Lab, Link, Slot, Slots, Tab};
 use crate::features::lessons::player::page::{PAGE_STYLE, framed, is_text_only, main_view};
 use crate::features::lessons::player::prose::with_terms;
-use crate::features::lessons::player::{self, LessonPlayer, STYLE, goal, program, question};
+use crate::features::lessons::player::{self, LessonPlayer, STYLE, goal, javascript, question};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::Styles;
@@ -99,7 +99,7 @@ fn caption(lab: &Lab, playback: Option<&Playback>) -> Html {
         Some(playback)
             if playback.step().question.is_some() || !either(lab.lang(), &playback.step().text).trim().is_empty() =>
         {
-            let text = with_terms(lab, &playback.step().text, program::original(playback).as_deref());
+            let text = with_terms(lab, &playback.step().text, javascript::original(playback).as_deref());
             html! { <div data-testid="lesson-text">{ text }</div> }
         }
         _ => {
@@ -123,7 +123,7 @@ fn below_stage(lab: &Lab, playback: Option<&Playback>, panels: &[Panel], slots: 
     html! {
         <div class="h-panels">
             if lab.highlight().event.is_some() { <div class="l-panel h-causes">{ slots.all(Slot::InspectorTab(Tab::Log)) }</div> }
-            if let Some(program) = playback.and_then(program::original) { <pre class="l-panel h-code"><code>{ program }</code></pre> }
+            if let Some(source) = playback.and_then(javascript::original) { <pre class="l-panel h-code"><code>{ source }</code></pre> }
             { for shown }
         </div>
     }

@@ -1,7 +1,7 @@
-//! Events that name a program or a signal: `kill postgres on A`, `stop keepalived on lb-1`, `kill -9 master`.
+//! Events that name a daemon or a signal: `kill postgres on A`, `stop keepalived on lb-1`, `kill -9 master`.
 //!
-//! Invariant: a program that the machine doesn't run on its own is refused, rather than read as the whole machine.
-//! Stored files use `nginx` and `haproxy` for any machine's program, so those two get at most a warning.
+//! Invariant: a daemon that the machine doesn't run on its own is refused, rather than read as the whole machine.
+//! Stored files use `nginx` and `haproxy` for any machine's daemon, so those two get at most a warning.
 
 use ha_lab_systems::ha::Layout;
 use ha_lab_systems::ha::ingress::Ingress;
@@ -14,11 +14,11 @@ use super::Line;
 use crate::scenario::products::product;
 use crate::scenario::{Decision, Scenario, Setup, Target};
 
-/// The words for whatever program a machine runs, besides keepalived.
-const ANY_PROGRAM: [&str; 3] = ["process", "service", "进程"];
-/// The programs that are read like [`ANY_PROGRAM`].
+/// The words for whatever daemon a machine runs, besides keepalived.
+const ANY_DAEMON: [&str; 3] = ["process", "service", "进程"];
+/// The daemons that are read like [`ANY_DAEMON`].
 const BALANCERS: [&str; 2] = ["nginx", "haproxy"];
-/// The words for the program on a data node, and the products that have it. Without a product, all of them work.
+/// The words for the daemon on a data node, and the products that have it. Without a product, all of them work.
 const DATABASES: [(&[&str], &[&str]); 5] = [
     (&["postgres", "postgresql", "pg"], &["patroni"]),
     (&["mysql", "mysqld", "mariadb"], &["mha", "orchestrator", "mysql-group-replication"]),
@@ -32,7 +32,7 @@ const SIGNALS: [(&str, &str, &str); 4] =
     [("9", "kill", "process_crash"), ("15", "term", "stop"), ("19", "stop", "freeze"), ("18", "cont", "thaw")];
 
 /// What the machines of one scenario run.
-pub(in super::super) struct Programs {
+pub(in super::super) struct Daemons {
     product: Option<&'static str>,
     /// The machines that run keepalived as a service's ingress.
     keepalived: Vec<Target>,
@@ -43,7 +43,7 @@ pub(in super::super) struct Programs {
     has_web_nodes: bool,
 }
 
-impl Programs {
+impl Daemons {
     pub(in super::super) fn of(scenario: &Scenario, layout: &Layout) -> Self {
         let has_keepalived = scenario.ingress.as_ref().and_then(Ingress::vrrp).is_some();
         let keepalived = layout.entry_points().iter().filter(|_| has_keepalived);
@@ -68,27 +68,27 @@ impl Programs {
             || target == Target::Leader && self.members_hold_data
     }
 
-    /// Whether a machine's main program is certainly not nginx or HAProxy.
+    /// Whether a machine's main daemon is certainly not nginx or HAProxy.
     fn runs_no_balancer(&self, target: Target) -> bool {
         self.is_data(target) && !self.has_web_nodes
             || matches!(target, Target::Member(_) | Target::Leader | Target::Sentinel(_) | Target::Cache(_))
     }
 
-    fn runs(&self, program: &str, target: Target) -> bool {
+    fn runs(&self, daemon: &str, target: Target) -> bool {
         let is_data = self.is_data(target);
         let is_member = matches!(target, Target::Member(_) | Target::Leader) || is_data && self.members_hold_data;
         let is_database = |(words, products): &(&[&str], &[&str])| {
-            (words.contains(&program) || ANY_DATABASE.contains(&program))
+            (words.contains(&daemon) || ANY_DATABASE.contains(&daemon))
                 && self.product.is_none_or(|product| products.contains(&product))
         };
-        match program {
+        match daemon {
             "keepalived" => self.keepalived.contains(&target) || is_data && self.product == Some("keepalived"),
             "kubelet" => matches!(target, Target::KubernetesNode(_)),
             "patroni" => is_data && self.has_agent,
             "sentinel" | "redis-sentinel" => matches!(target, Target::Sentinel(_)),
             "redis" | "redis-server" | "memcached" if matches!(target, Target::Cache(_)) => true,
             "kafka" if is_member => self.product == Some("kafka"),
-            _ if self.ensemble.contains(&program) => is_member,
+            _ if self.ensemble.contains(&daemon) => is_member,
             _ => is_data && DATABASES.iter().any(is_database),
         }
     }
@@ -109,50 +109,50 @@ impl Line<'_> {
         }
     }
 
-    /// Removes `nginx on` from `kill nginx on lb-1`, and limits the action to that program.
-    pub(super) fn take_program(&mut self) -> Result<(), MistakeKind> {
-        let programs = &self.directory.programs;
-        let program = match &self.words[..] {
-            [program, on, ..] if on.is("on") && !program.is_quoted => program.text.to_lowercase(),
+    /// Removes `nginx on` from `kill nginx on lb-1`, and limits the action to that daemon.
+    pub(super) fn take_daemon(&mut self) -> Result<(), MistakeKind> {
+        let daemons = &self.directory.daemons;
+        let daemon = match &self.words[..] {
+            [daemon, on, ..] if on.is("on") && !daemon.is_quoted => daemon.text.to_lowercase(),
             _ => return Ok(()),
         };
-        let is_balancer = BALANCERS.contains(&&*program);
+        let is_balancer = BALANCERS.contains(&&*daemon);
         // keepalived can run beside any database.
-        let is_tracked = programs.product == Some("keepalived")
-            && DATABASES.iter().flat_map(|(words, _)| *words).chain(&ANY_DATABASE).any(|word| *word == program);
-        let is_any = is_balancer || is_tracked || ANY_PROGRAM.contains(&&*program);
+        let is_tracked = daemons.product == Some("keepalived")
+            && DATABASES.iter().flat_map(|(words, _)| *words).chain(&ANY_DATABASE).any(|word| *word == daemon);
+        let is_any = is_balancer || is_tracked || ANY_DAEMON.contains(&&*daemon);
         if !is_any && self.directory.find("on").is_some() {
             return Ok(());
         }
         self.words.drain(..2);
         if is_balancer
             && let Some(other) =
-                self.peek_names().unwrap_or_default().concat().iter().find(|it| programs.runs_no_balancer(**it))
+                self.peek_names().unwrap_or_default().concat().iter().find(|it| daemons.runs_no_balancer(**it))
         {
             self.directory
-                .warn(WarningKind::MainProgram { program: program.clone(), machine: self.directory.name(*other) });
+                .warn(WarningKind::MainDaemon { daemon: daemon.clone(), machine: self.directory.name(*other) });
         }
         let mut is_under_agent = false;
         if !is_any {
             let machines = self.peek_names()?.concat();
-            if let Some(machine) = machines.iter().find(|machine| !programs.runs(&program, **machine)) {
-                let (program, machine) = (ha_lab_typed::json::shorten(&program), self.directory.name(*machine));
-                return Err(Unsupported::Program { program, machine }.into());
+            if let Some(machine) = machines.iter().find(|machine| !daemons.runs(&daemon, **machine)) {
+                let (daemon, machine) = (ha_lab_typed::json::shorten(&daemon), self.directory.name(*machine));
+                return Err(Unsupported::Daemon { daemon, machine }.into());
             }
-            is_under_agent = programs.has_agent && machines.iter().any(|machine| programs.is_data(*machine));
+            is_under_agent = daemons.has_agent && machines.iter().any(|machine| daemons.is_data(*machine));
         }
         let action = self.verb.1;
         self.verb.1 = match action {
             "machine_crash" | "process_crash" if is_any => "service_crash",
-            "machine_crash" | "process_crash" if program == "patroni" => return Err(Unsupported::AgentCrash.into()),
+            "machine_crash" | "process_crash" if daemon == "patroni" => return Err(Unsupported::AgentCrash.into()),
             "machine_crash" | "process_crash" if is_under_agent => "database_crash",
             "machine_crash" | "process_crash" => "process_crash",
             // A graceful stop would end keepalived too.
-            "stop" if is_any && self.peek_names()?.concat().iter().any(|it| programs.keepalived.contains(it)) => {
+            "stop" if is_any && self.peek_names()?.concat().iter().any(|it| daemons.keepalived.contains(it)) => {
                 "service_crash"
             }
-            "stop" if program == "kubelet" => "process_crash",
-            "stop" if is_under_agent && program != "patroni" => return Err(Unsupported::StopUnderAgent.into()),
+            "stop" if daemon == "kubelet" => "process_crash",
+            "stop" if is_under_agent && daemon != "patroni" => return Err(Unsupported::StopUnderAgent.into()),
             "stop" | "restart" => action,
             _ => return Err(self.usage()),
         };

@@ -1,15 +1,15 @@
-//! The real programs whose own rules replace those of the generic protocols.
+//! The products whose own rules replace those of the generic protocols.
 //!
-//! Each has a module that is named after it. The other programs are chosen by their options.
+//! Each has a module that is named after it. The other products are chosen by their options.
 
 use ha_lab_sim::MachineId;
 use serde::Serialize;
 
 use super::patroni::Ineligible;
 
-/// The program that the data nodes run.
+/// The product that the data nodes run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Program {
+pub enum ProductKind {
     GroupReplication,
     Kafka,
     Mha,
@@ -20,7 +20,7 @@ pub enum Program {
     Orchestrator,
 }
 
-/// Why a program's own rules keep a node from becoming master.
+/// Why a product's own rules keep a node from becoming master.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Hold {

@@ -1,4 +1,4 @@
-//! A failover program that the reader writes, and that acts as the operator.
+//! The JavaScript that the reader writes in a lesson, and that acts as the operator.
 //!
 //! It runs in a Web Worker with an opaque origin, so it can neither block the page nor access its data. The simulation waits
 //! for each answer, so the same program always gives the same run.
@@ -18,13 +18,13 @@ use crate::core::{Lab, Link};
 use crate::widgets::button::Button;
 use crate::widgets::styles::Styles;
 
-const STYLE: &str = include_str!("../../../../../../assets/styles/program.css");
+const STYLE: &str = include_str!("../../../../../../assets/styles/javascript.css");
 
 /// The real time after which a program that doesn't answer is terminated.
 const TIMEOUT_MS: f64 = 2_000.0;
 
-/// The reader's version of a step's program.
-pub struct Program {
+/// The reader's version of a step's JavaScript.
+pub struct JavaScript {
     /// The index of the step.
     step: usize,
     source: String,
@@ -59,19 +59,19 @@ pub fn original(playback: &Playback) -> Option<String> {
 }
 
 /// Renders the program's editor, if the step has a program.
-pub fn view(lab: &Lab, playback: &Playback, program: Option<&Program>, link: &Link<Msg>) -> Html {
+pub fn view(lab: &Lab, playback: &Playback, javascript: Option<&JavaScript>, link: &Link<Msg>) -> Html {
     let w = lab.lang().lesson();
     let Some(original) = original(playback) else { return html! {} };
-    let program = program.filter(|program| program.step == playback.progress.step);
-    let source = program.map_or_else(|| original.clone(), |program| program.source.clone());
-    let is_running = program.is_some_and(|program| program.runner.is_some());
+    let javascript = javascript.filter(|javascript| javascript.step == playback.progress.step);
+    let source = javascript.map_or_else(|| original.clone(), |javascript| javascript.source.clone());
+    let is_running = javascript.is_some_and(|javascript| javascript.runner.is_some());
     let run_label = if is_running { w.program_again } else { w.program_run };
     let edits = link.clone();
     let oninput = move |event: InputEvent| {
         let text = event.target_unchecked_into::<web_sys::HtmlTextAreaElement>().value();
-        edits.emit(Msg::EditProgram(text));
+        edits.emit(Msg::EditJavaScript(text));
     };
-    let (lines, error_line) = (source.split('\n').count(), program.and_then(|program| program.error_line));
+    let (lines, error_line) = (source.split('\n').count(), javascript.and_then(|javascript| javascript.error_line));
     let number =
         |line: usize| html! { <span class={(error_line == Some(line as u32)).then_some("at-fault")}>{ line }</span> };
     html! {
@@ -85,16 +85,16 @@ pub fn view(lab: &Lab, playback: &Playback, program: Option<&Program>, link: &Li
             </div>
             <div>
                 { Button { test_id: "program-run".into(), class: "primary", text: run_label, ..Button::default() }
-                    .html(link, Msg::RunProgram) }
+                    .html(link, Msg::RunJavaScript) }
                 if source != original {
                     { Button { test_id: "program-reset".into(), class: "quiet", text: w.program_reset, ..Button::default() }
-                        .html(link, Msg::EditProgram(original)) }
+                        .html(link, Msg::EditJavaScript(original)) }
                 }
             </div>
-            if let Some(error) = program.and_then(|program| program.error.as_ref()) {
+            if let Some(error) = javascript.and_then(|javascript| javascript.error.as_ref()) {
                 <p class="error" role="alert" data-testid="program-error">{ error.clone() }</p>
             }
-            if let Some(output) = program.map(|program| &program.output).filter(|output| !output.is_empty()) {
+            if let Some(output) = javascript.map(|javascript| &javascript.output).filter(|output| !output.is_empty()) {
                 <div class="pg-output" role="log" aria-live="off" aria-label={w.program_output} tabindex="0" data-testid="program-output">
                     <samp>{ output.join("\n") }</samp>
                 </div>
@@ -134,21 +134,26 @@ pub(super) fn edit(state: &mut LessonPlayer, text: String) {
     let Some(playback) = &state.playback else { return };
     let step = playback.progress.step;
     // The output stays, because the reader may be editing in response to it.
-    let output =
-        state.program.take().filter(|program| program.step == step).map(|program| program.output).unwrap_or_default();
-    state.program = Some(Program { step, source: text, runner: None, error: None, error_line: None, output });
+    let output = state
+        .javascript
+        .take()
+        .filter(|javascript| javascript.step == step)
+        .map(|javascript| javascript.output)
+        .unwrap_or_default();
+    state.javascript = Some(JavaScript { step, source: text, runner: None, error: None, error_line: None, output });
 }
 
 /// Restarts the run from the step's snapshot, with the program as the operator.
 pub(super) fn run(state: &mut LessonPlayer, lab: &mut Lab, link: &Link<Msg>) {
     let Some(playback) = &state.playback else { return };
     let (step, snapshot) = (playback.progress.step, playback.step().moment.clone());
-    let source = state.program.take().filter(|program| program.step == step).map(|program| program.source);
+    let source =
+        state.javascript.take().filter(|javascript| javascript.step == step).map(|javascript| javascript.source);
     let Some(source) = source.or_else(|| original(playback)) else { return };
     let next = snapshot.session.now;
     let runner = spawn(&script(&source), next, link);
     let error = runner.is_none().then(|| lab.lang().lesson().program_not_allowed.to_owned());
-    state.program = Some(Program { step, source, runner, error, error_line: None, output: Vec::new() });
+    state.javascript = Some(JavaScript { step, source, runner, error, error_line: None, output: Vec::new() });
     lab.open_session(snapshot.session);
     lab.play();
     lab.request_render();
@@ -159,7 +164,7 @@ fn spawn(script: &str, next: SimTime, link: &Link<Msg>) -> Option<Runner> {
     let answers = link.clone();
     let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |message: MessageEvent| {
         let answer = message.data().as_string().and_then(|text| ha_lab_engine::scenario::read_back(&text).ok());
-        answers.emit(Msg::ProgramAnswered(answer.unwrap_or_default()));
+        answers.emit(Msg::JavaScriptAnswered(answer.unwrap_or_default()));
     });
     let errors = link.clone();
     let on_error = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
@@ -167,7 +172,7 @@ fn spawn(script: &str, next: SimTime, link: &Link<Msg>) -> Option<Runner> {
         // A worker that is blocked, for example by a content security policy, fires a plain event without a message.
         let message = event.dyn_ref::<ErrorEvent>().map(ErrorEvent::message).unwrap_or_default();
         let line = event.dyn_ref::<ErrorEvent>().map(ErrorEvent::lineno).filter(|line| *line > 0);
-        errors.emit(Msg::ProgramAnswered(Answer { error: Some(message), line, ..Answer::default() }));
+        errors.emit(Msg::JavaScriptAnswered(Answer { error: Some(message), line, ..Answer::default() }));
     });
     worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
     worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
@@ -178,8 +183,8 @@ fn spawn(script: &str, next: SimTime, link: &Link<Msg>) -> Option<Runner> {
 pub(super) fn poll(state: &mut LessonPlayer, lab: &mut Lab) {
     let now = lab.player().now();
     let (lang, is_seeking) = (lab.lang(), lab.is_seeking());
-    let Some(program) = state.program.as_mut() else { return };
-    let Some(runner) = program.runner.as_mut() else { return };
+    let Some(javascript) = state.javascript.as_mut() else { return };
+    let Some(runner) = javascript.runner.as_mut() else { return };
     match runner.called_at_ms {
         _ if is_seeking => {}
         None if now == runner.next => {
@@ -187,10 +192,10 @@ pub(super) fn poll(state: &mut LessonPlayer, lab: &mut Lab) {
             let _ = runner.worker.post_message(&JsValue::from_str(&report(lab.player())));
         }
         // The user has moved the playhead, and the program can't follow.
-        None if now > runner.next || runner.next.since(now) > EVERY_US => program.runner = None,
+        None if now > runner.next || runner.next.since(now) > EVERY_US => javascript.runner = None,
         Some(since) if browser::now_ms() - since > TIMEOUT_MS => {
-            program.runner = None;
-            program.error = Some(lang.lesson().program_silent.to_owned());
+            javascript.runner = None;
+            javascript.error = Some(lang.lesson().program_silent.to_owned());
             lab.request_render();
         }
         _ => {}
@@ -200,26 +205,26 @@ pub(super) fn poll(state: &mut LessonPlayer, lab: &mut Lab) {
 /// Whether the program has been called and hasn't answered yet.
 pub fn is_awaited(state: &LessonPlayer) -> bool {
     state
-        .program
+        .javascript
         .as_ref()
-        .and_then(|program| program.runner.as_ref())
+        .and_then(|javascript| javascript.runner.as_ref())
         .is_some_and(|runner| runner.called_at_ms.is_some())
 }
 
 /// Applies the actions that the program has returned, and schedules the next call. An error stops the program and pauses the run.
 pub(super) fn on_answer(state: &mut LessonPlayer, lab: &mut Lab, answer: Answer) {
-    let Some(program) = state.program.as_mut() else { return };
-    let Some(runner) = program.runner.as_mut() else { return };
+    let Some(javascript) = state.javascript.as_mut() else { return };
+    let Some(runner) = javascript.runner.as_mut() else { return };
     runner.called_at_ms = None;
     runner.next = runner.next.after(EVERY_US);
     let actions = answer.actions(lab.player());
-    answer.append_output(lab.player().now(), &mut program.output);
+    answer.append_output(lab.player().now(), &mut javascript.output);
     let name_error = answer.name_error(lab.player(), lab.lang());
     if let Some(error) = answer.error.or(name_error) {
-        program.runner = None;
+        javascript.runner = None;
         // A missing closing brace is reported in the wrapper, after the reader's last line.
-        program.error_line = answer.line.map(|line| line.min(program.source.lines().count().max(1) as u32));
-        program.error = Some(match program.error_line {
+        javascript.error_line = answer.line.map(|line| line.min(javascript.source.lines().count().max(1) as u32));
+        javascript.error = Some(match javascript.error_line {
             _ if error.is_empty() => lab.lang().lesson().program_not_allowed.to_owned(),
             Some(line) => error_at_line(lab.lang(), line, error.trim_start_matches("Uncaught ")),
             None => error,
@@ -232,7 +237,7 @@ pub(super) fn on_answer(state: &mut LessonPlayer, lab: &mut Lab, answer: Answer)
     lab.request_render();
 }
 
-impl Program {
+impl JavaScript {
     /// Stops it, and returns whether it was running.
     pub(super) fn stop(&mut self) -> bool {
         self.runner.take().is_some()
