@@ -67,7 +67,7 @@ fn no_layer_is_reached_through_a_compatibility_reexport() {
             continue;
         }
         for (line, path) in reexports_used(&name, &code(&file)) {
-            violations.push(format!("{name}:{line}: {path} is a re-export: name the crate that defines it"));
+            violations.push(format!("{name}:{line}: {path} is a re-export: name the crate or module that defines it"));
         }
     }
     assert_none(&violations);
@@ -81,6 +81,7 @@ fn reexports_used(file: &str, code: &str) -> Vec<(usize, String)> {
         used.extend(items.map(|(line, item)| (line, format!("{root}::{item}"))));
     };
     find("ha_lab_page", &|_| true);
+    find("ha", &|item| item == "cluster");
     for (layer, reexports) in REEXPORTS {
         find(&format!("ha_lab_{layer}"), &|item| reexports.contains(&item));
         if file.starts_with(&format!("crates/{layer}/src/")) {
@@ -119,4 +120,10 @@ fn reexports_are_told_from_a_crates_own_modules() {
     let paths = |file| reexports_used(file, code).into_iter().map(|(_, path)| path).collect::<Vec<_>>();
     assert_eq!(paths("crates/systems/src/sort.rs"), ["ha_lab_page::view", "crate::sim", "ha_lab_engine::theory"]);
     assert_eq!(paths("crates/view/src/lib.rs"), ["ha_lab_page::view", "ha_lab_engine::theory"]);
+}
+
+#[test]
+fn the_reexport_of_the_manager_and_the_shards_is_found() {
+    let code = "use crate::ha::{manager, cluster::raft};\nuse crate::ha::kubernetes::cluster;\n";
+    assert_eq!(reexports_used("crates/systems/src/measure/mod.rs", code), [(1, "ha::cluster".to_owned())]);
 }

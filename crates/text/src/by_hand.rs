@@ -1,7 +1,7 @@
 //! Texts for cancelling scheduled faults, dropping a message and firing a timer.
 
 use ha_lab_sim::MachineId;
-use ha_lab_systems::ha::cluster::{raft, zab};
+use ha_lab_systems::ha::manager::{raft, zab};
 use ha_lab_systems::ha::message::{Brief, Timer};
 
 use super::texts::texts;

@@ -4,8 +4,8 @@ mod protocols;
 mod variables;
 
 use ha_lab_sim::{MachineId, Micros};
-use ha_lab_systems::ha::cluster::{raft, zab};
 use ha_lab_systems::ha::inspect::Role;
+use ha_lab_systems::ha::manager::{raft, zab};
 use ha_lab_systems::ha::message::{Brief, Kind, Refusal, Timer};
 use ha_lab_systems::ha::note::{Note, StepDown};
 use protocols::{raft_note, zab_note};

@@ -2,8 +2,8 @@
 
 use ha_lab_sim::{CloseReason, Event, Loss, Status};
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::cluster::registry;
 use ha_lab_systems::ha::kubernetes;
+use ha_lab_systems::ha::manager::registry;
 use ha_lab_systems::ha::note::{FencedBy, Note, Stale};
 
 use super::{Lang, Names, clock, cluster, fault, message_between, note, timer_among};

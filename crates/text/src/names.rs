@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use ha_lab_engine::scenario::{Scenario, Setup, Target, Term};
 use ha_lab_sim::MachineId;
-use ha_lab_systems::ha::cluster::Protocol;
 use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::limits::SEATS;
+use ha_lab_systems::ha::manager::Protocol;
 use ha_lab_systems::ha::service::Placement;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Config, DefaultName, Layout, MACHINE_KINDS, Part};

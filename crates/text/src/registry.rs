@@ -1,6 +1,6 @@
 //! Log messages for a cluster's registry: leases and sessions, shard owners, and watches.
 
-use ha_lab_systems::ha::cluster::registry::{Note, Timer};
+use ha_lab_systems::ha::manager::registry::{Note, Timer};
 use ha_lab_systems::ha::message::{Brief, Kind};
 
 use super::{Lang, Names, duration, tree};

@@ -2,7 +2,7 @@
 
 use ha_lab_sim::{Event, MachineId, SimTime};
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::cluster::{raft, zab};
+use ha_lab_systems::ha::manager::{raft, zab};
 use ha_lab_systems::ha::note::{FencedBy, Note, StepDown};
 
 use super::fault::fault_briefly;

@@ -1,7 +1,7 @@
 //! Log messages for ZooKeeper's znodes and the election recipe that uses them.
 
-use ha_lab_systems::ha::cluster::registry::Note;
-use ha_lab_systems::ha::cluster::tree::{Change, Event, Path};
+use ha_lab_systems::ha::manager::registry::Note;
+use ha_lab_systems::ha::manager::tree::{Change, Event, Path};
 use ha_lab_systems::ha::message::{Brief, Kind};
 
 use super::{Lang, Names};

@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use ha_lab_sim::{Machine, MachineId, Micros, World};
-use ha_lab_systems::ha::cluster::registry::{Registry, Timer as RegistryTimer};
-use ha_lab_systems::ha::cluster::{Member, Protocol};
+use ha_lab_systems::ha::manager::registry::{Registry, Timer as RegistryTimer};
+use ha_lab_systems::ha::manager::{Member, Protocol};
 use ha_lab_systems::ha::master_standby::DataNode;
 use ha_lab_systems::ha::message::Timer;
 use ha_lab_systems::ha::shards::Database;

@@ -3,8 +3,8 @@
 //! Votes are predicted with [`DataNode::would_say`], the same logic that answers real candidates.
 
 use ha_lab_sim::{MachineId, Micros, Status, World};
-use ha_lab_systems::ha::cluster::Member;
 use ha_lab_systems::ha::inspect::Role;
+use ha_lab_systems::ha::manager::Member;
 use ha_lab_systems::ha::master_standby::{DataNode, State};
 use ha_lab_systems::ha::message::{NodeTimer, Refusal, Timer};
 use ha_lab_systems::ha::note::Deferral;

@@ -6,9 +6,9 @@
 use std::rc::Rc;
 
 use ha_lab_sim::{Event, Micros, Origin, SimTime, Status, World};
-use ha_lab_systems::ha::cluster::registry;
 use ha_lab_systems::ha::ingress::VrrpState;
 use ha_lab_systems::ha::inspect::Role;
+use ha_lab_systems::ha::manager::registry;
 use ha_lab_systems::ha::master_standby::DataNode;
 use ha_lab_systems::ha::message::Timer;
 use ha_lab_systems::ha::note::{FencedBy, Note};

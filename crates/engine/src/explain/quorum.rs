@@ -1,8 +1,8 @@
 //! Determines the voters, and whether enough of them are up to form a quorum.
 
 use ha_lab_sim::{MachineId, Status, World};
-use ha_lab_systems::ha::cluster::Member;
-use ha_lab_systems::ha::cluster::member::CoreRef;
+use ha_lab_systems::ha::manager::Member;
+use ha_lab_systems::ha::manager::member::CoreRef;
 use ha_lab_systems::ha::product::{Hold, ProductKind};
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Ha, Node};

@@ -54,13 +54,13 @@ pub use document::{
 pub use geography::{Geography, Zone, ZoneLink};
 use ha_lab_systems::ha::action;
 pub use ha_lab_systems::ha::action::{Action, Setting, SettingValue, Target};
-pub use ha_lab_systems::ha::cluster::{
-    Cluster, Continuous, DataPath, Election, Etcd, Hashicorp, Jvm, LeaseConfig, Manager, ManagerLease, Members,
-    Reads as ReadLevel, Ticks, Timing, Wire, Workers, Zookeeper,
-};
 pub use ha_lab_systems::ha::config::{
     Backup, ClientConfig as Clients, Decision, Detection, Dns, Durability, Fallback, Fencing, Lease, MasterStandby,
     MinReplicas, Proxy, Replication, ReplicationMode, Sentinels, SilenceLimit, Standby, Stonith,
+};
+pub use ha_lab_systems::ha::manager::{
+    Cluster, Continuous, DataPath, Election, Etcd, Hashicorp, Jvm, LeaseConfig, Manager, ManagerLease, Members,
+    Reads as ReadLevel, Ticks, Timing, Wire, Workers, Zookeeper,
 };
 pub use ha_lab_systems::ha::pool::{
     BalancerConfig as Balancer, BalancerProduct, Check, Ejection, PassiveCheck, PoolConfig as Pool, Retries,

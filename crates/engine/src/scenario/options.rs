@@ -2,8 +2,8 @@
 
 use ha_lab_sim::Micros;
 use ha_lab_systems::ha::action::ZONES;
-use ha_lab_systems::ha::cluster::Jvm;
 use ha_lab_systems::ha::config::{Dns, Proxy};
+use ha_lab_systems::ha::manager::Jvm;
 use ha_lab_systems::ha::options::{
     DAY, Field, HasOptions, MS, SECOND, Unit, is_off, length, ms, number, part, seconds,
 };

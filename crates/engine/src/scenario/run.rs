@@ -10,10 +10,10 @@ mod supervision;
 mod tiers;
 
 use ha_lab_sim::{Fault, MachineId, Origin, SimTime, Sink, Status, TraceHash, World};
-use ha_lab_systems::ha::cluster::EnsembleConfig;
-use ha_lab_systems::ha::cluster::registry::UNHEARD;
 use ha_lab_systems::ha::inspect::{best_standby, current_master};
 use ha_lab_systems::ha::kubernetes::inspect::is_free_slot;
+use ha_lab_systems::ha::manager::EnsembleConfig;
+use ha_lab_systems::ha::manager::registry::UNHEARD;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::roles::{Roles, Watch};
 use ha_lab_systems::ha::shape::Decider;

@@ -1,8 +1,8 @@
 //! Finds an event's direct cause from the simulator's rule that each step handles exactly one input.
 
 use ha_lab_sim::{Event, Fault, Loss, MachineId, Origin, Retention, SimTime, Status};
-use ha_lab_systems::ha::cluster::{raft, registry, zab};
 use ha_lab_systems::ha::ingress::VrrpTimer;
+use ha_lab_systems::ha::manager::{raft, registry, zab};
 use ha_lab_systems::ha::message::Timer;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::{Ha, Impact, service};

@@ -2,8 +2,8 @@
 //! step of the same failover.
 
 use ha_lab_sim::{Event, MachineId};
-use ha_lab_systems::ha::cluster::{registry, zab};
 use ha_lab_systems::ha::ingress::VrrpTimer;
+use ha_lab_systems::ha::manager::{registry, zab};
 use ha_lab_systems::ha::message::{Brief, Kind, Timer};
 use ha_lab_systems::ha::note::{Note, StepDown};
 use ha_lab_systems::ha::{Ha, sentinel, service};

@@ -2,7 +2,7 @@
 //! and disk writes are omitted.
 
 use ha_lab_sim::{Event, SimTime};
-use ha_lab_systems::ha::cluster::{registry, zab};
+use ha_lab_systems::ha::manager::{registry, zab};
 use ha_lab_systems::ha::message::Kind;
 use ha_lab_systems::ha::note::{FencedBy, Note};
 use ha_lab_systems::ha::sentinel;

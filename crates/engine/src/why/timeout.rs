@@ -1,7 +1,7 @@
 //! Explains timeouts by finding which message didn't arrive, and why.
 
 use ha_lab_sim::{Event, Fault, MachineId, Scope, SimTime, Status};
-use ha_lab_systems::ha::cluster::{raft, registry, zab};
+use ha_lab_systems::ha::manager::{raft, registry, zab};
 use ha_lab_systems::ha::message::{Brief, Command, Kind, NodeTimer, Timer};
 use ha_lab_systems::ha::note::{AgentNote, Note};
 use ha_lab_systems::ha::{Ha, Impact, Part, remedy, service};

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::scenario::{Action, Balancer, Fallback, Scenario, Target};
 use ha_lab_sim::Micros;
-use ha_lab_systems::ha::cluster::registry;
+use ha_lab_systems::ha::manager::registry;
 use ha_lab_systems::ha::protection::CallPolicy;
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::{Config, Part};

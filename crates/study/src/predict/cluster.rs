@@ -6,8 +6,8 @@
 //! counting only those outages.
 
 use ha_lab_engine::scenario::{Class, Cluster, LeaseConfig, Manager, ManagerLease, MasterStandby, Scenario, Workers};
-use ha_lab_systems::ha::cluster::registry;
 use ha_lab_systems::ha::config::{Config, ReplicationMode};
+use ha_lab_systems::ha::manager::registry;
 use ha_lab_systems::ha::patroni::STATUS_TIMEOUT_US;
 use ha_lab_theory::models::Succession;
 

@@ -16,9 +16,9 @@ use std::rc::Rc;
 use ha_lab_sim::{Event, Fault, MachineId, SimTime, World};
 
 use super::{MetricsRecorder, limits};
-use crate::ha::cluster::Member;
-use crate::ha::cluster::registry::Note as RegistryNote;
 use crate::ha::config::ReplicationMode;
+use crate::ha::manager::Member;
+use crate::ha::manager::registry::Note as RegistryNote;
 use crate::ha::message::Command;
 use crate::ha::note::{AgentNote, Note};
 use crate::ha::shape::Decider;

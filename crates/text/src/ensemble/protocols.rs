@@ -1,6 +1,6 @@
 //! Log messages for the notes of the Raft and Zab state machines.
 
-use ha_lab_systems::ha::cluster::{raft, zab};
+use ha_lab_systems::ha::manager::{raft, zab};
 
 use super::super::{Lang, Names};
 

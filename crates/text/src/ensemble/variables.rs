@@ -1,8 +1,8 @@
 //! A member's state variables, for the inspector.
 
 use ha_lab_sim::MachineId;
-use ha_lab_systems::ha::cluster::member::CoreRef;
-use ha_lab_systems::ha::cluster::{Member, raft, zab};
+use ha_lab_systems::ha::manager::member::CoreRef;
+use ha_lab_systems::ha::manager::{Member, raft, zab};
 
 use super::super::{Lang, Names};
 

@@ -1,7 +1,7 @@
 //! Descriptions of upcoming events. Each is the second half of a sentence that starts with the time.
 
 use ha_lab_sim::{Event, MachineId, Micros, Status};
-use ha_lab_systems::ha::cluster::registry;
+use ha_lab_systems::ha::manager::registry;
 use ha_lab_systems::ha::note::{FencedBy, Note, StepDown};
 use ha_lab_systems::ha::protection::BreakerState;
 use ha_lab_systems::ha::{Ha, sentinel, service};

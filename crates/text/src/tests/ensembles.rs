@@ -1,6 +1,6 @@
 //! Checks the texts about ensembles, for both Raft and Zab.
 
-use ha_lab_systems::ha::cluster::{raft, zab};
+use ha_lab_systems::ha::manager::{raft, zab};
 
 use super::*;
 

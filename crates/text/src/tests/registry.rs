@@ -1,7 +1,7 @@
 //! Checks the texts about a cluster's registry, with both leases and sessions.
 
-use ha_lab_systems::ha::cluster::registry::{Note as RegistryNote, Timer as RegistryTimer};
-use ha_lab_systems::ha::cluster::tree::{Change, Event as WatchEvent, Path};
+use ha_lab_systems::ha::manager::registry::{Note as RegistryNote, Timer as RegistryTimer};
+use ha_lab_systems::ha::manager::tree::{Change, Event as WatchEvent, Path};
 
 use super::*;
 

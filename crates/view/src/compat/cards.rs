@@ -2,7 +2,7 @@
 
 use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
-use ha_lab_systems::ha::cluster::LogRef;
+use ha_lab_systems::ha::manager::LogRef;
 use ha_lab_systems::ha::message::Entry;
 use ha_lab_systems::ha::pool::inspect::BackendStatus;
 

@@ -3,9 +3,9 @@
 use ha_lab_engine::explain::can_communicate;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{MachineId, World};
-use ha_lab_systems::ha::cluster::{LogRef, Member};
 use ha_lab_systems::ha::config::ReplicationMode;
 use ha_lab_systems::ha::inspect::{Role, current_master, log_of};
+use ha_lab_systems::ha::manager::{LogRef, Member};
 use ha_lab_systems::ha::master_standby::DataNode;
 use ha_lab_systems::ha::{Ha, Node};
 use ha_lab_systems::measure::{Operation, OperationState};

@@ -49,7 +49,7 @@ fn candidates(scenario: &Scenario, lang: Lang) -> Vec<Candidate> {
     let named = |pointer, name| Candidate { name: Some(name), ..plain(pointer) };
     let mut all = if scenario.shape().is_managed() {
         let has_leases =
-            scenario.config(0).ensemble().is_some_and(ha_lab_systems::ha::cluster::EnsembleConfig::is_like_etcd);
+            scenario.config(0).ensemble().is_some_and(ha_lab_systems::ha::manager::EnsembleConfig::is_like_etcd);
         let name = if has_leases { t.lease_timeout } else { t.session_timeout };
         vec![Candidate { scaled: &["keep_alive_us", "retry_timeout_us"], ..named("/claim/ttl_us", name) }]
     } else if scenario.layout().sentinels.is_empty() {

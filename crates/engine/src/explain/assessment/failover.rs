@@ -1,8 +1,8 @@
 //! Finds how far the data system's failover has come.
 
 use ha_lab_sim::{Event, Fault, MachineId, SimTime, World};
-use ha_lab_systems::ha::cluster::registry;
 use ha_lab_systems::ha::inspect::{Role, current_master};
+use ha_lab_systems::ha::manager::registry;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::note::{Note, StepDown};
 use ha_lab_systems::ha::product::Hold;

@@ -1,7 +1,7 @@
 //! Dropping a message and firing a timer.
 
 use ha_lab_sim::{Loss, MachineId, Wire};
-use ha_lab_systems::ha::cluster::registry::Note as RegistryNote;
+use ha_lab_systems::ha::manager::registry::Note as RegistryNote;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::timer_to_fire;
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ha_lab_systems::ha::cluster::MemberDisk;
+use ha_lab_systems::ha::manager::MemberDisk;
 use ha_lab_systems::ha::{Log, Node};
 use ha_lab_systems::sort;
 

@@ -1,9 +1,9 @@
 //! A cluster: a consensus ensemble that either stores the data in its log or assigns shards to workers.
 
-use ha_lab_systems::ha::cluster::{ClusterConfig, DataPath, Election, EnsembleConfig, ManagerLease, Members, Timing};
 use ha_lab_systems::ha::config::{
     Decision, Detection, Fencing, Lease, NodeConfig, Replication, ReplicationMode, Standby, SystemKind,
 };
+use ha_lab_systems::ha::manager::{ClusterConfig, DataPath, Election, EnsembleConfig, ManagerLease, Members, Timing};
 use ha_lab_systems::ha::shape::Shape;
 use ha_lab_systems::ha::{self, Layout, WriteQuorum, limits};
 
@@ -21,8 +21,8 @@ const FAILSAFE_DRIFT_PPM: u32 = 1_000;
 impl System for Cluster {
     fn shape(&self) -> Shape {
         match &self.data {
-            DataPath::ThroughTheLog => ha::cluster::ENSEMBLE,
-            DataPath::Workers(_) => ha::cluster::SHAPE,
+            DataPath::ThroughTheLog => ha::manager::ENSEMBLE,
+            DataPath::Workers(_) => ha::shards::SHAPE,
         }
     }
 

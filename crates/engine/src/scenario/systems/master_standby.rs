@@ -1,9 +1,9 @@
 //! A master with standbys, under any failover decision mode.
 
-use ha_lab_systems::ha::cluster::ManagerLease;
 use ha_lab_systems::ha::config::{
     Decision, Fencing, MasterStandby, NodeConfig, ReplicationMode, Sentinels, SystemKind,
 };
+use ha_lab_systems::ha::manager::ManagerLease;
 use ha_lab_systems::ha::shape::{Decider, Shape};
 use ha_lab_systems::ha::{self, Layout, WriteQuorum, limits};
 

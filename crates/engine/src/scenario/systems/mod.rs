@@ -10,8 +10,8 @@ mod pool;
 mod single_node;
 mod stateless;
 
-use ha_lab_systems::ha::cluster::{Cluster, Jvm, LeaseConfig, Manager, Workers};
 use ha_lab_systems::ha::config::{ClientConfig as Clients, MasterStandby, NodeConfig, SystemKind};
+use ha_lab_systems::ha::manager::{Cluster, Jvm, LeaseConfig, Manager, Workers};
 use ha_lab_systems::ha::options::{Field, HasOptions, part};
 use ha_lab_systems::ha::pool::PoolConfig as Pool;
 use ha_lab_systems::ha::{Layout, Shape, limits};

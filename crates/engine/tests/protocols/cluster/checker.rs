@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use ha_lab_engine::scenario::{Run, Scenario};
 use ha_lab_sim::{Event, Fault, MachineId, SimTime, Sink};
-use ha_lab_systems::ha::cluster::registry::Registry;
+use ha_lab_systems::ha::manager::registry::Registry;
 use ha_lab_systems::ha::message::{Command, OpKind, Pos, RequestId};
 use ha_lab_systems::ha::note::{Note, Outcome};
 use ha_lab_systems::ha::{Config, Ha};
@@ -201,7 +201,7 @@ impl Record {
 
     /// Whether the last complete copy of a shard was ever wiped.
     pub fn has_lost_a_shard(&self) -> bool {
-        let lost = ha_lab_systems::ha::cluster::registry::Shard::is_lost;
+        let lost = ha_lab_systems::ha::manager::registry::Shard::is_lost;
         self.registries.values().any(|registry| registry.shards().iter().any(lost))
     }
 
@@ -216,7 +216,7 @@ impl Record {
     fn check_liveness(&mut self, scenario: &Scenario) {
         let end = SimTime::from_us(scenario.until_us);
         let Some(newest) = self.registries.values().next_back().cloned() else { return };
-        let lost = newest.shards().iter().any(ha_lab_systems::ha::cluster::registry::Shard::is_lost);
+        let lost = newest.shards().iter().any(ha_lab_systems::ha::manager::registry::Shard::is_lost);
         for (number, shard) in (0_u8..).zip(newest.shards()) {
             if shard.is_lost() {
                 continue;

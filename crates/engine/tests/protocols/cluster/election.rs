@@ -2,8 +2,8 @@
 
 use ha_lab_engine::scenario::{Action, Run, Scenario, Scheduled, Target};
 use ha_lab_sim::{MachineId, SimTime};
-use ha_lab_systems::ha::cluster::registry::Note as RegistryNote;
-use ha_lab_systems::ha::cluster::tree::{Contender, Path};
+use ha_lab_systems::ha::manager::registry::Note as RegistryNote;
+use ha_lab_systems::ha::manager::tree::{Contender, Path};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::measure::MetricsRecorder;
 

@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::{self, Action, Cluster, DataPath, Run, Scenario, Scheduled, Setup, Target, Workers};
 use ha_lab_sim::{Event, MachineId, SimTime};
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::cluster::registry;
+use ha_lab_systems::ha::manager::registry;
 use ha_lab_systems::ha::message::Kind;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::measure::{Metrics, MetricsRecorder};

@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::{
     Action, Decision, LeaseConfig, Manager, ManagerLease, MasterStandby, Scenario, Scheduled, Setup, Target, Zookeeper,
 };
-use ha_lab_systems::ha::cluster::registry::Note as RegistryNote;
+use ha_lab_systems::ha::manager::registry::Note as RegistryNote;
 use ha_lab_systems::ha::note::{Note, StepDown};
 
 use super::fixture::{built_in, m, simulate, without_manager, workers};

@@ -1,7 +1,7 @@
 //! Local reads: how the balancer spreads them over the holders of a shard, and ejects a holder that fails them.
 
 use ha_lab_engine::scenario::{Action, Ejection, ReadLevel, Scenario, Scheduled, Strategy, Target};
-use ha_lab_systems::ha::cluster::registry::Note as RegistryNote;
+use ha_lab_systems::ha::manager::registry::Note as RegistryNote;
 use ha_lab_systems::ha::note::Note;
 
 use super::fixture::{built_in, cluster, m, simulate, workers};

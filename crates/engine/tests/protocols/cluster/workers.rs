@@ -3,7 +3,7 @@
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, ActionError, Replication, ReplicationMode, Scenario, Scheduled, Target};
 use ha_lab_sim::SimTime;
-use ha_lab_systems::ha::cluster::registry::Note as RegistryNote;
+use ha_lab_systems::ha::manager::registry::Note as RegistryNote;
 use ha_lab_systems::ha::note::{Note, StepDown};
 use ha_lab_systems::measure::{Assumption, Invariant};
 

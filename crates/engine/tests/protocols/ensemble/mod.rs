@@ -11,7 +11,7 @@ use ha_lab_engine::scenario::{
 };
 use ha_lab_sim::{Domain, Event, MachineId, Micros, Rng, SimTime};
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::cluster::raft::{Busy, Note as RaftNote};
+use ha_lab_systems::ha::manager::raft::{Busy, Note as RaftNote};
 use ha_lab_systems::ha::note::{Note, StepDown};
 use ha_lab_systems::measure::{Metrics, MetricsRecorder, Outage};
 use ha_lab_test_support::sampling;

@@ -3,8 +3,8 @@
 use ha_lab_sim::Fault;
 
 use super::trace_builder::{A, B, C, TraceBuilder, config, ms, pos};
-use crate::ha::cluster::raft;
 use crate::ha::config::Decision;
+use crate::ha::manager::raft;
 use crate::ha::message::{OpKind, Pos, RequestId};
 use crate::ha::note::{Note, Outcome, StepDown};
 use crate::measure::{Reads, Share, Writes};

@@ -9,8 +9,8 @@ use ha_lab_test_support::sampling::seeds;
 
 use super::reference::System;
 use super::trace_builder::{TraceBuilder, cluster, config};
-use crate::ha::cluster::registry;
 use crate::ha::config::{Decision, Fallback, Fencing, Lease, Proxy, ReplicationMode, Router, SystemKind};
+use crate::ha::manager::registry;
 use crate::ha::message::{Brief, InSync, Kind, OpKind, Pos, Refusal, RequestId};
 use crate::ha::note::{Note, Outcome, StepDown};
 use crate::ha::{Config, Ha, Layout};

@@ -3,7 +3,7 @@
 use ha_lab_sim::{Fault, Sink, Status};
 
 use super::trace_builder::{A, B, C, TraceBuilder, cluster, config, ms, pos};
-use crate::ha::cluster::registry;
+use crate::ha::manager::registry;
 use crate::ha::message::{OpKind, Pos, RequestId};
 use crate::ha::note::{FencedBy, Note, Outcome, StepDown};
 use crate::measure::{Cause, Elections, Health, Phases, State, StateChange};

@@ -3,12 +3,12 @@
 use ha_lab_sim as sim;
 use ha_lab_sim::{Event, Fault, MachineId, Origin, SimTime, Sink, Status};
 
-use crate::ha::cluster::{
-    ClusterConfig, EnsembleConfig, LeaseConfig, ManagerLease, Protocol, Reads, Wire, Workers, raft, registry,
-};
 use crate::ha::config::{
     ClientConfig, Decision, Detection, Durability, Fallback, Fencing, NodeConfig, Replication, ReplicationMode, Router,
     SilenceLimit, Standby, SystemKind,
+};
+use crate::ha::manager::{
+    ClusterConfig, EnsembleConfig, LeaseConfig, ManagerLease, Protocol, Reads, Wire, Workers, raft, registry,
 };
 use crate::ha::message::{Brief, Kind, OpKind, Pos, Refusal, RequestId};
 use crate::ha::note::{FencedBy, Note, Outcome};

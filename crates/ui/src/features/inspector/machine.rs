@@ -2,8 +2,8 @@
 
 use ha_lab_sim::Event;
 use ha_lab_systems::ha::Node;
-use ha_lab_systems::ha::cluster::Member;
 use ha_lab_systems::ha::inspect::{Role, log_of};
+use ha_lab_systems::ha::manager::Member;
 use ha_lab_systems::ha::master_standby::DataNode;
 use ha_lab_systems::ha::message::{OpKind, Timer};
 use ha_lab_systems::sort;

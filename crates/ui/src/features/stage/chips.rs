@@ -1,8 +1,8 @@
 //! The chips above the stage, which show the main settings and open them.
 
 use ha_lab_engine::explain::Quorum;
-use ha_lab_systems::ha::cluster::{EnsembleConfig, Protocol, Reads};
 use ha_lab_systems::ha::config::{Decision, ReplicationMode};
+use ha_lab_systems::ha::manager::{EnsembleConfig, Protocol, Reads};
 use ha_lab_systems::ha::pool::inspect::options;
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_text::{cluster as i18n, option_name};

@@ -3,7 +3,7 @@
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::scenario::{Router, Scenario, parse};
 use ha_lab_sim::Fault;
-use ha_lab_systems::ha::cluster::registry::ttl_us;
+use ha_lab_systems::ha::manager::registry::ttl_us;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::measure::Cause;
 use ha_lab_text::why::{self, Wait};

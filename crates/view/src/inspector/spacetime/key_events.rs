@@ -1,8 +1,8 @@
 //! Classifies key events, and places their marks on the lanes.
 
 use ha_lab_sim::{Event, MachineId, Scope, SimTime, Status};
-use ha_lab_systems::ha::cluster::{raft, zab};
 use ha_lab_systems::ha::ingress::VrrpState;
+use ha_lab_systems::ha::manager::{raft, zab};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::protection::BreakerState;
 use ha_lab_systems::ha::{Ha, service};

@@ -2,8 +2,8 @@
 
 use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{Event, MachineId, SimTime, Status};
-use ha_lab_systems::ha::cluster::{raft, zab};
 use ha_lab_systems::ha::ingress::VrrpState;
+use ha_lab_systems::ha::manager::{raft, zab};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::{Config, Part, service};
 

@@ -10,8 +10,8 @@ mod layouts;
 
 use ha_lab_sim::Event;
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::cluster::{raft, zab};
 use ha_lab_systems::ha::inspect::Role;
+use ha_lab_systems::ha::manager::{raft, zab};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_text::Trigger;
 

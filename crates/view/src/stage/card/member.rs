@@ -3,8 +3,8 @@
 use ha_lab_engine::explain::configuration;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::Micros;
-use ha_lab_systems::ha::cluster::member::CoreRef;
-use ha_lab_systems::ha::cluster::{Member, raft, zab};
+use ha_lab_systems::ha::manager::member::CoreRef;
+use ha_lab_systems::ha::manager::{Member, raft, zab};
 use ha_lab_text::MemberActivity;
 
 use crate::stage::card::quorum::voters_in_contact;
@@ -23,7 +23,7 @@ pub(crate) fn member_state(player: &Player, member: &Member, left_us: Micros) ->
     }
 }
 
-type Raft = raft::Raft<ha_lab_systems::ha::cluster::Cmd>;
+type Raft = raft::Raft<ha_lab_systems::ha::manager::Cmd>;
 
 /// Returns the status of a server that isn't a voter. This uses the ensemble's configuration, because a removed
 /// follower isn't notified and keeps requesting votes.
@@ -66,7 +66,7 @@ fn raft_activity(player: &Player, member: &Member, server: &Raft, left_us: Micro
 }
 
 /// Returns the status of a non-voting Zab server. It follows the leader, but doesn't count toward a quorum.
-fn zab_non_voter(server: &zab::Zab<ha_lab_systems::ha::cluster::Ensemble>) -> MemberActivity {
+fn zab_non_voter(server: &zab::Zab<ha_lab_systems::ha::manager::Ensemble>) -> MemberActivity {
     match server.state() {
         zab::State::Following { leader, .. } if !server.serves() => MemberActivity::Joins { leader },
         _ if server.config().members.contains(server.me()) => MemberActivity::Removed,
@@ -76,7 +76,7 @@ fn zab_non_voter(server: &zab::Zab<ha_lab_systems::ha::cluster::Ensemble>) -> Me
 
 fn zab_activity(
     member: &Member,
-    server: &zab::Zab<ha_lab_systems::ha::cluster::Ensemble>,
+    server: &zab::Zab<ha_lab_systems::ha::manager::Ensemble>,
     left_us: Micros,
 ) -> MemberActivity {
     match server.state() {

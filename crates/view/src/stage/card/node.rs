@@ -2,9 +2,9 @@
 
 use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{ArmedTimer, Event, LocalTime, Machine, MachineId, Micros, SimTime, Status, World};
-use ha_lab_systems::ha::cluster::{LogRef, Member};
 use ha_lab_systems::ha::config::Router;
 use ha_lab_systems::ha::inspect::{Role, log_of};
+use ha_lab_systems::ha::manager::{LogRef, Member};
 use ha_lab_systems::ha::master_standby::{DataNode, GrayFailure, Promotion, Stage, State};
 use ha_lab_systems::ha::message::{Brief, Kind, Timer};
 use ha_lab_systems::ha::note::Note;

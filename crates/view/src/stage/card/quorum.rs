@@ -2,7 +2,7 @@
 
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Event, MachineId};
-use ha_lab_systems::ha::cluster::raft;
+use ha_lab_systems::ha::manager::raft;
 
 /// Returns how many voters a leader has heard from within the last election timeout, including itself. Its own quorum
 /// check uses the same rule (§6.2). Heartbeat rounds can't be used instead, because every linearizable read starts a
@@ -10,11 +10,11 @@ use ha_lab_systems::ha::cluster::raft;
 pub(crate) fn voters_in_contact(
     player: &Player,
     leader: MachineId,
-    server: &raft::Raft<ha_lab_systems::ha::cluster::Cmd>,
+    server: &raft::Raft<ha_lab_systems::ha::manager::Cmd>,
 ) -> u32 {
     let voters = server.configuration().1;
     let timeout_us = match player.world().config().ensemble().map(|ensemble| &ensemble.protocol) {
-        Some(ha_lab_systems::ha::cluster::Protocol::Raft(config)) => config.timing.base_us(),
+        Some(ha_lab_systems::ha::manager::Protocol::Raft(config)) => config.timing.base_us(),
         _ => 0,
     };
     let mut silent: Vec<MachineId> = voters.voters().filter(|voter| *voter != leader).collect();

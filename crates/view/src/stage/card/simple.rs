@@ -3,9 +3,9 @@
 use ha_lab_engine::explain::Quorum;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Event, MachineId, World};
-use ha_lab_systems::ha::cluster::Protocol;
 use ha_lab_systems::ha::config::ReplicationMode;
 use ha_lab_systems::ha::inspect::{Role, current_master};
+use ha_lab_systems::ha::manager::Protocol;
 use ha_lab_systems::ha::message::Refusal;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::shape::Decider;

@@ -2,10 +2,10 @@
 
 use ha_lab_engine::explain::{Committed, can_communicate};
 use ha_lab_sim::{Event, MachineId};
-use ha_lab_systems::ha::cluster::Worker;
-use ha_lab_systems::ha::cluster::registry::{self, Registry};
 use ha_lab_systems::ha::config::ReplicationMode;
+use ha_lab_systems::ha::manager::registry::{self, Registry};
 use ha_lab_systems::ha::note::{Note, Stale};
+use ha_lab_systems::ha::shards::Worker;
 use ha_lab_systems::ha::{Node, Part};
 use ha_lab_text::{about, cluster, manager as say};
 

@@ -14,7 +14,7 @@ use ha_lab_engine::player::{Flight, Player};
 use ha_lab_engine::scenario::Term;
 use ha_lab_sim::{Event, MachineId, Micros, World};
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::cluster::Protocol;
+use ha_lab_systems::ha::manager::Protocol;
 use ha_lab_systems::ha::message::Kind;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::product::ProductKind;

@@ -3,9 +3,9 @@
 use ha_lab_engine::explain::{Committed, member, session_time_left};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Event, MachineId};
-use ha_lab_systems::ha::cluster::registry::{Note, Shard, ttl_us};
-use ha_lab_systems::ha::cluster::tree::{Change, Path, Tree};
-use ha_lab_systems::ha::cluster::{ClusterConfig, Election, Protocol};
+use ha_lab_systems::ha::manager::registry::{Note, Shard, ttl_us};
+use ha_lab_systems::ha::manager::tree::{Change, Path, Tree};
+use ha_lab_systems::ha::manager::{ClusterConfig, Election, Protocol};
 use ha_lab_systems::ha::product::ProductKind;
 use ha_lab_systems::ha::{Config, note};
 use ha_lab_text::manager::{self as say, ManagerTexts};

@@ -3,7 +3,7 @@
 use ha_lab_sim::Event;
 
 use super::Reference;
-use crate::ha::cluster::registry;
+use crate::ha::manager::registry;
 use crate::ha::note::Note;
 
 impl Reference<'_> {
