@@ -3,7 +3,8 @@
 use std::fmt::{self, Write as _};
 
 use ha_lab_engine::scenario::products::{Evidence, Product, Setting, products};
-use ha_lab_text::{Lang, products as text};
+use ha_lab_text::Lang;
+use ha_lab_text::forms::products as text;
 
 use crate::generated_page::assert_current;
 
@@ -65,7 +66,7 @@ fn write_tier(page: &mut String, product: &Product) -> fmt::Result {
         "\n### {} as an ingress\n\nIn front of load balancers, it also has these settings. {} These settings take \
          a list with one value for each machine, such as `[false, true]`: {}.\n",
         product.name,
-        ha_lab_text::evidence::summary(Lang::En, tier),
+        ha_lab_text::guide::evidence::summary(Lang::En, tier),
         list(
             &tier
                 .settings

@@ -4,7 +4,7 @@ use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::Level;
-use ha_lab_text::caption::{Impact, Situation};
+use ha_lab_text::playback::caption::{Impact, Situation};
 use ha_lab_text::{Lang, Names};
 use ha_lab_view::playback::narration::Narration;
 

@@ -7,7 +7,8 @@ use ha_lab_engine::scenario::{Scenario, read};
 use ha_lab_sim::SimTime;
 use ha_lab_systems::measure::Share;
 use ha_lab_test_support::cli::prints;
-use ha_lab_text::{Lang, status};
+use ha_lab_text::Lang;
+use ha_lab_text::results::status;
 use serde_json::{Value, json};
 
 use crate::description::Description;

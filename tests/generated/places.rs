@@ -13,7 +13,7 @@ use ha_lab_systems::ha::note::{Note, Outcome};
 use ha_lab_systems::ha::service::{self, Hop, Tier};
 use ha_lab_systems::ha::{Ha, Layout};
 use ha_lab_systems::measure::Attainment;
-use ha_lab_text::caption::Impact;
+use ha_lab_text::playback::caption::Impact;
 use ha_lab_text::{Lang, Names};
 use ha_lab_view::playback::narration::Narration;
 

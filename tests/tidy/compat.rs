@@ -1,4 +1,4 @@
-//! Keeps our code from using what `ha-lab-view` has only for compatibility.
+//! Keeps our code from using what `ha-lab-view` and `ha-lab-text` have only for compatibility.
 
 use std::collections::BTreeSet;
 
@@ -6,10 +6,17 @@ use crate::assert_none;
 use crate::source::{code, files, is_identifier_char, items_under, relative, root, rust_files};
 
 const VIEW: &str = "crates/view/src/";
+const TEXT: &str = "crates/text/src/";
 
 /// The files that provide the released names, or check them.
-const EXEMPT: [&str; 5] =
-    ["crates/view/src/compat/", "crates/page/src/lib.rs", "src/compat.rs", "tests/tidy/", "tools/released-api/"];
+const EXEMPT: [&str; 6] = [
+    "crates/text/src/compat/",
+    "crates/view/src/compat/",
+    "crates/page/src/lib.rs",
+    "src/compat.rs",
+    "tests/tidy/",
+    "tools/released-api/",
+];
 
 /// Returns the name and code of each file that may not use `compat`, without its own `compat` block.
 fn our_code() -> impl Iterator<Item = (String, String)> {
@@ -52,6 +59,24 @@ fn view_is_used_through_its_real_modules() {
                 violations
                     .push(format!("{file}:{line}: {name}::{item} is from compat: name the module that defines it"));
             }
+        }
+    }
+    assert_none(&violations);
+}
+
+#[test]
+fn text_is_used_through_its_real_modules() {
+    let provider = format!("{TEXT}compat/flat.rs");
+    let source = code(&root().join(&provider));
+    let released = defined_names(&source);
+    let mut violations = Vec::new();
+    for (file, code) in our_code() {
+        let is_aliased = ["ha_lab_text as i18n", "ha_lab_text::{self as i18n"].iter().any(|alias| code.contains(alias));
+        let roots = [Some("ha_lab_text"), is_aliased.then_some("i18n"), file.starts_with(TEXT).then_some("crate")];
+        let roots = roots.into_iter().flatten();
+        for (line, item) in roots.flat_map(|root| items_under(root, &code)).filter(|(_, item)| released.contains(item))
+        {
+            violations.push(format!("{file}:{line}: ha_lab_text::{item} is from compat: {provider} has its real path"));
         }
     }
     assert_none(&violations);

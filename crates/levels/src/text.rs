@@ -1,6 +1,6 @@
 //! The verdicts of a check, and the list of functions.
 
-use ha_lab_text::script::located;
+use ha_lab_text::stage::script::located;
 use ha_lab_text::{Lang, Names};
 
 use crate::check::SEEDS;

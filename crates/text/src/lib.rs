@@ -4,6 +4,8 @@
 //! compile error. Other texts are functions. For example, [`event`] returns the log message for any
 //! [`Event`](ha_lab_sim::Event) of a trace.
 //!
+//! The folders match those of `ha-lab-view`. What all of them share is at the top: names, numbers and fixed texts.
+//!
 //! Every text follows these rules:
 //!
 //! - The interface, the log and the documentation use the same terms.
@@ -66,167 +68,98 @@ macro_rules! text {
     };
 }
 
+// `doc(hidden)` turns off the lint `missing_docs`, but `compat` has these modules' items in the documented API.
 #[doc(hidden)]
-pub mod about;
-mod action;
-#[doc(hidden)]
-pub mod advice;
-mod agent;
-pub mod build;
-pub mod by_hand;
+#[warn(missing_docs)]
+pub mod analysis;
 pub mod calculator;
-pub mod caption;
-mod card;
-pub mod challenge;
-pub mod choose;
-pub mod clip;
-pub mod cluster;
-pub mod compare;
 mod compat;
-mod condition;
 #[doc(hidden)]
 pub mod data;
 pub mod edit;
-pub mod embed;
-mod ensemble;
-pub mod evaluate;
-mod event;
 #[doc(hidden)]
-pub mod evidence;
-pub mod explain;
-mod fault;
-pub mod faults;
-pub mod forecast;
-pub mod gist;
+#[warn(missing_docs)]
+pub mod export;
+#[doc(hidden)]
+#[warn(missing_docs)]
+pub mod forms;
 pub mod guide;
-pub mod homework;
-pub mod import;
-pub mod import_dialog;
-mod invariant;
 #[doc(hidden)]
-pub mod kubernetes;
-mod labels;
-#[doc(hidden)]
-pub mod legend;
+#[warn(missing_docs)]
+pub mod inspector;
 pub mod lesson;
 #[doc(hidden)]
-pub mod lesson_editor;
-pub mod lesson_gap;
-pub mod lesson_link;
-mod lesson_texts;
-#[doc(hidden)]
-pub mod limit;
-#[doc(hidden)]
 pub mod loading;
-#[doc(hidden)]
-pub mod manager;
-mod mark;
-#[doc(hidden)]
-pub mod mechanism;
-mod message;
-mod mistake;
 mod names;
-mod note;
-mod notice;
 mod number;
-mod outage;
 #[doc(hidden)]
-pub mod own_systems;
-pub mod partition;
-pub mod pool;
-pub mod predict;
-mod problem;
-pub mod products;
+#[warn(missing_docs)]
+pub mod playback;
 #[doc(hidden)]
-pub mod program;
-pub mod public_address;
+#[warn(missing_docs)]
+pub mod results;
 #[doc(hidden)]
-pub mod rates;
-mod registry;
-#[cfg(not(target_arch = "wasm32"))]
-pub mod released_log;
-pub mod review;
-mod schedule;
-#[doc(hidden)]
-pub mod script;
-#[doc(hidden)]
-pub mod search;
-mod sentinel;
-pub mod series;
-mod service_labels;
-pub mod service_stage;
-#[doc(hidden)]
-pub mod setting;
-mod share;
-pub mod spacetime;
-pub mod status;
-#[doc(hidden)]
-pub mod task;
-#[doc(hidden)]
-pub mod task_editor;
-pub mod text_view;
+#[warn(missing_docs)]
+pub mod stage;
 mod texts;
-pub mod tier_facts;
-pub mod tiers;
-mod topic;
-mod transition;
-mod tree;
+mod timeline;
 mod vocabulary;
-mod warning;
-pub mod why;
-pub mod years;
 
 #[cfg(test)]
 mod tests;
 
-pub use action::{action, action_among, target, unable, unable_among};
-pub use card::{
-    NodeActivity, budget, cost, cuts_power, doing, doing_briefly, holds, objective_not_measured, only, slowest,
-    was_called,
-};
+pub use calculator::years::YearsTexts;
 pub use compat::*;
-pub use condition::condition;
-pub use ensemble::{MemberActivity, Terminology, progress, role, role_briefly, term_heading, variables};
-pub use event::{announcement, event, status};
-pub use fault::{Actions, action_label, choice, choice_among, fault};
-pub use invariant::breach;
-pub use labels::{ClusterOptions, Label, MetricLabels, Options, PoolOptions, option};
-pub use lesson_texts::{
-    LessonTexts, error_at_line, no_lesson, read_of, solved_of, start_misses, step_of, steps, unknown_node, up_next,
-};
+pub use edit::notice::{carried_over, moved_to_redo, no_moment, out_of_range, passed_over, redone, undone};
+pub use export::share::{ShareTexts, no_code};
+pub use forms::action::{action, action_among, target, unable, unable_among};
+pub use forms::labels::{ClusterOptions, Label, MetricLabels, Options, PoolOptions, option};
+pub use forms::mistake::{mistake, mistake_with_line, read_error};
 #[doc(hidden)]
-pub use lesson_texts::{chapter_time, core_path, optional_steps, running_for};
-pub use mark::{
-    breaker_mark, expiry_mark, fault_mark, promotion_mark, recovery_mark, short_fault_mark, traffic_mark, vip_mark,
-    zone_mark,
-};
-pub use message::{kind, message, message_between, timer, timer_among};
-pub use mistake::{mistake, mistake_with_line, read_error};
-pub use names::Names;
-pub use note::{note, refusal};
-pub use notice::{carried_over, moved_to_redo, no_moment, out_of_range, passed_over, redone, undone};
-pub use number::{
-    clock, clock_fine, count, duration, length, nines, on_axis, parts, percent, percent_number, ppm, times, unbroken,
-};
-pub use outage::{cause, live, service_turns, state};
-#[doc(hidden)]
-pub use problem::compat::{place, unread};
-pub use problem::{expected, found, location, no_text};
-pub use registry::node_name;
-pub use schedule::{
+pub use forms::problem::compat::{place, unread};
+pub use forms::problem::{expected, found, location, no_text};
+pub use forms::schedule::{
     ScheduleOptions, ScheduleTexts, SystemRoles, about, machine_choice, missing_choice, number_between, role_label,
     short_choice, should_be, with_own_name, within, zone_choice,
 };
-pub use sentinel::{sentinel_believes, sentinel_facts};
-pub use service_labels::ServiceOptions;
-pub use share::{ShareTexts, no_code};
-pub use spacetime::SpacetimeTexts;
-pub use texts::{ClusterTexts, Texts};
-pub use topic::topic;
-pub use transition::Trigger;
+pub use forms::service_labels::ServiceOptions;
 #[doc(hidden)]
-pub use warning::{lesson_warnings, warning, warning_with_line};
-pub use years::YearsTexts;
+pub use forms::warning::{lesson_warnings, warning, warning_with_line};
+pub use guide::topic::topic;
+pub use inspector::log::ensemble::{
+    MemberActivity, Terminology, progress, role, role_briefly, term_heading, variables,
+};
+#[doc(hidden)]
+pub use inspector::log::event::machine_status;
+pub use inspector::log::event::{announcement, event};
+pub use inspector::log::fault::{Actions, action_label, choice, choice_among, fault};
+pub use inspector::log::invariant::breach;
+pub use inspector::log::message::{kind, message, message_between, timer, timer_among};
+pub use inspector::log::note::{note, refusal};
+pub use inspector::log::registry::node_name;
+pub use inspector::log::sentinel::{sentinel_believes, sentinel_facts};
+pub use inspector::spacetime::SpacetimeTexts;
+pub use inspector::transition::Trigger;
+pub use lesson::texts::{
+    LessonTexts, error_at_line, no_lesson, read_of, solved_of, start_misses, step_of, steps, unknown_node, up_next,
+};
+#[doc(hidden)]
+pub use lesson::texts::{chapter_time, core_path, optional_steps, running_for};
+pub use names::Names;
+pub use number::{
+    clock, clock_fine, count, duration, length, nines, on_axis, parts, percent, percent_number, ppm, times, unbroken,
+};
+pub use playback::condition::condition;
+pub use results::outage::{cause, live, service_turns, state};
+pub use stage::card::{
+    NodeActivity, budget, cost, cuts_power, doing, doing_briefly, holds, objective_not_measured, only, slowest,
+    was_called,
+};
+pub use texts::{ClusterTexts, Texts};
+pub use timeline::marks::{
+    breaker_mark, expiry_mark, fault_mark, promotion_mark, recovery_mark, short_fault_mark, traffic_mark, vip_mark,
+    zone_mark,
+};
 
 /// A language of the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

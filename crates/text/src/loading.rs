@@ -1,7 +1,7 @@
 //! What the page says while a part of it is loading.
 
-use super::Lang;
-use super::texts::texts;
+use crate::Lang;
+use crate::texts::texts;
 
 texts! {
     /// The fixed texts about loading.

@@ -13,9 +13,10 @@ use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Config, DefaultName, Layout, MACHINE_KINDS, Part};
 use ha_lab_systems::sort;
 
-use super::action::target;
-use super::vocabulary::{LITERAL, Vocabulary};
-use super::{Lang, Terminology, tiers};
+use crate::forms::action::target;
+use crate::stage::tiers;
+use crate::vocabulary::{LITERAL, Vocabulary};
+use crate::{Lang, Terminology};
 
 /// The names of a system's machines, and the properties of the system that affect wording.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -226,7 +227,7 @@ impl Names {
             dialect,
             sessions,
             shards,
-            has_owners: crate::manager::has_owners(config),
+            has_owners: crate::stage::manager::has_owners(config),
             is_scripted: config.is_scripted(),
             manager,
             ..Self::new(&config.layout)

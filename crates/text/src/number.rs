@@ -3,7 +3,7 @@
 use ha_lab_sim::Micros;
 use ha_lab_systems::sort;
 
-use super::Lang;
+use crate::Lang;
 
 const MS: Micros = 1_000;
 const SECOND: Micros = 1_000_000;

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::scenario::to_yaml;
 use ha_lab_import::{File, Import, ImportError, Options, import, is_configuration};
-use ha_lab_text::import as i18n;
+use ha_lab_text::results::import as i18n;
 use ha_lab_view::results::import::{choices, notes};
 
 use crate::error::Error;

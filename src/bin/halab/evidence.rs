@@ -4,7 +4,7 @@ use std::io::{self, Write};
 
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_engine::scenario::products::{Evidence, tables_of};
-use ha_lab_text::evidence::summaries;
+use ha_lab_text::guide::evidence::summaries;
 use serde_json::{Value, json};
 
 use crate::language::{lang, pick};

@@ -6,7 +6,7 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use ha_lab_engine::scenario;
-use ha_lab_text::evaluate::no_table;
+use ha_lab_text::calculator::evaluate::no_table;
 use ha_lab_text::no_text;
 use ha_lab_typed::{Found, table_text_of, text_of};
 

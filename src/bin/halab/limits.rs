@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 
 use ha_lab_systems::ha::limits::Limit;
-use ha_lab_text::limit::in_runs;
+use ha_lab_text::playback::limit::in_runs;
 use serde_json::{Value, json};
 
 use crate::language::{lang, pick};

@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::is_top_level_key;
 use ha_lab_engine::scenario::products::{Product, product, products, service_products};
 use ha_lab_engine::scenario::timings::Timing;
-use ha_lab_text::products as text;
+use ha_lab_text::forms::products as text;
 use serde_json::Value as Json;
 
 use crate::error::Error;

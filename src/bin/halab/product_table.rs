@@ -5,8 +5,9 @@ use std::io::{self, Write};
 use ha_lab_engine::scenario::Text;
 use ha_lab_engine::scenario::products::Product;
 use ha_lab_engine::scenario::timings::Status;
-use ha_lab_text::evidence;
-use ha_lab_text::{Lang, about, products as text};
+use ha_lab_text::forms::products as text;
+use ha_lab_text::guide::evidence;
+use ha_lab_text::{Lang, about};
 use serde_json::{Value as Json, json};
 
 use crate::language::{lang, localized, pick};

@@ -30,7 +30,7 @@ impl<T: Copy + Send + Sync + 'static> TypedValueParser for ProductParser<T> {
 
     fn parse_ref(&self, command: &Command, arg: Option<&Arg>, value: &OsStr) -> Result<T, clap::Error> {
         if value.to_str().is_some_and(is_redis_cluster) {
-            let message = ha_lab_text::program::no_redis_cluster(crate::language::lang());
+            let message = ha_lab_text::inspector::log::product_rules::no_redis_cluster(crate::language::lang());
             return Err(clap::Error::raw(clap::error::ErrorKind::InvalidValue, format!("{message}\n")));
         }
         let name = value.to_str().and_then(|text| self.canonical_name(text)).map_or(value, OsStr::new);

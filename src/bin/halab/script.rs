@@ -5,7 +5,7 @@ use ha_lab_sim::World;
 use ha_lab_systems::ha::limits::Limit;
 use ha_lab_systems::ha::{Ha, script};
 use ha_lab_systems::measure::MetricsRecorder;
-use ha_lab_text::script::located;
+use ha_lab_text::stage::script::located;
 use ha_lab_text::{Names, clock_fine};
 
 use crate::error::Error;
@@ -27,7 +27,7 @@ pub fn check_run(name: &str, world: &World<Ha>, recorder: &MetricsRecorder) -> R
     let (names, at) = (Names::of(world.config()), clock_fine(first.at.us()));
     let text = match script::on(world, first.machine).and_then(|program| program.error.as_ref()) {
         Some(error) => located(lang(), Some(&names.name(lang(), first.machine)), error),
-        None => ha_lab_text::limit::reached(lang(), first, &names),
+        None => ha_lab_text::playback::limit::reached(lang(), first, &names),
     };
     Err(Error::Script(tr!("the script of {name} stopped at {at}. {text}", "{name} 的程序在 {at} 停止。{text}")))
 }

@@ -5,7 +5,8 @@ use std::io::{self, Write};
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::SimTime;
 use ha_lab_systems::measure::{Degradation, Level, MetricsRecorder, ServiceStatus, TrafficBucket};
-use ha_lab_text::{self as i18n, status};
+use ha_lab_text as i18n;
+use ha_lab_text::results::status;
 use serde_json::{Value, json};
 
 use crate::language::{clauses, lang, pick, tr};

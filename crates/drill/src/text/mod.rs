@@ -8,7 +8,8 @@ pub mod review;
 mod trigger;
 
 use ha_lab_engine::scenario::Text;
-use ha_lab_text::{Lang, count, tiers};
+use ha_lab_text::stage::tiers;
+use ha_lab_text::{Lang, count};
 
 pub use self::orders::{action, action_description, order, order_description, progress};
 pub use self::page::{PageTexts, page};

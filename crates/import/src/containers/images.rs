@@ -123,8 +123,8 @@ impl Daemon {
         let images = images.join(" ");
         let executable = if command.contains('.') { "" } else { command };
         // An application's image is often named after the database that it uses.
-        let is_application =
-            ["app", "api"].iter().any(|word| has_word(&images, word)) || ["node", "npm", "dotnet"].contains(&executable);
+        let is_application = ["app", "api"].iter().any(|word| has_word(&images, word))
+            || ["node", "npm", "dotnet"].contains(&executable);
         let is_proxy = ["grpc-proxy", "gateway start"].iter().any(|mode| container.command.text.contains(mode));
         if is_application
             || is_proxy

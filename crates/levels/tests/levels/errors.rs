@@ -1,6 +1,6 @@
 //! A wrong program stops its run with a message, and harms nothing else.
 
-use ha_lab_text::script::error;
+use ha_lab_text::stage::script::error;
 use ha_lab_text::{Lang, Names};
 
 use super::{play, scenario};

@@ -5,7 +5,7 @@ use ha_lab_theory::explore::Amount;
 use ha_lab_theory::{Kind, Share, ValidationError};
 use ha_lab_typed::NumberError;
 
-use crate::problem::{compat, syntax_error};
+use crate::forms::problem::{compat, syntax_error};
 use crate::{Lang, no_text};
 
 /// The largest number of nines that is displayed.

@@ -1,9 +1,12 @@
 //! Texts for the calculator: fixed texts, labels, formatted results and input errors.
 
 mod blocks;
+pub mod choose;
+pub mod evaluate;
 mod format;
 mod labels;
 mod texts;
+pub mod years;
 
 pub use blocks::{alive_after, block, needed, refused, unused, weakest_is};
 pub use format::{
@@ -12,7 +15,7 @@ pub use format::{
 pub use labels::{architecture, as_fraction, bracketed, cause, downtime_in, in_seconds, input, rule, symbol, unit};
 pub use texts::CalculatorTexts;
 
-use super::Lang;
+use crate::Lang;
 
 impl Lang {
     /// Returns this language's full stop.

@@ -1,9 +1,9 @@
-//! The summary of a run, in one or two sentences. The page shows a [`Caption`](crate::caption::Caption) instead.
+//! The summary of a run, in one or two sentences. The page shows a [`Caption`](crate::playback::caption::Caption) instead.
 
 use ha_lab_sim::{Fault, MachineId, Micros};
 use ha_lab_systems::ha::Ha;
 
-use crate::fault::fault_clause;
+use crate::inspector::log::fault::fault_clause;
 use crate::{Lang, Names, count, duration};
 
 /// The facts that a run's summary reports.

@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::parse;
 
 use super::*;
-use crate::cluster::{self, MajorityDecides};
+use crate::stage::cluster::{self, MajorityDecides};
 
 /// Returns a cluster's layout and names.
 fn cluster_of(manager: &str) -> (Layout, Names) {

@@ -5,7 +5,8 @@ use ha_lab_study::evaluate::{Column, DateOrder, EvaluationError, Query, Remark, 
 use ha_lab_study::predict::Phase;
 
 use super::check_sentence;
-use crate::{Lang, choose, evaluate};
+use crate::Lang;
+use crate::calculator::{choose, evaluate};
 
 #[test]
 fn every_error_in_a_list_is_a_sentence_in_both_languages() {

@@ -5,7 +5,7 @@ use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{parse, preset, presets};
 use ha_lab_sim::{Domain, Rng, SimTime};
 
-use crate::explain::explanation;
+use crate::playback::explain::explanation;
 use crate::{Lang, Names};
 
 fn rendered(lang: Lang, player: &Player) -> Vec<String> {

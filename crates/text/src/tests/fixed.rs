@@ -2,6 +2,15 @@
 
 use super::super::*;
 use super::typography_error;
+use crate::analysis::review;
+use crate::calculator::{choose, evaluate};
+use crate::edit::{build, own_systems};
+use crate::forms::{import_dialog, products, scenario_text};
+use crate::guide::site_search;
+use crate::inspector::tier_facts;
+use crate::lesson::{challenge, forecast, homework, task, task_editor};
+use crate::results::{compare, weak_spots};
+use crate::stage::{by_hand, partition, service};
 
 #[test]
 fn fixed_texts_are_well_formed() {
@@ -13,7 +22,7 @@ fn fixed_texts_are_well_formed() {
         ScheduleTexts::ALL,
         edit::EditTexts::ALL,
         build::BuildTexts::ALL,
-        text_view::TextViewTexts::ALL,
+        scenario_text::TextViewTexts::ALL,
         import_dialog::ImportDialogTexts::ALL,
         loading::LoadingTexts::ALL,
         own_systems::OwnSystemTexts::ALL,
@@ -28,27 +37,27 @@ fn fixed_texts_are_well_formed() {
         most.concat(),
         [
             ShareTexts::ALL,
-            crate::public_address::AddressTexts::ALL,
-            crate::clip::ClipTexts::ALL,
+            crate::export::public_address::AddressTexts::ALL,
+            crate::export::clip::ClipTexts::ALL,
             LessonTexts::ALL,
             task::TaskTexts::ALL,
             task_editor::TaskEditorTexts::ALL,
-            search::SearchTexts::ALL,
+            site_search::SearchTexts::ALL,
             compare::CompareTexts::ALL,
             tier_facts::TierTexts::ALL,
-            crate::why::WhyTexts::ALL,
-            crate::why::causes::AnswerTexts::ALL,
+            crate::analysis::why::WhyTexts::ALL,
+            crate::analysis::why::causes::AnswerTexts::ALL,
             evaluate::EvaluateTexts::ALL,
             choose::ChooseTexts::ALL,
             partition::PartitionTexts::ALL,
-            service_stage::ServiceStageTexts::ALL,
-            crate::kubernetes::KubernetesTexts::ALL,
+            service::ServiceStageTexts::ALL,
+            crate::stage::kubernetes::KubernetesTexts::ALL,
             crate::data::DataTexts::ALL,
-            crate::gist::BlockedWrites::ALL,
+            crate::stage::gist::BlockedWrites::ALL,
             forecast::ForecastTexts::ALL,
-            faults::FaultTexts::ALL,
+            weak_spots::FaultTexts::ALL,
             review::ReviewTexts::ALL,
-            crate::import::ImportTexts::ALL,
+            crate::results::import::ImportTexts::ALL,
         ]
         .concat(),
     ]
@@ -74,7 +83,7 @@ fn every_label_has_a_name_and_one_sentence_that_explains_it() {
         .chain(ClusterOptions::ALL)
         .chain(ScheduleOptions::ALL)
         .chain(ServiceOptions::ALL)
-        .chain(crate::kubernetes::KubernetesOptions::ALL)
+        .chain(crate::stage::kubernetes::KubernetesOptions::ALL)
         .chain(Actions::ALL)
         .chain(MetricLabels::ALL)
     {

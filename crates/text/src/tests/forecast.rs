@@ -2,8 +2,8 @@
 
 use ha_lab_engine::lesson::{Difference, OutageSummary};
 
-use super::super::forecast::{answer, difference, real, who};
 use super::check_sentence;
+use crate::lesson::forecast::{answer, difference, real, who};
 
 #[test]
 fn the_result_is_compared_with_the_prediction() {

@@ -2,9 +2,9 @@
 
 use serde_json::Value;
 
-use super::super::guide::{GuideTexts, down_for, failed_of, level, minutes, now_up};
 use super::typography_error;
 use crate::Lang;
+use crate::guide::{GuideTexts, down_for, failed_of, level, minutes, now_up};
 
 const FILES: [(&str, &str); 3] = [
     ("assets/texts/glossary.json", include_str!("../../../../assets/texts/glossary.json")),

@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::Run;
 use ha_lab_sim::{Retention, SimTime};
 
-use super::super::{Lang, Names, event};
+use crate::{Lang, Names, event};
 
 /// Returns the log messages for the key events of a built-in scenario.
 fn log_of(name: &str, lang: Lang) -> Vec<String> {

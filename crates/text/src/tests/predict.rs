@@ -5,7 +5,7 @@ use ha_lab_study::predict::{Assumption, Prediction, Rates, Verdict, Violation};
 
 use super::typography_error;
 use crate::Lang;
-use crate::predict::{
+use crate::results::predict::{
     PredictTexts, a_year, assumption, breach, conclusion, model, once_wrong, part, phase, reckoned, verdict,
 };
 

@@ -9,7 +9,8 @@ use ha_lab_sim::{Event, Retention, SimTime, Sink};
 use ha_lab_systems::ha::Ha;
 use ha_lab_test_support::sampling::sample_every;
 
-use crate::{Names, released_log};
+use crate::Names;
+use crate::inspector::log::released;
 
 const HASHES: &str = include_str!("../../../../tests/data/released-log-hashes.json");
 
@@ -29,7 +30,7 @@ struct LogHash {
 impl Sink<Ha> for LogHash {
     fn event(&mut self, _: SimTime, _: u64, event: &Event<Ha>) {
         if event.tier() == Retention::Story {
-            for byte in released_log::event(event, &self.names).bytes().chain([b'\n']) {
+            for byte in released::event(event, &self.names).bytes().chain([b'\n']) {
                 self.hash = (self.hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
             }
         }

@@ -75,7 +75,7 @@ impl Lab {
         self.notices.violation = self.player.violation();
         if let Some(violation) = self.notices.violation {
             self.pace.playing &= violation.because.is_some();
-            let of_script = ha_lab_text::script::error(self.lang, self.player.world(), &self.names);
+            let of_script = ha_lab_text::stage::script::error(self.lang, self.player.world(), &self.names);
             self.notify(of_script.map_or_else(
                 || ha_lab_text::breach(self.lang, &violation, self.player.seed(), &self.names),
                 |text| text.replace('`', ""),

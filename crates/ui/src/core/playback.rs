@@ -221,7 +221,7 @@ impl Lab {
             self.restore_selection(shown);
         }
         if hash.is_some_and(|hash| hash != self.player.hash()) {
-            let of_session = i18n::own_systems::session_differs(self.lang);
+            let of_session = i18n::edit::own_systems::session_differs(self.lang);
             self.notify(if is_restored { of_session } else { self.lang.texts().link_differs });
         } else if let Some(shown) = shown {
             self.restore_highlight(&shown);

@@ -57,7 +57,7 @@ pub fn on<M: Clone + 'static>(callback: &Callback<M>, msg: M) -> Callback<MouseE
 
 /// Returns a "Why?" button.
 pub fn why_button(lab: &Lab, effects: &Callback<Effect>, test_id: &str, why: Why) -> Html {
-    let text = ha_lab_text::why::why(lab.lang());
+    let text = ha_lab_text::analysis::why::why(lab.lang());
     Button { class: "text", test_id: test_id.to_owned(), text, ..Button::default() }.html(effects, Effect::Why(why))
 }
 

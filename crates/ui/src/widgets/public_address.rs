@@ -1,7 +1,7 @@
 //! The warning that other people can't open a link, with the form that sets the public address.
 
 use ha_lab_text::Lang;
-use ha_lab_text::public_address::{self as text, AddressError, Reach};
+use ha_lab_text::export::public_address::{self as text, AddressError, Reach};
 use ha_lab_view::export::public_address;
 use yew::{Callback, Html, InputEvent, Properties, SubmitEvent, component, html, use_state};
 

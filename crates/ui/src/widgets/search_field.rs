@@ -13,7 +13,7 @@ pub fn view(
     on_search: Callback<String>,
     effects: &Callback<Effect>,
 ) -> Html {
-    let label = ha_lab_text::search::texts(lab.lang()).placeholder;
+    let label = ha_lab_text::guide::site_search::texts(lab.lang()).placeholder;
     let oninput = move |event: InputEvent| on_search.emit(input_value(&event));
     let (effects, has_query) = (effects.clone(), !query.trim().is_empty());
     let onkeydown = move |event: KeyboardEvent| {

@@ -4,8 +4,10 @@ use ha_lab_engine::causes::HarmKind;
 use ha_lab_engine::scenario::products::{Evidence, tables_of};
 use ha_lab_systems::ha::limits::Limit;
 use ha_lab_systems::measure::Level;
-use ha_lab_text::{about, evidence};
-use ha_lab_text::{limit, status};
+use ha_lab_text::about;
+use ha_lab_text::guide::evidence;
+use ha_lab_text::playback::limit;
+use ha_lab_text::results::status;
 use yew::{Callback, Html, html};
 
 use crate::core::{Effect, Lab, Why};
@@ -56,7 +58,7 @@ pub fn explained(
 ) -> Html {
     match effects {
         Some(effects) => html! {
-            <button type="button" {class} data-testid={lab.id(id)} title={ha_lab_text::why::why(lab.lang())}
+            <button type="button" {class} data-testid={lab.id(id)} title={ha_lab_text::analysis::why::why(lab.lang())}
                 onclick={on(effects, Effect::Why(Why::Harm(Some(kind))))}>{ content }</button>
         },
         None => html! { <span {class} data-testid={lab.id(id)}>{ content }</span> },

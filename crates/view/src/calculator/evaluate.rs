@@ -179,7 +179,7 @@ pub use compat::*;
 #[cfg(test)]
 mod tests {
     use ha_lab_text::Lang;
-    use ha_lab_text::evaluate::example;
+    use ha_lab_text::calculator::evaluate::example;
 
     use super::*;
 

@@ -2,7 +2,8 @@
 
 use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
-use ha_lab_text::{Lang, Names, pool, status};
+use ha_lab_text::stage::pool;
+use ha_lab_text::{Lang, Names, machine_status};
 
 use crate::stage::card::cluster::{MemberView, WorkerView as ClusterWorkerView};
 use crate::stage::card::node::{Health, NodeView};
@@ -43,7 +44,7 @@ impl CardFormatter<'_> {
             Health::Up => pool::standing_briefly(lang, worker.standing),
             _ => format!(
                 "{} · {}",
-                status(lang, self.world.machine(worker.machine).status()),
+                machine_status(lang, self.world.machine(worker.machine).status()),
                 pool::standing_briefly(lang, worker.standing)
             ),
         };

@@ -3,7 +3,7 @@
 use ha_lab_engine::explain::Trouble;
 use ha_lab_engine::player::Player;
 use ha_lab_systems::ha::inspect::current_master;
-use ha_lab_text::caption::{Caption, Impact, Situation};
+use ha_lab_text::playback::caption::{Caption, Impact, Situation};
 
 impl crate::playback::narration::Narration {
     /// Says only which nodes are down, or else which is the master.

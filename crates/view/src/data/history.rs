@@ -4,8 +4,9 @@ use ha_lab_engine::player::Player;
 use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::measure::{Operation, OperationState};
+use ha_lab_text::Names;
 use ha_lab_text::data::Labels;
-use ha_lab_text::{Names, status};
+use ha_lab_text::results::status;
 
 use super::replicas::only_copy;
 use crate::stage::Tag;

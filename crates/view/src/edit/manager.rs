@@ -2,7 +2,8 @@
 
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Decision, Manager, MasterStandby, Scenario, Setup, Zookeeper, read};
-use ha_lab_text::{Lang, edit, manager};
+use ha_lab_text::stage::manager;
+use ha_lab_text::{Lang, edit};
 
 use super::Edit;
 use crate::stage::manager::product;

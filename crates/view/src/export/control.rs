@@ -2,8 +2,9 @@
 
 use ha_lab_engine::scenario::products::product;
 use ha_lab_engine::scenario::{Scenario, SetError, read, set_key, to_value};
-use ha_lab_text::products::setting_error;
-use ha_lab_text::{Lang, embed as say, mistake};
+use ha_lab_text::export::embed as say;
+use ha_lab_text::forms::products::setting_error;
+use ha_lab_text::{Lang, mistake};
 
 /// Returns the scenario for each value of `view.control`, or the message that says why one can't be set.
 pub fn positions(scenario: &Scenario, lang: Lang) -> Result<Vec<Scenario>, String> {

@@ -4,7 +4,8 @@ use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_engine::scenario::{Cue, Scenario, closest};
 use ha_lab_sim::{Event, Micros, SimTime};
 use ha_lab_systems::ha::note::Note;
-use ha_lab_text::{Lang, Names, embed as say};
+use ha_lab_text::export::embed as say;
+use ha_lab_text::{Lang, Names};
 
 use crate::stage::layout::scaling::{Zoom, fit_stage};
 use crate::stage::layout::{RouterKind, StageOptions};

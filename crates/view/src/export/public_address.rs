@@ -2,7 +2,7 @@
 
 use std::net::IpAddr;
 
-use ha_lab_text::public_address::{AddressError, Reach};
+use ha_lab_text::export::public_address::{AddressError, Reach};
 
 /// The longest public address, in bytes. A longer one would leave no room in a QR code.
 const MAX_LENGTH: usize = 300;

@@ -168,7 +168,7 @@ fn amounts(form: &mut Form, base: &str, tag: &str, lang: Lang) {
     form.add(&at("hang"), s.requests, Control::Choice(one_of_two(s.requests_fail, s.requests_hang)), true);
     let releases = [Release::Working, Release::Crashing, Release::Failing].map(|release| Choice {
         group: "",
-        name: ha_lab_text::kubernetes::release(lang, release).into(),
+        name: ha_lab_text::stage::kubernetes::release(lang, release).into(),
         explain: "",
         contents: to_value(&release),
     });
@@ -190,7 +190,7 @@ fn amounts(form: &mut Form, base: &str, tag: &str, lang: Lang) {
 
 /// Adds the choice of a setting and its new value, and returns the setting's name.
 fn setting(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> String {
-    use ha_lab_text::setting::{label, name, subject};
+    use ha_lab_text::forms::setting::{label, name, subject};
     let current = form.value(at);
     let chosen = current["option"].as_str().and_then(Setting::at);
     let choice = |(option, value)| {
@@ -287,7 +287,7 @@ pub(crate) fn zone(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> 
 fn shard(form: &mut Form, at: &str, lang: Lang) -> String {
     let shards = form.value("/system/cluster/data/workers/shards").as_u64().unwrap_or(1) as u8;
     let current = form.value(at);
-    let shard_name = |shard| ha_lab_text::cluster::shard(lang, shard);
+    let shard_name = |shard| ha_lab_text::stage::cluster::shard(lang, shard);
     let choice = |name: String, contents| Choice { group: "", name: name.into(), explain: "", contents };
     let mut choices: Vec<Choice> = (0..shards).map(|number| choice(shard_name(number), json!(number))).collect();
     if let Some(number) = current.as_u64().filter(|number| *number >= u64::from(shards)) {

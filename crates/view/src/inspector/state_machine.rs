@@ -8,7 +8,8 @@ use ha_lab_systems::ha::master_standby::DataNode;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::protection::{Breaker, BreakerState};
 use ha_lab_systems::ha::service::{self, Hop};
-use ha_lab_text::{Lang, Names, Terminology, role, tiers};
+use ha_lab_text::stage::tiers;
+use ha_lab_text::{Lang, Names, Terminology, role};
 
 use crate::inspector::state_diagram::{Diagram, State, breaker_diagram, diagram, raft_diagram, zab_diagram};
 use crate::stage::card::node::only_node;

@@ -9,7 +9,9 @@ use ha_lab_systems::ha::pool::inspect::backend_status;
 use ha_lab_systems::ha::protection::Guard;
 use ha_lab_systems::ha::service::{Hop, Tier};
 use ha_lab_systems::measure::{Calls, TierCounts};
-use ha_lab_text::{Lang, Names, count, duration, pool, ppm, status, tier_facts as words, tiers};
+use ha_lab_text::inspector::tier_facts as words;
+use ha_lab_text::stage::{pool, tiers};
+use ha_lab_text::{Lang, Names, count, duration, machine_status, ppm};
 
 /// A variable's name and value.
 pub type Fact = (&'static str, String);
@@ -68,7 +70,7 @@ fn own_facts(player: &Player, machine: MachineId, process: &Node, names: &Names,
         let program = if keepalived.is_program_up() { Status::Up } else { Status::Crashed };
         facts.push((t.vrrp_state, words::vrrp_state(keepalived.state()).to_owned()));
         facts.push((t.vrrp_priority, keepalived.priority().to_string()));
-        facts.push((t.program, status(lang, program).to_owned()));
+        facts.push((t.program, machine_status(lang, program).to_owned()));
     }
     // A pool's machines have facts of their own.
     let is_in_pool = world.config().layout.is_pool() && world.config().layout.service.dependency != Some(machine);

@@ -2,7 +2,8 @@
 
 use ha_lab_engine::lesson::Lesson;
 use ha_lab_engine::scenario::Text;
-use ha_lab_text::{Lang, lesson_gap};
+use ha_lab_text::Lang;
+use ha_lab_text::lesson::gap;
 
 use super::number;
 
@@ -50,12 +51,12 @@ impl MissingPart {
     /// Returns the message for the author.
     pub fn text(self, lang: Lang) -> String {
         match self {
-            Self::Question(step) => lesson_gap::question(lang, step + 1),
-            Self::Choice(step, choice) => lesson_gap::choice(lang, step + 1, number(choice)),
-            Self::Right(step) => lesson_gap::right(lang, step + 1),
-            Self::Goal(step) => lesson_gap::goal(lang, step + 1),
-            Self::Settings(step) => lesson_gap::settings(lang, step + 1),
-            Self::Until(step) => lesson_gap::until(lang, step + 1),
+            Self::Question(step) => gap::question(lang, step + 1),
+            Self::Choice(step, choice) => gap::choice(lang, step + 1, number(choice)),
+            Self::Right(step) => gap::right(lang, step + 1),
+            Self::Goal(step) => gap::goal(lang, step + 1),
+            Self::Settings(step) => gap::settings(lang, step + 1),
+            Self::Until(step) => gap::until(lang, step + 1),
         }
     }
 }

@@ -1,7 +1,8 @@
 //! The names of a system's settings outside their form, where no tab or heading says what they belong to.
 
 use ha_lab_engine::scenario::Scenario;
-use ha_lab_text::{Lang, Names, lesson_editor};
+use ha_lab_text::lesson::editor;
+use ha_lab_text::{Lang, Names};
 use serde_json::Value;
 
 use crate::edit::quick_names;
@@ -49,7 +50,7 @@ fn owner(pointer: &str, lang: Lang) -> Option<&'static str> {
     let owners = [
         ("/network/between_nodes/", lang.options().between_nodes.name),
         ("/network/to_clients/", lang.options().to_clients.name),
-        ("/system/pool/worker/", lesson_editor::workers(lang)),
+        ("/system/pool/worker/", editor::workers(lang)),
     ];
     owners.into_iter().find(|(start, _)| pointer.starts_with(start)).map(|(_, name)| name)
 }

@@ -2,7 +2,8 @@
 
 use ha_lab_engine::lesson::{Lesson, LinkError, limits};
 use ha_lab_engine::scenario::{Problem, Problems};
-use ha_lab_text::{Lang, lesson_link as i18n, no_lesson, no_text};
+use ha_lab_text::lesson::link as i18n;
+use ha_lab_text::{Lang, no_lesson, no_text};
 use ha_lab_typed::NoText;
 
 /// Why the lesson in the page's address can't be opened.

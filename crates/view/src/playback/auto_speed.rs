@@ -5,7 +5,7 @@
 use ha_lab_engine::explain::{Condition, ConditionKind, Situation};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Micros, SimTime};
-use ha_lab_text::caption::Impact;
+use ha_lab_text::playback::caption::Impact;
 use ha_lab_text::{Lang, Names};
 
 use super::captions;

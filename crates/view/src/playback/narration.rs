@@ -9,8 +9,8 @@ use ha_lab_engine::scenario::Target;
 use ha_lab_systems::ha::Config;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::measure::{Degradation, Level, ServiceStatus};
-use ha_lab_text::caption::{Caption, Impact, Situation, Step};
-use ha_lab_text::manager::ShardNews;
+use ha_lab_text::playback::caption::{Caption, Impact, Situation, Step};
+use ha_lab_text::stage::manager::ShardNews;
 
 use crate::data::news;
 use crate::stage::manager::news::of_shards;
@@ -53,7 +53,7 @@ impl Narration {
             Some(ShardNews::Redirecting(..)) => Some(Step::Redirect),
             Some(ShardNews::Held(..) | ShardNews::Stalled(..)) => current.and(Some(Step::Detect)),
             // Without a majority, no lease expires.
-            None if ha_lab_text::manager::has_owners(player.world().config())
+            None if ha_lab_text::stage::manager::has_owners(player.world().config())
                 && matches!(situation, Situation::NoMajority { .. } | Situation::NoSideHasMajority) =>
             {
                 None

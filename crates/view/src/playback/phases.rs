@@ -5,7 +5,7 @@ use ha_lab_sim::Event;
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::kubernetes::Note;
 use ha_lab_systems::ha::note;
-use ha_lab_text::caption::Step;
+use ha_lab_text::playback::caption::Step;
 
 /// Returns the middle of a step in the latest outage up to the playhead, if the run has got that far.
 pub fn time_of(player: &Player, step: Step) -> Option<SimTime> {

@@ -9,8 +9,9 @@ use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Scenario, parse, to_value};
 use ha_lab_systems::sort;
-use ha_lab_text::compare::{experiments, when_off};
-use ha_lab_text::{Lang, about, why};
+use ha_lab_text::analysis::why;
+use ha_lab_text::results::compare::{experiments, when_off};
+use ha_lab_text::{Lang, about};
 use serde_json::{Value, json};
 
 use crate::analysis::diagnosis::{Diagnosis, allowed, timeouts};

@@ -1,7 +1,8 @@
 //! The report of an import as lists and sentences, for the page, the terminal and Markdown.
 
 use ha_lab_import::{BalancerNote, DatabaseNote, Import, Note, Reason, ScopeNote};
-use ha_lab_text::{Lang, import as i18n};
+use ha_lab_text::Lang;
+use ha_lab_text::results::import as i18n;
 
 /// A titled table.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,7 +39,7 @@ pub fn lists(lang: Lang, import: &Import) -> [List; 3] {
 pub fn notes(lang: Lang, import: &Import) -> Vec<String> {
     let defect = |defect| {
         let (title, text) = (i18n::defects::title(lang, defect), i18n::defects::explanation(lang, defect));
-        ha_lab_text::review::labelled(lang, &title, &text)
+        ha_lab_text::analysis::review::labelled(lang, &title, &text)
     };
     import.defects.iter().map(defect).chain(other_notes(lang, import)).collect()
 }

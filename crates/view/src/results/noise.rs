@@ -5,7 +5,7 @@
 
 use ha_lab_engine::compare::{Metric, MetricValue, Row};
 use ha_lab_text::Lang;
-use ha_lab_text::compare::in_worlds;
+use ha_lab_text::results::compare::in_worlds;
 
 /// In a single run, durations that differ by less than this fraction are noise.
 const SINGLE_RUN_SHARE: f64 = 0.1;

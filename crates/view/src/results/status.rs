@@ -35,7 +35,8 @@ mod tests {
     use ha_lab_engine::scenario::{parse, preset};
     use ha_lab_systems::measure::Level;
     use ha_lab_systems::measure::{Degradation, ServiceStatus};
-    use ha_lab_text::{Lang, status};
+    use ha_lab_text::Lang;
+    use ha_lab_text::results::status;
     use serde_json::json;
 
     use super::*;

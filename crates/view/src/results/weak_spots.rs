@@ -6,7 +6,8 @@ use ha_lab_engine::snapshot::{Snapshot, ViewState};
 use ha_lab_sim::SimTime;
 use ha_lab_study::faults::{FaultRun, Outcome, Row, has_verdict, healthy, recovery_timeout_us, single_failures};
 use ha_lab_systems::ha::ingress::Ingress;
-use ha_lab_text::{Lang, Names, count, duration, faults as i18n, series};
+use ha_lab_text::results::{series, weak_spots as i18n};
+use ha_lab_text::{Lang, Names, count, duration};
 
 use crate::drawing::geometry::Point;
 use crate::stage::layout::{AreaKind, StageLayout};
@@ -32,7 +33,7 @@ pub fn cells(lang: Lang, row: &Row, scenario: &Scenario, names: &Names) -> Cells
     let (alike, all) = (row.runs().iter().filter(|run| run.outcome == worst.outcome).count(), row.runs().len());
     let mut outcome = i18n::outcome(lang, worst);
     if row.runs().iter().any(|run| run.limit_reached.is_some()) {
-        outcome = ha_lab_text::limit::marked(lang, &outcome);
+        outcome = ha_lab_text::playback::limit::marked(lang, &outcome);
     }
     let growing = |text: String, is_growing: bool| if is_growing { text + "+" } else { text };
     let is_known = worst.outcome != Outcome::Inconclusive;
@@ -126,8 +127,8 @@ pub fn summary(lang: Lang, rows: &[Row], scenario: &Scenario, names: &Names) -> 
     }
     lines.extend(series::overload(lang, scenario));
     let limit = rows.iter().flat_map(Row::runs).find_map(|run| run.limit_reached);
-    lines.extend(limit.map(|limit| ha_lab_text::limit::in_some_runs(lang, limit)));
-    lines.extend(ha_lab_text::evidence::summaries(lang, scenario));
+    lines.extend(limit.map(|limit| ha_lab_text::playback::limit::in_some_runs(lang, limit)));
+    lines.extend(ha_lab_text::guide::evidence::summaries(lang, scenario));
     lines
 }
 

@@ -7,7 +7,7 @@ use ha_lab_systems::ha::master_standby::DataNode;
 use ha_lab_systems::ha::message::{Brief, Kind, RequestId};
 use ha_lab_systems::ha::note::{Note, Outcome};
 use ha_lab_systems::ha::{Node, Part};
-use ha_lab_text::gist::Failure;
+use ha_lab_text::stage::gist::Failure;
 
 /// The most events that are searched for failures, and for the earlier steps of one request.
 const MAX_EVENTS: usize = 8_000;

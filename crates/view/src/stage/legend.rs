@@ -4,7 +4,8 @@ use ha_lab_engine::player::Player;
 use ha_lab_sim::{MachineId, Micros, World};
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Ha, Node};
-use ha_lab_text::{Lang, legend as say};
+use ha_lab_text::Lang;
+use ha_lab_text::stage::legend as say;
 
 use crate::stage::layout::StageLayout;
 use crate::stage::marks::Tint;

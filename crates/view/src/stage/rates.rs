@@ -7,7 +7,8 @@ use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::measure::{Calls, Level, Share, TierCounts};
-use ha_lab_text::{Lang, rates as say};
+use ha_lab_text::Lang;
+use ha_lab_text::stage::rates as say;
 
 /// The rate from which a second without any calls is unlikely to be chance.
 const NEVER_ZERO: u64 = 5;

@@ -5,7 +5,7 @@ use ha_lab_engine::player::{Flight, Pace};
 use ha_lab_sim::{Loss, MachineId};
 use ha_lab_systems::ha::message::{Brief, Kind};
 use ha_lab_systems::ha::script;
-use ha_lab_text::{gist, manager};
+use ha_lab_text::stage::{gist, manager};
 use litemap::LiteMap;
 
 use super::card::parts::widest;

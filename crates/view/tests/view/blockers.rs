@@ -4,9 +4,9 @@ use ha_lab_engine::explain::{Belief, Condition, ConditionKind, Explanation, Outa
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{parse, presets, read};
 use ha_lab_sim::{Micros, SimTime};
-use ha_lab_text::caption::Situation;
-use ha_lab_text::explain::explanation;
-use ha_lab_text::why::Wait;
+use ha_lab_text::analysis::why::Wait;
+use ha_lab_text::playback::caption::Situation;
+use ha_lab_text::playback::explain::explanation;
 use ha_lab_text::{Lang, Names};
 use ha_lab_view::analysis::diagnosis::Diagnosis;
 use ha_lab_view::playback::narration::Narration;

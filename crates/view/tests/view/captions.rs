@@ -6,7 +6,7 @@ use ha_lab_engine::scenario::{Scenario, parse, preset, presets, to_value};
 use ha_lab_sim::{MachineId, SimTime, Status};
 use ha_lab_systems::ha::Node;
 use ha_lab_systems::measure::Level;
-use ha_lab_text::caption::{Situation, Step};
+use ha_lab_text::playback::caption::{Situation, Step};
 use ha_lab_text::{Lang, Names};
 use ha_lab_view::playback::narration::Narration;
 

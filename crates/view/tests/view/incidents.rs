@@ -3,7 +3,7 @@
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, Scenario, Target, parse, preset, presets, read, read_event};
 use ha_lab_sim::SimTime;
-use ha_lab_text::caption::{Situation, Step};
+use ha_lab_text::playback::caption::{Situation, Step};
 use ha_lab_text::{Lang, Names, duration};
 use ha_lab_view::analysis::diagnosis::Diagnosis;
 use ha_lab_view::playback::narration::Narration;

@@ -11,7 +11,7 @@ use ha_lab_engine::scenario::{Action, Target, parse, presets};
 use ha_lab_sim::{Domain, Micros, Rng};
 use ha_lab_systems::ha::action::Menu;
 use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds};
-use ha_lab_text::caption::Situation;
+use ha_lab_text::playback::caption::Situation;
 use ha_lab_text::{Lang, Names, count};
 use ha_lab_view::playback::narration::Narration;
 use ha_lab_view::results::compare::alternatives;

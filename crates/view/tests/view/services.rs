@@ -8,7 +8,7 @@ use ha_lab_engine::why::{self, CauseKind};
 use ha_lab_sim::{Event, MachineId, SimTime};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::service;
-use ha_lab_text::explain::explanation;
+use ha_lab_text::playback::explain::explanation;
 use ha_lab_text::{Lang, Names};
 use ha_lab_view::analysis::diagnosis::Diagnosis;
 use ha_lab_view::forms::actions;

@@ -7,8 +7,9 @@ use ha_lab_study::choose::{
     DESIGNS, Design, FaultImpact, InjectedFault, LossTolerance, Product, Recommendation, Replication, Requirements,
     Shortfall, Verdict, sizings,
 };
-use ha_lab_text::evaluate::percent;
-use ha_lab_text::{calculator, choose as say};
+use ha_lab_text::calculator;
+use ha_lab_text::calculator::choose as say;
+use ha_lab_text::calculator::evaluate::percent;
 use ha_lab_theory::{Share, complement};
 use serde_json::{Value as Json, json};
 

@@ -309,7 +309,7 @@ fn print_answer(number: usize, step: &Step, result: &StepResult, out: &mut impl 
     let (Some(forecast), Some(outcome)) = (step.forecast(), &result.came) else { return Ok(()) };
     let label = if is_answered(step, result) { pick("answer", "答案") } else { outcome_label(false) };
     writeln!(out, "{}", step_heading(number, &i18n::clock(forecast.until.us())))?;
-    writeln!(out, "  {} {}", left(label, pick(6, 5)), i18n::forecast::answer(lang(), forecast.of, outcome))
+    writeln!(out, "  {} {}", left(label, pick(6, 5)), i18n::lesson::forecast::answer(lang(), forecast.of, outcome))
 }
 
 fn step_json(step: &Step, result: &StepResult) -> Json {
@@ -326,7 +326,7 @@ fn step_json(step: &Step, result: &StepResult) -> Json {
         report["answer"] = json!({
             "of": forecast.of.name(),
             "until_us": forecast.until.us(),
-            "found": i18n::forecast::answer(lang(), forecast.of, outcome),
+            "found": i18n::lesson::forecast::answer(lang(), forecast.of, outcome),
             "holds": is_answered(step, result),
         });
     }

@@ -87,7 +87,7 @@ pub fn execute(args: &Args) -> Result<ExitCode, Error> {
     let gif = record(&mut clip, &rasterizer)?;
     file.write(&gif)?;
     let [from, to] = <[SimTime; 2]>::from(clip.stretch()).map(|at| i18n::length(lang(), at.us()));
-    let (summary, size) = (clip.summary(lang()), i18n::clip::file_size(gif.len()));
+    let (summary, size) = (clip.summary(lang()), i18n::export::clip::file_size(gif.len()));
     let path = args.output.display();
     let report = tr!(
         "Wrote {path}: {from} to {to} of the run, {summary}, {size}.",

@@ -9,7 +9,8 @@ use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::SimTime;
 use ha_lab_study::comparison::{Comparison, FAULT_JITTER_US, RUNS, Range, SeedResult, SideResult};
 use ha_lab_systems::ha::Part;
-use ha_lab_text::{self as i18n, Names, compare as say};
+use ha_lab_text::results::compare as say;
+use ha_lab_text::{self as i18n, Names};
 use serde_json::{Value as Json, json};
 
 use crate::document::{Loaded, Source};

@@ -8,7 +8,8 @@ use ha_lab_study::evaluate::{
     parse_timestamp, parse_year,
 };
 use ha_lab_study::limits;
-use ha_lab_text::{calculator, evaluate as say};
+use ha_lab_text::calculator;
+use ha_lab_text::calculator::evaluate as say;
 use ha_lab_theory::explore::Budget;
 use serde_json::{Value as Json, json};
 

@@ -5,7 +5,8 @@ use std::process::ExitCode;
 
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_study::faults::{self, FaultRun, MAX_SEEDS, Row, SEEDS};
-use ha_lab_text::{Names, faults as i18n};
+use ha_lab_text::Names;
+use ha_lab_text::results::weak_spots as i18n;
 use ha_lab_view::results::weak_spots;
 use serde_json::{Value, json};
 

@@ -9,7 +9,8 @@ use std::process::ExitCode;
 use ha_lab_engine::scenario::{to_value, to_yaml};
 use ha_lab_import::limits::MAX_FILES;
 use ha_lab_import::{CountSource, Import, NodeCount, Options, Place};
-use ha_lab_text::{Lang, import as i18n};
+use ha_lab_text::Lang;
+use ha_lab_text::results::import as i18n;
 use ha_lab_view::results::import::{choices, lists, notes};
 use serde_json::{Value, json};
 

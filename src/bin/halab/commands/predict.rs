@@ -4,7 +4,8 @@ use std::io::Write;
 use std::process::ExitCode;
 
 use ha_lab_study::predict::{Prediction, Rates, utilization};
-use ha_lab_text::{Lang, series};
+use ha_lab_text::Lang;
+use ha_lab_text::results::series;
 use serde_json::json;
 
 use super::SCENARIO_HELP;

@@ -167,7 +167,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
 }
 
 fn years_label(years: u64) -> String {
-    i18n::years::years(lang(), years)
+    i18n::calculator::years::years(lang(), years)
 }
 
 fn no_results() -> Error {
@@ -223,7 +223,7 @@ fn model_of_scenario(args: &Args, scenario: &Scenario, name: &str, threads: usiz
         ));
     }
     if unrecovered > 0 {
-        let timeout = i18n::years::recovery_timeout(lang(), failover::timeout_us(scenario));
+        let timeout = i18n::calculator::years::recovery_timeout(lang(), failover::timeout_us(scenario));
         note(tr!(
             "after {unrecovered} of {} crashes the service was not back within {timeout}",
             "{} 次崩溃中有 {unrecovered} 次，服务在 {timeout}内没有恢复",
@@ -233,7 +233,7 @@ fn model_of_scenario(args: &Args, scenario: &Scenario, name: &str, threads: usiz
     let model = system_model_of(scenario, &measured, assumed);
     model.check().map_err(|error| Error::SystemModel { name: name.to_owned(), problems: error.text() })?;
     if assumed.all_fail {
-        i18n::series::notes(lang(), scenario).into_iter().for_each(note);
+        i18n::results::series::notes(lang(), scenario).into_iter().for_each(note);
     }
     note(if assumed.all_fail {
         tr!(

@@ -5,7 +5,8 @@ use std::io::{self, Write};
 use ha_lab_engine::explain::{Outage, Wait, WaitSamples};
 use ha_lab_engine::player::{Player, Session};
 use ha_lab_sim::{Origin, SimTime};
-use ha_lab_text::{self as i18n, status};
+use ha_lab_text as i18n;
+use ha_lab_text::results::status;
 use ha_lab_view::analysis::answer::{main_period, where_and_how};
 use ha_lab_view::results::breakdown::Breakdown;
 

@@ -72,7 +72,7 @@ impl Report<'_> {
         );
         writeln!(out, "{run}\n")?;
         for reached in self.recorder.reached_limits() {
-            row(out, pick("warning", "警告"), &i18n::limit::reached(lang(), reached, self.names))?;
+            row(out, pick("warning", "警告"), &i18n::playback::limit::reached(lang(), reached, self.names))?;
         }
         crate::evidence::print(self.scenario, out)?;
         status::print(self.recorder, self.scenario, self.until, out)?;

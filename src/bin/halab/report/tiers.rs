@@ -61,7 +61,7 @@ impl Tiers {
             let name = match tier {
                 Tier::LoadBalancers if layout.service.kubernetes_service.is_some() => "Service",
                 Tier::Apps if layout.is_on_kubernetes() => pick("Pods", "Pod"),
-                _ => i18n::tiers::tier(lang(), tier),
+                _ => i18n::stage::tiers::tier(lang(), tier),
             };
             TierResult { tier, name, machines, calls, errors }
         });
@@ -104,7 +104,7 @@ impl Tiers {
         ];
         let mut rows = vec![headings.map(str::to_owned)];
         rows.extend(self.results.iter().map(|result| {
-            let errors = result.errors.iter().map(|(why, count)| (i18n::tiers::failure(lang(), *why), *count));
+            let errors = result.errors.iter().map(|(why, count)| (i18n::stage::tiers::failure(lang(), *why), *count));
             [
                 result.name.to_owned(),
                 format!("{:.1}", self.per_second(result)),
@@ -129,7 +129,7 @@ impl Tiers {
             )?;
         }
         let fallbacks = by_count(
-            self.counts.fallbacks().map(|(kind, count)| (i18n::tiers::fallback(lang(), kind), count)).collect(),
+            self.counts.fallbacks().map(|(kind, count)| (i18n::stage::tiers::fallback(lang(), kind), count)).collect(),
         );
         if !fallbacks.is_empty() {
             let text = tr!("{fallbacks}; these count as served", "{fallbacks}；均计入成功的请求");

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use ha_lab_engine::causes::{Background, CausalAction, Harm, Repair};
 use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
-use ha_lab_text::why::causes as say;
+use ha_lab_text::analysis::why::causes as say;
 use ha_lab_view::analysis::answer::Answer;
 use ha_lab_view::analysis::diagnosis::{Offer, RunResult};
 use serde_json::{Value, json};

@@ -4,7 +4,8 @@ use std::convert::Infallible;
 
 use ha_lab_engine::explain::{Condition, conditions_at};
 use ha_lab_systems::measure::Level;
-use ha_lab_text::{announcement, condition, status};
+use ha_lab_text::results::status;
+use ha_lab_text::{announcement, condition};
 use yew::Html;
 
 use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};

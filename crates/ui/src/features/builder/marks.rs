@@ -2,7 +2,8 @@
 
 use ha_lab_engine::scenario::Target;
 use ha_lab_systems::ha::service::Tier;
-use ha_lab_text::{build as text, tiers};
+use ha_lab_text::edit::build as text;
+use ha_lab_text::stage::tiers;
 use ha_lab_view::drawing::geometry::Rect;
 use ha_lab_view::edit::build::{Step, machine_to_add, tiers_to_add};
 use ha_lab_view::stage::service::{Cell, ServiceStage};

@@ -2,7 +2,8 @@
 
 use ha_lab_engine::scenario::{Action, Scenario};
 use ha_lab_systems::ha::service::Tier;
-use ha_lab_text::{Lang, about, expected, location, should_be, tiers, unable_among};
+use ha_lab_text::stage::tiers;
+use ha_lab_text::{Lang, about, expected, location, should_be, unable_among};
 use ha_lab_view::edit::build::{Counter, Picker, Step, TierPanel};
 use ha_lab_view::forms::settings::{Draft, Field, field_of};
 use serde_json::Value;

@@ -5,7 +5,8 @@ use ha_lab_study::choose::{
     Verdict, sizings,
 };
 use ha_lab_study::predict::Rates;
-use ha_lab_text::{Label, calculator, choose as i18n};
+use ha_lab_text::calculator::choose as i18n;
+use ha_lab_text::{Label, calculator};
 use ha_lab_theory::explore::{Basis, Input};
 use ha_lab_view::calculator::{Calculator, Field};
 use yew::{Event, Html, html};

@@ -2,7 +2,8 @@
 
 use ha_lab_study::evaluate::{Alert, Column, DateOrder, Evaluation, EvaluationError, IncidentFile, Mean, Unit};
 use ha_lab_study::limits;
-use ha_lab_text::{Label, Lang, calculator, evaluate as i18n};
+use ha_lab_text::calculator::evaluate as i18n;
+use ha_lab_text::{Label, Lang, calculator};
 use ha_lab_theory::explore::{Architecture, Input};
 use ha_lab_typed::NoText;
 use ha_lab_view::calculator::evaluate::{DateField, Form};

@@ -1,7 +1,7 @@
 //! The controls that override how an incident list is read: its sheet, the role of each column, and formats.
 
 use ha_lab_study::evaluate::{Column, DateOrder, EvaluationError, Layout, Unit};
-use ha_lab_text::evaluate as i18n;
+use ha_lab_text::calculator::evaluate as i18n;
 use ha_lab_view::calculator::evaluate::Form;
 use yew::{Event, Html, InputEvent, html};
 

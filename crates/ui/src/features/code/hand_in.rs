@@ -68,7 +68,7 @@ impl Author {
         };
         html! {
             <>
-                <p>{ ha_lab_text::script::editor(lab.lang()).hand_in_explain }</p>
+                <p>{ ha_lab_text::stage::script::editor(lab.lang()).hand_in_explain }</p>
                 <div class="code-actions">{ field(0, "code-name", w.name) }{ field(1, "code-number", w.number) }</div>
                 if self.student().name.is_empty() {
                     <p class="fine">{ w.name_missing }</p>

@@ -17,7 +17,7 @@ use ha_lab_levels::{Check, Level, Replay, Report, system};
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::config::Decision;
 use ha_lab_systems::ha::script::Error;
-use ha_lab_text::script::editor as texts;
+use ha_lab_text::stage::script::editor as texts;
 use yew::Html;
 
 use self::workspace::Workspace;

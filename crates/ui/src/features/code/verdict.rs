@@ -2,7 +2,7 @@
 
 use ha_lab_levels::{Harm, Level, Replay, Report, text};
 use ha_lab_systems::ha::script;
-use ha_lab_text::script::{editor as texts, error, located};
+use ha_lab_text::stage::script::{editor as texts, error, located};
 use yew::{Html, html};
 
 use super::view::{button, prose};

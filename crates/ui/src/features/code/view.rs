@@ -2,7 +2,7 @@
 
 use ha_lab_levels::{Level, text};
 use ha_lab_text::Lang;
-use ha_lab_text::script::editor as texts;
+use ha_lab_text::stage::script::editor as texts;
 use yew::{Html, html};
 
 use super::hand_in::Delivery;

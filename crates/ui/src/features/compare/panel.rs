@@ -1,7 +1,8 @@
 //! The side panel of a comparison: the divergence, both runs' metrics, and the results for many seeds.
 
 use ha_lab_engine::compare::{Metric, MetricValue, Row, rows_of};
-use ha_lab_text::{clock, compare as i18n};
+use ha_lab_text::clock;
+use ha_lab_text::results::compare as i18n;
 use ha_lab_view::results::noise::is_significant;
 use yew::{Html, html};
 

@@ -4,7 +4,7 @@ use ha_lab_engine::compare::{Metric, MetricValue};
 use ha_lab_engine::player::Player;
 use ha_lab_study::comparison::{RUNS, Range, SeedResult, SideResult};
 use ha_lab_study::{MergedResults, Task};
-use ha_lab_text::compare as i18n;
+use ha_lab_text::results::compare as i18n;
 use ha_lab_view::drawing::fixed::fixed;
 use ha_lab_view::results::compare::histogram;
 use ha_lab_view::results::noise;
@@ -104,7 +104,7 @@ pub fn view(runs: &SeedRuns, lab: &Lab, link: &Link<Msg>) -> Html {
                     onclick={on(link, Msg::StartSeeds)}>{ t.play_worlds }</button>
             }
             if let Some(error) = &runs.error { { progress::error(lab, error) } }
-            if let Some(warning) = ha_lab_text::limit::first_in_runs(lab.lang(), &limits) { <p class="fine">{ warning }</p> }
+            if let Some(warning) = ha_lab_text::playback::limit::first_in_runs(lab.lang(), &limits) { <p class="fine">{ warning }</p> }
             if done > 0 { { for METRICS.iter().filter_map(|(metric, read)| distribution(lab, &runs.results, *metric, *read)) } }
         </section>
     }

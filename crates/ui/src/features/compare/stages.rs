@@ -1,7 +1,7 @@
 //! The two stages of a comparison, each with its run's summary.
 
-use ha_lab_text::compare as i18n;
-use ha_lab_text::why::causes;
+use ha_lab_text::analysis::why::causes;
+use ha_lab_text::results::compare as i18n;
 use ha_lab_view::results::compare::changes;
 use yew::{Callback, Html, html};
 

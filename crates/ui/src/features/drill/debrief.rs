@@ -64,7 +64,7 @@ pub fn view(
     let axis = Axis { lang, seconds, alert_s, journal: &[], cursor, link };
     let title = author.map_or_else(
         || w.debrief.to_owned(),
-        |(author, _)| text::labelled(lang, w.hand_in_of, &ha_lab_text::homework::student(lang, author)),
+        |(author, _)| text::labelled(lang, w.hand_in_of, &ha_lab_text::lesson::homework::student(lang, author)),
     );
     let markdown = text::postmortem(lang, debrief);
     let save = Effect::Download(
@@ -94,7 +94,7 @@ pub fn view(
     if ends_course {
         let summary = Effect::Publish(Event::LessonChosen(ha_lab_view::lesson::SUMMARY, 0));
         buttons.push(
-            button("drill-to-summary", "primary", ha_lab_text::task::texts(lang).to_summary)
+            button("drill-to-summary", "primary", ha_lab_text::lesson::task::texts(lang).to_summary)
                 .html(&link.effects, summary),
         );
     }

@@ -7,7 +7,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use ha_lab_engine::player::Flight;
-use ha_lab_text::by_hand::drop_message;
+use ha_lab_text::stage::by_hand::drop_message;
 use ha_lab_view::drawing::fixed::fixed;
 use ha_lab_view::drawing::geometry::Point;
 use ha_lab_view::stage::messages;

@@ -1,7 +1,9 @@
 //! The page of a small frame: the title and description, the stage with its caption, the timeline and the playback bar.
 
 use ha_lab_systems::measure::Losses;
-use ha_lab_text::{clock, embed as say, status, text, times, unbroken};
+use ha_lab_text::export::embed as say;
+use ha_lab_text::results::status;
+use ha_lab_text::{clock, text, times, unbroken};
 use ha_lab_view::export::embed::stage_height;
 use yew::{Html, MouseEvent, html};
 

@@ -127,7 +127,7 @@ impl Host {
         let status = recorder.status(now);
         let level = status.map_or("not_measured", |status| status.level.name());
         let degraded = status.filter(|status| status.level == Level::Degraded);
-        let percent = degraded.map(|status| i18n::status::whole_percent(status.share));
+        let percent = degraded.map(|status| i18n::results::status::whole_percent(status.share));
         if self.status.replace((level, percent)) != Some((level, percent)) {
             let since_s = status.map(|status| seconds(status.since));
             let availability = recorder.run_availability(now).map(|share| (share.fraction() * 1e5).floor() / 1e3);

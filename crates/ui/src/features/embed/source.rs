@@ -3,7 +3,8 @@
 use ha_lab_engine::scenario::{self, Scenario, Warning, closest, presets};
 use ha_lab_engine::snapshot::{Snapshot, SnapshotError};
 use ha_lab_sim::SimTime;
-use ha_lab_text::{Lang, embed as say, no_moment, read_error, warning_with_line};
+use ha_lab_text::export::embed as say;
+use ha_lab_text::{Lang, no_moment, read_error, warning_with_line};
 use ha_lab_view::export::{control, embed};
 use serde_json::Value;
 

@@ -7,7 +7,7 @@ mod page_tests;
 
 use ha_lab_engine::explain::{Explanation, Outlook};
 use ha_lab_engine::player::Player;
-use ha_lab_text::explain::explanation;
+use ha_lab_text::playback::explain::explanation;
 use ha_lab_text::{Lang, Names, unbroken};
 use yew::{Html, html};
 

@@ -92,7 +92,7 @@ fn menu_items(lab: &Lab, machine: MachineId, link: &Link<Msg>) -> Option<Html> {
     let world = lab.player().world();
     let fire_timer = timer_to_fire(world.machine(machine)).map(|timer| {
         let action = Action::FireTimer { on: Target::of(lab.player().run().layout(), machine) };
-        ("fire-timer", (ha_lab_text::by_hand::fire_timer(lab.lang(), timer), action))
+        ("fire-timer", (ha_lab_text::stage::by_hand::fire_timer(lab.lang(), timer), action))
     });
     let shortcuts = actions::shortcuts(world, machine, lab.lang()).into_iter().map(|item| ("menu-shortcut", item));
     let item = |(test_id, (text, action)): (&str, (String, Action))| {

@@ -1,6 +1,6 @@
 //! The dialog with the lab's version, and the licences of the lab and its libraries.
 
-use ha_lab_text::about;
+use ha_lab_text::guide::about;
 use yew::{AttrValue, Html, html};
 
 use crate::browser::{self, texts};

@@ -65,7 +65,7 @@ fn help(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let t = lab.lang().texts();
     let w = lab.lang().guide();
     // With Details, the header has no menu.
-    let title = ha_lab_text::about::title(lab.lang());
+    let title = ha_lab_text::guide::about::title(lab.lang());
     let about = Button { test_id: "about".into(), text: &title, ..Button::default() };
     html! {
         <div class="body" tabindex="0">

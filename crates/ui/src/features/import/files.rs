@@ -2,7 +2,9 @@
 
 use ha_lab_import::limits::{MAX_FILE_BYTES, MAX_FILES, MAX_FOLDER_BYTES, MAX_FOLDER_FILES};
 use ha_lab_import::{File, ImportError, Problem, folder, recognize};
-use ha_lab_text::{Lang, import, import_dialog, no_text};
+use ha_lab_text::forms::import_dialog;
+use ha_lab_text::results::import;
+use ha_lab_text::{Lang, no_text};
 use ha_lab_typed::NoText;
 use yew::Callback;
 

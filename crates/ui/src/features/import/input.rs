@@ -1,6 +1,6 @@
 //! What the user gives to an import: files, folders and pasted text.
 
-use ha_lab_text::import_dialog;
+use ha_lab_text::forms::import_dialog;
 use web_sys::HtmlTextAreaElement;
 use yew::{Event, Html, InputEvent, TargetCast as _, html};
 

@@ -1,8 +1,8 @@
 //! The sections of the review, for the dialog and for printing.
 
 use ha_lab_import::Defect;
-use ha_lab_text::import::defects;
-use ha_lab_text::import_dialog::labelled;
+use ha_lab_text::forms::import_dialog::labelled;
+use ha_lab_text::results::import::defects;
 use ha_lab_text::unbroken;
 use ha_lab_view::analysis::review::{Card, card, disruption, question, summary};
 use ha_lab_view::results::import::{List, choices, lists, other_notes};
@@ -25,7 +25,7 @@ pub fn interactive(
 ) -> Html {
     let folded = |title: String, content: Html| html! { <details><summary>{ title }</summary>{ content }</details> };
     let list = |list: &List| {
-        folded(ha_lab_text::import_dialog::counted(lab.lang(), list.title, list.rows.len()), table(list, lab))
+        folded(ha_lab_text::forms::import_dialog::counted(lab.lang(), list.title, list.rows.len()), table(list, lab))
     };
     html! {
         <>

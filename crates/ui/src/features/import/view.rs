@@ -1,7 +1,7 @@
 //! The dialog: the files, their errors or their review, and the footer.
 
 use ha_lab_import::{ImportError, Problem};
-use ha_lab_text::import;
+use ha_lab_text::results::import;
 use yew::{Html, html};
 
 use super::review::Reviewed;

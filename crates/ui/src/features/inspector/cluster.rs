@@ -5,7 +5,8 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::manager::Member;
 use ha_lab_systems::ha::manager::registry::{Registry, Shard};
 use ha_lab_systems::ha::shards::{Gateway, Worker};
-use ha_lab_text::{cluster as i18n, node_name};
+use ha_lab_text::node_name;
+use ha_lab_text::stage::cluster as i18n;
 use ha_lab_view::stage::card::cluster::{self, ShardView, claim, routes, session_time_left, workers};
 use yew::{Callback, Html, html};
 

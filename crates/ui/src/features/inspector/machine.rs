@@ -8,7 +8,8 @@ use ha_lab_systems::ha::master_standby::DataNode;
 use ha_lab_systems::ha::message::{OpKind, Timer};
 use ha_lab_systems::sort;
 use ha_lab_text::{
-    Terminology, clock, duration, event, progress, role, sentinel_facts, status, term_heading, timer_among, variables,
+    Terminology, clock, duration, event, machine_status, progress, role, sentinel_facts, term_heading, timer_among,
+    variables,
 };
 use ha_lab_view::drawing::fixed::{tenths, whole};
 use ha_lab_view::inspector::selection::{just_now, last_change};
@@ -48,7 +49,7 @@ pub(super) fn drawing(lab: &Lab, machine: &StateMachine, is_first: bool) -> Html
     let t = lab.lang().texts();
     let StateMachine { diagram, here, last, .. } = machine;
     let name = |state: State| machine.name(lab.lang(), state);
-    let state = || status(lab.lang(), lab.player().world().machine(lab.selected()).status());
+    let state = || machine_status(lab.lang(), lab.player().world().machine(lab.selected()).status());
     let label = here.map_or_else(state, name);
     let event = just_now(lab.player(), lab.highlight().event)
         .filter(|recorded| recorded.event.machine() == Some(lab.selected()));
@@ -132,7 +133,8 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
         layout.data_index(lab.selected()).is_some() && world.config().shape().stores_data && !lab.has_shards();
     let local = machine.local(lab.player().now());
     let yes_or_no = |is_true: bool| if is_true { t.yes } else { t.no }.to_owned();
-    let mut facts: Vec<(&'static str, String)> = vec![(t.status, status(lab.lang(), machine.status()).to_owned())];
+    let mut facts: Vec<(&'static str, String)> =
+        vec![(t.status, machine_status(lab.lang(), machine.status()).to_owned())];
     if let Some(process) =
         machine.process().filter(|process| process.epoch() > 0 && !has_revision(process) && !lab.has_script())
     {

@@ -1,7 +1,7 @@
 //! The messages of the selected machine.
 
 use ha_lab_sim::{Event, MachineId, Status};
-use ha_lab_text::by_hand::drop_message;
+use ha_lab_text::stage::by_hand::drop_message;
 use ha_lab_text::{clock, duration, event, message_between};
 use ha_lab_view::stage::card::node::is_probe_message;
 use yew::{Html, html};

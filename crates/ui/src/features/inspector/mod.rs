@@ -13,7 +13,8 @@ mod service;
 
 use ha_lab_engine::lesson::Panel;
 use ha_lab_systems::ha::Part;
-use ha_lab_text::{only, tier_facts};
+use ha_lab_text::inspector::tier_facts;
+use ha_lab_text::only;
 use yew::{Callback, Html, html};
 
 use self::log::{Filter, Log, rows};

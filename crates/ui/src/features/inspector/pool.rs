@@ -3,7 +3,7 @@
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::pool::WINDOW;
 use ha_lab_systems::ha::pool::inspect::{Load, balancers, load, options};
-use ha_lab_text::pool;
+use ha_lab_text::stage::pool;
 use ha_lab_view::stage::card::pool::workers;
 
 use crate::core::Lab;

@@ -4,7 +4,7 @@ use ha_lab_engine::explain::{Code, code_at, oldest_write_of, why_not_master};
 use ha_lab_sim as sim;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_text::Terminology;
-use ha_lab_text::explain::{guard, obstacle, waiting};
+use ha_lab_text::playback::explain::{guard, obstacle, waiting};
 use yew::{Component, Context, Html, Properties, html};
 
 use crate::core::Lab;

@@ -1,6 +1,6 @@
 //! The inspector's sections for a machine of a service: its circuit breakers, its backends and its calls.
 
-use ha_lab_text::tier_facts::{breaker_activity, breaker_heading, texts};
+use ha_lab_text::inspector::tier_facts::{breaker_activity, breaker_heading, texts};
 use ha_lab_view::inspector::state_machine::StateMachine;
 use ha_lab_view::inspector::tier_facts::MachineFacts;
 use yew::{Html, html};

@@ -50,7 +50,7 @@ impl Feature for Menus {
             Menu::Machine(machine) => (lab.names().heading(lab.lang(), machine), slots.all(Slot::MachineMenu(machine))),
             Menu::Build => supplied(lab.lang().build().build),
             Menu::AddTier => supplied(lab.lang().build().add_tier),
-            Menu::Tier(tier) => supplied(ha_lab_text::tiers::tier(lab.lang(), tier)),
+            Menu::Tier(tier) => supplied(ha_lab_text::stage::tiers::tier(lab.lang(), tier)),
             Menu::Zone(zone) => supplied(&lab.names().zone(lab.lang(), zone)),
         };
         let close = link.effects.clone();
@@ -72,7 +72,7 @@ impl Feature for Menus {
 }
 
 fn main_items(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
-    let (t, about) = (lab.lang().texts(), ha_lab_text::about::title(lab.lang()));
+    let (t, about) = (lab.lang().texts(), ha_lab_text::guide::about::title(lab.lang()));
     let item = |test_id: &str, text, effect| {
         Button { test_id: test_id.to_owned(), text, ..Button::default() }.html(effects, effect)
     };

@@ -3,7 +3,8 @@
 use ha_lab_engine::causes::HarmKind;
 use ha_lab_engine::explain::{Outage, main_incident};
 use ha_lab_systems::measure::ServiceIncident;
-use ha_lab_text::{cause, clock, duration, parts, status};
+use ha_lab_text::results::status;
+use ha_lab_text::{cause, clock, duration, parts};
 use ha_lab_view::drawing::fixed::fixed;
 use ha_lab_view::results::breakdown::Breakdown;
 use ha_lab_view::results::metrics::{self, aligned};

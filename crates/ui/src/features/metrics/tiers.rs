@@ -1,7 +1,10 @@
 //! The load, errors and latency of each tier of a service.
 
 use ha_lab_systems::measure::Metrics;
-use ha_lab_text::{count, status, tier_facts, tiers};
+use ha_lab_text::count;
+use ha_lab_text::inspector::tier_facts;
+use ha_lab_text::results::status;
+use ha_lab_text::stage::tiers;
 use ha_lab_view::inspector::tier_facts::tier_rows;
 use yew::{Html, html};
 

@@ -2,7 +2,8 @@
 
 use ha_lab_sim::Micros;
 use ha_lab_systems::measure::{Metrics, Response};
-use ha_lab_text::{Label, count, duration, length, slowest, status};
+use ha_lab_text::results::status;
+use ha_lab_text::{Label, count, duration, length, slowest};
 use ha_lab_view::results::status::served_share;
 use yew::{Html, html};
 

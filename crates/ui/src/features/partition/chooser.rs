@@ -1,7 +1,7 @@
 //! The dialog in which the user chooses the two sides of a partition.
 
 use ha_lab_sim::MachineId;
-use ha_lab_text::partition::move_to;
+use ha_lab_text::stage::partition::move_to;
 use ha_lab_view::stage::partition::Heading;
 use yew::{Html, html};
 

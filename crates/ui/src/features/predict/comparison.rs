@@ -4,8 +4,9 @@ use std::rc::Rc;
 
 use ha_lab_sim::Micros;
 use ha_lab_study::predict::{Assumption, CheckedAssumption, Observed, Prediction, Step, Verdict, Z_95};
-use ha_lab_text::predict::{a_year, assumption, breach, conclusion, few, part, phase, reckoned, verdict};
-use ha_lab_text::{duration, percent, series};
+use ha_lab_text::results::predict::{a_year, assumption, breach, conclusion, few, part, phase, reckoned, verdict};
+use ha_lab_text::results::series;
+use ha_lab_text::{duration, percent};
 use ha_lab_view::drawing::fixed::fixed;
 use yew::{Callback, Html, html};
 

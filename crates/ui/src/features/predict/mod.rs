@@ -9,7 +9,7 @@ use std::cell::OnceCell;
 use std::rc::Rc;
 
 use ha_lab_study::predict::Prediction;
-use ha_lab_text::script::no_formula;
+use ha_lab_text::stage::script::no_formula;
 use ha_lab_view::forms::outage_interval::OutageInterval;
 use yew::{Html, html};
 

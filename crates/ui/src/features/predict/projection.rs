@@ -2,7 +2,7 @@
 
 use ha_lab_sim::Micros;
 use ha_lab_text::cost;
-use ha_lab_text::predict::once_wrong;
+use ha_lab_text::results::predict::once_wrong;
 use ha_lab_view::forms::outage_interval::{IntervalUnit, OutageInterval};
 use ha_lab_view::results::metrics::nines_of;
 use yew::{Event, Html, InputEvent, html};

@@ -1,8 +1,7 @@
 //! The built-in scenarios: a featured dozen with pictures, and all of them grouped by question.
 
 use ha_lab_engine::scenario::{Scenario, presets};
-use ha_lab_text::guide::{level, minutes};
-use ha_lab_text::search;
+use ha_lab_text::guide::{level, minutes, site_search};
 use ha_lab_view::edit::blank_scenario;
 use ha_lab_view::guide::thumbnail::FEATURED;
 use ha_lab_view::guide::{CatalogEntry, catalog_entry, minutes as minutes_of, questions};
@@ -20,9 +19,9 @@ use crate::widgets::text::localized;
 pub fn view(state: &Scenarios, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
     let (lang, effects) = (lab.lang(), &link.effects);
     let text = if state.shows_all {
-        search::texts(lang).featured.to_owned()
+        site_search::texts(lang).featured.to_owned()
     } else {
-        search::all_scenarios(lang, presets().len())
+        site_search::all_scenarios(lang, presets().len())
     };
     let toggle = Button { test_id: "all-scenarios".into(), class: "w-all", text: &text, ..Button::default() };
     html! {

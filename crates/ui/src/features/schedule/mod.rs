@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use ha_lab_engine::scenario::ScheduleEntry;
 use ha_lab_systems::ha::Impact;
-use ha_lab_text::by_hand::{and_more, scheduled_at};
+use ha_lab_text::stage::by_hand::{and_more, scheduled_at};
 use ha_lab_text::{action_among, action_label};
 use ha_lab_view::drawing::fixed::fixed;
 use ha_lab_view::export::figure::{TextStyle, width};

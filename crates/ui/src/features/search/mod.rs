@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ha_lab_engine::scenario::{presets, read};
-use ha_lab_text::search::{ResultKind, opens, texts};
+use ha_lab_text::guide::site_search::{ResultKind, opens, texts};
 use ha_lab_view::guide::site_search::{Destination, Entry, SiteSearch, files};
 use ha_lab_view::lesson::either;
 use yew::{Html, html};

@@ -1,7 +1,8 @@
 //! The settings dialog: its pages, and the problems that are not shown at a field.
 
 use ha_lab_engine::scenario::Problem;
-use ha_lab_text::{Lang, about, expected, products};
+use ha_lab_text::forms::products;
+use ha_lab_text::{Lang, about, expected};
 use ha_lab_view::forms::settings::{self, Draft, Field, Page, field_of};
 use serde_json::Value;
 use web_sys::HtmlTextAreaElement;

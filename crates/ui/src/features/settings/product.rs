@@ -1,8 +1,8 @@
 //! The top of the first page: the choice of a product, and its settings under its own names.
 
 use ha_lab_engine::scenario::products::{Product, Unit, products};
-use ha_lab_text::evidence;
-use ha_lab_text::products as text;
+use ha_lab_text::forms::products as text;
+use ha_lab_text::guide::evidence;
 use ha_lab_view::forms::settings::{Draft, ProductField};
 use yew::{Event, Html, InputEvent, html};
 

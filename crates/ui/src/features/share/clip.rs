@@ -5,7 +5,8 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use ha_lab_sim::SimTime;
-use ha_lab_text::{clip as say, length};
+use ha_lab_text::export::clip as say;
+use ha_lab_text::length;
 use ha_lab_view::export::figure::Palette;
 use ha_lab_view::export::figure::clip::{Clip, ClipError, ClipOptions, ClipPlanner};
 use ha_lab_view::export::file_name;

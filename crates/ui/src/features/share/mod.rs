@@ -250,7 +250,7 @@ fn pictures(state: &Share, lab: &Lab, link: &Link<Msg>) -> Html {
         <div class="figures">
             <div class="choices" role="group" aria-label={lab.lang().share().figure}>
                 { for figures }
-                { choice("clip", ha_lab_text::clip::texts(lab.lang()).animation, state.clip.is_some(), Msg::ShowClip) }
+                { choice("clip", ha_lab_text::export::clip::texts(lab.lang()).animation, state.clip.is_some(), Msg::ShowClip) }
             </div>
             if let Some(clip) = &state.clip { { clip.view(lab, &link.reform(Msg::Clip)) } } else { { figure(state, lab, link) } }
         </div>

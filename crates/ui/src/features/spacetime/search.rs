@@ -1,6 +1,6 @@
 //! The search field: building a query from suggested filters, and stepping through the matches.
 
-use ha_lab_text::spacetime::finds;
+use ha_lab_text::inspector::spacetime::finds;
 use ha_lab_view::inspector::spacetime::{Suggestion, piece};
 use yew::{Callback, FocusEvent, Html, InputEvent, KeyboardEvent, PointerEvent, TargetCast as _, html};
 

@@ -1,6 +1,6 @@
 //! The elements around the canvas: the view switch, the toolbar, the lane headers and the legend.
 
-use ha_lab_text::spacetime::in_sight;
+use ha_lab_text::inspector::spacetime::in_sight;
 use ha_lab_text::{clock, event};
 use ha_lab_view::drawing::fixed::whole;
 use ha_lab_view::inspector::spacetime::{Category, Spacetime, Spacing, colour, family};

@@ -1,7 +1,8 @@
 //! The caption above the picture, and below it the steps of a failover or a line about the scenario.
 
 use ha_lab_engine::snapshot::base_preset;
-use ha_lab_text::{manager, text, unbroken};
+use ha_lab_text::stage::manager;
+use ha_lab_text::{text, unbroken};
 use ha_lab_view::playback::narration::{Narration, Progress};
 use ha_lab_view::playback::phases;
 use yew::{Callback, Html, html};
@@ -19,7 +20,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let introduction = if is_blank && !lab.player().scenario().is_service() {
         text!(lab.lang(), hint_add)
     } else if lab.has_script() {
-        ha_lab_text::script::tagline(lab.lang())
+        ha_lab_text::stage::script::tagline(lab.lang())
     } else if lab.player().scenario().kubernetes().is_some() {
         lab.lang().kubernetes().tagline
     } else if lab.player().scenario().network.geography.is_some() {

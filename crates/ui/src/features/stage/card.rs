@@ -2,7 +2,8 @@
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Part;
-use ha_lab_text::{kubernetes, node_name, unbroken};
+use ha_lab_text::stage::kubernetes;
+use ha_lab_text::{node_name, unbroken};
 use ha_lab_view::drawing::fixed::tenths;
 use ha_lab_view::drawing::geometry::Rect;
 use ha_lab_view::export::figure::TextStyle;

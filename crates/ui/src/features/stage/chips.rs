@@ -5,7 +5,8 @@ use ha_lab_systems::ha::config::{Decision, ReplicationMode};
 use ha_lab_systems::ha::manager::{EnsembleConfig, Protocol, Reads};
 use ha_lab_systems::ha::pool::inspect::options;
 use ha_lab_systems::ha::shape::Masters;
-use ha_lab_text::{cluster as i18n, option_name};
+use ha_lab_text::option_name;
+use ha_lab_text::stage::cluster as i18n;
 use ha_lab_view::forms::settings;
 use ha_lab_view::stage::card::cluster::survives;
 use ha_lab_view::stage::router_name;
@@ -40,7 +41,7 @@ pub fn chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
             return chip(
                 effects,
                 option_name!(lang, decision),
-                ha_lab_text::script::name(lang),
+                ha_lab_text::stage::script::name(lang),
                 settings::Page::System,
             );
         }

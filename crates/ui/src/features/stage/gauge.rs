@@ -1,7 +1,7 @@
 //! The graphics on a card: a timer, votes, a meter or shards.
 
 use ha_lab_sim::MachineId;
-use ha_lab_text::cluster as i18n;
+use ha_lab_text::stage::cluster as i18n;
 use ha_lab_view::drawing::geometry::Rect;
 use ha_lab_view::stage::Gauge;
 use ha_lab_view::stage::card::cluster::{ShardView, shard_labels};

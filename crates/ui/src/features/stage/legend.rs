@@ -26,7 +26,7 @@ pub fn view(lab: &Lab) -> Html {
     let managed = config.shape().is_managed() && !is_brief;
     let w = lab.lang().cluster_texts();
     let diamond = html! { <path d="M0-6.500L6.500 0 0 6.500-6.500 0z" fill="var(--vote)" /> };
-    let of_script = ha_lab_text::script::name(lab.lang());
+    let of_script = ha_lab_text::stage::script::name(lab.lang());
     html! {
         <>
             if lab.details() || config.clients.mean_gap_us.is_some() {

@@ -1,6 +1,6 @@
 //! The manager's box. Its members are cards like any other.
 
-use ha_lab_text::manager::texts;
+use ha_lab_text::stage::manager::texts;
 use ha_lab_view::stage::manager::product;
 use yew::{Callback, Html, html};
 

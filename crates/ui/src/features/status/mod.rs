@@ -4,7 +4,8 @@ use std::convert::Infallible;
 
 use ha_lab_engine::causes::{Harm, HarmKind};
 use ha_lab_systems::measure::Level;
-use ha_lab_text::{count, nines, status};
+use ha_lab_text::results::status;
+use ha_lab_text::{count, nines};
 use ha_lab_view::data;
 use ha_lab_view::drawing::fixed::whole;
 use ha_lab_view::results::metrics;

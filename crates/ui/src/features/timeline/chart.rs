@@ -4,7 +4,7 @@ use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::service::Fallbacks;
 use ha_lab_systems::measure::{Level, ServiceIncident};
 use ha_lab_systems::sort;
-use ha_lab_text::status;
+use ha_lab_text::results::status;
 use ha_lab_view::drawing::fixed::whole;
 use ha_lab_view::export::figure::{self, TextStyle};
 use ha_lab_view::stage::rates::{self, RateLabel};
@@ -167,7 +167,7 @@ fn incident_title(lab: &Lab, incident: &ServiceIncident) -> String {
         let outages = lab.player().explored_metrics_recorder().outages_of(*incident);
         let shards = sort::distinct(outages.map(|(_, outage)| outage.shard));
         if !shards.is_empty() {
-            title = format!("{title} · {}", ha_lab_text::cluster::shards(lab.lang(), &shards));
+            title = format!("{title} · {}", ha_lab_text::stage::cluster::shards(lab.lang(), &shards));
         }
     }
     title

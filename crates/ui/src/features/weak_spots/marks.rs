@@ -1,6 +1,6 @@
 //! The badges that mark weak spots on the stage.
 
-use ha_lab_text::faults::subject;
+use ha_lab_text::results::weak_spots::subject;
 use ha_lab_view::drawing::fixed::whole;
 use ha_lab_view::results::weak_spots::{WeakSpot, weak_spots};
 use yew::{Html, html};

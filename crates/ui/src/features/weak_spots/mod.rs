@@ -123,7 +123,7 @@ impl WeakSpots {
         let (fault, scenario) = self.opened.as_ref().filter(|_| self.is_replaying)?;
         let search = self.search.as_ref()?;
         let run = search.row(fault)?.runs().iter().find(|run| run.seed == scenario.seed)?;
-        let result = ha_lab_text::faults::outcome(lab.lang(), run);
+        let result = ha_lab_text::results::weak_spots::outcome(lab.lang(), run);
         Some(way_back("weak-spots", lab.lang().faults().back, result, link, Msg::Back))
     }
 }

@@ -1,7 +1,7 @@
 //! The dialog: the summary, the table of failures, and the progress.
 
 use ha_lab_engine::scenario::Action;
-use ha_lab_text::faults as i18n;
+use ha_lab_text::results::weak_spots as i18n;
 use yew::{Html, html};
 
 use super::Msg;

@@ -58,7 +58,7 @@ impl Feature for AnswerPanel {
             }
             Msg::ReplayWithout(index) => match answer.replay_without(lab.player(), &answer.needed()[index]) {
                 Some(runs) => vec![Effect::CompareReplays(Box::new(runs))],
-                None => vec![Effect::Notify(ha_lab_text::why::causes::texts(lab.lang()).no_replay.into())],
+                None => vec![Effect::Notify(ha_lab_text::analysis::why::causes::texts(lab.lang()).no_replay.into())],
             },
             Msg::Repair(index) => {
                 answer.repairs.unwrap_or_default().swap_remove(index).actions.into_iter().map(Effect::Act).collect()

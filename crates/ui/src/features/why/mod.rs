@@ -9,7 +9,7 @@ use std::convert::Infallible;
 
 use ha_lab_engine::why::Cause;
 use ha_lab_sim::MachineId;
-use ha_lab_text::why::{let_go, why};
+use ha_lab_text::analysis::why::{let_go, why};
 use ha_lab_text::{clock, unbroken};
 use ha_lab_view::drawing::fixed::{fixed, tenths, whole};
 use ha_lab_view::inspector::selection::place;
@@ -103,7 +103,8 @@ fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
 
 /// Renders one cause. The whole row is clickable, but only the time is a `<button>`, because a button can't contain term links.
 fn row(lab: &Lab, cause: &Cause, icon: Option<Icon>, effects: &Callback<Effect>) -> Html {
-    let (time, text) = (clock(cause.at.us()), unbroken(&ha_lab_text::why::link(lab.lang(), cause, lab.names())));
+    let (time, text) =
+        (clock(cause.at.us()), unbroken(&ha_lab_text::analysis::why::link(lab.lang(), cause, lab.names())));
     let label = format!("{time} {text}");
     html! {
         <span class="led" aria-current={(lab.highlight().event == Some(cause.order)).then_some("true")}

@@ -11,7 +11,7 @@ mod study;
 mod view;
 
 use ha_lab_study::predict::Prediction;
-use ha_lab_text::script::no_formula;
+use ha_lab_text::stage::script::no_formula;
 use yew::{Callback, Html, html};
 
 use self::study::Study;

@@ -7,7 +7,8 @@ use ha_lab_study::projection::{
     ReliabilityAssumptions, Shape, dependencies, replay, shape, system_model_of, voting_witness,
 };
 use ha_lab_study::{MergedResults, Task};
-use ha_lab_text::{Lang, SystemRoles, years as i18n};
+use ha_lab_text::calculator::years as i18n;
+use ha_lab_text::{Lang, SystemRoles};
 use ha_lab_typed as typed;
 use ha_lab_typed::Quantity;
 use yew::Callback;

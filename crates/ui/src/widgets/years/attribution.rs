@@ -2,7 +2,8 @@
 
 use ha_lab_study::years::{Diagram, DiagramReport};
 use ha_lab_systems::sort;
-use ha_lab_text::{calculator, years as i18n};
+use ha_lab_text::calculator;
+use ha_lab_text::calculator::years as i18n;
 use ha_lab_theory::blocks::{Answer, Block};
 use ha_lab_theory::explore::Cause;
 use ha_lab_view::drawing::chart::{Cell, bars};

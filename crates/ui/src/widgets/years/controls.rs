@@ -1,6 +1,6 @@
 //! The controls of a simulation of years, and its progress.
 
-use ha_lab_text::years as i18n;
+use ha_lab_text::calculator::years as i18n;
 use yew::{Callback, Event, Html, InputEvent, html};
 
 use super::{YEAR_COUNTS, Years, YearsMsg};

@@ -3,7 +3,8 @@
 
 use ha_lab_study::projection::NEVER;
 use ha_lab_study::years::{Cause, Serving};
-use ha_lab_text::{calculator, count, years as i18n};
+use ha_lab_text::calculator::years as i18n;
+use ha_lab_text::{calculator, count};
 use ha_lab_view::drawing::chart::{Cell, Column, Kind, Scale, band, bars, columns, labels, line};
 use ha_lab_view::drawing::fixed::tenths;
 use yew::{Html, html};

@@ -16,9 +16,11 @@ use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::product::Hold;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::measure::{DataLoss, Operation, OperationState};
-use ha_lab_text::caption::{Caption, Impact};
-use ha_lab_text::why::account::{self as say, LostBy};
-use ha_lab_text::{Lang, Names, explain, why};
+use ha_lab_text::analysis::why;
+use ha_lab_text::analysis::why::account::{self as say, LostBy};
+use ha_lab_text::playback::caption::{Caption, Impact};
+use ha_lab_text::playback::explain;
+use ha_lab_text::{Lang, Names};
 
 /// How long before a loss the event may be that lost the writes.
 const LOSS_US: Micros = 60_000_000;

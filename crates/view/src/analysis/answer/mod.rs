@@ -15,8 +15,8 @@ use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Scenario, Text};
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::sort;
-use ha_lab_text::why::account::{incident_duration, longest_phase, title};
-use ha_lab_text::why::causes as say;
+use ha_lab_text::analysis::why::account::{incident_duration, longest_phase, title};
+use ha_lab_text::analysis::why::causes as say;
 use ha_lab_text::{Lang, Names};
 
 pub use self::account::of_outage as where_and_how;

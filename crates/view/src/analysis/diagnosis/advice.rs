@@ -13,7 +13,8 @@ use ha_lab_engine::player::{Player, Session};
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::ha::limits::Limit;
 use ha_lab_systems::measure::{Level, OperationState, Share};
-use ha_lab_text::{Lang, advice as say};
+use ha_lab_text::Lang;
+use ha_lab_text::analysis::advice as say;
 
 use super::{Diagnosis, Setting};
 

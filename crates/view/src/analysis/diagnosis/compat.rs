@@ -5,7 +5,9 @@ use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::Fault;
 use ha_lab_systems::measure::Cause;
-use ha_lab_text::{Lang, Names, limit, why};
+use ha_lab_text::analysis::why;
+use ha_lab_text::playback::limit;
+use ha_lab_text::{Lang, Names};
 
 use super::{Diagnosis, MAX_SETTINGS, Setting, Trigger};
 
@@ -53,7 +55,7 @@ impl Diagnosis {
         };
         if let Some((node, hold)) = self.hold {
             second += if lang == Lang::En { " " } else { "" };
-            second += &ha_lab_text::program::hold(lang, &names.name(lang, node), hold, names);
+            second += &ha_lab_text::inspector::log::product_rules::hold(lang, &names.name(lang, node), hold, names);
         }
         let named: Vec<_> = settings.iter().map(|setting| (setting.name, setting.value.as_str())).collect();
         [first, second, why::settings(lang, &named)]

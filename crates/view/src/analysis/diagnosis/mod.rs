@@ -34,7 +34,7 @@ use ha_lab_systems::ha::product::Hold;
 use ha_lab_systems::ha::{Ha, Impact};
 use ha_lab_systems::measure::{Cause, ReachedLimit};
 use ha_lab_text::Lang;
-use ha_lab_text::why::{self, Wait};
+use ha_lab_text::analysis::why::{self, Wait};
 
 #[doc(hidden)]
 pub use self::advice::{Advice, AdviceSearch, Offer, RunResult};

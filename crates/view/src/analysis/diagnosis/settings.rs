@@ -6,8 +6,9 @@ use ha_lab_sim::Fault;
 use ha_lab_systems::ha::manager::registry::ttl_us;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::measure::Cause;
-use ha_lab_text::why::{self, Wait};
-use ha_lab_text::{Lang, about, advice, length};
+use ha_lab_text::analysis::advice;
+use ha_lab_text::analysis::why::{self, Wait};
+use ha_lab_text::{Lang, about, length};
 use serde_json::{Value, json};
 
 use super::{Trigger, allowed};

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::scenario::{Scenario, parse, preset};
 use ha_lab_text::Names;
-use ha_lab_text::why::link;
+use ha_lab_text::analysis::why::link;
 
 use super::*;
 

@@ -4,8 +4,9 @@ use ha_lab_engine::scenario::{Scenario, to_yaml};
 use ha_lab_import::Import;
 use ha_lab_import::review::{Finding, Review};
 use ha_lab_study::faults::{Row, SEEDS};
-use ha_lab_text::import::defects;
-use ha_lab_text::{Lang, review as i18n};
+use ha_lab_text::Lang;
+use ha_lab_text::analysis::review as i18n;
+use ha_lab_text::results::import::defects;
 
 use super::{card, disruption, disruption_replay, names, no_findings, question, replays};
 use crate::results::{import, weak_spots};

@@ -7,7 +7,8 @@ use ha_lab_import::Import;
 use ha_lab_import::review::{Finding, Question, Review};
 use ha_lab_sim::SimTime;
 use ha_lab_study::faults::{FaultRun, Row, has_verdict};
-use ha_lab_text::{Lang, Names, review as i18n};
+use ha_lab_text::analysis::review as i18n;
+use ha_lab_text::{Lang, Names};
 pub use markdown::markdown;
 
 use crate::results::weak_spots::{self, LEAD_US};
@@ -157,7 +158,9 @@ pub fn verdict_name(imported: &Import, review: &Review) -> &'static str {
 pub fn summary(lang: Lang, imported: &Import, review: &Review, names: &Names) -> Vec<String> {
     let mut lines = weak_spots::summary(lang, &review.rows, &imported.scenario, names);
     let is_all_clear = |line: &&mut String| {
-        [true, false].iter().any(|is_complete| **line == ha_lab_text::faults::single_points(lang, &[], *is_complete))
+        [true, false]
+            .iter()
+            .any(|is_complete| **line == ha_lab_text::results::weak_spots::single_points(lang, &[], *is_complete))
     };
     let runs = || review.rows.iter().map(Row::worst);
     let has_one_pod = imported
@@ -166,9 +169,9 @@ pub fn summary(lang: Lang, imported: &Import, review: &Review, names: &Names) ->
         .as_ref()
         .is_some_and(|service| service.kubernetes.is_some() && service.app.nodes == 1);
     let assumed: Vec<String> = imported.scenario.machines.assumed.iter().map(|on| names.target(lang, *on)).collect();
-    let survives = lines
-        .first_mut()
-        .filter(|line| is_all_clear(line) || **line == ha_lab_text::faults::conditional_verdict(lang, &assumed));
+    let survives = lines.first_mut().filter(|line| {
+        is_all_clear(line) || **line == ha_lab_text::results::weak_spots::conditional_verdict(lang, &assumed)
+    });
     let longest_us = runs().filter(|run| run.outcome.ends_up()).map(|run| run.downtime_us).max().unwrap_or(0);
     if let Some(line) = survives {
         if has_one_pod && longest_us > 0 {

@@ -6,7 +6,7 @@ use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::inspect::short_name;
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::{Layout, Part, limits};
-use ha_lab_text::build as text;
+use ha_lab_text::edit::build as text;
 
 use super::super::names::set_name;
 use super::super::nodes::{drop_addition, pair, shrink};

@@ -21,7 +21,8 @@ use ha_lab_engine::scenario::products::Product;
 use ha_lab_engine::scenario::{Expected, Router, Rule, Scenario, Target};
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::service::Tier;
-use ha_lab_text::{Lang, build as text};
+use ha_lab_text::Lang;
+use ha_lab_text::edit::build as text;
 pub use offers::{Counter, Offer, Picker, TierPanel, machine_to_add, moves, tiers_to_add};
 #[doc(hidden)]
 pub use panel_area::{changed_cards, panel_area};

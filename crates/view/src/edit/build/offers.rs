@@ -2,7 +2,9 @@
 
 use ha_lab_engine::scenario::{Dns, Proxy, Router, Scenario, Setting, Target, to_value};
 use ha_lab_systems::ha::service::Tier;
-use ha_lab_text::{Lang, Names, build as text, tiers};
+use ha_lab_text::edit::build as text;
+use ha_lab_text::stage::tiers;
+use ha_lab_text::{Lang, Names};
 use serde_json::Value;
 
 use super::super::quick;

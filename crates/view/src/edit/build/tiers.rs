@@ -11,7 +11,8 @@ use ha_lab_sim::Micros;
 use ha_lab_systems::ha::ingress::{Ingress, Vrrp};
 use ha_lab_systems::ha::limits;
 use ha_lab_systems::ha::service::ServiceConfig;
-use ha_lab_text::{Label, Lang, build as text};
+use ha_lab_text::edit::build as text;
+use ha_lab_text::{Label, Lang};
 use serde_json::json;
 
 use super::super::nodes::pair;

@@ -3,7 +3,9 @@
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Target;
 use ha_lab_systems::ha::service::Tier;
-use ha_lab_text::{Lang, Names, about, build as text, edit, tiers};
+use ha_lab_text::edit::build as text;
+use ha_lab_text::stage::tiers;
+use ha_lab_text::{Lang, Names, about, edit};
 
 use super::super::renumber::machines;
 use super::{Builder, Step};

@@ -3,7 +3,8 @@
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_engine::scenario::{Action, Geography, Target, Zone};
 use ha_lab_systems::ha::action::ZONES;
-use ha_lab_text::{Lang, Names, build as text, edit};
+use ha_lab_text::edit::build as text;
+use ha_lab_text::{Lang, Names, edit};
 
 use super::super::names::{MAX_CHARS, tidy};
 use super::super::renumber::{is_same_kind, machines, retain_actions};

@@ -3,7 +3,8 @@
 use ha_lab_engine::player::Player;
 use ha_lab_sim::Micros;
 use ha_lab_systems::measure::{Level, Metrics};
-use ha_lab_text::{Label, count, duration, length, nines, status};
+use ha_lab_text::results::status;
+use ha_lab_text::{Label, count, duration, length, nines};
 
 use super::svg::{Paint, Svg, TextStyle, width};
 use super::{FigureOptions, caption, title_and_time};

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
-use ha_lab_text::{Names, status};
+use ha_lab_text::{Names, machine_status};
 
 use super::svg::{Paint, Svg, TextStyle};
 use super::{FigureOptions, caption, title_and_time};
@@ -26,7 +26,7 @@ pub fn diagram(player: &Player, machine: MachineId, options: &FigureOptions) -> 
     let name = names.heading(lang, machine);
     let states = StateMachine::of(player, &names, machine, content_width);
     let state = states.as_ref().and_then(|states| Some(states.name(lang, states.here?)));
-    let state = state.unwrap_or_else(|| status(lang, player.world().machine(machine).status()));
+    let state = state.unwrap_or_else(|| machine_status(lang, player.world().machine(machine).status()));
     let height = TOP + states.as_ref().map_or(26.0, |states| states.diagram.height + 8.0);
     let mut svg = Svg::new(
         Some(player),

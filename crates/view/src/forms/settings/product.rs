@@ -1,7 +1,8 @@
 //! The form's product section: the choice of a product, and its settings under its own names.
 
 use ha_lab_engine::scenario::products::{self, Product, Setting, SettingError};
-use ha_lab_text::{Lang, products as text};
+use ha_lab_text::Lang;
+use ha_lab_text::forms::products as text;
 use serde_json::Value;
 
 /// One setting of the product, ready to be shown.

@@ -10,7 +10,7 @@ mod tests;
 
 use ha_lab_engine::scenario::{Scenario, Text};
 use ha_lab_text::Lang;
-use ha_lab_text::search::ResultKind;
+use ha_lab_text::guide::site_search::ResultKind;
 
 use self::ranking::Ranking;
 pub use self::sources::files;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ha_lab_systems::sort;
-use ha_lab_text::search::ResultKind;
+use ha_lab_text::guide::site_search::ResultKind;
 
 use super::Entry;
 use crate::guide::index::{is_han, normalize, tokenize};

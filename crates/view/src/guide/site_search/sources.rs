@@ -4,7 +4,7 @@ use ha_lab_engine::lesson::markup::is_table_rule;
 use ha_lab_engine::lesson::{Importance, Lesson, built_in_lessons};
 use ha_lab_engine::scenario::products::{Product, products};
 use ha_lab_engine::scenario::{Scenario, Text, is_yaml, presets};
-use ha_lab_text::search::{ResultKind, product_summary};
+use ha_lab_text::guide::site_search::{ResultKind, product_summary};
 use ha_lab_text::{Lang, calculator};
 use ha_lab_theory::explore::Architecture;
 use serde::Deserialize;

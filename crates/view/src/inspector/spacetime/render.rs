@@ -4,7 +4,7 @@ use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{Event, SimTime};
 use ha_lab_systems::measure::State;
 use ha_lab_systems::sort;
-use ha_lab_text::spacetime::{folded, turn_briefly};
+use ha_lab_text::inspector::spacetime::{folded, turn_briefly};
 use ha_lab_text::{Lang, Names, clock, duration, kind, state};
 
 use super::key_events::{EventKind, Location};

@@ -2,7 +2,8 @@
 
 use ha_lab_engine::player::Player;
 use ha_lab_systems::sort;
-use ha_lab_text::{Lang, Names, kind, spacetime as say};
+use ha_lab_text::inspector::spacetime as say;
+use ha_lab_text::{Lang, Names, kind};
 
 use super::key_events::EventKind;
 use super::message_log::{Category, MessageLog, find_event};

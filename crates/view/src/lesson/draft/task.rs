@@ -4,7 +4,8 @@ use ha_lab_engine::lesson::{Bounds, Condition, Importance, Lesson, LessonTask, M
 use ha_lab_engine::scenario::{Target, Text};
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_systems::sort;
-use ha_lab_text::{Lang, task_editor};
+use ha_lab_text::Lang;
+use ha_lab_text::lesson::task_editor;
 
 use super::challenge::{amount_field, metric_of};
 use crate::forms::number_input::NumberInput;

@@ -77,8 +77,10 @@ pub fn shard_labels(shards: &[ShardView], card_width: f64, lang: Lang) -> Vec<St
     const WORDS_WIDTH: f64 = 67.0;
     let label = |&ShardView { shard, hold, .. }: &ShardView| match hold {
         _ if shards.len() as f64 * WORDS_WIDTH + 16.0 > card_width => (shard + 1).to_string(),
-        ShardRole::Follower | ShardRole::Behind | ShardRole::LostCopy => ha_lab_text::manager::copy_of(lang, shard),
-        _ => ha_lab_text::cluster::shards(lang, &[shard]),
+        ShardRole::Follower | ShardRole::Behind | ShardRole::LostCopy => {
+            ha_lab_text::stage::manager::copy_of(lang, shard)
+        }
+        _ => ha_lab_text::stage::cluster::shards(lang, &[shard]),
     };
     shards.iter().map(label).collect()
 }

@@ -2,8 +2,9 @@
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::inspect::Role;
-use ha_lab_text::cluster::member_numbers;
-use ha_lab_text::{MemberActivity, NodeActivity, doing, gist};
+use ha_lab_text::stage::cluster::member_numbers;
+use ha_lab_text::stage::gist;
+use ha_lab_text::{MemberActivity, NodeActivity, doing};
 
 use super::{Card, Control, Form, Gauge};
 use crate::stage::card::cluster::{self, WorkerStatus, member_view};

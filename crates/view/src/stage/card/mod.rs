@@ -205,7 +205,9 @@ impl View<'_> {
     fn backoff_tag(&self, machine: MachineId) -> Option<Tag> {
         let client = self.player.world().machine(machine).process().and_then(Node::client)?;
         let count = client.pending().filter(|request| request.is_backing_off()).count();
-        (count > 0)
-            .then(|| Tag { text: ha_lab_text::rates::backing_off(self.lang, count), ink: Tint::Retry.property() })
+        (count > 0).then(|| Tag {
+            text: ha_lab_text::stage::rates::backing_off(self.lang, count),
+            ink: Tint::Retry.property(),
+        })
     }
 }

@@ -3,7 +3,7 @@
 use ha_lab_sim::{Event, MachineId, Micros};
 use ha_lab_systems::ha::message::Kind;
 use ha_lab_systems::ha::script;
-use ha_lab_text::script as say;
+use ha_lab_text::stage::script as say;
 
 use super::{Card, Gauge};
 use crate::stage::View;

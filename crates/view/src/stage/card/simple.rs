@@ -11,7 +11,9 @@ use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Config, Ha, Node};
 use ha_lab_systems::measure::{Degradation, Level};
-use ha_lab_text::{Lang, MemberActivity, Names, NodeActivity, gist, program};
+use ha_lab_text::inspector::log::product_rules;
+use ha_lab_text::stage::gist;
+use ha_lab_text::{Lang, MemberActivity, Names, NodeActivity};
 
 use crate::data::replicas;
 use crate::stage::card::lease::Lease;
@@ -79,7 +81,7 @@ pub(crate) fn line(player: &Player, node: &NodeView, lang: Lang, names: &Names) 
         (None, Some((candidate, is_granted, term))) => gist::voted(lang, candidate, is_granted, term, names),
         _ if is_replaced => gist::replaced_in(lang, node.doing, names),
         _ if let Some(line) = is_cut.then(|| isolation(player.world(), node, lang)).flatten() => line.to_owned(),
-        _ if must_rejoin(player.world(), node) => program::replaced(lang).to_owned(),
+        _ if must_rejoin(player.world(), node) => product_rules::replaced(lang).to_owned(),
         _ if is_gray_master => gist::gray_master(lang).to_owned(),
         _ if let Some(line) = blocked_writes(player, node, lang) => line.to_owned(),
         _ if let Some(member) = blocks_joining(player.world(), node) => gist::cannot_join(lang, member, names),
@@ -184,11 +186,11 @@ fn special_role(world: &World<Ha>, node: &NodeView, lang: Lang) -> Option<&'stat
     let (config, process) =
         (world.config(), world.machine(node.machine).process().filter(|_| node.health == Health::Up)?);
     if process.member().is_some_and(|member| member.is_arbiter(node.machine)) {
-        return Some(program::arbiter(lang));
+        return Some(product_rules::arbiter(lang));
     }
     let has_sync_key = config.agent().is_some() && config.nodes.replication.mode != ReplicationMode::Async;
     let worker = process.holder().filter(|_| has_sync_key && matches!(node.doing, NodeActivity::Follows { .. }))?;
-    Some(program::standby(
+    Some(product_rules::standby(
         lang,
         worker.registrar().map().shard(0)?.in_sync.has(config.layout.data_index(node.machine)?),
     ))

@@ -6,9 +6,10 @@ use ha_lab_systems::ha::config::Router;
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::pool::inspect::BackendStatus;
 use ha_lab_systems::ha::shape::Decider;
+use ha_lab_text::stage::{cluster as say, manager};
 use ha_lab_text::{
-    Lang, MemberActivity, Names, NodeActivity, Terminology, cluster as say, doing, doing_briefly, manager, role,
-    role_briefly, status, text,
+    Lang, MemberActivity, Names, NodeActivity, Terminology, doing, doing_briefly, machine_status, role, role_briefly,
+    text,
 };
 
 use crate::stage::card::cluster::{MemberView, ShardRole, WorkerStatus, WorkerView as ClusterWorkerView};
@@ -177,7 +178,7 @@ impl CardFormatter<'_> {
     }
 
     fn status(&self, machine: MachineId) -> &'static str {
-        status(self.lang, self.world.machine(machine).status())
+        machine_status(self.lang, self.world.machine(machine).status())
     }
 
     /// Returns the badge of a master, a standby or an ensemble member that holds data.

@@ -2,7 +2,7 @@
 
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::current_master;
-use ha_lab_text::gist;
+use ha_lab_text::stage::gist;
 
 use super::Source;
 use crate::drawing::geometry::{Point, Rect};

@@ -3,7 +3,8 @@
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::config::Router;
 use ha_lab_systems::ha::{NodeKind, Part};
-use ha_lab_text::{Lang, cuts_power, holds, manager, option_name, sentinel_believes, status, text, was_called};
+use ha_lab_text::stage::manager;
+use ha_lab_text::{Lang, cuts_power, holds, machine_status, option_name, sentinel_believes, text, was_called};
 
 use super::Source;
 use crate::stage::card::cluster::routes;
@@ -67,7 +68,7 @@ impl Source<'_> {
             Part::Balancer(_) => Some(self.shard_routes(machine, rect.w)),
             _ => self.activity(machine),
         };
-        card.line = line.unwrap_or_else(|| status(lang, self.world.machine(machine).status()).to_owned());
+        card.line = line.unwrap_or_else(|| machine_status(lang, self.world.machine(machine).status()).to_owned());
         card
     }
 

@@ -1,7 +1,7 @@
 //! Arranges the record in the manager's box, for both painters.
 
 use ha_lab_engine::explain::Quorum;
-use ha_lab_text::manager as say;
+use ha_lab_text::stage::manager as say;
 
 use super::frame::{RECORD_PADDING, ROW};
 use super::{Frame, Record, Row, Status, product};

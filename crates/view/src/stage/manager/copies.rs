@@ -7,7 +7,8 @@ use ha_lab_systems::ha::manager::registry::{self, Registry};
 use ha_lab_systems::ha::note::{Note, Stale};
 use ha_lab_systems::ha::shards::Worker;
 use ha_lab_systems::ha::{Node, Part};
-use ha_lab_text::{about, cluster, manager as say};
+use ha_lab_text::about;
+use ha_lab_text::stage::{cluster, manager as say};
 
 use super::recent_notes;
 use super::record::watch;

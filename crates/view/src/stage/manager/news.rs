@@ -5,7 +5,7 @@ use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::master_standby::DataNode;
-use ha_lab_text::manager::{ShardNews, has_owners};
+use ha_lab_text::stage::manager::{ShardNews, has_owners};
 
 use super::failure;
 use crate::stage::card::cluster::routes;

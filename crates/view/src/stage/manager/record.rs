@@ -8,7 +8,7 @@ use ha_lab_systems::ha::manager::tree::{Change, Path, Tree};
 use ha_lab_systems::ha::manager::{ClusterConfig, Election, Protocol};
 use ha_lab_systems::ha::product::ProductKind;
 use ha_lab_systems::ha::{Config, note};
-use ha_lab_text::manager::{self as say, ManagerTexts};
+use ha_lab_text::stage::manager::{self as say, ManagerTexts};
 use ha_lab_text::{Lang, Names};
 
 use super::{failure, recent_notes};

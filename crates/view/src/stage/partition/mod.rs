@@ -7,7 +7,8 @@ use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_systems::ha::{Config, Ha, Layout};
-use ha_lab_text::{Lang, partition as i18n};
+use ha_lab_text::Lang;
+use ha_lab_text::stage::partition as i18n;
 
 use crate::drawing::geometry::Point;
 use crate::export::figure::{TextStyle, width};

@@ -9,7 +9,8 @@ mod tests;
 
 use ha_lab_systems::ha::Node;
 use ha_lab_systems::ha::inspect::Role;
-use ha_lab_text::{embed, text};
+use ha_lab_text::export::embed;
+use ha_lab_text::text;
 
 pub(crate) use self::layout::fit;
 pub(crate) use self::plan::Plan;

@@ -13,10 +13,10 @@ use ha_lab_systems::ha::note::{Note, StepDown};
 use ha_lab_systems::ha::protection::BreakerState;
 use ha_lab_systems::ha::service::CacheStart;
 use ha_lab_systems::ha::{DefaultName, Ha, Impact, Layout, about};
-use ha_lab_text::kubernetes;
+use ha_lab_text::stage::{kubernetes, tiers};
 use ha_lab_text::{
     Lang, Names, action_label, breaker_mark, expiry_mark, fault_mark, promotion_mark, recovery_mark, short_fault_mark,
-    tiers, traffic_mark, vip_mark, zone_mark,
+    traffic_mark, vip_mark, zone_mark,
 };
 
 use crate::timeline::schedule_marks::list_names;
@@ -122,7 +122,7 @@ impl TimelineMark {
         let words = match &self.what {
             What::Fault(origin, fault) => fault_mark(lang, *origin, fault, &names),
             What::Promotion => promotion_mark(lang, &names),
-            What::Takeover => ha_lab_text::manager::takeover_mark(lang, &names),
+            What::Takeover => ha_lab_text::stage::manager::takeover_mark(lang, &names),
             What::Survivor => ha_lab_text::data::survivor_mark(lang, &names),
             What::Recovery => recovery_mark(lang, &names),
             What::Command(name) => (*name).to_owned(),

@@ -3,7 +3,7 @@
 use ha_lab_engine::lesson::Step;
 use ha_lab_study::Progress;
 use ha_lab_study::judge::{InvalidSolution, RUNS, Submission};
-use ha_lab_text::challenge::unfit;
+use ha_lab_text::lesson::challenge::unfit;
 
 use super::lint::Finding;
 use crate::language::lang;

@@ -78,7 +78,7 @@ pub fn check_texts(lesson: &Lesson) -> Vec<Finding> {
                     ),
                 );
             } else if let Err(cause) = tex::parse(&formula) {
-                report(FORMULA, i18n::lesson_editor::bad_formula(lang(), &formula, &cause));
+                report(FORMULA, i18n::lesson::editor::bad_formula(lang(), &formula, &cause));
             }
         }
         let language_name = |english: bool| if english { pick("English", "英文") } else { pick("Chinese", "中文") };
@@ -324,7 +324,7 @@ fn check_log(block: &str, step: &Step, progress: &Progress) -> Outcome {
         phrases.iter().map(check_phrase).collect::<Vec<_>>()
     };
     let (current, released) =
-        (check(|event, names| i18n::event(Lang::En, event, names)), check(i18n::released_log::event));
+        (check(|event, names| i18n::event(Lang::En, event, names)), check(i18n::inspector::log::released::event));
     let failures = |results: &[(bool, String)]| results.iter().filter(|(holds, _)| !holds).count();
     Ok(if failures(&released) < failures(&current) { released } else { current })
 }

@@ -5,7 +5,7 @@ use std::process::ExitCode;
 
 use ha_lab_engine::snapshot::{Snapshot, ViewState};
 use ha_lab_levels::{Check, Level, text};
-use ha_lab_text::script::located;
+use ha_lab_text::stage::script::located;
 use serde_json::json;
 
 use super::enrollment::{Enrollment, not_handed_in};

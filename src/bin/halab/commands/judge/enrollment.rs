@@ -4,7 +4,7 @@
 //! that went to the wrong student. Matching never changes a grade.
 
 use ha_lab_engine::lesson::Student;
-use ha_lab_text::homework::student;
+use ha_lab_text::lesson::homework::student;
 use serde_json::{Value as Json, json};
 
 use super::names;

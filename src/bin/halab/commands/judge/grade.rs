@@ -6,8 +6,8 @@ use std::rc::Rc;
 use ha_lab_engine::lesson::{Step, Student, TaskName, Verdict};
 use ha_lab_engine::scenario::{Scenario, to_value};
 use ha_lab_study::judge::{GradedRun, Submission, graded_scenario};
-use ha_lab_text::challenge::unfit;
-use ha_lab_text::homework::{task, variant};
+use ha_lab_text::lesson::challenge::unfit;
+use ha_lab_text::lesson::homework::{task, variant};
 use ha_lab_view::forms::settings::pointer;
 
 use super::solution::Work;

@@ -5,7 +5,7 @@ use std::io::Write;
 use std::process::ExitCode;
 
 use ha_lab_engine::lesson::{Lesson, Student};
-use ha_lab_text::homework::student;
+use ha_lab_text::lesson::homework::student;
 use serde_json::{Value as Json, json};
 
 use super::drills::Assignment;

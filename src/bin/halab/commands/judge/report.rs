@@ -4,7 +4,7 @@ use std::io::{self, Write};
 use std::process::ExitCode;
 
 use ha_lab_engine::lesson::Lesson;
-use ha_lab_text::homework::{student, variant};
+use ha_lab_text::lesson::homework::{student, variant};
 use ha_lab_text::lesson::{claimed, found};
 use serde_json::{Value as Json, json};
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use ha_lab_engine::lesson::Student;
 use ha_lab_engine::scenario::{Scenario, changes, to_value};
-use ha_lab_text::homework::student;
+use ha_lab_text::lesson::homework::student;
 use ha_lab_text::lesson::missed;
 use ha_lab_view::results::compare;
 

@@ -7,7 +7,8 @@ pub mod task;
 use ha_lab_engine::lesson::{ForecastKind, Question, Step, limits};
 use ha_lab_engine::scenario::time_text;
 use ha_lab_sim::SimTime;
-use ha_lab_text::{Lang, clock, lesson_editor as i18n};
+use ha_lab_text::lesson::editor as i18n;
+use ha_lab_text::{Lang, clock};
 use ha_lab_view::forms::number_input::NumberInput;
 use ha_lab_view::lesson::task_editor::{self, TaskEdit};
 use ha_lab_view::lesson::{ChallengeEdit, Draft, Edit, Field, either, formulas, tex};
@@ -249,7 +250,7 @@ fn step_item(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<
 
 /// Renders the buttons that remove a step's question, task and challenge, or add those that it can have.
 fn part_buttons(lab: &Lab, index: usize, step: &Step, link: &Link<Msg>) -> Html {
-    let (w, t) = (lab.lang().lesson(), ha_lab_text::task_editor::texts(lab.lang()));
+    let (w, t) = (lab.lang().lesson(), ha_lab_text::lesson::task_editor::texts(lab.lang()));
     let button = |name: &str, has: bool, can_add: bool, [add, remove]: [&'static str; 2], msg| {
         let (test_id, text) = (format!("maker-{name}-{index}"), if has { remove } else { add });
         (has || can_add).then(|| Button { test_id, class: "small-text", text, ..Button::default() }.html(link, msg))

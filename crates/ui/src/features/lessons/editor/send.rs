@@ -1,7 +1,7 @@
 //! The dialog for sending a lesson: the choice of an edition, its link with a QR code, and its file.
 
 use ha_lab_engine::lesson::{Edition, Lesson};
-use ha_lab_text::lesson_link;
+use ha_lab_text::lesson::link;
 use ha_lab_view::export::file_name;
 use ha_lab_view::lesson::{MAX_CHAT_LINK, lesson_address};
 use web_sys::HtmlInputElement;
@@ -86,14 +86,14 @@ pub fn view(sending: &Sending, solvability: &Solvability, lab: &Lab, link: &Link
                 </div>
                 if sending.unpublished().is_some() { { solvability.view(None, lab) } }
                 <div role="status">
-                    if is_long { <p class="l-long" data-testid="lesson-link-long">{ lesson_link::too_long(lab.lang(), url.len()) }</p> }
+                    if is_long { <p class="l-long" data-testid="lesson-link-long">{ link::too_long(lab.lang(), url.len()) }</p> }
                     // The page's own notice is behind the dialog.
                     if let Some(notice) = lab.notice() { <p class="fine">{ notice.to_owned() }</p> }
                 </div>
                 { public_address::view(lab, &link.effects) }
             </div>
             { qr_code::view(&url, lab.lang().share().code)
-                .unwrap_or_else(|| html! { <p class="fine l-no-code" data-testid="no-code">{ lesson_link::no_code(lab.lang()) }</p> }) }
+                .unwrap_or_else(|| html! { <p class="fine l-no-code" data-testid="no-code">{ link::no_code(lab.lang()) }</p> }) }
         </div>
     };
     let footer = html! {

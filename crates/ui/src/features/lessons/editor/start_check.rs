@@ -3,7 +3,7 @@
 use ha_lab_engine::lesson::Step;
 use ha_lab_study::judge::{GradedRun, InvalidSolution, RUNS, Submission};
 use ha_lab_study::{MergedResults, Task};
-use ha_lab_text::challenge::{instead, unfit};
+use ha_lab_text::lesson::challenge::{instead, unfit};
 use ha_lab_text::lesson::{claimed, found};
 use ha_lab_text::start_misses;
 use ha_lab_view::lesson::Draft;

@@ -2,7 +2,8 @@
 
 use ha_lab_engine::lesson::{Lesson, RecordError, Step, TaskCheck};
 use ha_lab_engine::scenario::Text;
-use ha_lab_text::{Lang, action_among, duration, task_editor as i18n};
+use ha_lab_text::lesson::task_editor as i18n;
+use ha_lab_text::{Lang, action_among, duration};
 use ha_lab_view::lesson::{Draft, task_editor};
 
 use super::{DraftMsg, Msg};

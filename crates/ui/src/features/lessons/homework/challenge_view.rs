@@ -2,8 +2,8 @@
 
 use ha_lab_engine::lesson::Challenge;
 use ha_lab_study::judge::{InvalidSolution, RUNS};
-use ha_lab_text::challenge as i18n;
-use ha_lab_text::limit::first_in_runs;
+use ha_lab_text::lesson::challenge as i18n;
+use ha_lab_text::playback::limit::first_in_runs;
 use ha_lab_view::forms::settings::field_of;
 use ha_lab_view::lesson::{Playback, either};
 use yew::{Callback, Html, html};
@@ -143,7 +143,7 @@ fn task(state: &Homework, player: &LessonPlayer, lab: &Lab, playback: &Playback,
                     if let Some(obstacle) = obstacle {
                         <p class="ch-unfit" data-testid="unfit">{ obstacle }</p>
                     } else if open.awaits_verdict() {
-                        <p data-testid="judged">{ ha_lab_text::task::texts(lab.lang()).verdict_follows }</p>
+                        <p data-testid="judged">{ ha_lab_text::lesson::task::texts(lab.lang()).verdict_follows }</p>
                     } else {
                         <p data-testid="judged">{ finished.map(|grading| i18n::judged(lab.lang(), grading.failed, RUNS)) }</p>
                         if let Some(warning) = finished.and_then(|grading| first_in_runs(lab.lang(), &grading.limits)) {
@@ -152,7 +152,7 @@ fn task(state: &Homework, player: &LessonPlayer, lab: &Lab, playback: &Playback,
                     }
                 </div>
                 if let Some(grading) = grading.filter(|grading| grading.finished < RUNS) {
-                    { progress::bar(grading.finished, RUNS, ha_lab_text::compare::played(lab.lang(), grading.finished, RUNS)) }
+                    { progress::bar(grading.finished, RUNS, ha_lab_text::results::compare::played(lab.lang(), grading.finished, RUNS)) }
                 }
                 { Button { test_id: "challenge-switch".into(), class: "ch-switch",
                     text: if open.shows_settings { homework.show_system } else { homework.show_settings }, ..Button::default() }

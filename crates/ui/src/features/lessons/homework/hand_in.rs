@@ -2,7 +2,7 @@
 
 use ha_lab_engine::lesson::{HandIn, limits};
 use ha_lab_study::judge::RUNS;
-use ha_lab_text::homework as i18n;
+use ha_lab_text::lesson::homework as i18n;
 use ha_lab_view::lesson::{Playback, either};
 use web_sys::HtmlInputElement;
 use yew::{Callback, FocusEvent, Html, InputEvent, TargetCast as _, html};
@@ -84,9 +84,9 @@ pub fn dialog(state: &Homework, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Op
     let verdict = match &open.grading {
         _ if open.variant != open.variant_worked_on => html! { <span class="wrong">{ w.variant_changed }</span> },
         Some(Ok(grading)) if grading.finished == RUNS => {
-            ha_lab_text::challenge::judged(lab.lang(), grading.failed, RUNS).into()
+            ha_lab_text::lesson::challenge::judged(lab.lang(), grading.failed, RUNS).into()
         }
-        Some(Err(why)) => ha_lab_text::challenge::unfit(lab.lang(), why).into(),
+        Some(Err(why)) => ha_lab_text::lesson::challenge::unfit(lab.lang(), why).into(),
         _ => w.untested.into(),
     };
     let hand_in = HandIn::new(student.clone(), open.task.clone(), open.variant, open.attempt.session(&open.step));

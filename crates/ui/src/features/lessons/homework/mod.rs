@@ -6,7 +6,7 @@ pub mod hand_in;
 mod session;
 
 use ha_lab_engine::lesson::{HandIn, TaskName};
-use ha_lab_text::homework as i18n;
+use ha_lab_text::lesson::homework as i18n;
 use ha_lab_view::lesson::{CHALLENGES, Move, Scorm, challenge_key, either};
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 //! Only the text scrolls, so the question and the main button stay in view.
 
 use ha_lab_engine::lesson::{Question, Step};
-use ha_lab_text::homework::challenge_of;
+use ha_lab_text::lesson::homework::challenge_of;
 use ha_lab_text::optional_steps;
 use ha_lab_view::lesson::{Move, Playback, either, outline};
 use yew::{Html, html};

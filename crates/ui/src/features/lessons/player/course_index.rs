@@ -9,7 +9,7 @@ use crate::core::{Lab, Link};
 use crate::widgets::button::Button;
 
 pub fn view(lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = ha_lab_text::task::texts(lab.lang());
+    let t = ha_lab_text::lesson::task::texts(lab.lang());
     let item = |(text, chapter, step): Topic| {
         html! { <li>{ Button { text: translated(lab.lang(), text), ..Button::default() }.html(link, open(chapter, step)) }</li> }
     };

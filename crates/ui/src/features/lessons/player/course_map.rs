@@ -1,7 +1,8 @@
 //! The course map, with the reader's progress, and what the last step of a lesson leads to.
 
 use ha_lab_engine::lesson::built_in_lessons;
-use ha_lab_text::{Lang, chapter_time, core_path, read_of, solved_of, task, up_next};
+use ha_lab_text::lesson::task;
+use ha_lab_text::{Lang, chapter_time, core_path, read_of, solved_of, up_next};
 use ha_lab_view::lesson::{CHALLENGES, Chapter, CourseProgress, Playback, SUMMARY, challenge_key, chapters, either};
 use yew::{Html, html};
 
@@ -284,7 +285,7 @@ fn drill_row(lab: &Lab, link: &Link<Msg>) -> Html {
 
 /// Renders the way to the levels, which aren't a lesson.
 fn levels_row(lab: &Lab, link: &Link<Msg>) -> Html {
-    let [title, size] = ha_lab_text::script::course_entry(lab.lang());
+    let [title, size] = ha_lab_text::stage::script::course_entry(lab.lang());
     let onclick = on(&link.effects, Effect::Publish(crate::core::Event::LevelsChosen));
     html! {
         <li key="levels">

@@ -2,7 +2,8 @@
 
 use ha_lab_engine::lesson::{Curve, FULL_PERMILLE, ForecastKind, ForecastOutcome, Step};
 use ha_lab_sim::Micros;
-use ha_lab_text::{Lang, forecast as i18n, unbroken};
+use ha_lab_text::lesson::forecast as i18n;
+use ha_lab_text::{Lang, unbroken};
 use ha_lab_view::drawing::fixed::fixed;
 use ha_lab_view::forms::number_input::NumberInput;
 use ha_lab_view::lesson::{Answers, Drawing, Grid, PenInput, curve_of};

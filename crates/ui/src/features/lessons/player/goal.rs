@@ -2,8 +2,7 @@
 
 use ha_lab_engine::lesson::{Challenge, Condition, Verdict};
 use ha_lab_study::judge::machines;
-use ha_lab_text::challenge as i18n;
-use ha_lab_text::lesson::{claimed, missed};
+use ha_lab_text::lesson::{challenge as i18n, claimed, missed};
 use yew::{Html, html};
 
 use crate::core::Lab;

@@ -6,7 +6,8 @@
 use ha_lab_engine::lesson::{Choice, Forecast, ForecastKind, ForecastOutcome, Master, Question, Step};
 use ha_lab_engine::scenario::Text;
 use ha_lab_sim::MachineId;
-use ha_lab_text::{Lang, Names, forecast as i18n};
+use ha_lab_text::lesson::forecast as i18n;
+use ha_lab_text::{Lang, Names};
 use ha_lab_view::lesson::{Answers, Drawing, PenInput, Playback, letter};
 use yew::{Html, KeyboardEvent, html};
 

@@ -1,8 +1,8 @@
 //! A task on the stage. The run plays from the reader's first action, and pauses when the goal is met or can no longer be.
 
 use ha_lab_engine::lesson::{LessonTask, TaskState, Verdict};
+use ha_lab_text::lesson::task::{actions_used, so_far, texts};
 use ha_lab_text::lesson::{claimed, found};
-use ha_lab_text::task::{actions_used, so_far, texts};
 use ha_lab_view::lesson::{Playback, TurnAttempt};
 use yew::{Html, html};
 

@@ -1,7 +1,7 @@
 //! The audience window: the text, the stage, the step's panels and its question in large type. It has no controls.
 
 use ha_lab_engine::lesson::Panel;
-use ha_lab_text::public_address::texts as address_texts;
+use ha_lab_text::export::public_address::texts as address_texts;
 use ha_lab_text::{clock, unbroken};
 use ha_lab_view::drawing::fixed::fixed;
 use ha_lab_view::lesson::{MirrorKind, Playback, either};

@@ -11,7 +11,7 @@ use ha_lab_engine::player::Session;
 use ha_lab_engine::scenario::{Action, Scenario};
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::Part;
-use ha_lab_text::own_systems::evicted;
+use ha_lab_text::edit::own_systems::evicted;
 use ha_lab_text::{Lang, Names};
 use ha_lab_view::export::file_name;
 use ha_lab_view::lesson::either;

@@ -1,6 +1,6 @@
 //! Renders the user's own systems in the scenario menu.
 
-use ha_lab_text::import_dialog;
+use ha_lab_text::forms::import_dialog;
 use yew::{Callback, Html, html};
 
 use super::{Msg, OwnSystems, Row};

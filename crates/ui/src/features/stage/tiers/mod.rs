@@ -4,7 +4,7 @@ mod slider;
 mod zones;
 
 use ha_lab_engine::scenario::Action;
-use ha_lab_text::service_stage::metrics_tip;
+use ha_lab_text::stage::service::metrics_tip;
 use ha_lab_view::drawing::fixed::tenths;
 use ha_lab_view::drawing::geometry::Rect;
 use ha_lab_view::stage::service::{Heading, Label, ServiceStage, Tiers};

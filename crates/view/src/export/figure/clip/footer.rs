@@ -2,7 +2,9 @@
 
 use ha_lab_engine::player::Player;
 use ha_lab_systems::measure::Level;
-use ha_lab_text::{clip as say, clock, count, status};
+use ha_lab_text::export::clip as say;
+use ha_lab_text::results::status;
+use ha_lab_text::{clock, count};
 
 use super::frame::MARGIN;
 use crate::drawing::geometry::{Point, Rect};

@@ -32,7 +32,8 @@ use std::ops::RangeInclusive;
 pub use encoder::GifEncoder;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Micros, SimTime};
-use ha_lab_text::{Lang, clip as say};
+use ha_lab_text::Lang;
+use ha_lab_text::export::clip as say;
 pub use planner::ClipPlanner;
 
 use super::Palette;

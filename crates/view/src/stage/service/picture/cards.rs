@@ -4,7 +4,7 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::action::USUAL;
 use ha_lab_systems::ha::pool::inspect::BackendStatus;
 use ha_lab_systems::ha::{Node, Part};
-use ha_lab_text::{mechanism, partition};
+use ha_lab_text::stage::{mechanism, partition};
 
 use super::Source;
 use crate::stage::card::node::Health;
@@ -85,7 +85,7 @@ impl Source<'_> {
         card.control = worker.draining.then_some(Control::Undrain);
         card.tag = (worker.cold_permille > USUAL && !worker.gray).then(|| note(self.lang.texts().cold));
         if worker.health != Health::Up || !matches!(worker.standing, BackendStatus::In | BackendStatus::Unknown) {
-            card.line = ha_lab_text::pool::standing_briefly(self.lang, worker.standing);
+            card.line = ha_lab_text::stage::pool::standing_briefly(self.lang, worker.standing);
             (card.badge, card.tone) = (Some(badge), badge.tone);
         }
     }

@@ -4,7 +4,7 @@ use ha_lab_sim::{Event, MachineId};
 use ha_lab_systems::ha::Node;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::service::{self, CallResult, Failure, Tier};
-use ha_lab_text::{gist, tiers};
+use ha_lab_text::stage::{gist, tiers};
 
 use super::Source;
 use crate::stage::failed_requests::{failed_requests, window_us};

@@ -7,7 +7,8 @@ use ha_lab_systems::ha::protection::CallPolicy;
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::measure::Level;
-use ha_lab_text::{length, service_stage as say, tiers};
+use ha_lab_text::length;
+use ha_lab_text::stage::{service as say, tiers};
 
 use super::{Label, Source, fits};
 use crate::drawing::geometry::Rect;

@@ -1,6 +1,7 @@
 //! The clients' load slider.
 
-use ha_lab_text::{Lang, service_stage as say};
+use ha_lab_text::Lang;
+use ha_lab_text::stage::service as say;
 
 use super::Source;
 use crate::drawing::geometry::Rect;

@@ -6,7 +6,8 @@ use ha_lab_systems::ha::message::Timer;
 use ha_lab_systems::ha::protection::{BreakerState, Guard};
 use ha_lab_systems::ha::service::{Failure, Hop};
 use ha_lab_systems::ha::{Node, Part};
-use ha_lab_text::{Lang, mechanism as say, rates, service_stage};
+use ha_lab_text::Lang;
+use ha_lab_text::stage::{mechanism as say, rates, service};
 
 use super::Source;
 use crate::export::figure::TextStyle;
@@ -225,10 +226,10 @@ impl Source<'_> {
         let (rate, waiting) = (self.rate_to(&[machine]), self.world.machine(machine).waiting());
         let is_alarming = waiting >= BACKLOG;
         let text = if is_alarming {
-            let queued = service_stage::queued(lang, waiting.try_into().unwrap_or(u16::MAX));
+            let queued = service::queued(lang, waiting.try_into().unwrap_or(u16::MAX));
             first_fitting(&[say::backlog(lang, rate, waiting), queued], max_width)
         } else {
-            service_stage::rate(lang, rate)
+            service::rate(lang, rate)
         };
         let marks = Marks::Queue(vec![if is_alarming { SATURATED } else { BUSY }; waiting.min(64)], 0);
         (rate > 0 || is_alarming).then_some(Reading { text, marks, is_alarming })

@@ -8,9 +8,9 @@ use ha_lab_systems::ha::protection::BreakerState;
 use ha_lab_systems::ha::service::{Cache, Failure, Hop};
 use ha_lab_systems::ha::{Node, NodeKind, Part};
 use ha_lab_systems::measure::{Degradation, Level};
-use ha_lab_text::{
-    cuts_power, holds, mechanism, pool, rates, sentinel_believes, service_stage as say, status, was_called,
-};
+use ha_lab_text::results::status;
+use ha_lab_text::stage::{mechanism, pool, rates, service as say};
+use ha_lab_text::{cuts_power, holds, machine_status, sentinel_believes, was_called};
 
 use super::Source;
 use super::meters::first_fitting;
@@ -124,7 +124,7 @@ impl Source<'_> {
             NodeKind::Balancer(balancer) if balancer.nodes().iter().any(|node| config.layout.is_pod(*node)) => {
                 let used = balancer.backends().iter().filter(|backend| backend.is_in()).count();
                 return state(
-                    ha_lab_text::kubernetes::endpoints(lang, used),
+                    ha_lab_text::stage::kubernetes::endpoints(lang, used),
                     if used == 0 { Tone::Warn } else { Tone::Standby },
                 );
             }
@@ -162,7 +162,7 @@ impl Source<'_> {
             NodeKind::Operator(operator) => was_called(lang, operator.calls().iter().map(|call| call.node), names),
             NodeKind::Storage(storage) => holds(lang, storage.log().last_index(), None),
             _ if self.part(machine) == Part::Witness => lang.texts().witness.to_owned(),
-            _ => status(lang, self.world.machine(machine).status()).to_owned(),
+            _ => machine_status(lang, self.world.machine(machine).status()).to_owned(),
         };
         state(line, Tone::Standby)
     }

@@ -1,6 +1,6 @@
 //! The one card that stands for all machines of a collapsed cell.
 
-use ha_lab_text::service_stage as say;
+use ha_lab_text::stage::service as say;
 
 use super::{Source, fits};
 use crate::export::figure::TextStyle;

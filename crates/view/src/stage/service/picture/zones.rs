@@ -4,7 +4,8 @@ use ha_lab_engine::scenario::Action;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Node;
 use ha_lab_systems::ha::service::Tier;
-use ha_lab_text::{length, service_stage as say, zone_choice};
+use ha_lab_text::stage::service as say;
+use ha_lab_text::{length, zone_choice};
 
 use super::{Label, Source, fits};
 use crate::drawing::geometry::Rect;

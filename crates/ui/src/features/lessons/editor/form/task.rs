@@ -1,8 +1,8 @@
 //! The editor's fields for a task: what it asks for, its goals, its solution and its explanation.
 
 use ha_lab_engine::lesson::{Condition, LessonTask, Master, Step, TaskCheck, TaskEvent};
-use ha_lab_text::lesson::{claimed, figure};
-use ha_lab_text::{clock, task_editor as i18n};
+use ha_lab_text::clock;
+use ha_lab_text::lesson::{claimed, figure, task_editor as i18n};
 use ha_lab_view::forms::number_input::NumberInput;
 use ha_lab_view::lesson::Field;
 use ha_lab_view::lesson::task_editor::{Comparison, TaskEdit, TaskGoal, masters, unused_goals};

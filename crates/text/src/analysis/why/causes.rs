@@ -1,0 +1,198 @@
+//! What "Why?" says about the causes and repairs that its replays have found.
+
+use ha_lab_engine::causes::{Background, Causes, HarmKind, Repair};
+use ha_lab_engine::scenario::{Action, AppliedAction, Target};
+use ha_lab_sim::{Origin, SimTime};
+use ha_lab_systems::ha::action::ANY;
+use ha_lab_systems::ha::kubernetes::Release;
+
+use super::rounded_time;
+use crate::forms::action::target_names;
+use crate::texts::texts;
+use crate::{Lang, Names, action_among, count, on_axis, times};
+
+texts! {
+    /// The fixed texts of the answer.
+    #[non_exhaustive]
+    AnswerTexts;
+
+    replay: "Replay without it", "去掉它重放";
+    no_replay: "These actions don't fit into the schedule of a replay.", "这些操作无法放入重放的计划中。";
+    your_run: "Your run", "你的运行";
+    back: "Back to your run", "返回你的运行";
+    repairs: "To recover now", "现在如何恢复";
+    no_repair: "The lab found no repair that works.", "没有找到有效的恢复办法。";
+    preventions: "To do better next time", "下次如何改进";
+    compare: "Compare it with your run", "与你的运行对比";
+    searching: "Replaying…", "正在重放…";
+    undetermined: "The replays could not establish the cause.", "重放未能确定原因。";
+}
+
+/// Returns the fixed texts of the answer.
+pub fn texts(lang: Lang) -> &'static AnswerTexts {
+    match lang {
+        Lang::En => &AnswerTexts::EN,
+        Lang::Zh => &AnswerTexts::ZH,
+    }
+}
+
+/// Returns the heading above this many causes.
+pub fn heading(lang: Lang, causes: usize) -> &'static str {
+    match causes {
+        0 | 1 => words!(lang, "The cause", "原因"),
+        2 => words!(lang, "It took both of these", "两个原因缺一不可"),
+        _ => words!(lang, "It took all of these", "以下原因缺一不可"),
+    }
+}
+
+/// Says who did what, and when: "At 8 s, you killed B."
+pub fn cause(lang: Lang, applied: &AppliedAction, names: &Names) -> String {
+    names.finish(lang, clause(lang, applied, names) + words!(lang, ".", "。"))
+}
+
+fn clause(lang: Lang, applied: &AppliedAction, names: &Names) -> String {
+    let who = if applied.origin == Origin::Hand {
+        words!(lang, "you", "你")
+    } else {
+        words!(lang, "the scenario", "场景")
+    };
+    let (at, did) = (rounded_time(lang, applied.at), done(lang, &applied.resolved, names));
+    say!(lang, "at {at}, {who} {did}", "{at}时，{who}{did}")
+}
+
+/// Describes an action in the past tense, without a subject.
+#[rustfmt::skip]
+fn done(lang: Lang, action: &Action, names: &Names) -> String {
+    let on = match *action {
+        Action::ZoneDown { zone } | Action::DrainZone { zone } => names.zone(lang, zone),
+        _ => target_names(lang, action.clone().row(ANY, ANY).whom, names),
+    };
+    match action {
+        Action::MachineCrash { .. } => say!(lang, "killed {on}", "让 {on} 宕机"),
+        Action::ServiceCrash { .. } => say!(lang, "killed the service on {on}", "杀死了 {on} 上的服务进程"),
+        Action::ProcessCrash { .. } => say!(lang, "killed the process on {on}", "杀死了 {on} 上的进程"),
+        Action::DatabaseCrash { .. } => say!(lang, "killed the database on {on}", "杀死了 {on} 上的数据库"),
+        Action::PowerLoss { .. } | Action::ZoneDown { .. } => say!(lang, "cut the power of {on}", "让 {on} 断电"),
+        Action::Stop { .. } => say!(lang, "stopped {on}", "停止了 {on}"),
+        Action::Freeze { .. } => say!(lang, "froze {on}", "冻结了 {on}"),
+        Action::WipeDisk { .. } => say!(lang, "destroyed the disk of {on}", "损坏了 {on} 的磁盘"),
+        Action::DiskFull { .. } => say!(lang, "filled the disk of {on}", "写满了 {on} 的磁盘"),
+        Action::Slow { .. } => say!(lang, "slowed {on} down", "让 {on} 变慢"),
+        Action::SlowDisk { .. } => say!(lang, "slowed the disk of {on} down", "让 {on} 的磁盘变慢"),
+        Action::Gray { .. } => say!(lang, "gave {on} a gray failure", "让 {on} 发生灰色故障"),
+        Action::Cut { .. } | Action::CutZones { .. } => say!(lang, "cut the link {on}", "切断了链路 {on}"),
+        Action::Delay { .. } => say!(lang, "added latency to the link {on}", "增加了链路 {on} 的延迟"),
+        Action::Loss { .. } => say!(lang, "made the link {on} drop packets", "让链路 {on} 丢包"),
+        Action::Partition { groups } if let [first, second] = &groups[..] => {
+            let smaller = if first.len() <= second.len() { first } else { second };
+            let side = smaller.iter().map(|target| names.target(lang, *target)).collect::<Vec<_>>().join(words!(lang, ", ", "、"));
+            say!(lang, "partitioned the network, with {side} on one side", "制造了网络分区，一侧是 {side}")
+        }
+        Action::Partition { .. } => say!(lang, "partitioned the network: {on}", "制造了网络分区：{on}"),
+        Action::Load { permille } => {
+            let factor = times((*permille).into());
+            say!(lang, "set the load to {factor}", "把负载调到 {factor}")
+        }
+        Action::BadRelease | Action::Rollout { release: Release::Crashing | Release::Failing } => {
+            words!(lang, "deployed a bad release", "发布了有缺陷的版本").into()
+        }
+        Action::Rollout { .. } => words!(lang, "rolled out a new version", "发布了新版本").into(),
+        Action::ManagerFull { full: true } => words!(lang, "filled the manager's database", "写满了集群管理器的数据库").into(),
+        Action::PoisonWrite => words!(lang, "wrote corrupt data", "写入了坏数据").into(),
+        Action::Switchover { .. } => words!(lang, "started a switchover", "发起了计划切换").into(),
+        Action::AddNode | Action::AddNodeBeside { .. } => words!(lang, "added a node", "添加了一个节点").into(),
+        Action::Promote { .. } => say!(lang, "promoted {on}", "手动提升了 {on}"),
+        Action::Drain { .. } | Action::DrainZone { .. } => say!(lang, "drained {on}", "排空了 {on}"),
+        Action::Cordon { .. } => say!(lang, "cordoned {on}", "禁止了 {on} 的调度"),
+        Action::DeletePod { .. } => say!(lang, "deleted {on}", "删除了 {on}"),
+        _ => {
+            let name = action_among(lang, action, names);
+            say!(lang, "used “{name}”", "执行了“{name}”")
+        }
+    }
+}
+
+/// Mentions another set of causes, or says why a harm needs no action. `is_overload` says whether it is one.
+pub fn remark(lang: Lang, causes: &Causes, is_overload: bool, names: &Names) -> Option<String> {
+    let Some(background) = causes.background else {
+        let others: Vec<_> = causes.also_enough.iter().map(|cause| clause(lang, &cause.applied, names)).collect();
+        let others = Some(others.join(words!(lang, ", and ", "，并且 "))).filter(|others| !others.is_empty())?;
+        return Some(names.finish(
+            lang,
+            say!(lang, "This would have been enough too: {others}.", "以下操作也足以导致同样的结果：{others}。"),
+        ));
+    };
+    let text = match background {
+        Background::RandomFault => {
+            words!(lang, "A random fault: without those, it doesn't happen.", "随机故障：去掉随机故障就不会发生。")
+        }
+        Background::LoadOrDesign if is_overload => {
+            words!(lang, "The load: it happens without any fault.", "负载：没有任何故障也会发生。")
+        }
+        Background::LoadOrDesign => {
+            words!(lang, "The design: it happens without any fault.", "系统设计：没有任何故障也会发生。")
+        }
+        Background::Unknown => {
+            words!(lang, "It happens without any scheduled or manual action.", "没有任何计划或手动操作也会发生。")
+        }
+    };
+    Some(text.into())
+}
+
+/// Says that an incident began before its present causes.
+pub fn began_earlier(lang: Lang, at: SimTime) -> String {
+    let at = rounded_time(lang, at);
+    say!(lang, "Other requests had been failing since {at}.", "在此之前，从 {at}起就已有请求失败。")
+}
+
+/// Returns the title of the run that leaves an action out.
+pub fn without(lang: Lang, action: &Action, names: &Names) -> String {
+    if let Action::MachineCrash { on } = action {
+        let on = names.target(lang, *on);
+        return say!(lang, "Without killing {on}", "如果 {on} 没有宕机");
+    }
+    let action = action_among(lang, action, names);
+    say!(lang, "Without “{action}”", "去掉“{action}”")
+}
+
+/// Names a repair: "Restart B", "Wait".
+pub fn repair(lang: Lang, repair: &Repair, names: &Names) -> String {
+    let name = |action: &Action| {
+        let on = target_names(lang, action.clone().row(ANY, ANY).whom, names);
+        match action {
+            Action::Restart { .. } => say!(lang, "Restart {on}", "重启 {on}"),
+            Action::Thaw { .. } => say!(lang, "Unfreeze {on}", "解冻 {on}"),
+            Action::Promote { .. } => say!(lang, "Promote {on}", "提升 {on}"),
+            Action::Slow { .. } => say!(lang, "Restore the speed of {on}", "恢复 {on} 的速度"),
+            Action::SlowDisk { .. } => say!(lang, "Restore the disk speed of {on}", "恢复 {on} 的磁盘速度"),
+            Action::Delay { .. } => say!(lang, "Remove the latency of {on}", "去掉 {on} 的延迟"),
+            Action::Loss { .. } => say!(lang, "End the packet loss of {on}", "消除 {on} 的丢包"),
+            Action::Ready { on: Target::KubernetesNode(_) } => say!(lang, "Uncordon {on}", "恢复调度 {on}"),
+            _ => action_among(lang, action, names),
+        }
+    };
+    match &repair.actions[..] {
+        [] => words!(lang, "Wait", "等待").into(),
+        actions => actions.iter().map(name).collect::<Vec<_>>().join(" + "),
+    }
+}
+
+/// Says what a repair did in the simulation: "up again in about 6 s".
+pub fn outcome(lang: Lang, repair: &Repair, harm: HarmKind) -> String {
+    let time = on_axis(lang, ((repair.after_us + 500_000) / 1_000_000).max(1) * 1_000_000);
+    let result = match harm {
+        HarmKind::SplitBrain => say!(lang, "one master in about {time}", "约 {time}后只剩一个主节点"),
+        _ => say!(lang, "up again in about {time}", "约 {time}后恢复"),
+    };
+    let result = if repair.is_helped {
+        say!(lang, "{result}, after the scenario's own repair", "场景自行修复，{result}")
+    } else {
+        result
+    };
+    let (lost, are) = (count(repair.lost_writes), if repair.lost_writes == 1 { "write is" } else { "writes are" });
+    if repair.lost_writes == 0 {
+        result
+    } else {
+        say!(lang, "{result}, but {lost} {are} lost", "{result}，但会丢失 {lost} 条写入")
+    }
+}

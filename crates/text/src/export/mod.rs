@@ -1,0 +1,6 @@
+//! Texts for what leaves the page: links, clips and embedded labs.
+
+pub mod clip;
+pub mod embed;
+pub mod public_address;
+pub(crate) mod share;

@@ -1,0 +1,14 @@
+//! Texts for what the user fills in: the labels of options and actions, and the mistakes in a scenario.
+
+pub(crate) mod action;
+pub mod import_dialog;
+pub(crate) mod labels;
+pub(crate) mod mistake;
+pub(crate) mod problem;
+pub mod products;
+pub mod scenario_text;
+pub(crate) mod schedule;
+pub(crate) mod service_labels;
+#[doc(hidden)]
+pub mod setting;
+pub(crate) mod warning;

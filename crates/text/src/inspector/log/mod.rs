@@ -1,0 +1,16 @@
+//! The log message for each event of a trace, and the names of the faults, messages and roles in it.
+
+pub(crate) mod agent;
+pub(crate) mod ensemble;
+pub(crate) mod event;
+pub(crate) mod fault;
+pub(crate) mod invariant;
+pub(crate) mod message;
+pub(crate) mod note;
+#[doc(hidden)]
+pub mod product_rules;
+pub(crate) mod registry;
+#[cfg(not(target_arch = "wasm32"))]
+pub mod released;
+pub(crate) mod sentinel;
+pub(crate) mod znodes;

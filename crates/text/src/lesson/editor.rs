@@ -1,0 +1,82 @@
+//! Texts of the lesson editor: text-only steps, languages, and whether a challenge can be solved.
+
+use crate::Lang;
+
+pub fn add_text(lang: Lang) -> &'static str {
+    words!(lang, "Add text", "添加文字页")
+}
+
+pub fn text_only(lang: Lang) -> &'static str {
+    words!(lang, "Text only", "文字页")
+}
+
+pub fn markup_help(lang: Lang) -> &'static str {
+    words!(
+        lang,
+        "Start a line with ## for a heading, or with - or 1. for a list. A table row is | a | b |. You can also write \
+         **bold**, *italic*, $\\frac{a}{b}$, and code between lines of ```.",
+        "行首写 ## 是标题，写 - 或 1. 是列表（后面加空格）。表格的一行写成 | 甲 | 乙 |。还支持 **粗体**、*斜体*、公式 $\\frac{a}{b}$ \
+         和用 ``` 包围的代码块。"
+    )
+}
+
+pub fn include_language(lang: Lang, language: &str) -> String {
+    say!(lang, "Also save and send the {language} texts", "保存和发送时包含{language}内容")
+}
+
+pub fn workers(lang: Lang) -> &'static str {
+    words!(lang, "Workers", "工作节点")
+}
+
+/// Names a challenge by the number of its step, and its variant if it has one.
+pub fn challenge(lang: Lang, step: usize, variant: Option<usize>) -> String {
+    match variant {
+        Some(variant) => say!(lang, "Step {step}, variant {variant}: ", "第 {step} 步，第 {variant} 组："),
+        None => say!(lang, "Step {step}: ", "第 {step} 步："),
+    }
+}
+
+pub fn searching(lang: Lang, tried: usize) -> String {
+    say!(lang, "Looking for a solution… ({tried} tried)", "正在寻找解法…（已试 {tried} 种）")
+}
+
+pub fn solved_by_author(lang: Lang) -> &'static str {
+    words!(lang, "The challenge can be solved: you have solved it.", "挑战有解，你已经通过了它。")
+}
+
+pub fn solvable(lang: Lang, runs: u64) -> String {
+    say!(
+        lang,
+        "The challenge can be solved: a solution met the goal in all {runs} runs.",
+        "挑战有解：找到的解法在 {runs} 次运行中全部达标。"
+    )
+}
+
+pub fn no_solution(lang: Lang, tried: usize) -> String {
+    say!(
+        lang,
+        "Found no solution ({tried} tried), but there may be one. Solve the challenge in Preview, relax its goal, or \
+         let students change more settings.",
+        "没有找到解法（已试 {tried} 种），但不代表一定无解。请在预览中做一遍，或者放宽目标、开放更多设置。"
+    )
+}
+
+pub fn literal_marks(lang: Lang) -> &'static str {
+    words!(
+        lang,
+        "This lesson has an older format, which shows *, $ and ``` as they are typed.",
+        "这门课程使用旧格式，*、$ 和 ``` 会原样显示。"
+    )
+}
+
+pub fn use_full_markup(lang: Lang) -> &'static str {
+    words!(lang, "Use italics, formulas and code blocks", "启用斜体、公式和代码块")
+}
+
+pub fn bad_formula(lang: Lang, tex: &str, cause: &str) -> String {
+    say!(
+        lang,
+        "The formula {tex} is shown as code, because {cause} is unsupported or incomplete.",
+        "公式 {tex} 会显示为代码：{cause} 不受支持或不完整。"
+    )
+}

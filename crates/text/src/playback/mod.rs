@@ -1,0 +1,7 @@
+//! What a run says while it plays: its caption, and the explanation of its state.
+
+pub mod caption;
+pub(crate) mod condition;
+pub mod explain;
+#[doc(hidden)]
+pub mod limit;

@@ -1,0 +1,59 @@
+//! Short texts about the state of the service and its outages.
+
+use ha_lab_systems::measure::{Cause, Health, Service, State};
+
+use crate::{Label, Lang, clock};
+
+/// Returns the label of an outage's cause.
+pub fn cause(lang: Lang, cause: Cause) -> &'static Label {
+    let figures = lang.figures();
+    match cause {
+        Cause::Fault => &figures.cause_fault,
+        Cause::Planned => &figures.cause_planned,
+        Cause::Overload => &figures.cause_overload,
+        Cause::FalseAlarm => &figures.cause_false_alarm,
+        Cause::Unknown => &figures.cause_unknown,
+    }
+}
+
+/// Describes the current health of the service in a word or two.
+pub fn live(lang: Lang, live: Health) -> String {
+    let texts = lang.texts();
+    match live {
+        Health::Up => texts.served.into(),
+        Health::Unanswered { since } => {
+            let since = clock(since.us());
+            say!(lang, "unanswered since {since}", "{since} 起暂无响应")
+        }
+        Health::Failing => texts.failing.into(),
+        Health::PartlyDown => texts.ribbon_partly.into(),
+        Health::Down => texts.down.into(),
+    }
+}
+
+/// Returns the text that a screen reader announces when the service enters this state. Returns `None` if a key event
+/// already announces it.
+pub fn service_turns(lang: Lang, service: Service) -> Option<String> {
+    match service.writes {
+        Health::Unanswered { since } => {
+            let since = clock(since.us());
+            Some(say!(lang, "Writes have not been answered since {since}.", "写请求自 {since} 起暂无响应。"))
+        }
+        Health::PartlyDown => Some(words!(lang, "Some writes are not served any more.", "部分写服务已中断。").into()),
+        Health::Down => Some(words!(lang, "Writes are not served any more.", "写服务已中断。").into()),
+        Health::Up | Health::Failing => None,
+    }
+}
+
+/// Returns the name of a state on the timeline.
+pub fn state(lang: Lang, state: State) -> &'static str {
+    let texts = lang.texts();
+    match state {
+        State::Up => texts.ribbon_up,
+        State::PartlyDown => texts.ribbon_partly,
+        State::ReadsOnly => texts.ribbon_reads_only,
+        State::WritesOnly => texts.ribbon_writes_only,
+        State::Down => texts.ribbon_down,
+        State::SplitBrain => texts.split_brain_now,
+    }
+}

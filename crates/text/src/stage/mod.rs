@@ -1,0 +1,22 @@
+//! Texts on the stage: cards, headings, the legend, and the terms of each kind of system.
+
+pub mod by_hand;
+pub(crate) mod card;
+pub mod cluster;
+pub mod gist;
+#[doc(hidden)]
+pub mod kubernetes;
+#[doc(hidden)]
+pub mod legend;
+#[doc(hidden)]
+pub mod manager;
+#[doc(hidden)]
+pub mod mechanism;
+pub mod partition;
+pub mod pool;
+#[doc(hidden)]
+pub mod rates;
+#[doc(hidden)]
+pub mod script;
+pub mod service;
+pub mod tiers;

@@ -1,0 +1,3 @@
+//! Texts of the timeline below the stage.
+
+pub(crate) mod marks;
