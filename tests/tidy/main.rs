@@ -10,6 +10,7 @@ mod ignored;
 mod layers;
 mod notices;
 mod source;
+mod targets;
 
 #[track_caller]
 fn assert_none(violations: &[String]) {

@@ -25,13 +25,3 @@ pub use program::check_syntax;
 pub fn install() {
     ha_lab_systems::ha::script::install(program::call);
 }
-
-#[cfg(test)]
-mod tests {
-    /// A second `Add` for `String` in any dependency would stop this from compiling, also for the library's users.
-    #[test]
-    fn linking_rhai_leaves_string_addition_as_it_is() {
-        let other = String::from("b");
-        assert_eq!(String::from("a") + &other, "ab");
-    }
-}

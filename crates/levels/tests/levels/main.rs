@@ -3,6 +3,7 @@
 
 mod errors;
 mod ladder;
+mod linking;
 mod random;
 mod runs;
 
