@@ -11,6 +11,7 @@ use ha_lab_view::edit::Edit;
 use ha_lab_view::export::figure::FigureKind;
 use ha_lab_view::inspector::spacetime::Spacetime;
 use ha_lab_view::results::compare::Alternative;
+use ha_lab_view::stage::manager::ManagerProduct;
 
 use super::{Dialog, MainView, Menu, Page, Tab, Why};
 
@@ -221,7 +222,7 @@ pub enum Event {
     /// A lesson's step shows this model in the calculator.
     ModelShown(CalculatorModel),
     /// The user wants the manager with this name.
-    ManagerChosen(&'static str),
+    ManagerChosen(ManagerProduct),
     /// The user wants to calculate this architecture.
     ArchitectureChosen(ha_lab_theory::explore::Architecture),
 

@@ -10,7 +10,7 @@ use ha_lab_view::playback::narration::Narration;
 use ha_lab_view::stage::card::Inset;
 use ha_lab_view::stage::layout::scaling::{Zoom, fit_stage};
 use ha_lab_view::stage::layout::{RouterKind, StageLayout, StageOptions};
-use ha_lab_view::stage::manager::product;
+use ha_lab_view::stage::manager::{ManagerProduct, product};
 use ha_lab_view::stage::service::GaugeChoice;
 use ha_lab_view::stage::{Paths, View};
 
@@ -160,6 +160,25 @@ fn switching_the_manager_keeps_the_users_actions() {
     for yaml in ["scenario: herd-effect", "database: kafka"] {
         assert!(with_other_manager(&Scene::new(yaml, 0, LAPTOP).player).is_none(), "{yaml}");
     }
+}
+
+#[test]
+fn the_title_leaves_room_for_the_switch_only_if_the_product_has_one() {
+    let room_beside_title = |yaml, expected| {
+        let scene = Scene::new(yaml, 1_000, LAPTOP);
+        assert_eq!(ManagerProduct::of(&scene.player), Some(expected), "{yaml}");
+        // The layout decides how wide the header is, and it has to be wide enough for the switch.
+        let mut stage = scene.stage.clone();
+        let mut frame = stage.manager.as_deref().expect(yaml).clone();
+        frame.header.w = 400.0;
+        stage.manager = Some(frame.into());
+        let (title, _) = View::new(&scene.player, &stage, &scene.names, Lang::En).manager_box().unwrap().insets[0];
+        400.0 - title.w
+    };
+    let etcd = room_beside_title("scenario: worker-crash", ManagerProduct::Etcd);
+    let zookeeper = room_beside_title("scenario: herd-effect", ManagerProduct::ZooKeeper);
+    let kraft = room_beside_title("database: kafka", ManagerProduct::KRaft);
+    assert!((etcd - zookeeper).abs() < 0.1 && kraft < etcd - 20.0, "{etcd}, {zookeeper}, {kraft}");
 }
 
 #[test]

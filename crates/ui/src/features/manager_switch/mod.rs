@@ -3,8 +3,8 @@
 use std::cell::OnceCell;
 use std::convert::Infallible;
 
-use ha_lab_view::edit::manager::{MANAGERS, switch_manager, with_other_manager};
-use ha_lab_view::stage::manager::product;
+use ha_lab_view::edit::manager::{switch_manager, with_other_manager};
+use ha_lab_view::stage::manager::ManagerProduct;
 use yew::{Html, html};
 
 use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};
@@ -32,16 +32,17 @@ impl Feature for Buttons {
             && lab.is_editable()
             && lab.plan().manager.as_ref()?.has_room_to_switch()
             && *self.can_switch.get_or_init(|| with_other_manager(lab.player()).is_some());
-        let button = |text| {
+        let button = |product: ManagerProduct| {
+            let text = product.name();
             Button {
                 test_id: format!("manager-{text}"),
                 text,
-                pressed: Some(product(lab.player()) == Some(text)),
+                pressed: Some(ManagerProduct::of(lab.player()) == Some(product)),
                 ..Button::default()
             }
-            .html(&link.effects, Effect::Publish(Event::ManagerChosen(text)))
+            .html(&link.effects, Effect::Publish(Event::ManagerChosen(product)))
         };
-        is_shown.then(|| html! { <div class="st-switch">{ for MANAGERS.map(button) }</div> })
+        is_shown.then(|| html! { <div class="st-switch">{ for ManagerProduct::SWITCHABLE.map(button) }</div> })
     }
 }
 
@@ -53,7 +54,7 @@ impl Feature for Switcher {
     type Msg = Infallible;
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Infallible>) -> Vec<Effect> {
-        if !matches!(event, Event::ManagerChosen(name) if product(lab.player()) != Some(name)) {
+        if !matches!(event, Event::ManagerChosen(chosen) if ManagerProduct::of(lab.player()) != Some(*chosen)) {
             return Vec::new();
         }
         switch_manager(lab.player(), lab.lang()).map(|edit| Effect::Edit(Box::new(edit))).into_iter().collect()

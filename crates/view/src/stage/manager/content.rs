@@ -4,7 +4,7 @@ use ha_lab_engine::explain::Quorum;
 use ha_lab_text::stage::manager as say;
 
 use super::frame::{RECORD_PADDING, ROW};
-use super::{Frame, Record, Row, Status, product};
+use super::{Frame, ManagerProduct, Record, Row, Status};
 use crate::drawing::geometry::Rect;
 use crate::export::figure::{TextStyle, truncate};
 use crate::stage::View;
@@ -70,10 +70,8 @@ impl View<'_> {
             _ => None,
         };
         let mut writer = Writer { view: self, insets: Vec::new() };
-        let (title, ink) =
-            trouble.filter(|_| frame.is_collapsed()).map_or((t.title, "--ink"), |([short, _], ink)| (short, ink));
         if frame.has_header() {
-            writer.title(frame, title, ink);
+            writer.title(frame, trouble.filter(|_| frame.is_collapsed()).map(|([short, _], ink)| (short, ink)));
         }
         writer.rows(frame, rows);
         if let Some((rect, quorum)) = frame.caption.zip(Quorum::of(self.player.world())) {
@@ -114,14 +112,19 @@ impl Writer<'_> {
         self.insets.extend((!text.is_empty()).then_some((rect, Inset::Text(text, style))));
     }
 
-    fn title(&mut self, frame: &Frame, title: &str, ink: &'static str) {
-        let (t, style) = (say::texts(self.view.lang), TextStyle::bold(14.0, ink));
-        let beside = match product(self.view.player) {
-            Some("etcd" | "ZooKeeper") if frame.has_room_to_switch() => SWITCH_WIDTH,
-            product => widest(product.unwrap_or_default(), style),
+    /// Adds the title, or in its place the text and color of a trouble.
+    fn title(&mut self, frame: &Frame, trouble: Option<(&'static str, &'static str)>) {
+        let t = say::texts(self.view.lang);
+        let (title, ink) = trouble.unwrap_or((t.title, "--ink"));
+        let style = TextStyle::bold(14.0, ink);
+        let beside = match ManagerProduct::of(self.view.player) {
+            Some(product) if ManagerProduct::SWITCHABLE.contains(&product) && frame.has_room_to_switch() => {
+                SWITCH_WIDTH
+            }
+            product => widest(product.map_or("", ManagerProduct::name), style),
         };
         let rect = Rect { x: frame.header.x + 3.0, w: frame.header.w - beside - GAP, ..frame.header };
-        let is_too_long = title == t.title && self.width(title, TextStyle { size: MIN_FONT_SIZE, ..style }) > rect.w;
+        let is_too_long = trouble.is_none() && self.width(title, TextStyle { size: MIN_FONT_SIZE, ..style }) > rect.w;
         self.text(rect, if is_too_long { t.server } else { title }, style);
     }
 

@@ -29,15 +29,45 @@ use super::layout::StageLayout;
 /// How long a change stays highlighted.
 const RECENT_US: Micros = 5_000_000;
 
-/// Returns the name of the program that the ensemble runs, unless the scenario has its own word for the manager.
+/// The product that an ensemble runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ManagerProduct {
+    /// etcd.
+    Etcd,
+    /// Kafka's controllers.
+    KRaft,
+    /// ZooKeeper.
+    ZooKeeper,
+}
+
+impl ManagerProduct {
+    /// The products between which the user can switch.
+    pub const SWITCHABLE: [Self; 2] = [Self::Etcd, Self::ZooKeeper];
+
+    /// Returns the ensemble's product, unless the scenario has its own word for the manager.
+    pub fn of(player: &Player) -> Option<Self> {
+        let (config, is_renamed) =
+            (player.world().config(), player.scenario().words.iter().any(|(term, _)| term == Term::Manager));
+        Some(match config.ensemble().filter(|_| !is_renamed)?.protocol {
+            Protocol::Raft(_) if config.runs(ProductKind::Kafka) => Self::KRaft,
+            Protocol::Raft(_) => Self::Etcd,
+            Protocol::Zab(_) => Self::ZooKeeper,
+        })
+    }
+
+    /// Returns its name, which is the same in both languages.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Etcd => "etcd",
+            Self::KRaft => "KRaft",
+            Self::ZooKeeper => "ZooKeeper",
+        }
+    }
+}
+
+/// Returns the name of the ensemble's product, for display.
 pub fn product(player: &Player) -> Option<&'static str> {
-    let (config, is_renamed) =
-        (player.world().config(), player.scenario().words.iter().any(|(term, _)| term == Term::Manager));
-    Some(match config.ensemble().filter(|_| !is_renamed)?.protocol {
-        Protocol::Raft(_) if config.runs(ProductKind::Kafka) => "KRaft",
-        Protocol::Raft(_) => "etcd",
-        Protocol::Zab(_) => "ZooKeeper",
-    })
+    ManagerProduct::of(player).map(ManagerProduct::name)
 }
 
 /// Returns why a worker can't renew its lease, if the reason lies with it or its links.
