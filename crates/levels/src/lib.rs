@@ -17,4 +17,4 @@ pub use hand_in::HandIn;
 pub use level::Level;
 pub use monitor::Harm;
 pub use progress::Progress;
-pub use trial::system;
+pub use trial::{Trial, system};

@@ -73,10 +73,14 @@ impl Trial {
         if self.scenario.seed % 2 == 1 { [1, 2] } else { [2, 1] }
     }
 
+    /// Applies an action, and adds it to the schedule.
+    ///
+    /// Whether an action applies depends only on the machines and the network, which no program can change. A refusal is
+    /// therefore a mistake in the case, and fails the tests. In a release build, the replay lists the action as skipped.
     pub fn act(&mut self, action: Action) {
-        if self.run.act(&action, &mut (&mut self.monitor as &mut dyn Sink<Ha>)).is_ok() {
-            self.scenario.faults.scheduled.push(Scheduled::at(self.now().us(), action));
-        }
+        let result = self.run.act(&action, &mut (&mut self.monitor as &mut dyn Sink<Ha>));
+        debug_assert_eq!(result, Ok(()), "the case can't apply {action:?}");
+        self.scenario.faults.scheduled.push(Scheduled::at(self.now().us(), action));
     }
 
     pub fn kill(&mut self, node: Node) {

@@ -1,6 +1,7 @@
 //! Tests of the interpreter, of programs in the engine, and of the levels.
 #![cfg(not(target_arch = "wasm32"))]
 
+mod cases;
 mod errors;
 mod ladder;
 mod linking;
