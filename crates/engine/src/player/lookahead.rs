@@ -1,8 +1,8 @@
 //! Lookahead: runs a copy of the world with no further scheduled faults, random faults or user actions.
 
 use ha_lab_sim::{SimTime, World};
-use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::roles::{Roles, Watch};
+use ha_lab_systems::ha::roles::Roles;
+use ha_lab_systems::ha::{Ha, event_loop};
 use ha_lab_systems::measure::MetricsRecorder;
 use ha_lab_systems::measure::recorder::{RecordedEvent, TraceRecorder};
 
@@ -32,7 +32,7 @@ impl Player {
 impl Lookahead {
     /// Runs up to and including `until`.
     pub fn play(&mut self, until: SimTime) {
-        self.world.run_until(until, &mut Watch { roles: &mut self.roles, sink: &mut self.recorder });
+        event_loop::run_until(&mut self.world, until, &mut self.roles, &mut self.recorder);
     }
 
     /// Returns the copy's simulated time.

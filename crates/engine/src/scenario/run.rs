@@ -17,7 +17,7 @@ use ha_lab_systems::ha::manager::registry::UNHEARD;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::roles::{Roles, Watch};
 use ha_lab_systems::ha::shape::Decider;
-use ha_lab_systems::ha::{Ha, Layout, Node, Shape, timer_to_fire};
+use ha_lab_systems::ha::{Ha, Layout, Node, Shape, event_loop, timer_to_fire};
 
 pub use self::applied::AppliedAction;
 use self::supervision::Supervision;
@@ -93,7 +93,7 @@ impl Run {
 
     /// Starts every machine that is initially up.
     pub fn start(&mut self, sink: &mut impl Sink<Ha>) {
-        self.world.start(&mut Watch { roles: &mut self.roles, sink });
+        self.world.start(&mut Watch { roles: &mut self.roles, sink: &mut (sink as &mut dyn Sink<Ha>) });
     }
 
     /// Returns the simulated world.
@@ -139,21 +139,21 @@ impl Run {
     /// Runs all events and planned actions up to and including `until`, and advances the clock to that time.
     pub fn run_until(&mut self, until: SimTime, sink: &mut impl Sink<Ha>) {
         while let Some(at) = self.plan.next_at().filter(|at| *at <= until) {
-            self.world.run_until(at, &mut Watch { roles: &mut self.roles, sink });
+            event_loop::run_until(&mut self.world, at, &mut self.roles, sink);
             self.next_planned(sink);
         }
-        self.world.run_until(until, &mut Watch { roles: &mut self.roles, sink });
+        event_loop::run_until(&mut self.world, until, &mut self.roles, sink);
     }
 
     /// Runs one event or planned action. Returns false if none is left.
     pub fn advance(&mut self, sink: &mut impl Sink<Ha>) -> bool {
         match (self.world.next_at(), self.plan.next_at()) {
             (event, Some(planned)) if event.is_none_or(|event| planned < event) => {
-                self.world.run_until(planned, &mut Watch { roles: &mut self.roles, sink });
+                event_loop::run_until(&mut self.world, planned, &mut self.roles, sink);
                 self.next_planned(sink);
                 true
             }
-            _ => self.world.advance(&mut Watch { roles: &mut self.roles, sink }),
+            _ => event_loop::advance(&mut self.world, &mut self.roles, sink),
         }
     }
 
@@ -242,11 +242,11 @@ impl Run {
         Ok(())
     }
 
-    fn apply(&mut self, origin: Origin, fault: Fault<Ha>, sink: &mut impl Sink<Ha>) {
+    fn apply(&mut self, origin: Origin, fault: Fault<Ha>, mut sink: &mut dyn Sink<Ha>) {
         if let Some(supervision) = &mut self.supervision {
             supervision.observe(origin, &fault);
         }
-        self.world.apply(origin, &fault, &mut Watch { roles: &mut self.roles, sink });
+        self.world.apply(origin, &fault, &mut Watch { roles: &mut self.roles, sink: &mut sink });
     }
 
     /// Resolves the action's targets and applies it.

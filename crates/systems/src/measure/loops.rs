@@ -8,17 +8,17 @@ use ha_lab_sim::{Sink, World};
 
 use super::MetricsRecorder;
 use super::recorder::TraceRecorder;
-use crate::ha::Ha;
 use crate::ha::roles::Watch;
+use crate::ha::{Ha, event_loop};
 
 /// Advances the world for the player.
 pub fn recorded(world: &mut World<Ha>, recorder: &mut Watch<'_, TraceRecorder>) -> bool {
-    world.advance(recorder)
+    event_loop::advance(world, recorder.roles, recorder.sink)
 }
 
 /// Advances the world for studies.
 pub fn counted(world: &mut World<Ha>, recorder: &mut Watch<'_, MetricsRecorder>) -> bool {
-    world.advance(recorder)
+    event_loop::advance(world, recorder.roles, recorder.sink)
 }
 
 /// Advances the world for any other sink, with dynamic dispatch.

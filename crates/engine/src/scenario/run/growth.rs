@@ -49,11 +49,11 @@ impl Run {
         let watch = &mut Watch { roles: &mut self.roles, sink: &mut sink };
         self.world.add_machine(origin, neighbour, disk, Command::AddNode(node), watch);
         for cut in self.join_zone(node, neighbour) {
-            self.apply(origin, cut, &mut sink);
+            self.apply(origin, cut, sink);
         }
         for cut in beside.map(|beside| self.join_side(node, beside)).unwrap_or_default() {
             if self.world.would_change(&cut) {
-                self.apply(origin, cut, &mut sink);
+                self.apply(origin, cut, sink);
             }
         }
         let now = self.now();
@@ -80,7 +80,7 @@ impl Run {
         if self.layout().is_learner(node) {
             if let Some(config) = Config::with_voter(&self.world, node) {
                 self.world.reconfigure(Rc::new(config));
-                return self.apply(origin, Fault::Command(node, Command::BecomeVoter), &mut sink);
+                return self.apply(origin, Fault::Command(node, Command::BecomeVoter), sink);
             }
         } else {
             let add = Action::AddMember { on: Target::of(self.layout(), node) };

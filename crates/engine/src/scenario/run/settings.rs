@@ -91,7 +91,7 @@ impl Run {
         self.world.add_machine(origin, neighbour, disk, Command::AddApp(app), watch);
         for cut in [self.join_zone(app, neighbour), self.join_side(app, neighbour)].concat() {
             if self.world.would_change(&cut) {
-                self.apply(origin, cut, &mut sink);
+                self.apply(origin, cut, sink);
             }
         }
         self.plan.add_random_faults(neighbour, app, self.world.now());

@@ -112,12 +112,12 @@ impl Watched {
 impl Run {
     /// Lets every supervisor look at its process.
     #[cold]
-    pub(super) fn supervise(&mut self, mut sink: &mut dyn Sink<Ha>) {
+    pub(super) fn supervise(&mut self, sink: &mut dyn Sink<Ha>) {
         let now = self.now();
         for id in wiring::members(self.layout(), Class::All) {
             let machine = self.world.machine(id);
             if let Some(fault) = self.supervision.as_mut().and_then(|supervision| supervision.check(now, id, machine)) {
-                self.apply(Origin::Supervisor, fault, &mut sink);
+                self.apply(Origin::Supervisor, fault, sink);
             }
         }
     }
