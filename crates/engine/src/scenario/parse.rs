@@ -67,7 +67,7 @@ pub fn read_as<T: DeserializeOwned>(text: &str, largest: usize) -> Result<T, Pro
 ///
 /// Returns the first error.
 pub fn read_back<T: DeserializeOwned>(text: &str) -> Result<T, String> {
-    let document: Value = serde_json::from_str(text).map_err(|error| error.to_string())?;
+    let document = text.parse::<Value>().map_err(|error| error.to_string())?;
     json::deserialize(&document).map_err(|error| error.to_string())
 }
 

@@ -30,7 +30,8 @@ pub(super) fn to_value_with_omitted(contents: &impl Serialize) -> Value {
 }
 
 fn reparse(text: &str) -> Value {
-    serde_json::from_str(text).expect("the writer produces valid JSON")
+    // Unlike the generic `from_str`, this is compiled in serde_json, which the tests' profile optimizes.
+    text.parse().expect("the writer produces valid JSON")
 }
 
 #[derive(Default)]
@@ -97,21 +98,7 @@ impl Writer {
 
     #[inline(never)]
     fn quoted(&mut self, text: &str) -> WriteResult {
-        self.text.push('"');
-        for ch in text.chars() {
-            match ch {
-                '"' | '\\' => self.text.extend(['\\', ch]),
-                '\n' => self.text.push_str("\\n"),
-                '\r' => self.text.push_str("\\r"),
-                '\t' => self.text.push_str("\\t"),
-                '\u{8}' => self.text.push_str("\\b"),
-                '\u{c}' => self.text.push_str("\\f"),
-                '\0'..' ' => write!(self.text, "\\u{:04x}", u32::from(ch))?,
-                _ => self.text.push(ch),
-            }
-        }
-        self.text.push('"');
-        Ok(())
+        write!(self.text, "{}", Value::from(text))
     }
 }
 
