@@ -371,8 +371,10 @@ impl Scenario {
     /// Whether the description is that of a built-in scenario.
     fn has_built_in_story(&self) -> bool {
         let has_same_story = |built_in: &Self| built_in.story == self.story;
+        // Parsing all of them would take longer than the edit.
+        let mut candidates = presets().iter().filter(|preset| preset.json.contains(self.story.en.as_str()));
         has_same_story(&Self::default())
-            || presets().iter().any(|preset| parse(preset.json).is_ok_and(|built_in| has_same_story(&built_in)))
+            || candidates.any(|preset| parse(preset.json).is_ok_and(|built_in| has_same_story(&built_in)))
     }
 }
 

@@ -203,6 +203,7 @@ mod tests {
             for text in [&scenario.title, &scenario.story] {
                 assert!(!text.en.is_empty() && !text.zh.is_empty(), "{}", preset.name);
             }
+            assert!(preset.json.contains(scenario.story.en.as_str()), "{}: a text search must find it", preset.name);
             // Longer descriptions don't fit on the stage.
             let (en, zh) = (scenario.story.en.chars().count(), scenario.story.zh.chars().count());
             assert!(en <= 345 && zh <= 135, "{}: {en} and {zh} characters", preset.name);
