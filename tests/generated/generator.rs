@@ -3,7 +3,8 @@
 //! Consecutive seeds take the systems in turn, so even a small sample has them all. A setting or an event that makes the
 //! scenario invalid is left out. Services on Kubernetes have their own range of seeds.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, OnceLock};
 
 use ha_lab_engine::scenario::products::products;
 use ha_lab_engine::scenario::{Scenario, read};
@@ -25,17 +26,42 @@ const ZONES: [&str; 3] = ["east", "north", "west"];
 
 /// Returns the scenario of a seed.
 pub fn generate(seed: u64) -> Description {
-    let mut generator = Generator::new(seed);
-    generator.system(seed);
-    generator.faults();
+    static FAULTY: Cache = Cache::new();
+    let generator = FAULTY.get(seed, || {
+        let mut generator = healthy(seed);
+        generator.faults();
+        generator
+    });
     generator.description
 }
 
 /// Returns the scenario of a seed without its faults.
 pub fn generate_healthy(seed: u64) -> Description {
-    let mut generator = Generator::new(seed);
-    generator.system(seed);
-    generator.description
+    healthy(seed).description
+}
+
+fn healthy(seed: u64) -> Generator {
+    static HEALTHY: Cache = Cache::new();
+    HEALTHY.get(seed, || {
+        let mut generator = Generator::new(seed);
+        generator.system(seed);
+        generator
+    })
+}
+
+/// A finished generator for each seed. All rules try the same seeds, and generating a scenario takes longer than running it,
+/// because it is read again after each addition.
+struct Cache(Mutex<BTreeMap<u64, Arc<OnceLock<Generator>>>>);
+
+impl Cache {
+    const fn new() -> Self {
+        Self(Mutex::new(BTreeMap::new()))
+    }
+
+    fn get(&self, seed: u64, generate: impl FnOnce() -> Generator) -> Generator {
+        let entry = Arc::clone(self.0.lock().expect("the lock is not poisoned").entry(seed).or_default());
+        entry.get_or_init(generate).clone()
+    }
 }
 
 /// Returns each machine with the name that events use for it.
@@ -48,6 +74,7 @@ pub fn machines(scenario: &Scenario) -> Vec<(Part, String)> {
     scenario.layout().parts().into_iter().map(|(_, part)| (part, name(part))).collect()
 }
 
+#[derive(Clone)]
 struct Generator {
     rng: Rng,
     /// The scenario so far, which is always valid.

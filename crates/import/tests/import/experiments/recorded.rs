@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::Mutex;
 
 use ha_lab_engine::scenario::{Scenario, Setup, Target, read};
 use ha_lab_import::{File, Options, import};
@@ -90,8 +91,20 @@ pub fn recordings(folder: &str) -> Vec<Experiment> {
 }
 
 impl Experiment {
-    /// Returns the system of the files, with the harness's client and machines.
+    /// Returns the system of the files, with the harness's client and machines. The tests share it, because importing
+    /// takes about as long as a run.
     pub fn scenario(&self) -> Result<Scenario, String> {
+        static IMPORTED: Mutex<BTreeMap<String, Result<Scenario, String>>> = Mutex::new(BTreeMap::new());
+        let imported = || IMPORTED.lock().expect("the lock is not poisoned");
+        if let Some(known) = imported().get(&self.name) {
+            return known.clone();
+        }
+        let scenario = self.import();
+        imported().insert(self.name.clone(), scenario.clone());
+        scenario
+    }
+
+    fn import(&self) -> Result<Scenario, String> {
         let mut scenario = if let Some(table) = &self.table {
             let settings: Vec<_> = table.iter().map(|(name, value)| format!("{name}: {value}")).collect();
             let text = format!("database: {{product: {}, {}}}", self.product, settings.join(", "));
