@@ -7,12 +7,15 @@ on:
       command:
         type: string
         required: true
+      part:
+        type: string
+        default: ""
 
 permissions: {}
 
 jobs:
   run:
-    name: ./dev ${{ inputs.command }}
+    name: ./dev ${{ inputs.command }} ${{ inputs.part }}
     runs-on: ubuntu-latest
     timeout-minutes: 360
     permissions:
@@ -36,13 +39,14 @@ jobs:
       - uses: ./.github/actions/rust
       - uses: Swatinem/rust-cache@v2
         with:
-          shared-key: ${{ inputs.command }}
+          shared-key: ${{ inputs.command }}-${{ inputs.part }}
           cache-directories: ~/.cache/ha-lab/tools
       # ./dev installs actionlint and other tools from conda-forge with it.
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
           generate-run-shell: false
-      - run: ./dev "$COMMAND"
+      - run: ./dev "$COMMAND" ${PART:+"$PART"}
         env:
           COMMAND: ${{ inputs.command }}
+          PART: ${{ inputs.part }}

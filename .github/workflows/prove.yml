@@ -11,7 +11,33 @@ permissions:
   contents: read
 
 jobs:
+  # Each part is a job, because together they could exceed the time limit of one.
   prove:
+    strategy:
+      fail-fast: false
+      matrix:
+        # A test compares this list with ./dev prove --list.
+        part:
+          - workflows
+          - manual
+          - api
+          - notices
+          - cross
+          - samples
+          - generated
+          - compose
+          - models
+          - debug
+          - wasm
+          - wasm-opt
+          - package
+          - chromium
+          - fonts
+          - firefox
+          - webkit
+          - trunk
+          - fuzz
     uses: ./.github/workflows/dev.yml
     with:
       command: prove
+      part: ${{ matrix.part }}

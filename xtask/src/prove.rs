@@ -238,6 +238,15 @@ mod tests {
     use super::*;
 
     #[test]
+    fn the_workflow_has_a_job_for_every_part() -> Result<()> {
+        let workflow = crate::files::read_text(paths::root().join(".github/workflows/prove.yml"))?;
+        let list = workflow.lines().map(str::trim).skip_while(|line| *line != "part:").skip(1);
+        let jobs: Vec<_> = list.map_while(|line| line.strip_prefix("- ")).collect();
+        assert_eq!(jobs, PARTS.iter().map(|part| part.name).collect::<Vec<_>>());
+        Ok(())
+    }
+
+    #[test]
     fn integration_tests_are_found_in_the_messages_of_cargo() {
         let test = r#"{"reason":"compiler-artifact","target":{"kind":["test"],"crate_types":["bin"],"name":"model"}}"#;
         assert_eq!(integration_test(test), Some("model"));
