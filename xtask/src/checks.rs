@@ -101,21 +101,12 @@ fn find(name: &str) -> Result<&'static Step> {
 
 fn format_check() -> Result<()> {
     cmd("cargo fmt --all --check").run()?;
-    cmd("cargo fmt --check").args(crate::fuzz::MANIFEST).run()?;
     cmd("cargo fmt --check").args(SIMCORE).run()
 }
 
 fn clippy() -> Result<()> {
-    cmd("cargo clippy --locked --workspace --all-targets --features ha-lab-ui/prerender -- -D warnings").run()?;
-    // Without its default features, the fuzz target doesn't compile libFuzzer.
-    for manifest in [SIMCORE, crate::fuzz::MANIFEST] {
-        cmd("cargo clippy --locked --no-default-features")
-            .args(manifest)
-            .args(["--", "-D", "warnings"])
-            .env("CARGO_TARGET_DIR", paths::target())
-            .run()?;
-    }
-    Ok(())
+    cmd("cargo clippy --locked --workspace --all-targets -- -D warnings").run()?;
+    cmd("cargo clippy --locked").args(SIMCORE).args(["--", "-D", "warnings"]).run()
 }
 
 /// Lints what runs in a browser: the libraries, the page's binaries, the determinism tests and the benchmark.

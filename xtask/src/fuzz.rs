@@ -5,9 +5,6 @@ use anyhow::Result;
 use crate::cmd::{Run as _, program};
 use crate::{paths, tools};
 
-/// The arguments that select the fuzz target, which is outside the workspace.
-pub const MANIFEST: [&str; 2] = ["--manifest-path", "tests/fuzz/Cargo.toml"];
-
 /// Runs the fuzzer for `HALAB_FUZZ_SECONDS`, or else `seconds`. An input that takes more than ten seconds is a failure.
 pub fn run(seconds: u32) -> Result<()> {
     let seconds = paths::var("HALAB_FUZZ_SECONDS").unwrap_or_else(|| seconds.to_string().into());
@@ -15,17 +12,10 @@ pub fn run(seconds: u32) -> Result<()> {
     std::fs::create_dir_all(&corpus)?;
     // The code is safe Rust, so it needs no sanitizer, and therefore no nightly compiler.
     program(tools::rust_program("cargo-fuzz")?)
-        .args([
-            "fuzz",
-            "run",
-            "--sanitizer",
-            "none",
-            "--codegen-units",
-            "16",
-            "--fuzz-dir",
-            "tests/fuzz",
-            "--target-dir",
-        ])
+        .args(["fuzz", "run", "--sanitizer", "none", "--codegen-units", "16", "--features", "libfuzzer"])
+        // cargo-fuzz always uses the profile `release`, which is made for size.
+        .envs([("CARGO_PROFILE_RELEASE_LTO", "false"), ("CARGO_PROFILE_RELEASE_OPT_LEVEL", "3")])
+        .args(["--fuzz-dir", "tests/fuzz", "--target-dir"])
         .arg(paths::target().join("fuzz"))
         .arg("import")
         .args([corpus, paths::root().join("crates/import/tests/files")])

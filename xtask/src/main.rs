@@ -122,7 +122,6 @@ fn run(args: &[&str]) -> Result<()> {
         ["fmt", ..] => {
             system::require_rust()?;
             cmd("cargo fmt --all").run()?;
-            cmd("cargo fmt").args(fuzz::MANIFEST).run()?;
             cmd("cargo fmt").args(bench::SIMCORE).run()
         }
         ["bench", args @ ..] => bench::run(args),

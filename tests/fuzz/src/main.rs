@@ -1,5 +1,5 @@
 //! Imports any text, in which a null character separates files.
-#![no_main]
+#![cfg_attr(feature = "libfuzzer", no_main)]
 
 use ha_lab_import::{File, properties};
 
@@ -9,3 +9,8 @@ libfuzzer_sys::fuzz_target!(|bytes: &[u8]| {
         text.split('\0').enumerate().map(|(number, text)| File::new(number.to_string(), text)).collect();
     properties::check(&files);
 });
+
+#[cfg(not(feature = "libfuzzer"))]
+fn main() {
+    eprintln!("This binary needs libFuzzer: ./dev prove fuzz");
+}

@@ -24,6 +24,8 @@ pub fn check(repository: &Path, release: &str) -> Result<()> {
     extract(repository, "HEAD", &TESTS.map(|glob| format!(":(glob,exclude){glob}")), &workspace)?;
     let programs: Vec<_> = TESTS.iter().chain(&EXAMPLES).map(|glob| format!(":(glob){glob}")).collect();
     extract(repository, release, &programs, &workspace)?;
+    // A release's fuzz target may declare a workspace of its own, which a member of today's workspace can't.
+    extract(repository, "HEAD", &["tests/fuzz".to_owned()], &workspace)?;
     run(Command::new("cargo")
         .args(["check", "--keep-going", "--examples", "--test", "*", "--target-dir", "../target"])
         .current_dir(workspace))
