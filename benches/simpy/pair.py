@@ -1,6 +1,6 @@
 """The model of `./dev bench years` in SimPy. Prints simulated years per second and the unavailability.
 
-The rules are those of `crates/study/src/years`: two nodes with an MTTF of 1000 h and an MTTR of 10 h. When the leader
+The rules are those of `crates/years`: two nodes with an MTTF of 1000 h and an MTTR of 10 h. When the leader
 fails, the other node takes over after 30 s on average, unless it fails or the old leader returns first. All times are
 exponential. Each node has its own repair crew, so repairs never queue and crews are not modelled, which favours SimPy.
 

@@ -28,13 +28,13 @@ pub mod judge;
 pub mod kill;
 pub mod limits;
 pub mod predict;
-mod progress;
 pub mod projection;
 mod runs;
 mod summary;
 #[doc(hidden)]
 pub mod virtual_ip;
-pub mod years;
+
+use ha_lab_years::progress;
 
 pub use incremental::IncrementalJob;
 pub use job::{Job, JobResult, MergedResults, RUNS_PER_JOB, RejectedResult, Scheduler, Task, WorkerMessage};
@@ -44,6 +44,13 @@ pub use runs::{Outage, RunResult, Study};
 pub use summary::{QUANTILES, Summary};
 
 pub use crate::compat::root::*;
+
+/// Long-term availability simulation. [`ha_lab_years`] describes it.
+pub mod years {
+    pub use ha_lab_years::*;
+
+    pub use crate::compat::years::*;
+}
 
 #[doc(hidden)]
 #[deprecated = "use `comparison`"]

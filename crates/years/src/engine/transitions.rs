@@ -2,11 +2,11 @@
 //! durations are exponential here, so elapsed time is irrelevant and the clock doesn't advance.
 
 use super::{Cause, Chunk, Distribution, FailoverConfig, NEVER, NextEvent, NodeState, ServiceTimer};
-use crate::years::rare::{Transition, likelihood_ratio};
+use crate::rare::{Transition, likelihood_ratio};
 
 /// How the success of an automatic failover is sampled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::years) enum CoverageDraw {
+pub(crate) enum CoverageDraw {
     /// With the real coverage probability.
     Unbiased,
     /// With probability one half.
@@ -17,7 +17,7 @@ pub(in crate::years) enum CoverageDraw {
 
 impl Chunk<'_> {
     /// Lists the possible transitions.
-    pub(in crate::years) fn transitions(&self, transitions: &mut Vec<Transition>) {
+    pub(crate) fn transitions(&self, transitions: &mut Vec<Transition>) {
         transitions.clear();
         for node in 0..self.model.nodes {
             if self.timers[usize::from(node)] != NEVER {
@@ -62,7 +62,7 @@ impl Chunk<'_> {
     }
 
     /// Runs `transition`, with failover success biased to one half if `biased`. Returns the likelihood ratio.
-    pub(in crate::years) fn with_coverage_bias(&mut self, biased: bool, transition: impl FnOnce(&mut Self)) -> f64 {
+    pub(crate) fn with_coverage_bias(&mut self, biased: bool, transition: impl FnOnce(&mut Self)) -> f64 {
         let covered_ppm = self.failover.map_or(1_000_000, |failover| failover.covered_ppm);
         let is_biased = biased && (1..1_000_000).contains(&covered_ppm);
         self.coverage_draw = if is_biased { CoverageDraw::Biased } else { CoverageDraw::Unbiased };
@@ -81,27 +81,27 @@ impl Chunk<'_> {
     }
 
     /// Returns a uniform random number in `0.0..1.0`.
-    pub(in crate::years) fn uniform(&mut self) -> f64 {
+    pub(crate) fn uniform(&mut self) -> f64 {
         self.rng.uniform()
     }
 
     /// Returns the cause of the current outage, if any.
-    pub(in crate::years) fn cause(&self) -> Option<Cause> {
+    pub(crate) fn cause(&self) -> Option<Cause> {
         self.down
     }
 
     /// Whether enough nodes are up.
-    pub(in crate::years) fn is_enough(&self) -> bool {
+    pub(crate) fn is_enough(&self) -> bool {
         self.up >= self.model.needed
     }
 
     /// Returns the number of outages so far.
-    pub(in crate::years) fn outages(&self) -> u64 {
+    pub(crate) fn outages(&self) -> u64 {
         self.tally.outages
     }
 
     /// Returns the number of completed regeneration cycles.
-    pub(in crate::years) fn cycles(&self) -> u64 {
+    pub(crate) fn cycles(&self) -> u64 {
         self.tally.cycles.count
     }
 }

@@ -11,7 +11,7 @@ use super::model::SystemModel;
 use super::rare::RareTally;
 use super::tally::Tally;
 use super::{CHUNK_YEARS, ModelError, Study, limits};
-use crate::Progress;
+use crate::progress::Progress;
 
 /// Version of the format of shards.
 pub const FORMAT: u32 = 4;

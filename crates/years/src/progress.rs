@@ -52,15 +52,15 @@ impl Progress {
 /// yet.
 ///
 /// ```
-/// assert_eq!(ha_lab_study::time_left(250, 1_000, 10.0), Some(30.0));
-/// assert_eq!(ha_lab_study::time_left(0, 1_000, 10.0), None);
+/// assert_eq!(ha_lab_years::progress::time_left(250, 1_000, 10.0), Some(30.0));
+/// assert_eq!(ha_lab_years::progress::time_left(0, 1_000, 10.0), None);
 /// ```
 pub fn time_left(done: u64, all: u64, elapsed: f64) -> Option<f64> {
     (done > 0).then(|| elapsed * all.saturating_sub(done) as f64 / done as f64)
 }
 
 /// Runs the pieces in order on `threads` threads until done or cancelled. Returns their sum and the number completed.
-pub(super) fn parallel_sum<T: Default + Send, E: Send>(
+pub fn parallel_sum<T: Default + Send, E: Send>(
     pieces: u64,
     threads: usize,
     progress: &Progress,

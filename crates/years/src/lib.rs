@@ -12,8 +12,11 @@
 //! ([`system_model_of`]); [`model_of`] converts back. Each shard of a study yields a [`ShardResult`], [`merge`]
 //! combines them, and a [`Report`] holds the results. `docs/years.md` describes the formats.
 //!
+//! `ha-lab-study` exports all of this as its module `years`. It is a crate of its own so that the tests can optimize it
+//! without the rest of the studies.
+//!
 //! ```
-//! use ha_lab_study::years::{SystemModel, Serving, Study, FailoverConfig, Distribution};
+//! use ha_lab_years::{SystemModel, Serving, Study, FailoverConfig, Distribution};
 //!
 //! let hour_us = 3_600_000_000;
 //! let exponential = |mean_us| Distribution::Exponential { mean_us };
@@ -34,7 +37,11 @@ mod estimate;
 mod exact_sum;
 mod from_theory;
 mod history;
+#[doc(hidden)]
+pub mod limits;
 mod model;
+#[doc(hidden)]
+pub mod progress;
 mod rare;
 mod report;
 mod shard;
@@ -60,9 +67,7 @@ pub use shard::{MergeError, Shard, ShardResult, merge};
 pub use tally::{ALL_CAUSES, CAUSES, Cause, Cycles, Outage, Tally, YEAR_US};
 pub use to_theory::model_of;
 
-use super::limits;
-use super::progress::{Progress, parallel_sum};
-pub use crate::compat::years::*;
+use self::progress::{Progress, parallel_sum};
 
 /// The number of years in a chunk. The last chunk may be shorter.
 pub const CHUNK_YEARS: u64 = 10_000;

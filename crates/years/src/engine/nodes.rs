@@ -1,7 +1,7 @@
 //! The node life cycle: failure, waiting for a crew, repair and return to service.
 
 use super::{Chunk, Distribution, Micros, NEVER, NodeState, SystemModel};
-use crate::years::distribution::LONGEST_US;
+use crate::distribution::LONGEST_US;
 
 impl<'a> Chunk<'a> {
     #[inline(always)]

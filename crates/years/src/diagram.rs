@@ -9,7 +9,7 @@
 //! Years are treated as independent, because with many blocks the system is almost never fully healthy.
 //!
 //! ```
-//! use ha_lab_study::years::{Diagram, DiagramStudy};
+//! use ha_lab_years::{Diagram, DiagramStudy};
 //! use ha_lab_theory::blocks::Block;
 //!
 //! let row = Block::series("", vec![Block::part("web", 900.0, 1.0), Block::part("database", 900.0, 9.0)]);

@@ -6,9 +6,9 @@ use std::collections::BinaryHeap;
 use ha_lab_sim::Micros;
 
 use super::{Diagram, DiagramTally};
-use crate::years::distribution::ChunkRng;
-use crate::years::engine::Chunk;
-use crate::years::tally::{Cause, Outage, Tally, YEAR_US};
+use crate::distribution::ChunkRng;
+use crate::engine::Chunk;
+use crate::tally::{Cause, Outage, Tally, YEAR_US};
 
 /// The state of one block during a chunk.
 struct BlockState {

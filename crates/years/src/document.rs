@@ -32,7 +32,7 @@ pub enum ReadError {
 /// Parses a system model, or a request `{"family": …, "params": …}` whose model can be simulated.
 ///
 /// ```
-/// use ha_lab_study::years::read_system_model;
+/// use ha_lab_years::read_system_model;
 ///
 /// let node = r#"{"nodes": 1, "needed": 1, "crews": 1, "serving": "everybody",
 ///     "up": {"exponential": {"mean_us": 3600000000}}, "repair": {"constant": {"us": 60000000}}}"#;
@@ -69,7 +69,7 @@ pub fn read_system_model(text: &str) -> Result<SystemModel, ReadError> {
 /// `None` for other kinds of document.
 ///
 /// ```
-/// use ha_lab_study::years::read_diagram;
+/// use ha_lab_years::read_diagram;
 ///
 /// let request = r#"{"family": "composite", "params": {"model": "blocks", "block":
 ///     {"series": [{"mttf_hours": 900, "mttr_hours": 1}, {"mttf_hours": 900, "mttr_hours": 9}]}}}"#;

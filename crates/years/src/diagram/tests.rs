@@ -3,7 +3,7 @@
 use ha_lab_theory::explore::{Architecture, Input};
 
 use super::*;
-use crate::years::Study;
+use crate::Study;
 
 fn built(name: &str, architecture: Architecture, values: &[(Input, f64)]) -> Block {
     let mut inputs = Inputs::of(architecture);

@@ -4,8 +4,8 @@ use ha_lab_systems::sort;
 use ha_lab_theory::{Share, blocks};
 
 use super::{DiagramStudy, DiagramTally};
-use crate::years::estimate::Estimate;
-use crate::years::tally::{ALL_CAUSES, Cause};
+use crate::estimate::Estimate;
+use crate::tally::{ALL_CAUSES, Cause};
 
 /// The number of standard errors in a two-sided 95% interval.
 const Z_95: f64 = 1.96;

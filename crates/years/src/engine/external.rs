@@ -2,8 +2,8 @@
 
 use super::transitions::rate;
 use super::{Cause, Chunk, Micros, NEVER, NextEvent, NodeState, SystemModel};
-use crate::years::model::Zone;
-use crate::years::rare::Transition;
+use crate::model::Zone;
+use crate::rare::Transition;
 
 /// The state of maintenance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

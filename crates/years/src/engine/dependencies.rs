@@ -1,9 +1,9 @@
 //! Simulates the service's dependencies, and how the service behaves without them.
 
 use super::{Cause, Chunk, Micros, NEVER, ServiceTimer};
-use crate::years::dependency::Dependency;
-use crate::years::distribution::ChunkRng;
-use crate::years::model::SystemModel;
+use crate::dependency::Dependency;
+use crate::distribution::ChunkRng;
+use crate::model::SystemModel;
 
 /// The state of one dependency during a chunk.
 #[derive(Debug)]
@@ -234,7 +234,7 @@ impl Chunk<'_> {
     }
 
     /// Returns whether each dependency is up.
-    pub(in crate::years) fn dependencies_up(&self) -> impl Iterator<Item = bool> {
+    pub(crate) fn dependencies_up(&self) -> impl Iterator<Item = bool> {
         self.dependencies.iter().map(DependencyState::is_available)
     }
 }

@@ -246,7 +246,7 @@ impl Tally {
     /// Fails if a field is invalid, or the totals are impossible for the number of years.
     ///
     /// ```
-    /// use ha_lab_study::years::Tally;
+    /// use ha_lab_years::Tally;
     ///
     /// let nothing = Tally::default();
     /// assert_eq!(Tally::read(&nothing.to_json()).unwrap(), nothing);
