@@ -1,4 +1,4 @@
-//! Prepares the program for splitting: turns on its split points, and keeps the relocations that the splitter reads.
+//! Keeps what wasm-bindgen and the splitter read in the linked program, and turns on its split points.
 
 use std::env;
 
@@ -12,6 +12,10 @@ fn main() {
         println!("cargo::rerun-if-env-changed={name}");
     }
     let is_page = env::var("CARGO_CFG_TARGET_ARCH").is_ok_and(|target| target == "wasm32");
+    if is_page {
+        // `strip = true` would remove it.
+        println!("cargo::rustc-link-arg-bins=--keep-section=target_features");
+    }
     if is_page && SPLIT.iter().find_map(env::var_os).is_some_and(|split| !split.is_empty()) {
         println!("cargo::rustc-cfg=split");
         println!("cargo::rustc-link-arg-bin=app=--emit-relocs");

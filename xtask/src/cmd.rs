@@ -35,6 +35,32 @@ pub fn program(path: impl AsRef<OsStr>) -> Command {
     command
 }
 
+/// The CPU priority of a command and its children.
+#[derive(Clone, Copy)]
+pub enum Priority {
+    Normal,
+    /// Gives way to the user's browser and other programs.
+    Low,
+}
+
+impl Priority {
+    /// Like [`cmd`], with this priority.
+    pub fn cmd(self, line: &str) -> Command {
+        match self {
+            Self::Normal => cmd(line),
+            #[cfg(not(windows))]
+            Self::Low => cmd(&format!("nice -n 19 {line}")),
+            #[cfg(windows)]
+            Self::Low => {
+                const IDLE_PRIORITY_CLASS: u32 = 0x40;
+                let mut command = cmd(line);
+                std::os::windows::process::CommandExt::creation_flags(&mut command, IDLE_PRIORITY_CLASS);
+                command
+            }
+        }
+    }
+}
+
 /// Ways to run a command to completion.
 pub trait Run {
     /// Runs the command with inherited input and output.

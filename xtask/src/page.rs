@@ -2,13 +2,13 @@
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Command;
 use std::time::SystemTime;
 use std::{fs, process, thread};
 
 use anyhow::{Result, anyhow};
 
-use crate::cmd::{Run as _, cmd};
+use crate::cmd::{Priority, Run as _};
 use crate::paths::{self, DIST};
 use crate::{commit, files, system};
 
@@ -18,45 +18,48 @@ pub const BUILDER: &str = "ha-lab-page-maker";
 /// What the page builder's output depends on, besides the compiled modules.
 const BUILDER_INPUTS: [&str; 4] = ["Cargo.lock", "index.html", "assets", "tools/page"];
 
-/// The file beside the modules from which the page builder reads the opening picture.
-const OPENING_PICTURE: &str = "opening.json";
-
 /// How the page is built.
 #[derive(Clone, Copy)]
 pub struct Variant {
     /// The Cargo profile of the modules.
     profile: &'static str,
+    /// The binaries of `ha-lab-page` that the page runs.
+    programs: &'static [&'static str],
     /// Whether the program is split, and the page has an opening picture and an offline copy.
     is_split: bool,
+    priority: Priority,
 }
 
 impl Variant {
     /// The page that users get.
-    pub const RELEASE: Self = Self { profile: "page", is_split: true };
-    /// The page that is fastest to build: barely optimized, and in one piece.
-    pub const QUICK: Self = Self { profile: "quick", is_split: false };
+    pub const RELEASE: Self =
+        Self { profile: "page", programs: &["app", "worker"], is_split: true, priority: Priority::Normal };
+    /// The page that is fastest to rebuild: barely optimized, and one module, which its Web Workers run too.
+    pub const QUICK: Self = Self { profile: "quick", programs: &["app"], is_split: false, priority: Priority::Normal };
+    /// The same page, fastest to build from nothing.
+    pub const FIRST: Self = Self { profile: "first", ..Self::QUICK };
 
-    /// Compiles the modules. Linking them leaves a core idle, which renders the opening picture.
-    pub fn compile(self) -> Result<()> {
-        // An example of the default members gets the same features as the native tests, and so shares their libraries.
-        let mut prerender = cmd("cargo run --locked --quiet --example prerender --features ha-lab-ui/prerender");
-        thread::scope(|scope| {
-            let picture = self.is_split.then(|| scope.spawn(|| prerender.read()));
-            self.compile_command().run().map_err(|error| anyhow!("the page could not be compiled: {error:#}"))?;
-            let Some(picture) = picture else { return Ok(()) };
-            let json = picture.join().map_err(|_| anyhow!("the opening picture could not be rendered"))??;
-            files::write(paths::wasm(self.profile).join(OPENING_PICTURE), json)
-        })
+    /// Returns the same variant, built at low priority.
+    pub fn in_background(self) -> Self {
+        Self { priority: Priority::Low, ..self }
     }
 
-    /// Returns the command that compiles the modules.
-    fn compile_command(self) -> Command {
-        self.cargo_build("--bins")
+    /// Compiles the modules. Each of our crates waits for the one below it, so the idle core compiles the page builder.
+    pub fn compile(self, builder_profile: &str) -> Result<()> {
+        thread::scope(|scope| {
+            // If this fails, `assemble` says why.
+            scope.spawn(|| self.builder("build", builder_profile).probe());
+            let mut build = self.cargo_build("");
+            build.args(self.programs.iter().flat_map(|name| ["--bin", name]));
+            build.run().map_err(|error| anyhow!("the page could not be compiled: {error:#}"))
+        })
     }
 
     /// Returns the command that compiles the given targets with the page's settings and features.
     pub fn cargo_build(self, targets: &str) -> Command {
-        let mut build = cmd(&format!("cargo build --locked --target wasm32-unknown-unknown -p ha-lab-page {targets}"));
+        let mut build = self
+            .priority
+            .cmd(&format!("cargo build --locked --target wasm32-unknown-unknown -p ha-lab-page {targets}"));
         build.args(["--profile", self.profile]).env("HALAB_SPLIT", if self.is_split { "1" } else { "" });
         build
     }
@@ -77,8 +80,8 @@ impl Variant {
             }
         }
         let partial = cache.join(format!("partial-{}", process::id()));
-        let mut command = builder_with(builder_profile);
-        command.args((!self.is_split).then_some("--whole")).arg("index.html").arg(modules).arg(&partial);
+        let mut command = self.builder("run", builder_profile);
+        command.arg("--").args((!self.is_split).then_some("--quick")).arg("index.html").arg(modules).arg(&partial);
         run_builder(&mut command)?;
         fs::rename(partial, &site)?;
         Ok(site)
@@ -88,7 +91,7 @@ impl Variant {
     pub fn build(self) -> Result<()> {
         system::require_target(system::WASM)?;
         let site = commit::stamped(|| {
-            self.compile()?;
+            self.compile("dev")?;
             files::read_tree(self.assemble("dev")?)
         })?;
         files::remove(DIST)?;
@@ -100,10 +103,17 @@ impl Variant {
         files::modified(&paths::wasm(self.profile).join("app.wasm")) < last_change()
     }
 
+    /// Returns the command that builds or runs the page builder, with only the features that this variant needs.
+    pub fn builder(self, subcommand: &str, profile: &str) -> Command {
+        let mut cargo =
+            self.priority.cmd(&format!("cargo {subcommand} --locked --quiet --profile {profile} -p {BUILDER}"));
+        cargo.args((!self.is_split).then_some("--no-default-features"));
+        cargo
+    }
+
     fn cache_key(self, modules: &Path) -> Result<String> {
         let mut hasher = DefaultHasher::new();
-        let compiled = ["app.wasm", "worker.wasm"].into_iter().chain(self.is_split.then_some(OPENING_PICTURE));
-        let modules = compiled.map(|name| modules.join(name));
+        let modules = self.programs.iter().map(|name| modules.join(format!("{name}.wasm")));
         for input in modules.chain(BUILDER_INPUTS.map(PathBuf::from)) {
             if input.is_dir() {
                 files::read_tree(input)?.hash(&mut hasher);
@@ -134,23 +144,21 @@ pub fn while_compiling(work: impl FnOnce() -> Result<()>) -> Result<()> {
 
 /// Assembles the page in one piece into `site`, from modules that were compiled with the profile `page`.
 pub fn assemble_unsplit(site: &Path) -> Result<()> {
-    run_builder(builder_with("dev").args(["--whole", "index.html"]).arg(paths::wasm("page")).arg(site))
+    run_builder(
+        Variant::RELEASE.builder("run", "dev").args(["--", "--whole", "index.html"]).arg(paths::wasm("page")).arg(site),
+    )
 }
 
 /// Combines the page in `dist/` into one HTML file, and returns its path.
 pub fn single_file() -> Result<PathBuf> {
     let file = paths::output("single").join(concat!("ha-lab-", env!("CARGO_PKG_VERSION"), ".html"));
-    run_builder(builder_with("dev").args(["--single", DIST]).arg(&file))?;
+    run_builder(Variant::RELEASE.builder("run", "dev").args(["--", "--single", DIST]).arg(&file))?;
     Ok(file)
 }
 
 /// Returns when one of the page's sources was last modified.
 pub fn last_change() -> Option<SystemTime> {
     BUILDER_INPUTS.iter().chain(&["Cargo.toml", "crates"]).filter_map(|path| files::last_change(Path::new(path))).max()
-}
-
-fn builder_with(profile: &str) -> Command {
-    cmd(&format!("cargo run --locked --quiet --profile {profile} -p {BUILDER} --"))
 }
 
 fn run_builder(command: &mut Command) -> Result<()> {

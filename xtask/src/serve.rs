@@ -78,10 +78,10 @@ fn listen(port: Option<u16>, site: Site) -> Result<Server, UsageError> {
 /// Publishes the optimized page. If that has to be compiled, publishes a quick build first.
 fn build_once(site: &Site) -> Result<()> {
     if Variant::RELEASE.is_outdated() {
-        site.publish(quick_build(site, "dev")?);
+        site.publish(build(Variant::FIRST, site, "dev")?);
         eprintln!("dev: the lab is open. Building a smaller and faster version: reload the page when it is ready.");
     }
-    Variant::RELEASE.build()?;
+    Variant::RELEASE.in_background().build()?;
     site.publish(files::read_tree(paths::DIST)?);
     Ok(())
 }
@@ -93,10 +93,10 @@ fn watch(site: &Site) -> ! {
     let mut optimizing = None;
     loop {
         let (sources, start) = (page::last_change(), Instant::now());
-        match quick_build(site, builder_profile) {
-            Ok(mut build) => {
-                build.entry("index.html".into()).or_default().extend(include_bytes!("../assets/reload.html"));
-                site.publish(build);
+        match build(Variant::QUICK, site, builder_profile) {
+            Ok(mut page) => {
+                page.entry("index.html".into()).or_default().extend(include_bytes!("../assets/reload.html"));
+                site.publish(page);
                 eprintln!("dev: built in {} s", start.elapsed().as_secs());
             }
             Err(error) => eprintln!("\ndev: {error:#}"),
@@ -115,16 +115,15 @@ fn watch(site: &Site) -> ! {
 
 /// Compiles the page builder with the profile `tool` in the background. The thread returns whether that succeeded.
 fn optimize_builder() -> JoinHandle<bool> {
-    let nice = if cfg!(unix) { "nice" } else { "" };
-    let mut build = cmd(&format!("{nice} cargo build --locked --quiet --profile tool -p {}", page::BUILDER));
+    let mut build = Variant::QUICK.in_background().builder("build", "tool");
     thread::spawn(move || build.run().is_ok())
 }
 
-fn quick_build(site: &Site, builder_profile: &str) -> Result<Tree> {
+fn build(variant: Variant, site: &Site, builder_profile: &str) -> Result<Tree> {
     commit::stamped(|| {
-        Variant::QUICK.compile()?;
+        variant.compile(builder_profile)?;
         site.begin("page");
-        files::read_tree(Variant::QUICK.assemble(builder_profile)?)
+        files::read_tree(variant.assemble(builder_profile)?)
     })
 }
 

@@ -10,8 +10,8 @@
 //! | `core` | the run, the selection and the layout ([`core::Lab`]), and the [`core::Feature`] trait |
 //! | `browser` | wrappers for browser APIs |
 //!
-//! Outside the browser, the crate is compiled only for its unit tests and for the opening picture.
-#![cfg(any(target_arch = "wasm32", test, feature = "prerender"))]
+//! Outside the browser, the crate is compiled only for its unit tests.
+#![cfg(any(target_arch = "wasm32", test))]
 
 mod app;
 mod browser;
@@ -21,9 +21,6 @@ mod widgets;
 
 #[cfg(test)]
 use app::headless;
-#[cfg(feature = "prerender")]
-#[doc(hidden)]
-pub use app::prerender::opening_picture;
 #[doc(hidden)]
 pub use browser::worker::run as work_without_scripts;
 #[doc(hidden)]

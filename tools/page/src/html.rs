@@ -14,9 +14,13 @@ const LINKS: [(&str, &str); 2] = [("<link data-trunk ", ">"), ("<script data-tru
 /// The name of the lab's main binary.
 pub const APP: &str = "app";
 
-/// Writes the page of `index` and its files to `dist`, except for the program `omitted`.
+/// Replaces `dist` with the page of `index` and its files, except for the program `omitted`.
 pub fn build(index: &Path, programs: &Path, dist: &Path, omitted: Option<&str>) -> Result<()> {
-    let source = fs::read_to_string(index)?;
+    if dist.exists() {
+        fs::remove_dir_all(dist)?;
+    }
+    fs::create_dir_all(dist)?;
+    let source = fs::read_to_string(index).with_context(|| format!("cannot read {}", index.display()))?;
     let unwanted = links(&source).filter(|link| omitted.is_some() && Link(link).get("data-bin") == omitted);
     let text = unwanted.fold(source.clone(), |text, link| text.replacen(link, "", 1));
     let folder = index.parent().context("the file has no parent directory")?;
@@ -55,7 +59,7 @@ fn links(text: &str) -> impl Iterator<Item = &str> {
 }
 
 /// Returns the common prefix of the main program's file names, such as `app-HASH`.
-fn program(dist: &Path) -> Result<Option<String>> {
+pub fn program(dist: &Path) -> Result<Option<String>> {
     for entry in fs::read_dir(dist)? {
         let name = entry?.file_name().to_string_lossy().into_owned();
         // Skip the other programs.

@@ -1,7 +1,7 @@
 //! The page builder: assembles the site from the modules that Cargo has compiled.
 //!
-//! Usage: `ha-lab-page-maker [--whole] INDEX PROGRAMS DIST`. `INDEX` is an HTML file with Trunk's `data-trunk` elements,
-//! `PROGRAMS` is the directory of the modules that it names and of `opening.json`, and `DIST` is the output directory.
+//! Usage: `ha-lab-page-maker [--whole | --quick] INDEX PROGRAMS DIST`. `INDEX` is an HTML file with Trunk's `data-trunk`
+//! elements, `PROGRAMS` is the directory of the modules that it names, and `DIST` is the output directory.
 //!
 //! 1. [`html`] processes those elements with the same result as Trunk, so you don't have to install Trunk.
 //! 2. [`split`] splits the program into the main module and its groups.
@@ -11,7 +11,8 @@
 //! 6. [`texts`] does the same for the texts that are fetched on demand, and renames `.md` to `.txt`.
 //! 7. [`offline`] lists the files that the service worker caches.
 //!
-//! `--whole` is for a program without split points, and skips steps 2, 3, 4 and 7.
+//! `--whole` is for a program without split points, and skips steps 2, 3, 4 and 7. `--quick` also leaves out the Web
+//! Worker's module: the workers run the main program.
 //!
 //! `ha-lab-page-maker --single DIST FILE` combines a built site into one file ([`single`]).
 
@@ -21,43 +22,55 @@ mod opening;
 mod order;
 mod plain;
 mod single;
+#[cfg(feature = "split")]
 mod split;
 mod texts;
 mod worker;
 
+use std::env;
 use std::path::Path;
-use std::{env, fs};
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Result, bail, ensure};
+
+use crate::texts::Texts;
 
 fn main() -> Result<()> {
-    let mut args: Vec<String> = env::args().skip(1).collect();
-    if let [flag, dist, file] = args.as_slice()
-        && flag == "--single"
-    {
-        return single::write(Path::new(dist), Path::new(file));
-    }
-    let is_whole = args.first().is_some_and(|first| first == "--whole");
-    args.drain(..usize::from(is_whole));
-    let [index, programs, dist] = args.as_slice() else {
-        bail!("usage: ha-lab-page-maker [--whole] INDEX PROGRAMS DIST")
+    let args: Vec<String> = env::args().skip(1).collect();
+    let (flag, paths) = match args.split_first() {
+        Some((flag, paths)) if flag.starts_with("--") => (flag.as_str(), paths),
+        _ => ("", args.as_slice()),
     };
-    let (programs, dist) = (Path::new(programs), Path::new(dist));
-    if dist.exists() {
-        fs::remove_dir_all(dist)?;
+    match (flag, paths.iter().map(Path::new).collect::<Vec<_>>().as_slice()) {
+        ("--single", [dist, file]) => single::write(dist, file),
+        ("--whole", [index, programs, dist]) => {
+            html::build(index, programs, dist, None)?;
+            add_hashes(&texts::read(index)?, dist)
+        }
+        ("--quick", [index, programs, dist]) => {
+            html::build(index, programs, dist, Some(worker::PROGRAM))?;
+            worker::use_main_program(dist)?;
+            add_hashes(&texts::read(index)?, dist)
+        }
+        ("", [index, programs, dist]) => build_split(index, programs, dist),
+        _ => bail!("usage: ha-lab-page-maker [--whole | --quick] INDEX PROGRAMS DIST, or --single DIST FILE"),
     }
-    fs::create_dir_all(dist)?;
-    html::build(Path::new(index), programs, dist, (!is_whole).then_some(html::APP))
-        .with_context(|| format!("in {index}"))?;
-    let texts = texts::read(Path::new(index))?;
-    if !is_whole {
-        let linked = programs.join("app.wasm");
-        split::write(dist, &linked)?;
-        opening::write(dist, &programs.join("opening.json"))?;
-        worker::compact(dist)?;
-        plain::write(dist, &linked, &texts)?;
-    }
+}
+
+/// Builds the page that users get.
+fn build_split(index: &Path, programs: &Path, dist: &Path) -> Result<()> {
+    ensure!(cfg!(feature = "split"), "this build lacks the feature 'split': use --whole or --quick");
+    html::build(index, programs, dist, Some(html::APP))?;
+    let (texts, linked) = (texts::read(index)?, programs.join("app.wasm"));
+    #[cfg(feature = "split")]
+    split::write(dist, &linked)?;
+    opening::write(dist, &index.with_file_name("assets"))?;
+    worker::compact(dist)?;
+    plain::write(dist, &linked, &texts)?;
+    add_hashes(&texts, dist)?;
+    offline::list(dist)
+}
+
+fn add_hashes(texts: &Texts, dist: &Path) -> Result<()> {
     worker::add_hash(dist)?;
-    texts::add_hash(&texts, dist)?;
-    if is_whole { Ok(()) } else { offline::list(dist) }
+    texts::add_hash(texts, dist)
 }

@@ -3,15 +3,23 @@
 use std::fs;
 use std::path::Path;
 
-use anyhow::Result;
+use anyhow::{Context as _, Result};
 
-use crate::html::checksum;
+use crate::html::{self, checksum};
 use crate::order;
 
-const PROGRAM: &str = "worker";
+pub const PROGRAM: &str = "worker";
 const MODULE: &str = "_bg.wasm";
+const LOADER: &str = "_loader.js";
 /// The ends of its file names.
-const SUFFIXES: [&str; 3] = [".js", MODULE, "_loader.js"];
+const SUFFIXES: [&str; 3] = [".js", MODULE, LOADER];
+
+/// Makes the workers run the main program, which has their code too. It must be in one piece.
+pub fn use_main_program(folder: &Path) -> Result<()> {
+    let app = html::program(folder)?.context("the page has no main program")?;
+    let loader = format!("import init from './{app}.js';await init({{ module_or_path: './{app}{MODULE}' }});");
+    Ok(fs::write(folder.join(format!("{PROGRAM}{LOADER}")), loader)?)
+}
 
 /// Makes the module smaller, by sorting its functions and removing the names.
 pub fn compact(folder: &Path) -> Result<()> {

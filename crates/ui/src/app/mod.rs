@@ -17,8 +17,8 @@ mod needs;
 mod page;
 #[cfg(test)]
 mod page_tests;
-#[cfg(feature = "prerender")]
-pub mod prerender;
+#[cfg(test)]
+mod prerender;
 mod session;
 mod startup;
 

@@ -1,4 +1,5 @@
-//! The opening picture: the first screen, rendered at build time by the app itself. `assets/opening.js` shows it.
+//! The opening picture: the first screen, as the app renders it. It is stored in `assets/opening.json`, so that
+//! building the page needs no native build of the app. `assets/opening.js` shows it.
 //!
 //! The stage's coordinates are piecewise linear in its width and height. So the page is rendered at the sizes where the pieces
 //! meet, and the browser interpolates between them.
@@ -6,30 +7,38 @@
 mod markup;
 mod sampling;
 
+use std::fs;
+use std::path::Path;
+
 use ha_lab_text::Lang;
-use serde_json::json;
+use serde_json::{Value, json};
 use yew::Callback;
 
 use self::sampling::{Sample, breakpoints};
 use super::{App, linked};
-
-/// The style sheets that the first screen mounts, in their order.
-const STYLES: [&str; 6] = [
-    include_str!("../../../../../assets/styles/guide.css"),
-    include_str!("../../../../../assets/styles/edit.css"),
-    include_str!("../../../../../assets/styles/partition.css"),
-    include_str!("../../../../../assets/styles/builder.css"),
-    include_str!("../../../../../assets/styles/timeline.css"),
-    include_str!("../../../../../assets/styles/status.css"),
-];
 
 /// The width and height beyond which the system is only centred.
 const ROOMY: (u32, u32) = (1_100, 600);
 /// More pixels than any screen has.
 const LARGEST: u32 = 9_000;
 
-/// Returns the opening picture as JSON. `assets/opening.js` describes its fields.
-pub fn opening_picture() -> String {
+#[test]
+#[ignore = "slow; ./dev ci runs it"]
+fn the_stored_opening_picture_is_the_first_screen() {
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../assets/opening.json");
+    let picture = format!("{:#}\n", opening_picture());
+    if ha_lab_test_support::is_updating() {
+        fs::write(&file, &picture).unwrap();
+    }
+    let is_current = fs::read_to_string(file).unwrap() == picture;
+    assert!(
+        is_current,
+        "assets/opening.json is out of date. Run: HALAB_UPDATE=1 cargo test --lib prerender -- --ignored"
+    );
+}
+
+/// Returns the opening picture, without its styles. `assets/opening.js` describes its fields.
+fn opening_picture() -> Value {
     // The groups never arrive, because no timer runs.
     let mut app = App::new(linked, &Callback::noop());
     let mut render = |lang: Lang, width: u32, height: u32| {
@@ -56,6 +65,5 @@ pub fn opening_picture() -> String {
     }
     let mut picture = json!(sampling::pack(&samples));
     picture["grids"] = grids;
-    picture["css"] = STYLES.concat().into();
-    picture.to_string()
+    picture
 }
