@@ -8,7 +8,7 @@ use crate::bench::SIMCORE;
 use crate::cmd::{Run as _, cmd, program};
 use crate::e2e::{self, Browser};
 use crate::steps::{self, OnFailure, Step};
-use crate::{UsageError, adapters, files, page, paths, prove, size, system, tools};
+use crate::{UsageError, adapters, files, page, prove, size, system, tools};
 
 const STEPS: &[Step] = &[
     Step { name: "fmt", description: "formatting", run: format_check },
@@ -37,9 +37,13 @@ const STEPS: &[Step] = &[
     Step { name: "e2e", description: "end-to-end tests in Chromium", run: || e2e::tests(Browser::Default, &[])?.run() },
 ];
 
-/// The steps of `ci`. The page compiles beside those before `size`.
-const CI: &[&str] =
-    &["native", "fmt", "oxlint", "tsc", "python", "licences", "clippy", "clippy-wasm", "tools", "slow", "size", "e2e"];
+/// The steps of `ci` before `e2e`, in two lanes that run side by side, because each alone often leaves a core idle.
+const CI_TESTS: &[&str] = &["native", "slow"];
+const CI_BESIDE_TESTS: &[&str] =
+    &["fmt", "oxlint", "tsc", "python", "licences", "size", "clippy", "clippy-wasm", "tools"];
+
+/// The last step of `ci`, which needs the page and `halab` from both lanes.
+const CI_LAST: &[&str] = &["e2e"];
 
 const CHECK: &[&str] = &["fmt", "clippy", "clippy-wasm", "tidy", "unit", "golden"];
 
@@ -80,16 +84,20 @@ pub fn run_step(name: &str) -> Result<()> {
 /// Runs all that CI checks.
 pub fn ci() -> Result<()> {
     system::require_for_ci()?;
-    page::while_compiling(|| run_in_order(CI))
+    steps::run_in_lanes(&find_all(CI_TESTS)?, &find_all(CI_BESIDE_TESTS)?, &find_all(CI_LAST)?)
 }
 
 fn run_in_order(names: &[&str]) -> Result<()> {
-    let steps = names.iter().map(|name| find(name)).collect::<Result<Vec<_>>>()?;
+    let steps = find_all(names)?;
     system::require_rust()?;
     if names.iter().take_while(|name| **name != "size").any(|name| NEED_THE_PAGE.contains(name)) {
         page::build()?;
     }
     steps::run(&steps, OnFailure::Stop)
+}
+
+fn find_all(names: &[&str]) -> Result<Vec<&'static Step>> {
+    names.iter().map(|name| find(name)).collect()
 }
 
 fn find(name: &str) -> Result<&'static Step> {
@@ -134,7 +142,8 @@ fn cargo_deny() -> Result<()> {
 }
 
 fn compile() -> Result<()> {
-    page::while_compiling(|| cargo_test("--no-run").run())
+    cargo_test("--no-run").run()?;
+    page::Variant::RELEASE.compile("dev")
 }
 
 fn cargo_test(args: &str) -> Command {
@@ -148,7 +157,8 @@ fn slow_tests() -> Result<()> {
 }
 
 fn tool_tests() -> Result<()> {
-    cargo_test("-p xtask -p ha-lab-browser -p").arg(page::BUILDER).run()
+    // Tested together, they would enable features of each other's dependencies, which would then be compiled again.
+    ["xtask", "ha-lab-browser", page::BUILDER].iter().try_for_each(|package| cargo_test("-p").arg(package).run())
 }
 
 #[cfg(test)]
@@ -157,7 +167,7 @@ mod tests {
 
     #[test]
     fn ci_runs_every_step_once_except_those_that_are_part_of_others() {
-        let mut scheduled: Vec<&str> = CI.to_vec();
+        let mut scheduled: Vec<&str> = [CI_TESTS, CI_BESIDE_TESTS, CI_LAST].concat();
         scheduled.extend(["compile", "unit", "tidy", "golden"]);
         let mut all: Vec<&str> = STEPS.iter().map(|step| step.name).collect();
         scheduled.sort_unstable();

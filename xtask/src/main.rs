@@ -46,7 +46,7 @@ const USAGE: &str = "\
 ./dev serve --watch      the same, and rebuild and reload the page on every change
 ./dev check              the quick checks: formatting, clippy, unit tests, code style, golden traces
 ./dev test [STEP...]     the native tests, as 'cargo test' runs them, or the named steps ('./dev test --list' lists them)
-./dev ci                 what CI runs: './dev test', then the lints, the slow tests, the page's size and the browser tests
+./dev ci                 what CI runs: './dev test', the slow tests, the lints, the page's size and the browser tests
 ./dev build [--address URL]
                          build the page into dist/; link previews need the address that it will have
 ./dev docs [--address URL]

@@ -130,18 +130,6 @@ pub fn build() -> Result<()> {
     Variant::RELEASE.build()
 }
 
-/// Runs `work` while the modules of the page that users get are compiled, because either alone leaves a core idle for
-/// minutes. If they don't compile, the next [`build`] reports why.
-pub fn while_compiling(work: impl FnOnce() -> Result<()>) -> Result<()> {
-    let mut compiler = Variant::RELEASE.compile_command().stderr(Stdio::null()).spawn()?;
-    let result = work();
-    if result.is_err() {
-        compiler.kill()?;
-    }
-    compiler.wait()?;
-    result
-}
-
 /// Assembles the page in one piece into `site`, from modules that were compiled with the profile `page`.
 pub fn assemble_unsplit(site: &Path) -> Result<()> {
     run_builder(
