@@ -15,6 +15,8 @@ use crate::{extract, run};
 const TESTS: [&str; 2] = ["tests/**", "crates/*/tests/**"];
 /// The release's examples only overwrite today's, because the manifests name those.
 const EXAMPLES: [&str; 3] = ["examples/**", "benches/**", "crates/*/examples/**"];
+/// An example that is a step of the release's own build. It compiles only with a private feature.
+const BUILD_STEP: &str = "crates/ui/examples/prerender.rs";
 
 pub fn check(repository: &Path, release: &str) -> Result<()> {
     let workspace = repository.join("target/released-api/programs");
@@ -22,7 +24,8 @@ pub fn check(repository: &Path, release: &str) -> Result<()> {
         fs::remove_dir_all(&workspace)?;
     }
     extract(repository, "HEAD", &TESTS.map(|glob| format!(":(glob,exclude){glob}")), &workspace)?;
-    let programs: Vec<_> = TESTS.iter().chain(&EXAMPLES).map(|glob| format!(":(glob){glob}")).collect();
+    let mut programs: Vec<_> = TESTS.iter().chain(&EXAMPLES).map(|glob| format!(":(glob){glob}")).collect();
+    programs.push(format!(":(exclude){BUILD_STEP}"));
     extract(repository, release, &programs, &workspace)?;
     // A release's fuzz target may declare a workspace of its own, which a member of today's workspace can't.
     extract(repository, "HEAD", &["tests/fuzz".to_owned()], &workspace)?;
