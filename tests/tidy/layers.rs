@@ -9,7 +9,8 @@ use crate::source::{code, files, items_under, relative, rust_files};
 /// Each top-level module of a crate, and the modules that it may use. The permission is transitive.
 type Dependencies = &'static [(&'static str, &'static [&'static str])];
 
-const SYSTEMS: Dependencies = &[("measure", &["ha", "sort"]), ("ha", &["sort"]), ("sort", &[])];
+const SYSTEMS: Dependencies =
+    &[("measure", &["event_loop"]), ("event_loop", &["ha"]), ("ha", &["sort"]), ("sort", &[])];
 
 /// Includes the modules of `ha-lab-systems`, which the engine uses.
 const ENGINE: Dependencies = &[
@@ -20,8 +21,9 @@ const ENGINE: Dependencies = &[
     ("why", &["player"]),
     ("explain", &["player"]),
     ("player", &["scenario", "measure"]),
-    ("scenario", &["ha", "sort"]),
+    ("scenario", &["event_loop", "sort"]),
     ("measure", &["ha"]),
+    ("event_loop", &["ha"]),
     ("ha", &[]),
     ("sort", &[]),
 ];

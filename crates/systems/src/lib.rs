@@ -6,6 +6,8 @@
 #[doc(hidden)]
 pub use ha_lab_sim as sim;
 
+#[doc(hidden)]
+pub mod event_loop;
 pub mod ha;
 pub mod measure;
 pub mod sort;

@@ -1,8 +1,9 @@
 //! Lookahead: runs a copy of the world with no further scheduled faults, random faults or user actions.
 
 use ha_lab_sim::{SimTime, World};
+use ha_lab_systems::event_loop;
+use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::roles::Roles;
-use ha_lab_systems::ha::{Ha, event_loop};
 use ha_lab_systems::measure::MetricsRecorder;
 use ha_lab_systems::measure::recorder::{RecordedEvent, TraceRecorder};
 

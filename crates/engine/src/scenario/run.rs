@@ -10,6 +10,7 @@ mod supervision;
 mod tiers;
 
 use ha_lab_sim::{Fault, MachineId, Origin, SimTime, Sink, Status, TraceHash, World};
+use ha_lab_systems::event_loop;
 use ha_lab_systems::ha::inspect::{best_standby, current_master};
 use ha_lab_systems::ha::kubernetes::inspect::is_free_slot;
 use ha_lab_systems::ha::manager::EnsembleConfig;
@@ -17,7 +18,7 @@ use ha_lab_systems::ha::manager::registry::UNHEARD;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::roles::{Roles, Watch};
 use ha_lab_systems::ha::shape::Decider;
-use ha_lab_systems::ha::{Ha, Layout, Node, Shape, event_loop, timer_to_fire};
+use ha_lab_systems::ha::{Ha, Layout, Node, Shape, timer_to_fire};
 
 pub use self::applied::AppliedAction;
 use self::supervision::Supervision;

@@ -14,8 +14,6 @@ mod detector;
 mod durable;
 mod early_timer;
 pub mod entry;
-#[doc(hidden)]
-pub mod event_loop;
 pub mod fencing;
 mod gray;
 mod growth;

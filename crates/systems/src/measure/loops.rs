@@ -8,8 +8,9 @@ use ha_lab_sim::{Sink, World};
 
 use super::MetricsRecorder;
 use super::recorder::TraceRecorder;
+use crate::event_loop;
+use crate::ha::Ha;
 use crate::ha::roles::Watch;
-use crate::ha::{Ha, event_loop};
 
 /// Advances the world for the player.
 pub fn recorded(world: &mut World<Ha>, recorder: &mut Watch<'_, TraceRecorder>) -> bool {

@@ -529,7 +529,7 @@ impl MetricsRecorder {
 }
 
 impl Sink<Ha> for MetricsRecorder {
-    // With debug assertions, an inlined copy would be unoptimized; see `ha::event_loop`.
+    // With debug assertions, an inlined copy would be unoptimized; see `event_loop`.
     #[cfg_attr(not(debug_assertions), inline(always))]
     fn event(&mut self, at: SimTime, _: u64, event: &Event<Ha>) {
         self.now = at;

@@ -1,7 +1,8 @@
 //! What a scheduled or manual action hit. The run doesn't keep this, so that its checkpoints stay small.
 
 use ha_lab_sim::{Fault, MachineId, Origin, Scope, SimTime, Sink};
-use ha_lab_systems::ha::{Ha, event_loop};
+use ha_lab_systems::event_loop;
+use ha_lab_systems::ha::Ha;
 
 use super::super::action::{ANY, TargetsMut};
 use super::{Action, Run, Target};

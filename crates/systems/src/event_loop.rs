@@ -6,8 +6,8 @@
 
 use ha_lab_sim::{SimTime, Sink, World};
 
-use super::Ha;
-use super::roles::{Roles, Watch};
+use crate::ha::Ha;
+use crate::ha::roles::{Roles, Watch};
 
 /// Runs all events up to and including `until`.
 #[inline(always)]
