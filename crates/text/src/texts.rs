@@ -31,7 +31,7 @@ texts! {
     tagline: "High availability: this simulated database survives crashes.", "高可用：即使机器故障，这个模拟的数据库也能继续服务。";
     hint_add: "Kill A, and nothing can take over. Add a standby with +, and try again.", "A 一旦宕机就没有节点接管。点 + 添加备节点，再试一次。";
     details: "Details", "详情";
-    details_explain: "Details: metrics, the log and all controls", "详情：指标、日志和全部控件";
+    details_explain: "Details: Why?, metrics, the log and settings", "详情：原因、指标、日志和设置";
     share: "Share", "分享";
     menu: "Menu", "菜单";
     more_faults: "More faults…", "更多故障…";
@@ -114,7 +114,7 @@ texts! {
     tab_schedule: "Scheduled faults", "预设故障";
     tab_about: "Scenario", "场景";
     tab_timings: "Real systems", "真实系统";
-    timings_explain: "Presets with the defaults of real systems. A preset overrides the settings it covers and lists what it replaced. Nothing runs until you click Apply.", "真实系统的默认参数。套用后会覆盖相关设置，并列出被替换的值；点“应用”后才会运行。";
+    timings_explain: "Presets with the defaults of real systems. A preset overrides the settings it covers and lists what it replaced.", "真实系统的默认参数。套用后会覆盖相关设置，并列出被替换的值。";
     timing_use: "Use", "套用";
     timing_complete: "Full failover", "完整的故障转移";
     timing_partial: "Timings only", "仅时间参数";
@@ -355,7 +355,7 @@ texts! {
     key_freeze: "Freeze or unfreeze the selected node", "冻结或解冻所选节点";
     key_menu: "All actions for the selected node", "所选节点的全部操作";
     key_links: "Focus the links; Enter cuts one", "选中链路，按回车断开";
-    key_tabs: "Next inspector tab; expand the inspector", "切换详情面板的标签页；展开面板";
+    key_tabs: "Next tab of the side panel; enlarge the panel", "切换侧边栏的标签页；放大侧边栏";
     key_scenarios: "Scenarios", "场景";
     key_settings: "Settings", "设置";
     key_language: "English or Chinese", "中文或英文";

@@ -1,6 +1,8 @@
-//! Texts of the views under Details: the log, the space-time diagram, state machines and the facts about a tier.
+//! Texts of the side panel and its views: the log, the space-time diagram, state machines and the facts about a tier.
 
 pub mod log;
+#[doc(hidden)]
+pub mod panel;
 pub mod spacetime;
 pub mod tier_facts;
 pub(crate) mod transition;

@@ -5,7 +5,7 @@ use ha_lab_engine::snapshot::{ComparedRun, Snapshot};
 
 use super::App;
 use crate::browser::{self, Storage};
-use crate::core::{Dialog, Effect, Event, Lab, Page, Why};
+use crate::core::{Dialog, Effect, Event, Lab, Page};
 
 impl App {
     /// Applies an effect, and publishes the events that it causes.
@@ -79,7 +79,7 @@ impl App {
             },
 
             Effect::Highlight(event) => self.publish(&Event::HighlightChosen(event)),
-            Effect::Why(why) => self.ask_why(why),
+            Effect::Why(why) => self.publish(&Event::WhyAsked(why)),
             Effect::Inspect(machine) => lab.inspect(machine),
             Effect::ToggleDetails => {
                 lab.set_details(!lab.details());
@@ -89,6 +89,11 @@ impl App {
             }
             Effect::ToggleMenu(menu) => lab.toggle_menu(menu),
             Effect::ShowTab(tab) => lab.show_tab(tab),
+            Effect::ShowSettings(section) => lab.show_settings(section),
+            Effect::Unfold(fold, is_unfolded) => lab.set_unfolded(fold, is_unfolded),
+            Effect::TogglePanelSize => lab.toggle_panel_size(),
+            Effect::CloseEditor => lab.close_editor(),
+            Effect::ToggleAllControls => lab.set_all_controls(!lab.shows_all_controls()),
             Effect::ShowMainView(view) => lab.set_main_view(view),
 
             Effect::Open(dialog) => self.open_dialog(dialog),
@@ -142,13 +147,6 @@ impl App {
     fn build(&mut self, scenario: Box<Scenario>) {
         self.apply(Effect::Load(scenario));
         self.lab.start_building();
-    }
-
-    fn ask_why(&mut self, why: Why) {
-        if matches!(why, Why::Harm(_)) {
-            self.document.opening_dialog(&self.lab);
-        }
-        self.publish(&Event::WhyAsked(why));
     }
 
     fn retry_loading(&mut self) {

@@ -4,12 +4,10 @@ use ha_lab_engine::player::StepBy;
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::{SimTime, Status};
 use ha_lab_systems::ha::Part;
-use ha_lab_view::forms::settings;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, KeyboardEvent};
 
 use super::{App, Msg};
-use crate::browser;
 use crate::core::{Dialog, Effect, Key, Lab, MainView, Mode, Page, Shortcut, Tab};
 
 impl App {
@@ -48,11 +46,6 @@ impl App {
         match key.name.as_str() {
             // Space presses a button that was reached with Tab. After a click, the stage has the focus.
             " " if matches!(tag, "BUTTON" | "SUMMARY") => None,
-            "c" if lab.page() == Page::Lab && !lab.details() => Some(Msg::Effect(Effect::ToggleDetails)),
-            "c" if lab.page() == Page::Lab => {
-                browser::focus("link-0");
-                None
-            }
             _ => effect(key, lab).map(Msg::Effect),
         }
     }
@@ -91,14 +84,14 @@ fn lab_effect(key: &Key, lab: &Lab) -> Option<Effect> {
         "f" if status == Status::Frozen => Effect::Act(Action::Thaw { on }),
         "f" => Effect::Act(Action::Freeze { on }),
         "m" => Effect::Open(Dialog::Faults(lab.selected())),
-        "n" => Effect::ShowTab(match lab.tab() {
-            Tab::Log => Tab::Node,
-            Tab::Node => Tab::Messages,
-            Tab::Messages => Tab::Theory,
-            Tab::Theory => Tab::Log,
-        }),
+        "n" => {
+            let tabs = lab.tabs();
+            let next = tabs.iter().cycle().skip_while(|tab| !lab.shows(**tab)).nth(1).filter(|_| lab.details());
+            Effect::ShowTab(next.copied().unwrap_or(Tab::Metrics))
+        }
+        "N" => Effect::TogglePanelSize,
         "o" => Effect::Open(Dialog::Scenarios),
-        "s" => Effect::Open(Dialog::Settings(settings::Page::System)),
+        "s" => Effect::ShowTab(Tab::Settings),
         "i" if !lab.is_stage_only() => Effect::ToggleDetails,
         "g" => Effect::ToggleSlowAtFaults,
         "y" => Effect::Open(Dialog::Share),
@@ -107,6 +100,7 @@ fn lab_effect(key: &Key, lab: &Lab) -> Option<Effect> {
             MainView::Spacetime => MainView::Stage,
         }),
         "Escape" if lab.highlight().event.is_some() => Effect::Highlight(None),
+        "Escape" if lab.shows(Tab::Why) => Effect::ToggleDetails,
         "Escape" => Effect::Dismiss,
         digit => {
             let number = digit.parse::<usize>().ok().filter(|number| (1..=9).contains(number))?;

@@ -8,13 +8,17 @@ use crate::core::{Environment, Lab, Mode};
 
 /// The media query with which `main.css` switches to a single column.
 const NARROW: &str = "(max-width: 940px)";
-/// The width and height of everything around the picture in `main.css`: in the simple view, and under Details.
-const AROUND_PICTURE: [(f64, f64); 2] = [(0.0, 338.0), (384.0, 338.0)];
+/// The height of everything above and below the picture in `main.css`.
+const AROUND_PICTURE: f64 = 338.0;
+/// The usual width of the side panel in `panel.css`.
+const PANEL_WIDTH: f64 = 410.0;
 
 /// Everything that the layout depends on and that is cheap to read. The system is laid out again when it changes.
 #[derive(PartialEq)]
 pub struct Measurement {
     mode: Mode,
+    has_panel: bool,
+    is_comparison: bool,
     picture: Option<Element>,
     /// The widths of the picture and of its parent. A scaled picture has a fixed size, so only the parent's changes.
     widths: [Option<i32>; 2],
@@ -27,12 +31,19 @@ impl Measurement {
         let picture = browser::by_id("picture");
         let boxes = [picture.clone(), picture.as_ref().and_then(|picture| picture.parent_element())];
         let top = |run: &Lab| Some(browser::by_id(&run.id("picture"))?.dyn_ref::<HtmlElement>()?.offset_top());
-        let heights = (!lab.env().narrow || lab.env().is_lesson).then(|| {
+        let heights = lab.env().limits_height().then(|| {
             let [own, parent] = boxes.each_ref().map(|element| element.as_ref().map(Element::client_height));
             [own, parent, top(lab), lab.twin().and_then(|twin| top(&twin.lab))]
         });
         let widths = boxes.map(|element| element.as_ref().map(Element::client_width));
-        Self { mode: lab.env().mode, picture, widths, heights }
+        Self {
+            mode: lab.env().mode,
+            has_panel: lab.tab().is_some(),
+            is_comparison: lab.is_half(),
+            picture,
+            widths,
+            heights,
+        }
     }
 }
 
@@ -40,11 +51,10 @@ impl Measurement {
 pub fn estimate(env: &mut Environment) {
     let (width, height) = browser::viewport();
     env.narrow = is_narrow(env.mode);
-    let around = AROUND_PICTURE[usize::from(env.details)];
     env.available = of_opening_picture().unwrap_or(match env.mode {
         mode if mode.is_stage_only() => (width, height),
         _ if env.narrow => (width, 0.0),
-        _ => (width - around.0, height - around.1),
+        _ => (width - if env.details { PANEL_WIDTH } else { 0.0 }, height - AROUND_PICTURE),
     });
 }
 
@@ -60,7 +70,7 @@ pub fn fit(lab: &mut Lab) {
     let narrow = is_narrow(lab.env().mode);
     lab.resize(narrow, |lab| {
         let id = lab.id("picture");
-        if narrow && !lab.env().is_lesson {
+        if !lab.env().limits_height() {
             // Only the width matters. Measuring the free size would shorten the page, and so hide its scrollbar.
             (browser::by_id(&id).map_or(0.0, |picture| picture.get_bounding_client_rect().width().round()), 0.0)
         } else {

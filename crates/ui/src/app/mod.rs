@@ -240,6 +240,7 @@ impl App {
         self.lab.follow_machines();
         self.lab.drop_stale_highlight();
         self.lab.sync_twin();
+        self.lab.sync_panel();
         self.loader.sync(&mut self.lab);
         self.lab.refresh_plans();
         for event in self.document.sync(&self.lab) {

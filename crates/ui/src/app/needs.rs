@@ -28,6 +28,7 @@ pub fn of_effect(effect: &Effect, lab: &Lab) -> Option<Group> {
         | Effect::Publish(_)
         | Effect::Inspect(_)
         | Effect::ShowTab(_)
+        | Effect::ShowSettings(_)
         | Effect::Highlight(_)
         | Effect::Why(_)
         | Effect::ShowMainView(MainView::Spacetime)
@@ -69,7 +70,7 @@ fn is_comparison_or_hand_in() -> bool {
 /// Returns the group that completes the view. A link or a stored preference can open Details before it has arrived.
 pub fn of_view(lab: &Lab) -> Option<Group> {
     let is_shown = lab.has_started() && lab.page() == Page::Lab;
-    (is_shown && (lab.has_panel() || lab.main_view() == MainView::Spacetime)).then_some(Group::Tools)
+    (is_shown && (lab.details() || lab.main_view() == MainView::Spacetime)).then_some(Group::Tools)
 }
 
 /// Returns the group without which the run can't play. A file, a typed text or an embedding page may bring a script at any time.

@@ -6,31 +6,23 @@ use yew::{Callback, Html, html};
 use crate::core::{Dialog, Effect, Lab, Slot, Slots};
 use crate::widgets::button::on;
 use crate::widgets::icons::Icon;
-use crate::widgets::styles::class_list;
 use crate::widgets::terms::terms_style;
 use crate::widgets::text::localized;
 use crate::widgets::{dialog, header, loading};
 
 pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     html! {
-        <div class={class_list(&[("app", true), ("simple", !lab.details()), ("wide", !lab.has_panel())])}>
+        <div class="app">
             <a class="skip" href="#stage">{ text!(lab.lang(), skip_to_stage) }</a>
             <header class="head">
                 { header::brand(lab.lang()) }
                 { header::nav(lab, effects) }
                 <div class="scenario">{ slots.top(Slot::Title).unwrap_or_else(|| title(lab, effects)) }</div>
                 { terms_style() }
-                if lab.details() { <div class="main-tools">{ slots.all(Slot::Toolbar) }</div> }
                 { header::preferences(lab, effects) }
             </header>
-            { slots.top(Slot::AboveMain) }
             { slots.top(Slot::Main) }
-            if let Some(text) = slots.top(Slot::TextView) {
-                { text }
-            } else if lab.has_panel() {
-                // The status is in the main module, and the rest of the panel may arrive later.
-                { slots.top(Slot::Panel).unwrap_or_else(|| html! { <aside class="panel">{ slots.top(Slot::Status) }</aside> }) }
-            }
+            { slots.top(Slot::Panel) }
             { slots.top(Slot::Footer) }
             { dialog::overlays(lab, slots) }
             <div class="sr" role="status" aria-live="polite">{ slots.top(Slot::Announcement) }</div>
@@ -41,7 +33,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
 /// Renders the page while the code for its address is loading.
 pub fn before_start(lab: &Lab, effects: &Callback<Effect>) -> Html {
     html! {
-        <div class="app simple wide" key="before-start">
+        <div class="app" key="before-start">
             if !lab.is_embedded() { <header class="head" inert=true>{ header::brand(lab.lang()) }{ header::nav(lab, effects) }</header> }
             { loading::notice(lab, effects) }
         </div>

@@ -50,7 +50,8 @@ impl Lab {
     /// Whether the logs come with Write and Read.
     pub fn can_write(&self) -> bool {
         let is_invited = |step: super::StepData| step.can_play && wants_logs(&self.player) == Some(true);
-        self.has_controls() && (!self.env.is_lesson || self.details || self.step_data.is_some_and(is_invited))
+        self.has_controls()
+            && (!self.env.is_lesson || self.shows_all_controls || self.step_data.is_some_and(is_invited))
     }
 
     pub fn is_stepwise(&self) -> bool {

@@ -13,7 +13,7 @@ use ha_lab_view::inspector::spacetime::Spacetime;
 use ha_lab_view::results::compare::Alternative;
 use ha_lab_view::stage::manager::ManagerProduct;
 
-use super::{Dialog, MainView, Menu, Page, Tab, Why};
+use super::{Dialog, Fold, MainView, Menu, Page, Section, Tab, Why};
 
 /// A request for something outside the feature that makes it. Views emit effects, and updates return them.
 #[derive(Clone, Debug)]
@@ -80,16 +80,25 @@ pub enum Effect {
     FromTwin(Box<Effect>),
 
     Select(MachineId),
-    /// Opens Details, with this machine in the inspector.
+    /// Goes to the tab of this machine.
     Inspect(MachineId),
-    /// Switches between the simple view and Details, and remembers the choice.
+    /// Opens or closes Details, and remembers the choice.
     ToggleDetails,
     /// Opens a menu, or closes it if it is open.
     ToggleMenu(Menu),
     /// Highlights the event with this index in the trace and seeks to it, or clears the highlight.
     Highlight(Option<u64>),
     Why(Why),
+    /// Goes to a tab of the side panel, and opens it if necessary.
     ShowTab(Tab),
+    ShowSettings(Section),
+    /// Shows or hides a part of a tab.
+    Unfold(Fold, bool),
+    /// Gives the side panel more room, or its usual size.
+    TogglePanelSize,
+    CloseEditor,
+    /// Shows or hides the controls that a lesson's step leaves out.
+    ToggleAllControls,
     ShowMainView(MainView),
 
     Open(Dialog),
@@ -170,6 +179,8 @@ pub enum Event {
     /// A comparison started, ended or got another second run.
     TwinChanged,
 
+    /// The side panel has other tabs, or shows another tab or section.
+    PanelChanged,
     DialogChanged,
     /// The user closed the popover.
     PopoverClosed,

@@ -7,7 +7,7 @@ use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_view::timeline::scale::Scale;
 use yew::{Callback, Html};
 
-use super::{Dialog, Effect, Event, Lab, Menu, Slots, Tab};
+use super::{Dialog, Effect, Event, Lab, Menu, Section, Slots, Tab};
 
 /// A part of the application with its own state, messages and view.
 ///
@@ -125,26 +125,20 @@ pub enum Slot {
     Page,
     /// The heading, in place of the scenario's title.
     Title,
-    /// List: the buttons in the header, or in its menu in the simple view.
+    /// List: the first items of the header's menu.
     Toolbar,
-    /// Above the main area, on a narrow screen.
-    AboveMain,
     /// The main area.
     Main,
     /// The logs and the user's own value, beside the picture.
     Data,
-    /// The whole side panel.
+    /// The side panel, if it has any tabs.
     Panel,
-    /// The scenario as text, in place of the side panel.
-    TextView,
-    /// Replaces the sections of the side panel, below the metrics.
-    PanelBody,
-    /// List: the sections of the side panel, below the metrics.
-    PanelSections,
-    /// The last line of the outage breakdown.
-    OutageFooter,
-    /// List: content at the top of a tab of the inspector.
-    InspectorTab(Tab),
+    /// The content of a tab. For the tabs of Details, it is a list.
+    Tab(Tab),
+    /// The content of a section of Settings that isn't a form.
+    Section(Section),
+    /// The causes of the highlighted event, above the log.
+    Causes,
     /// The footer of the lab.
     Footer,
     /// The status of the service, its availability and its lost writes.
@@ -187,10 +181,6 @@ pub enum Slot {
     MachineMenu(MachineId),
     /// List: the items of another menu on the stage.
     MenuItems(Menu),
-    /// The main settings, above the picture.
-    Chips,
-    /// The buttons that change the main view.
-    ViewSwitch,
     /// The warning of a split brain, a lost majority or an overload.
     Alarm,
     /// A suggestion of what to open next.

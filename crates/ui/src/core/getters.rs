@@ -1,6 +1,5 @@
 //! Read access to the lab's state.
 
-use ha_lab_engine::causes::HarmKind;
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::{Pace, Player, Session};
 use ha_lab_sim::{MachineId, SimTime};
@@ -8,7 +7,7 @@ use ha_lab_text::{Lang, Names};
 use ha_lab_view::stage::layout::StageLayout;
 
 use super::highlight::Highlight;
-use super::{Dialog, Environment, Lab, MainView, Menu, Page, Tab, TermLinks, Twin};
+use super::{Dialog, Environment, Lab, MainView, Menu, Page, TermLinks, Twin};
 
 impl Lab {
     /// Returns the markup of the lesson that is playing.
@@ -69,12 +68,7 @@ impl Lab {
         self.outage
     }
 
-    /// Returns the kind of harm that "Why?" was asked about, or `None` for the worst.
-    pub fn asked_harm(&self) -> Option<HarmKind> {
-        self.asked_harm
-    }
-
-    /// The challenge that was on the stage then. It limits what "Why?" suggests.
+    /// The challenge on the stage. It limits what "Why?" and "What if" suggest.
     pub fn challenge(&self) -> Option<&Step> {
         self.challenge.as_deref()
     }
@@ -101,17 +95,23 @@ impl Lab {
         self.page
     }
 
-    /// Whether the instrument panel is shown, instead of the simple view.
-    pub fn details(&self) -> bool {
-        self.details
+    /// Whether every link has a button, for the keyboard.
+    pub fn shows_handles(&self) -> bool {
+        self.shows_handles
+    }
+
+    /// Whether a lesson's reader or presenter has asked for the controls that its step leaves out.
+    pub fn shows_all_controls(&self) -> bool {
+        self.shows_all_controls
+    }
+
+    /// Whether the playhead is being dragged.
+    pub fn is_scrubbing(&self) -> bool {
+        self.scrubbing
     }
 
     pub fn main_view(&self) -> MainView {
         self.main_view
-    }
-
-    pub fn tab(&self) -> Tab {
-        self.tab
     }
 
     pub fn dialog(&self) -> Option<Dialog> {

@@ -8,7 +8,7 @@ use ha_lab_engine::why::Cause;
 use ha_lab_systems::ha::Part;
 use ha_lab_view::inspector::spacetime::Location;
 
-use super::{Dialog, Lab, Tab};
+use super::{Fold, Lab, Tab};
 
 /// The highlighted event and its causes.
 #[derive(Default)]
@@ -68,12 +68,10 @@ impl Lab {
             }
             Why::Event(event) => {
                 self.set_highlight(Some(event));
-                (self.highlight.expanded, self.tab) = (true, Tab::Log);
+                self.highlight.expanded = true;
+                self.show_tab(Tab::Log);
             }
-            Why::Harm(kind) => {
-                self.asked_harm = kind;
-                self.set_dialog(Some(Dialog::Why));
-            }
+            Why::Harm(_) => self.show_tab(Tab::Why),
         }
     }
 
@@ -108,12 +106,16 @@ impl Lab {
     }
 
     fn go_to_cause(&mut self, cause: &Cause) {
-        self.set_details(true);
+        // The machine's tab follows the event too.
+        if !self.shows(Tab::Machine) {
+            self.show_tab(Tab::Log);
+        }
+        self.set_unfolded(Fold::Messages, false);
         self.pace.playing = false;
         self.seek(cause.at);
         self.highlight.event = Some(cause.order);
         self.highlight.branch = self.player.branch();
-        // The inspector then shows the state machine in which the event happened.
+        // Its tab then shows the state machine in which the event happened.
         if let Location::Lane(machine) = Location::of(&cause.event)
             && matches!(self.part(machine), Part::Data(_) | Part::Member(_))
         {

@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use ha_lab_engine::causes::HarmKind;
 use ha_lab_engine::explain::Outage;
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::{CarriedOver, Flight, Pace, Player, Session};
@@ -24,9 +23,10 @@ use super::edits::Edits;
 use super::highlight::Highlight;
 use super::layout::{PlanInputs, plan_for};
 use super::notice::Notices;
+use super::panel::Panel;
 use super::playback::PendingSeek;
 use super::replace::SetAside;
-use super::{Dialog, Event, Excursion, Loading, MainView, Menu, Mode, Page, Tab, Twin};
+use super::{Dialog, Event, Excursion, Loading, MainView, Menu, Mode, Page, Twin};
 
 /// The run, the selection and the layout.
 ///
@@ -59,7 +59,6 @@ pub struct Lab {
     pub(super) builds: bool,
     pub(super) highlight: Highlight,
     pub(super) outage: Option<usize>,
-    pub(super) asked_harm: Option<HarmKind>,
     pub(super) challenge: Option<Box<Step>>,
 
     pub(super) env: Environment,
@@ -69,11 +68,12 @@ pub struct Lab {
     pub(super) planned_for: PlanInputs,
     pub(super) page: Page,
     pub(super) lesson_in_history: Option<String>,
-    pub(super) details: bool,
+    pub(super) panel: Panel,
+    pub(super) shows_handles: bool,
+    pub(super) shows_all_controls: bool,
     pub(super) data: DataView,
     pub(super) step_data: Option<super::StepData>,
     pub(super) main_view: MainView,
-    pub(super) tab: Tab,
     pub(super) dialog: Option<Dialog>,
     pub(super) menu: Option<Menu>,
     pub(super) popover: bool,
@@ -102,11 +102,18 @@ pub struct Environment {
     pub narrow: bool,
     /// Whether the page has a lesson's layout, which doesn't scroll and scales the picture instead.
     pub is_lesson: bool,
+    /// Whether a single column has the side panel as a sheet, which limits the height of the stage.
+    pub has_sheet: bool,
     /// The width and height that the page leaves for the drawn system, in CSS pixels. A height of zero has no limit.
     pub available: (f64, f64),
 }
 
 impl Environment {
+    /// Whether the page limits the picture's height. Otherwise the picture scrolls with the page.
+    pub fn limits_height(&self) -> bool {
+        !self.narrow || self.is_lesson || self.has_sheet
+    }
+
     /// Returns the name of the theme, as in `data-theme` and in the address.
     pub fn theme(&self) -> &'static str {
         if self.dark { "dark" } else { "light" }
@@ -127,7 +134,7 @@ impl Lab {
     pub fn new(player: Player, pace: Pace, lang: Lang, env: Environment) -> Self {
         let config = player.world().config();
         let names = Names::in_scenario(player.scenario(), config);
-        let (plan, scale) = plan_for(&player, &names, &env, env.details, false);
+        let (plan, scale) = plan_for(&player, &names, &env, false);
         Self {
             pace,
             auto_speed: AutoSpeed::default(),
@@ -148,7 +155,6 @@ impl Lab {
             builds: false,
             highlight: Highlight::default(),
             outage: None,
-            asked_harm: None,
             challenge: None,
             env,
             lang,
@@ -157,11 +163,12 @@ impl Lab {
             scale,
             page: Page::Lab,
             lesson_in_history: Some(String::new()),
-            details: env.details,
+            panel: Panel::new(env.details),
+            shows_handles: false,
+            shows_all_controls: false,
             data: DataView::of(player.scenario()),
             step_data: None,
             main_view: MainView::Stage,
-            tab: Tab::Log,
             dialog: None,
             menu: None,
             popover: false,

@@ -32,7 +32,6 @@ pub(super) struct PlanInputs {
     cuts: Cuts,
     machines: usize,
     service: Option<ServiceInputs>,
-    details: bool,
     is_manager_selected: bool,
 }
 
@@ -45,22 +44,16 @@ struct ServiceInputs {
     is_building: bool,
 }
 
-fn options(player: &Player, names: &Names, env: &Environment, is_simple: bool) -> StageOptions {
-    let options = StageOptions::of(player, names, is_simple);
+fn options(player: &Player, names: &Names, env: &Environment) -> StageOptions {
+    let options = StageOptions::of(player, names, true);
     if env.mode.is_stage_only() && env.mode != Mode::Audience { options.as_authored(player, names) } else { options }
 }
 
 /// Returns the plan of a run and its scale on the screen. `is_half` is true for each stage of a comparison.
-pub(super) fn plan_for(
-    player: &Player,
-    names: &Names,
-    env: &Environment,
-    details: bool,
-    is_half: bool,
-) -> (StageLayout, f64) {
+pub(super) fn plan_for(player: &Player, names: &Names, env: &Environment, is_half: bool) -> (StageLayout, f64) {
     let config = player.world().config();
     if config.has_tiers() {
-        return service_plan(player, names, env, details && env.is_editable(is_half), &[]);
+        return service_plan(player, names, env, false, &[]);
     }
     let zoom = if env.mode == Mode::Audience {
         Zoom::FILL
@@ -68,12 +61,12 @@ pub(super) fn plan_for(
         Zoom::WHOLE
     } else if is_half && !env.is_lesson && !env.narrow {
         Zoom::FIT
-    } else if details || env.is_lesson || env.narrow {
+    } else if env.is_lesson || !env.limits_height() {
         Zoom::NONE
     } else {
         Zoom::SLIGHT
     };
-    let options = options(player, names, env, !details).with_buttons(!env.mode.is_plain(player));
+    let options = options(player, names, env).with_buttons(!env.mode.is_plain(player));
     fit_stage(&config.layout, RouterKind::from(&config.router), env.available, &options, zoom)
 }
 
@@ -93,7 +86,7 @@ fn service_plan(
         _ if env.narrow => Zoom::NONE,
         _ => Zoom::ENLARGE,
     };
-    let (config, options) = (player.world().config(), options(player, names, env, true).with_open(open));
+    let (config, options) = (player.world().config(), options(player, names, env).with_open(open));
     let options = if is_building { options } else { options.read_only() };
     fit_stage(&config.layout, RouterKind::from(&config.router), env.available, &options, zoom)
 }
@@ -126,7 +119,7 @@ impl Lab {
         !matches!(self.env.mode, Mode::Audience | Mode::Embedded(Controls::None)) && !self.is_plain()
     }
 
-    /// Returns the `tabindex` of a button that selects a machine. Without the inspector, the Tab key skips it.
+    /// Returns the `tabindex` of a button that selects a machine. Without the side panel, the Tab key skips it.
     pub fn tab_index(&self) -> Option<&'static str> {
         self.is_stage_only().then_some("-1")
     }
@@ -134,8 +127,10 @@ impl Lab {
     /// Lays out each run for the space that `measure` returns for it. If that has no width, the last size still applies.
     pub fn resize(&mut self, narrow: bool, measure: impl Fn(&Self) -> (f64, f64)) {
         let is_lesson = self.env.is_lesson;
+        // Two stages don't fit above a sheet, so they scroll.
+        let has_sheet = narrow && self.tab().is_some() && !self.is_half();
         let resize_one = |lab: &mut Self| {
-            (lab.env.narrow, lab.env.is_lesson) = (narrow, is_lesson);
+            (lab.env.narrow, lab.env.is_lesson, lab.env.has_sheet) = (narrow, is_lesson, has_sheet);
             let available = measure(lab);
             if available.0 >= 1.0 {
                 lab.env.available = available;
@@ -153,7 +148,7 @@ impl Lab {
         self.planned_for = self.plan_inputs();
         (self.plan, self.scale) = match &self.planned_for.service {
             Some(service) => service_plan(&self.player, &self.names, &self.env, service.is_building, &service.open),
-            None => plan_for(&self.player, &self.names, &self.env, self.details, self.is_half()),
+            None => plan_for(&self.player, &self.names, &self.env, self.is_half()),
         };
         if let Some(frame) = &mut self.plan.manager {
             frame.is_selected = self.planned_for.is_manager_selected;
@@ -167,14 +162,14 @@ impl Lab {
         let service = world.config().has_tiers().then(|| self.service_inputs());
         let is_selected = |member: &MachineId| {
             self.menu == Some(Menu::Machine(*member))
-                || self.selected == *member && (self.details || self.is_stage_only())
+                || self.is_inspected(*member)
+                || self.selected == *member && self.is_stage_only()
         };
         PlanInputs {
             is_manager_selected: world.config().layout.members.iter().any(is_selected),
             cuts: Cuts::of(world),
             service,
             machines: world.config().layout.machines(),
-            details: self.details,
         }
     }
 
@@ -197,7 +192,6 @@ impl Lab {
     pub fn refresh_plans(&mut self) {
         let mut is_stale = self.planned_for != self.plan_inputs();
         if let Some(twin) = &mut self.twin {
-            twin.lab.details = self.details;
             if twin.lab.planned_for != twin.lab.plan_inputs() {
                 twin.lab.update_plan();
                 // Features see only the events of the first run.
@@ -211,7 +205,8 @@ impl Lab {
 
     /// Returns the machines that are selected or pointed at, each with the gauge that a lesson wants it to show.
     pub fn focus(&self) -> Vec<(MachineId, GaugeChoice)> {
-        let selected = if let Some(Menu::Machine(machine)) = self.menu { Some(machine) } else { None };
+        let inspected = Some(self.selected).filter(|machine| self.is_inspected(*machine));
+        let selected = if let Some(Menu::Machine(machine)) = self.menu { Some(machine) } else { inspected };
         let others = captions::highlighted(&self.player).into_iter().chain(selected);
         self.subject.iter().cloned().chain(others.map(|machine| (machine, GaugeChoice::default()))).collect()
     }
@@ -224,7 +219,6 @@ impl Lab {
         };
         View {
             density,
-            details: self.details,
             has_buttons: self.has_controls(),
             shows_settings: self.is_building(),
             speed_permille: self.pace.speed_permille,

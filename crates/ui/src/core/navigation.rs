@@ -1,10 +1,10 @@
-//! Changing what the page shows around the run: Details, the selection, dialogs, menus, the language and the theme.
+//! Changing what the page shows around the run: the selection, dialogs, menus, the language and the theme.
 
 use ha_lab_sim::MachineId;
 use ha_lab_text::Lang;
 use ha_lab_view::stage::service::GaugeChoice;
 
-use super::{Dialog, Event, Lab, MainView, Menu, Mode, Page, Tab, TermLinks};
+use super::{Dialog, Event, Fold, Lab, MainView, Menu, Mode, Page, Tab, TermLinks};
 
 /// How the page differs while a lesson is playing.
 #[derive(Clone, Copy)]
@@ -32,23 +32,7 @@ impl Lab {
         self.page = page;
     }
 
-    /// Opens or closes Details. Closing it also resets what only Details can show.
-    pub fn set_details(&mut self, details: bool) {
-        self.details = details && !self.is_stage_only();
-        if !details {
-            self.tab = Tab::Log;
-            self.highlight.clear();
-            self.set_main_view(MainView::Stage);
-        }
-        self.update_plan();
-    }
-
-    /// Whether the page has a side panel. A comparison always needs it for its results, and a presenter for the notes.
-    pub fn has_panel(&self) -> bool {
-        self.details || self.twin.is_some() || self.env.mode == Mode::Presenter
-    }
-
-    /// Selects a machine. Under Details, the inspector shows it in place of the log.
+    /// Selects a machine. If Details is open, the panel goes to its tab, unless it lists the machine's messages.
     ///
     /// A node that is added after the playhead can't be selected.
     pub fn select(&mut self, machine: MachineId) {
@@ -56,12 +40,12 @@ impl Lab {
             return;
         }
         self.selected = machine;
-        if self.details && self.tab == Tab::Log {
-            self.tab = Tab::Node;
+        if self.details() && !self.is_inspected(machine) {
+            self.show_tab(Tab::Machine);
         }
     }
 
-    /// Selects a machine, and leaves the inspector's tab as it is.
+    /// Selects a machine, and leaves the panel's tab as it is.
     pub fn select_on_stage(&mut self, machine: MachineId) {
         self.selected = machine;
     }
@@ -72,16 +56,24 @@ impl Lab {
             subject.into_iter().map(|(machine, words)| (machine, GaugeChoice::parse(&words, &self.names))).collect();
     }
 
-    /// Opens Details, with this machine in the inspector.
+    /// Goes to the tab of a machine.
     pub fn inspect(&mut self, machine: MachineId) {
-        self.show_tab(Tab::Node);
+        self.show_tab(Tab::Machine);
         self.selected = machine;
     }
 
-    /// Opens Details, with this tab of the inspector.
-    pub fn show_tab(&mut self, tab: Tab) {
-        self.set_details(true);
-        self.tab = tab;
+    /// Whether a machine is marked as selected, because the panel describes it.
+    pub fn is_inspected(&self, machine: MachineId) -> bool {
+        self.selected == machine
+            && (self.shows(Tab::Machine) || self.shows(Tab::Log) && self.is_unfolded(Fold::Messages))
+    }
+
+    pub fn show_handles(&mut self, is_shown: bool) {
+        self.shows_handles = is_shown;
+    }
+
+    pub fn set_all_controls(&mut self, is_shown: bool) {
+        self.shows_all_controls = is_shown;
     }
 
     /// Opens a dialog, or closes the open one.
@@ -105,7 +97,7 @@ impl Lab {
 
     /// Whether the stage has the controls that change its tiers and zones.
     pub fn is_building(&self) -> bool {
-        self.is_editable() && (self.builds || self.details)
+        self.is_editable() && self.builds
     }
 
     pub fn start_building(&mut self) {
@@ -150,6 +142,7 @@ impl Lab {
     pub fn set_lesson_playing(&mut self, is_playing: bool) {
         self.hint &= !is_playing;
         self.keeps_schedule = is_playing;
+        self.shows_all_controls &= is_playing;
     }
 
     /// Adapts the page to a lesson's step, or to the lack of one.

@@ -1,8 +1,7 @@
-//! The parts of the application that a user can be in: pages, dialogs and tabs.
+//! The parts of the application that a user can be in: pages, menus and dialogs.
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::service::Tier;
-use ha_lab_view::forms::settings;
 
 /// How this window is used.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -86,19 +85,6 @@ pub enum MainView {
     Spacetime,
 }
 
-/// A tab of the inspector.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Tab {
-    /// The event log.
-    Log,
-    /// The state of the selected machine.
-    Node,
-    /// The messages of the selected machine.
-    Messages,
-    /// Predicted and observed results.
-    Theory,
-}
-
 /// A menu or a small panel that opens from a button.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Menu {
@@ -134,7 +120,6 @@ impl Menu {
 pub enum Dialog {
     /// The built-in scenarios, and opening and saving files.
     Scenarios,
-    Settings(settings::Page),
     /// All faults, starting with those of this machine.
     Faults(MachineId),
     /// Choosing the sides of a network partition.
@@ -151,7 +136,6 @@ pub enum Dialog {
     Import,
     /// The course, famous outages and lessons.
     Course,
-    LessonEditor,
     /// Handing in the solution to a challenge.
     HandIn,
     /// The link and the file of a lesson.
@@ -161,10 +145,6 @@ pub enum Dialog {
     Glossary,
     /// The same crash in five systems, side by side.
     Designs,
-    /// Choosing a second run to compare with.
-    WhatIf,
-    /// The explanation of an outage.
-    Why,
     Help,
     /// The version and the licences.
     About,

@@ -252,9 +252,7 @@ impl Lab {
     /// Pauses, and steps forward.
     pub fn step_forward(&mut self, by: StepBy) {
         self.pace.playing = false;
-        if !self.player.step_forward(by) {
-            self.notify(self.lang.texts().nothing_ahead);
-        }
+        if self.player.step_forward(by) { self.report_step() } else { self.notify(self.lang.texts().nothing_ahead) }
     }
 
     /// Pauses, and steps back.
@@ -262,6 +260,7 @@ impl Lab {
         self.pace.playing = false;
         self.player.step_back(by);
         self.after_seek();
+        self.report_step();
     }
 
     /// Plays from the start, with the same seed unless one is given.

@@ -8,9 +8,6 @@ use super::request::SNAPSHOT_PREFIX;
 use super::{Lab, MainView, Tab};
 use crate::browser;
 
-/// The names of the inspector's tabs in links.
-const TABS: [(Tab, &str); 4] =
-    [(Tab::Log, "log"), (Tab::Node, "node"), (Tab::Messages, "messages"), (Tab::Theory, "theory")];
 /// The names of the main views in links.
 const STAGE: &str = "stage";
 const SPACETIME: &str = "spacetime";
@@ -34,7 +31,7 @@ impl Lab {
         ViewState {
             lang: Some(self.lang.tag().to_owned()),
             select: Some(Target::of(&self.player.world().config().layout, self.selected)),
-            tab: TABS.iter().find(|(tab, _)| *tab == self.tab).map(|(_, name)| (*name).to_owned()),
+            tab: self.tab_name().map(str::to_owned),
             speed_permille: Some(self.pace.speed_permille),
             logs: self.data.chosen,
             auto_speed: self.pace.auto_permille.is_some(),
@@ -83,11 +80,9 @@ impl Lab {
         }
         self.restore_selection(shown);
         self.data.chosen = shown.logs;
-        if let Some((tab, _)) = TABS.iter().find(|(_, name)| shown.tab.as_deref() == Some(*name)) {
-            self.tab = *tab;
-        }
-        if self.tab != Tab::Log || shown.event.is_some() {
-            self.set_details(true);
+        match shown.tab.as_deref() {
+            None | Some("log") if shown.event.is_some() => self.show_tab(Tab::Log),
+            name => self.show_named_tab(name.unwrap_or_default()),
         }
         if let Some(speed) = shown.speed_permille {
             if shown.auto_speed && !self.is_small_frame() { self.reset_speed(speed) } else { self.set_speed(speed) }

@@ -8,7 +8,6 @@ mod code;
 mod compare;
 mod data;
 mod drill;
-mod drop_message;
 mod edit;
 mod embed;
 mod explain;
@@ -20,7 +19,9 @@ mod inspector;
 mod lessons;
 mod manager_switch;
 mod menu;
+mod message_card;
 mod metrics;
+mod panel;
 mod partition;
 mod predict;
 mod scenarios;
@@ -50,7 +51,7 @@ use crate::core::{Lab, Registry};
 pub enum Group {
     /// The frame and the API of an embedded lab.
     Embed,
-    /// Details, the dialogs and the course.
+    /// The side panel's tabs, the dialogs and the course.
     Tools,
     /// The calculator, the drills and the import of configurations.
     Pages,
@@ -112,13 +113,13 @@ macro_rules! features {
 features! {
     STAGE: stage::Stage,
     LAB: upgrade::UpgradeBanner,
-    LAB: stage::StageDetails,
+    LAB: stage::StageExtras,
     STAGE: captions::Captions,
     STAGE: announcer::Announcer,
     LAB: status::Status,
+    LAB: panel::Panel,
     TOOLS: metrics::Metrics,
     STAGE: timeline::Timeline,
-    TOOLS: explain::Explainer,
     TOOLS: glossary::Glossary,
     LAB: scenarios::Scenarios,
     TOOLS: scenarios::FileOpener,
@@ -135,7 +136,7 @@ features! {
     STAGE: partition::Partition,
     TOOLS: weak_spots::WeakSpots,
     TOOLS: schedule::Schedule,
-    STAGE: drop_message::DropMessage,
+    STAGE: message_card::MessageCard,
     TOOLS: settings::Settings,
     CODE: code::CodePanel,
     TOOLS: text_view::TextView,
@@ -146,12 +147,13 @@ features! {
     TOOLS: help::About,
     LAB: menu::Menus,
     TOOLS: spacetime::Diagram,
-    TOOLS: years::YearsDialog,
     TOOLS: predict::Predict,
+    TOOLS: years::YearsDialog,
     TOOLS: inspector::Inspector,
     TOOLS: lessons::Lessons,
     TOOLS: why::Causes,
     TOOLS: why::AnswerPanel,
+    TOOLS: explain::Explainer,
     EMBED: embed::Embed,
     PAGES: calculator::LessonCalculator,
     PAGES: calculator::CalculatorPage,

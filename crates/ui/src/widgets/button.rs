@@ -2,7 +2,7 @@
 
 use yew::{AttrValue, Callback, Html, MouseEvent, html};
 
-use crate::core::{Effect, Lab, Why, builtin_index, builtin_scenarios};
+use crate::core::{Effect, Fold, Lab, Why, builtin_index, builtin_scenarios};
 use crate::widgets::icons::Icon;
 use crate::widgets::text::localized;
 
@@ -53,6 +53,17 @@ pub fn on<M: Clone + 'static>(callback: &Callback<M>, msg: M) -> Callback<MouseE
         event.stop_propagation();
         send();
     })
+}
+
+/// Returns a button that shows or hides a part of a tab.
+pub fn fold_button(lab: &Lab, effects: &Callback<Effect>, test_id: &'static str, fold: Fold, label: Html) -> Html {
+    let is_unfolded = lab.is_unfolded(fold);
+    html! {
+        <button type="button" class="quiet unfold" data-testid={test_id} aria-expanded={is_unfolded.to_string()}
+            onclick={on(effects, Effect::Unfold(fold, !is_unfolded))}>
+            { if is_unfolded { Icon::Down } else { Icon::Right }.sized(12) }{ label }
+        </button>
+    }
 }
 
 /// Returns a "Why?" button.

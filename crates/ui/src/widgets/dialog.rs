@@ -1,7 +1,7 @@
 //! The frame of a modal dialog.
 
 use wasm_bindgen::JsCast as _;
-use web_sys::{HtmlDialogElement, HtmlElement};
+use web_sys::HtmlDialogElement;
 use yew::{Callback, Event, Html, MouseEvent, TargetCast as _, html};
 
 use crate::browser;
@@ -25,14 +25,12 @@ pub struct Content<'a> {
     pub footer: Html,
     /// Whether closing would discard the user's input. A click on the backdrop then doesn't close the dialog.
     pub has_changes: bool,
-    /// A selector for the buttons behind the dialog that a mouse can still click, which also closes it.
-    pub live_buttons: Option<&'static str>,
 }
 
 impl Content<'_> {
     /// Renders the dialog.
     pub fn html(self, lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
-        let Self { class, title, description, body, footer, has_changes, live_buttons } = self;
+        let Self { class, title, description, body, footer, has_changes } = self;
         let close = effects.clone();
         let oncancel = move |event: Event| {
             event.prevent_default();
@@ -41,13 +39,8 @@ impl Content<'_> {
         let close = effects.clone();
         let onmousedown = move |event: MouseEvent| {
             // A click on the backdrop has the dialog itself as its target.
-            let Some(dialog) = event.target_dyn_into::<HtmlDialogElement>().filter(|_| !has_changes) else { return };
-            match live_buttons.and_then(|selector| button_behind(&dialog, &event, selector)) {
-                Some(button) => {
-                    close.emit(Effect::CloseDialog);
-                    button.click();
-                }
-                None => close.emit(Effect::CloseTopmost),
+            if !has_changes && event.target_dyn_into::<HtmlDialogElement>().is_some() {
+                close.emit(Effect::CloseTopmost);
             }
         };
         let close = Button {
@@ -70,16 +63,6 @@ impl Content<'_> {
             </dialog>
         }
     }
-}
-
-/// Returns the button under the mouse. The page behind a modal dialog can't be hit, so this hides the dialog until it is rendered again.
-fn button_behind(dialog: &HtmlDialogElement, event: &MouseEvent, selector: &str) -> Option<HtmlElement> {
-    if event.button() != 0 || browser::matches("(pointer: coarse)") {
-        return None;
-    }
-    dialog.close();
-    let element = browser::document().element_from_point(event.client_x() as f32, event.client_y() as f32)?;
-    element.closest(selector).ok()??.dyn_into().ok()
 }
 
 /// Returns the open dialog, if there is one.

@@ -15,7 +15,7 @@ use crate::widgets::icons::Icon;
 use crate::widgets::styles::class_list;
 use crate::widgets::terms::terms;
 
-/// The style sheet of the fields and of the settings dialog.
+/// The style sheet of the fields and of the Settings tab.
 pub const STYLES: &str = include_str!("../../../../assets/styles/settings.css");
 
 /// A change in the form.
@@ -23,6 +23,8 @@ pub const STYLES: &str = include_str!("../../../../assets/styles/settings.css");
 pub enum Msg {
     /// Sets the value at a JSON pointer.
     Set(String, Value),
+    /// Like [`Self::Set`], for a value that is still being typed.
+    Type(String, Value),
     /// Expands the list item at a JSON pointer, or none.
     OpenItem(Option<String>),
 }
@@ -41,6 +43,7 @@ struct Form<'a> {
     problems: Vec<(Option<usize>, &'a Problem)>,
     open_item: Option<&'a str>,
     link: &'a Callback<Msg>,
+    beside: &'a dyn Fn(&Field) -> Html,
 }
 
 /// Returns a field's key in a list. The switch of an optional number has the same pointer and label as the number.
@@ -52,12 +55,24 @@ pub fn key(field: &Field) -> String {
 pub fn view(
     lab: &Lab,
     fields: &[Field],
-    (draft, problems): (&Value, &[Problem]),
+    draft: (&Value, &[Problem]),
     open_item: Option<&str>,
     link: &Callback<Msg>,
 ) -> Html {
+    view_with(lab, fields, draft, open_item, link, &|_| Html::default())
+}
+
+/// Like [`view`], with what `beside` returns after each field's control.
+pub fn view_with(
+    lab: &Lab,
+    fields: &[Field],
+    (draft, problems): (&Value, &[Problem]),
+    open_item: Option<&str>,
+    link: &Callback<Msg>,
+    beside: &dyn Fn(&Field) -> Html,
+) -> Html {
     let problems = problems.iter().map(|problem| (field_of(fields, &problem.path), problem)).collect();
-    let form = Form { lab, fields, draft, problems, open_item, link };
+    let form = Form { lab, fields, draft, problems, open_item, link, beside };
     let mut rows = Vec::new();
     let mut index = 0;
     while let Some(field) = fields.get(index) {
@@ -206,6 +221,7 @@ impl Form<'_> {
                     if !explain.is_empty() { { sentence_gap(lang) }<em>{ explain }</em> }
                 </p>
                 <div class="input">{ self.control(field, &value, &id, problem.is_some()) }</div>
+                { (self.beside)(field) }
                 if let Some(message) = message { <p class="wrong" id={format!("{id}-wrong")}>{ message }</p> }
             </div>
         }
@@ -221,7 +237,7 @@ impl Form<'_> {
         match &field.control {
             Control::Number(unit) => {
                 let unit = *unit;
-                let onvalue = Callback::from(move |value| link.emit(Msg::Set(pointer.clone(), value)));
+                let onvalue = Callback::from(move |value| link.emit(Msg::Type(pointer.clone(), value)));
                 html! {
                     <>
                         <Number {id} {unit} value={value.clone()} {is_invalid} {onvalue} />
@@ -236,7 +252,7 @@ impl Form<'_> {
             }
             Control::Text(is_long) => {
                 let text = value.as_str().unwrap_or_default().to_owned();
-                let set_text = move |text: String| link.emit(Msg::Set(pointer.clone(), json!(text)));
+                let set_text = move |text: String| link.emit(Msg::Type(pointer.clone(), json!(text)));
                 if *is_long {
                     let oninput =
                         move |event: InputEvent| set_text(event.target_unchecked_into::<HtmlTextAreaElement>().value());

@@ -39,7 +39,7 @@ pub fn nav(lab: &Lab, effects: &Callback<Effect>) -> Html {
     }
 }
 
-/// Renders the buttons at the end of the header. In the simple view and in lessons, the theme and help are in a menu.
+/// Renders the buttons at the end of the header. In the lab, the theme and help are in a menu.
 pub fn preferences(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let t = lab.lang().texts();
     let tool = |test_id: &str, icon, title| Button {
@@ -60,7 +60,7 @@ pub fn preferences(lab: &Lab, effects: &Callback<Effect>) -> Html {
             }
             <button type="button" class="quiet" data-testid="lang" title={t.switch_language}
                 lang={lab.lang().other().tag()} onclick={on(effects, Effect::ToggleLanguage)}>{ t.other_language }</button>
-            if is_lab && (!lab.details() || lab.env().is_lesson) {
+            if is_lab {
                 <button type="button" class="quiet icon" id={Menu::Main.opener()} data-testid="menu-open" title={t.menu} aria-label={t.menu}
                     aria-expanded={(lab.menu() == Some(Menu::Main)).to_string()} onclick={on(effects, Effect::ToggleMenu(Menu::Main))}>
                     { Icon::Menu.html() }

@@ -21,6 +21,7 @@ pub mod qr_code;
 pub mod search_field;
 pub mod status;
 pub mod styles;
+pub mod symbols;
 pub mod terms;
 pub mod text;
 pub mod weak_spots;

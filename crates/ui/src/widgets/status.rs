@@ -66,11 +66,13 @@ pub fn explained(
 }
 
 /// Returns a few words on what the result rests on: the weakest evidence among the scenario's products and its cluster.
-pub fn evidence_note(lab: &Lab) -> Option<Html> {
+///
+/// The footer warns of a product that has only its timings modelled, and Metrics has the note for the others.
+pub fn evidence_note(lab: &Lab, is_warning: bool) -> Option<Html> {
     let (lang, scenario) = (lab.lang(), lab.player().scenario());
     let weakest = tables_of(scenario).into_iter().rev().min_by_key(|product| product.evidence());
     let is_generic = weakest.is_some_and(|product| product.evidence() == Evidence::TimingsOnly);
-    if !lab.details() && !is_generic {
+    if is_warning != is_generic {
         return None;
     }
     let note = if scenario.kubernetes().is_some() && !is_generic {

@@ -69,6 +69,12 @@ impl Edit {
         Self { change, title, notice: String::new(), starts_over }
     }
 
+    /// Returns an edit that runs the scenario with other settings and the same actions.
+    #[doc(hidden)]
+    pub fn of_settings(player: &Player, scenario: Scenario, lang: Lang) -> Self {
+        Self::replay(player, player, scenario, lang, lang.own_systems().changing_settings.to_owned(), "")
+    }
+
     /// Returns an edit that runs another scenario with the `actions` player's actions. It resumes just before the last fault that
     /// `player` has shown, so that you see the difference, or else at the same time.
     fn replay(
@@ -85,7 +91,7 @@ impl Edit {
         let now = fault_at.map_or(player.now(), |at| SimTime::from_us(at.us().saturating_sub(LEAD_US)));
         let replayed = edit::replayed(lang, fault_at.is_some(), fault_at.and_then(|at| incident_us(player, at)));
         let dropped = carried_over(lang, 0, &carried.dropped);
-        let notice = [done, &replayed, &dropped].join(if lang == Lang::En { " " } else { "" }).trim_end().to_owned();
+        let notice = [done, &replayed, &dropped].join(if lang == Lang::En { " " } else { "" }).trim().to_owned();
         Self {
             change: Change::Run(Box::new(Session { now, ..carried.player.session() })),
             title,

@@ -24,7 +24,7 @@ impl Feature for BuildButton {
                 aria-expanded={(lab.menu() == Some(Menu::Build)).to_string()} onclick={on(&link.effects, Effect::ToggleMenu(Menu::Build))}>
                 { Icon::Plus.sized(14) }{ lab.lang().build().build }
             </button>
-            if lab.is_building() && !lab.details() && lab.plan().service.is_some() {
+            if lab.is_building() && lab.plan().service.is_some() {
                 <button type="button" data-testid="build-done" onclick={on(&link.effects, Effect::StopBuilding)}>
                     { lab.lang().texts().done_building }
                 </button>

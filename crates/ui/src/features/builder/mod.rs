@@ -22,7 +22,7 @@ use self::drag::{Drag, Pointer};
 use self::marks::Additions;
 use self::menus::ZoneForm;
 use self::panel::Panel;
-use crate::core::{Effect, Event, Feature, Lab, Link, Menu, Slot, Slots, Tab, builtin_scenarios};
+use crate::core::{Effect, Event, Feature, Lab, Link, Menu, Slot, Slots, builtin_scenarios};
 use crate::widgets::fields;
 
 #[derive(Default)]
@@ -79,7 +79,7 @@ impl Feature for Builder {
             Msg::SetLive(is_live) => (self.is_live, self.panel) = (is_live, OnceCell::new()),
             Msg::Start(template) => return start_from(template.scenario(), lab),
             Msg::StartBuiltin(index) => return start_from(builtin_scenarios()[index].clone(), lab),
-            Msg::Field(fields::Msg::Set(pointer, value)) => {
+            Msg::Field(fields::Msg::Set(pointer, value) | fields::Msg::Type(pointer, value)) => {
                 if let Some(panel) = self.panel.get_mut() {
                     panel.set(&pointer, value, lab.lang());
                 }
@@ -121,9 +121,6 @@ impl Feature for Builder {
                 html! { <>{ marks::view(lab, stage, additions, link) }{ self.drag.view(lab, stage) }</> }
             }
             Slot::MachineMenu(machine) if stage.is_some() => self.with_refusal(&menus::machine(lab, machine, link)),
-            Slot::InspectorTab(Tab::Node) if stage.is_some() => {
-                html! { <div class="node-edits">{ menus::machine(lab, lab.selected(), link) }</div> }
-            }
             Slot::MenuItems(Menu::Build) => self.with_refusal(&menus::start(lab, link)),
             Slot::MenuItems(Menu::AddTier) => self.with_refusal(&menus::tiers(lab, link)),
             Slot::MenuItems(Menu::Zone(zone)) => {

@@ -10,7 +10,7 @@ use serde_json::Value;
 use yew::{Event, Html, html};
 
 use super::{Msg, menus};
-use crate::core::{Dialog, Effect, Lab, Link, Menu};
+use crate::core::{Effect, Lab, Link, Menu, Section};
 use crate::widgets::button::{Button, on};
 use crate::widgets::fields;
 use crate::widgets::form::selected_index;
@@ -133,7 +133,7 @@ impl Panel {
                 <div onchange={link.reform(|_: Event| Msg::Commit)}>{ for self.fields.iter().enumerate().map(field) }</div>
                 { menus::refusal(refusal.or(elsewhere.as_deref())) }
                 <div class="tier-foot">
-                    { text_button("all-settings", t.all_settings).html(&link.effects, Effect::Open(Dialog::Settings(self.contents.page))) }
+                    { text_button("all-settings", t.all_settings).html(&link.effects, Effect::ShowSettings(Section::Form(self.contents.page))) }
                     if self.can_remove { { text_button("remove-tier", t.remove_tier).html(link, Msg::Take(Step::RemoveTier(self.tier))) } }
                 </div>
             </div>

@@ -1,4 +1,4 @@
-//! The editor of the nodes' program beside the stage, and the levels of "Write your own failover".
+//! The editor of the nodes' program in the side panel, and the levels of "Write your own failover".
 //!
 //! It opens for every scenario with a script. A program from a link or a file is edited apart from the student's own.
 
@@ -22,7 +22,7 @@ use yew::Html;
 
 use self::workspace::Workspace;
 use crate::browser::{self, Timeout};
-use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};
+use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots, Tab};
 
 /// The field of the query that links to a level.
 pub const LEVEL_FIELD: &str = "failover";
@@ -156,13 +156,9 @@ impl Feature for CodePanel {
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
-        // Details and a comparison need the same space.
-        if !lab.has_script() || lab.env().is_lesson || lab.has_panel() || lab.is_stage_only() {
-            return None;
-        }
         match slot {
-            Slot::TextView => Some(view::panel(self, lab, link)),
-            Slot::Caption => verdict::caption(self, lab),
+            Slot::Tab(Tab::Program) => Some(view::panel(self, lab, link)),
+            Slot::Caption if lab.tabs().contains(&Tab::Program) => verdict::caption(self, lab),
             _ => None,
         }
     }
@@ -196,7 +192,7 @@ impl CodePanel {
         self.work.open_own();
         self.check_syntax();
         self.report = None;
-        lab.set_details(false);
+        lab.show_tab(Tab::Program);
         let source = if self.syntax_error.is_none() { self.work.source() } else { "" };
         let session = Session::of(system(source));
         [self.choose(level, lab), self.play(session)].concat()

@@ -41,7 +41,7 @@ pub fn panel(state: &CodePanel, lab: &Lab, link: &Link<Msg>) -> Html {
     html! {
         <>
             <Styles css={STYLES} />
-            <aside class="text-view code-panel" data-testid="code-panel" aria-labelledby="code-title">
+            <section class="text-view code-panel" data-testid="code-panel" aria-labelledby="code-title">
                 <div class="text-view-head">
                     <h2 id="code-title">{ level.map_or_else(|| t.program.to_owned(), |level| text::heading(lang, level)) }</h2>
                     if level.is_some() {
@@ -62,7 +62,7 @@ pub fn panel(state: &CodePanel, lab: &Lab, link: &Link<Msg>) -> Html {
                 if let Some(open) = state.section {
                     <div class="code-section" data-testid="code-section" tabindex="0">{ section(state, open, lab, link) }</div>
                 }
-            </aside>
+            </section>
         </>
     }
 }

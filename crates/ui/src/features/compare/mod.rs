@@ -9,6 +9,8 @@ mod panel;
 mod seeds;
 mod stages;
 
+use std::cell::OnceCell;
+
 use ha_lab_engine::compare::DivergenceSearch;
 use ha_lab_engine::player::Session;
 use ha_lab_sim::SimTime;
@@ -19,9 +21,8 @@ use yew::Html;
 use self::seeds::SeedRuns;
 use crate::browser;
 use crate::browser::pool::PoolMessage;
-use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots, Twin};
+use crate::core::{Effect, Event, Feature, Lab, Link, Section, Slot, Slots, Tab, Twin};
 use crate::widgets::button::Button;
-use crate::widgets::dialog;
 
 const STYLE: &str = include_str!("../../../../../assets/styles/compare.css");
 
@@ -36,8 +37,8 @@ const LEAD_IN_US: u64 = 500_000;
 
 #[derive(Default)]
 pub struct Compare {
-    /// The changes that the dialog offers.
-    suggestions: Suggestions,
+    /// The changes to offer. They are found when they are shown, and stay until the user does something.
+    suggestions: OnceCell<Suggestions>,
     comparison: Option<Comparison>,
 }
 
@@ -91,10 +92,10 @@ impl Feature for Compare {
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        if matches!(event, Event::PanelChanged | Event::RunReplaced | Event::LanguageChanged | Event::Applied) {
+            self.suggestions.take();
+        }
         match (event, &mut self.comparison, lab.twin()) {
-            (Event::DialogChanged, ..) if lab.dialog() == Some(Dialog::WhatIf) => {
-                self.suggestions = Suggestions::in_challenge(lab.player(), lab.outage(), lab.challenge(), lab.lang());
-            }
             (Event::TwinChanged, _, twin) => self.comparison = twin.map(|twin| Comparison::new(lab, twin)),
             (Event::LanguageChanged, Some(comparison), Some(twin)) => {
                 comparison.headings = stages::headings([lab, &twin.lab]);
@@ -122,17 +123,14 @@ impl Feature for Compare {
         match (slot, compared) {
             (Slot::Toolbar, _) => {
                 let button = Button { test_id: "what-if".into(), text: t.open, ..Button::default() };
-                Some(button.html(&link.effects, Effect::Open(Dialog::WhatIf)))
+                Some(button.html(&link.effects, Effect::ShowSettings(Section::Suggestions)))
             }
-            (Slot::Dialog(Dialog::WhatIf), _) => {
-                let (body, footer) =
-                    (chooser::body(&self.suggestions, lab, &link.effects), chooser::footer(lab, &link.effects));
-                let content =
-                    dialog::Content { title: t.title, description: t.explain, body, footer, ..Default::default() };
-                Some(content.html(lab, &link.effects, slots))
+            (Slot::Section(Section::Suggestions), _) => {
+                let find = || Suggestions::in_challenge(lab.player(), lab.outage(), lab.challenge(), lab.lang());
+                Some(chooser::view(self.suggestions.get_or_init(find), lab, &link.effects))
             }
             (Slot::Main, Some((comparison, twin))) => Some(stages::view(comparison, lab, twin, &link.effects, slots)),
-            (Slot::Panel, Some((comparison, twin))) => Some(panel::view(comparison, lab, twin, link)),
+            (Slot::Tab(Tab::Metrics), Some((comparison, twin))) => Some(panel::view(comparison, lab, twin, link)),
             (Slot::TimelineMarks(scale), Some((comparison, _))) => {
                 let share = scale.share(comparison.divergence.first()?.at);
                 Some(stages::divergence_mark(lab, format!("left:{}%", fixed(share * 100.0, 3))))

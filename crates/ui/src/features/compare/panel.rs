@@ -1,4 +1,4 @@
-//! The side panel of a comparison: the divergence, both runs' metrics, and the results for many seeds.
+//! The results of a comparison, in the side panel: the divergence, both runs' metrics, and the results for many seeds.
 
 use ha_lab_engine::compare::{Metric, MetricValue, Row, rows_of};
 use ha_lab_text::clock;
@@ -7,14 +7,14 @@ use ha_lab_view::results::noise::is_significant;
 use yew::{Html, html};
 
 use super::{Comparison, Msg, STYLE, seeds};
-use crate::core::{Lab, Link};
+use crate::core::{Effect, Lab, Link};
 use crate::widgets::button::on;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::Styles;
 use crate::widgets::terms::terms;
 
 pub fn view(state: &Comparison, lab: &Lab, twin: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang().compare();
+    let t = ha_lab_text::inspector::panel::texts(lab.lang());
     let rows = rows_of([lab.player(), twin.player()]);
     let value = |metric, run: usize| rows.iter().find(|row| row.measure == metric)?.of[run];
     let only_probes_failed = (0..2).any(|run| {
@@ -24,14 +24,17 @@ pub fn view(state: &Comparison, lab: &Lab, twin: &Lab, link: &Link<Msg>) -> Html
         )
     });
     html! {
-        <aside class="panel w-panel" tabindex="0" aria-label={t.panel}>
+        <div class="w-panel" data-testid="comparison">
             // The stages include these styles too, but the space-time diagram may replace the stages.
             <Styles css={STYLE} />
             { divergence(state, &rows, lab, twin, link) }
             { metrics_table(lab, &rows) }
             if only_probes_failed { <p class="fine" data-testid="only-probes">{ i18n::only_probes_failed(lab.lang()) }</p> }
             { seeds::view(&state.seeds, lab, link) }
-        </aside>
+            if !lab.env().is_lesson {
+                <p><button type="button" data-testid="keep-2" onclick={on(&link.effects, Effect::KeepRun(1))}>{ t.switch_to_second }</button></p>
+            }
+        </div>
     }
 }
 

@@ -20,20 +20,19 @@ pub fn view(state: &Comparison, lab: &Lab, twin: &Lab, effects: &Callback<Effect
     let twin_effects = effects.reform(|effect| Effect::FromTwin(Box::new(effect)));
     let headings = state.headings.clone();
     let columns = runs.into_iter().zip([effects, &twin_effects]).zip(headings);
+    let back = if lab.suspended().is_some() { Effect::EndExcursion } else { Effect::KeepRun(0) };
     let stages = columns.enumerate().map(|(index, ((run, run_effects), heading))| {
         let slots = slots.for_run(run, run_effects);
-        let (text, effect) = if index == 0 && lab.suspended().is_some() {
-            (causes::texts(lab.lang()).back, Effect::EndExcursion)
-        } else {
-            (lab.lang().compare().keep, Effect::KeepRun(index))
-        };
         html! {
             <section class="x-run" key={index} data-testid={format!("run-{}", index + 1)} aria-label={i18n::run(lab.lang(), index)}>
                 <header>
                     <b class="w-number" aria-hidden="true">{ index + 1 }</b>
                     <h2 title={heading.clone()}>{ heading }</h2>
-                    <button type="button" class="small-text" data-testid={format!("keep-{}", index + 1)}
-                        onclick={on(effects, effect)}>{ text }</button>
+                    if index == 0 {
+                        <button type="button" class="small-text" data-testid="compare-back" onclick={on(effects, back.clone())}>
+                            { Icon::Left.sized(12) }{ causes::texts(lab.lang()).back }
+                        </button>
+                    }
                 </header>
                 <p class="w-tale" data-testid={format!("tale-{}", index + 1)}>{ terms(lab, &summary_text(run)) }</p>
                 if lab.env().narrow { { slots.top(Slot::Alarm) } }

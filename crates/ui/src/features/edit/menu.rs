@@ -1,4 +1,4 @@
-//! The controls that rename and remove a machine, in its menu and in the inspector.
+//! The controls that rename and remove a machine, in its menu.
 
 use ha_lab_engine::scenario::Action;
 use ha_lab_sim::MachineId;

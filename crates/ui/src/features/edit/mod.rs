@@ -11,7 +11,7 @@ use ha_lab_view::drawing::geometry::Rect;
 use ha_lab_view::edit::{self, Addition, Edit, QuickSetting};
 use yew::{Html, html};
 
-use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots, Tab};
+use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};
 use crate::widgets::button::{Button, on};
 use crate::widgets::form::selected_index;
 use crate::widgets::icons::Icon;
@@ -29,7 +29,7 @@ pub struct Editor {
     typed: Option<String>,
     /// Why the typed name was refused.
     error: Option<String>,
-    /// The selection at the last event. The inspector's name field belongs to it.
+    /// The selection at the last event. The name field in the side panel belongs to it.
     selected: Option<MachineId>,
 }
 
@@ -113,9 +113,6 @@ impl Feature for Editor {
             Slot::PictureMarks => Some(html! { <><Styles css={STYLES} />{ add_beside_cards(lab, link) }</> }),
             Slot::StageTools => Some(self.tools(lab, link)),
             Slot::MachineMenu(machine) => Some(menu::items(self, lab, machine, link)),
-            Slot::InspectorTab(Tab::Node) => Some(html! {
-                <div class="node-edits"><Styles css={STYLES} />{ menu::items(self, lab, lab.selected(), link) }</div>
-            }),
             _ => None,
         }
     }
@@ -126,12 +123,12 @@ impl Editor {
         self.settings.get_or_init(|| edit::quick_settings(lab.player().scenario(), lab.lang()))
     }
 
-    /// Renders the quick settings, which Details has as chips, and the add button if the picture has no space for it.
+    /// Renders the quick settings, and the add button if the picture has no space for it.
     fn tools(&self, lab: &Lab, link: &Link<Msg>) -> Html {
         let text = edit::add_label(lab.player().world().config(), lab.lang());
         let add =
             Button { test_id: "add-node".into(), class: "text", icon: Some(Icon::Plus), text, ..Button::default() };
-        let settings = if lab.details() || lab.has_script() { &[] } else { self.settings(lab) };
+        let settings = if lab.has_script() { &[] } else { self.settings(lab) };
         // The first screen has few controls, and replication matters only after a fault or with the logs.
         let is_first_screen = lab.is_default_scenario() && lab.player().actions().is_empty() && !lab.shows_logs();
         let settings = settings.iter().take(if is_first_screen { 1 } else { usize::MAX });

@@ -12,6 +12,7 @@ pub use self::about::About;
 use crate::core::{Dialog, Effect, Feature, Lab, Link, Slot, Slots};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
+use crate::widgets::symbols::Symbol;
 use crate::widgets::{dialog, manual};
 
 #[derive(Default)]
@@ -64,7 +65,7 @@ const KEYS: [(&str, Description); 26] = [
 fn help(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let t = lab.lang().texts();
     let w = lab.lang().guide();
-    // With Details, the header has no menu.
+    // The calculator and the drills have no menu.
     let title = ha_lab_text::guide::about::title(lab.lang());
     let about = Button { test_id: "about".into(), text: &title, ..Button::default() };
     html! {
@@ -76,6 +77,8 @@ fn help(lab: &Lab, effects: &Callback<Effect>) -> Html {
             <p>{ Button { test_id: "words-open".into(), icon: Some(Icon::Book), text: w.words, title: w.words_explain, ..Button::default() }
                 .html(effects, Effect::Open(Dialog::Glossary)) }{ " " }{ manual::link(lab.lang()) }{ " " }
                 { about.html(effects, Effect::Open(Dialog::About)) }</p>
+            <h3 class="section">{ ha_lab_text::inspector::panel::texts(lab.lang()).symbols }</h3>
+            <ul class="legend" data-testid="symbols">{ for Symbol::ALL.map(|symbol| symbol.item(symbol.name(lab.lang()))) }</ul>
             <h3 class="section">{ t.keys }</h3>
             <dl class="help">
                 { for KEYS.iter().map(|(keys, description)| html! {

@@ -14,8 +14,7 @@ impl Feature for ImportButton {
     type Msg = Infallible;
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Infallible>, _: Slots) -> Option<Html> {
-        // Under Details, the toolbar is in the header, which has no room for it.
-        (slot == Slot::Toolbar && !lab.details()).then(|| {
+        (slot == Slot::Toolbar).then(|| {
             Button { test_id: "import-open".into(), text: lab.lang().import_dialog().open, ..Button::default() }
                 .html(&link.effects, Effect::Open(Dialog::Import))
         })

@@ -178,8 +178,7 @@ impl Feature for Importer {
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
-        let has_unsaved_work =
-            matches!(lab.dialog(), Some(Dialog::Settings(_) | Dialog::LessonEditor | Dialog::HandIn));
+        let has_unsaved_work = lab.dialog() == Some(Dialog::HandIn);
         match event {
             Event::ConfigurationOpened(files) if !has_unsaved_work => {
                 return self.update(Msg::Chosen(files.to_vec()), lab, link);

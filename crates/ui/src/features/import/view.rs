@@ -46,7 +46,6 @@ pub fn dialog(state: &Importer, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Ht
         description: t.private,
         body,
         footer: reviewed.map(|reviewed| footer(reviewed, lab, link)).unwrap_or_default(),
-        live_buttons: None,
         has_changes: false,
     };
     content.html(lab, &link.effects, slots)

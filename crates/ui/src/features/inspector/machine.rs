@@ -21,7 +21,7 @@ use yew::{Callback, Html, html};
 
 use super::majority::majorities;
 use super::reasons::reasons;
-use super::{cluster, pool, service};
+use super::{cluster, pool, positions, service};
 use crate::core::{Effect, Lab, Why};
 use crate::widgets::button::why_button;
 use crate::widgets::styles::class_list;
@@ -147,8 +147,6 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
             data.voter().master.map_or_else(|| t.none.to_owned(), |master| lab.names().name(lab.lang(), master));
         facts.push((t.knows_master, master_name));
         facts.push((t.takes_writes, yes_or_no(data.as_master().is_some_and(|master| master.switching_to.is_none()))));
-        facts.push((t.log_end, data.log_end().index.to_string()));
-        facts.push((t.committed, data.committed().to_string()));
         facts.push((t.synced_to, data.synced_index().to_string()));
         if world.config().agrees_in_sync() {
             facts.push((t.in_sync, lab.names().members(lab.lang(), data.voter().in_sync.members)));
@@ -174,11 +172,12 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     }
     html! {
         <div data-testid="inspector">
-            { diagram(lab) }
+            { positions::view(lab) }
             { last_change_view(lab, effects) }
-            <h3 class="sr">{ t.variables }</h3>
-            { fact_list(lab, &facts) }
+            <h2 class="sub">{ t.variables }</h2>
+            { fact_list(&facts) }
             { service::tables(lab, &tier) }
+            { diagram(lab) }
             { member.map_or_else(|| html! {}, |member| html! { <>{ followers(lab, member) }{ majorities(lab) }</> }) }
             { cluster::tables(lab, lab.selected(), effects) }
             { timers(lab) }
@@ -187,10 +186,10 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     }
 }
 
-pub(super) fn fact_list(lab: &Lab, facts: &[(&'static str, String)]) -> Html {
+pub(super) fn fact_list(facts: &[(&'static str, String)]) -> Html {
     html! {
         <dl class="facts">
-            { for facts.iter().map(|(name, value)| html! { <><dt>{ terms(lab, name) }</dt><dd>{ value.clone() }</dd></> }) }
+            { for facts.iter().map(|(name, value)| html! { <><dt>{ *name }</dt><dd>{ value.clone() }</dd></> }) }
         </dl>
     }
 }

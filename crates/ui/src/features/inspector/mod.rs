@@ -1,4 +1,4 @@
-//! The inspector: the event log, the selected machine's state, and its messages.
+//! Two tabs of the side panel: the log with the messages, and the selected machine's state.
 
 mod cluster;
 mod log;
@@ -8,29 +8,27 @@ mod messages;
 #[cfg(test)]
 mod page_tests;
 mod pool;
+mod positions;
 mod reasons;
 mod service;
 
 use ha_lab_engine::lesson::Panel;
-use ha_lab_systems::ha::Part;
-use ha_lab_text::inspector::tier_facts;
+use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::kubernetes::inspect::is_free_slot;
+use ha_lab_text::inspector::{panel, tier_facts};
 use ha_lab_text::only;
 use yew::{Callback, Html, html};
 
 use self::log::{Filter, Log, rows};
-use crate::core::{Effect, Feature, Key, Lab, Link, Page, Shortcut, Slot, Slots, Tab};
-use crate::widgets::button::{Button, on};
+use crate::core::{Effect, Feature, Fold, Lab, Link, MainView, Slot, Slots, Tab};
+use crate::widgets::button::{Button, fold_button};
 use crate::widgets::form::selected_index;
-use crate::widgets::icons::Icon;
-use crate::widgets::styles::class_list;
 
 #[derive(Default)]
 pub struct Inspector {
     filter: Filter,
     /// Whether the log shows only the events of the selected machine.
     only_selected: bool,
-    /// Whether the inspector covers the metrics.
-    is_tall: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -39,7 +37,6 @@ pub enum Msg {
     DropMessage(u64),
     Filter(Filter),
     ToggleOnlySelected,
-    ToggleTall,
 }
 
 impl Feature for Inspector {
@@ -57,115 +54,114 @@ impl Feature for Inspector {
             }
             Msg::Filter(filter) => self.filter = filter,
             Msg::ToggleOnlySelected => self.only_selected ^= true,
-            Msg::ToggleTall => self.is_tall ^= true,
         }
         Vec::new()
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
-        let t = lab.lang().texts();
         match slot {
-            Slot::PanelSections => Some(view(self, lab, link, slots)),
-            Slot::LessonPanel(Panel::Log) => Some(html! {
-                <Log rows={rows(lab, Filter::Story, false)} empty={t.log_empty} tooltip={t.go_to_moment} effects={link.effects.clone()} />
-            }),
+            Slot::Tab(Tab::Log) => Some(self.log_tab(lab, link, slots)),
+            Slot::Tab(Tab::Machine) => Some(machine_tab(lab, &link.effects, slots)),
+            Slot::LessonPanel(Panel::Log) => Some(events(lab, Filter::Story, false, &link.effects)),
             Slot::LessonPanel(Panel::Node) => Some(machine::diagram(lab)),
             _ => None,
         }
     }
-
-    fn shortcut(&self, key: &Key, lab: &Lab) -> Shortcut<Msg> {
-        if key.name == "N" && lab.page() == Page::Lab { Shortcut::Send(Msg::ToggleTall) } else { Shortcut::Unhandled }
-    }
 }
 
-fn view(state: &Inspector, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
-    let t = lab.lang().texts();
-    let name = lab.names().heading(lab.lang(), lab.selected());
-    let tab =
-        |tab, name: &str, test_id| tab_button(&link.effects, Effect::ShowTab(tab), name, lab.tab() == tab, test_id);
-    let node = match lab.part(lab.selected()) {
-        Part::Data(_) if lab.has_shards() => {
-            format!("{} {name}", lab.lang().cluster_texts().worker)
-        }
-        Part::Data(_) => format!("{} {name}", t.node),
-        Part::Member(_) => format!("{} {name}", lab.lang().cluster_texts().member),
-        _ => name,
-    };
-    let tab_name = match lab.tab() {
-        Tab::Log => t.log_heading.to_owned(),
-        Tab::Node => node.clone(),
-        Tab::Messages => t.messages.to_owned(),
-        Tab::Theory => lab.lang().predict().tab.to_owned(),
-    };
-    html! {
-        <section class={class_list(&[("inspector", true), ("tall", state.is_tall)])} aria-label={t.inspector}>
-            <div class="tabs">
-                { tab(Tab::Log, t.log_heading, "tab-log") }
-                { tab(Tab::Node, &node, "tab-node") }
-                { tab(Tab::Messages, t.messages, "tab-messages") }
-                { tab(Tab::Theory, lab.lang().predict().tab, "tab-theory") }
-                <span class="end">
-                    if lab.tab() == Tab::Log { { filters(state, lab, link) } }
-                    { Button { test_id: "tall".into(), class: "raise", icon: Some(if state.is_tall { Icon::Down } else { Icon::Up }),
-                        title: t.more_room, pressed: Some(state.is_tall), ..Button::default() }.html(link, Msg::ToggleTall) }
-                </span>
+impl Inspector {
+    fn log_tab(&self, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
+        let (t, effects, lists_messages) = (panel::texts(lab.lang()), &link.effects, lab.is_unfolded(Fold::Messages));
+        let toggle = |test_id: &str, text, is_pressed| Button {
+            test_id: test_id.into(),
+            class: "text",
+            text,
+            pressed: Some(is_pressed),
+            ..Button::default()
+        };
+        let is_diagram = lab.main_view() == MainView::Spacetime;
+        let other_view = Effect::ShowMainView(if is_diagram { MainView::Stage } else { MainView::Spacetime });
+        html! { <>
+            <div class="tab-tools">
+                <div class="st-switch" role="group">
+                    { toggle("log-events", t.events, !lists_messages).html(effects, Effect::Unfold(Fold::Messages, false)) }
+                    { toggle("log-messages", lab.lang().texts().messages, lists_messages).html(effects, Effect::Unfold(Fold::Messages, true)) }
+                </div>
+                { toggle("log-diagram", t.diagram, is_diagram).html(effects, other_view) }
             </div>
-            <div class="tab" tabindex="0" role="region" aria-label={tab_name}>
-                { match lab.tab() {
-                    Tab::Log => html! {
-                        <div data-testid="log">
-                            { slots.all(Slot::InspectorTab(Tab::Log)) }
-                            <Log rows={rows(lab, state.filter, state.only_selected)} empty={t.log_empty} tooltip={t.go_to_moment}
-                                effects={link.effects.clone()} />
-                        </div>
-                    },
-                    Tab::Node => html! { <>{ machine::view(lab, &link.effects) }{ slots.all(Slot::InspectorTab(Tab::Node)) }</> },
-                    Tab::Messages => messages::view(lab, link),
-                    Tab::Theory => slots.all(Slot::InspectorTab(Tab::Theory)),
-                } }
-            </div>
-        </section>
+            if lists_messages {
+                <div class="tab-tools">{ picker(lab, effects) }</div>
+                { messages::view(lab, link) }
+            } else {
+                <div class="tab-tools">{ self.filters(lab, link) }</div>
+                <div data-testid="log">{ slots.top(Slot::Causes) }{ events(lab, self.filter, self.only_selected, effects) }</div>
+            }
+        </> }
     }
-}
 
-fn filters(state: &Inspector, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang().texts();
-    let mut filters = vec![
-        (Filter::Story, t.filter_story),
-        (Filter::Faults, t.filter_faults),
-        (Filter::Roles, t.filter_roles),
-        (Filter::Messages, t.filter_messages),
-        (Filter::Requests, t.filter_requests),
-        (Filter::All, t.filter_all),
-    ];
-    if lab.player().world().config().is_service() || state.filter == Filter::Failures {
-        filters.insert(filters.len() - 1, (Filter::Failures, tier_facts::texts(lab.lang()).filter_failures));
-    }
-    let (on_filter, listed) = (link.clone(), filters.clone());
-    let onchange = move |event: yew::Event| {
-        if let Some((filter, _)) = listed.get(selected_index(&event)) {
-            on_filter.emit(Msg::Filter(*filter));
+    fn filters(&self, lab: &Lab, link: &Link<Msg>) -> Html {
+        let t = lab.lang().texts();
+        let mut filters = vec![
+            (Filter::Story, t.filter_story),
+            (Filter::Faults, t.filter_faults),
+            (Filter::Roles, t.filter_roles),
+            (Filter::Messages, t.filter_messages),
+            (Filter::Requests, t.filter_requests),
+            (Filter::All, t.filter_all),
+        ];
+        if lab.player().world().config().is_service() || self.filter == Filter::Failures {
+            filters.insert(filters.len() - 1, (Filter::Failures, tier_facts::texts(lab.lang()).filter_failures));
         }
-    };
-    let selected = filters.iter().position(|(filter, _)| *filter == state.filter).unwrap_or(0);
-    html! {
-        <>
-            <select aria-label={t.filter} data-index={selected.to_string()} {onchange}>
-                { for filters.into_iter().map(|(filter, name)| html! {
-                    <option selected={state.filter == filter}>{ name }</option>
-                }) }
-            </select>
-            { Button { class: "text", text: &only(lab.lang(), &lab.names().heading(lab.lang(), lab.selected())), title: t.filter_node,
-                pressed: Some(state.only_selected), ..Button::default() }.html(link, Msg::ToggleOnlySelected) }
-        </>
+        let (on_filter, listed) = (link.clone(), filters.clone());
+        let onchange = move |event: yew::Event| {
+            if let Some((filter, _)) = listed.get(selected_index(&event)) {
+                on_filter.emit(Msg::Filter(*filter));
+            }
+        };
+        let selected = filters.iter().position(|(filter, _)| *filter == self.filter).unwrap_or(0);
+        let only = &only(lab.lang(), &lab.names().heading(lab.lang(), lab.selected()));
+        html! { <>
+            <label>{ t.filter }
+                <select data-testid="log-filter" data-index={selected.to_string()} {onchange}>
+                    { for filters.into_iter().map(|(filter, name)| html! { <option selected={self.filter == filter}>{ name }</option> }) }
+                </select>
+            </label>
+            { Button { test_id: "log-only".into(), class: "text", text: only, title: t.filter_node, pressed: Some(self.only_selected),
+                ..Button::default() }.html(link, Msg::ToggleOnlySelected) }
+        </> }
     }
 }
 
-fn tab_button(effects: &Callback<Effect>, effect: Effect, name: &str, pressed: bool, test_id: &str) -> Html {
+fn events(lab: &Lab, filter: Filter, only_selected: bool, effects: &Callback<Effect>) -> Html {
+    let t = lab.lang().texts();
+    html! { <Log rows={rows(lab, filter, only_selected)} empty={t.log_empty} tooltip={t.go_to_moment} effects={effects.clone()} /> }
+}
+
+fn machine_tab(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
+    html! { <>
+        <div class="tab-tools">
+            { picker(lab, effects) }
+            { fold_button(lab, effects, "node-actions", Fold::Actions, panel::texts(lab.lang()).actions.into()) }
+        </div>
+        if lab.is_unfolded(Fold::Actions) { <div class="node-actions">{ slots.all(Slot::MachineMenu(lab.selected())) }</div> }
+        { machine::view(lab, effects) }
+    </> }
+}
+
+/// Renders the list from which any machine can be selected, also one without a card of its own.
+fn picker(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let world = lab.player().world();
+    let all = world.config().layout.parts().into_iter().map(|(machine, _)| machine);
+    let machines: Vec<MachineId> =
+        all.filter(|machine| *machine == lab.selected() || !is_free_slot(world, *machine)).collect();
+    let selected = machines.iter().position(|machine| *machine == lab.selected()).unwrap_or(0);
+    let option = |machine: &MachineId| html! { <option selected={*machine == lab.selected()}>{ lab.names().heading(lab.lang(), *machine) }</option> };
+    let options: Html = machines.iter().map(option).collect();
+    let onchange = effects
+        .filter_reform(move |event: yew::Event| machines.get(selected_index(&event)).copied().map(Effect::Select));
     html! {
-        <button type="button" aria-pressed={pressed.to_string()} data-testid={test_id.to_owned()} onclick={on(effects, effect)}>
-            { name.to_owned() }
-        </button>
+        <label>{ panel::texts(lab.lang()).machine }
+            <select data-testid="node-picker" data-index={selected.to_string()} onchange={move |event| _ = onchange.emit(event)}>{ options }</select>
+        </label>
     }
 }

@@ -45,7 +45,7 @@ pub fn tables(lab: &Lab, facts: &MachineFacts) -> Html {
                 </table>
             }
             { for facts.calls.iter().map(|(heading, facts)| html! {
-                <><h2 class="sub">{ heading.clone() }</h2>{ fact_list(lab, facts) }</>
+                <><h2 class="sub">{ heading.clone() }</h2>{ fact_list(facts) }</>
             }) }
         </>
     }

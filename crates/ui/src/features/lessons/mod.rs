@@ -28,14 +28,10 @@ use yew::{Html, html};
 
 use self::editor::{DraftMsg, Editor};
 use self::homework::{Homework, hand_in};
-use self::player::{LessonPlayer, card, chapter, course_map, javascript, page, prediction, subject};
+use self::player::{Change, LessonPlayer, card, chapter, course_map, javascript, page, prediction, subject};
 pub use self::player::{query_after_move, record_request};
 use self::presenter::{Presenter, audience, column};
-use crate::browser;
-use crate::core::{Dialog, Effect, Event, Feature, Key, Lab, Link, Mode, Page, Shortcut, Slot, Slots};
-
-/// The media query under which `main.css` keeps the side panel on a narrow screen, because the screen is also short.
-const SHORT_SCREEN: &str = "(max-height: 639px) and (min-width: 601px)";
+use crate::core::{Dialog, Effect, Event, Feature, Key, Lab, Link, Mode, Page, Shortcut, Slot, Slots, Tab};
 
 /// The fields of the query that open a lesson or a presentation.
 pub const QUERY_FIELDS: [&str; 4] = ["lesson", "scorm", "speaker", "hall"];
@@ -98,7 +94,7 @@ impl Feature for Lessons {
                 }
                 Event::Applied => self.presenter.after_effect(&self.player, lab),
                 Event::Leaving => self.effects.extend(self.editor.flush()),
-                Event::DialogChanged => {
+                Event::DialogChanged | Event::PanelChanged => {
                     self.editor.follow_dialog(&self.player, lab, &link.map(Msg::Editor), &mut self.effects);
                 }
                 Event::Rendered => self.editor.focus_alert(),
@@ -121,26 +117,16 @@ impl Feature for Lessons {
         let is_presenter = lab.env().mode == Mode::Presenter;
         match slot {
             Slot::Page => self.page(lab, link, slots),
-            Slot::OutageFooter if lab.is_audience() => Some(Html::default()),
             _ if player.suppresses(slot, lab) => Some(Html::default()),
             Slot::Title => player.title(lab).map(|title| html! { <h1 title="">{ title }</h1> }),
-            Slot::AboveMain if is_above_stage(lab) => self.presenter_column(lab, link),
             Slot::Main if is_presenter => column::text_step(&self.presenter, player, lab, &link.map(Msg::Presenter))
                 .or_else(|| column::calculator(player, lab, &link.effects, slots)),
             Slot::StageTools if is_presenter => {
                 Some(column::panel_switches(&self.presenter, player, lab, &link.map(Msg::Presenter)))
             }
-            // A comparison's results would replace the notes.
-            Slot::Panel if lab.twin().is_some() && is_playing && !is_above_stage(lab) => {
-                let label = lab.lang().compare().panel;
-                Some(
-                    html! { <aside class="panel l-two" aria-label={label}>{ self.presenter_column(lab, link)? }</aside> },
-                )
-            }
-            Slot::PanelBody if !is_above_stage(lab) => {
-                let column = self.presenter_column(lab, link)?;
-                Some(html! { <>{ column }if !is_playing { { slots.all(Slot::PanelSections) } }</> })
-            }
+            Slot::Tab(Tab::Lesson) => self.presenter_column(lab, link).or_else(|| self.card(lab, link)),
+            Slot::Tab(Tab::Editor) => Some(self.editor.tab(lab, &link.map(Msg::Editor))),
+            Slot::Toolbar if lab.env().is_lesson => Some(page::controls_button(lab, &link.effects)),
             Slot::PictureMarks if !lab.is_half() => {
                 let subject = player.playback().map(|playback| subject::overlay(playback, lab));
                 Some(html! { <>{ subject }{ prediction::stage_overlay(player, lab, &link.map(Msg::Player)) }</> })
@@ -149,7 +135,6 @@ impl Feature for Lessons {
             Slot::NextStep => is_playing.then(Html::default),
             Slot::Dialog(Dialog::Course) => Some(course_map::view(player, lab, &link.map(Msg::Player), slots)),
             Slot::Dialog(Dialog::LessonError) => player.error_dialog(lab, &link.map(Msg::Player), slots),
-            Slot::Dialog(Dialog::LessonEditor) => Some(self.editor.draft_dialog(lab, &link.map(Msg::Editor), slots)),
             Slot::Dialog(Dialog::SendLesson) => self.editor.send_dialog(lab, &link.map(Msg::Editor), slots),
             Slot::Dialog(Dialog::HandIn) => hand_in::dialog(&self.homework, lab, &link.map(Msg::Homework), slots),
             _ => None,
@@ -183,11 +168,6 @@ impl Feature for Lessons {
     }
 }
 
-/// Whether the presenter's column is above the stage, in a single column, rather than in the side panel.
-fn is_above_stage(lab: &Lab) -> bool {
-    lab.env().narrow && !browser::matches(SHORT_SCREEN)
-}
-
 impl Lessons {
     fn deliver(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) {
         let Self { player, editor, presenter, homework, effects, .. } = self;
@@ -208,6 +188,9 @@ impl Lessons {
     /// The presenter sends the current state, so this must run between two changes that the other window has to see separately.
     fn relay_changes(&mut self, lab: &mut Lab) {
         for change in self.player.take_changes() {
+            if matches!(change, Change::Opened | Change::Moved) {
+                lab.show_tab(Tab::Lesson);
+            }
             self.editor.on_change(&change);
             self.homework.on_change(&change);
             self.presenter.on_change(&change, &self.player, lab);
@@ -261,17 +244,22 @@ impl Lessons {
         if self.editor.handout.is_some() {
             self.editor.handout_page(player, lab, &link.map(Msg::Editor))
         } else if lab.env().is_lesson {
-            let playback = player.playback()?;
-            let extras = card::Extras {
-                tools: player.is_teaching().then(|| toolbar::view(player, lab, playback, link)),
-                challenge: homework::for_card(&self.homework, player, lab, &link.map(Msg::Homework)),
-            };
-            Some(page::view(player, lab, playback, extras, &link.map(Msg::Player), slots))
+            Some(page::view(player, lab, player.playback()?, &link.map(Msg::Player), slots))
         } else {
             lab.is_audience().then(|| {
                 audience::view(&self.presenter, player, lab, &link.map(Msg::Presenter), &link.map(Msg::Player), slots)
             })
         }
+    }
+
+    /// Renders the reader's card.
+    fn card(&self, lab: &Lab, link: &Link<Msg>) -> Option<Html> {
+        let (player, playback) = (&self.player, self.player.playback()?);
+        let extras = card::Extras {
+            tools: player.is_teaching().then(|| toolbar::view(player, lab, playback, link)),
+            challenge: homework::for_card(&self.homework, player, lab, &link.map(Msg::Homework)),
+        };
+        Some(card::view(player, lab, playback, extras, &link.map(Msg::Player)))
     }
 
     /// Returns the presenter's column, in the presenter's window.

@@ -42,7 +42,7 @@ fn adding_a_step_opens_the_editor_and_stores_the_draft() {
     let mut lab = Lab::with_builtin("crash");
     let mut lessons = started(&lab);
     let effects = lessons.update(Msg::Editor(editor::Msg::Draft(DraftMsg::AddStep)), &mut lab, &Link::noop());
-    assert!(matches!(effects[..], [Effect::Open(Dialog::LessonEditor)]), "{effects:?}");
+    assert!(matches!(effects[..], [Effect::ShowTab(Tab::Editor)]), "{effects:?}");
     assert_eq!(stored_steps(), 1);
     assert!(!lab.pace().playing);
 }

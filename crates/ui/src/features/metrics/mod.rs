@@ -1,4 +1,4 @@
-//! The side panel: the metrics, the outage breakdown, and below them the sections of other features.
+//! The run's metrics and the outage breakdown, in the side panel and below a lesson's stage.
 
 mod outage;
 mod tiers;
@@ -12,8 +12,7 @@ use ha_lab_engine::lesson::Panel;
 
 use yew::{Html, html};
 
-use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};
-use crate::widgets::terms::terms_style;
+use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots, Tab};
 
 #[derive(Default)]
 pub struct Metrics {
@@ -48,33 +47,30 @@ impl Feature for Metrics {
         Vec::new()
     }
 
-    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
         if let Slot::LessonPanel(panel) = slot {
-            return self.lesson_panel(panel, lab, link, slots);
+            return self.lesson_panel(panel, lab, link);
         }
-        (slot == Slot::Panel).then(|| {
+        // A comparison has the metrics of both runs.
+        (slot == Slot::Tab(Tab::Metrics) && !lab.is_half()).then(|| {
             let metrics = lab.player().metrics_recorder().user_metrics(lab.player().now());
-            html! {
-                <aside class="panel" aria-label={lab.lang().texts().figures}>
-                    { terms_style() }
-                    { totals::availability(lab, slots) }
-                    <div>
-                        { totals::tiles(lab, &metrics) }{ totals::responses(lab, &metrics) }{ totals::hazards(lab, &metrics) }
-                        { tiers::view(lab, &metrics) }
-                    </div>
-                    { outage::view(self, lab, link, slots) }
-                    { slots.top(Slot::PanelBody).unwrap_or_else(|| slots.all(Slot::PanelSections)) }
-                </aside>
-            }
+            html! { <>
+                <div data-testid="metrics">
+                    { totals::tiles(lab, &metrics) }{ totals::responses(lab, &metrics) }{ totals::hazards(lab, &metrics) }
+                    { totals::availability(lab) }
+                    { tiers::view(lab, &metrics) }
+                </div>
+                { outage::view(self, lab, link) }
+            </> }
         })
     }
 }
 
 impl Metrics {
-    fn lesson_panel(&self, panel: Panel, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
+    fn lesson_panel(&self, panel: Panel, lab: &Lab, link: &Link<Msg>) -> Option<Html> {
         let metrics = || lab.player().metrics_recorder().user_metrics(lab.player().now());
         match panel {
-            Panel::Outage => lab.shown_outage().map(|_| outage::view(self, lab, link, slots)),
+            Panel::Outage => lab.shown_outage().map(|_| outage::view(self, lab, link)),
             Panel::Writes => Some(writes::view(lab, &metrics())),
             Panel::Metrics => {
                 Some(html! { <>{ totals::tiles(lab, &metrics()) }{ totals::responses(lab, &metrics()) }</> })

@@ -13,7 +13,7 @@ use ha_lab_view::results::objective::objective;
 use yew::{Html, html};
 
 use super::{Metrics, Msg};
-use crate::core::{Lab, Link, Slot, Slots, Why};
+use crate::core::{Lab, Link, Why};
 use crate::widgets::button::{Button, why_button};
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::class_list;
@@ -23,7 +23,7 @@ use crate::widgets::text::colon;
 /// The width of the bar of phases.
 const BAR_WIDTH: f64 = 352.0;
 
-pub fn view(state: &Metrics, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
+pub fn view(state: &Metrics, lab: &Lab, link: &Link<Msg>) -> Html {
     let (t, shown) = (lab.lang().texts(), lab.shown_outage());
     let breakdown =
         shown.as_ref().and_then(|it| Breakdown::of(lab.player(), it, &mut state.samples.borrow_mut(), lab.lang()));
@@ -46,13 +46,7 @@ pub fn view(state: &Metrics, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html 
     let picture = if is_compared { comparison(lab, outage.incident) } else { bar(lab, &breakdown) };
     // An incident in which the service was only down needs no line of its own.
     let line = incident_line(lab, Some(outage.incident).filter(|incident| incident.degraded_us > 0));
-    let projection = lab.player().scenario().kubernetes().is_none().then(|| slots.top(Slot::OutageFooter)).flatten();
-    card(
-        lab,
-        &breakdown,
-        [heading.into(), pager.unwrap_or_default(), picture, html! { <>{ line }{ projection }</> }],
-        link,
-    )
+    card(lab, &breakdown, [heading.into(), pager.unwrap_or_default(), picture, line.unwrap_or_default()], link)
 }
 
 fn why(lab: &Lab, link: &Link<Msg>) -> Html {
@@ -112,7 +106,7 @@ fn card(lab: &Lab, outage: &Breakdown, [heading, pager, picture, footer]: [Html;
                 { for outage.phases.iter().enumerate().filter(|(_, phase)| phase.us > 0).map(|(index, phase)| html! {
                     <li key={index} style={format!("--c:var({})", phase.colour)} data-testid={format!("phase-{}", phase.id)}
                         title={phase.explain.clone()}>
-                        { terms(lab, &phase.name) }<b>{ shown[index + 1].clone() }</b>
+                        { phase.name.clone() }<b>{ shown[index + 1].clone() }</b>
                     </li>
                 }) }
                 if let Some(us) = outage.notice_us {

@@ -1,23 +1,25 @@
-//! The status and the metrics of the run so far.
+//! The metrics of the run so far.
 
 use ha_lab_sim::Micros;
 use ha_lab_systems::measure::{Metrics, Response};
 use ha_lab_text::results::status;
-use ha_lab_text::{Label, count, duration, length, slowest};
-use ha_lab_view::results::status::served_share;
+use ha_lab_text::{Label, count, duration, length, nines, slowest};
+use ha_lab_view::drawing::fixed::whole;
+use ha_lab_view::results::metrics;
+use ha_lab_view::results::status::{served_share, shows_nines};
 use yew::{Html, html};
 
-use crate::core::{Lab, Slot, Slots};
+use crate::core::Lab;
+use crate::widgets::status::evidence_note;
 use crate::widgets::terms::terms;
 
-pub fn availability(lab: &Lab, slots: Slots) -> Html {
+/// Renders what the footer leaves out of the availability: its nines, the share of served requests, and its evidence.
+pub fn availability(lab: &Lab) -> Html {
     let (f, s) = (lab.lang().figures(), status::texts(lab.lang()));
     let (recorder, now) = (lab.player().metrics_recorder(), lab.player().now());
     let degradation = recorder.status(now).and_then(|status| status.degradation);
     html! {
-        <section>
-            <h2 class="sr">{ f.availability.name }</h2>
-            { slots.top(Slot::Status) }
+        <>
             <p class="service">
                 if let Some(share) = served_share(recorder, now) {
                     <span title={s.by_requests_help}>{ f.by_requests.name }<b>{ status::availability(lab.lang(), Some(share)) }</b></span>
@@ -29,8 +31,23 @@ pub fn availability(lab: &Lab, slots: Slots) -> Html {
                     <span class="open" data-testid="degradation">{ status::degradation(lab.lang(), which) }</span>
                 }
             </p>
-        </section>
+            if let Some(availability) = recorder.run_availability(now).filter(|_| shows_nines(lab.player().scenario(), now)) {
+                { nine_boxes(lab, availability.nines()) }
+            }
+            { evidence_note(lab, false) }
+        </>
     }
+}
+
+/// Renders the nines as boxes that fill up.
+fn nine_boxes(lab: &Lab, reached: Option<f64>) -> Html {
+    let label = lab.lang().figures().nines;
+    let boxes = metrics::nine_boxes(reached).map(|nine| {
+        let fill = format!("--fill:{}%", whole(nine.fill * 100.0));
+        html! { <i class={if nine.fill >= 1.0 { "nine on" } else { "nine" }} style={fill}>{ "9" }</i> }
+    });
+    let text = if reached.is_some() { nines(lab.lang(), reached) } else { label.name.to_owned() };
+    html! { <span class="nines" role="img" aria-label={text} title={label.explain}>{ for boxes }</span> }
 }
 
 pub fn tiles(lab: &Lab, metrics: &Metrics) -> Html {
@@ -113,7 +130,7 @@ pub fn hazards(lab: &Lab, metrics: &Metrics) -> Html {
     let shown =
         all.into_iter().filter(|(_, happened, possible)| *happened > 0 || *possible).map(|(label, number, _)| {
             let class = if number > 0 { "bad" } else { "" };
-            html! { <span title={label.explain}>{ terms(lab, label.name) }<b {class}>{ count(number) }</b></span> }
+            html! { <span title={label.explain}>{ label.name }<b {class}>{ count(number) }</b></span> }
         });
     let shown: Vec<Html> = shown.collect();
     if shown.is_empty() {

@@ -61,14 +61,7 @@ pub fn view(sides: &[Vec<MachineId>; 2], lab: &Lab, link: &Link<Msg>, slots: Slo
             { confirm.html(link, Msg::Split) }
         </div>
     };
-    let content = dialog::Content {
-        class: "slim",
-        title: t.split,
-        description: t.explain,
-        body,
-        footer,
-        live_buttons: None,
-        has_changes: false,
-    };
+    let content =
+        dialog::Content { class: "slim", title: t.split, description: t.explain, body, footer, has_changes: false };
     content.html(lab, &link.effects, slots)
 }

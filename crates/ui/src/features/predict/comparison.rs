@@ -1,4 +1,4 @@
-//! Predicted and observed results side by side: a row in the panel, and the inspector's tab with the details.
+//! Predicted and observed results side by side, in one line and in detail.
 
 use std::rc::Rc;
 
@@ -8,16 +8,13 @@ use ha_lab_text::results::predict::{a_year, assumption, breach, conclusion, few,
 use ha_lab_text::results::series;
 use ha_lab_text::{duration, percent};
 use ha_lab_view::drawing::fixed::fixed;
-use yew::{Callback, Html, html};
+use yew::{Html, html};
 
 use super::Predict;
-use crate::core::{Effect, Lab, Tab};
-use crate::widgets::button::on;
+use crate::core::Lab;
 use crate::widgets::icons::Icon;
-use crate::widgets::styles::Styles;
 use crate::widgets::terms::terms;
 
-const STYLES: &str = include_str!("../../../../../assets/styles/predict.css");
 /// The width of the confidence interval's chart.
 const WIDTH: f64 = 352.0;
 /// The denominator for converting an `f64` share to a ratio of integers.
@@ -66,15 +63,14 @@ fn verdict_badge(lab: &Lab, outcome: Verdict) -> Html {
     html! { <span class={format!("p-mark {class}")}>{ icon.sized(12) }{ verdict(lab.lang(), outcome) }</span> }
 }
 
-/// Renders the panel's row: the prediction, the observation and the verdict.
-pub fn row(state: &Predict, lab: &Lab, effects: &Callback<Effect>) -> Html {
+/// Renders one line: the prediction, the observation and the verdict.
+pub fn summary(state: &Predict, lab: &Lab) -> Html {
     let p = lab.lang().predict();
     let comparison = Comparison::of(state, lab);
     let Comparison { prediction, observed, verdict, .. } = &comparison;
     // Without random failures there is no availability to compare, but a failover still has a duration.
     let [predicted, measured, metric] = if *verdict == Verdict::ByHand {
-        // The outage breakdown above needs this style sheet too.
-        let Some(predicted) = prediction.failover_us() else { return html! { <Styles css={STYLES} /> } };
+        let Some(predicted) = prediction.failover_us() else { return Html::default() };
         [time(lab, Some(predicted)), time(lab, observed.failover_us), p.failover.to_owned()]
     } else {
         let measured = (observed.outages > 0).then(|| share(lab, observed.unavailability));
@@ -82,20 +78,16 @@ pub fn row(state: &Predict, lab: &Lab, effects: &Callback<Effect>) -> Html {
     };
     html! {
         <>
-            <Styles css={STYLES} />
-            <button type="button" class="p-row" data-testid="predict-row" title={p.compare}
-                aria-pressed={(lab.tab() == Tab::Theory).to_string()} onclick={on(effects, Effect::ShowTab(Tab::Theory))}>
-                if *verdict == Verdict::ByHand { <span class="p-what">{ metric }</span> }
-                <span>{ p.predicted }<b data-testid="predicted">{ predicted }</b></span>
-                <span>{ p.observed }<b data-testid="observed">{ measured }</b></span>
-                if *verdict != Verdict::ByHand { { verdict_badge(lab, *verdict) } }
-            </button>
+            if *verdict == Verdict::ByHand { <span>{ metric }</span> }
+            <span>{ p.predicted }<b data-testid="predicted">{ predicted }</b></span>
+            <span>{ p.observed }<b data-testid="observed">{ measured }</b></span>
+            if *verdict != Verdict::ByHand { { verdict_badge(lab, *verdict) } }
         </>
     }
 }
 
-/// Renders the inspector's tab.
-pub fn tab(state: &Predict, lab: &Lab) -> Html {
+/// Renders the prediction with its model and its assumptions.
+pub fn details(state: &Predict, lab: &Lab) -> Html {
     let p = lab.lang().predict();
     let comparison = Comparison::of(state, lab);
     let prediction = &comparison.prediction;

@@ -9,14 +9,18 @@ use std::cell::OnceCell;
 use std::rc::Rc;
 
 use ha_lab_study::predict::Prediction;
+use ha_lab_text::inspector::panel;
 use ha_lab_text::stage::script::no_formula;
 use ha_lab_view::forms::outage_interval::OutageInterval;
 use yew::{Html, html};
 
 use crate::browser::Storage;
-use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots, Tab};
+use crate::core::{Effect, Event, Feature, Fold, Lab, Link, Slot, Slots, Tab};
 use crate::widgets::added_nodes::note;
+use crate::widgets::button::fold_button;
+use crate::widgets::styles::Styles;
 
+const STYLES: &str = include_str!("../../../../../assets/styles/predict.css");
 /// The storage key of the interval between outages.
 const INTERVAL: &str = "once";
 
@@ -60,24 +64,33 @@ impl Feature for Predict {
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
-        if !Prediction::covers(lab.player().scenario()) && slot != Slot::OutageFooter {
-            let note = || html! { <p class="fine" data-testid="no-formula">{ no_formula(lab.lang(), lab.player().scenario()) }</p> };
-            return (slot == Slot::InspectorTab(Tab::Theory)).then(note);
-        }
-        match slot {
-            Slot::PanelSections => Some(comparison::row(self, lab, &link.effects)),
-            Slot::InspectorTab(Tab::Theory) => Some(html! {
-                <>if let Some(note) = note(lab) { <p class="fine">{ note }</p> }{ comparison::tab(self, lab) }</>
-            }),
-            Slot::OutageFooter => {
-                Some(projection::view(lab, &self.interval, lab.shown_outage()?.incident.unavailable_us, link))
-            }
-            _ => None,
-        }
+        (slot == Slot::Tab(Tab::Metrics) && !lab.is_half()).then(|| self.theory(lab, link))
     }
 }
 
 impl Predict {
+    /// Renders the prediction in one line, which unfolds to the projection and the details.
+    fn theory(&self, lab: &Lab, link: &Link<Msg>) -> Html {
+        let is_covered = Prediction::covers(lab.player().scenario());
+        let summary = html! { <><b>{ panel::texts(lab.lang()).theory }</b>if is_covered { { comparison::summary(self, lab) } }</> };
+        let outage = || lab.shown_outage().filter(|_| lab.player().scenario().kubernetes().is_none());
+        html! {
+            <section class="p-theory">
+                <Styles css={STYLES} />
+                { fold_button(lab, &link.effects, "predict-row", Fold::Theory, summary) }
+                if lab.is_unfolded(Fold::Theory) {
+                    { outage().map(|outage| projection::view(lab, &self.interval, outage.incident.unavailable_us, link)) }
+                    if is_covered {
+                        if let Some(note) = note(lab) { <p class="fine">{ note }</p> }
+                        { comparison::details(self, lab) }
+                    } else {
+                        <p class="fine" data-testid="no-formula">{ no_formula(lab.lang(), lab.player().scenario()) }</p>
+                    }
+                }
+            </section>
+        }
+    }
+
     fn prediction(&self, lab: &Lab) -> Rc<Prediction> {
         Rc::clone(self.prediction.get_or_init(|| Rc::new(Prediction::usual(lab.player().scenario()))))
     }

@@ -1,20 +1,46 @@
-//! The settings dialog. Its changes are a draft, and the run stays as it is until they are applied.
+//! The Settings tab. A valid change applies at once: to the run, or to the second run of a comparison.
+//!
+//! The form edits a draft, which keeps an invalid value until the user has corrected it.
 
-mod pages;
+mod form;
+#[cfg(test)]
+mod page_tests;
 mod product;
+mod sections;
 mod timings;
+mod what_if;
 
-use ha_lab_engine::scenario;
+use std::cell::OnceCell;
+
+use ha_lab_engine::scenario::{self, Scenario};
+use ha_lab_view::edit::Edit;
 use ha_lab_view::forms::settings::{Draft, Page};
 use yew::Html;
 
-use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots};
+use crate::core::{Effect, Event, Feature, Lab, Link, Section, Slot, Slots, Tab};
 use crate::widgets::button::Button;
 use crate::widgets::fields;
 
 #[derive(Default)]
 pub struct Settings {
-    draft: Option<Draft>,
+    /// The settings, once the tab has been shown.
+    editing: Option<Editing>,
+    /// The form. Only the user changes it, so playback doesn't render it again.
+    rendered: OnceCell<Html>,
+}
+
+struct Editing {
+    draft: Draft,
+    /// The scenario from which the draft was made.
+    original: Scenario,
+    /// The pages that have settings for the draft's system.
+    pages: Vec<Page>,
+    /// The key of the setting whose change has yet to be applied.
+    pending: Option<String>,
+    /// The key of the setting whose next change starts a comparison.
+    trial: Option<String>,
+    /// The key of the setting that was changed last, and the scenario before that.
+    previous: Option<(String, Scenario)>,
     /// The JSON pointer of the list item that is expanded.
     open_item: Option<String>,
 }
@@ -22,56 +48,48 @@ pub struct Settings {
 #[derive(Clone)]
 pub enum Msg {
     Field(fields::Msg),
-    /// Replaces the whole document with this text.
-    Document(String),
     /// Applies the defaults of the real system with this index.
     Timing(usize),
     /// Chooses the product with this index, or none.
     Product(Option<usize>),
-    /// Sets the product's setting with this name to a text.
+    /// The text of the product's setting with this name.
     Setting(&'static str, String),
-    Apply,
-    /// Runs the draft beside the current run.
-    Compare,
+    /// Applies what has been typed.
+    Commit,
+    /// Discards what hasn't been applied.
+    Revert,
+    /// Lets the next change of the setting with this key start a comparison, or cancels that.
+    WhatIf(Option<String>),
+    CompareWithPrevious,
+}
+
+/// Returns the scenario that the tab edits.
+fn edited(lab: &Lab) -> &Scenario {
+    lab.twin().map_or(lab, |twin| &twin.lab).player().scenario()
 }
 
 impl Feature for Settings {
     type Msg = Msg;
 
+    fn start(&mut self, lab: &Lab, _: &Link<Msg>) {
+        self.follow(lab);
+    }
+
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
-        let Some(draft) = &mut self.draft else { return Vec::new() };
-        match msg {
-            Msg::Field(fields::Msg::Set(pointer, value)) => draft.set(&pointer, value),
-            Msg::Field(fields::Msg::OpenItem(pointer)) => self.open_item = pointer,
-            Msg::Document(text) => draft.type_in(text),
-            Msg::Timing(index) => {
-                if let Some(timing) = scenario::timings::timings().get(index) {
-                    draft.lay(timing);
-                }
-            }
-            Msg::Product(index) => {
-                draft.choose_product(index.and_then(|index| scenario::products::products().get(index)));
-            }
-            Msg::Setting(name, text) => draft.type_setting(name, text),
-            Msg::Apply => {
-                let Some(mut scenario) = draft.scenario() else { return Vec::new() };
-                scenario.forget_story_of(lab.player().scenario());
-                return vec![Effect::Reconfigure(Box::new(scenario))];
-            }
-            Msg::Compare => return draft.scenario().map(Box::new).map(Effect::Compare).into_iter().collect(),
-        }
-        Vec::new()
+        self.rendered.take();
+        self.editing.as_mut().and_then(|editing| editing.update(msg, lab)).into_iter().collect()
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
-        match (event, lab.dialog()) {
-            (Event::DialogChanged, Some(Dialog::Settings(_))) => {
-                self.draft.get_or_insert_with(|| Draft::of(lab.player().scenario()));
+        match event {
+            Event::RunReplaced | Event::TwinChanged | Event::Renamed => {
+                self.editing.take_if(|editing| !editing.describes(edited(lab)));
             }
-
-            (Event::DialogChanged, None) => *self = Self::default(),
-            _ => {}
+            Event::PanelChanged => self.editing.iter_mut().for_each(|editing| editing.trial = None),
+            Event::Applied | Event::LanguageChanged => {}
+            _ => return Vec::new(),
         }
+        self.follow(lab);
         Vec::new()
     }
 
@@ -80,47 +98,91 @@ impl Feature for Settings {
             Slot::Toolbar => {
                 let button =
                     Button { test_id: "settings-open".into(), text: lab.lang().texts().settings, ..Button::default() };
-                Some(button.html(&link.effects, Effect::Open(Dialog::Settings(Page::System))))
+                Some(button.html(&link.effects, Effect::ShowSettings(Section::Main)))
             }
-            Slot::Dialog(Dialog::Settings(page)) => {
-                Some(pages::view(lab, self.draft.as_ref()?, self.open_item.as_deref(), page, link, slots))
+            Slot::Tab(Tab::Settings) => {
+                let (editing, section) = (self.editing.as_ref()?, lab.section()?);
+                let supplied = slots.top(Slot::Section(section));
+                let body = supplied
+                    .unwrap_or_else(|| self.rendered.get_or_init(|| form::view(editing, section, lab, link)).clone());
+                Some(sections::view(editing, section, body, lab, &link.effects))
             }
             _ => None,
         }
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
+impl Settings {
+    fn follow(&mut self, lab: &Lab) {
+        self.rendered.take();
+        if lab.shows(Tab::Settings) && self.editing.is_none() {
+            self.editing = Some(Editing::of(edited(lab), lab));
+        }
+    }
+}
 
-    use super::*;
-
-    fn opened(lab: &mut Lab) -> Settings {
-        let mut settings = Settings::default();
-        lab.set_dialog(Some(Dialog::Settings(Page::System)));
-        settings.on_event(&Event::DialogChanged, lab, &Link::noop());
-        settings
+impl Editing {
+    fn of(scenario: &Scenario, lab: &Lab) -> Self {
+        let draft = Draft::of(scenario);
+        let pages = sections::pages_of(&draft, lab.lang());
+        Self { draft, original: scenario.clone(), pages, pending: None, trial: None, previous: None, open_item: None }
     }
 
-    #[test]
-    fn only_a_valid_draft_is_applied() {
-        let mut lab = Lab::with_builtin("crash");
-        let mut settings = opened(&mut lab);
-        let mut apply = |seed| {
-            settings.update(Msg::Field(fields::Msg::Set("/seed".into(), seed)), &mut lab, &Link::noop());
-            settings.update(Msg::Apply, &mut lab, &Link::noop())
-        };
-        assert!(apply(json!("many")).is_empty());
-        assert!(matches!(&apply(json!(77))[..], [Effect::Reconfigure(scenario)] if scenario.seed == 77));
+    /// Whether the draft has this scenario's settings. The scenario may have lost a description that no longer applies.
+    fn describes(&self, scenario: &Scenario) -> bool {
+        let Scenario { title, story, captions, .. } = scenario.clone();
+        self.draft.scenario().is_some_and(|mut own| {
+            (own.title, own.story, own.captions) = (title, story, captions);
+            own == *scenario
+        })
     }
 
-    #[test]
-    fn closing_the_dialog_discards_the_draft() {
-        let mut lab = Lab::with_builtin("crash");
-        let mut settings = opened(&mut lab);
-        lab.set_dialog(None);
-        settings.on_event(&Event::DialogChanged, &mut lab, &Link::noop());
-        assert!(settings.update(Msg::Apply, &mut lab, &Link::noop()).is_empty());
+    fn update(&mut self, msg: Msg, lab: &Lab) -> Option<Effect> {
+        let is_typing = matches!(msg, Msg::Field(fields::Msg::Type(..)) | Msg::Setting(..));
+        match msg {
+            Msg::Field(fields::Msg::Set(pointer, value) | fields::Msg::Type(pointer, value)) => {
+                self.draft.set(&pointer, value);
+                self.pending = Some(pointer);
+            }
+            Msg::Timing(index) => {
+                let timing = scenario::timings::timings().get(index)?;
+                self.draft.lay(timing);
+                self.pending = Some(timing.name.clone());
+            }
+            Msg::Product(index) => {
+                self.draft.choose_product(index.and_then(|index| scenario::products::products().get(index)));
+                self.pending = Some(product::KEY.to_owned());
+            }
+            Msg::Setting(name, text) => {
+                self.draft.type_setting(name, text);
+                self.pending = Some(name.to_owned());
+            }
+            Msg::Commit => {}
+            Msg::Field(fields::Msg::OpenItem(pointer)) => self.open_item = pointer,
+            Msg::Revert => *self = Self::of(edited(lab), lab),
+            Msg::WhatIf(key) => self.trial = key,
+            Msg::CompareWithPrevious => {
+                return self.previous.take().map(|(_, before)| Effect::Compare(Box::new(before)));
+            }
+        }
+        if is_typing { None } else { self.apply(lab) }
+    }
+
+    /// Returns the effect that applies the pending change, if the draft is valid and differs from the run.
+    fn apply(&mut self, lab: &Lab) -> Option<Effect> {
+        self.pending.as_ref()?;
+        self.pages = sections::pages_of(&self.draft, lab.lang());
+        let mut scenario = self.draft.scenario()?;
+        let key = self.pending.take()?;
+        scenario.forget_story_of(&self.original);
+        if scenario == *edited(lab) {
+            return None;
+        }
+        if self.trial.take().is_some() || lab.is_half() {
+            self.previous = None;
+            return Some(Effect::Compare(Box::new(scenario)));
+        }
+        self.previous = Some((key, edited(lab).clone()));
+        Some(Effect::Edit(Box::new(Edit::of_settings(lab.player(), scenario, lab.lang()))))
     }
 }

@@ -3,16 +3,19 @@
 use ha_lab_engine::scenario::products::{Product, Unit, products};
 use ha_lab_text::forms::products as text;
 use ha_lab_text::guide::evidence;
-use ha_lab_view::forms::settings::{Draft, ProductField};
+use ha_lab_view::forms::settings::ProductField;
 use yew::{Event, Html, InputEvent, html};
 
-use super::Msg;
+use super::{Editing, Msg, what_if};
 use crate::core::{Lab, Link};
 use crate::widgets::form::{input_value, selected_index};
 use crate::widgets::text::localized;
 
-pub fn view(lab: &Lab, draft: &Draft, link: &Link<Msg>) -> Html {
-    let (t, product) = (lab.lang().products(), draft.product());
+/// The key of the choice of a product, among the settings.
+pub const KEY: &str = "product";
+
+pub fn view(lab: &Lab, editing: &Editing, link: &Link<Msg>) -> Html {
+    let (t, draft, product) = (lab.lang().products(), &editing.draft, editing.draft.product());
     let selected = products().iter().position(|other| product.is_some_and(|product| product.name == other.name));
     let selected = selected.map_or(0, |index| index + 1);
     let names = std::iter::once(t.no_product).chain(products().iter().map(|product| product.title.as_str()));
@@ -25,10 +28,11 @@ pub fn view(lab: &Lab, draft: &Draft, link: &Link<Msg>) -> Html {
                 <div class="input">
                     <select id="product" data-index={selected.to_string()} {onchange}>{ options(names, selected) }</select>
                 </div>
+                { what_if::view(editing, (KEY, t.product), lab, link) }
             </div>
             if let Some(product) = product {
                 <p class="fine">{ evidence::summary(lab.lang(), product) }</p>
-                <div>{ for draft.product_fields(lab.lang()).iter().map(|field| row(lab, product, field, link)) }</div>
+                <div>{ for draft.product_fields(lab.lang()).iter().map(|field| row(lab, editing, product, field, link)) }</div>
                 <p class="fine"><b>{ lab.lang().texts().timing_leaves_out }</b>{ " " }{ localized(lab.lang(), &product.leaves_out) }</p>
                 <h3>{ t.lab_settings }</h3>
             }
@@ -40,7 +44,7 @@ fn options<'a>(names: impl Iterator<Item = &'a str>, selected: usize) -> Html {
     names.enumerate().map(|(index, name)| html! { <option selected={index == selected}>{ name }</option> }).collect()
 }
 
-fn row(lab: &Lab, product: &Product, field: &ProductField, link: &Link<Msg>) -> Html {
+fn row(lab: &Lab, editing: &Editing, product: &Product, field: &ProductField, link: &Link<Msg>) -> Html {
     let setting = field.setting;
     let id = format!("product-{}", setting.name.replace(' ', "-"));
     html! {
@@ -52,6 +56,7 @@ fn row(lab: &Lab, product: &Product, field: &ProductField, link: &Link<Msg>) -> 
                 <em>{ format!("({})", evidence::label(lab.lang(), product.evidence_for(setting))) }</em>
             </p>
             <div class="input">{ control(lab, field, &id, link) }</div>
+            { what_if::view(editing, (&setting.name, &setting.name), lab, link) }
             <div class="message" id={format!("{id}-message")} aria-live="polite">
                 if let Some(error) = &field.error { <p class="wrong">{ error.clone() }</p> }
                 if let Some(note) = &field.note { <p>{ note.clone() }</p> }

@@ -1,17 +1,17 @@
 //! The default timings of real systems, each with its sources and with what the lab doesn't model.
 
 use ha_lab_engine::scenario::timings::{Sourced, Status, timings};
-use ha_lab_view::forms::settings::{Draft, Replaced};
+use ha_lab_view::forms::settings::Replaced;
 use yew::{Html, html};
 
-use super::Msg;
+use super::{Editing, Msg, what_if};
 use crate::core::{Lab, Link};
 use crate::widgets::button::on;
 use crate::widgets::text::localized;
 
 /// Renders all presets, and marks those that the draft already matches.
-pub fn view(lab: &Lab, draft: &Draft, link: &Link<Msg>) -> Html {
-    let t = lab.lang().texts();
+pub fn view(lab: &Lab, editing: &Editing, link: &Link<Msg>) -> Html {
+    let (t, draft) = (lab.lang().texts(), &editing.draft);
     let cards = timings().iter().enumerate().map(|(index, timing)| {
         let in_use = timing.over(draft.document()) == *draft.document();
         html! {
@@ -22,6 +22,7 @@ pub fn view(lab: &Lab, draft: &Draft, link: &Link<Msg>) -> Html {
                     <button type="button" class="end" aria-pressed={in_use.to_string()} onclick={on(link, Msg::Timing(index))}>
                         { t.timing_use }
                     </button>
+                    { what_if::view(editing, (&timing.name, &timing.of), lab, link) }
                 </div>
                 <div aria-live="polite">{ replaced(lab, &draft.replaced_by(timing, lab.lang())) }</div>
                 <table class="table"><tbody>{ for timing.values.iter().map(|entry| row(lab, entry)) }</tbody></table>

@@ -79,7 +79,6 @@ impl Feature for Diagram {
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
         match slot {
-            Slot::ViewSwitch => Some(view::switch(lab, link)),
             Slot::Main if !lab.is_stage_only() || lab.is_audience() => {
                 Some(view::view(self.state.as_ref()?, lab, link))
             }

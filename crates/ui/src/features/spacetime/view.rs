@@ -22,7 +22,7 @@ pub const HEADER_HEIGHT: f64 = 30.0;
 const STEP: f64 = 0.5;
 
 /// Renders the switch between the stage and the diagram.
-pub fn switch(lab: &Lab, link: &Link<Msg>) -> Html {
+fn switch(lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang().spacetime();
     let button = |test_id: &str, text, view: MainView| {
         let pressed = Some(lab.main_view() == view);

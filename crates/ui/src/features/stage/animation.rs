@@ -1,4 +1,4 @@
-//! The moving parts of the stage: messages on the canvas, and the countdown ring on each card.
+//! The moving parts of the stage: messages on the canvas, and the timer on each card.
 
 use ha_lab_view::drawing::fixed::tenths;
 use ha_lab_view::stage::card::simple;
@@ -8,17 +8,17 @@ use super::painter::Painter;
 use crate::browser::by_id;
 use crate::core::Lab;
 
-/// The circumference of a countdown ring.
-const RING_LENGTH: f64 = std::f64::consts::TAU * 7.0;
-/// The frames between two updates of the rings during playback. They move slowly, and each update repaints the cards.
-const RING_FRAMES: u8 = 3;
+/// The length of a timer's path in `gauge.rs`.
+const BAR_LENGTH: f64 = 44.0;
+/// The frames between two updates of the timers during playback. They move slowly, and each update repaints the cards.
+const TIMER_FRAMES: u8 = 3;
 
 /// The canvas of one run's stage.
 pub struct Animation {
     painter: Painter,
     paths: Paths,
-    /// The number of frames since the rings were updated.
-    ring_age: u8,
+    /// The number of frames since the timers were updated.
+    timer_age: u8,
 }
 
 impl Animation {
@@ -26,7 +26,7 @@ impl Animation {
     pub fn attach(lab: &Lab) -> Option<Self> {
         let mut painter = Painter::new(&lab.id("canvas"))?;
         painter.resize(lab.plan().width, lab.plan().height);
-        Some(Self { painter, paths: Paths::default(), ring_age: 0 })
+        Some(Self { painter, paths: Paths::default(), timer_age: 0 })
     }
 
     /// Whether the canvas is still on the page.
@@ -34,11 +34,11 @@ impl Animation {
         self.painter.is_attached()
     }
 
-    /// Paints the messages and the countdown rings at the playhead.
+    /// Paints the messages and the timers at the playhead.
     pub fn paint(&mut self, lab: &Lab) {
-        self.ring_age = (self.ring_age + 1) % RING_FRAMES;
-        if self.ring_age == 0 || !lab.pace().playing {
-            update_rings(lab);
+        self.timer_age = (self.timer_age + 1) % TIMER_FRAMES;
+        if self.timer_age == 0 || !lab.pace().playing {
+            update_timers(lab);
         }
         let Self { painter, paths, .. } = self;
         painter.clear();
@@ -57,16 +57,16 @@ impl Animation {
     }
 }
 
-/// Sets the countdown ring on each card. This writes to the DOM directly, because it changes between renders.
-pub fn update_rings(lab: &Lab) {
+/// Sets the timer on each card. This writes to the DOM directly, because it changes between renders.
+pub fn update_timers(lab: &Lab) {
     let world = lab.player().world();
     let layout = &world.config().layout;
     let members = layout.members.iter().filter(|_| world.config().shape().is_managed());
     for id in layout.data.iter().chain(members) {
-        if let Some(ring) = by_id(&lab.id(&format!("ring-{}", id.number()))) {
+        if let Some(bar) = by_id(&lab.id(&format!("timer-{}", id.number()))) {
             let fill = simple::timer_bar(world, *id);
-            let dashes = format!("{} {}", tenths(fill * RING_LENGTH), tenths(RING_LENGTH));
-            let _ = ring.set_attribute("stroke-dasharray", &dashes);
+            let dashes = format!("{} {}", tenths(fill * BAR_LENGTH), tenths(BAR_LENGTH));
+            let _ = bar.set_attribute("stroke-dasharray", &dashes);
         }
     }
 }

@@ -57,7 +57,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
                         </p>
                         { cluster_link(lab, effects) }
                     }
-                    if !description.is_empty() && (lab.details() || !is_introduction) {
+                    if !description.is_empty() && !is_introduction {
                         { about.html(effects, Effect::Open(Dialog::Description)) }
                     }
                 </div>

@@ -1,9 +1,8 @@
 //! A machine's card, in each of its forms.
 
-use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Part;
 use ha_lab_text::stage::kubernetes;
-use ha_lab_text::{node_name, unbroken};
+use ha_lab_text::unbroken;
 use ha_lab_view::drawing::fixed::tenths;
 use ha_lab_view::drawing::geometry::Rect;
 use ha_lab_view::export::figure::TextStyle;
@@ -15,14 +14,14 @@ use ha_lab_view::stage::{Card, Form, Gauge, TextBox};
 use yew::{Callback, Html, html};
 
 use super::card_buttons::{click, control_button, faults_button, kill_button, name_button};
-use super::gauge::{self, ring};
+use super::gauge;
 use crate::core::{Effect, Lab};
 use crate::widgets::button::Button;
 use crate::widgets::button::on;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::{class_list, position_style};
 
-/// The width that a card's first row needs besides the name: its padding, the timer ring and the badge.
+/// The width that a card's first row needs besides the name: its padding, an icon and the badge.
 const BESIDE_NAME: f64 = 122.0;
 /// The width of a column that has a client's icon in its middle, and a label beside it.
 const CLIENT_WITH_LABEL: f64 = 170.0;
@@ -43,8 +42,7 @@ pub fn view(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
         ("uneasy", card.is_overdue),
         ("crowded", card.form == Form::Bare && are_clients_crowded(lab)),
         ("host", matches!(lab.part(card.machine), Part::KubernetesNode(_))),
-        ("selected", lab.details() && lab.selected() == card.machine),
-        ("plain", is_large && !lab.details()),
+        ("selected", lab.is_inspected(card.machine)),
         ("compact", is_large && (density == Density::Compact || density == Density::Full && has_shards)),
         ("chipped", is_large && density == Density::Chip),
         ("long", is_large && width > 2.0 && width * 15.0 + BESIDE_NAME > card.rect.w),
@@ -53,11 +51,17 @@ pub fn view(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
         "" => card.name.clone(),
         state => format!("{}: {state}", card.name),
     };
+    // While Details is open, a click beside the name goes to the machine's tab.
+    let click = if lab.details() {
+        Some(Effect::Select(card.machine))
+    } else {
+        is_clickable(lab, card).then(|| click(lab, card))
+    };
     html! {
         <article {class} style={format!("{};--name:{}", position_style(card.rect), tenths(width))} key={card.machine.number()}
             data-testid={format!("node-{}", card.machine.number())} data-role={card.role} data-state={card.health.word()}
             data-standing={card.standing} aria-label={label} title={(!card.detail.is_empty()).then(|| card.detail.clone())}
-            onclick={is_clickable(lab, card).then(|| on(effects, click(lab, card)))}>
+            onclick={click.map(|effect| on(effects, effect))}>
             { content }
             { flags(card.flags) }
             if let Some(tag) = &card.tag {
@@ -73,9 +77,9 @@ fn are_clients_crowded(lab: &Lab) -> bool {
     lab.plan().width < CLIENT_WITH_LABEL * columns as f64
 }
 
-/// Whether a card opens a menu or the inspector. Clients do only under Details and while you build.
+/// Whether a card's name is a button. That of clients is one only while you build.
 fn is_clickable(lab: &Lab, card: &Card) -> bool {
-    !matches!(lab.part(card.machine), Part::Client(_)) || lab.details() || lab.is_building() && card.form != Form::Bare
+    !matches!(lab.part(card.machine), Part::Client(_)) || lab.is_building() && card.form != Form::Bare
 }
 
 fn name(lab: &Lab, card: &Card, icon: Option<Html>, effects: &Callback<Effect>) -> Html {
@@ -88,23 +92,20 @@ fn name(lab: &Lab, card: &Card, icon: Option<Html>, effects: &Callback<Effect>) 
 }
 
 fn large(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
-    let (&Card { machine, health, .. }, [left, right]) = (card, card.footer.clone());
+    let &Card { machine, health, .. } = card;
     let has_room = name_width(&card.name) * 19.0 + BESIDE_NAME + 56.0 < card.rect.w;
-    let icon = if lab.details() { Some(ring(lab, machine)) } else { has_room.then(|| Icon::from(card.icon).sized(16)) };
+    let icon = has_room.then(|| Icon::from(card.icon).sized(16));
     html! { <>
         <div class="top">
             { name(lab, card, icon, effects) }
-            if let Some(number) = card.sequence.filter(|_| lab.details()) { { sequence(lab, machine, number) } }
             { card.badge.map(badge) }
         </div>
         <p class="line">{ unbroken(&card.line) }</p>
         { gauge::view(lab, machine, &card.gauge, card.rect) }
         if card.election_timer.is_some() { { gauge::timer_bar(lab, machine) } }
-        if lab.details() { <div class="ends"><span>{ left }</span><span>{ right }</span></div> }
         <div class="acts">
             { kill_button(lab, machine, health, true, effects) }
             { card.control.map(|control| control_button(lab, machine, health, control, effects)) }
-            if card.has_faults_button { { faults_button(lab, machine, "menu", effects) } }
         </div>
     </> }
 }
@@ -120,7 +121,7 @@ fn compact(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
         if card.has_kill_button {
             kill_button(lab, machine, health, rect.w > rect.h, effects)
         } else {
-            faults_button(lab, machine, "menu quiet", effects)
+            faults_button(lab, machine, effects)
         }
     };
     let control = |(rect, control)| place("card-button", rect, control_button(lab, machine, health, control, effects));
@@ -136,22 +137,6 @@ fn compact(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
         { parts.button.map(|rect| place("card-button", rect, button(rect))) }
             <>{ for card.insets.iter().map(|(rect, each)| inset(lab, *rect, each, effects)) }</>
     </> }
-}
-
-/// Renders the sequence number of a worker's ephemeral node, and a mark if the worker is the coordinator.
-fn sequence(lab: &Lab, machine: MachineId, (number, coordinates): (u32, bool)) -> Html {
-    let w = lab.lang().cluster_texts();
-    let title = format!("{}: {}", w.sequence_node, node_name(number));
-    html! {
-        <>
-            <span class="seq" {title} data-testid={format!("sequence-{}", machine.number())}>{ format!("#{number}") }</span>
-            if coordinates {
-                <span class="seq lead" title={w.coordinates}>
-                    { Icon::ArrowUp.sized(11) }<span class="sr">{ w.coordinates }</span>
-                </span>
-            }
-        </>
-    }
 }
 
 /// Renders a card's badge: an icon and a label.

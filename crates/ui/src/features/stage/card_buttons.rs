@@ -11,10 +11,9 @@ use crate::core::{Dialog, Effect, Lab, Menu};
 use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
 
-/// Returns the effect of a click on a machine: Details shows it in the inspector, and the simple view opens its menu.
-/// A collapsed card opens.
+/// Returns the effect of a click on a machine's name, which usually opens its menu. A collapsed card opens.
 pub fn click(lab: &Lab, &Card { machine, form, .. }: &Card) -> Effect {
-    if form == Form::Collapsed || lab.details() || lab.is_stage_only() || lab.is_half() {
+    if form == Form::Collapsed || lab.is_stage_only() || lab.is_half() {
         Effect::Select(machine)
     } else {
         Effect::ToggleMenu(Menu::Machine(machine))
@@ -101,8 +100,8 @@ pub fn freeze_button(lab: &Lab, machine: MachineId, health: Health, effects: &Ca
 }
 
 /// Renders the button that opens a machine's faults.
-pub fn faults_button(lab: &Lab, machine: MachineId, class: &'static str, effects: &Callback<Effect>) -> Html {
+pub fn faults_button(lab: &Lab, machine: MachineId, effects: &Callback<Effect>) -> Html {
     let title = format!("{}: {}", text!(lab.lang(), more_about), lab.names().heading(lab.lang(), machine));
-    Button { class, icon: Some(Icon::More), title: &title, ..Button::default() }
+    Button { class: "menu quiet", icon: Some(Icon::More), title: &title, ..Button::default() }
         .html(effects, Effect::Open(Dialog::Faults(machine)))
 }

@@ -32,20 +32,11 @@ pub fn marks(marks: &Marks, room: Rect) -> Html {
     html! { <svg class="meter" aria-hidden="true">{ for paths }</svg> }
 }
 
-/// Renders a machine's timer as a ring. The animation fills it.
-pub fn ring(lab: &Lab, machine: MachineId) -> Html {
-    html! {
-        <svg class="ring" width="19" height="19" viewBox="-9.5 -9.5 19 19" aria-hidden="true">
-            <circle r="7" /><circle class="run" r="7" id={lab.id(&format!("ring-{}", machine.number()))} />
-        </svg>
-    }
-}
-
-/// Renders a machine's timer as a bar. It is as long as the ring's circumference, so the animation fills both alike.
+/// Renders a machine's timer as a bar. The animation fills it.
 pub fn timer_bar(lab: &Lab, machine: MachineId) -> Html {
     html! {
         <svg class="timer" viewBox="0 0 44 1" preserveAspectRatio="none" aria-hidden="true">
-            <path d="M0 .5H44" id={lab.id(&format!("ring-{}", machine.number()))} />
+            <path d="M0 .5H44" id={lab.id(&format!("timer-{}", machine.number()))} />
         </svg>
     }
 }

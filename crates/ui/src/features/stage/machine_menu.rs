@@ -22,8 +22,9 @@ pub fn items(lab: &Lab, machine: MachineId, effects: &Callback<Effect>) -> Html 
         _ => lab.plan().service.is_some(),
     };
     let on = Target::of(&lab.player().world().config().layout, machine);
-    let can_drain =
-        lab.plan().service.is_some() && health == Health::Up && lab.player().run().can(&Action::Drain { on }).is_ok();
+    let can_drain = (lab.plan().service.is_some() || lab.has_shards())
+        && health == Health::Up
+        && lab.player().run().can(&Action::Drain { on }).is_ok();
     let can_uncordon = matches!(on, Target::KubernetesNode(_)) && lab.player().run().can(&Action::Ready { on }).is_ok();
     html! {
         <>
@@ -32,7 +33,7 @@ pub fn items(lab: &Lab, machine: MachineId, effects: &Callback<Effect>) -> Html 
             if can_uncordon { { control_button(lab, machine, health, Control::Uncordon, effects) } }
             if can_drain { { control_button(lab, machine, health, Control::Drain, effects) } }
             { item("menu-faults", t.more_faults).html(effects, Effect::Open(Dialog::Faults(machine))) }
-            { item("menu-inspect", t.inspect).html(effects, Effect::Inspect(machine)) }
+            if !lab.is_inspected(machine) { { item("menu-inspect", t.inspect).html(effects, Effect::Inspect(machine)) } }
         </>
     }
 }

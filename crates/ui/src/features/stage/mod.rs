@@ -6,7 +6,6 @@ mod assumed;
 mod caption;
 mod card;
 mod card_buttons;
-mod chips;
 mod frame;
 mod gauge;
 mod legend;
@@ -25,7 +24,9 @@ use ha_lab_text::{text, unbroken};
 use yew::{Callback, Html, html};
 
 use self::animation::Animation;
-use crate::core::{Controls, Dialog, Effect, Event, Feature, Lab, Link, Mode, Slot, Slots};
+use crate::browser;
+use crate::core::{Controls, Dialog, Effect, Event, Feature, Key, Lab, Link, Mode, Page, Shortcut, Slot, Slots};
+use crate::widgets::button::Button;
 use crate::widgets::dialog;
 use crate::widgets::notice::notice;
 use crate::widgets::terms::terms;
@@ -46,7 +47,7 @@ impl Feature for Stage {
             Event::LayoutChanged => self.animations = Default::default(),
             // A timer that has just appeared is full until it is updated.
             Event::Rendered => {
-                std::iter::once(&*lab).chain(lab.twin().map(|twin| &twin.lab)).for_each(animation::update_rings);
+                std::iter::once(&*lab).chain(lab.twin().map(|twin| &twin.lab)).for_each(animation::update_timers);
             }
             Event::Paint => {
                 let runs = std::iter::once(&*lab).chain(lab.twin().map(|twin| &twin.lab));
@@ -83,9 +84,6 @@ fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     html! {
         <main class="stage" id="stage" tabindex="-1" data-testid="stage" aria-label={text!(lab.lang(), stage)}>
             if has_caption { { slots.top(Slot::Caption) } }
-            if lab.details() {
-                <div class="above"><div class="chips">{ slots.top(Slot::Chips) }</div>{ slots.top(Slot::ViewSwitch) }</div>
-            }
             { picture::view(lab, effects, slots) }
             if !lab.is_stage_only() {
                 <div class="stage-tools">
@@ -99,16 +97,50 @@ fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     }
 }
 
-/// What a small frame leaves out: the chips, the legend and the scenario's description.
+/// What a small frame leaves out: the legend, the machines' menus and the scenario's description.
 #[derive(Default)]
-pub struct StageDetails;
+pub struct StageExtras {
+    /// Whether the first link gets the focus once it has a button.
+    focuses_link: bool,
+}
 
-impl Feature for StageDetails {
-    type Msg = Infallible;
+pub enum Msg {
+    /// Gives every link a button, or takes them away.
+    ShowHandles(bool),
+}
 
-    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Infallible>, slots: Slots) -> Option<Html> {
+impl Feature for StageExtras {
+    type Msg = Msg;
+
+    fn update(&mut self, Msg::ShowHandles(is_shown): Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        lab.show_handles(is_shown);
+        self.focuses_link = is_shown;
+        Vec::new()
+    }
+
+    fn on_event(&mut self, event: &Event, _: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        if matches!(event, Event::Rendered) && std::mem::take(&mut self.focuses_link) {
+            browser::focus("link-0");
+        }
+        Vec::new()
+    }
+
+    fn shortcut(&self, key: &Key, lab: &Lab) -> Shortcut<Msg> {
+        match key.name.as_str() {
+            "c" if lab.page() == Page::Lab => Shortcut::Send(Msg::ShowHandles(true)),
+            "Escape" if lab.shows_handles() => Shortcut::Send(Msg::ShowHandles(false)),
+            _ => Shortcut::Unhandled,
+        }
+    }
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
         match slot {
-            Slot::Chips => Some(chips::chips(lab, &link.effects)),
+            // The caption has a button for the description of every other scenario.
+            Slot::Toolbar if lab.is_default_scenario() => {
+                let button =
+                    Button { test_id: "story".into(), text: text!(lab.lang(), read_story), ..Button::default() };
+                Some(button.html(&link.effects, Effect::Open(Dialog::Description)))
+            }
             Slot::Legend => Some(legend::view(lab)),
             Slot::MachineMenu(machine) => Some(machine_menu::items(lab, machine, &link.effects)),
             Slot::Dialog(Dialog::Description) => {

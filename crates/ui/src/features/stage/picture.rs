@@ -21,8 +21,8 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
 
 /// Renders the system, and the canvas for its messages.
 fn system(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
-    // Outside a lesson, a picture in a single column scrolls with the page.
-    if lab.env().is_lesson || lab.plan().service.is_some() && !lab.env().narrow {
+    // Without a lesson or a sheet, a picture in a single column scrolls with the page.
+    if lab.env().is_lesson || lab.env().has_sheet || lab.plan().service.is_some() && !lab.env().narrow {
         return frame::view(lab, &|style| picture(lab, style, effects, slots));
     }
     // The minimum height makes a short window scroll, so that the picture doesn't overlap what is below it.

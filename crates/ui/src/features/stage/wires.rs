@@ -29,7 +29,7 @@ pub fn view(lab: &Lab, wires: &[Wire], effects: &Callback<Effect>) -> Html {
             if let Some(shared) = &lab.plan().network { { network(shared) } }
             <>{ for wires.iter().map(line) }</>
         </svg>
-        <>{ for wires.iter().filter(|wire| wire.handle.is_some()).map(|wire| handle(lab, wire.link, effects)) }</>
+        <>{ for wires.iter().filter(|wire| wire.handle.is_some() || lab.shows_handles() && lab.plan().service.is_none()).map(|wire| handle(lab, wire.link, effects)) }</>
     </> }
 }
 

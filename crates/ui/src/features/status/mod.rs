@@ -4,16 +4,14 @@ use std::convert::Infallible;
 
 use ha_lab_engine::causes::{Harm, HarmKind};
 use ha_lab_systems::measure::Level;
+use ha_lab_text::count;
 use ha_lab_text::results::status;
-use ha_lab_text::{count, nines};
+use ha_lab_view::analysis::answer::question;
 use ha_lab_view::data;
-use ha_lab_view::drawing::fixed::whole;
-use ha_lab_view::results::metrics;
-use ha_lab_view::results::status::shows_nines;
 use yew::{Callback, Html, html};
 
 use crate::core::{Effect, Feature, Lab, Link, Slot, Slots, Why};
-use crate::widgets::button::why_button;
+use crate::widgets::button::Button;
 use crate::widgets::status::{badges, evidence_note, explained};
 use crate::widgets::styles::class_list;
 
@@ -29,7 +27,7 @@ impl Feature for Status {
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Infallible>, _: Slots) -> Option<Html> {
         (slot == Slot::Status).then(|| match lab.twin() {
             None => {
-                html! { <div class="run-status">{ summary(lab, Some(&link.effects)) }{ evidence_note(lab) }</div> }
+                html! { <div class="run-status">{ summary(lab, Some(&link.effects)) }{ evidence_note(lab, true) }</div> }
             }
             Some(twin) => html! {
                 <ol class="run-statuses">
@@ -63,9 +61,6 @@ fn summary(lab: &Lab, effects: Option<&Callback<Effect>>) -> Html {
             if let Some(availability) = availability { <span>{ status::window(lab.lang(), availability.all) }</span> }
         </p>
         { counts(lab, effects) }
-        if let Some(availability) = availability.filter(|_| lab.details() && shows_nines(lab.player().scenario(), now)) {
-            { nine_boxes(lab, availability.nines()) }
-        }
     </> }
 }
 
@@ -98,19 +93,9 @@ fn counts(lab: &Lab, effects: Option<&Callback<Effect>>) -> Html {
     data::counts(lab.player(), lab.lang()).into_iter().zip(kinds.into_iter().flatten()).map(each).collect()
 }
 
-/// Returns the "Why?" button, if there is a harm to explain. Details has the button in the outage breakdown.
+/// Returns the button that asks about the worst recent harm, if there is one.
 fn why(lab: &Lab, effects: &Callback<Effect>) -> Option<Html> {
-    (!lab.details() && !Harm::recent(lab.player()).is_empty())
-        .then(|| why_button(lab, effects, "why-status", Why::Harm(None)))
-}
-
-/// Renders the nines as boxes that fill up.
-fn nine_boxes(lab: &Lab, reached: Option<f64>) -> Html {
-    let label = lab.lang().figures().nines;
-    let boxes = metrics::nine_boxes(reached).map(|nine| {
-        let fill = format!("--fill:{}%", whole(nine.fill * 100.0));
-        html! { <i class={if nine.fill >= 1.0 { "nine on" } else { "nine" }} style={fill}>{ "9" }</i> }
-    });
-    let text = if reached.is_some() { nines(lab.lang(), reached) } else { label.name.to_owned() };
-    html! { <span class="nines" role="img" aria-label={text} title={label.explain}>{ for boxes }</span> }
+    let text = question(lab.player(), Harm::recent(lab.player()).first()?, lab.lang());
+    let button = Button { class: "text", test_id: "why-status".into(), text, ..Button::default() };
+    Some(button.html(effects, Effect::Why(Why::Harm(None))))
 }

@@ -1,4 +1,4 @@
-//! The scenario as YAML, beside the stage. Typing changes the run, and changes to the run appear in the text.
+//! The scenario as YAML, a section of Settings. Typing changes the run, and changes to the run appear in the text.
 
 #[cfg(test)]
 mod tests;
@@ -12,27 +12,26 @@ use web_sys::HtmlTextAreaElement;
 use yew::Html;
 
 use crate::browser::{self, Storage, Timeout};
-use crate::core::{Effect, Event, Feature, Lab, Link, Menu, Slot, Slots};
+use crate::core::{Effect, Event, Feature, Lab, Link, Section, Slot, Slots};
+use crate::widgets::button::Button;
 
 /// The pause in typing after which the text is read.
 const PAUSE_MS: u32 = 600;
 /// The storage key of the [draft](ScenarioText::draft), which survives a reload.
 const TYPED: &str = "typed";
 const FIELD: &str = "scenario-text";
-const OPENER: &str = "text-open";
 
 #[derive(Default)]
 pub struct TextView {
     is_open: bool,
     editor: ScenarioText,
     pause: Option<Timeout>,
-    /// Whether the panel gets the focus once it is rendered.
+    /// Whether the field gets the focus once it is rendered.
     wants_focus: bool,
 }
 
 #[derive(Clone)]
 pub enum Msg {
-    Toggle,
     /// The field's whole text, and the part that was just inserted.
     Typed(String, Option<String>),
     /// The user has stopped typing.
@@ -64,12 +63,6 @@ impl Feature for TextView {
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
         match msg {
-            Msg::Toggle if self.is_open => {
-                self.is_open = false;
-                lab.close_menu();
-                browser::focus_in_place(browser::by_id(OPENER).or_else(|| browser::by_id(&Menu::Main.opener())));
-            }
-            Msg::Toggle => self.open(lab),
             Msg::Typed(text, inserted) => {
                 if let Some(configuration) = configuration_in(&text, inserted.as_deref()) {
                     return vec![Effect::Publish(Event::ConfigurationPasted(configuration.into()))];
@@ -108,18 +101,21 @@ impl Feature for TextView {
         match event {
             Event::ScenarioTextOpened(text) => {
                 self.type_in(text, lab);
-                let effects = self.apply(lab);
+                let mut effects = self.apply(lab);
                 if !self.editor.is_applied() || !self.editor.warnings().is_empty() {
-                    self.open(lab);
+                    effects.push(Effect::ShowSettings(Section::Text));
                 }
                 return effects;
             }
-            // The side panel needs the same space.
-            Event::Applying(effect) => match **effect {
-                Effect::ToggleDetails => self.is_open &= lab.details(),
-                Effect::Inspect(_) | Effect::ShowTab(_) | Effect::Why(_) => self.is_open = false,
-                _ => {}
-            },
+            Event::PanelChanged => {
+                let was_open = std::mem::replace(&mut self.is_open, lab.section() == Some(Section::Text));
+                if self.is_open && !was_open {
+                    self.editor.follow(&lab.player().as_scenario());
+                }
+            }
+            Event::Applying(effect) if matches!(**effect, Effect::ShowSettings(Section::Text)) => {
+                self.wants_focus = true
+            }
             Event::Applied | Event::RunReplaced if self.is_open => self.editor.follow(&lab.player().as_scenario()),
             Event::Rendered if std::mem::take(&mut self.wants_focus) => {
                 // On a touch screen, the keyboard would cover the stage.
@@ -136,20 +132,18 @@ impl Feature for TextView {
             return None;
         }
         match slot {
-            Slot::Toolbar => Some(view::opener(self.is_open, lab, link)),
-            Slot::TextView if self.is_open => Some(view::panel(&self.editor, lab, link)),
+            Slot::Toolbar => {
+                let button =
+                    Button { test_id: "text-open".into(), text: lab.lang().text_view().open, ..Button::default() };
+                Some(button.html(&link.effects, Effect::ShowSettings(Section::Text)))
+            }
+            Slot::Section(Section::Text) => Some(view::section(&self.editor, lab, link)),
             _ => None,
         }
     }
 }
 
 impl TextView {
-    fn open(&mut self, lab: &mut Lab) {
-        (self.is_open, self.wants_focus) = (true, true);
-        lab.close_menu();
-        self.editor.follow(&lab.player().as_scenario());
-    }
-
     fn type_in(&mut self, text: &str, lab: &mut Lab) {
         let masked = ScenarioText::without_pasted_secrets(self.editor.text(), text);
         if masked.is_some() {

@@ -5,10 +5,9 @@ use ha_lab_view::forms::scenario_text::{EXAMPLE, ScenarioText};
 use web_sys::HtmlTextAreaElement;
 use yew::{Html, InputEvent, TargetCast as _, html};
 
-use super::{FIELD, Msg, OPENER};
+use super::{FIELD, Msg};
 use crate::core::{Lab, Link};
-use crate::widgets::button::{Button, on};
-use crate::widgets::icons::Icon;
+use crate::widgets::button::Button;
 use crate::widgets::styles::Styles;
 
 const STYLES: &str = include_str!("../../../../../assets/styles/text-view.css");
@@ -16,29 +15,17 @@ pub const PANEL: &str = "text-view";
 /// The maximum number of lines that get a number.
 const MAX_LINES: usize = 1_000;
 
-pub fn opener(is_open: bool, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang().text_view();
-    // The header has less room than the menu.
-    let label = if lab.details() { t.open_briefly } else { t.open };
-    html! {
-        <button type="button" class={lab.details().then_some("text")} id={lab.details().then_some(OPENER)} data-testid={OPENER}
-            title={t.title} aria-pressed={is_open.to_string()} onclick={on(link, Msg::Toggle)}>{ label }</button>
-    }
-}
-
-pub fn panel(editor: &ScenarioText, lab: &Lab, link: &Link<Msg>) -> Html {
+pub fn section(editor: &ScenarioText, lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang().text_view();
     let button = |test_id: &str, text| Button { test_id: test_id.to_owned(), text, ..Button::default() };
-    let close = Button { class: "quiet icon", icon: Some(Icon::Cross), title: t.close, ..button("text-close", "") };
     html! {
         <>
             <Styles css={STYLES} />
-            <aside class="text-view" id={PANEL} data-testid={PANEL} aria-labelledby="text-view-title" tabindex="-1">
+            <section class="text-view" id={PANEL} data-testid={PANEL} aria-labelledby="text-view-title" tabindex="-1">
                 <div class="text-view-head">
                     <h2 id="text-view-title">{ t.title }</h2>
                     { button("text-copy", t.copy).html(link, Msg::Copy) }
                     { button("text-save", t.save).html(link, Msg::Save) }
-                    { close.html(link, Msg::Toggle) }
                 </div>
                 { field(editor, link) }
                 <div class="text-view-status" id="text-view-status" data-testid="text-status" role="status">
@@ -48,7 +35,7 @@ pub fn panel(editor: &ScenarioText, lab: &Lab, link: &Link<Msg>) -> Html {
                     <summary>{ t.examples }</summary>
                     <pre tabindex="0">{ EXAMPLE }</pre>
                 </details>
-            </aside>
+            </section>
         </>
     }
 }

@@ -13,7 +13,7 @@ use yew::{Event, Html, html};
 
 use super::track::{Axis, percent};
 use super::{Msg, transport};
-use crate::core::{Lab, Link};
+use crate::core::{Lab, Link, Tab};
 use crate::widgets::form::selected_index;
 use crate::widgets::styles::class_list;
 
@@ -22,7 +22,7 @@ const MAX_SPANS: usize = 200;
 /// The width that the label of a rate usually needs.
 const RATE_LABEL_WIDTH: f64 = 150.0;
 
-/// Renders the menu and the key of the chart, and in the simple view also the clock.
+/// Renders the menu and the key of the chart, and the clock.
 pub fn heading(kind: ChartKind, lab: &Lab, link: &Link<Msg>) -> Html {
     let s = status::texts(lab.lang());
     let has_only_probes = lab.player().world().config().clients.mean_gap_us.is_none();
@@ -33,19 +33,21 @@ pub fn heading(kind: ChartKind, lab: &Lab, link: &Link<Msg>) -> Html {
         _ => (s.availability, s.availability_help),
     };
     let index = ChartKind::ALL.iter().position(|other| *other == kind).unwrap_or(0);
-    let link = link.clone();
+    let on_choice = link.clone();
     let onchange = move |event: Event| {
         if let Some(kind) = ChartKind::ALL.get(selected_index(&event)) {
-            link.emit(Msg::ShowChart(*kind));
+            on_choice.emit(Msg::ShowChart(*kind));
         }
     };
     // The other charts are flat until something happens, and the first screen has few controls.
     let (player, recorder) = (lab.player(), lab.player().metrics_recorder());
-    let has_choice =
-        index > 0 || lab.details() || !player.actions().is_empty() || recorder.latest_incident(player.now()).is_some();
+    let has_choice = index > 0
+        || lab.shows(Tab::Metrics)
+        || !player.actions().is_empty()
+        || recorder.latest_incident(player.now()).is_some();
     html! {
         <div class="chart-head">
-            if !lab.details() { { transport::clock_view(lab) }{ transport::speed_note(lab) } }
+            { transport::clock_view(lab) }{ transport::speed_note(lab) }{ transport::back_to_now(lab, &link.effects) }
             if has_choice {
                 <select data-testid="chart-kind" aria-label={s.chart} title={texts(kind).1} data-index={index.to_string()} {onchange}>
                     { for ChartKind::ALL.iter().map(|it| html! { <option selected={*it == kind}>{ texts(*it).0 }</option> }) }

@@ -11,7 +11,7 @@ use yew::{Html, html};
 
 use crate::browser;
 use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};
-use crate::widgets::styles::{Styles, class_list};
+use crate::widgets::styles::Styles;
 
 #[derive(Default)]
 pub struct Timeline {
@@ -62,10 +62,9 @@ impl Feature for Timeline {
                 return html! { <>{ styles }{ track::view(self, lab, link, slots) }</> };
             }
             html! {
-                <footer class={class_list(&[("time", true), ("brief", !lab.details())])} aria-label={lab.lang().texts().timeline}>
+                <footer class="time" aria-label={lab.lang().texts().timeline}>
                     { styles }
-                    // In Details, the side panel has the status.
-                    if !lab.details() { { slots.top(Slot::Status) } }
+                    { slots.top(Slot::Status) }
                     { transport::view(lab, &link.effects) }
                     { chart::heading(self.chart, lab, link) }
                     { track::view(self, lab, link, slots) }

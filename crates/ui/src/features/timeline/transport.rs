@@ -12,65 +12,43 @@ use crate::widgets::form::selected_index;
 use crate::widgets::icons::Icon;
 
 pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let t = lab.lang().texts();
-    let playing = lab.pace().playing;
-    let icon_button = |test_id: &str, icon, title, disabled, effect| {
-        Button { test_id: test_id.to_owned(), class: "icon", icon: Some(icon), title, disabled, ..Button::default() }
-            .html(effects, effect)
-    };
-    // Yew matches children by position. Without an empty child in place of a missing one, a button under the pointer would
-    // turn into its neighbour.
-    let history_button = |test_id: &str, icon, text, is_possible: bool, effect| {
-        let (test_id, disabled) = (test_id.to_owned(), !is_possible);
-        let button = Button { class: "text undo", test_id, icon: Some(icon), text, disabled, ..Button::default() };
-        // The simple view shows only the buttons that would do something.
-        if lab.details() || is_possible { button.html(effects, effect) } else { Html::default() }
-    };
-    let (icon, title) = if playing { (Icon::Pause, t.pause) } else { (Icon::Play, t.play) };
-    let play = Button {
-        test_id: "play".into(),
-        class: "primary play",
+    let (t, playing) = (lab.lang().texts(), lab.pace().playing);
+    let button = |test_id: &str, icon, title| Button {
+        test_id: test_id.to_owned(),
+        class: "icon",
         icon: Some(icon),
         title,
-        pressed: Some(playing),
         ..Button::default()
-    }
-    .html(effects, Effect::TogglePlay);
-    let restart = icon_button("restart", Icon::Restart, t.restart_same, false, Effect::Restart { new_seed: false });
-    let undo = history_button("undo", Icon::Undo, t.undo, lab.can_undo(), Effect::Undo);
-    let redo = history_button("redo", Icon::Redo, t.redo, lab.can_redo(), Effect::Redo);
-    if !lab.details() {
-        return html! { <div class="transport">{ play }{ restart }{ speed_menu(lab, effects) }{ undo }{ redo }</div> };
-    }
-    let past = lab.player().now() < lab.player().explored();
+    };
+    let (icon, title) = if playing { (Icon::Pause, t.pause) } else { (Icon::Play, t.play) };
     let is_at_start = lab.player().now() == SimTime::ZERO;
+    let history = |test_id, icon, text, effect| {
+        Button { class: "text undo", text, ..button(test_id, icon, text) }.html(effects, effect)
+    };
     html! {
         <div class="transport">
-            { restart }
-            { icon_button("restart-new", Icon::NewSeed, t.restart_new, false, Effect::Restart { new_seed: true }) }
-            <span class="sep"></span>
-            { icon_button("step-back", Icon::Back, t.step_back, is_at_start, Effect::StepBack(StepBy::Event)) }
-            { play }
-            { icon_button("step-forward", Icon::Forward, t.step_forward, false, Effect::StepForward(StepBy::Event)) }
-            { clock_view(lab) }
+            { Button { class: "primary play", pressed: Some(playing), ..button("play", icon, title) }.html(effects, Effect::TogglePlay) }
+            { button("restart", Icon::Restart, t.restart_same).html(effects, Effect::Restart { new_seed: false }) }
             { speed_menu(lab, effects) }
-            { speed_note(lab).unwrap_or_default() }
-            { Button { class: "text slow", test_id: "slow-at-faults".into(), icon: Some(Icon::Snail), text: t.slow_at_faults,
-                pressed: Some(lab.pace().slow_at_faults), ..Button::default() }
-                .html(effects, Effect::ToggleSlowAtFaults) }
-            <span class="sep"></span>
-            { undo }
-            { redo }
-            <span class="end">
-                if past {
-                    { Button { class: "text", test_id: "to-end".into(), text: t.back_to_now, ..Button::default() }
-                        .html(effects, Effect::SeekEnd) }
+            <span class="steppers">
+                if !playing {
+                    { Button { disabled: is_at_start, ..button("step-back", Icon::Back, t.step_back) }
+                        .html(effects, Effect::StepBack(StepBy::Event)) }
+                    { button("step-forward", Icon::Forward, t.step_forward).html(effects, Effect::StepForward(StepBy::Event)) }
                 }
-                <span>{ format!("{} {}", t.seed, lab.player().seed()) }</span>
-                if !past { <span class="wide">{ "· " }{ t.drag_hint }</span> }
             </span>
+            if lab.can_undo() { { history("undo", Icon::Undo, t.undo, Effect::Undo) } }
+            if lab.can_redo() { { history("redo", Icon::Redo, t.redo, Effect::Redo) } }
         </div>
     }
+}
+
+/// Renders the way to the latest simulated time, while the playhead is paused before it.
+pub fn back_to_now(lab: &Lab, effects: &Callback<Effect>) -> Option<Html> {
+    let is_past = !lab.pace().playing && lab.player().now() < lab.player().explored() && !lab.env().is_lesson;
+    let button =
+        Button { class: "quiet", test_id: "to-end".into(), text: lab.lang().texts().back_to_now, ..Button::default() };
+    is_past.then(|| button.html(effects, Effect::SeekEnd))
 }
 
 pub fn clock_view(lab: &Lab) -> Html {
@@ -97,13 +75,10 @@ fn speed_menu(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let option =
         |option: u32| html! { <option selected={option == speed && !is_auto}>{ times(option.into()) }</option> };
     html! {
-        <label>
-            if lab.details() { <span>{ t.speed }</span> }
-            <select data-testid="speed" aria-label={t.speed} title={t.speed} data-index={selected.to_string()} {onchange}>
-                <option selected={is_auto}>{ t.auto_speed }</option>
-                { for options.into_iter().map(option) }
-            </select>
-        </label>
+        <select data-testid="speed" aria-label={t.speed} title={t.speed} data-index={selected.to_string()} {onchange}>
+            <option selected={is_auto}>{ t.auto_speed }</option>
+            { for options.into_iter().map(option) }
+        </select>
     }
 }
 

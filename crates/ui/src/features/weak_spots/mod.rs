@@ -82,7 +82,7 @@ impl Feature for WeakSpots {
             return None;
         }
         let t = lab.lang().faults();
-        let is_on_stage = lab.details() || self.search.is_some() || lab.is_building() && lab.plan().service.is_some();
+        let is_on_stage = self.search.is_some() || lab.is_building() && lab.plan().service.is_some();
         let button =
             |class, icon| Button { test_id: "weak-spots".into(), class, icon, text: t.find, ..Button::default() };
         let open = Effect::Open(Dialog::WeakSpots);
@@ -103,7 +103,6 @@ impl Feature for WeakSpots {
                     description,
                     body,
                     footer,
-                    live_buttons: None,
                     has_changes: false,
                 };
                 Some(content.html(lab, &link.effects, slots))

@@ -1,33 +1,44 @@
-//! The panel beside the stage that answers "Why?". It pauses the run while it is open, and doesn't move the playhead.
+//! The answer to "Why?" in the side panel. It is about the paused run, and doesn't move the playhead.
 //!
 //! The replays get a part of every frame, and each part of the answer appears when it is established.
 
 use ha_lab_engine::causes::{Harm, HarmKind};
 use ha_lab_engine::why::Cause;
+use ha_lab_text::Lang;
 use ha_lab_view::analysis::answer::AnswerSearch;
 use yew::Html;
 
 use super::answer_view;
 use crate::browser;
-use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, MainView, Slot, Slots, Why};
+use crate::core::{Effect, Event, Feature, Lab, Link, MainView, Slot, Slots, Tab, Why};
 
-/// The real time per frame that the replays may take. Nothing else moves while the panel is open.
+/// The real time per frame that the replays may take. Nothing else moves while the run is paused.
 const SEARCH_BUDGET_MS: f64 = 40.0;
 
 #[derive(Default)]
 pub struct AnswerPanel {
-    /// The search while the panel is open, if there is a harm.
-    pub(super) search: Option<AnswerSearch>,
+    /// The kind of harm that was asked about, or `None` for the worst.
+    kind: Option<HarmKind>,
+    /// The state of the run that `search` is about.
+    asked_at: Option<Version>,
+    /// The search, if there is a harm.
+    search: Option<AnswerSearch>,
     /// The chain of events, while it is expanded.
     pub(super) chain: Option<Vec<Cause>>,
-    /// Whether the run continues when the panel closes.
-    pub(super) was_playing: bool,
+    /// Whether asking has paused the run, which then continues when Details closes.
+    has_paused: bool,
+}
+
+/// Changes whenever an answer could: the time, the events, the branch, the actions, the chosen outage and the language.
+type Version = (u64, u64, u32, usize, Option<usize>, Lang);
+
+fn version(lab: &Lab) -> Version {
+    let player = lab.player();
+    (player.now().us(), player.world().events(), player.branch(), player.actions().len(), lab.outage(), lab.lang())
 }
 
 #[derive(Clone, Copy)]
 pub enum Msg {
-    /// Explains another harm.
-    Ask(HarmKind),
     /// Compares the run with a replay that leaves out the cause with this index.
     ReplayWithout(usize),
     /// Applies the repair with this index, and plays.
@@ -44,23 +55,19 @@ impl Feature for AnswerPanel {
     type Msg = Msg;
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
-        let Some(answer) = self.search.as_ref().map(|search| search.answer().clone()) else { return Vec::new() };
-        let effects = match msg {
-            Msg::Ask(kind) => {
-                self.ask(Some(kind), lab);
-                browser::focus(answer_view::BODY);
-                return Vec::new();
-            }
+        let Some(answer) = self.search(lab).map(|search| search.answer().clone()) else { return Vec::new() };
+        match msg {
             Msg::ToggleChain => {
                 self.chain =
                     answer.diagnosis.filter(|_| self.chain.is_none()).map(|diagnosis| diagnosis.chain(lab.player()));
-                return Vec::new();
+                Vec::new()
             }
             Msg::ReplayWithout(index) => match answer.replay_without(lab.player(), &answer.needed()[index]) {
                 Some(runs) => vec![Effect::CompareReplays(Box::new(runs))],
                 None => vec![Effect::Notify(ha_lab_text::analysis::why::causes::texts(lab.lang()).no_replay.into())],
             },
             Msg::Repair(index) => {
+                lab.play();
                 answer.repairs.unwrap_or_default().swap_remove(index).actions.into_iter().map(Effect::Act).collect()
             }
             Msg::Try(index) => {
@@ -69,58 +76,82 @@ impl Feature for AnswerPanel {
             }
             Msg::ShowEvent(order) => vec![Effect::Why(Why::Event(order))],
             Msg::ShowDiagram => vec![Effect::Highlight(None), Effect::ShowMainView(MainView::Spacetime)],
-        };
-        self.was_playing = matches!(msg, Msg::Repair(_));
-        [vec![Effect::CloseDialog], effects].concat()
+        }
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
-        match (event, &mut self.search) {
-            (Event::DialogChanged, _) if lab.dialog() == Some(Dialog::Why) => {
-                self.was_playing |= lab.pace().playing;
+        match event {
+            Event::WhyAsked(Why::Harm(kind)) => {
+                self.has_paused |= lab.pace().playing;
                 lab.pause();
-                self.ask(lab.asked_harm(), lab);
+                if std::mem::replace(&mut self.kind, *kind) != *kind || self.is_outdated(lab) {
+                    self.ask(lab);
+                }
             }
-            (Event::DialogChanged, _) => {
-                let closed = std::mem::take(self);
-                if closed.was_playing {
+            Event::RunReplaced => *self = Self::default(),
+            Event::PanelChanged if !lab.details() => {
+                let resumes = self.has_paused && !self.is_outdated(lab) && !lab.is_half();
+                *self = Self::default();
+                if resumes {
                     lab.play();
                 }
             }
-            (Event::Frame { .. }, Some(search)) if !search.is_done() => {
-                let (before, deadline_ms) = (progress(search), browser::now_ms() + SEARCH_BUDGET_MS);
-                search.advance(&mut || browser::now_ms() > deadline_ms);
-                if progress(search) != before {
-                    lab.request_render();
-                }
-            }
+            Event::Frame { played: true } => *self = Self::default(),
+            Event::Frame { .. } if self.is_busy(lab) => self.advance(lab),
             _ => {}
         }
         Vec::new()
     }
 
-    fn is_busy(&self, _: &Lab) -> bool {
-        self.search.as_ref().is_some_and(|search| !search.is_done())
+    fn is_busy(&self, lab: &Lab) -> bool {
+        let is_still = !lab.pace().playing && !lab.is_seeking() && !lab.is_scrubbing();
+        lab.shows(Tab::Why)
+            && is_still
+            && (self.is_outdated(lab) || self.search.as_ref().is_some_and(|search| !search.is_done()))
     }
 
-    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
         match slot {
-            Slot::Dialog(Dialog::Why) => Some(answer_view::panel(self, lab, link, slots)),
-            Slot::PictureMarks => Some(answer_view::marks(&self.search.as_ref()?.answer(), lab)),
+            Slot::Tab(Tab::Why) => Some(answer_view::view(self, lab, link)),
+            Slot::PictureMarks if lab.shows(Tab::Why) => Some(answer_view::marks(&self.search(lab)?.answer(), lab)),
             _ => None,
         }
     }
 }
 
 impl AnswerPanel {
-    fn ask(&mut self, kind: Option<HarmKind>, lab: &Lab) {
-        let harm = match kind {
-            Some(HarmKind::Outage) => lab.shown_outage().map(Harm::Outage),
-            Some(kind) => Harm::last(lab.player(), kind),
-            None => Harm::recent(lab.player()).into_iter().next(),
-        };
+    /// Returns the search, if it is about the run as it is now.
+    pub(super) fn search(&self, lab: &Lab) -> Option<&AnswerSearch> {
+        self.search.as_ref().filter(|_| !self.is_outdated(lab))
+    }
+
+    fn is_outdated(&self, lab: &Lab) -> bool {
+        self.asked_at != Some(version(lab))
+    }
+
+    fn ask(&mut self, lab: &mut Lab) {
+        let asked = self.kind.and_then(|kind| match kind {
+            HarmKind::Outage => lab.shown_outage().map(Harm::Outage),
+            kind => Harm::last(lab.player(), kind),
+        });
+        let harm = asked.or_else(|| Harm::recent(lab.player()).into_iter().next());
         self.search = harm.map(|harm| AnswerSearch::new(lab.player(), harm, lab.challenge(), lab.lang()));
-        self.chain = None;
+        (self.asked_at, self.chain) = (Some(version(lab)), None);
+        lab.request_render();
+    }
+
+    fn advance(&mut self, lab: &mut Lab) {
+        if self.is_outdated(lab) {
+            // The user has moved the playhead or acted, and so no longer expects the run to continue.
+            self.has_paused = false;
+            self.ask(lab);
+        }
+        let Some(search) = &mut self.search else { return };
+        let (before, deadline_ms) = (progress(search), browser::now_ms() + SEARCH_BUDGET_MS);
+        search.advance(&mut || browser::now_ms() > deadline_ms);
+        if progress(search) != before {
+            lab.request_render();
+        }
     }
 }
 
@@ -143,7 +174,7 @@ mod tests {
         let (mut feature, mut lab) = (AnswerPanel::default(), Lab::with_builtin(name));
         lab.seek_silently(SimTime::from_us(seconds * 1_000_000));
         lab.ask_why(Why::Harm(Some(kind)));
-        feature.on_event(&Event::DialogChanged, &mut lab, &Link::noop());
+        feature.on_event(&Event::WhyAsked(Why::Harm(Some(kind))), &mut lab, &Link::noop());
         (feature, lab)
     }
 
@@ -156,7 +187,7 @@ mod tests {
         for (name, seconds, kind) in [("dns-long-ttl", 40, HarmKind::Outage), ("split-brain", 20, HarmKind::SplitBrain)]
         {
             let (mut feature, mut lab) = asked(name, seconds, kind);
-            assert!(lab.dialog() == Some(Dialog::Why) && feature.is_busy(&lab) && offers(&feature) == 0, "{name}");
+            assert!(lab.shows(Tab::Why) && feature.is_busy(&lab) && offers(&feature) == 0, "{name}");
             lab.mark_rendered();
             feature.on_event(&Event::Frame { played: false }, &mut lab, &Link::noop());
             assert!(lab.dirty() && !feature.is_busy(&lab) && offers(&feature) > 0, "{name}");
@@ -165,10 +196,10 @@ mod tests {
     }
 
     #[test]
-    fn closing_the_dialog_ends_the_simulations() {
+    fn closing_the_panel_ends_the_simulations() {
         let (mut feature, mut lab) = asked("dns-long-ttl", 40, HarmKind::Outage);
-        lab.set_dialog(None);
-        feature.on_event(&Event::DialogChanged, &mut lab, &Link::noop());
+        lab.set_details(false);
+        feature.on_event(&Event::PanelChanged, &mut lab, &Link::noop());
         assert!(!feature.is_busy(&lab));
     }
 }

@@ -12,44 +12,42 @@ use yew::{Html, html};
 
 use super::STYLES;
 use super::answer::{AnswerPanel, Msg};
-use crate::core::{Lab, Link, Slots};
+use crate::core::{Effect, Lab, Link, Why};
 use crate::widgets::button::{Button, on};
-use crate::widgets::dialog;
 use crate::widgets::styles::Styles;
 use crate::widgets::terms::terms;
 
-/// The id of the panel's body.
-pub const BODY: &str = "why-answer";
-
-pub fn panel(state: &AnswerPanel, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
-    let (t, answer) = (lab.lang().why(), state.search.as_ref().map(|search| (search.answer(), search.is_done())));
-    let body = html! {
-        <div class="body why-answer" id={BODY} tabindex="0" data-testid="why-answer">
-            <Styles css={STYLES} />
-            if let Some((answer, is_done)) = &answer {
-                { findings(answer, *is_done, lab, link) }
-                { links(answer, state.chain.as_deref(), lab, link) }
-            } else {
-                <p>{ t.no_outage }</p>
-            }
-        </div>
+/// Renders the answer, or the questions that can be asked while the run plays.
+pub fn view(state: &AnswerPanel, lab: &Lab, link: &Link<Msg>) -> Html {
+    let answer = state.search(lab).map(|search| (search.answer(), search.is_done()));
+    let asked = answer.as_ref().map(|(answer, _)| answer.harm.kind());
+    let class = if asked.is_some() { "quiet why-link" } else { "primary" };
+    let ask = |harm: Harm| {
+        let (test_id, text) = (format!("why-harm-{}", harm.kind().name()), question(lab.player(), &harm, lab.lang()));
+        Button { test_id, class, text, ..Button::default() }
+            .html(&link.effects, Effect::Why(Why::Harm(Some(harm.kind()))))
     };
-    let title = answer.as_ref().map_or(t.title, |(answer, _)| answer.title);
-    let description = answer.as_ref().and_then(|(answer, _)| answer.duration.as_deref()).unwrap_or_default();
-    // Closing resumes a run that was playing, and the play button would pause it again.
-    let live_buttons = Some(if state.was_playing { "button:not([data-testid='play'])" } else { "button" });
-    dialog::Content { class: "why-panel", live_buttons, title, description, body, ..Default::default() }.html(
-        lab,
-        &link.effects,
-        slots,
-    )
+    let questions: Html =
+        Harm::recent(lab.player()).into_iter().filter(|harm| Some(harm.kind()) != asked).map(ask).collect();
+    html! { <>
+        <Styles css={STYLES} />
+        if let Some((answer, is_done)) = &answer {
+            <section class="why-answer" data-testid="why-answer">
+                <h2 data-testid="why-title">{ answer.title }</h2>
+                if let Some(duration) = &answer.duration { <p class="why-remark" data-testid="why-duration">{ duration.clone() }</p> }
+                { findings(answer, *is_done, lab, link) }
+                { links(answer, questions, state.chain.as_deref(), lab, link) }
+            </section>
+        } else {
+            <p class="why-questions">{ questions }</p>
+        }
+    </> }
 }
 
 fn findings(answer: &Answer, is_done: bool, lab: &Lab, link: &Link<Msg>) -> Html {
     let (lang, t) = (lab.lang(), say::texts(lab.lang()));
     // A lesson's step decides what its stage shows, and a repair would give away what happens next.
     let is_lesson = lab.env().is_lesson;
-    let can_compare = !lab.is_stage_only() && !is_lesson;
     let causes = answer.needed().iter().enumerate().map(|(index, cause)| {
         let replay = Button {
             test_id: format!("why-replay-{index}"),
@@ -61,7 +59,7 @@ fn findings(answer: &Answer, is_done: bool, lab: &Lab, link: &Link<Msg>) -> Html
             <li>
                 <b class="why-number" aria-hidden="true">{ index + 1 }</b>
                 <span>{ unbroken(&say::cause(lang, &cause.applied, lab.names())) }</span>
-                if can_compare { { replay.html(link, Msg::ReplayWithout(index)) } }
+                if !is_lesson { { replay.html(link, Msg::ReplayWithout(index)) } }
             </li>
         }
     });
@@ -71,7 +69,7 @@ fn findings(answer: &Answer, is_done: bool, lab: &Lab, link: &Link<Msg>) -> Html
         } else {
             button.html(link, msg)
         };
-        html! { <p class="why-offer">{ button }<span>{ terms(lab, &unbroken(&result)) }</span></p> }
+        html! { <p class="why-offer">{ button }<span>{ unbroken(&result) }</span></p> }
     };
     let repairs = answer.repairs.iter().flatten().enumerate().map(|(index, repair)| {
         let (class, text) = (if index == 0 { "primary" } else { "" }, &say::repair(lang, repair, lab.names()));
@@ -104,7 +102,7 @@ fn findings(answer: &Answer, is_done: bool, lab: &Lab, link: &Link<Msg>) -> Html
                     if found.is_empty() { <p class="why-remark">{ t.no_repair }</p> }
                 </div>
             }
-            if !lab.is_stage_only() && (verdict.is_some() || !answer.advice.offers.is_empty()) {
+            if verdict.is_some() || !answer.advice.offers.is_empty() {
                 <div data-testid="why-advice">
                     <h3>{ t.preventions }</h3>
                     { for preventions }
@@ -117,15 +115,11 @@ fn findings(answer: &Answer, is_done: bool, lab: &Lab, link: &Link<Msg>) -> Html
 }
 
 /// Renders the links to the other harms, and the chain of events.
-fn links(answer: &Answer, chain: Option<&[Cause]>, lab: &Lab, link: &Link<Msg>) -> Html {
+fn links(answer: &Answer, questions: Html, chain: Option<&[Cause]>, lab: &Lab, link: &Link<Msg>) -> Html {
     let (t, class) = (lab.lang().why(), "quiet why-link");
-    let others = Harm::recent(lab.player()).into_iter().filter(|harm| harm.kind() != answer.harm.kind()).map(|harm| {
-        let (test_id, text) = (format!("why-harm-{}", harm.kind().name()), question(lab.player(), &harm, lab.lang()));
-        Button { test_id, class, text, ..Button::default() }.html(link, Msg::Ask(harm.kind()))
-    });
     html! { <>
         <div class="why-actions">
-            { for others }
+            { questions }
             <button type="button" {class} data-testid="why-chain" aria-expanded={chain.is_some().to_string()}
                 disabled={answer.diagnosis.is_none()} onclick={on(link, Msg::ToggleChain)}>{ t.chain }</button>
             if chain.is_some() {

@@ -19,7 +19,7 @@ use yew::{Callback, Html, html};
 
 pub use self::answer::AnswerPanel;
 use crate::browser;
-use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots, Tab, Why};
+use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots, Why};
 use crate::widgets::button::{Button, on};
 use crate::widgets::event_kind::EventKind;
 use crate::widgets::icons::Icon;
@@ -54,7 +54,7 @@ impl Feature for Causes {
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Infallible>, _: Slots) -> Option<Html> {
         lab.highlight().event?;
         match slot {
-            Slot::InspectorTab(Tab::Log) => Some(view(lab, &link.effects)),
+            Slot::Causes => Some(view(lab, &link.effects)),
             Slot::PictureMarks => Some(on_stage(lab)),
             Slot::TimelineMarks(scale) => Some(on_timeline(lab, scale)),
             _ => None,

@@ -15,7 +15,7 @@ use ha_lab_text::stage::script::no_formula;
 use yew::{Callback, Html, html};
 
 use self::study::Study;
-use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots};
+use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots, Tab};
 use crate::widgets::added_nodes::with_note;
 use crate::widgets::button::Button;
 use crate::widgets::dialog;
@@ -84,7 +84,7 @@ impl Feature for YearsDialog {
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
         match slot {
-            Slot::PanelSections => Some(buttons(lab, &link.effects)),
+            Slot::Tab(Tab::Metrics) if !lab.is_half() => Some(buttons(lab, &link.effects)),
             Slot::Dialog(Dialog::Years) => {
                 let t = lab.lang().years();
                 let body = self.study.as_ref().map_or_else(

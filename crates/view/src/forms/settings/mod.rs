@@ -8,6 +8,7 @@
 
 mod draft;
 mod lists;
+mod main_fields;
 mod options;
 mod product;
 mod replaced;
@@ -26,6 +27,8 @@ use ha_lab_systems::sort;
 use ha_lab_text::{self as i18n, Label, Lang, Options, Texts};
 use ha_lab_typed::json::deserialize;
 pub use lists::{change_list, field_of, toggled};
+#[doc(hidden)]
+pub use main_fields::main_fields;
 pub(crate) use options::{ALL, Which};
 pub use product::ProductField;
 pub use replaced::Replaced;

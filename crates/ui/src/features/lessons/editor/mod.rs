@@ -20,7 +20,6 @@ pub use self::state::{DraftMsg, Editor};
 use super::player::{Change, LessonPlayer};
 use crate::browser;
 use crate::core::{Dialog, Effect, Lab, Link, Slots};
-use crate::widgets::dialog;
 
 #[derive(Clone)]
 pub enum Msg {
@@ -93,12 +92,10 @@ impl Editor {
         Some(handout::view(self.handout.as_ref()?, lab, player.playback()?, link))
     }
 
-    /// Renders the dialog with the draft.
-    pub fn draft_dialog(&self, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
-        let (w, (body, footer)) = (lab.lang().lesson(), form::view(self, lab, link));
-        let content =
-            dialog::Content { title: w.make, description: w.make_explain, body, footer, ..Default::default() };
-        content.html(lab, &link.effects, slots)
+    /// Renders the tab with the draft.
+    pub fn tab(&self, lab: &Lab, link: &Link<Msg>) -> Html {
+        let (body, footer) = form::view(self, lab, link);
+        yew::html! { <>{ body }{ footer }</> }
     }
 
     /// Renders the dialog for sending a lesson.

@@ -10,7 +10,7 @@ use yew::{Html, TargetCast as _, html};
 use super::Msg;
 use super::solvability::Solvability;
 use crate::browser;
-use crate::core::{Dialog, Effect, Lab, Link, Slots};
+use crate::core::{Effect, Lab, Link, Slots, Tab};
 use crate::features::lessons::player::STYLE;
 use crate::widgets::button::Button;
 use crate::widgets::styles::Styles;
@@ -100,7 +100,7 @@ pub fn view(sending: &Sending, solvability: &Solvability, lab: &Lab, link: &Link
         if sending.is_draft {
             <div class="dialog-foot">
                 { Button { test_id: "send-back".into(), text: w.back_to_editor, ..Button::default() }
-                    .html(&link.effects, Effect::Open(Dialog::LessonEditor)) }
+                    .html(&link.effects, Effect::ShowTab(Tab::Editor)) }
             </div>
         }
     };

@@ -15,7 +15,7 @@ use super::start_check::StartCheck;
 use super::task_check::TaskChecks;
 use crate::browser::pool::PoolMessage;
 use crate::browser::{self, Storage};
-use crate::core::{Dialog, Effect, Lab, Link};
+use crate::core::{Dialog, Effect, Lab, Link, Tab};
 use crate::features::lessons::player::LessonPlayer;
 
 /// The local storage key of the draft. Writing a lesson may take days.
@@ -166,7 +166,7 @@ impl Editor {
         {
             (lesson.title, lesson.has_literal_marks) =
                 (self.draft.lesson.title.clone(), self.draft.lesson.has_literal_marks);
-            effects.push(Effect::CloseDialog);
+            effects.push(Effect::CloseEditor);
             player.preview(lab, lesson, 0);
         }
     }
@@ -179,7 +179,7 @@ impl Editor {
             (self.missing, self.problems, self.task_gaps) = Default::default();
             (self.is_dirty, self.focuses_task) = (true, true);
             player.leave(lab);
-            effects.push(Effect::Open(Dialog::LessonEditor));
+            effects.push(Effect::ShowTab(Tab::Editor));
         }
         is_recording
     }
@@ -229,7 +229,7 @@ impl Editor {
                     return effects.push(Effect::Notify(lab.lang().lesson().full.into()));
                 }
                 self.is_dirty = true;
-                effects.push(Effect::Open(Dialog::LessonEditor));
+                effects.push(Effect::ShowTab(Tab::Editor));
             }
             DraftMsg::Edit(edit) => self.edit(edit, lab),
             DraftMsg::Task(index, edit) => {
@@ -253,7 +253,7 @@ impl Editor {
                 let has_challenge = self.draft.lesson.steps.iter().any(|step| step.challenge.is_some());
                 if !has_challenge || self.validate(false) {
                     let (lesson, step) = (self.draft.finished(), self.draft.open.unwrap_or_default());
-                    effects.push(Effect::CloseDialog);
+                    effects.push(Effect::CloseEditor);
                     player.preview(lab, lesson, step);
                 }
             }
@@ -271,7 +271,7 @@ impl Editor {
                 let mut draft = Draft::of(playback.lesson.clone());
                 draft.open = Some(playback.progress.step);
                 self.replace(draft);
-                effects.push(Effect::Open(Dialog::LessonEditor));
+                effects.push(Effect::ShowTab(Tab::Editor));
             }
             DraftMsg::Clear => {
                 let mut empty = Draft::default();
@@ -301,7 +301,7 @@ impl Editor {
 
     /// Prepares the editor when its dialog opens, and stores the draft when it closes.
     pub fn follow_dialog(&mut self, player: &LessonPlayer, lab: &Lab, link: &Link<Msg>, effects: &mut Vec<Effect>) {
-        if lab.dialog() == Some(Dialog::LessonEditor) {
+        if lab.has_editor() {
             self.refresh();
             self.follow_draft(link);
         } else {
@@ -314,7 +314,7 @@ impl Editor {
     /// Searches the challenges of the lesson in the open dialog.
     fn search_solutions(&mut self, player: &LessonPlayer, lab: &Lab, link: &Link<Msg>) {
         match (lab.dialog(), self.sending.as_ref().and_then(Sending::unpublished)) {
-            (Some(Dialog::LessonEditor), _) => self.solvability.follow(&self.draft.lesson, player.solved(), link),
+            (None, _) if lab.has_editor() => self.solvability.follow(&self.draft.lesson, player.solved(), link),
             (Some(Dialog::SendLesson), Some(lesson)) => self.solvability.follow(lesson, player.solved(), link),
             _ => self.solvability.pause(),
         }

@@ -17,7 +17,7 @@ use super::session::StudentSession;
 use super::{Homework, Msg};
 use crate::browser::pool::{Pool, PoolError, PoolMessage, PoolStatus};
 use crate::browser::{self, Storage};
-use crate::core::{Dialog, Effect, Event, Lab, Link};
+use crate::core::{Dialog, Effect, Event, Lab, Link, Section, Tab};
 use crate::features::lessons::player::solved::task_key;
 use crate::features::lessons::player::{LessonPlayer, has_reader};
 use crate::widgets::fields;
@@ -212,10 +212,12 @@ pub fn follow_step(state: &mut Homework, player: &LessonPlayer, lab: &mut Lab) {
     lab.request_render();
 }
 
-/// Moves the focus after a render, limits the settings dialog, "Why?" and "What if" to the challenge's own settings, and ends a
+/// Moves the focus after a render, limits Settings, "Why?" and "What if" to the challenge's own settings, and ends a
 /// platform's session.
 pub fn on_event(state: &mut Homework, event: &Event, lab: &mut Lab, effects: &mut Vec<Effect>) {
-    if matches!(event, Event::Applying(effect) if matches!(**effect, Effect::Why(_) | Effect::Open(Dialog::WhatIf))) {
+    if matches!(event, Event::Applying(effect) if matches!(**effect, Effect::Why(_)))
+        || matches!(event, Event::PanelChanged)
+    {
         let on_stage = state.challenge.as_ref().filter(|open| open.is_on_stage(lab));
         lab.limit_advice_to(on_stage.map(|open| &open.step));
     }
@@ -234,9 +236,12 @@ pub fn on_event(state: &mut Homework, event: &Event, lab: &mut Lab, effects: &mu
                 lab.pause();
             }
         }
-        Event::DialogChanged if matches!(lab.dialog(), Some(Dialog::Settings(_))) => {
+        Event::PanelChanged
+            if lab.env().is_lesson && lab.section().is_some_and(|section| section != Section::Suggestions) =>
+        {
             (open.shows_settings, open.wanted_focus) = (true, Some("challenge-settings"));
-            effects.extend([Effect::CloseDialog, Effect::Notify(lab.lang().challenge().only_these.to_owned())]);
+            effects
+                .extend([Effect::ShowTab(Tab::Lesson), Effect::Notify(lab.lang().challenge().only_these.to_owned())]);
         }
         _ => {}
     }
@@ -292,7 +297,7 @@ pub fn update(
         ChallengeMsg::ShowHint => {
             (open.attempt.hints, open.wanted_focus) = (open.attempt.hints.saturating_add(1), Some("last-hint"));
         }
-        ChallengeMsg::Field(fields::Msg::Set(pointer, value)) => {
+        ChallengeMsg::Field(fields::Msg::Set(pointer, value) | fields::Msg::Type(pointer, value)) => {
             open.attempt.set(&open.step, &pointer, value);
             open.settings_changed(lab);
         }

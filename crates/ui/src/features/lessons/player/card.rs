@@ -10,7 +10,7 @@ use yew::{Html, html};
 
 use super::prose::{paragraphs, with_terms};
 use super::{LessonPlayer, Msg, course_map, javascript, question, task, turn};
-use crate::core::{Dialog, Effect, Lab, Link};
+use crate::core::{Dialog, Effect, Lab, Link, Tab};
 use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::class_list;
@@ -159,7 +159,7 @@ fn main_button(
             next(lab.lang().challenge().next, challenge.is_some_and(|open| open.is_solved))
         }
         None if state.is_preview => {
-            button(w.edit, !playback.has_open_turn()).html(&link.effects, Effect::Open(Dialog::LessonEditor))
+            button(w.edit, !playback.has_open_turn()).html(&link.effects, Effect::ShowTab(Tab::Editor))
         }
         None if course_map::ends_core_path(playback) || leads_to_drill => {
             button(w.go_on_call, !playback.has_open_turn()).html(link, Msg::OpenDrill)

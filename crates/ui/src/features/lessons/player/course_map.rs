@@ -8,7 +8,7 @@ use yew::{Html, html};
 
 use super::{LessonPlayer, Msg, builtin, chapter, course_index};
 use crate::browser::Storage;
-use crate::core::{Dialog, Effect, Lab, Link, Slot, Slots, drill_attempts};
+use crate::core::{Dialog, Effect, Lab, Link, Slot, Slots, Tab, drill_attempts};
 use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::{Styles, class_list};
@@ -309,7 +309,7 @@ fn footer(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html {
             if state.is_teaching {
                 <span class="grow">{ w.teaching_explain }</span>
                 { Button { test_id: "lesson-make".into(), text: w.make, ..Button::default() }
-                    .html(&link.effects, Effect::Open(Dialog::LessonEditor)) }
+                    .html(&link.effects, Effect::ShowTab(Tab::Editor)) }
             }
         </div>
     }

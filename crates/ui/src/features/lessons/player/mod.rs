@@ -50,8 +50,8 @@ pub struct LessonPlayer {
     playback: Option<Playback>,
     /// The time at which playback pauses.
     pause_at: Option<SimTime>,
-    /// The step whose declarations have been applied to the lab, and whether Details was open then.
-    applied_step: Option<(usize, bool)>,
+    /// The step whose declarations have been applied to the lab.
+    applied_step: Option<usize>,
     /// Whether the stage has yet to scroll to the step's subject.
     seeks_subject: bool,
     /// Whether Details was open before the lesson, while one is playing.

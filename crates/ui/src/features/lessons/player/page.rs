@@ -9,7 +9,7 @@ use ha_lab_view::lesson::{Markup, Playback};
 use yew::{Callback, Html, html};
 
 use super::{LessonPlayer, Msg, STYLE, card, has_reader};
-use crate::core::{Dialog, Effect, Event, Lab, LessonLayout, Link, MainView, Mode, Page, Slot, Slots, StepData};
+use crate::core::{Dialog, Effect, Event, Lab, LessonLayout, Link, MainView, Mode, Page, Slot, Slots, StepData, Tab};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
 use crate::widgets::notice::notice;
@@ -41,9 +41,7 @@ impl LessonPlayer {
     /// Applies a step's declarations once its run is ready.
     pub fn apply_step(&mut self, lab: &mut Lab) {
         let Some(playback) = self.playback.as_ref().filter(|_| !lab.is_seeking()) else { return };
-        // Closing Details resets the main view.
-        let current = (playback.progress.step, lab.details());
-        if self.applied_step.replace(current) == Some(current) {
+        if self.applied_step.replace(playback.progress.step) == Some(playback.progress.step) {
             return;
         }
         let step = playback.step();
@@ -68,33 +66,25 @@ impl LessonPlayer {
         lab.request_render();
     }
 
-    /// Whether the lesson's page leaves a slot empty: other narrators, predictions, and a status that the step doesn't declare.
+    /// Whether the lesson's page leaves a slot empty: other narrators, and a status that the step doesn't declare.
     pub fn suppresses(&self, slot: Slot, lab: &Lab) -> bool {
         let Some(playback) = self.playback.as_ref().filter(|_| lab.env().is_lesson) else { return false };
         match slot {
-            Slot::Caption | Slot::OutageFooter => !lab.details() || playback.is_asking(),
-            Slot::Status => !lab.details() && !playback.step().panels().contains(&Panel::Status),
+            Slot::Caption => !lab.shows_all_controls() || playback.is_asking(),
+            Slot::Status => !lab.shows_all_controls() && !playback.step().panels().contains(&Panel::Status),
             _ => false,
         }
     }
 }
 
-pub fn view(
-    state: &LessonPlayer,
-    lab: &Lab,
-    playback: &Playback,
-    extras: card::Extras,
-    link: &Link<Msg>,
-    slots: Slots,
-) -> Html {
+pub fn view(state: &LessonPlayer, lab: &Lab, playback: &Playback, link: &Link<Msg>, slots: Slots) -> Html {
     let step = playback.step();
     let panels = step.panels();
-    let has_footer = lab.details() || panels.contains(&Panel::Timeline);
+    let has_footer = lab.shows_all_controls() || panels.contains(&Panel::Timeline);
     let below_stage = panels.iter().filter_map(|&panel| {
         let content = match panel {
-            // The footer has the status, and the side panel has the others.
+            // Otherwise the footer has the status.
             Panel::Status if !has_footer => slots.top(Slot::Status),
-            _ if lab.details() => None,
             Panel::Outage | Panel::Writes | Panel::Metrics | Panel::Log | Panel::Node => {
                 slots.top(Slot::LessonPanel(panel))
             }
@@ -104,8 +94,12 @@ pub fn view(
     });
     // Without playback controls, an action would have no visible effect.
     let is_read_only = !has_footer && step.challenge.is_none() && step.task.is_none();
-    let classes =
-        [("l-page", true), ("read-only", is_read_only), ("detailed", lab.details()), ("two", lab.twin().is_some())];
+    let classes = [
+        ("l-page", true),
+        ("read-only", is_read_only),
+        ("all-controls", lab.shows_all_controls()),
+        ("two", lab.twin().is_some()),
+    ];
     html! {
         <div class={class_list(&classes)} data-testid="lesson-page"
             data-show={step.show.iter().flatten().map(|panel| panel.name()).collect::<Vec<_>>().join(" ")}
@@ -120,8 +114,7 @@ pub fn view(
                 <div class="l-panels">{ for below_stage }</div>
                 if has_footer { <div class="l-footer" data-testid="panel-timeline">{ slots.top(Slot::Footer) }</div> }
             </div> }
-            { card::view(state, lab, playback, extras, link) }
-            if lab.details() { { slots.top(Slot::Panel) } }
+            { slots.top(Slot::Panel) }
             { dialog::overlays(lab, slots) }
             <div class="sr" role="status" aria-live="polite">{ slots.top(Slot::Announcement) }</div>
         </div>
@@ -130,15 +123,15 @@ pub fn view(
 
 fn head(state: &LessonPlayer, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
     let w = lab.lang().lesson();
-    let (test_id, text, dialog) = if state.is_preview {
-        ("preview-back", w.back_to_editor, Dialog::LessonEditor)
+    let (test_id, text, effect) = if state.is_preview {
+        ("preview-back", w.back_to_editor, Effect::ShowTab(Tab::Editor))
     } else {
-        ("course-open", w.to_course, Dialog::Course)
+        ("course-open", w.to_course, Effect::Open(Dialog::Course))
     };
     html! {
         <header class="head">
             { header::brand(lab.lang()) }
-            { Button { test_id: test_id.into(), text, ..Button::default() }.html(&link.effects, Effect::Open(dialog)) }
+            { Button { test_id: test_id.into(), text, ..Button::default() }.html(&link.effects, effect) }
             <h1>{ card::title(lab, playback).to_owned() }</h1>
             if !lab.is_embedded() && !state.is_package {
                 { Button { test_id: "teach".into(), class: "text quiet l-teach", text: w.for_teachers, pressed: Some(state.is_teaching),
@@ -151,24 +144,32 @@ fn head(state: &LessonPlayer, lab: &Lab, playback: &Playback, link: &Link<Msg>) 
     }
 }
 
+/// Renders the menu's item that adds the controls which a step leaves out.
+pub fn controls_button(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let t = ha_lab_text::inspector::panel::texts(lab.lang());
+    let text = if lab.shows_all_controls() { t.fewer_controls } else { t.all_controls };
+    Button { test_id: "all-controls".into(), text, ..Button::default() }.html(effects, Effect::ToggleAllControls)
+}
+
 /// Whether the step's text takes the place of the stage. The stage returns while the run plays to the next step.
 pub fn is_text_only(lab: &Lab, playback: &Playback) -> bool {
     playback.step().is_text_only
         && !playback.progress.on_the_way
         && !lab.details()
+        && !lab.shows_all_controls()
         && lab.main_view() == MainView::Stage
 }
 
 /// Renders the stage, or what takes its place.
 pub fn main_view(lab: &Lab, panels: &[Panel], effects: &Callback<Effect>, slots: Slots) -> Html {
     let calculator = panels.contains(&Panel::Calculator).then(|| slots.top(Slot::LessonPanel(Panel::Calculator)));
-    if let Some(calculator) = calculator.flatten().filter(|_| !lab.details()) {
+    if let Some(calculator) = calculator.flatten().filter(|_| !lab.shows_all_controls()) {
         return html! {
             <main class="stage" id="stage" tabindex="-1" key="calculator" data-testid="panel-calculator"
                 aria-label={panel_name(lab.lang(), Panel::Calculator)}>{ calculator }{ notice(lab, effects) }</main>
         };
     }
-    if lab.details() || lab.twin().is_some() || lab.main_view() == MainView::Spacetime {
+    if lab.shows_all_controls() || lab.twin().is_some() || lab.main_view() == MainView::Spacetime {
         return slots.top(Slot::Main).unwrap_or_default();
     }
     html! {

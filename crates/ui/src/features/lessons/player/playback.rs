@@ -81,7 +81,7 @@ impl LessonPlayer {
         self.update_details(lab);
     }
 
-    /// Closes Details when a lesson starts, because it replaces the panels that the steps declare, and restores it afterwards.
+    /// Closes Details when a lesson starts, so that the reader sees only what its steps declare, and restores it afterwards.
     fn update_details(&mut self, lab: &mut Lab) {
         let details = match (&self.playback, self.details_before) {
             (Some(_), None) => {

@@ -11,7 +11,7 @@ use yew::{Html, html};
 
 use super::{Msg, Presenter, mirror, sync};
 use crate::browser;
-use crate::core::{Lab, Link, Slot, Slots, Tab};
+use crate::core::{Lab, Link, Slot, Slots};
 use crate::features::lessons::player::page::{PAGE_STYLE, framed, is_text_only, main_view};
 use crate::features::lessons::player::prose::with_terms;
 use crate::features::lessons::player::{self, LessonPlayer, STYLE, goal, javascript, question};
@@ -122,7 +122,7 @@ fn below_stage(lab: &Lab, playback: Option<&Playback>, panels: &[Panel], slots: 
     });
     html! {
         <div class="h-panels">
-            if lab.highlight().event.is_some() { <div class="l-panel h-causes">{ slots.all(Slot::InspectorTab(Tab::Log)) }</div> }
+            if lab.highlight().event.is_some() { <div class="l-panel h-causes">{ slots.top(Slot::Causes) }</div> }
             if let Some(source) = playback.and_then(javascript::original) { <pre class="l-panel h-code"><code>{ source }</code></pre> }
             { for shown }
         </div>

@@ -59,7 +59,7 @@ pub fn calculator(player: &LessonPlayer, lab: &Lab, effects: &Callback<Effect>, 
     let has_model = player.playback()?.step().calculator.is_some() && player.is_step_applied();
     (has_model
         && panels.contains(&Panel::Calculator)
-        && !lab.details()
+        && !lab.shows_all_controls()
         && lab.twin().is_none()
         && lab.main_view() == MainView::Stage)
         .then(|| html! { <><Styles css={PAGE_STYLE} />{ main_view(lab, &panels, effects, slots) }</> })

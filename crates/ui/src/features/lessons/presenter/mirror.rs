@@ -30,14 +30,7 @@ const SCROLL: &str = "data-scroll";
 pub fn capture(lab: &Lab) -> Option<Mirror> {
     let (kind, selector) = match lab.dialog() {
         // These have the notes and the answers, or only lead elsewhere.
-        Some(
-            Dialog::LessonEditor
-            | Dialog::SendLesson
-            | Dialog::Course
-            | Dialog::Scenarios
-            | Dialog::Help
-            | Dialog::About,
-        ) => {
+        Some(Dialog::SendLesson | Dialog::Course | Dialog::Scenarios | Dialog::Help | Dialog::About) => {
             return None;
         }
         _ if lab.popover() => (MirrorKind::Dialog, "#word"),

@@ -52,8 +52,6 @@ pub struct Peer {
     received: Option<(Heartbeat, f64)>,
     /// Whether this window has just opened, and is waiting for the other one's state.
     awaits_state: bool,
-    /// Whether Details was open before this window became the audience's.
-    had_details: bool,
     /// When the lecture started, in milliseconds since the Unix epoch.
     pub started_at_ms: f64,
     _on_message: Closure<dyn FnMut(MessageEvent)>,
@@ -95,7 +93,6 @@ impl Peer {
             monitor,
             received: None,
             awaits_state: true,
-            had_details: false,
             started_at_ms,
             _on_message: on_message,
             _heartbeats: heartbeats,
@@ -149,11 +146,7 @@ impl Presenter {
         if role == Role::Audience {
             Storage::Tab.set(CHANNEL_KEY, &name);
         }
-        let mut peer = Peer::join(role, name, link);
-        if let Some(peer) = peer.as_mut().filter(|_| role == Role::Audience) {
-            peer.had_details = lab.details();
-            lab.set_details(false);
-        }
+        let peer = Peer::join(role, name, link);
         if peer.is_none() {
             effects.push(Effect::Notify(lab.lang().lesson().no_channel.into()));
         }
@@ -202,9 +195,6 @@ impl Presenter {
         lab.switch_mode(Mode::Standalone);
         self.projector = Projector::default();
         let peer = self.peer.take();
-        if peer.as_ref().is_some_and(|peer| peer.had_details) {
-            lab.set_details(true);
-        }
         if peer.is_some_and(|peer| peer.role == Role::Presenter) {
             browser::close();
         }

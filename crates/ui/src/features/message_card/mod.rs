@@ -1,4 +1,4 @@
-//! Dropping a message with a click or a tap on the stage.
+//! The card that a click or a tap on a message opens: what the message is and carries, and a button that drops it.
 //!
 //! Messages are painted on a canvas that gets no pointer events, so this feature listens on the window and tests for a hit itself.
 //! The run waits while a message is pressed, or the message would arrive before the click ends.
@@ -7,7 +7,8 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use ha_lab_engine::player::Flight;
-use ha_lab_text::stage::by_hand::drop_message;
+use ha_lab_text::inspector::panel::{route, texts};
+use ha_lab_text::message_between;
 use ha_lab_view::drawing::fixed::fixed;
 use ha_lab_view::drawing::geometry::Point;
 use ha_lab_view::stage::messages;
@@ -16,21 +17,27 @@ use web_sys::{Element, PointerEvent};
 use yew::{Html, html};
 
 use crate::browser;
-use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};
+use crate::core::{Effect, Event, Feature, Key, Lab, Link, Shortcut, Slot, Slots};
+use crate::widgets::button::Button;
+use crate::widgets::icons::Icon;
 use crate::widgets::styles::{Styles, class_list};
 
-const STYLES: &str = include_str!("../../../../../assets/styles/drop-message.css");
+const STYLES: &str = include_str!("../../../../../assets/styles/message-card.css");
 /// The elements below the canvas. Cards and buttons lie above it, and keep their clicks.
 const BACKGROUND: &str = ".picture, .picture > svg *, .split-surface";
 /// A press that moves further than this many pixels is a drag.
 const DRAG_DISTANCE: f64 = 12.0;
 
 #[derive(Default)]
-pub struct DropMessage {
+pub struct MessageCard {
     shared: Rc<Shared>,
     hovered: Option<Hit>,
     /// The pressed message, and the position of the press in the window.
     pressed: Option<(Hit, Point)>,
+    /// The message whose card is open, and the number of events at that time.
+    opened: Option<(Hit, u64)>,
+    /// Whether opening the card has paused the run, which then continues when the user closes it.
+    has_paused: bool,
 }
 
 /// The state that the window's listeners share with the feature.
@@ -52,14 +59,17 @@ struct Hit {
     is_on_twin: bool,
 }
 
+#[derive(Clone, Copy)]
 pub enum Msg {
     /// A press on the background of a stage, and whether it is by touch.
     Press(Point, bool),
     /// The end of a press on a message. There is no position if the browser cancelled it.
     Release(Option<Point>),
+    Drop,
+    Close,
 }
 
-impl Feature for DropMessage {
+impl Feature for MessageCard {
     type Msg = Msg;
 
     fn start(&mut self, lab: &Lab, link: &Link<Msg>) {
@@ -78,23 +88,38 @@ impl Feature for DropMessage {
                 self.pressed = hit(lab, point, is_touch).map(|hit| (hit, point));
                 self.shared.is_on_message.set(self.pressed.is_some());
                 lab.hold_playback(self.pressed.is_some());
-                Vec::new()
+                if self.pressed.is_none() {
+                    // The press only closes the card, and must not cut the link below it.
+                    let was_open = self.close(lab).is_some();
+                    self.shared.is_on_message.set(was_open);
+                }
             }
             Msg::Release(point) => {
                 let Some((hit, start)) = self.pressed.take() else { return Vec::new() };
                 lab.hold_playback(false);
-                let is_click = point.is_some_and(|point| point.distance(start) <= DRAG_DISTANCE);
-                let run = lab.twin().filter(|_| hit.is_on_twin).map_or(&*lab, |twin| &twin.lab);
-                messages::drop_action(run.player(), hit.flight.id)
-                    .filter(|_| is_click)
-                    .map(Effect::Act)
-                    .into_iter()
-                    .collect()
+                if point.is_some_and(|point| point.distance(start) <= DRAG_DISTANCE) {
+                    self.opened = Some((hit, lab.player().world().events()));
+                    self.has_paused |= lab.pace().playing;
+                    lab.pause();
+                }
             }
+            Msg::Drop => {
+                let Some(hit) = self.close(lab) else { return Vec::new() };
+                let run = lab.twin().filter(|_| hit.is_on_twin).map_or(&*lab, |twin| &twin.lab);
+                return messages::drop_action(run.player(), hit.flight.id).map(Effect::Act).into_iter().collect();
+            }
+            Msg::Close => _ = self.close(lab),
         }
+        Vec::new()
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        let has_moved =
+            matches!(event, Event::Frame { played: true } | Event::Seeked | Event::RunReplaced | Event::LayoutChanged);
+        if self.opened.take_if(|(_, events)| has_moved || *events != lab.player().world().events()).is_some() {
+            self.has_paused = false;
+            lab.request_render();
+        }
         if let Event::Tick { is_moving, .. } = event
             && (self.shared.has_moved.take() || *is_moving || lab.dirty())
         {
@@ -106,19 +131,37 @@ impl Feature for DropMessage {
         Vec::new()
     }
 
+    fn shortcut(&self, key: &Key, _: &Lab) -> Shortcut<Msg> {
+        if key.name == "Escape" && self.opened.is_some() { Shortcut::Send(Msg::Close) } else { Shortcut::Unhandled }
+    }
+
     fn is_busy(&self, _: &Lab) -> bool {
         self.shared.has_moved.get()
     }
 
-    fn view(&self, slot: Slot, lab: &Lab, _: &Link<Msg>, _: Slots) -> Option<Html> {
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
         if slot != Slot::PictureMarks {
             return None;
         }
         let is_twin = lab.is_half() && lab.twin().is_none();
-        let shown = self.pressed.map(|(hit, _)| hit).or(self.hovered).filter(|hit| hit.is_on_twin == is_twin);
+        let opened = self.opened.map(|(hit, _)| hit);
+        let shown =
+            self.pressed.map(|(hit, _)| hit).or(opened).or(self.hovered).filter(|hit| hit.is_on_twin == is_twin);
         // The ring is rendered less often than the canvas is painted, so it would trail a moving message.
         let is_still = !lab.pace().playing || self.pressed.is_some();
-        Some(html! { <><Styles css={STYLES} />{ shown.map(|hit| ring(lab, &hit, is_still)) }</> })
+        let marks =
+            shown.map(|hit| ring(lab, &hit, is_still, (Some(hit) == opened).then(|| card(lab, &hit.flight, link))));
+        Some(html! { <><Styles css={STYLES} />{ marks }</> })
+    }
+}
+
+impl MessageCard {
+    /// Closes the card, and returns its message.
+    fn close(&mut self, lab: &mut Lab) -> Option<Hit> {
+        if std::mem::take(&mut self.has_paused) {
+            lab.play();
+        }
+        self.opened.take().map(|(hit, _)| hit)
     }
 }
 
@@ -179,13 +222,31 @@ fn hit(lab: &Lab, point: Point, is_touch: bool) -> Option<Hit> {
     })
 }
 
-/// Renders a ring around the message, with a label that says what a click does.
-fn ring(lab: &Lab, Hit { flight, at, .. }: &Hit, is_still: bool) -> Html {
+/// Renders a ring around the message, and its card if that is open.
+fn ring(lab: &Lab, Hit { at, .. }: &Hit, is_still: bool, card: Option<Html>) -> Html {
     let (x, y) = (at.x / lab.plan().width, at.y / lab.plan().height);
     let style = format!("left:{}%;top:{}%;--x:{}", fixed(x * 100.0, 2), fixed(y * 100.0, 2), fixed(x, 3));
+    let class = class_list(&[("message-ring", true), ("still", is_still), ("high", y < 0.5)]);
+    html! { <div {class} {style} data-testid="message-ring">{ card }</div> }
+}
+
+fn card(lab: &Lab, flight: &Flight, link: &Link<Msg>) -> Html {
+    let (lang, ends) = (lab.lang(), (flight.from, flight.to));
+    let route = route(lang, ends, flight.arrives.since(lab.player().now()), lab.names());
+    let close = Button {
+        test_id: "message-close".into(),
+        class: "quiet icon",
+        icon: Some(Icon::Cross),
+        title: lang.texts().close,
+        ..Button::default()
+    };
+    let drop =
+        Button { test_id: "message-drop".into(), class: "kill", text: texts(lang).drop_message, ..Button::default() };
     html! {
-        <div class={class_list(&[("message-ring", true), ("still", is_still)])} {style} data-testid="message-ring" aria-hidden="true">
-            if is_still { <span>{ drop_message(lab.lang(), &flight.brief, (flight.from, flight.to), lab.names()) }</span> }
+        <div class="message-card" role="status" data-testid="message-card">
+            <p><b>{ message_between(lang, &flight.brief, ends, lab.names()) }</b>{ route }</p>
+            { close.html(link, Msg::Close) }
+            { drop.html(link, Msg::Drop) }
         </div>
     }
 }

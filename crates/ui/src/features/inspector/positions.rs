@@ -1,0 +1,62 @@
+//! The log positions of the selected node and of its peers.
+
+use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::Part;
+use ha_lab_systems::ha::inspect::log_of;
+use ha_lab_systems::ha::manager::Member;
+use ha_lab_systems::ha::master_standby::DataNode;
+use ha_lab_text::inspector::panel;
+use ha_lab_text::{Terminology, term_heading};
+use ha_lab_view::stage::card::node::{nodes, only_node};
+use yew::{Html, html};
+
+use crate::core::Lab;
+
+/// Renders the table, unless the machine has no log or has one for each shard.
+pub fn view(lab: &Lab) -> Option<Html> {
+    let (t, world) = (lab.lang().texts(), lab.player().world());
+    let config = world.config();
+    // The number of client writes by which each node trails, which the manager's members don't have.
+    let peers: Vec<(MachineId, Option<u32>)> = match lab.part(lab.selected()) {
+        Part::Data(_) if config.shape().stores_data && !lab.has_shards() => nodes(lab.player())
+            .iter()
+            .filter(|node| !node.dataless)
+            .map(|node| (node.machine, Some(node.lag)))
+            .collect(),
+        Part::Member(_) => config.layout.members.iter().map(|member| (*member, None)).collect(),
+        _ => return None,
+    };
+    let has_lag = peers.first()?.1.is_some();
+    let is_raft = lab.names().spoken_by(lab.selected()).dialect == Terminology::Raft;
+    let row = |(id, lag): (MachineId, Option<u32>)| {
+        let (machine, process) = (world.machine(id), world.machine(id).process());
+        // A machine without a process has only the log on its disk.
+        let committed =
+            process.and_then(|it| only_node(it).map(DataNode::committed).or(it.member().map(Member::committed)));
+        let last = log_of(machine).newest_first().next().map(|(position, _)| position);
+        let epoch = last.map(|last| ha_lab_systems::ha::script::shown_epoch(world, last.epoch));
+        let cell = |number: Option<String>| html! { <td>{ number.unwrap_or_else(|| "–".to_owned()) }</td> };
+        html! {
+            <tr data-testid={format!("position-{}", id.number())} aria-current={(id == lab.selected()).then_some("true")}>
+                <th scope="row">{ lab.names().name(lab.lang(), id) }</th>
+                <td>{ last.map_or(log_of(machine).base_index(), |last| last.index) }</td>
+                { cell(epoch.map(|epoch| epoch.to_string())) }
+                { cell(committed.map(|index| index.to_string())) }
+                if has_lag { { cell(lag.map(|lag| lag.to_string())) } }
+            </tr>
+        }
+    };
+    let p = panel::texts(lab.lang());
+    Some(html! {
+        <table class="table positions" data-testid="positions" aria-label={p.positions}>
+            <thead><tr>
+                <th scope="col">{ p.positions }</th>
+                <th scope="col">{ t.log_end }</th>
+                <th scope="col">{ if is_raft { term_heading(lab.lang()) } else { t.epoch_heading } }</th>
+                <th scope="col">{ t.committed }</th>
+                if has_lag { <th scope="col">{ p.writes_behind }</th> }
+            </tr></thead>
+            <tbody>{ for peers.into_iter().map(row) }</tbody>
+        </table>
+    })
+}

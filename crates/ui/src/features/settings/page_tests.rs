@@ -1,0 +1,1 @@
+//! Tests of the Settings tab on the whole page.
