@@ -61,7 +61,7 @@ fn a_snapshot_restores_the_run_and_the_view() {
     other.open_snapshot(lab.snapshot());
     assert_eq!(other.advance(0, None), Advance::Arrived);
     assert_eq!((other.player.now(), other.player.hash()), (at(4), lab.player.hash()));
-    assert_eq!((other.selected, other.tab, other.main_view), (lab.selected, Tab::Node, MainView::Spacetime));
+    assert_eq!((other.selected, other.tab(), other.main_view), (lab.selected, Some(Tab::Machine), MainView::Spacetime));
     assert_eq!(other.notice(), None);
 }
 

@@ -61,7 +61,8 @@ fn the_course_leads_to_the_levels_and_an_error_stops_the_run() {
     page.wait_for("code-output", "A: A");
     page.assert_says("code-verdict", "Error on A in on_stop at line 3");
     page.wait_until("the run has stopped", |page| !page.is_playing());
-    page.apply(Effect::ShowTab(Tab::Theory));
+    page.apply(Effect::ShowTab(Tab::Metrics));
+    page.click("predict-row");
     page.assert_says("no-formula", "script");
 }
 

@@ -1,11 +1,11 @@
 //! Tests of the explanation of the current state, on the whole page.
 
-use crate::browser::Storage;
 use crate::headless::Headless;
 
 fn open(query: &str) -> Headless {
-    Storage::Local.set(super::STORAGE_KEY, "1");
-    Headless::open(query)
+    let mut page = Headless::open(query);
+    page.click("tab-why");
+    page
 }
 
 #[test]
@@ -18,8 +18,6 @@ fn the_current_state_is_explained_in_both_languages() {
         page.assert_says("explain", stale_view);
         page.click("tab-node");
         page.assert_says("why-not", why_not);
-        page.click("explain-fold");
-        assert_eq!(page.get("explain-fold").attribute("aria-expanded"), Some("false"));
     }
 }
 

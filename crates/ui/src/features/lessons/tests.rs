@@ -189,7 +189,7 @@ fn why_is_limited_to_a_challenge_only_while_its_system_is_on_the_stage() {
     lessons.on_event(&asking, &mut lab, &Link::noop());
     assert!(lab.challenge().is_some());
     lab.limit_advice_to(None);
-    lessons.on_event(&Event::Applying(Box::new(Effect::Open(Dialog::WhatIf))), &mut lab, &Link::noop());
+    lessons.on_event(&Event::PanelChanged, &mut lab, &Link::noop());
     assert!(lab.challenge().is_some());
     lab.open_scenario(ha_lab_engine::scenario::Scenario::default());
     lessons.on_event(&asking, &mut lab, &Link::noop());

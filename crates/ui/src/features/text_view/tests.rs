@@ -10,7 +10,8 @@ const UNNAMED: &str = "db.example.org:5432:shop:app:hunter2";
 fn opened(lab: &mut Lab) -> TextView {
     let mut view = TextView::default();
     view.start(lab, &Link::noop());
-    view.update(Msg::Toggle, lab, &Link::noop());
+    lab.show_settings(Section::Text);
+    view.on_event(&Event::PanelChanged, lab, &Link::noop());
     view
 }
 
