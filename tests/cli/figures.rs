@@ -121,7 +121,7 @@ fn the_example_stories_say_what_their_figures_show() {
         let file = format!("{}/examples/captions/{name}.yaml", env!("CARGO_MANIFEST_DIR"));
         let svg = prints(&["figure", &file, "--at", at]);
         assert!(texts.iter().all(|text| svg.contains(text)) && !svg.contains(">00:"), "{name} at {at}: {svg}");
-        let detailed = prints(&["figure", &file, "--at", at, "--set", "view.plain=false"]);
-        assert!(detailed.contains(texts[0]) && detailed.contains(">00:"), "{name} at {at}: {detailed}");
+        let full = prints(&["figure", &file, "--at", at, "--set", "view.plain=false"]);
+        assert!(full.contains(texts[0]) && full.contains(">00:"), "{name} at {at}: {full}");
     }
 }

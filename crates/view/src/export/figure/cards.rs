@@ -1,13 +1,12 @@
 //! Draws a card.
 
-use ha_lab_text::{Names, unbroken};
+use ha_lab_text::unbroken;
 
 use super::gauges;
-use super::svg::{Paint, Svg, TextStyle, name_width};
+use super::svg::{Paint, Svg, TextStyle};
 use crate::drawing::geometry::{Path, Point, Rect};
 use crate::stage::card::Inset;
 use crate::stage::card::text::{Badge, Tone};
-use crate::stage::layout::Density;
 use crate::stage::{Card, Form, Gauge, TextBox, View};
 
 /// Returns the colors of a card's border, its background, its badge and the badge's text.
@@ -32,8 +31,7 @@ pub(super) fn draw(card: &Card, view: View, svg: &mut Svg) {
     }
     frame(card, svg);
     match card.badge.filter(|_| card.form == Form::Large) {
-        Some(role) if view.details => detailed(card, role, view.density, view.names, svg),
-        Some(role) => simple(card, role, svg),
+        Some(role) => large(card, role, svg),
         None => compact(card, view, svg),
     }
     flags(card, svg);
@@ -116,53 +114,7 @@ pub(super) fn inset(rect: Rect, inset: &Inset, svg: &mut Svg) {
     }
 }
 
-/// Draws a large card's content as Details shows it.
-fn detailed(card: &Card, role: Badge, density: Density, names: &Names, svg: &mut Svg) {
-    let (Rect { x, y, w, h }, tone, name) = (card.rect, card.tone, &card.name);
-    let [.., soft, ink] = colours(tone);
-    let (left, max_width) = (x + 11.0, w - 22.0);
-    let bold = TextStyle::bold(if density == Density::Full { 18.0 } else { 16.0 }, "--ink");
-    // The badge goes beside the name, or below it if the card is narrow or the name is long.
-    let style = TextStyle::bold(12.5, ink);
-    let badge_width = svg.width(role.word, style) + 14.0;
-    let beside_badge = max_width - badge_width.min(max_width / 2.0) - 8.0;
-    let is_stacked = density == Density::Chip || name_width(name, TextStyle { size: 13.0, ..bold }) > beside_badge;
-    svg.name(Point::new(left, y + 26.0), if is_stacked { max_width } else { beside_badge }, bold, name);
-    let badge = if is_stacked {
-        Rect { x: left, y: y + 35.0, w: badge_width.min(max_width), h: 20.0 }
-    } else {
-        let badge_width = badge_width.min(max_width - name_width(name, bold).min(beside_badge) - 8.0);
-        Rect { x: left + max_width - badge_width, y: y + 10.0, w: badge_width, h: 20.0 }
-    };
-    svg.rect(badge, 5.0, Paint::fill(soft));
-    let middle = Point::new(badge.x + badge.w / 2.0, badge.y + 14.5);
-    svg.text(middle, badge.w - 6.0, style.centred(), role.word);
-    let line = TextStyle::plain(13.0, if tone == Tone::Down { "--ink" } else { "--muted" });
-    let below = if is_stacked { 18.0 } else { 0.0 };
-    let (baseline, space) = if density == Density::Full { (54.0, (max_width, 2)) } else { (50.0, (max_width, 1)) };
-    let at = Point::new(left, y + baseline + below);
-    let line_has_name = names.machines().filter_map(|other| names.own(other)).any(|name| card.line.contains(name));
-    match density {
-        Density::Chip => {}
-        _ if line_has_name => svg.lines_in_full(at, space, line, &card.line),
-        _ => _ = svg.lines(at, space, line, &card.line),
-    }
-    let end = TextStyle::plain(12.5, "--muted");
-    let [left_text, right_text] = &card.footer;
-    let stacked = svg.width(left_text, end) + svg.width(right_text, end) + 8.0 > max_width;
-    let bottom = y + h - 14.0;
-    svg.text(Point::new(left, bottom - if stacked { 17.0 } else { 0.0 }), max_width, end, left_text);
-    if stacked {
-        svg.text(Point::new(left, bottom), max_width, end, right_text);
-    } else {
-        svg.text(Point::new(left + max_width, bottom), max_width, end.to_the_left(), right_text);
-    }
-    let top = bottom - if density == Density::Full { 52.0 } else { 50.0 };
-    gauges::draw(card, Rect { x: left, y: top, w: max_width, h: 14.0 }, svg);
-}
-
-/// Draws a large card's content as the simple view shows it.
-fn simple(card: &Card, role: Badge, svg: &mut Svg) {
+fn large(card: &Card, role: Badge, svg: &mut Svg) {
     let (Card { rect, name, .. }, [.., soft, ink]) = (card, colours(card.tone));
     let padding = if rect.w < 140.0 { 7.0 } else { 11.0 };
     let (left, max_width) = (rect.x + padding, rect.w - 2.0 * padding);
@@ -200,6 +152,7 @@ fn simple(card: &Card, role: Badge, svg: &mut Svg) {
     let bottom = match card.gauge {
         Gauge::None => rect.bottom() - 4.0,
         Gauge::Timer(_) => gauges::timer_track(bar).y,
+        Gauge::Shards(_) => bar.y - gauges::SHARD_OVERHANG,
         _ => bar.y,
     };
     let top = badge.bottom() + if is_stacked { 2.0 } else { 6.0 };

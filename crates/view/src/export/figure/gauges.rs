@@ -8,6 +8,9 @@ use crate::stage::card::simple::Ballots;
 use crate::stage::card::text::Icon;
 use crate::stage::{Card, Form, Gauge};
 
+/// How far the shards reach above a gauge's space.
+pub(super) const SHARD_OVERHANG: f64 = 4.0;
+
 pub(super) fn draw(card: &Card, at: Rect, svg: &mut Svg) {
     let timer = |share: f64, track: Rect, svg: &mut Svg| {
         svg.rect(track, 2.5, Paint::fill("--line"));
@@ -57,7 +60,7 @@ fn shards(shards: &[ShardView], labels: &[String], at: Rect, svg: &mut Svg) {
             ShardRole::LostCopy => (10.0, Paint::fill("--surface").framed("--edge", 1.5).dashed("3 2"), "--ink"),
         };
         let each = most.min((at.w + 4.0) / shards.len() as f64);
-        let rect = Rect { x: at.x + index as f64 * each, y: at.y - 4.0, w: each - 4.0, h: 20.0 };
+        let rect = Rect { x: at.x + index as f64 * each, y: at.y - SHARD_OVERHANG, w: each - 4.0, h: 20.0 };
         svg.rect(rect, round, paint);
         let middle = Point::new(rect.x + rect.w / 2.0, rect.y + 14.5);
         svg.text(middle, most, TextStyle::bold(size, ink).centred(), label);

@@ -31,13 +31,13 @@ pub fn plain(player: &Player, options: &FigureOptions) -> (String, String) {
     let mut paused = Pace::new(player.scenario().view.speed_permille);
     paused.playing = false;
     let scene = Scene { player, stage: &stage, names: &names, options };
-    scene.draw(&mut svg, &paused, false, "--bg");
+    scene.draw(&mut svg, &paused, "--bg");
     svg.close_group();
     super::logs::draw(player, &names, top + stage_height, w, &mut svg);
     (svg.finish(), caption)
 }
 
-/// Lays out the system with simple cards, and returns the scale at which it fits `width`.
+/// Lays out the system, and returns the scale at which it fits `width`.
 pub(super) fn lay_out(player: &Player, names: &Names, width: f64, height: f64) -> (StageLayout, f64) {
     let (config, options) =
         (player.world().config(), StageOptions::of(player, names, true).with_buttons(false).as_authored(player, names));

@@ -41,13 +41,10 @@ pub fn stage(player: &Player, options: &FigureOptions) -> String {
             &config.layout,
             RouterKind::from(&config.router),
             size,
-            &StageOptions::of(player, &names, false).read_only(),
+            &StageOptions::of(player, &names, true).with_buttons(false).read_only(),
         )
     };
-    // A database's detailed cards have their own labels.
-    let keys_of = |stage: &StageLayout| {
-        if config.has_tiers() { crate::stage::legend::of_cards(player, stage, options.lang) } else { Vec::new() }
-    };
+    let keys_of = |stage: &StageLayout| crate::stage::legend::of_cards(player, stage, options.lang);
     let keys_height = legend::height(&keys_of(&lay_out(0.0)), options.width - 2.0 * MARGIN);
     let stage = lay_out(keys_height);
     let keys: Vec<_> = keys_of(&stage).into_iter().filter(|key| key.is_used).collect();
@@ -62,7 +59,7 @@ pub fn stage(player: &Player, options: &FigureOptions) -> String {
     let scene = Scene { player, stage: &stage, names: &names, options };
     let mut paused = Pace::new(player.scenario().view.speed_permille);
     paused.playing = false;
-    let shapes = scene.draw(&mut svg, &paused, !config.has_tiers(), "--surface");
+    let shapes = scene.draw(&mut svg, &paused, "--surface");
     svg.close_group();
     let baseline = Point::new(MARGIN, height - below - 11.0);
     legend::keys(&keys, baseline, options.width - 2.0 * MARGIN, &mut svg);
@@ -118,13 +115,12 @@ impl Scene<'_> {
         }
     }
 
-    /// Draws a run that plays at this pace, as Details or the simple view shows it. Returns the shapes of its messages.
-    pub(super) fn draw(&self, svg: &mut Svg, pace: &Pace, details: bool, background: &'static str) -> Vec<Shape> {
+    /// Draws a run that plays at this pace. Returns the shapes of its messages.
+    pub(super) fn draw(&self, svg: &mut Svg, pace: &Pace, background: &'static str) -> Vec<Shape> {
         let Self { player, stage, names, options } = *self;
         let focus: Vec<_> =
             captions::highlighted(player).into_iter().map(|machine| (machine, GaugeChoice::default())).collect();
         let view = View {
-            details,
             has_buttons: false,
             focus: &focus,
             speed_permille: pace.speed_permille,

@@ -1,4 +1,4 @@
-//! One frame of a clip, laid out like the page's simple view: the caption, the failover's steps, the stage and the footer.
+//! One frame of a clip, laid out like the page: the caption, the failover's steps, the stage and the footer.
 
 use std::collections::BTreeSet;
 
@@ -141,7 +141,7 @@ impl Canvas {
         let top = self.caption_height + if is_plain { 0.0 } else { STEPS_HEIGHT };
         svg.open_scaled_group(Point::new(0.0, top), scale);
         let scene = Scene { player, stage: &stage, names: &names, options };
-        scene.draw(&mut svg, &Pace::new(speed_permille), false, "--bg");
+        scene.draw(&mut svg, &Pace::new(speed_permille), "--bg");
         svg.close_group();
         logs::draw(player, &names, top + self.extent.height, w, &mut svg);
         if is_plain {

@@ -104,7 +104,7 @@ fn planning_in_slices_gives_the_same_clip() {
 
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
-fn all_frames_have_one_size_and_show_the_simple_view() {
+fn all_frames_have_one_size_and_look_like_the_page() {
     for (name, for_phones, expected) in [
         ("crash", false, &[">Elect<", ">vote?<", ">timed out<", ">A crashed<", "Down for", ">00:16.000<"][..]),
         ("leader-in-minority", true, &["no majority", ">Partition<"]),
