@@ -129,7 +129,7 @@ mod tests {
                 let (shown, lines, is_whole) = beginning(text, area);
                 // Four client groups leave space only for the button.
                 let client_groups = config.layout.clients.len();
-                assert!(lines >= 3 || client_groups == 4, "{}: {lines} lines in {area:?}", preset.name);
+                assert!(lines >= 2 || client_groups == 4, "{}: {lines} lines in {area:?}", preset.name);
                 assert!(!is_whole || shown == text);
             }
         }

@@ -95,7 +95,7 @@ impl Sizes {
             bands: [
                 size(Band::Clients, (60.0, 96.0), 180.0, 20.0),
                 size(Band::Routers, (104.0, router), if layout.dns.is_some() { 270.0 } else { 300.0 }, 130.0),
-                size(Band::Data, (96.0, 214.0), if options.simple { 320.0 } else { 298.0 }, 124.0),
+                size(Band::Data, (96.0, 214.0), 320.0, 124.0),
                 size(Band::Deciders, (100.0, 196.0), 298.0, 150.0),
                 size(Band::Helpers, (104.0, 200.0), 226.0, 130.0),
             ],
@@ -168,7 +168,7 @@ pub(super) fn place(
     let column = root.all().into_iter().find(|column| column.kind == home.side.map(AreaKind::Side));
     let manager = column.zip(options.manager.as_ref()).map(|(column, plan)| {
         let width = panel_width.unwrap_or(column.inner_width().min(Shape::STRIP_WIDTHS.1));
-        (column, plan.shape(width, panel_width.is_some(), boxed, !options.simple))
+        (column, plan.shape(width, panel_width.is_some(), boxed))
     });
     let mut grid =
         Grid { layout, options, sizes, columns: root.all(), density: Density::Full, card: (0.0, 0.0), manager };
@@ -201,7 +201,7 @@ pub(super) fn place(
         reduced: None,
         manager: None,
     };
-    let mut wiring = Wiring { simple: options.simple, tap: stack.tap, anchors: Vec::new() };
+    let mut wiring = Wiring { tap: stack.tap, anchors: Vec::new() };
     for item in &root.items {
         grid.place(*item, &stack, &mut stage, &mut wiring);
     }
@@ -256,7 +256,7 @@ impl Grid<'_> {
 
     /// Chooses the density and size of the data nodes' cards, which are the same in all columns.
     fn choose_cards(&mut self, may_be_full: bool) {
-        let (size, simple) = (self.sizes.of(Band::Data), self.options.simple);
+        let size = self.sizes.of(Band::Data);
         let available = |gap: f64, keeps_reserve: bool| {
             let each = self.columns.iter().filter(|column| column.count(Band::Data) > 0).map(|column| {
                 let width = column.inner_width() - if keeps_reserve { self.reserved(column) } else { 0.0 };
@@ -266,27 +266,25 @@ impl Grid<'_> {
         };
         let count = self.layout.data.len();
         let gap = if self.sizes.narrow || count > 5 { size.gap } else { 22.0 };
-        let full = if simple { available(48.0, true) } else { available(gap, false) };
-        let compact = available(if simple { gap.max(16.0) } else { gap }, simple);
+        let full = available(48.0, true);
+        let compact = available(gap.max(16.0), true);
         let apart = available(84.0, true);
-        let may_be_full =
-            may_be_full && !self.has_network() && !self.sizes.narrow && count <= if simple { 5 } else { 3 };
+        let may_be_full = may_be_full && !self.has_network() && !self.sizes.narrow && count <= 5;
         (self.density, self.card) = if may_be_full && full >= 196.0 {
-            (Density::Full, (full.min(size.most), if simple { 132.0 } else { 164.0 }))
+            (Density::Full, (full.min(size.most), 132.0))
         } else if compact >= 148.0 {
-            let usual = if simple { 190.0 } else { 176.0 };
-            let most = (size.name + 110.0).max(if self.manager.is_some() { 226.0 } else { usual });
-            (Density::Compact, (compact.min(most), if simple { 112.0 } else { 136.0 }))
+            let most = (size.name + 110.0).max(if self.manager.is_some() { 226.0 } else { 190.0 });
+            (Density::Compact, (compact.min(most), 112.0))
         } else {
             let width = compact.max(size.least).min(available(size.gap, false)).min((size.name + 40.0).max(132.0));
-            (Density::Chip, (width, if simple { 112.0 } else { 128.0 }))
+            (Density::Chip, (width, 112.0))
         };
         if self.options.without_buttons && self.density != Density::Chip {
             self.card.1 = 100.0;
         }
         if self.options.has_variables {
             // The labels of a program's messages need room between the cards.
-            let width = if simple { self.card.0.min(apart.max(168.0)) } else { self.card.0 };
+            let width = self.card.0.min(apart.max(168.0));
             self.card = (width, self.card.1 + crate::stage::card::script::EXTRA_HEIGHT);
         }
     }
@@ -298,28 +296,23 @@ impl Grid<'_> {
     /// Whether a column's data nodes hang in a half ring, whose inside is left to the messages between them.
     fn is_ring(&self, column: &Column) -> bool {
         let (rows, per_row) = self.sizes.wrap(column, Band::Data);
-        let StageOptions { simple, ensemble, zones, .. } = self.options;
-        *simple && *ensemble && zones.is_empty() && rows == 1 && per_row >= 3
+        let StageOptions { ensemble, zones, .. } = self.options;
+        *ensemble && zones.is_empty() && rows == 1 && per_row >= 3
     }
 
     /// Returns the height of the arcs that join the boxes in the last row of a band.
     fn arcs(&self, column: &Column, band: Band, level: f64) -> f64 {
-        let simple = self.options.simple;
         let has_arcs = match band {
             Band::Data => !self.has_network() && !self.layout.is_pool() && !self.is_ring(column),
-            Band::Deciders => simple && self.manager.is_none(),
+            Band::Deciders => self.manager.is_none(),
             _ => false,
         };
         // Arcs cross the borders of zones, but not those of a side.
         let side = column.own.first().and_then(|item| item.side);
         let peers = self.columns[0].items.iter().filter(|item| item.band == band && item.side == side).count();
         let span = peers.div_ceil(self.sizes.wrap(column, band).0.max(1)).saturating_sub(1);
-        let least_span = if simple && self.sizes.narrow { 1 } else { 2 };
-        if has_arcs && span >= least_span {
-            arc_depth(span, simple) + at_level(if simple { [2.0, 6.0, 12.0] } else { [8.0, 20.0, 20.0] }, level)
-        } else {
-            0.0
-        }
+        let least_span = if self.sizes.narrow { 1 } else { 2 };
+        if has_arcs && span >= least_span { arc_depth(span) + at_level([2.0, 6.0, 12.0], level) } else { 0.0 }
     }
 
     /// Returns the bands that an area covers. All sides are equally high.
@@ -346,18 +339,17 @@ impl Grid<'_> {
 
     /// Stacks the bands below `top`, with their gaps at a level from 0 to 2.
     fn stack(&self, level: f64, top: f64) -> Stack {
-        let simple = self.options.simple;
-        let gap = |if_simple: Gap, if_detailed: Gap| at_level(if simple { if_simple } else { if_detailed }, level);
+        let gap = |gap: Gap| at_level(gap, level);
         let has_ring = self.columns.iter().any(|column| self.is_ring(column));
-        let tap = gap([15.0, 22.0, 34.0], [25.0, 34.0, 34.0]);
-        let ring_depth = at_level([72.0, 90.0, 210.0], level);
+        let tap = gap([15.0, 22.0, 34.0]);
+        let ring_depth = gap([72.0, 90.0, 210.0]);
         let mut stack = Stack { tap, ring_depth, ..Stack::default() };
         let (mut y, mut has_arcs) = (top, false);
         let has_deciders = self.columns.iter().any(|column| column.count(Band::Deciders) > 0);
         for band in Band::ALL {
             let row_gap = match band {
-                Band::Data | Band::Deciders if self.has_network() => tap + gap([16.0, 24.0, 24.0], [14.0; 3]),
-                Band::Data => gap([30.0, 40.0, 56.0], [34.0; 3]),
+                Band::Data | Band::Deciders if self.has_network() => tap + gap([16.0, 24.0, 24.0]),
+                Band::Data => gap([30.0, 40.0, 56.0]),
                 _ => 12.0,
             };
             let row_pitch = self.box_height(band) + row_gap;
@@ -371,15 +363,15 @@ impl Grid<'_> {
                 continue;
             }
             let above = match band {
-                Band::Clients => gap([4.0, 6.0, 6.0], [4.0, 10.0, 10.0]),
-                Band::Routers if has_ring => at_level([14.0, 20.0, 30.0], level),
-                Band::Routers => gap([14.0, 26.0, 64.0], [26.0, 52.0, 96.0]),
-                Band::Data if has_ring => at_level([20.0, 26.0, 36.0], level),
-                Band::Data => gap([24.0, 40.0, 110.0], [32.0, 62.0, 150.0]),
+                Band::Clients => gap([4.0, 6.0, 6.0]),
+                Band::Routers if has_ring => gap([14.0, 20.0, 30.0]),
+                Band::Routers => gap([14.0, 26.0, 64.0]),
+                Band::Data if has_ring => gap([20.0, 26.0, 36.0]),
+                Band::Data => gap([24.0, 40.0, 110.0]),
                 Band::Deciders => 2.0 * tap,
                 Band::Helpers if has_arcs => 10.0,
                 Band::Helpers if self.layout.witness.or(self.layout.storage).is_none() => 12.0,
-                Band::Helpers => gap([22.0, 32.0, 46.0], [30.0, 46.0, 46.0]),
+                Band::Helpers => gap([22.0, 32.0, 46.0]),
             };
             let (starts, ends) = self.borders(band);
             // A label may use the gap above its band, except for the top margin.
@@ -398,14 +390,14 @@ impl Grid<'_> {
         }
         match &self.manager {
             // Below the network is its label.
-            Some((_, shape)) if shape.is_panel() => y += gap([0.0, 18.0, 18.0], [0.0; 3]),
+            Some((_, shape)) if shape.is_panel() => y += gap([0.0, 18.0, 18.0]),
             Some((column, shape)) => {
                 stack.strip_top = if shape.members.is_empty() { y + 4.0 } else { stack.strip_top };
                 y = y.max(stack.strip_top + shape.heights()[0] + column.kind.map_or(0.0, |_| AREA_BOTTOM));
             }
             None => {}
         }
-        stack.height = y + gap([4.0, 6.0, 6.0], [4.0, 6.0, 6.0]);
+        stack.height = y + gap([4.0, 6.0, 6.0]);
         stack
     }
 
@@ -443,9 +435,7 @@ impl Grid<'_> {
             (size.most.min((inner + size.gap) / per_row as f64 - size.gap), 0.0)
         };
         let pitch_in = |width: f64| (width - w) / (count - 1.0).max(1.0);
-        // A link's handle between two detailed cards matters more than the reserved width.
-        let least_pitch = w + if self.options.simple { 16.0 } else { 28.0 };
-        let pitch = size.pitch.min(pitch_in(inner - reserved).max(least_pitch)).min(pitch_in(inner));
+        let pitch = size.pitch.min(pitch_in(inner - reserved).max(w + 16.0)).min(pitch_in(inner));
         let middle = (count - 1.0) / 2.0;
         let mut x = column.middle() + (position - middle) * pitch;
         if band == Band::Routers && self.layout.dns.is_some() {

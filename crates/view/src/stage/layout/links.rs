@@ -15,8 +15,6 @@ const MIN_LINK_LENGTH: f64 = 27.0;
 
 /// What the links depend on besides the boxes.
 pub(crate) struct Wiring {
-    /// Whether the cards are those of the simple view.
-    pub simple: bool,
     /// The distance between a box and its line of the shared network.
     pub tap: f64,
     /// The point at which the links of each node in a ring end.
@@ -24,8 +22,8 @@ pub(crate) struct Wiring {
 }
 
 /// Returns how far the arc between two boxes that are `span` places apart hangs below them.
-pub(super) fn arc_depth(span: usize, simple: bool) -> f64 {
-    if simple { 6.0 + 9.0 * span as f64 } else { 16.0 * span as f64 - 6.0 }
+pub(super) fn arc_depth(span: usize) -> f64 {
+    6.0 + 9.0 * span as f64
 }
 
 impl StageLayout {
@@ -106,7 +104,7 @@ impl StageLayout {
             for a in self.within_reach(*b, &peers[..index]) {
                 let path = match (anchor(a), anchor(*b)) {
                     (Some(from), Some(to)) => Path::line(from, to),
-                    _ => peer_path(self.rect(a), self.rect(*b), &rects, wiring.simple, most_depth),
+                    _ => peer_path(self.rect(a), self.rect(*b), &rects, most_depth),
                 };
                 paths.push((a, *b, path));
             }
@@ -162,7 +160,7 @@ impl StageLayout {
 }
 
 /// Returns a path between two of the boxes `all`, which avoids those in the same row or column.
-fn peer_path(a: Rect, b: Rect, all: &[Rect], simple: bool, most_depth: f64) -> Path {
+fn peer_path(a: Rect, b: Rect, all: &[Rect], most_depth: f64) -> Path {
     let straight = Path::between(a, b);
     let is_between = |at: f64, a: f64, b: f64| a.min(b) + 0.5 < at && at < a.max(b) - 0.5;
     if !a.is_level_with(b) {
@@ -176,12 +174,12 @@ fn peer_path(a: Rect, b: Rect, all: &[Rect], simple: bool, most_depth: f64) -> P
     }
     let skipped = all.iter().filter(|other| other.is_level_with(a) && is_between(other.x, a.x, b.x)).count();
     let is_last_row = all.iter().all(|other| other.y < a.y + 0.5);
-    if skipped == 0 && (!simple || straight.length() >= MIN_LINK_LENGTH) {
+    if skipped == 0 && straight.length() >= MIN_LINK_LENGTH {
         return straight;
     }
     // Offset the ends of the arcs, so that arcs don't hide each other.
-    let shift = if simple { a.w * 0.3 / (skipped + 1) as f64 } else { 10.0 * skipped as f64 } * (b.x - a.x).signum();
+    let shift = a.w * 0.3 / (skipped + 1) as f64 * (b.x - a.x).signum();
     let (from, to) = (a.bottom_middle(), b.bottom_middle());
-    let depth = if is_last_row { arc_depth(skipped + 1, simple) } else { arc_depth(skipped + 1, simple).min(22.0) };
+    let depth = if is_last_row { arc_depth(skipped + 1) } else { arc_depth(skipped + 1).min(22.0) };
     Path::bow(Point::new(from.x + shift, from.y), Point::new(to.x - shift, to.y), depth.min(most_depth))
 }

@@ -26,11 +26,11 @@ use crate::stage::service::{self, ServiceStage};
 /// How much a node's card shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Density {
-    /// Everything: up to three in a row, if they are wide enough.
+    /// Everything: up to five in a row, if they are wide enough.
     Full,
     /// Shorter texts and icon-only buttons: up to five in a row.
     Compact,
-    /// Only the name, role, status and one number.
+    /// The narrowest card, with Kill as its only button.
     Chip,
 }
 
@@ -170,12 +170,12 @@ pub struct StageLayout {
 const INTO_GAP: f64 = 10.0;
 
 impl StageLayout {
-    /// Lays out a system with detailed cards, on a stage of this width and at least this height.
+    /// Lays out a system on a stage of this width and at least this height.
     pub fn new(layout: &Layout, router: RouterKind, width: f64, height: f64) -> Self {
         Self::with_options(layout, router, (width, height), &StageOptions::default())
     }
 
-    /// Like [`new`](Self::new), but also considers the style of the cards, names, zones and a partition.
+    /// Like [`new`](Self::new), but also considers names, zones and a partition.
     pub fn with_options(layout: &Layout, router: RouterKind, size: (f64, f64), options: &StageOptions) -> Self {
         match &options.service {
             Some(plan) => service::fit(layout, plan, size, (1.0, 1.0)).0,

@@ -13,8 +13,8 @@
 //! the network. The network runs below each row of workers and above each row of members. It connects rows along the
 //! right margin, so that no wire passes behind a card. Each side of a partition has a network of its own.
 //!
-//! A manager's members are in its box, which the network enters from the side. Sentinels also have a path to each other in the
-//! simple view, so that an election can be followed.
+//! A manager's members are in its box, which the network enters from the side. Sentinels also have a path to each other,
+//! so that an election can be followed.
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Layout;
@@ -48,11 +48,7 @@ struct Tap {
 impl Network {
     /// Connects the workers, members and balancers of a stage, and adds their links to it.
     pub(crate) fn join(stage: &mut StageLayout, layout: &Layout, wiring: &Wiring) -> Self {
-        let peers = if wiring.simple && stage.manager.is_none() {
-            stage.peer_paths(layout.deciders(), wiring)
-        } else {
-            Vec::new()
-        };
+        let peers = if stage.manager.is_none() { stage.peer_paths(layout.deciders(), wiring) } else { Vec::new() };
         let mut network = Self { lines: Vec::new(), taps: Vec::new(), peers };
         // A balancer between two sides connects to the first one that has a member.
         for machine in layout.deciders().iter().chain(&layout.data) {

@@ -1,4 +1,4 @@
-//! What the layout depends on besides the machines: the style of the cards, names, zones and a partition.
+//! What the layout depends on besides the machines: names, zones and a partition.
 
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Target;
@@ -12,13 +12,11 @@ use crate::stage::partition::Cuts;
 use crate::stage::service::Plan;
 use crate::stage::{manager, reduced};
 
-/// The inputs of [`StageLayout::with_options`](super::StageLayout::with_options). The default is detailed cards with
-/// short names, without zones or a partition.
+/// The inputs of [`StageLayout::with_options`](super::StageLayout::with_options). The default is short names,
+/// without zones or a partition.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct StageOptions {
-    /// Whether the cards are those of the simple view.
-    pub(crate) simple: bool,
-    /// Whether the cards leave out the row of buttons, as in a clip.
+    /// Whether the cards leave out the row of buttons, as in a figure.
     pub(crate) without_buttons: bool,
     /// Whether the data nodes are the members of an ensemble.
     pub(super) ensemble: bool,
@@ -41,8 +39,8 @@ pub struct StageOptions {
 }
 
 impl StageOptions {
-    /// Returns the options for a run at its playhead, with simple or detailed cards.
-    pub fn of(player: &Player, names: &Names, simple: bool) -> Self {
+    /// Returns the options for a run at its playhead. The last argument is ignored, because there is one kind of card.
+    pub fn of(player: &Player, names: &Names, _simple: bool) -> Self {
         let config = player.world().config();
         let name_width = |machine| names.own(machine).map_or(0.0, |name| width(name, TextStyle::bold(1.0, "")));
         let machines_of = |zone: &Vec<Target>| {
@@ -50,14 +48,12 @@ impl StageOptions {
         };
         let ensemble = config.shape().decider == Decider::Members;
         Self {
-            simple,
             without_buttons: false,
             reduced: None,
             manager: manager::Plan::of(player.world(), names),
             has_variables: config.is_scripted(),
             ensemble,
-            has_junction: simple
-                && matches!(config.router, Router::Discovery)
+            has_junction: matches!(config.router, Router::Discovery)
                 && (ensemble || config.is_scripted() || config.layout.data.len() == 1),
             name_widths: names.machines().map(name_width).collect(),
             zones: player.scenario().network.zones.iter().map(machines_of).collect(),

@@ -33,7 +33,7 @@ impl Zoom {
 }
 
 /// Returns the layout and the largest scale at which it fits the frame. A height of zero means any height, but
-/// the simple view still tries to stay on one screen.
+/// the stage still tries to stay on one screen.
 ///
 /// Gaps and cards shrink before the scale does. The result may be too high at the minimum scale, but is never too wide.
 pub fn fit_stage(
@@ -53,7 +53,7 @@ pub fn fit_stage(
     loop {
         let may_shrink = height > 0.0 && scale < 1.0 + STEP / 2.0;
         let stage = StageLayout::build(layout, router, (width / scale, height / scale), options, may_shrink);
-        if height <= 0.0 && options.simple && stage.height > PHONE_HEIGHT {
+        if height <= 0.0 && stage.height > PHONE_HEIGHT {
             let zoom = Zoom { least: zoom.least.max(Zoom::SLIGHT.least), ..Zoom::SLIGHT };
             return fit_stage(layout, router, (width, PHONE_HEIGHT), options, zoom);
         }

@@ -17,8 +17,8 @@ fn start(json: &str) -> Player {
     player
 }
 
-fn options(player: &Player, simple: bool) -> StageOptions {
-    StageOptions::of(player, &Names::in_scenario(player.scenario(), player.world().config()), simple)
+fn options(player: &Player) -> StageOptions {
+    StageOptions::of(player, &Names::in_scenario(player.scenario(), player.world().config()), true)
 }
 
 fn fit(player: &Player, size: (f64, f64), options: &StageOptions) -> (StageLayout, f64) {
@@ -31,7 +31,7 @@ fn systems() -> Vec<(&'static str, Player)> {
     let mut systems: Vec<(&str, Player)> = Vec::new();
     let key = |player: &Player| {
         let config = player.world().config();
-        (config.layout.clone(), RouterKind::from(&config.router), options(player, true))
+        (config.layout.clone(), RouterKind::from(&config.router), options(player))
     };
     for preset in presets() {
         let player = start(preset.json);
@@ -102,11 +102,11 @@ fn assert_tidy(name: &str, stage: &StageLayout) {
 #[test]
 fn every_built_in_scenario_fits_a_laptop_at_full_size() {
     for (name, player) in systems() {
-        for (size, simple) in [(SIZES[0], true), (SIZES[1], true), (SIZES[1], false)] {
-            let (stage, scale) = fit(&player, size, &options(&player, simple));
-            assert!(scale > 0.99 && stage.height <= size.1, "{name} at {size:?}, simple: {simple}, scale {scale}");
+        for size in [SIZES[0], SIZES[1]] {
+            let (stage, scale) = fit(&player, size, &options(&player));
+            assert!(scale > 0.99 && stage.height <= size.1, "{name} at {size:?}, scale {scale}");
             let last = stage.rect(*player.world().config().layout.data.last().unwrap());
-            assert!(!simple || last.right() + 44.0 <= stage.width, "{name} at {size:?} has no space to add a node");
+            assert!(last.right() + 44.0 <= stage.width, "{name} at {size:?} has no space to add a node");
         }
     }
 }
@@ -114,10 +114,10 @@ fn every_built_in_scenario_fits_a_laptop_at_full_size() {
 #[test]
 fn a_phone_shows_the_default_scenario_and_any_lesson_with_room_for_text() {
     let player = start(preset("crash").unwrap().json);
-    assert!(fit(&player, (375.0, 0.0), &options(&player, true)).0.height <= 340.0);
-    assert!(fit(&player, (375.0, 300.0), &options(&player, true)).1 > 0.99);
+    assert!(fit(&player, (375.0, 0.0), &options(&player)).0.height <= 340.0);
+    assert!(fit(&player, (375.0, 300.0), &options(&player)).1 > 0.99);
     for (name, player) in systems() {
-        let (stage, scale) = fit(&player, (375.0, 300.0), &options(&player, true));
+        let (stage, scale) = fit(&player, (375.0, 300.0), &options(&player));
         assert!(stage.height * scale <= 300.5, "{name}: {} at {scale}", stage.height);
     }
 }
@@ -131,18 +131,18 @@ fn the_scripted_partitions_are_tidy_and_fit_a_laptop() {
         if player.world().config().is_service() {
             continue;
         }
-        while options(&player, true).sides.is_empty() {
+        while options(&player).sides.is_empty() {
             assert!(player.now().us() < 60_000_000, "{} has no sides", preset.name);
             player.seek(player.now().after(1_000_000));
         }
         partitions += 1;
-        for (size, simple) in SIZES.into_iter().flat_map(|size| [(size, true), (size, false)]) {
-            let (stage, scale) = fit(&player, size, &options(&player, simple));
-            let name = format!("{} at {size:?}, simple: {simple}", preset.name);
+        for size in SIZES {
+            let (stage, scale) = fit(&player, size, &options(&player));
+            let name = format!("{} at {size:?}", preset.name);
             assert_tidy(&name, &stage);
             assert_eq!(stage.sides().count(), 2, "{name}");
             assert!(scale > 0.99 || size.0 < 900.0, "{name}: {scale}");
-            assert!(!simple || stage.height * scale <= 560.0, "{name}: {}", stage.height);
+            assert!(stage.height * scale <= 560.0, "{name}: {}", stage.height);
         }
     }
     assert!(partitions >= 8);
@@ -174,8 +174,8 @@ fn any_sides_zones_and_names_are_tidy() {
             (apart, vec![], 0.0),
         ];
         for (case, (sides, zones, name_width)) in groups.into_iter().enumerate() {
-            for (index, size) in SIZES.into_iter().enumerate() {
-                let base = options(&player, (case + index) % 3 > 0);
+            for size in SIZES {
+                let base = options(&player);
                 let name_widths = vec![name_width; machines];
                 let options = StageOptions { sides: sides.clone(), zones: zones.clone(), name_widths, ..base };
                 let (stage, scale) = fit(&player, size, &options);
@@ -192,7 +192,7 @@ fn the_messages_of_an_election_pass_behind_no_card() {
         let ensemble = Layout::new(members, false, 0, false, false, false, 2);
         let cluster = Layout::new(3, false, 0, false, false, false, 2).with_balancers(1).with_members(members);
         for (layout, voters) in [(&ensemble, &ensemble.data), (&cluster, &cluster.members)] {
-            let options = StageOptions { simple: true, ensemble: layout.members.is_empty(), ..StageOptions::default() };
+            let options = StageOptions { ensemble: layout.members.is_empty(), ..StageOptions::default() };
             let (stage, scale) = fit_stage(layout, RouterKind::Balancer, SIZES[0], &options, Zoom::FIT);
             assert!(scale > 0.99, "{members} members");
             let mut middles: Vec<Point> = Vec::new();

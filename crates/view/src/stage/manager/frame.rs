@@ -19,6 +19,8 @@ const HEADER: f64 = 24.0;
 const STRIP_ROW: f64 = 22.0;
 const CAPTION: f64 = 18.0;
 const MEMBER_HEIGHT: f64 = 46.0;
+/// The length of a member's link to the shared network.
+const MEMBER_TAP: f64 = 8.0;
 /// The width of the header in a strip that has its row beside it, and the least width of such a strip.
 const INLINE: (f64, f64) = (280.0, 560.0);
 const PANEL_WIDTHS: [f64; 3] = [400.0, 330.0, 264.0];
@@ -59,10 +61,10 @@ impl Plan {
         PANEL_WIDTHS.into_iter().filter(move |width| is_balanced(*width) && width + BESIDE_PANEL <= stage_width)
     }
 
-    /// Returns the shape of a box with these members inside. With `has_handles`, their links have room for a button.
-    pub fn shape(&self, width: f64, is_panel: bool, members: Vec<MachineId>, has_handles: bool) -> Shape {
-        let (rows, tap) = (if is_panel { self.rows } else { 1 }, if has_handles { 22.0 } else { 8.0 });
-        Shape { width, rows, members, card_width: self.card_width, tap }
+    /// Returns the shape of a box with these members inside.
+    pub fn shape(&self, width: f64, is_panel: bool, members: Vec<MachineId>) -> Shape {
+        let rows = if is_panel { self.rows } else { 1 };
+        Shape { width, rows, members, card_width: self.card_width }
     }
 }
 
@@ -72,7 +74,6 @@ pub(crate) struct Shape {
     rows: usize,
     pub members: Vec<MachineId>,
     card_width: f64,
-    tap: f64,
 }
 
 /// The parts of the box on the stage.
@@ -132,13 +133,7 @@ impl Shape {
 
     /// Returns a strip without members, for a stage of this width.
     pub fn strip(stage_width: f64) -> Self {
-        Self {
-            width: (stage_width - 8.0).min(Self::STRIP_WIDTHS.1),
-            rows: 1,
-            members: Vec::new(),
-            card_width: 0.0,
-            tap: 0.0,
-        }
+        Self { width: (stage_width - 8.0).min(Self::STRIP_WIDTHS.1), rows: 1, members: Vec::new(), card_width: 0.0 }
     }
 
     pub fn is_panel(&self) -> bool {
@@ -159,7 +154,7 @@ impl Shape {
     }
 
     fn member_pitch(&self) -> f64 {
-        MEMBER_HEIGHT + self.tap + 5.0
+        MEMBER_HEIGHT + MEMBER_TAP + 5.0
     }
 
     /// Returns the distance between the top of the box and its record.
@@ -208,7 +203,7 @@ impl Shape {
             caption,
             members,
             is_selected: false,
-            tap: self.tap,
+            tap: MEMBER_TAP,
         }
     }
 }

@@ -164,7 +164,7 @@ fn place(layout: &Layout, plan: &Plan, mut columns: Vec<Column>, (width, height)
 
 /// Joins each row to the last one above it that requests pass through, and peers to each other.
 fn join(stage: &mut StageLayout, rows: &[Row]) {
-    let wiring = Wiring { simple: true, tap: 0.0, anchors: Vec::new() };
+    let wiring = Wiring { tap: 0.0, anchors: Vec::new() };
     for (index, row) in rows.iter().enumerate() {
         for caller in rows[..index].iter().rfind(|above| above.is_on_path).iter().flat_map(|above| &above.machines) {
             for server in stage.within_reach(*caller, &row.machines) {
