@@ -43,7 +43,7 @@ fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
             fit_stage(&config.layout, RouterKind::from(&config.router), (1_900.0, 900.0), &options, Zoom::NONE);
         let view = View::new(&player, &stage, &names, Lang::En);
         check_cards(view, findings);
-        if let Some(tiers) = (View { details: true, ..view }).picture().tiers {
+        if let Some(tiers) = view.picture().tiers {
             check_rates(&player, &tiers.headings, findings);
         }
     }

@@ -2,14 +2,15 @@
 
 use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
-use ha_lab_text::stage::pool;
-use ha_lab_text::{Lang, Names, machine_status};
+use ha_lab_text::stage::{cluster as say, pool};
+use ha_lab_text::{Lang, Names, doing, doing_briefly, machine_status, text};
 
-use crate::stage::card::cluster::{MemberView, WorkerView as ClusterWorkerView};
-use crate::stage::card::node::{Health, NodeView};
+use crate::stage::card::cluster::{MemberView, WorkerStatus, WorkerView as ClusterWorkerView};
+use crate::stage::card::lease::Lease;
+use crate::stage::card::node::{Health, NodeView, leading_log};
 use crate::stage::card::pool::WorkerView;
 use crate::stage::card::simple::{Ballots, ballots, has_timer, is_overdue, line};
-use crate::stage::card::text::{Badge, CardFormatter, Flag, warning};
+use crate::stage::card::text::{Badge, CardFormatter, Flag, SLIM, warning};
 use crate::stage::layout::Density;
 
 /// All text on a card, except the name.
@@ -80,6 +81,69 @@ impl CardFormatter<'_> {
             line: self.member_line(machine, view, width),
             ends: Default::default(),
             flags: [None; 2],
+        }
+    }
+
+    fn node_line(&self, node: &NodeView) -> String {
+        let line = if self.density == Density::Full { doing } else { doing_briefly };
+        line(self.lang, node.doing, self.names)
+    }
+
+    fn node_footer(&self, node: &NodeView) -> [String; 2] {
+        let log = if node.dataless { String::new() } else { format!("{} {}", text!(self.lang, log), node.log.last) };
+        // The line of a running master's full card has the lease already.
+        let progress = match Lease::of(self.world, node) {
+            Some(Lease::Left(left)) if self.density != Density::Full || !node.answers() => {
+                say::claim_left(self.lang, left, self.names)
+            }
+            _ => self.progress(node),
+        };
+        [log, progress]
+    }
+
+    /// Returns the replication status: a standby's lag, or a master's unacknowledged or committed writes.
+    fn progress(&self, node: &NodeView) -> String {
+        let (lang, is_full, small) = (self.lang, self.density == Density::Full, self.density == Density::Chip);
+        let is_master = node.answers();
+        if node.dataless {
+            // Smaller cards have no space for this, and the storage is drawn right below.
+            if is_full { text!(lang, on_storage).to_owned() } else { String::new() }
+        } else if small && is_master {
+            // The card is too narrow for a second number.
+            String::new()
+        } else if let (Some(_), false) = (node.log.diverged, small) {
+            if is_full { text!(lang, log_diverged) } else { text!(lang, log_forked) }.to_owned()
+        } else if is_master && node.unacknowledged > 0 {
+            let word = if is_full { text!(lang, unacknowledged) } else { text!(lang, waiting) };
+            format!("{} {word}", node.unacknowledged)
+        } else if is_master && is_full {
+            format!("{} {}", text!(lang, acknowledged), node.log.committed)
+        } else if is_master {
+            String::new()
+        } else {
+            // In log entries, like the positions beside it.
+            format!("{} {}", text!(lang, lag), leading_log(self.world).last_index().saturating_sub(node.log.last))
+        }
+    }
+
+    fn holder_footer(&self, worker: &ClusterWorkerView) -> [String; 2] {
+        let (lang, small) = (self.lang, self.density == Density::Chip);
+        let left = match (worker.claim_left_us, worker.standing) {
+            (Some(left), _) => say::claim_left(lang, left, self.names),
+            (None, WorkerStatus::Gone) if small => say::waits(lang, worker.manager_left_us),
+            _ => String::new(),
+        };
+        let via = worker.member.filter(|_| !small && worker.standing != WorkerStatus::Spare);
+        [left, via.map_or_else(String::new, |member| say::via(lang, member, self.names))]
+    }
+
+    fn member_line(&self, machine: MachineId, view: &MemberView, width: f64) -> String {
+        let tier_names = self.names.spoken_by(machine);
+        if view.health == Health::Up {
+            let line = if width < SLIM { say::member_line_briefly } else { say::member_line };
+            line(self.lang, (view.term, view.committed, view.last), &tier_names)
+        } else {
+            doing_briefly(self.lang, view.doing, &tier_names)
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The stage of a service: its tiers and zones, and what they show under Details.
+//! The stage of a service: its tiers and zones, with the numbers of every machine.
 
 use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
@@ -10,12 +10,12 @@ use crate::stage::card::node::Health;
 use crate::stage::card::simple::Ballots;
 use crate::stage::card::text::Tone;
 use crate::stage::layout::StageLayout;
-use crate::stage::service::Tiers;
 #[doc(inline)]
 pub use crate::stage::service::{
     Cell, Column, Heading, Label, Load, Moving, ServiceStage, Zone, ZoneBox, ZoneLink, ZoneLinkBox, moving,
 };
-use crate::stage::{self, FailureLabel, View};
+use crate::stage::service::{GaugeChoice, Tiers};
+use crate::stage::{self, FailureLabel, Form, View, rates};
 #[doc(inline)]
 pub use crate::stage::{Wire, WireState};
 
@@ -93,7 +93,8 @@ impl Picture {
         (names, lang): (&Names, Lang),
         speed_permille: u32,
     ) -> Option<Self> {
-        let view = View { details: true, speed_permille, ..View::new(player, stage, names, lang) };
+        let focus: Vec<_> = names.machines().map(|machine| (machine, GaugeChoice::default())).collect();
+        let view = View { focus: &focus, speed_permille, ..View::new(player, stage, names, lang) };
         let stage::Picture { cards, wires, failures, tiers, .. } = view.picture();
         let Tiers { headings, zones, zone_links, load, heal } = tiers?;
         let cards = cards.into_iter().map(|each| card(each, &failures, view)).collect();
@@ -101,7 +102,20 @@ impl Picture {
     }
 }
 
-fn card(card: stage::Card, failures: &[FailureLabel], View { player, names, lang, .. }: View) -> Card {
+/// Returns the requests per second of a collapsed card whose servers are all healthy.
+fn total_rate(card: &stage::Card, View { player, stage, lang, .. }: View) -> Option<String> {
+    let is_server = player.world().machine(card.machine).process()?.worker().is_some();
+    let is_wanted = is_server && card.form == Form::Collapsed && card.tone == Tone::Standby;
+    let machines: Vec<_> =
+        stage.places.iter().filter(|place| place.rect == card.rect).map(|place| place.machine).collect();
+    let layout = player.run().layout();
+    let rate = is_wanted
+        .then(|| rates::sum_of(&rates::by_machine(player, layout.tier(layout.part(card.machine))), &machines))?;
+    (rate > 0).then(|| ha_lab_text::stage::service::rate(lang, rate))
+}
+
+fn card(mut card: stage::Card, failures: &[FailureLabel], view @ View { player, names, lang, .. }: View) -> Card {
+    card.line = total_rate(&card, view).unwrap_or(card.line);
     let (parts, stage::Card { machine, rect, tone, health, role, .. }) = (card.parts(names, lang), card.clone());
     let label = |text: &str, size| Label { text: names.reword_early(lang, text).into_owned(), size };
     let line = card

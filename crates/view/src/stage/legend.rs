@@ -57,7 +57,7 @@ pub(crate) fn queue_colours(world: &World<Ha>, machine: MachineId) -> Vec<&'stat
     worker.queued_retries().enumerate().map(colour).collect()
 }
 
-/// Returns the keys of the cards in tiers, or of a database's simple cards, and of retries.
+/// Returns the keys of the cards in tiers, or of a database's cards, and of retries.
 pub fn of_cards(player: &Player, stage: &StageLayout, lang: Lang) -> Vec<Key> {
     let (world, t) = (player.world(), say::texts(lang));
     let mut keys: Vec<Key> = timer(world, lang).map(|text| key(BAR, "--up", text, true)).into_iter().collect();
@@ -80,7 +80,7 @@ pub fn of_cards(player: &Player, stage: &StageLayout, lang: Lang) -> Vec<Key> {
     keys
 }
 
-/// Returns the name of the timer that a system's simple cards show as a bar.
+/// Returns the name of the timer that a system's cards show as a bar.
 fn timer(world: &World<Ha>, lang: Lang) -> Option<&'static str> {
     let config = world.config();
     match config.shape().decider {

@@ -90,7 +90,7 @@ pub fn held_position((path, reversed): &(Path, bool), cut: Option<Point>, place:
     path.lane((barrier - back).max(0.02), *reversed, LANE_OFFSET)
 }
 
-/// Whether the simple view draws the messages that wait for a machine. Once nothing is routed to a dead one, they would only distract.
+/// Whether the stage draws the messages that wait for a machine. Once nothing is routed to a dead one, they would only distract.
 pub fn shows_held(world: &World<Ha>, to: MachineId) -> bool {
     world.machine(to).status().has_process() || current_routes(world).iter().any(|(_, target)| *target == Some(to))
 }

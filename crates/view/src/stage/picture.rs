@@ -23,7 +23,8 @@ pub struct View<'a> {
     pub lang: Lang,
     /// How long the texts of large cards are.
     pub density: Density,
-    /// Whether healthy machines show their numbers too.
+    /// Kept for compatibility, and ignored. To show a healthy machine's numbers, put it in `focus`.
+    #[doc(hidden)]
     pub details: bool,
     /// Whether the cards have buttons.
     pub has_buttons: bool,
@@ -36,7 +37,7 @@ pub struct View<'a> {
 }
 
 impl<'a> View<'a> {
-    /// Returns the simple view at normal speed.
+    /// Returns the view at normal speed.
     pub fn new(player: &'a Player, stage: &'a StageLayout, names: &'a Names, lang: Lang) -> Self {
         Self {
             player,

@@ -124,8 +124,7 @@ impl View<'_> {
                     paint(Traffic::Moving(at, mark_of(&flight.brief), label));
                 }
             }
-            let held =
-                flights.iter().filter(|flight| flight.held && (self.details || shows_held(self.player.world(), to)));
+            let held = flights.iter().filter(|flight| flight.held && shows_held(self.player.world(), to));
             for (place, flight) in held.take(MAX_HELD).enumerate() {
                 paint(Traffic::Held(held_position(route, self.cut_point(from, to), place), mark_of(&flight.brief)));
             }

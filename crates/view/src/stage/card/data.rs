@@ -4,7 +4,7 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_text::stage::cluster::member_numbers;
 use ha_lab_text::stage::gist;
-use ha_lab_text::{MemberActivity, NodeActivity, doing};
+use ha_lab_text::{MemberActivity, NodeActivity, doing, doing_briefly};
 
 use super::{Card, Control, Form, Gauge};
 use crate::stage::card::cluster::{self, WorkerStatus, member_view};
@@ -27,53 +27,37 @@ impl View<'_> {
     }
 
     fn large_card(&self, machine: MachineId, role: &'static str, badge: Badge, gauge: Gauge) -> Card {
-        Card {
-            form: Form::Large,
-            badge: Some(badge),
-            tone: badge.tone,
-            gauge,
-            role,
-            has_faults_button: self.details,
-            ..self.card(machine)
-        }
+        Card { form: Form::Large, badge: Some(badge), tone: badge.tone, gauge, role, ..self.card(machine) }
     }
 
     fn node_card(&self, node: &NodeView) -> Card {
         let (say, config) = (self.formatter(), self.player.world().config());
         let gauge = match ballots(self.player, node.machine, node.doing) {
             Some(votes) => Gauge::Votes(votes),
-            None if simple::has_timer(config, node) && !self.details => {
-                Gauge::Timer(timer_bar(self.player.world(), node.machine))
-            }
+            None if simple::has_timer(config, node) => Gauge::Timer(timer_bar(self.player.world(), node.machine)),
             None => Gauge::None,
         };
-        let can_freeze = self.stage.density != Density::Chip && (self.details || node.health == Health::Frozen);
+        let can_thaw = self.stage.density != Density::Chip && node.health == Health::Frozen;
         let is_candidate = matches!(node.doing, NodeActivity::Member(MemberActivity::Stands { .. }));
         Card {
-            election_timer: (is_candidate && !self.details).then(|| timer_bar(self.player.world(), node.machine)),
+            election_timer: is_candidate.then(|| timer_bar(self.player.world(), node.machine)),
             is_overdue: simple::is_overdue(config, node),
-            line: if self.details {
-                say.node_line(node)
-            } else {
-                simple::line(self.player, node, self.lang, self.names)
-            },
-            footer: say.node_footer(node),
+            line: simple::line(self.player, node, self.lang, self.names),
             flags: say.node_flags(node),
             control: must_rejoin(self.player.world(), node)
                 .then_some(Control::Join)
-                .or(can_freeze.then_some(Control::Freeze)),
+                .or(can_thaw.then_some(Control::Freeze)),
             ..self.large_card(node.machine, node.role_word(), say.node_badge(node), gauge)
         }
     }
 
     /// Returns the card of a manager's member.
     pub(in crate::stage) fn member_card(&self, machine: MachineId) -> Card {
-        let (lang, card) = (self.lang, self.card(machine));
+        let lang = self.lang;
         let (view, names) = (member_view(self.player, machine), self.names.spoken_by(machine));
         let badge = self.formatter().member_badge(machine, &view);
-        let is_quiet = !self.details
-            && manager::is_quiet(self.player, self.stage)
-            && self.focus.iter().all(|(other, _)| *other != machine);
+        let is_quiet =
+            manager::is_quiet(self.player, self.stage) && self.focus.iter().all(|(other, _)| *other != machine);
         let (mut detail, is_up) = (doing(lang, view.doing, &names), view.health == Health::Up);
         if is_up {
             detail = format!("{detail} · {}", member_numbers(lang, (view.term, view.committed, view.last), &names));
@@ -83,15 +67,15 @@ impl View<'_> {
         Card {
             badge: Some(badge),
             tone: badge.tone,
-            line: match is_up && !self.details {
+            line: match is_up {
                 true if is_quiet => String::new(),
                 true => gist::term(lang, view.term, &names),
-                false => self.formatter().member_line(machine, &view, card.rect.w),
+                false => doing_briefly(lang, view.doing, &names),
             },
             detail,
             gauge: ballots(self.player, machine, view.doing).map_or(timer, Gauge::Votes),
             role: view.role.map_or("none", |role| if role == Role::Leader { "leader" } else { "member" }),
-            ..card
+            ..self.card(machine)
         }
     }
 
@@ -102,20 +86,15 @@ impl View<'_> {
                 _ if worker.standing == WorkerStatus::Spare => Some(Control::Join),
                 _ if is_small => None,
                 Some(shard) if worker.health != Health::Down => Some(Control::AcceptLoss(*shard)),
-                _ if worker.leaving => Some(Control::Undrain),
-                _ => (self.details && worker.health == Health::Up).then_some(Control::Drain),
+                _ => worker.leaving.then_some(Control::Undrain),
             };
             let say = self.formatter();
             Card {
                 line: say.holder_line(&worker),
-                footer: say.holder_footer(&worker),
                 flags: [None, warning(worker.gray, self.lang.texts().gray)],
                 standing: Some(worker_status(worker.standing)),
                 sequence: worker.sequence.map(|number| (number, worker.coordinates)),
                 control,
-                // It doesn't fit beside "Restart" on a small card, or beside "Accept loss" on a large one.
-                has_faults_button: self.details
-                    && if is_small { worker.health != Health::Down } else { worker.ownerless.is_empty() },
                 ..self.large_card(worker.machine, "holder", say.holder_badge(&worker), Gauge::Shards(worker.shards))
             }
         };
@@ -143,7 +122,7 @@ pub(super) mod tests {
     use super::*;
     use crate::stage::layout::{RouterKind, StageLayout};
 
-    /// Returns the data nodes' cards in the simple view.
+    /// Returns the data nodes' cards.
     pub fn data_cards(player: &Player) -> Vec<Card> {
         let config = player.world().config();
         let stage = StageLayout::new(&config.layout, RouterKind::from(&config.router), 900.0, 500.0);

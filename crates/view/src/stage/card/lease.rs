@@ -41,13 +41,13 @@ mod tests {
     use crate::playback::narration::Narration;
     use crate::stage::card::data::tests::data_cards;
 
-    /// Returns the first node's simple line, its detailed footer and flags, and the caption.
+    /// Returns the first node's line and flags, and the caption.
     fn texts(player: &mut Player, seconds: u64) -> [String; 3] {
         player.seek(SimTime::from_us(seconds * 1_000_000));
         let (card, lang, names) = (data_cards(player).remove(0), Lang::En, &Names::of(player.world().config()));
         let flags: String = card.flags.iter().flatten().map(|flag| flag.word).collect();
         let caption = Narration::of(player).caption.text(lang, names);
-        [card.line, format!("{}{flags}", card.footer[1]), caption]
+        [card.line, flags, caption]
     }
 
     fn failsafe() -> Player {
@@ -58,7 +58,7 @@ mod tests {
     fn the_cards_and_the_caption_show_failsafe_mode_while_it_is_in_force() {
         let mut player = failsafe();
         for (seconds, expected) in [
-            (8, ["lease expires in", "lease", "A is the master"]),
+            (8, ["lease expires in", "", "A is the master"]),
             (22, ["must reach every standby", "Failsafe", "stays master in failsafe mode"]),
             (26, ["must reach every standby", "Failsafe", "can't reach B"]),
             (34, ["", "", "A stepped down"]),

@@ -1,4 +1,4 @@
-//! A node's log positions, and the timer ring on its card.
+//! A node's log positions, and the progress of its timer.
 
 /// How far a node's log is written, committed and diverged.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

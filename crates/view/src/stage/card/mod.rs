@@ -60,8 +60,6 @@ pub struct Card {
     pub tag: Option<Tag>,
     /// The labels on the upper edge of a large card.
     pub flags: [Option<Flag>; 2],
-    /// The left and right text of a large card's footer, under Details.
-    pub footer: [String; 2],
     /// What is left of a candidate's election timeout, which is drawn below its votes.
     pub election_timer: Option<f64>,
     /// Whether it has missed a heartbeat.
@@ -70,18 +68,23 @@ pub struct Card {
     pub role: &'static str,
     /// A worker's status in its cluster or pool, for tests.
     pub standing: Option<&'static str>,
-    /// The sequence number of a worker's ephemeral node, and whether the worker is the coordinator.
-    pub sequence: Option<(u32, bool)>,
     /// Whether it has Kill or Restart. Otherwise its menu does.
     pub has_kill_button: bool,
     /// The button beside Kill.
     pub control: Option<Control>,
-    /// Whether it has the button that opens the faults. The toolbar opens the same dialog.
-    pub has_faults_button: bool,
     /// The width and height of the corner that has all of the above, if the rest holds pods or insets.
     pub header: Option<(f64, f64)>,
     /// Its further content, with bounds relative to the card.
     pub insets: Vec<(Rect, Inset)>,
+    /// Kept for compatibility. It is empty, because a card has no footer.
+    #[doc(hidden)]
+    pub footer: [String; 2],
+    /// Kept for compatibility: the sequence number of a worker's ephemeral node, and whether the worker is the coordinator.
+    #[doc(hidden)]
+    pub sequence: Option<(u32, bool)>,
+    /// Kept for compatibility. It is false, because the faults are in a card's menu.
+    #[doc(hidden)]
+    pub has_faults_button: bool,
 }
 
 /// The forms of a card.

@@ -116,7 +116,7 @@ fn member_role_name(role: Role) -> &'static str {
     }
 }
 
-/// Returns the running timer that a card shows as a ring.
+/// Returns the running timer that a card shows as a bar.
 pub fn countdown(machine: &Machine<Ha>) -> Option<ArmedTimer<Timer>> {
     let wanted = machine.process()?.countdown()?;
     machine.timers().iter().find(|armed| armed.timer == wanted).copied()

@@ -59,7 +59,7 @@ pub struct Parts {
     pub reading: Option<TextBox>,
     /// The gauge's shapes.
     pub gauge: Option<Rect>,
-    /// Kill, Restart, or the button that opens the faults. It has a word if it is wider than high.
+    /// Kill or Restart. It has a word if it is wider than high.
     pub button: Option<Rect>,
     /// The button beside it.
     pub control: Option<Rect>,
@@ -130,7 +130,7 @@ impl Card {
         let corner = Rect { x: w - BUTTON - 3.0, y: ((h - BUTTON) / 2.0).min(2.0), w: BUTTON, h: BUTTON };
         let low = Rect { y: h - BUTTON - 3.0, ..corner };
         let needs_row = (corner.x - PADDING..=w - 2.0 * PADDING).contains(&widths.name) && h >= 2.0 * BUTTON;
-        let button = (self.has_kill_button || self.has_faults_button).then_some(match self.health {
+        let button = self.has_kill_button.then_some(match self.health {
             Health::Down if self.is_tall() => Rect { x: PADDING, y: low.y - 3.0, w: w - 2.0 * PADDING, h: BUTTON },
             _ if self.is_tall() || needs_row => Rect { y: low.y.max(BUTTON), ..low },
             _ => corner,

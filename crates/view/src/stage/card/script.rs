@@ -57,8 +57,7 @@ impl View<'_> {
                 rows.split_off(ROWS).iter().fold(rows[ROWS - 1].clone(), |line, row| format!("{line} {row}"));
         }
         if self.stage.service.is_none() && self.stage.reduced.is_none() {
-            // The footer would show the engine's epoch, which isn't the program's.
-            (card.gauge, card.footer) = (Gauge::Variables(rows), Default::default());
+            card.gauge = Gauge::Variables(rows);
         }
         card
     }

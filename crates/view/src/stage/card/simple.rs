@@ -1,4 +1,4 @@
-//! The content of a simple card: one line about what matters right now, and a running timer or the votes of an election.
+//! The content of a large card: one line about what matters right now, and a running timer or the votes of an election.
 
 use ha_lab_engine::explain::Quorum;
 use ha_lab_engine::player::Player;

@@ -26,15 +26,14 @@ struct Source<'a> {
     stage: &'a StageLayout,
     names: &'a Names,
     lang: Lang,
-    details: bool,
     /// Each client group or router, and the machine to which it currently sends requests.
     routes: Vec<(MachineId, Option<MachineId>)>,
 }
 
 impl<'a> Source<'a> {
     fn of(view: View<'a>) -> Self {
-        let (View { player, stage, names, lang, details, .. }, world) = (view, view.player.world());
-        Self { view, player, world, stage, names, lang, details, routes: current_routes(world) }
+        let (View { player, stage, names, lang, .. }, world) = (view, view.player.world());
+        Self { view, player, world, stage, names, lang, routes: current_routes(world) }
     }
 
     fn wires(&self) -> Vec<Wire> {

@@ -48,8 +48,8 @@ impl Source<'_> {
     }
 
     fn device(&self, &Placement { machine, part, rect }: &Placement) -> Card {
-        let (lang, has_faults_button) = (self.lang, self.details && self.view.has_buttons);
-        let mut card = Card { has_kill_button: false, has_faults_button, ..self.view.card(machine) };
+        let lang = self.lang;
+        let mut card = Card { has_kill_button: false, ..self.view.card(machine) };
         let kind = match part {
             Part::Witness => text!(lang, witness),
             Part::Proxy(_) => text!(lang, proxy),

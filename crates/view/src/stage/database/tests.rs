@@ -30,7 +30,7 @@ impl Run {
         player.seek(SimTime::from_us(ms * 1_000));
         let config = player.world().config();
         let names = Names::of(config);
-        let options = StageOptions::of(&player, &names, false);
+        let options = StageOptions::of(&player, &names, true);
         let stage =
             StageLayout::with_options(&config.layout, RouterKind::from(&config.router), (960.0, 530.0), &options);
         Self { player, names, stage }
@@ -48,12 +48,12 @@ impl Run {
         }
     }
 
-    fn view(&self, details: bool) -> View<'_> {
-        View { details, ..View::new(&self.player, &self.stage, &self.names, Lang::En) }
+    fn view(&self) -> View<'_> {
+        View::new(&self.player, &self.stage, &self.names, Lang::En)
     }
 
-    fn cards(&self, details: bool) -> Vec<Card> {
-        let mut cards = View { ..self.view(details) }.picture().cards;
+    fn cards(&self) -> Vec<Card> {
+        let mut cards = self.view().picture().cards;
         cards.retain(|card| self.player.run().layout().data.contains(&card.machine));
         cards
     }
@@ -67,13 +67,13 @@ impl Run {
     }
 
     fn small_card(&self, part: Part) -> Card {
-        self.view(true).picture().cards.into_iter().find(|card| card.machine == self.place(part).machine).unwrap()
+        self.view().picture().cards.into_iter().find(|card| card.machine == self.place(part).machine).unwrap()
     }
 
     /// Returns what `select` picks from the traffic at normal speed.
     fn traffic<T>(&self, select: impl Fn(Traffic) -> Option<T>) -> Vec<T> {
         let mut all = Vec::new();
-        self.view(true).traffic(&Pace::new(1_000), false, &mut Paths::default(), |each| all.extend(select(each)));
+        self.view().traffic(&Pace::new(1_000), false, &mut Paths::default(), |each| all.extend(select(each)));
         all
     }
 
@@ -108,7 +108,7 @@ fn a_link_to_a_dead_machine_still_shows_that_it_is_impaired() {
     let mut run = Run::at("crash", 2_000);
     run.act(Action::Loss { between: (Target::Node(1), Target::Node(2)), ppm: 100_000 });
     run.act(Action::MachineCrash { on: Target::Node(2) });
-    assert!(run.view(true).picture().wires.iter().any(|wire| wire.state == WireState::Impaired));
+    assert!(run.view().picture().wires.iter().any(|wire| wire.state == WireState::Impaired));
     assert!(run.figure().contains(IMPAIRED));
 }
 
@@ -140,15 +140,15 @@ fn a_narrow_balancer_lists_its_routes_without_spaces() {
 }
 
 #[test]
-fn a_candidate_shows_its_votes_under_details() {
+fn a_candidate_shows_its_votes() {
     let mut run = Run::at("crash", 10_000);
-    run.until(|run| run.cards(true).iter().filter(|card| matches!(card.gauge, Gauge::Votes(_))).count() == 1);
+    run.until(|run| run.cards().iter().filter(|card| matches!(card.gauge, Gauge::Votes(_))).count() == 1);
     // The label appears once it is clear of the cards.
     run.until(|run| run.figure().contains(">vote?<"));
 }
 
 #[test]
-fn a_candidate_in_the_manager_shows_its_votes_under_details() {
+fn a_candidate_in_the_manager_shows_its_votes() {
     let mut run = Run::at("worker-crash", 2_000);
     run.act(Action::MachineCrash { on: Target::Leader });
     let has_votes = |card: Card| matches!(card.gauge, Gauge::Votes(_));
@@ -157,24 +157,32 @@ fn a_candidate_in_the_manager_shows_its_votes_under_details() {
 }
 
 #[test]
-fn only_a_simple_card_shows_the_timer_of_an_overdue_heartbeat() {
+fn a_card_and_its_figure_show_the_timer_of_an_overdue_heartbeat() {
     let mut run = Run::at("crash", 10_000);
-    let standby = |run: &Run, details| run.cards(details).swap_remove(1);
-    run.until(|run| standby(run, false).is_overdue);
-    let (simple, detailed) = (standby(&run, false), standby(&run, true));
-    assert!(matches!(simple.gauge, Gauge::Timer(share) if share > 0.0), "{simple:?}");
-    assert!(simple.line.starts_with("no heartbeat"), "{simple:?}");
-    assert_eq!((detailed.gauge, simple.control, detailed.control), (Gauge::None, None, Some(Control::Freeze)));
+    run.until(|run| run.cards()[1].is_overdue);
+    let card = run.cards().swap_remove(1);
+    assert!(matches!(card.gauge, Gauge::Timer(share) if share > 0.0), "{card:?}");
+    assert!(card.line.starts_with("no heartbeat") && card.control.is_none(), "{card:?}");
+    assert!(run.figure().contains(">no heartbeat") && run.figure().contains(">Failure timeout<"));
 }
 
 #[test]
-fn a_draining_worker_can_be_put_back_in_the_simple_view_too() {
-    for (name, detailed) in [("pool-crash", None), ("worker-crash", Some(Control::Drain))] {
+fn a_draining_worker_can_be_put_back() {
+    for name in ["pool-crash", "worker-crash"] {
         let mut run = Run::at(name, 2_000);
-        let control = |run: &Run, details| run.cards(details)[1].control;
-        assert_eq!([control(&run, false), control(&run, true)], [None, detailed], "{name}");
+        assert_eq!(run.cards()[1].control, None, "{name}");
         run.act(Action::Drain { on: Target::Node(1) });
-        run.until(|run| control(run, false) == Some(Control::Undrain));
+        run.until(|run| run.cards()[1].control == Some(Control::Undrain));
+    }
+}
+
+#[test]
+fn the_released_switches_between_two_looks_change_nothing() {
+    for name in ["crash", "leader-crash", "worker-crash", "pool-crash"] {
+        let run = Run::at(name, 11_000);
+        let options = |simple| StageOptions::of(&run.player, &run.names, simple);
+        let picture = |details| format!("{:?}", View { details, ..run.view() }.picture());
+        assert_eq!((options(false), picture(true)), (options(true), picture(false)), "{name}");
     }
 }
 
@@ -211,7 +219,7 @@ fn messages_that_are_too_fast_to_follow_are_a_stream() {
     let mut run = Run::at("crash", 2_000);
     run.until(|run| !run.traffic(|each| matches!(each, Traffic::Moving(..)).then_some(())).is_empty());
     let (mut streams, mut single) = (0, 0);
-    run.view(false).traffic(&Pace::new(100_000), false, &mut Paths::default(), |each| match each {
+    run.view().traffic(&Pace::new(100_000), false, &mut Paths::default(), |each| match each {
         Traffic::Stream(..) => streams += 1,
         _ => single += 1,
     });
@@ -221,14 +229,14 @@ fn messages_that_are_too_fast_to_follow_are_a_stream() {
 #[test]
 fn a_figure_says_why_requests_fail() {
     let mut run = Run::at("crash", 10_000);
-    run.until(|run| !run.view(true).picture().failures.is_empty());
-    let label = run.view(true).picture().failures.swap_remove(0);
+    run.until(|run| !run.view().picture().failures.is_empty());
+    let label = run.view().picture().failures.swap_remove(0);
     assert!(run.figure().contains(&format!(">{}<", label.text)), "{label:?}");
 }
 
 #[test]
 fn a_timeouts_bar_drains() {
-    let bar = |ms| match Run::at("crash", ms).cards(false)[1].gauge {
+    let bar = |ms| match Run::at("crash", ms).cards()[1].gauge {
         Gauge::Timer(share) => share,
         ref other => panic!("{other:?}"),
     };
@@ -241,7 +249,7 @@ fn a_master_without_a_standby_says_why_writes_fail() {
     run.act(Action::MachineCrash { on: Target::Node(2) });
     for us in [18_100_000, 22_000_000] {
         run.player.seek(SimTime::from_us(us));
-        assert_eq!(run.cards(false)[1].line, "writes wait for a standby", "at {us}");
+        assert_eq!(run.cards()[1].line, "writes wait for a standby", "at {us}");
     }
 }
 
@@ -251,5 +259,5 @@ fn a_spare_says_which_member_keeps_it_from_joining() {
     run.act(Action::AddNode);
     run.names.add_node();
     run.player.seek(SimTime::from_us(29_000_000));
-    assert_eq!(run.cards(false)[3].line, "can't join until A is back or removed");
+    assert_eq!(run.cards()[3].line, "can't join until A is back or removed");
 }

@@ -61,7 +61,7 @@ pub fn is_cut_at_far_end(world: &World<Ha>, stage: &StageLayout, link: &Link, (a
 }
 
 impl Source<'_> {
-    /// Returns how the link with this index is drawn. The simple view has handles only on broken links.
+    /// Returns how the link with this index is drawn. Only a broken link has a handle.
     pub(super) fn wire(&self, index: usize) -> Wire {
         let link = &self.stage.links[index];
         let (health, is_used) = (LinkState::of(self.world, self.stage, link), self.is_routed_over(link));
@@ -78,7 +78,7 @@ impl Source<'_> {
                 .and_then(|other| replication_state(self.world, (link.ends.0, other)))
                 .unwrap_or(WireState::Idle),
         };
-        let handle = (self.details || health != LinkState::Up).then_some(link.handle);
+        let handle = (health != LinkState::Up).then_some(link.handle);
         Wire { link: index, state, d: link.path.d.clone(), width: if is_used { 2.5 } else { 2.0 }, handle }
     }
 

@@ -192,14 +192,13 @@ impl Writer<'_> {
 
     /// Says what the links from the load balancer and the workers carry, where there is room.
     fn link_labels(&mut self, frame: &Frame) {
-        let (View { stage, lang, details, .. }, layout) = (*self.view, &self.view.player.world().config().layout);
+        let (View { stage, lang, .. }, layout) = (*self.view, &self.view.player.world().config().layout);
         let (t, style) = (say::texts(lang), TextStyle::plain(13.0, "--muted").to_the_left());
         for (machines, text, is_balancer) in
             [(&layout.balancers, t.watches_owners, true), (&layout.data, t.keep_alives, false)]
         {
             let link = stage.links.iter().find(|link| link.net && machines.last() == Some(&link.ends.0));
-            let Some(link) =
-                link.filter(|_| !details && stage.areas.is_empty() && (!is_balancer || self.view.names.shards > 1))
+            let Some(link) = link.filter(|_| stage.areas.is_empty() && (!is_balancer || self.view.names.shards > 1))
             else {
                 continue;
             };

@@ -103,12 +103,7 @@ impl View<'_> {
             _ if has_stopped && self.lost_lease_by_own_clock(card.machine) => t.own_timer.to_owned(),
             (Some((waits @ true, missing)), _) | (Some((waits, missing)), None) => {
                 card.is_overdue = waits;
-                say::missing_copy(
-                    self.lang,
-                    &self.names.members(self.lang, missing),
-                    waits,
-                    card.form != Form::Large || self.details,
-                )
+                say::missing_copy(self.lang, &self.names.members(self.lang, missing), waits, card.form != Form::Large)
             }
             (_, Some(contender)) if contender.leads() => t.holds_lock.to_owned(),
             (_, Some(contender)) if let Some(path) = contender.waits_for() => watch(self.lang, path),

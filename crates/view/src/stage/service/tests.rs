@@ -9,9 +9,9 @@ use super::*;
 use crate::stage::layout::scaling::{Zoom, fit_stage};
 use crate::stage::layout::{RouterKind, StageLayout, StageOptions};
 
-/// The space for the picture in a window of 1366 × 768: in the simple view, and under Details.
+/// The space for the picture in a window of 1366 × 768: without and with the side panel.
 pub(super) const LAPTOP: (f64, f64) = (1366.0, 430.0);
-const LAPTOP_WITH_DETAILS: (f64, f64) = (982.0, 430.0);
+const LAPTOP_WITH_PANEL: (f64, f64) = (982.0, 430.0);
 pub(super) const PHONE: (f64, f64) = (375.0, 0.0);
 /// Beside a lesson's text, and one of the two stages of What if.
 pub(super) const LESSON: (f64, f64) = (916.0, 540.0);
@@ -165,7 +165,7 @@ fn contains(outer: Rect, inner: Rect) -> bool {
 #[ignore = "slow; ./dev ci runs it"]
 fn boxes_never_overlap_and_machines_are_in_their_zones() {
     for (document, player) in services() {
-        let sizes = [LAPTOP, LAPTOP_WITH_DETAILS, PHONE, (320.0, 0.0), (800.0, 0.0), (480.0, 300.0), (1920.0, 900.0)];
+        let sizes = [LAPTOP, LAPTOP_WITH_PANEL, PHONE, (320.0, 0.0), (800.0, 0.0), (480.0, 300.0), (1920.0, 900.0)];
         let all: Vec<MachineId> = player.world().machines().map(|(machine, _)| machine).collect();
         for (size, open) in sizes.into_iter().flat_map(|size| [(size, &[][..]), (size, &all)]) {
             let (mut stage, scale) = lay_out_with(&player, size, open);
@@ -213,7 +213,7 @@ fn twenty_four_machines_in_three_zones_fit_a_laptop_at_full_size() {
 #[test]
 fn every_built_in_service_fits_a_laptop_at_full_size() {
     for (name, player) in built_in_services() {
-        for size in [LAPTOP, LAPTOP_WITH_DETAILS, LESSON] {
+        for size in [LAPTOP, LAPTOP_WITH_PANEL, LESSON] {
             let (stage, scale) = lay_out(&player, size);
             assert!(scale >= 1.0 && stage.height * scale <= size.1 + 0.5, "{name} at {size:?}: {}", stage.height);
             assert!(!stage.service.unwrap().is_upright, "{name} at {size:?}");

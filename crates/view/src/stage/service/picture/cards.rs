@@ -12,7 +12,7 @@ use crate::stage::card::pool::{self, WorkerView};
 use crate::stage::card::text::{Badge, Icon, Tone};
 use crate::stage::marks::Tint;
 use crate::stage::service::mechanism::Mechanism;
-use crate::stage::{Card, Control, Form, Gauge, Tag, View};
+use crate::stage::{Card, Control, Form, Gauge, Tag};
 
 fn note(text: impl Into<String>) -> Tag {
     Tag { text: text.into(), ink: "--muted" }
@@ -21,7 +21,7 @@ fn note(text: impl Into<String>) -> Tag {
 impl Source<'_> {
     /// Returns all cards. If the network `is_split`, each is tagged with its side.
     pub(super) fn cards(&self, is_split: bool) -> Vec<Card> {
-        let data = View { details: false, ..self.view }.data_cards();
+        let data = self.view.data_cards();
         let workers = if self.world.config().layout.is_direct_pool { Vec::new() } else { pool::workers(self.world) };
         let card = |(machine, mechanisms): (MachineId, &[Mechanism])| {
             let mut card = match self.part(machine) {

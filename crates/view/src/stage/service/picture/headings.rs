@@ -106,12 +106,6 @@ impl Source<'_> {
         if calls.sent + ended > 0 && !self.player.scenario().view.plain {
             let has_retries = is_clients && crate::stage::rates::retries(self.player).is_some();
             metrics.push(if has_retries { say::calls_with_retries(lang, rate) } else { say::calls(lang, rate) });
-            // The clients' cards say how many requests succeed.
-            metrics.extend(
-                say::failing(lang, calls.failed, ended)
-                    .filter(|_| is_failing && !is_clients && self.view.details)
-                    .map(str::to_owned),
-            );
             let is_down = self.status.is_some_and(|status| status.level == Level::Down);
             metrics
                 .extend(calls.mean_response_us().filter(|_| !(is_clients && is_down)).map(|us| say::latency(lang, us)));

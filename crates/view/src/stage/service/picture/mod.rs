@@ -133,7 +133,7 @@ impl Source<'_> {
 
     /// Whether a machine shows its numbers even while it is healthy.
     fn shows_numbers(&self, machine: MachineId) -> bool {
-        self.view.details || self.view.focus.iter().any(|(focus, _)| *focus == machine)
+        self.view.focus.iter().any(|(focus, _)| *focus == machine)
     }
 
     /// Whether requests queue up at a machine. A short queue comes and goes too quickly to read.

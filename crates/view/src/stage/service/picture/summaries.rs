@@ -32,16 +32,11 @@ impl Source<'_> {
         let name = Some(list_names(&names)).filter(|name| fits(name, width, TextStyle::bold(0.0, "")));
         let unusual: Vec<&&Card> = members.iter().filter(|card| card.tone != Tone::Standby).collect();
         let are_alike = members.iter().all(|card| state(card) == state(first));
-        let is_server = self.process(first.machine).is_some_and(|node| node.worker().is_some());
-        let machines: Vec<_> = members.iter().map(|card| card.machine).collect();
         let state_of = |card: &Card| match state(card) {
             "" => card.name.clone(),
             state => ha_lab_text::about(lang, &card.name, state),
         };
         let line = match unusual[..] {
-            [] if self.view.details && is_server && self.rate_to(&machines) > 0 => {
-                say::rate(lang, self.rate_to(&machines))
-            }
             _ if are_alike || unusual.is_empty() => first.line.clone(),
             [only] if fits(&state_of(only), width, TextStyle::plain(0.0, "")) => state_of(only),
             _ => say::degraded(lang, unusual.len(), members.len()),

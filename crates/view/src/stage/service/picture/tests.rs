@@ -10,8 +10,8 @@ use crate::export::figure::{self, FigureOptions, Palette};
 use crate::stage::card::marks::Marks;
 use crate::stage::card::text::Tone;
 use crate::stage::marks::{Shape, Tint};
-use crate::stage::service::moving;
 use crate::stage::service::tests::{HALF, LAPTOP, LESSON, PHONE, built_in_services, lay_out, service, services, start};
+use crate::stage::service::{GaugeChoice, moving};
 use crate::stage::{self, Form, Gauge};
 
 fn picture_at(player: &Player, size: (f64, f64), lang: Lang) -> Picture {
@@ -19,14 +19,14 @@ fn picture_at(player: &Player, size: (f64, f64), lang: Lang) -> Picture {
     Picture::of(player, &lay_out(player, size).0, (&names, lang), 1_000).unwrap()
 }
 
-/// Returns the simple view's picture on a laptop. [`picture`] has the released one, which shows all numbers.
-fn simple(player: &Player) -> stage::Picture {
+/// Returns the page's picture on a laptop. [`picture`] has the released one, which shows all numbers.
+fn on_page(player: &Player) -> stage::Picture {
     let names = Names::in_scenario(player.scenario(), player.world().config());
     View::new(player, &lay_out(player, LAPTOP).0, &names, Lang::En).picture()
 }
 
-fn simple_card(player: &Player, name: &str) -> stage::Card {
-    simple(player).cards.into_iter().find(|card| card.name == name).unwrap()
+fn card_on_page(player: &Player, name: &str) -> stage::Card {
+    on_page(player).cards.into_iter().find(|card| card.name == name).unwrap()
 }
 
 fn picture(player: &Player) -> Picture {
@@ -146,12 +146,13 @@ fn moving_marks_are_a_steady_sample_of_the_trace() {
     }
 }
 
-/// Returns the texts that are too small on the screen, too long for their place, or on top of another.
+/// Returns the texts that are too small on the screen, too long for their place, or on top of another. Every machine shows its numbers.
 fn illegible(player: &Player, size: (f64, f64), lang: Lang) -> Vec<String> {
     let ((stage, scale), names) =
         (lay_out(player, size), Names::in_scenario(player.scenario(), player.world().config()));
+    let focus: Vec<_> = names.machines().map(|machine| (machine, GaugeChoice::default())).collect();
     let stage::Picture { cards, failures, tiers, .. } =
-        View { details: true, ..View::new(player, &stage, &names, lang) }.picture();
+        View { focus: &focus, ..View::new(player, &stage, &names, lang) }.picture();
     let picture = tiers.unwrap();
     let mut found = Vec::new();
     let mut check = |label: &Label, is_bold: bool, max_width: f64| {
@@ -233,7 +234,7 @@ fn a_collapsed_card_sums_up_its_machines() {
     let summary = |player: &Player| {
         let picture = picture(player);
         let card = picture.cards.iter().find(|card| card.detail.starts_with("app-1")).unwrap();
-        let collapsed = simple_card(player, "app-1–3");
+        let collapsed = card_on_page(player, "app-1–3");
         let Gauge::Meter(meter) = collapsed.gauge else { panic!("{collapsed:?}") };
         assert!(collapsed.form == Form::Collapsed && matches!(meter.marks, Marks::Row(bars) if bars.len() == 3));
         card.line.text.clone()
@@ -272,7 +273,7 @@ fn a_figure_has_the_texts_of_the_picture() {
     let palette = Palette::of(include_str!("../../../../../../assets/styles/main.css"), false);
     let svg = figure::stage(&player, &FigureOptions { lang: Lang::En, palette, width: 1366.0, height: 500.0 });
     let Picture { headings, zones, .. } = picture(&player);
-    let cards = simple(&player).cards.into_iter().flat_map(|card| card.texts(&Names::PLAIN, Lang::En));
+    let cards = on_page(&player).cards.into_iter().flat_map(|card| card.texts(&Names::PLAIN, Lang::En));
     let labels = headings.into_iter().map(|heading| heading.title).chain(zones.into_iter().map(|zone| zone.note));
     for text in cards.chain(labels.map(|label| label.text)) {
         assert!(svg.contains(&format!(">{text}<")), "{text}");
@@ -299,7 +300,7 @@ fn the_mechanism_behind_an_incident_is_drawn_as_an_alarm_only_during_it() {
         ("vip-failover", 11_000, "Clients", "stale ARP"),
     ] {
         let is_alarming = |player: &Player| {
-            let gauge = simple_card(player, machine).gauge;
+            let gauge = card_on_page(player, machine).gauge;
             matches!(gauge, Gauge::Meter(meter) if meter.text.contains(words) && meter.ink == "--warn")
         };
         assert!(!is_alarming(&built_in_at(scenario, 5_000)), "{scenario}: {words}");
@@ -346,11 +347,11 @@ fn an_added_app_server_is_drawn_in_its_zone() {
 fn retries_are_on_the_clients_card_and_on_the_wires_of_a_pool_too() {
     for name in ["retry-storm", "overload-cascade"] {
         let mut player = built_in_at(name, 45_000);
-        assert!(simple(&player).cards[0].reading().ends_with("/s retries"), "{name}");
+        assert!(on_page(&player).cards[0].reading().ends_with("/s retries"), "{name}");
         let (stage, mut has_retry, mut backs_off) = (lay_out(&player, LAPTOP).0, false, false);
         for _ in 0..10 {
             wait(&mut player, 100);
-            backs_off |= simple(&player).cards[0].tag.as_ref().is_some_and(|tag| tag.text.ends_with("backing off"));
+            backs_off |= on_page(&player).cards[0].tag.as_ref().is_some_and(|tag| tag.text.ends_with("backing off"));
             let mut pace = ha_lab_engine::player::Pace::new(1_000);
             pace.playing = false;
             View::new(&player, &stage, &Names::PLAIN, Lang::En).traffic(
@@ -369,12 +370,12 @@ fn retries_are_on_the_clients_card_and_on_the_wires_of_a_pool_too() {
 #[test]
 fn a_dead_cache_is_told_as_load_on_the_database() {
     let mut player = built_in_at("web-service", 3_000);
-    assert_eq!(simple_card(&player, "A").reading(), "");
+    assert_eq!(card_on_page(&player, "A").reading(), "");
     act(&mut player, Action::MachineCrash { on: Target::LoadBalancer(0) }, 9_000);
     act(&mut player, Action::MachineCrash { on: Target::Cache(0) }, 6_000);
     let caption =
         crate::playback::narration::Narration::of(&player).caption.text(Lang::En, &Names::of(player.world().config()));
     assert!(caption.contains("reads go to the database") && !caption.contains("virtual IP"), "{caption}");
-    assert!(simple(&player).failures.iter().all(|label| label.text != "no backend"));
-    assert!(simple_card(&player, "A").reading().ends_with("req/s"));
+    assert!(on_page(&player).failures.iter().all(|label| label.text != "no backend"));
+    assert!(card_on_page(&player, "A").reading().ends_with("req/s"));
 }

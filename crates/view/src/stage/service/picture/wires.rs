@@ -61,10 +61,10 @@ impl Source<'_> {
             let damage = self.damage(link);
             let handle = damage.filter(|_| !is_partitioned).map(|_| link.handle);
             let is_drawn = match usual {
-                WireState::Idle => are_few_idle && is_local(link) && (self.view.details || !self.ends_at_standby(link)),
+                WireState::Idle => are_few_idle && is_local(link) && !self.ends_at_standby(link),
                 // The line between two zones shows that these are cut.
                 WireState::Peers if damage.is_some() && is_partitioned && !is_local(link) => is_leaders(link),
-                WireState::Peers => self.view.details || is_leaders(link) || !self.joins_followers(link),
+                WireState::Peers => is_leaders(link) || !self.joins_followers(link),
                 _ => true,
             };
             let state = damage.unwrap_or(match usual {
