@@ -3,6 +3,7 @@
 //!
 //! Enums are re-exported, because a type alias would break `use Enum::Variant`.
 
+pub(crate) mod cards;
 pub(crate) mod diagnosis;
 mod flat;
 mod objective;

@@ -4,7 +4,7 @@ use ha_lab_sim::{MachineId, Micros};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::note::Note;
 
-use crate::inspector::log::registry::claim;
+pub use crate::compat::cards::{claim_left, member_line, member_line_briefly, via, waits};
 use crate::stage::card::countdown;
 use crate::{Lang, Names, Terminology, note as say_note};
 
@@ -78,12 +78,6 @@ pub fn why_without_owner(lang: Lang, shard: u8, lost: bool) -> String {
     }
 }
 
-/// Formats the time left on a worker's lease or session, with its label.
-pub fn claim_left(lang: Lang, left_us: Micros, names: &Names) -> String {
-    let (lease_word, left) = (claim(lang, names), countdown(lang, left_us));
-    say!(lang, "{lease_word} {left}", "{lease_word} {left}")
-}
-
 /// Returns the flag of a master in failsafe mode.
 pub fn failsafe_flag(lang: Lang) -> &'static str {
     words!(lang, "Failsafe", "故障保护")
@@ -107,35 +101,7 @@ pub fn manager_waits(lang: Lang, left_us: Option<Micros>, claimed: bool, held: u
     }
 }
 
-/// Like [`manager_waits`], but short enough for a small card.
-pub fn waits(lang: Lang, left_us: Option<Micros>) -> String {
-    left_us.map_or_else(String::new, |left| {
-        let left = countdown(lang, left);
-        say!(lang, "{left} left", "还剩 {left}")
-    })
-}
-
-/// Names the member that a worker is connected to.
-pub fn via(lang: Lang, member: MachineId, names: &Names) -> String {
-    let member = names.name(lang, member);
-    say!(lang, "via {member}", "经 {member}")
-}
-
-/// Formats a member's term, commit index and last log index.
-pub fn member_line(lang: Lang, (term, committed, last): (u32, u32, u32), names: &Names) -> String {
-    match names.dialect {
-        Terminology::Raft => say!(lang, "term {term} · {committed}/{last}", "任期 {term} · {committed}/{last}"),
-        _ => say!(lang, "epoch {term} · {committed}/{last}", "任期 {term} · {committed}/{last}"),
-    }
-}
-
-/// Like [`member_line`], but short enough for a small card.
-pub fn member_line_briefly(_: Lang, (term, committed, last): (u32, u32, u32), names: &Names) -> String {
-    let epoch_word = if names.dialect == Terminology::Raft { 'T' } else { 'E' };
-    format!("{epoch_word}{term} · {committed}/{last}")
-}
-
-/// Explains the numbers of [`member_line`].
+/// Explains a member's term, commit index and last log index.
 pub fn member_numbers(lang: Lang, (term, committed, last): (u32, u32, u32), names: &Names) -> String {
     match names.dialect {
         Terminology::Raft => say!(

@@ -1,4 +1,4 @@
-//! The short texts on the stage: what matters on a simple card, why a request failed, and the labels of votes.
+//! The short texts on the stage: what matters on a card, why a request failed, and the labels of votes.
 
 use ha_lab_sim::{MachineId, Micros};
 use ha_lab_systems::ha::message::Kind;
@@ -7,7 +7,7 @@ use crate::inspector::log::ensemble::epoch_word;
 use crate::stage::card::countdown;
 use crate::{Lang, MemberActivity, Names, NodeActivity, Terminology, doing, doing_briefly};
 
-/// Returns the text of a simple card. `is_overdue` says whether a standby has missed a heartbeat.
+/// Returns the text of a card. `is_overdue` says whether a standby has missed a heartbeat.
 pub fn activity(lang: Lang, activity: NodeActivity, is_overdue: bool, names: &Names) -> String {
     match activity {
         NodeActivity::Master { lease_us: None, .. } => words!(lang, "accepts writes", "负责写入").into(),

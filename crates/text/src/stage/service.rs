@@ -2,6 +2,8 @@
 
 use ha_lab_sim::Micros;
 
+#[doc(hidden)]
+pub use crate::compat::cards::failing;
 use crate::texts::texts;
 use crate::{Lang, count, length};
 
@@ -110,13 +112,6 @@ pub fn calls_with_retries(lang: Lang, per_second: u64) -> String {
 pub fn errors(lang: Lang, failed: u64, all: u64) -> String {
     let share = share(lang, failed, all);
     say!(lang, "{share} errors", "错误 {share}")
-}
-
-/// Says whether some or all calls fail, or `None` if at most 1 % do. Only the status gives a percentage.
-#[doc(hidden)]
-pub fn failing(lang: Lang, failed: u64, all: u64) -> Option<&'static str> {
-    let t = lang.service_stage();
-    (failed * 100 > all).then_some(if failed >= all { t.all_fail } else { t.some_fail })
 }
 
 /// Formats the share of requests that succeed: "47 % succeed".
