@@ -17,7 +17,7 @@ pub fn run(args: &[&str]) -> Result<()> {
         (&"engine", _) => engine(),
         (&"core", _) => core(),
         (&"years", _) => years(),
-        (&"size", _) => size::check(),
+        (&"size", _) => size::check_and_list(),
         (&"page", query) => page(query),
         _ => bail!(UsageError("usage: ./dev bench [engine|core|years|size|page [QUERY]]".into())),
     }

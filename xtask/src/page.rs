@@ -144,6 +144,11 @@ pub fn single_file() -> Result<PathBuf> {
     Ok(file)
 }
 
+/// Prints the contents of the main module by crate and module. The page must be built.
+pub fn print_contents() -> Result<()> {
+    Variant::RELEASE.builder("run", "dev").args(["--", "--contents"]).arg(paths::wasm("page")).run()
+}
+
 /// Returns when one of the page's sources was last modified.
 pub fn last_change() -> Option<SystemTime> {
     BUILDER_INPUTS.iter().chain(&["Cargo.toml", "crates"]).filter_map(|path| files::last_change(Path::new(path))).max()

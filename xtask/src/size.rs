@@ -38,6 +38,15 @@ pub fn check() -> Result<()> {
     check_for_local_paths()
 }
 
+/// Like [`check`], and lists the main module's contents, also if the first load exceeds the limit.
+pub fn check_and_list() -> Result<()> {
+    system::require("gzip", "gzip")?;
+    page::build()?;
+    let verdict = check_limit(Path::new(DIST));
+    page::print_contents()?;
+    verdict.and_then(|()| check_for_local_paths())
+}
+
 /// Checks that the first load of the page in `dist/` also meets the limit after wasm-opt.
 pub fn check_with_wasm_opt() -> Result<()> {
     system::require("gzip", "gzip")?;

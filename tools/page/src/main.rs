@@ -15,7 +15,11 @@
 //! Worker's module: the workers run the main program.
 //!
 //! `ha-lab-page-maker --single DIST FILE` combines a built site into one file ([`single`]).
+//!
+//! `ha-lab-page-maker --contents PROGRAMS` lists what the main module contains ([`contents`]).
 
+#[cfg(feature = "split")]
+mod contents;
 mod html;
 mod offline;
 mod opening;
@@ -42,6 +46,11 @@ fn main() -> Result<()> {
     };
     match (flag, paths.iter().map(Path::new).collect::<Vec<_>>().as_slice()) {
         ("--single", [dist, file]) => single::write(dist, file),
+        #[cfg(feature = "split")]
+        ("--contents", [programs]) => {
+            let linked = programs.join("app.wasm");
+            contents::print(&split::main_module(&linked)?, &std::fs::read(linked)?)
+        }
         ("--whole", [index, programs, dist]) => {
             html::build(index, programs, dist, None)?;
             add_hashes(&texts::read(index)?, dist)
@@ -52,7 +61,9 @@ fn main() -> Result<()> {
             add_hashes(&texts::read(index)?, dist)
         }
         ("", [index, programs, dist]) => build_split(index, programs, dist),
-        _ => bail!("usage: ha-lab-page-maker [--whole | --quick] INDEX PROGRAMS DIST, or --single DIST FILE"),
+        _ => bail!(
+            "usage: ha-lab-page-maker [--whole | --quick] INDEX PROGRAMS DIST, --single DIST FILE, or --contents PROGRAMS"
+        ),
     }
 }
 

@@ -19,6 +19,33 @@ pub fn by_name(bytes: &[u8]) -> Result<Vec<u8>> {
     Ok(module.finish())
 }
 
+/// Returns the number of imported functions, and the names of all functions by index.
+pub fn names(bytes: &[u8]) -> Result<(usize, Vec<&str>)> {
+    let (mut imported, mut names) = (0, Vec::new());
+    for payload in Parser::new(0).parse_all(bytes) {
+        match payload? {
+            Payload::ImportSection(imports) => {
+                for import in imports.into_imports() {
+                    imported += usize::from(matches!(import?.ty, TypeRef::Func(_)));
+                }
+            }
+            Payload::FunctionSection(functions) => names = vec![""; imported + functions.count() as usize],
+            Payload::CustomSection(custom) => {
+                let KnownCustom::Name(lists) = custom.as_known() else { continue };
+                for list in lists {
+                    let Name::Function(list) = list? else { continue };
+                    for naming in list {
+                        let naming = naming?;
+                        names[naming.index as usize] = naming.name;
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+    Ok((imported, names))
+}
+
 struct Order {
     /// The old indices of the function bodies, in their new order.
     bodies: Vec<usize>,
@@ -28,28 +55,7 @@ struct Order {
 
 impl Order {
     fn of(bytes: &[u8]) -> Result<Self> {
-        let (mut imported, mut names) = (0, Vec::new());
-        for payload in Parser::new(0).parse_all(bytes) {
-            match payload? {
-                Payload::ImportSection(imports) => {
-                    for import in imports.into_imports() {
-                        imported += usize::from(matches!(import?.ty, TypeRef::Func(_)));
-                    }
-                }
-                Payload::FunctionSection(functions) => names = vec![""; imported + functions.count() as usize],
-                Payload::CustomSection(custom) => {
-                    let KnownCustom::Name(lists) = custom.as_known() else { continue };
-                    for list in lists {
-                        let Name::Function(list) = list? else { continue };
-                        for naming in list {
-                            let naming = naming?;
-                            names[naming.index as usize] = naming.name;
-                        }
-                    }
-                }
-                _ => {}
-            }
-        }
+        let (imported, names) = names(bytes)?;
         let mut bodies: Vec<usize> = (0..names.len() - imported).collect();
         bodies.sort_by_key(|body| names[imported + body]);
         let mut numbers: Vec<u32> = (0..names.len() as u32).collect();

@@ -50,6 +50,15 @@ pub fn write(dist: &Path, linked: &Path) -> Result<()> {
     replace_in(&dist.join("index.html"), "</title>", &format!("</title>{elements}"))
 }
 
+/// Returns the main module of the program `linked`, with the names of its functions.
+pub fn main_module(linked: &Path) -> Result<Vec<u8>> {
+    let work = linked.with_extension("split");
+    split(linked, &work)?;
+    let module = fs::read(work.join("app_bg.wasm"))?;
+    fs::remove_dir_all(work)?;
+    Ok(module)
+}
+
 /// Runs the splitter and wasm-bindgen in the folder `work`. Returns the names of the groups' modules, each with a suffix that
 /// lists the groups that need it.
 fn split(linked: &Path, work: &Path) -> Result<BTreeMap<String, String>> {
