@@ -103,14 +103,8 @@ fn parts(main: &[u8], linked: &[u8]) -> Result<BTreeMap<String, Part>> {
 
 /// Returns each function's name, and where its body is in `module`.
 fn functions(module: &[u8]) -> Result<Vec<(&str, Range<usize>)>> {
-    let mut bodies = Vec::new();
-    for payload in Parser::new(0).parse_all(module) {
-        if let Payload::CodeSectionEntry(body) = payload? {
-            bodies.push(body.range());
-        }
-    }
     let (imported, names) = order::names(module)?;
-    let mut functions: Vec<_> = names.into_iter().skip(imported).zip(bodies).collect();
+    let mut functions: Vec<_> = names.into_iter().skip(imported).zip(order::bodies(module)?).collect();
     functions.sort_by_key(|(name, _)| *name);
     Ok(functions)
 }

@@ -25,6 +25,8 @@ mod offline;
 mod opening;
 mod order;
 mod plain;
+#[cfg(feature = "split")]
+mod similar;
 mod single;
 #[cfg(feature = "split")]
 mod split;

@@ -1,7 +1,7 @@
-//! Sorts a module's functions by name and strips its custom sections, so that it compresses better.
+//! Reorders a module's functions and strips its custom sections, so that it compresses better.
 //!
 //! gzip has a window of 32 KB. Sorting by name puts similar code together, such as the instances of a generic function,
-//! whereas `walrus` sorts by size.
+//! whereas `walrus` sorts by size. The main module is then ordered by the similarity of the code itself.
 
 use std::convert::Infallible;
 
@@ -14,9 +14,29 @@ use wasmparser::{
 
 /// Returns the sorted module. The input must have a name section.
 pub fn by_name(bytes: &[u8]) -> Result<Vec<u8>> {
-    let mut module = wasm_encoder::Module::new();
-    Order::of(bytes)?.parse_core_module(&mut module, Parser::new(0), bytes)?;
-    Ok(module.finish())
+    let (imported, names) = names(bytes)?;
+    let mut bodies: Vec<usize> = (0..names.len() - imported).collect();
+    bodies.sort_by_key(|body| names[imported + body]);
+    Order::new(imported, bodies).apply(bytes)
+}
+
+/// Returns the module with similar functions next to each other. This saves 3 % more than [`by_name`], but takes seconds.
+#[cfg(feature = "split")]
+pub fn by_similarity(bytes: &[u8]) -> Result<Vec<u8>> {
+    let bodies: Vec<_> = bodies(bytes)?.into_iter().map(|body| &bytes[body]).collect();
+    Order::new(names(bytes)?.0, crate::similar::order(&bodies)).apply(bytes)
+}
+
+/// Returns where each function's body is in the module.
+#[cfg(feature = "split")]
+pub fn bodies(bytes: &[u8]) -> Result<Vec<std::ops::Range<usize>>> {
+    let mut bodies = Vec::new();
+    for payload in Parser::new(0).parse_all(bytes) {
+        if let Payload::CodeSectionEntry(body) = payload? {
+            bodies.push(body.range());
+        }
+    }
+    Ok(bodies)
 }
 
 /// Returns the number of imported functions, and the names of all functions by index.
@@ -54,15 +74,18 @@ struct Order {
 }
 
 impl Order {
-    fn of(bytes: &[u8]) -> Result<Self> {
-        let (imported, names) = names(bytes)?;
-        let mut bodies: Vec<usize> = (0..names.len() - imported).collect();
-        bodies.sort_by_key(|body| names[imported + body]);
-        let mut numbers: Vec<u32> = (0..names.len() as u32).collect();
+    fn new(imported: usize, bodies: Vec<usize>) -> Self {
+        let mut numbers: Vec<u32> = (0..(imported + bodies.len()) as u32).collect();
         for (new, old) in bodies.iter().enumerate() {
             numbers[imported + old] = (imported + new) as u32;
         }
-        Ok(Self { bodies, numbers })
+        Self { bodies, numbers }
+    }
+
+    fn apply(mut self, bytes: &[u8]) -> Result<Vec<u8>> {
+        let mut module = wasm_encoder::Module::new();
+        self.parse_core_module(&mut module, Parser::new(0), bytes)?;
+        Ok(module.finish())
     }
 }
 

@@ -12,7 +12,10 @@ use wasm_bindgen_cli_support::Bindgen;
 use wasm_split_cli_support::{Options, transform};
 
 use crate::html::{APP, checksum, program_element, replace_in};
-use crate::order::by_name;
+use crate::order::{by_name, by_similarity};
+
+/// The name that wasm-bindgen gives the main module.
+const MAIN: &str = "app_bg";
 
 /// The scripts of wasm-bindgen and of the splitter, which import each other.
 const BINDINGS: &str = "./app.js";
@@ -27,8 +30,11 @@ const INSTANTIATE_ANY_TYPE: &str = "instantiateStreaming(src.then((got) => got.h
 pub fn write(dist: &Path, linked: &Path) -> Result<()> {
     let work = dist.with_extension("split");
     let mut suffixes = split(linked, &work)?;
-    suffixes.insert("app_bg".into(), "_bg".into());
-    let read_module = |name| by_name(&fs::read(work.join(format!("{name}.wasm")))?);
+    suffixes.insert(MAIN.into(), "_bg".into());
+    let read_module = |name| {
+        let module = by_name(&fs::read(work.join(format!("{name}.wasm")))?)?;
+        if name == MAIN { by_similarity(&module) } else { Ok(module) }
+    };
     let modules = suffixes.keys().map(read_module).collect::<Result<Vec<_>>>()?;
     let (bindings, loader) = (fs::read_to_string(work.join(BINDINGS))?, fs::read_to_string(work.join(LOADER))?);
     fs::remove_dir_all(&work)?;
@@ -54,7 +60,7 @@ pub fn write(dist: &Path, linked: &Path) -> Result<()> {
 pub fn main_module(linked: &Path) -> Result<Vec<u8>> {
     let work = linked.with_extension("split");
     split(linked, &work)?;
-    let module = fs::read(work.join("app_bg.wasm"))?;
+    let module = fs::read(work.join(MAIN).with_extension("wasm"))?;
     fs::remove_dir_all(work)?;
     Ok(module)
 }
