@@ -12,7 +12,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use super::document::Scenario;
 use super::options::is_readable;
 use super::problem::{Actual, Expected, Mismatch, Rule};
-use super::products::products;
+use super::products::overviews;
 
 /// The maximum length of a word, in characters.
 pub(super) const MAX_WORD_CHARS: usize = 24;
@@ -274,7 +274,7 @@ pub(super) fn check(scenario: &Scenario) -> Vec<Problem<Mismatch>> {
     let mut report =
         |path, text: &str, expected| problems.push(Mismatch::at(path, Actual::json(&text.into()), expected));
     if let Some(product) = &scenario.product {
-        let known: Vec<String> = products().iter().map(|product| product.name.clone()).collect();
+        let known: Vec<String> = overviews().map(|product| product.name.clone()).collect();
         if !known.contains(product) {
             report(Path::of("product"), product, Expected::OneOf(known));
         }

@@ -1,7 +1,7 @@
 //! How we know that the lab behaves like a product.
 
 use ha_lab_engine::scenario::Scenario;
-use ha_lab_engine::scenario::products::{Evidence, Product, tables_of};
+use ha_lab_engine::scenario::products::{Coverage, Evidence, Product, overviews_of};
 
 use crate::Lang;
 
@@ -18,7 +18,8 @@ pub fn label(lang: Lang, evidence: Evidence) -> &'static str {
 #[doc(hidden)]
 pub fn summaries(lang: Lang, scenario: &Scenario) -> Vec<String> {
     let cluster = scenario.kubernetes().map(|_| kubernetes_summary(lang).to_owned());
-    cluster.into_iter().chain(tables_of(scenario).into_iter().map(|product| summary(lang, product))).collect()
+    let products = overviews_of(scenario).into_iter().map(|product| sentence(lang, &product.title, product.coverage));
+    cluster.into_iter().chain(products).collect()
 }
 
 /// Returns a few words on the model of Kubernetes.
@@ -41,10 +42,11 @@ fn kubernetes_summary(lang: Lang) -> &'static str {
 
 /// Returns one sentence on a product.
 pub fn summary(lang: Lang, product: &Product) -> String {
-    let (title, all) = (&product.title, product.settings.len());
-    let compared =
-        product.settings.iter().filter(|setting| product.evidence_for(setting) == Evidence::Compared).count();
-    match product.evidence() {
+    sentence(lang, &product.title, product.coverage())
+}
+
+fn sentence(lang: Lang, title: &str, Coverage { evidence, settings: all, compared }: Coverage) -> String {
+    match evidence {
         Evidence::Compared => say!(
             lang,
             "{title}: compared with the real program for {compared} of {all} modelled settings.",

@@ -10,7 +10,7 @@ pub(crate) mod english;
 
 use std::borrow::Cow;
 
-use ha_lab_engine::scenario::products::product;
+use ha_lab_engine::scenario::products::overview;
 use ha_lab_engine::scenario::{Scenario, Setup, Term, Word};
 
 use crate::Lang;
@@ -117,7 +117,7 @@ impl Rules {
     fn of(scenario: &Scenario, lang: Lang) -> Self {
         let mut rules = Self { lang, terms: Vec::new(), replacements: Vec::new(), kept: Vec::new() };
         // The author's words come first, so they override the product's.
-        let of_product = scenario.product.as_deref().and_then(product).map(|product| product.words.iter());
+        let of_product = scenario.product.as_deref().and_then(overview).map(|product| product.words.iter());
         for (term, word) in scenario.words.iter().chain(of_product.into_iter().flatten()) {
             let has_language = !if lang == Lang::En { &word.en } else { &word.zh }.is_empty();
             if has_language && !rules.terms.contains(&term) {

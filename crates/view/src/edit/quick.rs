@@ -1,7 +1,7 @@
 //! The two settings of a system that matter most, with a few values for each. They are fields of the settings form.
 
 use ha_lab_engine::player::Player;
-use ha_lab_engine::scenario::products::product;
+use ha_lab_engine::scenario::products::overview;
 use ha_lab_engine::scenario::{Scenario, parse, to_value};
 use ha_lab_systems::ha::manager::registry::ttl_us;
 use ha_lab_text::{Lang, edit, length};
@@ -96,8 +96,7 @@ pub fn quick_settings(scenario: &Scenario, lang: Lang) -> Vec<QuickSetting> {
 
 /// Returns Kafka's `acks`, which its users know instead of a replication mode.
 fn kafka_acks(scenario: &Scenario, lang: Lang) -> Option<QuickSetting> {
-    let kafka = product(scenario.product.as_deref()?).filter(|product| product.name == "kafka")?;
-    let acks = kafka.settings.iter().find(|setting| setting.name == "acks")?;
+    let help = overview(scenario.product.as_deref()?)?.acks_help.as_ref()?;
     // The product's own way to apply a setting would add its code to the first load.
     let (document, workers) = (to_value(scenario), "/system/cluster/data/workers");
     document.pointer(workers).filter(|workers| workers["fire_and_forget"] != true)?;
@@ -107,8 +106,8 @@ fn kafka_acks(scenario: &Scenario, lang: Lang) -> Option<QuickSetting> {
     let choices: Vec<_> = [("1", "async"), ("all", "sync")].into_iter().filter_map(choice).collect();
     let selected =
         choices.iter().position(|(_, other)| other.system == scenario.system).filter(|_| choices.len() > 1)?;
-    let explain = if lang == Lang::En { &acks.help.en } else { &acks.help.zh };
-    Some(QuickSetting { name: &acks.name, explain, choices, selected })
+    let explain = if lang == Lang::En { &help.en } else { &help.zh };
+    Some(QuickSetting { name: "acks", explain, choices, selected })
 }
 
 /// Returns the quick settings among the fields of some pages.

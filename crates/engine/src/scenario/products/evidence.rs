@@ -1,15 +1,12 @@
 //! How we know that the lab behaves like a product.
 
-use std::sync::{LazyLock, OnceLock};
+use serde::{Deserialize, Serialize};
 
-use ha_lab_systems::ha::shape::Decider;
-
-use super::super::parse::parse_lenient;
-use super::{Product, Setting, product, products};
-use crate::scenario::{Scenario, Setup};
+use super::{Overview, Product, Setting, overviews_of, product};
+use crate::scenario::Scenario;
 
 /// What a product's model, or one of its settings, rests on. The weakest comes first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Evidence {
     /// A generic protocol runs with the product's timeouts.
@@ -20,29 +17,33 @@ pub enum Evidence {
     Compared,
 }
 
-/// Returns the tables of a scenario's ingress, load balancers and system.
-pub fn tables_of(scenario: &Scenario) -> Vec<&'static Product> {
-    let ingress = scenario.ingress.as_ref().and_then(|ingress| ingress.vrrp()).map(|_| "keepalived");
-    let balancer =
-        scenario.service.as_ref().and_then(|service| Some(service.load_balancers.as_ref()?.product?.title()));
-    let tiers = ingress.into_iter().chain(balancer).filter_map(|name| product(name)?.in_service());
-    tiers.chain(scenario.product.as_deref().and_then(product).filter(|product| runs(scenario, product))).collect()
+/// How much of a product's table was checked.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct Coverage {
+    /// What the model as a whole rests on.
+    pub evidence: Evidence,
+    /// The number of modelled settings.
+    pub settings: usize,
+    /// How many of them were compared with the real program.
+    pub compared: usize,
 }
 
-/// Whether a scenario fails over as the product does. Otherwise it only uses the product's words.
-fn runs(scenario: &Scenario, product: &Product) -> bool {
-    // The page asks for every frame.
-    static KINDS: LazyLock<Vec<OnceLock<(Decider, bool)>>> = LazyLock::new(|| vec![OnceLock::new(); products().len()]);
-    let kind = |scenario: &Scenario| {
-        (scenario.shape().decider, matches!(&scenario.system, Setup::MasterStandby(pair) if pair.agent().is_some()))
+/// Returns the tables of a scenario's ingress, load balancers and system.
+pub fn tables_of(scenario: &Scenario) -> Vec<&'static Product> {
+    let table = |overview: &Overview| {
+        let product = product(&overview.name)?;
+        if overview.is_tier() { product.in_service() } else { Some(product) }
     };
-    products().iter().zip(KINDS.iter()).any(|(known, own)| {
-        known.name == product.name
-            && *own.get_or_init(|| kind(&parse_lenient(&product.base_document()))) == kind(scenario)
-    })
+    overviews_of(scenario).into_iter().filter_map(table).collect()
 }
 
 impl Product {
+    #[doc(hidden)]
+    pub fn coverage(&self) -> Coverage {
+        let compared = self.settings.iter().filter(|setting| self.evidence_for(setting) == Evidence::Compared).count();
+        Coverage { evidence: self.evidence(), settings: self.settings.len(), compared }
+    }
+
     #[doc(hidden)]
     pub fn evidence(&self) -> Evidence {
         let best = self.settings.iter().map(|setting| self.evidence_for(setting)).max();

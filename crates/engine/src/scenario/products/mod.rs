@@ -38,6 +38,7 @@ mod balancers;
 mod combined;
 mod evidence;
 mod fields;
+mod overview;
 mod patroni;
 mod preset;
 mod service;
@@ -52,7 +53,10 @@ use std::sync::LazyLock;
 
 pub use apply::{Applied, Reading, SettingError, SettingProblem};
 #[doc(hidden)]
-pub use evidence::{Evidence, tables_of};
+pub use evidence::{Coverage, Evidence, tables_of};
+pub(super) use overview::overviews;
+#[doc(hidden)]
+pub use overview::{Overview, overview, overviews_of};
 use serde::Deserialize;
 use serde_json::Value;
 pub use service::service_products;
