@@ -1,7 +1,7 @@
 //! The badge that says whether the service is up, degraded or down.
 
 use ha_lab_engine::causes::HarmKind;
-use ha_lab_engine::scenario::products::{Evidence, tables_of};
+use ha_lab_engine::scenario::products::{Evidence, overviews_of};
 use ha_lab_systems::ha::limits::Limit;
 use ha_lab_systems::measure::Level;
 use ha_lab_text::about;
@@ -70,15 +70,15 @@ pub fn explained(
 /// The footer warns of a product that has only its timings modelled, and Metrics has the note for the others.
 pub fn evidence_note(lab: &Lab, is_warning: bool) -> Option<Html> {
     let (lang, scenario) = (lab.lang(), lab.player().scenario());
-    let weakest = tables_of(scenario).into_iter().rev().min_by_key(|product| product.evidence());
-    let is_generic = weakest.is_some_and(|product| product.evidence() == Evidence::TimingsOnly);
+    let weakest = overviews_of(scenario).into_iter().rev().min_by_key(|product| product.coverage.evidence);
+    let is_generic = weakest.is_some_and(|product| product.coverage.evidence == Evidence::TimingsOnly);
     if is_warning != is_generic {
         return None;
     }
     let note = if scenario.kubernetes().is_some() && !is_generic {
         evidence::kubernetes_label(lang).to_owned()
     } else {
-        weakest.map(|product| about(lang, &product.title, evidence::label(lang, product.evidence())))?
+        weakest.map(|product| about(lang, &product.title, evidence::label(lang, product.coverage.evidence)))?
     };
     let help = evidence::summaries(lang, scenario);
     Some(html! {
