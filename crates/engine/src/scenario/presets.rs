@@ -1,5 +1,7 @@
 //! The built-in scenarios.
 
+use super::{Scenario, parse};
+
 /// A built-in scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Preset {
@@ -9,6 +11,19 @@ pub struct Preset {
     pub topic: Topic,
     /// The scenario document.
     pub json: &'static str,
+}
+
+impl Preset {
+    /// Returns the parsed scenario.
+    #[doc(hidden)]
+    pub fn scenario(self) -> Scenario {
+        parse_built_in(self.json)
+    }
+}
+
+/// Parses a scenario that is part of the program. `expect` would add the problems' `Debug` to the page's first load.
+pub(crate) fn parse_built_in(json: &str) -> Scenario {
+    parse(json).unwrap_or_else(|_| panic!("built-in scenarios are valid"))
 }
 
 /// The topics that group the built-in scenarios.
@@ -193,7 +208,6 @@ pub fn preset(name: &str) -> Option<Preset> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Scenario, parse};
     use super::*;
 
     #[test]

@@ -41,7 +41,7 @@ use serde_json::{Map, Value, json};
 
 pub use crate::compat::snapshot::*;
 use crate::player::{Player, Session, SessionError};
-use crate::scenario::{Scenario, Target, Text, parse, preset, presets, to_value};
+use crate::scenario::{Scenario, Target, Text, parse_built_in, preset, presets, to_value};
 
 /// The format version that is written.
 pub const VERSION: u64 = 1;
@@ -202,7 +202,7 @@ impl Snapshot {
         }
         let base = match document["of"].as_str() {
             Some(name) => built_in_scenario(name)?,
-            None => parse(EMPTY).expect("a valid scenario"),
+            None => parse_built_in(EMPTY),
         };
         validation::check(document)?;
         let mut scenario = to_value(&base);
@@ -223,7 +223,7 @@ impl Snapshot {
 /// Returns the built-in scenario with this name.
 fn built_in_scenario(name: &str) -> Result<Scenario, SnapshotError> {
     let built_in = preset(name).ok_or_else(|| SnapshotError::Unknown(shorten(name)))?;
-    Ok(parse(built_in.json).expect("built-in scenarios are valid"))
+    Ok(built_in.scenario())
 }
 
 /// Returns a file name for the scenario: the name of the built-in scenario it is based on, or its sanitized title.
@@ -264,9 +264,8 @@ const EMPTY: &str = r#"{"version": 1}"#;
 fn find_base(scenario: &Scenario) -> (Option<&'static str>, Scenario) {
     let title = &scenario.title;
     let candidates = presets().iter().filter(|preset| !title.en.is_empty() && preset.json.contains(title.en.as_str()));
-    let read = |json| parse(json).expect("built-in scenarios are valid");
-    let mut found = candidates.map(|preset| (Some(preset.name), read(preset.json)));
-    found.find(|(_, built_in)| built_in.title == *title).unwrap_or_else(|| (None, read(EMPTY)))
+    let mut found = candidates.map(|preset| (Some(preset.name), preset.scenario()));
+    found.find(|(_, built_in)| built_in.title == *title).unwrap_or_else(|| (None, parse_built_in(EMPTY)))
 }
 
 #[cfg(test)]
