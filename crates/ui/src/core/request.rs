@@ -2,7 +2,7 @@
 //! embedding page's `load` command.
 
 use ha_lab_engine::player::Session;
-use ha_lab_engine::scenario::{Scenario, parse, preset};
+use ha_lab_engine::scenario::{Scenario, preset};
 use ha_lab_engine::snapshot::{Snapshot, SnapshotError, ViewState};
 use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
@@ -31,10 +31,7 @@ pub fn from_fields(field: impl Fn(&str) -> Option<String>) -> Result<Snapshot, S
         return Snapshot::from_link(&encoded).map(|moment| with_overrides(moment, field));
     }
     let scenario = match field("scenario") {
-        Some(name) => {
-            let builtin = preset(name.trim()).ok_or(SnapshotError::Unknown(name))?;
-            parse(builtin.json).expect("built-in scenarios are valid")
-        }
+        Some(name) => preset(name.trim()).ok_or(SnapshotError::Unknown(name))?.scenario(),
         None => Scenario::default(),
     };
     Ok(with_overrides(start_of(scenario.seed, scenario), field))
