@@ -117,6 +117,8 @@ pub use forms::labels::{ClusterOptions, Label, MetricLabels, Options, PoolOption
 pub use forms::mistake::{mistake, mistake_with_line, read_error};
 #[doc(hidden)]
 pub use forms::problem::compat::{place, unread};
+#[doc(hidden)]
+pub use forms::problem::expected_of_field;
 pub use forms::problem::{expected, found, location, no_text};
 pub use forms::schedule::{
     ScheduleOptions, ScheduleTexts, SystemRoles, about, machine_choice, missing_choice, number_between, role_label,

@@ -244,7 +244,7 @@ ActionError::MembersElect => words!(
 ActionError::NoMessage => words!(lang, "No such message is in flight.", "没有这样的消息正在传输。").into(),
         ActionError::SameMachine => words!(lang, "Both ends are the same machine.", "两端是同一台机器。").into(),
         ActionError::OutOfRange(problem) => {
-            let (path, expected) = (&problem.path, problem::expected(lang, &problem.expected));
+            let (path, expected) = (&problem.path, problem::expected_of_field(lang, &problem.expected));
             say!(lang, "{path}: expected {expected}.", "{path}：应为 {expected}。")
         }
         ActionError::Groups => words!(lang, "A partition has two to four groups.", "网络分区应有二到四个分组。").into(),

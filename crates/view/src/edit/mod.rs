@@ -17,7 +17,7 @@ use ha_lab_engine::player::{Player, Session};
 use ha_lab_engine::scenario::{NameOf, Problem, Scenario, to_yaml};
 use ha_lab_sim::{Event, Micros, Origin, SimTime};
 use ha_lab_systems::ha::Impact;
-use ha_lab_text::{Lang, carried_over, edit, expected, location, should_be};
+use ha_lab_text::{Lang, carried_over, edit, expected_of_field, location, should_be};
 pub use names::rename;
 pub use nodes::{Addition, add_action, add_label, add_node, membership_change, remove_node};
 pub(crate) use quick::quick_names;
@@ -116,7 +116,7 @@ fn is_rewritten(old: &Scenario, new: &Scenario) -> bool {
 
 /// Describes a validation error in one line.
 fn problem_text(problem: &Problem, lang: Lang) -> String {
-    format!("{}: {}", location(lang, problem), should_be(lang, &expected(lang, &problem.expected)))
+    format!("{}: {}", location(lang, problem), should_be(lang, &expected_of_field(lang, &problem.expected)))
 }
 
 /// Returns the time of the last injected fault up to the playhead.

@@ -13,10 +13,18 @@ use crate::{Lang, Names};
 
 /// Returns the expected value: the end of "expected …", without a full stop.
 pub fn expected(lang: Lang, expected: &Expected) -> String {
-    match (lang, expected) {
-        (Lang::En, Expected::Correction(mistake)) => correction(lang, mistake),
-        (Lang::En, _) => expected.to_string(),
-        (Lang::Zh, _) => chinese(expected),
+    match expected {
+        Expected::Correction(mistake) => correction(lang, mistake),
+        _ => expected_of_field(lang, expected),
+    }
+}
+
+/// Like [`expected`], for a problem that didn't come from YAML. It keeps the YAML reader's messages out of the first load.
+#[doc(hidden)]
+pub fn expected_of_field(lang: Lang, expected: &Expected) -> String {
+    match lang {
+        Lang::En => expected.to_string(),
+        Lang::Zh => chinese(expected),
     }
 }
 
@@ -152,7 +160,7 @@ fn chinese(expected: &Expected) -> String {
         Expected::Rule(rule) => chinese_rule(*rule),
         Expected::Advice(advice) => chinese_advice(*advice),
         Expected::Other(text) => text.clone(),
-        Expected::Correction(mistake) => correction(Lang::Zh, mistake),
+        Expected::Correction(mistake) => format!("第 {} 行没有错误的场景", mistake.line),
     }
 }
 
