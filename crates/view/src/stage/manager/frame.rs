@@ -21,6 +21,7 @@ const CAPTION: f64 = 18.0;
 const MEMBER_HEIGHT: f64 = 46.0;
 /// The length of a member's link to the shared network.
 const MEMBER_TAP: f64 = 8.0;
+const MEMBER_PITCH: f64 = MEMBER_HEIGHT + MEMBER_TAP + 5.0;
 /// The width of the header in a strip that has its row beside it, and the least width of such a strip.
 const INLINE: (f64, f64) = (280.0, 560.0);
 const PANEL_WIDTHS: [f64; 3] = [400.0, 330.0, 264.0];
@@ -153,17 +154,13 @@ impl Shape {
         self.members.len().div_ceil((fitting as usize).max(1))
     }
 
-    fn member_pitch(&self) -> f64 {
-        MEMBER_HEIGHT + MEMBER_TAP + 5.0
-    }
-
     /// Returns the distance between the top of the box and its record.
     fn above_record(&self) -> f64 {
         if self.is_inline() { self.padding() } else { HEADER + 1.5 * self.padding() }
     }
 
     fn below_record(&self) -> f64 {
-        self.member_rows() as f64 * self.member_pitch() + self.padding() + if self.is_panel() { CAPTION } else { 0.0 }
+        self.member_rows() as f64 * MEMBER_PITCH + self.padding() + if self.is_panel() { CAPTION } else { 0.0 }
     }
 
     /// Returns the least height, the least one with all rows, and the most.
@@ -191,7 +188,7 @@ impl Shape {
         let (pitch, top) = ((w + padding) / per_row as f64, row.bottom());
         let card = |index: usize| Rect {
             x: row.x + (index % per_row) as f64 * pitch,
-            y: top + (index / per_row + 1) as f64 * self.member_pitch() - MEMBER_HEIGHT,
+            y: top + (index / per_row + 1) as f64 * MEMBER_PITCH - MEMBER_HEIGHT,
             w: pitch - padding,
             h: MEMBER_HEIGHT,
         };
