@@ -10,7 +10,7 @@ use ha_lab_view::playback::narration::Narration;
 use ha_lab_view::stage::card::text::Tone;
 use ha_lab_view::stage::layout::scaling::{Zoom, fit_stage};
 use ha_lab_view::stage::layout::{RouterKind, StageOptions};
-use ha_lab_view::stage::service::Heading;
+use ha_lab_view::stage::service::{GaugeChoice, Heading};
 use ha_lab_view::stage::{Form, View, rates};
 
 use crate::description::Description;
@@ -43,7 +43,9 @@ fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
             fit_stage(&config.layout, RouterKind::from(&config.router), (1_900.0, 900.0), &options, Zoom::NONE);
         let view = View::new(&player, &stage, &names, Lang::En);
         check_cards(view, findings);
-        if let Some(tiers) = view.picture().tiers {
+        // A healthy tier has its rate only while one of its machines is selected.
+        let focus: Vec<_> = names.machines().map(|machine| (machine, GaugeChoice::default())).collect();
+        if let Some(tiers) = (View { focus: &focus, ..view }).picture().tiers {
             check_rates(&player, &tiers.headings, findings);
         }
     }
