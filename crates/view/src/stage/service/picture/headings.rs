@@ -198,7 +198,7 @@ impl Source<'_> {
 
     fn database_settings(&self) -> Vec<String> {
         let (config, o) = (self.world.config(), self.lang.options());
-        let product = self.player.scenario().product.as_deref().and_then(ha_lab_engine::scenario::products::product);
+        let product = self.player.scenario().product.as_deref().and_then(ha_lab_engine::scenario::products::overview);
         let kind = match config.nodes.replication.mode {
             _ if config.shape().decider == Decider::Members => {
                 manager::product(self.player).filter(|_| product.is_none())
