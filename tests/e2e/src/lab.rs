@@ -2,8 +2,8 @@
 //!
 //! The `data-testid` attributes are the same in every language and theme: `stage`, `node-<id>` (with `data-role` and `data-state`),
 //! `kill-<id>`, `restart-<id>`, `availability`, `incident-card`, `phase-<name>`, `play` (with `aria-pressed`), `step-forward`,
-//! `step-back`, `undo`, `redo`, `speed`, `clock`, `ribbon`, `log`, `lang`, `theme`, `scenario-open`, `settings-open`,
-//! `file-input`, `error-box`, `help`, `story`. `<html data-ready="1">` means that the first event is shown and the kill button works.
+//! `step-back`, `undo`, `redo`, `speed`, `clock`, `ribbon`, `lang`, `scenario-open`, `menu-open`, `details`, `panel`, `tab-<name>`,
+//! `file-input`, `error-box`, `story`. `<html data-ready="1">` means that the first event is shown and the kill button works.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -33,7 +33,7 @@ pub struct Locator<'a> {
 }
 
 impl Lab {
-    /// Opens the page under Details, and waits until it is ready. `query` is empty or starts with `?`.
+    /// Opens the page with the side panel, which shows Metrics, and waits until it is ready. `query` is empty or starts with `?`.
     ///
     /// # Panics
     ///
@@ -44,7 +44,7 @@ impl Lab {
         lab
     }
 
-    /// Starts a browser without opening the page, so that a test can set preferences first. Details will be open.
+    /// Starts a browser without opening the page, so that a test can set preferences first. The side panel will be open.
     ///
     /// # Panics
     ///
@@ -55,14 +55,14 @@ impl Lab {
         lab
     }
 
-    /// Like [`Self::open`], but in the simple view, as on a first visit.
+    /// Like [`Self::open`], but without the side panel, as on a first visit.
     pub fn open_simple(query: &str, size: Size) -> Self {
         let lab = Self::start_simple(size);
         lab.visit(query);
         lab
     }
 
-    /// Like [`Self::start`], but for the simple view.
+    /// Like [`Self::start`], but without the side panel.
     ///
     /// # Panics
     ///
@@ -158,17 +158,17 @@ impl Lab {
     /// The ids of the machines that match, in the order of the page.
     pub fn machines(&self, filter: &str) -> Vec<String> {
         let code = format!(
-            "return [...document.querySelectorAll(\"[data-testid^='node-']{filter}\")].map(e => e.dataset.testid.slice(5))"
+            "return [...document.querySelectorAll(\"[data-testid^='node-']:not(.panel *){filter}\")].map(e => e.dataset.testid.slice(5))"
         );
         let ids = self.browser.eval(&code);
         ids.as_array().into_iter().flatten().filter_map(|id| id.as_str().map(str::to_owned)).collect()
     }
 
-    /// The availability on the panel, in percent.
+    /// The availability in the footer, in percent.
     ///
     /// # Panics
     ///
-    /// If the panel shows no number.
+    /// If the footer shows no number.
     pub fn availability(&self) -> f64 {
         let text = self.get("availability").text();
         number(&text).unwrap_or_else(|| panic!("no number in the availability: '{text}'"))
@@ -180,7 +180,11 @@ impl Lab {
     ///
     /// If the clock shows no time.
     pub fn clock(&self) -> f64 {
-        let text = self.get("clock").text();
+        // A phone hides the clock, and WebDriver reads only visible text.
+        let text = self.get("clock").retry("read", |browser, _| {
+            let text = browser.eval("return document.querySelector('[data-testid=clock]')?.innerText");
+            text.as_str().map(str::to_owned).ok_or_else(|| "the clock is gone".to_owned())
+        });
         let digits: String = text.chars().filter(|letter| letter.is_ascii_digit() || ".:".contains(*letter)).collect();
         let parts: Result<Vec<f64>, _> = digits.split(':').map(str::parse).collect();
         let Ok(parts) = parts else { panic!("no time on the clock: '{text}'") };
@@ -197,6 +201,59 @@ impl Lab {
             self.get("play").click();
             self.wait_until("the lab is paused", || !self.is_playing());
         }
+    }
+
+    /// Clicks an item of the header's menu.
+    pub fn menu(&self, item: &str) {
+        self.get("menu-open").click();
+        self.css(&format!("[data-testid='menu'] [data-testid='{item}']")).click();
+    }
+
+    /// Clicks an item of a machine's menu.
+    pub fn machine_menu(&self, machine: &str, item: &str) {
+        self.css(&format!("#name-{machine}")).click();
+        self.css(&format!("[data-testid='menu'] [data-testid='{item}']")).click();
+    }
+
+    /// Goes to a tab of the open side panel, such as `why`, `metrics`, `log`, `node` or `settings`.
+    pub fn tab(&self, name: &str) {
+        self.get(&format!("tab-{name}")).click();
+        self.wait_for_tab(name);
+    }
+
+    pub fn wait_for_tab(&self, name: &str) {
+        self.css(&format!("[data-testid='tab-{name}'][aria-selected='true']")).wait();
+    }
+
+    /// Goes to the tab of a machine that the side panel doesn't show yet.
+    pub fn inspect(&self, machine: &str) {
+        self.machine_menu(machine, "menu-inspect");
+        self.wait_for_tab("node");
+    }
+
+    /// Goes to the section of Settings that has this English name.
+    pub fn settings(&self, section: &str) {
+        self.menu("settings-open");
+        let button = self.get(&format!("page-{section}"));
+        button.click();
+        button.wait_gone();
+    }
+
+    /// Goes to Metrics in the open side panel, and unfolds the prediction.
+    pub fn show_theory(&self) {
+        self.tab("metrics");
+        if self.get("predict-row").attribute("aria-expanded").as_deref() == Some("false") {
+            // The metrics above the button grow while the run plays, so a click at its position could miss it.
+            self.browser.eval("document.querySelector('[data-testid=predict-row]').click()");
+        }
+        self.css("[data-testid='predict-row'][aria-expanded='true']").wait();
+    }
+
+    /// Goes to Log in the open side panel, and replaces the stage with the space-time diagram.
+    pub fn show_diagram(&self) {
+        self.tab("log");
+        self.get("log-diagram").click();
+        self.get("spacetime").wait();
     }
 
     /// Pastes a text into the page, outside any field.
