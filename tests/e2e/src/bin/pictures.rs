@@ -10,13 +10,17 @@ const WINDOW: Size = Size { width: 1200, height: 720 };
 /// A picture's name, the page's query, and the steps that lead to it.
 type Picture = (&'static str, &'static str, fn(&Lab));
 
-const PICTURES: [Picture; 11] = [
+const PICTURES: [Picture; 12] = [
     ("code", "failover=3", |lab| {
         lab.fill("code-text", include_str!("../../../../assets/levels/2.rhai"));
         follow(lab, &["code-start", "code-check"], "code-mark");
         lab.wait_until("the run has paused at the harm", || !lab.is_playing());
     }),
     ("lab", "scenario=crash&at=12.6s", |lab| follow(lab, &[], "ballots")),
+    ("panel", "scenario=crash&at=22s", |lab| {
+        follow(lab, &["why-status"], "why-what-if");
+        lab.get("why-simulating").wait_gone();
+    }),
     ("cluster", "scenario=worker-crash&at=13.5s", |lab| follow(lab, &[], "manager")),
     ("compare", "scenario=crash&at=22s", |lab| {
         follow(lab, &["why-status"], "why-what-if");

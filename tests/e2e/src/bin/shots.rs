@@ -1,5 +1,5 @@
-//! `./dev shots`: saves screenshots before, during and after a failover, in each theme, language and size. They go to
-//! `target/shots/`, for manual review.
+//! `./dev shots`: saves screenshots before, during and after a failover, and of each tab of the side panel, in each theme,
+//! language and size. They go to `target/shots/`, for manual review.
 
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 
@@ -19,8 +19,10 @@ fn main() {
         lab.wait_until("the clients are back", || lab.clock() > promoted + 4.0);
         lab.shot(&name("3-after"));
         lab.get("details").click();
-        lab.get("log").wait();
-        lab.shot(&name("4-details"));
+        for tab in ["why", "metrics", "log", "node", "settings"] {
+            lab.tab(tab);
+            lab.shot(&name(&format!("4-{tab}")));
+        }
         println!("{}", before.with_file_name(name("*.png")).display());
         lab.close();
     }

@@ -105,8 +105,7 @@ fn spacetime() {
     let lab = Lab::start(DESKTOP);
     lab.before_each_page(WATCH_FRAMES);
     lab.visit("?scenario=leader-crash&at=60s");
-    lab.get("show-diagram").click();
-    lab.get("spacetime").wait();
+    lab.show_diagram();
     let number = |name: &str| {
         let text = lab.get("spacetime").attribute(name).unwrap_or_default();
         text.parse::<u64>().unwrap_or_default()
@@ -166,7 +165,7 @@ fn hundred_runs() {
     };
     for scenario in ["async-loss", "leader-crash"] {
         let lab = Lab::open(&format!("?scenario={scenario}&at=5s"), DESKTOP);
-        lab.get("what-if").click();
+        lab.menu("what-if");
         lab.css("[data-testid^='offer-']").click();
         time(&lab, &format!("{scenario}, compared"), "worlds-start", &|| {
             lab.browser.find("[data-testid='worlds-start'], [data-testid='worlds-stop']").is_none()
