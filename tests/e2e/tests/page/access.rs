@@ -4,7 +4,7 @@ use ha_lab_browser::{SETTLE, key};
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 
 /// Presses Tab until the element has the focus.
-fn tab_to(lab: &Lab, id: &str) {
+pub fn tab_to(lab: &Lab, id: &str) {
     for _ in 0..200 {
         lab.browser.press(&[key::TAB]);
         let focused = lab.browser.eval("return document.activeElement?.dataset?.testid ?? ''");
@@ -41,6 +41,7 @@ fn a_failover_works_with_the_keyboard_alone() {
 #[test]
 fn space_pauses_and_plays_after_a_click_and_presses_what_was_reached_by_tab() {
     let lab = Lab::open("?lang=en", DESKTOP);
+    lab.tab("settings");
     lab.get("slow-at-faults").click();
     lab.choose("speed", 9);
     lab.browser.press(&[key::SPACE]);
@@ -59,7 +60,8 @@ fn space_pauses_and_plays_after_a_click_and_presses_what_was_reached_by_tab() {
         lab.get("slow-at-faults").attribute("aria-pressed").as_deref() == Some("false")
     });
     assert!(!lab.is_playing());
-    lab.get("help").click();
+    lab.get("moment-open").click();
+    lab.css("dialog[open]").wait();
     lab.browser.press(&[key::ESCAPE]);
     lab.css("dialog[open]").wait_gone();
     lab.browser.press(&[key::SPACE]);
@@ -100,7 +102,7 @@ fn help_opens_on_a_question_mark_and_closes_on_escape() {
     lab.css("[role='dialog'], dialog[open]").wait();
     lab.browser.press(&[key::ESCAPE]);
     lab.css("[role='dialog'], dialog[open]").wait_gone();
-    lab.get("help").click();
+    lab.menu("help");
     lab.css("[role='dialog'], dialog[open]").wait();
     lab.close();
 }
@@ -116,7 +118,7 @@ fn a_failover_works_with_reduced_motion() {
     lab.close();
 }
 
-/// Runs axe-core before and after a failover, in the dialogs, and on a phone.
+/// Runs axe-core before and after a failover, in Settings, in the dialogs, and on a phone.
 fn check_accessibility(theme: &str, language: &str) {
     let lab = Lab::open(&format!("?lang={language}&theme={theme}"), DESKTOP);
     let master = lab.master();
@@ -126,8 +128,15 @@ fn check_accessibility(theme: &str, language: &str) {
     lab.wait_until("a standby is promoted", || lab.master_now().is_some_and(|now| now != master));
     lab.pause();
     lab.assert_accessible(&format!("{theme}, {language}, after a failover"));
-    for dialog in ["scenario-open", "settings-open", "help"] {
-        lab.get(dialog).click();
+    lab.tab("settings");
+    lab.assert_accessible(&format!("{theme}, {language}, the settings"));
+    lab.tab("metrics");
+    for dialog in ["scenario-open", "help"] {
+        if dialog == "help" {
+            lab.menu(dialog)
+        } else {
+            lab.get(dialog).click()
+        }
         lab.css("[role='dialog'], dialog[open]").wait();
         lab.assert_accessible(&format!("{theme}, {language}, {dialog}"));
         lab.browser.press(&[key::ESCAPE]);
@@ -135,6 +144,7 @@ fn check_accessibility(theme: &str, language: &str) {
     }
     lab.browser.resize(PHONE.width, PHONE.height);
     lab.assert_accessible(&format!("{theme}, {language}, on a phone"));
+    lab.get("panel-close").click();
     lab.get("scenario-open").click();
     lab.get("picker-import").click();
     lab.get("import-example").wait();

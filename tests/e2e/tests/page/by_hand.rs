@@ -30,9 +30,10 @@ fn a_kill_cancels_the_scheduled_crash_and_a_mark_removes_it() {
 }
 
 #[test]
-fn a_click_on_a_message_drops_it_instead_of_cutting_its_link() {
+fn a_click_on_a_message_opens_its_card_whose_button_drops_it() {
     let lab = Lab::open("?lang=en&scenario=crash&at=2.05s", DESKTOP);
     lab.pause();
+    lab.tab("log");
     // The canvas is blank except for the messages.
     let find = "const canvas = document.getElementById('canvas'), box = canvas.getBoundingClientRect();
         const pixels = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data;
@@ -46,7 +47,12 @@ fn a_click_on_a_message_drops_it_instead_of_cutting_its_link() {
     lab.wait_until("a message is painted on a link", || !lab.browser.eval(find).is_null());
     let at = lab.browser.eval(find);
     lab.browser.click_at(at[0].as_f64().expect("x"), at[1].as_f64().expect("y"));
+    assert!(lab.get("message-card").wait().text().contains("Drop this message"));
+    assert!(!lab.get("log").text().contains("is dropped"), "the click alone drops nothing");
+    lab.assert_accessible("a message's card");
+    lab.get("message-drop").click();
+    lab.get("message-card").wait_gone();
     lab.wait_until("the log reports the drop", || lab.get("log").text().contains("is dropped"));
-    assert!(lab.browser.find(".wire.cut").is_none());
+    assert!(lab.browser.find(".wire.cut").is_none(), "the link below the message is not cut");
     lab.close();
 }

@@ -10,7 +10,7 @@ use crate::settings::set;
 
 /// Starts a comparison with the alternative of this name.
 fn compare(lab: &Lab, name: &str) {
-    lab.get("what-if").click();
+    lab.menu("what-if");
     lab.get("offer-0").wait();
     lab.browser.eval(&format!(
         "[...document.querySelectorAll(\"[data-testid^='offer-']\")]
@@ -32,7 +32,7 @@ fn seek(lab: &Lab, share: f64) {
 #[test]
 fn a_comparison_started_from_the_diagram_shows_both_runs() {
     let lab = Lab::open("?lang=en&scenario=crash&at=12s", DESKTOP);
-    lab.get("show-diagram").click();
+    lab.show_diagram();
     lab.get("st-search").wait();
     compare(&lab, "Epochs: Off");
     lab.assert_in_view(&["run-1", "run-2"]);
@@ -147,21 +147,22 @@ fn a_run_can_be_compared_with_any_setting_or_built_in_scenario_of_its_system() {
     let lab = Lab::open("?lang=en&scenario=crash&at=2s", DESKTOP);
     let cards = |run: usize| lab.browser.find_all(&format!("[data-testid='run-{run}'] [data-role='standby']")).len();
     in_sampled_languages(&lab, ["The master crashes", "主节点崩溃"], |title| {
-        lab.get("what-if").click();
-        lab.get("what-if-settings").click();
-        lab.get("apply").wait();
+        lab.settings("System");
+        lab.get("what-if-system-master_standby-standbys").click();
+        lab.css(".trial").wait();
         set(&lab, "-system-master_standby-standbys", "4");
-        lab.get("apply-beside").click();
         lab.wait_until("only the second run has four standbys", || [cards(1), cards(2)] == [2, 4]);
-        lab.get("keep-1").click();
+        lab.get("compare-back").click();
+        lab.get("run-2").wait_gone();
 
-        lab.get("what-if").click();
+        lab.menu("what-if");
         lab.get("what-if-ready").wait();
         let other = lab.browser.eval("return document.querySelector('[data-testid=what-if-ready]').options[1].text");
         lab.choose("what-if-ready", 1);
         assert_eq!(other, lab.css("[data-testid='run-2'] h2").text());
         assert_eq!(title, lab.css("[data-testid='run-1'] h2").text());
-        lab.get("keep-1").click();
+        lab.get("compare-back").click();
+        lab.get("run-2").wait_gone();
     });
     lab.close();
 }

@@ -288,7 +288,9 @@ fn an_element_plays_seeks_and_loads() {
     let browser = open_browser(&server, DESKTOP);
     let wait_for_text = |css: &str, words: &str| wait_for_text(&browser, css, words);
     assert_eq!(until(&browser, "the lab is ready", "events.ready[0]?.at_s"), 4.0);
-    wait_for_text(".transport .end", "77");
+    wait_for_text("#tab-settings", "Settings");
+    browser.eval("inside('#tab-settings').click()");
+    wait_for_text("[data-testid=seed]", "77");
     // The lab must keep answering during a seek of thirty years.
     browser.eval("a.seek(1e9); a.seek(-1)");
     until(&browser, "the lab responds", "events.refused.length === 1");

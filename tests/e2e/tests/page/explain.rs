@@ -10,12 +10,10 @@ use crate::languages::{in_both, in_sampled_languages};
 fn the_code_of_a_step_is_shown() {
     for language in sample_every(2, ["zh", "en"]) {
         let lab = Lab::open(&format!("?scenario=crash&at=20s&lang={language}"), DESKTOP);
-        lab.get("explain-fold").click();
-        lab.get("tab-node").click();
         // The lab is ready before it has reached that time.
         lab.wait_until("a standby has taken over", || lab.master_now().is_some_and(|now| now != "0"));
         let new = lab.master();
-        lab.get(&format!("node-{new}")).click();
+        lab.inspect(&new);
         lab.get("code").click();
         lab.wait_until("the code of the promotion is shown", || lab.get("code").text().contains("Note::BecameMaster"));
         lab.assert_accessible("an explained step");
@@ -28,13 +26,13 @@ fn the_code_of_a_step_is_shown() {
 #[ignore = "slow; ./dev prove runs it"]
 fn a_complete_explanation_is_not_cut_off() {
     let lab = Lab::open("?lang=en", DESKTOP);
-    lab.get("explain-fold").click();
     for (query, ends) in [
         ("worker-crash&at=13s", ["succeed again", "写入恢复"]),
         ("majority-loss&at=25s", ["will not recover", "无法自行恢复"]),
         ("dns-long-ttl&at=19s", ["succeed again", "写入恢复"]),
     ] {
         lab.visit(&format!("?scenario={query}&lang=en"));
+        lab.tab("why");
         in_both(&lab, ends, |end| {
             lab.wait_until("the explanation is complete", || lab.get("explain").text().contains(end));
             let hidden = lab
@@ -49,21 +47,23 @@ fn a_complete_explanation_is_not_cut_off() {
 
 #[test]
 #[ignore = "slow; ./dev prove runs it"]
-fn expanding_the_tab_shows_a_members_state_diagram_and_reasons() {
+fn a_members_tab_has_its_reasons_in_view_and_can_be_enlarged() {
     let lab = Lab::open("?scenario=leader-crash&at=11s&lang=en", DESKTOP);
     lab.wait_until("the start time is reached", || lab.clock() >= 11.0);
-    lab.get("node-1").click();
-    lab.get("tab-node").click();
+    lab.inspect("1");
+    let width = || lab.browser.eval("return document.querySelector('.panel').offsetWidth").as_u64();
     in_both(&lab, [(), ()], |()| {
-        lab.get("tall").click();
-        lab.get("responses").wait_gone();
+        let usual = width();
+        lab.browser.press(&["N"]);
+        lab.wait_until("the panel is wider", || width() > usual);
+        lab.css(".tab .machine").wait();
         let below = "const bottom = (css) => document.querySelector(css).getBoundingClientRect().bottom;
-            return Math.max(bottom('.tab .machine'), bottom('[data-testid=why-not]')) > bottom('.tab')";
+            return bottom('[data-testid=why-not]') > bottom('.tab')";
         assert_eq!(lab.browser.eval(below), false);
         lab.assert_in_view(&["availability"]);
-        lab.assert_accessible("a raised tab");
+        lab.assert_accessible("an enlarged panel");
         lab.browser.press(&["N"]);
-        lab.get("responses").wait();
+        lab.wait_until("the panel has its usual width", || width() == usual);
     });
     lab.close();
 }
@@ -72,20 +72,24 @@ fn expanding_the_tab_shows_a_members_state_diagram_and_reasons() {
 fn terms_are_explained_in_a_condition_the_explanation_and_a_prediction() {
     let lab = Lab::open("?scenario=crash&at=14s&lang=en", DESKTOP);
     lab.wait_until("the start time is reached", || lab.clock() >= 14.0);
-    lab.get("explain-fold").click();
     in_sampled_languages(&lab, ["suspects", "怀疑"], |suspects| {
+        lab.tab("log");
+        lab.wait_until("the log has the event", || lab.get("log").text().contains(suspects));
         lab.browser.eval(&format!(
             "[...document.querySelectorAll('[data-testid=log] > .log button')]
                .findLast(row => row.textContent.includes('{suspects}')).click()"
         ));
-        lab.get("tab-node").click();
+        lab.tab("node");
         lab.get("guard").wait();
         explains(&lab, "guard");
+        lab.tab("why");
+        // The explanation moves down while the answer above it grows.
+        lab.get("why-answer").wait();
+        lab.get("why-simulating").wait_gone();
         explains(&lab, "explain");
-        lab.get("tab-theory").click();
+        lab.show_theory();
         explains(&lab, "theory");
         lab.assert_accessible("terms in a prediction");
-        lab.get("tab-log").click();
     });
     lab.close();
 }

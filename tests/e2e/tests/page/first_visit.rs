@@ -34,6 +34,7 @@ fn killing_the_master_shows_the_outage_and_the_failover() {
     });
     let worst = lab.availability();
     lab.wait_until("the availability recovers", || lab.availability() > worst);
+    lab.tab("log");
     assert!(lab.get("log").text().lines().count() >= 3, "the log lists the events");
     lab.close();
 }
@@ -55,7 +56,7 @@ fn after_a_kill_the_availability_waits_for_the_probe() {
 #[test]
 fn a_long_description_can_be_read_whole_on_every_screen() {
     for size in sample_every(2, [DESKTOP, PHONE]) {
-        let lab = Lab::open("?lang=en", size);
+        let lab = Lab::open_simple("?lang=en", size);
         lab.get("scenario-open").click();
         let words = |text: String| text.split_whitespace().map(str::to_owned).collect::<Vec<_>>();
         lab.get("scenario-search").type_text("no stale reads");

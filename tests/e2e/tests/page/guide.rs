@@ -55,14 +55,15 @@ fn a_term_opens_by_mouse_touch_and_keyboard() {
 fn a_term_in_the_settings_is_explained_above_them_and_changes_nothing() {
     let lab = Lab::open("?lang=en", DESKTOP);
     lab.css(TERM).wait();
-    lab.get("settings-open").click();
-    lab.css("dialog label .term").click();
+    lab.tab("settings");
+    lab.css("[data-testid='settings'] label .term").click();
     lab.get("word").wait();
     lab.assert_in_view(&["word"]);
     lab.assert_accessible("a term above the settings");
     lab.browser.press(&[key::ESCAPE]);
     lab.get("word").wait_gone();
-    lab.get("dialog").wait();
+    lab.get("settings").wait();
+    assert!(!lab.get("undo").is_shown(), "no setting has changed");
     lab.close();
 }
 
@@ -70,7 +71,7 @@ fn a_term_in_the_settings_is_explained_above_them_and_changes_nothing() {
 #[ignore = "slow; ./dev prove runs it"]
 fn the_list_of_terms_is_searched_in_either_language_and_leads_to_a_scenario() {
     let lab = Lab::open("?lang=en", DESKTOP);
-    lab.get("help").click();
+    lab.menu("help");
     lab.get("words-open").click();
     lab.get("words").wait();
     lab.assert_accessible("the list of terms");
@@ -119,7 +120,7 @@ fn a_search_field_has_the_focus_when_it_opens() {
     lab.wait_until("the scenarios can be searched", || has_focus("scenario-search"));
     lab.get("close").click();
     lab.get("dialog").wait_gone();
-    lab.get("help").click();
+    lab.menu("help");
     lab.get("words-open").click();
     lab.wait_until("the glossary, which loads later, can be searched", || has_focus("word-search"));
     lab.close();
@@ -127,7 +128,7 @@ fn a_search_field_has_the_focus_when_it_opens() {
 
 #[test]
 fn on_a_phone_the_questions_are_opened_one_by_one() {
-    let lab = Lab::open("?lang=zh", PHONE);
+    let lab = Lab::open_simple("?lang=zh", PHONE);
     lab.get("scenario-open").click();
     lab.get("all-scenarios").click();
     lab.css("[data-testid='question-3'] summary").click();

@@ -103,8 +103,7 @@ fn the_first_finding_of_eight_files_is_in_view() {
 fn a_configuration_in_the_text_view_is_imported_without_a_draft_and_can_be_undone() {
     let lab = Lab::open_simple("?lang=en", PHONE);
     lab.browser.eval(RECORD);
-    lab.get("menu-open").click();
-    lab.get("text-open").click();
+    lab.menu("text-open");
     lab.get("scenario-text").wait();
     lab.browser.eval(&format!(
         "const field = document.querySelector('#scenario-text'), data = {};
@@ -118,7 +117,7 @@ fn a_configuration_in_the_text_view_is_imported_without_a_draft_and_can_be_undon
     lab.get("close").click();
     assert!(lab.css("#picture").text().contains("pg-north"));
     assert_nothing_is_stored_or_sent(&lab);
-    lab.get("text-close").click();
+    lab.get("panel-close").click();
     lab.get("undo").click();
     lab.wait_until("the previous scenario is back", || !lab.css("#picture").text().contains("pg-north"));
     lab.close();

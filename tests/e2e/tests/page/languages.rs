@@ -23,7 +23,7 @@ pub fn in_sampled_languages<T>(lab: &Lab, [english, chinese]: [T; 2], check: imp
 #[test]
 fn the_language_changes_everywhere_and_is_remembered() {
     let lab = Lab::open("?lang=en", DESKTOP);
-    lab.get("stage").wait();
+    lab.tab("log");
     let language = || lab.css("html").attribute("lang").unwrap_or_default();
     assert!(language().starts_with("en"));
     // The language switch names the other language, so it is left out.

@@ -15,7 +15,7 @@ fn a_projector_shows_everything_without_scrolling() {
         lab.get("incident-card").wait();
         lab.assert_fits_the_width();
         let outside = lab.browser.eval(
-            "const ids = ['stage', 'availability', 'incident-card', 'play', 'clock', 'ribbon', 'undo', 'speed', 'lang', 'theme'];
+            "const ids = ['stage', 'availability', 'incident-card', 'play', 'clock', 'ribbon', 'undo', 'speed', 'lang', 'menu-open'];
              return ids.filter(id => {
                const e = document.querySelector(`[data-testid='${id}']`);
                if (!e) return true;
@@ -33,6 +33,7 @@ fn a_projector_shows_everything_without_scrolling() {
 fn a_zoomed_page_keeps_the_controls_and_the_metrics_visible() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let master = lab.master();
+    lab.pause();
     // 1280 × 720 at a zoom of 125, 150, 175 and 200%, and an embedded frame.
     for (width, height) in [(1024, 576), (853, 480), (731, 411), (640, 360), (800, 450)] {
         for _ in 0..2 {
@@ -45,6 +46,7 @@ fn a_zoomed_page_keeps_the_controls_and_the_metrics_visible() {
         }
     }
     lab.get(&format!("kill-{master}")).click();
+    lab.get("play").click();
     lab.wait_until("a standby is promoted", || lab.master_now().is_some_and(|now| now != master));
     lab.assert_in_view(&["play", "clock", "availability"]);
     lab.close();
@@ -59,6 +61,7 @@ fn a_phone_is_wide_enough() {
         lab.get(&format!("kill-{master}")).click();
         lab.wait_until("a standby is promoted", || lab.master_now().is_some_and(|now| now != master));
         lab.assert_fits_the_width();
+        lab.get("panel-close").click();
         lab.get("scenario-open").click();
         lab.get("picker-import").click();
         lab.get("import-example").click();
@@ -77,7 +80,7 @@ fn the_theme_can_be_switched_and_is_remembered() {
     let lab = Lab::open("?lang=en&theme=light", DESKTOP);
     let background = || lab.browser.eval("return getComputedStyle(document.body).backgroundColor");
     let light = background();
-    lab.get("theme").click();
+    lab.menu("theme");
     lab.wait_until("the page is dark", || background() != light);
     let dark = background();
     lab.visit("");
@@ -86,7 +89,7 @@ fn the_theme_can_be_switched_and_is_remembered() {
 }
 
 /// Whether the top and bottom of an element are visible and not covered.
-fn is_fully_visible(lab: &Lab, id: &str) -> bool {
+pub fn is_fully_visible(lab: &Lab, id: &str) -> bool {
     let code = format!(
         "const one = document.querySelector(\"[data-testid='{id}']\"), r = one.getBoundingClientRect();
          return [r.top + 3, r.bottom - 3].every(y => one.contains(document.elementFromPoint(r.x + r.width / 2, y)))"
@@ -99,13 +102,11 @@ fn is_fully_visible(lab: &Lab, id: &str) -> bool {
 fn a_short_phone_shows_the_kill_button_and_all_of_the_transport_without_scrolling() {
     let lab = Lab::open_simple("?lang=en", Size { width: 375, height: 635 });
     let kill = format!("kill-{}", lab.master());
-    let simple = ["caption", &kill, "availability", "restart", "play", "speed", "ribbon"];
-    let detailed =
-        [&kill, "restart", "restart-new", "play", "speed", "slow-at-faults", "undo", "redo", "clock", "ribbon"];
-    for ids in [&simple[..], &detailed] {
+    let ids = ["caption", &kill, "availability", "restart", "play", "speed", "ribbon"];
+    for panel in ["closed", "open"] {
         in_both(&lab, ["en", "zh"], |language| {
             for id in ids {
-                assert!(is_fully_visible(&lab, id), "{id}, {language}");
+                assert!(is_fully_visible(&lab, id), "{id}, {language}, with the panel {panel}");
             }
         });
         lab.get("lang").click();
@@ -115,7 +116,7 @@ fn a_short_phone_shows_the_kill_button_and_all_of_the_transport_without_scrollin
 }
 
 #[test]
-fn a_phone_shows_the_caption_with_all_machines_and_has_the_whole_legend_under_details() {
+fn a_phone_shows_the_caption_with_all_machines_and_has_the_whole_legend_in_help() {
     let lab = Lab::open_simple("?lang=en&scenario=worker-crash&at=11s", PHONE);
     in_both(&lab, ["is down", "已宕机"], |down| {
         lab.wait_until("the caption names the crash", || lab.get("caption").text().contains(down));
@@ -125,17 +126,20 @@ fn a_phone_shows_the_caption_with_all_machines_and_has_the_whole_legend_under_de
         }
     });
     lab.get("lang").click();
-    lab.get("details").click();
     in_both(&lab, [(), ()], |()| {
+        lab.menu("help");
+        lab.get("symbols").wait();
         let visible = lab.browser.eval(
-            "document.querySelector('.legend').scrollIntoView({ block: 'center' });
-             return [...document.querySelectorAll('.legend li')].filter(item => {
+            "const legend = document.querySelector('[data-testid=symbols]');
+             legend.scrollIntoView({ block: 'center' });
+             return [...legend.children].filter(item => {
                const r = item.getBoundingClientRect(), y = r.y + r.height / 2;
                return [r.left + 2, r.right - 2].every(x => item.contains(document.elementFromPoint(x, y)));
              }).length",
         );
-        assert_eq!(visible, 9, "eight marks and the scale of time, none cut off or covered");
-        lab.browser.eval("scrollTo(0, 0)");
+        assert_eq!(visible, 8, "no symbol is cut off or covered");
+        lab.get("close").click();
+        lab.get("dialog").wait_gone();
     });
     lab.close();
 }
@@ -149,7 +153,7 @@ fn the_panel_has_response_times_tabs_that_stay_and_no_nines_for_a_short_run() {
             "return [...document.querySelectorAll('[data-testid^=tab-]')]
                .map(tab => tab.getBoundingClientRect()).flatMap(r => [r.left, r.top])",
         );
-        serde_json::from_value::<[f64; 8]>(positions).expect("four tabs")
+        serde_json::from_value::<[f64; 10]>(positions).expect("five tabs")
     };
     in_both(&lab, [["write", "read"], ["写", "读"]], |kinds| {
         let part =
@@ -161,9 +165,8 @@ fn the_panel_has_response_times_tabs_that_stay_and_no_nines_for_a_short_run() {
         let [write, read] = [1, 2].map(|nth| number(&part(nth, "b")).expect("a median"));
         assert!(write > read && read > 0.0, "only a write waits for a standby: {write}, {read}");
         let before = tabs();
-        for tab in ["tab-node", "tab-messages", "tab-theory", "tab-log"] {
-            lab.get(tab).click();
-            lab.css(&format!("[data-testid='{tab}'][aria-pressed='true']")).wait();
+        for tab in ["why", "log", "node", "settings", "metrics"] {
+            lab.tab(tab);
             let after = tabs();
             assert!(before.iter().zip(after).all(|(old, new)| (old - new).abs() < 1.0), "{tab}: {before:?}, {after:?}");
         }

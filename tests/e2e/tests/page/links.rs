@@ -140,8 +140,8 @@ fn the_address_holds_the_snapshot_again_after_leaving_the_calculator() {
 fn an_address_can_be_written_by_hand() {
     let lab = Lab::open("?scenario=split-brain&at=12+s&seed=7&lang=zh", DESKTOP);
     lab.wait_until("the requested time is reached", || (lab.clock() - 12.0).abs() < 0.001);
-    let end = lab.browser.eval("return document.querySelector('.transport .end').textContent");
-    assert!(end.as_str().is_some_and(|end| end.contains('7')), "{end}");
+    lab.tab("settings");
+    assert_eq!(number(&lab.get("seed").text()), Some(7.0));
     lab.close();
 }
 

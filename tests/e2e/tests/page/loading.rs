@@ -58,7 +58,7 @@ fn assert_no_errors(lab: &Lab) {
     assert!(errors.len() <= 1 && errors.iter().all(|error| error.contains("inline script")), "{errors:?}");
 }
 
-/// Returns the playhead's time in seconds. A phone hides the clock, so `Lab::clock` can't read it there.
+/// Returns the playhead's time in seconds. Unlike `Lab::clock`, it doesn't wait for the lab to start.
 fn clock(lab: &Lab) -> f64 {
     let text = lab.browser.eval("return document.querySelector('[data-testid=clock]')?.textContent ?? '0'");
     text.as_str().unwrap().split(':').fold(0.0, |sum, part| 60.0 * sum + number(part).unwrap())
@@ -214,7 +214,7 @@ fn modules_load_after_a_failed_request_and_with_any_content_type() {
          };",
     );
     lab.visit("?lang=en");
-    lab.get("log").wait();
+    lab.get("metrics").wait();
     assert!(lab.browser.eval("return failed.size").as_u64() >= Some(3));
 }
 
@@ -243,7 +243,7 @@ fn after_a_panic_the_seed_is_shown_and_a_restart_leads_to_just_before_it() {
     let text = lab.css(".failure").text();
     assert!(text.contains("Seed") && text.contains("saved"), "{text}");
     lab.css(".failure .primary").click();
-    lab.wait_until("the page is back", || lab.browser.find("html[data-ready='1'] [data-testid='undo']").is_some());
+    lab.wait_until("the page is back", || lab.browser.find("html[data-ready='1'] [data-testid='play']").is_some());
     lab.wait_until("the kill has been replayed", || {
         lab.machines(&format!("[data-testid='node-{master}'][data-state='down']")).len() == 1
     });

@@ -5,6 +5,7 @@ use ha_lab_e2e::{DESKTOP, Lab};
 #[test]
 fn a_link_is_cut_and_restored() {
     let lab = Lab::open("?lang=en", DESKTOP);
+    lab.browser.press(&["c"]);
     let link = lab.css("[data-testid^='link-']");
     let id = link.attribute("data-testid").expect("a link");
     let link = lab.get(&id);

@@ -348,7 +348,7 @@ fn one_file_on_a_disk_is_the_whole_lab() {
         "const real = Worker; window.workers = 0; window.Worker = function (...all) { workers++; return new real(...all) }",
     );
     kill_the_master(&lab);
-    lab.css(".term").wait(); // The glossary is embedded in the file.
+    lab.css(".tiles .term").wait(); // The glossary is embedded in the file.
     lab.pause();
     let (before, address) = (lab.clock(), lab.browser.url());
     assert!(address.starts_with("file://") && address.contains(".html?details=1&lang=en#m="), "{address}");

@@ -11,13 +11,11 @@ fn open(lab: &Lab, preset: &str) {
 
 #[test]
 fn a_pool_warns_before_it_breaks_and_a_node_can_be_drained() {
-    let lab = Lab::open("?lang=en", DESKTOP);
+    let lab = Lab::open_simple("?lang=en", DESKTOP);
     open(&lab, "overload-cascade");
-    lab.wait_until("the overload warning is shown", || lab.get("pressure").is_shown());
+    lab.wait_until("the pool is close to overload", || lab.browser.find("[data-testid='pressure']").is_some());
     assert!(lab.get("node-6").text().contains("if one fails"), "{}", lab.get("node-6").text());
-    lab.get("details").click();
-    lab.css("[data-testid='node-1'] .name").click();
-    lab.get("drain-1").click();
+    lab.machine_menu("1", "drain-1");
     lab.wait_until("the node is draining", || {
         lab.get("node-1").attribute("data-standing").as_deref() == Some("draining")
     });
@@ -36,7 +34,7 @@ fn a_pool_warns_before_it_breaks_and_a_node_can_be_drained() {
 
 #[test]
 fn a_pool_fits_a_phone_in_chinese() {
-    let lab = Lab::open("?lang=zh", PHONE);
+    let lab = Lab::open_simple("?lang=zh", PHONE);
     open(&lab, "pool-crash");
     lab.wait_until("the load is known", || lab.get("node-5").text().contains("利用率"));
     lab.assert_fits_the_width();

@@ -84,12 +84,14 @@ fn new_seeds_differ_after_days_and_with_a_coarse_clock() {
          performance.now = () => 30 * 86_400_000 + Math.floor(now() / 100) * 100;",
     );
     lab.visit("?lang=en");
+    lab.tab("settings");
+    lab.get("seed").wait();
     let seeds = lab.browser.eval_async(
         "const seeds = new Set();
          while (seeds.size < 12 && performance.now() < 30 * 86_400_000 + 60_000) {
            document.querySelector(\"[data-testid='restart-new']\").click();
            await new Promise(next => setTimeout(next, 150));
-           seeds.add(document.querySelector('.transport .end').textContent.match(/\\d+/)[0]);
+           seeds.add(document.querySelector('[data-testid=seed]').textContent.match(/\\d+/)[0]);
          }
          return seeds.size;",
     );

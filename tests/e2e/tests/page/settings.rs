@@ -1,9 +1,13 @@
-//! The settings dialog.
+//! The Settings tab, whose changes apply at once.
 
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 
-/// Types into a field of the settings.
+/// The ID of the field for the number of standbys, in the section "System".
+pub const STANDBYS: &str = "-system-master_standby-standbys";
+
+/// Types into a field of the settings, and applies it.
 pub fn set(lab: &Lab, field: &str, value: &str) {
+    lab.wait_until(&format!("{field} is there"), || lab.browser.find(&format!("[id='{field}']")).is_some());
     lab.browser.eval(&format!(
         "const field = document.getElementById('{field}');
          field.value = '{value}';
@@ -11,19 +15,17 @@ pub fn set(lab: &Lab, field: &str, value: &str) {
     ));
 }
 
-fn is_disabled(lab: &Lab, test: &str) -> bool {
-    lab.get(test).attribute("disabled").is_some()
+pub fn wait_for_standbys(lab: &Lab, count: usize) {
+    lab.wait_until(&format!("there are {count} standbys"), || lab.machines("[data-role='standby']").len() == count);
 }
 
 #[test]
 fn a_changed_option_starts_a_new_run_with_it() {
     let lab = Lab::open("?lang=en", DESKTOP);
     assert_eq!(lab.machines("[data-role='standby']").len(), 2);
-    lab.get("settings-open").click();
-    lab.get("apply").wait();
-    set(&lab, "-system-master_standby-standbys", "4");
-    lab.get("apply").click();
-    lab.wait_until("there are four standbys", || lab.machines("[data-role='standby']").len() == 4);
+    lab.settings("System");
+    set(&lab, STANDBYS, "4");
+    wait_for_standbys(&lab, 4);
     lab.close();
 }
 
@@ -35,45 +37,44 @@ fn applied_settings_keep_manual_actions_and_list_the_dropped_ones() {
     let is_down = |node: &str| lab.machines(&format!("[data-testid='node-{node}'][data-state='down']")).len() == 1;
     lab.get(&format!("kill-{master}")).click();
     lab.wait_until("the master is down", || is_down(&master));
-    let apply = |standbys: &str| {
-        lab.get("settings-open").click();
-        lab.get("apply").wait();
-        set(&lab, "-system-master_standby-standbys", standbys);
-        lab.get("apply").click();
-        lab.get("dialog").wait_gone();
+    let wait_for_notice = |words: &[&str]| {
+        lab.wait_until(&format!("the notice says {words:?}"), || {
+            let notice = lab.browser.eval("return document.querySelector('.notice')?.textContent ?? ''").to_string();
+            words.iter().all(|word| notice.contains(word))
+        });
     };
-    apply("3");
-    assert!(lab.css(".notice").text().contains("replayed"));
+    lab.settings("System");
+    set(&lab, STANDBYS, "3");
+    wait_for_notice(&["Replaying the same fault"]);
     lab.wait_until("the master is killed again at its time", || is_down(&master));
 
     lab.get(&format!("kill-{other}")).click();
     lab.wait_until("another one is down", || is_down(&other));
-    apply("1");
-    let message = lab.css(".notice").text();
-    assert!(message.contains("Removed") && message.contains("Crash"), "{message}");
+    set(&lab, STANDBYS, "1");
+    wait_for_notice(&["Removed", "Crash"]);
     lab.close();
 }
 
 #[test]
 fn an_invalid_value_is_reported_at_its_field_and_not_applied() {
     let lab = Lab::open("?lang=en", DESKTOP);
-    lab.get("settings-open").click();
-    lab.get("apply").wait();
+    lab.settings("System");
     for invalid in ["9", "-1", "1.5", "many", ""] {
-        set(&lab, "-system-master_standby-standbys", invalid);
-        lab.wait_until("Apply is disabled", || is_disabled(&lab, "apply"));
-        let message = lab.css("#-system-master_standby-standbys-wrong").text();
+        set(&lab, STANDBYS, invalid);
+        let message = lab.css(&format!("#{STANDBYS}-wrong")).wait().text();
         assert!(!message.is_empty(), "'{invalid}' is invalid, but no error is shown");
+        assert_eq!(lab.machines("[data-role='standby']").len(), 2);
+        lab.get("settings-revert").click();
+        lab.get("settings-revert").wait_gone();
     }
-    set(&lab, "-system-master_standby-standbys", "1");
-    lab.wait_until("Apply is enabled", || !is_disabled(&lab, "apply"));
-    lab.get("close").click();
-    assert_eq!(lab.machines("[data-role='standby']").len(), 2);
+    set(&lab, STANDBYS, "1");
+    wait_for_standbys(&lab, 1);
     lab.close();
 }
 
 /// Chooses the option of this name.
 fn choose(lab: &Lab, field: &str, name: &str) {
+    lab.css(&format!("#{field}")).wait();
     lab.browser.eval(&format!(
         "const field = document.getElementById('{field}');
          field.selectedIndex = [...field.options].findIndex(option => option.text === '{name}');
@@ -84,9 +85,9 @@ fn choose(lab: &Lab, field: &str, name: &str) {
 #[test]
 fn a_fault_added_to_the_schedule_happens() {
     let lab = Lab::open("?lang=en", DESKTOP);
-    lab.get("settings-open").click();
-    lab.get("apply").wait();
-    lab.get("page-Scheduled faults").click();
+    // The entry applies before it is complete, and must not happen then.
+    lab.pause();
+    lab.settings("Scheduled faults");
     lab.get("add/faults/scheduled").click();
     let entry = lab.get("entry/faults/scheduled/0");
     lab.wait_until("the new entry is open", || entry.attribute("aria-expanded").as_deref() == Some("true"));
@@ -97,12 +98,14 @@ fn a_fault_added_to_the_schedule_happens() {
     choose(&lab, "-faults-scheduled-0-do", "Crash the machine");
     choose(&lab, "-faults-scheduled-0-do-machine_crash-on", "Node C");
     set(&lab, "-faults-scheduled-0-at_us", "soon");
-    lab.wait_until("Apply is disabled", || is_disabled(&lab, "apply"));
+    lab.get("settings-revert").wait();
     assert!(lab.css("#-faults-scheduled-0-at_us-wrong").text().contains("a number from 0 to"));
     set(&lab, "-faults-scheduled-0-at_us", "2");
-    lab.wait_until("Apply is enabled", || !is_disabled(&lab, "apply"));
+    lab.get("settings-revert").wait_gone();
     assert!(entry.text().contains("Crash the machine: Node C"), "{}", entry.text());
-    lab.get("apply").click();
+    if !lab.is_playing() {
+        lab.get("play").click();
+    }
     lab.wait_until("the machine crashed by itself", || lab.machines("[data-state='down']").len() == 1);
     assert!(lab.clock() >= 2.0);
     lab.close();
@@ -111,9 +114,7 @@ fn a_fault_added_to_the_schedule_happens() {
 #[test]
 fn a_zone_is_added_and_removed() {
     let lab = Lab::open("?lang=zh", PHONE);
-    lab.get("settings-open").click();
-    lab.get("apply").wait();
-    lab.get("page-Machines and network").click();
+    lab.settings("Machines and network");
     lab.get("add/network/zones").click();
     lab.css("#-network-zones-0 button").wait().click();
     lab.wait_until("the machine is in the zone", || {
@@ -134,9 +135,7 @@ fn a_zone_is_added_and_removed() {
 #[test]
 fn a_preset_replaces_the_settings() {
     let lab = Lab::open("?lang=zh", DESKTOP);
-    lab.get("settings-open").click();
-    lab.get("apply").wait();
-    lab.get("page-Real systems").click();
+    lab.settings("Real systems");
     lab.get("timing-redis-sentinel").wait();
     lab.css("[data-testid='timing-redis-sentinel'] button").click();
     lab.wait_until("the preset is marked as in use", || {
@@ -145,27 +144,26 @@ fn a_preset_replaces_the_settings() {
     let replaced = lab.get("timing-replaced").text();
     assert!(replaced.contains("被替换的设置") && replaced.contains("replication.mode"), "{replaced}");
     lab.assert_accessible("timings of real systems");
-    lab.get("apply").click();
-    lab.wait_until("the page says that these are real times", || lab.css(".legend .eye").text().contains("真实系统"));
+    lab.choose("settings-section", 0);
+    lab.wait_until("the page says that these are real times", || lab.get("timing-note").text().contains("真实系统"));
     lab.close();
 }
 
 #[test]
 fn a_product_shows_its_settings_under_its_own_names() {
     let lab = Lab::open("?lang=en", PHONE);
-    lab.get("settings-open").click();
-    lab.get("product").wait();
+    lab.settings("System");
     set(&lab, "product", "Patroni");
     lab.css("#product-ttl").wait();
     set(&lab, "product-ttl", "5");
     lab.wait_until("the value is rejected", || lab.get("product").text().contains("ttl must be from 20s"));
-    assert!(is_disabled(&lab, "apply"));
+    lab.get("settings-revert").wait();
     lab.assert_accessible("a product's settings");
     set(&lab, "product-ttl", "1min");
-    lab.wait_until("the draft is valid", || !is_disabled(&lab, "apply"));
-    lab.get("apply").click();
-    lab.get("product").wait_gone();
-    lab.get("settings-open").click();
+    lab.get("settings-revert").wait_gone();
+    // After a reload, the form has the run's value instead of the typed text.
+    lab.visit("?lang=en");
+    lab.settings("System");
     lab.css("#product-ttl").wait();
     assert_eq!(lab.browser.eval("return document.getElementById('product-ttl').value"), "60");
     lab.close();

@@ -112,21 +112,14 @@ fn the_browser_prints_the_system_instead_of_the_controls() {
 #[test]
 fn machines_can_be_named() {
     let lab = Lab::open("?lang=en", DESKTOP);
-    lab.get("settings-open").click();
-    lab.get("apply").wait();
-    lab.get("page-Machines and network").click();
+    lab.settings("Machines and network");
     lab.get("add/machines/names").click();
-    let name = lab.css("#-machines-names-0-name");
-    name.wait();
-    let typed = "const field = document.getElementById('-machines-names-0-name'); field.value = '<b>db</b>'; \
-                 field.dispatchEvent(new Event('input', { bubbles: true }))";
-    lab.browser.eval(typed);
-    lab.wait_until("the draft has the name", || lab.get("entry/machines/names/0").text().contains("<b>db</b>"));
-    lab.get("apply").click();
-    lab.get("dialog").wait_gone();
+    crate::settings::set(&lab, "-machines-names-0-name", "<b>db</b>");
+    lab.wait_until("the entry has the name", || lab.get("entry/machines/names/0").text().contains("<b>db</b>"));
     let master = lab.master();
     lab.wait_until("the stage shows the name", || lab.get(&format!("node-{master}")).text().contains("<b>db</b>"));
     lab.get(&format!("kill-{master}")).click();
+    lab.tab("log");
     lab.wait_until("the log shows the name", || lab.get("log").text().contains("<b>db</b>"));
     lab.shot("named");
     lab.close();

@@ -11,8 +11,7 @@ use crate::languages::in_both;
 fn fail_over(language: &str) -> Lab {
     let lab = Lab::open(&format!("?lang={language}"), DESKTOP);
     let master = lab.master();
-    lab.get("show-diagram").click();
-    lab.get("spacetime").wait();
+    lab.show_diagram();
     lab.get(&format!("lane-{master}")).click();
     lab.browser.press(&["k"]);
     lab
@@ -79,7 +78,7 @@ pub fn place_in_diagram(lab: &Lab, lanes: [&str; 2], words: &str) -> (f64, f64) 
 fn after_failover() -> Lab {
     let lab = Lab::open("?lang=en&scenario=crash&at=20s", DESKTOP);
     lab.wait_until("the start time is reached", || lab.clock() >= 20.0);
-    lab.get("show-diagram").click();
+    lab.show_diagram();
     lab.wait_until("messages are visible", || shown(&lab) > 0);
     lab
 }
@@ -196,7 +195,7 @@ fn the_diagram_zooms_with_buttons_and_keys_and_leaves_the_wheel_to_the_page() {
 fn a_phone_shows_the_diagram() {
     let lab = Lab::open("?lang=zh", PHONE);
     lab.master();
-    lab.get("show-diagram").click();
+    lab.show_diagram();
     lab.wait_until("messages are visible", || shown(&lab) > 0);
     lab.pause();
     lab.assert_fits_the_width();
@@ -209,7 +208,7 @@ fn a_phone_shows_the_diagram() {
 fn the_diagram_opens_on_an_outage_that_has_left_the_buffer() {
     let lab = Lab::open("?lang=en&scenario=crash&at=120s", DESKTOP);
     lab.wait_until("the start time is reached", || lab.clock() >= 120.0);
-    lab.get("show-diagram").click();
+    lab.show_diagram();
     lab.wait_until("the failover is shown", || shown(&lab) > 5 && visible_range(&lab)[1] < 20e6);
     assert!(lab.clock() >= 120.0 && !lab.get("st-bring-back").is_shown());
     lab.close();

@@ -1,4 +1,4 @@
-//! The status and the timeline's chart in the simple view.
+//! The status and the timeline's chart in the footer.
 
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 

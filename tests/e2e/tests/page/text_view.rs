@@ -11,8 +11,7 @@ fn text(lab: &Lab) -> String {
 #[test]
 fn the_text_and_the_stage_follow_each_other() {
     let lab = Lab::open_simple("?lang=en", DESKTOP);
-    lab.get("menu-open").click();
-    lab.get("text-open").click();
+    lab.menu("text-open");
     lab.get("scenario-text").type_text("names: {B: db2} # mine\nuntil: 90");
     lab.wait_until("the mistake is shown", || lab.get("text-status").text().contains("Line 7: 90 needs a unit"));
     lab.assert_accessible("the text view with a mistake");
@@ -55,8 +54,7 @@ fn assert_no_password_is_stored(lab: &Lab) {
 #[test]
 fn a_pasted_compose_file_is_not_stored() {
     let lab = Lab::open_simple("?lang=en", DESKTOP);
-    lab.get("menu-open").click();
-    lab.get("text-open").click();
+    lab.menu("text-open");
     lab.get("scenario-text").wait();
     lab.browser.eval(&format!(
         "const field = document.querySelector('#scenario-text'), data = {};

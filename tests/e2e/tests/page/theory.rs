@@ -21,6 +21,7 @@ fn invalid_input_leaves_the_last_result() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let master = lab.master();
     lab.get(&format!("kill-{master}")).click();
+    lab.show_theory();
     lab.get("once-every").wait();
     let is_over = "return document.querySelector(\"[data-testid='incident-card'].open\") === null";
     lab.wait_until("the outage has ended", || lab.browser.eval(is_over) == true);

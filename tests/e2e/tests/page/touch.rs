@@ -1,22 +1,24 @@
 //! Touch and stylus input. Nothing may need hovering or a keyboard.
 
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
+use serde_json::json;
 
 #[test]
 fn a_finger_kills_selects_travels_in_time_and_opens_dialogs() {
-    let lab = Lab::open("?lang=en", PHONE);
+    let lab = Lab::open_simple("?lang=en", PHONE);
     let master = lab.master();
     lab.get(&format!("kill-{master}")).touch(0);
     lab.wait_until("another machine is master", || lab.master_now().is_some_and(|now| now != master));
     lab.get("play").touch(0);
     lab.wait_until("the lab is paused", || !lab.is_playing());
     let standby = lab.machines("[data-role='standby'][data-state='up']").pop().expect("a standby");
-    let name = lab.css(&format!("[data-testid='node-{standby}'] .name"));
-    name.touch(0);
-    lab.wait_until("the standby is selected", || name.attribute("aria-pressed").as_deref() == Some("true"));
+    lab.css(&format!("#name-{standby}")).touch(0);
+    lab.get("menu-inspect").wait().touch(0);
+    lab.css(&format!("[data-testid='node-{standby}'].selected")).wait();
     lab.get("ribbon").slide(0.9, 0.02);
     lab.wait_until("the playhead has moved back", || lab.clock() < 3.0);
-    lab.get("help").touch(0);
+    lab.get("menu-open").touch(0);
+    lab.get("help").wait().touch(0);
     lab.css("dialog[open]").wait();
     lab.get("close").touch(0);
     lab.css("dialog[open]").wait_gone();
@@ -25,10 +27,23 @@ fn a_finger_kills_selects_travels_in_time_and_opens_dialogs() {
 
 #[test]
 fn a_touch_cuts_a_link_and_a_long_one_selects_no_text() {
-    let lab = Lab::open("?lang=en", DESKTOP);
-    let id = lab.css("[data-testid^='link-']").attribute("data-testid").expect("a link");
-    let link = lab.get(&id);
-    link.touch(0);
+    // At the start, no message is on a link, where it would take the touch.
+    let lab = Lab::open("?lang=en&at=0s", DESKTOP);
+    lab.pause();
+    let middle = lab.browser.eval(
+        "return [...document.querySelectorAll('.picture .hit')].map(path => {
+           const { x, y } = path.getPointAtLength(path.getTotalLength() / 2).matrixTransform(path.getScreenCTM());
+           return { x: Math.round(x), y: Math.round(y), id: path.parentElement.dataset.testid };
+         }).find(({ x, y, id }) => document.elementFromPoint(x, y).parentElement.dataset.testid === id)",
+    );
+    let link = lab.get(middle["id"].as_str().expect("a link"));
+    let tap = [
+        json!({"type": "pointerMove", "duration": 0, "origin": "viewport", "x": middle["x"], "y": middle["y"]}),
+        json!({"type": "pointerDown", "button": 0}),
+        json!({"type": "pointerUp", "button": 0}),
+    ];
+    let finger = json!({"type": "pointer", "id": "touch", "parameters": {"pointerType": "touch"}, "actions": tap});
+    lab.browser.command("POST", "/actions", &json!({ "actions": [finger] })).expect("the finger taps");
     lab.wait_until("the link is cut", || link.attribute("data-state").as_deref() == Some("cut"));
     let master = lab.machines("[data-role]").pop().expect("a machine");
     lab.css(&format!("[data-testid='node-{master}'] span")).touch(1_200);

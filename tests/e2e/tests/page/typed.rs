@@ -19,20 +19,17 @@ fn value(lab: &Lab, css: &str) -> String {
     value.as_str().unwrap_or_default().to_owned()
 }
 
-/// The lab keeps running behind the settings, and renders the page repeatedly.
+/// The lab keeps running beside the text, and renders the page repeatedly.
 #[test]
 fn a_typed_scenario_survives_rendering_and_is_applied() {
     let lab = Lab::open("?lang=en", DESKTOP);
-    lab.get("settings-open").click();
-    lab.get("apply").wait();
-    lab.get("page-JSON").click();
-    for text in ["{ \"version\": 1,", "{ \"version\": 1,\n\n  \"system\": {\"master_standby\": {\"standbys\": 4}} }"] {
-        put(&lab, "textarea", text);
+    lab.menu("text-open");
+    for text in ["database: {nodes:", "database:\n\n  nodes:   5"] {
+        put(&lab, "#scenario-text", text);
         let before = lab.clock();
         lab.wait_until("the clock has advanced", || lab.clock() > before + 1.0);
-        assert_eq!(value(&lab, "textarea"), text);
+        assert_eq!(value(&lab, "#scenario-text"), text);
     }
-    lab.get("apply").click();
     lab.wait_until("there are four standbys", || lab.machines("[data-role='standby']").len() == 4);
     lab.close();
 }

@@ -30,13 +30,14 @@ fn the_whole_page_uses_patronis_words() {
     let english = (["primary", "replica", "dcs", "leader lock"], ["master", "standby", "manager", "lease"]);
     let chinese = (["主库", "从库", "dcs", "领导者锁"], ["主节点", "备节点", "管理器", "租约"]);
     in_both(&lab, [english, chinese], |(words, terms)| {
-        for tab in ["tab-node", "tab-theory", "tab-log"] {
-            lab.get(tab).click();
-            lab.css(&format!("[data-testid='{tab}'][aria-pressed='true']")).wait();
-            let text = whole_text(&lab);
-            assert_eq!(terms.iter().find(|term| text.contains(**term)), None, "{text}");
-        }
-        let text = whole_text(&lab);
+        lab.show_theory();
+        let text = ["metrics", "node", "log"]
+            .map(|tab| {
+                lab.tab(tab);
+                whole_text(&lab)
+            })
+            .join(" ");
+        assert_eq!(terms.iter().find(|term| text.contains(**term)), None, "{text}");
         assert!(words.iter().all(|word| text.contains(word)), "{text}");
         assert!(lab.get("scenario-open").text().contains(OWN[0]) && lab.get("stage").text().contains(OWN[1]));
     });

@@ -5,8 +5,7 @@ use ha_lab_e2e::{Lab, PHONE};
 #[test]
 fn the_only_proxy_is_marked_and_its_row_opens_as_a_run() {
     let lab = Lab::open_simple("?lang=en&scenario=crash", PHONE);
-    lab.get("menu-open").click();
-    lab.get("weak-spots").click();
+    lab.menu("weak-spots");
     lab.css("[data-testid='weak-spots-state'][data-state='done']").wait();
     assert_eq!(lab.get("weak-spots-summary").text(), "1 single point of failure: P1.");
     lab.assert_fits_the_width();

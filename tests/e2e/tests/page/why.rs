@@ -24,6 +24,7 @@ fn a_promotion_is_highlighted_in_every_view_and_leads_back_to_the_crash() {
         let lab = Lab::open(&format!("?lang={lang}&scenario=crash&at=30s"), DESKTOP);
         lab.wait_until("the start time is reached", || lab.clock() >= 30.0);
         let new = lab.master();
+        lab.tab("log");
         lab.browser.press(&[key::TAB]);
         lab.css("[data-testid='log'] .rise button").type_text(key::ENTER);
         lab.css("[data-testid='why']:focus").wait();
@@ -31,9 +32,9 @@ fn a_promotion_is_highlighted_in_every_view_and_leads_back_to_the_crash() {
         assert!(lab.clock() < 30.0, "the playhead goes to the event");
         lab.css(&format!("[data-testid='chosen'] .here[data-machine='{new}']")).wait();
         lab.css(".ribbon .link.chosen").wait();
-        lab.get("tab-node").click();
+        lab.tab("node");
         lab.css("[data-testid='last-step'].chosen").wait();
-        lab.get("tab-log").click();
+        lab.tab("log");
 
         lab.get("why").click();
         lab.wait_until("the silence is named", || lab.get("because").text().contains(silence));
@@ -58,7 +59,7 @@ fn an_event_goes_from_the_log_to_the_diagram_and_back() {
     let lab = Lab::open("?lang=en&scenario=crash&at=20s", DESKTOP);
     lab.wait_until("the start time is reached", || lab.clock() >= 20.0);
     let new = lab.master();
-    lab.get("show-diagram").click();
+    lab.show_diagram();
     let letters = |css: &str| lab.css(css).text().replace(|letter: char| !letter.is_alphanumeric(), "");
     let in_log = || letters("[data-testid='log'] > .log [aria-current]");
     let agree = || letters("[data-testid='st-said']") == in_log();
@@ -97,7 +98,7 @@ fn why_names_the_phase_and_the_setting_of_an_outage_without_moving_the_playhead(
     let answer = lab.get("why-answer").text().replace('\u{a0}', " ");
     assert!(["killed A", "redirecting clients", "DNS TTL: 15 s"].iter().all(|part| answer.contains(part)), "{answer}");
     let is_beside =
-        "const [stage, panel] = ['stage', 'dialog'].map(id => document.getElementById(id).getBoundingClientRect());
+        "const [stage, panel] = ['#stage', '.panel'].map(css => document.querySelector(css).getBoundingClientRect());
         return stage.right <= panel.left";
     assert!(lab.browser.eval(is_beside) == true && lab.get("why-mark-0").is_shown());
     lab.get("why-chain").click();
@@ -134,7 +135,6 @@ fn a_button_beside_the_answer_works_at_the_first_click() {
          return [x + width / 2, y + height / 2]",
     );
     lab.browser.click_at(centre[0].as_f64().unwrap(), centre[1].as_f64().unwrap());
-    lab.get("dialog").wait_gone();
     lab.css(".node button.go").wait_gone();
     lab.close();
 }

@@ -1,18 +1,33 @@
-//! The simple view: its size, the caption, the menus, and the way to Details.
+//! The page without the side panel: its size, the caption, the menus, and the way to Details.
 
 use ha_lab_browser::key;
-use ha_lab_e2e::{DESKTOP, Lab, PHONE, Size};
+use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 use ha_lab_test_support::sampling::sample_every;
 
-const LAPTOP: Size = Size { width: 1366, height: 768 };
+use crate::lesson_layout::LAPTOP;
 
-fn count_controls_and_words(lab: &Lab) -> [u32; 2] {
+/// Returns the names of the controls in view that match a selector, sorted.
+pub fn controls(lab: &Lab, filter: &str) -> Vec<String> {
     lab.get("availability").wait();
+    let names = lab.browser.eval(&format!(
+        "const isInView = (control) => {{
+           const box = control.getBoundingClientRect(), tab = control.closest('.tab')?.getBoundingClientRect();
+           return box.width > 1 && box.height > 1 && box.bottom > (tab?.top ?? 0) && box.top < (tab?.bottom ?? innerHeight);
+         }};
+         return [...document.querySelectorAll('a[href], button, select, input, summary, [role=button], [role=slider]')]
+           .filter(control => control.matches({filter:?}) && isInView(control))
+           .map(control => control.dataset.testid || control.id || control.ariaLabel || control.textContent).sort()"
+));
+    serde_json::from_value(names).expect("names")
+}
+
+/// Counts the controls and the words. A run that opens paused has step buttons, which are left out.
+fn count_controls_and_words(lab: &Lab) -> [usize; 2] {
+    let controls = controls(lab, if lab.is_playing() { "*" } else { ":not(.steppers *)" }).len();
     // A busy machine would add a note about its speed.
     lab.pause();
-    let counts = lab.browser.eval(
+    let words = lab.browser.eval(
         "const inView = (box) => box.width > 1 && box.height > 1 && box.bottom > 0 && box.top < innerHeight;
-         const controls = [...document.querySelectorAll('a[href], button, select, input, summary, [role=button], [role=slider]')];
          let words = 0;
          for (const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT); texts.nextNode();) {
            const element = texts.currentNode.parentElement, select = element.closest('select');
@@ -21,9 +36,9 @@ fn count_controls_and_words(lab: &Lab) -> [u32; 2] {
              words += texts.currentNode.data.split(/\\s+/).filter(word => /[\\p{L}\\d]/u.test(word)).length;
            }
          }
-         return [controls.filter(one => inView(one.getBoundingClientRect())).length, words]",
+         return words",
     );
-    let [controls, words] = serde_json::from_value::<[u32; 2]>(counts).expect("two numbers");
+    let words = serde_json::from_value(words).expect("a number");
     println!("{controls} controls, {words} words");
     [controls, words]
 }
@@ -45,7 +60,7 @@ fn the_first_screen_has_few_controls_and_few_words() {
     let [controls, words] = count_controls_and_words(&lab);
     assert!((15..=25).contains(&controls) && (50..=100).contains(&words), "{controls} controls, {words} words");
     assert!(lab.get("tagline").text().starts_with("High availability"));
-    lab.assert_accessible("the simple view");
+    lab.assert_accessible("the first screen");
     lab.close();
 }
 
@@ -71,13 +86,13 @@ fn the_caption_follows_a_failover_and_requests_fail_where_they_end() {
 #[test]
 fn details_is_one_click_away_and_is_remembered() {
     let lab = Lab::open_simple("?lang=en", DESKTOP);
-    assert!(!lab.get("log").is_shown());
+    assert!(!lab.get("metrics").is_shown());
     lab.get("details").click();
-    lab.get("log").wait();
+    lab.get("metrics").wait();
     lab.visit("?lang=en");
-    lab.get("log").wait();
+    lab.get("metrics").wait();
     lab.get("details").click();
-    lab.get("log").wait_gone();
+    lab.get("metrics").wait_gone();
     lab.close();
 }
 
@@ -92,13 +107,10 @@ fn a_machines_menu_works_with_the_keyboard_and_leads_to_its_state() {
     lab.browser.press(&[key::ESCAPE]);
     lab.wait_until("the focus returns", || focused() == "name-1");
 
-    lab.css("#name-1").click();
-    lab.get("freeze-1").click();
+    lab.machine_menu("1", "freeze-1");
     lab.css("[data-testid='node-1'][data-state='frozen']").wait();
     lab.get("menu").wait_gone();
-    lab.css("#name-1").click();
-    lab.get("menu-inspect").click();
-    lab.css("[data-testid='tab-node'][aria-pressed='true']").wait();
+    lab.inspect("1");
     lab.close();
 }
 
@@ -113,7 +125,7 @@ fn names_of_sixteen_characters_are_never_cut_off() {
     lab.wait_until("the names are shown", || lab.get("node-0").text().contains("postgresql-node0"));
     for size in [DESKTOP, PHONE] {
         lab.browser.resize(size.width, size.height);
-        for _ in ["simple", "details"] {
+        for _ in ["closed", "open"] {
             lab.wait_until("every name is inside its card", || {
                 lab.browser.eval(
                     "return [...document.querySelectorAll('.card')].every(card => {
