@@ -37,6 +37,7 @@ mod machines;
 mod manual;
 mod offline;
 mod own_systems;
+mod panel;
 mod partition;
 mod pool;
 mod prediction_questions;
