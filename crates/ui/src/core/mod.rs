@@ -24,6 +24,7 @@ mod replace;
 pub mod request;
 mod reword;
 mod snapshot;
+mod step;
 #[cfg(test)]
 mod tests;
 mod twin;

@@ -1,9 +1,6 @@
 //! The notice: a short message at the edge of the stage.
 
-use ha_lab_sim::{Event, Retention};
-use ha_lab_systems::ha::Ha;
 use ha_lab_systems::measure::Violation;
-use ha_lab_view::stage::card::node::is_probe_message;
 
 use super::{Effect, Lab};
 use crate::browser;
@@ -55,26 +52,6 @@ impl Lab {
     pub fn dismiss(&mut self) {
         self.notices.text = None;
         self.hint = false;
-    }
-
-    /// Says what has happened at the playhead, after a step.
-    pub(super) fn report_step(&mut self) {
-        const MAX_EVENTS: usize = 2;
-        let is_told = |event: &Event<Ha>| match *event {
-            Event::Sent { from, to, brief, .. } | Event::Arrived { from, to, brief, .. } => {
-                !brief.canary && !is_probe_message(self.player.world(), from, to, &brief)
-            }
-            Event::Lost { .. } => true,
-            _ => event.tier() == Retention::Story,
-        };
-        let now = self.player.wire().rev().take_while(|record| record.at == self.player.now());
-        let told: Vec<_> = now.filter(|record| is_told(&record.event)).collect();
-        let texts =
-            told.iter().rev().take(MAX_EVENTS).map(|record| ha_lab_text::event(self.lang, &record.event, &self.names));
-        match texts.collect::<Vec<_>>().join(" ") {
-            text if !text.is_empty() => self.notify(text),
-            _ => self.notices.text = None,
-        }
     }
 
     /// Hides the first visit's hint.

@@ -7,7 +7,7 @@ use ha_lab_sim::SimTime;
 use ha_lab_text as i18n;
 
 use super::links::are_one_click;
-use super::{Dialog, Event, Lab};
+use super::{Dialog, Event, Lab, step};
 use crate::browser;
 use ha_lab_view::data;
 use ha_lab_view::playback::auto_speed::AutoSpeed;
@@ -249,20 +249,6 @@ impl Lab {
         self.pending_seek.as_ref().map_or(self.player.now(), |seek| seek.to)
     }
 
-    /// Pauses, and steps forward.
-    pub fn step_forward(&mut self, by: StepBy) {
-        self.pace.playing = false;
-        if self.player.step_forward(by) { self.report_step() } else { self.notify(self.lang.texts().nothing_ahead) }
-    }
-
-    /// Pauses, and steps back.
-    pub fn step_back(&mut self, by: StepBy) {
-        self.pace.playing = false;
-        self.player.step_back(by);
-        self.after_seek();
-        self.report_step();
-    }
-
     /// Plays from the start, with the same seed unless one is given.
     pub fn restart(&mut self, seed: Option<u64>) {
         self.player.restart(seed);
@@ -296,8 +282,8 @@ impl Lab {
     pub fn replay(&mut self, change: Replay) {
         match change {
             Replay::Seek(to) => self.player.seek(to),
-            Replay::StepForward(by) => _ = self.player.step_forward(by),
-            Replay::StepBack(by) => _ = self.player.step_back(by),
+            Replay::StepForward(by) => _ = step::forward(&mut self.player, by),
+            Replay::StepBack(by) => step::back(&mut self.player, by),
             Replay::Act(actions) => {
                 for action in actions {
                     // An action that fails here also failed in the other window. If it didn't, the trace hashes will differ.
