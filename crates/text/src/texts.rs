@@ -25,7 +25,7 @@ texts! {
     /// The fixed texts of the page.
     Texts;
 
-    // The simple view.
+    // The first screen.
     tagline_service: "Kill a machine or fail a zone, and watch what the clients see.", "让一台机器宕机，或让一个可用区故障，看看客户端受到什么影响。";
     tagline_pool: "Kill a server, and watch what the clients see.", "让一台服务器宕机，看看客户端受到什么影响。";
     tagline: "High availability: this simulated database survives crashes.", "高可用：即使机器故障，这个模拟的数据库也能继续服务。";
@@ -53,8 +53,6 @@ texts! {
     help: "Help", "帮助";
     close: "Close", "关闭";
     cancel: "Cancel", "取消";
-    apply: "Apply", "应用";
-    apply_restarts: "Applying restarts the run and replays your actions at their original times.", "应用后将从头运行，并在原来的时刻重放你的操作。";
     none: "None", "无";
     yes: "Yes", "是";
     no: "No", "否";
@@ -98,8 +96,6 @@ texts! {
 
     // Settings.
     settings: "Settings", "设置";
-    settings_explain: "All settings of the system. Changing one starts a new run.", "系统的全部设置。更改后将重新运行。";
-    document_explain: "The full scenario, as it is saved. Changes here appear on the other tabs, and vice versa.", "保存到文件的完整场景，与其他标签页双向同步。";
     tab_system: "System", "系统";
     tab_replication: "Replication", "复制";
     tab_failover: "Failover", "故障转移";
@@ -147,9 +143,7 @@ texts! {
     frozen_word: "Frozen", "已冻结";
     degraded_word: "No standbys", "缺少备节点";
     log_forked: "diverged", "已分叉";
-    log_diverged: "differs from the master", "与主节点不一致";
     no_target: "master unknown", "主节点未知";
-    chip_fencing: "Fencing", "隔离";
     state_fencing: "Fencing", "隔离";
     state_promoting: "Promoting", "升主";
     state_stepping_down: "Handover", "移交";
@@ -188,7 +182,6 @@ texts! {
     operator: "Operator", "值班人员";
     client_site: "Clients", "客户端";
     storage: "Shared storage", "共享存储";
-    on_storage: "data on shared storage", "数据在共享存储上";
     gray: "Gray failure", "灰色故障";
     assumed: "assumed", "假定";
     poisoned: "Corrupt data", "数据已损坏";
@@ -263,8 +256,6 @@ texts! {
     cost_assumption: "Projection: one such outage every", "推算：若每";
 
     // Inspector.
-    inspector: "Inspector", "节点详情";
-    more_room: "Expand this tab and hide the metrics", "展开此标签页并收起指标";
     variables: "Variables", "变量";
     timers: "Timers", "定时器";
     no_timers: "No timers are running.", "没有运行中的定时器。";
@@ -325,7 +316,6 @@ texts! {
     faster: "Faster", "加快";
     slower: "Slower", "放慢";
     seed: "seed", "种子";
-    drag_hint: "drag the timeline to rewind", "拖动时间轴可回看";
     playhead: "Playhead", "播放位置";
     in_the_past: "You are viewing an earlier time. An action here changes what happens next.", "正在回看。此时操作会改变之后的运行过程。";
     back_to_now: "Jump to the latest time", "回到最新时刻";
@@ -365,7 +355,7 @@ texts! {
     key_lesson: "Previous or next lesson step", "课程的上一步、下一步";
     key_add: "Add a snapshot to a lesson", "把当前快照添加到课程";
     key_help: "This help", "打开本帮助";
-    key_close: "Close the dialog or menu", "关闭对话框或菜单";
+    key_close: "Close the dialog, menu or card", "关闭对话框、菜单或卡片";
     key_space: "Space", "空格";
 
     // Notices.
@@ -396,6 +386,16 @@ texts! {
     disk_has_room: "space freed", "已释放空间";
     gray_fails: "requests fail", "请求失败";
     gray_hangs: "requests hang", "请求挂起";
+    apply: "Apply", "应用";
+    apply_restarts: "Applying restarts the run and replays your actions at their original times.", "应用后将从头运行，并在原来的时刻重放你的操作。";
+    settings_explain: "All settings of the system. Changing one starts a new run.", "系统的全部设置。更改后将重新运行。";
+    document_explain: "The full scenario, as it is saved. Changes here appear on the other tabs, and vice versa.", "保存到文件的完整场景，与其他标签页双向同步。";
+    log_diverged: "differs from the master", "与主节点不一致";
+    chip_fencing: "Fencing", "隔离";
+    on_storage: "data on shared storage", "数据在共享存储上";
+    more_room: "Expand this tab and hide the metrics", "展开此标签页并收起指标";
+    drag_hint: "drag the timeline to rewind", "拖动时间轴可回看";
+    inspector: "Inspector", "节点详情";
 }
 
 texts! {

@@ -8,11 +8,9 @@ texts! {
     TextViewTexts;
 
     open: "Edit as text", "编辑文本";
-    open_briefly: "Text", "文本";
     title: "Scenario as YAML", "场景的 YAML 文本";
     copy: "Copy", "复制";
     save: "Save", "保存";
-    close: "Close the text view", "关闭文本视图";
     copied: "The text was copied.", "文本已复制。";
     not_copied: "The browser didn't allow copying. Select the text and copy it yourself.",
         "浏览器不允许自动复制，请选中文本后手动复制。";
@@ -26,6 +24,10 @@ texts! {
     masked: "Passwords in the pasted text were replaced with •••.", "粘贴内容中的密码已替换为 •••。";
     examples: "Examples", "示例";
     edit_title: "Editing the text", "编辑文本";
+
+    // Released fields that the page does not use.
+    open_briefly: "Text", "文本";
+    close: "Close the text view", "关闭文本视图";
 }
 
 impl Lang {

@@ -45,7 +45,7 @@ labels! {
     longer_by: "Added latency", "Added to the normal latency. 0 with no jitter ends the fault."; "增加延迟", "在正常延迟之上增加的时间；与抖动都为 0 表示恢复正常。";
     jitter: "Jitter", "An extra random delay, up to this long."; "抖动", "再随机增加不超过该值的时间。";
     shard: "Shard", "A shard that has no owner at that time."; "分片", "届时没有归属的分片。";
-    zone: "Zone", "Zones are defined on the “Machines and network” tab."; "可用区", "可用区在“机器与网络”页中设置。";
+    zone: "Zone", "Zones are defined in the section “Machines and network”."; "可用区", "可用区在“机器与网络”分类中设置。";
     jumps_by: "Jump", "Positive values jump forward, and negative ones backward."; "跳变", "正数向前跳，负数回拨。";
     gains of "rate": "Drift", "The time gained per second. Negative values make the clock slow, and 0 ends the drift."; "漂移", "每秒走快的量；负数表示走慢，0 表示恢复准确。";
     requests: "Requests", "How the gray node handles requests."; "请求", "灰色故障节点如何处理请求。";

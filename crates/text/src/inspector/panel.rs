@@ -34,7 +34,7 @@ texts! {
     main_settings: "Main settings", "主要设置";
     all_settings: "All settings", "全部设置";
     suggestions: "Suggested comparisons", "推荐的对比";
-    is_live: "A change applies at once, and replays your last fault.", "修改立即生效，并重放最近一次故障。";
+    is_live: "A change applies at once, and your actions are replayed.", "修改立即生效，并重放你的操作。";
     changes_second_run: "A change applies to run 2.", "修改只作用于运行 2。";
     press_enter: "Press Enter to apply it.", "按回车生效。";
     not_applied: "A value is invalid, so the run is unchanged.", "有取值无效，运行保持不变。";

@@ -15,9 +15,7 @@ texts! {
     CompareTexts;
 
     open: "What if…", "对比…";
-    title: "What if one setting were different?", "如果换一项设置，会怎样？";
     explain: "A second run is shown beside this one, with the same seed, clients and faults.", "并排再运行一遍：种子、客户端和故障都相同，只有这项设置不同。";
-    others: "Change other settings…", "其他设置…";
     ready: "Compare with a built-in scenario", "与内置场景对比";
     ready_explain: "Both runs have the same kind of system and the same seed, but each has its own faults.", "系统类型和种子相同，故障按各自的场景发生。";
     behind_outage: "Settings behind the outage", "影响这次中断的设置";
@@ -26,10 +24,7 @@ texts! {
     only_noise: "None so far. The differences below may be noise.", "目前没有明显差异，下表中的差别可能只是随机波动。";
     noise: "may be noise", "可能只是随机波动";
     unclear: "No clear difference.", "没有明显差异。";
-    go: "Compare", "并排对比";
-    in_settings: "Compare with the current run", "与当前运行对比";
     panel: "Comparison", "对比";
-    keep: "Keep this run", "保留这次运行";
     first: "First difference", "首次出现差异";
     none_yet: "None so far.", "目前没有差异。";
     show: "Show", "查看";
@@ -55,6 +50,13 @@ texts! {
     write_slowest: "Write latency, p99", "写延迟 P99";
     read_median: "Read latency, p50", "读延迟 P50";
     read_slowest: "Read latency, p99", "读延迟 P99";
+
+    // Released fields that the page does not use.
+    title: "What if one setting were different?", "如果换一项设置，会怎样？";
+    others: "Change other settings…", "其他设置…";
+    go: "Compare", "并排对比";
+    in_settings: "Compare with the current run", "与当前运行对比";
+    keep: "Keep this run", "保留这次运行";
 }
 
 impl Lang {
@@ -72,8 +74,8 @@ impl Lang {
 pub fn experiments(lang: Lang, is_restricted: bool) -> String {
     let note = words!(
         lang,
-        "These changes are untested experiments, and may make things worse. For changes that help, use “Why?” on an outage.",
-        "以下改动只是实验，尚未经过模拟，结果也可能更差。要查看有效的修改，请点击中断旁的“为什么？”。"
+        "These changes are untested experiments, and may make things worse. For changes that help, open the Why? tab after an outage.",
+        "以下改动只是实验，尚未经过模拟，结果也可能更差。要查看有效的修改，请在中断后打开“为什么？”标签页。"
     );
     if !is_restricted {
         return note.to_owned();

@@ -11,7 +11,6 @@ texts! {
     /// The fixed texts about predictions.
     PredictTexts;
 
-    tab: "Theory", "理论";
     title: "Predicted and observed", "预测与实测对照";
     predicted: "Predicted", "预测";
     observed: "Observed", "实测";
@@ -36,6 +35,9 @@ texts! {
     per_days: "days", "天";
     per_months: "months", "个月";
     still: "Showing the result for the last valid value.", "仍按上一个有效值计算。";
+
+    // Released fields that the page does not use.
+    tab: "Theory", "理论";
 }
 
 impl Lang {

@@ -1,4 +1,4 @@
-//! The views under Details: the space-time diagram, state machines, the log and the facts about a tier.
+//! The views of the side panel: the space-time diagram, state machines, the log and the facts about a tier.
 
 mod kubernetes;
 pub mod log_folding;
