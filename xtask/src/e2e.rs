@@ -11,7 +11,7 @@ use crate::{hosts, page, system, tools};
 
 /// The main tests, which also run in WebKit. Many others need what its driver lacks, such as touch input or media emulation.
 pub const WEBKIT_TESTS: [&str; 9] = [
-    "simple_view::",
+    "first_screen::",
     "first_visit::",
     "time_travel::",
     "course::",

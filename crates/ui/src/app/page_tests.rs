@@ -101,9 +101,10 @@ fn a_click_on_a_phase_goes_back_to_it() {
 fn a_session_saved_by_an_older_release_opens() {
     // Older releases kept one session for all tabs.
     Storage::Local.set("session", include_str!("../../../../tests/data/session.json").trim());
-    let page = Headless::open("?lang=en");
+    let mut page = Headless::open("?lang=en");
     assert!(page.clock_ms() >= 31_234);
-    assert!(page.body().text().contains("seed 271828"));
+    page.click("tab-settings");
+    page.assert_says("seed", "271828");
 }
 
 #[test]
@@ -160,11 +161,13 @@ fn a_link_and_a_reload_show_what_was_shown() {
     page.click("why");
     let because = page.text("because");
     page.click("to-end");
+    page.click("tab-metrics");
     let pager = |page: &Headless| page.body().all(|it| it.has_class("pager")).remove(0);
     let previous = pager(&page).first("button");
     page.click_on(previous);
-    page.click("show-diagram");
-    page.click("tab-messages");
+    for button in ["tab-log", "log-diagram", "log-messages"] {
+        page.click(button);
+    }
     page.wait_ms(1_000);
 
     let in_address = || Snapshot::from_link(&browser::hash()).unwrap().shown;
@@ -175,7 +178,9 @@ fn a_link_and_a_reload_show_what_was_shown() {
         page.wait_ms(1_000);
         assert!(page.has("spacetime") && page.has("messages"));
         assert_eq!(page.body().all(|it| it.has_class("link") && it.has_class("chosen")).len(), 1);
-        assert_eq!((pager(page).text().trim(), in_address()), ("1/2", shown.clone()));
+        assert_eq!(in_address(), shown);
+        page.click("tab-metrics");
+        assert_eq!(pager(page).text().trim(), "1/2");
     };
     assert_restored(&mut page);
     page.visit("?lang=en&scenario=single-node");
@@ -183,5 +188,21 @@ fn a_link_and_a_reload_show_what_was_shown() {
     assert_eq!(in_address().view.as_deref(), Some("stage"));
     assert_restored(&mut page);
     page.click("tab-log");
+    page.click("log-events");
     assert_eq!(page.text("because"), because);
+}
+
+#[test]
+fn every_step_reaches_an_event_that_the_page_shows_and_says_what_it_is() {
+    let mut page = Headless::open_simple("?lang=en&scenario=crash&at=4900ms");
+    let mut step = |button| {
+        page.click(button);
+        (page.lab().player().now(), page.lab().notice().expect("a notice").to_owned())
+    };
+    let mut steps: Vec<_> = (0..12).map(|_| step("step-forward")).collect();
+    assert!(steps.iter().any(|(_, text)| text.starts_with("B receives from A: heartbeat")), "{steps:?}");
+    steps.dedup_by_key(|(at, _)| *at);
+    for (at, _) in steps.iter().rev().skip(1) {
+        assert_eq!(step("step-back").0, *at);
+    }
 }

@@ -11,9 +11,9 @@ fn open(lab: &Lab, preset: &str) {
 
 #[test]
 fn a_pool_warns_before_it_breaks_and_a_node_can_be_drained() {
-    let lab = Lab::open_simple("?lang=en", DESKTOP);
+    let lab = Lab::open("?lang=en", DESKTOP);
     open(&lab, "overload-cascade");
-    lab.wait_until("the pool is close to overload", || lab.browser.find("[data-testid='pressure']").is_some());
+    lab.wait_until("the pool is close to overload", || lab.get("pressure").is_shown());
     assert!(lab.get("node-6").text().contains("if one fails"), "{}", lab.get("node-6").text());
     lab.machine_menu("1", "drain-1");
     lab.wait_until("the node is draining", || {

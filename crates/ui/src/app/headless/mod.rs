@@ -28,18 +28,18 @@ pub struct Headless {
 }
 
 impl Headless {
-    /// Opens the page under Details. `address` is its query and fragment.
+    /// Opens the page with its side panel. `address` is its query and fragment.
     pub fn open(address: &str) -> Self {
         Storage::Local.set("details", "1");
         Self::open_simple(address)
     }
 
-    /// Opens the page in the simple view, as on a first visit.
+    /// Opens the page without its side panel, as on a first visit.
     pub fn open_simple(address: &str) -> Self {
         Self::open_with(address, linked)
     }
 
-    /// Opens the page in the simple view, with this way to fetch its groups.
+    /// Opens the page without its side panel, with this way to fetch its groups.
     pub fn open_with(address: &str, fetch: Fetch) -> Self {
         fake::load(address);
         Self::start(fetch)

@@ -1,11 +1,14 @@
 //! Tests of comparing two runs, on the whole page.
 
+use ha_lab_systems::ha::config::ReplicationMode;
+
 use crate::headless::Headless;
 
 /// Starts a comparison with the alternative of this name.
 fn compare(page: &mut Headless, name: &str) {
+    page.click("menu-open");
     page.click("what-if");
-    let offer = page.get("dialog").all(|it| it.tag() == "button" && it.text().starts_with(name)).remove(0);
+    let offer = page.get("suggestions").all(|it| it.tag() == "button" && it.text().starts_with(name)).remove(0);
     page.click_on(offer);
 }
 
@@ -47,7 +50,7 @@ fn undo_applies_to_both_runs_and_the_second_can_be_kept() {
     page.click("keep-2");
     assert!(!page.has("run-2"));
     assert_eq!(page.down(), [1]);
-    assert!(page.body().all(|it| it.has_class("chips"))[0].text().contains("Asynchronous"));
+    assert_eq!(page.lab().player().world().config().nodes.replication.mode, ReplicationMode::Async);
 }
 
 #[test]

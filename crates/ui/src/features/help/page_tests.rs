@@ -17,7 +17,8 @@ fn the_menu_and_the_help_lead_to_the_licences_and_to_the_commit_if_it_is_known()
     let version = concat!("HA Lab ", env!("CARGO_PKG_VERSION"));
     let unknown = open(&mut page, "menu-open");
     assert!(unknown.contains(version) && !unknown.contains("commit"), "{unknown}");
-    page = Headless::open("?lang=en&details=1");
+    page = Headless::open("?lang=en");
+    page.click("menu-open");
     browser::root().set_attribute("data-commit", "4c5baaf7").unwrap();
     assert!(open(&mut page, "help").contains(&format!("{version}, commit 4c5baaf7")));
 }

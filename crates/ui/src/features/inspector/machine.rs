@@ -1,22 +1,23 @@
 //! The state of the selected machine: its state diagram, variables, timers and log.
 
 use ha_lab_sim::Event;
-use ha_lab_systems::ha::Node;
 use ha_lab_systems::ha::inspect::{Role, log_of};
 use ha_lab_systems::ha::manager::Member;
 use ha_lab_systems::ha::master_standby::DataNode;
 use ha_lab_systems::ha::message::{OpKind, Timer};
+use ha_lab_systems::ha::{Node, Part};
 use ha_lab_systems::sort;
 use ha_lab_text::{
-    Terminology, clock, duration, event, machine_status, progress, role, sentinel_facts, term_heading, timer_among,
-    variables,
+    Terminology, clock, doing, duration, event, machine_status, progress, role, sentinel_facts, term_heading,
+    timer_among, variables,
 };
 use ha_lab_view::drawing::fixed::{tenths, whole};
 use ha_lab_view::inspector::selection::{just_now, last_change};
 use ha_lab_view::inspector::state_diagram::{ArrowLabel, State};
 use ha_lab_view::inspector::state_machine::StateMachine;
 use ha_lab_view::inspector::tier_facts::MachineFacts;
-use ha_lab_view::stage::card::node::only_node;
+use ha_lab_view::stage::card::cluster::member_view;
+use ha_lab_view::stage::card::node::{nodes, only_node};
 use yew::{Callback, Html, html};
 
 use super::majority::majorities;
@@ -172,6 +173,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     }
     html! {
         <div data-testid="inspector">
+            if let Some(activity) = activity(lab) { <p class="activity" data-testid="activity">{ activity }</p> }
             { positions::view(lab) }
             { last_change_view(lab, effects) }
             <h2 class="sub">{ t.variables }</h2>
@@ -184,6 +186,19 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
             if has_log { { log_tail(lab) } }
         </div>
     }
+}
+
+/// Says what a data node or a manager's member is doing, in more detail than its card.
+fn activity(lab: &Lab) -> Option<String> {
+    let (player, machine) = (lab.player(), lab.selected());
+    let activity = match lab.part(machine) {
+        Part::Member(_) => member_view(player, machine).doing,
+        Part::Data(index) if player.run().shape().has_roles() && !lab.has_shards() && !lab.has_script() => {
+            nodes(player).get(usize::from(index))?.doing
+        }
+        _ => return None,
+    };
+    Some(doing(lab.lang(), activity, &lab.names().spoken_by(machine)))
 }
 
 pub(super) fn fact_list(facts: &[(&'static str, String)]) -> Html {

@@ -44,8 +44,8 @@ pub fn view(lab: &Lab, link: &Link<Msg>) -> Html {
         html! {
             <tr key={flight.id}>
                 <td class="nowrap">{ other(flight.from, flight.to) }</td>
-                <td class="nowrap">if !flight.held { { drop.html(link, Msg::DropMessage(flight.id)) }{ " " } }{ when }</td>
-                <td>{ message_between(lab.lang(), &flight.brief, ends, lab.names()) }</td>
+                <td>{ message_between(lab.lang(), &flight.brief, ends, lab.names()) }{ " · " }{ when }</td>
+                <td class="right">if !flight.held { { drop.html(link, Msg::DropMessage(flight.id)) } }</td>
             </tr>
         }
     });

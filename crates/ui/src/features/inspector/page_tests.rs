@@ -50,7 +50,7 @@ fn an_operator_accepts_the_loss_of_a_shard_without_an_owner() {
     );
     page.wait_for("node-0", "no owner: shard 1");
     page.click("tab-node");
-    page.click("accept-0");
+    page.click("accept-shard-1");
     page.wait_until("the shard has an owner again", |page| owned(page, 0) == ["1"]);
     assert!(page.log().contains("from the data on A"), "{}", page.log());
 }
@@ -68,8 +68,7 @@ fn every_client_group_says_why_it_waits_and_a_step_names_its_condition() {
         let groups = page.machines(&[("data-role", "client")]);
         assert_eq!(groups.len(), 2);
         for (group, number) in groups.iter().zip([" 1 ", " 2 "]) {
-            let button = page.get(&format!("node-{group}")).first("button");
-            page.click_on(button);
+            page.click(&format!("node-{group}"));
             page.assert_says("why-waits", number);
             page.assert_says("why-waits", down);
         }
@@ -92,4 +91,19 @@ fn a_manager_says_how_many_of_its_members_may_fail() {
         assert_eq!(marked.iter().map(Element::text).collect::<Vec<_>>(), ["5", "3", "2"], "a dead member still counts");
         page.click("lang");
     }
+}
+
+#[test]
+fn a_nodes_tab_has_the_log_positions_of_its_peers() {
+    let mut page = Headless::open("?lang=en&scenario=crash&at=20s");
+    page.click("node-2");
+    let [a, b, c] = [0, 1, 2].map(|node| page.get(&format!("position-{node}")));
+    let cells = |row: &Element| {
+        row.all(|it| it.tag() == "td").iter().map(|cell| cell.text().parse().ok()).collect::<Vec<Option<u32>>>()
+    };
+    let master = page.lab().player().world().machine(page.lab().master().unwrap()).process().unwrap().data().unwrap();
+    assert_eq!(cells(&b), [master.log_end().index, 2, master.committed(), 0].map(Some));
+    // A is down, and has only the log on its disk.
+    assert!(matches!(cells(&a)[..], [Some(last), Some(1), None, Some(1..)] if last < master.log_end().index));
+    assert_eq!(c.attribute("aria-current"), Some("true"));
 }

@@ -7,7 +7,7 @@ use ha_lab_systems::ha::manager::Member;
 use ha_lab_systems::ha::master_standby::DataNode;
 use ha_lab_text::inspector::panel;
 use ha_lab_text::{Terminology, term_heading};
-use ha_lab_view::stage::card::node::{nodes, only_node};
+use ha_lab_view::stage::card::node::{NodeView, nodes, only_node};
 use yew::{Html, html};
 
 use crate::core::Lab;
@@ -16,19 +16,20 @@ use crate::core::Lab;
 pub fn view(lab: &Lab) -> Option<Html> {
     let (t, world) = (lab.lang().texts(), lab.player().world());
     let config = world.config();
-    // The number of client writes by which each node trails, which the manager's members don't have.
-    let peers: Vec<(MachineId, Option<u32>)> = match lab.part(lab.selected()) {
+    // Each data node also has the number of client writes by which it trails, unless its log has diverged.
+    let lag = |node: &NodeView| if node.log.strays > 0 { t.log_forked.to_owned() } else { node.lag.to_string() };
+    let peers: Vec<(MachineId, Option<String>)> = match lab.part(lab.selected()) {
         Part::Data(_) if config.shape().stores_data && !lab.has_shards() => nodes(lab.player())
             .iter()
             .filter(|node| !node.dataless)
-            .map(|node| (node.machine, Some(node.lag)))
+            .map(|node| (node.machine, Some(lag(node))))
             .collect(),
         Part::Member(_) => config.layout.members.iter().map(|member| (*member, None)).collect(),
         _ => return None,
     };
     let has_lag = peers.first()?.1.is_some();
     let is_raft = lab.names().spoken_by(lab.selected()).dialect == Terminology::Raft;
-    let row = |(id, lag): (MachineId, Option<u32>)| {
+    let row = |(id, lag): (MachineId, Option<String>)| {
         let (machine, process) = (world.machine(id), world.machine(id).process());
         // A machine without a process has only the log on its disk.
         let committed =
@@ -42,7 +43,7 @@ pub fn view(lab: &Lab) -> Option<Html> {
                 <td>{ last.map_or(log_of(machine).base_index(), |last| last.index) }</td>
                 { cell(epoch.map(|epoch| epoch.to_string())) }
                 { cell(committed.map(|index| index.to_string())) }
-                if has_lag { { cell(lag.map(|lag| lag.to_string())) } }
+                if has_lag { { cell(lag) } }
             </tr>
         }
     };

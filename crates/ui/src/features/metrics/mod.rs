@@ -47,7 +47,7 @@ impl Feature for Metrics {
         Vec::new()
     }
 
-    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
         if let Slot::LessonPanel(panel) = slot {
             return self.lesson_panel(panel, lab, link);
         }
@@ -55,6 +55,7 @@ impl Feature for Metrics {
         (slot == Slot::Tab(Tab::Metrics) && !lab.is_half()).then(|| {
             let metrics = lab.player().metrics_recorder().user_metrics(lab.player().now());
             html! { <>
+                { slots.top(Slot::Alarm) }
                 <div data-testid="metrics">
                     { totals::tiles(lab, &metrics) }{ totals::responses(lab, &metrics) }{ totals::hazards(lab, &metrics) }
                     { totals::availability(lab) }

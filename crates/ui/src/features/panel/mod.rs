@@ -1,5 +1,8 @@
 //! The side panel's frame: its tabs, as in the ARIA pattern with automatic activation. Other features fill them.
 
+#[cfg(test)]
+mod page_tests;
+
 use std::convert::Infallible;
 
 use ha_lab_systems::ha::Part;

@@ -10,8 +10,6 @@ mod sections;
 mod timings;
 mod what_if;
 
-use std::cell::OnceCell;
-
 use ha_lab_engine::scenario::{self, Scenario};
 use ha_lab_view::edit::Edit;
 use ha_lab_view::forms::settings::{Draft, Page};
@@ -25,8 +23,6 @@ use crate::widgets::fields;
 pub struct Settings {
     /// The settings, once the tab has been shown.
     editing: Option<Editing>,
-    /// The form. Only the user changes it, so playback doesn't render it again.
-    rendered: OnceCell<Html>,
 }
 
 struct Editing {
@@ -76,7 +72,6 @@ impl Feature for Settings {
     }
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
-        self.rendered.take();
         self.editing.as_mut().and_then(|editing| editing.update(msg, lab)).into_iter().collect()
     }
 
@@ -86,7 +81,6 @@ impl Feature for Settings {
                 self.editing.take_if(|editing| !editing.describes(edited(lab)));
             }
             Event::PanelChanged => self.editing.iter_mut().for_each(|editing| editing.trial = None),
-            Event::Applied | Event::LanguageChanged => {}
             _ => return Vec::new(),
         }
         self.follow(lab);
@@ -102,9 +96,7 @@ impl Feature for Settings {
             }
             Slot::Tab(Tab::Settings) => {
                 let (editing, section) = (self.editing.as_ref()?, lab.section()?);
-                let supplied = slots.top(Slot::Section(section));
-                let body = supplied
-                    .unwrap_or_else(|| self.rendered.get_or_init(|| form::view(editing, section, lab, link)).clone());
+                let body = slots.top(Slot::Section(section)).unwrap_or_else(|| form::view(editing, section, lab, link));
                 Some(sections::view(editing, section, body, lab, &link.effects))
             }
             _ => None,
@@ -114,7 +106,6 @@ impl Feature for Settings {
 
 impl Settings {
     fn follow(&mut self, lab: &Lab) {
-        self.rendered.take();
         if lab.shows(Tab::Settings) && self.editing.is_none() {
             self.editing = Some(Editing::of(edited(lab), lab));
         }

@@ -32,17 +32,6 @@ fn the_first_election_is_no_failover_and_an_ensemble_has_a_leader() {
 }
 
 #[test]
-fn a_nodes_log_and_lag_add_up_to_the_masters_log() {
-    let page = Headless::open("?lang=en&scenario=crash&at=20s");
-    let number = |node: u8, word: &str| -> u32 {
-        let ends = page.get(&format!("node-{node}")).all(|it| it.has_class("ends")).remove(0).children();
-        ends.iter().find_map(|it| it.text().strip_prefix(word)?.trim().parse().ok()).expect(word)
-    };
-    assert!(number(0, "lag") > 0);
-    assert_eq!(number(0, "log") + number(0, "lag"), number(1, "log"));
-}
-
-#[test]
 fn a_pod_on_a_dead_node_can_be_deleted_from_its_menu() {
     let mut page = Headless::open_simple("?lang=en&lesson=kubernetes&step=4");
     let pod = page.lab().player().run().layout().service.apps[0];

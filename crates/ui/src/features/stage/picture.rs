@@ -57,7 +57,8 @@ fn picture(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -
             <>{ for failures.into_iter().map(|each| failure(lab, each)) }</>
             { super::assumed::view(lab) }
             { slots.all(Slot::PictureMarks) }
-            if !lab.env().narrow { { alarm(lab, effects) } }
+            // In the full lab, the caption says the same, and Metrics has the warning.
+            if !lab.env().narrow && (lab.is_half() || lab.env().is_lesson || lab.is_stage_only()) { { alarm(lab, effects) } }
             if tiers.is_none() { { hint(lab) } }
         </div>
     }

@@ -13,7 +13,7 @@ use yew::{Event, Html, html};
 
 use super::track::{Axis, percent};
 use super::{Msg, transport};
-use crate::core::{Lab, Link, Tab};
+use crate::core::{Lab, Link};
 use crate::widgets::form::selected_index;
 use crate::widgets::styles::class_list;
 
@@ -41,10 +41,9 @@ pub fn heading(kind: ChartKind, lab: &Lab, link: &Link<Msg>) -> Html {
     };
     // The other charts are flat until something happens, and the first screen has few controls.
     let (player, recorder) = (lab.player(), lab.player().metrics_recorder());
-    let has_choice = index > 0
-        || lab.shows(Tab::Metrics)
-        || !player.actions().is_empty()
-        || recorder.latest_incident(player.now()).is_some();
+    let is_paused = !lab.pace().playing && !lab.env().is_lesson;
+    let has_choice =
+        index > 0 || is_paused || !player.actions().is_empty() || recorder.latest_incident(player.now()).is_some();
     html! {
         <div class="chart-head">
             { transport::clock_view(lab) }{ transport::speed_note(lab) }{ transport::back_to_now(lab, &link.effects) }

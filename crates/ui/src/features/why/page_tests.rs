@@ -77,7 +77,7 @@ fn a_replay_without_a_cause_is_shown_beside_the_run_and_leads_back_to_it() {
     page.assert_says("run-2", "Without killing B");
     page.assert_says("status", "Down");
     page.assert_says("status-beside", "Up");
-    page.click("keep-1");
+    page.click("compare-back");
     page.wait_until("the run is back", |page| page.lab().player().session() == session && !page.has("run-2"));
 }
 
@@ -101,7 +101,7 @@ fn the_signs_of_a_split_brain_and_of_lost_writes_open_their_answers() {
     page.assert_says("why-repairs", "Heal the network");
     let mut page = after("scenario: split-brain", &[], 35);
     ask(&mut page, "status-lost");
-    page.assert_says("dialog", "Why were writes lost?");
+    page.assert_says("why-answer", "Why were writes lost?");
     ask(&mut page, "why-harm-split_brain");
     page.assert_says("why-causes", "At 10 s, the scenario partitioned the network");
 }
@@ -111,7 +111,7 @@ fn an_incident_that_got_worse_has_one_length_in_the_status_and_in_the_answer() {
     let mut page = after("database: 3", &[(3, "disk_full A"), (8, "kill P1")], 15);
     ask(&mut page, "why-status");
     page.assert_says("status", "failing for 12.0 s");
-    page.assert_says("dialog", "Duration so far: 12.0 s");
+    page.assert_says("why-answer", "Duration so far: 12.0 s");
 }
 
 #[test]
@@ -129,6 +129,33 @@ fn declining_an_offer_returns_to_the_time_of_the_question() {
     let mut page = without_majority();
     page.click("why-what-if");
     page.wait_until("the comparison is at its end", |page| !page.lab().is_seeking() && page.clock_ms() > 60_000);
-    page.click("keep-1");
+    page.click("compare-back");
     page.wait_until("the run is back", |page| page.clock_ms() == 22_000);
+}
+
+#[test]
+fn asking_pauses_the_run_until_the_panel_closes() {
+    let mut page = Headless::open_simple("?lang=en");
+    page.fail_over();
+    page.wait_for("why-status", "requests fail?");
+    ask(&mut page, "why-status");
+    let answer = page.text("why-answer");
+    page.click("tab-log");
+    assert!(!page.is_playing() && !page.has("why-mark-0"));
+    page.click("tab-why");
+    assert_eq!(page.text("why-answer"), answer);
+    page.click("panel-close");
+    assert!(page.is_playing());
+}
+
+#[test]
+fn the_answer_follows_the_playhead_and_gives_way_to_playback() {
+    let mut page = without_majority();
+    page.apply(Effect::Seek(SimTime::from_secs(15)));
+    page.wait_for("why-duration", "7.0 s");
+    page.click("play");
+    assert!(!page.has("why-answer"));
+    page.assert_says("explain", "majority");
+    ask(&mut page, "why-harm-outage");
+    assert!(!page.is_playing());
 }
