@@ -53,6 +53,11 @@ impl App {
                 self.edit(|lab| lab.restart(new_seed.then(|| lab.player().other_seed(browser::random()))));
             }
 
+            Effect::Offer(label, effect) => {
+                if let Some(text) = lab.notice().map(str::to_owned) {
+                    lab.notify_with_button(&text, label, *effect);
+                }
+            }
             Effect::Undo => lab.undo(),
             Effect::Redo => lab.redo(),
 

@@ -78,7 +78,9 @@ impl Lab {
             Change::Run(session) => {
                 let previous = self.session();
                 let (pace, edits) = (self.pace.clone(), std::mem::take(&mut self.edits));
+                let selected = self.part(self.selected);
                 self.resume(*session);
+                self.selected = self.machine_for(selected).filter(|_| !starts_over).unwrap_or(self.selected);
                 // Another system has its own speed.
                 let speed_permille = self.pace.speed_permille;
                 (self.pace, self.edits) = (pace, edits);

@@ -108,6 +108,8 @@ pub enum Effect {
     Navigate(Page),
     /// Shows a notice for a few seconds.
     Notify(String),
+    /// Gives the current notice a button with this label.
+    Offer(&'static str, Box<Effect>),
     /// Hides the notice and the hint.
     Dismiss,
     ToggleLanguage,

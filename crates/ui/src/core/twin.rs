@@ -29,7 +29,7 @@ pub struct Twin {
     own_actions: Vec<(SimTime, Action)>,
     /// The name under which its change was suggested, in that language.
     pub suggested_as: Option<(Lang, String)>,
-    /// The playhead before and after the comparison jumped to the result of a suggestion.
+    /// The playhead before and after the comparison jumped to its result.
     jump: Option<(SimTime, SimTime)>,
 }
 
@@ -127,11 +127,14 @@ impl Lab {
     }
 
     fn compare_at(&mut self, mut scenario: Scenario, result: Option<SimTime>) {
+        let from = self.time_before_jump().unwrap_or(self.destination());
         scenario.forget_story_of(self.player.scenario());
         // The space-time diagram can show only one run.
         self.set_main_view(MainView::Stage);
         self.set_twin(Some(ComparedRun { scenario, only: Vec::new() }));
-
+        if let Some(twin) = &mut self.twin {
+            twin.jump = result.map(|to| (from, to));
+        }
         match result {
             Some(at) => self.seek_in_background(at, None),
             None => self.seek(SimTime::ZERO),
@@ -142,11 +145,9 @@ impl Lab {
 
     /// Starts a comparison with a suggested change. It pauses at `at`, if the suggestion's numbers are those of that time.
     pub fn compare_with_change(&mut self, change: Alternative, at: Option<SimTime>) {
-        let jump = at.map(|at| (self.player.now(), at));
         self.compare_at(change.scenario, at.or_else(|| result_time(&self.player)));
         if let Some(twin) = &mut self.twin {
             twin.suggested_as = Some((self.lang, change.name));
-            twin.jump = jump;
         }
     }
 
@@ -157,9 +158,14 @@ impl Lab {
         self.compare_at(second, Some(now));
     }
 
+    /// Returns where the playhead was before the comparison, unless the user has moved it since.
+    fn time_before_jump(&self) -> Option<SimTime> {
+        self.twin.as_ref()?.jump.filter(|(_, to)| *to == self.destination()).map(|(from, _)| from)
+    }
+
     /// Ends the comparison, and continues with the first (0) or the second run.
     pub fn keep_run(&mut self, index: usize) {
-        let jump = self.twin.as_ref().and_then(|twin| twin.jump).filter(|(_, to)| *to == self.destination());
+        let before_jump = self.time_before_jump();
         if let Some(twin) = self.twin.take().filter(|_| index > 0) {
             // Carrying over drops the shared actions that the twin had to skip.
             let player = twin.lab.player.carry_over(twin.lab.player.scenario().clone()).player;
@@ -169,8 +175,8 @@ impl Lab {
             self.seek_in_background(now, None);
         } else {
             self.set_twin(None);
-            // Looking at a suggestion shouldn't make the outage longer.
-            if let Some((from, _)) = jump {
+            // Looking at a comparison shouldn't make the outage longer.
+            if let Some(from) = before_jump {
                 self.pending_seek = None;
                 self.jump_to(from);
             }
@@ -230,7 +236,7 @@ impl Lab {
     }
 
     /// Returns the machine that has this part in the system.
-    fn machine_for(&self, part: Part) -> Option<MachineId> {
+    pub(super) fn machine_for(&self, part: Part) -> Option<MachineId> {
         let parts = self.player.world().config().layout.parts();
         parts.into_iter().find(|(_, other)| *other == part).map(|(machine, _)| machine)
     }

@@ -27,8 +27,17 @@ pub fn view(state: &Comparison, lab: &Lab, twin: &Lab, link: &Link<Msg>) -> Html
         <div class="w-panel" data-testid="comparison">
             // The stages include these styles too, but the space-time diagram may replace the stages.
             <Styles css={STYLE} />
+            // In a single column, only one of the stages with their headings is in view.
+            if lab.env().narrow {
+                { for state.headings.iter().zip(1..).map(|(heading, number)| html! {
+                    <p class="w-heap"><b class="w-number">{ number }</b>{ heading.clone() }</p>
+                }) }
+            }
             { divergence(state, &rows, lab, twin, link) }
             { metrics_table(lab, &rows) }
+            if rows.iter().any(|row| row.better().is_some() && !is_significant(row)) {
+                <p class="fine" aria-hidden="true">{ "≈ " }{ lab.lang().compare().noise }</p>
+            }
             if only_probes_failed { <p class="fine" data-testid="only-probes">{ i18n::only_probes_failed(lab.lang()) }</p> }
             { seeds::view(&state.seeds, lab, link) }
             if !lab.env().is_lesson {

@@ -80,7 +80,10 @@ impl Feature for Editor {
             Msg::Select(setting, value) => {
                 let edit =
                     self.settings(lab).get(setting).and_then(|setting| setting.select(value, lab.player(), lab.lang()));
-                edit.map(apply).into_iter().collect()
+                let compare = Box::new(Effect::Compare(Box::new(lab.player().scenario().clone())));
+                let offer =
+                    Effect::Offer(ha_lab_text::inspector::panel::texts(lab.lang()).compare_with_before, compare);
+                edit.map_or_else(Vec::new, |edit| vec![apply(edit), offer])
             }
         }
     }

@@ -34,3 +34,14 @@ fn kafkas_acks_decides_whether_your_write_survives() {
     assert_eq!(page.get("quick-1").attribute("data-index"), Some("1"));
     assert!(!page.text("operations").contains("lost"));
 }
+
+#[test]
+fn a_quick_setting_keeps_the_selection_and_offers_a_comparison_with_its_old_value() {
+    let mut page = Headless::open("?lang=en&scenario=crash&at=20s");
+    page.click("node-2");
+    page.send(super::Msg::Select(1, 0));
+    assert_eq!(page.text("tab-node"), "Node C");
+    page.click("notice-action");
+    page.assert_says("run-1", "Asynchronous");
+    page.assert_says("run-2", "Semi-synchronous");
+}

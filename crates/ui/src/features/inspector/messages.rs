@@ -71,7 +71,8 @@ pub fn view(lab: &Lab, link: &Link<Msg>) -> Html {
     let down = lab.player().world().machine(selected).status() == Status::Down;
     html! {
         <div id="messages" tabindex="-1" data-testid="messages">
-            <h2>{ t.on_the_way }</h2>
+            <p class="fine">{ ha_lab_text::inspector::panel::texts(lab.lang()).click_message }</p>
+            <h2 class="sub">{ t.on_the_way }</h2>
             <table class="table"><tbody>{ for in_flight }</tbody></table>
             <h2 class="sub">{ if down { t.never_arrived } else { t.arrived_last } }</h2>
             <table class="table"><tbody>{ for recent.take(14) }</tbody></table>

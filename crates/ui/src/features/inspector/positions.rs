@@ -5,8 +5,8 @@ use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::log_of;
 use ha_lab_systems::ha::manager::Member;
 use ha_lab_systems::ha::master_standby::DataNode;
+use ha_lab_text::Terminology;
 use ha_lab_text::inspector::panel;
-use ha_lab_text::{Terminology, term_heading};
 use ha_lab_view::stage::card::node::{NodeView, nodes, only_node};
 use yew::{Html, html};
 
@@ -14,7 +14,7 @@ use crate::core::Lab;
 
 /// Renders the table, unless the machine has no log or has one for each shard.
 pub fn view(lab: &Lab) -> Option<Html> {
-    let (t, world) = (lab.lang().texts(), lab.player().world());
+    let (t, p, world) = (lab.lang().texts(), panel::texts(lab.lang()), lab.player().world());
     let config = world.config();
     // Each data node also has the number of client writes by which it trails, unless its log has diverged.
     let lag = |node: &NodeView| if node.log.strays > 0 { t.log_forked.to_owned() } else { node.lag.to_string() };
@@ -39,7 +39,7 @@ pub fn view(lab: &Lab) -> Option<Html> {
         let cell = |number: Option<String>| html! { <td>{ number.unwrap_or_else(|| "–".to_owned()) }</td> };
         html! {
             <tr data-testid={format!("position-{}", id.number())} aria-current={(id == lab.selected()).then_some("true")}>
-                <th scope="row">{ lab.names().name(lab.lang(), id) }</th>
+                <th scope="row">{ lab.names().name(lab.lang(), id) }if process.is_none() { <small>{ p.on_disk }</small> }</th>
                 <td>{ last.map_or(log_of(machine).base_index(), |last| last.index) }</td>
                 { cell(epoch.map(|epoch| epoch.to_string())) }
                 { cell(committed.map(|index| index.to_string())) }
@@ -47,17 +47,17 @@ pub fn view(lab: &Lab) -> Option<Html> {
             </tr>
         }
     };
-    let p = panel::texts(lab.lang());
-    Some(html! {
+    Some(html! { <>
         <table class="table positions" data-testid="positions" aria-label={p.positions}>
             <thead><tr>
                 <th scope="col">{ p.positions }</th>
                 <th scope="col">{ t.log_end }</th>
-                <th scope="col">{ if is_raft { term_heading(lab.lang()) } else { t.epoch_heading } }</th>
+                <th scope="col">{ if is_raft { p.entry_term } else { p.entry_epoch } }</th>
                 <th scope="col">{ t.committed }</th>
                 if has_lag { <th scope="col">{ p.writes_behind }</th> }
             </tr></thead>
             <tbody>{ for peers.into_iter().map(row) }</tbody>
         </table>
-    })
+        if has_lag { <p class="fine">{ p.probes_count }</p> }
+    </> })
 }

@@ -52,10 +52,10 @@ fn nine_boxes(lab: &Lab, reached: Option<f64>) -> Html {
 
 pub fn tiles(lab: &Lab, metrics: &Metrics) -> Html {
     let f = lab.lang().figures();
-    let tile = |label: Label, value: String, bad: bool| {
-        let name = terms(lab, short_name(label.name));
+    let named = |name: Html, label: Label, value: String, bad: bool| {
         html! { <div class={if bad { "bad" } else { "" }} title={label.explain}><dt>{ name }</dt><dd>{ value }</dd></div> }
     };
+    let tile = |label: Label, value: String, bad: bool| named(short_name(label.name).into(), label, value, bad);
     let time = |us: Option<Micros>| us.map_or_else(|| "–".to_owned(), |us| duration(lab.lang(), us));
     let (recorder, now, s) = (lab.player().metrics_recorder(), lab.player().now(), status::texts(lab.lang()));
     let downtime = match metrics.availability.time.map(|_| metrics.downtime_us) {
@@ -79,7 +79,8 @@ pub fn tiles(lab: &Lab, metrics: &Metrics) -> Html {
         (f.mttr_planned, by.planned_us),
     ];
     let (label, mean_us) = means.into_iter().find(|(_, us)| us.is_some()).unwrap_or((f.mttr, None));
-    let mean = tile(label, time(mean_us), false);
+    // Its name is the only one that needs the glossary.
+    let mean = named(terms(lab, short_name(label.name)), label, time(mean_us), false);
     let middle = if lab.player().world().config().shape().has_roles() {
         [third, fourth]
     } else {

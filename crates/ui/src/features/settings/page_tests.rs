@@ -86,7 +86,7 @@ fn what_if_leaves_the_run_alone_and_further_changes_go_to_the_second_run() {
         (vec![value(&before, MODE), json!("async")], vec![json!(3), json!(5)])
     );
     page.click("compare-back");
-    assert!(page.has("settings") && *page.lab().player().scenario() == before);
+    assert!(page.has("settings") && *page.lab().player().scenario() == before && page.clock_ms() == 20_000);
     set(&mut page, HEARTBEATS, json!(4));
     assert_eq!(values(&page, MODE), [value(&before, MODE)]);
 }

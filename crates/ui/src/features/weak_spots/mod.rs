@@ -10,7 +10,7 @@ use ha_lab_view::results::weak_spots;
 use yew::{Html, html};
 
 use crate::browser::pool::PoolMessage;
-use crate::core::{Dialog, Effect, Event, Excursion, Feature, Lab, Link, Slot, Slots};
+use crate::core::{Dialog, Effect, Event, Excursion, Feature, Lab, Link, Slot, Slots, Tab};
 use crate::widgets::added_nodes::with_note;
 use crate::widgets::button::Button;
 use crate::widgets::dialog;
@@ -91,6 +91,10 @@ impl Feature for WeakSpots {
                 self.way_back(lab, link).or_else(|| Some(button("quiet", Some(Icon::Alert)).html(&link.effects, open)))
             }
             Slot::Toolbar if !is_on_stage => Some(button("", None).html(&link.effects, open)),
+            Slot::Tab(Tab::Metrics) => {
+                let button = Button { test_id: "metrics-weak-spots".into(), ..button("small-text", None) };
+                Some(html! { <p class="door">{ button.html(&link.effects, open) }</p> })
+            }
             Slot::PictureMarks => Some(html! { <>{ styles() }{ marks::view(self.search.as_ref()?, lab) }</> }),
             Slot::Dialog(Dialog::WeakSpots) => {
                 let search = self.search.as_ref()?;
