@@ -94,6 +94,20 @@ impl Lab {
         Record { inverse, title, starts_over, after: self.player.actions().last().cloned() }
     }
 
+    /// Returns the run that undo returns to, if the last thing that the user did was to replace it under this title.
+    pub fn replaced_by(&self, title: &str) -> Option<&Session> {
+        let last = self.edits.done.last()?;
+        let Change::Run(session) = &last.inverse else { return None };
+        (last.title == title && last.after.as_ref() == self.player.actions().last()).then_some(session)
+    }
+
+    /// Takes that run out of the history.
+    pub(super) fn take_replaced_by(&mut self, title: &str) -> Option<Session> {
+        let session = self.replaced_by(title)?.clone();
+        self.edits.done.pop();
+        Some(session)
+    }
+
     pub(super) fn has_edits(&self) -> bool {
         !self.edits.done.is_empty()
     }

@@ -64,6 +64,14 @@ impl Lab {
         self.record(previous, title, true);
     }
 
+    /// Opens a session. After several in a row with the same title, one undo returns to the run from before the first.
+    pub fn browse(&mut self, session: Session, title: &str) {
+        let first = self.take_replaced_by(title);
+        let SetAside { session: current, edits } = self.set_aside();
+        self.resume(session);
+        self.record(SetAside { session: first.unwrap_or(current), edits }, title, true);
+    }
+
     /// Lets undo return to the run that this tab had before it loaded a link, if that has work of the user's.
     pub fn opened_after(&mut self, previous: Session) {
         let is_same = previous.scenario == *self.player.scenario() && previous.actions == self.player.actions();
@@ -156,7 +164,8 @@ mod tests {
 
     #[test]
     fn one_undo_takes_back_whatever_replaces_the_users_system() {
-        let replacements: [fn(&mut Lab); 10] = [
+        let replacements: [fn(&mut Lab); 11] = [
+            |lab| [link().session, Session::of(other())].into_iter().for_each(|session| lab.browse(session, "Looking")),
             |lab| lab.open_scenario(other()),
             |lab| lab.open_shared(link()),
             |lab| lab.load_undoably(other(), "Importing"),
