@@ -8,7 +8,7 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{Element, KeyboardEvent};
 
 use super::{App, Msg};
-use crate::core::{Dialog, Effect, Key, Lab, MainView, Mode, Page, Shortcut, Tab};
+use crate::core::{Dialog, Effect, Key, Lab, MainView, Page, Shortcut, Tab};
 
 impl App {
     /// Returns the message for a key press, unless the key belongs to an input field, a dialog or the browser.
@@ -26,7 +26,7 @@ impl App {
         let tag = tag.as_deref().unwrap_or_default();
         let has_modifier = event.ctrl_key() || event.meta_key() || event.alt_key();
         // A presenter's clicker works wherever the focus is.
-        let is_clicker = lab.env().mode == Mode::Presenter && name.starts_with("Page");
+        let is_clicker = lab.env().mode.is_presenter() && name.starts_with("Page");
         let is_taken = lab.dialog().is_some() || matches!(tag, "INPUT" | "SELECT" | "TEXTAREA");
         if has_modifier || is_taken && !is_clicker {
             return None;

@@ -18,11 +18,11 @@ use super::{Controls, Environment, Event, Lab, Menu, Mode};
 impl Mode {
     /// Whether the stage fills the window, without the header, panel and timeline.
     pub fn is_stage_only(self) -> bool {
-        matches!(self, Self::Audience | Self::Embedded(Controls::Few | Controls::None))
+        self.is_projected() || matches!(self, Self::Embedded(Controls::Few | Controls::None))
     }
 
     fn is_plain(self, player: &Player) -> bool {
-        player.scenario().view.is_plain() && self.is_stage_only() && self != Self::Audience
+        player.scenario().view.is_plain() && self.is_stage_only() && !self.is_projected()
     }
 }
 
@@ -46,7 +46,7 @@ struct ServiceInputs {
 
 fn options(player: &Player, names: &Names, env: &Environment) -> StageOptions {
     let options = StageOptions::of(player, names, true);
-    if env.mode.is_stage_only() && env.mode != Mode::Audience { options.as_authored(player, names) } else { options }
+    if env.mode.is_stage_only() && !env.mode.is_projected() { options.as_authored(player, names) } else { options }
 }
 
 /// Returns the plan of a run and its scale on the screen. `is_half` is true for each stage of a comparison.
@@ -55,7 +55,7 @@ pub(super) fn plan_for(player: &Player, names: &Names, env: &Environment, is_hal
     if config.has_tiers() {
         return service_plan(player, names, env, false, &[]);
     }
-    let zoom = if env.mode == Mode::Audience {
+    let zoom = if env.mode.is_projected() {
         Zoom::FILL
     } else if env.mode.is_stage_only() {
         Zoom::WHOLE
@@ -80,7 +80,7 @@ fn service_plan(
 ) -> (StageLayout, f64) {
     let zoom = match env.mode {
         // An audience can't scroll.
-        Mode::Audience => Zoom::FILL,
+        Mode::Audience | Mode::Slide => Zoom::FILL,
         // Scrolling inside a frame would trap the reader of the page around it.
         mode if mode.is_stage_only() => Zoom::FIT,
         _ if env.narrow => Zoom::NONE,
@@ -116,7 +116,7 @@ impl Lab {
 
     /// Whether the user of this window may inject faults.
     pub fn has_controls(&self) -> bool {
-        !matches!(self.env.mode, Mode::Audience | Mode::Embedded(Controls::None)) && !self.is_plain()
+        !matches!(self.env.mode, Mode::Audience | Mode::Slide | Mode::Embedded(Controls::None)) && !self.is_plain()
     }
 
     /// Returns the `tabindex` of a button that selects a machine. Without the side panel, the Tab key skips it.
@@ -214,7 +214,7 @@ impl Lab {
     /// Returns how much the stage shows. The audience window has less text, in larger type.
     pub fn stage_view(&self) -> View<'_> {
         let density = match self.plan.density {
-            Density::Full if self.is_audience() => Density::Compact,
+            Density::Full if self.env.mode.is_projected() => Density::Compact,
             density => density,
         };
         View {

@@ -13,8 +13,21 @@ pub enum Mode {
     Embedded(Controls),
     /// As the audience window of a presentation.
     Audience,
-    /// As the presenter's window.
+    /// As the presenter's window, with the controls of the lab.
     Presenter,
+    /// As the presenter's window, with the audience's view in place of the lab.
+    Slide,
+}
+
+impl Mode {
+    pub fn is_presenter(self) -> bool {
+        matches!(self, Self::Presenter | Self::Slide)
+    }
+
+    /// Whether the stage is drawn as on the projector.
+    pub fn is_projected(self) -> bool {
+        matches!(self, Self::Audience | Self::Slide)
+    }
 }
 
 /// The controls of an embedded lab.

@@ -79,7 +79,7 @@ impl Feature for Diagram {
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
         match slot {
-            Slot::Main if !lab.is_stage_only() || lab.is_audience() => {
+            Slot::Main if !lab.is_stage_only() || lab.env().mode.is_projected() => {
                 Some(view::view(self.state.as_ref()?, lab, link))
             }
             _ => None,
@@ -163,7 +163,7 @@ impl State {
             stats: RenderStats::default(),
             is_stale: true,
             // A lesson that plays wants its viewers to watch the playhead.
-            was_playing: !lab.env().is_lesson && !lab.is_audience(),
+            was_playing: !lab.env().is_lesson && !lab.env().mode.is_projected(),
         }
     }
 

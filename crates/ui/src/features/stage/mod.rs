@@ -77,7 +77,7 @@ impl Feature for Stage {
 fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     let has_own_caption = || lab.player().scenario().captions.iter().any(|cue| cue.say.is_some());
     let has_caption = match lab.env().mode {
-        Mode::Audience => false,
+        Mode::Audience | Mode::Slide => false,
         Mode::Embedded(Controls::None) => has_own_caption(),
         _ => !lab.plan().is_minimal() || has_own_caption(),
     };
