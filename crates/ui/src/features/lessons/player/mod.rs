@@ -34,7 +34,7 @@ use ha_lab_view::lesson::{Chapter, CourseProgress, PenInput, Playback, either};
 
 pub use self::change::{Change, position, speed};
 pub use self::history::query_after_move;
-pub use self::playback::{LESSON_KEY, record_request};
+pub use self::playback::{LESSON_KEY, record_request, restore_view};
 use crate::browser::{self, Storage};
 use crate::core::{Effect, Key, Lab, Mode};
 

@@ -1,7 +1,7 @@
 //! Lesson playback: moving between steps, showing each step's snapshot, and restoring the step after a reload.
 
 use ha_lab_engine::lesson::Lesson;
-use ha_lab_engine::snapshot::{ComparedRun, Snapshot};
+use ha_lab_engine::snapshot::{ComparedRun, Snapshot, ViewState};
 use ha_lab_sim::SimTime;
 use ha_lab_view::lesson::{Move, Operation, Playback, Progress, is_file_address};
 
@@ -302,13 +302,19 @@ fn is_current_run(lab: &Lab, snapshot: &Snapshot) -> bool {
         && *lab.player().scenario() == session.scenario
 }
 
+/// Restores the view of a step's snapshot, but leaves the side panel as it is.
+pub fn restore_view(lab: &mut Lab, shown: ViewState) {
+    // Without a name, a highlighted event would lead to the log.
+    lab.restore_view_state(&ViewState { tab: Some(String::new()), ..shown });
+}
+
 /// Shows a snapshot, paused.
 fn show_snapshot(lab: &mut Lab, snapshot: Snapshot) {
     let to = snapshot.session.now;
     if is_current_run(lab, &snapshot) && to <= lab.player().explored() {
         lab.pause();
         lab.jump_to(to);
-        lab.restore_view_state(&snapshot.shown);
+        restore_view(lab, snapshot.shown);
     } else {
         restart_at(lab, snapshot);
     }
@@ -317,5 +323,5 @@ fn show_snapshot(lab: &mut Lab, snapshot: Snapshot) {
 /// Simulates a snapshot's run from its start, and pauses at the snapshot.
 fn restart_at(lab: &mut Lab, snapshot: Snapshot) {
     lab.open_session(snapshot.session);
-    lab.restore_view_state(&snapshot.shown);
+    restore_view(lab, snapshot.shown);
 }
