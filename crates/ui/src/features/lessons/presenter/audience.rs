@@ -51,7 +51,7 @@ pub fn view(
     };
     let is_text_only = panels.is_empty() && playback.is_some_and(|playback| is_text_only(lab, playback));
     html! {
-        <div class={if is_text_only { "guest hall text-only" } else { "guest hall" }} key="hall" data-testid="hall"
+        <div class={if is_text_only { "guest hall text-only" } else { "guest hall" }} key="hall" id="hall" data-testid="hall"
             style={format!("--zoom:{}", fixed(zoom, 3))}
             data-step={playback.map(|playback| format!("{}/{}", playback.progress.step + 1, playback.lesson.steps.len()))}
             data-show={panels.iter().map(|panel| panel.name()).collect::<Vec<_>>().join(" ")}
@@ -168,6 +168,13 @@ pub fn fit() {
             {
                 break;
             }
+        }
+    }
+    // A transform doesn't change the layout, so the style sheet adds a margin that depends on the height.
+    for selector in [".h-panels", ".l-legend", ".spacetime .legend"] {
+        let scaled = browser::by_id("hall").and_then(|hall| hall.query_selector(selector).ok()?);
+        if let Some(scaled) = scaled.and_then(|element| element.dyn_into::<HtmlElement>().ok()) {
+            scaled.style().set_css_text(&format!("--height:{}px", scaled.offset_height()));
         }
     }
     browser::by_id("mirror").iter().for_each(mirror::follow_scrolling);
