@@ -10,6 +10,23 @@ pub fn text_only(lang: Lang) -> &'static str {
     words!(lang, "Text only", "文字页")
 }
 
+pub fn next_step(lang: Lang) -> &'static str {
+    words!(lang, "For the next step, play on and select Add step.", "继续播放，再点击“添加步骤”写下一步。")
+}
+
+pub fn step_options(lang: Lang) -> &'static str {
+    words!(lang, "Notes and more options", "备注和更多选项")
+}
+
+pub fn lesson_options(lang: Lang) -> &'static str {
+    words!(lang, "Languages and notes for the lesson", "语言和课程说明")
+}
+
+/// Names the selection of a step, for undo and redo.
+pub fn showing_step(lang: Lang) -> &'static str {
+    words!(lang, "Showing a step of your lesson", "查看课程的步骤")
+}
+
 pub fn markup_help(lang: Lang) -> &'static str {
     words!(
         lang,

@@ -84,11 +84,9 @@ texts! {
 
     // Editing.
     make: "Create a lesson", "创建课程";
-    make_explain: "Add moments of a run as steps, write their texts, and send the lesson as a link.", "把运行中的关键时刻添加为步骤，写好讲解文字，再把课程链接发给学生。";
-    add: "Add this moment", "添加此刻";
-    add_to_lesson: "Add to a lesson", "添加到课程";
+    add: "Add step", "添加步骤";
     full: "This lesson has the maximum number of steps.", "这门课程的步骤数已达上限。";
-    nothing_yet: "No steps yet. Pause the run where you want a step, and add that moment.", "还没有步骤。在要讲解的时刻暂停，然后点击“添加此刻”。";
+    nothing_yet: "A step is a point in the run, with your text. Play to that point, or kill a machine, and select Add step.", "每个步骤是运行中的一个时刻，配上你的讲解。播放到要讲的时刻，或让一台机器宕机，然后点击“添加步骤”。";
     title: "Title", "标题";
     about: "Lecturer's notes for the whole lesson", "课程说明（供讲师参考）";
     text: "Text for students", "给学生看的文字";
@@ -140,7 +138,7 @@ texts! {
     free_settings: "Settings that students may change", "允许学生修改的设置";
     add_setting: "Add a setting…", "添加设置…";
     testing_start: "Testing the starting point…", "正在测试初始设置…";
-    start_solves: "The starting point already meets the goal in every run, so there is nothing to solve. Set a stricter goal, or add a moment that has a fault.", "初始设置在每次运行中都已达标，学生无需修改就能通过。请提高目标，或改用含有故障的时刻。";
+    start_solves: "The starting point already meets the goal in every run, so there is nothing to solve. Set a stricter goal, or add a step that has a fault.", "初始设置在每次运行中都已达标，学生无需修改就能通过。请提高目标，或改用含有故障的时刻。";
 
     // Sending.
     send: "Send", "发送";
@@ -199,6 +197,10 @@ texts! {
     student_name: "Name", "姓名";
     student_number: "Student number", "学号";
     preparing_pictures: "Preparing the pictures…", "正在生成插图…";
+
+    // Released fields that the page does not use.
+    make_explain: "Add moments of a run as steps, write their texts, and send the lesson as a link.", "把运行中的关键时刻添加为步骤，写好讲解文字，再把课程链接发给学生。";
+    add_to_lesson: "Add to a lesson", "添加到课程";
 }
 
 impl Lang {

@@ -8,7 +8,14 @@ use ha_lab_serve::{Body, Server, folder};
 fn a_lesson_written_on_the_page_opens_from_its_link_in_a_fresh_browser() {
     let teacher = Lab::open_simple("?lang=en&scenario=crash&at=5s", DESKTOP);
     teacher.browser.press(&["a"]);
+    teacher.wait_until("the cursor is in the text", || {
+        teacher.browser.eval("return document.activeElement.id") == "maker-text-0-en"
+    });
+    teacher.assert_in_view(&["stage", "play", "maker-text-0-en", "lesson-add"]);
+    teacher.get("maker-lesson-options").click();
     teacher.choose("maker-language", 2);
+    teacher.get("maker-step-options").click();
+    teacher.assert_accessible("the lesson editor");
     teacher.get("maker-text-0-zh").type_text("主节点即将宕机。");
     teacher.get("maker-notes-0-zh").type_text("先让学生投票");
     teacher.get("lesson-add").click();

@@ -1,4 +1,4 @@
-//! Tests of text-only steps, tasks, the editor's languages, and what it says about challenges.
+//! Tests of the editor's tab, text-only steps, tasks, the editor's languages, and what it says about challenges.
 
 use ha_lab_engine::lesson::{Bounds, Condition, Lesson, Metric, TaskCheck};
 use ha_lab_text::Lang;
@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use super::editor::{DraftMsg, Edition, Msg};
 use crate::browser::{Storage, fake};
+use crate::core::Tab;
 use crate::features::lessons;
 use crate::features::lessons::player::solved::task_key;
 use crate::headless::Headless;
@@ -26,15 +27,71 @@ fn send(page: &mut Headless, msg: DraftMsg) {
     page.send(lessons::Msg::Editor(Msg::Draft(msg)));
 }
 
+fn assert_is_editing(page: &Headless) {
+    assert!(page.lab().shows(Tab::Editor) && page.has("play") && !page.has("lesson") && !page.has("dialog"));
+}
+
 #[test]
-fn a_preview_leads_back_to_the_editor() {
-    let mut page = open(&lesson(&json!([{ "moment": { "scenario": "crash", "at": "9s" } }])));
-    assert!(!page.has("preview-back"));
-    send(&mut page, DraftMsg::EditCurrent);
+fn every_way_into_the_editor_ends_beside_the_lab() {
+    let ways: [&[&str]; 7] = [
+        &["lesson-edit"],
+        &["menu-open", "editor-open"],
+        &["course-open", "lesson-make"],
+        &["lesson-edit", "maker-try", "preview-back"],
+        &["lesson-edit", "maker-try", "lesson-leave"],
+        &["lesson-edit", "maker-send", "send-back"],
+        &[],
+    ];
+    let lesson = lesson(&json!([{ "moment": { "scenario": "crash", "at": "9s" }, "text": { "en": "Up" } }]));
+    Storage::Local.set("teaching", "1");
+    let mut page = open(&lesson);
+    for clicks in ways {
+        clicks.iter().for_each(|id| page.click(id));
+        if clicks.is_empty() {
+            page.press("a");
+        }
+        assert_is_editing(&page);
+        page.wait_until("the step is on the stage", |page| page.clock_ms() == 9_000);
+        page.paste(&lesson.to_json());
+        assert!(page.has("lesson") && !page.lab().has_editor());
+    }
+}
+
+#[test]
+fn a_selected_step_is_on_the_stage_and_one_undo_returns_to_the_teachers_run() {
+    let mut page = Headless::open_simple("?lang=en");
+    for _ in 0..2 {
+        page.wait_ms(2_000);
+        page.press("a");
+        page.click("play");
+    }
+    page.fail_over();
+    page.click("play");
+    let own = page.lab().session();
+    let select = |page: &mut Headless, id| {
+        page.click(id);
+        page.wait_until("the step is shown", |page| !page.lab().is_seeking());
+        assert!(page.lab().player().actions().is_empty() && !page.is_playing());
+        assert_is_editing(page);
+        page.clock_ms()
+    };
+    for reloads in [false, true] {
+        assert!(select(&mut page, "maker-step-1") > select(&mut page, "maker-step-0"));
+        send(&mut page, DraftMsg::Edit(Edit::Type(Field::Text(0), Lang::En, "Typed last".into())));
+        if reloads {
+            page.reload();
+        }
+        assert_eq!(page.get("maker-text-0-en").value(), "Typed last");
+        page.click("undo");
+        assert!(page.lab().session() == own);
+    }
     page.click("maker-try");
-    assert!(!page.has("maker-try"));
+    page.reload();
     page.click("preview-back");
-    assert!(page.has("maker-try"));
+    assert_is_editing(&page);
+    page.click("panel-close");
+    page.reload();
+    assert!(!page.lab().has_editor());
 }
 
 #[test]
@@ -102,6 +159,8 @@ fn a_task_is_made_by_choosing_a_goal_and_doing_it_once() {
     page.click("kill-0");
     page.wait_for("maker-task-status", "meets the goal after");
     page.assert_says("maker-events", "kill A");
+    assert_is_editing(&page);
+    assert_eq!(page.lab().session().actions.len(), 1, "the next step can follow from the solved run");
     page.click("maker-save");
     let step = Lesson::parse(&fake::last_download().1).unwrap().steps.remove(0);
     assert!(matches!(step.task.as_ref().unwrap().check(&step, || false), TaskCheck::Solved(_)));

@@ -35,8 +35,8 @@ use crate::core::{Dialog, Effect, Event, Feature, Key, Lab, Link, Mode, Page, Sh
 
 /// The fields of the query that open a lesson or a presentation.
 pub const QUERY_FIELDS: [&str; 4] = ["lesson", "scorm", "speaker", "hall"];
-/// The keys in the tab's storage from which a reload restores a lesson or a presentation.
-pub const TAB_KEYS: [&str; 2] = [player::LESSON_KEY, presenter::CHANNEL_KEY];
+/// The keys in the tab's storage from which a reload restores a lesson, the editor or a presentation.
+pub const TAB_KEYS: [&str; 3] = [player::LESSON_KEY, editor::EDITOR_KEY, presenter::CHANNEL_KEY];
 
 #[derive(Default)]
 pub struct Lessons {
@@ -91,13 +91,16 @@ impl Feature for Lessons {
                 Event::Applying(effect) => {
                     chapter::before_effect(&mut self.player, effect, lab, &link.map(Msg::Player));
                     self.presenter.before_effect(lab, effect);
+                    if matches!(**effect, Effect::ShowTab(Tab::Editor)) {
+                        self.editor.open(&mut self.player, lab, &mut self.effects);
+                    }
                 }
                 Event::Applied => self.presenter.after_effect(&self.player, lab),
-                Event::Leaving => self.effects.extend(self.editor.flush()),
+                Event::Leaving => self.effects.extend(self.editor.store_for_reload(&self.player, lab)),
                 Event::DialogChanged | Event::PanelChanged => {
-                    self.editor.follow_dialog(&self.player, lab, &link.map(Msg::Editor), &mut self.effects);
+                    self.editor.follow_page(&self.player, lab, &link.map(Msg::Editor), &mut self.effects);
                 }
-                Event::Rendered => self.editor.focus_alert(),
+                Event::Rendered => self.editor.move_focus(),
                 _ => {}
             }
         }
@@ -125,8 +128,8 @@ impl Feature for Lessons {
                 Some(column::panel_switches(&self.presenter, player, lab, &link.map(Msg::Presenter)))
             }
             Slot::Tab(Tab::Lesson) => self.presenter_column(lab, link).or_else(|| self.card(lab, link)),
-            Slot::Tab(Tab::Editor) => Some(self.editor.tab(lab, &link.map(Msg::Editor))),
-            Slot::Toolbar if lab.env().is_lesson => Some(page::controls_button(lab, &link.effects)),
+            Slot::Tab(Tab::Editor) => Some(editor::form::view(&self.editor, lab, &link.map(Msg::Editor))),
+            Slot::Toolbar => Some(toolbar::menu_items(player, lab, &link.effects)),
             Slot::PictureMarks if !lab.is_half() => {
                 let subject = player.playback().map(|playback| subject::overlay(playback, lab));
                 Some(html! { <>{ subject }{ prediction::stage_overlay(player, lab, &link.map(Msg::Player)) }</> })
@@ -176,6 +179,7 @@ impl Lessons {
             Msg::Player(player::Msg::Blank) => presenter.toggle_blank(),
             // The clicker first brings the audience's picture back.
             Msg::Player(player::Msg::Next | player::Msg::Back) if is_blank => presenter.toggle_blank(),
+            Msg::Player(player::Msg::Close) if player.is_preview() => editor.open(player, lab, effects),
             Msg::Player(msg) => player.update(msg, lab, &link.map(Msg::Player)),
             Msg::Editor(msg) => editor.update(msg, player, lab, &link.map(Msg::Editor), effects),
             Msg::Presenter(msg) => presenter.update(msg, player, lab, &link.map(Msg::Presenter), effects),
@@ -191,7 +195,7 @@ impl Lessons {
             if matches!(change, Change::Opened | Change::Moved) {
                 lab.show_tab(Tab::Lesson);
             }
-            self.editor.on_change(&change);
+            self.editor.on_change(&change, lab);
             self.homework.on_change(&change);
             self.presenter.on_change(&change, &self.player, lab);
         }
@@ -210,7 +214,7 @@ impl Lessons {
         self.effects.append(&mut self.player.take_effects());
     }
 
-    /// Opens the lesson and the hand-in in the address. The first time, it also restores this tab's lesson and presentation.
+    /// Opens the lesson and the hand-in in the address. The first time, it also restores this tab's lesson, editor and presentation.
     fn read_address(&mut self, lab: &mut Lab, link: &Link<Msg>) {
         let (is_first, player_link) = (!lab.has_started(), link.map(Msg::Player));
         if is_first {
@@ -220,6 +224,9 @@ impl Lessons {
         self.relay_changes(lab);
         if is_first && !lab.is_embedded() {
             self.presenter.restore(lab, &link.map(Msg::Presenter), &mut self.effects);
+        }
+        if is_first && lab.env().mode == Mode::Standalone {
+            self.editor.restore(&mut self.player, lab);
         }
         self.player.open_request(request, lab, &player_link);
         self.relay_changes(lab);

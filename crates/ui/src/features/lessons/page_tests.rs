@@ -272,7 +272,7 @@ fn a_challenge_is_checked_inspected_fixed_and_solved() {
     page.click("show-hint");
     assert_eq!(["hint-1", "hint-2", "solution"].map(|id| page.has(id)), [true, false, false]);
     page.press("s");
-    assert!(!page.has("dialog"), "only the challenge's own settings can be changed");
+    assert!(page.lab().shows(Tab::Lesson), "only the challenge's own settings can be changed");
     set(&mut page, "/router/proxy/proxies", 2);
     page.click("judge");
     page.wait_for("judged", "The verdict comes at its end");
@@ -313,7 +313,6 @@ fn snapshots_are_saved_as_a_lesson_file_and_played_from_it() {
     let mut page = Headless::open("?lang=en");
     page.press("a");
     type_in(&mut page, Field::Text(0), "All is well.");
-    page.click("close");
     page.click("play");
     let killed = page.fail_over();
     page.press("a");
@@ -327,9 +326,7 @@ fn snapshots_are_saved_as_a_lesson_file_and_played_from_it() {
     for id in ["course-open", "map-teach", "lesson-make"] {
         page.click(id);
     }
-    let steps = page.get("dialog").all(|it| it.has_class("m-steps")).remove(0);
-    assert_eq!(steps.children().len(), 2, "the draft has survived");
-    page.click("close");
+    assert_eq!(page.get("maker-steps").children().len(), 2, "the draft has survived");
     page.paste(&json);
     assert_eq!(page.text("lesson-text"), "All is well.");
     page.click("lesson-next");

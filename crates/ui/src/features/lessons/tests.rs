@@ -41,10 +41,10 @@ fn a_lesson_shows_its_first_step_and_continues_after_a_reload() {
 fn adding_a_step_opens_the_editor_and_stores_the_draft() {
     let mut lab = Lab::with_builtin("crash");
     let mut lessons = started(&lab);
-    let effects = lessons.update(Msg::Editor(editor::Msg::Draft(DraftMsg::AddStep)), &mut lab, &Link::noop());
-    assert!(matches!(effects[..], [Effect::ShowTab(Tab::Editor)]), "{effects:?}");
+    lessons.update(Msg::Editor(editor::Msg::Draft(DraftMsg::AddStep)), &mut lab, &Link::noop());
+    assert!(lab.shows(Tab::Editor) && !lab.pace().playing);
     assert_eq!(stored_steps(), 1);
-    assert!(!lab.pace().playing);
+    assert_eq!(lessons.editor.draft.lesson.steps[0].moment.shown.tab, None, "the teacher's tab is not the students'");
 }
 
 fn stored_steps() -> usize {
@@ -54,8 +54,12 @@ fn stored_steps() -> usize {
 #[test]
 fn neither_another_lesson_nor_another_tab_overwrites_the_draft() {
     let mut lab = Lab::with_builtin("crash");
-    let (mut first, mut second) = (started(&lab), opened(r#"{"moment": {"scenario": "crash"}}"#, &mut lab));
+    let (mut first, mut second) = (started(&lab), started(&lab));
+    let other = Lesson::parse(r#"{"lesson": 2, "steps": [{"moment": {"scenario": "crash"}}]}"#).unwrap();
     let mut send = |tab: &mut Lessons, msg| {
+        if matches!(msg, DraftMsg::EditCurrent) {
+            tab.on_event(&Event::LessonOpened(other.clone().into()), &mut lab, &Link::noop());
+        }
         tab.update(Msg::Editor(editor::Msg::Draft(msg)), &mut lab, &Link::noop());
         stored_steps()
     };
@@ -203,6 +207,16 @@ fn details_is_closed_during_a_lesson_and_returns_after_it() {
     assert!(!lab.details());
     lessons.update(Msg::Player(player::Msg::Close), &mut lab, &Link::noop());
     assert!(lab.details());
+}
+
+#[test]
+fn the_tab_in_a_stored_step_does_not_open_details() {
+    let mut lab = Lab::with_builtin("crash");
+    let mut step = ha_lab_engine::lesson::Step::of(lab.snapshot());
+    step.moment.shown.tab = Some("node".into());
+    let lesson = Lesson { steps: vec![step], ..Lesson::default() };
+    started(&lab).on_event(&Event::LessonOpened(lesson.into()), &mut lab, &Link::noop());
+    assert_eq!(lab.tabs(), [Tab::Lesson]);
 }
 
 #[test]

@@ -1,13 +1,23 @@
-//! The teachers' controls on a lesson's card, which lead to the presenter and the editor.
+//! The teachers' controls on a lesson's card and in the menu, which lead to the presenter and the editor.
 
 use ha_lab_view::lesson::Playback;
-use yew::{Html, html};
+use yew::{Callback, Html, html};
 
 use super::editor::{self, DraftMsg, Edition};
-use super::player::{self, LessonPlayer, QuestionMsg};
+use super::player::{self, LessonPlayer, QuestionMsg, page};
 use super::{Msg, presenter};
-use crate::core::{Lab, Link};
+use crate::core::{Effect, Lab, Link, Tab};
 use crate::widgets::button::Button;
+
+pub fn menu_items(player: &LessonPlayer, lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let editor = Button { test_id: "editor-open".into(), text: lab.lang().lesson().make, ..Button::default() };
+    html! {
+        <>
+            if lab.env().is_lesson { { page::controls_button(lab, effects) } }
+            if !lab.is_embedded() && !player.is_package() { { editor.html(effects, Effect::ShowTab(Tab::Editor)) } }
+        </>
+    }
+}
 
 /// Renders the buttons to present, send, print and edit the lesson, and to count votes.
 pub fn view(player: &LessonPlayer, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {

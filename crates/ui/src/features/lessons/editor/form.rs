@@ -7,17 +7,18 @@ pub mod task;
 use ha_lab_engine::lesson::{ForecastKind, Question, Step, limits};
 use ha_lab_engine::scenario::time_text;
 use ha_lab_sim::SimTime;
+use ha_lab_text::Lang;
 use ha_lab_text::lesson::editor as i18n;
-use ha_lab_text::{Lang, clock};
 use ha_lab_view::forms::number_input::NumberInput;
 use ha_lab_view::lesson::task_editor::{self, TaskEdit};
 use ha_lab_view::lesson::{ChallengeEdit, Draft, Edit, Field, either, formulas, tex};
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlTextAreaElement;
-use yew::{Html, InputEvent, html};
+use yew::{Html, InputEvent, KeyboardEvent, html};
 
 use super::state::ALERT_ID;
 use super::{DraftMsg, Editor, Msg};
+use crate::browser;
 use crate::core::{Lab, Link};
 use crate::features::lessons::player::STYLE;
 use crate::features::lessons::player::question::badge;
@@ -30,43 +31,71 @@ use crate::widgets::text::{localized, problem_item};
 
 const EDITOR_STYLE: &str = include_str!("../../../../../../assets/styles/lesson-editor.css");
 
-/// Renders the dialog's body and footer.
-pub fn view(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> (Html, Html) {
-    let w = lab.lang().lesson();
-    let draft = &editor.draft;
-    let steps = &draft.lesson.steps;
-    let body = html! {
-        <div class="body maker">
-            <Styles css={STYLE} />
-            <Styles css={EDITOR_STYLE} />
-            { if editor.replacement.is_some() { confirmation(lab, link) } else { problems(editor, lab) } }
-            { for draft.warnings(lab.lang(), &editor.warnings).into_iter().map(|text| html! { <p class="m-check">{ text }</p> }) }
-            { language_selector(lab, editor, link) }
-            { field(lab, editor, Field::Title, w.title, 1, link) }
-            <ol class="m-steps" data-testid="maker-steps">
-                { for steps.iter().enumerate().map(|(index, step)| step_item(lab, editor, index, step, link)) }
-            </ol>
-            if steps.is_empty() { <p class="m-empty">{ w.nothing_yet }</p> }
-            { field(lab, editor, Field::About, w.about, 2, link) }
-        </div>
-    };
+/// The indexes in [`Editor::unfolded`].
+const STEP_OPTIONS: usize = 0;
+const LESSON_OPTIONS: usize = 1;
+
+pub fn view(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
+    let (lang, w, draft) = (lab.lang(), lab.lang().lesson(), &editor.draft);
+    let (steps, is_empty) = (&draft.lesson.steps, draft.lesson.steps.is_empty());
     let button = |test_id: &str, text, class, disabled, msg| {
         Button { test_id: test_id.to_owned(), class, text, disabled, ..Button::default() }.html(link, Msg::Draft(msg))
     };
-    let is_empty = steps.is_empty();
-    let footer = html! {
-        <div class="dialog-foot">
-            { button("lesson-add", w.add, "", false, DraftMsg::AddStep) }
-            { button("lesson-add-text", i18n::add_text(lab.lang()), "", false, DraftMsg::AddText) }
-            if draft.has_dropped() { { button("maker-put-back", w.put_back, "quiet", false, DraftMsg::Edit(Edit::PutBack)) } }
-            <span class="grow"></span>
-            { button("maker-fresh", w.fresh, "quiet", is_empty, DraftMsg::Clear) }
-            { button("maker-try", w.try_it, "", is_empty, DraftMsg::Preview) }
-            { button("maker-save", w.save, "", is_empty, DraftMsg::Save) }
-            { button("maker-send", w.send, "primary", is_empty, DraftMsg::Send) }
-        </div>
+    // The lab's shortcuts don't work in a field.
+    let onkeydown = |event: KeyboardEvent| {
+        if event.key() == "Escape" && !event.is_composing() {
+            browser::focus("stage");
+        }
     };
-    (body, footer)
+    html! {
+        <>
+            <div class="maker" {onkeydown}>
+                <Styles css={STYLE} />
+                <Styles css={EDITOR_STYLE} />
+                { if editor.replacement.is_some() { confirmation(lab, link) } else { problems(editor, lab) } }
+                <div>{ for draft.warnings(lang, &editor.warnings).into_iter().map(|text| html! { <p class="m-check">{ text }</p> }) }</div>
+                { field(lab, editor, Field::Title, w.title, 1, link) }
+                <ol class="m-steps" data-testid="maker-steps">
+                    { for steps.iter().enumerate().map(|(index, step)| step_item(lab, editor, index, step, link)) }
+                </ol>
+                if draft.has_dropped() { { button("maker-put-back", w.put_back, "small-text", false, DraftMsg::Edit(Edit::PutBack)) } }
+                <p class="m-hint">{ if is_empty { w.nothing_yet } else { i18n::next_step(lang) } }</p>
+                { fold_button(editor, LESSON_OPTIONS, "maker-lesson-options", i18n::lesson_options(lang), link) }
+                if editor.unfolded[LESSON_OPTIONS] {
+                    { language_selector(lab, editor, link) }
+                    { field(lab, editor, Field::About, w.about, 2, link) }
+                }
+                <p class="m-row m-add">
+                    { button("maker-save", w.save, "small-text", is_empty, DraftMsg::Save) }
+                    { button("maker-fresh", w.fresh, "small-text", is_empty, DraftMsg::Clear) }
+                </p>
+            </div>
+            <div class="m-foot">
+                { button("lesson-add", w.add, "primary", false, DraftMsg::AddStep) }
+                { button("lesson-add-text", i18n::add_text(lang), "", false, DraftMsg::AddText) }
+                { button("maker-try", w.try_it, "", is_empty, DraftMsg::Preview) }
+                { button("maker-send", w.send, "", is_empty, DraftMsg::Send) }
+            </div>
+        </>
+    }
+}
+
+fn fold_button(editor: &Editor, index: usize, test_id: &'static str, label: &'static str, link: &Link<Msg>) -> Html {
+    html! {
+        <button type="button" class="quiet unfold" data-testid={test_id} aria-expanded={editor.unfolded[index].to_string()}
+            onclick={on(link, Msg::Draft(DraftMsg::Unfold(index)))}>
+            { if editor.unfolded[index] { Icon::Down } else { Icon::Right }.sized(12) }{ label }
+        </button>
+    }
+}
+
+/// Formats a time of the run for a field, to a hundredth of a second.
+fn rounded(time: SimTime) -> String {
+    time_text((time.us() + 5_000) / 10_000 * 10_000)
+}
+
+pub fn step_id(index: usize) -> String {
+    format!("maker-step-{index}")
 }
 
 /// Renders the question whether to replace the draft.
@@ -151,7 +180,8 @@ fn field(lab: &Lab, editor: &Editor, field: Field, label: &'static str, rows: u3
         html! {
             <textarea rows={rows.to_string()} lang={lang.tag()} aria-label={format!("{label} ({name})")}
                 placeholder={draft.language.is_none().then(|| fallback.to_owned())}
-                maxlength={field.longest().to_string()} value={value.clone()} data-testid={test_id(field, lang)} {oninput} />
+                maxlength={field.longest().to_string()} value={value.clone()} {oninput}
+                id={field_id(field, lang)} data-testid={field_id(field, lang)} />
         }
     };
     html! {
@@ -165,7 +195,7 @@ fn text_of(event: &InputEvent) -> String {
     area.map(|area| area.value()).unwrap_or_default()
 }
 
-fn test_id(field: Field, lang: Lang) -> String {
+pub fn field_id(field: Field, lang: Lang) -> String {
     let lang = if lang == Lang::En { "en" } else { "zh" };
     match field {
         Field::Title => format!("maker-title-{lang}"),
@@ -197,7 +227,7 @@ fn step_item(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<
         .unwrap_or_default()
         .to_owned();
     let time =
-        if step.is_text_only { i18n::text_only(lab.lang()).to_owned() } else { clock(step.moment.session.now.us()) };
+        if step.is_text_only { i18n::text_only(lab.lang()).to_owned() } else { rounded(step.moment.session.now) };
     let plays_on = index.checked_sub(1).is_some_and(|before| step.is_ahead_of(&draft.lesson.steps[before]));
     let tool = |test_id: &str, icon, title, disabled, change| {
         Button {
@@ -213,34 +243,30 @@ fn step_item(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<
     html! {
         <li key={index} class={class_list(&[("open", is_open)])}>
             <div class="m-row">
-                <button type="button" class="quiet m-what" aria-expanded={is_open.to_string()} data-testid={format!("maker-step-{index}")}
-                    onclick={on(link, edit(Edit::Open(index)))}>
+                <button type="button" class="quiet m-what" aria-expanded={is_open.to_string()} id={step_id(index)}
+                    data-testid={step_id(index)} onclick={on(link, Msg::Draft(DraftMsg::Select(index)))}>
                     <b>{ index + 1 }</b><small>{ time }</small><span>{ excerpt }</span>
-                    if plays_on { <em>{ w.pause_point }</em> }
+                    if plays_on { <em title={w.pause_point}>{ Icon::Play.sized(10) }<i class="sr">{ w.pause_point }</i></em> }
                 </button>
-                { tool("maker-up", Icon::Up, w.up, index == 0, Edit::Move(index, false)) }
-                { tool("maker-down", Icon::Down, w.down, index + 1 == draft.lesson.steps.len(), Edit::Move(index, true)) }
-                { tool("maker-drop", Icon::Cross, w.drop, false, Edit::Drop(index)) }
+                if is_open {
+                    { tool("maker-up", Icon::Up, w.up, index == 0, Edit::Move(index, false)) }
+                    { tool("maker-down", Icon::Down, w.down, index + 1 == draft.lesson.steps.len(), Edit::Move(index, true)) }
+                    { tool("maker-drop", Icon::Cross, w.drop, false, Edit::Drop(index)) }
+                }
             </div>
-            if is_open && !step.is_text_only {
-                <p class="m-row">
-                    <label>{ w.step_time }
-                        <NumberField id={format!("maker-at-{index}")} label={w.step_time} lang={lab.lang()} input={NumberInput::LESSON_TIME}
-                            value={time_text(step.moment.session.now.us())}
-                            on_input={link.reform(move |text| edit(Edit::At(index, text)))} />
-                    </label>
-                </p>
-            }
             if is_open {
-                { field(lab, editor, Field::Text(index),
-                    if step.challenge.is_some() { w.task } else { w.text }, 2, link) }
-                { markup_help(lab, &draft.lesson, step, link) }
-                { field(lab, editor, Field::Notes(index), w.notes, 2, link) }
-                if !step.is_text_only { { declarations::view(lab, draft, index, step, link) } }
+                { field(lab, editor, Field::Text(index), if step.challenge.is_some() { w.task } else { w.text }, 4, link) }
+                { markup_problems(lab, &draft.lesson, step, link) }
                 if let Some(question) = &step.question { { question_fields(lab, editor, index, question, link) } }
                 { challenge::view(lab, editor, index, step, link) }
                 { task::view(lab, editor, index, step, link) }
                 { part_buttons(lab, index, step, link) }
+                { fold_button(editor, STEP_OPTIONS, "maker-step-options", i18n::step_options(lab.lang()), link) }
+                if editor.unfolded[STEP_OPTIONS] {
+                    { field(lab, editor, Field::Notes(index), w.notes, 2, link) }
+                    if !step.is_text_only { { declarations::view(lab, draft, index, step, link) } }
+                    if !draft.lesson.has_literal_marks { <p class="fine">{ i18n::markup_help(lab.lang()) }</p> }
+                }
             } else {
                 { editor.solvability.view(Some(index), lab) }
             }
@@ -351,8 +377,8 @@ fn edit(edit: Edit) -> Msg {
     Msg::Draft(DraftMsg::Edit(edit))
 }
 
-/// Renders the markup that a step's text can use, and the formulas in it that can't be typeset.
-fn markup_help(lab: &Lab, lesson: &ha_lab_engine::lesson::Lesson, step: &Step, link: &Link<Msg>) -> Html {
+/// Renders the formulas in a step's text that can't be typeset, or why it can't have any.
+fn markup_problems(lab: &Lab, lesson: &ha_lab_engine::lesson::Lesson, step: &Step, link: &Link<Msg>) -> Html {
     let lang = lab.lang();
     if lesson.has_literal_marks {
         let button = Button { test_id: "full-markup".into(), text: i18n::use_full_markup(lang), ..Button::default() };
@@ -360,5 +386,5 @@ fn markup_help(lab: &Lab, lesson: &ha_lab_engine::lesson::Lesson, step: &Step, l
     }
     let all = formulas(&step.text.en).into_iter().chain(formulas(&step.text.zh));
     let mistakes = all.filter_map(|formula| Some(i18n::bad_formula(lang, &formula, &tex::parse(&formula).err()?)));
-    html! { <><p class="fine">{ i18n::markup_help(lang) }</p>{ for mistakes.map(|text| html! { <p class="m-check">{ text }</p> }) }</> }
+    mistakes.map(|text| html! { <p class="m-check">{ text }</p> }).collect()
 }

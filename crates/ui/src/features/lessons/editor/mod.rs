@@ -1,11 +1,12 @@
 //! Writing a lesson, and giving it to students as a link, a file or a printed handout.
 
-mod form;
+pub mod form;
 mod handout;
 mod send;
 mod solvability;
 mod start_check;
 mod state;
+mod tab;
 mod task_check;
 
 use ha_lab_engine::lesson;
@@ -17,8 +18,8 @@ use self::send::Sending;
 #[cfg(test)]
 pub use self::state::DRAFT_KEY;
 pub use self::state::{DraftMsg, Editor};
+pub use self::tab::EDITOR_KEY;
 use super::player::{Change, LessonPlayer};
-use crate::browser;
 use crate::core::{Dialog, Effect, Lab, Link, Slots};
 
 #[derive(Clone)]
@@ -70,32 +71,17 @@ impl Editor {
         self.handout.get_or_insert_with(|| Handout::new(playback, lab.lang(), link)).choose(edition, playback);
     }
 
-    /// Closes the handout when the player opens another lesson.
-    pub fn on_change(&mut self, change: &Change) {
+    /// Closes the handout and the editor when the player opens a lesson.
+    pub fn on_change(&mut self, change: &Change, lab: &mut Lab) {
         if matches!(change, Change::Opened) {
             self.handout = None;
-        }
-    }
-
-    /// Gives the focus to an alert or a recorded solution that has just been rendered.
-    pub fn focus_alert(&mut self) {
-        if std::mem::take(&mut self.focuses_alert) {
-            browser::focus(state::ALERT_ID);
-        }
-        if std::mem::take(&mut self.focuses_task) {
-            browser::focus(form::task::STATUS_ID);
+            lab.close_editor();
         }
     }
 
     /// Renders the handout, if it is open.
     pub fn handout_page(&self, player: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Option<Html> {
         Some(handout::view(self.handout.as_ref()?, lab, player.playback()?, link))
-    }
-
-    /// Renders the tab with the draft.
-    pub fn tab(&self, lab: &Lab, link: &Link<Msg>) -> Html {
-        let (body, footer) = form::view(self, lab, link);
-        yew::html! { <>{ body }{ footer }</> }
     }
 
     /// Renders the dialog for sending a lesson.

@@ -2,21 +2,23 @@
 
 use ha_lab_engine::lesson::{ScenarioWarnings, Step, TaskCheck};
 use ha_lab_engine::scenario::{Problem, Text};
+use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_text::Lang;
+use ha_lab_text::lesson::editor::showing_step;
 use ha_lab_view::forms::pasted;
 use ha_lab_view::lesson::task_editor::{self, TaskEdit};
-use ha_lab_view::lesson::{Draft, Edit, MissingPart};
+use ha_lab_view::lesson::{Draft, Edit, Field, MissingPart};
 
-use super::Msg;
 use super::handout::Handout;
 use super::send::Sending;
 use super::solvability::Solvability;
 use super::start_check::StartCheck;
 use super::task_check::TaskChecks;
+use super::{Msg, form};
 use crate::browser::pool::PoolMessage;
 use crate::browser::{self, Storage};
-use crate::core::{Dialog, Effect, Lab, Link, Tab};
-use crate::features::lessons::player::LessonPlayer;
+use crate::core::{Dialog, Effect, Lab, Link};
+use crate::features::lessons::player::{LessonPlayer, has_reader};
 
 /// The local storage key of the draft. Writing a lesson may take days.
 pub const DRAFT_KEY: &str = "lesson-draft";
@@ -41,10 +43,10 @@ pub struct Editor {
     pub used_languages: Vec<Lang>,
     /// The languages whose fields are shown, or none until the author has chosen one or typed in it.
     chosen_languages: Vec<Lang>,
-    /// Whether the alert gets the focus once it is rendered.
-    pub focuses_alert: bool,
-    /// The same for the solution that has just been recorded.
-    pub focuses_task: bool,
+    /// The id of the element that gets the focus once it is rendered.
+    pub focus: Option<String>,
+    /// Whether the rarer options of a step, and of the lesson, are shown.
+    pub unfolded: [bool; 2],
     /// The warnings about the lesson file that was opened last.
     pub warnings: Vec<ScenarioWarnings>,
     /// The lesson in the Send dialog.
@@ -64,6 +66,10 @@ pub enum DraftMsg {
     AddStep,
     /// Adds a text-only step.
     AddText,
+    /// Selects the step with this index.
+    Select(usize),
+    /// Shows or hides the options with this index in [`Editor::unfolded`].
+    Unfold(usize),
     /// Shows the fields of one language, or of both.
     ShowLanguage(Option<Lang>),
     Edit(Edit),
@@ -136,11 +142,12 @@ impl Editor {
     fn validate(&mut self, has_readers: bool) -> bool {
         (self.missing, self.problems) = (MissingPart::all(&self.draft.finished()), self.draft.problems());
         self.task_gaps = if has_readers { self.task_checks.gaps(&self.draft.finished()) } else { Vec::new() };
-        self.focuses_alert = !self.missing.is_empty() || !self.problems.is_empty() || !self.task_gaps.is_empty();
-        !self.focuses_alert
+        let is_complete = self.missing.is_empty() && self.problems.is_empty() && self.task_gaps.is_empty();
+        self.focus = (!is_complete).then(|| ALERT_ID.to_owned());
+        is_complete
     }
 
-    fn edit(&mut self, mut edit: Edit, lab: &Lab) {
+    fn edit(&mut self, mut edit: Edit, lab: &mut Lab) {
         if let Edit::Type(field, lang, text) = &mut edit
             && let Some(before) = self.draft.text(*field)
             && let Some(masked) = pasted::masked(if *lang == Lang::En { &before.en } else { &before.zh }, text)
@@ -148,8 +155,18 @@ impl Editor {
             *text = masked;
         }
         self.chosen_languages = self.shown_languages(lab);
-        self.draft.edit(edit);
+        self.draft.edit(edit.clone());
         self.mark_edited();
+        // The button that was pressed may be gone.
+        self.focus = match edit {
+            Edit::Asks(index) => Some(form::field_id(Field::Ask(index), self.chosen_languages[0])),
+            Edit::Move(..) | Edit::PutBack => self.draft.open.map(form::step_id),
+            Edit::Drop(index) => Some(form::step_id(index.saturating_sub(1))),
+            _ => None,
+        };
+        if matches!(edit, Edit::At(..) | Edit::PutBack) {
+            self.show_step(lab);
+        }
     }
 
     /// Notes an edit, which outdates what the editor has reported.
@@ -159,14 +176,13 @@ impl Editor {
     }
 
     /// Opens a task on the stage, unless it would be met without any action.
-    fn start_recording(&mut self, index: usize, player: &mut LessonPlayer, lab: &mut Lab, effects: &mut Vec<Effect>) {
+    fn start_recording(&mut self, index: usize, player: &mut LessonPlayer, lab: &mut Lab) {
         if let Some(step) = self.draft.lesson.steps.get(index)
             && self.task_checks.run(step).is_some_and(|result| result != TaskCheck::MetUnaided)
             && let Some(mut lesson) = task_editor::recording(step)
         {
             (lesson.title, lesson.has_literal_marks) =
                 (self.draft.lesson.title.clone(), self.draft.lesson.has_literal_marks);
-            effects.push(Effect::CloseEditor);
             player.preview(lab, lesson, 0);
         }
     }
@@ -177,9 +193,12 @@ impl Editor {
         let is_recording = played.is_some_and(|played| self.task_checks.record(&mut self.draft, played, lab));
         if is_recording {
             (self.missing, self.problems, self.task_gaps) = Default::default();
-            (self.is_dirty, self.focuses_task) = (true, true);
-            player.leave(lab);
-            effects.push(Effect::ShowTab(Tab::Editor));
+            self.is_dirty = true;
+            // The solved run stays, because the next step usually follows from it.
+            let solved = lab.session();
+            self.open(player, lab, effects);
+            lab.browse(solved, showing_step(lab.lang()));
+            self.focus = Some(form::task::STATUS_ID.to_owned());
         }
         is_recording
     }
@@ -191,7 +210,7 @@ impl Editor {
         } else if self.draft.finished() == draft.lesson {
             self.draft.open = draft.open;
         } else {
-            (self.replacement, self.focuses_alert) = (Some(draft), true);
+            (self.replacement, self.focus) = (Some(draft), Some(ALERT_ID.to_owned()));
         }
     }
 
@@ -223,22 +242,33 @@ impl Editor {
             DraftMsg::AddStep | DraftMsg::AddText => {
                 lab.pause();
                 let is_text = matches!(msg, DraftMsg::AddText);
-                let is_added =
-                    if is_text { self.draft.insert(Step::text_only()) } else { self.draft.add(lab.snapshot()) };
+                let snapshot = Snapshot { session: lab.session(), ..lab.snapshot() };
+                let is_added = if is_text { self.draft.insert(Step::text_only()) } else { self.draft.add(snapshot) };
                 if !is_added {
                     return effects.push(Effect::Notify(lab.lang().lesson().full.into()));
                 }
-                self.is_dirty = true;
-                effects.push(Effect::ShowTab(Tab::Editor));
+                self.mark_edited();
+                if player.playback().is_some() && has_reader(lab) {
+                    // The new step's run stays on the stage.
+                    player.close(lab);
+                }
+                self.open(player, lab, effects);
+                self.used_languages = self.draft.used_languages();
+                self.focus =
+                    self.draft.open.map(|open| form::field_id(Field::Text(open), self.shown_languages(lab)[0]));
             }
+            DraftMsg::Select(index) => self.select(index, lab),
+            DraftMsg::Unfold(index) => self.unfolded[index] ^= true,
             DraftMsg::Edit(edit) => self.edit(edit, lab),
             DraftMsg::Task(index, edit) => {
+                let ask = form::field_id(Field::Ask(index), self.shown_languages(lab)[0]);
+                self.focus = matches!(edit, TaskEdit::Toggle).then_some(ask);
                 if let Some(step) = self.draft.lesson.steps.get_mut(index) {
                     task_editor::apply(step, edit);
                 }
                 self.mark_edited();
             }
-            DraftMsg::Record(index) => self.start_recording(index, player, lab, effects),
+            DraftMsg::Record(index) => self.start_recording(index, player, lab),
             DraftMsg::TaskMet if self.end_recording(player, lab, effects) => {}
             DraftMsg::TaskMet => return,
             DraftMsg::CheckTask => {
@@ -253,7 +283,6 @@ impl Editor {
                 let has_challenge = self.draft.lesson.steps.iter().any(|step| step.challenge.is_some());
                 if !has_challenge || self.validate(false) {
                     let (lesson, step) = (self.draft.finished(), self.draft.open.unwrap_or_default());
-                    effects.push(Effect::CloseEditor);
                     player.preview(lab, lesson, step);
                 }
             }
@@ -270,8 +299,12 @@ impl Editor {
                 let Some(playback) = player.playback() else { return };
                 let mut draft = Draft::of(playback.lesson.clone());
                 draft.open = Some(playback.progress.step);
+                self.open(player, lab, effects);
+                self.focus = draft.open.map(form::step_id);
                 self.replace(draft);
-                effects.push(Effect::ShowTab(Tab::Editor));
+                if self.replacement.is_none() {
+                    self.show_step(lab);
+                }
             }
             DraftMsg::Clear => {
                 let mut empty = Draft::default();
@@ -281,7 +314,9 @@ impl Editor {
             DraftMsg::Replace(is_confirmed) => {
                 if let Some(draft) = self.replacement.take().filter(|_| is_confirmed) {
                     (self.draft, self.is_dirty) = (draft, true);
+                    self.show_step(lab);
                 }
+                self.focus = Some(self.tab_stop());
             }
         }
         self.follow_draft(link);
@@ -299,8 +334,8 @@ impl Editor {
         self.used_languages = self.draft.used_languages();
     }
 
-    /// Prepares the editor when its dialog opens, and stores the draft when it closes.
-    pub fn follow_dialog(&mut self, player: &LessonPlayer, lab: &Lab, link: &Link<Msg>, effects: &mut Vec<Effect>) {
+    /// Prepares the editor when its tab opens, and stores the draft when it closes.
+    pub fn follow_page(&mut self, player: &LessonPlayer, lab: &Lab, link: &Link<Msg>, effects: &mut Vec<Effect>) {
         if lab.has_editor() {
             self.refresh();
             self.follow_draft(link);
@@ -311,7 +346,7 @@ impl Editor {
         self.search_solutions(player, lab, link);
     }
 
-    /// Searches the challenges of the lesson in the open dialog.
+    /// Searches the challenges of the draft, or of the lesson that is being sent.
     fn search_solutions(&mut self, player: &LessonPlayer, lab: &Lab, link: &Link<Msg>) {
         match (lab.dialog(), self.sending.as_ref().and_then(Sending::unpublished)) {
             (None, _) if lab.has_editor() => self.solvability.follow(&self.draft.lesson, player.solved(), link),

@@ -120,7 +120,15 @@ impl LessonPlayer {
     /// Opens the editor's draft, with a button that leads back to the editor.
     pub fn preview(&mut self, lab: &mut Lab, draft: Lesson, step: usize) {
         self.open(lab, draft, None, step);
+        self.mark_as_preview();
+    }
+
+    pub fn mark_as_preview(&mut self) {
         self.is_preview = true;
+    }
+
+    pub fn is_preview(&self) -> bool {
+        self.is_preview && self.playback.is_some()
     }
 
     /// Returns the step of the challenge that a lesson is to open at, once.

@@ -1,13 +1,12 @@
 //! The editor's fields for a challenge: its goals, the settings that students may change, its hints and its solution.
 
 use ha_lab_engine::lesson::{Challenge, Condition, Step, limits};
-use ha_lab_engine::scenario::time_text;
 use ha_lab_text::lesson::{claimed, figure};
 use ha_lab_view::forms::number_input::NumberInput;
 use ha_lab_view::lesson::{ChallengeEdit, Declaration, Edit, Field, GoalLimit, Setting, settings, unused_metrics};
 use yew::{Callback, Html, html};
 
-use super::{Editor, Msg, edit, field};
+use super::{Editor, Msg, edit, field, rounded};
 use crate::core::{Lab, Link};
 use crate::widgets::button::Button;
 use crate::widgets::form::selected_index;
@@ -18,7 +17,7 @@ pub fn view(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<M
     let Some(challenge) = &step.challenge else { return html! {} };
     let w = lab.lang().lesson();
     let change = link.reform(move |change| edit(Edit::Challenge(index, change)));
-    let until = time_text(challenge.goal.until.unwrap_or(step.moment.session.now).us());
+    let until = rounded(challenge.goal.until.unwrap_or(step.moment.session.now));
     html! {
         <div class="m-asks" data-testid={format!("maker-challenge-fields-{index}")}>
             <fieldset class="m-field m-list">

@@ -1,14 +1,16 @@
-//! The editor's fields for what a step shows: its panels, the selected machine and the calculator's model.
+//! The editor's fields for what a step shows: its time, its panels, the selected machine and the calculator's model.
 
 use ha_lab_engine::lesson::{Panel, Step};
 use ha_lab_text::lesson::panel_name;
+use ha_lab_view::forms::number_input::NumberInput;
 use ha_lab_view::lesson::{Declaration, Draft, Edit};
 use yew::{Callback, Html, html};
 
-use super::{Msg, edit, text_of};
+use super::{Msg, edit, rounded, text_of};
 use crate::core::{Lab, Link};
 use crate::widgets::button::Button;
 use crate::widgets::form::selected_index;
+use crate::widgets::number_field::NumberField;
 use crate::widgets::text::problem_item;
 
 pub fn view(lab: &Lab, draft: &Draft, index: usize, step: &Step, link: &Link<Msg>) -> Html {
@@ -23,6 +25,12 @@ pub fn view(lab: &Lab, draft: &Draft, index: usize, step: &Step, link: &Link<Msg
     };
     html! {
         <>
+            <p class="m-row m-add">
+                <label>{ w.step_time }
+                    <NumberField id={format!("maker-at-{index}")} label={w.step_time} lang={lab.lang()} input={NumberInput::LESSON_TIME}
+                        value={rounded(step.moment.session.now)} on_input={link.reform(move |text| edit(Edit::At(index, text)))} />
+                </label>
+            </p>
             <fieldset class="m-field m-panels">
                 <legend>{ w.panels }</legend>
                 { for Panel::ALL.iter().map(checkbox) }

@@ -1,7 +1,6 @@
 //! The editor's fields for a task: what it asks for, its goals, its solution and its explanation.
 
 use ha_lab_engine::lesson::{Condition, LessonTask, Master, Step, TaskCheck, TaskEvent};
-use ha_lab_text::clock;
 use ha_lab_text::lesson::{claimed, figure, task_editor as i18n};
 use ha_lab_view::forms::number_input::NumberInput;
 use ha_lab_view::lesson::Field;
@@ -9,7 +8,7 @@ use ha_lab_view::lesson::task_editor::{Comparison, TaskEdit, TaskGoal, masters, 
 use yew::{Callback, Html, html};
 
 use super::challenge::{adder, remove_button};
-use super::{DraftMsg, Editor, Msg, field};
+use super::{DraftMsg, Editor, Msg, field, rounded};
 use crate::core::{Lab, Link};
 use crate::widgets::button::Button;
 use crate::widgets::form::selected_index;
@@ -103,7 +102,7 @@ fn solution(lab: &Lab, editor: &Editor, index: usize, step: &Step, task: &Lesson
     let (result, rejected) = (checks.result(step), checks.rejected.as_ref().filter(|(other, _)| *other == index));
     let is_wrong = rejected.is_some() || matches!(result, Some(TaskCheck::MetUnaided | TaskCheck::Missed));
     let event = |event: &TaskEvent| {
-        html! { <li><small>{ clock(step.moment.session.now.after(event.after_us).us()) }</small><code>{ &event.line }</code></li> }
+        html! { <li><small>{ rounded(step.moment.session.now.after(event.after_us)) }</small><code>{ &event.line }</code></li> }
     };
     let record = Button {
         test_id: "maker-record".into(),

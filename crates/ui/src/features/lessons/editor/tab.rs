@@ -1,0 +1,120 @@
+//! The editor's tab beside the lab: opening it, showing the selected step on the stage, and restoring both after a reload.
+
+use ha_lab_engine::lesson::Panel;
+use ha_lab_engine::player::Session;
+use ha_lab_engine::snapshot::{ComparedRun, ViewState};
+use ha_lab_text::lesson::editor::showing_step;
+use ha_lab_view::lesson::Edit;
+
+use super::{Editor, form};
+use crate::browser::{self, Storage};
+use crate::core::{Effect, Lab, MainView, Mode, Page, Tab};
+use crate::features::lessons::player::{LessonPlayer, has_reader, restore_view};
+
+/// The tab storage key of an open editor. Its value is `editor` or `preview`, the selected step's index, and the run that undo
+/// returns to, with spaces between them.
+pub const EDITOR_KEY: &str = "lesson-editor";
+
+impl Editor {
+    /// Goes to the editor, and ends the lesson unless an audience is watching it. After a preview, the step that it showed is selected.
+    pub fn open(&mut self, player: &mut LessonPlayer, lab: &mut Lab, effects: &mut Vec<Effect>) {
+        let (was_open, is_preview) = (lab.has_editor(), player.is_preview());
+        self.refresh();
+        if lab.dialog().is_some() {
+            lab.set_dialog(None);
+        }
+        effects.extend((lab.page() != Page::Lab).then_some(Effect::Navigate(Page::Lab)));
+        if !has_reader(lab) {
+            lab.set_all_controls(true);
+        } else if let Some(playback) = player.playback() {
+            if is_preview && playback.lesson == self.draft.finished() {
+                self.draft.open = Some(playback.progress.step);
+            }
+            player.leave(lab);
+        }
+        player.apply_layout(lab);
+        lab.show_tab(Tab::Editor);
+        if is_preview {
+            self.show_step(lab);
+        }
+        if !was_open {
+            self.focus = Some(self.tab_stop());
+        }
+    }
+
+    /// Returns the id of the element at which the keyboard starts.
+    pub(super) fn tab_stop(&self) -> String {
+        self.draft.open.map_or_else(|| "tab-editor".to_owned(), form::step_id)
+    }
+
+    /// Selects a step and shows it. If the stage shows it already, the step is collapsed.
+    pub(super) fn select(&mut self, index: usize, lab: &mut Lab) {
+        let has_moved = self.draft.open == Some(index) && self.show_step(lab);
+        if !has_moved {
+            self.draft.edit(Edit::Open(index));
+            self.show_step(lab);
+        }
+    }
+
+    /// Shows the selected step on the stage, unless that is the audience's. Returns whether the stage has changed.
+    pub(super) fn show_step(&self, lab: &mut Lab) -> bool {
+        let step = self.draft.open.and_then(|open| self.draft.lesson.steps.get(open));
+        let Some(step) = step.filter(|step| !step.is_text_only && has_reader(lab)) else { return false };
+        let is_shown = Session { undone: Vec::new(), ..lab.session() } == step.moment.session
+            && lab.twin().map(|twin| twin.lab.player().scenario()) == step.beside.as_deref();
+        lab.pause();
+        if !is_shown {
+            lab.browse(step.moment.session.clone(), showing_step(lab.lang()));
+            lab.set_twin(step.beside.clone().map(|scenario| ComparedRun { scenario: *scenario, only: Vec::new() }));
+            restore_view(lab, ViewState { lang: None, ..step.moment.shown.clone() });
+            lab.set_main_view(if step.panels().contains(&Panel::Diagram) {
+                MainView::Spacetime
+            } else {
+                MainView::Stage
+            });
+            // A comparison or a program would go to its own tab.
+            lab.show_tab(Tab::Editor);
+        }
+        !is_shown
+    }
+
+    /// Moves the focus to an element that has just been rendered.
+    pub fn move_focus(&mut self) {
+        let Some(id) = self.focus.take() else { return };
+        // All fields of a question or a task come into view with the first.
+        if let Some(fields) = browser::by_id(&id).and_then(|element| element.closest(".m-asks").ok()?) {
+            fields.scroll_into_view();
+        }
+        browser::focus(&id);
+    }
+
+    /// Stores the draft, and what [`Self::restore`] needs. Returns an effect if the browser refuses.
+    pub fn store_for_reload(&mut self, player: &LessonPlayer, lab: &Lab) -> Option<Effect> {
+        if lab.env().mode == Mode::Standalone && (lab.has_editor() || player.is_preview()) {
+            let open = self.draft.open.map(|open| open.to_string()).unwrap_or_default();
+            let own = lab.replaced_by(showing_step(lab.lang())).map(Session::to_json).unwrap_or_default();
+            Storage::Tab
+                .set(EDITOR_KEY, &format!("{} {open} {own}", if lab.has_editor() { "editor" } else { "preview" }));
+        } else if !lab.is_embedded() {
+            Storage::Tab.remove(EDITOR_KEY);
+        }
+        self.flush()
+    }
+
+    /// Returns to the editor or its preview, if one was open before the reload.
+    pub fn restore(&mut self, player: &mut LessonPlayer, lab: &mut Lab) {
+        let stored = Storage::Tab.get(EDITOR_KEY).unwrap_or_default();
+        let [shown, open, own] = stored.splitn(3, ' ').collect::<Vec<_>>()[..] else { return };
+        Storage::Tab.remove(EDITOR_KEY);
+        self.refresh();
+        self.draft.open = open.parse().ok().filter(|open| *open < self.draft.lesson.steps.len());
+        match player.playback() {
+            Some(playback) if shown == "preview" && playback.name.is_none() => player.mark_as_preview(),
+            Some(_) => {}
+            None => lab.show_tab(Tab::Editor),
+        }
+        if let Ok(own) = Session::from_json(own) {
+            lab.opened_after(own);
+        }
+    }
+}
