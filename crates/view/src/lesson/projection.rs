@@ -76,6 +76,9 @@ pub enum MirrorKind {
     Page,
     /// The calculator in a lesson's step.
     Model,
+    /// A tab of the side panel.
+    #[doc(hidden)]
+    Tab,
 }
 
 /// A piece of a [`Mirror`]. It is not HTML, so text can never turn into markup.

@@ -54,7 +54,8 @@ fn two_windows_show_the_same_trace_after_a_kill_and_a_reload() {
     };
 
     go_to(&speaker);
-    lab.get("speaker").wait();
+    lab.get("all-controls").click();
+    lab.get("play").wait();
     assert!(lab.get("notes").text().contains("two groups of clients"));
     assert!(lab.get("up-next").text().contains("What will node B do?"));
     assert_in_sync("both are at the first step");

@@ -112,7 +112,7 @@ impl Feature for Lessons {
 
     fn is_busy(&self, lab: &Lab) -> bool {
         // The audience window also mirrors what changes without a message, such as scrolling.
-        lab.env().mode == Mode::Presenter || javascript::is_awaited(&self.player)
+        lab.env().mode.is_presenter() || javascript::is_awaited(&self.player)
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
@@ -122,12 +122,11 @@ impl Feature for Lessons {
             Slot::Page => self.page(lab, link, slots),
             _ if player.suppresses(slot, lab) => Some(Html::default()),
             Slot::Title => player.title(lab).map(|title| html! { <h1 title="">{ title }</h1> }),
-            Slot::Main if is_presenter => column::text_step(&self.presenter, player, lab, &link.map(Msg::Presenter))
-                .or_else(|| column::calculator(player, lab, &link.effects, slots)),
-            Slot::StageTools if is_presenter => {
-                Some(column::panel_switches(&self.presenter, player, lab, &link.map(Msg::Presenter)))
+            Slot::Main if is_presenter => column::calculator(player, lab, slots),
+            Slot::Tab(Tab::Lesson) if is_presenter => {
+                Some(column::view(&self.presenter, player, lab, &link.map(Msg::Presenter), &link.map(Msg::Player)))
             }
-            Slot::Tab(Tab::Lesson) => self.presenter_column(lab, link).or_else(|| self.card(lab, link)),
+            Slot::Tab(Tab::Lesson) => self.card(lab, link),
             Slot::Tab(Tab::Editor) => Some(editor::form::view(&self.editor, lab, &link.map(Msg::Editor))),
             Slot::Toolbar => Some(toolbar::menu_items(player, lab, &link.effects)),
             Slot::PictureMarks if !lab.is_half() => {
@@ -207,6 +206,7 @@ impl Lessons {
         self.relay_changes(lab);
         self.player.release_address();
         self.player.report_history(lab);
+        self.presenter.choose_mode(&self.player, lab);
         self.player.apply_layout(lab);
         // Opening a challenge may replace the run, and the step applies to the new one.
         homework::follow_step(&mut self.homework, &self.player, lab);
@@ -245,7 +245,7 @@ impl Lessons {
         }
     }
 
-    /// Renders what replaces the lab's page: the handout, the lesson's page or the audience window.
+    /// Renders what replaces the lab's page: the handout, the lesson's page or a slide.
     fn page(&self, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
         let player = &self.player;
         if self.editor.handout.is_some() {
@@ -253,9 +253,12 @@ impl Lessons {
         } else if lab.env().is_lesson {
             Some(page::view(player, lab, player.playback()?, &link.map(Msg::Player), slots))
         } else {
-            lab.is_audience().then(|| {
-                audience::view(&self.presenter, player, lab, &link.map(Msg::Presenter), &link.map(Msg::Player), slots)
-            })
+            let view = match lab.env().mode {
+                Mode::Audience => audience::view,
+                Mode::Slide => column::beside_slide,
+                _ => return None,
+            };
+            Some(view(&self.presenter, player, lab, &link.map(Msg::Presenter), &link.map(Msg::Player), slots))
         }
     }
 
@@ -267,12 +270,5 @@ impl Lessons {
             challenge: homework::for_card(&self.homework, player, lab, &link.map(Msg::Homework)),
         };
         Some(card::view(player, lab, playback, extras, &link.map(Msg::Player)))
-    }
-
-    /// Returns the presenter's column, in the presenter's window.
-    fn presenter_column(&self, lab: &Lab, link: &Link<Msg>) -> Option<Html> {
-        (lab.env().mode == Mode::Presenter).then(|| {
-            column::view(&self.presenter, &self.player, lab, &link.map(Msg::Presenter), &link.map(Msg::Player))
-        })
     }
 }

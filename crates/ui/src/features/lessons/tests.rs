@@ -220,6 +220,22 @@ fn the_tab_in_a_stored_step_does_not_open_details() {
 }
 
 #[test]
+fn the_presenter_has_the_slide_until_they_ask_for_more() {
+    let mut lab = Lab::with_builtin("crash");
+    lab.switch_mode(Mode::Presenter);
+    let mut lessons = opened(r#"{"moment": {"scenario": "crash"}}, {}"#, &mut lab);
+    assert!(lab.env().mode == Mode::Slide && !lab.has_controls());
+    lessons.on_event(&Event::Applying(Box::new(Effect::ShowTab(Tab::Settings))), &mut lab, &Link::noop());
+    lab.show_tab(Tab::Settings);
+    assert!(lab.shows(Tab::Settings) && lab.has_controls());
+    // The clicker first takes the tab off the projector.
+    lessons.update(Msg::Player(player::Msg::Next), &mut lab, &Link::noop());
+    assert_eq!((lab.tab(), step(&lessons)), (Some(Tab::Lesson), 0));
+    lessons.update(Msg::Editor(editor::Msg::Draft(DraftMsg::AddStep)), &mut lab, &Link::noop());
+    assert!(lab.shows(Tab::Editor) && lessons.player.playback().is_some(), "the audience keeps its lesson");
+}
+
+#[test]
 fn an_added_node_can_be_predicted_and_selected() {
     let mut lab = Lab::with_builtin("crash");
     lab.act(ha_lab_engine::scenario::Action::AddNode);

@@ -73,11 +73,23 @@ fn a_clicker_runs_a_vote_and_the_audience_sees_what_the_presenter_opens() {
         lab.css(selector).wait();
     };
     then_see(&|| lab.get("hands-A").wait().type_text("12"), "[data-testid='bar-0-A']");
+    assert!(lab.browser.find(".hall .qr, .h-address").is_none(), "phones can't open this address");
     // The focus is still in the field.
     then_see(&|| lab.browser.press(&["b"]), "[data-testid='blank']");
     then_see(&|| lab.browser.press(&["."]), ".hall:not(:has(.h-blank))");
     then_see(&|| lab.browser.press(&[key::PAGE_DOWN]), "[data-testid='why-A']");
-    then_see(&|| lab.get("project-metrics").click(), "[data-testid='panel-metrics']");
+    let show_metrics = || {
+        assert!(lab.browser.find(".head").is_none(), "the lab's controls appear on request");
+        lab.assert_in_view(&["hall", "notes", "elapsed", "lesson-next"]);
+        lab.assert_accessible("the presenter's window");
+        for id in ["all-controls", "project-open", "project-metrics"] {
+            lab.get(id).click();
+        }
+    };
+    then_see(&show_metrics, "[data-testid='panel-metrics']");
+    then_see(&|| lab.browser.press(&["s"]), ".h-mirror #tab-settings-body");
+    then_see(&|| lab.get("tab-why").click(), ".h-mirror #tab-why-body");
+    then_see(&|| lab.get("tab-lesson").click(), ".hall:not(:has(.h-mirror))");
     then_see(&|| lab.css(".speaker .term").click(), ".h-mirror .w-card");
     then_see(&|| lab.browser.press(&[key::PAGE_DOWN]), ".hall:not(:has(.h-mirror))");
     then_see(&|| lab.get("project-diagram").click(), ".spacetime canvas");

@@ -81,17 +81,8 @@ pub fn view(state: &LessonPlayer, lab: &Lab, playback: &Playback, link: &Link<Ms
     let step = playback.step();
     let panels = step.panels();
     let has_footer = lab.shows_all_controls() || panels.contains(&Panel::Timeline);
-    let below_stage = panels.iter().filter_map(|&panel| {
-        let content = match panel {
-            // Otherwise the footer has the status.
-            Panel::Status if !has_footer => slots.top(Slot::Status),
-            Panel::Outage | Panel::Writes | Panel::Metrics | Panel::Log | Panel::Node => {
-                slots.top(Slot::LessonPanel(panel))
-            }
-            Panel::Status | Panel::Timeline | Panel::Diagram | Panel::Calculator => None,
-        };
-        Some(framed(lab, panel, content?))
-    });
+    // The footer has the status too.
+    let below_stage = framed_panels(lab, &panels, (!has_footer).then_some((Panel::Status, Slot::Status)), slots);
     // Without playback controls, an action would have no visible effect.
     let is_read_only = !has_footer && step.challenge.is_none() && step.task.is_none();
     let classes = [
@@ -111,7 +102,7 @@ pub fn view(state: &LessonPlayer, lab: &Lab, playback: &Playback, link: &Link<Ms
             { head(state, lab, playback, link) }
             if is_text_only(lab, playback) { { notice(lab, &link.effects) } } else { <div class="l-scene">
                 { main_view(lab, &panels, &link.effects, slots) }
-                <div class="l-panels">{ for below_stage }</div>
+                <div class="l-panels">{ below_stage }</div>
                 if has_footer { <div class="l-footer" data-testid="panel-timeline">{ slots.top(Slot::Footer) }</div> }
             </div> }
             { slots.top(Slot::Panel) }
@@ -144,7 +135,7 @@ fn head(state: &LessonPlayer, lab: &Lab, playback: &Playback, link: &Link<Msg>) 
     }
 }
 
-/// Renders the menu's item that adds the controls which a step leaves out.
+/// Renders the button that adds the controls which a step leaves out.
 pub fn controls_button(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let t = ha_lab_text::inspector::panel::texts(lab.lang());
     let text = if lab.shows_all_controls() { t.fewer_controls } else { t.all_controls };
@@ -182,8 +173,17 @@ pub fn main_view(lab: &Lab, panels: &[Panel], effects: &Callback<Effect>, slots:
     }
 }
 
-/// Renders a panel below the stage, with its name if its content doesn't say what it is.
-pub fn framed(lab: &Lab, panel: Panel, content: Html) -> Html {
+/// Renders the panels that go below the stage. `extra` is one that may be elsewhere on the page, with its slot.
+pub fn framed_panels(lab: &Lab, panels: &[Panel], extra: Option<(Panel, Slot)>, slots: Slots) -> Html {
+    let slot = |panel| match panel {
+        Panel::Outage | Panel::Writes | Panel::Metrics | Panel::Log | Panel::Node => Some(Slot::LessonPanel(panel)),
+        _ => extra.filter(|(other, _)| *other == panel).map(|(_, slot)| slot),
+    };
+    panels.iter().filter_map(|&panel| Some(framed(lab, panel, slots.top(slot(panel)?)?))).collect()
+}
+
+/// Renders a panel, with its name if its content doesn't say what it is.
+fn framed(lab: &Lab, panel: Panel, content: Html) -> Html {
     let name = panel_name(lab.lang(), panel);
     let heading = match panel {
         Panel::Log => Some(name.to_owned()),

@@ -233,7 +233,7 @@ pub fn stage_overlay(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html 
     let data = &lab.player().world().config().layout.data;
     // A node that the reader has added is not a choice.
     let data = &data[..data.len().min(step.nodes())];
-    if is_submitted || lab.is_audience() {
+    if is_submitted || lab.env().mode.is_projected() {
         let Some(machine) = chosen.and_then(|chosen| data.get(chosen)) else { return html! {} };
         return html! {
             <div class="l-chosen" data-testid="chosen" style={position_style(lab.plan().rect(*machine))}>

@@ -8,7 +8,7 @@ use super::{
     question, subject, task, turn,
 };
 use crate::browser;
-use crate::core::{Dialog, Effect, Event, Lab, Link};
+use crate::core::{Dialog, Effect, Event, Lab, Link, Tab};
 
 impl LessonPlayer {
     pub fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) {
@@ -156,6 +156,8 @@ impl LessonPlayer {
             playback.progress.answers.get(&playback.progress.step).is_some_and(|answers| answers.revealed);
         if lab.dialog().is_some() || lab.popover() {
             self.effects.push(Effect::CloseTopmost);
+        } else if matches!(lab.tab(), Some(Tab::Why | Tab::Settings)) {
+            lab.show_tab(Tab::Lesson);
         } else if !has_answer || is_moving {
             return false;
         } else if is_forward && is_asking && is_prediction {

@@ -1,7 +1,6 @@
-//! The audience window: the text, the stage, the step's panels and its question in large type. It has no controls.
+//! The slide that the audience sees: the text, the stage, the step's panels and its question in large type. It has no controls.
 
 use ha_lab_engine::lesson::Panel;
-use ha_lab_text::export::public_address::texts as address_texts;
 use ha_lab_text::{clock, unbroken};
 use ha_lab_view::drawing::fixed::fixed;
 use ha_lab_view::lesson::{MirrorKind, Playback, either};
@@ -12,7 +11,7 @@ use yew::{Html, html};
 use super::{Msg, Presenter, mirror, sync};
 use crate::browser;
 use crate::core::{Lab, Link, Slot, Slots};
-use crate::features::lessons::player::page::{PAGE_STYLE, framed, is_text_only, main_view};
+use crate::features::lessons::player::page::{PAGE_STYLE, framed_panels, is_text_only, main_view};
 use crate::features::lessons::player::prose::with_terms;
 use crate::features::lessons::player::{self, LessonPlayer, STYLE, goal, javascript, question};
 use crate::widgets::button::Button;
@@ -26,7 +25,7 @@ const AUDIENCE_STYLE: &str = include_str!("../../../../../../assets/styles/audie
 /// The size of the window in which panels have the size that they have on the page.
 const UNZOOMED: (f64, f64) = (900.0, 675.0);
 
-/// Renders the whole page. `player_link` takes the messages of the question.
+/// Renders the audience window, or its copy in the presenter's. `player_link` takes the messages of the question.
 pub fn view(
     state: &Presenter,
     player: &LessonPlayer,
@@ -38,17 +37,13 @@ pub fn view(
     let (playback, panels) = (player.playback(), state.projected_panels(player));
     let (width, height) = browser::viewport();
     let zoom = (width / UNZOOMED.0).min(height / UNZOOMED.1).max(0.5);
-    let mirror = state.projector.mirror.as_ref();
+    let mirror = state.projector.mirror.as_ref().filter(|_| lab.is_audience());
     let (model, overlay) =
         if mirror.is_some_and(|mirror| mirror.kind == MirrorKind::Model) { (mirror, None) } else { (None, mirror) };
     // The voting page offers only numbers, so it can't answer a question that needs a drawing.
-    let is_voting = playback.is_some_and(|playback| playback.is_asking() && playback.step().answers() > 0);
+    let is_voting = playback.is_some_and(|playback| playback.is_asking() && playback.step().answers() > 0)
+        && public_address::is_reachable();
     let address = format!("{}?vote", browser::public_url());
-    let invitation = if public_address::is_reachable() {
-        lab.lang().lesson().vote_here
-    } else {
-        address_texts(lab.lang()).not_for_phones
-    };
     let is_text_only = panels.is_empty() && playback.is_some_and(|playback| is_text_only(lab, playback));
     html! {
         <div class={if is_text_only { "guest hall text-only" } else { "guest hall" }} key="hall" id="hall" data-testid="hall"
@@ -67,15 +62,14 @@ pub fn view(
                 if panels.contains(&Panel::Status) { <div class="h-status" data-testid="panel-status">{ slots.top(Slot::Status) }</div> }
                 if is_voting {
                     <p class="h-address">
-                        { invitation }
+                        { lab.lang().lesson().vote_here }
                         <b data-testid="vote-address">{ address.split_once("//").map_or(address.as_str(), |(_, short)| short) }</b>
                     </p>
                 }
                 <p class="h-clock" data-testid="clock">{ clock(lab.player().now().us()) }</p>
-                <div class="h-corner" data-testid="hash" data-hash={sync::trace_hash(lab)}>
-                    { Button { test_id: "present-end".into(), class: "quiet icon", icon: Some(Icon::Cross),
-                        title: lab.lang().lesson().end_present, ..Button::default() }.html(link, Msg::End) }
-                </div>
+                if lab.is_audience() {
+                    <div class="h-corner" data-testid="hash" data-hash={sync::trace_hash(lab)}>{ end_button(lab, link) }</div>
+                }
             </footer>
             <div class="h-scene">
                 if let Some(model) = model.filter(|_| panels.contains(&Panel::Calculator)) {
@@ -88,9 +82,15 @@ pub fn view(
             { playback.and_then(|playback| task(lab, playback, is_voting.then_some(&address), player_link)).unwrap_or_default() }
             { overlay.map(mirror::view).unwrap_or_default() }
             if state.projector.is_blank { <div class="h-blank" data-testid="blank"></div> }
-            { dialog::current(lab, slots).unwrap_or_default() }
+            if lab.is_audience() { { dialog::current(lab, slots) } }
         </div>
     }
+}
+
+pub fn end_button(lab: &Lab, link: &Link<Msg>) -> Html {
+    let title = lab.lang().lesson().end_present;
+    Button { test_id: "present-end".into(), class: "quiet icon", icon: Some(Icon::Cross), title, ..Button::default() }
+        .html(link, Msg::End)
 }
 
 /// Renders the step's text, or else the lab's own caption. That would give away the answer to a question.
@@ -110,21 +110,11 @@ fn caption(lab: &Lab, playback: Option<&Playback>) -> Html {
 }
 
 fn below_stage(lab: &Lab, playback: Option<&Playback>, panels: &[Panel], slots: Slots) -> Html {
-    let shown = panels.iter().filter_map(|&panel| {
-        let content = match panel {
-            Panel::Timeline => slots.top(Slot::Footer),
-            Panel::Outage | Panel::Writes | Panel::Metrics | Panel::Log | Panel::Node => {
-                slots.top(Slot::LessonPanel(panel))
-            }
-            Panel::Status | Panel::Diagram | Panel::Calculator => None,
-        };
-        Some(framed(lab, panel, content?))
-    });
     html! {
         <div class="h-panels">
             if lab.highlight().event.is_some() { <div class="l-panel h-causes">{ slots.top(Slot::Causes) }</div> }
             if let Some(source) = playback.and_then(javascript::original) { <pre class="l-panel h-code"><code>{ source }</code></pre> }
-            { for shown }
+            { framed_panels(lab, panels, Some((Panel::Timeline, Slot::Footer)), slots) }
         </div>
     }
 }

@@ -1,23 +1,46 @@
-//! The presenter's column: the clocks, the notes, the next step, and the status of the audience window.
+//! The presenter's window: the slide, the clocks, the notes, the next step, and the status of the audience window.
 
 use ha_lab_engine::lesson::Panel;
 use ha_lab_text::lesson::panel_name;
 use ha_lab_view::lesson::{Playback, Projection, either};
-use yew::{Callback, Html, html};
+use yew::{Html, html};
 
-use super::{Msg, Presenter, sync};
-use crate::core::{Effect, Lab, Link, MainView, Slots};
-use crate::features::lessons::player::page::{PAGE_STYLE, is_text_only, main_view};
+use super::{Msg, Presenter, audience, sync};
+use crate::core::{Effect, Lab, Link, MainView, Slot, Slots};
+use crate::features::lessons::player::page::{PAGE_STYLE, controls_button};
 use crate::features::lessons::player::prose::{paragraphs, with_terms};
 use crate::features::lessons::player::{self, LessonPlayer, STYLE, card, question};
 use crate::widgets::button::Button;
-use crate::widgets::icons::Icon;
-use crate::widgets::public_address;
 use crate::widgets::styles::{Styles, class_list};
+use crate::widgets::{dialog, public_address};
 
 const PRESENTER_STYLE: &str = include_str!("../../../../../../assets/styles/presenter.css");
 
-/// Renders the column. Without a lesson, it has only the clocks and the status.
+/// Renders the whole page without the lab's controls. The vote and the next step are below the slide.
+pub fn beside_slide(
+    state: &Presenter,
+    player: &LessonPlayer,
+    lab: &Lab,
+    link: &Link<Msg>,
+    player_link: &Link<player::Msg>,
+    slots: Slots,
+) -> Html {
+    html! {
+        <div class="s-page" key="slide">
+            <div class="s-slide">{ audience::view(state, player, lab, link, player_link, slots) }</div>
+            { view(state, player, lab, link, player_link) }
+            if let Some(playback) = player.playback() {
+                <section class="s-below" key={playback.progress.step} tabindex="0" aria-label={lab.lang().lesson().up_next}>
+                    <div class="s-activity">{ activity(lab, playback, player_link) }</div>
+                    <div>{ up_next(lab, playback, player_link) }</div>
+                </section>
+            }
+            { dialog::overlays(lab, slots) }
+        </div>
+    }
+}
+
+/// Renders the column. Without a lesson, it has no step and no notes.
 pub fn view(
     state: &Presenter,
     player: &LessonPlayer,
@@ -25,98 +48,109 @@ pub fn view(
     link: &Link<Msg>,
     player_link: &Link<player::Msg>,
 ) -> Html {
-    let w = lab.lang().lesson();
     html! {
-        <section class="lesson speaker" data-testid="speaker" aria-label={w.speaker_title}>
+        <section class="lesson speaker" data-testid="speaker" aria-label={lab.lang().lesson().speaker_title}>
             <Styles css={STYLE} />
             <Styles css={PRESENTER_STYLE} />
             { clocks(state, lab, link) }
-            { audience_status(state, lab, link) }
             if let Some(playback) = player.playback() {
                 { card::navigation(player, lab, playback, None, player_link) }
                 { step_and_notes(lab, playback, player_link) }
             }
+            if lab.has_controls() { { panel_switches(state, player, lab, link) } }
+            <div class="s-tools">
+                if player.playback().is_some() { { controls_button(lab, &link.effects) } }
+                { Button { test_id: "blank-toggle".into(), class: "text", text: lab.lang().lesson().blank,
+                    title: lab.lang().lesson().blank_explain, pressed: Some(state.is_blank()), ..Button::default() }
+                    .html(link, Msg::ToggleBlank) }
+            </div>
+            { audience_status(state, lab, link) }
         </section>
     }
 }
 
-/// Renders a text-only step in place of the stage, with the switches that bring the stage back for the audience.
-pub fn text_step(state: &Presenter, player: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Option<Html> {
-    let playback = player.playback().filter(|playback| is_text_only(lab, playback))?;
-    state.projected_panels(player).is_empty().then(|| {
+/// Renders the step's calculator in place of the lab's stage, if it has one.
+pub fn calculator(player: &LessonPlayer, lab: &Lab, slots: Slots) -> Option<Html> {
+    let step = player.playback().filter(|_| player.is_step_applied())?.step();
+    let has_model = step.calculator.is_some() && step.panels().contains(&Panel::Calculator);
+    (has_model && !lab.details() && lab.twin().is_none() && lab.main_view() == MainView::Stage).then(|| {
         html! {
-            <main class="stage s-text" id="stage" tabindex="-1" key="text">
-                <div class="l-text" tabindex="0">{ paragraphs(lab, &playback.step().text) }</div>
-                { panel_switches(state, player, lab, link) }
+            <main class="stage" id="stage" tabindex="-1" key="calculator" data-testid="panel-calculator">
+                <Styles css={PAGE_STYLE} />{ slots.top(Slot::LessonPanel(Panel::Calculator)) }
             </main>
         }
     })
 }
 
-/// Renders the step's calculator in place of the stage, if it has one.
-pub fn calculator(player: &LessonPlayer, lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Option<Html> {
-    let panels = player.playback()?.step().panels();
-    let has_model = player.playback()?.step().calculator.is_some() && player.is_step_applied();
-    (has_model
-        && panels.contains(&Panel::Calculator)
-        && !lab.shows_all_controls()
-        && lab.twin().is_none()
-        && lab.main_view() == MainView::Stage)
-        .then(|| html! { <><Styles css={PAGE_STYLE} />{ main_view(lab, &panels, effects, slots) }</> })
-}
-
 /// Renders the buttons that switch the audience's panels on and off.
-pub fn panel_switches(state: &Presenter, player: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (label, shown) = (lab.lang().lesson().on_projector, state.projected_panels(player));
+fn panel_switches(state: &Presenter, player: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html {
+    let shown = state.projected_panels(player);
     let button = |panel: Panel| Button {
         test_id: format!("project-{}", panel.name()),
-        class: "small-text text",
+        class: "text",
         text: panel_name(lab.lang(), panel),
         pressed: Some(shown.contains(&panel)),
         ..Button::default()
     };
     html! {
-        <div class="s-panels" role="group" aria-label={label}>
-            { label }
+        <details class="s-panels">
+            <summary data-testid="project-open">{ lab.lang().lesson().on_projector }</summary>
             { for Projection::OPTIONAL.map(|panel| button(panel).html(link, Msg::TogglePanel(panel))) }
             { Button { pressed: None, ..button(Panel::Diagram) }.html(&link.effects, Effect::ShowMainView(MainView::Spacetime)) }
-        </div>
+        </details>
     }
 }
 
-/// Renders the current step, its notes and a preview of the next step. The notes have their own space, so a vote can't push them away.
-fn step_and_notes(lab: &Lab, playback: &Playback, link: &Link<player::Msg>) -> Html {
-    let w = lab.lang().lesson();
+/// Renders the step's vote, task or turn.
+fn activity(lab: &Lab, playback: &Playback, link: &Link<player::Msg>) -> Html {
     let step = playback.step();
-    let notes = either(lab.lang(), &step.notes);
+    html! {
+        <>
+            if let Some(question) = &step.question { { question::view(lab, playback, question, question::Mode::Polling, link) } }
+            if let Some(task) = &step.task { { player::task::view(lab, playback, task, link) } }
+            if let Some(turn) = &step.turn { { player::turn::view(lab, playback, turn, link) } }
+        </>
+    }
+}
+
+fn up_next(lab: &Lab, playback: &Playback, link: &Link<player::Msg>) -> Html {
+    html! {
+        <>
+            <h2>{ lab.lang().lesson().up_next }</h2>
+            <div class="l-seen" data-testid="up-next">
+                if let Some(next) = playback.ahead() {
+                    { with_terms(lab, &next.text, None) }
+                    if let Some(question) = &next.question { { paragraphs(lab, &question.ask) } }
+                } else {
+                    <p>{ lab.lang().lesson().the_end }</p>
+                }
+            </div>
+            { card::optional_offer(lab, playback, link) }
+        </>
+    }
+}
+
+/// Renders the notes, and beside the lab also the step and the next one. The notes have their own space, so a vote can't push them away.
+fn step_and_notes(lab: &Lab, playback: &Playback, link: &Link<player::Msg>) -> Html {
+    let (w, step) = (lab.lang().lesson(), playback.step());
+    let has_notes = !either(lab.lang(), &step.notes).is_empty();
     html! {
         <div class="s-step" key={playback.progress.step}>
-            <div class="l-text" tabindex="0">
-                if let Some(question) = &step.question {
-                    { question::view(lab, playback, question, question::Mode::Polling, link) }
-                }
-                if let Some(task) = &step.task { { player::task::view(lab, playback, task, link) } }
-                if let Some(turn) = &step.turn { { player::turn::view(lab, playback, turn, link) } }
-                <div class="l-seen" data-testid="lesson-text">{ with_terms(lab, &step.text, None) }</div>
-                { card::optional_offer(lab, playback, link) }
-                if playback.is_asking() && step.answers() > 0 { { public_address::view(lab, &link.effects) } }
-            </div>
+            if lab.has_controls() {
+                <div class="l-text s-activity" tabindex="0">
+                    { activity(lab, playback, link) }
+                    <div class="l-seen" data-testid="lesson-text">{ with_terms(lab, &step.text, None) }</div>
+                </div>
+            }
             <div class="s-notes" tabindex="0">
                 if playback.progress.step == 0 { <p class="fine">{ w.two_windows }</p> }
                 <h2>{ w.notes }</h2>
                 <div class="l-notes" data-testid="notes">
-                    if notes.is_empty() { <p class="fine">{ w.no_notes }</p> } else { { with_terms(lab, &step.notes, None) } }
+                    if has_notes { { with_terms(lab, &step.notes, None) } } else { <p class="fine">{ w.no_notes }</p> }
                     if playback.progress.step == 0 { { paragraphs(lab, &playback.lesson.notes) } }
                 </div>
-                <h2>{ w.up_next }</h2>
-                <div class="l-seen" data-testid="up-next">
-                    if let Some(next) = playback.ahead() {
-                        { with_terms(lab, &next.text, None) }
-                        if let Some(question) = &next.question { { paragraphs(lab, &question.ask) } }
-                    } else {
-                        <p>{ w.the_end }</p>
-                    }
-                </div>
+                if lab.has_controls() { { up_next(lab, playback, link) } }
+                if playback.is_asking() && step.answers() > 0 { { public_address::view(lab, &link.effects) } }
             </div>
         </div>
     }
@@ -140,8 +174,6 @@ fn clocks(state: &Presenter, lab: &Lab, link: &Link<Msg>) -> Html {
             <p>{ w.since }<b data-testid="elapsed">{ elapsed }</b></p>
             { Button { test_id: "from-zero".into(), class: "quiet small-text", text: w.from_zero, ..Button::default() }
                 .html(link, Msg::ResetTimer) }
-            { Button { test_id: "blank-toggle".into(), class: "text small-text", text: w.blank, title: w.blank_explain,
-                pressed: Some(state.projector.is_blank), ..Button::default() }.html(link, Msg::ToggleBlank) }
         </div>
     }
 }
@@ -166,8 +198,7 @@ fn audience_status(state: &Presenter, lab: &Lab, link: &Link<Msg>) -> Html {
                 { Button { test_id: "hall-open".into(), text: w.hall_open, ..Button::default() }
                     .html(link, Msg::ReopenAudience) }
             }
-            { Button { test_id: "present-end".into(), class: "quiet icon", icon: Some(Icon::Cross), title: w.end_present,
-                ..Button::default() }.html(link, Msg::End) }
+            { audience::end_button(lab, link) }
         </div>
     }
 }

@@ -1,4 +1,4 @@
-//! Copies the presenter's dialog, glossary card or calculator to the audience window.
+//! Copies the presenter's dialog, glossary card, calculator, Why? or Settings to the audience window.
 //!
 //! Their state belongs to other features, so the presenter window sends what it has rendered, and not that state.
 
@@ -9,16 +9,17 @@ use yew::virtual_dom::{AttributeOrProperty, VTag};
 use yew::{Html, html};
 
 use crate::browser;
-use crate::core::{Dialog, Lab, Page};
+use crate::core::{Dialog, Lab, Page, Tab};
 use crate::widgets::charts::CHART_STYLE;
 use crate::widgets::fields;
 use crate::widgets::styles::Styles;
 
 /// The style sheets of what can be mirrored, apart from those that the audience window always has.
-const SHEETS: [&str; 5] = [
+const SHEETS: [&str; 6] = [
     CHART_STYLE,
     fields::STYLES,
     include_str!("../../../../../../assets/styles/advice.css"),
+    include_str!("../../../../../../assets/styles/panel.css"),
     include_str!("../../../../../../assets/styles/share.css"),
     include_str!("../../../../../../assets/styles/why.css"),
 ];
@@ -36,6 +37,8 @@ pub fn capture(lab: &Lab) -> Option<Mirror> {
         _ if lab.popover() => (MirrorKind::Dialog, "#word"),
         Some(_) => (MirrorKind::Dialog, "#dialog"),
         None if lab.page() != Page::Lab => (MirrorKind::Page, ".on-numbers"),
+        None if lab.shows(Tab::Why) => (MirrorKind::Tab, "#tab-why-body"),
+        None if lab.shows(Tab::Settings) => (MirrorKind::Tab, "#tab-settings-body"),
         None => (MirrorKind::Model, ".l-model"),
     };
     let root = browser::document().query_selector(selector).ok()??;
@@ -101,6 +104,7 @@ pub fn view(mirror: &Mirror) -> Html {
     let class = match mirror.kind {
         MirrorKind::Page => "h-mirror h-page",
         MirrorKind::Model => "h-mirror h-model",
+        MirrorKind::Tab => "h-mirror h-tab",
         _ => "h-mirror h-dialog",
     };
     let mut open = vec![VTag::new("div")];

@@ -1,4 +1,4 @@
-//! Presenting in two windows: the presenter's, with the notes and the controls, and the audience's.
+//! Presenting in two windows: the presenter's, with the notes, and the audience's.
 
 pub mod audience;
 pub mod column;
@@ -10,7 +10,7 @@ use ha_lab_engine::lesson::Panel;
 
 pub use self::sync::CHANNEL_KEY;
 use super::player::{Change, LessonPlayer};
-use crate::core::{Effect, Lab, Link};
+use crate::core::{Effect, Lab, Link, Mode, Page};
 
 /// This window's side of a presentation.
 #[derive(Default)]
@@ -80,9 +80,27 @@ impl Presenter {
         }
     }
 
-    /// Notes the state before the app applies an effect.
-    pub fn before_effect(&mut self, lab: &Lab, effect: &Effect) {
+    /// Gives the presenter the slide, or the lab if they have asked for it or have no lesson.
+    pub fn choose_mode(&self, player: &LessonPlayer, lab: &mut Lab) {
+        if lab.env().mode.is_presenter() {
+            let has_slide = player.playback().is_some() && !lab.shows_all_controls() && lab.page() == Page::Lab;
+            lab.switch_mode(if has_slide { Mode::Slide } else { Mode::Presenter });
+        }
+    }
+
+    /// Notes the state before the app applies an effect, and brings up the controls if the effect needs the side panel.
+    pub fn before_effect(&mut self, lab: &mut Lab, effect: &Effect) {
         self.applying.push(self.baseline(lab, effect));
+        match (lab.env().mode, effect) {
+            (Mode::Slide, Effect::ShowTab(_) | Effect::ShowSettings(_) | Effect::Inspect(_) | Effect::Why(_)) => {
+                lab.set_all_controls(true);
+            }
+            (Mode::Presenter, Effect::ToggleAllControls) => {
+                lab.set_details(false);
+                lab.close_editor();
+            }
+            _ => {}
+        }
     }
 
     /// Sends what that effect has changed to the other window.

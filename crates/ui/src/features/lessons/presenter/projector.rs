@@ -7,8 +7,8 @@ use ha_lab_view::lesson::{Mirror, Playback, Projection, SyncMessage};
 
 use super::{Presenter, audience, mirror};
 use crate::browser;
-use crate::core::{Event, Lab, MainView, Mode, Why};
-use crate::features::lessons::player::LessonPlayer;
+use crate::core::{Event, Lab, MainView, Why};
+use crate::features::lessons::player::{LessonPlayer, restore_view};
 
 /// The minimum time between two copies of the presenter's dialog.
 const CAPTURE_INTERVAL_MS: f64 = 250.0;
@@ -35,10 +35,11 @@ impl Presenter {
 
     /// Keeps the audience window up to date after a frame or a render.
     pub fn update_projector(&mut self, event: &Event, player: &LessonPlayer, lab: &Lab) {
-        match (event, lab.env().mode) {
-            (Event::Rendered, Mode::Audience) => audience::fit(),
-            (Event::Rendered | Event::Frame { .. }, Mode::Presenter) => self.project(player, lab),
-            _ => {}
+        if matches!(event, Event::Rendered) && lab.env().mode.is_projected() {
+            audience::fit();
+        }
+        if matches!(event, Event::Rendered | Event::Frame { .. }) && lab.env().mode.is_presenter() {
+            self.project(player, lab);
         }
     }
 
@@ -77,7 +78,7 @@ impl Presenter {
             let Projection { event, shows_causes: why, outage, .. } = projection;
             if (event, outage) != (lab.highlight().event, lab.outage()) {
                 lab.set_highlight(None);
-                lab.restore_view_state(&ViewState { event, why, outage, ..ViewState::default() });
+                restore_view(lab, ViewState { event, why, outage, ..ViewState::default() });
             }
             if lab.highlight().expanded != why {
                 lab.ask_why(Why::Toggle);

@@ -29,7 +29,7 @@ use crate::features::lessons::player::{LessonPlayer, position, speed};
 enum Role {
     /// Shows the stage in large type, without notes.
     Audience,
-    /// Shows the notes and all controls.
+    /// Shows the notes, and the controls on request.
     Presenter,
 }
 
@@ -379,7 +379,7 @@ impl Presenter {
                 peer.send(&SyncMessage::Hello);
             }
         }
-        if lab.env().mode == Mode::Presenter {
+        if lab.env().mode.is_presenter() {
             // A hidden window gets no frames.
             self.project(player, lab);
             self.send_projection();
