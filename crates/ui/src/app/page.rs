@@ -22,7 +22,8 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
                 { header::preferences(lab, effects) }
             </header>
             { slots.top(Slot::Main) }
-            { slots.top(Slot::Panel) }
+            // Yew matches children by position. Without a placeholder, opening the panel would replace the header and the stage.
+            { slots.top(Slot::Panel).unwrap_or_default() }
             { slots.top(Slot::Footer) }
             { dialog::overlays(lab, slots) }
             <div class="sr" role="status" aria-live="polite">{ slots.top(Slot::Announcement) }</div>

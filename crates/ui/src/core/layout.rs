@@ -61,7 +61,7 @@ pub(super) fn plan_for(player: &Player, names: &Names, env: &Environment, is_hal
         Zoom::WHOLE
     } else if is_half && !env.is_lesson && !env.narrow {
         Zoom::FIT
-    } else if env.is_lesson || !env.limits_height() {
+    } else if env.is_lesson || env.narrow {
         Zoom::NONE
     } else {
         Zoom::SLIGHT

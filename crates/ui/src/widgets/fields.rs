@@ -178,7 +178,7 @@ impl Form<'_> {
                             if has_problem { { error_icon(self.lab) } }
                         </button>
                     } else {
-                        <h3 {id} tabindex="-1">{ lead }{ title }</h3>
+                        <h2 {id} tabindex="-1">{ lead }{ title }</h2>
                     }
                     <button type="button" class="quiet icon" title={t.remove} data-testid={format!("remove{}", field.pointer)}
                         aria-label={about(self.lab.lang(), t.remove, &item.title)} onclick={remove}>{ Icon::Cross.html() }</button>

@@ -21,9 +21,13 @@ pub fn controls(lab: &Lab, filter: &str) -> Vec<String> {
     serde_json::from_value(names).expect("names")
 }
 
-/// Counts the controls and the words. A run that opens paused has step buttons, which are left out.
+/// Counts the controls while the run plays, and the words.
 fn count_controls_and_words(lab: &Lab) -> [usize; 2] {
-    let controls = controls(lab, if lab.is_playing() { "*" } else { ":not(.steppers *)" }).len();
+    if !lab.is_playing() {
+        lab.get("play").click();
+        lab.get("step-forward").wait_gone();
+    }
+    let controls = controls(lab, "*").len();
     // A busy machine would add a note about its speed.
     lab.pause();
     let words = lab.browser.eval(

@@ -36,7 +36,8 @@ fn a_pool_warns_before_it_breaks_and_a_node_can_be_drained() {
 fn a_pool_fits_a_phone_in_chinese() {
     let lab = Lab::open_simple("?lang=zh", PHONE);
     open(&lab, "pool-crash");
-    lab.wait_until("the load is known", || lab.get("node-5").text().contains("利用率"));
+    lab.inspect("5");
+    lab.wait_until("the load is known", || lab.get("inspector").text().contains("利用率"));
     lab.assert_fits_the_width();
     lab.shot("pool-phone");
     lab.close();

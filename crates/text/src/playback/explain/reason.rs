@@ -325,7 +325,7 @@ pub fn guard(lang: Lang, machine: MachineId, note: &Note, config: &Config, names
             say!(lang, "{votes} votes, {needed} needed", "得到 {votes} 票，需要 {needed} 票")
         }
         Note::CanvassFailed { votes, needed, .. } => {
-            say!(lang, "{votes} votes, {needed} needed", "得到 {votes} 票，需要 {needed} 票")
+            say!(lang, "{votes} of the {needed} votes needed", "得到 {votes} 票，需要 {needed} 票")
         }
         Note::Fenced { by: FencedBy::Lease, .. } => {
             let lease = length(lang, nodes.fencing.lease?.length_us);

@@ -133,7 +133,8 @@ impl Panel {
                 <div onchange={link.reform(|_: Event| Msg::Commit)}>{ for self.fields.iter().enumerate().map(field) }</div>
                 { menus::refusal(refusal.or(elsewhere.as_deref())) }
                 <div class="tier-foot">
-                    { text_button("all-settings", t.all_settings).html(&link.effects, Effect::ShowSettings(Section::Form(self.contents.page))) }
+                    { text_button("all-settings", t.all_settings)
+                        .html(&link.effects, Effect::ShowSettings(Section::Form(self.contents.page))) }
                     if self.can_remove { { text_button("remove-tier", t.remove_tier).html(link, Msg::Take(Step::RemoveTier(self.tier))) } }
                 </div>
             </div>

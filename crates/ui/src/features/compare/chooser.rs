@@ -27,11 +27,11 @@ pub fn view(suggestions: &Suggestions, lab: &Lab, effects: &Callback<Effect>) ->
             <p>{ t.explain }</p>
             <p class="w-experiments" data-testid="what-if-note">{ suggestions.note(lab.lang()) }</p>
             if !behind_outage.is_empty() {
-                <h3>{ t.behind_outage }</h3>
+                <h2>{ t.behind_outage }</h2>
                 <div class="cards" data-testid="behind-outage">
                     { for behind_outage.iter().enumerate().map(|(index, (alternative, share))| card(index, alternative, share)) }
                 </div>
-                <h3>{ t.other_changes }</h3>
+                <h2>{ t.other_changes }</h2>
             }
             <div class="cards">
                 { for others.iter().zip(behind_outage.len()..).map(|(other, index)| card(index, other, other.explain)) }

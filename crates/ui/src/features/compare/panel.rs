@@ -41,7 +41,9 @@ pub fn view(state: &Comparison, lab: &Lab, twin: &Lab, link: &Link<Msg>) -> Html
             if only_probes_failed { <p class="fine" data-testid="only-probes">{ i18n::only_probes_failed(lab.lang()) }</p> }
             { seeds::view(&state.seeds, lab, link) }
             if !lab.env().is_lesson {
-                <p><button type="button" data-testid="keep-2" onclick={on(&link.effects, Effect::KeepRun(1))}>{ t.switch_to_second }</button></p>
+                <p><button type="button" data-testid="keep-2" onclick={on(&link.effects, Effect::KeepRun(1))}>
+                    { t.switch_to_second }
+                </button></p>
             }
         </div>
     }

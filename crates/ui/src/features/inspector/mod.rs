@@ -85,7 +85,8 @@ impl Inspector {
             <div class="tab-tools">
                 <div class="st-switch" role="group">
                     { toggle("log-events", t.events, !lists_messages).html(effects, Effect::Unfold(Fold::Messages, false)) }
-                    { toggle("log-messages", lab.lang().texts().messages, lists_messages).html(effects, Effect::Unfold(Fold::Messages, true)) }
+                    { toggle("log-messages", lab.lang().texts().messages, lists_messages)
+                        .html(effects, Effect::Unfold(Fold::Messages, true)) }
                 </div>
                 { toggle("log-diagram", t.diagram, is_diagram).html(effects, other_view) }
             </div>
@@ -155,13 +156,18 @@ fn picker(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let machines: Vec<MachineId> =
         all.filter(|machine| *machine == lab.selected() || !is_free_slot(world, *machine)).collect();
     let selected = machines.iter().position(|machine| *machine == lab.selected()).unwrap_or(0);
-    let option = |machine: &MachineId| html! { <option selected={*machine == lab.selected()}>{ lab.names().heading(lab.lang(), *machine) }</option> };
-    let options: Html = machines.iter().map(option).collect();
-    let onchange = effects
-        .filter_reform(move |event: yew::Event| machines.get(selected_index(&event)).copied().map(Effect::Select));
+    let option = |machine: &MachineId| {
+        html! { <option selected={*machine == lab.selected()}>{ lab.names().heading(lab.lang(), *machine) }</option> }
+    };
+    let (options, effects): (Html, _) = (machines.iter().map(option).collect(), effects.clone());
+    let onchange = move |event: yew::Event| {
+        if let Some(machine) = machines.get(selected_index(&event)) {
+            effects.emit(Effect::Select(*machine));
+        }
+    };
     html! {
         <label>{ panel::texts(lab.lang()).machine }
-            <select data-testid="node-picker" data-index={selected.to_string()} onchange={move |event| _ = onchange.emit(event)}>{ options }</select>
+            <select data-testid="node-picker" data-index={selected.to_string()} {onchange}>{ options }</select>
         </label>
     }
 }

@@ -11,7 +11,7 @@ use crate::core::Lab;
 use crate::widgets::styles::Styles;
 use crate::widgets::terms::terms;
 
-const CODE_STYLES: &str = include_str!("../../../../../assets/styles/code.css");
+const CODE_STYLES: &str = include_str!("../../../../../assets/styles/source-excerpt.css");
 
 /// Renders the reasons. `last` and `code` are the note and the source location of the machine's last transition.
 pub fn reasons(lab: &Lab, last: Option<&Note>, code: Option<sim::SourceLocation>) -> Html {

@@ -210,13 +210,13 @@ fn details_is_closed_during_a_lesson_and_returns_after_it() {
 }
 
 #[test]
-fn the_tab_in_a_stored_step_does_not_open_details() {
+fn a_stored_step_that_names_a_tab_opens_details_and_shows_its_text() {
     let mut lab = Lab::with_builtin("crash");
     let mut step = ha_lab_engine::lesson::Step::of(lab.snapshot());
     step.moment.shown.tab = Some("node".into());
     let lesson = Lesson { steps: vec![step], ..Lesson::default() };
     started(&lab).on_event(&Event::LessonOpened(lesson.into()), &mut lab, &Link::noop());
-    assert_eq!(lab.tabs(), [Tab::Lesson]);
+    assert!(lab.details() && lab.shows(Tab::Lesson));
 }
 
 #[test]

@@ -59,7 +59,9 @@ fn run(lab: &Lab, effects: &Callback<Effect>) -> Html {
             { Button { pressed: Some(lab.pace().slow_at_faults), ..button("slow-at-faults", t.slow_at_faults) }
                 .html(effects, Effect::ToggleSlowAtFaults) }
         </p>
-        <p class="fine" data-testid="timing-note">{ if lab.player().scenario().view.eye_times { t.eye_times_short } else { t.real_times } }</p>
+        <p class="fine" data-testid="timing-note">
+            { if lab.player().scenario().view.eye_times { t.eye_times_short } else { t.real_times } }
+        </p>
     </> }
 }
 

@@ -34,7 +34,7 @@ pub fn view(lab: &Lab, editing: &Editing, link: &Link<Msg>) -> Html {
                 <p class="fine">{ evidence::summary(lab.lang(), product) }</p>
                 <div>{ for draft.product_fields(lab.lang()).iter().map(|field| row(lab, editing, product, field, link)) }</div>
                 <p class="fine"><b>{ lab.lang().texts().timing_leaves_out }</b>{ " " }{ localized(lab.lang(), &product.leaves_out) }</p>
-                <h3>{ t.lab_settings }</h3>
+                <h2>{ t.lab_settings }</h2>
             }
         </section>
     }

@@ -17,7 +17,7 @@ pub fn view(lab: &Lab, editing: &Editing, link: &Link<Msg>) -> Html {
         html! {
             <section class="timing" key={timing.name.clone()} data-testid={format!("timing-{}", timing.name)}>
                 <div class="timing-head">
-                    <h3>{ timing.of.clone() }</h3>
+                    <h2>{ timing.of.clone() }</h2>
                     <span class="cause">{ if timing.complete { t.timing_complete } else { t.timing_partial } }</span>
                     <button type="button" class="end" aria-pressed={in_use.to_string()} onclick={on(link, Msg::Timing(index))}>
                         { t.timing_use }

@@ -23,13 +23,15 @@ pub fn view(lab: &Lab, wires: &[Wire], effects: &Callback<Effect>) -> Html {
             </g>
         }
     };
+    // A service has buttons for the links between its zones instead.
+    let has_handle = |wire: &&Wire| wire.handle.is_some() || lab.shows_handles() && lab.plan().service.is_none();
     html! { <>
         <svg viewBox={format!("0 0 {} {}", whole(lab.plan().width), whole(lab.plan().height))} aria-hidden="true"
             preserveAspectRatio={lab.plan().service.is_some().then_some("xMinYMin")}>
             if let Some(shared) = &lab.plan().network { { network(shared) } }
             <>{ for wires.iter().map(line) }</>
         </svg>
-        <>{ for wires.iter().filter(|wire| wire.handle.is_some() || lab.shows_handles() && lab.plan().service.is_none()).map(|wire| handle(lab, wire.link, effects)) }</>
+        <>{ for wires.iter().filter(has_handle).map(|wire| handle(lab, wire.link, effects)) }</>
     </> }
 }
 

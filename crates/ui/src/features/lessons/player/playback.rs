@@ -310,7 +310,7 @@ fn is_current_run(lab: &Lab, snapshot: &Snapshot) -> bool {
         && *lab.player().scenario() == session.scenario
 }
 
-/// Restores the view of a step's snapshot, but leaves the side panel as it is.
+/// Restores a view, but leaves the side panel as it is.
 pub fn restore_view(lab: &mut Lab, shown: ViewState) {
     // Without a name, a highlighted event would lead to the log.
     lab.restore_view_state(&ViewState { tab: Some(String::new()), ..shown });
@@ -322,7 +322,7 @@ fn show_snapshot(lab: &mut Lab, snapshot: Snapshot) {
     if is_current_run(lab, &snapshot) && to <= lab.player().explored() {
         lab.pause();
         lab.jump_to(to);
-        restore_view(lab, snapshot.shown);
+        lab.restore_view_state(&snapshot.shown);
     } else {
         restart_at(lab, snapshot);
     }
@@ -331,5 +331,5 @@ fn show_snapshot(lab: &mut Lab, snapshot: Snapshot) {
 /// Simulates a snapshot's run from its start, and pauses at the snapshot.
 fn restart_at(lab: &mut Lab, snapshot: Snapshot) {
     lab.open_session(snapshot.session);
-    restore_view(lab, snapshot.shown);
+    lab.restore_view_state(&snapshot.shown);
 }
