@@ -45,6 +45,7 @@ fn fixed_texts_are_well_formed() {
             site_search::SearchTexts::ALL,
             compare::CompareTexts::ALL,
             tier_facts::TierTexts::ALL,
+            crate::inspector::panel::PanelTexts::ALL,
             crate::analysis::why::WhyTexts::ALL,
             crate::analysis::why::causes::AnswerTexts::ALL,
             evaluate::EvaluateTexts::ALL,
