@@ -11,7 +11,19 @@ pub fn text_only(lang: Lang) -> &'static str {
 }
 
 pub fn next_step(lang: Lang) -> &'static str {
-    words!(lang, "For the next step, play on and select Add step.", "继续播放，再点击“添加步骤”写下一步。")
+    words!(
+        lang,
+        "For the next step, play on and select Add step. Add text makes a step without a picture.",
+        "继续播放，再点击“添加步骤”写下一步。“添加文字页”添加的步骤没有画面。"
+    )
+}
+
+pub fn task_or_challenge(lang: Lang) -> &'static str {
+    words!(
+        lang,
+        "In a task, students act on the stage. In a challenge, they change settings to meet a goal.",
+        "任务：学生在画面上操作。挑战：学生修改设置来达到目标。"
+    )
 }
 
 pub fn step_options(lang: Lang) -> &'static str {

@@ -282,7 +282,7 @@ fn part_buttons(lab: &Lab, index: usize, step: &Step, link: &Link<Msg>) -> Html 
         (has || can_add).then(|| Button { test_id, class: "small-text", text, ..Button::default() }.html(link, msg))
     };
     let has_task = step.task.is_some();
-    html! {
+    html! { <>
         <p class="m-row m-add">
             { button("asks", step.question.is_some(), !has_task, [w.ask, w.no_question], edit(Edit::Asks(index))) }
             { button("task", has_task, task_editor::has_room(step), [t.add, t.remove],
@@ -290,7 +290,8 @@ fn part_buttons(lab: &Lab, index: usize, step: &Step, link: &Link<Msg>) -> Html 
             { button("challenge", step.challenge.is_some(), !has_task && !step.is_text_only, [w.add_challenge, w.drop_challenge],
                 edit(Edit::Challenge(index, ChallengeEdit::Toggle))) }
         </p>
-    }
+        if task_editor::has_room(step) && !has_task { <p class="fine">{ i18n::task_or_challenge(lab.lang()) }</p> }
+    </> }
 }
 
 /// Renders the fields of a step's question.

@@ -291,6 +291,7 @@ impl Editor {
                 effects.push(Effect::Download(self.draft.file_name(), url));
             }
             DraftMsg::Send if self.validate(true) => {
+                lab.pause();
                 self.sending = Some(Sending::new(self.draft.finished(), None, true));
                 effects.push(Effect::Open(Dialog::SendLesson));
             }
