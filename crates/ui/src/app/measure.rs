@@ -70,12 +70,11 @@ pub fn fit(lab: &mut Lab) {
     let narrow = is_narrow(lab.env().mode);
     lab.resize(narrow, |lab| {
         let id = lab.id("picture");
-        if !lab.env().limits_height() {
-            // Only the width matters. Measuring the free size would shorten the page, and so hide its scrollbar.
-            (browser::by_id(&id).map_or(0.0, |picture| picture.get_bounding_client_rect().width().round()), 0.0)
-        } else {
-            browser::free_size_of(&id)
+        if lab.env().limits_height() {
+            return browser::free_size_of(&id);
         }
+        // Only the width matters. Measuring the free size would shorten the page, and so hide its scrollbar.
+        (browser::by_id(&id).map_or(0.0, |picture| picture.get_bounding_client_rect().width().round()), 0.0)
     });
 }
 

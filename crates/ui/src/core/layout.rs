@@ -191,12 +191,10 @@ impl Lab {
     /// Lays the runs out again if they need it at the playhead, such as after a partition.
     pub fn refresh_plans(&mut self) {
         let mut is_stale = self.planned_for != self.plan_inputs();
-        if let Some(twin) = &mut self.twin {
-            if twin.lab.planned_for != twin.lab.plan_inputs() {
-                twin.lab.update_plan();
-                // Features see only the events of the first run.
-                is_stale = true;
-            }
+        if let Some(twin) = self.twin.as_mut().filter(|twin| twin.lab.planned_for != twin.lab.plan_inputs()) {
+            twin.lab.update_plan();
+            // Features see only the events of the first run.
+            is_stale = true;
         }
         if is_stale {
             self.update_plan();

@@ -133,9 +133,9 @@ fn check_accessibility(theme: &str, language: &str) {
     lab.tab("metrics");
     for dialog in ["scenario-open", "help"] {
         if dialog == "help" {
-            lab.menu(dialog)
+            lab.menu(dialog);
         } else {
-            lab.get(dialog).click()
+            lab.get(dialog).click();
         }
         lab.css("[role='dialog'], dialog[open]").wait();
         lab.assert_accessible(&format!("{theme}, {language}, {dialog}"));

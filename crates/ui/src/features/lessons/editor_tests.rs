@@ -46,7 +46,9 @@ fn every_way_into_the_editor_ends_beside_the_lab() {
     Storage::Local.set("teaching", "1");
     let mut page = open(&lesson);
     for clicks in ways {
-        clicks.iter().for_each(|id| page.click(id));
+        for id in clicks {
+            page.click(id);
+        }
         if clicks.is_empty() {
             page.press("a");
         }

@@ -206,7 +206,7 @@ impl Lessons {
         self.relay_changes(lab);
         self.player.release_address();
         self.player.report_history(lab);
-        self.presenter.choose_mode(&self.player, lab);
+        Presenter::choose_mode(&self.player, lab);
         self.player.apply_layout(lab);
         // Opening a challenge may replace the run, and the step applies to the new one.
         homework::follow_step(&mut self.homework, &self.player, lab);

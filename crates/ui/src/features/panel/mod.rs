@@ -102,7 +102,7 @@ impl Panel {
             |selector| browser::focused().is_none_or(|element| element.matches(selector).unwrap_or_default());
         match current {
             Some((tab, _)) if lab.details() && is_focused(":is(.head, .time) button:focus-visible") => {
-                browser::focus(&id(tab))
+                browser::focus(&id(tab));
             }
             _ if !had_details || !is_focused("body") => {}
             Some((tab, _)) if lab.details() => browser::focus(&id(tab)),

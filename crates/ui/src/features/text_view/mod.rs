@@ -114,7 +114,7 @@ impl Feature for TextView {
                 }
             }
             Event::Applying(effect) if matches!(**effect, Effect::ShowSettings(Section::Text)) => {
-                self.wants_focus = true
+                self.wants_focus = true;
             }
             Event::Applied | Event::RunReplaced if self.is_open => self.editor.follow(&lab.player().as_scenario()),
             Event::Rendered if std::mem::take(&mut self.wants_focus) => {

@@ -88,7 +88,6 @@ impl Feature for AnswerPanel {
                     self.ask(lab);
                 }
             }
-            Event::RunReplaced => *self = Self::default(),
             Event::PanelChanged if !lab.details() => {
                 let resumes = self.has_paused && !self.is_outdated(lab) && !lab.is_half();
                 *self = Self::default();
@@ -96,7 +95,7 @@ impl Feature for AnswerPanel {
                     lab.play();
                 }
             }
-            Event::Frame { played: true } => *self = Self::default(),
+            Event::RunReplaced | Event::Frame { played: true } => *self = Self::default(),
             Event::Frame { .. } if self.is_busy(lab) => self.advance(lab),
             _ => {}
         }

@@ -214,6 +214,19 @@ impl Editor {
         }
     }
 
+    /// Opens the lesson that is playing in the editor, at its current step.
+    fn edit_current(&mut self, player: &mut LessonPlayer, lab: &mut Lab, effects: &mut Vec<Effect>) {
+        let Some(playback) = player.playback() else { return };
+        let mut draft = Draft::of(playback.lesson.clone());
+        draft.open = Some(playback.progress.step);
+        self.open(player, lab, effects);
+        self.focus = draft.open.map(form::step_id);
+        self.replace(draft);
+        if self.replacement.is_none() {
+            self.show_step(lab);
+        }
+    }
+
     pub(super) fn update_draft(
         &mut self,
         msg: DraftMsg,
@@ -296,17 +309,7 @@ impl Editor {
                 effects.push(Effect::Open(Dialog::SendLesson));
             }
             DraftMsg::Save | DraftMsg::Send => {}
-            DraftMsg::EditCurrent => {
-                let Some(playback) = player.playback() else { return };
-                let mut draft = Draft::of(playback.lesson.clone());
-                draft.open = Some(playback.progress.step);
-                self.open(player, lab, effects);
-                self.focus = draft.open.map(form::step_id);
-                self.replace(draft);
-                if self.replacement.is_none() {
-                    self.show_step(lab);
-                }
-            }
+            DraftMsg::EditCurrent => self.edit_current(player, lab, effects),
             DraftMsg::Clear => {
                 let mut empty = Draft::default();
                 empty.language = self.draft.language;

@@ -81,7 +81,7 @@ impl Presenter {
     }
 
     /// Gives the presenter the slide, or the lab if they have asked for it or have no lesson.
-    pub fn choose_mode(&self, player: &LessonPlayer, lab: &mut Lab) {
+    pub fn choose_mode(player: &LessonPlayer, lab: &mut Lab) {
         if lab.env().mode.is_presenter() {
             let has_slide = player.playback().is_some() && !lab.shows_all_controls() && lab.page() == Page::Lab;
             lab.switch_mode(if has_slide { Mode::Slide } else { Mode::Presenter });
