@@ -104,7 +104,8 @@ impl Panel {
             Some((tab, _)) if lab.details() && is_focused(":is(.head, .time) button:focus-visible") => {
                 browser::focus(&id(tab));
             }
-            _ if !had_details || !is_focused("body") => {}
+            // A page that loads with the panel open leaves the focus alone.
+            _ if before.is_none() || !had_details || !is_focused("body") => {}
             Some((tab, _)) if lab.details() => browser::focus(&id(tab)),
             _ => browser::focus_in_place(browser::document().query_selector("[data-testid='details']").ok().flatten()),
         }
