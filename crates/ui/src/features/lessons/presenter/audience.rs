@@ -55,9 +55,11 @@ pub fn view(
             <Styles css={PAGE_STYLE} />
             { terms_style() }
             <Styles css={AUDIENCE_STYLE} />
-            <h1 class="sr">{ localized(lab.lang(), &lab.player().scenario().title).to_owned() }</h1>
             <div class="h-text" id="hall-text" role={if is_text_only { "main" } else { "banner" }}
-                aria-live={playback.map(|_| "polite")}>{ caption(lab, playback) }</div>
+                aria-live={playback.map(|_| "polite")}>
+                <h1 class="sr">{ localized(lab.lang(), &lab.player().scenario().title).to_owned() }</h1>
+                { caption(lab, playback) }
+            </div>
             <footer class="h-foot">
                 if panels.contains(&Panel::Status) { <div class="h-status" data-testid="panel-status">{ slots.top(Slot::Status) }</div> }
                 if is_voting {
