@@ -54,7 +54,7 @@ fn a_service_has_few_controls_and_few_words_until_you_build() {
     assert!((20..=35).contains(&controls) && (50..=120).contains(&words), "{controls} controls, {words} words");
     lab.get("build-open").click();
     lab.get("build-done").wait();
-    assert!(count_controls_and_words(&lab)[0] > controls + 8);
+    assert!(self::controls(&lab, "*").len() > controls + 10);
     lab.close();
 }
 

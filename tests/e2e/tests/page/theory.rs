@@ -23,8 +23,8 @@ fn invalid_input_leaves_the_last_result() {
     lab.get(&format!("kill-{master}")).click();
     lab.show_theory();
     lab.get("once-every").wait();
-    let is_over = "return document.querySelector(\"[data-testid='incident-card'].open\") === null";
-    lab.wait_until("the outage has ended", || lab.browser.eval(is_over) == true);
+    // The card has a duration from the first failed request, and is open until the outage has ended.
+    lab.css("[data-testid='incident-card']:not(.open) h2 b").wait();
     set(&lab, "once-every", "6");
     let good = lab.get("in-a-year").text();
     set(&lab, "once-every", "many");
