@@ -46,12 +46,6 @@ fn etcd_and_zookeeper_run_side_by_side_until_the_next_step() {
     lab.close();
 }
 
-/// Adds the playback controls, which a step with a program leaves out.
-fn show_all_controls(lab: &Lab) {
-    lab.get("program-run").wait();
-    lab.menu("all-controls");
-}
-
 /// Runs the step's program, and asserts which machine is the master afterwards. Machines are numbered: 0 is A.
 fn assert_master(lab: &Lab, description: &str, master: &str) {
     lab.get("program-run").click();
@@ -64,7 +58,6 @@ fn assert_master(lab: &Lab, description: &str, master: &str) {
 #[test]
 fn programs_choose_the_master_and_can_be_edited() {
     let lab = Lab::open("?lang=en&details=1&lesson=5-code&step=2", DESKTOP);
-    show_all_controls(&lab);
     assert_master(&lab, "a short timeout replaces a healthy master", "1");
     lab.get("program-text").type_text("function look() { nobody.knows() }");
     run_until_error(&lab, "nobody");
@@ -77,7 +70,6 @@ fn programs_choose_the_master_and_can_be_edited() {
 fn later_programs_choose_better_and_their_mistakes_are_explained() {
     let lab = Lab::open("?lang=en&details=1&lesson=5-code&step=3", DESKTOP);
     lab.wait_until("the master will die", || lab.get("lesson-step").text().starts_with("Step 3"));
-    show_all_controls(&lab);
     assert_master(&lab, "a longer timeout replaces a dead master", "1");
 
     lab.get("lesson-next").click();
@@ -93,7 +85,6 @@ fn later_programs_choose_better_and_their_mistakes_are_explained() {
 
     lab.visit("?lang=en&details=1&lesson=5-code&step=5");
     lab.wait_until("a cable will break", || lab.get("lesson-step").text().starts_with("Step 5"));
-    show_all_controls(&lab);
     assert_master(&lab, "a program that asks both standbys leaves it alone", "0");
 
     lab.get("program-text").type_text("function look() { nobody.knows() }");
@@ -141,7 +132,6 @@ fn programs_run_under_the_documented_policy() {
     let docs = include_str!("../../../../docs/hosting.md");
     assert!(docs.lines().any(|line| line == POLICY), "docs/hosting.md has another policy than the tests");
     let lab = program_under(POLICY);
-    show_all_controls(&lab);
     lab.get("program-run").click();
     lab.choose("speed", TENFOLD);
     lab.wait_until("the program has promoted B", || lab.master_now().as_deref() == Some("1"));

@@ -56,7 +56,7 @@ pub struct LessonPlayer {
     seeks_subject: bool,
     /// Whether Details was open before the lesson, while one is playing.
     details_before: Option<bool>,
-    /// Whether the address asks for Details, which a lesson then leaves open.
+    /// Whether the address asks for Details, which a lesson then leaves open, with all of the lab's controls.
     keeps_details: bool,
     /// Whether the run has already paused for missing the step's task.
     has_missed_task: bool,

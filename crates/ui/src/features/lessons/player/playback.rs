@@ -86,7 +86,9 @@ impl LessonPlayer {
         let details = match (&self.playback, self.details_before) {
             (Some(_), None) => {
                 self.details_before = Some(lab.details());
-                lab.details() && self.keeps_details
+                let stays_open = lab.details() && self.keeps_details;
+                lab.set_all_controls(stays_open);
+                stays_open
             }
             (Some(_), Some(_)) => return,
             (None, _) => self.details_before.take().unwrap_or(lab.details()),

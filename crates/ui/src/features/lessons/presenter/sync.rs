@@ -152,6 +152,7 @@ impl Presenter {
         }
         if peer.is_some() {
             lab.switch_mode(if role == Role::Audience { Mode::Audience } else { Mode::Presenter });
+            lab.set_all_controls(false);
         }
         self.peer = peer;
     }
