@@ -58,6 +58,7 @@ fn assert_master(lab: &Lab, description: &str, master: &str) {
 #[test]
 fn programs_choose_the_master_and_can_be_edited() {
     let lab = Lab::open("?lang=en&details=1&lesson=5-code&step=2", DESKTOP);
+    lab.get("program-run").wait();
     assert_master(&lab, "a short timeout replaces a healthy master", "1");
     lab.get("program-text").type_text("function look() { nobody.knows() }");
     run_until_error(&lab, "nobody");
