@@ -18,6 +18,7 @@ texts! {
     tiers_help: "As the callers see it. Each retry counts as a call, and probes don't count.", "从调用方看到的数据。每次重试都算一次调用，不含探测。";
     calls: "Calls", "调用次数";
     errors: "Errors", "错误率";
+    pending: "no answer", "无响应";
     latency: "Latency", "延迟";
     fallbacks: "Fallback answers", "降级响应";
     vrrp_state: "VRRP state", "VRRP 状态";

@@ -120,6 +120,9 @@ fn hit_rate(calls: Calls, lang: Lang) -> String {
     percent(calls.served, calls.served + calls.misses, lang)
 }
 
+/// The fewest calls in a second whose missing answers are no coincidence.
+const MIN_PENDING: u64 = 4;
+
 /// One tier's current load, errors and latency, as its callers see them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -134,9 +137,7 @@ pub struct TierRow {
 
 /// Returns a row for each tier that requests pass through. There are none outside services.
 pub fn tier_rows(player: &Player, lang: Lang) -> Vec<TierRow> {
-    if player.metrics_recorder().tiers().is_none() {
-        return Vec::new();
-    }
+    let Some(traffic) = player.metrics_recorder().tiers() else { return Vec::new() };
     let (config, layout) = (player.world().config(), player.run().layout());
     let row = |tier: Tier| {
         let machines = match tier {
@@ -149,14 +150,22 @@ pub fn tier_rows(player: &Player, lang: Lang) -> Vec<TierRow> {
         let (rate, calls) = steady_calls(player, &|counts| counts.calls_to(&machines));
         let name = tiers::heading(lang, tier, config);
         let latency = calls.mean_response_us().map_or_else(|| "–".to_owned(), |us| duration(lang, us));
+        // A call counts as an error only when it ends, which may be after a long timeout.
+        let last = traffic.last_second(player.now()).calls_to(&machines);
+        let are_pending = last.failed == 0 && last.sent >= MIN_PENDING && 4 * (last.served + last.misses) < last.sent;
+        let (errors, latency) = if are_pending {
+            (words::texts(lang).pending.to_owned(), "–".to_owned())
+        } else {
+            (percent(calls.failed, calls.served + calls.misses + calls.failed, lang), latency)
+        };
         (!machines.is_empty()).then(|| TierRow {
             name: if tier == Tier::Cache {
                 words::with_hit_rate(lang, name, &hit_rate(calls, lang))
             } else {
                 name.to_owned()
             },
-            values: [count(rate), percent(calls.failed, calls.served + calls.misses + calls.failed, lang), latency],
-            has_errors: calls.failed > 0,
+            values: [count(rate), errors, latency],
+            has_errors: calls.failed > 0 || are_pending,
         })
     };
     Tier::ALL.iter().copied().filter(|tier| !matches!(tier, Tier::Clients | Tier::Router)).filter_map(row).collect()
