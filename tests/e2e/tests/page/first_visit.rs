@@ -96,9 +96,9 @@ fn a_split_brain_colours_the_timeline_the_availability_and_the_caption() {
           return [...document.querySelectorAll(css)].some(one => getComputedStyle(one)[paint].includes(wanted));
         };
         return [is('.ribbon .split:not(.ahead)', 'backgroundColor'), is('.big .number', 'color'),
-          is('.alarm', 'color'), /split brain/i.test(document.querySelector('.sentence').textContent)].join()";
+          document.querySelector('.alarm') === null, /split brain/i.test(document.querySelector('.sentence').textContent)].join()";
     assert_eq!(lab.browser.eval(red), "true,true,true,true");
     lab.get("ribbon").drag(0.2, 0.05);
-    lab.wait_until("nothing is red before the split brain", || lab.browser.eval(red) == "false,false,false,false");
+    lab.wait_until("nothing is red before the split brain", || lab.browser.eval(red) == "false,false,true,false");
     lab.close();
 }

@@ -50,7 +50,7 @@ const CAPABILITIES: &[Capability] = &[
     ("a machine's messages", CRASH, &["details", "tab-log", "log-messages"], "messages"),
     ("the space-time diagram", CRASH, &["details", "tab-log", "log-diagram"], "spacetime"),
     ("downtime, failovers and latencies", CRASH, &["details"], "responses"),
-    ("the warning of a lost majority", "scenario=majority-loss&at=25s", &["details"], "no-majority"),
+    ("the warning of a lost majority", "scenario=manager-down&at=18s", &["details"], "no-majority"),
     ("the outage breakdown", CRASH, &["details"], "phase-detect"),
     ("the numbers of all tiers", SERVICE, &["details"], "tier-table"),
     ("what a product's result rests on", "scenario=stale-arp", &["details"], "evidence"),

@@ -1,7 +1,7 @@
 //! The warnings on the stage, and the first visit's hint.
 
 use ha_lab_engine::causes::HarmKind;
-use ha_lab_engine::explain::Quorum;
+use ha_lab_engine::explain::{Belief, Quorum, Situation, Trouble};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::pool::inspect::{Pressure, load};
 use ha_lab_systems::ha::shape::Decider;
@@ -18,6 +18,9 @@ use crate::widgets::terms::terms;
 
 /// Renders the warning of a split brain, two masters, a lost majority or an overloaded pool.
 pub fn alarm(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    if repeats_caption(lab) {
+        return html! {};
+    }
     if !lab.player().world().config().shape().has_roles() {
         return overload(lab);
     }
@@ -39,6 +42,18 @@ pub fn alarm(lab: &Lab, effects: &Callback<Effect>) -> Html {
             if has_why_button { { why_button(lab, effects, "why-split", Why::Harm(Some(HarmKind::SplitBrain))) } }
         </p>
     }
+}
+
+/// Whether the lab's caption is on the page, and says what the warning would.
+fn repeats_caption(lab: &Lab) -> bool {
+    !(lab.is_half() || lab.env().is_lesson || lab.is_stage_only())
+        && matches!(
+            lab.narration().caption.situation,
+            Situation::SplitBrain(_)
+                | Situation::NoMajority { .. }
+                | Situation::Mistaken(Belief::Rule { frozen: false, .. })
+                | Situation::Trouble(Trouble::Load(_))
+        )
 }
 
 /// Renders the warning that a lost majority blocks progress, although some machines are up.
