@@ -106,6 +106,32 @@ fn nothing_from_the_compat_block_of_a_view_module_is_used() {
     assert_none(&violations);
 }
 
+/// Returns the names of the methods that some code defines.
+fn methods(code: &str) -> impl Iterator<Item = &str> {
+    let signatures = code.split("fn ").skip(1).filter_map(|rest| rest.split_once('('));
+    signatures.filter(|(_, rest)| rest.trim_start().starts_with("&self")).map(|(name, _)| name)
+}
+
+#[test]
+fn no_method_that_only_a_compat_module_has_is_used() {
+    let is_compat = |file: &str| file.ends_with("/compat.rs") || file.contains("/compat/");
+    let all: Vec<_> = rust_files().map(|file| (relative(&file), code(&file))).collect();
+    let (released, ours): (Vec<_>, Vec<_>) = all.iter().partition(|(file, _)| is_compat(file));
+    let ours: Vec<_> = ours.into_iter().filter(|(file, _)| !file.starts_with("tools/released-api/")).collect();
+    let current: BTreeSet<_> = ours.iter().flat_map(|(_, code)| code.split("fn ").skip(1)).filter_map(|rest| rest.split(['(', '<']).next()).collect();
+    let mut violations = Vec::new();
+    for (provider, source) in released.iter().filter(|(file, _)| file.starts_with(VIEW) || file.starts_with(TEXT)) {
+        for method in methods(source).filter(|method| !current.contains(method) && source.contains(&format!("pub fn {method}("))) {
+            // Released code needs tests too, but only beside it: one of its other users would test what nobody reads.
+            let folder = provider.rsplit_once('/').map_or("", |(folder, _)| folder);
+            let is_its_test = |file: &str| file.starts_with(folder) && file.ends_with("tests.rs");
+            let users = ours.iter().filter(|(file, code)| !is_its_test(file) && code.contains(&format!(".{method}(")));
+            violations.extend(users.map(|(file, _)| format!("{file}: {method} is only kept for compatibility: see {provider}")));
+        }
+    }
+    assert_none(&violations);
+}
+
 #[test]
 fn a_compat_block_defines_aliases_and_reexports() {
     let code = "pub use a::b;\nmod compat {\n pub type Old<'a> = New;\n pub use c::d as e;\n pub use f::{g, H};\n}\npub use i::j;";
