@@ -52,6 +52,19 @@ pub fn generate_database(seed: u64) -> Description {
     generator.description
 }
 
+/// Returns a pool or a service without faults, with enough requests to measure, and a network that loses none.
+pub fn generate_service(seed: u64) -> Description {
+    let mut generator = Generator::new(seed);
+    if seed >= FIRST_KUBERNETES_SEED {
+        generator.service_on_kubernetes(seed);
+    } else {
+        generator.system_with(seed, 100);
+    }
+    generator.description.settings.retain(|(path, _)| path != "load" && path != "network/loss");
+    generator.description.set("load", "20/s");
+    generator.description
+}
+
 fn healthy(seed: u64) -> Generator {
     static HEALTHY: Cache = Cache::new();
     HEALTHY.get(seed, || {
@@ -151,6 +164,11 @@ impl Generator {
         if seed >= FIRST_KUBERNETES_SEED {
             return self.service_on_kubernetes(seed);
         }
+        self.system_with(seed, 45);
+    }
+
+    /// Draws a system. A database has tiers in front of it with this probability.
+    fn system_with(&mut self, seed: u64, tiers_percent: u64) {
         // A pool takes two turns with each load balancer, because it has no other way into the sample.
         let turn = seed as usize % (DATABASES.len() + 2 * LOAD_BALANCERS.len());
         let database = DATABASES.get(turn);
@@ -158,7 +176,7 @@ impl Generator {
             self.draw("database/", database);
             self.draw("", ROUTERS);
         }
-        if database.is_none() || self.chance(45) {
+        if database.is_none() || self.chance(tiers_percent) {
             if database.is_none() || self.chance(75) {
                 let balancers =
                     database.map_or(LOAD_BALANCERS[turn % LOAD_BALANCERS.len()], |_| self.pick(LOAD_BALANCERS));

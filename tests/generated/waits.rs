@@ -1,19 +1,22 @@
 //! Treats each chain of waits as a prediction, and checks it by running a copy forward. The checks know no protocol.
 
+use ha_lab_engine::explain::Assessment;
 use ha_lab_engine::explain::chain::{Chain, Defect, End, Progress};
+use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, AppliedAction, Run, Scenario, Target};
 use ha_lab_sim::{Domain, Micros, Origin, Rng, SimTime, Sink, Status};
 use ha_lab_systems::ha::{Ha, Part};
 
 use crate::description::{Description, EVENT};
-use crate::generator::{generate_database, machines};
+use crate::generator::{FIRST_KUBERNETES_SEED, generate_database, generate_service, machines};
 use crate::naive::{Log, SECOND};
 use crate::search::{Findings, check_share};
 
-const EXISTS: &str = "writes that keep failing have a chain";
+const EXISTS: &str = "requests that keep failing have a chain";
 const TIMER: &str = "by the time that a timer states, its wait has ended or become another";
 const STUCK: &str = "a wait that no timer ends is still there much later";
 const NAMED: &str = "undoing the named faults ends the wait";
+const LOAD: &str = "lowering the load ends a wait for capacity";
 const OTHERS: &str = "undoing all other faults doesn't end the wait";
 
 /// The share of the scenarios in which all checks have to hold. Races make a few predictions miss.
@@ -53,6 +56,25 @@ const FAULTS: &[&str] = &[
     "restart SERVER",
 ];
 
+/// The faults that only a service has, or that only hit its tiers.
+const FAULTS_OF_SERVICES: &[&str] = &[
+    "kill TIER",
+    "kill TIER",
+    "kill TIER",
+    "process_crash TIER",
+    "freeze TIER",
+    "gray TIER",
+    "hang TIER",
+    "isolate TIER",
+    "cut TIER TIER",
+    "cut MACHINE -> TIER",
+    "slow TIER 20x",
+    "stop TIER",
+    "kill nginx on TIER",
+    "drain TIER",
+    "load 10x",
+];
+
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn generated_chains_predict_what_writes_wait_for() {
@@ -66,20 +88,38 @@ fn generated_chains_predict_what_writes_wait_for() {
     );
 }
 
-/// Returns a seed's data system with two to five overlapping faults. The first one hits the first master.
+#[test]
+#[ignore = "slow; ./dev ci runs it"]
+fn generated_chains_predict_what_requests_wait_for_in_a_service() {
+    let mut seeds: Vec<_> = ha_lab_test_support::sampling::seeds(39).collect();
+    let rules: &[&str] = if seeds.len() == 1 { &[] } else { &[EXISTS, TIMER, STUCK, NAMED, OTHERS, LOAD] };
+    seeds.extend(seeds[..seeds.len() / 3].iter().map(|seed| FIRST_KUBERNETES_SEED + seed).collect::<Vec<_>>());
+    check_share(MIN_PERCENT, &seeds, service_with_faults, check, rules);
+}
+
+/// Returns a seed's data system with faults. The first one hits the first master.
 fn with_faults(seed: u64) -> Description {
-    let mut description = generate_database(seed);
+    add_faults(generate_database(seed), seed, FAULTS)
+}
+
+fn service_with_faults(seed: u64) -> Description {
+    add_faults(generate_service(seed), seed, &[FAULTS, FAULTS_OF_SERVICES, FAULTS_OF_SERVICES].concat())
+}
+
+/// Adds two to five overlapping faults.
+fn add_faults(mut description: Description, seed: u64, templates: &[&str]) -> Description {
     let machines = machines(&description.scenario().expect("a generated scenario is valid"));
     let mut rng = Rng::keyed(seed, Domain::Schedule, u64::MAX, 2);
     let (mut left, mut at_ms) = (rng.between(2, 5), 3_000);
     while left > 0 {
         let is_first = description.settings.iter().all(|(path, _)| path != EVENT);
-        let template = FAULTS[rng.below(FAULTS.len() as u64) as usize];
+        let template = templates[rng.below(templates.len() as u64) as usize];
         let fill = |word: &str| {
             let fits = |part: Part| match word {
                 "NODE" | "SERVER" if is_first => part == Part::Data(0),
                 "NODE" => matches!(part, Part::Data(_)),
                 "SERVER" => !matches!(part, Part::Client(_) | Part::Operator),
+                "TIER" => !matches!(part, Part::Client(_) | Part::Member(_) | Part::Sentinel(_) | Part::Operator),
                 _ => word == "MACHINE",
             };
             let names: Vec<_> = machines.iter().filter(|(part, _)| fits(*part)).collect();
@@ -97,38 +137,56 @@ fn with_faults(seed: u64) -> Description {
 fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
     let mut calm = scenario.clone();
     let faults = std::mem::take(&mut calm.faults.scheduled);
-    let mut run = Run::new(&calm, calm.seed);
-    run.start(&mut ());
-    // Some generated timeouts and limits fail writes without a fault.
-    if Trial::of(&calm, &run).fails_after(5 * SECOND) {
+    let mut player = Player::new(calm.clone());
+    // Some generated timeouts and limits fail requests without a fault.
+    if Trial::of(&calm, player.run()).fails_after(5 * SECOND) {
         return;
     }
     let mut applied = Vec::new();
     for (index, fault) in faults.iter().enumerate() {
         let at = SimTime::from_us(fault.at_us.expect("each fault has a time"));
-        run.run_until(at, &mut ());
-        applied.extend(run.would_hit(Origin::Hand, &fault.action).filter(|_| run.act(&fault.action, &mut ()).is_ok()));
+        player.play(at, || false);
+        let hit = player.run().would_hit(Origin::Hand, &fault.action);
+        applied.extend(hit.filter(|_| player.act(fault.action.clone()).is_ok()));
         let next_us = faults.get(index + 1).and_then(|next| next.at_us).unwrap_or(Micros::MAX);
         for moment in MOMENTS_US.map(|us| at.after(us)).into_iter().filter(|moment| moment.us() < next_us) {
-            run.run_until(moment, &mut ());
-            check_moment(&calm, &run, &applied, findings);
+            player.play(moment, || false);
+            check_moment(&player, &applied, findings);
         }
     }
 }
 
-fn check_moment(scenario: &Scenario, run: &Run, applied: &[AppliedAction], findings: &mut Findings) {
+/// Returns the chain that is checked. In a service, retries can hide a wait, so it is the one where requests were measured to fail.
+fn main_chain(player: &Player) -> Option<Chain> {
+    if player.world().config().has_tiers() {
+        let Assessment { chain, point, .. } = Assessment::of(player);
+        chain.filter(|_| point.is_some() || is_in_incident(player))
+    } else {
+        Chain::longest(player.run())
+    }
+}
+
+fn is_in_incident(player: &Player) -> bool {
+    player.metrics_recorder().latest_incident(player.now()).is_some_and(|incident| incident.ended.is_none())
+}
+
+fn check_moment(player: &Player, applied: &[AppliedAction], findings: &mut Findings) {
+    let (scenario, run) = (player.scenario(), player.run());
     let chains = Chain::all(run);
     let describe = |what: &dyn std::fmt::Debug| format!("at {} ms: {what:?}", run.now().us() / 1_000);
-    let Some(longest) = Chain::longest(run) else {
+    let longest = main_chain(player);
+    if longest.is_none() {
         let mut copy = Trial::of(scenario, run);
-        let fails = copy.fails_after(WINDOW_US) && Chain::longest(&copy.run).is_none();
-        return findings.require(EXISTS, !fails, || describe(&"no chain"));
-    };
+        let fails = (is_in_incident(player) || !run.world().config().has_tiers())
+            && copy.fails_after(WINDOW_US)
+            && Chain::longest(&copy.run).is_none();
+        findings.require(EXISTS, !fails, || describe(&"no chain"));
+    }
     let slack_us = STEP_US + MESSAGES * scenario.network.between_nodes.hi_us.max(scenario.network.to_clients.hi_us);
     for chain in &chains {
         if let Some((machine, timeout, left_us)) = chain.timer() {
             let is_same = |later: &Chain| {
-                (later.caller, later.shard) == (chain.caller, chain.shard)
+                (later.caller, later.hop, later.shard) == (chain.caller, chain.hop, chain.shard)
                     && later.timer().is_some_and(|timer| (timer.0, timer.1) == (machine, timeout))
             };
             let (mut copy, end) = (run.clone(), run.now().after(left_us + slack_us));
@@ -139,10 +197,18 @@ fn check_moment(scenario: &Scenario, run: &Run, applied: &[AppliedAction], findi
         }
     }
     // Lost packets can get through by luck.
-    if longest.progress != Progress::Stuck || applied.iter().any(|it| matches!(it.resolved, Action::Loss { .. })) {
+    let is_lossy = applied.iter().any(|it| matches!(it.resolved, Action::Loss { .. }));
+    let Some(longest) = longest.filter(|_| !is_lossy) else { return };
+    let later_us = 2 * longest_timeout_us(run);
+    if !longest.waits() && longest.ends.iter().all(|end| matches!(end, End::Load(_))) {
+        let mut copy = Trial::of(scenario, run).with(&[Action::Load { permille: 20 }]);
+        let fails = copy.fails_after(later_us);
+        let is_another = Chain::longest(&copy.run).is_some_and(|later| later.ends != longest.ends);
+        findings.require(LOAD, !fails || is_another, || describe(&longest));
+    }
+    if longest.progress != Progress::Stuck {
         return;
     }
-    let later_us = 2 * longest_timeout_us(run);
     findings.require(STUCK, Trial::of(scenario, run).fails_after(later_us), || describe(&longest));
 
     let ends: Vec<End> =
@@ -194,11 +260,14 @@ fn repairs(run: &Run, applied: &[AppliedAction], ends: &[End]) -> (Vec<Action>, 
 struct Trial {
     run: Run,
     log: Log,
+    /// Whether reads count, because there are no writes or because reads take their own way.
+    counts_reads: bool,
 }
 
 impl Trial {
     fn of(scenario: &Scenario, run: &Run) -> Self {
-        Self { run: run.clone(), log: Log::new(scenario) }
+        let counts_reads = scenario.clients.read_permille == 1_000 || scenario.clients.reads_anywhere;
+        Self { run: run.clone(), log: Log::new(scenario), counts_reads }
     }
 
     fn with(mut self, actions: &[Action]) -> Self {
@@ -209,12 +278,12 @@ impl Trial {
         self
     }
 
-    /// Whether any of the writes fail that are sent after a time.
+    /// Whether any of the requests fail that are sent after a time.
     fn fails_after(&mut self, us: Micros) -> bool {
         let from = self.run.now().after(us);
         self.run.run_until(from, &mut ());
         self.run.run_until(from.after(WINDOW_US + self.log.timeout_us + 1), &mut (&mut self.log as &mut dyn Sink<Ha>));
         let sent = self.log.sent_in(from.us()..from.us() + WINDOW_US);
-        sent.iter().any(|request| !request.is_read && self.log.is_bad(request))
+        sent.iter().any(|request| (self.counts_reads || !request.is_read) && self.log.is_bad(request))
     }
 }

@@ -1,6 +1,7 @@
 //! Replays a run with some actions left out or moved, and tests it for one harm.
 
 use ha_lab_sim::{Micros, Origin, SimTime};
+use ha_lab_systems::ha::service::Hop;
 use ha_lab_systems::measure::{DataLoss, FailedRequest, Operation, OperationState};
 use ha_lab_systems::sort;
 
@@ -42,7 +43,7 @@ struct Replay {
 }
 
 fn is_stuck(chain: Option<Chain>) -> bool {
-    chain.is_some_and(|chain| chain.progress == Progress::Stuck)
+    chain.is_some_and(|chain| chain.hop == Hop::Database && chain.progress == Progress::Stuck)
 }
 
 /// The replays for one harm.
@@ -141,7 +142,7 @@ impl<'a> Experiment<'a> {
         }
         let Replay { run, lost_before, had_majority } = self.replay(&variant).await?;
         let has_harm = if self.is_stuck_behind {
-            is_stuck(Chain::deciding(run.run()))
+            is_stuck(Chain::of_database(&Chain::all(run.run())))
         } else {
             self.amount(&run, lost_before) >= self.least && !(self.lacks_majority && had_majority)
         };

@@ -5,8 +5,8 @@
 //!
 //! - **Beliefs are read from each process**, and facts from the world. Only false beliefs are reported.
 //! - **Forecasts are simulated** ([`Outlook`]), so they come true unless a fault or action intervenes.
-//! - **One function decides what blocks the service** (`blocker`). The situation at the playhead and the waits of an outage are
-//!   derived from it.
+//! - **The processes say what requests wait for** (`chain`). The situation at the playhead and the phases of an incident are
+//!   derived from that.
 //! - **Explaining has no side effects**: the playhead doesn't move.
 //!
 //! ```
@@ -30,7 +30,6 @@
 
 mod assessment;
 mod belief;
-mod blocker;
 #[doc(hidden)]
 pub mod chain;
 mod code;
@@ -47,16 +46,15 @@ mod outlook;
 mod pending_write;
 mod place;
 mod quorum;
+mod roles;
 #[cfg(test)]
 mod tests;
 mod tiers;
 mod trouble;
 
 #[doc(hidden)]
-pub use assessment::{Assessment, Situation};
+pub use assessment::{Assessment, Reason, Removal, Situation};
 pub use belief::{ActualState, Belief, StopReason, beliefs};
-#[doc(hidden)]
-pub use blocker::{Reason, Removal};
 pub use code::{Code, code_at};
 pub use compat::ServiceStatus;
 use ha_lab_sim::{Event, MachineId, Micros, SimTime, Status, World};

@@ -9,8 +9,7 @@ use ha_lab_systems::ha::{Ha, Node, NodeKind};
 
 use super::belief::{ActualState, StopReason, actual_state, hangs};
 use super::manager::manager;
-use super::obstacle::is_outside_group;
-use super::quorum::{can_communicate, running, voters};
+use super::quorum::{can_communicate, voters};
 
 /// A write that is waiting for a response.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -167,27 +166,6 @@ fn log_blocker(world: &World<Ha>, id: RequestId) -> Option<WriteBlocker> {
         }
     }
     ensemble_blocker(world, id)
-}
-
-/// Returns the machines that a master needs for its writes, and can't reach.
-pub(super) fn unreachable_replicas(world: &World<Ha>, machine: MachineId) -> Vec<MachineId> {
-    let can_copy = |other: MachineId| can_communicate(world, machine, other) && !is_outside_group(world, other);
-    let of_shard = |node: &DataNode| {
-        let master = node.as_master()?;
-        let mut needed =
-            match master.waiting.iter().next().map(|write| master_blocker(world, machine, node, master, write.index)) {
-                _ if master.short_of_standbys => world.config().layout.data.clone(),
-                Some(WriteBlocker::Copies { have, needed, missing, .. })
-                    if have + missing.iter().filter(|(id, _)| can_copy(*id)).count() < needed =>
-                {
-                    missing.into_iter().map(|(id, _)| id).collect()
-                }
-                _ => return None,
-            };
-        needed.retain(|other| !can_copy(*other));
-        Some(needed)
-    };
-    running(world, machine).and_then(|process| process.data_nodes().find_map(of_shard)).unwrap_or_default()
 }
 
 fn lag_reason(world: &World<Ha>, master: MachineId, other: MachineId) -> LagReason {

@@ -19,6 +19,7 @@ use super::route::{Route, Routing};
 use super::service::{CallResult, Failure, Hop, Reporter};
 use super::slots::Slots;
 use super::system::Ha;
+use super::wait::{Query, Wait};
 
 /// The timer number at which the second ranges of the hops begin.
 const SECOND_RANGES: usize = 1 << 15;
@@ -129,6 +130,11 @@ impl Caller {
 
     pub fn route(&self) -> &Route {
         &self.route
+    }
+
+    /// Returns what a call waits for before its callee reaches the query's goal.
+    pub fn wait(&self, query: Query<'_>) -> Wait {
+        self.guard.wait(query, |goal| self.route.wait(query.with(goal)))
     }
 
     /// Returns the calls in flight, each with the number of its timers.

@@ -21,7 +21,7 @@ use super::protection::Guard;
 use super::route::{ArpRoute, DataRoute, FrontRoute, Route};
 use super::service::{Hop, Popularity};
 use super::system::Ha;
-use crate::ha::wait::{Query, Wait};
+use crate::ha::wait::{Goal, Query, Wait};
 
 /// A restarted client group continues with the request number that it would have reached at one request (or one probe
 /// per shard) in this interval.
@@ -94,7 +94,15 @@ impl Client {
     }
 
     pub(super) fn wait(&self, query: Query<'_>) -> Wait {
-        self.caller.route().wait(query)
+        if !matches!(query.goal, Goal::Call(_)) {
+            return Wait::NOTHING;
+        }
+        self.caller.wait(query.with(if query.goal == Goal::Call(Hop::Database) { Goal::Serve } else { Goal::Accept }))
+    }
+
+    pub(super) fn callees(&self) -> (Hop, Vec<MachineId>) {
+        let is_direct = matches!(self.caller.route(), Route::Data(_)) && self.config.shape().stores_data;
+        (if is_direct { Hop::Database } else { Hop::Service }, self.caller.route().in_use())
     }
 
     pub(super) fn reconfigure(&mut self, config: Rc<Config>) {

@@ -55,6 +55,11 @@ pub struct Config {
 }
 
 impl Config {
+    /// Whether reads go to any node, and not only to the master.
+    pub(super) fn spreads_reads(&self) -> bool {
+        self.clients.reads_anywhere && self.nodes.standby.serves_reads
+    }
+
     /// Returns the options of the manager ensemble, if there is one.
     pub fn ensemble(&self) -> Option<&EnsembleConfig> {
         match &self.system {

@@ -99,13 +99,21 @@ impl Proxy {
         let checks = u64::from(options.rise.max(options.fall)) + 1;
         let checked = Wait::Timer(Timeout::HealthCheck, checks * (options.check_us + options.check_timeout_us));
         match (query.goal, self.target()) {
-            (Goal::Write, target) => Wait::any(self.config.layout.data.iter().map(|&node| {
-                let write = Wait::Answer(node, Goal::Write);
+            (Goal::Serve | Goal::Call(_), _) if query.is_read && self.config.spreads_reads() => {
+                let nodes = || self.config.layout.data.iter().copied().zip(&self.backends);
+                let read = |node| Wait::Answer(node, Goal::Serve);
+                let left = |node| Wait::each([Wait::Answer(node, Goal::Reply).fails(), checked.clone()]);
+                let used = nodes().filter(|(_, backend)| backend.up).map(|(node, _)| Wait::any([read(node), left(node)]));
+                let found = |(node, backend): (_, &Backend)| Wait::each([read(node), checked.clone().when(!backend.up)]);
+                Wait::each([Wait::any(nodes().map(found)), Wait::all(used)])
+            }
+            (Goal::Serve | Goal::Call(_), target) => Wait::any(self.config.layout.data.iter().map(|&node| {
+                let write = Wait::Answer(node, Goal::Serve);
                 // The checks find only an ensemble's leader, even if the other members forward writes.
                 let leads = Wait::Progress(node, Goal::Lead(Task::Commit))
                     .when(self.config.shape().decider == Decider::Members);
                 let in_time = Wait::RoundTrip(node, options.check_timeout_us);
-                let left = target.map_or(Wait::NOTHING, |target| Wait::Answer(target, Goal::Write).fails());
+                let left = target.map_or(Wait::NOTHING, |target| Wait::Answer(target, Goal::Serve).fails());
                 if target == Some(node) { write } else { Wait::each([left, leads, write, in_time, checked.clone()]) }
             })),
             (Goal::Respond, Some(target)) => Wait::Answer(target, Goal::Reply),
@@ -321,8 +329,7 @@ impl Proxy {
     // ---- requests ------------------------------------------------------------------------------------
 
     fn request(&mut self, from: MachineId, id: RequestId, attempt: u8, op: Op, out: &mut Outbox<Ha>) {
-        let anywhere =
-            op.kind == OpKind::Read && self.config.clients.reads_anywhere && self.config.nodes.standby.serves_reads;
+        let anywhere = op.kind == OpKind::Read && self.config.spreads_reads();
         let target = if anywhere { self.next_reader() } else { self.master_for(id, attempt) };
         let epoch = self.newest_epoch;
         let Some(target) = target else {

@@ -33,6 +33,10 @@ impl Node {
 }
 
 impl Shutdown {
+    pub(super) fn has_started(self) -> bool {
+        self.started
+    }
+
     /// Handles an input in place of the process if it concerns the shutdown, and returns whether it did.
     pub(super) fn intercepts(&mut self, process: &NodeKind, input: &Input<Ha>, out: &mut Outbox<Ha>) -> bool {
         match *input {

@@ -5,21 +5,43 @@
 
 use ha_lab_sim::{ArmedTimer, LocalTime, MachineId, Micros};
 
+use super::kubernetes::ProbeTarget;
 use super::manager::registry::Revision;
 use super::message::{Pos, Timer};
 use super::product::Hold;
+use super::service::Hop;
 use super::system::{Node, NodeKind};
 
 /// What one process needs from another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Goal {
-    /// Acknowledge a write. A node that isn't master has to become master first.
-    Write,
+    /// Have its own calls on this hop answered.
+    Call(Hop),
+    /// Serve a request, with every call that this takes. A node that isn't master has to become master first.
+    Serve,
+    /// Take a request, whatever happens to it in the next tier.
+    Accept,
+    /// Accept a connection, which the operating system does even for a frozen process.
+    Connect,
+    /// Pass a load balancer's health check, which may be deep.
+    Check { deep: bool },
+    /// Pass a kubelet's probe.
+    Probe(ProbeTarget),
+    /// Hold the virtual IP.
+    Hold,
+    /// Stop directing requests to this machine.
+    Delist(MachineId),
+    /// List any pod as an endpoint.
+    List,
+    /// Make this pod ready.
+    Ready(MachineId),
+    /// Restart this pod's container.
+    Restart(MachineId),
     /// Answer a message.
     Reply,
     /// Answer a client's request, if only with an error.
     Respond,
-    /// Fail a write with an error that doesn't send the client elsewhere.
+    /// Fail a request with an error that doesn't send the client elsewhere.
     Reject,
     /// Confirm a master's log entries.
     Copy,
@@ -27,7 +49,7 @@ pub enum Goal {
     Vote(MachineId, Pos),
     /// Report that it is a better master than a node whose log ends here.
     Outrank(Pos),
-    /// Stop acting as master.
+    /// Stop acting as master, or give up the virtual IP.
     StepDown,
     /// Make this node master.
     Promote(MachineId),
@@ -50,7 +72,7 @@ pub enum Goal {
 pub enum Task {
     /// Commit a write or a command.
     Commit,
-    /// Renew a lease, which writes nothing.
+    /// Renew a lease or confirm a read, which writes nothing.
     Renew,
     /// Let the worker with this index have the shard.
     Assign(u8),
@@ -65,6 +87,8 @@ pub enum Wait {
     Answer(MachineId, Goal),
     /// A machine's progress, which doesn't depend on the link with it.
     Progress(MachineId, Goal),
+    /// Another goal of its own.
+    Own(Goal),
     /// The end of this machine's heartbeats.
     Silence(MachineId),
     /// A round trip to this machine within this time.
@@ -75,6 +99,8 @@ pub enum Wait {
     DiskWithin(Micros),
     /// Its own disk, for every request.
     DiskPerRequest,
+    /// A free worker, connection or token.
+    Capacity,
     /// Nothing, because a rule refuses.
     Rule(Rule),
     /// Nothing, because a rule excludes this other machine.
@@ -122,12 +148,36 @@ pub enum Timeout {
     Supervisor,
     /// The next attempt to reach the manager.
     Reconnection,
-    /// A proxy's health checks.
+    /// The health checks of a proxy, a load balancer or DNS.
     HealthCheck,
     /// The DNS record or its cached copy.
     Dns,
     /// The timeout after which a caller tries another machine.
     Request,
+    /// The silence after which a backup takes the virtual IP.
+    Vrrp,
+    /// The runs of keepalived's tracked script.
+    TrackScript,
+    /// An ARP entry.
+    Arp,
+    /// The failed requests after which a load balancer ejects a server.
+    Outlier,
+    /// A server's ejection.
+    Ejection,
+    /// An open circuit breaker.
+    Breaker,
+    /// An app server's read-only mode.
+    ReadOnly,
+    /// The silence after which a Kubernetes node is `NotReady`.
+    NodeGrace,
+    /// The time for which pods stay on such a node.
+    Toleration,
+    /// The way of new endpoints to a proxy.
+    Endpoints,
+    /// A kubelet's probes.
+    Probe,
+    /// A kubelet's back-off before it restarts a container.
+    BackOff,
 }
 
 /// Why a process refuses.
@@ -145,6 +195,14 @@ pub enum Rule {
     NoSpace,
     /// A rule of the real program.
     Product(Hold),
+    /// It has been drained.
+    Drained,
+    /// keepalived keeps the virtual IP, although its program is down.
+    KeepsAddress,
+    /// No node can take this pod.
+    Unschedulable,
+    /// The pods of this failed node are not evicted.
+    NoEviction,
 }
 
 impl Wait {
@@ -159,6 +217,12 @@ impl Wait {
 
     pub(super) fn any(waits: impl IntoIterator<Item = Self>) -> Self {
         Self::Quorum(1, waits.into_iter().collect())
+    }
+
+    /// Returns the wait for all of these at once, as when each gets a share of the requests.
+    pub(super) fn all(waits: impl IntoIterator<Item = Self>) -> Self {
+        let waits: Vec<_> = waits.into_iter().collect();
+        Self::Quorum(waits.len(), waits)
     }
 
     /// Returns the wait for answers from `needed` of these machines.
@@ -188,6 +252,8 @@ pub struct Query<'a> {
     pub goal: Goal,
     /// The shard that it is needed for.
     pub shard: u8,
+    /// Whether the request is a read.
+    pub is_read: bool,
     /// The time on the machine's clock.
     pub now: LocalTime,
     /// The machine's timers.
@@ -195,6 +261,10 @@ pub struct Query<'a> {
 }
 
 impl Query<'_> {
+    pub(super) fn with(self, goal: Goal) -> Self {
+        Self { goal, ..self }
+    }
+
     /// Returns the time until a timer of the process or of its shard fires, or 0 if it isn't set.
     pub(super) fn left_us(&self, timer: Timer) -> Micros {
         let is_wanted = |armed: &&ArmedTimer<Timer>| match armed.timer {
@@ -213,25 +283,40 @@ impl Node {
     /// Returns what this process has to wait for. A process that has no part in the goal waits for nothing.
     #[doc(hidden)]
     pub fn wait(&self, query: Query<'_>) -> Wait {
+        let takes_request = matches!(query.goal, Goal::Serve | Goal::Accept | Goal::Respond | Goal::Check { .. } | Goal::Probe(_));
+        match (&self.kind, self.keepalived()) {
+            (_, Some(keepalived)) if matches!(query.goal, Goal::Hold | Goal::StepDown) => keepalived.wait(query),
+            _ if takes_request && self.shutdown.has_started() => query.timer(Timeout::Handover, Timer::Shutdown),
+            (NodeKind::Client(client), _) => client.wait(query),
+            (NodeKind::Balancer(balancer), _) => balancer.wait(query),
+            (NodeKind::App(app), _) => app.wait(query),
+            (NodeKind::Worker(worker), _) => worker.wait(query),
+            (NodeKind::Kubelet(kubelet), _) => kubelet.wait(query),
+            (NodeKind::ControlPlane(control_plane), _) => control_plane.wait(query),
+            (NodeKind::Proxy(proxy), _) => proxy.wait(query),
+            (NodeKind::Gateway(gateway), _) => gateway.wait(query),
+            (NodeKind::Dns(dns), _) => dns.wait(query),
+            (NodeKind::Data(node), _) => node.wait(query),
+            (NodeKind::Holder(worker), _) => worker.wait(query),
+            (NodeKind::Member(member), _) => member.wait(query),
+            (NodeKind::Witness(witness), _) => witness.wait(query),
+            (NodeKind::Sentinel(sentinel), _) => sentinel.wait(query),
+            (NodeKind::Operator(operator), _) => operator.wait(query),
+            (NodeKind::Storage(_), _) => Wait::DiskPerRequest.when(query.goal == Goal::Copy),
+            // A read that the cache fails goes on to the database.
+            (NodeKind::Fencer(_) | NodeKind::Cache(_), _) => Wait::NOTHING,
+        }
+    }
+
+    /// Returns the hops on which this process passes requests on, each with the machines that get them now.
+    #[doc(hidden)]
+    pub fn callees(&self) -> Vec<(Hop, Vec<MachineId>)> {
         match &self.kind {
-            NodeKind::Client(client) => client.wait(query),
-            NodeKind::App(app) => app.wait(query),
-            NodeKind::Proxy(proxy) => proxy.wait(query),
-            NodeKind::Gateway(gateway) => gateway.wait(query),
-            NodeKind::Dns(dns) => dns.wait(query),
-            NodeKind::Data(node) => node.wait(query),
-            NodeKind::Holder(worker) => worker.wait(query),
-            NodeKind::Member(member) => member.wait(query),
-            NodeKind::Witness(witness) => witness.wait(query),
-            NodeKind::Sentinel(sentinel) => sentinel.wait(query),
-            NodeKind::Operator(operator) => operator.wait(query),
-            NodeKind::Storage(_) => Wait::DiskPerRequest.when(query.goal == Goal::Copy),
-            NodeKind::Fencer(_)
-            | NodeKind::Worker(_)
-            | NodeKind::Balancer(_)
-            | NodeKind::Cache(_)
-            | NodeKind::Kubelet(_)
-            | NodeKind::ControlPlane(_) => Wait::NOTHING,
+            NodeKind::Client(client) => vec![client.callees()],
+            NodeKind::Balancer(balancer) => vec![(Hop::Backends, balancer.in_use().collect())],
+            NodeKind::App(app) => app.callees(),
+            NodeKind::Proxy(_) | NodeKind::Gateway(_) => vec![(Hop::Database, Vec::new())],
+            _ => Vec::new(),
         }
     }
 }

@@ -9,7 +9,7 @@ use ha_lab_systems::ha::shape::Decider;
 use crate::data::{DataNews, PartitionNews};
 use crate::playback::explain::{describe_belief, describe_trouble, list, master_word};
 use crate::playback::{condition, intervention};
-use crate::stage::manager::{ShardNews, step_of_shard};
+use crate::stage::manager::{ShardNews, step_of_shard, wait_too};
 use crate::{Lang, Names, Terminology, count, duration};
 
 /// The facts that a caption reports.
@@ -36,6 +36,12 @@ pub struct Caption {
     /// What the situation means for the shards of a cluster.
     #[doc(hidden)]
     pub shards: Option<ShardNews>,
+    /// The node that has taken over only after the incident.
+    #[doc(hidden)]
+    pub later_master: Option<MachineId>,
+    /// The other shards whose writes wait.
+    #[doc(hidden)]
+    pub other_shards: Vec<u8>,
     /// The operator's command without which the service stays down.
     #[doc(hidden)]
     pub intervention: Option<Intervention>,
@@ -133,6 +139,8 @@ impl Caption {
             data: None,
             partition: None,
             shards: None,
+            later_master: None,
+            other_shards: Vec::new(),
             intervention: None,
         }
     }
@@ -166,8 +174,12 @@ impl Caption {
                 let time = duration(lang, *us);
                 say!(lang, "In all, requests failed for {time}.", "请求共失败了 {time}。")
             }
+            Situation::Recovered(us, None) if let Some(node) = self.later_master => {
+                let (node, time) = (names.name(lang, node), duration(lang, *us));
+                say!(lang, "Requests failed for {time}. {node} has taken over since.", "请求失败持续了 {time}。此后 {node} 已接管。")
+            }
             _ if let Some(news) = self.partition => news.text(lang, names),
-            _ if let Some(news) = &self.shards => news.text(lang, names),
+            _ if let Some(news) = &self.shards => news.text(lang, names) + &wait_too(lang, &self.other_shards),
             Situation::Healthy(master, others) => healthy(lang, *master, others, names),
             Situation::Mistaken(belief) => describe_belief(lang, belief, names),
             Situation::Trouble(trouble) => describe_trouble(lang, trouble, names).unwrap_or_default(),

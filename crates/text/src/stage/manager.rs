@@ -213,8 +213,20 @@ pub enum ShardNews {
     Resuming(MachineId, Vec<u8>),
 }
 
+/// Returns the sentence that follows the news, if other shards wait too.
+pub(crate) fn wait_too(lang: Lang, others: &[u8]) -> String {
+    let (wait, named) = (if others.len() == 1 { "waits" } else { "wait" }, shards(lang, others));
+    let named = crate::vocabulary::english::capitalized(&named);
+    if others.is_empty() { String::new() } else { say!(lang, " {named} {wait} too.", "{named} 也在等待。") }
+}
+
 impl ShardNews {
-    pub(crate) fn text(&self, lang: Lang, names: &Names) -> String {
+    /// Returns the shards that it is about.
+    pub fn shards(&self) -> &[u8] {
+        self.subject().1
+    }
+
+    fn subject(&self) -> (&MachineId, &[u8]) {
         let (Self::Held(worker, _, owned)
         | Self::Stalled(worker, _, owned)
         | Self::Expired(worker, owned)
@@ -223,6 +235,11 @@ impl ShardNews {
         | Self::Opening(worker, owned)
         | Self::Redirecting(worker, owned)
         | Self::Resuming(worker, owned)) = self;
+        (worker, owned)
+    }
+
+    pub(crate) fn text(&self, lang: Lang, names: &Names) -> String {
+        let (worker, owned) = self.subject();
         let (name, owned, lease) = (names.name(lang, *worker), shards(lang, owned), claim(lang, names));
         match self {
             Self::Held(_, ActualState::Queued, _) => say!(

@@ -2,15 +2,13 @@
 //!
 //! Both are mappings of the engine's assessment and of the service's status, so they hold for any settings.
 
-use ha_lab_engine::explain::Assessment;
-use ha_lab_engine::explain::{ClusterState, Condition, Intervention, Reason};
+use ha_lab_engine::explain::{Assessment, ClusterState, Condition, Intervention, Reason, Wait};
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Target;
 use ha_lab_systems::ha::Config;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::measure::{Degradation, Level, ServiceStatus};
 use ha_lab_text::playback::caption::{Caption, Impact, Situation, Step};
-use ha_lab_text::stage::manager::ShardNews;
 
 use crate::data::news;
 use crate::stage::manager::news::of_shards;
@@ -44,26 +42,10 @@ impl Narration {
                 caption: Caption::new(Situation::Failing(Reason::ScriptFailed(node)), Impact::Unknown, 0),
             };
         }
-        let Assessment { situation, also, failover, is_planned, has_recent_fault, has_earlier_loss, .. } =
+        let Assessment { situation, also, failover, other_shards, later_master, is_planned, has_recent_fault, has_earlier_loss, .. } =
             Assessment::of(player);
-        let (recorder, current) = (player.metrics_recorder(), failover.as_ref().and_then(step));
-        let shards = of_shards(player, &situation);
-        let current = match shards {
-            Some(ShardNews::Expired(..)) => current.and(Some(Step::Elect)),
-            Some(ShardNews::Redirecting(..)) => Some(Step::Redirect),
-            Some(ShardNews::Held(..) | ShardNews::Stalled(..)) => current.and(Some(Step::Detect)),
-            // A failover that no timer moves on is in none of its steps.
-            None if matches!(
-                situation,
-                Situation::NoMajority { .. }
-                    | Situation::NoSideHasMajority
-                    | Situation::Failing(Reason::Blocked { .. })
-            ) =>
-            {
-                None
-            }
-            _ => current,
-        };
+        let (recorder, shards) = (player.metrics_recorder(), of_shards(player, &situation));
+        let current = failover.and_then(step_of).filter(|step| is_planned || *step != Step::Handover);
         let has_failed_over = matches!(situation, Situation::Recovered(_, Some(_)));
         let progress = (current.is_some() || has_failed_over)
             .then(|| Progress { steps: steps(player.world().config(), current, is_planned), current });
@@ -79,7 +61,10 @@ impl Narration {
         let mut caption = Caption::new(situation, impact, recorder.losses().lost);
         (caption.data, caption.partition) =
             (news::of_data(player, &caption.situation), news::of_partition(player, &caption.situation));
+        let is_named = |shard: &u8| shards.as_ref().is_none_or(|news| news.shards().contains(shard));
+        caption.other_shards = other_shards.iter().map(|chain| chain.shard).filter(|shard| !is_named(shard)).collect();
         (caption.also, caption.has_earlier_loss, caption.shards) = (also, has_earlier_loss, shards);
+        caption.later_master = later_master;
         caption.intervention = Intervention::needed(player.world());
         // Waiting doesn't help clients that are cut off, and the master that is left after a split brain isn't new.
         let is_cut_off = matches!(caption.situation, Situation::Failing(Reason::CutOff(..)));
@@ -130,16 +115,17 @@ fn impact(status: Option<ServiceStatus>) -> Impact {
     }
 }
 
-/// Returns the step that a stage of a failover belongs to. A promotion by hand has no steps.
-fn step(failover: &Situation) -> Option<Step> {
-    Some(match failover {
-        Situation::PromotingByHand(_) => return None,
-        Situation::Mistaken(_) => Step::Detect,
-        Situation::Fencing(_) => Step::Fence,
-        Situation::Promoting(_) => Step::Promote,
-        Situation::Redirecting(_) => Step::Redirect,
-        Situation::Resuming(_) => Step::Resume,
-        _ => Step::Elect,
+/// Returns the step that a phase of an incident belongs to.
+pub(super) fn step_of(phase: Wait) -> Option<Step> {
+    Some(match phase {
+        Wait::Detection | Wait::ElectionTimeout | Wait::LeaseExpiry => Step::Detect,
+        Wait::Handover => Step::Handover,
+        Wait::Election | Wait::RepeatedElections | Wait::Operator | Wait::Monitor => Step::Elect,
+        Wait::Fencing => Step::Fence,
+        Wait::Promotion => Step::Promote,
+        Wait::Redirection => Step::Redirect,
+        Wait::FirstWrite => Step::Resume,
+        _ => return None,
     })
 }
 

@@ -1,5 +1,6 @@
 //! Finds the time of a failover's step, so that a click on the step can go there.
 
+use ha_lab_engine::explain::{Outage, Period, WaitSamples};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::Event;
 use ha_lab_sim::SimTime;
@@ -7,7 +8,9 @@ use ha_lab_systems::ha::kubernetes::Note;
 use ha_lab_systems::ha::note;
 use ha_lab_text::playback::caption::Step;
 
-/// Returns the middle of a step in the latest outage up to the playhead, if the run has got that far.
+use super::narration::step_of;
+
+/// Returns a time within a step of the latest incident up to the playhead, if the run has got that far.
 pub fn time_of(player: &Player, step: Step) -> Option<SimTime> {
     if step >= Step::RemoveEndpoints
         || step == Step::Detect
@@ -16,17 +19,16 @@ pub fn time_of(player: &Player, step: Step) -> Option<SimTime> {
     {
         return of_replacement(player, step);
     }
-    let recorder = player.explored_metrics_recorder();
-    let outage = recorder.outages().iter().rfind(|outage| outage.started <= player.now())?;
-    let phases = recorder.phases(outage, recorder.counted_until(outage, player.explored()));
-    let lengths =
-        [phases.detect_us, phases.decide_us, phases.fence_us, phases.promote_us, phases.redirect_us, phases.resume_us];
-    let later = [Step::Elect, Step::Fence, Step::Promote, Step::Redirect, Step::Resume];
-    let index = later.iter().position(|other| *other == step).map_or(0, |index| index + 1);
-    lengths[index..]
-        .iter()
-        .any(|us| *us > 0)
-        .then(|| outage.started.after(lengths[..index].iter().sum::<u64>() + lengths[index] / 2))
+    let incident = Outage::last_explored(player)?;
+    let mut ahead = player.clone();
+    ahead.seek(incident.until.after(player.scenario().clients.timeout_us).min(player.explored()));
+    let periods = incident.periods(&ahead, &mut WaitSamples::default());
+    let index = |period: &Period| step_of(period.wait).map(|own| if own == Step::Handover { Step::Detect } else { own });
+    let wanted = if step == Step::Handover { Step::Detect } else { step };
+    let longest = periods.iter().filter(|period| index(period) == Some(wanted)).max_by_key(|period| period.us);
+    // A step that took no time is where the next one begins.
+    let next = || periods.iter().find(|period| index(period) > Some(wanted)).map(|period| period.from);
+    longest.map(|period| period.typical).or_else(next)
 }
 
 /// Returns a time within a step of the replacement of a failed node's pods.

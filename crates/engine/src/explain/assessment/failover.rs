@@ -1,71 +1,116 @@
 //! Finds how far the data system's failover has come.
 
-use ha_lab_sim::{Event, Fault, MachineId, SimTime, World};
+use ha_lab_sim::{Event, Fault, MachineId, SimTime};
 use ha_lab_systems::ha::inspect::{Role, current_master};
 use ha_lab_systems::ha::manager::registry;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::note::{Note, StepDown};
-use ha_lab_systems::ha::product::Hold;
 use ha_lab_systems::ha::shape::Decider;
-use ha_lab_systems::ha::{Ha, NodeKind, sentinel};
-use ha_lab_systems::measure::ServiceIncident;
 
-use super::Situation;
-use crate::explain::blocker::{lacks_master, with_role};
-use crate::explain::history::{before, events_after, harmed_since, is_harm};
+use super::{Facts, Situation};
+use crate::explain::chain::{Chain, is_master};
+use crate::explain::history::{before, events_after, is_harm};
 use crate::explain::manager::{has_failsafe_mode, in_failsafe_mode};
-use crate::explain::obstacle::all_held;
-use crate::explain::quorum::{lacks_majority, running};
-use crate::explain::{ActualState, Belief, Quorum, can_communicate};
+use crate::explain::quorum::running;
+use crate::explain::roles::{lacks_master, with_role};
+use crate::explain::{Condition, Quorum, Wait};
 use crate::player::{Player, RecordedEvent};
 
-/// Returns the stage of the failover that is in progress.
-pub(super) fn progress(player: &Player, beliefs: &[Belief], incident: Option<ServiceIncident>) -> Option<Situation> {
-    let world = player.world();
-    let (data, shape) = (&world.config().layout.data, world.config().shape());
-    if shape.decider == Decider::Nobody || !with_role(world, &[Role::Restoring]).is_empty() {
-        return None;
+impl Facts<'_> {
+    /// Returns the phase of the failover that is in progress. `chain` is that of the calls to the data system, if they wait.
+    pub(super) fn stage(&self, chain: Option<&Chain>) -> Option<Wait> {
+        let is_by_hand = |node| is_promoted_by_hand(self.player, node);
+        if self.world.config().shape().decider == Decider::Nobody
+            || with_role(self.world, &[Role::Promoting]).into_iter().any(is_by_hand)
+        {
+            return None;
+        }
+        let Some(chain) = chain else { return self.takeover().as_ref().and_then(phase_of) };
+        match chain.phase(self.world) {
+            Wait::Detection | Wait::ElectionTimeout | Wait::LeaseExpiry => Some(Wait::Detection),
+            Wait::Election | Wait::Operator | Wait::Monitor => Some(Wait::Election),
+            Wait::Redirection => self.new_master(chain).map(|_| Wait::Redirection),
+            Wait::Breaker | Wait::ReadOnly | Wait::Replica => self.new_master(chain).map(|_| Wait::FirstWrite),
+            phase => Some(phase).filter(|phase| matches!(phase, Wait::Handover | Wait::Fencing | Wait::Promotion)),
+        }
     }
-    if let Some(&node) = with_role(world, &[Role::Promoting, Role::Elected]).first() {
-        let is_by_hand = is_promoted_by_hand(player, node);
-        return Some(if is_by_hand { Situation::PromotingByHand(node) } else { Situation::Promoting(node) });
+
+    /// Returns the stage of a takeover for which no request waits, as when the old master is slow or still serves.
+    pub(super) fn takeover(&self) -> Option<Situation> {
+        let first = |roles| with_role(self.world, roles).first().copied();
+        self.world.config().shape().has_roles().then_some(())?;
+        (first(&[Role::Promoting, Role::Elected]).map(|node| self.promoting(node)))
+            .or_else(|| first(&[Role::Fencing]).map(Situation::Fencing))
+            .or_else(|| self.resuming())
+            .or_else(|| self.campaign().filter(|_| self.open_since().is_some() || lacks_master(self.world)))
     }
-    if let Some(&node) = with_role(world, &[Role::Fencing]).first() {
-        return Some(Situation::Fencing(node));
+
+    pub(super) fn campaign(&self) -> Option<Situation> {
+        let candidates = with_role(self.world, &[Role::Candidate, Role::PreCandidate, Role::Looking]);
+        (!candidates.is_empty()).then_some(Situation::Campaign(candidates))
     }
-    let open = incident.filter(|incident| incident.ended.is_none());
-    let has_master = !lacks_master(world);
-    // A master that is running may be cut off, or may be new.
-    if has_master && let Some(master) = new_master(player, open?.started) {
-        return redirection(player, master);
+
+    pub(super) fn promoting(&self, node: MachineId) -> Situation {
+        match () {
+            () if self.world.config().shape().decider == Decider::Nobody => Situation::Tiers(Condition::Starting(vec![node])),
+            () if is_promoted_by_hand(self.player, node) => Situation::PromotingByHand(node),
+            () => Situation::Promoting(node),
+        }
     }
-    let candidates = with_role(world, &[Role::Candidate, Role::PreCandidate, Role::Looking]);
-    if !candidates.is_empty() {
-        return Some(Situation::Campaign(candidates));
+
+    /// Returns the node that was chosen as the master of a chain's shard.
+    pub(super) fn chosen(&self, chain: &Chain) -> Option<MachineId> {
+        let is_for_shard = |id: &MachineId| {
+            let worker = running(self.world, *id).and_then(|process| process.holder());
+            worker.is_none_or(|worker| worker.node(chain.shard).is_some_and(|node| node.role() == Role::Promoting))
+        };
+        with_role(self.world, &[Role::Promoting, Role::Elected]).into_iter().find(is_for_shard)
     }
-    let is_undetected = |belief: &&Belief| match belief {
-        Belief::Follow { whom, reality, .. } => data.contains(whom) && *reality != ActualState::NotMaster,
-        Belief::Claim { manager, .. } => manager.is_some(),
-        _ => false,
-    };
-    let is_vacant = !has_master && data.iter().any(|id| running(world, *id).is_some());
-    let undetected = beliefs.iter().find(is_undetected).cloned().map(Situation::Mistaken);
-    let vacant =
-        if world.config().agent().is_some() { Situation::LeaderRace } else { Situation::Vacant(shape.decider) };
-    let held = all_held(world)
-        .or_else(|| unfit_replica(player, open?.started))
-        .filter(|_| is_vacant)
-        .map(|(node, hold)| Situation::Held(node, hold));
-    held.or(undetected).or(is_vacant.then_some(vacant))
+
+    /// Returns the new master to which requests have just been routed, while the incident is still open.
+    pub(super) fn resuming(&self) -> Option<Situation> {
+        let is_recent = events_after(self.player, self.recently()).any(|record| {
+            matches!(record.event, Event::Note { note: Note::BecameMaster { .. } | Note::Routed { .. }, .. })
+        });
+        let master = self.promoted_since(self.open_since()?).next();
+        master.filter(|master| is_recent && running(self.world, *master).is_some()).map(Situation::Resuming)
+    }
+
+    /// Returns the master of a chain's shard, if it has taken over just now or in the incident that is open.
+    pub(super) fn new_master(&self, chain: &Chain) -> Option<MachineId> {
+        let since = self.open_since().unwrap_or(self.recently()).min(self.recently());
+        self.promoted_since(since).find(|id| is_master(self.world, *id, chain.shard))
+    }
+
+    fn open_since(&self) -> Option<SimTime> {
+        self.incident.filter(|incident| incident.ended.is_none()).map(|incident| incident.started)
+    }
+
+    fn recently(&self) -> SimTime {
+        before(self.player, 2 * self.world.config().clients.timeout_us)
+    }
+
+    /// Returns the data nodes that have become master after a time, the latest first.
+    fn promoted_since(&self, at: SimTime) -> impl Iterator<Item = MachineId> {
+        let has_roles = self.world.config().shape().decider != Decider::Nobody;
+        events_after(self.player, at).filter_map(move |record| match record.event {
+            Event::Note { machine, note: Note::BecameMaster { .. }, .. } if has_roles => {
+                self.world.config().layout.data_index(machine).map(|_| machine)
+            }
+            _ => None,
+        })
+    }
 }
 
-/// Returns a replica that is running, if the Sentinels have found none to promote since `since`.
-fn unfit_replica(player: &Player, since: SimTime) -> Option<(MachineId, Hold)> {
-    let aborted = Note::Sentinel(sentinel::Note::Aborted { why: sentinel::Abort::NoGoodReplica });
-    events_after(player, since).find(|record| matches!(record.event, Event::Note { note, .. } if note == aborted))?;
-    let world = player.world();
-    let replica = world.config().layout.data.iter().find(|id| running(world, **id).is_some())?;
-    Some((*replica, Hold::NoGoodReplica))
+/// Returns the phase that a stage of a failover belongs to.
+pub(super) fn phase_of(situation: &Situation) -> Option<Wait> {
+    Some(match situation {
+        Situation::Campaign(_) => Wait::Election,
+        Situation::Fencing(_) => Wait::Fencing,
+        Situation::Promoting(_) | Situation::PromotingByHand(_) => Wait::Promotion,
+        Situation::Resuming(_) => Wait::FirstWrite,
+        _ => return None,
+    })
 }
 
 /// Whether the change of master in progress was ordered: nothing has failed, and no master was suspected, since the one before it.
@@ -121,51 +166,4 @@ fn is_promoted_by_hand(player: &Player, node: MachineId) -> bool {
     };
     let decision = player.story().iter().rfind(is_decision);
     decision.is_some_and(|decision| player.story().iter().any(|record| record.at == decision.at && is_command(record)))
-}
-
-/// Returns the stage after a promotion, while requests are on their way to the new master or go elsewhere.
-fn redirection(player: &Player, master: MachineId) -> Option<Situation> {
-    let world = player.world();
-    let is_reached =
-        |(from, to): &(MachineId, Option<MachineId>)| *to == Some(master) && can_communicate(world, *from, master);
-    let is_routed = world.config().shards() > 1 || routes_to_master(world).iter().all(is_reached);
-    let is_recent = events_after(player, before(player, 2 * world.config().clients.timeout_us)).any(|record| {
-        matches!(record.event, Event::Note { note: Note::BecameMaster { .. } | Note::Routed { .. }, .. })
-    });
-    let situation = if is_routed { Situation::Resuming(master) } else { Situation::Redirecting(master) };
-    (!is_routed || is_recent).then_some(situation)
-}
-
-/// Returns the data node that was promoted last, after a time, unless a later fault has cut it off. The failover is then over, and
-/// the next one may have begun.
-fn new_master(player: &Player, at: SimTime) -> Option<MachineId> {
-    let world = player.world();
-    let data = &world.config().layout.data;
-    let (promoted_at, master) = events_after(player, at).find_map(|record| match record.event {
-        Event::Note { machine, note: Note::BecameMaster { .. }, .. } if data.contains(&machine) => {
-            Some((record.at, machine))
-        }
-        _ => None,
-    })?;
-    let is_cut_off = || {
-        let reaches = |id: &MachineId| running(world, *id).is_none() || can_communicate(world, *id, master);
-        let senders = routes_to_master(world);
-        lacks_majority(world) || !data.iter().all(reaches) || !senders.iter().all(|(sender, _)| reaches(sender))
-    };
-    (!harmed_since(player, promoted_at) || !is_cut_off()).then_some(master)
-}
-
-/// Returns the machines that have to find a new master, each with the node that it sends writes to.
-fn routes_to_master(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
-    let layout = &world.config().layout;
-    let route = |id: MachineId| match &running(world, id)?.kind {
-        NodeKind::Proxy(proxy) => Some((id, proxy.target())),
-        NodeKind::Gateway(gateway) => Some((id, gateway.route(0))),
-        NodeKind::App(app) => Some((id, app.next_hop())),
-        NodeKind::Client(client) => Some((id, client.route())),
-        _ => None,
-    };
-    let senders =
-        if layout.fronts().is_empty() { layout.database_callers().collect() } else { layout.fronts().to_vec() };
-    senders.into_iter().filter_map(route).collect()
 }

@@ -1,55 +1,73 @@
-//! Turns what blocks the service into the situation at the playhead, for the caption and "What is going on?".
+//! Turns the deciding [chain of waits](super::chain) into the situation at the playhead, for the caption, the phases and Why?.
 //!
-//! The blocker decides the subject. The run's history adds how far a failover has come, and how the last incident ended.
+//! The chain chooses the subject. If no request waits, the situation is what was measured, or what the system is doing.
 
+mod context;
+mod database;
 mod failover;
+mod front;
+mod phase;
+mod reason;
 mod situation;
-mod waits;
+mod unblocked;
 
 use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::inspect::{Role, current_master};
-use ha_lab_systems::ha::product::Hold;
-use ha_lab_systems::ha::service::Hop;
-use ha_lab_systems::ha::shape::{Decider, Masters};
+use ha_lab_systems::ha::service::{Hop, Tier};
 use ha_lab_systems::measure::ServiceIncident;
+use ha_lab_systems::sort;
+pub use reason::{Reason, Removal};
 pub use situation::Situation;
 
-use super::blocker::{Blocker, Facts, Group, Reason, lacks_master, with_role};
-use super::cluster_state;
+use super::chain::{Chain, Defect, End};
 use super::history::{before, harmed_since};
-use super::incident::{main_incident, part_of};
-use super::obstacle::{all_held, hold};
-use super::{
-    Belief, Condition, ConditionKind, FailurePoint, Outage, Place, Quorum, StopReason, Trouble, configuration, troubles,
-};
+use super::incident::main_incident;
+use super::{Belief, Condition, FailurePoint, Outage, Trouble, Wait, beliefs, conditions_at};
 use crate::player::Player;
 
 /// What matters most at the playhead.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Assessment {
-    /// What blocks the service, or else what the system is doing.
+    /// What the requests wait for, or else what the system is doing.
     pub situation: Situation,
-    /// The failed zone behind the situation, what the situation does to the tiers, or the machines that will end it by starting.
+    /// The failed zone behind the situation, or what the situation does to the tiers.
     pub also: Option<Condition>,
-    /// How far the data system's failover has come, even if something else matters more.
-    pub failover: Option<Situation>,
+    /// The deciding chain.
+    pub chain: Option<Chain>,
+    /// The chains of the other shards that wait.
+    pub other_shards: Vec<Chain>,
+    /// The phase of an incident, unless nothing shows it yet.
+    pub phase: Option<Wait>,
+    /// The phase of the data system's failover, even if requests fail elsewhere.
+    pub failover: Option<Wait>,
+    /// The node that has taken over only after the incident that is described.
+    pub later_master: Option<MachineId>,
     /// Whether the current or last change of master was ordered.
     pub is_planned: bool,
     /// Whether a fault is so recent that the requests it has broken may not have timed out yet.
     pub has_recent_fault: bool,
     /// Whether writes were lost before the incident that is described.
     pub has_earlier_loss: bool,
-    /// Where requests fail.
+    /// Where requests fail, unless new ones can't get that far any more.
     pub point: Option<FailurePoint>,
-    /// What blocks the service, even if the situation is about something else.
+    /// Why requests fail, even if the situation is a split brain.
     pub blocking: Option<Situation>,
+}
+
+/// The state from which a chain gets its words.
+struct Facts<'a> {
+    player: &'a Player,
+    world: &'a World<Ha>,
+    conditions: Vec<Condition>,
+    beliefs: Vec<Belief>,
+    point: Option<FailurePoint>,
+    incident: Option<ServiceIncident>,
 }
 
 impl Assessment {
     /// Assesses the run at the playhead. It replays nothing, so it can run for every frame.
     pub fn of(player: &Player) -> Self {
-        Self::with(player, FailurePoint::at_playhead(player)).checked(player)
+        Self::with(player, FailurePoint::at_playhead(player))
     }
 
     /// Assesses a run whose playhead is in an incident. If that is known from later, the status may not show it yet.
@@ -57,100 +75,41 @@ impl Assessment {
         if outage.is_ongoing {
             Self::of(player)
         } else {
-            Self::with(player, FailurePoint::in_past_incident(player, outage.started)).checked(player)
+            Self::with(player, FailurePoint::in_past_incident(player, outage.started))
         }
     }
 
     pub(super) fn with(player: &Player, point: Option<FailurePoint>) -> Self {
-        let (world, recorder) = (player.world(), player.metrics_recorder());
-        let (facts, incident, place) =
-            (Facts::of(player, point), main_incident(player), point.map(|point| point.place));
-        let (blocker, Facts { conditions, beliefs, point, .. }) = (facts.blocker(), facts);
+        let (world, recorder, chains) = (player.world(), player.metrics_recorder(), Chain::all(player.run()));
+        let point = point.filter(|point| Chain::reach(&chains, *point, world));
+        let (chain, incident) = (Chain::deciding(&chains, point, world), main_incident(player));
+        let facts = Facts { player, world, conditions: conditions_at(player), beliefs: beliefs(world), point, incident };
+        let waiting = chain.as_ref().filter(|chain| chain.waits());
+        let blocking = waiting.and_then(|chain| facts.of_chain(chain)).or_else(|| facts.without_wait(chain.as_ref()));
         let split = recorder.split_brain_now().map(|split| Situation::SplitBrain(split.nodes));
-        let failsafe = failover::failsafe(player);
-        let no_majority = (blocker == Some(Blocker::NoMajority)).then(|| no_majority(world, incident)).flatten();
-        let failover = (split.is_none() && failsafe.is_none())
-            .then(|| failover::progress(player, &beliefs, incident).or_else(|| no_majority.clone()))
-            .flatten();
-        let of_data = || failsafe.clone().or_else(|| failover.clone());
-        let is_taking_over =
-            failover.as_ref().is_some_and(|it| !matches!(it, Situation::Mistaken(_) | Situation::Campaign(_)));
-        let of_blocker = || match blocker.clone()? {
-            Blocker::Stopped(group, machines) => Some(stopped(world, &beliefs, group, machines)),
-            Blocker::NoMajority => failsafe.clone().or(no_majority),
-            Blocker::Failover(belief) => of_data().or(belief.map(Situation::Mistaken)),
-            Blocker::Undetected(belief) => Some(Situation::Mistaken(belief)),
-            Blocker::Load(Condition::RetryStorm) if has_failed_over(player, incident) => {
-                Some(Situation::RetryStormAfterFailover)
-            }
-            // Failures and the counts of traffic lag, so they still show the failover that has just ended.
-            Blocker::Load(
-                Condition::WaitingForDatabase | Condition::BreakerOpen(Hop::Database) | Condition::ReadOnly,
-            )
-            | Blocker::Trouble(_)
-            | Blocker::Other(
-                Reason::PacketLoss(_) | Reason::Unknown(FailurePoint { place: Place::Router | Place::Database, .. }),
-            ) if is_taking_over => None,
-            Blocker::Trouble(trouble) => Some(Situation::Trouble(trouble)),
-            Blocker::Other(reason) => Some(Situation::Failing(reason)),
-            // A pool is overloaded by its load or by the loss of workers, which come first.
-            Blocker::Load(Condition::Overloaded | Condition::RetryStorm)
-                if let Some(trouble) = behind_pool_overload(world) =>
-            {
-                Some(Situation::Trouble(trouble))
-            }
-            Blocker::Entry(condition) | Blocker::Load(condition) => Some(Situation::Tiers(condition)),
-        };
-        let mistaken = || beliefs.first().cloned().map(Situation::Mistaken);
-        let blocking = of_blocker();
-        // A redirection has a sentence of its own for clients that are cut off from a new master.
-        let is_redirection = |blocking: &Situation| match (blocking, &failover) {
-            (Situation::Failing(Reason::CutOff(id, _)), Some(Situation::Redirecting(_))) => {
-                world.config().layout.clients.contains(id)
-            }
-            _ => false,
-        };
-        let situation = (split
-            .or(blocking.clone().filter(|it| !is_redirection(it)))
-            .or_else(of_data)
-            .or_else(mistaken))
-        .or_else(|| harmless(&conditions).map(Situation::Tiers))
-        .or_else(|| of_cluster(world, false))
-        .or_else(|| recovery(player, incident?))
-        .unwrap_or_else(|| match (steady_state(world), point) {
-            // Requests fail although all nodes are healthy, as when they don't yet reach one that has restarted.
-            (Situation::Healthy(..) | Situation::Running, Some(point)) => Situation::Failing(Reason::Unknown(point)),
-            (situation, _) => situation,
-        });
-        let (situation, also) = with_context(player, situation, &conditions, incident);
-        // Where requests fail matters more than which machines are starting.
-        let in_front = place.and_then(|place| in_front(place, &conditions));
-        let also = also.filter(|also| in_front.is_none() || !matches!(also, Condition::Starting(_)));
-        let also = also.or_else(|| match (blocker, &situation) {
-            (Some(Blocker::Stopped(_, mut machines)), Situation::Trouble(_)) => {
-                machines.retain(|id| StopReason::of(world, *id) == Some(StopReason::Starting));
-                in_front.or_else(|| (!machines.is_empty()).then_some(Condition::Starting(machines)))
-            }
-            (Some(Blocker::Load(overload)), Situation::Trouble(Trouble::Down(_))) => Some(overload),
-            (Some(Blocker::Stopped(..) | Blocker::NoMajority | Blocker::Failover(_) | Blocker::Entry(_)), _) => {
-                in_front
-            }
-            _ => None,
-        });
+        let failover = facts.stage(Chain::of_database(&chains).as_ref()).filter(|_| split.is_none());
+        let (situation, also) =
+            facts.with_context(split.or_else(|| blocking.clone()).unwrap_or_else(|| facts.while_up()), waiting);
         Self {
-            is_planned: match (&failover, &situation) {
-                (Some(Situation::Redirecting(_) | Situation::Resuming(_)), _) | (None, Situation::Recovered(..)) => {
+            is_planned: match (failover, &situation) {
+                (Some(Wait::Redirection | Wait::FirstWrite), _) | (None, Situation::Recovered(..)) => {
                     recorder.failovers().last().is_some_and(|failover| failover.planned)
                 }
-                (Some(Situation::Mistaken(_)) | None, _) => false,
+                (Some(Wait::Detection) | None, _) => false,
                 (Some(_), _) => failover::is_ordered(player),
             },
             has_recent_fault: harmed_since(player, before(player, world.config().clients.timeout_us)),
             has_earlier_loss: incident.is_some_and(|incident| {
                 recorder.failovers().iter().any(|failover| failover.at < incident.started && failover.lost > 0)
             }),
+            later_master: (recorder.failovers().last().zip(incident))
+                .filter(|(last, incident)| last.at >= incident.started && matches!(situation, Situation::Recovered(_, None)))
+                .map(|(last, _)| last.to),
+            phase: facts.phase(waiting, blocking.as_ref()),
+            other_shards: waiting.map(|chain| other_shards(chain, &chains)).unwrap_or_default(),
             situation,
             also,
+            chain,
             failover,
             point,
             blocking,
@@ -158,161 +117,70 @@ impl Assessment {
     }
 }
 
-/// Returns what fails the requests at a place, if that is in front of the tier which blocks the service.
-fn in_front(place: Place, conditions: &[Condition]) -> Option<Condition> {
-    let is_at_place = |condition: &&Condition| match condition {
-        Condition::BreakerOpen(Hop::Service) => place == Place::Balancer,
-        Condition::WaitingForDatabase
-        | Condition::ReadOnly
-        | Condition::BreakerOpen(Hop::Database)
-        | Condition::BulkheadFull(Hop::Database) => place == Place::Apps,
-        _ => false,
-    };
-    conditions.iter().find(is_at_place).cloned()
+fn other_shards(chain: &Chain, chains: &[Chain]) -> Vec<Chain> {
+    let is_other = |other: &&Chain| (other.caller, other.hop) == (chain.caller, chain.hop) && other.shard != chain.shard;
+    chains.iter().filter(is_other).filter(|other| other.waits()).cloned().collect()
 }
 
-fn behind_pool_overload(world: &World<Ha>) -> Option<Trouble> {
-    let is_cause = |trouble: &Trouble| matches!(trouble, Trouble::Down(_) | Trouble::Load(_));
-    troubles(world).into_iter().find(is_cause).filter(|_| !world.config().is_service())
-}
-
-/// Describes a lost majority. While a master is running, its own wrong view may say more.
-fn no_majority(world: &World<Ha>, incident: Option<ServiceIncident>) -> Option<Situation> {
-    let (quorum, is_vacant) = (Quorum::of(world)?, lacks_master(world));
-    if let Some((node, Hold::OutsideGroup)) = all_held(world) {
-        return Some(Situation::Held(node, Hold::OutsideGroup));
+impl Facts<'_> {
+    /// Describes a chain that waits: by the machine that turns requests away, or else by its deciding end.
+    fn of_chain(&self, chain: &Chain) -> Option<Situation> {
+        let named = match (chain.refuser, chain.hop) {
+            (Some((machine, hop)), _) => self.refusal(machine, hop),
+            (None, Hop::Database) => self.of_database(chain),
+            (None, hop) => self.refusal(chain.caller, hop).or_else(|| self.of_front(chain)),
+        };
+        // Brief waits are normal, as before the first answer of DNS.
+        named.or_else(|| self.by_ends(chain).filter(|_| self.point.is_some() || chain.timer().is_none()))
     }
-    if quorum.is_lost() {
-        return is_vacant.then_some(Situation::NoMajority { up: quorum.up, voters: quorum.voters });
-    }
-    (is_vacant || incident.is_some_and(|incident| incident.ended.is_none())).then_some(Situation::NoSideHasMajority)
-}
 
-/// Describes a group in which no machine is running.
-fn stopped(world: &World<Ha>, beliefs: &[Belief], group: Group, machines: Vec<MachineId>) -> Situation {
-    let shape = world.config().shape();
-    let is_about_group = |trouble: &Trouble| trouble.who().iter().any(|id| machines.contains(id));
-    match (group, beliefs.iter().find(|belief| machines == [belief.about()])) {
-        (Group::Copies, _) if shape.has_roles() && shape.decider == Decider::Nobody => {
-            Situation::NoStandby(machines[0])
-        }
-        (Group::Routers, Some(belief)) => Situation::Mistaken(belief.clone()),
-        _ => match troubles(world).into_iter().find(is_about_group) {
-            Some(trouble) => Situation::Trouble(trouble),
-            None => Situation::Tiers(Condition::Starting(machines)),
-        },
+    /// Describes a chain that has no name of its own.
+    fn by_ends(&self, chain: &Chain) -> Option<Situation> {
+        let ends = faults_and_rules([chain]);
+        Some(Situation::Failing(match chain.timer() {
+            Some((machine, timeout, _)) => Reason::Timer(machine, timeout, ends),
+            None if ends.is_empty() => return None,
+            None if chain.hop != Hop::Database || chain.is_read => Reason::Stuck(ends),
+            None => Reason::Blocked { ends, is_vacant: chain.master(self.world).is_none(), chosen: self.chosen(chain) },
+        }))
+    }
+
+    fn belief(&self, matches: &dyn Fn(&Belief) -> bool) -> Option<Situation> {
+        self.beliefs.iter().find(|belief| matches(belief)).cloned().map(Situation::Mistaken)
+    }
+
+    fn condition(&self, matches: &dyn Fn(&Condition) -> bool) -> Option<Condition> {
+        self.conditions.iter().find(|condition| matches(condition)).cloned()
+    }
+
+    fn tier_of(&self, machine: MachineId) -> Tier {
+        let layout = &self.world.config().layout;
+        layout.tier(layout.part(machine))
     }
 }
 
-/// Returns a condition that fails no request, but matters more than the end of the last incident.
-fn harmless(conditions: &[Condition]) -> Option<Condition> {
-    conditions
-        .iter()
-        .find(|condition| matches!(condition, Condition::Fallback(_) | Condition::VipHeldTwice(_)))
-        .cloned()
-}
-
-/// Whether a node has become master during the incident that is in progress.
-fn has_failed_over(player: &Player, incident: Option<ServiceIncident>) -> bool {
-    incident
-        .zip(player.metrics_recorder().failovers().last())
-        .is_some_and(|(incident, failover)| failover.at >= incident.started)
-}
-
-/// Returns the outcome of the last incident, until the next fault or switchover.
-fn recovery(player: &Player, incident: ServiceIncident) -> Option<Situation> {
-    let ended = incident.ended.filter(|ended| !harmed_since(player, *ended))?;
-    // An incident also ends when the requests stop, which doesn't show that the service is up.
-    player.metrics_recorder().status(player.now())?;
-    let failover = player.metrics_recorder().failovers().last().filter(|failover| failover.at >= incident.started);
-    // A later switchover has nothing to do with the incident's duration, and neither has a failover that no request waited for.
-    let waited_until = ended.after(player.world().config().clients.timeout_us);
-    let is_over = failover.is_some_and(|failover| failover.at > if failover.planned { ended } else { waited_until });
-    (!is_over).then(|| Situation::Recovered(incident.failing_us(), failover.map(|failover| failover.to)))
-}
-
-fn steady_state(world: &World<Ha>) -> Situation {
-    if let Some(trouble) = troubles(world).into_iter().next() {
-        return Situation::Trouble(trouble);
-    }
-    if let Some(situation) = of_cluster(world, true) {
-        return situation;
-    }
-    let is_replaced = |id: &&MachineId| world.machine(**id).process().and_then(hold) == Some(Hold::Replaced);
-    if let Some(node) = world.config().layout.data.iter().find(is_replaced) {
-        return Situation::Held(*node, Hold::Replaced);
-    }
-    match current_master(world).filter(|_| world.config().shape().masters == Masters::One) {
-        Some(master) => {
-            let others = with_role(world, &[Role::Standby, Role::Follower]);
-            let voters = configuration(world).filter(|_| !world.config().shape().is_managed());
-            let is_member = |id: &MachineId| voters.as_ref().is_none_or(|voters| voters.contains(id));
-            Situation::Healthy(master, others.into_iter().filter(is_member).collect())
-        }
-        None => Situation::Running,
-    }
-}
-
-/// Returns the condition that goes with a situation. If the situation says little, a condition replaces it.
-fn with_context(
-    player: &Player,
-    situation: Situation,
-    conditions: &[Condition],
-    incident: Option<ServiceIncident>,
-) -> (Situation, Option<Condition>) {
-    let find = |matches: &dyn Fn(&Condition) -> bool| conditions.iter().find(|condition| matches(condition)).cloned();
-    let first = |kind| find(&|condition| condition.kind() == kind);
-    let (zone, change) = (first(ConditionKind::Zones), first(ConditionKind::Changed));
-    let fallback = find(&|condition| matches!(condition, Condition::Fallback(_) | Condition::ReadOnly));
-    let held_twice = find(&|condition| matches!(condition, Condition::VipHeldTwice(_)));
-    match situation {
-        situation @ Situation::Recovered(..)
-            if let Some(cluster) = find(&|it| matches!(it, Condition::Kubernetes(..))) =>
-        {
-            (situation, Some(cluster))
-        }
-        Situation::Tiers(condition) if condition.kind() > ConditionKind::Blocked => {
-            let missing_pods = find(&|it| matches!(it, Condition::Kubernetes(state, _) if !state.is_settled()));
-            let also = zone
-                .or(fallback)
-                .or(missing_pods.filter(|_| condition == Condition::Overloaded))
-                .filter(|also| *also != condition);
-            (Situation::Tiers(condition), also)
-        }
-        situation @ (Situation::SplitBrain(_)
-        | Situation::Tiers(_)
-        | Situation::RetryStormAfterFailover
-        | Situation::Failing(_)) => (situation, zone),
-        // The zone's name says more than a list of its machines, or of their wrong views.
-        Situation::Trouble(Trouble::Down(_) | Trouble::Apart(_) | Trouble::CutOff(_))
-        | Situation::Healthy(..)
-        | Situation::Running
-            if let Some(zone) = zone.clone() =>
-        {
-            (Situation::Tiers(zone), find(&|condition| matches!(condition, Condition::TrafficMoved(_))))
-        }
-        Situation::Mistaken(Belief::Rule { .. }) if let Some(zone) = zone.clone() => (Situation::Tiers(zone), None),
-        // The condition is read as the cause of the duration that follows it.
-        situation @ Situation::Recovered(..) => {
-            let mut lasting =
-                conditions.iter().filter(|it| matches!(it.kind(), ConditionKind::Zones | ConditionKind::Changed));
-            (situation, lasting.find_map(|condition| part_of(player, &incident?, condition)))
-        }
-        situation @ Situation::Trouble(_) => (situation, zone.or(change)),
-        Situation::Healthy(..) | Situation::Running if let Some(change) = change => (Situation::Tiers(change), None),
-        Situation::Healthy(..) if player.scenario().service.is_some() => (Situation::Running, None),
-        situation => {
-            let effect = || {
-                find(&|condition| *condition == Condition::BreakerOpen(Hop::Database))
-                    .or_else(|| find(&|condition| *condition == Condition::WaitingForDatabase))
-            };
-            (situation, held_twice.or(zone).or(fallback).or_else(effect))
+fn faults_and_rules<'a>(chains: impl IntoIterator<Item = &'a Chain>) -> Vec<End> {
+    let mut all = Vec::new();
+    for end in chains.into_iter().flat_map(|chain| &chain.ends) {
+        if matches!(end, End::Fault(..) | End::Rule(..)) && !all.contains(end) {
+            all.push(*end);
         }
     }
+    all
 }
 
-/// Returns the state of the Kubernetes cluster, if it is settled, or if it isn't.
-fn of_cluster(world: &World<Ha>, is_settled: bool) -> Option<Situation> {
-    let (state, fails) = cluster_state(world).filter(|(state, _)| state.is_settled() == is_settled)?;
-    Some(Situation::Tiers(Condition::Kubernetes(state, fails)))
+/// Returns the problem of a chain whose ends are all the same fault.
+fn common_trouble(chain: &Chain) -> Option<Situation> {
+    let End::Fault(_, defect) = *chain.ends.first()? else { return None };
+    let machine = |end: &End| if let End::Fault(id, other) = *end { (other == defect).then_some(id) } else { None };
+    let machines = sort::distinct(chain.ends.iter().map(machine).collect::<Option<Vec<_>>>()?);
+    Some(Situation::Trouble(match defect {
+        Defect::Down => Trouble::Down(machines),
+        Defect::Frozen => Trouble::Frozen(machines),
+        Defect::Slow => Trouble::Slow(machines),
+        Defect::DiskSlow => Trouble::SlowDisk(machines),
+        Defect::Lossy(other) => Trouble::Lossy([machines[0], other]),
+        Defect::Delayed(other) => Trouble::Delayed([machines[0], other]),
+        _ => return None,
+    }))
 }

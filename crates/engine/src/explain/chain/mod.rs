@@ -1,32 +1,46 @@
-//! Follows what a write waits for from machine to machine, until each branch ends in a timer, a fault, a load, a rule or a cycle.
+//! Follows what a request waits for from machine to machine, until each branch ends in a timer, a fault, a load, a rule or a cycle.
 //!
 //! The processes say what they wait for (`ha::wait`), and the world says whether a machine can answer. The walk knows no protocol.
-//! It covers the data system, from the machines that call it.
+//! Each caller that requests reach has a chain for each of its hops.
 
+mod choice;
 mod phase;
 mod walk;
 
 use ha_lab_sim::{MachineId, Micros, Status, World};
 use ha_lab_systems::ha::config::Router;
+use ha_lab_systems::ha::ingress::Ingress;
+use ha_lab_systems::ha::service::{Hop, Tier};
 use ha_lab_systems::ha::wait::{Goal, Rule, Timeout};
-use ha_lab_systems::ha::{Ha, Node, NodeKind};
+use ha_lab_systems::ha::{Config, Ha, Node, NodeKind};
 
 use self::walk::{Branch, Walk};
+use super::Place;
 use super::quorum::running;
 use crate::scenario::Run;
 
-/// What one caller's writes to one shard wait for.
+/// What one caller's requests on one hop wait for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Chain {
-    /// The client group or app server, or the worker whose renewal waits.
+    /// The machine that calls, or the worker whose renewal waits.
     pub caller: MachineId,
+    /// The hop.
+    pub hop: Hop,
     /// The shard.
     pub shard: u8,
+    /// Whether it is that of reads, because no write waits.
+    pub is_read: bool,
+    /// Where its requests are seen to fail.
+    pub place: Place,
+    /// In front of the data system: the machines that get the caller's requests, and fail them.
+    pub targets: Vec<MachineId>,
+    /// The machine in front of the caller that turns requests away for as long as this wait lasts, and its hop.
+    pub refuser: Option<(MachineId, Hop)>,
     /// Whether the wait ends by itself.
     pub progress: Progress,
-    /// The ends of its branches. Those of a write that is served are the faults and loads that delay it.
+    /// The ends of its branches. Those of a request that is served are the faults and loads that delay it.
     pub ends: Vec<End>,
-    /// What the node that could serve the writes needs from others, and then what one of those needs.
+    /// What the node that could serve the requests needs from others, and then what one of those needs.
     pub needs: Vec<Need>,
 }
 
@@ -74,6 +88,8 @@ pub enum End {
 pub enum Defect {
     /// The machine or its process is down.
     Down,
+    /// The program beside its keepalived is down.
+    ProgramDown,
     /// It is frozen.
     Frozen,
     /// It is slow.
@@ -114,65 +130,88 @@ impl End {
 }
 
 impl Chain {
-    /// Returns the chain of each running caller and each shard. A user's program can't say what it waits for, so it has none.
+    /// Returns the chains of the callers that requests reach. A user's program can't say what it waits for, so it has none.
     pub fn all(run: &Run) -> Vec<Self> {
-        let (config, layout) = (run.world().config(), run.layout());
-        if !config.shape().stores_data || config.is_scripted() {
+        let config = run.world().config();
+        if config.clients.mean_gap_us.or(config.clients.canary_us).is_none() {
             return Vec::new();
         }
-        let is_running = |id: &MachineId| run.world().machine(*id).status() == Status::Up;
-        let callers = if layout.service.apps.is_empty() { &layout.clients } else { &layout.service.apps };
-        let mut chains = Vec::new();
-        for shard in 0..config.shards() {
-            let mut walk = Walk::new(run, shard);
-            for caller in callers.iter().copied().filter(is_running) {
-                let Branch { progress, mut ends, needs } = walk.ask(caller, Goal::Write);
-                let says_little = |end: &End| {
-                    matches!(end, End::Cycle(_))
-                        || progress == Progress::Stuck && matches!(end, End::Fault(_, Defect::Slow))
-                };
-                if !ends.iter().all(says_little) {
-                    ends.retain(|end| !says_little(end));
+        let only_reads = config.clients.read_permille == 1_000;
+        let mut walks: Vec<_> = (0..config.shards()).map(|shard| Walk::new(run, shard, only_reads)).collect();
+        let (mut chains, mut reached, mut next) = (Vec::new(), config.layout.clients.clone(), 0);
+        while let Some(&caller) = reached.get(next) {
+            next += 1;
+            for (hop, callees) in running(run.world(), caller).map(Node::callees).unwrap_or_default() {
+                if hop == Hop::Database {
+                    chains.extend(walks.iter_mut().filter(|_| !config.is_scripted()).map(|walk| Self::of(walk, caller, hop)));
+                    continue;
                 }
-                chains.push(Self { caller, shard, progress, ends, needs: main_needs(run.world(), shard, needs) });
+                let (taking, targets): (Vec<_>, _) = callees.into_iter().partition(|id| walks[0].accepts(caller, *id));
+                reached.extend(taking.into_iter().filter(|id| !reached.contains(id)).collect::<Vec<_>>());
+                let chain = Self::of(&mut walks[0], caller, hop);
+                chains.push(if chain.refuser.is_none() { Self { targets, ..chain } } else { chain });
+            }
+        }
+        // Reads need less than writes, unless they go to other nodes.
+        if config.clients.reads_anywhere && (1..1_000).contains(&config.clients.read_permille) {
+            for chain in chains.iter_mut().filter(|chain| chain.hop == Hop::Database && !chain.waits()) {
+                let read = Self::of(&mut Walk::new(run, chain.shard, true), chain.caller, chain.hop);
+                if read.waits() {
+                    *chain = read;
+                }
             }
         }
         chains
     }
 
+    fn of(walk: &mut Walk, caller: MachineId, hop: Hop) -> Self {
+        let (Branch { progress, mut ends, needs }, world) = (walk.ask(caller, Goal::Call(hop)), walk.world);
+        let place = place_of(world.config(), caller, hop);
+        let behind = |need: &Need| if let Goal::Call(hop) = need.goal { Some((need.by, hop)) } else { None };
+        if let Some((app, next)) = needs.iter().find_map(behind).filter(|_| hop != Hop::Database) {
+            return Self { place, refuser: Some((caller, hop)), ..Self::of(walk, app, next) };
+        }
+        let says_little = |end: &End| match end {
+            End::Fault(_, Defect::Slow) | End::Load(_) => progress == Progress::Stuck,
+            _ => matches!(end, End::Cycle(_)),
+        };
+        if !ends.iter().all(says_little) {
+            ends.retain(|end| !says_little(end));
+        }
+        let needs = if hop == Hop::Database { main_needs(world, walk.shard, needs) } else { Vec::new() };
+        let (shard, is_read) = (walk.shard, walk.is_read);
+        Self { caller, hop, shard, is_read, place, targets: Vec::new(), refuser: None, progress, ends, needs }
+    }
+
+    /// Returns a chain that has only its ends.
+    fn new(caller: MachineId, place: Place, progress: Progress, ends: Vec<End>) -> Self {
+        let (hop, targets, needs) = (Hop::Database, Vec::new(), Vec::new());
+        Self { caller, hop, shard: 0, is_read: false, place, targets, refuser: None, progress, ends, needs }
+    }
+
     /// Returns the workers that are going to stop because they can't renew their leases, with the ends of their waits.
     pub fn of_renewals(run: &Run) -> Vec<Self> {
-        let mut walk = Walk::new(run, 0);
+        let mut walk = Walk::new(run, 0, false);
         let workers = run.layout().data.iter().filter(|id| run.world().machine(**id).status() == Status::Up);
         let chain = |&caller: &MachineId| {
             let renewal = Some(walk.ask(caller, Goal::Renew)).filter(|renewal| renewal.progress == Progress::Stuck)?;
-            let Branch { progress, ends, needs } = renewal.failure().then(|| walk.ask(caller, Goal::StepDown));
-            let needs = main_needs(run.world(), 0, needs);
-            matches!(progress, Progress::Within(_)).then_some(Self { caller, shard: 0, progress, ends, needs })
+            let Branch { progress, ends, .. } = renewal.failure().then(|| walk.ask(caller, Goal::StepDown));
+            matches!(progress, Progress::Within(_)).then(|| Self::new(caller, Place::Database, progress, ends))
         };
         workers.filter_map(chain).collect()
     }
 
-    /// Returns the chain that waits longest, if any waits.
-    pub fn longest(run: &Run) -> Option<Self> {
-        let waiting =
-            Self::all(run).into_iter().filter(|chain| chain.progress != Progress::Served || !chain.ends.is_empty());
-        waiting.rev().max_by_key(|chain| chain.progress)
+    /// Whether its requests can't succeed now.
+    pub fn waits(&self) -> bool {
+        self.progress != Progress::Served
     }
 
-    /// Returns the longest wait. A caller that is left behind, as by a cut, comes after those whose failover is in progress.
-    pub fn deciding(run: &Run) -> Option<Self> {
-        let chains = Self::all(run);
-        let is_alone = |chain: &Self| {
-            chain.progress == Progress::Stuck
-                && chains.iter().any(|other| other.shard == chain.shard && other.progress != Progress::Stuck)
-        };
-        let is_at_old_master = |chain: &Self| matches!(chain.timer(), Some((_, Timeout::StepDown, _)));
-        let waiting = chains.iter().filter(|chain| chain.progress != Progress::Served);
-        waiting.rev().max_by_key(|chain| (!is_alone(chain), !is_at_old_master(chain), chain.progress)).cloned()
+    /// Whether one of its ends is on this machine, or on one of its links.
+    pub fn names(&self, machine: MachineId) -> bool {
+        self.ends.iter().any(|end| end.machines().contains(&machine))
     }
 
-    /// Returns the caller, and the machines to which its writes go now. It ends where a machine doesn't run or has no target.
+    /// Returns the caller, and the machines to which its calls to the data system go now. It ends where a machine doesn't run or has no target.
     pub fn route(&self, world: &World<Ha>) -> Vec<MachineId> {
         let next = |id: &MachineId| match &running(world, *id)?.kind {
             NodeKind::Client(client) => client.next_hop(),
@@ -194,7 +233,12 @@ impl Chain {
     pub fn links(&self, run: &Run) -> Vec<(MachineId, MachineId)> {
         let mut links: Vec<_> =
             self.needs.iter().flat_map(|need| need.from.iter().map(|from| (need.by, *from))).collect();
-        for chain in Self::all(run).iter().filter(|it| it.shard == self.shard && it.progress != Progress::Served) {
+        for chain in Self::all(run).iter().filter(|it| (it.hop, it.shard) == (self.hop, self.shard) && it.waits()) {
+            if chain.hop != Hop::Database {
+                let host = |id: MachineId| run.world().network().host(id).unwrap_or(id);
+                links.extend(chain.targets.iter().map(|target| (host(chain.caller), host(*target))));
+                continue;
+            }
             let route = match chain.master(run.world()).filter(|_| is_searching(run.world())) {
                 Some(master) => vec![chain.caller, master],
                 None => chain.route(run.world()),
@@ -217,7 +261,23 @@ pub fn is_searching(world: &World<Ha>) -> bool {
     world.config().router == Router::Discovery && world.config().layout.sentinels.is_empty()
 }
 
-fn is_master(world: &World<Ha>, id: MachineId, shard: u8) -> bool {
+/// Returns the place of the machines that a caller calls on a hop.
+fn place_of(config: &Config, caller: MachineId, hop: Hop) -> Place {
+    let layout = &config.layout;
+    let first_tier = layout.entry_points().first().map(|id| layout.tier(layout.part(*id)));
+    let has_global_balancer = matches!(config.ingress, Some(Ingress::GlobalBalancer(_)));
+    match (hop, first_tier) {
+        (Hop::Database, _) => Place::Database,
+        (Hop::Dependency, _) => Place::Dependency,
+        (Hop::Backends, _) if layout.service.ingress != Some(caller) => Place::Apps,
+        (Hop::Service, _) if has_global_balancer => Place::Entry,
+        (_, Some(Tier::Apps)) => Place::Apps,
+        (_, Some(Tier::Router)) => Place::Router,
+        _ => Place::Entry,
+    }
+}
+
+pub(super) fn is_master(world: &World<Ha>, id: MachineId, shard: u8) -> bool {
     let is_master = |process: &Node| match process.holder() {
         Some(worker) => worker.node(shard).is_some_and(|node| node.as_master().is_some()),
         None => process.masters().is_some(),

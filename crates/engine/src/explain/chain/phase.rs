@@ -1,4 +1,4 @@
-//! Names the phase of an outage after the wait that decides it.
+//! Names the phase of an outage after the wait of the calls to the data system.
 
 use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::Ha;
@@ -10,8 +10,8 @@ use crate::explain::quorum::is_running;
 use crate::explain::{Wait, lacks_majority};
 
 impl Chain {
-    /// Returns the phase of an outage in which writes wait like this.
-    pub fn phase(&self, world: &World<Ha>) -> Wait {
+    /// Returns the phase of an outage in which the calls to the data system wait like this.
+    pub(in crate::explain) fn phase(&self, world: &World<Ha>) -> Wait {
         match self.timer() {
             Some((machine, timeout, _)) => self.phase_of_timer(world, machine, timeout),
             None => self.phase_without_timer(world),
@@ -49,7 +49,9 @@ impl Chain {
             Timeout::Restore => Wait::Restore,
             Timeout::Request if machine == self.caller && has_lost_router() => Wait::ClientTimeout,
             Timeout::HealthCheck if self.master(world).is_none() => Wait::Detection,
-            Timeout::HealthCheck | Timeout::Dns | Timeout::Request => Wait::Redirection,
+            Timeout::Breaker => Wait::Breaker,
+            Timeout::ReadOnly => Wait::ReadOnly,
+            _ => Wait::Redirection,
         }
     }
 

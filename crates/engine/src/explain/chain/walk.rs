@@ -2,6 +2,7 @@
 
 use ha_lab_sim::{MachineId, Micros, Status, World};
 use ha_lab_systems::ha::action::USUAL;
+use ha_lab_systems::ha::kubernetes::ProbeTarget;
 use ha_lab_systems::ha::wait::{Goal, Query, Timeout, Wait};
 use ha_lab_systems::ha::{Ha, Node};
 use ha_lab_systems::sort;
@@ -35,6 +36,21 @@ impl Branch {
     /// Returns the result of a wait that an end makes longer, but doesn't block.
     fn delayed(end: Option<End>) -> Self {
         Self { ends: end.into_iter().collect(), ..Self::SERVED }
+    }
+
+    /// Returns the order among alternatives. Of those that end by themselves, the one that has come furthest is the likeliest.
+    fn rank(&self) -> (u8, Progress, usize) {
+        let timeout = self.ends.iter().find_map(|end| if let End::Timer(_, timeout, _) = end { Some(timeout) } else { None });
+        let stage = match (self.progress, timeout) {
+            (Progress::Served, _) => 0,
+            (Progress::Stuck, _) => 6,
+            (_, Some(Timeout::HealthCheck | Timeout::Dns | Timeout::Request)) => 1,
+            (_, Some(Timeout::Promotion)) => 2,
+            (_, Some(Timeout::Fencing)) => 3,
+            _ if timeout == Some(&Timeout::Election) || self.needs.iter().any(|need| matches!(need.goal, Goal::Vote(..))) => 4,
+            _ => 5,
+        };
+        (stage, self.progress, self.ends.len())
     }
 
     fn add(&mut self, other: Self) {
@@ -82,15 +98,16 @@ fn add_new<T: PartialEq>(known: &mut Vec<T>, items: Vec<T>) {
 
 pub(super) struct Walk<'a> {
     run: &'a Run,
-    world: &'a World<Ha>,
-    shard: u8,
+    pub(super) world: &'a World<Ha>,
+    pub(super) shard: u8,
+    pub(super) is_read: bool,
     /// The goals that have been asked for. One that has no result yet is on the current path.
     known: Vec<(MachineId, Goal, Option<Branch>)>,
 }
 
 impl<'a> Walk<'a> {
-    pub(super) fn new(run: &'a Run, shard: u8) -> Self {
-        Self { run, world: run.world(), shard, known: Vec::new() }
+    pub(super) fn new(run: &'a Run, shard: u8, is_read: bool) -> Self {
+        Self { run, world: run.world(), shard, is_read, known: Vec::new() }
     }
 
     pub(super) fn ask(&mut self, id: MachineId, goal: Goal) -> Branch {
@@ -100,12 +117,17 @@ impl<'a> Walk<'a> {
         let (position, machine) = (self.known.len(), self.world.machine(id));
         self.known.push((id, goal, None));
         let branch = self.machine(id, goal).then(|| {
-            let query =
-                Query { goal, shard: self.shard, now: machine.local(self.world.now()), timers: machine.timers() };
+            let (now, timers) = (machine.local(self.world.now()), machine.timers());
+            let query = Query { goal, shard: self.shard, is_read: self.is_read, now, timers };
             machine.process().map_or(Branch::SERVED, |process| self.follow(id, &process.wait(query)))
         });
         self.known[position].2 = Some(branch.clone());
         branch
+    }
+
+    /// Whether a machine takes the requests that a caller sends to it.
+    pub(super) fn accepts(&mut self, caller: MachineId, callee: MachineId) -> bool {
+        self.answer(caller, callee, Goal::Accept).then(|| self.ask(callee, Goal::Hold)).progress == Progress::Served
     }
 
     fn follow(&mut self, id: MachineId, wait: &Wait) -> Branch {
@@ -115,6 +137,8 @@ impl<'a> Walk<'a> {
                 self.answer(id, *other, *goal).for_need(|| Need { by: id, goal: *goal, count: 1, from: vec![*other] })
             }
             Wait::Progress(other, goal) => self.ask(*other, *goal),
+            Wait::Own(goal) => self.ask(id, *goal).for_need(|| Need { by: id, goal: *goal, count: 0, from: Vec::new() }),
+            Wait::Capacity => Branch::delayed(Some(End::Load(id))),
             Wait::Silence(other) => match self.machine(*other, Goal::Reply).then(|| self.link(*other, id)) {
                 heard if heard.progress == Progress::Served => self.ask(*other, Goal::StepDown),
                 unheard => unheard.failure(),
@@ -143,7 +167,11 @@ impl<'a> Walk<'a> {
         let mut branch = Branch::SERVED;
         for wait in waits {
             let is_own_disk = matches!(wait, Wait::Disk | Wait::DiskWithin(_));
-            if !(branch.ends.iter().any(is_detection) || is_own_disk && is_blocked(&branch)) {
+            // A caller tries another machine only with a call, and makes none until such a timer has ended.
+            let holds_calls = matches!(wait, Wait::Timer(Timeout::Breaker | Timeout::Ejection | Timeout::ReadOnly, _));
+            if holds_calls && branch.ends.iter().any(|end| matches!(end, End::Timer(_, Timeout::Request, _))) {
+                branch = self.follow(id, wait);
+            } else if !(branch.ends.iter().any(is_detection) || is_own_disk && is_blocked(&branch)) {
                 branch = branch.then(|| self.follow(id, wait));
             } else if let Some(next) = Some(self.follow(id, wait)).filter(is_blocked) {
                 branch.ends.retain(|end| !is_detection(end));
@@ -156,7 +184,9 @@ impl<'a> Walk<'a> {
 
     fn answer(&mut self, id: MachineId, other: MachineId, goal: Goal) -> Branch {
         let (mut link, answer) = (self.link(id, other).then(|| self.link(other, id)), self.ask(other, goal));
-        let is_own = |end: &End| matches!(end, End::Fault(machine, Defect::Down | Defect::Frozen) if *machine == other);
+        let is_own = |end: &End| {
+            matches!(end, End::Fault(machine, Defect::Down | Defect::Frozen) if [other, self.host(other)].contains(machine))
+        };
         match (link.progress, answer.progress) {
             // The link with a machine that doesn't run is of no interest yet.
             _ if answer.ends.iter().any(is_own) => answer,
@@ -170,9 +200,17 @@ impl<'a> Walk<'a> {
 
     /// Follows the quickest branches that are enough. If too few end by themselves, it follows all those that are stuck.
     fn quorum(&mut self, id: MachineId, needed: usize, waits: &[Wait]) -> Branch {
-        let mut branches: Vec<_> = waits.iter().map(|wait| self.follow(id, wait)).collect();
-        sort::by_key(&mut branches, |branch| (branch.progress, branch.ends.len()));
         let Some(last) = needed.checked_sub(1) else { return Branch::SERVED };
+        let (mut branches, mut healthy) = (Vec::new(), 0);
+        for wait in waits {
+            let branch = self.follow(id, wait);
+            healthy += usize::from(branch.progress == Progress::Served && branch.ends.is_empty());
+            if healthy == needed {
+                return Branch::SERVED;
+            }
+            branches.push(branch);
+        }
+        sort::by_key(&mut branches, |branch| if needed == 1 { branch.rank() } else { (0, branch.progress, branch.ends.len()) });
         let mut quorum =
             Branch { progress: branches.get(last).map_or(Progress::Stuck, |it| it.progress), ..Branch::SERVED };
         for (rank, branch) in branches.into_iter().enumerate() {
@@ -203,10 +241,23 @@ impl<'a> Walk<'a> {
         }
     }
 
+    /// Returns the machine whose power and links a machine uses: a pod's node, or else itself.
+    fn host(&self, id: MachineId) -> MachineId {
+        self.world.network().host(id).unwrap_or(id)
+    }
+
     fn machine(&self, id: MachineId, goal: Goal) -> Branch {
-        let machine = self.world.machine(id);
-        let is_request = matches!(goal, Goal::Write | Goal::Forward(_));
+        let (machine, host) = (self.world.machine(id), self.host(id));
+        if host != id && matches!(self.world.machine(host).status(), Status::Down | Status::Frozen) {
+            return self.machine(host, Goal::Reply);
+        }
+        let only_connects = matches!(goal, Goal::Connect | Goal::Probe(ProbeTarget::Port));
+        let is_request = !only_connects
+            && matches!(goal, Goal::Serve | Goal::Accept | Goal::Forward(_) | Goal::Check { deep: true } | Goal::Probe(_));
+        let has_no_program = machine.process().and_then(Node::keepalived).is_some_and(|it| !it.is_program_up());
         let defect = match machine.status() {
+            Status::Frozen if only_connects => return Branch::SERVED,
+            Status::Up if is_request && has_no_program => return Branch::stuck(End::Fault(id, Defect::ProgramDown)),
             Status::Booting | Status::Starting => return Branch::timer(id, Timeout::Start, machine.start_up_us()),
             Status::Down | Status::Crashed => Defect::Down,
             Status::Frozen => Defect::Frozen,
@@ -229,7 +280,7 @@ impl<'a> Walk<'a> {
 
     /// Looks at the way from one machine to another. A delay blocks it if a round trip can outlast the limit.
     fn link_within(&self, from: MachineId, to: MachineId, limit_us: Micros) -> Branch {
-        let link = self.world.network().link(from, to);
+        let (link, from, to) = (self.world.network().link(from, to), self.host(from), self.host(to));
         let fault = |defect: fn(MachineId) -> Defect| End::Fault(from.min(to), defect(from.max(to)));
         match () {
             () if from == to => Branch::SERVED,

@@ -14,6 +14,8 @@ pub use periods::{Period, totals};
 pub use samples::WaitSamples;
 pub use wait::Wait;
 
+use super::FailurePoint;
+use super::chain::Chain;
 use super::history::faults;
 use super::incident::main_incident;
 use crate::player::Player;
@@ -61,6 +63,12 @@ impl Outage {
             is_ongoing: incident.ended.is_none(),
             probes: outages.max_by_key(|outage| outage.outage_us(now)).cloned().map(Box::new),
         }
+    }
+
+    /// Returns what the requests wait for at the playhead, which is in this incident.
+    pub fn chain(&self, player: &Player) -> Option<Chain> {
+        let point = FailurePoint::since(player, self.started);
+        Chain::deciding(&Chain::all(player.run()), point, player.world()).filter(Chain::waits)
     }
 
     /// Returns the kind of event that started the probes' outage.

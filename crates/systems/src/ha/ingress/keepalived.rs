@@ -18,6 +18,7 @@ use crate::ha::note::Note;
 use crate::ha::pool::crosses_threshold;
 use crate::ha::service;
 use crate::ha::system::Ha;
+use crate::ha::wait::{Goal, Query, Rule, Timeout, Wait};
 
 /// The delay of the second gratuitous ARP (`vrrp_garp_master_delay`).
 const ANNOUNCE_AGAIN_US: Micros = 5_000_000;
@@ -97,9 +98,42 @@ impl Keepalived {
 
     /// Returns the priority, with the weight of the tracked script.
     pub fn priority(&self) -> u8 {
-        let weight = self.script().map_or(0, |script| script.weight);
-        let added = if (weight > 0) == self.is_script_good { weight } else { 0 };
-        (i16::from(self.options().priority(self.position)) + added).clamp(1, 254) as u8
+        self.priority_at(self.position, self.is_script_good)
+    }
+
+    fn priority_at(&self, position: usize, is_script_good: bool) -> u8 {
+        let weight = self.script_at(position).map_or(0, |script| script.weight);
+        let added = if (weight > 0) == is_script_good { weight } else { 0 };
+        (i16::from(self.options().priority(position)) + added).clamp(1, 254) as u8
+    }
+
+    /// Returns what has to happen before it holds the virtual IP, or gives it up.
+    pub(in crate::ha) fn wait(&self, query: Query<'_>) -> Wait {
+        let script_us = |script: TrackScript| u64::from(script.fall.max(script.rise)) * script.interval_us;
+        let script = self.script().filter(|_| self.is_script_good != self.is_program_up);
+        let noticed = script.map_or(Wait::NOTHING, |script| Wait::Timer(Timeout::TrackScript, script_us(script)));
+        let fronts = self.config.layout.entry_points();
+        let peers =
+            || (0..fronts.len()).filter(|peer| *peer != self.position && self.options().are_compatible(*peer, self.position));
+        match (query.goal, self.state) {
+            (Goal::Hold, VrrpState::Backup) => {
+                let silent = peers().map(|peer| Wait::Silence(fronts[peer]));
+                Wait::each(silent.chain([query.timer(Timeout::Vrrp, Timer::Vrrp(VrrpTimer::MasterDown))]))
+            }
+            (Goal::Hold, VrrpState::Fault) => noticed.only_if(script.is_some()),
+            (Goal::StepDown, VrrpState::Master) => {
+                let own = self.priority_at(self.position, self.is_program_up);
+                let is_preempted =
+                    peers().any(|peer| self.options().instance(peer).preempt && self.priority_at(peer, true) > own);
+                match self.script() {
+                    _ if is_preempted => noticed,
+                    _ if self.is_program_up => Wait::NEVER,
+                    Some(TrackScript { weight: 0, .. }) => noticed,
+                    _ => Wait::Rule(Rule::KeepsAddress),
+                }
+            }
+            _ => Wait::NOTHING,
+        }
     }
 
     fn own(&self) -> VrrpInstance {
@@ -107,7 +141,11 @@ impl Keepalived {
     }
 
     fn script(&self) -> Option<TrackScript> {
-        self.options().track_script.filter(|_| self.own().tracks_script)
+        self.script_at(self.position)
+    }
+
+    fn script_at(&self, position: usize) -> Option<TrackScript> {
+        self.options().track_script.filter(|_| self.options().instance(position).tracks_script)
     }
 
     fn options(&self) -> &Vrrp {

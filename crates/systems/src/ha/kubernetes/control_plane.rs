@@ -2,6 +2,8 @@
 //!
 //! Invariant: kubelets and proxies are only told what is on the disk, so a crash can't give two pods the same machine.
 
+mod wait;
+
 use std::rc::Rc;
 
 use ha_lab_sim::{Input, LocalTime, MachineId, Micros, Outbox, Ticket};

@@ -11,10 +11,11 @@ use ha_lab_sim::{Input, LocalTime, MachineId, Micros, Outbox};
 pub use self::container::{Container, ContainerState};
 use super::message::{Assigned, PodStatus};
 use super::{Cluster, Message, RECONNECT_US, Timer, options, set_timer};
+use crate::ha::wait::{Goal, Query, Timeout, Wait};
 use crate::ha::{Config, Ha, message};
 
 /// The time after which an unanswered renewal makes the kubelet open a new connection (`OnHeartbeatFailure`).
-const HEARTBEAT_TIMEOUT_US: Micros = 10_000_000;
+pub(super) const HEARTBEAT_TIMEOUT_US: Micros = 10_000_000;
 
 /// A kubelet.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -34,6 +35,17 @@ impl Kubelet {
     /// Returns a pod's container.
     pub fn container(&self, pod: MachineId) -> Option<&Container> {
         self.containers.iter().find(|container| container.spec.machine == pod)
+    }
+
+    pub(in crate::ha) fn wait(&self, query: Query<'_>) -> Wait {
+        match query.goal {
+            Goal::Delist(pod) | Goal::Ready(pod) | Goal::Restart(pod) => {
+                // It learns of a pod with its next renewal at the latest.
+                let told = query.timer(Timeout::Reconnection, Timer::Lease.into());
+                self.container(pod).map_or(told, |container| container.wait(query))
+            }
+            _ => Wait::NOTHING,
+        }
     }
 
     #[inline(never)]

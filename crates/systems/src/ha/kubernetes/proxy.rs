@@ -6,6 +6,7 @@ use ha_lab_sim::{Input, LocalTime, MachineId, Outbox};
 
 use super::{Cluster, Endpoint, Message, RECONNECT_US, Timer, options, set_timer};
 use crate::ha::pool::{BalancerConfig, Strategy};
+use crate::ha::wait::{Goal, Query, Timeout, Wait};
 use crate::ha::{Config, Ha, message};
 
 /// How many updates can wait for their delay. A further one replaces the last.
@@ -33,6 +34,32 @@ impl EndpointWatch {
     /// Returns a pod's node, if the pod is an endpoint.
     pub fn node_of(&self, pod: MachineId) -> Option<MachineId> {
         self.current.as_ref()?.iter().find(|endpoint| endpoint.pod == pod).map(|endpoint| endpoint.node)
+    }
+
+    /// Returns what has to happen before a pod that fails is no longer an endpoint, or works again.
+    pub fn wait_for_removal(&self, pod: MachineId, config: &Config, query: Query<'_>) -> Wait {
+        let is_removed = |endpoints: &[Endpoint]| endpoints.iter().all(|endpoint| endpoint.pod != pod);
+        let restarted = self.node_of(pod).map_or(Wait::NEVER, |node| {
+            Wait::each([Wait::Answer(node, Goal::Reply), Wait::Progress(node, Goal::Restart(pod))])
+        });
+        Wait::any([self.wait_for_update(&is_removed, Goal::Delist(pod), config, query), restarted])
+    }
+
+    /// Returns what has to happen before there is a new endpoint.
+    pub fn wait_for_any(&self, config: &Config, query: Query<'_>) -> Wait {
+        let is_new = |endpoints: &[Endpoint]| endpoints.iter().any(|endpoint| self.node_of(endpoint.pod).is_none());
+        self.wait_for_update(&is_new, Goal::List, config, query)
+    }
+
+    /// Returns the wait for an update that `matches`: one that has arrived, or the one that follows the control plane's `goal`.
+    fn wait_for_update(&self, matches: &dyn Fn(&[Endpoint]) -> bool, goal: Goal, config: &Config, query: Query<'_>) -> Wait {
+        match self.pending.iter().find(|(_, endpoints)| matches(endpoints)) {
+            Some((due, _)) => Wait::Timer(Timeout::Endpoints, due.since(query.now)),
+            None => Wait::each([
+                config.layout.service.control_plane.map_or(Wait::NEVER, |control_plane| Wait::Answer(control_plane, goal)),
+                Wait::Timer(Timeout::Endpoints, RECONNECT_US + options(config).endpoint_delay_us),
+            ]),
+        }
     }
 
     /// Handles an input of the proxy, and returns whether an update has taken effect.

@@ -62,7 +62,7 @@ impl DataNode {
 
     /// Whether clients send `op` directly to this node rather than to the master's address.
     fn reads_here(&self, id: RequestId, op: Op) -> bool {
-        let is_spread = self.config.nodes.standby.serves_reads && self.config.clients.reads_anywhere;
+        let is_spread = self.config.spreads_reads();
         op.kind == OpKind::Read && (is_spread || id.direct_node().is_some() && self.config.serves_direct_reads())
     }
 

@@ -1,4 +1,4 @@
-//! What a data node is waiting for: as master, to acknowledge a write, and otherwise to become master.
+//! What a data node is waiting for: as master, to serve a request, and otherwise to become master.
 
 use ha_lab_sim::MachineId;
 
@@ -17,9 +17,17 @@ impl DataNode {
     pub(in crate::ha) fn wait(&self, query: Query<'_>) -> Wait {
         let is_outside = matches!(self.hold, Some(Hold::OutsideGroup | Hold::Replaced));
         match (query.goal, self.hold) {
-            (Goal::Write, _) if self.stopping => self.wait_for_exit(query),
-            (Goal::Write, _) if let Some(master) = self.as_master() => self.wait_for_commit(master, query),
-            (Goal::Write, _) => self.wait_for_promotion(query).unwrap_or_else(|| self.wait_for_decision(query)),
+            (Goal::Serve, _) if self.stopping => self.wait_for_exit(query),
+            (Goal::Serve, _) if query.is_read && self.as_master().is_some() => Wait::each([
+                Wait::Rule(Rule::BadData).when(self.poisoned),
+                self.wait_for_grants().when(!self.holds_lease(query.now)),
+            ]),
+            (Goal::Serve, _) if query.is_read && self.serves_spread_reads() => {
+                let campaign = query.timer(Timeout::Election, Timer::Canvass).when(self.state != State::Standby);
+                Wait::each([Wait::Rule(Rule::BadData).when(self.poisoned), campaign])
+            }
+            (Goal::Serve, _) if let Some(master) = self.as_master() => self.wait_for_commit(master, query),
+            (Goal::Serve, _) => self.wait_for_promotion(query).unwrap_or_else(|| self.wait_for_decision(query)),
             (Goal::Copy | Goal::Vote(..), Some(hold)) if is_outside => Wait::Rule(Rule::Product(hold)),
             (Goal::Copy, _) if self.is_copying() => query.timer(Timeout::Restore, Timer::Restore),
             (Goal::Copy, _) => self.wait_for_disk(),
@@ -36,6 +44,11 @@ impl DataNode {
             (Goal::Announce(_), _) => Wait::Timer(Timeout::Dns, u64::from(DNS_UPDATE_BEATS) * self.heartbeat_us()),
             _ => Wait::NOTHING,
         }
+    }
+
+    /// Whether it is a standby that answers the reads which go to any node, between its campaigns.
+    pub(in crate::ha) fn serves_spread_reads(&self) -> bool {
+        self.config.spreads_reads() && matches!(self.state, State::Standby | State::Candidate(_)) && self.voter.remembers
     }
 
     fn heartbeat_us(&self) -> u64 {

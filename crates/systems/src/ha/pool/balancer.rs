@@ -14,6 +14,7 @@ mod choice;
 mod endpoints;
 mod passive_check;
 mod requests;
+mod wait;
 
 use std::collections::VecDeque;
 use std::rc::Rc;

@@ -21,6 +21,7 @@ use crate::ha::note::Note;
 use crate::ha::protection::{Admission, has_passed};
 use crate::ha::service::{self, Failure, Hop, Reporter};
 use crate::ha::system::Ha;
+use crate::ha::wait::{Goal, Query, Wait};
 
 /// A worker.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -157,6 +158,15 @@ impl Worker {
         let left = warm_up.lasts_us.saturating_sub(now.since(started));
         let extra = u64::from(warm_up.permille.saturating_sub(1_000));
         1_000 + (extra * left / warm_up.lasts_us.max(1)) as u32
+    }
+
+    pub(in crate::ha) fn wait(&self, query: Query<'_>) -> Wait {
+        let is_saturated = self.overflows() || self.queued() > self.options.servers.into();
+        match query.goal {
+            Goal::Accept | Goal::Serve => Wait::Capacity.when(is_saturated),
+            Goal::Reject => Wait::NOTHING.only_if(self.gray.trouble == GrayFailure::Fails),
+            _ => Wait::NOTHING,
+        }
     }
 
     /// Handles an input, and answers a request as soon as it has spent its service time.

@@ -11,6 +11,7 @@ use crate::ha::note::Note;
 use crate::ha::pool::{Grant, RetryTokens};
 use crate::ha::service::{Failure, Hop};
 use crate::ha::system::Ha;
+use crate::ha::wait::{Goal, Query, Timeout, Wait};
 
 /// The state of a caller's overload protection on one hop.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -104,6 +105,15 @@ impl Guard {
     pub(in crate::ha) fn wait_us(&self, now: LocalTime, deadline: Option<LocalTime>) -> Option<Micros> {
         let bulkhead = self.policy.bulkhead.filter(|bulkhead| self.in_flight() >= bulkhead.calls)?;
         Some(until_deadline(bulkhead.wait_us, now, deadline))
+    }
+
+    /// Returns what a call waits for. `callee` returns the wait for the callee to reach a goal.
+    pub(in crate::ha) fn wait(&self, query: Query<'_>, callee: impl FnOnce(Goal) -> Wait) -> Wait {
+        match self.breaker.map_or(0, |breaker| breaker.open_for_us(query.now)) {
+            0 => Wait::each([Wait::Capacity.when(self.waiting() > 0), callee(query.goal)]),
+            // It opens again unless its trial calls succeed.
+            left_us => Wait::each([callee(Goal::Serve), Wait::Timer(Timeout::Breaker, left_us)]),
+        }
     }
 
     /// Credits a new request to the retry budget.

@@ -16,6 +16,7 @@ use crate::ha::message::{Message, Timer};
 use crate::ha::note::Note;
 use crate::ha::service;
 use crate::ha::system::Ha;
+use crate::ha::wait::{Goal, Query, Timeout, Wait};
 
 /// `delay_first_probe_time`.
 const DELAY_US: Micros = 5_000_000;
@@ -45,6 +46,18 @@ impl ArpRoute {
 
     pub fn next_hop(&self) -> MachineId {
         self.current
+    }
+
+    /// Returns what a request waits for: a machine that holds the virtual IP, and an entry that points to it.
+    pub fn wait(&self, query: Query<'_>) -> Wait {
+        let asking_us = u64::from(UNICAST_REQUESTS.saturating_sub(self.unanswered)) * RETRANSMIT_US;
+        let expiry = Wait::Timer(Timeout::Arp, query.left_us(TIMER) + asking_us);
+        // A master renews the entry, whether or not its program runs.
+        let stale = Wait::each([Wait::Answer(self.current, Goal::Hold).fails(), expiry]);
+        Wait::any(self.config.layout.entry_points().iter().map(|&front| {
+            let found = stale.clone().when(front != self.current);
+            Wait::each([Wait::Answer(front, query.goal), Wait::Answer(front, Goal::Hold), found])
+        }))
     }
 
     fn request(&mut self, out: &mut Outbox<Ha>) {

@@ -84,13 +84,23 @@ impl DataRoute {
         }
     }
 
-    /// Returns what a write waits for: the machine in use, or another one and the way to it.
+    /// Whether the caller itself sends reads to any node.
+    fn spreads_reads(&self) -> bool {
+        self.config.spreads_reads() && !matches!(self.config.router, Router::Proxy { .. } | Router::Balancer)
+    }
+
+    /// Returns what a request waits for: the machine in use, or another one and the way to it.
     pub fn wait(&self, query: Query<'_>) -> Wait {
+        if query.is_read && self.spreads_reads() {
+            let reads = self.config.layout.data.iter().map(|node| Wait::Answer(*node, Goal::Serve));
+            // Only these callers leave out a node that has failed.
+            return if self.nearby.is_some() || self.targets_ensemble() { Wait::any(reads) } else { Wait::all(reads) };
+        }
         let (layout, current) = (&self.config.layout, self.next_hop());
         let has_fronts = !layout.fronts().is_empty();
         let machines = if has_fronts { layout.fronts() } else { &layout.data };
         // A caller stays with a proxy that answers with an error.
-        let goal = if has_fronts { Goal::Respond } else { Goal::Write };
+        let goal = if has_fronts { Goal::Respond } else { query.goal };
         let left = current.map_or(Wait::NOTHING, |current| Wait::Answer(current, goal).fails());
         let is_discovery = self.config.router == Router::Discovery;
         let stays = current.filter(|_| is_discovery).map_or(Wait::NEVER, |current| Wait::Answer(current, Goal::Reject));
@@ -105,7 +115,7 @@ impl DataRoute {
             Wait::each([named.when(asks_sentinels), retry.clone()])
         };
         Wait::any(machines.iter().map(|&to| {
-            let write = Wait::Answer(to, Goal::Write);
+            let write = Wait::Answer(to, query.goal);
             // An address or a name points only at an ensemble's leader.
             let leads = Wait::Progress(to, Goal::Lead(Task::Commit))
                 .when(self.targets_ensemble() && !has_fronts && !is_discovery);
@@ -262,10 +272,7 @@ impl Routing for DataRoute {
     }
 
     fn target(&mut self, now: LocalTime, _: RequestId, op: Op, out: &mut Outbox<Ha>) -> Option<MachineId> {
-        let anywhere = op.kind == OpKind::Read
-            && self.config.clients.reads_anywhere
-            && self.config.nodes.standby.serves_reads
-            && !matches!(self.config.router, Router::Proxy { .. } | Router::Balancer);
+        let anywhere = op.kind == OpKind::Read && self.spreads_reads();
         if let Some(nearby) = &mut self.nearby {
             nearby.check(now, out);
             let layout = &self.config.layout;

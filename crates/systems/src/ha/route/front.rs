@@ -17,6 +17,7 @@ use crate::ha::message::{Message, Timer};
 use crate::ha::note::Note;
 use crate::ha::service;
 use crate::ha::system::Ha;
+use crate::ha::wait::{Goal, Query, Timeout, Wait};
 
 /// A client group's route to a service.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -42,6 +43,29 @@ impl FrontRoute {
 
     pub fn next_hop(&self) -> Option<MachineId> {
         self.current
+    }
+
+    pub fn in_use(&self) -> Vec<MachineId> {
+        if self.takes_turns() { self.config.layout.entry_points().into() } else { self.current.into_iter().collect() }
+    }
+
+    /// Returns what a request waits for: the entry point in use, or another one and the way to it.
+    pub fn wait(&self, query: Query<'_>) -> Wait {
+        let (fronts, answer) = (self.config.layout.entry_points(), |front| Wait::Answer(front, query.goal));
+        if self.takes_turns() {
+            return Wait::all(fronts.iter().copied().map(answer));
+        }
+        let switch = match self.config.layout.service.ingress {
+            Some(dns) => Wait::each([
+                Wait::Answer(dns, self.current.map_or(Goal::Reply, Goal::Delist)),
+                query.timer(Timeout::Dns, Timer::Ttl),
+            ]),
+            None => Wait::Timer(Timeout::Request, (fronts.len() as u64 + 1) * self.config.clients.timeout_us),
+        };
+        let left = self.current.map_or(Wait::NOTHING, |current| Wait::Answer(current, Goal::Accept).fails());
+        Wait::any(fronts.iter().map(|&front| {
+            if self.current == Some(front) { answer(front) } else { Wait::each([left.clone(), answer(front), switch.clone()]) }
+        }))
     }
 
     fn takes_turns(&self) -> bool {

@@ -128,9 +128,20 @@ impl Routing for Route {
 }
 
 impl Route {
-    /// Returns what a write to the data system waits for.
+    /// Returns what a request waits for before a machine on this route reaches the query's goal.
     pub fn wait(&self, query: Query<'_>) -> Wait {
-        if let Self::Data(route) = self { route.wait(query) } else { Wait::NOTHING }
+        match self {
+            Self::Data(route) => route.wait(query),
+            Self::Front(route) => route.wait(query),
+            Self::Arp(route) => route.wait(query),
+            Self::Cache(_) => Wait::NOTHING,
+            Self::Fixed(machine) => Wait::Answer(*machine, query.goal),
+        }
+    }
+
+    /// Returns the machines to which requests are sent.
+    pub fn in_use(&self) -> Vec<MachineId> {
+        if let Self::Front(route) = self { route.in_use() } else { self.next_hop().into_iter().collect() }
     }
 
     /// Returns the machine to which the next write is sent.

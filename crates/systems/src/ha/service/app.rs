@@ -20,13 +20,13 @@ use super::tier::Hop;
 use crate::ha::caller::{Call, Caller, Ended, Pending};
 use crate::ha::config::{Config, SystemKind};
 use crate::ha::durable::Durable;
-use crate::ha::kubernetes::{self, PodSpec};
+use crate::ha::kubernetes::{self, PodSpec, ProbeTarget};
 use crate::ha::message::{Answer, Command, Message, OpKind, Pos, Timer};
 use crate::ha::pool::{Worker, WorkerConfig};
 use crate::ha::protection::Guard;
 use crate::ha::route::{CacheRoute, DataRoute, Route};
 use crate::ha::system::Ha;
-use crate::ha::wait::{Query, Wait};
+use crate::ha::wait::{Goal, Query, Timeout, Wait};
 
 /// An app server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -134,9 +134,31 @@ impl App {
         [self.database.as_mut(), self.cache.as_mut(), self.dependency.as_mut()].into_iter().flatten()
     }
 
-    /// Returns what its calls to the database wait for.
     pub(in crate::ha) fn wait(&self, query: Query<'_>) -> Wait {
-        self.database.as_ref().map_or(Wait::NOTHING, |caller| caller.route().wait(query))
+        let call = |hop, query| self.caller(hop).map_or(Wait::NOTHING, |caller| caller.wait(query));
+        match query.goal {
+            Goal::Serve => Wait::each([
+                self.worker.wait(query),
+                Wait::Own(Goal::Call(Hop::Dependency)),
+                Wait::Own(Goal::Call(Hop::Database)),
+            ]),
+            Goal::Call(Hop::Dependency) => {
+                let answer = call(Hop::Dependency, query.with(Goal::Accept));
+                let skipped = answer.clone().fails().only_if(self.config.skips_dependency());
+                Wait::any([answer, skipped])
+            }
+            Goal::Call(hop) => Wait::each([
+                call(hop, query.with(Goal::Serve)),
+                query.timer(Timeout::ReadOnly, Timer::ReadOnly).when(self.is_read_only && !query.is_read),
+            ]),
+            Goal::Probe(ProbeTarget::Database) => Wait::Own(Goal::Call(Hop::Database)),
+            _ => self.worker.wait(query),
+        }
+    }
+
+    pub(in crate::ha) fn callees(&self) -> Vec<(Hop, Vec<MachineId>)> {
+        let in_use = |hop| Some((hop, self.caller(hop)?.route().in_use()));
+        [Hop::Dependency, Hop::Database].into_iter().filter_map(in_use).collect()
     }
 
     pub(in crate::ha) fn reconfigure(&mut self, config: Rc<Config>) {

@@ -139,9 +139,12 @@ impl Gateway {
             Wait::Timer(Timeout::Request, self.registrar.round_us()),
         ]);
         match query.goal {
-            Goal::Write => Wait::any(self.config.layout.data.iter().map(|&worker| {
-                let write = Wait::Answer(worker, Goal::Write);
-                let left = owner.map_or(Wait::NOTHING, |owner| Wait::Answer(owner, Goal::Write).fails());
+            Goal::Serve | Goal::Call(_) if query.is_read && self.config.spreads_reads() => {
+                Wait::answers(1, self.config.layout.data.iter().copied(), Goal::Serve)
+            }
+            Goal::Serve | Goal::Call(_) => Wait::any(self.config.layout.data.iter().map(|&worker| {
+                let write = Wait::Answer(worker, Goal::Serve);
+                let left = owner.map_or(Wait::NOTHING, |owner| Wait::Answer(owner, Goal::Serve).fails());
                 if owner == Some(worker) { write } else { Wait::each([left, write, watched.clone()]) }
             })),
             Goal::Respond => owner.map_or(Wait::NOTHING, |owner| Wait::Answer(owner, Goal::Reply)),
@@ -236,8 +239,7 @@ impl Gateway {
     fn request(&mut self, from: MachineId, id: RequestId, attempt: u8, op: Op, out: &mut Outbox<Ha>) {
         let shard = self.config.shard_of(op.key);
         let (_, token) = self.routes[usize::from(shard)];
-        let anywhere =
-            op.kind == OpKind::Read && self.config.clients.reads_anywhere && self.config.nodes.standby.serves_reads;
+        let anywhere = op.kind == OpKind::Read && self.config.spreads_reads();
         if anywhere {
             self.on_client_retry(id, attempt, out);
         }

@@ -21,7 +21,7 @@ pub fn title(lang: Lang, harm: &Harm, level: Option<Level>) -> &'static str {
         (HarmKind::SplitBrain, _) => words!(lang, "Why was there a split brain?", "为什么发生了脑裂？"),
         (HarmKind::Outage, None) if level == Some(Level::Down) => words!(lang, "Why is it down?", "为什么服务中断？"),
         (HarmKind::Outage, None) => words!(lang, "Why do requests fail?", "为什么有请求失败？"),
-        (HarmKind::Outage, _) => words!(lang, "Why did requests fail?", "为什么请求曾经失败？"),
+        (HarmKind::Outage, _) => words!(lang, "Why did requests fail?", "刚才的请求为什么失败？"),
         (HarmKind::StaleRead, _) => words!(lang, "Why was your read stale?", "为什么读到了旧数据？"),
     }
 }
@@ -129,6 +129,12 @@ pub(crate) fn reason(lang: Lang, reason: &Reason, names: &Names) -> String {
                 "{master} 无法把写入复制到 {missing}，因此不能确认。")
         }
         Reason::Blocked { ends, is_vacant, chosen } => chain::blocked(lang, ends, *is_vacant, *chosen, names),
+        Reason::Stuck(ends) => chain::stuck(lang, ends, names),
+        Reason::Timer(machine, timeout, ends) => chain::timer(lang, (*machine, *timeout), ends, names),
+        Reason::HandingOver(master) => {
+            let master = name(master);
+            say!(lang, "{master} has stopped taking writes, and is handing over.", "{master} 已停止写入，正在交接。")
+        }
         Reason::NextAttempt(sentinel, at) => chain::next_attempt(lang, *sentinel, *at, names),
         Reason::CannotRenew(workers, ends, at) => chain::cannot_renew(lang, workers, ends, *at, names),
         Reason::ShuttingDown(master) => {

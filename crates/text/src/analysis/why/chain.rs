@@ -4,7 +4,7 @@ use ha_lab_engine::explain::chain::{Defect, End};
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::product::Hold;
-use ha_lab_systems::ha::wait::Rule;
+use ha_lab_systems::ha::wait::{Rule, Timeout};
 use ha_lab_systems::sort;
 
 use super::rounded_time;
@@ -29,6 +29,73 @@ pub(super) fn blocked(lang: Lang, ends: &[End], is_vacant: bool, chosen: Option<
         say!(lang, "No node can become {word}: {why}.", "没有节点能成为{word}：{why}。")
     } else {
         say!(lang, "Writes are blocked: {why}.", "写入受阻：{why}。")
+    }
+}
+
+/// Says why no timer ends the wait of reads, or of requests in front of the data system.
+pub(super) fn stuck(lang: Lang, ends: &[End], names: &Names) -> String {
+    let why = clauses(lang, ends, false, names);
+    say!(lang, "Requests are blocked: {why}.", "请求受阻：{why}。")
+}
+
+/// Says which timer the requests wait for, after the faults that have started it.
+pub(super) fn timer(lang: Lang, (machine, timeout): (MachineId, Timeout), ends: &[End], names: &Names) -> String {
+    let (subject, what) = (waiter(lang, (machine, timeout), false, names), awaited(lang, timeout));
+    let waits = say!(lang, "{subject} for {what}.", "{subject}等待{what}。");
+    if ends.is_empty() {
+        return waits;
+    }
+    let why = clauses(lang, ends, false, names);
+    let waits = names.finish(lang, waits);
+    say!(lang, "{why}. {waits}", "{why}。{waits}")
+}
+
+/// Returns the subject and the verb of a sentence about a timer. The Chinese verb is left to the caller.
+pub(super) fn waiter(lang: Lang, (machine, timeout): (MachineId, Timeout), is_over: bool, names: &Names) -> String {
+    let who = if timeout == Timeout::Lease { words!(lang, "the manager", "集群管理器").into() } else { names.name(lang, machine) };
+    let waits = match names.part(machine) {
+        _ if is_over => "waited",
+        Some(Part::Client(_)) => "wait",
+        _ => "waits",
+    };
+    say!(lang, "{who} {waits}", "{who} ")
+}
+
+/// Returns what a timer waits for.
+#[rustfmt::skip]
+pub(super) fn awaited(lang: Lang, timeout: Timeout) -> &'static str {
+    match timeout {
+        Timeout::Detection => words!(lang, "its failure timeout", "故障检测超时"),
+        Timeout::Lease => words!(lang, "the old lease to expire", "旧租约到期"),
+        Timeout::StepDown => words!(lang, "the timeout at which it steps down", "超时后退位"),
+        Timeout::Election => words!(lang, "the election to end", "选举结束"),
+        Timeout::Cooldown => words!(lang, "the pause between two failovers to end", "故障转移冷却期结束"),
+        Timeout::Tilt => words!(lang, "its TILT mode to end", " TILT 模式结束"),
+        Timeout::Operator => words!(lang, "the reaction time to pass", "响应时间结束"),
+        Timeout::Fencing => words!(lang, "the old master to be fenced", "旧主节点被隔离"),
+        Timeout::Promotion => words!(lang, "the promotion to finish", "升主完成"),
+        Timeout::Handover => words!(lang, "the handover or shutdown to finish", "交接或关闭完成"),
+        Timeout::Replication => words!(lang, "its replication timeout", "复制超时"),
+        Timeout::Recording => words!(lang, "a smaller in-sync set to be recorded", "缩小后的同步集被记录"),
+        Timeout::Restore => words!(lang, "the resync or restore to finish", "全量同步或备份恢复完成"),
+        Timeout::Start => words!(lang, "its start-up to finish", "启动完成"),
+        Timeout::Supervisor => words!(lang, "its supervisor to restart it", "守护进程将其重启"),
+        Timeout::Reconnection => words!(lang, "the next attempt to connect", "下一次重连"),
+        Timeout::HealthCheck => words!(lang, "its health checks to notice the change", "健康检查发现变化"),
+        Timeout::Dns => words!(lang, "the new DNS record", "新的 DNS 记录"),
+        Timeout::Request => words!(lang, "a timeout before trying another machine", "超时后改试其他机器"),
+        Timeout::Vrrp => words!(lang, "the VRRP timeout", " VRRP 通告超时"),
+        Timeout::TrackScript => words!(lang, "keepalived's tracked script", " keepalived 的检测脚本"),
+        Timeout::Arp => words!(lang, "the ARP entry to expire", " ARP 缓存过期"),
+        Timeout::Outlier => words!(lang, "enough failed requests to eject the server", "失败请求达到摘除阈值"),
+        Timeout::Ejection => words!(lang, "the ejection to end", "摘除时间结束"),
+        Timeout::Breaker => words!(lang, "the circuit breaker to allow a trial call", "熔断器放行试探请求"),
+        Timeout::ReadOnly => words!(lang, "its read-only mode to end", "只读模式结束"),
+        Timeout::NodeGrace => words!(lang, "the node's grace period to end", "节点宽限期结束"),
+        Timeout::Toleration => words!(lang, "tolerationSeconds to pass", " tolerationSeconds 结束"),
+        Timeout::Endpoints => words!(lang, "the new endpoints", "端点更新"),
+        Timeout::Probe => words!(lang, "the pod's probes", " Pod 的探针结果"),
+        Timeout::BackOff => words!(lang, "the back-off before a restart", "重启前的退避时间结束"),
     }
 }
 
@@ -96,6 +163,7 @@ fn clause(lang: Lang, kind: End, machines: &[MachineId], is_over: bool, names: &
     let (is, a, s) = if machines.len() == 1 { (one_is, "a ", "") } else { (are, "", "s") };
     match kind {
         End::Fault(_, Defect::Down) => say!(lang, "{who} {is} down", "{who} 已宕机"),
+        End::Fault(_, Defect::ProgramDown) => say!(lang, "the service on {who} {one_is} down", "{who} 上的服务进程已退出"),
         End::Fault(_, Defect::Frozen) => say!(lang, "{who} {is} frozen", "{who} 已冻结"),
         End::Fault(_, Defect::Slow) => say!(lang, "{who} {is} slow", "{who} 运行缓慢"),
         End::Fault(_, Defect::Gray) => say!(lang, "{who} {has} a gray failure", "{who} 发生了灰色故障"),
@@ -105,11 +173,19 @@ fn clause(lang: Lang, kind: End, machines: &[MachineId], is_over: bool, names: &
             let other = name(other);
             say!(lang, "{other} {one_is} cut off from {who}", "{other} 与 {who} 之间的网络不通")
         }
-        End::Fault(_, Defect::Lossy(other) | Defect::Delayed(other)) => {
+        End::Fault(_, Defect::Lossy(other)) => {
+            let other = name(other);
+            say!(lang, "packets between {who} and {other} {are} dropped", "{who} 与 {other} 之间在丢包")
+        }
+        End::Fault(_, Defect::Delayed(other)) => {
             let other = name(other);
             say!(lang, "messages between {who} and {other} {are} late", "{who} 与 {other} 之间的消息延迟太高")
         }
         End::Rule(_, Rule::NotInSync) => say!(lang, "{who} {is} not in the in-sync set", "{who} 不在同步集中"),
+        End::Rule(_, Rule::Drained) => say!(lang, "{who} {is} drained", "{who} 已排空"),
+        End::Rule(_, Rule::KeepsAddress) => say!(lang, "the virtual IP {one_is} still on {who}", "虚拟 IP 仍在 {who} 上"),
+        End::Rule(_, Rule::Unschedulable) => say!(lang, "{who} {is} Pending", "{who} 处于 Pending"),
+        End::Rule(_, Rule::NoEviction) => say!(lang, "the pods on {who} {are} not evicted", "{who} 上的 Pod 不会被驱逐"),
         End::Rule(_, Rule::NoData) => say!(lang, "{who} {has} no usable data", "{who} 没有可用的数据"),
         End::Rule(_, Rule::BadData) => say!(lang, "{who} {has} bad data", "{who} 的数据已损坏"),
         End::Rule(_, Rule::NoSpace) if matches!(names.part(machines[0]), Some(Part::Member(_))) => {

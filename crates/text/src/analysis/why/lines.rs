@@ -1,13 +1,14 @@
-//! A chain of waits in up to four lines: where writes go, what that node needs, and what keeps it waiting.
+//! A chain of waits in up to four lines: where requests go, what that node needs, and what keeps it waiting.
 
 use ha_lab_engine::explain::chain::{Chain, Defect, End, Need, is_searching};
 use ha_lab_sim::{MachineId, Micros, World};
+use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::config::SilenceLimit;
+use ha_lab_systems::ha::service::Hop;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::wait::{Goal, Task, Timeout};
-use ha_lab_systems::ha::{Ha, Part};
 
-use super::chain::clauses;
+use super::chain::{awaited, clauses, waiter};
 use crate::playback::explain::{list, master_word};
 use crate::stage::card::countdown;
 use crate::{Lang, Names, length};
@@ -20,12 +21,13 @@ pub fn of_chain(lang: Lang, chain: &Chain, world: &World<Ha>, is_over: bool, nam
     // If a master serves others, the cut on the way to it says more than why no other node replaces it.
     let (route, master) = (chain.route(world), chain.master(world));
     let cuts_off = |end: &End| matches!(*end, End::Fault(a, Defect::Cut(b)) if [(a, b), (b, a)].iter().any(|(a, b)| Some(*a) == master && route.contains(b)));
-    let is_cut_off = chain.timer().is_none()
+    let is_cut_off = chain.hop == Hop::Database
+        && chain.timer().is_none()
         && chain.needs.iter().all(|need| Some(need.by) != master)
         && blocking.iter().any(cuts_off);
     blocking.retain(|end| !is_cut_off || cuts_off(end));
     let faults = (!blocking.is_empty()).then(|| clauses(lang, &blocking, is_over, names) + words!(lang, ".", "。"));
-    let mut lines = vec![writer.route(chain)];
+    let mut lines = vec![if chain.hop == Hop::Database { writer.route(chain) } else { writer.targets(chain) }];
     if let Some(timer) = chain.timer() {
         lines.extend(faults.into_iter().chain(chain.needs.last().map(|need| writer.need(need))));
         lines.push(writer.timer(timer));
@@ -33,6 +35,18 @@ pub fn of_chain(lang: Lang, chain: &Chain, world: &World<Ha>, is_over: bool, nam
         lines.extend(chain.needs.iter().filter(|_| !is_cut_off).map(|need| writer.need(need)).chain(faults));
     }
     lines.into_iter().map(|line| names.finish(lang, line)).collect()
+}
+
+/// Says that another shard waits, with the line of its chain that differs most.
+pub fn of_other_shard(lang: Lang, chain: &Chain, world: &World<Ha>, is_over: bool, names: &Names) -> String {
+    let writer = Writer { lang, world, is_over, names };
+    let (shard, waits) = (chain.shard + 1, writer.verb("waits", "waited"));
+    let what = match (chain.needs.first().filter(|need| need.goal == Goal::Copy), chain.timer()) {
+        (Some(need), _) => writer.need(need),
+        (None, Some(timer)) => writer.timer(timer),
+        (None, None) => clauses(lang, &chain.ends, is_over, names) + words!(lang, ".", "。"),
+    };
+    names.finish(lang, say!(lang, "Shard {shard} {waits} too: {what}", "分片 {shard} 也在等待：{what}"))
 }
 
 struct Writer<'a> {
@@ -51,17 +65,30 @@ impl Writer<'_> {
         if self.is_over { past } else { present }
     }
 
+    fn targets(&self, chain: &Chain) -> String {
+        let (lang, caller, targets) = (self.lang, self.name(chain.caller), list(self.lang, self.names, &chain.targets));
+        let (go, sends, has) = (self.verb("go", "went"), self.verb("sends", "sent"), self.verb("has", "had"));
+        match chain.hop {
+            _ if chain.targets.is_empty() => {
+                say!(lang, "{caller} {has} no server to send requests to.", "{caller} 没有可以发送请求的服务器。")
+            }
+            Hop::Service => say!(lang, "Requests {go} to {targets}.", "请求发往 {targets}。"),
+            _ => say!(lang, "{caller} {sends} requests to {targets}.", "{caller} 把请求发给 {targets}。"),
+        }
+    }
+
     fn route(&self, chain: &Chain) -> String {
         let (lang, config) = (self.lang, self.world.config());
         let (go, is, word) =
             (self.verb("go", "went"), self.verb("is", "was"), master_word(lang, self.names, config.layout.data[0]));
         let last = chain.route(self.world).pop().unwrap_or(chain.caller);
         let (to, shard) = (self.name(last), chain.shard + 1);
-        let writes = if config.shards() > 1 {
-            say!(lang, "Writes for shard {shard}", "分片 {shard} 的写请求")
-        } else {
-            words!(lang, "Writes", "写请求").into()
-        };
+        let kind = if chain.is_read { words!(lang, "Reads", "读请求") } else { words!(lang, "Writes", "写请求") };
+        let writes =
+            if config.shards() > 1 { say!(lang, "{kind} for shard {shard}", "分片 {shard} 的{kind}") } else { kind.into() };
+        if chain.is_read && config.clients.reads_anywhere && config.nodes.standby.serves_reads {
+            return say!(lang, "{writes} {go} to any node.", "{writes}发往任意节点。");
+        }
         let is_node = config.layout.data.contains(&last);
         let is_running = self.world.machine(last).status() == ha_lab_sim::Status::Up;
         let is_on_its_way =
@@ -115,18 +142,12 @@ impl Writer<'_> {
 
     fn timer(&self, (machine, timeout, left_us): (MachineId, Timeout, Micros)) -> String {
         let (lang, what) = (self.lang, self.awaited(machine, timeout));
-        let who = if timeout == Timeout::Lease {
-            words!(lang, "the manager", "集群管理器").into()
-        } else {
-            self.name(machine)
-        };
-        let waits = self
-            .verb(if matches!(self.names.part(machine), Some(Part::Client(_))) { "wait" } else { "waits" }, "waited");
+        let subject = waiter(lang, (machine, timeout), self.is_over, self.names);
         if self.is_over || left_us == 0 {
-            say!(lang, "{who} {waits} for {what}.", "{who} 等待{what}。")
+            say!(lang, "{subject} for {what}.", "{subject}等待{what}。")
         } else {
             let time = countdown(lang, left_us);
-            say!(lang, "{who} {waits} for {what}: up to {time} more.", "{who} 正在等待{what}，最多还需 {time}。")
+            say!(lang, "{subject} for {what}: up to {time} more.", "{subject}正在等待{what}，最多还需 {time}。")
         }
     }
 
@@ -141,25 +162,7 @@ impl Writer<'_> {
                 let interval = length(lang, config.nodes.detection.heartbeat_us);
                 return say!(lang, "{count} missed heartbeats, {interval} apart", "连续丢失 {count} 次心跳（间隔 {interval}）");
             }
-            Timeout::Detection => words!(lang, "its failure timeout", "故障检测超时"),
-            Timeout::Lease => words!(lang, "the old lease to expire", "旧租约到期"),
-            Timeout::StepDown => words!(lang, "the timeout at which it steps down", "超时后退位"),
-            Timeout::Election => words!(lang, "the election to end", "选举结束"),
-            Timeout::Cooldown => words!(lang, "the pause between two failovers to end", "故障转移冷却期结束"),
-            Timeout::Tilt => words!(lang, "its TILT mode to end", " TILT 模式结束"),
-            Timeout::Operator => words!(lang, "the reaction time to pass", "响应时间结束"),
-            Timeout::Fencing => words!(lang, "the old master to be fenced", "旧主节点被隔离"),
-            Timeout::Promotion => words!(lang, "the promotion to finish", "升主完成"),
-            Timeout::Handover => words!(lang, "the handover or shutdown to finish", "交接或关闭完成"),
-            Timeout::Replication => words!(lang, "its replication timeout", "复制超时"),
-            Timeout::Recording => words!(lang, "a smaller in-sync set to be recorded", "缩小后的同步集被记录"),
-            Timeout::Restore => words!(lang, "a full copy of the data", "全量数据复制完成"),
-            Timeout::Start => words!(lang, "its start-up to finish", "启动完成"),
-            Timeout::Supervisor => words!(lang, "its supervisor to restart it", "守护进程将其重启"),
-            Timeout::Reconnection => words!(lang, "the next attempt to connect", "下一次重连"),
-            Timeout::HealthCheck => words!(lang, "its health checks to notice", "健康检查发现变化"),
-            Timeout::Dns => words!(lang, "the new DNS record", "新的 DNS 记录"),
-            Timeout::Request => words!(lang, "a timeout before trying another machine", "超时后改试其他机器"),
+            _ => awaited(lang, timeout),
         }
         .into()
     }

@@ -3,7 +3,7 @@
 use std::mem::discriminant;
 
 use ha_lab_engine::causes::Harm;
-use ha_lab_engine::explain::chain::{Chain, End};
+use ha_lab_engine::explain::chain::End;
 use ha_lab_engine::explain::{
     Assessment, Belief, FailurePoint, Intervention, Obstacle, Outage, Reason, Situation, Wait, beliefs,
     is_outside_group, key_events, why_not_master,
@@ -15,6 +15,7 @@ use ha_lab_systems::ha::inspect::best_standby;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::product::Hold;
+use ha_lab_systems::ha::service::Hop;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::measure::{DataLoss, Operation, OperationState};
 use ha_lab_text::analysis::why;
@@ -105,7 +106,7 @@ fn lost_by(player: &Player, loss: &DataLoss) -> LostBy {
 #[derive(Default)]
 pub(super) struct Waiting {
     pub(super) ends: Vec<End>,
-    /// The lines of the chain, if they wait for the data system.
+    /// The lines of the chain.
     pub(super) lines: Vec<String>,
     /// What follows the lines, or takes their place.
     pub(super) rest: String,
@@ -114,37 +115,52 @@ pub(super) struct Waiting {
 impl Waiting {
     /// Describes an open outage.
     pub(super) fn now(player: &Player, outage: &Outage, lang: Lang) -> Self {
-        let names = &Names::in_scenario(player.scenario(), player.world().config());
-        let Some(chain) = outage.chain(player) else {
-            return Self { rest: of_outage(player, outage, lang), ..Self::without_lines(player) };
+        let (names, assessment) = (&Names::in_scenario(player.scenario(), player.world().config()), Assessment::of(player));
+        let Some(waiting) = Self::of_chain(player, &assessment, false, lang) else {
+            return Self::without_lines(assessment, of_outage(player, outage, lang));
         };
-        let rest = match Assessment::of(player).situation {
+        let name = match assessment.situation {
             // The chain has no words for a product's rule, or for what the wait does to the tiers in front.
-            situation @ (Situation::Held(..) | Situation::Tiers(_) | Situation::Failing(Reason::NoBackend(..))) => {
+            situation @ (Situation::Held(..)
+            | Situation::Tiers(_)
+            | Situation::Failing(Reason::NoBackend(..) | Reason::Pending { .. })) => {
                 Caption::new(situation, Impact::Unknown, 0).text(lang, names)
             }
             _ => String::new(),
         };
         let command = Intervention::needed(player.world()).map(|it| say::command(lang, it, names));
-        let lines = why::lines::of_chain(lang, &chain, player.world(), false, names);
-        Self { ends: chain.ends, lines, rest: join(lang, [rest, command.unwrap_or_default()]) }
+        Self { rest: join(lang, [waiting.rest, name, command.unwrap_or_default()]), ..waiting }
     }
 
     /// Describes the longest phase of an outage that has ended. The playhead is in that phase.
     pub(super) fn then(player: &Player, outage: &Outage, longest: (Wait, Micros), lang: Lang) -> Self {
         let names = &Names::in_scenario(player.scenario(), player.world().config());
-        let Some(chain) = outage.chain(player) else {
-            let fate = Assessment::during(player, outage).point.map(|point| say::fate(lang, point, names));
+        let assessment = Assessment::during(player, outage);
+        let Some(waiting) = Self::of_chain(player, &assessment, true, lang) else {
+            let fate = assessment.point.map(|point| say::fate(lang, point, names));
             let rest = join(lang, [fate.unwrap_or_default(), say::longest_phase(lang, longest, names)]);
-            return Self { rest, ..Self::without_lines(player) };
+            return Self::without_lines(assessment, rest);
         };
-        let lines = why::lines::of_chain(lang, &chain, player.world(), true, names);
-        Self { ends: chain.ends, lines, rest: say::was_longest_phase(lang, longest, names) }
+        // The lines of the data system are long enough without the reason for their phase.
+        let is_database = assessment.chain.is_some_and(|chain| chain.hop == Hop::Database);
+        let phase = if is_database { say::was_longest_phase } else { say::longest_phase }(lang, longest, names);
+        Self { rest: join(lang, [waiting.rest, phase]), ..waiting }
     }
 
-    /// Writes that are served can still be delayed by a fault or a load.
-    fn without_lines(player: &Player) -> Self {
-        Self { ends: Chain::longest(player.run()).map(|chain| chain.ends).unwrap_or_default(), ..Self::default() }
+    fn of_chain(player: &Player, assessment: &Assessment, is_over: bool, lang: Lang) -> Option<Self> {
+        let (world, chain) = (player.world(), assessment.chain.as_ref().filter(|chain| chain.waits())?);
+        let names = &Names::in_scenario(player.scenario(), world.config());
+        let other = assessment.other_shards.iter().find(|other| other.needs != chain.needs && other.timer() != chain.timer());
+        Some(Self {
+            ends: chain.ends.clone(),
+            lines: why::lines::of_chain(lang, chain, world, is_over, names),
+            rest: other.map(|other| why::lines::of_other_shard(lang, other, world, is_over, names)).unwrap_or_default(),
+        })
+    }
+
+    /// Requests that could be served can still be delayed by a fault or a load.
+    fn without_lines(assessment: Assessment, rest: String) -> Self {
+        Self { ends: assessment.chain.map(|chain| chain.ends).unwrap_or_default(), lines: Vec::new(), rest }
     }
 }
 

@@ -39,7 +39,7 @@ pub struct Answer {
     /// The account's lines of a chain of waits, and the text after them.
     #[doc(hidden)]
     pub parts: (Vec<String>, String),
-    /// The ends of the chain that an outage's writes waited for, if they waited for the data system.
+    /// The ends of the chain that an outage's requests waited for.
     #[doc(hidden)]
     pub waits: Vec<End>,
     /// The causes, if replays have established them.

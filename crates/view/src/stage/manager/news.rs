@@ -1,6 +1,6 @@
 //! Which shards a stage of a failover is about.
 
-use ha_lab_engine::explain::{Belief, Committed, Situation, session_time_left};
+use ha_lab_engine::explain::{Belief, Committed, Reason, Situation, session_time_left};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::inspect::Role;
@@ -53,7 +53,11 @@ pub(crate) fn of_shards(player: &Player, situation: &Situation) -> Option<ShardN
         Situation::Promoting(worker) => {
             Some(ShardNews::Opening(worker, owned_by(worker, &|shard| role(worker, shard) == Some(Role::Promoting))?))
         }
-        Situation::Resuming(worker) => {
+        Situation::Failing(Reason::HandingOver(worker)) => {
+            let is_moving = |shard: u8| state.registry.shard(shard).is_some_and(|shard| shard.successor.is_some());
+            Some(ShardNews::HandingOver(worker, owned_by(worker, &is_moving)?))
+        }
+        Situation::Redirecting(worker) | Situation::Resuming(worker) => {
             let newest = state
                 .registry
                 .shards()

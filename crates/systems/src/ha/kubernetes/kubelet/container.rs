@@ -5,6 +5,7 @@ use ha_lab_sim::{GuestOrder, Input, LocalTime, MachineId, Micros, Outbox};
 use crate::ha::kubernetes::message::{Assigned, PodStatus};
 use crate::ha::kubernetes::probe::Prober;
 use crate::ha::kubernetes::{Deployment, Message, Note, PodSpec, ProbeKind, Timer, restart, set_timer};
+use crate::ha::wait::{Goal, Query, Timeout, Wait};
 use crate::ha::{Ha, Write, message};
 
 /// The least time between SIGTERM and SIGKILL (`minimumGracePeriodInSeconds`).
@@ -123,6 +124,32 @@ impl Container {
 
     fn passes(&self, kind: ProbeKind) -> bool {
         self.probers[kind as usize].passes
+    }
+
+    /// Returns what has to happen before it is ready, not ready, or restarted.
+    pub(super) fn wait(&self, query: Query<'_>) -> Wait {
+        let pod = self.spec.machine;
+        let probes = |kind: ProbeKind, passes: bool| {
+            let probe = kind.of(&self.options)?;
+            let count = if passes { probe.success_threshold } else { probe.failure_threshold };
+            let delay_us = self.started.map_or(0, |started| started.after(probe.initial_delay_us).since(query.now));
+            let counted = Wait::Timer(Timeout::Probe, delay_us + u64::from(count) * (probe.period_us + probe.timeout_us));
+            let answer = Wait::Answer(pod, Goal::Probe(probe.depends_on));
+            Some(Wait::each([if passes { answer } else { answer.fails() }, counted]))
+        };
+        let fail = |kind| probes(kind, false).unwrap_or(Wait::NEVER);
+        let pass = |kind| probes(kind, true).filter(|_| !self.passes(kind)).unwrap_or(Wait::NOTHING);
+        let killed = fail(if self.passes(ProbeKind::Startup) { ProbeKind::Liveness } else { ProbeKind::Startup });
+        match (query.goal, self.state) {
+            (Goal::Delist(_), _) if !self.is_ready() => Wait::NOTHING,
+            (_, ContainerState::Terminated) => Wait::NOTHING,
+            (_, ContainerState::Stopping) => query.timer(Timeout::Handover, Timer::Kill(pod).into()),
+            (_, ContainerState::BackOff) => query.timer(Timeout::BackOff, Timer::Restart(pod).into()),
+            (Goal::Delist(_), _) => Wait::any([fail(ProbeKind::Readiness), killed]),
+            // A restart doesn't help against what the probe depends on.
+            (Goal::Ready(_), _) => Wait::each([pass(ProbeKind::Startup), pass(ProbeKind::Readiness)]),
+            _ => killed,
+        }
     }
 
     pub(super) fn status(&self) -> PodStatus {

@@ -5,20 +5,22 @@ use ha_lab_sim::{MachineId, Micros};
 use super::{DNS_UPDATE_US, Member};
 use crate::ha::GrayFailure;
 use crate::ha::inspect::Role;
-use crate::ha::manager::Protocol;
+use crate::ha::manager::{Protocol, Reads};
 use crate::ha::wait::{Goal, Query, Rule, Task, Timeout, Wait};
 
 impl Member {
     pub(in crate::ha) fn wait(&self, query: Query<'_>) -> Wait {
+        let task = if query.is_read { Task::Renew } else { Task::Commit };
         match query.goal {
             Goal::StepDown => self.wait_for_step_down(),
             Goal::Respond => Wait::NOTHING,
             Goal::Reject => Wait::NOTHING.only_if(self.gray.trouble == GrayFailure::Fails),
             _ if self.outside => Wait::Rule(Rule::NoData),
             _ if self.role() == Role::Halted => Wait::each([Wait::Disk, query.timer(Timeout::Start, self.countdown())]),
-            Goal::Write if self.state.poisoned => Wait::Rule(Rule::BadData),
-            Goal::Write if self.forwards_writes() => self.wait_for_leader(Task::Commit),
-            Goal::Write => Wait::Progress(self.me, Goal::Lead(Task::Commit)),
+            Goal::Serve if self.state.poisoned => Wait::Rule(Rule::BadData),
+            Goal::Serve if query.is_read && self.reads_locally() => Wait::NOTHING,
+            Goal::Serve if self.forwards_writes() => self.wait_for_leader(task),
+            Goal::Serve => Wait::Progress(self.me, Goal::Lead(task)),
             Goal::Forward(task) => self.wait_for_leader(task),
             Goal::Lead(task) if self.leadership.is_some() || self.role() == Role::Elected => {
                 self.wait_as_leader(task, query)
@@ -32,6 +34,12 @@ impl Member {
             Goal::Announce(_) => Wait::Timer(Timeout::Dns, DNS_UPDATE_US),
             _ => Wait::NOTHING,
         }
+    }
+
+    /// Whether it answers reads from its own state. A ZooKeeper server does that only while it has a leader.
+    fn reads_locally(&self) -> bool {
+        self.options().reads == Reads::Local
+            && (self.leader().is_some() || matches!(self.options().protocol, Protocol::Raft(_)))
     }
 
     fn forwards_writes(&self) -> bool {

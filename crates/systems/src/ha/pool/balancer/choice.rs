@@ -69,7 +69,7 @@ impl Balancer {
         (self.is_backup(index), preference)
     }
 
-    fn is_backup(&self, index: usize) -> bool {
+    pub(super) fn is_backup(&self, index: usize) -> bool {
         index + usize::from(self.options.backups) >= self.nodes.len()
     }
 

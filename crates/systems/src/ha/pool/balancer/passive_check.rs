@@ -24,7 +24,7 @@ pub(super) struct Fails {
 }
 
 impl Balancer {
-    fn passive_check(&self) -> Option<PassiveCheck> {
+    pub(super) fn passive_check(&self) -> Option<PassiveCheck> {
         self.options.passive_check.filter(|_| self.backends.len() > 1)
     }
 

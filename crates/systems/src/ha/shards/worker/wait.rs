@@ -17,9 +17,11 @@ impl Worker {
         let Some(node) = self.node(query.shard) else { return Wait::NOTHING.only_if(query.goal == Goal::Reply) };
         let database = self.agent.as_ref().map_or(Wait::NOTHING, |agent| agent.wait_for_database(&self.config, query));
         match query.goal {
-            Goal::Write if self.has_left() => Wait::NEVER,
-            Goal::Write if node.epoch_as_master().is_some() => Wait::each([database, node.wait(query)]),
-            Goal::Write => Wait::each([database, self.registrar.wait_for_lease(), self.wait_for_shard(node, query)]),
+            Goal::Serve if self.has_left() => Wait::NEVER,
+            Goal::Serve if node.epoch_as_master().is_some() || query.is_read && node.serves_spread_reads() => {
+                Wait::each([database, node.wait(query)])
+            }
+            Goal::Serve => Wait::each([database, self.registrar.wait_for_lease(), self.wait_for_shard(node, query)]),
             Goal::Copy | Goal::Outrank(_) => Wait::each([database, node.wait(query)]),
             _ => node.wait(query),
         }

@@ -1,0 +1,65 @@
+//! The second sentence of a caption: the failed zone behind a situation, or what the situation does to the tiers.
+
+use ha_lab_systems::ha::service::Hop;
+
+use super::{Facts, Situation};
+use crate::explain::chain::Chain;
+use crate::explain::incident::part_of;
+use crate::explain::{Belief, Condition, ConditionKind, Place, Trouble};
+
+impl Facts<'_> {
+    /// Returns the condition that goes with a situation. If the situation says little, a condition replaces it.
+    pub(super) fn with_context(&self, situation: Situation, chain: Option<&Chain>) -> (Situation, Option<Condition>) {
+        let first = |kind| self.condition(&|condition| condition.kind() == kind);
+        let (zone, change) = (first(ConditionKind::Zones), first(ConditionKind::Changed));
+        let fallback = self.condition(&|it| matches!(it, Condition::Fallback(_) | Condition::ReadOnly));
+        // What the wait or the lost machine does to the tier in which the requests fail.
+        let is_in_front = |place| chain.is_none_or(|chain| chain.place > place);
+        let point = self.point.filter(|point| point.place < Place::Router && is_in_front(point.place));
+        let effect = point.and_then(|point| self.load_at(point));
+        match situation {
+            Situation::Recovered(..) if let Some(cluster) = self.condition(&|it| matches!(it, Condition::Kubernetes(..))) => {
+                (situation, Some(cluster))
+            }
+            // The condition is read as the cause of the duration that follows it.
+            Situation::Recovered(..) => {
+                let mut lasting =
+                    self.conditions.iter().filter(|it| matches!(it.kind(), ConditionKind::Zones | ConditionKind::Changed));
+                (situation, lasting.find_map(|condition| part_of(self.player, &self.incident?, condition)))
+            }
+            Situation::Tiers(ref condition) if condition.kind() > ConditionKind::Blocked => {
+                let missing_pods = self.condition(&|it| matches!(it, Condition::Kubernetes(state, _) if !state.is_settled()));
+                let also = (zone.or(effect.filter(|_| chain.is_some())).or(fallback))
+                    .or(missing_pods.filter(|_| *condition == Condition::Overloaded))
+                    .filter(|also| also != condition);
+                (situation, also)
+            }
+            Situation::SplitBrain(_) | Situation::RetryStormAfterFailover => (situation, zone),
+            Situation::Tiers(_) | Situation::Failing(_) => (situation, zone.or(effect)),
+            // The zone's name says more than a list of its machines, or of their wrong views.
+            Situation::Trouble(Trouble::Down(_) | Trouble::Apart(_) | Trouble::CutOff(_))
+            | Situation::Healthy(..)
+            | Situation::Running
+                if let Some(zone) = zone.clone() =>
+            {
+                (Situation::Tiers(zone), self.condition(&|it| matches!(it, Condition::TrafficMoved(_))))
+            }
+            Situation::Mistaken(Belief::Rule { .. }) if let Some(zone) = zone.clone() => (Situation::Tiers(zone), None),
+            Situation::Trouble(Trouble::Load(_)) => (situation, None),
+            Situation::Trouble(_) => {
+                let starting = chain.and_then(Chain::timer).and_then(|(machine, ..)| self.starting(machine));
+                (situation, zone.or(effect).or(starting).or(change))
+            }
+            Situation::Healthy(..) | Situation::Running if let Some(change) = change => (Situation::Tiers(change), None),
+            Situation::Healthy(..) if self.player.scenario().service.is_some() => (Situation::Running, None),
+            _ => {
+                let held_twice = self.condition(&|it| matches!(it, Condition::VipHeldTwice(_)));
+                let of_database = || {
+                    (self.condition(&|it| *it == Condition::BreakerOpen(Hop::Database)))
+                        .or_else(|| self.condition(&|it| *it == Condition::WaitingForDatabase))
+                };
+                (situation, held_twice.or(zone).or(effect).or(fallback).or_else(of_database))
+            }
+        }
+    }
+}

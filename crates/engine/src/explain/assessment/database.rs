@@ -1,0 +1,174 @@
+//! The sentences for a wait in the data system: one for each phase.
+
+use ha_lab_sim::{MachineId, Micros, SimTime, Status};
+use ha_lab_systems::ha::master_standby::DataNode;
+use ha_lab_systems::ha::service::Hop;
+use ha_lab_systems::ha::shape::Decider;
+use ha_lab_systems::ha::wait::{Goal, Rule, Timeout};
+
+use super::failover::failsafe;
+use super::{Facts, Reason, Situation, common_trouble, faults_and_rules};
+use crate::explain::chain::{Chain, Defect, End};
+use crate::explain::quorum::running;
+use crate::explain::roles::lacks_master;
+use crate::explain::{Belief, Condition, Quorum, Trouble, Wait, can_communicate, troubles};
+
+impl Facts<'_> {
+    pub(super) fn of_database(&self, chain: &Chain) -> Option<Situation> {
+        let (master, timer) = (chain.master(self.world), chain.timer());
+        let owner = timer.map(|(machine, ..)| machine);
+        let undecided = || self.about_master(chain).or_else(|| master.is_none().then(|| self.vacancy()));
+        match chain.phase(self.world) {
+            _ if let Some(failsafe) = failsafe(self.player) => Some(failsafe),
+            Wait::Detection | Wait::ElectionTimeout | Wait::LeaseExpiry | Wait::Operator => undecided(),
+            Wait::Election => self.campaign().or_else(undecided),
+            Wait::Monitor => self.next_attempt(timer?),
+            Wait::Handover => self.handover(owner?),
+            Wait::Fencing => owner.map(Situation::Fencing),
+            Wait::Promotion => self.promoted(chain, owner?).map(|node| self.promoting(node)),
+            Wait::Redirection => self.new_master(chain).map(Situation::Redirecting).or_else(|| self.about_route(chain)),
+            Wait::ClientTimeout | Wait::NoRouter => self.about_route(chain).or_else(|| common_trouble(chain)),
+            Wait::Restart => (self.only_node(chain).or_else(|| no_replica(chain)))
+                .or_else(|| self.about_master(chain))
+                .or_else(|| self.stopped_on_route(chain))
+                .or_else(|| self.starting(owner?).map(Situation::Tiers)),
+            Wait::NoNode | Wait::NoStorage => self.only_node(chain).or_else(|| common_trouble(chain)),
+            Wait::NoMajority => held(chain).or_else(|| self.no_majority(chain)),
+            Wait::NoSuccessor => held(chain),
+            Wait::Replica => no_replica(chain).or_else(|| self.resuming().filter(|_| timer.is_some())),
+            Wait::Network => self.cut_off(chain, master?).or_else(|| self.about_route(chain)),
+            Wait::Undetected => self.fault_of_master(chain, master?),
+            Wait::Restore => {
+                let is_poison = |trouble: &Trouble| matches!(trouble, Trouble::Poisoned(_)) && timer.is_none();
+                troubles(self.world).into_iter().find(is_poison).map(Situation::Trouble)
+            }
+            Wait::Breaker => Some(Situation::Tiers(Condition::BreakerOpen(self.hop_of_breaker(chain.caller)))),
+            Wait::ReadOnly => Some(Situation::Tiers(Condition::ReadOnly)),
+            _ => None,
+        }
+    }
+
+    /// Returns the node whose promotion a machine's timer is for. That machine can be a Sentinel.
+    fn promoted(&self, chain: &Chain, owner: MachineId) -> Option<MachineId> {
+        let asking = chain.needs.iter().find(|need| matches!(need.goal, Goal::Promote(_))).map(|need| need.by);
+        self.world.config().layout.data_index(owner).map(|_| owner).or(asking).or_else(|| self.new_master(chain))
+    }
+
+    fn hop_of_breaker(&self, caller: MachineId) -> Hop {
+        if self.world.config().layout.clients.contains(&caller) { Hop::Service } else { Hop::Database }
+    }
+
+    /// Returns a false belief about the master that the requests wait for.
+    fn about_master(&self, chain: &Chain) -> Option<Situation> {
+        let (layout, route, master) = (&self.world.config().layout, chain.route(self.world), chain.master(self.world));
+        self.belief(&|belief| {
+            let node = belief.about();
+            let is_on_chain = chain.names(node) || route.contains(&node) || master == Some(node);
+            // Of several shards' owners, only the chain's matters.
+            layout.data.contains(&node)
+                && (is_on_chain || self.world.config().shards() == 1 && !matches!(belief, Belief::Healthy { .. }))
+                && !matches!(belief, Belief::Ask { .. } | Belief::Rule { over: Some(_), .. })
+        })
+    }
+
+    /// Returns the false belief of a machine that sends the requests to one that can't answer them.
+    fn about_route(&self, chain: &Chain) -> Option<Situation> {
+        let route = chain.route(self.world);
+        self.belief(&|belief| {
+            matches!(belief, Belief::Ask { who, whom, .. } if route.windows(2).any(|hop| who.contains(&hop[0]) && *whom == hop[1]))
+        })
+    }
+
+    pub(super) fn vacancy(&self) -> Situation {
+        let config = self.world.config();
+        if config.agent().is_some() { Situation::LeaderRace } else { Situation::Vacant(config.shape().decider) }
+    }
+
+    fn only_node(&self, chain: &Chain) -> Option<Situation> {
+        let (shape, node) = (self.world.config().shape(), self.world.config().layout.data[0]);
+        (shape.has_roles() && shape.decider == Decider::Nobody && chain.names(node)).then_some(Situation::NoStandby(node))
+    }
+
+    fn stopped_on_route(&self, chain: &Chain) -> Option<Situation> {
+        let last = chain.route(self.world).pop()?;
+        let is_down = matches!(self.world.machine(last).status(), Status::Down | Status::Crashed);
+        is_down.then(|| Situation::Trouble(Trouble::Down(vec![last])))
+    }
+
+    /// Returns the machines of a machine's tier that are starting, if it is one of them.
+    pub(super) fn starting(&self, machine: MachineId) -> Option<Condition> {
+        let mut tier = self.world.config().layout.machines_of(self.tier_of(machine));
+        tier.retain(|id| matches!(self.world.machine(*id).status(), Status::Booting | Status::Starting));
+        tier.contains(&machine).then_some(Condition::Starting(tier))
+    }
+
+    fn next_attempt(&self, (machine, _, left_us): (MachineId, Timeout, Micros)) -> Option<Situation> {
+        let is_sentinel = self.world.config().layout.sentinels.contains(&machine);
+        is_sentinel.then(|| Situation::Failing(Reason::NextAttempt(machine, self.second_after(left_us))))
+    }
+
+    /// Returns the end of a timer, rounded up to a second. Unlike a countdown, it keeps the caption steady.
+    pub(super) fn second_after(&self, left_us: Micros) -> SimTime {
+        SimTime::from_us(self.player.now().after(left_us).us().next_multiple_of(1_000_000))
+    }
+
+    fn handover(&self, node: MachineId) -> Option<Situation> {
+        self.world.config().layout.data_index(node)?;
+        let is_refusing = running(self.world, node)?.data_nodes().any(DataNode::refuses_clients);
+        Some(Situation::Failing(if is_refusing { Reason::ShuttingDown(node) } else { Reason::HandingOver(node) }))
+    }
+
+    /// Describes a lost majority. While a master is running, its own wrong view says more.
+    fn no_majority(&self, chain: &Chain) -> Option<Situation> {
+        let quorum = Quorum::of(self.world)?;
+        match chain.master(self.world) {
+            _ if quorum.is_lost() && lacks_master(self.world) => Some(Situation::NoMajority { up: quorum.up, voters: quorum.voters }),
+            // That sentence doesn't say that the voters are the manager's.
+            _ if !quorum.is_lost() => (!self.world.config().shape().is_managed()).then_some(Situation::NoSideHasMajority),
+            master => self.belief(&|belief| matches!(belief, Belief::Rule { who, .. } if Some(*who) == master)),
+        }
+    }
+
+    fn cut_off(&self, chain: &Chain, master: MachineId) -> Option<Situation> {
+        let (layout, route) = (&self.world.config().layout, chain.route(self.world));
+        // Only the machine that chooses a node has to reach the master, or a member that forwards requests.
+        let sender = route.iter().rposition(|id| !layout.data.contains(id))?;
+        let is_cut = |id: &MachineId| running(self.world, *id).is_some() && !can_communicate(self.world, *id, master);
+        let machine = route[sender..].iter().copied().find(is_cut)?;
+        // A redirection has a sentence of its own for clients that are cut off from a new master.
+        Some(if layout.clients.contains(&machine) && self.new_master(chain) == Some(master) {
+            Situation::Redirecting(master)
+        } else {
+            Situation::Failing(Reason::CutOff(machine, master))
+        })
+    }
+
+    fn fault_of_master(&self, chain: &Chain, master: MachineId) -> Option<Situation> {
+        let has = |defect| chain.ends.contains(&End::Fault(master, defect));
+        let has_standbys = self.world.config().layout.data.len() > 1;
+        match () {
+            () if has(Defect::Gray) => self.belief(&|it| matches!(it, Belief::Healthy { who, .. } if *who == master)),
+            () if has(Defect::DiskFull) => Some(Situation::Failing(Reason::DiskFull(master, has_standbys))),
+            () => common_trouble(chain),
+        }
+    }
+}
+
+/// Returns the real program's rule that excludes a node, if the other ends are such rules or stopped machines.
+fn held(chain: &Chain) -> Option<Situation> {
+    let hold = |end: &End| if let End::Rule(node, Rule::Product(hold)) = *end { Some((node, hold)) } else { None };
+    let says_all = chain.ends.iter().all(|end| hold(end).is_some() || is_unreachable(end));
+    chain.ends.iter().find_map(hold).filter(|_| says_all).map(|(node, hold)| Situation::Held(node, hold))
+}
+
+fn is_unreachable(end: &End) -> bool {
+    matches!(end, End::Fault(_, Defect::Down | Defect::Frozen | Defect::Cut(_)))
+}
+
+/// Returns the master and the standbys that it can't reach, if nothing else is wrong.
+fn no_replica(chain: &Chain) -> Option<Situation> {
+    let need = chain.needs.iter().find(|need| need.goal == Goal::Copy)?;
+    let missing: Vec<_> = need.from.iter().copied().filter(|id| chain.names(*id)).collect();
+    (!missing.is_empty() && faults_and_rules([chain]).iter().all(is_unreachable))
+        .then_some(Situation::Failing(Reason::NoReplica(need.by, missing)))
+}

@@ -1,0 +1,72 @@
+//! The reasons for failures that have a sentence of their own.
+
+use ha_lab_sim::{MachineId, Micros, SimTime};
+use ha_lab_systems::ha::kubernetes::Unschedulable;
+use ha_lab_systems::ha::wait::Timeout;
+
+use crate::explain::FailurePoint;
+use crate::explain::chain::End;
+
+/// Why requests fail, where no belief or condition says it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Reason {
+    /// This load balancer has no server to send requests to.
+    NoBackend(MachineId, Removal),
+    /// No pod is ready, and some have no node.
+    Pending {
+        /// The number of pods without a node.
+        pods: usize,
+        /// Why they have none. `None`: every node is cordoned.
+        why: Option<Unschedulable>,
+    },
+    /// This node rejects writes. `true`: it is a master with standbys.
+    DiskFull(MachineId, bool),
+    /// This master can't acknowledge writes without those machines, which it can't reach.
+    NoReplica(MachineId, Vec<MachineId>),
+    /// The first machine can't reach the second, which is the master.
+    CutOff(MachineId, MachineId),
+    /// Requests time out, and every link drops this many packets in a million.
+    PacketLoss(u32),
+    /// This master's program doesn't serve, or doesn't acknowledge writes with the number of copies that they can get.
+    ScriptRefuses(MachineId, Option<u8>),
+    /// This node's program has stopped with an error.
+    ScriptFailed(MachineId),
+    /// This master is shutting down. It refuses clients, but still sends its log.
+    ShuttingDown(MachineId),
+    /// This master has stopped taking writes for a switchover.
+    HandingOver(MachineId),
+    /// The requests wait for this machine's timer, which those faults have started.
+    Timer(MachineId, Timeout, Vec<End>),
+    /// No timer ends the wait of requests in front of the data system, or of reads.
+    Stuck(Vec<End>),
+    /// No timer ends the wait of writes.
+    Blocked {
+        /// The faults and rules that they wait for.
+        ends: Vec<End>,
+        /// Whether there is no master.
+        is_vacant: bool,
+        /// The node that was chosen, and can't take over.
+        chosen: Option<MachineId>,
+    },
+    /// This Sentinel makes no attempt at a failover before this time.
+    NextAttempt(MachineId, SimTime),
+    /// These workers can't renew their leases because of those ends, and will have stopped by this time.
+    CannotRenew(Vec<MachineId>, Vec<End>, SimTime),
+    /// Only the fate of the requests is known.
+    Unknown(FailurePoint),
+}
+
+/// Why a load balancer has taken all of its servers out.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Removal {
+    /// Their requests failed. A passive check ejects them for this long.
+    Ejected(Option<Micros>),
+    /// Their health checks failed.
+    FailedChecks,
+    /// They are drained.
+    Drained,
+    /// No pod is an endpoint.
+    NoEndpoints,
+    /// They are out for different reasons.
+    Mixed,
+}
