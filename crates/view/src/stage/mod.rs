@@ -21,6 +21,7 @@ pub mod reduced;
 pub mod service;
 pub mod spotlight;
 mod traffic;
+mod waiting;
 mod wire;
 
 pub use self::card::{Card, Control, Form, Gauge, Meter, Parts, Tag, TextBox};

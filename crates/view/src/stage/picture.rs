@@ -55,11 +55,13 @@ impl<'a> View<'a> {
 
     /// Returns the picture at the playhead.
     pub fn picture(self) -> Picture {
-        match &self.stage.service {
+        let mut picture = match &self.stage.service {
             Some(tiers) => service::picture(self, tiers),
             None if let Some(own) = &self.stage.reduced => super::reduced::picture(self, own),
             None => database::picture(self),
-        }
+        };
+        super::waiting::add_timer(self.player, &mut picture.cards);
+        picture
     }
 
     pub(super) fn formatter(self) -> CardFormatter<'a> {

@@ -1,14 +1,11 @@
 //! A link between machines, as it is drawn.
 
-use ha_lab_engine::explain::Outage;
-use ha_lab_engine::player::Player;
 use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::config::ReplicationMode;
 
 use crate::data::replicas::replication;
 use crate::drawing::geometry::Point;
-use crate::stage::layout::Link;
 
 /// What a link shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,25 +65,6 @@ pub(super) fn replication_state(world: &World<Ha>, (a, b): (MachineId, MachineId
     let mode =
         replication(world, a, b).or_else(|| replication(world, b, a)).filter(|_| world.config().shards() == 1)?;
     Some(if mode == ReplicationMode::Async { WireState::Asynchronous } else { WireState::Synchronous })
-}
-
-/// The pairs of machines on the chain of waits of an open incident.
-pub(super) struct WaitingLinks(Vec<(MachineId, MachineId)>);
-
-impl WaitingLinks {
-    /// The least stroke width of such a link, so that colour isn't its only sign.
-    pub(super) const WIDTH: f64 = 3.5;
-
-    pub(super) fn of(player: &Player) -> Self {
-        let (recorder, now) = (player.metrics_recorder(), player.now());
-        let open = recorder.latest_incident(now).filter(|incident| incident.ended.is_none());
-        let chain = open.and_then(|incident| Outage::of(recorder, incident, now).chain(player));
-        Self(chain.map(|chain| chain.links(player.run())).unwrap_or_default())
-    }
-
-    pub(super) fn has(&self, link: &Link) -> bool {
-        link.pairs.iter().any(|&(a, b)| self.0.contains(&(a, b)) || self.0.contains(&(b, a)))
-    }
 }
 
 /// A link as it is drawn.

@@ -2,6 +2,7 @@
 
 use ha_lab_sim::MachineId;
 use ha_lab_text::stage::cluster as i18n;
+use ha_lab_view::drawing::fixed::whole;
 use ha_lab_view::drawing::geometry::Rect;
 use ha_lab_view::stage::Gauge;
 use ha_lab_view::stage::card::cluster::{ShardView, shard_labels};
@@ -20,6 +21,11 @@ pub fn view(lab: &Lab, machine: MachineId, gauge: &Gauge, room: Rect) -> Html {
         Gauge::None => html! { <div class="bar"></div> },
         Gauge::Variables(rows) => html! { <samp class="variables" data-verbatim="">{ rows.join("\n") }</samp> },
         Gauge::Timer(_) => timer_bar(lab, machine),
+        Gauge::Waiting(share) => html! {
+            <svg class="timer waiting" viewBox="0 0 100 1" preserveAspectRatio="none" aria-hidden="true">
+                <path d={format!("M0 .5H{}", whole(100.0 * share))} />
+            </svg>
+        },
         Gauge::Votes(votes) => ballots(*votes),
         Gauge::Meter(meter) => marks(&meter.marks, room),
         Gauge::Shards(shards) => shard_list(lab, shards, &shard_labels(shards, room.w, lab.lang())),

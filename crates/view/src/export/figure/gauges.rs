@@ -36,6 +36,11 @@ pub(super) fn draw(card: &Card, at: Rect, svg: &mut Svg) {
             }
         }
         Gauge::Timer(share) => timer(*share, timer_track(at), svg),
+        Gauge::Waiting(share) => {
+            let track = timer_track(at);
+            svg.rect(track, 2.5, Paint::fill("--line"));
+            svg.rect(Rect { w: track.w * share, ..track }, 2.5, Paint::fill("--warn-line"));
+        }
         Gauge::Votes(votes) => ballots(*votes, at, svg),
         Gauge::Meter(meter) => meter.marks.draw(at).iter().for_each(|area| svg.path(&area.d, Paint::fill(area.colour))),
         Gauge::Shards(list) => shards(list, &shard_labels(list, card.rect.w, svg.options.lang), at, svg),

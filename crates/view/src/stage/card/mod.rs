@@ -138,6 +138,9 @@ pub enum Gauge {
     /// The variables of the user's program, as lines.
     #[doc(hidden)]
     Variables(Vec<String>),
+    /// What is left of the timer that the requests wait for.
+    #[doc(hidden)]
+    Waiting(f64),
 }
 
 /// What a card offers besides killing and restarting its machine.

@@ -187,7 +187,7 @@ impl Card {
     fn place_gauge(&self, parts: &mut Parts, top: f64) {
         let Rect { w, h, .. } = self.rect;
         let right = parts.button.filter(|button| button.y >= BUTTON).map_or(w - PADDING, |button| button.x - 4.0);
-        let most: f64 = if matches!(self.gauge, Gauge::Timer(_)) { 6.0 } else { 13.0 };
+        let most: f64 = if matches!(self.gauge, Gauge::Timer(_) | Gauge::Waiting(_)) { 6.0 } else { 13.0 };
         let (middle, height) =
             if self.is_tall() { (h - 15.0, most) } else { (f64::midpoint(top, h - 2.0), most.min(h - top - 3.0)) };
         let rect = Rect { x: PADDING, y: middle - height / 2.0, w: right - PADDING, h: height };

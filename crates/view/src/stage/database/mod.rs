@@ -17,7 +17,7 @@ pub use self::wires::{LinkState, is_cut_at_far_end};
 use super::{Picture, View, Wire};
 use crate::stage::card::node::current_routes;
 use crate::stage::layout::StageLayout;
-use crate::stage::wire::WaitingLinks;
+use crate::stage::waiting::WaitingLinks;
 
 /// What a picture is read from.
 struct Source<'a> {

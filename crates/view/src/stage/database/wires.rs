@@ -5,7 +5,8 @@ use ha_lab_systems::ha::{Ha, Part};
 
 use super::Source;
 use crate::stage::layout::{Link, StageLayout};
-use crate::stage::wire::{WaitingLinks, replication_state};
+use crate::stage::waiting::WaitingLinks;
+use crate::stage::wire::replication_state;
 use crate::stage::{Wire, WireState};
 
 /// Whether a link works.

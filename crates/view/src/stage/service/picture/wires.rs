@@ -13,7 +13,8 @@ use crate::drawing::geometry::{Path, Point, Rect};
 use crate::stage::card::node::current_routes;
 use crate::stage::layout::Link;
 use crate::stage::service::ServiceStage;
-use crate::stage::wire::{WaitingLinks, replication_state};
+use crate::stage::waiting::WaitingLinks;
+use crate::stage::wire::replication_state;
 use crate::stage::{Wire, WireState};
 
 /// The most idle links that are drawn. If there are more, none is. Those between zones never are.
