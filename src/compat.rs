@@ -7,8 +7,11 @@
 #[expect(deprecated, reason = "a released path")]
 #[doc(hidden)]
 pub use ha_lab_engine::moment;
+#[expect(deprecated, reason = "a released path")]
 #[doc(hidden)]
-pub use ha_lab_engine::{compare, explain, lesson, player, scenario, why};
+pub use ha_lab_engine::why;
+#[doc(hidden)]
+pub use ha_lab_engine::{compare, explain, lesson, player, scenario};
 #[doc(hidden)]
 pub use ha_lab_sim as sim;
 #[doc(hidden)]

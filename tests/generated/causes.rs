@@ -10,7 +10,7 @@ use ha_lab_engine::scenario::{Action, Scenario, Scheduled, read, read_event};
 use ha_lab_sim::{Domain, Rng, SimTime};
 use ha_lab_test_support::sampling::{on_all_cores, seeds};
 use ha_lab_text::Lang;
-use ha_lab_view::analysis::answer::Answer;
+use ha_lab_view::analysis::why::Answer;
 
 use crate::naive::{Log, SECOND};
 

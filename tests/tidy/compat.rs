@@ -118,15 +118,23 @@ fn no_method_that_only_a_compat_module_has_is_used() {
     let all: Vec<_> = rust_files().map(|file| (relative(&file), code(&file))).collect();
     let (released, ours): (Vec<_>, Vec<_>) = all.iter().partition(|(file, _)| is_compat(file));
     let ours: Vec<_> = ours.into_iter().filter(|(file, _)| !file.starts_with("tools/released-api/")).collect();
-    let current: BTreeSet<_> = ours.iter().flat_map(|(_, code)| code.split("fn ").skip(1)).filter_map(|rest| rest.split(['(', '<']).next()).collect();
+    let current: BTreeSet<_> = ours
+        .iter()
+        .flat_map(|(_, code)| code.split("fn ").skip(1))
+        .filter_map(|rest| rest.split(['(', '<']).next())
+        .collect();
     let mut violations = Vec::new();
     for (provider, source) in released.iter().filter(|(file, _)| file.starts_with(VIEW) || file.starts_with(TEXT)) {
-        for method in methods(source).filter(|method| !current.contains(method) && source.contains(&format!("pub fn {method}("))) {
+        for method in
+            methods(source).filter(|method| !current.contains(method) && source.contains(&format!("pub fn {method}(")))
+        {
             // Released code needs tests too, but only beside it: one of its other users would test what nobody reads.
             let folder = provider.rsplit_once('/').map_or("", |(folder, _)| folder);
             let is_its_test = |file: &str| file.starts_with(folder) && file.ends_with("tests.rs");
             let users = ours.iter().filter(|(file, code)| !is_its_test(file) && code.contains(&format!(".{method}(")));
-            violations.extend(users.map(|(file, _)| format!("{file}: {method} is only kept for compatibility: see {provider}")));
+            violations.extend(
+                users.map(|(file, _)| format!("{file}: {method} is only kept for compatibility: see {provider}")),
+            );
         }
     }
     assert_none(&violations);

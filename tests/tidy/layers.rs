@@ -18,7 +18,7 @@ const ENGINE: Dependencies = &[
     ("compare", &["player"]),
     ("snapshot", &["player"]),
     ("causes", &["explain"]),
-    ("why", &["player"]),
+    ("event_chain", &["player"]),
     ("explain", &["player"]),
     ("player", &["scenario", "measure"]),
     ("scenario", &["event_loop", "sort"]),

@@ -102,7 +102,7 @@ pub mod scenario {
     };
 }
 
-pub mod why {
+pub mod event_chain {
     #[doc(hidden)]
-    pub use crate::why::CauseKind as How;
+    pub use crate::event_chain::CauseKind as How;
 }

@@ -4,7 +4,7 @@
 //!
 //! ```text
 //! lesson → snapshot → player → scenario
-//!               why → player
+//!       event_chain → player
 //!           explain → player
 //!           compare → player
 //! ```
@@ -20,15 +20,21 @@ pub use {
 pub mod causes;
 pub mod compare;
 mod compat;
+pub mod event_chain;
 pub mod explain;
 pub mod lesson;
 pub mod player;
 pub mod scenario;
 pub mod snapshot;
-pub mod why;
 
 #[doc(hidden)]
 #[deprecated = "use `snapshot`"]
 pub mod moment {
     pub use crate::snapshot::*;
+}
+
+#[doc(hidden)]
+#[deprecated = "use `event_chain`"]
+pub mod why {
+    pub use crate::event_chain::*;
 }

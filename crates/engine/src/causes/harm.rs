@@ -3,7 +3,7 @@
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::{DataLoss, Operation, OperationState, SplitBrain};
 
-use crate::explain::Outage;
+use crate::explain::Incident;
 use crate::player::Player;
 
 /// A harm that ended this long before an incident began still belongs to it.
@@ -41,7 +41,7 @@ pub enum Harm {
     /// Two nodes could acknowledge conflicting writes.
     SplitBrain(SplitBrain),
     /// Requests failed.
-    Outage(Outage),
+    Outage(Incident),
     /// The user's read of `x` missed an acknowledged write.
     StaleRead(Operation),
 }
@@ -49,7 +49,7 @@ pub enum Harm {
 impl Harm {
     /// Returns the harms since the start of the current or last incident, worst first.
     pub fn recent(player: &Player) -> Vec<Self> {
-        let since = Outage::at_playhead(player, None).map_or(SimTime::ZERO, |outage| outage.started);
+        let since = Incident::at_playhead(player, None).map_or(SimTime::ZERO, |outage| outage.started);
         let kinds = [HarmKind::LostWrites, HarmKind::SplitBrain, HarmKind::Outage, HarmKind::StaleRead];
         let all = kinds.into_iter().filter_map(|kind| Self::last(player, kind));
         all.filter(|harm| harm.ended().is_none_or(|ended| ended.after(GAP_US) >= since)).collect()
@@ -70,7 +70,7 @@ impl Harm {
             HarmKind::SplitBrain => {
                 Self::SplitBrain(recorder.split_brain_now().or(recorder.split_brains().last().copied())?)
             }
-            HarmKind::Outage => Self::Outage(Outage::at_playhead(player, None)?),
+            HarmKind::Outage => Self::Outage(Incident::at_playhead(player, None)?),
             HarmKind::StaleRead => {
                 Self::StaleRead(recorder.operations().iter().rfind(|read| read.state == OperationState::Stale)?.clone())
             }
@@ -102,7 +102,7 @@ impl Harm {
         match self {
             Self::LostWrites(loss, _) => Some(loss.until),
             Self::SplitBrain(split) => split.until,
-            Self::Outage(outage) => outage.incident.ended,
+            Self::Outage(outage) => outage.record.ended,
             Self::StaleRead(read) => read.ended,
         }
     }

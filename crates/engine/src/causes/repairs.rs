@@ -52,7 +52,7 @@ pub struct Repair {
 pub async fn repairs(player: &Player, script: Option<&Script>, harm: &Harm, causes: &[CausalAction]) -> Vec<Repair> {
     let allows_split = matches!(harm, Harm::Outage(_)) && player.metrics_recorder().split_brain_now().is_some();
     let is_intermittent =
-        matches!(harm, Harm::Outage(it) if it.until.since(it.started) > it.incident.failing_us() + MIN_GAIN_US);
+        matches!(harm, Harm::Outage(it) if it.until.since(it.started) > it.record.failing_us() + MIN_GAIN_US);
 
     let mut trials =
         Trials { player, allows_split, is_intermittent, within_us: LONGEST_US, budget: Budget(MAX_EVENTS) };

@@ -9,11 +9,11 @@ use ha_lab_systems::ha::manager::registry::Shard;
 use ha_lab_systems::ha::product::{Hold, ProductKind};
 use ha_lab_systems::ha::{Ha, Layout, Node};
 
-use super::roles::{lacks_master, with_role};
 use super::kubernetes::{ClusterState, cluster_state, pod_serves};
 use super::manager::{member, registry};
 use super::obstacle::{all_held, hold};
 use super::quorum::{configuration, is_running, running, voters};
+use super::roles::{lacks_master, with_role};
 use crate::scenario::{Action, Target};
 
 /// A command without which the service stays down.

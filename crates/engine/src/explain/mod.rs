@@ -41,7 +41,6 @@ mod kubernetes;
 pub mod limits;
 mod manager;
 mod obstacle;
-mod outage;
 mod outlook;
 mod pending_write;
 mod place;
@@ -69,7 +68,7 @@ use ha_lab_systems::measure::{self, Degradation, Level, SplitBrain};
 #[doc(hidden)]
 pub use history::{faults, key_events};
 #[doc(hidden)]
-pub use incident::main_incident;
+pub use incident::{Incident, Period, Wait, WaitSamples, main_incident, totals};
 #[doc(hidden)]
 pub use intervention::Intervention;
 #[doc(hidden)]
@@ -80,8 +79,6 @@ pub use manager::{manager, member, registry, session_time_left};
 #[doc(hidden)]
 pub use obstacle::is_outside_group;
 pub use obstacle::{Obstacle, Votes, why_not_master};
-#[doc(hidden)]
-pub use outage::{Outage, Period, Wait, WaitSamples, totals};
 pub use outlook::Outlook;
 pub use pending_write::{LagReason, PendingWrite, WriteBlocker, oldest_write, oldest_write_of};
 #[doc(hidden)]

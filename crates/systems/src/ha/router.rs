@@ -103,8 +103,10 @@ impl Proxy {
                 let nodes = || self.config.layout.data.iter().copied().zip(&self.backends);
                 let read = |node| Wait::Answer(node, Goal::Serve);
                 let left = |node| Wait::each([Wait::Answer(node, Goal::Reply).fails(), checked.clone()]);
-                let used = nodes().filter(|(_, backend)| backend.up).map(|(node, _)| Wait::any([read(node), left(node)]));
-                let found = |(node, backend): (_, &Backend)| Wait::each([read(node), checked.clone().when(!backend.up)]);
+                let used =
+                    nodes().filter(|(_, backend)| backend.up).map(|(node, _)| Wait::any([read(node), left(node)]));
+                let found =
+                    |(node, backend): (_, &Backend)| Wait::each([read(node), checked.clone().when(!backend.up)]);
                 Wait::each([Wait::any(nodes().map(found)), Wait::all(used)])
             }
             (Goal::Serve | Goal::Call(_), target) => Wait::any(self.config.layout.data.iter().map(|&node| {

@@ -283,7 +283,8 @@ impl Node {
     /// Returns what this process has to wait for. A process that has no part in the goal waits for nothing.
     #[doc(hidden)]
     pub fn wait(&self, query: Query<'_>) -> Wait {
-        let takes_request = matches!(query.goal, Goal::Serve | Goal::Accept | Goal::Respond | Goal::Check { .. } | Goal::Probe(_));
+        let takes_request =
+            matches!(query.goal, Goal::Serve | Goal::Accept | Goal::Respond | Goal::Check { .. } | Goal::Probe(_));
         match (&self.kind, self.keepalived()) {
             (_, Some(keepalived)) if matches!(query.goal, Goal::Hold | Goal::StepDown) => keepalived.wait(query),
             _ if takes_request && self.shutdown.has_started() => query.timer(Timeout::Handover, Timer::Shutdown),

@@ -176,7 +176,11 @@ impl Caption {
             }
             Situation::Recovered(us, None) if let Some(node) = self.later_master => {
                 let (node, time) = (names.name(lang, node), duration(lang, *us));
-                say!(lang, "Requests failed for {time}. {node} has taken over since.", "请求失败持续了 {time}。此后 {node} 已接管。")
+                say!(
+                    lang,
+                    "Requests failed for {time}. {node} has taken over since.",
+                    "请求失败持续了 {time}。此后 {node} 已接管。"
+                )
             }
             _ if let Some(news) = self.partition => news.text(lang, names),
             _ if let Some(news) = &self.shards => news.text(lang, names) + &wait_too(lang, &self.other_shards),

@@ -1,10 +1,10 @@
 //! The highlighted event and its causes, which the log, the stage and the timeline all mark.
 
 use ha_lab_engine::causes::HarmKind;
+use ha_lab_engine::event_chain;
+use ha_lab_engine::event_chain::Cause;
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::snapshot::ViewState;
-use ha_lab_engine::why;
-use ha_lab_engine::why::Cause;
 use ha_lab_systems::ha::Part;
 use ha_lab_view::inspector::spacetime::Location;
 
@@ -51,7 +51,7 @@ pub enum Why {
 impl Lab {
     /// Highlights an event and seeks to it, or clears the highlight.
     pub fn set_highlight(&mut self, event: Option<u64>) {
-        self.highlight.chain = event.map(|event| why::chain(&self.player, event)).unwrap_or_default();
+        self.highlight.chain = event.map(|event| event_chain::chain(&self.player, event)).unwrap_or_default();
         match self.highlight.chain.first().copied() {
             Some(cause) => self.go_to_cause(&cause),
             None => self.highlight.event = None,
@@ -99,7 +99,7 @@ impl Lab {
     /// Finds the causes of a restored event. The feature that shows them calls this, so the main module doesn't need the code.
     pub fn complete_highlight(&mut self) {
         if let Some(event) = self.highlight.event.filter(|_| self.highlight.chain.is_empty()) {
-            self.highlight.chain = why::chain(&self.player, event);
+            self.highlight.chain = event_chain::chain(&self.player, event);
             self.highlight.event = self.highlight.chain.first().map(|cause| cause.order);
             self.dirty = true;
         }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ha_lab_engine::explain::Outage;
+use ha_lab_engine::explain::Incident;
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::{CarriedOver, Flight, Pace, Player, Session};
 use ha_lab_engine::scenario::Scenario;
@@ -317,8 +317,8 @@ impl Lab {
     }
 
     /// Returns the incident in the breakdown: the user's choice, or the current or last one.
-    pub fn shown_outage(&self) -> Option<Outage> {
-        Outage::at_playhead(&self.player, self.outage)
+    pub fn shown_outage(&self) -> Option<Incident> {
+        Incident::at_playhead(&self.player, self.outage)
     }
 
     /// Shows the incident with this outage of the probes in the breakdown. With `None`, the breakdown follows the run again.

@@ -1,5 +1,5 @@
 //! Explanations and advice that run simulations of their own. Nothing here is layout.
 
-pub mod answer;
 pub mod diagnosis;
 pub mod review;
+pub mod why;

@@ -1,6 +1,6 @@
 //! Choosing and breaking down the probes' outages. The lab shows the users' incidents.
 
-use ha_lab_engine::explain::{Outage, Wait, WaitSamples};
+use ha_lab_engine::explain::{Incident, Wait, WaitSamples};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::SimTime;
 use ha_lab_systems::measure::{self, Level, MetricsRecorder};
@@ -59,11 +59,11 @@ impl Breakdown {
 
     /// Returns what a service on Kubernetes waited for in the current or last incident.
     pub fn of_cluster(player: &Player, known: &mut WaitSamples, lang: Lang) -> Option<Self> {
-        Self::of_cluster_in(player, &Outage::at_playhead(player, None)?, known, lang)
+        Self::of_cluster_in(player, &Incident::at_playhead(player, None)?, known, lang)
     }
 
     /// Returns the same for any incident.
-    pub fn of_cluster_in(player: &Player, outage: &Outage, known: &mut WaitSamples, lang: Lang) -> Option<Self> {
+    pub fn of_cluster_in(player: &Player, outage: &Incident, known: &mut WaitSamples, lang: Lang) -> Option<Self> {
         player.scenario().kubernetes().map(|_| Self::of(player, outage, known, lang))
     }
 }

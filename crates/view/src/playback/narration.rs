@@ -42,8 +42,17 @@ impl Narration {
                 caption: Caption::new(Situation::Failing(Reason::ScriptFailed(node)), Impact::Unknown, 0),
             };
         }
-        let Assessment { situation, also, failover, other_shards, later_master, is_planned, has_recent_fault, has_earlier_loss, .. } =
-            Assessment::of(player);
+        let Assessment {
+            situation,
+            also,
+            failover,
+            other_shards,
+            later_master,
+            is_planned,
+            has_recent_fault,
+            has_earlier_loss,
+            ..
+        } = Assessment::of(player);
         let (recorder, shards) = (player.metrics_recorder(), of_shards(player, &situation));
         let current = failover.and_then(step_of).filter(|step| is_planned || *step != Step::Handover);
         let has_failed_over = matches!(situation, Situation::Recovered(_, Some(_)));

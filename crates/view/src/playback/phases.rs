@@ -1,6 +1,6 @@
 //! Finds the time of a failover's step, so that a click on the step can go there.
 
-use ha_lab_engine::explain::{Outage, Period, WaitSamples};
+use ha_lab_engine::explain::{Incident, Period, WaitSamples};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::Event;
 use ha_lab_sim::SimTime;
@@ -19,11 +19,12 @@ pub fn time_of(player: &Player, step: Step) -> Option<SimTime> {
     {
         return of_replacement(player, step);
     }
-    let incident = Outage::last_explored(player)?;
+    let incident = Incident::last_explored(player)?;
     let mut ahead = player.clone();
     ahead.seek(incident.until.after(player.scenario().clients.timeout_us).min(player.explored()));
     let periods = incident.periods(&ahead, &mut WaitSamples::default());
-    let index = |period: &Period| step_of(period.wait).map(|own| if own == Step::Handover { Step::Detect } else { own });
+    let index =
+        |period: &Period| step_of(period.wait).map(|own| if own == Step::Handover { Step::Detect } else { own });
     let wanted = if step == Step::Handover { Step::Detect } else { step };
     let longest = periods.iter().filter(|period| index(period) == Some(wanted)).max_by_key(|period| period.us);
     // A step that took no time is where the next one begins.

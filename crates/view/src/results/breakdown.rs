@@ -1,6 +1,6 @@
 //! The phases of an incident, as the page, the figure and the command line show them.
 
-use ha_lab_engine::explain::{Outage, Wait, WaitSamples, totals};
+use ha_lab_engine::explain::{Incident, Wait, WaitSamples, totals};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::Cause;
@@ -57,7 +57,7 @@ pub struct Breakdown {
 impl Breakdown {
     /// Returns what the service waited for in an incident, in the order in which each wait first occurred.
     #[doc(hidden)]
-    pub fn of(player: &Player, outage: &Outage, samples: &mut WaitSamples, lang: Lang) -> Self {
+    pub fn of(player: &Player, outage: &Incident, samples: &mut WaitSamples, lang: Lang) -> Self {
         let waits = totals(&outage.periods(player, samples));
         // Kubernetes has steps of its own with the same short names.
         let step_of = |wait| failover_phase(wait).filter(|_| player.scenario().kubernetes().is_none());
@@ -102,8 +102,8 @@ impl Breakdown {
         std::array::from_fn(|index| named.get(index).map_or_else(|| rest.clone(), column))
     }
 
-    fn new(outage: &Outage, phases: Vec<Phase>) -> Self {
-        let Outage { started, until, is_ongoing, .. } = *outage;
+    fn new(outage: &Incident, phases: Vec<Phase>) -> Self {
+        let Incident { started, until, is_ongoing, .. } = *outage;
         let notice_us =
             outage.probes.as_ref().and_then(|probes| Some(started.since(probes.fault_at?))).filter(|us| *us > 0);
         Self { started, until, is_ongoing, cause: outage.cause(), notice_us, phases }

@@ -1,7 +1,7 @@
 //! Shows the chain of waits of an open incident: its links, and its timer.
 
 use ha_lab_engine::explain::chain::Chain;
-use ha_lab_engine::explain::{Outage, key_events};
+use ha_lab_engine::explain::{Incident, key_events};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Event, MachineId};
 use ha_lab_systems::ha::note::Note;
@@ -10,9 +10,9 @@ use super::layout::Link;
 use super::{Card, Form, Gauge};
 
 /// Returns the incident that is open, and what its requests wait for.
-fn chain(player: &Player) -> Option<(Outage, Chain)> {
+fn chain(player: &Player) -> Option<(Incident, Chain)> {
     let (recorder, now) = (player.metrics_recorder(), player.now());
-    let incident = Outage::of(recorder, recorder.latest_incident(now).filter(|open| open.ended.is_none())?, now);
+    let incident = Incident::of(recorder, recorder.latest_incident(now).filter(|open| open.ended.is_none())?, now);
     incident.chain(player).map(|chain| (incident, chain))
 }
 
@@ -36,7 +36,9 @@ impl WaitingLinks {
 pub(super) fn add_timer(player: &Player, cards: &mut [Card]) -> Option<()> {
     let (incident, chain) = chain(player)?;
     let (owner, _, left_us) = chain.timer()?;
-    let card = cards.iter_mut().find(|card| (card.machine, card.form) == (owner, Form::Compact) && card.gauge == Gauge::None)?;
+    let card = cards
+        .iter_mut()
+        .find(|card| (card.machine, card.form) == (owner, Form::Compact) && card.gauge == Gauge::None)?;
     // A wait that takes several timers, as health checks do, began with the last fault or promotion.
     let machine = player.world().machine(owner);
     let armed = machine.timers().iter().find(|armed| armed.deadline == machine.local(player.now()).after(left_us));

@@ -1,6 +1,6 @@
 //! The caption, "What is going on?" and "Why?" name the same blocker.
 
-use ha_lab_engine::explain::{Belief, Condition, ConditionKind, Explanation, Outage, Outlook};
+use ha_lab_engine::explain::{Belief, Condition, ConditionKind, Explanation, Incident, Outlook};
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{parse, presets, read};
 use ha_lab_sim::{Micros, SimTime};
@@ -83,7 +83,7 @@ fn agrees(situation: &Situation, wait: Wait) -> bool {
 /// Plays for one period. Returns the caption's situation and the wait of "Why?", if an outage had the same throughout.
 fn situation_and_wait(player: &mut Player) -> Option<(Situation, Wait)> {
     let observe = |player: &Player| {
-        let outage = Outage::at_playhead(player, None).filter(|outage| outage.is_ongoing)?;
+        let outage = Incident::at_playhead(player, None).filter(|outage| outage.is_ongoing)?;
         Some((Narration::of(player).caption.situation, outage.waits(player)))
     };
     let (first, before) = observe(player)?;

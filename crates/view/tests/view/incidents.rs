@@ -6,7 +6,7 @@ use ha_lab_engine::scenario::{Action, Scenario, Target, parse, preset, presets, 
 use ha_lab_sim::SimTime;
 use ha_lab_text::playback::caption::Situation;
 use ha_lab_text::{Lang, Names, duration};
-use ha_lab_view::analysis::answer::AnswerSearch;
+use ha_lab_view::analysis::why::AnswerSearch;
 use ha_lab_view::playback::narration::Narration;
 
 use crate::why::why;

@@ -1,10 +1,10 @@
 //! The caption, the timeline, "Why?", "What if", the inspector and the menus tell what happens in a service's tiers and zones.
 
-use ha_lab_engine::explain::{Condition, Explanation, Outage, Wait, conditions_at};
+use ha_lab_engine::event_chain::{self, CauseKind};
+use ha_lab_engine::explain::{Condition, Explanation, Incident, Wait, conditions_at};
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, Scenario, Target, parse, preset, to_value};
 use ha_lab_engine::snapshot::Snapshot;
-use ha_lab_engine::why::{self, CauseKind};
 use ha_lab_sim::{Event, MachineId, SimTime};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::service;
@@ -96,7 +96,7 @@ fn marks(player: &Player) -> Vec<String> {
 /// Whether the causes of the last matching note lead back to an action of the user.
 fn leads_to_the_action(player: &Player, matches: fn(&Note) -> bool) -> bool {
     let last = player.story().iter().rfind(|record| matches!(&record.event, Event::Note { note, .. } if matches(note)));
-    why::chain(player, last.expect("the note").order).last().is_some_and(|cause| cause.how == CauseKind::ByHand)
+    event_chain::chain(player, last.expect("the note").order).last().is_some_and(|cause| cause.how == CauseKind::ByHand)
 }
 
 #[test]
@@ -136,7 +136,7 @@ fn a_virtual_ip_that_was_held_twice_can_leave_a_stale_arp_entry() {
         &["a stale ARP entry still sends clients to lb-2. No request succeeds."],
     );
     assert!(why(&stale).contains("ARP"), "{}", why(&stale));
-    assert_eq!(Outage::at_playhead(&stale, None).unwrap().waits(&stale)[0].0, Wait::StaleArp);
+    assert_eq!(Incident::at_playhead(&stale, None).unwrap().waits(&stale)[0].0, Wait::StaleArp);
 }
 
 #[test]

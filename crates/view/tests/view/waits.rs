@@ -1,14 +1,14 @@
 //! After several faults, the caption and "Why?" say what the writes wait for.
 
 use ha_lab_engine::causes::{Harm, HarmKind};
-use ha_lab_engine::explain::{Outage, WaitSamples};
+use ha_lab_engine::explain::{Incident, WaitSamples};
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::read;
 use ha_lab_sim::SimTime;
 use ha_lab_systems::measure::Cause;
 use ha_lab_text::analysis::why::causes::{cause, repair};
 use ha_lab_text::{Lang, Names};
-use ha_lab_view::analysis::answer::{Answer, AnswerSearch};
+use ha_lab_view::analysis::why::{Answer, AnswerSearch};
 use ha_lab_view::playback::narration::Narration;
 use ha_lab_view::results::breakdown::Breakdown;
 use ha_lab_view::stage::layout::{RouterKind, StageLayout};
@@ -101,10 +101,10 @@ fn the_phases_name_what_the_writes_waited_for_and_add_up() {
         (KAFKA, "10s: kill k1, 40s: kill k2, 70s: restart k1", 130, "Waiting for an eligible node"),
     ] {
         let (player, _) = run(system, events, until_s);
-        let outage = Outage::at_playhead(&player, None).unwrap();
+        let outage = Incident::at_playhead(&player, None).unwrap();
         let breakdown = Breakdown::of(&player, &outage, &mut WaitSamples::default(), Lang::En);
         assert_eq!(breakdown.phases.iter().max_by_key(|phase| phase.us).unwrap().name, longest, "{breakdown:?}");
-        assert_eq!(breakdown.lengths().iter().sum::<u64>(), outage.incident.failing_us());
+        assert_eq!(breakdown.lengths().iter().sum::<u64>(), outage.record.failing_us());
     }
 }
 

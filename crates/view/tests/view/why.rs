@@ -4,7 +4,7 @@ use ha_lab_engine::causes::{Harm, HarmKind};
 use ha_lab_engine::player::Player;
 use ha_lab_text::analysis::why::causes::cause;
 use ha_lab_text::{Lang, Names};
-use ha_lab_view::analysis::answer::AnswerSearch;
+use ha_lab_view::analysis::why::AnswerSearch;
 
 /// Returns the duration, the account and the causes of the last harm of a kind.
 pub fn about(player: &Player, kind: HarmKind) -> String {

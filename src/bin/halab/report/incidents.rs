@@ -2,12 +2,12 @@
 
 use std::io::{self, Write};
 
-use ha_lab_engine::explain::{Outage, WaitSamples};
+use ha_lab_engine::explain::{Incident, WaitSamples};
 use ha_lab_engine::player::{Player, Session};
 use ha_lab_sim::{Origin, SimTime};
 use ha_lab_text as i18n;
 use ha_lab_text::results::status;
-use ha_lab_view::analysis::answer::{main_period, where_and_how};
+use ha_lab_view::analysis::why::{main_period, where_and_how};
 use ha_lab_view::results::breakdown::Breakdown;
 
 use super::Report;
@@ -29,7 +29,7 @@ impl Report<'_> {
     pub(super) fn print_incidents(&self, out: &mut impl Write) -> io::Result<()> {
         let mut player = self.player();
         for incident in self.recorder.service_incidents(self.until) {
-            let outage = Outage::of(self.recorder, incident, self.until);
+            let outage = Incident::of(self.recorder, incident, self.until);
             let (started, what) = (clock(incident.started), status::incident(lang(), &incident));
             let open = if outage.is_ongoing { pick(", still open", "，尚未结束") } else { "" };
             writeln!(out)?;
@@ -50,7 +50,7 @@ impl Report<'_> {
         Ok(())
     }
 
-    fn explain(&self, player: &mut Player, outage: &Outage) -> (String, Option<Breakdown>) {
+    fn explain(&self, player: &mut Player, outage: &Incident) -> (String, Option<Breakdown>) {
         if !self.can_replay(outage.until) {
             let reason = tr!("not determined this late in a long run", "运行太长，未分析此处的原因");
             return (reason, None);

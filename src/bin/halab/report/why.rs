@@ -7,8 +7,8 @@ use ha_lab_engine::explain::chain::End;
 use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
 use ha_lab_text::analysis::why::causes as say;
-use ha_lab_view::analysis::answer::Answer;
 use ha_lab_view::analysis::diagnosis::{Offer, RunResult};
+use ha_lab_view::analysis::why::Answer;
 use serde_json::{Value, json};
 
 use super::Report;

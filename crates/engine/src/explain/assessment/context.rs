@@ -18,17 +18,22 @@ impl Facts<'_> {
         let point = self.point.filter(|point| point.place < Place::Router && is_in_front(point.place));
         let effect = point.and_then(|point| self.load_at(point));
         match situation {
-            Situation::Recovered(..) if let Some(cluster) = self.condition(&|it| matches!(it, Condition::Kubernetes(..))) => {
+            Situation::Recovered(..)
+                if let Some(cluster) = self.condition(&|it| matches!(it, Condition::Kubernetes(..))) =>
+            {
                 (situation, Some(cluster))
             }
             // The condition is read as the cause of the duration that follows it.
             Situation::Recovered(..) => {
-                let mut lasting =
-                    self.conditions.iter().filter(|it| matches!(it.kind(), ConditionKind::Zones | ConditionKind::Changed));
+                let mut lasting = self
+                    .conditions
+                    .iter()
+                    .filter(|it| matches!(it.kind(), ConditionKind::Zones | ConditionKind::Changed));
                 (situation, lasting.find_map(|condition| part_of(self.player, &self.incident?, condition)))
             }
             Situation::Tiers(ref condition) if condition.kind() > ConditionKind::Blocked => {
-                let missing_pods = self.condition(&|it| matches!(it, Condition::Kubernetes(state, _) if !state.is_settled()));
+                let missing_pods =
+                    self.condition(&|it| matches!(it, Condition::Kubernetes(state, _) if !state.is_settled()));
                 let also = (zone.or(effect.filter(|_| chain.is_some())).or(fallback))
                     .or(missing_pods.filter(|_| *condition == Condition::Overloaded))
                     .filter(|also| also != condition);
@@ -50,7 +55,9 @@ impl Facts<'_> {
                 let starting = chain.and_then(Chain::timer).and_then(|(machine, ..)| self.starting(machine));
                 (situation, zone.or(effect).or(starting).or(change))
             }
-            Situation::Healthy(..) | Situation::Running if let Some(change) = change => (Situation::Tiers(change), None),
+            Situation::Healthy(..) | Situation::Running if let Some(change) = change => {
+                (Situation::Tiers(change), None)
+            }
             Situation::Healthy(..) if self.player.scenario().service.is_some() => (Situation::Running, None),
             _ => {
                 let held_twice = self.condition(&|it| matches!(it, Condition::VipHeldTwice(_)));

@@ -86,7 +86,8 @@ impl Facts<'_> {
 
     fn only_node(&self, chain: &Chain) -> Option<Situation> {
         let (shape, node) = (self.world.config().shape(), self.world.config().layout.data[0]);
-        (shape.has_roles() && shape.decider == Decider::Nobody && chain.names(node)).then_some(Situation::NoStandby(node))
+        (shape.has_roles() && shape.decider == Decider::Nobody && chain.names(node))
+            .then_some(Situation::NoStandby(node))
     }
 
     fn stopped_on_route(&self, chain: &Chain) -> Option<Situation> {
@@ -122,9 +123,13 @@ impl Facts<'_> {
     fn no_majority(&self, chain: &Chain) -> Option<Situation> {
         let quorum = Quorum::of(self.world)?;
         match chain.master(self.world) {
-            _ if quorum.is_lost() && lacks_master(self.world) => Some(Situation::NoMajority { up: quorum.up, voters: quorum.voters }),
+            _ if quorum.is_lost() && lacks_master(self.world) => {
+                Some(Situation::NoMajority { up: quorum.up, voters: quorum.voters })
+            }
             // That sentence doesn't say that the voters are the manager's.
-            _ if !quorum.is_lost() => (!self.world.config().shape().is_managed()).then_some(Situation::NoSideHasMajority),
+            _ if !quorum.is_lost() => {
+                (!self.world.config().shape().is_managed()).then_some(Situation::NoSideHasMajority)
+            }
             master => self.belief(&|belief| matches!(belief, Belief::Rule { who, .. } if Some(*who) == master)),
         }
     }

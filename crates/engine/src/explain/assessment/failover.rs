@@ -52,7 +52,9 @@ impl Facts<'_> {
 
     pub(super) fn promoting(&self, node: MachineId) -> Situation {
         match () {
-            () if self.world.config().shape().decider == Decider::Nobody => Situation::Tiers(Condition::Starting(vec![node])),
+            () if self.world.config().shape().decider == Decider::Nobody => {
+                Situation::Tiers(Condition::Starting(vec![node]))
+            }
             () if is_promoted_by_hand(self.player, node) => Situation::PromotingByHand(node),
             () => Situation::Promoting(node),
         }

@@ -22,7 +22,7 @@ pub use situation::Situation;
 use super::chain::{Chain, Defect, End};
 use super::history::{before, harmed_since};
 use super::incident::main_incident;
-use super::{Belief, Condition, FailurePoint, Outage, Trouble, Wait, beliefs, conditions_at};
+use super::{Belief, Condition, FailurePoint, Incident, Trouble, Wait, beliefs, conditions_at};
 use crate::player::Player;
 
 /// What matters most at the playhead.
@@ -71,11 +71,11 @@ impl Assessment {
     }
 
     /// Assesses a run whose playhead is in an incident. If that is known from later, the status may not show it yet.
-    pub fn during(player: &Player, outage: &Outage) -> Self {
-        if outage.is_ongoing {
+    pub fn during(player: &Player, incident: &Incident) -> Self {
+        if incident.is_ongoing {
             Self::of(player)
         } else {
-            Self::with(player, FailurePoint::in_past_incident(player, outage.started))
+            Self::with(player, FailurePoint::in_past_incident(player, incident.started))
         }
     }
 
@@ -83,7 +83,8 @@ impl Assessment {
         let (world, recorder, chains) = (player.world(), player.metrics_recorder(), Chain::all(player.run()));
         let point = point.filter(|point| Chain::reach(&chains, *point, world));
         let (chain, incident) = (Chain::deciding(&chains, point, world), main_incident(player));
-        let facts = Facts { player, world, conditions: conditions_at(player), beliefs: beliefs(world), point, incident };
+        let facts =
+            Facts { player, world, conditions: conditions_at(player), beliefs: beliefs(world), point, incident };
         let waiting = chain.as_ref().filter(|chain| chain.waits());
         let blocking = waiting.and_then(|chain| facts.of_chain(chain)).or_else(|| facts.without_wait(chain.as_ref()));
         let split = recorder.split_brain_now().map(|split| Situation::SplitBrain(split.nodes));
@@ -103,7 +104,9 @@ impl Assessment {
                 recorder.failovers().iter().any(|failover| failover.at < incident.started && failover.lost > 0)
             }),
             later_master: (recorder.failovers().last().zip(incident))
-                .filter(|(last, incident)| last.at >= incident.started && matches!(situation, Situation::Recovered(_, None)))
+                .filter(|(last, incident)| {
+                    last.at >= incident.started && matches!(situation, Situation::Recovered(_, None))
+                })
                 .map(|(last, _)| last.to),
             phase: facts.phase(waiting, blocking.as_ref()),
             other_shards: waiting.map(|chain| other_shards(chain, &chains)).unwrap_or_default(),
@@ -118,7 +121,8 @@ impl Assessment {
 }
 
 fn other_shards(chain: &Chain, chains: &[Chain]) -> Vec<Chain> {
-    let is_other = |other: &&Chain| (other.caller, other.hop) == (chain.caller, chain.hop) && other.shard != chain.shard;
+    let is_other =
+        |other: &&Chain| (other.caller, other.hop) == (chain.caller, chain.hop) && other.shard != chain.shard;
     chains.iter().filter(is_other).filter(|other| other.waits()).cloned().collect()
 }
 

@@ -58,7 +58,9 @@ impl Facts<'_> {
             Situation::Vacant(_) | Situation::Failing(Reason::ScriptRefuses(..)) => Wait::Script,
             Situation::Mistaken(_) => Wait::Redirection,
             Situation::Trouble(Trouble::Load(_)) => Wait::Overload,
-            Situation::Trouble(Trouble::Down(_)) if self.point.and_then(|it| self.load_at(it)).is_some() => Wait::Overload,
+            Situation::Trouble(Trouble::Down(_)) if self.point.and_then(|it| self.load_at(it)).is_some() => {
+                Wait::Overload
+            }
             Situation::Trouble(Trouble::Down(_) | Trouble::Frozen(_)) => Wait::InFlight,
             Situation::Trouble(Trouble::Slow(_) | Trouble::SlowDisk(_)) if is_in_database => Wait::Undetected,
             Situation::Trouble(_) | Situation::Failing(Reason::Blocked { .. } | Reason::Stuck(_)) => Wait::Repair,

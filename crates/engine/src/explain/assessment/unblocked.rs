@@ -17,7 +17,8 @@ use crate::explain::quorum::running;
 use crate::explain::roles::{lacks_master, with_role};
 use crate::explain::tiers::overload_of_pool;
 use crate::explain::{
-    Belief, Condition, ConditionKind, FailurePoint, Place, Trouble, can_communicate, cluster_state, configuration, troubles,
+    Belief, Condition, ConditionKind, FailurePoint, Place, Trouble, can_communicate, cluster_state, configuration,
+    troubles,
 };
 use crate::player::Player;
 
@@ -35,15 +36,16 @@ impl Facts<'_> {
         let load = self.of_load(Some(point));
         let is_about_database = match &load {
             Some(Situation::Tiers(load)) => {
-                matches!(load, Condition::WaitingForDatabase | Condition::BreakerOpen(Hop::Database) | Condition::ReadOnly)
+                matches!(
+                    load,
+                    Condition::WaitingForDatabase | Condition::BreakerOpen(Hop::Database) | Condition::ReadOnly
+                )
             }
             Some(_) => false,
             None => point.place >= Place::Router || point.fate.ending == Ending::Rejected(Some(Failure::BreakerOpen)),
         };
         let stopped = || {
-            let is_there = |it: &Trouble| {
-                matches!(it, Trouble::Down(all) | Trouble::Frozen(all) if all.contains(&point.fate.machine))
-            };
+            let is_there = |it: &Trouble| matches!(it, Trouble::Down(all) | Trouble::Frozen(all) if all.contains(&point.fate.machine));
             troubles(self.world).into_iter().find(is_there).map(Situation::Trouble)
         };
         let delay = || {
@@ -99,7 +101,9 @@ impl Facts<'_> {
             (_, Ending::Rejected(Some(Failure::ReadOnly))) => Some(Condition::ReadOnly),
             (Place::Balancer, Ending::Rejected(Some(Failure::BreakerOpen))) => Some(Condition::BreakerOpen(hop)),
             (Place::Balancer, Ending::Rejected(Some(Failure::BulkheadFull))) => Some(Condition::BulkheadFull(hop)),
-            (Place::Balancer, _) => find(&|it| [Condition::RateLimited(tier), Condition::BreakerOpen(hop)].contains(it)),
+            (Place::Balancer, _) => {
+                find(&|it| [Condition::RateLimited(tier), Condition::BreakerOpen(hop)].contains(it))
+            }
             (_, Ending::Rejected(Some(Failure::BreakerOpen))) => {
                 find(&|it| matches!(it, Condition::BreakerOpen(Hop::Database | Hop::Dependency | Hop::Cache)))
             }

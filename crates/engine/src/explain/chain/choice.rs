@@ -24,17 +24,21 @@ impl Chain {
         };
         let (start, machine) = (start_of(point, world), point.fate.machine);
         // Retries can hide the failures of one machine, while requests fail at another.
-        let is_about_machine = |chain: &Self| {
-            chain.targets.is_empty() || chain.caller == machine || chain.targets.contains(&machine)
-        };
+        let is_about_machine =
+            |chain: &Self| chain.targets.is_empty() || chain.caller == machine || chain.targets.contains(&machine);
         let delayed = || {
-            let delayed = chains.iter().filter(|chain| chain.place >= start && !chain.waits() && !chain.ends.is_empty());
+            let delayed =
+                chains.iter().filter(|chain| chain.place >= start && !chain.waits() && !chain.ends.is_empty());
             delayed.min_by_key(|chain| (!chain.names(machine), chain.place)).cloned()
         };
         let is_limited = matches!(
             point.fate.ending,
             Ending::Rejected(Some(
-                Failure::QueueFull | Failure::Shed | Failure::RateLimited | Failure::BulkheadFull | Failure::DeadlinePassed
+                Failure::QueueFull
+                    | Failure::Shed
+                    | Failure::RateLimited
+                    | Failure::BulkheadFull
+                    | Failure::DeadlinePassed
             ))
         );
         first_on_route(chains, &|chain| chain.place > start || chain.place == start && is_about_machine(chain))
@@ -70,7 +74,8 @@ fn start_of(point: FailurePoint, world: &World<Ha>) -> Place {
 fn first_on_route(chains: &[Chain], counts: &dyn Fn(&Chain) -> bool) -> Option<Chain> {
     let is_alone = |chain: &Chain| {
         let is_peer = |other: &&Chain| (other.place, other.shard) == (chain.place, chain.shard);
-        chain.progress == Progress::Stuck && chains.iter().filter(is_peer).any(|other| other.progress != Progress::Stuck)
+        chain.progress == Progress::Stuck
+            && chains.iter().filter(is_peer).any(|other| other.progress != Progress::Stuck)
     };
     let has_master = |chain: &Chain| {
         let needs_copy = chain.needs.first().is_some_and(|need| need.goal == Goal::Copy);

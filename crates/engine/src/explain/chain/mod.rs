@@ -143,7 +143,9 @@ impl Chain {
             next += 1;
             for (hop, callees) in running(run.world(), caller).map(Node::callees).unwrap_or_default() {
                 if hop == Hop::Database {
-                    chains.extend(walks.iter_mut().filter(|_| !config.is_scripted()).map(|walk| Self::of(walk, caller, hop)));
+                    chains.extend(
+                        walks.iter_mut().filter(|_| !config.is_scripted()).map(|walk| Self::of(walk, caller, hop)),
+                    );
                     continue;
                 }
                 let (taking, targets): (Vec<_>, _) = callees.into_iter().partition(|id| walks[0].accepts(caller, *id));

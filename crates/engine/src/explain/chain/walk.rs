@@ -40,14 +40,19 @@ impl Branch {
 
     /// Returns the order among alternatives. Of those that end by themselves, the one that has come furthest is the likeliest.
     fn rank(&self) -> (u8, Progress, usize) {
-        let timeout = self.ends.iter().find_map(|end| if let End::Timer(_, timeout, _) = end { Some(timeout) } else { None });
+        let timeout =
+            self.ends.iter().find_map(|end| if let End::Timer(_, timeout, _) = end { Some(timeout) } else { None });
         let stage = match (self.progress, timeout) {
             (Progress::Served, _) => 0,
             (Progress::Stuck, _) => 6,
             (_, Some(Timeout::HealthCheck | Timeout::Dns | Timeout::Request)) => 1,
             (_, Some(Timeout::Promotion)) => 2,
             (_, Some(Timeout::Fencing)) => 3,
-            _ if timeout == Some(&Timeout::Election) || self.needs.iter().any(|need| matches!(need.goal, Goal::Vote(..))) => 4,
+            _ if timeout == Some(&Timeout::Election)
+                || self.needs.iter().any(|need| matches!(need.goal, Goal::Vote(..))) =>
+            {
+                4
+            }
             _ => 5,
         };
         (stage, self.progress, self.ends.len())
@@ -137,7 +142,9 @@ impl<'a> Walk<'a> {
                 self.answer(id, *other, *goal).for_need(|| Need { by: id, goal: *goal, count: 1, from: vec![*other] })
             }
             Wait::Progress(other, goal) => self.ask(*other, *goal),
-            Wait::Own(goal) => self.ask(id, *goal).for_need(|| Need { by: id, goal: *goal, count: 0, from: Vec::new() }),
+            Wait::Own(goal) => {
+                self.ask(id, *goal).for_need(|| Need { by: id, goal: *goal, count: 0, from: Vec::new() })
+            }
             Wait::Capacity => Branch::delayed(Some(End::Load(id))),
             Wait::Silence(other) => match self.machine(*other, Goal::Reply).then(|| self.link(*other, id)) {
                 heard if heard.progress == Progress::Served => self.ask(*other, Goal::StepDown),
@@ -184,9 +191,7 @@ impl<'a> Walk<'a> {
 
     fn answer(&mut self, id: MachineId, other: MachineId, goal: Goal) -> Branch {
         let (mut link, answer) = (self.link(id, other).then(|| self.link(other, id)), self.ask(other, goal));
-        let is_own = |end: &End| {
-            matches!(end, End::Fault(machine, Defect::Down | Defect::Frozen) if [other, self.host(other)].contains(machine))
-        };
+        let is_own = |end: &End| matches!(end, End::Fault(machine, Defect::Down | Defect::Frozen) if [other, self.host(other)].contains(machine));
         match (link.progress, answer.progress) {
             // The link with a machine that doesn't run is of no interest yet.
             _ if answer.ends.iter().any(is_own) => answer,
@@ -210,7 +215,10 @@ impl<'a> Walk<'a> {
             }
             branches.push(branch);
         }
-        sort::by_key(&mut branches, |branch| if needed == 1 { branch.rank() } else { (0, branch.progress, branch.ends.len()) });
+        sort::by_key(
+            &mut branches,
+            |branch| if needed == 1 { branch.rank() } else { (0, branch.progress, branch.ends.len()) },
+        );
         let mut quorum =
             Branch { progress: branches.get(last).map_or(Progress::Stuck, |it| it.progress), ..Branch::SERVED };
         for (rank, branch) in branches.into_iter().enumerate() {
@@ -253,7 +261,10 @@ impl<'a> Walk<'a> {
         }
         let only_connects = matches!(goal, Goal::Connect | Goal::Probe(ProbeTarget::Port));
         let is_request = !only_connects
-            && matches!(goal, Goal::Serve | Goal::Accept | Goal::Forward(_) | Goal::Check { deep: true } | Goal::Probe(_));
+            && matches!(
+                goal,
+                Goal::Serve | Goal::Accept | Goal::Forward(_) | Goal::Check { deep: true } | Goal::Probe(_)
+            );
         let has_no_program = machine.process().and_then(Node::keepalived).is_some_and(|it| !it.is_program_up());
         let defect = match machine.status() {
             Status::Frozen if only_connects => return Branch::SERVED,

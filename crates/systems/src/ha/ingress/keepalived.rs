@@ -113,8 +113,10 @@ impl Keepalived {
         let script = self.script().filter(|_| self.is_script_good != self.is_program_up);
         let noticed = script.map_or(Wait::NOTHING, |script| Wait::Timer(Timeout::TrackScript, script_us(script)));
         let fronts = self.config.layout.entry_points();
-        let peers =
-            || (0..fronts.len()).filter(|peer| *peer != self.position && self.options().are_compatible(*peer, self.position));
+        let peers = || {
+            (0..fronts.len())
+                .filter(|peer| *peer != self.position && self.options().are_compatible(*peer, self.position))
+        };
         match (query.goal, self.state) {
             (Goal::Hold, VrrpState::Backup) => {
                 let silent = peers().map(|peer| Wait::Silence(fronts[peer]));

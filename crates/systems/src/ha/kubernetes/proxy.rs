@@ -52,11 +52,21 @@ impl EndpointWatch {
     }
 
     /// Returns the wait for an update that `matches`: one that has arrived, or the one that follows the control plane's `goal`.
-    fn wait_for_update(&self, matches: &dyn Fn(&[Endpoint]) -> bool, goal: Goal, config: &Config, query: Query<'_>) -> Wait {
+    fn wait_for_update(
+        &self,
+        matches: &dyn Fn(&[Endpoint]) -> bool,
+        goal: Goal,
+        config: &Config,
+        query: Query<'_>,
+    ) -> Wait {
         match self.pending.iter().find(|(_, endpoints)| matches(endpoints)) {
             Some((due, _)) => Wait::Timer(Timeout::Endpoints, due.since(query.now)),
             None => Wait::each([
-                config.layout.service.control_plane.map_or(Wait::NEVER, |control_plane| Wait::Answer(control_plane, goal)),
+                config
+                    .layout
+                    .service
+                    .control_plane
+                    .map_or(Wait::NEVER, |control_plane| Wait::Answer(control_plane, goal)),
                 Wait::Timer(Timeout::Endpoints, RECONNECT_US + options(config).endpoint_delay_us),
             ]),
         }

@@ -48,7 +48,9 @@ impl DataNode {
 
     /// Whether it is a standby that answers the reads which go to any node, between its campaigns.
     pub(in crate::ha) fn serves_spread_reads(&self) -> bool {
-        self.config.spreads_reads() && matches!(self.state, State::Standby | State::Candidate(_)) && self.voter.remembers
+        self.config.spreads_reads()
+            && matches!(self.state, State::Standby | State::Candidate(_))
+            && self.voter.remembers
     }
 
     fn heartbeat_us(&self) -> u64 {

@@ -64,7 +64,11 @@ impl FrontRoute {
         };
         let left = self.current.map_or(Wait::NOTHING, |current| Wait::Answer(current, Goal::Accept).fails());
         Wait::any(fronts.iter().map(|&front| {
-            if self.current == Some(front) { answer(front) } else { Wait::each([left.clone(), answer(front), switch.clone()]) }
+            if self.current == Some(front) {
+                answer(front)
+            } else {
+                Wait::each([left.clone(), answer(front), switch.clone()])
+            }
         }))
     }
 

@@ -52,7 +52,11 @@ pub(super) fn timer(lang: Lang, (machine, timeout): (MachineId, Timeout), ends: 
 
 /// Returns the subject and the verb of a sentence about a timer. The Chinese verb is left to the caller.
 pub(super) fn waiter(lang: Lang, (machine, timeout): (MachineId, Timeout), is_over: bool, names: &Names) -> String {
-    let who = if timeout == Timeout::Lease { words!(lang, "the manager", "集群管理器").into() } else { names.name(lang, machine) };
+    let who = if timeout == Timeout::Lease {
+        words!(lang, "the manager", "集群管理器").into()
+    } else {
+        names.name(lang, machine)
+    };
     let waits = match names.part(machine) {
         _ if is_over => "waited",
         Some(Part::Client(_)) => "wait",

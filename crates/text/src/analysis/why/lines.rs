@@ -84,8 +84,11 @@ impl Writer<'_> {
         let last = chain.route(self.world).pop().unwrap_or(chain.caller);
         let (to, shard) = (self.name(last), chain.shard + 1);
         let kind = if chain.is_read { words!(lang, "Reads", "读请求") } else { words!(lang, "Writes", "写请求") };
-        let writes =
-            if config.shards() > 1 { say!(lang, "{kind} for shard {shard}", "分片 {shard} 的{kind}") } else { kind.into() };
+        let writes = if config.shards() > 1 {
+            say!(lang, "{kind} for shard {shard}", "分片 {shard} 的{kind}")
+        } else {
+            kind.into()
+        };
         if chain.is_read && config.clients.reads_anywhere && config.nodes.standby.serves_reads {
             return say!(lang, "{writes} {go} to any node.", "{writes}发往任意节点。");
         }

@@ -1,8 +1,8 @@
 //! The answers to "Why?": the explanation of an outage, and the causal chain of an event.
 
+use ha_lab_engine::event_chain::{Cause, CauseKind};
 #[doc(inline)]
 pub use ha_lab_engine::explain::Wait;
-use ha_lab_engine::why::{Cause, CauseKind};
 use ha_lab_sim::{Event, Fault, Micros, SimTime};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::note::Note;

@@ -1,7 +1,7 @@
 //! The outage breakdown: the phases of one incident, alone or below the incidents before it.
 
 use ha_lab_engine::causes::HarmKind;
-use ha_lab_engine::explain::{Outage, main_incident};
+use ha_lab_engine::explain::{Incident, main_incident};
 use ha_lab_systems::measure::ServiceIncident;
 use ha_lab_text::results::status;
 use ha_lab_text::{cause, clock, duration, parts};
@@ -36,19 +36,19 @@ pub fn view(state: &Metrics, lab: &Lab, link: &Link<Msg>) -> Html {
         };
     };
     let breakdown = breakdown(state, lab, outage);
-    let pager = pager(state, lab, outage.incident, link);
+    let pager = pager(state, lab, outage.record, link);
     let title = if outage.is_ongoing { t.this_outage } else { t.latest_outage };
     // The pager already shows which incident this is.
     let heading = if pager.is_some() { t.one_outage } else { title };
-    let is_compared = state.compares_outages && outage.incident.number > 1;
-    let picture = if is_compared { comparison(state, lab, outage.incident) } else { bar(lab, &breakdown) };
+    let is_compared = state.compares_outages && outage.record.number > 1;
+    let picture = if is_compared { comparison(state, lab, outage.record) } else { bar(lab, &breakdown) };
     // An incident in which the service was only down needs no line of its own.
-    let line = incident_line(lab, Some(outage.incident).filter(|incident| incident.degraded_us > 0));
+    let line = incident_line(lab, Some(outage.record).filter(|incident| incident.degraded_us > 0));
     card(lab, &breakdown, [heading.into(), pager.unwrap_or_default(), picture, line.unwrap_or_default()], link)
 }
 
-fn breakdown(state: &Metrics, lab: &Lab, outage: &Outage) -> Breakdown {
-    let samples = &mut state.samples.borrow_mut()[outage.incident.number as usize % MAX_COMPARED];
+fn breakdown(state: &Metrics, lab: &Lab, outage: &Incident) -> Breakdown {
+    let samples = &mut state.samples.borrow_mut()[outage.record.number as usize % MAX_COMPARED];
     Breakdown::of(lab.player(), outage, samples, lab.lang())
 }
 
@@ -144,7 +144,7 @@ fn comparison(state: &Metrics, lab: &Lab, last: ServiceIncident) -> Html {
     all.retain(|incident| incident.number <= last.number);
     let shown = &all[all.len().saturating_sub(MAX_COMPARED)..];
     let named: Vec<_> =
-        shown.iter().map(|it| breakdown(state, lab, &Outage::of(recorder, *it, now)).columns(lab.lang())).collect();
+        shown.iter().map(|it| breakdown(state, lab, &Incident::of(recorder, *it, now)).columns(lab.lang())).collect();
     let lengths: Vec<_> = named.iter().map(|phases| phases.each_ref().map(|phase| phase.us)).collect();
     let rows = shown.iter().zip(&named).zip(aligned(&lengths)).map(|((outage, phases), bar)| {
         html! {

@@ -79,7 +79,7 @@ impl Predict {
                 <Styles css={STYLES} />
                 { fold_button(lab, &link.effects, "predict-row", Fold::Theory, summary) }
                 if lab.is_unfolded(Fold::Theory) {
-                    { outage().map(|outage| projection::view(lab, &self.interval, outage.incident.unavailable_us, link)) }
+                    { outage().map(|outage| projection::view(lab, &self.interval, outage.record.unavailable_us, link)) }
                     if is_covered {
                         if let Some(note) = note(lab) { <p class="fine">{ note }</p> }
                         { comparison::details(self, lab) }

@@ -6,7 +6,7 @@ use ha_lab_engine::causes::{Harm, HarmKind};
 use ha_lab_systems::measure::Level;
 use ha_lab_text::count;
 use ha_lab_text::results::status;
-use ha_lab_view::analysis::answer::question;
+use ha_lab_view::analysis::why::question;
 use ha_lab_view::data;
 use yew::{Callback, Html, html};
 

@@ -3,9 +3,9 @@
 //! The replays get a part of every frame, and each part of the answer appears when it is established.
 
 use ha_lab_engine::causes::{Harm, HarmKind};
-use ha_lab_engine::why::Cause;
+use ha_lab_engine::event_chain::Cause;
 use ha_lab_text::Lang;
-use ha_lab_view::analysis::answer::AnswerSearch;
+use ha_lab_view::analysis::why::AnswerSearch;
 use yew::Html;
 
 use super::answer_view;

@@ -1,11 +1,11 @@
 //! Renders the answer to "Why?", and the numbers of its causes on the stage.
 
 use ha_lab_engine::causes::Harm;
-use ha_lab_engine::why::Cause;
+use ha_lab_engine::event_chain::Cause;
 use ha_lab_text::analysis::why::{causes as say, link as describe};
 use ha_lab_text::playback::limit;
 use ha_lab_text::{clock, unbroken};
-use ha_lab_view::analysis::answer::{Answer, question};
+use ha_lab_view::analysis::why::{Answer, question};
 use ha_lab_view::drawing::fixed::whole;
 use ha_lab_view::stage::causes::anchors;
 use yew::{Html, html};

@@ -7,7 +7,7 @@ mod page_tests;
 
 use std::convert::Infallible;
 
-use ha_lab_engine::why::Cause;
+use ha_lab_engine::event_chain::Cause;
 use ha_lab_sim::MachineId;
 use ha_lab_text::analysis::why::{let_go, why};
 use ha_lab_text::{clock, unbroken};

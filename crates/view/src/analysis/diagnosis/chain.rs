@@ -3,9 +3,9 @@
 use std::mem::discriminant;
 
 use ha_lab_engine::causes::Harm;
+use ha_lab_engine::event_chain::{self, Cause, CauseKind};
 use ha_lab_engine::explain::key_events;
 use ha_lab_engine::player::{Player, RecordedEvent};
-use ha_lab_engine::why::{self, Cause, CauseKind};
 use ha_lab_sim::Event;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::service;
@@ -32,9 +32,9 @@ impl Diagnosis {
         let is_kind = |record: &RecordedEvent, kind| EventKind::of(record.at, &record.event) == Some(kind);
         let promotion = events.iter().rfind(|record| is_kind(record, EventKind::Promotion) && is_node(record));
         let last = promotion.or_else(|| events.iter().rfind(|record| is_kind(record, EventKind::Election)));
-        let mut chain = last.map(|record| why::chain(player, record.order)).unwrap_or_default();
-        if let Some(began) = split.and_then(|split| why::split_brain_began(player, &split)) {
-            chain.extend(why::chain(player, began));
+        let mut chain = last.map(|record| event_chain::chain(player, record.order)).unwrap_or_default();
+        if let Some(began) = split.and_then(|split| event_chain::split_brain_began(player, &split)) {
+            chain.extend(event_chain::chain(player, began));
         }
         let is_listed = |record: &&RecordedEvent| match record.event {
             Event::Fault { .. } => true,

@@ -1,4 +1,4 @@
-//! The released methods of [`Diagnosis`] that the lab doesn't use. Its own answer is in [`answer`](crate::analysis::answer).
+//! The released methods of [`Diagnosis`] that the lab doesn't use. Its own answer is in [`why`](crate::analysis::why).
 
 use ha_lab_engine::causes::{Harm, HarmKind};
 use ha_lab_engine::lesson::Step;

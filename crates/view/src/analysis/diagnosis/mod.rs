@@ -27,7 +27,7 @@ mod tests;
 
 use ha_lab_engine::causes::{Harm, HarmKind};
 use ha_lab_engine::explain::chain::End;
-use ha_lab_engine::explain::{Outage, faults};
+use ha_lab_engine::explain::{Incident, faults};
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Fault, MachineId, Micros, SimTime};
@@ -76,7 +76,7 @@ struct Trigger {
 impl Diagnosis {
     /// Explains the incident with the outage of this index, or else the current or last one. Returns `None` if there has been none.
     pub fn of(player: &Player, index: Option<usize>) -> Option<Self> {
-        let outage = Outage::at_playhead(player, index)?;
+        let outage = Incident::at_playhead(player, index)?;
         let waits = outage.waits(player);
         Some(Self::new(player, Harm::Outage(outage), waits, None))
     }
@@ -92,7 +92,7 @@ impl Diagnosis {
             until: harm.ended().unwrap_or(player.now()),
             waits,
             ends: Vec::new(),
-            trigger: Trigger { fault, cause: outage.map_or(Cause::Unknown, Outage::cause) },
+            trigger: Trigger { fault, cause: outage.map_or(Cause::Unknown, Incident::cause) },
             hit: together.filter_map(|(_, fault)| fault.machine()).fold(0, |set, machine| set | 1 << machine.index()),
             limit: player.metrics_recorder().reached_limits().first().copied(),
             hold: outage.and_then(|outage| outage.hold(player)),

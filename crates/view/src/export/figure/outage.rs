@@ -1,6 +1,6 @@
 //! The outage breakdown figure: a bar of the outage's phases, with a legend.
 
-use ha_lab_engine::explain::{Outage, WaitSamples};
+use ha_lab_engine::explain::{Incident, WaitSamples};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::SimTime;
 use ha_lab_text::{cause, clock, duration, parts};
@@ -25,8 +25,8 @@ pub fn outage(player: &Player, options: &FigureOptions) -> String {
     let t = options.lang.texts();
     let lang = options.lang;
     let title = title_and_time(player, options);
-    let breakdown = |outage: Outage| Breakdown::of(player, &outage, &mut WaitSamples::default(), lang);
-    let Some(incident) = Outage::at_playhead(player, None).map(breakdown) else {
+    let breakdown = |outage: Incident| Breakdown::of(player, &outage, &mut WaitSamples::default(), lang);
+    let Some(incident) = Incident::at_playhead(player, None).map(breakdown) else {
         let mut svg = Svg::new(Some(player), options, WIDTH, 110.0, &format!("{title}: {}", t.no_outage));
         caption(&mut svg, player, WIDTH, 1.0);
         svg.text(Point::new(MARGIN, 76.0), BAR.w, TextStyle::plain(16.0, "--muted"), t.no_outage);

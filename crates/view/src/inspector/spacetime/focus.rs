@@ -1,6 +1,6 @@
 //! Shows the last outage with only the messages that decided it, and replays messages that are no longer in memory.
 
-use ha_lab_engine::explain::Outage;
+use ha_lab_engine::explain::Incident;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Event, MachineId, Micros, SimTime};
 use ha_lab_systems::ha::message::Kind;
@@ -50,7 +50,7 @@ impl Spacetime {
 
     /// Scrolls to the last outage, and hides the messages that didn't decide it. Does nothing if there has been none.
     pub fn show_key_messages(&mut self, player: &Player) {
-        let Some(outage) = Outage::last_explored(player) else { return };
+        let Some(outage) = Incident::last_explored(player) else { return };
         self.space(player, Spacing::Time);
         let length_us = outage.until.since(outage.started);
         let usual_us = super::initial_range_us(player);

@@ -11,9 +11,11 @@ impl ControlPlane {
     pub(in crate::ha) fn wait(&self, query: Query<'_>) -> Wait {
         let endpoints = self.cluster.endpoints(&self.config);
         let decided = match query.goal {
-            Goal::Delist(pod) => endpoints.iter().find(|endpoint| endpoint.pod == pod).map_or(Wait::NOTHING, |endpoint| {
-                Wait::any([Wait::Answer(endpoint.node, query.goal), self.wait_for_not_ready(endpoint.node, query)])
-            }),
+            Goal::Delist(pod) => {
+                endpoints.iter().find(|endpoint| endpoint.pod == pod).map_or(Wait::NOTHING, |endpoint| {
+                    Wait::any([Wait::Answer(endpoint.node, query.goal), self.wait_for_not_ready(endpoint.node, query)])
+                })
+            }
             Goal::List => Wait::any(self.cluster.pods.iter().map(|pod| self.wait_for_pod(pod, query))),
             _ => return Wait::NOTHING,
         };
@@ -50,9 +52,10 @@ impl ControlPlane {
             }
             // Its place or its turn may be what another pod needs.
             Some(node) if pod.is_terminating => Wait::Answer(node.machine, Goal::Restart(machine)),
-            Some(node) => {
-                Wait::any([Wait::Answer(node.machine, Goal::Ready(machine)), self.wait_for_not_ready(node.machine, query)])
-            }
+            Some(node) => Wait::any([
+                Wait::Answer(node.machine, Goal::Ready(machine)),
+                self.wait_for_not_ready(node.machine, query),
+            ]),
         }
     }
 

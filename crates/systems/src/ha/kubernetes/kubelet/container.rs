@@ -133,7 +133,8 @@ impl Container {
             let probe = kind.of(&self.options)?;
             let count = if passes { probe.success_threshold } else { probe.failure_threshold };
             let delay_us = self.started.map_or(0, |started| started.after(probe.initial_delay_us).since(query.now));
-            let counted = Wait::Timer(Timeout::Probe, delay_us + u64::from(count) * (probe.period_us + probe.timeout_us));
+            let counted =
+                Wait::Timer(Timeout::Probe, delay_us + u64::from(count) * (probe.period_us + probe.timeout_us));
             let answer = Wait::Answer(pod, Goal::Probe(probe.depends_on));
             Some(Wait::each([if passes { answer } else { answer.fails() }, counted]))
         };

@@ -38,7 +38,8 @@ impl Balancer {
         if query.goal == Goal::Serve {
             return Wait::answers(1, self.in_use(), Goal::Serve);
         }
-        let shares = self.in_use().map(|node| Wait::any([self.wait_for_answer(node), self.wait_for_removal(node, query)]));
+        let shares =
+            self.in_use().map(|node| Wait::any([self.wait_for_answer(node), self.wait_for_removal(node, query)]));
         Wait::each([Wait::Capacity.when(self.are_all_full()), Wait::all(shares)])
     }
 
@@ -48,9 +49,11 @@ impl Balancer {
 
     /// Returns what has to happen before a worker that fails its requests gets no more of them.
     fn wait_for_removal(&self, node: MachineId, query: Query<'_>) -> Wait {
-        let others = self.nodes.iter().zip(&self.backends).filter(|(other, backend)| **other != node && !backend.draining);
+        let others =
+            self.nodes.iter().zip(&self.backends).filter(|(other, backend)| **other != node && !backend.draining);
         // Unless another worker takes the requests, they fail just the same.
-        let replaced = Wait::any(others.map(|(other, _)| self.wait_for_answer(*other)).chain([self.wait_for_ingress_to_switch()]));
+        let replaced =
+            Wait::any(others.map(|(other, _)| self.wait_for_answer(*other)).chain([self.wait_for_ingress_to_switch()]));
         let own = Wait::each([replaced, Wait::any([self.wait_for_checks_to_fail(node), self.wait_for_ejection(node)])]);
         let delisted = self.endpoints.as_ref().map(|endpoints| endpoints.wait_for_removal(node, &self.config, query));
         Wait::each([self.wait_for_answer(node).fails(), Wait::any([own].into_iter().chain(delisted))])
@@ -111,7 +114,8 @@ impl Balancer {
     /// Returns the wait for another entry point to have a worker, if the ingress can move the clients there.
     fn wait_for_ingress_to_switch(&self) -> Wait {
         let manager = self.config.ingress.as_ref().and_then(Ingress::traffic_manager);
-        let is_checked = manager.is_some_and(|it| it.check.is_some()) && traffic_manager(&self.config, self.machine).is_none();
+        let is_checked =
+            manager.is_some_and(|it| it.check.is_some()) && traffic_manager(&self.config, self.machine).is_none();
         let others = self.config.layout.entry_points().iter().filter(|other| **other != self.machine);
         Wait::any(others.map(|other| Wait::Progress(*other, Goal::Check { deep: false }))).only_if(is_checked)
     }

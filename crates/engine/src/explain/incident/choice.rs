@@ -6,8 +6,8 @@ use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::{Impact, service};
 use ha_lab_systems::measure::ServiceIncident;
 
-use super::Condition;
-use super::history::{faults, key_events};
+use crate::explain::Condition;
+use crate::explain::history::{faults, key_events};
 use crate::player::Player;
 
 /// Returns the time of the last fault or command up to `until`. Repairs don't count.
@@ -29,7 +29,11 @@ pub fn main_incident(player: &Player) -> Option<ServiceIncident> {
 }
 
 /// Returns the part of a lasting condition that came about in an incident. The rest is left over from earlier ones.
-pub(super) fn part_of(player: &Player, incident: &ServiceIncident, condition: &Condition) -> Option<Condition> {
+pub(in crate::explain) fn part_of(
+    player: &Player,
+    incident: &ServiceIncident,
+    condition: &Condition,
+) -> Option<Condition> {
     let (since, now) = (last_cause(player, incident.started).unwrap_or(incident.started), player.now());
     let (config, events) = (player.world().config(), key_events(player, since, now));
     let scopes = || faults(player, since, now).map(|(_, fault)| fault.scope());

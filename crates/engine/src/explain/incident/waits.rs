@@ -9,11 +9,11 @@ use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::measure::Cause;
 use ha_lab_systems::sort;
 
-use super::{Outage, Period, Wait, WaitSamples};
+use super::{Incident, Period, Wait, WaitSamples};
 use crate::explain::history::{faults, key_events};
 use crate::player::Player;
 
-impl Outage {
+impl Incident {
     /// Returns what the service waited for, in order of time. It takes the samples that are missing.
     pub fn periods(&self, player: &Player, samples: &mut WaitSamples) -> Vec<Period> {
         while samples.advance(player, self) {}
@@ -40,7 +40,7 @@ impl Outage {
     }
 }
 
-fn classify(player: &Player, outage: &Outage, Period { from, until, wait, .. }: Period) -> Wait {
+fn classify(player: &Player, incident: &Incident, Period { from, until, wait, .. }: Period) -> Wait {
     let has_command = || {
         faults(player, from, until).any(|(_, fault)| {
             matches!(fault, Fault::Command(_, Command::Promote | Command::ForceNewCluster | Command::AcceptLoss(_)))
@@ -48,7 +48,7 @@ fn classify(player: &Player, outage: &Outage, Period { from, until, wait, .. }: 
     };
     let is_handover = || {
         let next = player.metrics_recorder().failovers().iter().find(|failover| failover.at >= from);
-        outage.cause() == Cause::Planned && next.is_none_or(|failover| failover.planned)
+        incident.cause() == Cause::Planned && next.is_none_or(|failover| failover.planned)
     };
     let is_detected = || {
         key_events(player, from, until)
@@ -62,7 +62,7 @@ fn classify(player: &Player, outage: &Outage, Period { from, until, wait, .. }: 
     match wait {
         Wait::Detection | Wait::ElectionTimeout | Wait::Election if is_handover() => Wait::Handover,
         // Patroni finds that no standby is eligible only once the lock has expired.
-        Wait::LeaseExpiry if outage.hold(player).is_some() => Wait::NoSuccessor,
+        Wait::LeaseExpiry if incident.hold(player).is_some() => Wait::NoSuccessor,
         Wait::Undetected if is_detected() => Wait::Detection,
         Wait::NoSuccessor | Wait::Repair | Wait::Undetected if has_command() => Wait::Manual,
         Wait::Election
@@ -75,10 +75,10 @@ fn classify(player: &Player, outage: &Outage, Period { from, until, wait, .. }: 
 }
 
 /// Whether the fencing device has powered off both ends of a broken link.
-fn is_fence_loop(player: &Player, outage: &Outage) -> bool {
-    let fault = outage.nearest_fault(player);
-    let since = fault.map_or(outage.started, |(at, _)| at);
-    let fenced = key_events(player, since, outage.until).iter().filter_map(|record| match record.event {
+fn is_fence_loop(player: &Player, incident: &Incident) -> bool {
+    let fault = incident.nearest_fault(player);
+    let since = fault.map_or(incident.started, |(at, _)| at);
+    let fenced = key_events(player, since, incident.until).iter().filter_map(|record| match record.event {
         Event::Fault { fault, origin: Origin::Process } => fault.machine(),
         _ => None,
     });

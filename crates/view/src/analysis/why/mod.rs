@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 use ha_lab_engine::causes::{CausalAction, Causes, Harm, Repair, Script, SlicedWork, pause, repairs, state_at};
 use ha_lab_engine::explain::chain::End;
-use ha_lab_engine::explain::{Outage, Period, Wait, WaitSamples, totals};
+use ha_lab_engine::explain::{Incident, Period, Wait, WaitSamples, totals};
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Scenario, Text};
@@ -95,13 +95,15 @@ impl AnswerSearch {
     /// Prepares the search, without simulating. In a `challenge`, it tries only the changes that the challenge allows.
     pub fn new(player: &Player, harm: Harm, challenge: Option<&Step>, lang: Lang) -> Self {
         let first_part = match &harm {
-            Harm::Outage(outage) if outage.is_ongoing => Waiting::now(player, outage, lang),
+            Harm::Outage(incident) if incident.is_ongoing => Waiting::now(player, incident, lang),
             other => Waiting { rest: account::of_harm(player, other, lang), ..Waiting::default() },
         };
         let answer = Rc::new(RefCell::new(Answer {
             title: question(player, &harm, lang),
             duration: match &harm {
-                Harm::Outage(outage) => Some(incident_duration(lang, outage.incident.failing_us(), outage.is_ongoing)),
+                Harm::Outage(incident) => {
+                    Some(incident_duration(lang, incident.record.failing_us(), incident.is_ongoing))
+                }
                 _ => None,
             },
             account: String::new(),
@@ -141,33 +143,33 @@ pub fn question(player: &Player, harm: &Harm, lang: Lang) -> &'static str {
 }
 
 /// Returns the period that explains an outage, and a time in it: the present if it is open, or else in its longest wait.
-pub fn main_period(outage: &Outage, periods: &[Period]) -> (Period, SimTime) {
+pub fn main_period(incident: &Incident, periods: &[Period]) -> (Period, SimTime) {
     let longest = totals(periods).into_iter().max_by_key(|(_, us)| *us).map(|(wait, _)| wait);
-    let period = if outage.is_ongoing {
+    let period = if incident.is_ongoing {
         periods.last()
     } else {
         periods.iter().max_by_key(|it| (Some(it.wait) == longest, it.us))
     };
-    let period = *period.expect("an outage has a period");
-    (period, if outage.is_ongoing { outage.until } else { period.typical })
+    let period = *period.expect("an incident has a period");
+    (period, if incident.is_ongoing { incident.until } else { period.typical })
 }
 
 async fn search(player: Player, challenge: Option<Step>, lang: Lang, answer: Rc<RefCell<Answer>>) {
     let (player, harm) = (&player, answer.borrow().harm.clone());
     let names = Names::in_scenario(player.scenario(), player.world().config());
     let (mut waits, mut period): (Vec<(Wait, Micros)>, _) = (Vec::new(), (harm.began(), player.now()));
-    if let Harm::Outage(outage) = &harm {
+    if let Harm::Outage(incident) = &harm {
         let mut samples = WaitSamples::default();
-        while samples.advance(player, outage) {
+        while samples.advance(player, incident) {
             pause().await;
         }
-        let periods = outage.periods(player, &mut samples);
-        let (main, at) = main_period(outage, &periods);
+        let periods = incident.periods(player, &mut samples);
+        let (main, at) = main_period(incident, &periods);
         (waits, period) = (totals(&periods), (main.from, main.until));
         sort::by_key(&mut waits, |(wait, us)| (*wait != main.wait, Reverse(*us)));
-        if !outage.is_ongoing {
+        if !incident.is_ongoing {
             let state = state_at(player, at).await;
-            answer.borrow_mut().set_account(Waiting::then(&state, outage, waits[0], lang), lang);
+            answer.borrow_mut().set_account(Waiting::then(&state, incident, waits[0], lang), lang);
         }
     }
 

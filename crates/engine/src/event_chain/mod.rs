@@ -10,7 +10,7 @@
 //! use ha_lab_engine::player::Player;
 //! use ha_lab_engine::scenario::{Action, Scenario, Target};
 //! use ha_lab_sim::{Event, SimTime};
-//! use ha_lab_engine::why::{self, CauseKind};
+//! use ha_lab_engine::event_chain::{self, CauseKind};
 //!
 //! let mut player = Player::new(Scenario::default());
 //! player.seek(SimTime::from_us(8_000_000));
@@ -18,7 +18,7 @@
 //! player.seek(SimTime::from_us(20_000_000));
 //! let promotion = player.metrics_recorder().failovers()[0].at;
 //! let promoted = player.story().iter().rfind(|record| record.at == promotion).unwrap();
-//! let chain = why::chain(&player, promoted.order);
+//! let chain = event_chain::chain(&player, promoted.order);
 //! assert!(chain.iter().any(|cause| matches!(cause.how, CauseKind::Missing { .. })), "the missed heartbeat");
 //! assert_eq!(chain.last().unwrap().how, CauseKind::ByHand);
 //! ```
@@ -41,7 +41,7 @@ use ha_lab_sim::{Event, MachineId, SimTime};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::sort;
 
-pub use crate::compat::why::*;
+pub use crate::compat::event_chain::*;
 use crate::player::Player;
 
 /// One link of a causal chain.

@@ -4,7 +4,7 @@ use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::Level;
 use ha_lab_systems::sort;
 
-use super::{Outage, Wait};
+use super::{Incident, Wait};
 
 /// A part of an incident.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,7 +33,7 @@ pub fn totals(periods: &[Period]) -> Vec<(Wait, Micros)> {
     totals
 }
 
-impl Outage {
+impl Incident {
     /// Returns the periods between the times at which the wait changes. There is at least one.
     pub(super) fn divide(
         &self,
@@ -65,7 +65,7 @@ impl Outage {
         }
         // The recorder keeps only the latest levels. Older recoveries are taken from the longest periods.
         let mut excess_us =
-            periods.iter().map(|period| period.us).sum::<Micros>().saturating_sub(self.incident.failing_us());
+            periods.iter().map(|period| period.us).sum::<Micros>().saturating_sub(self.record.failing_us());
         while let Some(longest) = periods.iter_mut().max_by_key(|period| period.us).filter(|_| excess_us > 0) {
             let us = longest.us.min(excess_us);
             (longest.us, excess_us) = (longest.us - us, excess_us - us);

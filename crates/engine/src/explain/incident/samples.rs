@@ -3,7 +3,7 @@
 use ha_lab_sim::{Event, Micros, SimTime};
 use ha_lab_systems::ha::note::Note;
 
-use super::{Outage, Wait};
+use super::{Incident, Wait};
 use crate::explain::history::key_events;
 use crate::explain::{Assessment, FailurePoint};
 use crate::player::limits::CHECKPOINT_US;
@@ -32,17 +32,17 @@ pub struct WaitSamples {
 
 impl WaitSamples {
     /// Simulates a little, and takes the next sample if that is due. Returns false if all of them have been taken.
-    pub fn advance(&mut self, player: &Player, outage: &Outage) -> bool {
-        if self.started != outage.started {
-            *self = Self { started: outage.started, ..Self::default() };
+    pub fn advance(&mut self, player: &Player, incident: &Incident) -> bool {
+        if self.started != incident.started {
+            *self = Self { started: incident.started, ..Self::default() };
         }
-        let at = self.taken.last().map_or(outage.started, |(last, _)| next_time(player, outage, *last));
+        let at = self.taken.last().map_or(incident.started, |(last, _)| next_time(player, incident, *last));
         // Why the requests of a brief incident fail may show only when they time out.
         let is_known = self.taken.iter().any(|(_, sample)| sample.is_some());
         let end = if is_known {
-            outage.until
+            incident.until
         } else {
-            outage.until.after(player.scenario().clients.timeout_us).min(player.now())
+            incident.until.after(player.scenario().clients.timeout_us).min(player.now())
         };
         if at >= end || self.taken.len() == MAX_SAMPLES || self.events > MAX_EVENTS {
             return false;
@@ -53,7 +53,7 @@ impl WaitSamples {
         let reached = scout.play(until, || false);
         self.events += scout.world().events() - before;
         if reached == at {
-            let Assessment { phase, point, .. } = Assessment::with(scout, FailurePoint::since(scout, outage.started));
+            let Assessment { phase, point, .. } = Assessment::with(scout, FailurePoint::since(scout, incident.started));
             self.taken.push((at, phase));
             self.failing.extend(point.map(|_| at));
         }
@@ -61,7 +61,7 @@ impl WaitSamples {
     }
 }
 
-fn next_time(player: &Player, outage: &Outage, last: SimTime) -> SimTime {
+fn next_time(player: &Player, incident: &Incident, last: SimTime) -> SimTime {
     let is_change = |record: &&RecordedEvent| match record.event {
         Event::Note { note, .. } => matches!(
             note,
@@ -81,7 +81,7 @@ fn next_time(player: &Player, outage: &Outage, last: SimTime) -> SimTime {
         event => matches!(event, Event::Fault { .. } | Event::Machine { .. }),
     };
     let changed =
-        key_events(player, outage.started, last).iter().rfind(is_change).map_or(outage.started, |record| record.at);
+        key_events(player, incident.started, last).iter().rfind(is_change).map_or(incident.started, |record| record.at);
     let step_us = if last.since(changed) < CLOSE_US { STEP_US } else { CHECKPOINT_US };
     let next = SimTime::from_us((last.us() + 1).next_multiple_of(step_us));
     key_events(player, last.after(1), next).iter().find(is_change).map_or(next, |record| record.at)

@@ -5,7 +5,7 @@ use std::mem::discriminant;
 use ha_lab_engine::causes::Harm;
 use ha_lab_engine::explain::chain::End;
 use ha_lab_engine::explain::{
-    Assessment, Belief, FailurePoint, Intervention, Obstacle, Outage, Reason, Situation, Wait, beliefs,
+    Assessment, Belief, FailurePoint, Incident, Intervention, Obstacle, Reason, Situation, Wait, beliefs,
     is_outside_group, key_events, why_not_master,
 };
 use ha_lab_engine::player::Player;
@@ -114,10 +114,11 @@ pub(super) struct Waiting {
 
 impl Waiting {
     /// Describes an open outage.
-    pub(super) fn now(player: &Player, outage: &Outage, lang: Lang) -> Self {
-        let (names, assessment) = (&Names::in_scenario(player.scenario(), player.world().config()), Assessment::of(player));
+    pub(super) fn now(player: &Player, incident: &Incident, lang: Lang) -> Self {
+        let (names, assessment) =
+            (&Names::in_scenario(player.scenario(), player.world().config()), Assessment::of(player));
         let Some(waiting) = Self::of_chain(player, &assessment, false, lang) else {
-            return Self::without_lines(assessment, of_outage(player, outage, lang));
+            return Self::without_lines(assessment, of_outage(player, incident, lang));
         };
         let name = match assessment.situation {
             // The chain has no words for a product's rule, or for what the wait does to the tiers in front.
@@ -133,9 +134,9 @@ impl Waiting {
     }
 
     /// Describes the longest phase of an outage that has ended. The playhead is in that phase.
-    pub(super) fn then(player: &Player, outage: &Outage, longest: (Wait, Micros), lang: Lang) -> Self {
+    pub(super) fn then(player: &Player, incident: &Incident, longest: (Wait, Micros), lang: Lang) -> Self {
         let names = &Names::in_scenario(player.scenario(), player.world().config());
-        let assessment = Assessment::during(player, outage);
+        let assessment = Assessment::during(player, incident);
         let Some(waiting) = Self::of_chain(player, &assessment, true, lang) else {
             let fate = assessment.point.map(|point| say::fate(lang, point, names));
             let rest = join(lang, [fate.unwrap_or_default(), say::longest_phase(lang, longest, names)]);
@@ -150,7 +151,8 @@ impl Waiting {
     fn of_chain(player: &Player, assessment: &Assessment, is_over: bool, lang: Lang) -> Option<Self> {
         let (world, chain) = (player.world(), assessment.chain.as_ref().filter(|chain| chain.waits())?);
         let names = &Names::in_scenario(player.scenario(), world.config());
-        let other = assessment.other_shards.iter().find(|other| other.needs != chain.needs && other.timer() != chain.timer());
+        let other =
+            assessment.other_shards.iter().find(|other| other.needs != chain.needs && other.timer() != chain.timer());
         Some(Self {
             ends: chain.ends.clone(),
             lines: why::lines::of_chain(lang, chain, world, is_over, names),
@@ -165,9 +167,9 @@ impl Waiting {
 }
 
 /// Says where and why requests fail at the playhead, which is in this incident.
-pub fn of_outage(player: &Player, outage: &Outage, lang: Lang) -> String {
+pub fn of_outage(player: &Player, incident: &Incident, lang: Lang) -> String {
     let (world, Assessment { situation, also, point, blocking, .. }) =
-        (player.world(), Assessment::during(player, outage));
+        (player.world(), Assessment::during(player, incident));
     let (config, names) = (world.config(), &Names::in_scenario(player.scenario(), world.config()));
     let (also, situation) = match blocking {
         Some(blocking)

@@ -1,10 +1,13 @@
 //! An incident of the users, and what the service waited for in it.
 
+mod choice;
 mod periods;
 mod samples;
 mod wait;
 mod waits;
 
+pub use choice::main_incident;
+pub(super) use choice::part_of;
 use ha_lab_sim::{Fault, MachineId, Micros, SimTime};
 use ha_lab_systems::ha::patroni::Ineligible;
 use ha_lab_systems::ha::product::Hold;
@@ -17,14 +20,13 @@ pub use wait::Wait;
 use super::FailurePoint;
 use super::chain::Chain;
 use super::history::faults;
-use super::incident::main_incident;
 use crate::player::Player;
 
 /// An incident, as it is known at some time.
 #[derive(Clone, Debug)]
-pub struct Outage {
-    /// The incident.
-    pub incident: ServiceIncident,
+pub struct Incident {
+    /// What the metrics recorder has of it.
+    pub record: ServiceIncident,
     /// Its start.
     pub started: SimTime,
     /// Its end, or the present if it is ongoing.
@@ -35,7 +37,7 @@ pub struct Outage {
     pub probes: Option<Box<measure::Outage>>,
 }
 
-impl Outage {
+impl Incident {
     /// Returns the incident that contains the probes' outage with this index, or else the current or last one.
     pub fn at_playhead(player: &Player, index: Option<usize>) -> Option<Self> {
         let (recorder, now) = (player.metrics_recorder(), player.now());
@@ -57,7 +59,7 @@ impl Outage {
     pub fn of(recorder: &MetricsRecorder, incident: ServiceIncident, now: SimTime) -> Self {
         let outages = recorder.outages_of(incident).map(|(_, outage)| outage);
         Self {
-            incident,
+            record: incident,
             started: incident.started,
             until: incident.ended.unwrap_or(now),
             is_ongoing: incident.ended.is_none(),
