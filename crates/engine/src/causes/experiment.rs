@@ -8,7 +8,7 @@ use ha_lab_systems::sort;
 use super::script::earlier;
 use super::sliced_work::Budget;
 use super::{Harm, Script, state_at};
-use crate::explain::chain::{Chain, Progress};
+use crate::explain::chain::{Chain, End, Progress};
 use crate::explain::{Assessment, FailurePoint, Place, lacks_majority};
 use crate::player::Player;
 
@@ -40,10 +40,21 @@ struct Replay {
     run: Player,
     lost_before: u64,
     had_majority: bool,
+    /// Whether it has the [wait](Experiment::wait).
+    has_wait: bool,
 }
 
-fn is_stuck(chain: Option<Chain>) -> bool {
-    chain.is_some_and(|chain| chain.hop == Hop::Database && chain.progress == Progress::Stuck)
+/// Whether two runs wait on the same hop for a common end, and either both are stuck or neither is.
+fn is_same_wait(one: &Chain, other: &Chain) -> bool {
+    other.waits()
+        && (one.hop, one.progress == Progress::Stuck) == (other.hop, other.progress == Progress::Stuck)
+        && one.ends.iter().any(|end| other.ends.contains(end))
+}
+
+/// Whether a wait lasts, whatever the timing. Those of the data system's failover follow each other too quickly.
+fn is_lasting(chain: &Chain) -> bool {
+    let has_fault = chain.ends.iter().any(|end| matches!(end, End::Fault(..) | End::Rule(..)));
+    has_fault && (chain.progress == Progress::Stuck || chain.hop != Hop::Database)
 }
 
 /// The replays for one harm.
@@ -58,8 +69,8 @@ pub(super) struct Experiment<'a> {
     places: Vec<Place>,
     /// Whether the period of an outage that has ended starts without a majority. A slow failover fails the same requests.
     lacks_majority: bool,
-    /// Whether an open outage's writes are stuck in the data system, while requests fail in front of it. More load only adds to that.
-    is_stuck_behind: bool,
+    /// The lasting wait that the answer states, and a time in it. Other failures, and more of them, then don't count.
+    wait: Option<(SimTime, Chain)>,
     /// The [amount](Self::amount) that counts as the harm.
     least: u64,
     budget: Budget,
@@ -88,7 +99,7 @@ impl<'a> Experiment<'a> {
             until,
             places: Vec::new(),
             lacks_majority: false,
-            is_stuck_behind: false,
+            wait: None,
             least: 1,
             budget: Budget(MAX_EVENTS),
             results: Vec::new(),
@@ -98,7 +109,10 @@ impl<'a> Experiment<'a> {
             // The start of a long wait looks like an ordinary failover, so its second half counts.
             let from = earlier(period.1, (period.1.since(period.0) / 2).max(TOLERANCE_US)).max(period.0);
             new.focus(&run, (!outage.is_ongoing).then_some(from))?;
-            new.is_stuck_behind = outage.is_ongoing && new.places[0] < Place::Router && is_stuck(outage.chain(player));
+            let at = if outage.is_ongoing { new.until } else { new.from.after(new.until.since(new.from) / 2) };
+            let chain =
+                if outage.is_ongoing { outage.chain(player) } else { outage.chain(&state_at(player, at).await) };
+            new.wait = chain.filter(is_lasting).map(|chain| (at, chain));
             new.lacks_majority = !outage.is_ongoing
                 && new.places == [Place::Database]
                 && lacks_majority(state_at(player, new.from).await.world());
@@ -140,9 +154,9 @@ impl<'a> Experiment<'a> {
         if let Some((_, known)) = self.results.iter().find(|(other, _)| *other == variant) {
             return Some(*known);
         }
-        let Replay { run, lost_before, had_majority } = self.replay(&variant).await?;
-        let has_harm = if self.is_stuck_behind {
-            is_stuck(Chain::of_database(&Chain::all(run.run())))
+        let Replay { run, lost_before, had_majority, has_wait } = self.replay(&variant).await?;
+        let has_harm = if self.wait.is_some() {
+            has_wait && self.has_incident(&run)
         } else {
             self.amount(&run, lost_before) >= self.least && !(self.lacks_majority && had_majority)
         };
@@ -173,7 +187,8 @@ impl<'a> Experiment<'a> {
         actions
             .retain(|(_, it)| it.at > start || it.at == start && (it.origin == Origin::Hand || start == SimTime::ZERO));
         let (mut actions, mut states) = (actions.into_iter().peekable(), Vec::new());
-        for until in [self.from, end] {
+        let (wait_at, mut has_wait) = (self.wait.as_ref().map_or(end, |(at, _)| *at), false);
+        for until in [self.from, wait_at.max(self.from), end] {
             while let Some((index, applied)) = actions.next_if(|(_, applied)| applied.at <= until) {
                 self.budget
                     .play(&mut run, earlier(applied.at, if moved.contains(&index) { *by_us } else { 0 }))
@@ -183,9 +198,17 @@ impl<'a> Experiment<'a> {
             }
             self.budget.play(&mut run, until).await?;
             states.push((run.metrics_recorder().losses().lost, !lacks_majority(run.world())));
+            if let Some((_, chain)) = self.wait.as_ref().filter(|_| states.len() == 2) {
+                has_wait = Chain::all(run.run()).iter().any(|other| is_same_wait(chain, other));
+            }
         }
         let (lost_before, had_majority) = states[0];
-        Some(Replay { run, lost_before, had_majority })
+        Some(Replay { run, lost_before, had_majority, has_wait })
+    }
+
+    /// Whether a replay has an incident in the period. Probes aren't retried, so they can fail without one.
+    fn has_incident(&self, run: &Player) -> bool {
+        run.metrics_recorder().latest_incident(run.now()).is_some_and(|it| it.ended.is_none_or(|end| end >= self.from))
     }
 
     /// Returns the requests of the outage's period that failed at its place.
@@ -216,10 +239,10 @@ impl<'a> Experiment<'a> {
                 .into(),
             Harm::LostWrites(..) => recorder.losses().lost.saturating_sub(lost_before),
             Harm::SplitBrain(_) => recorder.split_brains().iter().any(|split| lasts(split.until)).into(),
-            // Probes aren't retried, so they can fail without an incident.
-            Harm::Outage(_) => recorder.latest_incident(run.now()).filter(|it| lasts(it.ended)).map_or(0, |_| {
+            Harm::Outage(_) if !self.has_incident(run) => 0,
+            Harm::Outage(_) => {
                 self.failed(run).len() as u64 * 1_000_000 / run.fates().sent_in(self.from, self.until).max(1) as u64
-            }),
+            }
             Harm::StaleRead(read) => recorder
                 .operations()
                 .iter()

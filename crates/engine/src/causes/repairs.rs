@@ -73,8 +73,11 @@ pub async fn repairs(player: &Player, script: Option<&Script>, harm: &Harm, caus
             );
         }
     }
-    if found.is_empty() && undos.len() > 1 {
-        found.extend(trials.fewest_of(undos).await);
+    // A repair that relies on a scheduled one may be much slower than several together.
+    if found.iter().all(|repair| repair.is_helped) && undos.len() > 1 {
+        let together = trials.fewest_of(undos).await;
+        found
+            .extend(together.filter(|together| found.iter().all(|one| together.after_us + MIN_GAIN_US < one.after_us)));
     }
     for action in possible(player, commands(player, harm)) {
         if found.is_empty() && wait.as_ref().is_none_or(|wait| wait.after_us > STABLE_US) {
