@@ -27,8 +27,18 @@ pub fn activity(lang: Lang, activity: NodeActivity, is_overdue: bool, names: &Na
 
 /// Returns the text of a master that has a lease, whether it is running or down.
 pub fn lease(lang: Lang, left_us: Micros) -> String {
+    if left_us == 0 {
+        return words!(lang, "lease expired", "租约已过期").into();
+    }
     let left = countdown(lang, left_us);
     say!(lang, "lease expires in {left}", "租约还剩 {left}")
+}
+
+/// Labels the machine whose timer the requests wait for.
+#[doc(hidden)]
+pub fn waits_up_to(lang: Lang, left_us: Micros) -> String {
+    let seconds = left_us.div_ceil(1_000_000);
+    say!(lang, "waits ≤ {seconds} s", "还需 ≤ {seconds} 秒")
 }
 
 /// Returns the text of a master in failsafe mode.

@@ -45,6 +45,8 @@ texts! {
     frozen: "No majority: the record is frozen", "没有多数派，记录无法更新";
     no_majority: "No majority", "没有多数派";
     electing: "No leader: nothing can expire", "没有领导者，计时暂停";
+    full: "Full", "已满";
+    rejects_writes: "Full: it rejects all writes", "存储已满，拒绝所有写入";
     no_leader: "No leader", "没有领导者";
     out_of_date: "Out of date", "已过时";
     refused: "Refused old token", "已拒绝旧令牌";

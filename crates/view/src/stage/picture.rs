@@ -60,7 +60,7 @@ impl<'a> View<'a> {
             None if let Some(own) = &self.stage.reduced => super::reduced::picture(self, own),
             None => database::picture(self),
         };
-        super::waiting::add_timer(self.player, &mut picture.cards);
+        super::waiting::add_timer(self, &mut picture.cards);
         picture
     }
 

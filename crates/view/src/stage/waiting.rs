@@ -5,9 +5,12 @@ use ha_lab_engine::explain::{Incident, key_events};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Event, MachineId};
 use ha_lab_systems::ha::note::Note;
+use ha_lab_text::stage::gist;
 
+use super::card::Tag;
+use super::card::marks::Marks;
 use super::layout::Link;
-use super::{Card, Form, Gauge};
+use super::{Card, Form, Gauge, View};
 
 /// Returns the incident that is open, and what its requests wait for.
 fn chain(player: &Player) -> Option<(Incident, Chain)> {
@@ -32,13 +35,24 @@ impl WaitingLinks {
     }
 }
 
-/// Puts the deciding timer on the small card that owns it, unless that shows a mechanism already.
-pub(super) fn add_timer(player: &Player, cards: &mut [Card]) -> Option<()> {
+/// Whether the requests wait at a running master, so that the other nodes' refusals say nothing.
+pub(super) fn is_at_master(player: &Player) -> bool {
+    chain(player)
+        .is_some_and(|(_, chain)| chain.needs.first().is_some_and(|need| Some(need.by) == chain.master(player.world())))
+}
+
+/// Puts the deciding timer on the small card that owns it: as a bar, or as a label if that has no room.
+pub(super) fn add_timer(View { player, names, lang, .. }: View, cards: &mut [Card]) -> Option<()> {
     let (incident, chain) = chain(player)?;
     let (owner, _, left_us) = chain.timer()?;
-    let card = cards
-        .iter_mut()
-        .find(|card| (card.machine, card.form) == (owner, Form::Compact) && card.gauge == Gauge::None)?;
+    let card =
+        cards.iter_mut().find(|card| card.machine == owner && matches!(card.form, Form::Compact | Form::Bare))?;
+    let has_room = match &card.gauge {
+        Gauge::None => true,
+        Gauge::Meter(meter) => meter.marks == Marks::None && meter.text.is_empty(),
+        // It shows its own timer or votes.
+        _ => return None,
+    };
     // A wait that takes several timers, as health checks do, began with the last fault or promotion.
     let machine = player.world().machine(owner);
     let armed = machine.timers().iter().find(|armed| armed.deadline == machine.local(player.now()).after(left_us));
@@ -47,6 +61,11 @@ pub(super) fn add_timer(player: &Player, cards: &mut [Card]) -> Option<()> {
     });
     let elapsed_us = player.now().since(began.map_or(incident.started, |record| record.at));
     let length_us = armed.map_or(left_us + elapsed_us, |armed| armed.deadline.since(armed.set_at));
-    card.gauge = Gauge::Waiting(left_us as f64 / length_us.max(1) as f64);
+    let with_bar = Card { gauge: Gauge::Waiting(left_us as f64 / length_us.max(1) as f64), ..card.clone() };
+    if has_room && card.form == Form::Compact && with_bar.parts(names, lang).gauge.is_some() {
+        *card = with_bar;
+    } else if card.insets.is_empty() && left_us > 0 {
+        card.tag = Some(Tag { text: gist::waits_up_to(lang, left_us), ink: "--warn" });
+    }
     Some(())
 }

@@ -11,7 +11,7 @@ use super::{Card, Control, Form, Gauge};
 use crate::stage::card::cluster::{self, WorkerStatus, member_view};
 use crate::stage::card::node::{Health, NodeView, nodes};
 use crate::stage::card::simple::{self, ballots, must_rejoin, timer_bar};
-use crate::stage::card::text::{Badge, warning};
+use crate::stage::card::text::{Badge, Tone, warning};
 use crate::stage::layout::Density;
 use crate::stage::{View, manager};
 
@@ -40,7 +40,7 @@ impl View<'_> {
         };
         let can_thaw = self.stage.density != Density::Chip && node.health == Health::Frozen;
         let is_candidate = matches!(node.doing, NodeActivity::Member(MemberActivity::Stands { .. }));
-        Card {
+        let card = Card {
             election_timer: is_candidate.then(|| timer_bar(self.player.world(), node.machine)),
             is_overdue: simple::is_overdue(config, node),
             line: simple::line(self.player, node, self.lang, self.names),
@@ -49,7 +49,9 @@ impl View<'_> {
                 .then_some(Control::Join)
                 .or(can_thaw.then_some(Control::Freeze)),
             ..self.large_card(node.machine, node.role_word(), say.node_badge(node), gauge)
-        }
+        };
+        let is_uneasy = card.tone == Tone::Standby && simple::has_disk_fault(self.player.world(), node);
+        if is_uneasy { Card { tone: Tone::Warn, ..card } } else { card }
     }
 
     /// Returns the card of a manager's member.

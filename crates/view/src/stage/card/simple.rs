@@ -63,6 +63,12 @@ pub(crate) fn has_timer(config: &Config, node: &NodeView) -> bool {
     }
 }
 
+/// Whether a running node's disk is full or slow.
+pub(super) fn has_disk_fault(world: &World<Ha>, node: &NodeView) -> bool {
+    let disk = world.machine(node.machine).disk();
+    node.health == Health::Up && (disk.is_full() || disk.slow_permille() > USUAL)
+}
+
 /// Says what matters right now about a master, a standby or an ensemble member.
 pub(crate) fn line(player: &Player, node: &NodeView, lang: Lang, names: &Names) -> String {
     let (ballots, is_overdue) = (ballots(player, node.machine, node.doing), is_overdue(player.world().config(), node));
@@ -77,9 +83,8 @@ pub(crate) fn line(player: &Player, node: &NodeView, lang: Lang, names: &Names) 
     let is_gray_master = matches!(node.doing, NodeActivity::Master { .. })
         && player.world().machine(node.machine).process().is_some_and(Node::is_gray);
     let disk = player.world().machine(node.machine).disk();
-    let has_disk_fault = node.health == Health::Up && (disk.is_full() || disk.slow_permille() > USUAL);
     match (ballots, vote_of(player, node.machine)) {
-        _ if has_disk_fault => gist::disk_fault(lang, disk.is_full()).to_owned(),
+        _ if has_disk_fault(player.world(), node) => gist::disk_fault(lang, disk.is_full()).to_owned(),
         _ if !has_won && let Some(line) = replicas::read_line(player, node, lang) => line,
         (Some(Ballots { votes, voters, .. }), _) if has_won => gist::elected(lang, votes, voters),
         (None, Some((candidate, is_granted, term))) => gist::voted(lang, candidate, is_granted, term, names),

@@ -32,6 +32,11 @@ impl Source<'_> {
         // The label would contradict the card of a node that has become master since.
         failures
             .retain(|(machine, why)| *why != gist::Failure::NotMaster || current_master(self.world) != Some(*machine));
+        if failures.iter().any(|(_, why)| *why == gist::Failure::NotMaster)
+            && crate::stage::waiting::is_at_master(self.player)
+        {
+            failures.retain(|(_, why)| *why != gist::Failure::NotMaster);
+        }
         ha_lab_systems::sort::by_key(&mut failures, |(machine, _)| *machine);
         without_overlaps(failures.into_iter().map(label), self.stage.width)
     }

@@ -64,9 +64,12 @@ impl View<'_> {
     pub fn manager_box(&self) -> Option<ManagerBox> {
         let (frame, t) = (self.stage.manager.as_deref()?, say::texts(self.lang));
         let Record { rows, has_leader, is_frozen } = Record::of(self.player, self.names, self.lang)?;
+        let world = self.player.world();
+        let is_full = world.config().members().iter().any(|id| world.machine(*id).disk().image().no_space);
         let trouble = match (is_frozen, has_leader) {
             (true, _) => Some(([t.no_majority, t.frozen], "--down")),
             (_, false) => Some(([t.no_leader, t.electing], "--warn")),
+            _ if is_full => Some(([t.full, t.rejects_writes], "--down")),
             _ => None,
         };
         let mut writer = Writer { view: self, insets: Vec::new() };
