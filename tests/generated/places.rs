@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 
+use ha_lab_engine::explain::chain::End;
 use ha_lab_engine::explain::{Condition, Reason, Situation};
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Objective, Run, Scenario};
@@ -107,10 +108,13 @@ fn tier(layout: &Layout, machine: MachineId) -> Tier {
 /// Returns the tiers that a sentence is about. One about missing app servers is also about their load balancer.
 fn named(situation: &Situation, layout: &Layout) -> Vec<Tier> {
     let of = |machines: &[MachineId]| machines.iter().map(|machine| tier(layout, *machine)).collect();
+    let machines = |ends: &[End]| ends.iter().flat_map(|end| end.machines()).collect::<Vec<_>>();
     match situation {
         Situation::Mistaken(belief) => of(&[belief.about()]),
         Situation::Trouble(trouble) if !layout.is_pool() => of(trouble.who()),
         Situation::Failing(Reason::Unknown(point)) => of(&[point.fate.machine]),
+        Situation::Failing(Reason::Timer(machine, _, ends)) => of(&[machines(ends), vec![*machine]].concat()),
+        Situation::Failing(Reason::Stuck(ends)) => of(&machines(ends)),
         Situation::Failing(Reason::PacketLoss(_)) => Tier::ALL.to_vec(),
         Situation::Failing(Reason::NoBackend(..) | Reason::Pending { .. }) => vec![Tier::LoadBalancers],
         Situation::Trouble(_)

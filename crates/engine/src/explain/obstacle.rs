@@ -127,7 +127,7 @@ pub struct Votes {
     pub agree: Vec<MachineId>,
     /// The voters that refuse, with their reasons.
     pub refuse: Vec<(MachineId, Refusal)>,
-    /// The voters that are down or unreachable.
+    /// The voters that are down or unreachable, or can't store a vote.
     pub silent: Vec<MachineId>,
 }
 
@@ -270,6 +270,8 @@ fn votes_for(world: &World<Ha>, id: MachineId, node: &DataNode) -> Votes {
     for voter in layout.voters().filter(|voter| *voter != id && node.is_voter(*voter)) {
         let answer = match world.machine(voter).process().map(|process| &process.kind) {
             _ if !can_communicate(world, id, voter) || !super::quorum::can_vote(world, voter) => None,
+            // It has to store its vote first.
+            _ if world.machine(voter).disk().is_full() => None,
             Some(NodeKind::Data(other)) => Some(other.would_say(id, request)),
             Some(NodeKind::Witness(witness)) => Some(witness.would_say(id, request)),
             _ => None,
@@ -314,7 +316,11 @@ fn member_obstacle(world: &World<Ha>, id: MachineId, member: &Member) -> Obstacl
     let mut votes = Votes { needed: members.len() / 2 + 1, agree: vec![id], ..Votes::default() };
     for other in members.into_iter().filter(|other| *other != id) {
         match world.machine(other).process().and_then(Node::member) {
-            Some(voter) if can_communicate(world, id, other) && !voter.is_outside() => {
+            Some(voter)
+                if can_communicate(world, id, other)
+                    && !voter.is_outside()
+                    && !world.machine(other).disk().is_full() =>
+            {
                 let has_leader = voter.leader().is_some_and(|leader| can_communicate(world, other, leader));
                 if has_leader {
                     votes.refuse.push((other, Refusal::HearsMaster));

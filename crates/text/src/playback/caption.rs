@@ -36,9 +36,6 @@ pub struct Caption {
     /// What the situation means for the shards of a cluster.
     #[doc(hidden)]
     pub shards: Option<ShardNews>,
-    /// The node that has taken over only after the incident.
-    #[doc(hidden)]
-    pub later_master: Option<MachineId>,
     /// The other shards whose writes wait.
     #[doc(hidden)]
     pub other_shards: Vec<u8>,
@@ -139,7 +136,6 @@ impl Caption {
             data: None,
             partition: None,
             shards: None,
-            later_master: None,
             other_shards: Vec::new(),
             intervention: None,
         }
@@ -173,14 +169,6 @@ impl Caption {
             {
                 let time = duration(lang, *us);
                 say!(lang, "In all, requests failed for {time}.", "请求共失败了 {time}。")
-            }
-            Situation::Recovered(us, None) if let Some(node) = self.later_master => {
-                let (node, time) = (names.name(lang, node), duration(lang, *us));
-                say!(
-                    lang,
-                    "Requests failed for {time}. {node} has taken over since.",
-                    "请求失败持续了 {time}。此后 {node} 已接管。"
-                )
             }
             _ if let Some(news) = self.partition => news.text(lang, names),
             _ if let Some(news) = &self.shards => news.text(lang, names) + &wait_too(lang, &self.other_shards),

@@ -43,15 +43,7 @@ impl Narration {
             };
         }
         let Assessment {
-            situation,
-            also,
-            failover,
-            other_shards,
-            later_master,
-            is_planned,
-            has_recent_fault,
-            has_earlier_loss,
-            ..
+            situation, also, failover, other_shards, is_planned, has_recent_fault, has_earlier_loss, ..
         } = Assessment::of(player);
         let (recorder, shards) = (player.metrics_recorder(), of_shards(player, &situation));
         let current = failover.and_then(step_of).filter(|step| is_planned || *step != Step::Handover);
@@ -73,7 +65,6 @@ impl Narration {
         let is_named = |shard: &u8| shards.as_ref().is_none_or(|news| news.shards().contains(shard));
         caption.other_shards = other_shards.iter().map(|chain| chain.shard).filter(|shard| !is_named(shard)).collect();
         (caption.also, caption.has_earlier_loss, caption.shards) = (also, has_earlier_loss, shards);
-        caption.later_master = later_master;
         caption.intervention = Intervention::needed(player.world());
         // Waiting doesn't help clients that are cut off, and the master that is left after a split brain isn't new.
         let is_cut_off = matches!(caption.situation, Situation::Failing(Reason::CutOff(..)));

@@ -118,14 +118,13 @@ fn a_run_that_reaches_a_limit_of_the_simulator_verifies_nothing() {
     let player = written(text, 8);
     let advice = advice(&player);
     assert!(advice.offers.is_empty() && advice.is_incomplete && advice.limit_reached.is_some(), "{:?}", names(&advice));
-    let diagnosis = Diagnosis::of(&player, None).expect("an outage");
+    let reached = player.metrics_recorder().reached_limits()[0];
     let machines = Names::in_scenario(player.scenario(), player.world().config());
     for (lang, limit) in [(Lang::En, "limit of 4,096 unsent messages"), (Lang::Zh, "模拟器的上限")] {
         assert!(advice.verdict(lang).expect("a verdict").contains(limit));
-        assert!(diagnosis.limit_warning(&machines, lang).expect("a warning").contains(limit));
+        assert!(ha_lab_text::playback::limit::reached(lang, &reached, &machines).contains(limit));
     }
-    let ordinary = Diagnosis::of(&built_in("crash", 12), None).expect("an outage");
-    assert_eq!(ordinary.limit_warning(&machines, Lang::En), None);
+    assert!(built_in("crash", 12).metrics_recorder().reached_limits().is_empty());
 }
 
 const PATRONI_BEHIND_NGINX: &str = "
@@ -191,8 +190,12 @@ fn in_a_challenge_only_its_free_settings_are_offered() {
         let player = played(session.scenario.clone(), failure_time(&session.scenario, session.now));
         let Some(diagnosis) = Diagnosis::of(&player, None) else { continue };
         let advice = AdviceSearch::new(&player, &diagnosis, Some(&step), Lang::En).finish();
-        let named = diagnosis.settings_in(&player, Some(&step), Lang::En);
-        for setting in advice.offers.iter().map(|offer| &offer.setting).chain(&named) {
+        for (card, _) in Suggestions::in_challenge(&player, None, Some(&step), Lang::En).behind_outage {
+            assert!(Submission::new(&step, &card.scenario).is_ok(), "{title}: {}", card.name);
+            assert_eq!(graded_scenario(&step, &card.scenario).as_ref(), Ok(&card.scenario), "{title}: {}", card.name);
+            assert_ne!(card.scenario, step.moment.session.scenario, "{title}: {}", card.name);
+        }
+        for setting in advice.offers.iter().map(|offer| &offer.setting) {
             let free = &step.challenge.as_ref().expect(title).free;
             let path = setting.pointer[1..].replace('/', ".");
             assert!(free.iter().any(|free| path.starts_with(free)), "{title}: {path}");

@@ -1,4 +1,4 @@
-//! After several faults, the caption and "Why?" say what the writes wait for.
+//! After several faults, the caption and "Why?" say what the requests wait for.
 
 use ha_lab_engine::causes::{Harm, HarmKind};
 use ha_lab_engine::explain::{Incident, WaitSamples};
@@ -9,10 +9,11 @@ use ha_lab_systems::measure::Cause;
 use ha_lab_text::analysis::why::causes::{cause, repair};
 use ha_lab_text::{Lang, Names};
 use ha_lab_view::analysis::why::{Answer, AnswerSearch};
+use ha_lab_view::inspector::tier_facts::tier_rows;
 use ha_lab_view::playback::narration::Narration;
 use ha_lab_view::results::breakdown::Breakdown;
 use ha_lab_view::stage::layout::{RouterKind, StageLayout};
-use ha_lab_view::stage::{View, WireState};
+use ha_lab_view::stage::{Card, Gauge, View, WireState};
 
 const SENTINELS: &str = "database: {product: redis, down-after-milliseconds: 5000}";
 const RAFT: &str = "database: {type: cluster, data: through_the_log}\nrouter: discovery";
@@ -68,6 +69,69 @@ fn a_caption_names_the_ends_of_a_wait_that_no_timer_ends() {
         assert!(names.reword(Lang::En, &english).contains(sentence), "{events}: {english}");
         assert!(!chinese.contains(" is ") && !chinese.contains(" and "), "{chinese}");
     }
+}
+
+#[test]
+fn in_front_of_the_database_why_names_the_target_the_fault_and_the_timer() {
+    for (system, events, until_s, parts) in [
+        (
+            "scenario: web-service",
+            "10s: kill lb-1",
+            12,
+            ["Requests go to lb-1.", "lb-1 is down.", "lb-2 waits for the VRRP"],
+        ),
+        ("scenario: kubernetes", "5s: kill node-1", 12, ["sends requests to app-1", "node-1 is down.", "grace period"]),
+        ("scenario: pool-crash", "3s: freeze B", 6, ["L1 sends requests to B.", "B is frozen.", "health checks"]),
+        (
+            SENTINELS,
+            "3s: freeze sentinel2, 8s: kill A",
+            11,
+            ["Writes go to A.", "A is down.", "down-after-milliseconds"],
+        ),
+    ] {
+        let (player, _) = run(system, events, until_s);
+        let search = AnswerSearch::new(&player, Harm::last(&player, HarmKind::Outage).unwrap(), None, Lang::En);
+        let answer = search.answer();
+        assert!(parts.iter().all(|part| answer.account.contains(part)), "{}", answer.account);
+        assert_eq!(answer.waits.iter().map(|end| end.kind()).collect::<Vec<_>>(), ["fault", "timer"], "{events}");
+    }
+}
+
+#[test]
+fn a_caption_names_a_second_shard_and_remembers_the_incident_beside_a_frozen_controller() {
+    let caption = |system, events, until_s| {
+        let (player, names) = run(system, events, until_s);
+        Narration::of(&player).caption.text(Lang::En, &names)
+    };
+    let shards = caption("database: {type: cluster}", "10s: kill B", 12);
+    assert!(shards.contains("take shard 2") && shards.contains("Shard 1 waits too."), "{shards}");
+    let kafka = "database: {product: kafka, nodes: 3, acks: 1}\nclients: {sites: 1, read: 100%}";
+    let over = caption(kafka, "3.97183s: kill B, 4.985915s: freeze M1, 7.943661s: kill A", 45);
+    assert!(over.contains("C took over. Requests failed for 7.95 s."), "{over}");
+}
+
+#[test]
+fn calls_without_an_answer_are_not_shown_as_free_of_errors() {
+    let (mut player, _) = run("scenario: web-service", "6s: load 10x, 12s: kill lb-1", 11);
+    let errors = |player: &Player| tier_rows(player, Lang::En)[0].values[1].clone();
+    assert!(errors(&player).starts_with('0'), "{}", errors(&player));
+    player.seek(SimTime::from_us(13_493_000));
+    assert_eq!(errors(&player), "no answer");
+}
+
+#[test]
+fn the_small_card_that_owns_the_deciding_timer_has_a_bar_that_drains() {
+    let bars = |until_s| {
+        let (player, names) = run(SENTINELS, "3s: kill A", until_s);
+        let config = player.world().config();
+        let stage = StageLayout::new(&config.layout, RouterKind::from(&config.router), 900.0, 500.0);
+        let cards = View::new(&player, &stage, &names, Lang::En).picture().cards.into_iter();
+        let bar = |card: Card| if let Gauge::Waiting(share) = card.gauge { Some((card.role, share)) } else { None };
+        cards.filter_map(bar).collect::<Vec<_>>()
+    };
+    assert!(bars(2).is_empty());
+    let ([(role, early)], [(_, late)]) = (&bars(5)[..], &bars(7)[..]) else { panic!("{:?}", [bars(5), bars(7)]) };
+    assert!(*role == "sentinel" && 0.0 < *late && late < early && *early < 1.0, "{role}: {early}, {late}");
 }
 
 #[test]
@@ -159,6 +223,20 @@ fn a_load_is_no_cause_and_a_restart_can_be_one() {
     let of_overload =
         causes("scenario: three-zones", "10s: cut A B, 14s: zone_down 3, 18s: drain app-1", 45, HarmKind::Outage);
     assert!(of_overload.len() == 2 && !of_overload.concat().contains("drained"), "{of_overload:?}");
+    let of_wait = causes(
+        "scenario: kubernetes",
+        "10s: hang app-1, 14s: kill app-2, 18s: load 2x, 22s: kill node-3",
+        33,
+        HarmKind::Outage,
+    );
+    assert_eq!(of_wait, ["At 22 s, the scenario killed node-3."]);
+    let of_quorum = causes(
+        "database: redis",
+        "8s: kill sentinel1, 10s: freeze sentinel2 for 35s, 12s: kill A",
+        80,
+        HarmKind::Outage,
+    );
+    assert_eq!(of_quorum.len(), 3, "{of_quorum:?}");
     let behind_haproxy = format!("{SENTINELS}\nrouter: {{haproxy: {{inter: 1s}}}}");
     let of_loss = causes(&behind_haproxy, "10s: kill -9 A, 40s: restart A", 70, HarmKind::LostWrites);
     assert_eq!(of_loss[1..], ["At 40 s, the scenario restarted A."]);

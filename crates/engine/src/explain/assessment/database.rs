@@ -126,10 +126,8 @@ impl Facts<'_> {
             _ if quorum.is_lost() && lacks_master(self.world) => {
                 Some(Situation::NoMajority { up: quorum.up, voters: quorum.voters })
             }
-            // That sentence doesn't say that the voters are the manager's.
-            _ if !quorum.is_lost() => {
-                (!self.world.config().shape().is_managed()).then_some(Situation::NoSideHasMajority)
-            }
+            _ if !quorum.is_lost() && !self.world.config().shape().is_managed() => Some(Situation::NoSideHasMajority),
+            None => Some(Situation::Failing(Reason::ManagerPartitioned)),
             master => self.belief(&|belief| matches!(belief, Belief::Rule { who, .. } if Some(*who) == master)),
         }
     }

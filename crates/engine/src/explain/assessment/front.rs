@@ -47,6 +47,11 @@ impl Facts<'_> {
             _ if chain.hop == Hop::Dependency => Condition::DependencyFails,
             _ if let Some(down) = self.tier_down(self.tier_of(target)) => return Some(down),
             _ if let Some(pods) = self.of_pods().filter(|_| chain.place == Place::Apps) => return Some(pods),
+            _ if self.world.config().layout.is_pod(target)
+                && running(self.world, target).is_some_and(Node::is_stopping) =>
+            {
+                Condition::Kubernetes(ClusterState::StaleEndpoint, true)
+            }
             Some((backup, Timeout::Vrrp, _)) if self.holder() != Some(target) => Condition::VipVacant(backup),
             Some((holder, Timeout::TrackScript, _)) if holder == target => Condition::VipStuck(holder),
             None if let Some(holder) = chain.ends.iter().find_map(keeper) => Condition::VipStuck(holder),

@@ -40,8 +40,6 @@ pub struct Assessment {
     pub phase: Option<Wait>,
     /// The phase of the data system's failover, even if requests fail elsewhere.
     pub failover: Option<Wait>,
-    /// The node that has taken over only after the incident that is described.
-    pub later_master: Option<MachineId>,
     /// Whether the current or last change of master was ordered.
     pub is_planned: bool,
     /// Whether a fault is so recent that the requests it has broken may not have timed out yet.
@@ -103,11 +101,6 @@ impl Assessment {
             has_earlier_loss: incident.is_some_and(|incident| {
                 recorder.failovers().iter().any(|failover| failover.at < incident.started && failover.lost > 0)
             }),
-            later_master: (recorder.failovers().last().zip(incident))
-                .filter(|(last, incident)| {
-                    last.at >= incident.started && matches!(situation, Situation::Recovered(_, None))
-                })
-                .map(|(last, _)| last.to),
             phase: facts.phase(waiting, blocking.as_ref()),
             other_shards: waiting.map(|chain| other_shards(chain, &chains)).unwrap_or_default(),
             situation,

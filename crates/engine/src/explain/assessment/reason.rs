@@ -33,6 +33,8 @@ pub enum Reason {
     ScriptFailed(MachineId),
     /// This master is shutting down. It refuses clients, but still sends its log.
     ShuttingDown(MachineId),
+    /// There is no master, and no side of a partition has a majority of the manager.
+    ManagerPartitioned,
     /// This master has stopped taking writes for a switchover.
     HandingOver(MachineId),
     /// The requests wait for this machine's timer, which those faults have started.

@@ -3,6 +3,7 @@
 use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::inspect::{Role, current_master};
 use ha_lab_systems::ha::product::Hold;
+use ha_lab_systems::ha::protection::BreakerState;
 use ha_lab_systems::ha::service::{Failure, Hop, Tier};
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_systems::ha::{Ha, script};
@@ -84,7 +85,7 @@ impl Facts<'_> {
 
     /// Returns the overload or protection that gives requests this fate.
     pub(super) fn load_at(&self, FailurePoint { place, fate, .. }: FailurePoint) -> Option<Condition> {
-        let (tier, find) = (self.tier_of(fate.machine), |matches| self.condition(matches));
+        let tier = self.tier_of(fate.machine);
         let hop = if tier == Tier::Clients { Hop::Service } else { Hop::Backends };
         let is_reached = can_communicate(self.world, fate.sender, fate.machine) && fate.ending != Ending::Undelivered;
         let is_at_apps = |it: &Condition| {
@@ -101,16 +102,23 @@ impl Facts<'_> {
             (_, Ending::Rejected(Some(Failure::ReadOnly))) => Some(Condition::ReadOnly),
             (Place::Balancer, Ending::Rejected(Some(Failure::BreakerOpen))) => Some(Condition::BreakerOpen(hop)),
             (Place::Balancer, Ending::Rejected(Some(Failure::BulkheadFull))) => Some(Condition::BulkheadFull(hop)),
+            // Outside a service, a rejection has no reason in the trace.
             (Place::Balancer, _) => {
-                find(&|it| [Condition::RateLimited(tier), Condition::BreakerOpen(hop)].contains(it))
+                let mut breakers = running(self.world, fate.machine)?.guards().filter_map(|(_, guard)| guard.breaker());
+                let is_open = breakers.any(|breaker| breaker.state() != BreakerState::Closed);
+                is_open
+                    .then_some(Condition::BreakerOpen(hop))
+                    .or_else(|| self.condition(&|it| *it == Condition::RateLimited(tier)))
             }
             (_, Ending::Rejected(Some(Failure::BreakerOpen))) => {
-                find(&|it| matches!(it, Condition::BreakerOpen(Hop::Database | Hop::Dependency | Hop::Cache)))
+                self.condition(&|it| matches!(it, Condition::BreakerOpen(Hop::Database | Hop::Dependency | Hop::Cache)))
             }
-            (Place::Apps, _) if is_reached => find(&is_at_apps).or_else(of_pool),
-            (Place::Dependency, _) => find(&|it| matches!(it, Condition::SlowDependency | Condition::DependencyFails)),
+            (Place::Apps, _) if is_reached => self.condition(&is_at_apps).or_else(of_pool),
+            (Place::Dependency, _) => {
+                self.condition(&|it| matches!(it, Condition::SlowDependency | Condition::DependencyFails))
+            }
             (Place::Database, ending) if is_reached && !ending.is_error() => {
-                find(&|it| matches!(it, Condition::Stampede | Condition::WaitingForDatabase))
+                self.condition(&|it| matches!(it, Condition::Stampede | Condition::WaitingForDatabase))
             }
             _ => None,
         }
@@ -146,13 +154,22 @@ impl Facts<'_> {
 
     /// Returns what a system is doing whose requests are served.
     pub(super) fn while_up(&self) -> Situation {
+        // The end of an incident matters more than a wrong view inside the manager.
+        let is_about_service = |belief: &Belief| match belief {
+            Belief::Ask { .. } => !lacks_master(self.world),
+            _ => {
+                self.world.config().layout.data.contains(&belief.about())
+                    || !self.world.config().members().contains(&belief.about())
+            }
+        };
         let is_notable = |it: &Condition| matches!(it, Condition::Fallback(_) | Condition::VipHeldTwice(_));
         (failsafe(self.player).or_else(|| self.cannot_renew()))
-            .or_else(|| self.belief(&|belief| !matches!(belief, Belief::Ask { .. }) || !lacks_master(self.world)))
+            .or_else(|| self.belief(&is_about_service))
             .or_else(|| self.without_master())
             .or_else(|| self.condition(&is_notable).map(Situation::Tiers))
             .or_else(|| of_cluster(self.world, false))
             .or_else(|| recovery(self.player, self.incident?))
+            .or_else(|| self.belief(&|_| true))
             .unwrap_or_else(|| steady_state(self.world))
     }
 
@@ -177,11 +194,10 @@ fn recovery(player: &Player, incident: ServiceIncident) -> Option<Situation> {
     // An incident also ends when the requests stop, which doesn't show that the service is up.
     player.metrics_recorder().status(player.now())?;
     let failover = player.metrics_recorder().failovers().last().filter(|failover| failover.at >= incident.started);
-    // A later switchover has nothing to do with the incident, and a failover that no request waited for hasn't ended it.
+    // A later switchover has nothing to do with the incident's duration, and neither has a failover that no request waited for.
     let waited_until = ended.after(player.world().config().clients.timeout_us);
-    let successor = failover.filter(|failover| failover.at <= waited_until).map(|failover| failover.to);
-    let is_over = failover.is_some_and(|failover| failover.planned && failover.at > ended);
-    (!is_over).then(|| Situation::Recovered(incident.failing_us(), successor))
+    let is_over = failover.is_some_and(|failover| failover.at > if failover.planned { ended } else { waited_until });
+    (!is_over).then(|| Situation::Recovered(incident.failing_us(), failover.map(|failover| failover.to)))
 }
 
 fn steady_state(world: &World<Ha>) -> Situation {

@@ -180,6 +180,15 @@ impl Chain {
         if !ends.iter().all(says_little) {
             ends.retain(|end| !says_little(end));
         }
+        // Nothing tries to replace a master whose fault isn't detected, so the other nodes' faults don't matter.
+        let is_own_fault = |end: &End| matches!(*end, End::Fault(id, Defect::Gray | Defect::DiskFull) if is_master(world, id, walk.shard));
+        if progress == Progress::Stuck
+            && needs.iter().all(|need| need.goal == Goal::Serve)
+            && ends.iter().any(is_own_fault)
+        {
+            let data = &world.config().layout.data;
+            ends.retain(|end| !matches!(end, End::Fault(id, Defect::Down | Defect::Frozen) if data.contains(id)));
+        }
         let needs = if hop == Hop::Database { main_needs(world, walk.shard, needs) } else { Vec::new() };
         let (shard, is_read) = (walk.shard, walk.is_read);
         Self { caller, hop, shard, is_read, place, targets: Vec::new(), refuser: None, progress, ends, needs }
@@ -213,7 +222,7 @@ impl Chain {
         self.ends.iter().any(|end| end.machines().contains(&machine))
     }
 
-    /// Returns the caller, and the machines to which its calls to the data system go now. It ends where a machine doesn't run or has no target.
+    /// Returns the caller, and the machines to which its calls to the data system go now, as far as they run and have a target.
     pub fn route(&self, world: &World<Ha>) -> Vec<MachineId> {
         let next = |id: &MachineId| match &running(world, *id)?.kind {
             NodeKind::Client(client) => client.next_hop(),

@@ -58,6 +58,11 @@ impl Branch {
         (stage, self.progress, self.ends.len())
     }
 
+    /// Whether a fault or a rule keeps it stuck.
+    fn is_blocked(&self) -> bool {
+        self.progress == Progress::Stuck && self.ends.iter().any(|end| matches!(end, End::Fault(..) | End::Rule(..)))
+    }
+
     fn add(&mut self, other: Self) {
         add_new(&mut self.ends, other.ends);
         add_new(&mut self.needs, other.needs);
@@ -93,6 +98,19 @@ impl Branch {
     }
 }
 
+/// Any member of an ensemble can take a task. If one that runs is stuck on it, a stopped one would be too, so its fault is no end.
+/// A member that needs its vote names it anyway.
+fn drop_stand_ins(waits: &[Wait], branches: &mut [Branch]) {
+    let is_stopped = |wait: &Wait, branch: &Branch| {
+        let Wait::Answer(member, Goal::Forward(_) | Goal::Lead(_)) = wait else { return false };
+        matches!(&branch.ends[..], [End::Fault(id, Defect::Down | Defect::Frozen)] if id == member)
+    };
+    if waits.iter().zip(&*branches).any(|(wait, branch)| !is_stopped(wait, branch) && branch.is_blocked()) {
+        let stopped = waits.iter().zip(branches).filter(|(wait, branch)| is_stopped(wait, branch));
+        stopped.for_each(|(_, branch)| branch.ends.clear());
+    }
+}
+
 fn add_new<T: PartialEq>(known: &mut Vec<T>, items: Vec<T>) {
     for item in items {
         if !known.contains(&item) {
@@ -121,11 +139,16 @@ impl<'a> Walk<'a> {
         }
         let (position, machine) = (self.known.len(), self.world.machine(id));
         self.known.push((id, goal, None));
-        let branch = self.machine(id, goal).then(|| {
-            let (now, timers) = (machine.local(self.world.now()), machine.timers());
-            let query = Query { goal, shard: self.shard, is_read: self.is_read, now, timers };
-            machine.process().map_or(Branch::SERVED, |process| self.follow(id, &process.wait(query)))
-        });
+        let (now, timers) = (machine.local(self.world.now()), machine.timers());
+        let query = Query { goal, shard: self.shard, is_read: self.is_read, now, timers };
+        let mut branch = self.machine(id, goal);
+        let mut own = || machine.process().map_or(Branch::SERVED, |process| self.follow(id, &process.wait(query)));
+        if branch.ends == [End::Fault(id, Defect::Gray)] && branch.progress == Progress::Stuck {
+            // Its repair doesn't help while something else blocks it too.
+            branch.add(Some(own()).filter(Branch::is_blocked).unwrap_or(Branch::SERVED));
+        } else {
+            branch = branch.then(own);
+        }
         self.known[position].2 = Some(branch.clone());
         branch
     }
@@ -167,10 +190,6 @@ impl<'a> Walk<'a> {
     /// follows, and repairing other machines doesn't if the machine's own disk does.
     fn each(&mut self, id: MachineId, waits: &[Wait]) -> Branch {
         let is_detection = |end: &End| matches!(end, End::Timer(_, Timeout::Detection | Timeout::Lease, _));
-        let is_blocked = |branch: &Branch| {
-            branch.progress == Progress::Stuck
-                && branch.ends.iter().any(|end| matches!(end, End::Fault(..) | End::Rule(..)))
-        };
         let mut branch = Branch::SERVED;
         for wait in waits {
             let is_own_disk = matches!(wait, Wait::Disk | Wait::DiskWithin(_));
@@ -178,9 +197,9 @@ impl<'a> Walk<'a> {
             let holds_calls = matches!(wait, Wait::Timer(Timeout::Breaker | Timeout::Ejection | Timeout::ReadOnly, _));
             if holds_calls && branch.ends.iter().any(|end| matches!(end, End::Timer(_, Timeout::Request, _))) {
                 branch = self.follow(id, wait);
-            } else if !(branch.ends.iter().any(is_detection) || is_own_disk && is_blocked(&branch)) {
+            } else if !(branch.ends.iter().any(is_detection) || is_own_disk && branch.is_blocked()) {
                 branch = branch.then(|| self.follow(id, wait));
-            } else if let Some(next) = Some(self.follow(id, wait)).filter(is_blocked) {
+            } else if let Some(next) = Some(self.follow(id, wait)).filter(Branch::is_blocked) {
                 branch.ends.retain(|end| !is_detection(end));
                 branch.progress = Progress::Stuck;
                 branch.add(next);
@@ -191,7 +210,8 @@ impl<'a> Walk<'a> {
 
     fn answer(&mut self, id: MachineId, other: MachineId, goal: Goal) -> Branch {
         let (mut link, answer) = (self.link(id, other).then(|| self.link(other, id)), self.ask(other, goal));
-        let is_own = |end: &End| matches!(end, End::Fault(machine, Defect::Down | Defect::Frozen) if [other, self.host(other)].contains(machine));
+        let own = [other, self.host(other)];
+        let is_own = |end: &End| matches!(end, End::Fault(id, Defect::Down | Defect::Frozen) if own.contains(id));
         match (link.progress, answer.progress) {
             // The link with a machine that doesn't run is of no interest yet.
             _ if answer.ends.iter().any(is_own) => answer,
@@ -215,6 +235,7 @@ impl<'a> Walk<'a> {
             }
             branches.push(branch);
         }
+        drop_stand_ins(waits, &mut branches);
         sort::by_key(
             &mut branches,
             |branch| if needed == 1 { branch.rank() } else { (0, branch.progress, branch.ends.len()) },

@@ -42,19 +42,19 @@ impl EndpointWatch {
         let restarted = self.node_of(pod).map_or(Wait::NEVER, |node| {
             Wait::each([Wait::Answer(node, Goal::Reply), Wait::Progress(node, Goal::Restart(pod))])
         });
-        Wait::any([self.wait_for_update(&is_removed, Goal::Delist(pod), config, query), restarted])
+        Wait::any([self.wait_for_update(is_removed, Goal::Delist(pod), config, query), restarted])
     }
 
     /// Returns what has to happen before there is a new endpoint.
     pub fn wait_for_any(&self, config: &Config, query: Query<'_>) -> Wait {
         let is_new = |endpoints: &[Endpoint]| endpoints.iter().any(|endpoint| self.node_of(endpoint.pod).is_none());
-        self.wait_for_update(&is_new, Goal::List, config, query)
+        self.wait_for_update(is_new, Goal::List, config, query)
     }
 
     /// Returns the wait for an update that `matches`: one that has arrived, or the one that follows the control plane's `goal`.
     fn wait_for_update(
         &self,
-        matches: &dyn Fn(&[Endpoint]) -> bool,
+        matches: impl Fn(&[Endpoint]) -> bool,
         goal: Goal,
         config: &Config,
         query: Query<'_>,

@@ -18,7 +18,9 @@ impl Sentinel {
             Goal::Promote(node) => self.wait_for_failover(now, node),
             Goal::Announce(node) if node != self.master() => {
                 let others = self.others.iter().map(|other| other.machine);
-                Wait::each([Wait::answers(1, others, query.goal), Wait::Timer(Timeout::Request, 2 * HELLO_US)])
+                let told =
+                    Wait::each([Wait::answers(1, others, query.goal), Wait::Timer(Timeout::Request, 2 * HELLO_US)]);
+                Wait::any([told, self.wait_for_failover(now, node)])
             }
             _ => Wait::NOTHING,
         }
@@ -61,7 +63,9 @@ impl Sentinel {
                 let left_us = since.after(ELECTION_TIMEOUT_US + PING_US).since(now);
                 Wait::each([votes, Wait::Timer(Timeout::Election, left_us)])
             }
-            Phase::Promote(_) | Phase::WaitPromotion(_) => Wait::Timer(Timeout::Promotion, abort_us),
+            Phase::Promote(chosen) | Phase::WaitPromotion(chosen) => {
+                Wait::Timer(Timeout::Promotion, abort_us).only_if(self.nodes[chosen].machine == node)
+            }
             Phase::Move(new) | Phase::Update(new) => {
                 let master = self.nodes[new].machine;
                 let is_down = Wait::Answer(master, Goal::Reply).fails();

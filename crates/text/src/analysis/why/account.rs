@@ -129,6 +129,9 @@ pub(crate) fn reason(lang: Lang, reason: &Reason, names: &Names) -> String {
                 "{master} 无法把写入复制到 {missing}，因此不能确认。")
         }
         Reason::Blocked { ends, is_vacant, chosen } => chain::blocked(lang, ends, *is_vacant, *chosen, names),
+        Reason::ManagerPartitioned => words!(lang,
+            "The manager's servers are cut off from each other, and have no majority. No node can take over.",
+            "集群管理器的成员之间网络不通，凑不够多数派，没有节点能接管。").into(),
         Reason::Stuck(ends) => chain::stuck(lang, ends, names),
         Reason::Timer(machine, timeout, ends) => chain::timer(lang, (*machine, *timeout), ends, names),
         Reason::HandingOver(master) => {

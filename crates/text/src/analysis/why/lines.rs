@@ -95,7 +95,7 @@ impl Writer<'_> {
         let is_node = config.layout.data.contains(&last);
         let is_running = self.world.machine(last).status() == ha_lab_sim::Status::Up;
         let is_on_its_way =
-            is_running && (!is_node || is_searching(self.world) || config.shape().decider == Decider::Members);
+            is_searching(self.world) || is_running && (!is_node || config.shape().decider == Decider::Members);
         match chain.master(self.world).map(|master| (master, self.name(master))) {
             Some((master, _)) if master == last => {
                 say!(lang, "{writes} {go} to the {word}, {to}.", "{writes}发往{word} {to}。")

@@ -131,7 +131,11 @@ impl Container {
         let pod = self.spec.machine;
         let probes = |kind: ProbeKind, passes: bool| {
             let probe = kind.of(&self.options)?;
-            let count = if passes { probe.success_threshold } else { probe.failure_threshold };
+            let count = if passes {
+                probe.success_threshold
+            } else {
+                probe.failure_threshold.saturating_sub(self.failures(kind)).max(1)
+            };
             let delay_us = self.started.map_or(0, |started| started.after(probe.initial_delay_us).since(query.now));
             let counted =
                 Wait::Timer(Timeout::Probe, delay_us + u64::from(count) * (probe.period_us + probe.timeout_us));

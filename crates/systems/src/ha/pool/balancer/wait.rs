@@ -92,7 +92,8 @@ impl Balancer {
             let unconnected = self.options.connect_timeout_us.map_or(Wait::NEVER, counted);
             let rejected = Wait::each([Wait::Answer(node, Goal::Reject), counted(0)]).only_if(ejection.is_some());
             let unconnected = Wait::each([Wait::Answer(node, Goal::Connect).fails(), unconnected]);
-            Wait::any([rejected, unconnected, counted(self.options.timeout_us)])
+            let unanswered = Wait::each([Wait::Answer(node, Goal::Reject).fails(), counted(self.options.timeout_us)]);
+            Wait::any([rejected, unconnected, unanswered])
         })
     }
 
