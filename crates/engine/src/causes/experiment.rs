@@ -48,6 +48,7 @@ struct Replay {
 fn is_same_wait(one: &Chain, other: &Chain) -> bool {
     other.waits()
         && (one.hop, one.progress == Progress::Stuck) == (other.hop, other.progress == Progress::Stuck)
+        && one.shard == other.shard
         && one.ends.iter().any(|end| other.ends.contains(end))
 }
 

@@ -105,7 +105,11 @@ fn drop_stand_ins(waits: &[Wait], branches: &mut [Branch]) {
         let Wait::Answer(member, Goal::Forward(_) | Goal::Lead(_)) = wait else { return false };
         matches!(&branch.ends[..], [End::Fault(id, Defect::Down | Defect::Frozen)] if id == member)
     };
-    if waits.iter().zip(&*branches).any(|(wait, branch)| !is_stopped(wait, branch) && branch.is_blocked()) {
+    if waits
+        .iter()
+        .zip(&*branches)
+        .any(|(wait, branch)| !is_stopped(wait, branch) && branch.progress == Progress::Stuck)
+    {
         let stopped = waits.iter().zip(branches).filter(|(wait, branch)| is_stopped(wait, branch));
         stopped.for_each(|(_, branch)| branch.ends.clear());
     }

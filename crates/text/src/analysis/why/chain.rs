@@ -11,12 +11,13 @@ use super::rounded_time;
 use crate::playback::explain::{list, master_word};
 use crate::{Lang, Names};
 
-/// The most clauses in a sentence.
-const MAX_CLAUSES: usize = 3;
+/// The most clauses in a caption, and in a line of Why?.
+const MAX_IN_CAPTION: usize = 3;
+const MAX_IN_LINE: usize = 6;
 
 /// Says why no timer ends the wait of writes.
 pub(super) fn blocked(lang: Lang, ends: &[End], is_vacant: bool, chosen: Option<MachineId>, names: &Names) -> String {
-    let (word, why) = (master_word(lang, names, MachineId::from_index(0)), clauses(lang, ends, false, names));
+    let (word, why) = (master_word(lang, names, MachineId::from_index(0)), in_caption(lang, ends, names));
     if let Some(chosen) = chosen.map(|node| names.name(lang, node)) {
         say!(
             lang,
@@ -34,7 +35,7 @@ pub(super) fn blocked(lang: Lang, ends: &[End], is_vacant: bool, chosen: Option<
 
 /// Says why no timer ends the wait of reads, or of requests in front of the data system.
 pub(super) fn stuck(lang: Lang, ends: &[End], names: &Names) -> String {
-    let why = clauses(lang, ends, false, names);
+    let why = in_caption(lang, ends, names);
     say!(lang, "Requests are blocked: {why}.", "请求受阻：{why}。")
 }
 
@@ -45,7 +46,7 @@ pub(super) fn timer(lang: Lang, (machine, timeout): (MachineId, Timeout), ends: 
     if ends.is_empty() {
         return waits;
     }
-    let why = clauses(lang, ends, false, names);
+    let why = in_caption(lang, ends, names);
     let waits = names.finish(lang, waits);
     say!(lang, "{why}. {waits}", "{why}。{waits}")
 }
@@ -115,7 +116,7 @@ pub(super) fn next_attempt(lang: Lang, sentinel: MachineId, at: SimTime, names: 
 
 /// Says which workers are going to stop, and why.
 pub(super) fn cannot_renew(lang: Lang, workers: &[MachineId], ends: &[End], at: SimTime, names: &Names) -> String {
-    let (who, why, at) = (list(lang, names, workers), clauses(lang, ends, false, names), rounded_time(lang, at));
+    let (who, why, at) = (list(lang, names, workers), in_caption(lang, ends, names), rounded_time(lang, at));
     let leases = if workers.len() == 1 { "its lease" } else { "their leases" };
     say!(
         lang,
@@ -124,8 +125,16 @@ pub(super) fn cannot_renew(lang: Lang, workers: &[MachineId], ends: &[End], at: 
     )
 }
 
+fn in_caption(lang: Lang, ends: &[End], names: &Names) -> String {
+    first_clauses(MAX_IN_CAPTION, lang, ends, false, names)
+}
+
 /// Lists the faults and rules. Machines with the same one share a clause.
 pub(super) fn clauses(lang: Lang, ends: &[End], is_over: bool, names: &Names) -> String {
+    first_clauses(MAX_IN_LINE, lang, ends, is_over, names)
+}
+
+fn first_clauses(most: usize, lang: Lang, ends: &[End], is_over: bool, names: &Names) -> String {
     let mut groups: Vec<(End, Vec<MachineId>)> = Vec::new();
     for &end in ends {
         let (kind, machine) = split(end, ends);
@@ -135,7 +144,7 @@ pub(super) fn clauses(lang: Lang, ends: &[End], is_over: bool, names: &Names) ->
         }
     }
     let clause = |(kind, machines): (End, Vec<_>)| clause(lang, kind, &sort::distinct(machines), is_over, names);
-    let mut all: Vec<String> = groups.into_iter().take(MAX_CLAUSES).map(clause).collect();
+    let mut all: Vec<String> = groups.into_iter().take(most).map(clause).collect();
     if let (Lang::En, [_, .., last]) = (lang, &mut all[..]) {
         last.insert_str(0, "and ");
     }
