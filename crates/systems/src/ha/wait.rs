@@ -118,6 +118,8 @@ pub enum Wait {
 pub enum Timeout {
     /// The silence after which a master counts as failed.
     Detection,
+    /// The timeout of a standby's connection, which a monitor waits for too.
+    Connection,
     /// The lease of a worker that doesn't renew it.
     Lease,
     /// The time for which a master continues without a majority.
@@ -199,6 +201,8 @@ pub enum Rule {
     Drained,
     /// keepalived keeps the virtual IP, although its program is down.
     KeepsAddress,
+    /// This Kubernetes node takes no pods.
+    Cordoned,
     /// No node can take this pod.
     Unschedulable,
     /// The pods of this failed node are not evicted.

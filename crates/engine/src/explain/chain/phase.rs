@@ -23,7 +23,7 @@ impl Chain {
         let is_in_manager = shape.is_managed() && layout.members.contains(&machine);
         let has_lost_router = || self.route(world).iter().any(|id| layout.fronts().contains(id) && self.has_fault(*id));
         let has_candidate = self.needs.iter().any(|need| matches!(need.goal, Goal::Vote(..)));
-        match timeout {
+        match if timeout == Timeout::Connection { Timeout::Detection } else { timeout } {
             // These timers lead to no new master without a majority.
             Timeout::Detection | Timeout::StepDown | Timeout::Election | Timeout::Start
                 if lacks_majority(world) && layout.data.iter().any(|id| is_running(world, *id)) =>

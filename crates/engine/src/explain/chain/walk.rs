@@ -193,7 +193,8 @@ impl<'a> Walk<'a> {
     /// Follows waits in order, up to the first that isn't over. Detecting a failure doesn't help if a fault or rule blocks what
     /// follows, and repairing other machines doesn't if the machine's own disk does.
     fn each(&mut self, id: MachineId, waits: &[Wait]) -> Branch {
-        let is_detection = |end: &End| matches!(end, End::Timer(_, Timeout::Detection | Timeout::Lease, _));
+        let is_detection =
+            |end: &End| matches!(end, End::Timer(_, Timeout::Detection | Timeout::Connection | Timeout::Lease, _));
         let mut branch = Branch::SERVED;
         for wait in waits {
             let is_own_disk = matches!(wait, Wait::Disk | Wait::DiskWithin(_));

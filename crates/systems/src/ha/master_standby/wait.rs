@@ -33,6 +33,8 @@ impl DataNode {
             (Goal::Copy, _) => self.wait_for_disk(),
             (Goal::Vote(..), _) if self.epoch_as_master().is_some() => self.wait_for_step_down(query),
             (Goal::Vote(candidate, last), _) => Wait::each([
+                self.wait_for_suspicion(query)
+                    .when(matches!(self.deferral(query.now), Some((Deferral::StillConnected, _)))),
                 self.voter.wait_for_vote(self.would_say(candidate, VoteRequest::of_newest_epoch(last)), query),
                 self.wait_for_stored_vote(),
             ]),
@@ -192,6 +194,15 @@ impl DataNode {
         Wait::each(self.machines(self.holders).map(|node| Wait::Answer(node, Goal::Outrank(self.log.last())).fails()))
     }
 
+    fn wait_for_suspicion(&self, query: Query<'_>) -> Wait {
+        match (self.deferral(query.now), self.voter.master) {
+            (Some((Deferral::StillConnected, left_us)), Some(master)) => {
+                Wait::each([Wait::Silence(master), Wait::Timer(Timeout::Connection, left_us)])
+            }
+            _ => self.voter.wait_for_timeout(query),
+        }
+    }
+
     /// Returns what a standby waits for before it is chosen.
     fn wait_for_decision(&self, query: Query<'_>) -> Wait {
         let layout = &self.config.layout;
@@ -218,7 +229,7 @@ impl DataNode {
             Decision::Manager(_) | Decision::Sentinels(_) | Decision::Script(_) => Wait::NEVER,
         };
         Wait::each([
-            self.voter.wait_for_timeout(query).when(self.state == State::Standby),
+            self.wait_for_suspicion(query).when(self.state == State::Standby),
             Wait::Rule(Rule::NoData).when(!self.voter.remembers || self.is_outdated()),
             Wait::Rule(Rule::Barred).when(!self.config.is_candidate(self.index)),
             self.hold.map_or(Wait::NOTHING, |hold| Wait::Rule(Rule::Product(hold))),

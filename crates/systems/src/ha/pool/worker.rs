@@ -161,7 +161,8 @@ impl Worker {
     }
 
     pub(in crate::ha) fn wait(&self, query: Query<'_>) -> Wait {
-        let is_saturated = self.overflows() || self.queued() > u16::from(self.options.servers);
+        let has_no_token = self.bucket(query.now).is_some_and(|(tokens, _)| tokens == 0);
+        let is_saturated = has_no_token || self.overflows() || self.queued() > u16::from(self.options.servers);
         match query.goal {
             Goal::Accept | Goal::Serve => Wait::Capacity.when(is_saturated),
             Goal::Reject => Wait::NOTHING.only_if(self.gray.trouble == GrayFailure::Fails),

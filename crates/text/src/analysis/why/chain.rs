@@ -71,6 +71,7 @@ pub(super) fn waiter(lang: Lang, (machine, timeout): (MachineId, Timeout), is_ov
 pub(super) fn awaited(lang: Lang, timeout: Timeout) -> &'static str {
     match timeout {
         Timeout::Detection => words!(lang, "its failure timeout", "故障检测超时"),
+        Timeout::Connection => words!(lang, "its replication connection to time out", "复制连接超时"),
         Timeout::Lease => words!(lang, "the old lease to expire", "旧租约到期"),
         Timeout::StepDown => words!(lang, "the timeout at which it steps down", "超时后退位"),
         Timeout::Election => words!(lang, "the election to end", "选举结束"),
@@ -197,6 +198,7 @@ fn clause(lang: Lang, kind: End, machines: &[MachineId], is_over: bool, names: &
         End::Rule(_, Rule::NotInSync) => say!(lang, "{who} {is} not in the in-sync set", "{who} 不在同步集中"),
         End::Rule(_, Rule::Drained) => say!(lang, "{who} {is} drained", "{who} 已排空"),
         End::Rule(_, Rule::KeepsAddress) => say!(lang, "the virtual IP {one_is} still on {who}", "虚拟 IP 仍在 {who} 上"),
+        End::Rule(_, Rule::Cordoned) => say!(lang, "{who} {is} cordoned", "{who} 已禁止调度"),
         End::Rule(_, Rule::Unschedulable) => say!(lang, "{who} {is} Pending", "{who} 处于 Pending"),
         End::Rule(_, Rule::NoEviction) => say!(lang, "the pods on {who} {are} not evicted", "{who} 上的 Pod 不会被驱逐"),
         End::Rule(_, Rule::NoData) => say!(lang, "{who} {has} no usable data", "{who} 没有可用的数据"),

@@ -44,7 +44,9 @@ impl ControlPlane {
             None => {
                 let failed = self.cluster.nodes.iter().filter(|node| !node.is_ready && !node.is_cordoned);
                 let returns = failed.map(|node| self.wait_for_lease(node.machine));
-                Wait::any(returns.chain([Wait::Refusal(machine, Rule::Unschedulable)]))
+                let cordoned = self.cluster.nodes.iter().filter(|node| node.is_cordoned);
+                let cordoned = cordoned.map(|node| Wait::Refusal(node.machine, Rule::Cordoned));
+                Wait::any(returns.chain([Wait::Refusal(machine, Rule::Unschedulable)]).chain(cordoned))
             }
             Some(node) if !node.is_ready => {
                 let evicted = self.wait_for_eviction(*node, query).only_if(!pod.is_terminating);

@@ -92,7 +92,11 @@ impl Balancer {
             let unconnected = self.options.connect_timeout_us.map_or(Wait::NEVER, counted);
             let rejected = Wait::each([Wait::Answer(node, Goal::Reject), counted(0)]).only_if(ejection.is_some());
             let unconnected = Wait::each([Wait::Answer(node, Goal::Connect).fails(), unconnected]);
-            let unanswered = Wait::each([Wait::Answer(node, Goal::Reject).fails(), counted(self.options.timeout_us)]);
+            // A real product starts its response timeout once it is connected.
+            let connected = Wait::Answer(node, Goal::Connect)
+                .when(self.options.product.is_some() && self.options.connect_timeout_us.is_some());
+            let unanswered =
+                Wait::each([connected, Wait::Answer(node, Goal::Reject).fails(), counted(self.options.timeout_us)]);
             Wait::any([rejected, unconnected, unanswered])
         })
     }
