@@ -49,7 +49,12 @@ fn a_split_brain_is_due_to_the_partition_also_after_it_has_healed() {
 #[test]
 fn requests_that_stop_at_the_load_balancer_are_no_cache_stampede() {
     let why = why("no-backend", "scenario: web-service", "3s: kill cache-1, 9s: kill A", "17s");
-    assert_eq!(why[0]["text"], "lb-1 has no backend: after failed requests, it took each server out for 10 s.");
+    assert_eq!(
+        why[0]["text"],
+        "lb-1 waits for the ejection to end: up to 6.0 s more. \
+         lb-1 has no backend: after failed requests, it took each server out for 10 s."
+    );
+    assert_eq!(each(&why[0]["waits"], "kind"), json!(["timer"]));
     assert_eq!(each(&why[0]["repairs"], "name"), json!(["Wait"]));
 }
 

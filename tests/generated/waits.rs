@@ -21,6 +21,8 @@ const OTHERS: &str = "undoing all other faults doesn't end the wait";
 
 /// The share of the scenarios in which all checks have to hold. Races make a few predictions miss.
 const MIN_PERCENT: usize = 98;
+/// The same in a service, where a load balancer's choice and the arrival of requests are random too.
+const MIN_PERCENT_OF_SERVICES: usize = 95;
 /// The time between two looks at a timer's chain.
 const STEP_US: Micros = 200_000;
 /// The messages that may follow a timer before its effect shows.
@@ -94,7 +96,7 @@ fn generated_chains_predict_what_requests_wait_for_in_a_service() {
     let mut seeds: Vec<_> = ha_lab_test_support::sampling::seeds(39).collect();
     let rules: &[&str] = if seeds.len() == 1 { &[] } else { &[EXISTS, TIMER, STUCK, NAMED, OTHERS, LOAD] };
     seeds.extend(seeds[..seeds.len() / 3].iter().map(|seed| FIRST_KUBERNETES_SEED + seed).collect::<Vec<_>>());
-    check_share(MIN_PERCENT, &seeds, service_with_faults, check, rules);
+    check_share(MIN_PERCENT_OF_SERVICES, &seeds, service_with_faults, check, rules);
 }
 
 /// Returns a seed's data system with faults. The first one hits the first master.

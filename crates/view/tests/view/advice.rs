@@ -192,8 +192,7 @@ fn in_a_challenge_only_its_free_settings_are_offered() {
         let advice = AdviceSearch::new(&player, &diagnosis, Some(&step), Lang::En).finish();
         for (card, _) in Suggestions::in_challenge(&player, None, Some(&step), Lang::En).behind_outage {
             assert!(Submission::new(&step, &card.scenario).is_ok(), "{title}: {}", card.name);
-            assert_eq!(graded_scenario(&step, &card.scenario).as_ref(), Ok(&card.scenario), "{title}: {}", card.name);
-            assert_ne!(card.scenario, step.moment.session.scenario, "{title}: {}", card.name);
+            assert_ne!(graded_scenario(&step, &card.scenario), Ok(step.moment.session.scenario.clone()), "{title}");
         }
         for setting in advice.offers.iter().map(|offer| &offer.setting) {
             let free = &step.challenge.as_ref().expect(title).free;

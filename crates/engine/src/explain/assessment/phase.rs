@@ -1,12 +1,13 @@
 //! Names the phase of an incident after the same wait as the caption.
 
+use ha_lab_systems::ha::kubernetes::{ProbeKind, ProbeTarget};
 use ha_lab_systems::ha::service::{Hop, Tier};
 use ha_lab_systems::ha::wait::Timeout;
 
 use super::failover::phase_of;
 use super::{Facts, Reason, Situation};
 use crate::explain::chain::{Chain, Defect, End};
-use crate::explain::{Condition, ConditionKind, Place, Trouble, Wait};
+use crate::explain::{ClusterState, Condition, ConditionKind, Place, Trouble, Wait};
 
 impl Facts<'_> {
     /// Returns the phase of a chain that waits, or else of why requests fail.
@@ -14,6 +15,9 @@ impl Facts<'_> {
         let phase = match (chain, blocking?) {
             (Some(chain), _) if chain.hop == Hop::Database => chain.phase(self.world),
             (Some(chain), _) if chain.hop == Hop::Dependency => Wait::Dependency,
+            (_, Situation::Tiers(Condition::Kubernetes(state, _))) if let Some(chain) = self.behind_probe(*state) => {
+                chain.phase(self.world)
+            }
             (_, Situation::Failing(Reason::NoBackend(..))) => Wait::NoBackend,
             (_, Situation::Failing(Reason::Pending { .. })) => Wait::Scheduling,
             (_, Situation::Tiers(condition)) if let Some(phase) = wait_of(condition) => self.in_pool(phase),
@@ -25,6 +29,17 @@ impl Facts<'_> {
             (Wait::NoRouter | Wait::NoApp | Wait::NoNode, Some(Condition::ZoneDown(_))) => Wait::Zone,
             _ => phase,
         })
+    }
+
+    /// Returns the database's wait, if a probe that depends on it keeps taking the pods out. That lasts as long as the wait does.
+    fn behind_probe(&self, state: ClusterState) -> Option<Chain> {
+        use ClusterState::{KilledByProbe, ReadyTooEarly, StaleEndpoint, Starting, Unready};
+        let deployment = self.world.config().kubernetes()?.deployment;
+        let mut probes = ProbeKind::ALL.into_iter().filter_map(|kind| kind.of(&deployment));
+        let is_probed =
+            matches!(state, Unready(_) | KilledByProbe(..) | Starting(None) | StaleEndpoint | ReadyTooEarly)
+                && probes.any(|probe| probe.depends_on == ProbeTarget::Database);
+        is_probed.then(|| Chain::of_database(&Chain::of_apps(self.player.run())))?
     }
 
     /// A pool has one phase for every overload.

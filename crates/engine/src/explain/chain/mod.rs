@@ -166,6 +166,13 @@ impl Chain {
         chains
     }
 
+    /// Returns the chains from the running app servers to the data system, whether or not requests reach them.
+    pub(super) fn of_apps(run: &Run) -> Vec<Self> {
+        let mut walk = Walk::new(run, 0, false);
+        let apps = run.layout().service.apps.iter().filter(|app| running(run.world(), **app).is_some());
+        apps.map(|app| Self::of(&mut walk, *app, Hop::Database)).collect()
+    }
+
     fn of(walk: &mut Walk, caller: MachineId, hop: Hop) -> Self {
         let (Branch { progress, mut ends, needs }, world) = (walk.ask(caller, Goal::Call(hop)), walk.world);
         let place = place_of(world.config(), caller, hop);
@@ -179,15 +186,6 @@ impl Chain {
         };
         if !ends.iter().all(says_little) {
             ends.retain(|end| !says_little(end));
-        }
-        // Nothing tries to replace a master whose fault isn't detected, so the other nodes' faults don't matter.
-        let is_own_fault = |end: &End| matches!(*end, End::Fault(id, Defect::Gray | Defect::DiskFull) if is_master(world, id, walk.shard));
-        if progress == Progress::Stuck
-            && needs.iter().all(|need| need.goal == Goal::Serve)
-            && ends.iter().any(is_own_fault)
-        {
-            let data = &world.config().layout.data;
-            ends.retain(|end| !matches!(end, End::Fault(id, Defect::Down | Defect::Frozen) if data.contains(id)));
         }
         let needs = if hop == Hop::Database { main_needs(world, walk.shard, needs) } else { Vec::new() };
         let (shard, is_read) = (walk.shard, walk.is_read);

@@ -27,7 +27,8 @@ pub fn of_chain(lang: Lang, chain: &Chain, world: &World<Ha>, is_over: bool, nam
         && blocking.iter().any(cuts_off);
     blocking.retain(|end| !is_cut_off || cuts_off(end));
     let faults = (!blocking.is_empty()).then(|| clauses(lang, &blocking, is_over, names) + words!(lang, ".", "。"));
-    let mut lines = vec![if chain.hop == Hop::Database { writer.route(chain) } else { writer.targets(chain) }];
+    let mut lines =
+        Vec::from_iter(if chain.hop == Hop::Database { Some(writer.route(chain)) } else { writer.targets(chain) });
     if let Some(timer) = chain.timer() {
         lines.extend(faults.into_iter().chain(chain.needs.last().map(|need| writer.need(need))));
         lines.push(writer.timer(timer));
@@ -65,16 +66,14 @@ impl Writer<'_> {
         if self.is_over { past } else { present }
     }
 
-    fn targets(&self, chain: &Chain) -> String {
+    /// Says which machines get the requests, unless the caller has none to send them to.
+    fn targets(&self, chain: &Chain) -> Option<String> {
         let (lang, caller, targets) = (self.lang, self.name(chain.caller), list(self.lang, self.names, &chain.targets));
-        let (go, sends, has) = (self.verb("go", "went"), self.verb("sends", "sent"), self.verb("has", "had"));
-        match chain.hop {
-            _ if chain.targets.is_empty() => {
-                say!(lang, "{caller} {has} no server to send requests to.", "{caller} 没有可以发送请求的服务器。")
-            }
+        let (go, sends) = (self.verb("go", "went"), self.verb("sends", "sent"));
+        (!chain.targets.is_empty()).then(|| match chain.hop {
             Hop::Service => say!(lang, "Requests {go} to {targets}.", "请求发往 {targets}。"),
             _ => say!(lang, "{caller} {sends} requests to {targets}.", "{caller} 把请求发给 {targets}。"),
-        }
+        })
     }
 
     fn route(&self, chain: &Chain) -> String {

@@ -274,9 +274,9 @@ impl Source<'_> {
 
     fn arp_entry(&self, node: &Node, lang: Lang) -> Option<Reading> {
         let to = node.client()?.next_hop()?;
-        let is_stale =
-            !self.holds_vip(to) && self.world.config().layout.entry_points().iter().any(|id| self.holds_vip(*id));
+        let is_alarming = !self.holds_vip(to);
+        let is_stale = is_alarming && self.world.config().layout.entry_points().iter().any(|id| self.holds_vip(*id));
         let text = say::arp_entry(lang, &self.names.name(lang, to), is_stale);
-        Some(Reading { text, marks: Marks::None, is_alarming: is_stale })
+        Some(Reading { text, marks: Marks::None, is_alarming })
     }
 }

@@ -297,7 +297,8 @@ fn the_mechanism_behind_an_incident_is_drawn_as_an_alarm_only_during_it() {
         ("retry-storm-breaker", 11_200, "app-1", "breaker open"),
         ("cache-stampede", 9_900, "cache-1", "expired"),
         ("cache-stampede", 12_000, "A", "queued"),
-        ("vip-failover", 11_000, "Clients", "stale ARP"),
+        ("vip-failover", 11_000, "Clients", "ARP → lb-1"),
+        ("stale-arp", 25_000, "Clients", "stale ARP"),
     ] {
         let is_alarming = |player: &Player| {
             let gauge = card_on_page(player, machine).gauge;
