@@ -27,8 +27,8 @@ pub fn of_chain(lang: Lang, chain: &Chain, world: &World<Ha>, is_over: bool, nam
         && blocking.iter().any(cuts_off);
     blocking.retain(|end| !is_cut_off || cuts_off(end));
     let faults = (!blocking.is_empty()).then(|| clauses(lang, &blocking, is_over, names) + words!(lang, ".", "。"));
-    let mut lines =
-        Vec::from_iter(if chain.hop == Hop::Database { Some(writer.route(chain)) } else { writer.targets(chain) });
+    let first = if chain.hop == Hop::Database { Some(writer.route(chain)) } else { writer.targets(chain) };
+    let mut lines: Vec<_> = first.into_iter().collect();
     if let Some(timer) = chain.timer() {
         lines.extend(faults.into_iter().chain(chain.needs.last().map(|need| writer.need(need))));
         lines.push(writer.timer(timer));
