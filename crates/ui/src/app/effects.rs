@@ -44,7 +44,11 @@ impl App {
             Effect::SeekEnd => lab.seek(lab.player().explored()),
             Effect::SetSpeed(permille) => lab.set_speed(permille),
             Effect::ResetSpeed(permille) => lab.reset_speed(permille),
-            Effect::PauseAt(at) => lab.pause_at(at),
+            Effect::PauseAtStep(step) => {
+                if let Some(at) = ha_lab_view::playback::phases::time_of(lab.player(), step) {
+                    lab.pause_at(at);
+                }
+            }
             Effect::StopBuilding => lab.stop_building(),
             Effect::Faster => lab.speed_up(),
             Effect::Slower => lab.slow_down(),

@@ -31,8 +31,8 @@ pub enum Effect {
     SetSpeed(u32),
     /// Sets the speed that a scenario recommends, or Auto if that is the default one.
     ResetSpeed(u32),
-    /// Pauses, and goes to a time that has been simulated.
-    PauseAt(SimTime),
+    /// Pauses in a step of the latest failover.
+    PauseAtStep(ha_lab_text::playback::caption::Step),
     /// Loads a scenario, and shows the controls for building.
     Build(Box<Scenario>),
     /// Hides the controls that Build has shown.

@@ -10,13 +10,26 @@ use ha_lab_text::playback::caption::Step;
 
 use super::narration::step_of;
 
-/// Returns a time within a step of the latest incident up to the playhead, if the run has got that far.
-pub fn time_of(player: &Player, step: Step) -> Option<SimTime> {
-    if step >= Step::RemoveEndpoints
+fn is_of_replacement(player: &Player, step: Step) -> bool {
+    step >= Step::RemoveEndpoints
         || step == Step::Detect
             && player.scenario().kubernetes().is_some()
             && player.metrics_recorder().failovers().is_empty()
-    {
+}
+
+/// Whether the run has got as far as a step, if `current` is the one at the playhead. Unlike [`time_of`], this replays nothing.
+#[doc(hidden)]
+pub fn is_reached(player: &Player, step: Step, current: Option<Step>) -> bool {
+    if is_of_replacement(player, step) {
+        return of_replacement(player, step).is_some();
+    }
+    Incident::last_explored(player)
+        .is_some_and(|incident| !incident.is_ongoing || current.is_none_or(|current| step <= current))
+}
+
+/// Returns a time within a step of the latest incident up to the playhead, if the run has got that far. It replays the incident.
+pub fn time_of(player: &Player, step: Step) -> Option<SimTime> {
+    if is_of_replacement(player, step) {
         return of_replacement(player, step);
     }
     let incident = Incident::last_explored(player)?;
@@ -66,8 +79,17 @@ mod tests {
         let mut player = Player::new(parse(preset("crash").unwrap().json).unwrap());
         player.seek(SimTime::from_us(18_000_000));
         for step in Narration::of(&player).progress.unwrap().steps {
+            assert!(is_reached(&player, step, Narration::of(&player).progress.unwrap().current));
             player.seek(time_of(&player, step).unwrap());
             assert_eq!(Narration::of(&player).progress.unwrap().current, Some(step));
         }
+    }
+
+    #[test]
+    fn a_step_that_is_still_to_come_is_not_reached() {
+        let mut player = Player::new(parse(preset("crash").unwrap().json).unwrap());
+        player.seek(SimTime::from_us(12_000_000));
+        let current = Narration::of(&player).progress.unwrap().current;
+        assert_eq!([Step::Detect, Step::Promote].map(|step| is_reached(&player, step, current)), [true, false]);
     }
 }

@@ -29,7 +29,7 @@ fn kafkas_acks_decides_whether_your_write_survives() {
     page.assert_says("operations", "then lost");
     assert_eq!(page.get("quick-1").children().into_iter().map(|it| it.text()).collect::<Vec<_>>(), ["1", "all"]);
     page.send(Msg::Select(1, 1));
-    page.apply(crate::core::Effect::PauseAt(ha_lab_sim::SimTime::from_us(28_000_000)));
+    page.apply(crate::core::Effect::Seek(ha_lab_sim::SimTime::from_us(28_000_000)));
     page.wait_for("operations", "got 2");
     assert_eq!(page.get("quick-1").attribute("data-index"), Some("1"));
     assert!(!page.text("operations").contains("lost"));

@@ -88,11 +88,11 @@ fn edited_builtin(lab: &Lab) -> Option<usize> {
 fn steps(lab: &Lab, progress: &Progress, effects: &Callback<Effect>) -> Html {
     let steps = progress.steps.iter().map(|step| {
         let is_done = progress.current.is_none_or(|current| *step < current);
-        let at = phases::time_of(lab.player(), *step);
+        let is_reached = phases::is_reached(lab.player(), *step, progress.current);
         html! {
             <li class={is_done.then_some("done")} aria-current={(progress.current == Some(*step)).then_some("step")}>
-                <button type="button" data-testid={format!("failover-step-{}", *step as u8)} disabled={at.is_none()}
-                    title={at.map(|_| text!(lab.lang(), go_to_step))} onclick={at.map(|at| on(effects, Effect::PauseAt(at)))}>
+                <button type="button" data-testid={format!("failover-step-{}", *step as u8)} disabled={!is_reached}
+                    title={is_reached.then_some(text!(lab.lang(), go_to_step))} onclick={on(effects, Effect::PauseAtStep(*step))}>
                     if is_done { { Icon::Check.sized(11) } }
                     { step.name_with(lab.lang(), lab.names()) }
                 </button>
