@@ -74,6 +74,10 @@
   };
   addEventListener('ha-lab-renew', renew);
 
+  // A site may have only the files that small frames fetch. Then `data-embed-only` is the URL of a full lab, or empty.
+  const { embedOnly } = root.dataset, isSmallFrame = ['few', 'none'].includes(root.dataset.embed);
+  const lacksFiles = embedOnly !== undefined && (plain || !isSmallFrame);
+
   const saved = () => { try { return sessionStorage.getItem(inTab('session')) } catch { return null } };
   let failed = false;
   const fail = (title, text, detail) => {
@@ -88,7 +92,7 @@
     if (root.dataset.embed || !isSupported) add(page, 'img', '', { src: 'ha-lab.svg', alt: '' });
     add(page, 'h1', title);
     add(page, 'p', text);
-    if (!isSupported) return;
+    if (!isSupported || lacksFiles) return page;
     if (root.dataset.panic && session) {
       add(page, 'p', say('Seed: ', '种子：') + JSON.parse(session).seed);
       const row = add(page, 'p', '', { className: 'row' });
@@ -114,6 +118,27 @@
   if (!isSupported) {
     return addEventListener('DOMContentLoaded', () => fail(say('This browser is too old', '浏览器版本过旧'),
       say('HA Lab needs Safari 16.4, Chrome 111, Firefox 121 or later.', '实验室需要 Safari 16.4、Chrome 111、Firefox 121 或更新的版本。')));
+  }
+
+  if (lacksFiles) {
+    const folder = (url) => url.replace(/\/?(index\.html)?([?#].*)?$/, '');
+    // A page that names itself would redirect forever.
+    const hasFullLab = /^https?:\/\//.test(embedOnly) && folder(embedOnly) !== folder(location.href);
+    const host = query.get('origin');
+    query.delete('origin');
+    const href = embedOnly + (String(query) && '?' + query) + location.hash;
+    if (hasFullLab && !root.dataset.embed) return location.replace(href);
+    const [title, why] = isSmallFrame
+      ? [say('This lab needs a web server', '此实验需要通过 Web 服务器访问'),
+        say('This site leaves out the file that runs a lab from disk or in a sandboxed frame.', '本站点未包含从磁盘或在沙箱 iframe 中运行实验所需的文件。')]
+      : [say('The full lab is not on this site', '本站点未部署完整实验室'),
+        say('This site has only the files for embedded labs with controls="few" or "none".', '本站点只包含嵌入式实验（controls="few" 或 "none"）所需的文件。')];
+    return addEventListener('DOMContentLoaded', () => {
+      const page = fail(title, why), textContent = say('Open in the full lab', '在完整实验室中打开');
+      if (hasFullLab) page.append(Object.assign(document.createElement('a'), { href, textContent, target: '_blank' }));
+      // <ha-lab> shows its poster until it gets this event.
+      if (host) parent.postMessage({ 'ha-lab': 1, event: 'failed', why }, ['null', 'file://'].includes(host) ? '*' : host);
+    });
   }
 
   const cannotLoad = (detail) => { if (!root.dataset.ready) missing(detail) };

@@ -10,9 +10,10 @@
 //! 5. [`worker`] adds a content hash to the names of the Web Worker's files.
 //! 6. [`texts`] does the same for the texts that are fetched on demand, and renames `.md` to `.txt`.
 //! 7. [`offline`] lists the files that the service worker caches.
+//! 8. [`embed_only`] lists the files that embedded labs need.
 //!
-//! `--whole` is for a program without split points, and skips steps 2, 3, 4 and 7. `--quick` also leaves out the Web
-//! Worker's module: the workers run the main program.
+//! `--whole` is for a program without split points, and skips steps 2, 3, 4, 7 and 8. `--quick` also leaves out the
+//! Web Worker's module: the workers run the main program.
 //!
 //! `ha-lab-page-maker --single DIST FILE` combines a built site into one file ([`single`]).
 //!
@@ -20,6 +21,7 @@
 
 #[cfg(feature = "split")]
 mod contents;
+mod embed_only;
 mod html;
 mod offline;
 mod opening;
@@ -80,7 +82,8 @@ fn build_split(index: &Path, programs: &Path, dist: &Path) -> Result<()> {
     worker::compact(dist)?;
     plain::write(dist, &linked, &texts)?;
     add_hashes(&texts, dist)?;
-    offline::list(dist)
+    offline::list(dist)?;
+    embed_only::list(dist)
 }
 
 fn add_hashes(texts: &Texts, dist: &Path) -> Result<()> {

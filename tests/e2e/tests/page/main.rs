@@ -15,6 +15,7 @@ mod data;
 mod drills;
 mod edit;
 mod embed;
+mod embed_only;
 mod evaluate;
 mod explain;
 mod files;
