@@ -18,8 +18,12 @@ fn book(name: &str) -> PathBuf {
 }
 
 fn preprocess(root: &Path, markdown: &str) -> Output {
+    preprocess_with(root, markdown, &[])
+}
+
+fn preprocess_with(root: &Path, markdown: &str, flags: &[&str]) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_halab"));
-    command.args(["mdbook", "--page", "page"]).current_dir(root);
+    command.args(["mdbook", "--page", "page"]).args(flags).current_dir(root);
     let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     let chapter = json!({ "Chapter": { "content": markdown, "source_path": "a.md", "sub_items": [] } });
     let input = json!([{ "root": root, "config": { "book": { "src": "text" } } }, { "items": ["Separator", chapter] }]);
@@ -86,6 +90,27 @@ fn a_published_site_is_copied_without_its_manual() {
     fs::write(root.join("page/index.html"), "<html data-manual>").unwrap();
     assert!(preprocess(&root, "").status.success());
     assert_eq!(fs::read_to_string(root.join("text/ha-lab-app/index.html")).unwrap(), "<html>");
+}
+
+#[test]
+fn embed_only_keeps_the_listed_files_and_names_the_full_lab() {
+    let root = book("book-embed-only");
+    let run = |flag: &str| preprocess_with(&root, "", &[flag]);
+    let copy = root.join("text/ha-lab-app");
+    assert!(String::from_utf8_lossy(&run("--embed-only").stderr).contains("embed-only.txt"));
+
+    for (name, text) in [("embed-only.txt", "ha-lab.js\nindex.html\n"), ("index.html", "<html>"), ("worker.js", "")] {
+        fs::write(root.join("page").join(name), text).unwrap();
+    }
+    assert!(preprocess(&root, "").status.success() && copy.join("worker.js").exists());
+    for (flag, address) in [("--embed-only", ""), ("--embed-only=https://example.org/", "https://example.org/")] {
+        assert!(run(flag).status.success());
+        assert_eq!(copy.read_dir().unwrap().count(), 2);
+        let page = fs::read_to_string(copy.join("index.html")).unwrap();
+        assert_eq!(page, format!("<html data-embed-only=\"{address}\">"));
+    }
+    assert!(String::from_utf8_lossy(&run("--embed-only=example.org").stderr).contains("is not the URL"));
+    assert!(halab(&["mdbook", "--embed-only", "supports", "html"]).status.success());
 }
 
 #[test]

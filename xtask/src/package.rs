@@ -2,7 +2,8 @@
 //!
 //! A release is the sources with the built page inside, as an archive and as the git branch `release`, and the page
 //! alone, as one file, as a SCORM package, and with the adapters as an npm package and a wheel. The archive, the branch, the npm
-//! package and the wheel are test-installed. The site, which is the page with the manual, is a zip archive.
+//! package and the wheel are test-installed. The site, which is the page with the manual, is a zip archive, and so are the
+//! files that embedded labs need.
 
 use std::io::{BufRead as _, BufReader};
 use std::path::Path;
@@ -42,6 +43,7 @@ pub fn build_and_test() -> Result<()> {
     files::copy(&single_file, out.join(format!("{NAME}.html")))?;
     scorm::package(&single_file, &out.join(format!("{NAME}-scorm.zip")))?;
     package_site(&out)?;
+    package_embed_only(&out)?;
     adapters::npm_package(&out)?;
     test_installations(&out, &adapters::wheel(&out)?, &commit)
 }
@@ -53,6 +55,25 @@ fn package_site(out: &Path) -> Result<()> {
     docs::assemble(Path::new(DIST), &e2e::halab()?, &site)?;
     notices::add_to(&site)?;
     cmd("python3 -m zipfile -c").arg(out.join(format!("{NAME}-site.zip"))).arg(site).run()
+}
+
+fn package_embed_only(out: &Path) -> Result<()> {
+    let temp = TempDir::new("embed-only")?;
+    let folder = temp.0.join("ha-lab");
+    files::write_tree(&folder, &embed_only(&files::read_tree(DIST)?)?)?;
+    cmd("python3 -m zipfile -c").arg(out.join(format!("{NAME}-embed-only.zip"))).arg(folder).run()
+}
+
+/// Returns the files of `page` that embedded labs need, which include the licence notices. The page names no full lab.
+fn embed_only(page: &Tree) -> Result<Tree> {
+    let read = |name: &str| page.get(name).with_context(|| format!("the page has no {name}"));
+    let mut tree = Tree::new();
+    for name in str::from_utf8(read("embed-only.txt")?)?.lines() {
+        tree.insert(name.to_owned(), read(name)?.clone());
+    }
+    let index = str::from_utf8(read("index.html")?)?.replacen("<html", r#"<html data-embed-only="""#, 1);
+    tree.insert("index.html".to_owned(), index.into_bytes());
+    Ok(tree)
 }
 
 fn package_sources(out: &Path, commit: &str) -> Result<()> {
@@ -133,8 +154,24 @@ fn test_installations(out: &Path, wheel: &Path, commit: &str) -> Result<()> {
     let installed = files::read_tree(directory.join("site-packages/ha_lab/static/ha-lab"))?;
     ensure!(installed == page, "the wheel does not contain the files of {DIST}/");
 
+    check_embed_only(directory, &embed_only(&page)?)?;
+
     for folder in [NAME, "node_modules/ha-lab", &format!("site-packages/ha_lab-{VERSION}.dist-info/licenses")] {
         ensure!(directory.join(folder).join(notices::IN_PACKAGE).is_file(), "{folder} has no licence notices");
+    }
+    Ok(())
+}
+
+/// Checks that the adapters that are installed in `directory` choose the same files for embedded labs as the zip archive.
+fn check_embed_only(directory: &Path, expected: &Tree) -> Result<()> {
+    let javascript = "import { copyLab, labFolder } from 'ha-lab/src/site.js';
+        await copyLab('from-npm', labFolder({ embedOnly: true }))";
+    cmd("node --input-type=module --eval").arg(javascript).current_dir(directory).run()?;
+    let python = "from pathlib import Path; from ha_lab.embed_only import read_files; Path('from-wheel').mkdir()\n\
+        for name, content in read_files(True).items(): Path('from-wheel', name).write_bytes(content)";
+    cmd("python3 -c").arg(python).env("PYTHONPATH", "site-packages").current_dir(directory).run()?;
+    for folder in ["from-npm/ha-lab-app", "from-wheel"] {
+        ensure!(files::read_tree(directory.join(folder))? == *expected, "{folder} differs from the embed-only archive");
     }
     Ok(())
 }
@@ -178,4 +215,23 @@ fn check_downloads(first_line: &str, page: &Tree) -> Result<()> {
         }
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn tree(files: &[(&str, &str)]) -> Tree {
+        files.iter().map(|(name, text)| ((*name).to_owned(), text.as_bytes().to_vec())).collect()
+    }
+
+    #[test]
+    fn the_embed_only_archive_has_the_listed_files_and_a_marked_page() -> Result<()> {
+        let mut page =
+            tree(&[("embed-only.txt", "a.js\nindex.html\n"), ("a.js", "a"), ("b.js", "b"), ("index.html", "<html>")]);
+        assert_eq!(embed_only(&page)?, tree(&[("a.js", "a"), ("index.html", r#"<html data-embed-only="">"#)]));
+        page.remove("a.js");
+        assert_eq!(embed_only(&page).unwrap_err().to_string(), "the page has no a.js");
+        Ok(())
+    }
 }

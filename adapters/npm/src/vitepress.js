@@ -1,14 +1,16 @@
 // The VitePress integration.
 import haLab from './markdown-it.js';
-import { SCRIPT, copyLab, serveLab, withElement } from './site.js';
+import { SCRIPT, copyLab, labFolder, serveLab, withElement } from './site.js';
 
 /**
  * Returns a VitePress configuration in which `ha-lab` blocks become labs.
  * @template Theme
  * @param {import('vitepress').UserConfig<Theme>} config
+ * @param {import('./site.js').Options} [options]
  * @returns {import('vitepress').UserConfig<Theme>}
  */
-export function withHaLab(config) {
+export function withHaLab(config, options) {
+  const folder = labFolder(options);
   const { markdown, vite, vue } = config;
   return {
     ...config,
@@ -20,14 +22,14 @@ export function withHaLab(config) {
       },
     },
     vue: { ...vue, template: { ...vue?.template, compilerOptions: withElement(vue?.template?.compilerOptions) } },
-    vite: { ...vite, plugins: [...(vite?.plugins ?? []), serveLab(), loadScriptInDevServer()] },
+    vite: { ...vite, plugins: [...(vite?.plugins ?? []), serveLab(folder), loadScriptInDevServer()] },
     // Unlike `head`, this hook sees a base path from the command line.
     async transformHead(context) {
       const head = await config.transformHead?.(context);
       return [...(head ?? []), ['script', { src: context.siteData.base + SCRIPT }]];
     },
     async buildEnd(site) {
-      await copyLab(site.outDir);
+      await copyLab(site.outDir, folder);
       await config.buildEnd?.(site);
     },
   };

@@ -1,7 +1,7 @@
 // The VuePress 2 plugin.
 import sirv from 'sirv';
 import haLab from './markdown-it.js';
-import { FOLDER, PAGE, SCRIPT, copyLab, serveLab, withElement } from './site.js';
+import { FOLDER, SCRIPT, copyLab, labFolder, serveLab, withElement } from './site.js';
 
 /**
  * The parts of VuePress's `App` that the plugin uses.
@@ -11,8 +11,12 @@ import { FOLDER, PAGE, SCRIPT, copyLab, serveLab, withElement } from './site.js'
  * @property {{ dest(): string }} dir
  */
 
-/** Returns a VuePress plugin that turns `ha-lab` blocks into labs. */
-export function haLabPlugin() {
+/**
+ * Returns a VuePress plugin that turns `ha-lab` blocks into labs.
+ * @param {import('./site.js').Options} [labOptions]
+ */
+export function haLabPlugin(labOptions) {
+  const folder = labFolder(labOptions);
   return {
     name: 'ha-lab',
     extendsMarkdown: haLab,
@@ -28,11 +32,11 @@ export function haLabPlugin() {
       if (app.options.bundler.name.endsWith('vite')) {
         const template = ((options.vuePluginOptions ??= {}).template ??= {});
         template.compilerOptions = withElement(template.compilerOptions);
-        ((options.viteOptions ??= {}).plugins ??= []).push(serveLab());
+        ((options.viteOptions ??= {}).plugins ??= []).push(serveLab(folder));
       } else {
         (options.vue ??= {}).compilerOptions = withElement(options.vue.compilerOptions);
         const setup = options.devServerSetupMiddlewares;
-        const lab = { name: 'ha-lab', path: app.siteData.base + FOLDER, middleware: sirv(PAGE, { dev: true }) };
+        const lab = { name: 'ha-lab', path: app.siteData.base + FOLDER, middleware: sirv(folder, { dev: true }) };
         options.devServerSetupMiddlewares = (/** @type {unknown[]} */ list, /** @type {unknown} */ server) => [
           lab,
           ...(setup?.(list, server) ?? list),
@@ -40,6 +44,6 @@ export function haLabPlugin() {
       }
     },
     /** @param {App} app */
-    onGenerated: (app) => copyLab(app.dir.dest()),
+    onGenerated: (app) => copyLab(app.dir.dest(), folder),
   };
 }

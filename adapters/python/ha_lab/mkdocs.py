@@ -1,20 +1,26 @@
 """The MkDocs plugin."""
 
-from mkdocs.config.base import LegacyConfig
+from mkdocs.config import config_options
+from mkdocs.config.base import Config
 from mkdocs.config.defaults import MkDocsConfig
 from mkdocs.exceptions import PluginError
 from mkdocs.plugins import BasePlugin
 from mkdocs.structure.files import File, Files
 from mkdocs.structure.pages import Page
 
-from .block import STATIC, Block, parse_options
+from .block import Block, parse_options
+from .embed_only import PAGE, read_files
 from .fences import Fence, FenceExtension
 
 # The lab's folder in a site. It isn't `ha-lab`, because the site may have a page of that name.
 FOLDER = "ha-lab-app"
 
 
-class HaLabPlugin(BasePlugin[LegacyConfig]):  # type: ignore[no-untyped-call]
+class Options(Config):  # type: ignore[no-untyped-call]
+    embed_only: config_options.Type[bool | str] = config_options.Type((bool, str), default=False)
+
+
+class HaLabPlugin(BasePlugin[Options]):  # type: ignore[no-untyped-call]
     """Turns `ha-lab` blocks into labs, and adds the lab's files and its script to the site."""
 
     # The page that is being rendered.
@@ -26,8 +32,16 @@ class HaLabPlugin(BasePlugin[LegacyConfig]):  # type: ignore[no-untyped-call]
         config.markdown_extensions.append(FenceExtension(self.render))  # type: ignore[arg-type]
 
     def on_files(self, files: Files, /, *, config: MkDocsConfig) -> None:
-        for path in (STATIC / "ha-lab").iterdir():
-            files.append(File.generated(config, f"{FOLDER}/{path.name}", abs_src_path=str(path)))
+        if self.config.embed_only is False:
+            for path in PAGE.iterdir():
+                files.append(File.generated(config, f"{FOLDER}/{path.name}", abs_src_path=str(path)))
+            return
+        try:
+            contents = read_files(self.config.embed_only)
+        except ValueError as error:
+            raise PluginError(f"embed_only: {error}") from error
+        for name, content in contents.items():
+            files.append(File.generated(config, f"{FOLDER}/{name}", content=content))
 
     def on_page_markdown(self, markdown: str, /, *, page: Page, config: MkDocsConfig, files: Files) -> None:
         self.file = page.file

@@ -10,11 +10,13 @@ from docutils.parsers.rst.states import RSTState
 from sphinx.application import Sphinx
 from sphinx.config import Config
 from sphinx.environment import BuildEnvironment
+from sphinx.errors import ConfigError
 from sphinx.util import logging
 from sphinx.util.docutils import SphinxDirective
 from sphinx.util.typing import ExtensionMetadata, OptionSpec
 
 from .block import LANGUAGE, OPTIONS, STATIC, Block, parse_options
+from .embed_only import PAGE, read_files
 
 logger = logging.getLogger(__name__)
 
@@ -61,9 +63,23 @@ def enable_myst_fence(app: Sphinx, config: Config) -> None:
 
 
 def add_lab_files(app: Sphinx) -> None:
-    if builds_web_pages(app):
+    if not builds_web_pages(app):
+        return
+    app.add_js_file("ha-lab/ha-lab.js")
+    if app.config.ha_lab_embed_only is False:
         app.config.html_static_path = [*app.config.html_static_path, str(STATIC)]
-        app.add_js_file("ha-lab/ha-lab.js")
+        return
+    try:
+        contents = read_files(app.config.ha_lab_embed_only)
+    except ValueError as error:
+        raise ConfigError(f"ha_lab_embed_only: {error}") from error
+    folder = app.outdir / "_static" / PAGE.name
+    folder.mkdir(parents=True, exist_ok=True)
+    # Sphinx keeps the output of earlier builds, which may have had the full lab.
+    for path in PAGE.iterdir():
+        (folder / path.name).unlink(missing_ok=True)
+    for name, content in contents.items():
+        (folder / name).write_bytes(content)
 
 
 def show_labs(app: Sphinx, doctree: nodes.document, docname: str) -> None:
@@ -97,6 +113,7 @@ def report_mistakes(app: Sphinx, error: Exception | None) -> None:
 
 
 def setup(app: Sphinx) -> ExtensionMetadata:
+    app.add_config_value("ha_lab_embed_only", False, "html", types=(bool, str))
     app.add_directive(LANGUAGE, LabDirective)
     app.connect("config-inited", enable_myst_fence)
     app.connect("builder-inited", add_lab_files)

@@ -26,6 +26,9 @@ pub struct Args {
     /// A built page, such as dist in a checkout [default: the page embedded in this program]
     #[arg(long, value_name = "FOLDER")]
     page: Option<PathBuf>,
+    /// Add only the files that embedded labs need. "Open in the full lab" leads to this URL, or is hidden
+    #[arg(long, value_name = "URL", num_args = 0..=1, require_equals = true, default_missing_value = "")]
+    embed_only: Option<String>,
     #[command(subcommand)]
     query: Option<Query>,
 }
@@ -50,7 +53,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     if !mistakes.is_empty() {
         return Err(Error::Book(format!("the book has mistakes in its ha-lab blocks.\n{}", mistakes.join("\n"))));
     }
-    lab_files::update(&sources.join(FOLDER), args.page.as_deref())?;
+    lab_files::update(&sources.join(FOLDER), args.page.as_deref(), args.embed_only.as_deref())?;
     write!(out, "{book}")?;
     Ok(ExitCode::SUCCESS)
 }

@@ -89,6 +89,11 @@ impl Site {
         self.assert_shows_the_mistake();
     }
 
+    fn assert_is_embed_only(&self) {
+        let page = format!("{LAB}.shadowRoot.querySelector('iframe').contentDocument.documentElement");
+        assert_eq!(self.browser.eval(&format!("return {page}.dataset.embedOnly")), "");
+    }
+
     fn assert_works_on_a_phone(&self) {
         self.browser.resize(375, 740);
         self.assert_shows_failsafe_mode();
@@ -114,12 +119,16 @@ fn blocks_in_vitepress() {
     let site = Site::open("vitepress");
     site.assert_blocks_work();
     site.assert_works_on_a_phone();
+    site.assert_is_embed_only();
 }
 
 #[test]
 #[ignore = "builds a site: ./dev prove runs it"]
 fn blocks_in_mkdocs() {
-    Site::open("mkdocs").assert_blocks_work();
+    let site = Site::open("mkdocs");
+    site.assert_blocks_work();
+    site.assert_shows_failsafe_mode();
+    site.assert_is_embed_only();
 }
 
 /// The preprocessor is `halab` itself, so a book with a mistake can't be built.

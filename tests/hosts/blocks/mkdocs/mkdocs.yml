@@ -5,4 +5,7 @@ theme:
   # It would be loaded from another host.
   highlightjs: false
 markdown_extensions: [admonition]
-plugins: [search, ha-lab]
+plugins:
+  - search
+  - ha-lab:
+      embed_only: true

@@ -16,13 +16,18 @@ pub const FOLDER: &str = "ha-lab-app";
 
 const SCRIPT: &str = "ha-lab.js";
 
+/// The list of the files that embedded labs need, which `tools/page` writes.
+const EMBED_ONLY_LIST: &str = "embed-only.txt";
+
 /// The contents of files by name.
 type Files = BTreeMap<OsString, Vec<u8>>;
 
 /// Makes `folder` a copy of `page`, or of the embedded page.
-pub fn update(folder: &Path, page: Option<&Path>) -> Result<(), Error> {
+///
+/// With `embed_only`, which is empty or the URL of a full lab, it gets only the files that embedded labs need.
+pub fn update(folder: &Path, page: Option<&Path>, embed_only: Option<&str>) -> Result<(), Error> {
     let name = |path: &Path| path.display().to_string();
-    let wanted = match page {
+    let mut wanted = match page {
         Some(page) => without_manual(page).map_err(|error| Error::File(name(page), error))?,
         None => embedded().map_err(|error| Error::File("the embedded page".to_owned(), error))?,
     };
@@ -35,7 +40,34 @@ pub fn update(folder: &Path, page: Option<&Path>) -> Result<(), Error> {
                 .to_owned(),
         }));
     }
+    if let Some(full_lab) = embed_only {
+        keep_embed_files(&mut wanted, full_lab)?;
+    }
     replace(folder, &wanted).map_err(|error| Error::File(name(folder), error))
+}
+
+/// Removes the files that embedded labs don't need, and marks the page for `assets/start.js`.
+fn keep_embed_files(files: &mut Files, full_lab: &str) -> Result<(), Error> {
+    let is_special = |letter: char| letter.is_whitespace() || "\"<>&?#".contains(letter);
+    let rest = full_lab.strip_prefix("https://").or_else(|| full_lab.strip_prefix("http://"));
+    let is_url = rest.is_some_and(|rest| !rest.is_empty() && !rest.contains(is_special));
+    if !is_url && !full_lab.is_empty() {
+        return Err(Error::Book(format!(
+            "--embed-only: \"{full_lab}\" is not the URL of a full lab, such as https://example.org/ha-lab/."
+        )));
+    }
+    let Some(list) = files.remove(&OsString::from(EMBED_ONLY_LIST)) else {
+        return Err(Error::Book(format!(
+            "--embed-only needs a page with {EMBED_ONLY_LIST}, such as the one that './dev build' makes."
+        )));
+    };
+    let list = String::from_utf8_lossy(&list);
+    files.retain(|name, _| list.lines().any(|line| name.to_str() == Some(line)));
+    if let Some(index) = files.get_mut(&OsString::from("index.html")) {
+        let marked = format!("<html data-embed-only=\"{full_lab}\"");
+        *index = String::from_utf8_lossy(index).replacen("<html", &marked, 1).into_bytes();
+    }
+    Ok(())
 }
 
 fn embedded() -> io::Result<Files> {
