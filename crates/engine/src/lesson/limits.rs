@@ -41,3 +41,5 @@ pub const SUBJECTS: usize = 12;
 pub const TASK_ACTIONS: u8 = 16;
 /// The maximum time in a task, in hours.
 pub(super) const TASK_HOURS: u64 = 1;
+/// The minimum and maximum number of voters or bars in a step's figure.
+pub(super) const FIGURE_ITEMS: (usize, usize) = (2, 7);

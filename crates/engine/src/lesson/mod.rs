@@ -34,6 +34,7 @@ mod calculator;
 mod challenge;
 mod curve;
 mod edition;
+mod figure;
 mod forecast;
 mod hand_in;
 pub mod limits;
@@ -56,6 +57,8 @@ pub use calculator::CalculatorModel;
 pub use challenge::Challenge;
 pub use curve::{Curve, Difference, FULL_PERMILLE, OutageSummary};
 pub use edition::Edition;
+#[doc(hidden)]
+pub use figure::StepFigure;
 pub use forecast::{Forecast, ForecastKind, ForecastOutcome};
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::Part;
@@ -74,11 +77,11 @@ pub use variant::Variant;
 pub use warning::ScenarioWarnings;
 
 pub use crate::compat::lesson::*;
-use crate::scenario::{Problems, Scenario, Target, Text};
+use crate::scenario::{Drawing, Problems, Scenario, Target, Text};
 use crate::snapshot::{Snapshot, ViewState};
 
 /// The highest format version that can be read. A lesson is written in the lowest version that can hold it.
-pub const VERSION: u64 = 5;
+pub const VERSION: u64 = 6;
 
 /// A lesson.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -134,6 +137,12 @@ pub struct Step {
     /// Whether the text takes the place of the stage. The step then has its neighbour's snapshot.
     #[doc(hidden)]
     pub is_text_only: bool,
+    /// What the stage draws of the system.
+    #[doc(hidden)]
+    pub drawing: Drawing,
+    /// The figure below the stage.
+    #[doc(hidden)]
+    pub figure: Option<StepFigure>,
 }
 
 /// A machine that a step is about.
@@ -262,6 +271,8 @@ impl Step {
             turn: None,
             task: None,
             is_text_only: false,
+            drawing: Drawing::default(),
+            figure: None,
         }
     }
 

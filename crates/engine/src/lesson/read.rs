@@ -1,5 +1,6 @@
 //! Parses a lesson and reports all errors in one pass.
 
+mod drawing;
 mod guidance;
 mod task;
 mod text_step;
@@ -232,6 +233,10 @@ impl Reader {
             "turn",
             "stage",
             "task",
+            "hide",
+            "hide_parts",
+            "cards",
+            "figure",
         ];
         if !self.object(node, &known) {
             return (None, None);
@@ -258,6 +263,8 @@ impl Reader {
             }
             self.task(&task, snapshot.as_ref()?)
         });
+        let drawing = snapshot.as_ref().map(|snapshot| self.drawing(node, snapshot)).unwrap_or_default();
+        let figure = self.field_since(6, node, "figure").and_then(|figure| self.figure(&figure, snapshot.as_ref()?));
         let step = snapshot.clone().map(|snapshot| Step {
             moment: snapshot,
             beside: compared,
@@ -274,6 +281,8 @@ impl Reader {
             task,
             turn,
             is_text_only: false,
+            drawing,
+            figure,
         });
         (step, snapshot)
     }

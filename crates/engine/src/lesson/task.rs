@@ -20,6 +20,8 @@ pub struct LessonTask {
     pub ask: Text,
     /// The conditions, which have to hold at the same time.
     pub goal: Assertion,
+    /// The goal as a sentence. If it is empty, the reader sees the conditions.
+    pub label: Text,
     /// The most actions that the reader may take, not counting writes and reads.
     pub actions: Option<usize>,
     /// How long the run has to meet the goal after the last allowed action.
@@ -81,8 +83,8 @@ pub enum RecordError {
 
 impl Default for LessonTask {
     fn default() -> Self {
-        let (ask, goal, solution, why) = Default::default();
-        Self { ask, goal, actions: None, within_us: WITHIN_US, solution, why }
+        let (ask, goal, label, solution, why) = Default::default();
+        Self { ask, goal, label, actions: None, within_us: WITHIN_US, solution, why }
     }
 }
 

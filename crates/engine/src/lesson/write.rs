@@ -7,8 +7,10 @@ use serde::Serialize;
 use serde_json::{Map, Value, json};
 
 use super::assertion::{Assertion, Condition, Master, Metric, MetricUnit};
-use super::{Challenge, Importance, Lesson, LessonTask, Question, Step, Subject, Turn, TurnOption, Variant, limits};
-use crate::scenario::{Target, Text, parse, presets, time_text, to_text, to_value};
+use super::{
+    Challenge, Importance, Lesson, LessonTask, Question, Step, StepFigure, Subject, Turn, TurnOption, Variant, limits,
+};
+use crate::scenario::{Cards, StagePart, Target, Text, parse, presets, time_text, to_text, to_value};
 use crate::snapshot::{Snapshot, ViewState};
 
 /// A lesson with its fields in reading order.
@@ -40,6 +42,14 @@ struct StepEntry<'a> {
     calculator: Option<&'a Value>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     subject: Vec<Value>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    hide: Vec<String>,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    hide_parts: &'a [StagePart],
+    #[serde(skip_serializing_if = "Cards::is_full")]
+    cards: Cards,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    figure: Option<Value>,
     #[serde(skip_serializing_if = "Option::is_none")]
     importance: Option<&'static str>,
     #[serde(skip_serializing_if = "is_empty")]
@@ -93,6 +103,7 @@ pub(super) fn lesson(lesson: &Lesson) -> String {
     let version = if lesson.steps.iter().any(needs_version_4) { 4 } else { version };
     let has_markup = !lesson.has_literal_marks && lesson.has_marks();
     let version = if has_markup || lesson.steps.iter().any(|step| step.task.is_some()) { 5 } else { version };
+    let version = if lesson.steps.iter().any(needs_version_6) { 6 } else { version };
     let mut text = to_text(&Document { lesson: version, answers, title: &lesson.title, notes: &lesson.notes, steps });
     text.push('\n');
     text
@@ -111,13 +122,28 @@ fn needs_version_4(step: &Step) -> bool {
     step.is_text_only || !step.subject.is_empty() || step.importance != Importance::Core || step.turn.is_some()
 }
 
+fn needs_version_6(step: &Step) -> bool {
+    !step.drawing.is_whole() || step.figure.is_some() || step.task.as_ref().is_some_and(|task| !is_empty(&&task.label))
+}
+
 fn entry<'a>(step: &'a Step, previous: Option<&Snapshot>) -> StepEntry<'a> {
     let name =
         |wanted: Target| step.machines().into_iter().find_map(|(target, name)| (target == wanted).then_some(name));
     let subject = |Subject { machine, shows }: &Subject| {
         name(*machine).map(|name| if shows.is_empty() { name.into() } else { json!({ name: shows }) })
     };
+    let figure = |figure: &StepFigure| match figure {
+        StepFigure::Majorities(voters) => json!({ "majorities": voters.iter().copied().map(name).collect::<Vec<_>>() }),
+        StepFigure::Downtime(bars) => {
+            let bars = bars.iter().map(|(label, model)| json!({ "label": label, "model": model.0 }));
+            json!({ "downtime": bars.collect::<Vec<_>>() })
+        }
+    };
     StepEntry {
+        hide: step.drawing.hide.iter().copied().filter_map(name).collect(),
+        hide_parts: &step.drawing.hide_parts,
+        cards: step.drawing.cards,
+        figure: step.figure.as_ref().map(figure),
         stage: step.is_text_only.then_some(false),
         moment: if step.is_text_only { Value::Null } else { snapshot(&step.moment, previous) },
         beside: step.beside.as_deref().map_or(Value::Null, to_value),
@@ -152,7 +178,13 @@ fn task(task: &LessonTask) -> Value {
     let solution: Vec<String> =
         task.solution.iter().map(|event| format!("{}: {}", time_text(event.after_us), event.line)).collect();
     let (goal, within) = (assertion(&task.goal), time_text(task.within_us));
-    json!({ "ask": task.ask, "goal": goal, "actions": task.actions, "within": within, "solution": solution, "why": task.why })
+    let mut entry = json!({
+        "ask": task.ask, "goal": goal, "actions": task.actions, "within": within, "solution": solution, "why": task.why
+    });
+    if !is_empty(&&task.label) {
+        entry["label"] = to_value(&task.label);
+    }
+    entry
 }
 
 fn challenge(challenge: &Challenge, text: &Text) -> Value {

@@ -12,26 +12,6 @@ pub(super) const MAX_BUTTONS: usize = 6;
 /// The most values of a control.
 const MAX_VALUES: usize = 12;
 
-/// How much the cards show in embedded labs, figures and clips.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-#[serde(rename_all = "snake_case")]
-#[non_exhaustive]
-pub enum Cards {
-    /// The name, the role, the state and a mechanism.
-    #[default]
-    Full,
-    /// Only the name and the role. It implies the plain look, without the lab's own captions.
-    Minimal,
-}
-
-impl Cards {
-    #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
-    pub(super) fn is_full(&self) -> bool {
-        *self == Self::Full
-    }
-}
-
 /// A button of an embedded lab.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]

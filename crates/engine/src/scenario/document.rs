@@ -19,8 +19,9 @@ use serde::{Deserialize, Serialize};
 
 use super::Target;
 use super::action::Action;
-use super::controls::{Cards, EventButton, MAX_BUTTONS, SettingControl};
+use super::controls::{EventButton, MAX_BUTTONS, SettingControl};
 use super::cue::{Cue, MAX_CUES};
+use super::drawing::{Cards, Drawing, StagePart};
 use super::options::{Machines, Network, Router};
 use super::parse::parse;
 use super::presets::presets;
@@ -312,6 +313,9 @@ pub struct View {
     /// The machines that embedded labs, figures and clips leave out. They still run.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub hide: Vec<Target>,
+    /// The parts other than machines that they leave out.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub hide_parts: Vec<StagePart>,
     /// How much the cards show in embedded labs, figures and clips.
     #[serde(skip_serializing_if = "Cards::is_full")]
     pub cards: Cards,
@@ -324,6 +328,12 @@ pub struct View {
 }
 
 impl View {
+    /// Returns what embedded labs, figures and clips draw.
+    #[doc(hidden)]
+    pub fn drawing(&self) -> Drawing {
+        Drawing { hide: self.hide.clone(), hide_parts: self.hide_parts.clone(), cards: self.cards }
+    }
+
     /// Whether the scenario has the plain look.
     #[doc(hidden)]
     pub fn is_plain(&self) -> bool {
@@ -470,6 +480,7 @@ impl Default for View {
             plain: false,
             logs: None,
             hide: Vec::new(),
+            hide_parts: Vec::new(),
             cards: Cards::Full,
             buttons: Vec::new(),
             control: None,
@@ -483,6 +494,7 @@ impl HasOptions for View {
         flag("eye_times"),
         flag("plain"),
         length("hide", ha_lab_sim::limits::MACHINES),
+        length("hide_parts", StagePart::ALL.len()),
         length("buttons", MAX_BUTTONS),
         part::<EventButton>("buttons[]"),
         part::<SettingControl>("control"),

@@ -15,6 +15,7 @@ mod controls;
 mod cue;
 mod database_access;
 mod document;
+mod drawing;
 mod geography;
 mod kubernetes;
 mod omitted;
@@ -45,12 +46,15 @@ pub use action_error::ActionError;
 pub use advice::{Advice, time_text};
 pub use changes::{Change, changes};
 pub use compat::{Problem, Problems};
-pub use controls::{Cards, EventButton, SettingControl};
+pub use controls::{EventButton, SettingControl};
 pub use cue::{Cue, Trigger};
 pub use document::{
     Class, Distribution, Faults, Objective, RandomFaults, RandomKind, Recurring, Scenario, Scheduled, Text, VERSION,
     View,
 };
+#[doc(hidden)]
+pub use drawing::Drawing;
+pub use drawing::{Cards, StagePart};
 pub use geography::{Geography, Zone, ZoneLink};
 use ha_lab_systems::ha::action;
 pub use ha_lab_systems::ha::action::{Action, Setting, SettingValue, Target};
@@ -87,6 +91,7 @@ pub use supervisor::{LivenessProbe, StartLimit, Supervisor};
 pub use systems::{Redundancy, Setup, SingleNode, Stateless, Theory};
 pub use words::{Term, Word, Words};
 pub use write::{to_text, to_value};
+pub(crate) use yaml::read_machines;
 pub(crate) use yaml::write_event;
 pub use yaml::{
     Mistake, MistakeKind, Noun, ReadError, Wanted, is_json, is_yaml, read, read_event, read_machine, set_service_key,

@@ -11,10 +11,11 @@ use crate::snapshot::{Snapshot, SnapshotError};
 
 impl Reader {
     pub(super) fn task(&mut self, node: &Node, snapshot: &Snapshot) -> Option<LessonTask> {
-        if !self.object(node, &["ask", "goal", "actions", "within", "solution", "why"]) {
+        if !self.object(node, &["ask", "goal", "label", "actions", "within", "solution", "why"]) {
             return None;
         }
         let (ask, why) = (self.required_text(node, "ask", limits::QUESTION), self.text(node, "why", limits::QUESTION));
+        let label = self.field_since(6, node, "label").map(|label| self.translations(&label, limits::TITLE));
         let goal = self.goal(node, Some(snapshot));
         // The reader decides when to act, so the goal has no time of its own.
         if let Some(until) = node.field("goal").and_then(|goal| goal.field("until")) {
@@ -35,7 +36,7 @@ impl Reader {
                 solution.extend(self.task_event(&item, snapshot, solution.last().map_or(0, |last| last.after_us)));
             }
         }
-        let task = LessonTask { ask, goal: goal?, actions, within_us, solution, why };
+        let task = LessonTask { ask, goal: goal?, label: label.unwrap_or_default(), actions, within_us, solution, why };
         // Reading the session back checks that the actions apply to its system.
         if let Some(field) = node.field("solution")
             && let Err(error) = Session::from_json(&task.solved_run(&Step::of(snapshot.clone())).to_json())

@@ -128,3 +128,8 @@ pub fn read_event(text: &str, scenario: &Scenario) -> Result<Vec<Action>, ReadEr
 pub fn read_machine(text: &str, scenario: &Scenario) -> Result<Target, ReadError> {
     Ok(Directory::of(scenario).one("machine", text)?)
 }
+
+/// Returns the machines that a name stands for. It may also be that of a group or a zone.
+pub(crate) fn read_machines(text: &str, scenario: &Scenario) -> Option<Vec<Target>> {
+    Directory::of(scenario).find(text)
+}

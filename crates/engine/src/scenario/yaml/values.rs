@@ -124,7 +124,10 @@ impl Compiler {
             (Type::Number, ..) => number(key, summary(node), path).map(Value::from),
             (Type::List, Content::List(items), _) => Ok(self.items(key, items, path)),
             (Type::List, Content::Empty, _) => Ok(Value::Array(Vec::new())),
-            (Type::List, _, Some(_)) if matches!(type_of(&path.index(0)), Type::Machine | Type::Action) => {
+            (Type::List, _, Some(_))
+                if field_of(path) == "hide_parts"
+                    || matches!(type_of(&path.index(0)), Type::Machine | Type::Action) =>
+            {
                 Ok(self.items(key, std::slice::from_ref(node), path))
             }
             (Type::List, ..) => wrong(Wanted::List),

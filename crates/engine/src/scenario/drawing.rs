@@ -1,0 +1,91 @@
+//! What a picture draws of a system. A scenario's `view` and a lesson's step choose it in the same way.
+
+use serde::{Deserialize, Serialize};
+
+use super::Target;
+
+/// How much the cards show in embedded labs, figures and clips.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Cards {
+    /// The name, the role, the state and a mechanism.
+    #[default]
+    Full,
+    /// Only the name and the role. It implies the plain look, without the lab's own captions.
+    Minimal,
+    /// The contenders for a manager's lock, with a padlock on the holder and an arrow for each watch.
+    Lock,
+}
+
+impl Cards {
+    /// All kinds.
+    #[doc(hidden)]
+    pub const ALL: [Self; 3] = [Self::Full, Self::Minimal, Self::Lock];
+
+    #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
+    pub(crate) fn is_full(&self) -> bool {
+        *self == Self::Full
+    }
+}
+
+/// A part of the picture that isn't a machine.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum StagePart {
+    /// The manager's servers. Its record stays.
+    ManagerServers,
+    /// The manager's rows about who is alive.
+    Leases,
+    /// Its rows about the master, or the owner of each shard.
+    Owners,
+    /// Its rows with a lock's queue.
+    Queue,
+    /// The shards on the workers' and the load balancers' cards, with their copies.
+    Shards,
+    /// Only the copies of shards.
+    Copies,
+    /// The fencing tokens.
+    Tokens,
+}
+
+impl StagePart {
+    /// All parts.
+    #[doc(hidden)]
+    pub const ALL: [Self; 7] =
+        [Self::ManagerServers, Self::Leases, Self::Owners, Self::Queue, Self::Shards, Self::Copies, Self::Tokens];
+}
+
+/// An author's choice of what is drawn. The default is the whole system.
+#[doc(hidden)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Drawing {
+    /// The machines that are left out.
+    pub hide: Vec<Target>,
+    /// The other parts that are left out.
+    pub hide_parts: Vec<StagePart>,
+    /// The kind of cards.
+    pub cards: Cards,
+}
+
+impl Drawing {
+    /// Whether it is the picture of the full lab.
+    pub fn is_whole(&self) -> bool {
+        *self == Self::default()
+    }
+
+    /// Whether it leaves out a machine or a part.
+    pub fn hides_anything(&self) -> bool {
+        !self.hide.is_empty() || !self.hide_parts.is_empty()
+    }
+
+    /// Returns the same kind of picture with nothing left out.
+    #[must_use]
+    pub fn without_hiding(&self) -> Self {
+        Self { cards: self.cards, ..Self::default() }
+    }
+}
