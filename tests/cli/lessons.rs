@@ -261,3 +261,33 @@ fn a_lesson_in_markdown_is_recognized_in_any_case() {
         assert!(prints(&["check", &path]).contains("is a valid lesson"), "{name}");
     }
 }
+
+const VERSION_5: &str = include_str!("../data/lesson-5.json");
+const VERSION_6: &str = include_str!("../data/lesson-6.json");
+
+#[test]
+fn lessons_of_versions_5_and_6_pass_and_keep_their_version_when_saved() {
+    for (version, text) in [(5, VERSION_5), (6, VERSION_6)] {
+        assert!(!prints(&["check", &file(&format!("lesson-{version}.json"), text)]).contains("FAILS"));
+        let lesson = ha_lab_engine::lesson::Lesson::parse(text).unwrap();
+        assert!(lesson.to_json().contains(&format!("\"lesson\": {version}")));
+        // A lesson ignores its scenario's `view.hide`.
+        assert_eq!(lesson.steps[0].drawing.is_whole(), version == 5);
+        assert_eq!(ha_lab_engine::lesson::Lesson::parse(&lesson.to_json()), Ok(lesson));
+    }
+}
+
+#[test]
+fn a_mistake_in_what_a_step_draws_is_named() {
+    for (from, to, expected) in [
+        (r#""lesson": 6"#, r#""lesson": 5"#, "steps[0].hide"),
+        (r#""P1""#, r#""master""#, "steps[0].hide[1]"),
+        (r#""leases""#, r#""lease""#, "manager_servers"),
+        (r#""M2", "M3""#, r#""M2", "M2""#, "figure.majorities[2]"),
+        (r#""P1""#, r#""A""#, "A has no card on the stage"),
+    ] {
+        let output = ha_lab_test_support::cli::halab(&["check", &file("drawn.json", &VERSION_6.replace(from, to))]);
+        let printed = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+        assert!(!output.status.success() && printed.contains(expected), "{expected}: {printed}");
+    }
+}

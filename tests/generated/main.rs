@@ -12,6 +12,7 @@ mod captions;
 mod causes;
 mod command_line;
 mod description;
+mod drawing;
 mod generator;
 mod kubernetes;
 mod naive;

@@ -112,7 +112,7 @@ pub use calculator::years::YearsTexts;
 pub use compat::*;
 pub use edit::notice::{carried_over, moved_to_redo, no_moment, out_of_range, passed_over, redone, undone};
 pub use export::share::{ShareTexts, no_code};
-pub use forms::action::{action, action_among, target, unable, unable_among};
+pub use forms::action::{action, action_among, action_name, target, unable, unable_among};
 pub use forms::labels::{ClusterOptions, Label, MetricLabels, Options, PoolOptions, option};
 pub use forms::mistake::{mistake, mistake_with_line, read_error};
 #[doc(hidden)]

@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::{Action, ActionError, Target};
 use ha_lab_sim::Detail;
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::action::{ANY, TargetsMut};
+use ha_lab_systems::ha::action::{ANY, TargetsMut, USUAL};
 use ha_lab_systems::ha::message::Command;
 
 use crate::forms::problem;
@@ -26,10 +26,23 @@ pub fn action(lang: Lang, action: &Action) -> String {
     action_among(lang, action, &Names::PLAIN)
 }
 
+/// Returns an action's name without its details. Unlike its label, it calls the end of a slowdown a repair.
+#[doc(hidden)]
+pub fn action_name(lang: Lang, action: &Action) -> &'static str {
+    match action {
+        Action::Slow { permille: USUAL, .. } => words!(lang, "Back to normal speed", "恢复正常速度"),
+        Action::SlowDisk { permille: USUAL, .. } => words!(lang, "Disk back to normal speed", "磁盘恢复正常速度"),
+        _ => action_label(lang, action).name,
+    }
+}
+
 /// Like [`action`], but uses the system's machine names.
 pub fn action_among(lang: Lang, action: &Action, names: &Names) -> String {
     if matches!(action, Action::Set { .. } | Action::Scale { .. } | Action::Rollout { .. }) {
         return about(lang, action_label(lang, action).name, &crate::choice(lang, action));
+    }
+    if let Action::Slow { on, permille: USUAL } | Action::SlowDisk { on, permille: USUAL } = action {
+        return about(lang, action_name(lang, action), &names.target(lang, *on));
     }
     let mut copy = action.clone();
     let row = copy.row(ANY, ANY);

@@ -41,7 +41,7 @@ texts! {
     new: "new", "新";
     queued: "waits behind the old one", "排在旧记录之后";
     woken: "woken up", "被唤醒";
-    own_timer: "stopped by its own timer", "自己计时到期，已停止";
+    own_timer: "stopped by its own timer", "本地租约到期，已停止服务";
     frozen: "No majority: the record is frozen", "没有多数派，记录无法更新";
     no_majority: "No majority", "没有多数派";
     electing: "No leader: nothing can expire", "没有领导者，计时暂停";
@@ -70,7 +70,7 @@ pub fn stored_on(lang: Lang, servers: usize, needed: usize) -> String {
     if servers == 1 {
         return words!(lang, "Stored on one server", "只存在一台服务器上").into();
     }
-    say!(lang, "Stored on {servers} servers; {needed} must agree", "存于 {servers} 台服务器，须 {needed} 台同意")
+    say!(lang, "Stored on {servers} servers; {needed} must agree", "共 {servers} 台服务器，多数派为 {needed} 台")
 }
 
 /// Formats the time left on an entry, in whole seconds.
@@ -128,7 +128,7 @@ pub fn woken(lang: Lang, workers: usize) -> String {
 /// Labels a copy of a shard.
 pub fn copy_of(lang: Lang, shard: u8) -> String {
     let number = shard + 1;
-    say!(lang, "copy of {number}", "{number} 的副本")
+    say!(lang, "copy of {number}", "分片 {number} 副本")
 }
 
 /// Says that an owner can't reach these replicas, and whether its writes wait for them.

@@ -3,6 +3,8 @@
 pub mod by_hand;
 pub(crate) mod card;
 pub mod cluster;
+#[doc(hidden)]
+pub mod drawing;
 pub mod gist;
 #[doc(hidden)]
 pub mod kubernetes;

@@ -102,6 +102,7 @@ impl App {
             Effect::Unfold(fold, is_unfolded) => lab.set_unfolded(fold, is_unfolded),
             Effect::TogglePanelSize => lab.toggle_panel_size(),
             Effect::CloseEditor => lab.close_editor(),
+            Effect::ToggleWholeSystem => lab.show_whole(lab.shows_whole() == Some(false)),
             Effect::ToggleAllControls => lab.set_all_controls(!lab.shows_all_controls()),
             Effect::ShowMainView(view) => lab.set_main_view(view),
 

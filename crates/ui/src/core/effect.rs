@@ -99,6 +99,8 @@ pub enum Effect {
     CloseEditor,
     /// Shows or hides the controls that a lesson's step leaves out.
     ToggleAllControls,
+    /// Switches between what a lesson's step draws and the whole system.
+    ToggleWholeSystem,
     ShowMainView(MainView),
 
     Open(Dialog),

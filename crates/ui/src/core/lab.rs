@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ha_lab_engine::explain::Incident;
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::{CarriedOver, Flight, Pace, Player, Session};
-use ha_lab_engine::scenario::Scenario;
+use ha_lab_engine::scenario::{Drawing, Scenario};
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::current_master;
@@ -55,6 +55,10 @@ pub struct Lab {
 
     pub(super) selected: MachineId,
     pub(super) subject: Vec<(MachineId, GaugeChoice)>,
+    /// What a lesson's step draws of the system.
+    pub(super) step_drawing: Drawing,
+    /// Whether the user has asked for the whole system instead.
+    pub(super) shows_whole: bool,
     /// Whether the user has chosen Build.
     pub(super) builds: bool,
     pub(super) highlight: Highlight,
@@ -134,7 +138,8 @@ impl Lab {
     pub fn new(player: Player, pace: Pace, lang: Lang, env: Environment) -> Self {
         let config = player.world().config();
         let names = Names::in_scenario(player.scenario(), config);
-        let (plan, scale) = plan_for(&player, &names, &env, false);
+        let drawing = if env.mode.is_authored() { player.scenario().view.drawing() } else { Drawing::default() };
+        let (plan, scale) = plan_for(&player, &names, &env, false, &drawing);
         Self {
             pace,
             auto_speed: AutoSpeed::default(),
@@ -152,6 +157,8 @@ impl Lab {
             is_twin: false,
             selected: config.layout.first_node(),
             subject: Vec::new(),
+            step_drawing: Drawing::default(),
+            shows_whole: false,
             builds: false,
             highlight: Highlight::default(),
             outage: None,

@@ -3,15 +3,16 @@
 use std::rc::Rc;
 
 use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::Drawing;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Config;
 use ha_lab_text::Names;
 use ha_lab_view::playback::captions;
-use ha_lab_view::stage::View;
 use ha_lab_view::stage::layout::scaling::{Zoom, fit_stage};
 use ha_lab_view::stage::layout::{Density, RouterKind, StageLayout, StageOptions};
 use ha_lab_view::stage::partition::Cuts;
 use ha_lab_view::stage::service::{Condition, GaugeChoice, conditions};
+use ha_lab_view::stage::{Subset, View};
 
 use super::{Controls, Environment, Event, Lab, Menu, Mode};
 
@@ -21,8 +22,13 @@ impl Mode {
         self.is_projected() || matches!(self, Self::Embedded(Controls::Few | Controls::None))
     }
 
+    /// Whether the scenario's `view` decides what is drawn.
+    pub(super) fn is_authored(self) -> bool {
+        self.is_stage_only() && !self.is_projected()
+    }
+
     fn is_plain(self, player: &Player) -> bool {
-        player.scenario().view.is_plain() && self.is_stage_only() && !self.is_projected()
+        player.scenario().view.is_plain() && self.is_authored()
     }
 }
 
@@ -31,6 +37,7 @@ impl Mode {
 pub(super) struct PlanInputs {
     cuts: Cuts,
     machines: usize,
+    subset: Subset,
     service: Option<ServiceInputs>,
     is_manager_selected: bool,
 }
@@ -44,16 +51,21 @@ struct ServiceInputs {
     is_building: bool,
 }
 
-fn options(player: &Player, names: &Names, env: &Environment) -> StageOptions {
-    let options = StageOptions::of(player, names, true);
-    if env.mode.is_stage_only() && !env.mode.is_projected() { options.as_authored(player, names) } else { options }
+fn options(player: &Player, names: &Names, drawing: &Drawing) -> StageOptions {
+    StageOptions::of(player, names, true).with_drawing(player, names, drawing)
 }
 
 /// Returns the plan of a run and its scale on the screen. `is_half` is true for each stage of a comparison.
-pub(super) fn plan_for(player: &Player, names: &Names, env: &Environment, is_half: bool) -> (StageLayout, f64) {
+pub(super) fn plan_for(
+    player: &Player,
+    names: &Names,
+    env: &Environment,
+    is_half: bool,
+    drawing: &Drawing,
+) -> (StageLayout, f64) {
     let config = player.world().config();
     if config.has_tiers() {
-        return service_plan(player, names, env, false, &[]);
+        return service_plan(player, names, env, drawing, false, &[]);
     }
     let zoom = if env.mode.is_projected() {
         Zoom::FILL
@@ -61,12 +73,12 @@ pub(super) fn plan_for(player: &Player, names: &Names, env: &Environment, is_hal
         Zoom::WHOLE
     } else if is_half && !env.is_lesson && !env.narrow {
         Zoom::FIT
-    } else if env.is_lesson || env.narrow {
+    } else if (env.is_lesson || env.narrow) && drawing.is_whole() {
         Zoom::NONE
     } else {
         Zoom::SLIGHT
     };
-    let options = options(player, names, env).with_buttons(!env.mode.is_plain(player));
+    let options = options(player, names, drawing).with_buttons(!env.mode.is_plain(player));
     fit_stage(&config.layout, RouterKind::from(&config.router), env.available, &options, zoom)
 }
 
@@ -75,6 +87,7 @@ fn service_plan(
     player: &Player,
     names: &Names,
     env: &Environment,
+    drawing: &Drawing,
     is_building: bool,
     open: &[MachineId],
 ) -> (StageLayout, f64) {
@@ -86,7 +99,7 @@ fn service_plan(
         _ if env.narrow => Zoom::NONE,
         _ => Zoom::ENLARGE,
     };
-    let (config, options) = (player.world().config(), options(player, names, env).with_open(open));
+    let (config, options) = (player.world().config(), options(player, names, drawing).with_open(open));
     let options = if is_building { options } else { options.read_only() };
     fit_stage(&config.layout, RouterKind::from(&config.router), env.available, &options, zoom)
 }
@@ -107,6 +120,38 @@ impl Lab {
     /// Whether this is an embedded lab with few controls or none.
     pub fn is_small_frame(&self) -> bool {
         self.is_embedded() && self.is_stage_only()
+    }
+
+    /// Returns what the stage draws of the system.
+    fn drawing(&self) -> Drawing {
+        match self.env.mode {
+            mode if mode.is_authored() => self.player.scenario().view.drawing(),
+            _ if self.shows_whole || self.is_building() => Drawing::default(),
+            _ => self.step_drawing.clone(),
+        }
+    }
+
+    /// Draws what a lesson's step has chosen. With another choice, the whole system closes.
+    pub fn draw_step(&mut self, drawing: &Drawing) {
+        if self.step_drawing != *drawing {
+            (self.step_drawing, self.shows_whole) = (drawing.clone(), false);
+            self.follow_drawing();
+        }
+    }
+
+    /// Whether the whole system is open, or `None` if the step leaves nothing out.
+    pub fn shows_whole(&self) -> Option<bool> {
+        (!self.step_drawing.is_whole()).then_some(self.shows_whole)
+    }
+
+    pub fn show_whole(&mut self, is_shown: bool) {
+        self.shows_whole = is_shown;
+        self.follow_drawing();
+    }
+
+    fn follow_drawing(&mut self) {
+        self.sync_twin();
+        self.refresh_plans();
     }
 
     /// Whether this is a small frame with the plain look.
@@ -146,9 +191,12 @@ impl Lab {
     /// Lays the system out again, for the current [`Environment`].
     pub(super) fn update_plan(&mut self) {
         self.planned_for = self.plan_inputs();
+        let drawing = self.drawing();
         (self.plan, self.scale) = match &self.planned_for.service {
-            Some(service) => service_plan(&self.player, &self.names, &self.env, service.is_building, &service.open),
-            None => plan_for(&self.player, &self.names, &self.env, self.is_half()),
+            Some(service) => {
+                service_plan(&self.player, &self.names, &self.env, &drawing, service.is_building, &service.open)
+            }
+            None => plan_for(&self.player, &self.names, &self.env, self.is_half(), &drawing),
         };
         if let Some(frame) = &mut self.plan.manager {
             frame.is_selected = self.planned_for.is_manager_selected;
@@ -169,6 +217,10 @@ impl Lab {
             is_manager_selected: world.config().layout.members.iter().any(is_selected),
             cuts: Cuts::of(world),
             service,
+            subset: Some(self.drawing())
+                .filter(|it| !it.is_whole())
+                .map(|it| Subset::of(&self.player, &it))
+                .unwrap_or_default(),
             machines: world.config().layout.machines(),
         }
     }

@@ -62,6 +62,7 @@ impl Twin {
         let lab = &mut self.lab;
         lab.lang = first.lang;
         lab.pace.clone_from(&first.pace);
+        (lab.step_drawing, lab.shows_whole) = (first.step_drawing.clone(), first.shows_whole);
         if let Some(machine) = lab.machine_for(first.part(first.selected)) {
             lab.selected = machine;
         }

@@ -1,7 +1,7 @@
 //! An embedded lab: its options, its height, and how a scenario that plays by itself starts, ends and is paced.
 
 use ha_lab_engine::player::{Player, RecordedEvent};
-use ha_lab_engine::scenario::{Cue, Scenario, closest};
+use ha_lab_engine::scenario::{Cue, Drawing, Scenario, closest};
 use ha_lab_sim::{Event, Micros, SimTime};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_text::export::embed as say;
@@ -115,8 +115,16 @@ fn changes_caption(record: &RecordedEvent) -> bool {
 
 /// Returns the height that a legible stage of this width needs. A partition doesn't change it, so the frame keeps its size.
 pub fn stage_height(player: &Player, names: &Names, width: f64) -> f64 {
-    let (config, options) =
-        (player.world().config(), StageOptions::of(player, names, true).as_authored(player, names).without_partition());
+    let drawing = player.scenario().view.drawing();
+    let own = height_of(player, names, width, &drawing);
+    // Rows can be higher than a service's columns.
+    if drawing.hides_anything() { own.min(height_of(player, names, width, &drawing.without_hiding())) } else { own }
+}
+
+fn height_of(player: &Player, names: &Names, width: f64, drawing: &Drawing) -> f64 {
+    let options = StageOptions::of(player, names, true).with_drawing(player, names, drawing).without_partition();
+    let options = options.with_open(&crate::playback::captions::ever_highlighted(player));
+    let config = player.world().config();
     if config.has_tiers() || options.reduced.is_some() {
         let (stage, scale) =
             fit_stage(&config.layout, RouterKind::from(&config.router), (width, 0.0), &options.read_only(), Zoom::NONE);

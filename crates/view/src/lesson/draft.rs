@@ -11,9 +11,9 @@ pub mod task;
 pub use challenge::{ChallengeEdit, GoalLimit, Setting, settings, unused_metrics};
 use ha_lab_engine::lesson::{
     CalculatorModel, Challenge, Choice, Edition, Forecast, ForecastKind, Lesson, Panel, Question, ScenarioWarnings,
-    Step, limits,
+    Step, StepFigure, limits,
 };
-use ha_lab_engine::scenario::{Problem, Target, Text};
+use ha_lab_engine::scenario::{Cards, Problem, StagePart, Target, Text};
 use ha_lab_engine::snapshot::{Snapshot, ViewState};
 use ha_lab_sim::SimTime;
 use ha_lab_text::{Lang, lesson_warnings};
@@ -57,6 +57,9 @@ pub enum Field {
     Hint(usize, usize),
     /// The solution of a step's challenge.
     Solution(usize),
+    /// The goal of a step's task, in words.
+    #[doc(hidden)]
+    Goal(usize),
 }
 
 /// An edit to a draft. The first index is the step.
@@ -113,6 +116,15 @@ pub enum Declaration {
     AddHint,
     /// Removes a hint from the challenge.
     DropHint(usize),
+    /// Leaves these machines out of the picture, or brings them back if all are left out.
+    #[doc(hidden)]
+    ToggleMachines(Vec<Target>),
+    /// Leaves a part out of the picture, or brings it back.
+    #[doc(hidden)]
+    TogglePart(StagePart),
+    /// Sets the kind of cards.
+    #[doc(hidden)]
+    Cards(Cards),
 }
 
 /// How long a prediction's run plays if no later step sets the end.
@@ -137,12 +149,22 @@ fn texts(lesson: &mut Lesson) -> Vec<&mut Text> {
             texts.push(&mut turn.ask);
             texts.extend(turn.options.iter_mut().flat_map(|option| [&mut option.choice.text, &mut option.choice.why]));
         }
-        texts.extend(step.task.iter_mut().flat_map(|task| [&mut task.ask, &mut task.why]));
+        texts.extend(step.task.iter_mut().flat_map(|task| [&mut task.ask, &mut task.label, &mut task.why]));
+        if let Some(StepFigure::Downtime(bars)) = &mut step.figure {
+            texts.extend(bars.iter_mut().map(|(label, _)| label));
+        }
         if let Some(challenge) = &mut step.challenge {
             texts.extend(challenge.hints.iter_mut().chain([&mut challenge.solution]));
         }
     }
     texts
+}
+
+/// Adds items to a list, or removes them if it has them all.
+fn toggle<T: Copy + PartialEq>(list: &mut Vec<T>, items: &[T]) {
+    let has_all = items.iter().all(|item| list.contains(item));
+    list.retain(|own| !items.contains(own));
+    list.extend(items.iter().filter(|_| !has_all));
 }
 
 fn in_language(text: &mut Text, lang: Lang) -> &mut String {
@@ -167,7 +189,7 @@ impl Field {
     /// Returns the maximum length in characters.
     pub fn longest(self) -> usize {
         match self {
-            Self::Title => limits::TITLE,
+            Self::Title | Self::Goal(_) => limits::TITLE,
             Self::About | Self::Text(_) | Self::Notes(_) | Self::Solution(_) => limits::TEXT,
             Self::Ask(_) | Self::Choice(..) | Self::Why(..) | Self::Hint(..) => limits::QUESTION,
         }
@@ -206,7 +228,11 @@ impl Draft {
     pub fn add(&mut self, snapshot: Snapshot) -> bool {
         let mut session = snapshot.session;
         session.undone.clear();
-        self.insert(Step::of(Snapshot { session, hash: None, shown: ViewState::default() }))
+        // The new step draws what the stage showed.
+        let before = self.open.and_then(|open| self.lesson.steps.get(open));
+        let before = before.filter(|before| before.moment.session.scenario == session.scenario);
+        let drawing = before.map(|before| before.drawing.clone()).unwrap_or_default();
+        self.insert(Step { drawing, ..Step::of(Snapshot { session, hash: None, shown: ViewState::default() }) })
     }
 
     /// Like [`Self::add`], for any step.
@@ -230,6 +256,7 @@ impl Draft {
         match field {
             Field::Ask(step_index) if question(step_index).is_none() => Some(&task(step_index)?.ask),
             Field::Why(step_index, _) if question(step_index).is_none() => Some(&task(step_index)?.why),
+            Field::Goal(step_index) => Some(&task(step_index)?.label),
             Field::Title => Some(&self.lesson.title),
             Field::About => Some(&self.lesson.notes),
             Field::Text(step_index) => Some(&step(step_index)?.text),
@@ -253,6 +280,7 @@ impl Draft {
             return Some(if matches!(field, Field::Ask(_)) { &mut task.ask } else { &mut task.why });
         }
         match field {
+            Field::Goal(step_index) => Some(&mut self.lesson.steps.get_mut(step_index)?.task.as_mut()?.label),
             Field::Title => Some(&mut self.lesson.title),
             Field::About => Some(&mut self.lesson.notes),
             Field::Text(step_index) => Some(&mut self.lesson.steps.get_mut(step_index)?.text),
@@ -387,6 +415,13 @@ impl Draft {
                     (step.calculator, self.typed_model) = (None, None);
                 }
             }
+            (Declaration::ToggleMachines(machines), _) => {
+                toggle(&mut step.drawing.hide, &machines);
+                step.drawing.hide.sort_unstable();
+                step.subject.retain(|subject| !step.drawing.hide.contains(&subject.machine));
+            }
+            (Declaration::TogglePart(part), _) => toggle(&mut step.drawing.hide_parts, &[part]),
+            (Declaration::Cards(cards), _) => step.drawing.cards = cards,
             (Declaration::DefaultPanels, _) => step.show = None,
             (Declaration::Select(target), _) => step.select = target,
             (Declaration::Model(typed), _) => {

@@ -6,11 +6,15 @@ mod course;
 mod course_progress;
 mod draft;
 mod drawing;
+#[doc(hidden)]
+pub mod figure;
 mod handout_links;
 mod markdown;
 mod missing;
 #[doc(hidden)]
 pub mod outline;
+#[doc(hidden)]
+pub mod picker;
 mod pictures;
 mod playback;
 pub mod program;

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use ha_lab_engine::lesson::{Lesson, Panel, Step};
 use ha_lab_engine::player::{Player, Session};
-use ha_lab_engine::scenario::Text;
+use ha_lab_engine::scenario::{Drawing, Text};
 use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
 
@@ -20,8 +20,8 @@ pub struct Pictures {
     drawn: Vec<Vec<String>>,
     /// The outage breakdown of each step that shows one.
     breakdowns: Vec<Option<String>>,
-    /// The runs that are left to draw: the step, the run, and the step's panels.
-    pending: VecDeque<(usize, Session, Vec<Panel>)>,
+    /// The runs that are left to draw: the step, the run, and the step's panels and drawing.
+    pending: VecDeque<(usize, Session, Vec<Panel>, Drawing)>,
     /// The player of the first pending run, and its target time.
     running: Option<(Player, SimTime)>,
 }
@@ -35,7 +35,7 @@ impl Pictures {
             if let Some(model) = step.calculator.as_ref().filter(|_| panels.contains(&Panel::Calculator)) {
                 drawn[index].push(figure::block_diagram(model.block(options.lang == Lang::Zh), &options));
             } else {
-                pending.extend(runs(step).into_iter().map(|run| (index, run, panels.clone())));
+                pending.extend(runs(step).into_iter().map(|run| (index, run, panels.clone(), step.drawing.clone())));
             }
         }
         Self { options, breakdowns: vec![None; drawn.len()], drawn, pending, running: None }
@@ -43,14 +43,17 @@ impl Pictures {
 
     /// Draws more pictures, until all are done or `should_stop` returns true.
     pub fn advance(&mut self, should_stop: impl Fn() -> bool) {
-        while let Some((step, session, panels)) = self.pending.front() {
+        while let Some((step, session, panels, drawing)) = self.pending.front() {
             let (player, to) = self.running.get_or_insert_with(|| session.clone().resume());
             let reached = player.play(*to, &should_stop);
             // A violation that no fault explains stops the run for good.
             if reached >= *to || player.violation().is_some_and(|violation| violation.because.is_none()) {
                 player.seek(reached);
-                let draw = if panels.contains(&Panel::Diagram) { figure::spacetime } else { figure::stage };
-                self.drawn[*step].push(draw(player, &self.options));
+                self.drawn[*step].push(match () {
+                    () if panels.contains(&Panel::Diagram) => figure::spacetime(player, &self.options),
+                    () if drawing.is_whole() => figure::stage(player, &self.options),
+                    () => figure::stage_of_step(player, &self.options, drawing),
+                });
                 if panels.contains(&Panel::Outage) && !player.metrics_recorder().outages().is_empty() {
                     let options = FigureOptions { width: BREAKDOWN_WIDTH, ..self.options.clone() };
                     self.breakdowns[*step].get_or_insert_with(|| figure::outage(player, &options));

@@ -1,6 +1,7 @@
 //! A step's subject on the stage: what its cards say, which `halab check` verifies, and how to bring it into view.
 
 use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::Drawing;
 use ha_lab_sim::MachineId;
 use ha_lab_text::{Lang, Names};
 
@@ -17,12 +18,18 @@ pub const STAGE_SIZES: [(f64, f64); 2] = [(900.0, 500.0), (375.0, 280.0)];
 ///
 /// Each machine comes with the words that its card has to show. They choose its mechanism.
 #[doc(hidden)]
-pub fn texts_about(player: &Player, focus: &[(MachineId, String)], size: (f64, f64)) -> Vec<Vec<String>> {
+pub fn texts_about(
+    player: &Player,
+    focus: &[(MachineId, String)],
+    size: (f64, f64),
+    drawing: &Drawing,
+) -> Vec<Vec<String>> {
     let subject = &focus.iter().map(|(machine, _)| *machine).collect::<Vec<_>>();
     let (world, lang) = (player.world(), Lang::En);
     let config = world.config();
     let names = Names::in_scenario(player.scenario(), config);
-    let options = StageOptions::of(player, &names, true).with_open(subject).read_only();
+    let options =
+        StageOptions::of(player, &names, true).with_drawing(player, &names, drawing).with_open(subject).read_only();
     let zoom = if config.has_tiers() { Zoom::ENLARGE } else { Zoom::NONE };
     let (stage, _) = fit_stage(&config.layout, RouterKind::from(&config.router), size, &options, zoom);
     // A stored lesson may name a cluster's route as "1 → A", which the card draws as a chip.
@@ -50,7 +57,8 @@ pub fn scroll_target(player: &Player, stage: &StageLayout, subject: &[MachineId]
     let (world, all) = (player.world(), stage.places.iter().rev().map(|place| place.machine));
     let stopped = all.clone().filter(|machine| Health::of(world.machine(*machine).status()) != Health::Up);
     let others = world.config().layout.data.iter().copied().chain(all).filter(|_| stage.service.is_none());
-    let cards = subject.iter().copied().chain(stopped).chain(others).map(|machine| stage.rect(machine));
+    let cards = subject.iter().copied().chain(stopped).chain(others).filter(|machine| stage.has(*machine));
+    let cards = cards.map(|machine| stage.rect(machine));
     // The manager's record comes right after the first of them.
     let mut cards: Vec<_> = cards.collect();
     if let Some(frame) = stage.manager.as_ref().filter(|_| stage.service.is_none()) {

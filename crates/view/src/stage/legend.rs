@@ -1,6 +1,7 @@
 //! The legend of the colors and bars on the stage's cards. The page, figures and clips all draw it.
 
 use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::Cards;
 use ha_lab_sim::{MachineId, Micros, World};
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Ha, Node};
@@ -60,7 +61,8 @@ pub(crate) fn queue_colours(world: &World<Ha>, machine: MachineId) -> Vec<&'stat
 /// Returns the keys of the cards in tiers, or of a database's cards, and of retries.
 pub fn of_cards(player: &Player, stage: &StageLayout, lang: Lang) -> Vec<Key> {
     let (world, t) = (player.world(), say::texts(lang));
-    let mut keys: Vec<Key> = timer(world, lang).map(|text| key(BAR, "--up", text, true)).into_iter().collect();
+    let timer = timer(world, lang).filter(|_| stage.subset.cards != Cards::Lock);
+    let mut keys: Vec<Key> = timer.map(|text| key(BAR, "--up", text, true)).into_iter().collect();
     let servers = stage.service.as_deref().map(super::service::ServiceStage::with_workers).unwrap_or_default();
     let queued: Vec<_> = servers.iter().flat_map(|server| queue_colours(world, *server)).collect();
     // A pod shows its workers only with a label, or with a queue.
@@ -68,7 +70,8 @@ pub fn of_cards(player: &Player, stage: &StageLayout, lang: Lang) -> Vec<Key> {
         (!servers.is_empty())
             .then(|| key(SLOTS, BUSY, t.busy, !world.config().layout.is_on_kubernetes() || !queued.is_empty())),
     );
-    if world.config().clients.attempts > 1 {
+    let has_clients = world.config().layout.clients.iter().any(|client| stage.subset.has(*client));
+    if world.config().clients.attempts > 1 && has_clients && stage.subset.queue.is_none() {
         let mut clients = world.machines().filter_map(|(_, machine)| machine.process()?.client());
         let is_used = clients.any(|client| client.pending().any(|request| request.attempt > 0));
         keys.push(key(DOT, Tint::Retry.property(), t.retry, is_used || crate::stage::rates::retries(player).is_some()));

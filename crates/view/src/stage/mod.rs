@@ -11,6 +11,8 @@ mod database;
 pub mod failed_requests;
 pub mod layout;
 pub mod legend;
+#[doc(hidden)]
+pub mod lock;
 pub mod manager;
 pub mod marks;
 pub mod messages;
@@ -20,6 +22,7 @@ pub mod rates;
 pub mod reduced;
 pub mod service;
 pub mod spotlight;
+mod subset;
 mod traffic;
 mod waiting;
 mod wire;
@@ -27,5 +30,7 @@ mod wire;
 pub use self::card::{Card, Control, Form, Gauge, Meter, Parts, Tag, TextBox};
 pub use self::database::{LinkState, is_cut_at_far_end, router_name};
 pub use self::picture::{FailureLabel, HubLabel, Picture, View};
+#[doc(hidden)]
+pub use self::subset::Subset;
 pub use self::traffic::{Paths, Traffic};
 pub use self::wire::{Wire, WireState};

@@ -1,6 +1,7 @@
 //! What the stage shows at the playhead.
 
 use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::{Cards, StagePart};
 use ha_lab_sim::MachineId;
 use ha_lab_text::{Lang, Names};
 
@@ -61,7 +62,14 @@ impl<'a> View<'a> {
             None => database::picture(self),
         };
         super::waiting::add_timer(self, &mut picture.cards);
+        if self.stage.subset.cards == Cards::Lock {
+            super::lock::show_contenders(self, &mut picture);
+        }
         picture
+    }
+
+    pub(super) fn shows(self, part: StagePart) -> bool {
+        self.stage.subset.shows(part)
     }
 
     pub(super) fn formatter(self) -> CardFormatter<'a> {

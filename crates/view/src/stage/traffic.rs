@@ -3,7 +3,7 @@
 use ha_lab_engine::explain::registry;
 use ha_lab_engine::player::{Flight, Pace};
 use ha_lab_sim::{Loss, MachineId};
-use ha_lab_systems::ha::message::{Brief, Kind};
+use ha_lab_systems::ha::message::Kind;
 use ha_lab_systems::ha::script;
 use ha_lab_text::stage::{gist, manager};
 use litemap::LiteMap;
@@ -118,8 +118,19 @@ impl View<'_> {
             } else {
                 for flight in moving {
                     let (at, kind) = (position(route, flight, now, reduced_motion), flight.brief.kind);
+                    let notification = self.notification_label(flight);
+                    if let Some(label) =
+                        notification.filter(|_| self.player.world().config().layout.balancers.contains(&to))
+                    {
+                        // Its way runs along the manager's box, where a label above it would have no room.
+                        let w = widest(label, TextStyle::bold(13.0, "")) + 10.0;
+                        let x = (at.x - w - 9.0).max(0.0);
+                        paint(Traffic::Own(Rect { x, y: at.y - 10.0, w, h: 20.0 }, label, mark(kind).tint));
+                        paint(Traffic::Moving(at, mark_of(&flight.brief), None));
+                        continue;
+                    }
                     let label = gist::vote_label(self.lang, kind)
-                        .or_else(|| self.notification_label(&flight.brief))
+                        .or(notification)
                         .filter(|_| !self.stage.is_minimal() && self.is_clear(at) && claim_room(&mut labelled, at));
                     paint(Traffic::Moving(at, mark_of(&flight.brief), label));
                 }
@@ -143,14 +154,21 @@ impl View<'_> {
         }
     }
 
-    /// Labels the notification of a znode's watch, or of a new owner. ZooKeeper sends the record itself only on request.
-    fn notification_label(&self, brief: &Brief) -> Option<&'static str> {
+    /// Labels the notification of a znode's watch, or that of a new owner to itself or to a load balancer. ZooKeeper sends the
+    /// record itself only on request.
+    fn notification_label(&self, &Flight { to, ref brief, .. }: &Flight) -> Option<&'static str> {
+        let (world, layout) = (self.player.world(), &self.player.world().config().layout);
         let is_of_record = brief.kind == if self.names.sessions { Kind::WatchFired } else { Kind::Map };
+        let is_concerned =
+            |owner: Option<u8>| layout.balancers.contains(&to) || owner.map(usize::from) == layout.data_index(to);
         let has_new_owner = || {
-            registry(self.player.world())
-                .is_some_and(|record| record.shards().iter().any(|shard| shard.token == brief.number))
+            registry(world).is_some_and(|record| {
+                record.shards().iter().any(|shard| shard.token == brief.number && is_concerned(shard.owner))
+            })
         };
-        (brief.kind == Kind::NodeFired || is_of_record && has_new_owner()).then_some(manager::texts(self.lang).notify)
+        let is_labelled =
+            !self.stage.is_minimal() && (brief.kind == Kind::NodeFired || is_of_record && has_new_owner());
+        is_labelled.then_some(manager::texts(self.lang).notify)
     }
 
     /// Whether the label above a message would cover neither a card nor the manager's box.
@@ -163,9 +181,15 @@ impl View<'_> {
 
     /// Whether both ends of a message are on the stage.
     fn has_route(&self, flight: &Flight) -> bool {
-        self.stage.reduced.is_none()
-            || self.stage.direct_link(flight.from, flight.to).is_some()
-            || self.stage.are_apart(flight.from, flight.to)
+        let (stage, Flight { from, to, .. }) = (self.stage, *flight);
+        match &stage.subset {
+            subset if subset.is_whole() => true,
+            subset if subset.queue.is_some() => {
+                flight.brief.kind == Kind::NodeFired && stage.link_to_hidden(from, to).is_some()
+            }
+            _ if !stage.has(from) || !stage.has(to) => stage.link_to_hidden(from, to).is_some(),
+            _ => stage.reduced.is_none() || stage.direct_link(from, to).is_some() || stage.are_apart(from, to),
+        }
     }
 
     fn is_drawn(&self, flight: &Flight) -> bool {

@@ -95,11 +95,13 @@ fn an_old_token_is_refused_and_only_a_herd_wakes_everyone() {
 fn products_show_their_own_entries_and_small_stages_the_one_that_matters() {
     Scene::new("database: kafka\nevents: [1s: kill A]", 0, LAPTOP)
         .shows(13_000, &["leader|B", "in sync|B, C", "Partition leader"]);
+    Scene::new("scenario: worker-crash\nview: {hide: [clients]}\nevents: [1s: kill C]", 0, LAPTOP)
+        .shows(2_000, &["/workers/C|expires in", "/shards/3|C, until its lease expires"]);
     for (yaml, size, row) in [
         ("scenario: worker-crash\nevents: [1s: kill B]", PHONE, "/shards/2|B, until its lease expires"),
         (
             "scenario: worker-crash\nview: {hide: [clients]}\nevents: [1s: kill C]",
-            LAPTOP,
+            PHONE,
             "/shards/3|C, until its lease expires",
         ),
         ("app: 2\ndatabase: patroni", LAPTOP, "/leader|A|expires in"),
@@ -248,7 +250,16 @@ fn a_single_shard_has_an_owner_too() {
 fn a_stored_lesson_still_finds_a_route_by_its_arrow() {
     let player = Scene::new("scenario: worker-crash", 2_000, LAPTOP).player;
     let subject = [(player.world().config().layout.balancers[0], "1 → A".to_owned())];
-    assert!(ha_lab_view::lesson::subject::texts_about(&player, &subject, LAPTOP)[0].concat().contains("1 → A"));
+    assert!(
+        ha_lab_view::lesson::subject::texts_about(
+            &player,
+            &subject,
+            LAPTOP,
+            &ha_lab_engine::scenario::Drawing::default()
+        )[0]
+        .concat()
+        .contains("1 → A")
+    );
 }
 
 #[test]

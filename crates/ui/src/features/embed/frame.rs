@@ -1,5 +1,7 @@
 //! The page of a small frame: the title and description, the stage with its caption, the timeline and the playback bar.
 
+use ha_lab_engine::scenario::Scenario;
+use ha_lab_engine::scenario::products::overview;
 use ha_lab_systems::measure::Losses;
 use ha_lab_text::export::embed as say;
 use ha_lab_text::results::status;
@@ -28,7 +30,7 @@ pub fn view(embed: &Embed, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
     let scenario = lab.player().scenario();
     let title = Some(localized(lab.lang(), &scenario.title)).filter(|title| !title.is_empty());
     let is_minimal = scenario.view.is_minimal();
-    let title = title.unwrap_or(if is_minimal { "HA Lab" } else { text!(lab.lang(), own_system) });
+    let title = title.or_else(|| product_name(scenario)).unwrap_or("HA Lab");
     let title = html! { <h1 data-verbatim="">{ title }</h1> };
     let description = localized(lab.lang(), &scenario.story);
     html! {
@@ -51,6 +53,9 @@ pub fn view(embed: &Embed, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
             { super::controls::view(lab, embed.source.as_ref().map_or(0, |source| source.position), link) }
             if has_bar {
                 <footer class="time">if has_controls { { slots.top(Slot::Footer) } }{ bar(embed, lab, link) }</footer>
+            }
+            if !has_bar {
+                <aside class="embed-corner">{ speed(lab) }if !scenario.view.drawing().is_whole() { { full_lab_link(lab, link) } }</aside>
             }
             if !is_minimal { <div class="sr" role="status" aria-live="polite">{ slots.top(Slot::Announcement) }</div> }
         </div>
@@ -98,6 +103,20 @@ fn full_lab_link(lab: &Lab, link: &Link<Msg>) -> Html {
     }
 }
 
+/// Renders the speed of a run that doesn't play in real time.
+fn speed(lab: &Lab) -> Option<Html> {
+    let permille = Some(lab.pace().speed_permille).filter(|permille| lab.pace().playing && *permille != 1_000)?;
+    Some(html! {
+        <span class="speed" data-testid="embed-speed" title={text!(lab.lang(), speed)}>
+            if permille > 1_000 { { Icon::FastForward.sized(12) } }{ times(permille.into()) }
+        </span>
+    })
+}
+
+fn product_name(scenario: &Scenario) -> Option<&'static str> {
+    Some(&overview(scenario.product.as_deref()?)?.title)
+}
+
 fn bar(embed: &Embed, lab: &Lab, link: &Link<Msg>) -> Html {
     let (lang, now, playing) = (lab.lang(), lab.player().now(), lab.pace().playing);
     let is_over = !playing && embed.end(lab) == Some(now);
@@ -117,7 +136,7 @@ fn bar(embed: &Embed, lab: &Lab, link: &Link<Msg>) -> Html {
     };
     let buttons = html! { <>{ play.html(&link.effects, Effect::TogglePlay) }{ restart.html(link, Msg::Restart) }</> };
     if lab.is_plain() {
-        return html! { <div class="embed-bar">{ buttons }{ full_lab_link(lab, link) }</div> };
+        return html! { <div class="embed-bar">{ buttons }{ speed(lab) }{ full_lab_link(lab, link) }</div> };
     }
     let time = clock(now.us());
     let availability = lab.player().metrics_recorder().run_availability(now);
@@ -128,9 +147,7 @@ fn bar(embed: &Embed, lab: &Lab, link: &Link<Msg>) -> Html {
             { buttons }
             // Tenths of a second are as much as you can read during playback.
             <span class="clock" data-testid="clock">{ time[..time.len() - 2].to_owned() }</span>
-            if playing && lab.pace().speed_permille != 1_000 {
-                <span class="speed" title={text!(lang, speed)}>{ times(lab.pace().speed_permille.into()) }</span>
-            }
+            { speed(lab) }
             <p class="guest-figure" title={status::texts(lang).availability_help}>
                 { badges(lab, None) }
                 if let Some((number, words)) = lost { <span class="lost"><b>{ number }</b>{ " " }{ words }</span> }

@@ -24,6 +24,7 @@ mod toolbar;
 
 use ha_lab_engine::lesson::HandIn;
 use ha_lab_sim::SimTime;
+use ha_lab_view::lesson::Playback;
 use yew::{Html, html};
 
 use self::editor::{DraftMsg, Editor};
@@ -131,8 +132,12 @@ impl Feature for Lessons {
             Slot::Toolbar => Some(toolbar::menu_items(player, lab, &link.effects)),
             Slot::PictureMarks if !lab.is_half() => {
                 let subject = player.playback().map(|playback| subject::overlay(playback, lab));
-                Some(html! { <>{ subject }{ prediction::stage_overlay(player, lab, &link.map(Msg::Player)) }</> })
+                let picks = editor::picker::overlay(&self.editor, lab, &link.map(Msg::Editor));
+                Some(
+                    html! { <>{ subject }{ prediction::stage_overlay(player, lab, &link.map(Msg::Player)) }{ picks }</> },
+                )
             }
+            Slot::StageTools => page::whole_button(lab, &link.effects),
             // The lesson has its own next step.
             Slot::NextStep => is_playing.then(Html::default),
             Slot::Dialog(Dialog::Course) => Some(course_map::view(player, lab, &link.map(Msg::Player), slots)),
@@ -211,6 +216,10 @@ impl Lessons {
         // Opening a challenge may replace the run, and the step applies to the new one.
         homework::follow_step(&mut self.homework, &self.player, lab);
         self.player.apply_step(lab);
+        let drawn = self.player.playback().map(Playback::step).or_else(|| self.editor.step_on_stage(lab));
+        lab.draw_step(
+            &drawn.filter(|_| !self.editor.is_picking(lab)).map(|step| step.drawing.clone()).unwrap_or_default(),
+        );
         self.effects.append(&mut self.player.take_effects());
     }
 

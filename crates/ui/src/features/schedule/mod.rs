@@ -6,7 +6,7 @@ use std::rc::Rc;
 use ha_lab_engine::scenario::ScheduleEntry;
 use ha_lab_systems::ha::Impact;
 use ha_lab_text::stage::by_hand::{and_more, scheduled_at};
-use ha_lab_text::{action_among, action_label};
+use ha_lab_text::{action_among, action_name};
 use ha_lab_view::drawing::fixed::fixed;
 use ha_lab_view::export::figure::{TextStyle, width};
 use ha_lab_view::timeline::schedule_marks::{ScheduleMark, min_mark_width, schedule_marks};
@@ -140,7 +140,7 @@ impl Schedule {
         let room = mark.room * chart - 34.0;
         let labels = [
             action_among(lab.lang(), &main.action, lab.names()) + more.as_str(),
-            action_label(lab.lang(), &main.action).name.to_owned(),
+            action_name(lab.lang(), &main.action).to_owned(),
         ];
         let label = labels.into_iter().find(|label| width(label, TextStyle::plain(12.5, "")) <= room);
         let state = if main.is_cancelled { t.cancelled } else { t.scheduled };

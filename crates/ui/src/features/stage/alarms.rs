@@ -88,7 +88,7 @@ fn overload(lab: &Lab) -> Html {
 
 /// Renders the first visit's hint, at the master's kill button.
 pub fn hint(lab: &Lab) -> Html {
-    let Some(master) = lab.master().filter(|_| lab.hint()) else { return html! {} };
+    let Some(master) = lab.master().filter(|master| lab.hint() && lab.plan().has(*master)) else { return html! {} };
     let rect = lab.plan().rect(master);
     html! {
         <p class="hint" role="note" style={format!("left:{}px;top:{}px", whole(rect.x + 22.0), whole(rect.bottom()))} key="hint">

@@ -12,12 +12,14 @@ pub fn view(lab: &Lab) -> Html {
     let config = lab.player().world().config();
     // A lesson has little room, and its text explains the messages that matter.
     let is_brief = lab.env().is_lesson && (lab.plan().service.is_some() || lab.shows_logs());
+    let is_brief = is_brief || !lab.plan().subset.is_whole();
+    let has_clients = config.layout.clients.iter().any(|client| lab.plan().has(*client));
     let several = config.layout.data.len() > 1 && config.shape().has_roles() && !is_brief;
     let managed = config.shape().is_managed() && !is_brief;
     let item = |symbol: Symbol| symbol.item(symbol.name(lab.lang()));
     html! {
         <>
-            if config.clients.mean_gap_us.is_some() { { item(Symbol::Request) } }
+            if config.clients.mean_gap_us.is_some() && has_clients { { item(Symbol::Request) } }
             if several {
                 { item(Symbol::Replication) }
                 { if config.is_scripted() { Symbol::Vote.item(script::name(lab.lang())) } else { item(Symbol::Heartbeat) } }

@@ -8,7 +8,7 @@ use super::card::inset;
 use crate::core::{Effect, Lab, Slot, Slots};
 use crate::widgets::styles::{Styles, position_style};
 
-const STYLES: &str = include_str!("../../../../../assets/styles/manager.css");
+pub(super) const STYLES: &str = include_str!("../../../../../assets/styles/manager.css");
 
 pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Option<Html> {
     let (frame, content) = (lab.plan().manager.as_ref()?, lab.stage_view().manager_box()?);
@@ -18,7 +18,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Option<Html>
         <div class="manager" role="group" aria-label={texts(lab.lang()).title}>
             <Styles css={STYLES} />
             <div class="manager-ground" data-testid="manager" style={position_style(frame.rect)}></div>
-            <div class="manager-record" style={record}></div>
+            if frame.record.h > 0.5 { <div class="manager-record" style={record}></div> }
             <div class="manager-product" style={position_style(frame.header)}>
                 { slots.top(Slot::ManagerSwitch).or_else(|| product(lab.player()).filter(|_| frame.has_header()).map(Html::from)) }
             </div>

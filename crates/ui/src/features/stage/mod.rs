@@ -9,6 +9,7 @@ mod card_buttons;
 mod frame;
 mod gauge;
 mod legend;
+mod lock;
 mod machine_menu;
 mod manager;
 #[cfg(test)]

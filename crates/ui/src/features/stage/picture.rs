@@ -55,6 +55,7 @@ fn picture(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -
             <>{ for hubs.into_iter().map(hub) }</>
             <>{ for cards.iter().map(|each| card::view(lab, each, effects)) }</>
             <>{ for failures.into_iter().map(|each| failure(lab, each)) }</>
+            { super::lock::view(lab) }
             { super::assumed::view(lab) }
             { slots.all(Slot::PictureMarks) }
             // In the full lab, the caption says the same, and Metrics has the warning.

@@ -25,7 +25,9 @@ pub fn view(lab: &Lab, wires: &[Wire], effects: &Callback<Effect>) -> Html {
     };
     // A service has buttons for the links between its zones instead.
     let has_handle = |wire: &&Wire| wire.handle.is_some() || lab.shows_handles() && lab.plan().service.is_none();
+    // The style sheet is mounted here, so that it applies exactly while a cluster is drawn.
     html! { <>
+        if lab.plan().network.is_some() || lab.has_shards() { <Styles css={CLUSTER_STYLES} /> }
         <svg viewBox={format!("0 0 {} {}", whole(lab.plan().width), whole(lab.plan().height))} aria-hidden="true"
             preserveAspectRatio={lab.plan().service.is_some().then_some("xMinYMin")}>
             if let Some(shared) = &lab.plan().network { { network(shared) } }
@@ -37,9 +39,8 @@ pub fn view(lab: &Lab, wires: &[Wire], effects: &Callback<Effect>) -> Html {
 
 /// Renders the network between the workers and the manager.
 fn network(network: &Network) -> Html {
-    // The style sheet is mounted here, so that it applies exactly while a cluster is drawn.
     let lines = network.lines.iter().map(|line| html! { <path class="wire" d={line.d.clone()} /> });
-    html! { <><Styles css={CLUSTER_STYLES} /><g class="net">{ for lines }</g></> }
+    html! { <g class="net">{ for lines }</g> }
 }
 
 /// Renders the button of the link with this index in the plan.

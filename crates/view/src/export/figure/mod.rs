@@ -47,6 +47,7 @@ pub use palette::Palette;
 pub use plain::plain;
 pub use spacetime::{spacetime, spacetime_as};
 pub use stage::stage;
+pub(crate) use stage::with_title as stage_of_step;
 pub use state_machine::diagram;
 use svg::Svg;
 pub use svg::{TextStyle, truncate, width};

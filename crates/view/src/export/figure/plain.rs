@@ -1,6 +1,7 @@
 //! A figure with only the caption and the stage: the plain look, and the poster of an embedded lab.
 
 use ha_lab_engine::player::{Pace, Player};
+use ha_lab_engine::scenario::Drawing;
 use ha_lab_text::Names;
 
 use super::FigureOptions;
@@ -39,9 +40,27 @@ pub fn plain(player: &Player, options: &FigureOptions) -> (String, String) {
 
 /// Lays out the system, and returns the scale at which it fits `width`.
 pub(super) fn lay_out(player: &Player, names: &Names, width: f64, height: f64) -> (StageLayout, f64) {
-    let (config, options) =
-        (player.world().config(), StageOptions::of(player, names, true).with_buttons(false).as_authored(player, names));
-    if options.service.is_some() || options.reduced.is_some() {
+    let drawing = player.scenario().view.drawing();
+    let (stage, scale) = lay_out_drawing(player, names, (width, height), &drawing);
+    if height <= 0.0 && drawing.hides_anything() {
+        // Rows can be higher than a service's columns.
+        let (whole, whole_scale) = lay_out_drawing(player, names, (width, 0.0), &drawing.without_hiding());
+        if stage.height * scale > whole.height * whole_scale {
+            return lay_out_drawing(player, names, (width, whole.height * whole_scale), &drawing);
+        }
+    }
+    (stage, scale)
+}
+
+pub(super) fn lay_out_drawing(
+    player: &Player,
+    names: &Names,
+    (width, height): (f64, f64),
+    drawing: &Drawing,
+) -> (StageLayout, f64) {
+    let options = StageOptions::of(player, names, true).with_buttons(false).with_drawing(player, names, drawing);
+    let config = player.world().config();
+    if options.service.is_some() || !options.subset.is_whole() {
         let (size, zoom) = ((width, height), Zoom::WHOLE);
         return fit_stage(&config.layout, RouterKind::from(&config.router), size, &options.read_only(), zoom);
     }

@@ -1,6 +1,7 @@
 //! The stage in a figure or a clip. It has the page's picture, without the buttons.
 
 use ha_lab_engine::player::{Pace, Player};
+use ha_lab_engine::scenario::Drawing;
 use ha_lab_sim::SimTime;
 use ha_lab_text::Names;
 
@@ -11,6 +12,7 @@ use super::{FigureOptions, caption, cards, legend, logs, tiers, title_and_time};
 use crate::drawing::geometry::{Point, Rect};
 use crate::playback::captions;
 use crate::stage::layout::{RouterKind, StageLayout, StageOptions};
+use crate::stage::lock::{LockMarks, PADLOCK};
 use crate::stage::marks::Shape;
 use crate::stage::service::GaugeChoice;
 use crate::stage::{FailureLabel, HubLabel, Paths, Traffic, View, Wire, WireState, manager, spotlight};
@@ -24,9 +26,14 @@ const TIMELINE_FROM_HEIGHT: f64 = 560.0;
 
 /// Draws the stage. A service also gets its timeline, if the figure is high enough.
 pub fn stage(player: &Player, options: &FigureOptions) -> String {
-    if player.scenario().view.is_plain() || !player.scenario().view.hide.is_empty() {
+    if player.scenario().view.is_plain() || !player.scenario().view.drawing().is_whole() {
         return super::plain(player, options).0;
     }
+    with_title(player, options, &Drawing::default())
+}
+
+/// Draws the stage, or a part of it, with its title and legend.
+pub(crate) fn with_title(player: &Player, options: &FigureOptions, drawing: &Drawing) -> String {
     let headline = |width| captions::caption(player, options.lang).map(|text| Headline::new(text, width));
     let top = |width| HEADER_HEIGHT + headline(width).map_or(0.0, |headline| headline.height());
     let config = player.world().config();
@@ -37,25 +44,25 @@ pub fn stage(player: &Player, options: &FigureOptions) -> String {
     let below = timeline_height + logs::height(player, options.width);
     let lay_out = |keys_height: f64| {
         let size = (options.width, options.height - top(options.width) - keys_height - FOOTER_HEIGHT - below);
-        StageLayout::with_options(
-            &config.layout,
-            RouterKind::from(&config.router),
-            size,
-            &StageOptions::of(player, &names, true).with_buttons(false).read_only(),
-        )
+        if !drawing.is_whole() {
+            return super::plain::lay_out_drawing(player, &names, size, drawing);
+        }
+        let options = StageOptions::of(player, &names, true).with_buttons(false).read_only();
+        (StageLayout::with_options(&config.layout, RouterKind::from(&config.router), size, &options), 1.0)
     };
     let keys_of = |stage: &StageLayout| crate::stage::legend::of_cards(player, stage, options.lang);
-    let keys_height = legend::height(&keys_of(&lay_out(0.0)), options.width - 2.0 * MARGIN);
-    let stage = lay_out(keys_height);
+    let keys_height = legend::height(&keys_of(&lay_out(0.0).0), options.width - 2.0 * MARGIN);
+    let (stage, scale) = lay_out(keys_height);
+    let width = stage.width * scale;
     let keys: Vec<_> = keys_of(&stage).into_iter().filter(|key| key.is_used).collect();
-    let top = top(stage.width);
-    let height = top + stage.height + keys_height + FOOTER_HEIGHT + below;
-    let mut svg = Svg::new(Some(player), options, stage.width, height, &title_and_time(player, options));
-    caption(&mut svg, player, stage.width, 1.0);
-    if let Some(headline) = headline(stage.width) {
+    let top = top(width);
+    let height = top + stage.height * scale + keys_height + FOOTER_HEIGHT + below;
+    let mut svg = Svg::new(Some(player), options, width, height, &title_and_time(player, options));
+    caption(&mut svg, player, width, 1.0);
+    if let Some(headline) = headline(width) {
         headline.draw(&mut svg, HEADER_HEIGHT, top);
     }
-    svg.open_group(0.0, top);
+    svg.open_scaled_group(Point::new(0.0, top), scale);
     let scene = Scene { player, stage: &stage, names: &names, options };
     let mut paused = Pace::new(player.scenario().view.speed_permille);
     paused.playing = false;
@@ -63,10 +70,10 @@ pub fn stage(player: &Player, options: &FigureOptions) -> String {
     svg.close_group();
     let baseline = Point::new(MARGIN, height - below - 11.0);
     legend::keys(&keys, baseline, options.width - 2.0 * MARGIN, &mut svg);
-    legend::messages(&shapes, baseline, stage.width, &mut svg);
+    legend::messages(&shapes, baseline, width, &mut svg);
     logs::draw(player, &names, height - below, options.width, &mut svg);
     if let Some(timeline) = timeline {
-        timeline.draw(&mut svg, Point::new(MARGIN, height - timeline_height), stage.width - 2.0 * MARGIN, player);
+        timeline.draw(&mut svg, Point::new(MARGIN, height - timeline_height), width - 2.0 * MARGIN, player);
     }
     svg.finish()
 }
@@ -96,7 +103,9 @@ impl Scene<'_> {
         let Some((frame, content)) = self.stage.manager.as_ref().zip(view.manager_box()) else { return };
         let [fill, edge] = content.record_colours;
         svg.rect(frame.rect, 10.0, Paint::fill("--sunken").framed("--edge", 1.0));
-        svg.rect(frame.record, 6.0, Paint::fill(fill).framed(edge, 1.0));
+        if frame.record.h > 0.5 {
+            svg.rect(frame.record, 6.0, Paint::fill(fill).framed(edge, 1.0));
+        }
         if let Some(product) = manager::product(self.player).filter(|_| frame.has_header()) {
             let at = Point::new(frame.header.right() - 3.0, frame.header.centre().y + 4.7);
             svg.verbatim(at, TextStyle::bold(13.0, "--accent").to_the_left(), product);
@@ -151,12 +160,30 @@ impl Scene<'_> {
         self.spotlight(svg, background);
         picture.hubs.iter().for_each(|each| hub(each, svg));
         picture.cards.iter().for_each(|card| cards::draw(card, view, svg));
+        if let Some(marks) = view.lock_marks() {
+            lock(&marks, svg);
+        }
         self.assumed(svg);
         for (tag, rect) in picture.cards.iter().filter_map(|card| card.tag.as_ref().zip(card.tag_rect())) {
             pill(rect, ["--surface", "--edge"], TextStyle::plain(11.0, tag.ink), &tag.text, svg);
         }
         picture.failures.iter().for_each(|label| failure(label, stage, svg));
         shapes
+    }
+}
+
+fn lock(marks: &LockMarks, svg: &mut Svg) {
+    for arrow in &marks.arrows {
+        svg.path(&arrow.d, Paint::line("--muted", 1.8));
+        if let Some((at, text)) = arrow.label {
+            svg.text(at, f64::INFINITY, TextStyle::plain(12.0, "--muted").centred(), text);
+        }
+    }
+    if let Some(at) = marks.padlock {
+        svg.open_group(at.x, at.y);
+        svg.path(PADLOCK.0, Paint::line("--warn", 2.5));
+        svg.path(PADLOCK.1, Paint::fill("--warn"));
+        svg.close_group();
     }
 }
 

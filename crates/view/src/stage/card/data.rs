@@ -1,6 +1,7 @@
 //! The cards of a data system: a master and its standbys, an ensemble's members, or a cluster's workers and manager.
 
 use ha_lab_engine::explain::chain::Chain;
+use ha_lab_engine::scenario::StagePart;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_text::stage::cluster::member_numbers;
@@ -8,10 +9,10 @@ use ha_lab_text::stage::gist;
 use ha_lab_text::{MemberActivity, NodeActivity, doing, doing_briefly};
 
 use super::{Card, Control, Form, Gauge};
-use crate::stage::card::cluster::{self, WorkerStatus, member_view};
+use crate::stage::card::cluster::{self, ShardRole, WorkerStatus, member_view};
 use crate::stage::card::node::{Health, NodeView, nodes};
 use crate::stage::card::simple::{self, ballots, must_rejoin, timer_bar};
-use crate::stage::card::text::{Badge, Tone, warning};
+use crate::stage::card::text::{Badge, Icon, Tone, warning};
 use crate::stage::layout::Density;
 use crate::stage::{View, manager};
 
@@ -85,7 +86,11 @@ impl View<'_> {
     fn cluster_cards(&self) -> Vec<Card> {
         let is_small = self.stage.density == Density::Chip;
         let expiring = Chain::of_renewals(self.player.run());
-        let card = |worker: cluster::WorkerView| {
+        let card = |mut worker: cluster::WorkerView| {
+            let is_copy = |role| matches!(role, ShardRole::Follower | ShardRole::Behind | ShardRole::LostCopy);
+            worker
+                .shards
+                .retain(|shard| self.shows(if is_copy(shard.hold) { StagePart::Copies } else { StagePart::Shards }));
             let control = match worker.ownerless.first() {
                 _ if worker.standing == WorkerStatus::Spare => Some(Control::Join),
                 _ if is_small => None,
@@ -93,15 +98,26 @@ impl View<'_> {
                 _ => worker.leaving.then_some(Control::Undrain),
             };
             let say = self.formatter();
+            let (mut badge, mut line) = (say.holder_badge(&worker), say.holder_line(&worker));
+            // Such a worker's badge and line would be about what is left out.
+            let is_about_hidden = match worker.standing {
+                WorkerStatus::Owner | WorkerStatus::Idle => !self.shows(StagePart::Shards),
+                WorkerStatus::Holder => !self.shows(StagePart::Copies),
+                _ => false,
+            };
+            if is_about_hidden && matches!(badge.tone, Tone::Master | Tone::Standby) {
+                let word = ha_lab_text::stage::drawing::texts(self.lang).running;
+                (badge, line) = (Badge { sign: Icon::Check, word, tone: Tone::Standby }, String::new());
+            }
             Card {
-                line: say.holder_line(&worker),
+                line,
                 election_timer: (expiring.iter().any(|chain| chain.caller == worker.machine))
                     .then(|| timer_bar(self.player.world(), worker.machine)),
                 flags: [None, warning(worker.gray, self.lang.texts().gray)],
                 standing: Some(worker_status(worker.standing)),
                 sequence: worker.sequence.map(|number| (number, worker.coordinates)),
                 control,
-                ..self.large_card(worker.machine, "holder", say.holder_badge(&worker), Gauge::Shards(worker.shards))
+                ..self.large_card(worker.machine, "holder", badge, Gauge::Shards(worker.shards))
             }
         };
         cluster::workers(self.player.world()).into_iter().map(card).collect()

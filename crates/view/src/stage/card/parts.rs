@@ -112,10 +112,9 @@ impl Card {
             parts.reading.map(|_| self.reading()),
             self.tag.as_ref().map(|tag| tag.text.as_str()),
         ];
-        let chips = self
-            .insets
-            .iter()
-            .map(|(_, inset)| if let Inset::Chip(text, ..) = inset { Some(text.as_str()) } else { None });
+        let chips = self.insets.iter().map(|(_, inset)| {
+            if let Inset::Chip(text, ..) | Inset::Text(text, _) = inset { Some(text.as_str()) } else { None }
+        });
         let texts = texts.into_iter().chain(self.flags.map(|flag| Some(flag?.word))).chain(chips).flatten();
         texts.filter(|text| !text.is_empty()).map(|text| names.reword(lang, text).into_owned()).collect()
     }

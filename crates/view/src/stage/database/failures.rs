@@ -29,6 +29,8 @@ impl Source<'_> {
             FailureLabel { machine, at, text: gist::failure(self.lang, failure, self.names) }
         };
         let mut failures = failed_requests(self.player, window_us(self.player, speed_permille));
+        let has_clients = self.world.config().layout.clients.iter().any(|client| self.stage.has(*client));
+        failures.retain(|(machine, _)| has_clients && self.stage.has(*machine));
         // The label would contradict the card of a node that has become master since.
         failures
             .retain(|(machine, why)| *why != gist::Failure::NotMaster || current_master(self.world) != Some(*machine));

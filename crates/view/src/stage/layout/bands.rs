@@ -141,6 +141,8 @@ struct Stack {
 
 /// Everything that the positions depend on.
 struct Grid<'a> {
+    whole: &'a Layout,
+    /// The machines that are drawn.
     layout: &'a Layout,
     options: &'a StageOptions,
     sizes: Sizes,
@@ -154,7 +156,7 @@ struct Grid<'a> {
 
 /// Returns a stage with all boxes but without links, and what is needed to add them. Without a `panel_width`, a manager's box is a strip.
 pub(super) fn place(
-    layout: &Layout,
+    [whole, layout]: [&Layout; 2],
     router: RouterKind,
     (width, height): (f64, f64),
     options: &StageOptions,
@@ -162,7 +164,7 @@ pub(super) fn place(
     panel_width: Option<f64>,
 ) -> (StageLayout, Wiring) {
     let (home, boxed) = manager_box::home(layout, options, panel_width).unwrap_or_default();
-    let items = items(layout, router, options, &boxed);
+    let items = items([whole, layout], router, options, (home.side, &boxed));
     let sizes = Sizes::new(layout, &items, width, options);
     let root = Column::arrange(items, width, &sizes, home);
     let column = root.all().into_iter().find(|column| column.kind == home.side.map(AreaKind::Side));
@@ -171,7 +173,7 @@ pub(super) fn place(
         (column, plan.shape(width, panel_width.is_some(), boxed))
     });
     let mut grid =
-        Grid { layout, options, sizes, columns: root.all(), density: Density::Full, card: (0.0, 0.0), manager };
+        Grid { whole, layout, options, sizes, columns: root.all(), density: Density::Full, card: (0.0, 0.0), manager };
     grid.choose_cards(true);
     if may_shrink && grid.stack(0.0, 0.0).height > height {
         grid.choose_cards(false);
@@ -187,36 +189,38 @@ pub(super) fn place(
     let spare = height - at_level([tight, usual, wide], level);
     let stack = grid.stack(level, spare.max(0.0) / 2.0);
     let mut stage = StageLayout {
-        width: root.width,
-        height: if spare > -0.01 { height } else { stack.height },
         least_height: if may_shrink { tight } else { usual },
-        density: grid.density,
-        places: Vec::new(),
-        hub: None,
-        network: None,
-        links: Vec::new(),
-        hubs: Vec::new(),
         areas: grid.areas(&stack),
-        service: None,
-        reduced: None,
-        manager: None,
+        ..StageLayout::empty(
+            root.width,
+            if spare > -0.01 { height } else { stack.height },
+            grid.density,
+            &options.subset,
+        )
     };
     let mut wiring = Wiring { tap: stack.tap, anchors: Vec::new() };
     for item in &root.items {
         grid.place(*item, &stack, &mut stage, &mut wiring);
     }
     if let Some(manager) = &grid.manager {
-        manager_box::add(&mut stage, layout, manager, stack.strip_top, may_shrink);
+        manager_box::add(&mut stage, whole, manager, stack.strip_top, may_shrink);
     }
     stage.hub = stage.hubs.first().map(|hub| hub.rect);
     (stage, wiring)
 }
 
 /// Returns all boxes, band by band. Their order doesn't depend on the groups, so that the page can animate them.
-fn items(layout: &Layout, router: RouterKind, options: &StageOptions, boxed: &[MachineId]) -> Vec<Item> {
+fn items(
+    [whole, layout]: [&Layout; 2],
+    router: RouterKind,
+    options: &StageOptions,
+    (box_side, boxed): (Option<usize>, &[MachineId]),
+) -> Vec<Item> {
     let group = |groups: &[Vec<MachineId>], machine| groups.iter().position(|group| group.contains(&machine));
     let has_hub = !matches!(router, RouterKind::Proxy | RouterKind::Balancer) || layout.fronts().is_empty();
-    let (parts, mut items) = (layout.parts(), Vec::<Item>::new());
+    let has_hub = has_hub && !layout.data.is_empty();
+    let (mut parts, mut items) = (whole.parts(), Vec::<Item>::new());
+    parts.retain(|(machine, _)| options.subset.has(*machine));
     for band in Band::ALL {
         for client in layout.clients.iter().filter(|_| has_hub && band == Band::Routers) {
             let side = group(&options.sides, *client);
@@ -225,8 +229,12 @@ fn items(layout: &Layout, router: RouterKind, options: &StageOptions, boxed: &[M
             }
         }
         for &(machine, _) in parts.iter().filter(|(_, part)| Band::of(*part) == band) {
-            let (side, zone) = (group(&options.sides, machine), group(&options.zones, machine));
             let is_boxed = boxed.contains(&machine);
+            let (side, zone) = if is_boxed {
+                (box_side, None)
+            } else {
+                (group(&options.sides, machine), group(&options.zones, machine))
+            };
             items.push(Item {
                 machine: Some(machine),
                 band: if is_boxed { Band::Data } else { band },
@@ -269,7 +277,9 @@ impl Grid<'_> {
         let full = available(48.0, true);
         let compact = available(gap.max(16.0), true);
         let apart = available(84.0, true);
-        let may_be_full = may_be_full && !self.has_network() && !self.sizes.narrow && count <= 5;
+        // The cards don't grow into the room of a hidden machine.
+        let may_be_full = may_be_full && self.whole.deciders().is_empty() && count == self.whole.data.len();
+        let may_be_full = may_be_full && !self.sizes.narrow && count <= 5;
         (self.density, self.card) = if may_be_full && full >= 196.0 {
             (Density::Full, (full.min(size.most), 132.0))
         } else if compact >= 148.0 {
@@ -303,7 +313,7 @@ impl Grid<'_> {
     /// Returns the height of the arcs that join the boxes in the last row of a band.
     fn arcs(&self, column: &Column, band: Band, level: f64) -> f64 {
         let has_arcs = match band {
-            Band::Data => !self.has_network() && !self.layout.is_pool() && !self.is_ring(column),
+            Band::Data => !self.has_network() && super::links::has_peer_links(self.whole) && !self.is_ring(column),
             Band::Deciders => self.manager.is_none(),
             _ => false,
         };
@@ -364,6 +374,8 @@ impl Grid<'_> {
             }
             let above = match band {
                 Band::Clients => gap([4.0, 6.0, 6.0]),
+                // A card has labels on its upper edge.
+                _ if y - top < 1.0 => 16.0,
                 Band::Routers if has_ring => gap([14.0, 20.0, 30.0]),
                 Band::Routers => gap([14.0, 26.0, 64.0]),
                 Band::Data if has_ring => gap([20.0, 26.0, 36.0]),
@@ -390,9 +402,10 @@ impl Grid<'_> {
         }
         match &self.manager {
             // Below the network is its label.
-            Some((_, shape)) if shape.is_panel() => y += gap([0.0, 18.0, 18.0]),
+            Some((_, shape)) if shape.is_panel => y += gap([0.0, 18.0, 18.0]),
             Some((column, shape)) => {
-                stack.strip_top = if shape.members.is_empty() { y + 4.0 } else { stack.strip_top };
+                let is_alone = shape.members.is_empty() || self.layout.data.is_empty();
+                stack.strip_top = if is_alone { y + 4.0 } else { stack.strip_top } + shape.clearance();
                 y = y.max(stack.strip_top + shape.heights()[0] + column.kind.map_or(0.0, |_| AREA_BOTTOM));
             }
             None => {}
@@ -447,14 +460,18 @@ impl Grid<'_> {
         let Some(machine) = item.machine else {
             let clients = self.columns[0].items.iter().filter(|at| at.band == Band::Clients && at.side == item.side);
             let rect = Rect { y: y + (BOX_HEIGHT - HUB_HEIGHT) / 2.0, h: HUB_HEIGHT, ..rect };
-            let rect = if self.options.has_junction { Rect::centred(x, rect.y, JUNCTION, JUNCTION) } else { rect };
+            let rect = if self.options.has_junction || self.layout.fronts().len() < self.whole.fronts().len() {
+                Rect::centred(x, rect.y, JUNCTION, JUNCTION)
+            } else {
+                rect
+            };
             stage.hubs.push(Hub { rect, clients: clients.filter_map(|client| client.machine).collect() });
             return;
         };
         if band == Band::Data && self.is_ring(column) {
             wiring.anchors.push((machine, bend(&mut rect, position - middle, middle, stack.ring_depth)));
         }
-        stage.places.push(Placement { machine, part: self.layout.part(machine), rect });
+        stage.places.push(Placement { machine, part: self.whole.part(machine), rect });
     }
 }
 

@@ -26,19 +26,24 @@ pub(super) fn arc_depth(span: usize) -> f64 {
     6.0 + 9.0 * span as f64
 }
 
+/// Whether the data nodes are joined directly. Those of a pool don't communicate, and a large cluster replicates over its network.
+pub(super) fn has_peer_links(layout: &Layout) -> bool {
+    !layout.is_pool() && (layout.deciders().is_empty() || layout.data.len() <= DATA_NODES)
+}
+
 impl StageLayout {
-    pub(super) fn join(&mut self, layout: &Layout, wiring: &Wiring) {
+    /// Adds the links between the machines of `layout`, which are those of `whole` that are drawn.
+    pub(super) fn join(&mut self, [whole, layout]: [&Layout; 2], wiring: &Wiring) {
         if self.hubs.is_empty() {
             self.join_fronts(layout);
         }
         for (index, hub) in self.hubs.clone().iter().enumerate() {
-            self.join_hub(layout, hub, index);
+            self.join_hub(layout, hub, index, whole.fronts());
         }
         if !layout.deciders().is_empty() {
             self.network = Some(Network::join(self, layout, wiring));
         }
-        // The workers of a pool don't communicate with each other, and those of a large cluster replicate over its network.
-        if !layout.is_pool() && (self.network.is_none() || layout.data.len() <= DATA_NODES) {
+        if has_peer_links(whole) {
             for (a, b, path) in self.peer_paths(&layout.data, wiring) {
                 self.pair(a, b, path, 0.5);
             }
@@ -68,8 +73,8 @@ impl StageLayout {
         }
     }
 
-    /// Connects a hub to its clients, and to the machines that they use.
-    fn join_hub(&mut self, layout: &Layout, Hub { rect, clients }: &Hub, index: usize) {
+    /// Connects a hub to its clients, and to the machines that they use. It stands for the `fronts`, if the system has any.
+    fn join_hub(&mut self, layout: &Layout, Hub { rect, clients }: &Hub, index: usize, fronts: &[MachineId]) {
         let reached = |machines: &[MachineId]| self.within_reach(clients[0], machines);
         let (nodes, dns) = (reached(&layout.data), reached(layout.dns.as_slice()));
         let behind = [&nodes[..], &dns, &reached(&layout.sentinels)].concat();
@@ -78,6 +83,7 @@ impl StageLayout {
             if self.links.iter().any(|link| link.name == name) {
                 name = format!("{name}-{index}");
             }
+            let others = if fronts.iter().any(|front| !self.subset.has(*front)) { fronts } else { others };
             let pairs = others.iter().map(|other| (machine, *other)).collect();
             self.link(name, (machine, None), pairs, path(self.rect(machine)), share);
         };
@@ -123,6 +129,19 @@ impl StageLayout {
             let to = Point::new(bounds.x + bounds.w / 2.0 + side * bounds.w * 0.8 / count, bounds.y);
             let share = if count > 2.0 && side.abs() < 1.0 { 0.72 } else { 0.5 };
             self.pair(node, helper, Path::drop(from, to), share);
+        }
+    }
+
+    /// Connects each data node to a manager's box without servers. `path` takes the node's card and a point on the box's top edge.
+    pub(crate) fn join_box(&mut self, layout: &Layout, path: impl Fn(Rect, Point) -> Path) {
+        let Some(bounds) = self.manager.as_ref().map(|frame| frame.rect) else { return };
+        for place in self.places.clone().into_iter().filter(|place| layout.data.contains(&place.machine)) {
+            let to = Point::new(bounds.x + bounds.w * place.rect.centre().x / self.width, bounds.y);
+            let pairs = layout.members.iter().map(|member| (place.machine, *member)).collect();
+            let name = format!("net-{}", place.machine.number());
+            if let Some(link) = self.link(name, (place.machine, None), pairs, path(place.rect, to), 0.5) {
+                link.net = true;
+            }
         }
     }
 

@@ -25,7 +25,7 @@ pub(super) fn best(
         let workers = stage.places.iter().filter(|place| matches!(place.part, Part::Data(_)));
         let rows = ha_lab_systems::sort::distinct(workers.map(|place| place.rect.y as u32)).len();
         let excess = [stage.width - width, stage.height - most_height].map(|excess| excess.round() as u32);
-        (excess, stage.manager.as_ref().is_some_and(|frame| frame.is_collapsed()), rows)
+        (excess, stage.manager.as_ref().is_some_and(|frame| frame.omits_rows), rows)
     };
     Plan::panel_widths(width)
         .map(Some)
@@ -41,9 +41,12 @@ pub(super) fn home(
     options: &StageOptions,
     panel_width: Option<f64>,
 ) -> Option<(Home, Vec<MachineId>)> {
-    let side = options.manager.as_ref()?.side(&options.sides);
+    let plan = options.manager.as_ref()?;
+    let side = plan.side(&options.sides);
     let has_zones = options.zones.iter().flatten().any(|machine| layout.members.contains(machine));
-    let is_inside = |member: &MachineId| !has_zones && side.is_none_or(|side| options.sides[side].contains(member));
+    let is_inside = |member: &MachineId| {
+        !plan.has_servers || !has_zones && side.is_none_or(|side| options.sides[side].contains(member))
+    };
     let (aside, least_width) = panel_width.map_or((0.0, Shape::STRIP_WIDTHS.0), |width| (width + MARGINS.0, 0.0));
     Some((Home { side, aside, least_width }, layout.members.iter().copied().filter(is_inside).collect()))
 }
@@ -58,7 +61,7 @@ pub(super) fn add(
 ) {
     let side = stage.areas.iter().find(|area| Some(area.kind) == column.kind).map(|area| area.rect);
     let [least, with_all_rows, most] = shape.heights();
-    let frame = if shape.is_panel() {
+    let frame = if shape.is_panel {
         let (top, below) = side.map_or((MARGINS.1, MARGINS.1), |side| (side.y + LABEL_HEIGHT, MARGINS.1 + AREA_BOTTOM));
         let needed = if may_shrink { least } else { with_all_rows } + below;
         stage.height = stage.height.max(top + needed);

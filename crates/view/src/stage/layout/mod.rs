@@ -20,6 +20,7 @@ use ha_lab_systems::sort;
 pub(crate) use self::links::Wiring;
 pub use self::options::StageOptions;
 use crate::drawing::geometry::{Path, Point, Rect};
+use crate::stage::Subset;
 use crate::stage::layout::network::Network;
 use crate::stage::service::{self, ServiceStage};
 
@@ -158,9 +159,12 @@ pub struct StageLayout {
     pub areas: Vec<Area>,
     /// The tiers and zones of a service, which has no hubs, network or areas.
     pub service: Option<Box<ServiceStage>>,
-    /// Present if an author has reduced the stage. It then has no hubs, network or `service`.
+    /// Present if the machines are placed in plain rows. The stage then has no hubs, network or `service`.
     #[doc(hidden)]
     pub reduced: Option<Box<super::reduced::Reduced>>,
+    /// What is drawn of the system.
+    #[doc(hidden)]
+    pub subset: Subset,
     /// The manager's box.
     #[doc(hidden)]
     pub manager: Option<Box<super::manager::Frame>>,
@@ -191,17 +195,49 @@ impl StageLayout {
         options: &StageOptions,
         may_shrink: bool,
     ) -> Self {
-        let place = |panel_width| bands::place(layout, router, size, options, may_shrink, panel_width);
-        let (mut stage, wiring) =
-            if options.manager.is_some() { manager_box::best(size, may_shrink, &place) } else { place(None) };
-        stage.join(layout, &wiring);
+        let visible = options.subset.visible(layout);
+        let place = |panel_width| bands::place([layout, &visible], router, size, options, may_shrink, panel_width);
+        let (mut stage, wiring) = match &options.manager {
+            Some(plan) if plan.may_be_panel => manager_box::best(size, may_shrink, &place),
+            _ => place(None),
+        };
+        stage.join([layout, &visible], &wiring);
+        // A hidden server of the manager is a point on its box, which only the network needs.
+        let hidden: Vec<_> = stage.places.extract_if(.., |place| place.rect.w == 0.0).collect();
+        stage.links.retain(|link| hidden.iter().all(|place| place.machine != link.ends.0));
         stage
+    }
+
+    /// Returns a stage without machines.
+    pub(crate) fn empty(width: f64, height: f64, density: Density, subset: &Subset) -> Self {
+        Self {
+            width,
+            height,
+            least_height: height,
+            density,
+            places: Vec::new(),
+            hub: None,
+            network: None,
+            links: Vec::new(),
+            hubs: Vec::new(),
+            areas: Vec::new(),
+            service: None,
+            reduced: None,
+            subset: subset.clone(),
+            manager: None,
+        }
+    }
+
+    /// Whether a machine has a card.
+    #[doc(hidden)]
+    pub fn has(&self, machine: MachineId) -> bool {
+        self.places.iter().any(|place| place.machine == machine)
     }
 
     /// Whether the stage has no words but names and roles.
     #[doc(hidden)]
     pub fn is_minimal(&self) -> bool {
-        self.reduced.as_ref().is_some_and(|reduced| reduced.is_minimal)
+        self.subset.cards == ha_lab_engine::scenario::Cards::Minimal
     }
 
     /// Returns a machine's bounds.
@@ -252,6 +288,11 @@ impl StageLayout {
         if let Some(route) = self.network.as_ref().and_then(|network| network.route(from, to)) {
             return route;
         }
+        if let Some(link) = self.link_to_hidden(from, to) {
+            let own = self.rect(link.ends.0).centre();
+            let starts_at_card = link.path.at(0.0).0.distance(own) < link.path.at(1.0).0.distance(own);
+            return (link.path.clone(), starts_at_card != (link.ends.0 == from));
+        }
         let is_client = |machine| self.hubs.iter().any(|hub| hub.clients.contains(&machine));
         let (client, server) = if is_client(from) { (from, to) } else { (to, from) };
         let to_hub = |machine, other| {
@@ -268,6 +309,12 @@ impl StageLayout {
     /// Returns the link that joins just these two machines.
     pub(crate) fn direct_link(&self, a: MachineId, b: MachineId) -> Option<&Link> {
         self.links.iter().find(|link| link.ends == (a, Some(b)) || link.ends == (b, Some(a)))
+    }
+
+    /// Returns the link between a machine with a card, and the dot or the box that stands for one without.
+    pub(crate) fn link_to_hidden(&self, a: MachineId, b: MachineId) -> Option<&Link> {
+        let pair = if self.has(a) { (a, b) } else { (b, a) };
+        self.links.iter().find(|link| link.ends == (pair.0, None) && link.pairs.contains(&pair) && !self.has(pair.1))
     }
 
     /// Returns the path from a machine into the gap that lies between it and a machine on another side.

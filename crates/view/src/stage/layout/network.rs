@@ -95,6 +95,9 @@ impl Network {
             taps.push(Tap::along_margin(*machine, stage.rect(*machine), others, margin, top));
         }
         self.lines.append(&mut lines(&taps, margin));
+        // A box without servers has no links, so a line leads to it.
+        let to_box = taps.iter().find(|tap| stage.rect(tap.machine).w == 0.0);
+        self.lines.extend(to_box.map(|tap| Path::through(&tap.points)));
         for tap in &taps {
             let mut pairs = pairs(layout, tap.machine);
             pairs.retain(|(_, other)| !stage.are_apart(first, *other));

@@ -1,7 +1,7 @@
 //! What the layout depends on besides the machines: names, zones and a partition.
 
 use ha_lab_engine::player::Player;
-use ha_lab_engine::scenario::Target;
+use ha_lab_engine::scenario::{Cards, Drawing, Target};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::config::Router;
 use ha_lab_systems::ha::shape::Decider;
@@ -10,7 +10,7 @@ use ha_lab_text::Names;
 use crate::export::figure::{TextStyle, width};
 use crate::stage::partition::Cuts;
 use crate::stage::service::Plan;
-use crate::stage::{manager, reduced};
+use crate::stage::{Subset, manager, reduced};
 
 /// The inputs of [`StageLayout::with_options`](super::StageLayout::with_options). The default is short names,
 /// without zones or a partition.
@@ -32,10 +32,13 @@ pub struct StageOptions {
     pub(super) sides: Vec<Vec<MachineId>>,
     /// The tiers and zones, if the system is a service.
     pub(crate) service: Option<Plan>,
-    /// The rows, if the author has reduced the stage. Only [`fit_stage`](crate::stage::layout::scaling::fit_stage) uses them.
+    /// What is drawn.
+    pub(crate) subset: Subset,
+    /// The rows, if the cards are minimal, or a part of a Kubernetes cluster is hidden.
+    /// Only [`fit_stage`](crate::stage::layout::scaling::fit_stage) uses them.
     pub(crate) reduced: Option<reduced::Plan>,
     /// The manager's box, if the system has a manager.
-    pub(super) manager: Option<manager::Plan>,
+    pub(crate) manager: Option<manager::Plan>,
 }
 
 impl StageOptions {
@@ -49,8 +52,9 @@ impl StageOptions {
         let ensemble = config.shape().decider == Decider::Members;
         Self {
             without_buttons: false,
+            subset: Subset::default(),
             reduced: None,
-            manager: manager::Plan::of(player.world(), names),
+            manager: manager::Plan::of(player.world(), names, &Subset::default()),
             has_variables: config.is_scripted(),
             ensemble,
             has_junction: matches!(config.router, Router::Discovery)
@@ -66,7 +70,28 @@ impl StageOptions {
     #[doc(hidden)]
     #[must_use]
     pub fn as_authored(self, player: &Player, names: &Names) -> Self {
-        Self { reduced: reduced::Plan::of(player, names), ..self }
+        self.with_drawing(player, names, &player.scenario().view.drawing())
+    }
+
+    /// Draws only what an author has chosen.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_drawing(self, player: &Player, names: &Names, drawing: &Drawing) -> Self {
+        if drawing.is_whole() {
+            return self;
+        }
+        let subset = Subset::of(player, drawing);
+        let manager = manager::Plan::of(player.world(), names, &subset);
+        let has_manager = manager.as_ref().is_some_and(manager::Plan::has_rows);
+        let tiers = self.service.as_ref().map(|plan| plan.of_subset(player.run().layout(), &subset, has_manager));
+        let has_rows = subset.cards == Cards::Minimal || matches!(tiers, Some(None));
+        Self {
+            reduced: (has_rows && subset.queue.is_none()).then(|| reduced::Plan::of(player, names, &subset)),
+            service: tiers.flatten().or(self.service),
+            manager,
+            subset,
+            ..self
+        }
     }
 
     /// Gives these machines of a service a card of their own, even if their tier is collapsed.

@@ -3,7 +3,7 @@
 use ha_lab_systems::ha::Layout;
 
 use crate::stage::layout::{RouterKind, StageLayout, StageOptions};
-use crate::stage::{reduced, service};
+use crate::stage::{lock, reduced, service};
 
 const STEP: f64 = 0.05;
 /// The height up to which a phone shows the whole picture at once.
@@ -43,8 +43,11 @@ pub fn fit_stage(
     options: &StageOptions,
     zoom: Zoom,
 ) -> (StageLayout, f64) {
+    if let Some(queue) = &options.subset.queue {
+        return lock::fit(layout, queue, options, (width, height), zoom.most);
+    }
     if let Some(plan) = &options.reduced {
-        return reduced::fit(layout, plan, [&options.sides, &options.zones], (width, height));
+        return reduced::fit(layout, plan, options, [&options.sides, &options.zones], (width, height));
     }
     if let Some(plan) = &options.service {
         return service::fit(layout, plan, (width, height), (zoom.least, zoom.most));
@@ -60,7 +63,7 @@ pub fn fit_stage(
         let is_too_wide = stage.width * scale > width + 0.5;
         let is_too_high = height > 0.0 && stage.height * scale > height + 0.5;
         // The manager's whole record matters more than larger text.
-        let hides_record = scale > 1.0 + STEP / 2.0 && stage.manager.as_ref().is_some_and(|frame| frame.is_collapsed());
+        let hides_record = scale > 1.0 + STEP / 2.0 && stage.manager.as_ref().is_some_and(|frame| frame.omits_rows);
         if scale < zoom.least + STEP / 2.0 || !(is_too_wide || is_too_high || hides_record) {
             let scale = if is_too_wide { width / stage.width } else { scale };
             return (stage, scale);

@@ -1,9 +1,10 @@
 //! Arranges the record in the manager's box, for both painters.
 
 use ha_lab_engine::explain::Quorum;
+use ha_lab_engine::scenario::{Cards, StagePart};
 use ha_lab_text::stage::manager as say;
 
-use super::frame::{RECORD_PADDING, ROW};
+use super::frame::{RECORD_PADDING, ROW, STRIP_ROWS};
 use super::{Frame, ManagerProduct, Record, Row, Status};
 use crate::drawing::geometry::Rect;
 use crate::export::figure::{TextStyle, truncate};
@@ -26,6 +27,9 @@ pub struct ManagerBox {
     pub record_colours: [&'static str; 2],
     /// Its texts and bars, with their bounds on the stage.
     pub insets: Vec<(Rect, Inset)>,
+    /// The bounds of each group of rows.
+    #[doc(hidden)]
+    pub sections: Vec<(StagePart, Rect)>,
 }
 
 /// Returns the colors of a row's texts and of its bar.
@@ -49,7 +53,7 @@ fn fitting(mut rows: Vec<Row>, most: usize) -> Vec<Row> {
         };
         return rows.into_iter().rev().max_by_key(rank).into_iter().collect();
     }
-    if rows.len() > most {
+    if rows.len() > most && most > 0 {
         while rows.len() >= most {
             let rank = |index: &usize| (rows[*index].status, rows[*index].is_heading, !rows[*index].value.is_empty());
             rows.remove((0..rows.len()).rev().min_by_key(rank).unwrap_or(0));
@@ -72,11 +76,22 @@ impl View<'_> {
             _ if is_full => Some(([t.full, t.rejects_writes], "--down")),
             _ => None,
         };
-        let mut writer = Writer { view: self, insets: Vec::new() };
-        if frame.has_header() {
-            writer.title(frame, trouble.filter(|_| frame.is_collapsed()).map(|([short, _], ink)| (short, ink)));
+        let mut writer = Writer { view: self, insets: Vec::new(), sections: Vec::new() };
+        if frame.has_header() && !self.stage.is_minimal() {
+            writer.title(frame, trouble.filter(|_| frame.caption.is_none()).map(|([short, _], ink)| (short, ink)));
         }
-        writer.rows(frame, rows);
+        let rows = self.drawn_rows(rows);
+        if frame.has_columns {
+            let w = frame.record.w / 2.0;
+            let columns = rows.chunk_by(|one, next| one.part == next.part);
+            let most = columns.clone().map(<[Row]>::len).max().unwrap_or(1).min(STRIP_ROWS.0);
+            for (column, rows) in columns.enumerate() {
+                let h = frame.record.h * rows.len().min(most) as f64 / most as f64;
+                writer.rows(Rect { x: frame.record.x + column as f64 * w, w, h, ..frame.record }, 0.0, rows.to_vec());
+            }
+        } else {
+            writer.rows(frame.record, if frame.is_collapsed() { 0.0 } else { RECORD_PADDING }, rows);
+        }
         if let Some((rect, quorum)) = frame.caption.zip(Quorum::of(self.player.world())) {
             match trouble {
                 Some(([_, long], ink)) => writer.text(rect, long, TextStyle::bold(13.0, ink)),
@@ -86,16 +101,41 @@ impl View<'_> {
                     TextStyle::plain(13.0, "--muted"),
                 ),
             }
+        }
+        if !frame.is_collapsed() {
             writer.link_labels(frame);
         }
         let record_colours = if is_frozen { ["--cold-soft", "--cold"] } else { ["--surface", "--line"] };
-        Some(ManagerBox { record_colours, insets: writer.insets })
+        Some(ManagerBox { record_colours, insets: writer.insets, sections: writer.sections })
+    }
+
+    /// Leaves out the rows and the words that the author has hidden.
+    fn drawn_rows(&self, mut rows: Vec<Row>) -> Vec<Row> {
+        let subset = &self.stage.subset;
+        if subset.queue.is_some() {
+            let nodes = rows.iter().filter(|row| row.part == Some(StagePart::Queue) && row.key.starts_with("n_"));
+            let nodes: Vec<_> = nodes.filter(|row| row.status != Status::Deleted).map(|row| row.key.as_str()).collect();
+            return vec![Row { key: "/election".to_owned(), value: nodes.join(" "), ..Row::default() }];
+        }
+        rows.retain(|row| row.part.is_none_or(|part| subset.shows(part)));
+        rows.retain(|row| subset.cards == Cards::Full || !row.is_heading);
+        for row in &mut rows {
+            if subset.cards == Cards::Minimal {
+                (row.note, row.long_value) = (String::new(), None);
+                row.value =
+                    if row.status == Status::Vacant { "–".to_owned() } else { std::mem::take(&mut row.value) };
+            } else if row.has_token && !subset.shows(StagePart::Tokens) {
+                row.note.clear();
+            }
+        }
+        rows
     }
 }
 
 struct Writer<'a> {
     view: &'a View<'a>,
     insets: Vec<(Rect, Inset)>,
+    sections: Vec<(StagePart, Rect)>,
 }
 
 impl Writer<'_> {
@@ -131,9 +171,7 @@ impl Writer<'_> {
         self.text(rect, if is_too_long { t.server } else { title }, style);
     }
 
-    fn rows(&mut self, frame: &Frame, rows: Vec<Row>) {
-        let padding = if frame.is_collapsed() { 0.0 } else { RECORD_PADDING };
-        let Rect { x, y, w, h } = frame.record;
+    fn rows(&mut self, Rect { x, y, w, h }: Rect, padding: f64, rows: Vec<Row>) {
         let rows = fitting(rows, ((h - 2.0 * padding + 0.1) / ROW.0) as usize);
         let pitch = ((h - 2.0 * padding) / rows.len() as f64).min(ROW.1);
         let size = (pitch - 3.5).min(w / 24.0).clamp(MIN_FONT_SIZE, 13.5);
@@ -144,6 +182,7 @@ impl Writer<'_> {
                 .filter(|row| !row.is_heading)
                 .map(|row| self.width(&row.key, TextStyle::plain(size, "")));
             let key_width = keys.fold(0.0, f64::max);
+            self.sections.extend(section[0].part.map(|part| (part, Rect { h: section.len() as f64 * pitch, ..line })));
             for row in section {
                 self.row(row, line, if row.is_heading { line.w } else { key_width }, size);
                 line.y += pitch;
@@ -197,12 +236,12 @@ impl Writer<'_> {
     fn link_labels(&mut self, frame: &Frame) {
         let (View { stage, lang, .. }, layout) = (*self.view, &self.view.player.world().config().layout);
         let (t, style) = (say::texts(lang), TextStyle::plain(13.0, "--muted").to_the_left());
+        let has_shards = self.view.names.shards > 1 && stage.subset.shows(StagePart::Owners);
         for (machines, text, is_balancer) in
             [(&layout.balancers, t.watches_owners, true), (&layout.data, t.keep_alives, false)]
         {
             let link = stage.links.iter().find(|link| link.net && machines.last() == Some(&link.ends.0));
-            let Some(link) = link.filter(|_| stage.areas.is_empty() && (!is_balancer || self.view.names.shards > 1))
-            else {
+            let Some(link) = link.filter(|_| stage.areas.is_empty() && (!is_balancer || has_shards)) else {
                 continue;
             };
             let y = if is_balancer { link.path.at(0.0).0.y + 9.0 } else { link.path.at(1.0).0.y + 7.0 };

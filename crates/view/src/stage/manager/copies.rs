@@ -1,6 +1,7 @@
 //! What the cards say about their own copies of the manager's record, and about the tokens that they refuse.
 
 use ha_lab_engine::explain::{Committed, can_communicate};
+use ha_lab_engine::scenario::StagePart;
 use ha_lab_sim::{Event, MachineId};
 use ha_lab_systems::ha::config::ReplicationMode;
 use ha_lab_systems::ha::manager::registry::{self, Registry};
@@ -31,11 +32,14 @@ impl View<'_> {
                 world.config().layout.part(card.machine),
                 world.machine(card.machine).process().and_then(Node::holder),
             ) {
+                (Part::Balancer(_), _) if card.health == Health::Up && !self.shows(StagePart::Shards) => {
+                    card.line.clear();
+                }
                 (Part::Balancer(_), _) if card.health == Health::Up => self.add_routes(card, &registry),
                 (Part::Data(index), Some(worker)) => self.add_worker_state(card, index, worker, &registry),
                 _ => {}
             }
-            if world.config().agent().is_none() && card.health == Health::Up {
+            if world.config().agent().is_none() && card.health == Health::Up && self.shows(StagePart::Tokens) {
                 self.add_refusal(card);
             }
         }
@@ -46,9 +50,7 @@ impl View<'_> {
         let (world, lang) = (self.player.world(), self.lang);
         let routes: Vec<_> = (0..).zip(routes(world, card.machine)).map(|(shard, (_, to))| (shard, to)).collect();
         let owner = |shard: u8| Some(world.config().layout.data[usize::from(registry.shard(shard)?.owner?)]);
-        if routes.iter().any(|(shard, to)| *to != owner(*shard)) {
-            warn(card, say::texts(lang).out_of_date);
-        }
+        let (stale, word) = (routes.iter().position(|(shard, to)| *to != owner(*shard)), say::texts(lang).out_of_date);
         let serves = |id, shard| {
             world
                 .machine(id)
@@ -73,6 +75,13 @@ impl View<'_> {
             [true, false].into_iter().find_map(|has_word| routes.iter().map(|route| chip(route, has_word)).collect());
         if let Some(chips) = chips.filter(|_| self.stage.service.is_none() && routes.len() > 1) {
             (card.header, card.insets) = (Some((card.rect.w, HEIGHTS[0])), chips);
+            if let Some(route) = stale.map(|index| card.insets[index].0) {
+                let w = widest(word, TextStyle::bold(MIN_FONT_SIZE, "")) + 8.0;
+                let below = Rect::centred(route.centre().x, route.bottom() + 1.0, w, 15.0);
+                card.insets.push((below, Inset::Chip(word.to_owned(), "--warn", "--warn-soft")));
+            }
+        } else if stale.is_some() {
+            warn(card, word);
         }
     }
 
@@ -99,10 +108,11 @@ impl View<'_> {
             card.flags[0] = Some(Flag { word: t.woken, is_bad: false });
         }
         let missing = worker.owns().filter_map(|shard| self.missing_copies(card, worker, shard, registry)).max();
+        let missing = missing.filter(|_| self.shows(StagePart::Copies));
         let has_stopped =
             worker.registrar().claim().is_none() && worker.owns().next().is_none() && registry.owned_by(index) > 0;
         card.line = match (missing, worker.contender()) {
-            _ if !lost.is_empty() => say::believes_it_owns(self.lang, &lost),
+            _ if !lost.is_empty() && self.shows(StagePart::Shards) => say::believes_it_owns(self.lang, &lost),
             _ if card.health != Health::Up => return,
             _ if has_stopped && self.lost_lease_by_own_clock(card.machine) => t.own_timer.to_owned(),
             (Some((waits @ true, missing)), _) | (Some((waits, missing)), None) => {

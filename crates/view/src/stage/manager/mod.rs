@@ -22,6 +22,8 @@ use ha_lab_systems::ha::product::ProductKind;
 pub use self::content::ManagerBox;
 pub use self::frame::Frame;
 pub(crate) use self::frame::{Plan, Shape};
+pub(crate) use self::record::sections;
+pub(super) use self::record::{Reader, node_name};
 pub use self::record::{Record, Row, Status};
 use super::card::node::Health;
 use super::layout::StageLayout;
@@ -88,7 +90,7 @@ fn failure(world: &World<Ha>, worker: MachineId, has_leader: bool) -> Option<Act
 }
 
 /// Returns the notes that are still highlighted, the newest first.
-fn recent_notes(player: &Player) -> impl Iterator<Item = (MachineId, Note)> {
+pub(super) fn recent_notes(player: &Player) -> impl Iterator<Item = (MachineId, Note)> {
     let recent = player.story().iter().rev().take_while(|record| player.now().since(record.at) < RECENT_US);
     recent.filter_map(
         |record| if let Event::Note { machine, note, .. } = record.event { Some((machine, note)) } else { None },

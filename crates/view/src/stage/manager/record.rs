@@ -2,6 +2,7 @@
 
 use ha_lab_engine::explain::{Committed, member, session_time_left};
 use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::StagePart;
 use ha_lab_sim::{Event, MachineId};
 use ha_lab_systems::ha::manager::registry::{Note, Shard, ttl_us};
 use ha_lab_systems::ha::manager::tree::{Change, Path, Tree};
@@ -48,6 +49,10 @@ pub struct Row {
     pub status: Status,
     /// Whether it is a heading.
     pub is_heading: bool,
+    /// The group of rows that it belongs to.
+    pub(super) part: Option<StagePart>,
+    /// Whether its note is about a fencing token.
+    pub(super) has_token: bool,
 }
 
 /// What the box shows.
@@ -62,34 +67,42 @@ pub struct Record {
     pub is_frozen: bool,
 }
 
-impl Record {
-    /// Returns the record at the playhead, if the system has a manager.
-    pub fn of(player: &Player, names: &Names, lang: Lang) -> Option<Self> {
-        let (config, state) = (player.world().config(), Committed::of(player.world())?);
-        let of_registry =
-            |(machine, note)| if let note::Note::Registry(note) = note { Some((machine, note)) } else { None };
-        let recent = recent_notes(player).filter_map(of_registry).collect();
-        let reader = Reader {
-            player,
-            config,
-            cluster: config.cluster()?,
-            state: &state,
-            recent,
-            names,
-            lang,
-            t: say::texts(lang),
-        };
-        let sections = match reader.cluster.workers.election {
-            _ if config.layout.balancers.is_empty() => [reader.leader_key(), reader.workers()],
-            _ if config.runs(ProductKind::Kafka) && config.shards() == 1 => [reader.partition(), reader.workers()],
-            Election::None => [reader.workers(), reader.shards()],
-            _ => [reader.queue(), reader.shards()],
-        };
-        Some(Self { rows: sections.concat(), has_leader: state.has_leader, is_frozen: !state.has_majority })
+/// Returns the groups of rows in a manager's record, each with its usual number of rows.
+pub(crate) fn sections(config: &Config) -> [(StagePart, usize); 2] {
+    let (workers, shards) = (1 + config.layout.data.len(), 1 + usize::from(config.shards()));
+    match config.cluster().map(|cluster| cluster.workers.election) {
+        _ if config.layout.balancers.is_empty() => [(StagePart::Owners, 2), (StagePart::Leases, workers)],
+        _ if is_partition(config) => [(StagePart::Owners, 3), (StagePart::Leases, workers)],
+        None | Some(Election::None) => [(StagePart::Leases, workers), (StagePart::Owners, shards)],
+        _ => [(StagePart::Queue, workers), (StagePart::Owners, shards)],
     }
 }
 
-struct Reader<'a> {
+fn is_partition(config: &Config) -> bool {
+    config.runs(ProductKind::Kafka) && config.shards() == 1
+}
+
+impl Record {
+    /// Returns the record at the playhead, if the system has a manager.
+    pub fn of(player: &Player, names: &Names, lang: Lang) -> Option<Self> {
+        let state = Committed::of(player.world())?;
+        let reader = Reader::new(player, &state, names, lang)?;
+        let section = |(part, _)| {
+            let rows = match part {
+                StagePart::Leases => reader.workers(),
+                StagePart::Queue => reader.queue(),
+                _ if reader.config.layout.balancers.is_empty() => reader.leader_key(),
+                _ if is_partition(reader.config) => reader.partition(),
+                _ => reader.shards(),
+            };
+            rows.into_iter().map(move |row| Row { part: Some(part), ..row })
+        };
+        let rows = sections(reader.config).into_iter().flat_map(section).collect();
+        Some(Self { rows, has_leader: state.has_leader, is_frozen: !state.has_majority })
+    }
+}
+
+pub(in crate::stage) struct Reader<'a> {
     player: &'a Player,
     config: &'a Config,
     cluster: &'a ClusterConfig,
@@ -109,11 +122,24 @@ pub(super) fn watch(lang: Lang, path: Path) -> String {
     node_name(path).map_or_else(|| say::texts(lang).watches_all.to_owned(), |node| say::watches(lang, &node))
 }
 
-fn node_name(path: Path) -> Option<String> {
+pub(in crate::stage) fn node_name(path: Path) -> Option<String> {
     path.number().map(|number| format!("n_{number}"))
 }
 
-impl Reader<'_> {
+impl<'a> Reader<'a> {
+    pub(in crate::stage) fn new(
+        player: &'a Player,
+        state: &'a Committed<'a>,
+        names: &'a Names,
+        lang: Lang,
+    ) -> Option<Self> {
+        let config = player.world().config();
+        let of_registry =
+            |(machine, note)| if let note::Note::Registry(note) = note { Some((machine, note)) } else { None };
+        let recent = recent_notes(player).filter_map(of_registry).collect();
+        Some(Self { player, config, cluster: config.cluster()?, state, recent, names, lang, t: say::texts(lang) })
+    }
+
     fn machine(&self, worker: u8) -> MachineId {
         self.config.layout.data[usize::from(worker)]
     }
@@ -123,7 +149,7 @@ impl Reader<'_> {
     }
 
     /// Returns the bar of a worker's lease. It has its time if it isn't being renewed, or with `shows_time`.
-    fn lease(&self, worker: u8, shows_time: bool) -> Row {
+    pub(in crate::stage) fn lease(&self, worker: u8, shows_time: bool) -> Row {
         let world = self.player.world();
         let Some(left_us) = session_time_left(world, worker).filter(|_| self.state.has_leader) else {
             let note = if self.state.registry.worker(worker).is_some() { self.t.paused } else { self.t.expired };
@@ -201,7 +227,7 @@ impl Reader<'_> {
         [heading(title)].into_iter().chain(rows).collect()
     }
 
-    fn was_woken(&self, machine: MachineId) -> bool {
+    pub(in crate::stage) fn was_woken(&self, machine: MachineId) -> bool {
         self.recent.iter().any(|(own, note)| *own == machine && matches!(note, Note::NodeFired { .. }))
     }
 
@@ -216,7 +242,7 @@ impl Reader<'_> {
     }
 
     /// Returns the nodes of the queue in order, each with its worker.
-    fn numbered_nodes(&self) -> Vec<(Path, u8)> {
+    pub(in crate::stage) fn numbered_nodes(&self) -> Vec<(Path, u8)> {
         let tree =
             self.state.member.map_or_else(|| Tree::provision(self.config), |member| member.applied().tree.clone());
         let owned = tree.nodes().filter_map(|(path, node)| Some((path, node.owner?)));
@@ -270,10 +296,15 @@ impl Reader<'_> {
         [title].into_iter().chain(rows).chain(others.flat_map(|(worker, _)| self.registrations(worker))).collect()
     }
 
+    /// Returns the path that a worker watches.
+    pub(in crate::stage) fn watch_of(&self, worker: MachineId) -> Option<Path> {
+        let members = self.config.layout.members.iter().filter_map(|id| member(self.player.world().machine(*id)));
+        members.flat_map(|member| member.watches_of(worker)).next()
+    }
+
     fn candidate(&self, worker: u8, is_first: bool) -> Row {
         let (machine, row) = (self.machine(worker), Row { value: self.name(worker), ..self.lease(worker, false) });
-        let members = self.config.layout.members.iter().filter_map(|id| member(self.player.world().machine(*id)));
-        let note = match members.flat_map(|member| member.watches_of(machine)).next() {
+        let note = match self.watch_of(machine) {
             _ if row.status == Status::Expiring => return row,
             _ if is_first => self.t.holds_lock.to_owned(),
             Some(path) => watch(self.lang, path),
@@ -314,11 +345,12 @@ impl Reader<'_> {
                 self.t.no_tokens.to_owned()
             },
             status: if is_new { status.max(Status::Changed) } else { status },
+            has_token: true,
             ..Row::default()
         }
     }
 
-    fn shard(&self, number: u8) -> Shard {
+    pub(in crate::stage) fn shard(&self, number: u8) -> Shard {
         let mut shard = self.state.registry.shard(number).copied().unwrap_or_default();
         for note in self.logged_changes() {
             if let Note::Assigned { shard: own, worker, token } | Note::HandedOver { shard: own, to: worker, token, .. } =
@@ -350,7 +382,7 @@ impl Reader<'_> {
         let (holder, token) = self.holder("/leader");
         // Patroni has no fencing tokens.
         let note = if self.config.agent().is_some() { String::new() } else { token };
-        vec![Row { note, ..heading(self.t.leader_key) }, holder]
+        vec![Row { note, has_token: true, ..heading(self.t.leader_key) }, holder]
     }
 
     fn partition(&self) -> Vec<Row> {

@@ -143,11 +143,11 @@ impl Heading {
         if width(&self.text, TextStyle::bold(14.0, "")) + 24.0 <= box_width { &self.text } else { &self.short }
     }
 
-    /// Like [`Self::of`], but also right for a reduced stage, whose areas lack the hidden machines.
+    /// Like [`Self::of`], but also right for a stage whose areas lack hidden machines.
     #[doc(hidden)]
     pub fn on_stage(world: &World<Ha>, stage: &crate::stage::layout::StageLayout, area: &Area, lang: Lang) -> Self {
         let whole = match area.kind {
-            AreaKind::Side(index) if stage.reduced.is_some() => {
+            AreaKind::Side(index) if !stage.subset.is_whole() => {
                 Cuts::of(world).sides(world.config()).get(index).map(|side| Self::of_side(world, index, side, lang))
             }
             _ => None,

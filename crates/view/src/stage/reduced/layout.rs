@@ -5,8 +5,8 @@ use ha_lab_systems::ha::Layout;
 
 use super::plan::{Plan, Row};
 use crate::drawing::geometry::{Path, Rect};
-use crate::stage::card::parts::HEIGHTS;
-use crate::stage::layout::{Area, AreaKind, Density, Placement, StageLayout, Wiring};
+use crate::stage::Subset;
+use crate::stage::layout::{Area, AreaKind, Density, Placement, StageLayout, StageOptions, Wiring};
 use crate::stage::manager::Shape;
 
 const MARGIN: f64 = 6.0;
@@ -22,6 +22,9 @@ const ENDS: (f64, f64) = (28.0, 30.0);
 /// The width from which the stage is enlarged, and its scale then.
 const WIDE: (f64, f64) = (560.0, 1.25);
 
+/// The width of a manager's box without servers.
+const BOX_WIDTH: f64 = 330.0;
+
 /// The least scale, which only a large system in a small frame needs.
 const LEAST_SCALE: f64 = 0.3;
 
@@ -32,6 +35,7 @@ type Column = (Option<AreaKind>, Vec<MachineId>);
 pub(crate) fn fit(
     layout: &Layout,
     plan: &Plan,
+    options: &StageOptions,
     [sides, zones]: [&[Vec<MachineId>]; 2],
     (width, height): (f64, f64),
 ) -> (StageLayout, f64) {
@@ -51,18 +55,26 @@ pub(crate) fn fit(
     let columns = Some(columns_of(sides, AreaKind::Side))
         .filter(|sides| sides.len() > 1)
         .unwrap_or_else(|| columns_of(zones, AreaKind::Zone));
-    let has_manager = !plan.reduced.is_minimal && layout.members.iter().any(|member| visible.contains(member));
-    let mut scale = if width >= WIDE.0 && plan.rows.len() <= 3 { WIDE.1 } else { 1.0 };
+    // Minimal cards get the manager's box only in place of its servers.
+    let manager = options.manager.as_ref().filter(|own| own.has_rows() && !(plan.is_minimal && own.has_servers));
+    let is_small = plan.rows.len() + usize::from(manager.is_some()) <= 3 && plan.is_minimal;
+    let mut scale = if width >= WIDE.0 && is_small { WIDE.1 } else { 1.0 };
     loop {
-        let strip = has_manager.then(|| Shape::strip(width / scale));
+        let strip = manager.map(|own| {
+            let most = if own.has_servers { Shape::STRIP_WIDTHS.1 } else { BOX_WIDTH };
+            own.shape((width / scale - 8.0).min(most), false, Vec::new())
+        });
         let below = strip.as_ref().map_or(0.0, |strip| strip.heights()[0] + MARGIN);
-        let mut stage = place(layout, plan, columns.clone(), (width / scale, height / scale - below));
-        stage.manager =
-            strip.map(|strip| Box::new(strip.at((stage.width - strip.width) / 2.0, stage.height, below - MARGIN)));
+        let mut stage = place(layout, plan, &options.subset, columns.clone(), (width / scale, height / scale - below));
+        let top = stage.places.iter().map(|place| place.rect.bottom() + ENDS.1).fold(MARGIN, f64::max);
+        stage.manager = strip.map(|strip| Box::new(strip.at((stage.width - strip.width) / 2.0, top, below - MARGIN)));
         (stage.height, stage.least_height) = (stage.height + below, stage.least_height + below);
         let is_cramped = stage.places.iter().any(|place| place.rect.w < 80.0);
         if scale <= LEAST_SCALE || !is_cramped && (height <= 0.0 || stage.least_height * scale <= height + 0.5) {
             join(&mut stage, &plan.rows);
+            if manager.is_some_and(|own| !own.has_servers) {
+                stage.join_box(layout, |card, to| Path::drop(card.bottom_middle(), to));
+            }
             return (stage, scale);
         }
         scale -= 0.05;
@@ -76,7 +88,13 @@ fn lines(machines: &[MachineId], most: usize, is_ring: bool) -> Vec<Vec<MachineI
     top.chunks(1).chain(rest.chunks(count.max(1))).map(<[_]>::to_vec).collect()
 }
 
-fn place(layout: &Layout, plan: &Plan, mut columns: Vec<Column>, (width, height): (f64, f64)) -> StageLayout {
+fn place(
+    layout: &Layout,
+    plan: &Plan,
+    subset: &Subset,
+    mut columns: Vec<Column>,
+    (width, height): (f64, f64),
+) -> StageLayout {
     let is_outside = |machine: &MachineId| columns.iter().all(|(_, machines)| !machines.contains(machine));
     // The first rows span all columns if they are in none, like the clients above the zones.
     let spanning = plan.rows.iter().take_while(|row| row.machines.iter().all(is_outside)).count();
@@ -84,8 +102,7 @@ fn place(layout: &Layout, plan: &Plan, mut columns: Vec<Column>, (width, height)
         plan.rows[spanning..].iter().flat_map(|row| row.machines.clone()).filter(is_outside).collect();
     columns.extend((!others.is_empty()).then_some((None, others)));
     let pitch = (width - 2.0 * MARGIN + COLUMN_GAP) / columns.len().max(1) as f64;
-    let (least_width, card_height) =
-        if plan.reduced.is_minimal { (100.0, HEIGHTS[1] + 6.0) } else { (108.0, HEIGHTS[3]) };
+    let (least_width, card_height) = plan.card;
     let card_width = (plan.name_width * 12.0 + 36.0).max(least_width).min(pitch - COLUMN_GAP - 2.0 * MARGIN);
 
     // Each card with its line, the x of its middle, and its width.
@@ -97,16 +114,13 @@ fn place(layout: &Layout, plan: &Plan, mut columns: Vec<Column>, (width, height)
         for (column, (_, members)) in cells.iter().enumerate() {
             let own: Vec<MachineId> =
                 row.machines.iter().copied().filter(|machine| members.contains(machine)).collect();
-            let is_ring = row.are_peers && plan.rows.len() <= 2 && (3..=5).contains(&own.len());
+            let is_ring =
+                row.are_peers && layout.members.is_empty() && plan.rows.len() <= 2 && (3..=5).contains(&own.len());
             for (line, machines) in
                 lines(&own, ((room / (card_width + CARD_GAP)) as usize).max(1), is_ring).iter().enumerate()
             {
                 let share = room / machines.len() as f64;
-                let w = if plan.reduced.is_minimal {
-                    card_width
-                } else {
-                    (share - 2.0 * CARD_GAP).min(170.0).max(card_width)
-                };
+                let w = if plan.is_minimal { card_width } else { (share - 2.0 * CARD_GAP).min(170.0).max(card_width) };
                 let step = if is_ring && line == 1 && own.len() != 4 {
                     (room - w - 2.0 * MARGIN).min(2.0 * w + 70.0)
                 } else {
@@ -146,19 +160,11 @@ fn place(layout: &Layout, plan: &Plan, mut columns: Vec<Column>, (width, height)
         Some(Area { kind: kind?, rect, machines })
     };
     StageLayout {
-        width,
-        height,
         least_height,
-        density: Density::Compact,
         places: cards.into_iter().map(card).collect(),
-        hub: None,
-        network: None,
-        links: Vec::new(),
-        hubs: Vec::new(),
         areas: columns.into_iter().enumerate().filter_map(area).collect(),
-        service: None,
-        manager: None,
         reduced: Some(Box::new(plan.reduced.clone())),
+        ..StageLayout::empty(width, height, Density::Compact, subset)
     }
 }
 

@@ -1,12 +1,13 @@
-//! The stage as an author has reduced it, with `view.hide` or `view.cards`.
+//! The stage with minimal cards, or with only a part of a Kubernetes cluster.
 //!
-//! Any system gets a row for each tier that is left. Its cards are those of the whole stage, moved and cut down.
+//! It has a row for each tier that is left. Its cards are those of the whole stage, moved and cut down.
 
 mod layout;
 mod plan;
 #[cfg(test)]
 mod tests;
 
+use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Node;
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_text::export::embed;
@@ -19,13 +20,13 @@ use crate::data::replicas::value_tag;
 use crate::stage::card::node::Health;
 use crate::stage::card::text::{Badge, Icon, Tone};
 use crate::stage::layout::{Placement, StageLayout};
+use crate::stage::lock::Lock;
 
 /// What a reduced stage has besides its machines and links.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Reduced {
     /// The layout of all machines, which the cards are made for.
     whole: StageLayout,
-    pub(crate) is_minimal: bool,
 }
 
 pub(super) fn picture(view: View, reduced: &Reduced) -> Picture {
@@ -36,7 +37,7 @@ pub(super) fn picture(view: View, reduced: &Reduced) -> Picture {
             .find(|card| card.machine == place.machine)
             .cloned()
             .unwrap_or_else(|| view.card(place.machine));
-        if reduced.is_minimal {
+        if view.stage.is_minimal() {
             return minimal(view, &full);
         }
         let gauge = if matches!(full.gauge, Gauge::Shards(_)) { Gauge::None } else { full.gauge.clone() };
@@ -68,5 +69,13 @@ fn minimal(view: View, full: &Card) -> Card {
     // Without a word for it, an icon marks a warning.
     let icon = if tone == Tone::Warn { Icon::Alert } else { card.icon };
     let (badge, tag) = (badge.map(|(sign, word)| Badge { sign, word, tone }), value_tag(view.player, machine));
-    Card { icon, badge, tone, health, role, tag, has_kill_button: false, ..card }
+    let gauge = lease_share(view, machine)
+        .map_or(Gauge::None, |share| if health == Health::Up { Gauge::Timer(share) } else { Gauge::Waiting(share) });
+    Card { icon, badge, tone, health, role, tag, gauge, has_kill_button: false, ..card }
+}
+
+/// Returns what is left of a machine's lease, if it holds a lock and the manager's box doesn't show that.
+fn lease_share(view: View, machine: MachineId) -> Option<f64> {
+    let lock = Lock::of(view.player).filter(|lock| view.stage.manager.is_none() && !lock.has_queue)?;
+    lock.holder().filter(|holder| holder.machine == machine)?.lease.map(|lease| lease.share)
 }

@@ -1,6 +1,7 @@
 //! What the layout of a reduced stage depends on.
 
 use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::{Cards, StagePart};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::service::Tier;
@@ -9,7 +10,8 @@ use ha_lab_text::{Lang, Names};
 
 use super::Reduced;
 use crate::export::figure::TextStyle;
-use crate::stage::card::parts::widest;
+use crate::stage::Subset;
+use crate::stage::card::parts::{HEIGHTS, widest};
 use crate::stage::layout::{RouterKind, StageLayout, StageOptions};
 
 /// Room enough for every machine to have its own card.
@@ -30,22 +32,22 @@ pub(crate) struct Plan {
     pub(super) rows: Vec<Row>,
     /// The width of the longest name, in units of the font size.
     pub(super) name_width: f64,
+    /// The width and height of a card, unless a name needs more.
+    pub(super) card: (f64, f64),
+    pub(super) is_minimal: bool,
     pub(super) reduced: Reduced,
 }
 
 impl Plan {
-    /// Returns the plan at the playhead, or `None` if the author has reduced nothing.
-    pub(crate) fn of(player: &Player, names: &Names) -> Option<Self> {
-        let (view, config) = (&player.scenario().view, player.world().config());
-        if view.hide.is_empty() && !view.is_minimal() {
-            return None;
-        }
+    /// Returns the plan at the playhead.
+    pub(crate) fn of(player: &Player, names: &Names, subset: &Subset) -> Self {
+        let (config, is_minimal) = (player.world().config(), subset.cards == Cards::Minimal);
         let (layout, all) = (&config.layout, names.machines().collect::<Vec<_>>());
         let options = StageOptions::of(player, names, true).with_open(&all).read_only();
-        let whole = StageLayout::with_options(layout, RouterKind::from(&config.router), WHOLE_SIZE, &options);
-        let hidden: Vec<MachineId> = view.hide.iter().filter_map(|target| player.run().resolve(*target).ok()).collect();
-        let visible =
-            sort::distinct(whole.places.iter().map(|place| place.machine).filter(|machine| !hidden.contains(machine)));
+        let mut whole = StageLayout::with_options(layout, RouterKind::from(&config.router), WHOLE_SIZE, &options);
+        whole.subset = subset.only_parts();
+        let is_drawn = |machine: &MachineId| subset.has_card(layout, *machine);
+        let visible = sort::distinct(whole.places.iter().map(|place| place.machine).filter(is_drawn));
         let key = |machine: &MachineId| match (layout.part(*machine), layout.tier(layout.part(*machine))) {
             (Part::Data(_), tier) => (tier, false),
             // The cache and the dependency share a row.
@@ -58,10 +60,13 @@ impl Plan {
             are_peers: tier == Tier::Database,
         };
         let headings = visible.iter().flat_map(|machine| Lang::ALL.map(|lang| names.heading(lang, *machine)));
-        Some(Self {
+        let has_bar = config.cluster().is_some() && config.shards() == 1 && subset.shows(StagePart::ManagerServers);
+        Self {
+            card: if is_minimal { (100.0, HEIGHTS[1] + if has_bar { 12.0 } else { 6.0 }) } else { (108.0, HEIGHTS[3]) },
+            is_minimal,
             rows: sort::distinct(visible.iter().map(key)).into_iter().map(row).collect(),
             name_width: headings.map(|name| widest(&name, TextStyle::bold(1.0, ""))).fold(0.0, f64::max),
-            reduced: Reduced { whole, is_minimal: view.is_minimal() },
-        })
+            reduced: Reduced { whole },
+        }
     }
 }

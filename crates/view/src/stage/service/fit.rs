@@ -35,7 +35,7 @@ struct Room {
 /// any height.
 pub(crate) fn fit(layout: &Layout, plan: &Plan, (width, height): (f64, f64), zoom: (f64, f64)) -> (StageLayout, f64) {
     let room = Room { width: width.max(1.0), height, zoom };
-    let manager_room = layout.members.first().map(|_| room.width.min(MANAGER_ROOM));
+    let manager_room = plan.has_manager.then(|| room.width.min(MANAGER_ROOM));
     let mut with_strip = plan.clone();
     with_strip.manager_room = manager_room;
     let (stage, scale) = fit_grid(layout, &with_strip, room);
@@ -59,19 +59,25 @@ fn fit_grid(layout: &Layout, plan: &Plan, room @ Room { height, zoom, .. }: Room
         plan.cluster.is_some() && room.scale_for(room.best(&with_panel, &[&TIGHT], Cells::Open).least_size()) >= 1.0;
     let plan = if has_room { &with_panel } else { plan };
     let may_collapse = plan.machines() > MAX_SMALL;
-    let is_wide =
-        room.is_wide_enough(&room.best(plan, &[&TIGHT], if may_collapse { Cells::Collapsed } else { Cells::Open }));
+    let wide = room.best(plan, &[&TIGHT], if may_collapse { Cells::Collapsed } else { Cells::Open });
+    let dense = || {
+        room.best(
+            plan,
+            &[&DENSE],
+            if may_collapse || plan.zones.len() > 1 { Cells::OpenIfNotable } else { Cells::Open },
+        )
+    };
+    // In a low frame on a phone, a few columns may be narrow enough, but too high.
+    let is_too_high =
+        !plan.is_editable && room.scale(&wide) < LEAST_WIDE_SCALE && room.scale(&wide) < room.scale(&dense());
+    let is_wide = room.is_wide_enough(&wide) && !is_too_high;
     let all: &[&Measures] = if is_wide { &[&TIGHT, &WIDE] } else { &[&UPRIGHT, &UPRIGHT_WITH_GUTTER] };
     let (open, collapsed) = (room.best(plan, all, Cells::Open), room.best(plan, all, Cells::Collapsed));
     let fits = |size| room.scale_for(size) >= 1.0;
     let is_tall = may_collapse || !plan.zones.is_empty() || plan.cluster.is_some();
     let needs_dense = if height > 0.0 { !fits(open.size_with_mechanisms()) } else { is_tall };
     if !is_wide && !plan.is_editable && needs_dense {
-        let grid = room.best(
-            plan,
-            &[&DENSE],
-            if may_collapse || plan.zones.len() > 1 { Cells::OpenIfNotable } else { Cells::Open },
-        );
+        let grid = dense();
         let (scale, least) = (room.scale(&grid), grid.least_size().1);
         let height = if height > 0.0 { height / scale } else { grid.roomy_height().min(DENSE_HEIGHT) };
         return (grid.stage(layout, room.width / scale, height.max(least)), scale);

@@ -64,7 +64,7 @@ pub fn moving(player: &Player, stage: &StageLayout, speed_permille: u32, reduced
             stage.links.iter().find(|link| link.pairs.iter().any(|pair| *pair == (from, to) || *pair == (to, from)));
         let path = match link {
             Some(link) => Cow::Borrowed(&link.path),
-            None if is_slow(&flight) => Cow::Owned(service.route(from, to).0),
+            None if is_slow(&flight) && stage.has(from) && stage.has(to) => Cow::Owned(service.route(from, to).0),
             None => return None,
         };
         let is_reversed = service.router.is_reversed(from, to);

@@ -387,6 +387,7 @@ impl<'a> Grid<'a> {
         let place = |(machine, part)| Placement { machine, part, rect: service.router.card(machine) };
         StageLayout {
             reduced: None,
+            subset: self.plan.subset.clone(),
             manager: self.plan.manager_room.map(|room| {
                 let shape = Shape::strip(room);
                 let x = if is_upright { (width - shape.width) / 2.0 } else { width - shape.width - 4.0 };
@@ -396,7 +397,12 @@ impl<'a> Grid<'a> {
             height,
             least_height,
             density: Density::Chip,
-            places: layout.parts().into_iter().map(place).collect(),
+            places: layout
+                .parts()
+                .into_iter()
+                .map(place)
+                .filter(|place| self.plan.subset.has_card(layout, place.machine))
+                .collect(),
             hub: None,
             network: None,
             links: service.router.links(&self.plan.pairs),

@@ -8,13 +8,14 @@ use ha_lab_systems::ha::config::Router;
 use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::kubernetes::inspect;
 use ha_lab_systems::ha::service::Tier;
-use ha_lab_systems::ha::{Config, Ha, Node, Part};
+use ha_lab_systems::ha::{Config, Ha, Layout, Node, Part};
 use ha_lab_systems::sort;
 use ha_lab_text::{Lang, Names};
 
 use super::cluster::{ClusterPlan, NODE_HEIGHT};
 use super::mechanism::Mechanism;
 use crate::export::figure::TextStyle;
+use crate::stage::Subset;
 use crate::stage::card::node::Health;
 use crate::stage::card::parts::{HEIGHTS, widest};
 
@@ -39,6 +40,9 @@ pub(crate) struct Plan {
     pub(super) cluster: Option<ClusterPlan>,
     /// The width that the strip of a manager may take, below the grid. It is known once the room is.
     pub(super) manager_room: Option<f64>,
+    /// Whether that strip is drawn.
+    pub(super) has_manager: bool,
+    pub(super) subset: Subset,
 }
 
 /// What faults have done to a machine. It changes seldom, unlike the machine's load, so the layout can depend on it.
@@ -126,11 +130,51 @@ impl Plan {
             conditions: conditions(player.world()),
             cluster: ClusterPlan::of(player.world()),
             manager_room: None,
+            has_manager: !config.layout.members.is_empty(),
+            subset: Subset::default(),
         }
     }
 
+    /// Returns the plan of a subset. It has none if a Kubernetes node, Service or control plane is hidden,
+    /// because those hold other cards, or if only
+    /// the clients and their way in are left.
+    pub(crate) fn of_subset(&self, layout: &Layout, subset: &Subset, has_manager: bool) -> Option<Self> {
+        let is_drawn = |machine: &MachineId| subset.has_card(layout, *machine);
+        let is_of_cluster = |machine: &MachineId| {
+            matches!(layout.part(*machine), Part::KubernetesNode(_) | Part::KubernetesService | Part::ControlPlane)
+        };
+        if subset.hidden.iter().any(is_of_cluster) {
+            return None;
+        }
+        let mut plan = Self { has_manager, subset: subset.clone(), ..self.clone() };
+        plan.columns.iter_mut().for_each(|column| column.machines.retain(is_drawn));
+        // Links pass over a tier that is hidden.
+        for column in self.columns.iter().filter(|column| !column.is_aside && !column.machines.iter().any(is_drawn)) {
+            let is_inside = |machine: &MachineId| column.machines.contains(machine);
+            let callers =
+                sort::distinct(plan.pairs.iter().filter(|(a, b)| !is_inside(a) && is_inside(b)).map(|(a, _)| *a));
+            let servers =
+                sort::distinct(plan.pairs.iter().filter(|(a, b)| is_inside(a) && !is_inside(b)).map(|(_, b)| *b));
+            let is_aside = |id: &MachineId| {
+                self.columns.iter().any(|own| (own.is_aside || own.is_failover) && own.machines.contains(id))
+            };
+            let callers = callers.into_iter().filter(|caller| !is_aside(caller));
+            plan.pairs.extend(
+                callers
+                    .flat_map(|caller| servers.iter().filter(|id| !is_aside(id)).map(move |server| (caller, *server))),
+            );
+        }
+        plan.pairs.retain(|(a, b)| is_drawn(a) && is_drawn(b));
+        plan.columns.retain(|column| !column.machines.is_empty());
+        plan.zones.retain(|zone| zone.machines.is_empty() || zone.machines.iter().any(is_drawn));
+        plan.zones.iter_mut().for_each(|zone| zone.machines.retain(is_drawn));
+        let is_inside = |column: &ColumnPlan| column.tier > Tier::Ingress && column.part != Part::KubernetesService;
+        plan.columns.iter().any(is_inside).then_some(plan)
+    }
+
+    /// Returns the number of machines. Hidden ones count, so that hiding doesn't expand the cells that are left.
     pub(super) fn machines(&self) -> usize {
-        self.columns.iter().map(|column| column.machines.len()).sum()
+        self.columns.iter().map(|column| column.machines.len()).sum::<usize>() + self.subset.hidden.len()
     }
 
     /// Whether the system has so many machines that its cells collapse, or at least share their links.

@@ -55,14 +55,18 @@ impl Router {
         Self { seats, buttons, column_gap, is_upright, failover, has_trunks, cut: plan.cut.clone() }
     }
 
-    /// Returns the bounds of a machine's card on the stage.
+    fn seat(&self, machine: MachineId) -> Option<&Seat> {
+        self.seats.binary_search_by_key(&machine, |seat| seat.machine).ok().map(|index| &self.seats[index])
+    }
+
+    /// Returns the bounds of a machine's card on the stage. They are empty if it is hidden.
     pub fn card(&self, machine: MachineId) -> Rect {
-        self.seats[machine.index()].card.transposed_if(self.is_upright)
+        self.seat(machine).map(|seat| seat.card.transposed_if(self.is_upright)).unwrap_or_default()
     }
 
     /// Returns the first machine of a machine's bundle, or else the machine.
     pub fn first_of_bundle(&self, machine: MachineId) -> MachineId {
-        let port = self.seats.get(machine.index()).map(|seat| seat.port);
+        let port = self.seat(machine).map(|seat| seat.port);
         self.seats.iter().find(|seat| Some(seat.port) == port && !seat.is_pod).map_or(machine, |seat| seat.machine)
     }
 
@@ -70,7 +74,7 @@ impl Router {
     pub fn links(&self, pairs: &[(MachineId, MachineId)]) -> Vec<Link> {
         let mut links: Vec<Link> = Vec::new();
         for &(from, to) in pairs {
-            let are_peers = self.seats[from.index()].column == self.seats[to.index()].column;
+            let are_peers = self.seat(from).map(|seat| seat.column) == self.seat(to).map(|seat| seat.column);
             let (a, b) = if are_peers { (from, to) } else { (self.first_of_bundle(from), self.first_of_bundle(to)) };
             if let Some(link) = links.iter_mut().find(|link| link.ends == (a, Some(b))) {
                 link.pairs.push((from, to));
@@ -96,13 +100,13 @@ impl Router {
 
     /// Whether a message travels along its path in reverse.
     pub fn is_reversed(&self, from: MachineId, to: MachineId) -> bool {
-        let order = |machine: MachineId| (self.seats.get(machine.index()).map(|seat| seat.column), machine);
+        let order = |machine: MachineId| (self.seat(machine).map(|seat| seat.column), machine);
         order(from) > order(to)
     }
 
     /// Returns the path of a message, and whether the message travels along it in reverse.
     pub fn route(&self, from: MachineId, to: MachineId) -> (Path, bool) {
-        let (Some(a), Some(b)) = (self.seats.get(from.index()), self.seats.get(to.index())) else {
+        let (Some(a), Some(b)) = (self.seat(from), self.seat(to)) else {
             return (Path::line(Point::default(), Point::default()), false);
         };
         let is_reversed = self.is_reversed(from, to);

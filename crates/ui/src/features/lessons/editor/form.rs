@@ -206,6 +206,7 @@ pub fn field_id(field: Field, lang: Lang) -> String {
         Field::Choice(index, choice) => format!("maker-choice-{index}-{choice}-{lang}"),
         Field::Why(index, choice) => format!("maker-why-{index}-{choice}-{lang}"),
         Field::Hint(index, hint) => format!("maker-hint-{index}-{hint}-{lang}"),
+        Field::Goal(index) => format!("maker-goal-label-{index}-{lang}"),
         Field::Solution(index) => format!("maker-solution-{index}-{lang}"),
     }
 }
@@ -261,6 +262,7 @@ fn step_item(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<
                 { challenge::view(lab, editor, index, step, link) }
                 { task::view(lab, editor, index, step, link) }
                 { part_buttons(lab, index, step, link) }
+                if !step.is_text_only { { super::picker::fields(editor, lab, index, step, link) } }
                 { fold_button(editor, STEP_OPTIONS, "maker-step-options", i18n::step_options(lab.lang()), link) }
                 if editor.unfolded[STEP_OPTIONS] {
                     { field(lab, editor, Field::Notes(index), w.notes, 2, link) }

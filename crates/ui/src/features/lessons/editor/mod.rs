@@ -2,6 +2,7 @@
 
 pub mod form;
 mod handout;
+pub mod picker;
 mod send;
 mod solvability;
 mod start_check;

@@ -47,6 +47,8 @@ pub struct Editor {
     pub focus: Option<String>,
     /// Whether the rarer options of a step, and of the lesson, are shown.
     pub unfolded: [bool; 2],
+    /// The step whose picture is being chosen.
+    pub(super) picked_step: Option<usize>,
     /// The warnings about the lesson file that was opened last.
     pub warnings: Vec<ScenarioWarnings>,
     /// The lesson in the Send dialog.
@@ -70,6 +72,8 @@ pub enum DraftMsg {
     Select(usize),
     /// Shows or hides the options with this index in [`Editor::unfolded`].
     Unfold(usize),
+    /// Starts or ends choosing what the step with this index draws.
+    Pick(usize),
     /// Shows the fields of one language, or of both.
     ShowLanguage(Option<Lang>),
     Edit(Edit),
@@ -271,6 +275,12 @@ impl Editor {
                     self.draft.open.map(|open| form::field_id(Field::Text(open), self.shown_languages(lab)[0]));
             }
             DraftMsg::Select(index) => self.select(index, lab),
+            DraftMsg::Pick(index) => {
+                self.picked_step = (!self.is_picking(lab)).then_some(index);
+                if self.step_on_stage(lab).is_none() {
+                    self.show_step(lab);
+                }
+            }
             DraftMsg::Unfold(index) => self.unfolded[index] ^= true,
             DraftMsg::Edit(edit) => self.edit(edit, lab),
             DraftMsg::Task(index, edit) => {

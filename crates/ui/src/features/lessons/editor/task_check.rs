@@ -25,7 +25,7 @@ pub struct TaskChecks {
 /// Returns what the result depends on, if the step has a task with a goal.
 fn checked_part(step: &Step) -> Option<Step> {
     let mut task = step.task.clone().filter(|task| !task.goal.facts.is_empty())?;
-    (task.ask, task.why) = (Text::default(), Text::default());
+    (task.ask, task.label, task.why) = <(Text, Text, Text)>::default();
     Some(Step { task: Some(task), ..Step::of(step.moment.clone()) })
 }
 

@@ -183,10 +183,14 @@ fn body(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html {
             </button></li>
         }
     };
+    let lectures =
+        html! { <><h3>{ w.lessons }</h3><ul class="c-list" data-testid="lectures">{ list(&lectures) }</ul></> };
+    let (for_teachers, for_others) = if state.is_teaching { (Some(lectures), None) } else { (None, Some(lectures)) };
     html! {
         <div class="body c-map">
             <Styles css={MAP_STYLE} />
             <section>
+                { for_teachers }
                 <div data-testid="course">
                     <h3 class="c-core">{ core_path(lab.lang(), minutes) }</h3>
                     <ol class="c-list c-path" data-testid="core-path">{ list(&core) }{ drill_row(lab, link) }{ list(&summary) }</ol>
@@ -198,7 +202,7 @@ fn body(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html {
                 <h3>{ w.challenges }</h3>
                 <ul class="c-challenges" data-testid="challenges">{ for challenges(state).zip(1..).map(challenge) }</ul>
                 <h3>{ w.famous }</h3><ul class="c-list" data-testid="famous">{ list(&outages) }</ul>
-                <h3>{ w.lessons }</h3><ul class="c-list">{ list(&lectures) }</ul>
+                { for_others }
             </section>
         </div>
     }
@@ -264,7 +268,8 @@ fn steps(state: &LessonPlayer, lab: &Lab, entry: &Entry, link: &Link<Msg>) -> Ht
             </button></li>
         }
     };
-    html! { <ol class="c-steps">{ for entry.headings.iter().map(step) }</ol> }
+    let (core, optional): (Vec<_>, Vec<_>) = entry.headings.iter().partition(|(index, _)| entry.steps.contains(index));
+    html! { <ol class="c-steps">{ for core.into_iter().chain(optional).map(step) }</ol> }
 }
 
 /// Renders the guided drill, which follows the chapters of the core path.

@@ -10,6 +10,7 @@ pub mod chapter;
 mod course_index;
 pub mod course_map;
 pub mod drawing;
+pub mod figure;
 mod formula;
 pub mod goal;
 mod history;

@@ -102,7 +102,7 @@ pub fn view(state: &LessonPlayer, lab: &Lab, playback: &Playback, link: &Link<Ms
             { head(state, lab, playback, link) }
             if is_text_only(lab, playback) { { notice(lab, &link.effects) } } else { <div class="l-scene">
                 { main_view(lab, &panels, &link.effects, slots) }
-                <div class="l-panels">{ below_stage }</div>
+                <div class="l-panels">{ below_stage }{ figure(lab, playback) }</div>
                 if has_footer { <div class="l-footer" data-testid="panel-timeline">{ slots.top(Slot::Footer) }</div> }
             </div> }
             { slots.top(Slot::Panel) }
@@ -142,6 +142,19 @@ pub fn controls_button(lab: &Lab, effects: &Callback<Effect>) -> Html {
     Button { test_id: "all-controls".into(), text, ..Button::default() }.html(effects, Effect::ToggleAllControls)
 }
 
+/// Renders the button that opens the whole system, if the step leaves something out.
+pub fn whole_button(lab: &Lab, effects: &Callback<Effect>) -> Option<Html> {
+    let (pressed, text) = (Some(lab.shows_whole()?), ha_lab_text::stage::drawing::texts(lab.lang()).whole_system);
+    let button =
+        Button { test_id: "whole-system".into(), class: "text small-text", text, pressed, ..Button::default() };
+    Some(button.html(effects, Effect::ToggleWholeSystem))
+}
+
+/// Renders the step's figure, except while the run plays to the next step.
+pub fn figure(lab: &Lab, playback: &Playback) -> Option<Html> {
+    super::figure::view(lab.lang(), playback.step()).filter(|_| !playback.progress.on_the_way)
+}
+
 /// Whether the step's text takes the place of the stage. The stage returns while the run plays to the next step.
 pub fn is_text_only(lab: &Lab, playback: &Playback) -> bool {
     playback.step().is_text_only
@@ -167,7 +180,10 @@ pub fn main_view(lab: &Lab, panels: &[Panel], effects: &Callback<Effect>, slots:
         <main class="stage" id="stage" tabindex="-1" key="picture" data-testid="stage" aria-label={text!(lab.lang(), stage)}>
             if lab.env().narrow { { slots.top(Slot::Alarm) } }
             { slots.top(Slot::Picture) }
-            <ul class="legend l-legend" aria-label={text!(lab.lang(), legend)}>{ slots.top(Slot::Legend) }</ul>
+            <div class="l-below">
+                <ul class="legend l-legend" aria-label={text!(lab.lang(), legend)}>{ slots.top(Slot::Legend) }</ul>
+                if !lab.is_stage_only() { { whole_button(lab, effects) } }
+            </div>
             { notice(lab, effects) }
         </main>
     }

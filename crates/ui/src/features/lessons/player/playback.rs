@@ -199,12 +199,14 @@ impl LessonPlayer {
         };
         let Some(playback) = &mut self.playback else { return };
         // If the user has left the run, playback resumes from this time.
-        let before = playback.step().moment.session.now;
+        let (from, before) = (playback.progress.step, playback.step().moment.session.now);
         playback.make(to);
-        self.applied_step = None;
+        let was_opened = self.applied_step.take().is_none();
         self.changes.push(Change::Moved);
         let is_asking = playback.is_asking();
         let (current, next) = (playback.step().moment.clone(), playback.ahead().map(|step| step.moment.clone()));
+        let is_rewind = playback.progress.step > from && rewinds(lab, &current);
+        let time = ha_lab_text::length(lab.lang(), current.session.now.us());
         self.pause_at = None;
         match (to, next) {
             (Move::Play(_), Some(next)) => self.play_to(lab, before, next),
@@ -214,6 +216,9 @@ impl LessonPlayer {
             }
             (Move::Show(_), _) => show_snapshot(lab, current),
             _ => {}
+        }
+        if is_rewind && !was_opened {
+            self.notify(ha_lab_text::stage::drawing::rewound(lab.lang(), &time));
         }
         self.show_comparison(lab);
         self.store_progress();
@@ -310,6 +315,12 @@ fn is_current_run(lab: &Lab, snapshot: &Snapshot) -> bool {
         && lab.player().seed() == session.seed
         && lab.player().actions() == session.actions
         && *lab.player().scenario() == session.scenario
+}
+
+/// Whether a snapshot is of the same system just before the playhead, and so looks like the run going on.
+fn rewinds(lab: &Lab, snapshot: &Snapshot) -> bool {
+    let (session, now) = (&snapshot.session, lab.player().now());
+    session.now < now && now.us() < 2 * session.now.us() && session.scenario.system == lab.player().scenario().system
 }
 
 /// Restores a view, but leaves the side panel as it is.

@@ -3,13 +3,14 @@
 use ha_lab_engine::lesson::{LessonTask, TaskState, Verdict};
 use ha_lab_text::lesson::task::{actions_used, so_far, texts};
 use ha_lab_text::lesson::{claimed, found};
-use ha_lab_view::lesson::{Playback, TurnAttempt};
+use ha_lab_view::lesson::{Playback, TurnAttempt, either};
 use yew::{Html, html};
 
 use super::prose::paragraphs;
 use super::{Change, LessonPlayer, Msg};
 use crate::core::{Effect, Event, Lab, Link};
 use crate::widgets::button::Button;
+use crate::widgets::icons::Icon;
 use crate::widgets::styles::class_list;
 use crate::widgets::text::colon;
 
@@ -54,6 +55,7 @@ pub fn view(lab: &Lab, playback: &Playback, task: &LessonTask, link: &Link<Msg>)
     let (lang, step, is_met) = (lab.lang(), playback.step(), !playback.has_open_turn());
     let (w, t) = (lang.lesson(), texts(lang));
     let (state, used) = (task.state(step, lab.player()), LessonTask::used(step, lab.player()));
+    let label = either(lang, &task.label);
     let condition =
         |verdict: &Verdict| html! { <li>{ claimed(lang, &verdict.fact) }{ so_far(lang, &found(lang, verdict)) }</li> };
     let button =
@@ -68,7 +70,11 @@ pub fn view(lab: &Lab, playback: &Playback, task: &LessonTask, link: &Link<Msg>)
     html! {
         <div class={class_list(&[("l-turn", true), ("judged met", is_met)])} role="group" aria-label={w.your_turn} data-testid="task">
             <div class="l-order"><b>{ w.your_turn }{ colon(lang) }</b>{ paragraphs(lab, &task.ask) }</div>
-            if !is_met {
+            if !label.is_empty() {
+                <p class="l-tick" data-testid="task-goal" data-met={is_met.to_string()}>
+                    <i role="img" aria-label={lang.challenge().goal}>if is_met { { Icon::Check.sized(12) } }</i>{ label }
+                </p>
+            } else if !is_met {
                 <ul class="l-goal" aria-label={lang.challenge().goal}>{ for task.goal.judge(lab.player()).iter().map(condition) }</ul>
             }
             <div class="l-result" role="status" data-testid="task-result">{ result }</div>

@@ -11,7 +11,7 @@ use yew::{Html, html};
 use super::{Msg, Presenter, mirror, sync};
 use crate::browser;
 use crate::core::{Lab, Link, Slot, Slots};
-use crate::features::lessons::player::page::{PAGE_STYLE, framed_panels, is_text_only, main_view};
+use crate::features::lessons::player::page::{PAGE_STYLE, figure, framed_panels, is_text_only, main_view};
 use crate::features::lessons::player::prose::with_terms;
 use crate::features::lessons::player::{self, LessonPlayer, STYLE, goal, javascript, question};
 use crate::widgets::button::Button;
@@ -117,6 +117,7 @@ fn below_stage(lab: &Lab, playback: Option<&Playback>, panels: &[Panel], slots: 
             if lab.highlight().event.is_some() { <div class="l-panel h-causes">{ slots.top(Slot::Causes) }</div> }
             if let Some(source) = playback.and_then(javascript::original) { <pre class="l-panel h-code"><code>{ source }</code></pre> }
             { framed_panels(lab, panels, Some((Panel::Timeline, Slot::Footer)), slots) }
+            { playback.and_then(|playback| figure(lab, playback)) }
         </div>
     }
 }

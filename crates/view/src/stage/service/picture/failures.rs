@@ -16,7 +16,7 @@ impl Source<'_> {
     /// Returns each machine at which a call has just failed, with the reason.
     pub(super) fn failures(&self, speed_permille: u32) -> Vec<(MachineId, String)> {
         let (player, window_us) = (self.player, window_us(self.player, speed_permille));
-        let machines = self.stage.places.len();
+        let machines = self.world.config().layout.machines();
         // For each machine: why it last rejected a call, why a call to it last failed, and whether a call from it has failed.
         let (mut rejected, mut failed, mut has_excuse) =
             (vec![None; machines], vec![None; machines], vec![false; machines]);

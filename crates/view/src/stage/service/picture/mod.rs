@@ -72,6 +72,7 @@ pub(in crate::stage) fn picture(view: View, service: &ServiceStage) -> Picture {
     let is_split = !source.sides.is_empty() && !zone_links.iter().any(|link| link.is_cut);
     let mut cards = source.cards(is_split);
     source.add_cluster(&mut cards);
+    cards.retain(|card| stage.has(card.machine));
     view.compare_with_record(&mut cards);
     let headings = service
         .columns

@@ -171,7 +171,11 @@ impl Source<'_> {
     }
 
     pub(super) fn part(&self, machine: MachineId) -> Part {
-        self.stage.places[machine.index()].part
+        match self.stage.places.get(machine.index()).filter(|place| place.machine == machine) {
+            Some(place) => place.part,
+            // Some machines are hidden.
+            None => self.world.config().layout.part(machine),
+        }
     }
 
     /// Whether nothing answers on a machine. A node's pods outlive its kubelet.

@@ -41,6 +41,7 @@ pub fn view(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<M
                     </label>
                 </p>
             </fieldset>
+            { field(lab, editor, Field::Goal(index), ha_lab_text::stage::drawing::texts(lang).goal_label, 1, link) }
             { solution(lab, editor, index, step, task, link) }
             { field(lab, editor, Field::Why(index, 0), t.why, 1, link) }
         </div>

@@ -1,0 +1,110 @@
+//! A manager's lock, drawn as its contenders: a padlock on the holder, and an arrow for each watch.
+//!
+//! The lock is the queue of an election, or else the key of the only master.
+
+mod cards;
+mod layout;
+mod marks;
+
+use ha_lab_engine::explain::{Committed, session_time_left};
+use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::StagePart;
+use ha_lab_sim::{MachineId, Micros};
+use ha_lab_systems::ha::Config;
+use ha_lab_text::{Lang, Names};
+
+pub(super) use self::cards::show_contenders;
+pub(super) use self::layout::fit;
+pub use self::marks::{Arrow, LockMarks, PADLOCK};
+use super::manager::{Reader, Status, node_name, sections};
+
+/// A lock as the manager has recorded it.
+pub(super) struct Lock {
+    /// All workers: those in the queue in its order, and then the others.
+    pub contenders: Vec<Contender>,
+    pub has_queue: bool,
+    /// The holder's fencing token, if the system checks tokens.
+    token: Option<u32>,
+}
+
+pub(super) struct Contender {
+    pub machine: MachineId,
+    is_holder: bool,
+    /// The name of its node in the queue.
+    node: Option<String>,
+    watch: Option<Watch>,
+    is_woken: bool,
+    pub lease: Option<Lease>,
+}
+
+/// What a contender watches.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Watch {
+    Queue,
+    /// The node of this worker.
+    NodeOf(MachineId),
+}
+
+/// A lease that the manager's leader is timing.
+#[derive(Clone, Copy)]
+pub(super) struct Lease {
+    /// The share that is left.
+    pub share: f64,
+    left_us: Micros,
+    /// Whether it isn't being renewed.
+    is_expiring: bool,
+}
+
+fn has_queue(config: &Config) -> bool {
+    sections(config)[0].0 == StagePart::Queue
+}
+
+/// Whether a system has a lock.
+pub fn exists(config: &Config) -> bool {
+    config.cluster().is_some() && (has_queue(config) || config.shards() == 1)
+}
+
+impl Lock {
+    /// Returns the lock at the playhead, if the system has one.
+    pub fn of(player: &Player) -> Option<Self> {
+        let (world, config) = (player.world(), player.world().config());
+        let (has_queue, state) = (has_queue(config), exists(config).then(|| Committed::of(world))??);
+        let names = Names::PLAIN;
+        let reader = Reader::new(player, &state, &names, Lang::En)?;
+        let (nodes, key) = (if has_queue { reader.numbered_nodes() } else { Vec::new() }, reader.shard(0));
+        let holder = if has_queue { nodes.first().map(|(_, worker)| *worker) } else { key.owner };
+        let machine = |worker: u8| config.layout.data[usize::from(worker)];
+        let place = |worker: u8| nodes.iter().position(|(_, own)| *own == worker);
+        let contender = |worker: u8| {
+            let row = reader.lease(worker, false);
+            let watch = reader.watch_of(machine(worker)).filter(|_| place(worker).is_some());
+            let owner = |path| nodes.iter().find(|(own, _)| *own == path).map(|(_, owner)| machine(*owner));
+            Contender {
+                machine: machine(worker),
+                is_holder: holder == Some(worker),
+                node: place(worker).and_then(|place| node_name(nodes[place].0)),
+                watch: watch.and_then(|path| {
+                    if path.number().is_some() { owner(path).map(Watch::NodeOf) } else { Some(Watch::Queue) }
+                }),
+                is_woken: reader.was_woken(machine(worker)),
+                lease: row.bar.zip(session_time_left(world, worker)).map(|(share, left_us)| Lease {
+                    share,
+                    left_us,
+                    is_expiring: row.status == Status::Expiring,
+                }),
+            }
+        };
+        let mut workers: Vec<u8> = (0..config.layout.data.len() as u8).collect();
+        ha_lab_systems::sort::by_key(&mut workers, |worker| place(*worker).unwrap_or(usize::MAX));
+        let has_tokens = !has_queue && config.nodes.fencing.epochs && config.agent().is_none();
+        Some(Self {
+            contenders: workers.into_iter().map(contender).collect(),
+            has_queue,
+            token: has_tokens.then_some(key.token),
+        })
+    }
+
+    pub fn holder(&self) -> Option<&Contender> {
+        self.contenders.iter().find(|contender| contender.is_holder)
+    }
+}
