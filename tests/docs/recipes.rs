@@ -1,0 +1,27 @@
+//! The gallery of recipes: each is short, low and has one button, and its text is that of its live lab.
+
+use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::read;
+use ha_lab_view::export::embed::frame_height;
+
+const PAGES: [&str; 2] =
+    [include_str!("../../docs/guide/recipes.md"), include_str!("../../docs/guide/recipes.zh-CN.md")];
+
+fn blocks<'a>(page: &'a str, language: &str) -> Vec<&'a str> {
+    let fenced = page.split("```").skip(1).step_by(2);
+    fenced.filter(|block| block.starts_with(language)).map(|block| block.split_once('\n').unwrap().1).collect()
+}
+
+#[test]
+fn every_recipe_is_small_and_is_the_lab_above_it() {
+    for page in PAGES {
+        let recipes = blocks(page, "yaml");
+        assert_eq!((recipes.len(), &recipes), (6, &blocks(page, "ha-lab")));
+        for yaml in recipes {
+            let player = Player::new(read(yaml).unwrap());
+            assert_eq!(player.scenario().view.buttons.len(), 1, "{yaml}");
+            let height = frame_height(&player, 700.0, true);
+            assert!(yaml.lines().count() <= 15 && height <= 360.0, "{height} px:\n{yaml}");
+        }
+    }
+}
