@@ -410,7 +410,7 @@ texts! {
     standing_idle: "Idle", "空闲";
     standing_claiming: "Registering", "注册中";
     standing_failsafe: "Failsafe", "故障保护";
-    standing_spare: "Spare", "备用";
+    standing_spare: "Spare", "未加入";
     removed: "Removed", "已移除";
     hold_owner: "owner: accepts writes", "归属节点：接受写入";
     hold_opening: "taking over", "正在接管";

@@ -21,7 +21,7 @@ texts! {
     logs: "Logs", "日志";
     first_shard: "Logs of shard 1", "分片 1 的日志";
     position: "Position in the log", "日志中的位置";
-    no_entries: "no writes yet", "还没有写入";
+    no_entries: "no writes yet", "暂无写入";
     history: "What you saw", "你看到的结果";
     invitation: "x is your own value. Write it, break something, and read it back.", "x 是你自己的变量。先写入，再制造故障，然后读回来看看。";
     read: "Read x", "读取 x";

@@ -41,7 +41,7 @@ pub fn label_of(lang: Lang, recorder: &MetricsRecorder, now: SimTime) -> String 
     match down.and_then(|down| recorder.latest_incident(now).filter(|incident| incident.started < down.since)) {
         Some(incident) => {
             let time = elapsed(lang, incident.failing_us());
-            say!(lang, "Down: failing for {time}", "中断：故障已 {time}")
+            say!(lang, "Down: failing for {time}", "中断：已失败 {time}")
         }
         None => label(lang, status, now),
     }

@@ -48,8 +48,8 @@ pub fn owns(lang: Lang, owned: &[u8], held: &[u8]) -> String {
     match (owned.len(), held.len()) {
         (0, 0) => words!(lang, "no shards", "没有分片").into(),
         (0, _) => say!(lang, "replica of {copies}", "持有副本 {copies}"),
-        (1, _) => say!(lang, "owns shard {owned_list}", "拥有分片 {owned_list}"),
-        _ => say!(lang, "owns shards {owned_list}", "拥有分片 {owned_list}"),
+        (1, _) => say!(lang, "owns shard {owned_list}", "负责分片 {owned_list}"),
+        _ => say!(lang, "owns shards {owned_list}", "负责分片 {owned_list}"),
     }
 }
 
@@ -164,7 +164,7 @@ pub fn no_majority(lang: Lang, decisions: MajorityDecides, up: usize, voters: us
         MajorityDecides::Owners => say!(
             lang,
             "Manager: {up} of {voters} up, {needed} needed: no failover is possible",
-            "管理器：{voters} 个成员中有 {up} 个在运行，需要 {needed} 个：无法故障转移"
+            "管理器失去多数派（存活 {up}/{voters}，需要 {needed} 台），无法故障转移"
         ),
         MajorityDecides::Promotions => say!(
             lang,

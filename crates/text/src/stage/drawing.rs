@@ -10,7 +10,7 @@ texts! {
     #[non_exhaustive]
     DrawingTexts;
 
-    whole_system: "Whole system", "完整系统";
+    whole_system: "Whole system", "查看全图";
     choose: "Choose what is drawn", "选择要画的内容";
     choose_help: "Click a machine, or a part of the manager, to leave it out or bring it back.", "点击图中的机器或管理器的某一部分，可以隐藏或恢复它。";
     done: "Done", "完成";

@@ -18,17 +18,17 @@ texts! {
     ManagerTexts;
 
     title: "Cluster manager", "集群管理器";
-    leases: "Who is alive: leases", "谁还存活：租约";
-    sessions: "Who is alive: sessions", "谁还存活：会话";
-    ephemeral_nodes: "Who is alive: ephemeral nodes", "谁还存活：临时节点";
-    members: "Who is alive", "谁还存活";
+    leases: "Who is alive: leases", "存活节点（租约）";
+    sessions: "Who is alive: sessions", "存活节点（会话）";
+    ephemeral_nodes: "Who is alive: ephemeral nodes", "存活节点（临时节点）";
+    members: "Who is alive", "存活节点";
     queue: "Lock queue: /election", "锁等待队列：/election";
     owners: "Who owns what", "分片归属";
     leader_key: "Who is master", "谁是主节点";
     partition: "Partition 0", "分区 0";
     expired: "expired", "已过期";
     deleted: "deleted", "已删除";
-    paused: "not timed", "无人计时";
+    paused: "not timed", "计时暂停";
     nobody: "nobody", "无";
     data_lost: "data lost", "数据已丢失";
     no_tokens: "no tokens", "不校验令牌";
@@ -41,7 +41,7 @@ texts! {
     new: "new", "新";
     queued: "waits behind the old one", "排在旧记录之后";
     woken: "woken up", "被唤醒";
-    own_timer: "stopped by its own timer", "本地租约到期，已停止服务";
+    own_timer: "stopped by its own timer", "本地租约过期，已停止服务";
     frozen: "No majority: the record is frozen", "没有多数派，记录无法更新";
     no_majority: "No majority", "没有多数派";
     electing: "No leader: nothing can expire", "没有领导者，计时暂停";
@@ -98,7 +98,7 @@ pub fn waits_for_old_lease(lang: Lang, names: &Names) -> String {
 /// Names an owner whose lease is running out.
 pub fn until_expiry(lang: Lang, owner: &str, names: &Names) -> String {
     let lease = claim(lang, names);
-    say!(lang, "{owner}, until its {lease} expires", "{owner}，直到{lease}过期")
+    say!(lang, "{owner}, until its {lease} expires", "{owner}（等待{lease}过期）")
 }
 
 /// Formats a fencing token, which may have just been issued.
@@ -136,15 +136,15 @@ pub fn missing_copy(lang: Lang, workers: &str, waits: bool, is_brief: bool) -> S
     match (waits, is_brief) {
         (true, false) => say!(lang, "writes wait for the copy on {workers}", "写入在等 {workers} 上的副本"),
         (true, true) => say!(lang, "writes wait for {workers}", "写入在等 {workers}"),
-        (false, false) => say!(lang, "runs without the copy on {workers}", "缺少 {workers} 上的副本"),
-        (false, true) => say!(lang, "no copy on {workers}", "缺少 {workers} 的副本"),
+        (false, false) => say!(lang, "runs without the copy on {workers}", "{workers} 上的副本离线"),
+        (false, true) => say!(lang, "no copy on {workers}", "{workers} 的副本离线"),
     }
 }
 
 /// Says that a worker that is down has lost its lease or session.
 pub fn lease_ended(lang: Lang, names: &Names) -> String {
     let lease = claim(lang, names);
-    say!(lang, "{lease} has ended", "{lease}已失效")
+    say!(lang, "{lease} has ended", "{lease}已过期")
 }
 
 /// Names the shards that a worker wrongly takes for its own.

@@ -58,7 +58,7 @@ impl View<'_> {
             } else {
                 // A card's flag starts at its left corner.
                 let x = if lock.has_queue { card.x + 4.0 } else { card.right() - PADLOCK_SIZE - 4.0 };
-                Point::new(x, card.y - PADLOCK_SIZE + 3.0)
+                Point::new(x, (card.y - PADLOCK_SIZE + 3.0).max(-2.0))
             }
         });
         let of = |contender: &super::Contender| {
