@@ -6,7 +6,7 @@ use ha_lab_typed::json::shorten;
 use rhai::{EvalAltResult, ParseError, ParseErrorType};
 
 use crate::host::SIGNATURES;
-use crate::limits::{CALL_DEPTH, ITEMS, OPERATIONS_PER_CALL, OUTPUT_COLUMNS, TEXT_BYTES};
+use crate::limits::{CALL_DEPTH, OPERATIONS_PER_CALL, OUTPUT_COLUMNS, STATE_BYTES, VALUE_ITEMS};
 use crate::mistakes::{foreign_word, on_line};
 use crate::tokens::{Kind, code};
 
@@ -83,15 +83,15 @@ pub fn of_call(outer: &EvalAltResult, source: &str) -> Error {
             )
         }),
         EvalAltResult::ErrorTerminated(..) => error!(
-            "More than {OPERATIONS_PER_CALL} operations in one call. Is there an infinite loop?",
-            "一次调用的运算超过 {OPERATIONS_PER_CALL} 次。是不是有死循环？"
+            "More than {OPERATIONS_PER_CALL} operations in one call. Is there an infinite loop, or a long one over a large value?",
+            "一次调用的运算超过 {OPERATIONS_PER_CALL} 次。是不是有死循环，或者在循环中反复使用很大的值？"
         ),
         EvalAltResult::ErrorStackOverflow(_) => {
             error!("Calls are nested more than {CALL_DEPTH} deep.", "函数调用嵌套超过 {CALL_DEPTH} 层。")
         }
         EvalAltResult::ErrorDataTooLarge(..) => error!(
-            "A value has more than {ITEMS} items, or {TEXT_BYTES} bytes of text. Does it keep growing?",
-            "值的元素超过 {ITEMS} 个，或文本超过 {TEXT_BYTES} 字节。它是不是一直在增长？"
+            "A value has more than {VALUE_ITEMS} items, or {STATE_BYTES} bytes of text. Does it keep growing?",
+            "值的元素超过 {VALUE_ITEMS} 个，或文本超过 {STATE_BYTES} 字节。它是不是一直在增长？"
         ),
         EvalAltResult::ErrorMismatchDataType(wanted, found, _) => {
             error!("Expected {wanted}, but found {found}.", "这里需要 {wanted}，实际是 {found}。")
@@ -102,7 +102,9 @@ pub fn of_call(outer: &EvalAltResult, source: &str) -> Error {
             error!("{text}", "运行出错：{text}")
         }
     };
-    Error { line: error.line.or(outer.position().line().map(|line| line as u16)), ..error }
+    // Rhai moves an error at a limit to the call of each function that it leaves.
+    let at_limit = crate::meter::LINES.with_borrow(|lines| lines.last).filter(|_| outer.is_system_exception());
+    Error { line: error.line.or(at_limit).or(outer.position().line().map(|line| line as u16)), ..error }
 }
 
 fn printable(text: &dyn std::fmt::Display) -> String {

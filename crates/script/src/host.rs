@@ -39,7 +39,7 @@ thread_local! {
     pub static HOST: RefCell<Option<Host>> = const { RefCell::new(None) };
 }
 
-type Answer<T> = Result<T, Box<EvalAltResult>>;
+pub type Answer<T> = Result<T, Box<EvalAltResult>>;
 
 fn throw<T>(error: Error) -> Answer<T> {
     Err(EvalAltResult::ErrorRuntime(Dynamic::from(error), Position::NONE).into())
@@ -130,7 +130,9 @@ impl Host {
     fn save(&mut self, key: &str, value: Dynamic) -> Result<(), Error> {
         let mut all = to_map(&self.memory.saved);
         all.insert(key.into(), value);
-        let saved = to_fields(&Dynamic::from_map(all))?;
+        let all = Dynamic::from_map(all);
+        crate::meter::charge(&all);
+        let saved = to_fields(&all)?;
         if std::mem::replace(&mut self.memory.saved, Rc::clone(&saved)) == saved {
             Ok(())
         } else {
@@ -217,7 +219,5 @@ pub fn register(engine: &mut Engine) {
                 .map_or(default, |(_, value)| to_dynamic(value)))
         })
     });
-    engine.register_fn("+", |text: &str, value: Dynamic| format!("{text}{value}"));
-    engine.register_fn("+", |number: i64, text: &str| format!("{number}{text}"));
     engine.on_print(|text| HOST.with_borrow_mut(|host| host.iter_mut().for_each(|host| host.print(text))));
 }

@@ -11,17 +11,26 @@ macro_rules! error {
 
 mod errors;
 mod host;
+mod library;
 mod limits;
+mod meter;
 mod mistakes;
+#[doc(hidden)]
+pub mod observer;
 mod program;
 #[doc(hidden)]
 pub mod tokens;
 mod values;
 
 #[doc(hidden)]
-pub use program::check_syntax;
+pub use {
+    meter::total_operations,
+    program::{check_syntax, handler_name},
+};
 
 /// Lets scenarios with a `script` run, on all threads. Without it, their nodes stop with an error.
 pub fn install() {
-    ha_lab_systems::ha::script::install(program::call);
+    ha_lab_systems::ha::script::install(|source, call, memory| {
+        observer::around(call, memory, |call, memory| program::call(source, call, memory))
+    });
 }

@@ -8,13 +8,14 @@ pub const CALL_DEPTH: usize = 8;
 pub const EXPRESSION_DEPTH: usize = 64;
 pub const FUNCTIONS: usize = 64;
 pub const VARIABLES: usize = 128;
-pub const TEXT_BYTES: usize = 1_024;
-/// The items of an array or a map, including nested ones.
-pub const ITEMS: usize = 256;
+/// The items of any value, including nested ones. It lets `this` reach its size.
+pub const VALUE_ITEMS: usize = STATE_BYTES / ITEM_BYTES;
+/// Each use of a value costs one operation for this many of its items.
+pub const ITEMS_PER_OPERATION: usize = 8;
 pub const VALUE_DEPTH: usize = 8;
 /// What each value adds to the sizes below, besides its text.
 pub const ITEM_BYTES: usize = 16;
-/// The size of `this`, and of all that is saved.
+/// The size of `this`, of all that is saved, and of the text in any value.
 pub const STATE_BYTES: usize = 8_192;
 pub const MESSAGE_BYTES: usize = 1_024;
 pub const OUTPUT_LINES: usize = 20;

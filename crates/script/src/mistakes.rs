@@ -9,7 +9,7 @@ use crate::program::HANDLERS;
 use crate::tokens::{Kind, Token, code};
 
 /// Words of Python and JavaScript, and how Rhai says the same.
-const FOREIGN: [(&str, &str); 17] = [
+const FOREIGN: [(&str, &str); 23] = [
     ("def", "fn name() { … }"),
     ("function", "fn"),
     ("elif", "else if"),
@@ -27,6 +27,12 @@ const FOREIGN: [(&str, &str); 17] = [
     ("append", "push"),
     ("length", "len()"),
     ("includes", "contains"),
+    ("indexOf", "index_of"),
+    ("startsWith", "starts_with"),
+    ("startswith", "starts_with"),
+    ("parseInt", "parse_int"),
+    ("toString", "to_string"),
+    ("str", "to_string"),
 ];
 
 fn instead(found: &str, wanted: &str) -> Error {
@@ -46,6 +52,7 @@ pub fn on_line(source: &str, line: u16) -> Option<Error> {
             ["#", ..] => instead("# …", "// …"),
             [":"] => instead(":", "{ … }"),
             [first @ ("=" | "!"), "=", "=", ..] => instead(&format!("{first}=="), &format!("{first}=")),
+            ["?", ref rest @ ..] if rest.contains(&":") => instead("a ? b : c", "if a { b } else { c }"),
             ["+", "+", ..] => instead("++", "+= 1"),
             ["let", "mut", ..] => instead("let mut", "let"),
             ["(" | "," | "=", "{", _, ":", ..] => instead("{ name: … }", "#{ name: … }"),

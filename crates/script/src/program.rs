@@ -1,18 +1,14 @@
 //! Compiles a program, and calls its handlers. Compiled programs are cached for each thread, and hold no simulated state.
 
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 use std::rc::Rc;
 
 use ha_lab_systems::ha::script::{Call, Error, Handler, MAX_CHARACTERS, Memory, Reply};
-use rhai::packages::{
-    ArithmeticPackage, BasicArrayPackage, BasicIteratorPackage, BasicMapPackage, BasicStringPackage, LogicPackage,
-    Package as _,
-};
 use rhai::{AST, CallFnOptions, Dynamic, Engine, Scope};
 
 use crate::host::{self, HOST, Host};
 use crate::values::{to_dynamic, to_fields, to_map};
-use crate::{errors, limits, mistakes};
+use crate::{errors, library, limits, meter, mistakes};
 
 /// The name and the parameters of each handler.
 pub const HANDLERS: [(&str, &[&str]); 6] = [
@@ -29,7 +25,6 @@ const CACHED_PROGRAMS: usize = 4;
 thread_local! {
     /// The programs that were used last, newest first.
     static CACHE: RefCell<Vec<Rc<Program>>> = const { RefCell::new(Vec::new()) };
-    static OPERATIONS: Cell<u64> = const { Cell::new(0) };
 }
 
 struct Program {
@@ -58,81 +53,111 @@ fn new_engine() -> Engine {
     // It fails if the seed has been set already.
     let _ = rhai::config::hashing::set_hashing_seed(Some([1, 2, 3, 4]));
     let mut engine = Engine::new_raw();
-    // Rhai's core package is left out, because it has `sleep`.
-    ArithmeticPackage::new().register_into_engine(&mut engine);
-    LogicPackage::new().register_into_engine(&mut engine);
-    BasicStringPackage::new().register_into_engine(&mut engine);
-    BasicIteratorPackage::new().register_into_engine(&mut engine);
-    BasicArrayPackage::new().register_into_engine(&mut engine);
-    BasicMapPackage::new().register_into_engine(&mut engine);
+    library::register(&mut engine);
+    meter::install(&mut engine);
     host::register(&mut engine);
     engine
         .set_max_call_levels(limits::CALL_DEPTH)
         .set_max_expr_depths(limits::EXPRESSION_DEPTH, limits::EXPRESSION_DEPTH)
-        .set_max_string_size(limits::TEXT_BYTES)
-        .set_max_array_size(limits::ITEMS)
-        .set_max_map_size(limits::ITEMS)
+        .set_max_string_size(limits::STATE_BYTES)
+        .set_max_array_size(limits::VALUE_ITEMS)
+        .set_max_map_size(limits::VALUE_ITEMS)
         .set_max_variables(limits::VARIABLES)
         .set_max_functions(limits::FUNCTIONS)
         .set_fail_on_invalid_map_property(true)
         .set_allow_anonymous_fn(false);
-    // Rhai's own count forgets the operations of a callback, such as that of `map`.
-    engine.on_progress(|_| {
-        (OPERATIONS.replace(OPERATIONS.get() + 1) >= limits::OPERATIONS_PER_CALL).then_some(Dynamic::UNIT)
-    });
     for word in ["eval", "Fn", "curry", "call", "try"] {
         engine.disable_symbol(word);
     }
     engine
 }
 
-/// Lets functions read `me`, `peers` and these constants. In Rhai, they otherwise see only their parameters.
-fn provide(engine: &mut Engine, constants: Scope<'static>) {
-    engine.on_var(move |name, index, _| {
-        if index > 0 { Ok(None) } else { Ok(host::variable(name)?.or_else(|| constants.get(name).cloned())) }
+/// Lets functions read `me`, `peers` and the constants. In Rhai, they otherwise see only their parameters.
+fn provide(engine: &mut Engine, constants: Rc<RefCell<Scope<'static>>>) {
+    engine.on_var(move |name, _, mut context| {
+        if !context.scope().contains(name)
+            && let Some(value) = host::variable(name)?.or_else(|| constants.borrow().get(name).cloned())
+        {
+            // If it were returned instead, its copies would be read-only too.
+            context.scope_mut().push_constant_dynamic(name, value);
+        }
+        context.scope().get(name).into_iter().for_each(meter::charge);
+        Ok(None)
     });
+}
+
+/// Computes the constants, each of which may call functions that use earlier ones.
+fn constants(engine: &mut Engine, ast: &AST, source: &str) -> Result<Scope<'static>, Error> {
+    let known = Rc::new(RefCell::new(Scope::new()));
+    let earlier = Rc::clone(&known);
+    provide(engine, Rc::clone(&known));
+    engine.on_def_var(move |is_running, _, context| {
+        if is_running && context.call_level() == 0 {
+            earlier.replace(context.scope().iter().map(|(name, _, value)| (name.to_owned(), value)).collect());
+        }
+        Ok(true)
+    });
+    let mut all = Scope::new();
+    meter::reset();
+    engine.run_ast_with_scope(&mut all, ast).map_err(|error| errors::of_call(&error, source))?;
+    known.replace(all.clone());
+    engine.on_def_var(|_, _, _| Ok(true));
+    Ok(all)
 }
 
 fn compile(source: &str) -> Result<Program, Error> {
     if source.chars().nth(MAX_CHARACTERS).is_some() {
         return Err(error!("A program has at most {MAX_CHARACTERS} characters.", "程序最多 {MAX_CHARACTERS} 个字符。"));
     }
-    let (mut engine, mut constants) = (new_engine(), Scope::new());
+    let mut engine = new_engine();
     let invalid = |error| errors::of_syntax(&error, source);
     let ast = engine.compile(source).map_err(invalid)?;
     mistakes::check_outline(source, &ast)?;
-    provide(&mut engine, Scope::new());
-    OPERATIONS.set(0);
-    engine.run_ast_with_scope(&mut constants, &ast).map_err(|error| errors::of_call(&error, source))?;
-    provide(&mut engine, constants.clone());
+    let mut constants = constants(&mut engine, &ast, source)?;
     constants.push_constant("me", ()).push_constant("peers", ());
     let ast = engine.set_strict_variables(true).compile_with_scope(&constants, source).map_err(invalid)?;
     let defines = HANDLERS.map(|(name, _)| ast.iter_functions().any(|function| function.name == name));
     Ok(Program { source: source.to_owned(), engine, ast, defines })
 }
 
+fn handler_index(handler: &Handler) -> usize {
+    match handler {
+        Handler::Start => 0,
+        Handler::Tick => 1,
+        Handler::Message(..) => 2,
+        Handler::Stop => 3,
+        Handler::MayServe => 4,
+        Handler::MayAcknowledge(_) => 5,
+    }
+}
+
+/// Returns the name of a handler's function.
+pub fn handler_name(handler: &Handler) -> &'static str {
+    HANDLERS[handler_index(handler)].0
+}
+
 pub fn call(source: &str, call: Call, memory: &mut Memory) -> Result<Reply, Error> {
-    let program = cached(source)?;
-    let (index, arguments) = match &call.handler {
-        Handler::Start => (0, Vec::new()),
-        Handler::Tick => (1, Vec::new()),
-        Handler::Message(sender, message) => (2, vec![host::node_name(*sender), to_dynamic(message)]),
-        Handler::Stop => (3, Vec::new()),
-        Handler::MayServe => (4, Vec::new()),
-        Handler::MayAcknowledge(copies) => (5, vec![i64::from(*copies).into()]),
-    };
-    if !program.defines[index] {
+    let (program, name) = (cached(source)?, handler_name(&call.handler));
+    meter::reset();
+    if !program.defines[handler_index(&call.handler)] {
         return Ok(Reply::default());
     }
-    let name = HANDLERS[index].0;
-    program.run(name, arguments, call, memory).map_err(|error| Error { handler: Some(name), ..error })
+    let arguments = match &call.handler {
+        Handler::Message(sender, message) => vec![host::node_name(*sender), to_dynamic(message)],
+        Handler::MayAcknowledge(copies) => vec![i64::from(*copies).into()],
+        _ => Vec::new(),
+    };
+    program.run(name, arguments, call, memory).map_err(|error| {
+        let line = error.line.or(meter::LINES.with_borrow(|lines| lines.last_own));
+        Error { handler: Some(name), line, ..error }
+    })
 }
 
 impl Program {
     fn run(&self, name: &str, arguments: Vec<Dynamic>, call: Call, memory: &mut Memory) -> Result<Reply, Error> {
         let mut this = Dynamic::from_map(to_map(&memory.variables));
         HOST.set(Some(Host { call, memory: std::mem::take(memory), reply: Reply::default() }));
-        OPERATIONS.set(0);
+        meter::charge(&this);
         let options = CallFnOptions::new().eval_ast(false).bind_this_ptr(&mut this);
         let result =
             self.engine.call_fn_with_options::<Dynamic>(options, &mut Scope::new(), &self.ast, name, arguments);
@@ -148,7 +173,7 @@ impl Program {
             host.reply.refuses = !answer.as_bool().map_err(no_answer)?;
         }
         memory.variables = variables;
-        limits::charge(&mut memory.usage, host.call.now_ms, OPERATIONS.get(), host.reply.effects.len())?;
+        limits::charge(&mut memory.usage, host.call.now_ms, meter::operations(), host.reply.effects.len())?;
         Ok(host.reply)
     }
 }

@@ -30,6 +30,14 @@ fn common_mistakes_get_a_hint_at_their_line() {
         ("broadcast({kind: 1});", "`#{ name: … }`"),
         ("this.x = 1.5;", "Numbers are whole"),
         ("peers.length;", "`len()`"),
+        ("this.x = is_master() ? 1 : 2;", "line 2: This is Rhai: write `if a { b } else { c }`"),
+        ("me.startsWith(\"A\");", "`starts_with`"),
+        (
+            "fn same(a, b) { throw \"later\"; }\nfn on_start() { [1, 1].dedup(same); }",
+            "line 1: The program has thrown: later",
+        ),
+        ("[1, 1].dedup(\"same\");", "no function `same`"),
+        ("const ALL = [1];\nfn on_tick() { ALL.push(2); }", "constant"),
         ("promote（）;", "line 2: `（` is full-width"),
         ("broadcast(“beat”);", "Type `\"`"),
         ("promote()；", "Type `;`"),
@@ -62,6 +70,15 @@ fn common_mistakes_get_a_hint_at_their_line() {
 fn everything_has_a_limit() {
     assert_errors(&[
         ("loop { }", "infinite loop"),
+        ("fn on_tick() { spin(); }\nfn spin() {\n while true { }\n}", "line 3: More than 10000 operations"),
+        (
+            "let m = #{}; for i in 0..200 { m[`key ${i}`] = i; }\nfor i in 0..1000 { let copy = m; }",
+            "line 3: More than 10000",
+        ),
+        ("this.a = []; this.a.pad(400, 1); for i in 0..300 { this.a.sort(); }", "More than 10000"),
+        ("for i in 0..300 { [].pad(200, #{ a: 1 }); }", "More than 10000"),
+        ("let s = \"\"; s.pad(8000, 'a'); s.replace(\"a\", s);", "keep growing"),
+        ("this.a = [];\nthis.a.pad(300, \"some text here\");", "line 3: A value is larger than 8192"),
         (
             "fn spin(x) { for i in 0..900 {} }\nfn on_tick() { let a = []; a.pad(200, 0); a.map(\"spin\"); }",
             "infinite loop",
@@ -84,4 +101,39 @@ fn everything_has_a_limit() {
         (&format!("{}true", "!".repeat(5_000)), "complexity"),
         (&format!("{}on_tick();{}", "if true {".repeat(15), "}".repeat(15)), "nested more than"),
     ]);
+}
+
+#[test]
+fn valid_programs_run_and_so_does_what_the_hints_advise() {
+    let printed = |source: &str| {
+        let player = play(scenario(source, ""), 3);
+        let node = ha_lab_systems::ha::script::on(player.world(), player.run().layout().data[0]).unwrap();
+        assert_eq!(node.error, None, "{source}");
+        node.memory.output.last().unwrap().1.to_string()
+    };
+    for (source, expected) in [
+        (
+            "const W = 500;\nfn on_start() { let a = []; for p in peers { a.push(W); } a[0] += 100; print(a); }",
+            "[600, 500]",
+        ),
+        ("const L = 900;\nconst T = twice();\nfn twice() { 2 * L }\nfn on_start() { print(T); }", "1800"),
+        (
+            "const N = 1;\nfn on_start() { let a = N; let N = 5; let p = peers; p.pop(); print([a, N, p.len()]); }",
+            "[1, 5, 1]",
+        ),
+        ("fn same(a, b) { a == b }\nfn on_start() { let a = [1, 1, 2]; a.dedup(same); print(a); }", "[1, 2]"),
+        ("fn on_start() { print(parse_int((\"beat \" + 3).split(\" \")[1]) + 1); }", "4"),
+        ("fn on_start() { let s = \"a-b\"; s.replace('-', \"+\"); s.replace(\"b\", \"c\"); print(1 + s); }", "1a+c"),
+        (
+            "fn on_start() { print([me.len(), me.contains(\"A\"), me.starts_with(\"A\"), me.index_of(\"A\"), to_string(1)]); }",
+            "[1, true, true, 0, \"1\"]",
+        ),
+        ("fn on_start() { print(if is_master() { 1 } else { 2 }); }", "1"),
+        (
+            "fn on_start() { this.a = []; this.b = []; this.a.pad(150, \"a line here\"); this.b.pad(150, 0); print(this.a.len()); }",
+            "150",
+        ),
+    ] {
+        assert_eq!(printed(source), expected);
+    }
 }
