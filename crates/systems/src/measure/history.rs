@@ -158,7 +158,7 @@ pub(super) struct History {
     recent: VecDeque<(RequestId, u32, u32)>,
     pending: LiteMap<RequestId, PendingRequest>,
     /// Whether a master of an older epoch can replace one of a newer epoch, and keep its own.
-    has_unordered_epochs: bool,
+    pub(super) has_unordered_epochs: bool,
 }
 
 impl History {

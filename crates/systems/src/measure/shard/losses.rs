@@ -43,12 +43,11 @@ impl DataLoss {
 impl ShardRecorder {
     pub(in super::super) fn losses(&self) -> Losses {
         let (lost, conflicting) = self.undisputed_losses;
-        let newer = if self.is_disputed && !self.by_epoch { self.history.written_by_leader() } else { 0 };
-        Losses {
-            lost: lost + self.writes.lost,
-            conflicting,
-            at_risk: self.history.lost().0.saturating_sub(lost) + newer,
-        }
+        let older = self.history.lost().0.saturating_sub(lost);
+        // A program's old master that has acknowledged nothing on its own usually just waits to hear of the new one.
+        let may_lose_leader = self.is_disputed && !self.by_epoch && (older > 0 || !self.history.has_unordered_epochs);
+        let newer = if may_lose_leader { self.history.written_by_leader() } else { 0 };
+        Losses { lost: lost + self.writes.lost, conflicting, at_risk: older + newer }
     }
 
     pub(in super::super) fn set_outranked(&mut self, machine: MachineId, is_outranked: bool) {
