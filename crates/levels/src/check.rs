@@ -6,9 +6,11 @@ use std::rc::Rc;
 use ha_lab_engine::causes::SlicedWork;
 use ha_lab_engine::player::Session;
 use ha_lab_engine::scenario::{Scenario, Text};
+use ha_lab_engine::snapshot::{Snapshot, ViewState};
 use ha_lab_script::tokens::code;
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::script::Error;
+use ha_lab_text::Lang;
 
 use crate::cases::{CASES, Case};
 use crate::trial::{MS, SECOND, Trial};
@@ -44,6 +46,19 @@ impl Replay {
             Some(_) => self.at(self.end.us().saturating_sub(SECOND)),
             None => self.before_faults(),
         }
+    }
+
+    /// Returns the run at its harm.
+    pub fn at_harm(&self) -> Session {
+        self.at(self.end.us())
+    }
+
+    /// Returns the part of a link after `#m=`. It opens the run at its harm, which its description then names.
+    pub fn to_link(&self) -> String {
+        let mut session = self.at_harm();
+        let [en, zh] = [Lang::En, Lang::Zh].map(|lang| crate::text::what_happened(lang, self));
+        session.scenario.story = Text { en, zh };
+        Snapshot { session, hash: None, shown: ViewState::default() }.to_link()
     }
 
     fn at(&self, us: u64) -> Session {
@@ -147,7 +162,12 @@ async fn run(case: &Case, source: &str, seed: u64) -> Replay {
         // The monitor has the result.
         let _ = (case.run)(&mut trial).await;
     }
-    let now = trial.now();
+    replay(trial, case.level)
+}
+
+/// Returns a finished run as one to watch.
+pub(crate) fn replay(mut trial: Trial, level: u8) -> Replay {
+    let (now, source) = (trial.now(), trial.scenario.script().unwrap_or_default());
     let (end, harm, line) = trial.monitor.harm.map_or((now, None, None), |(at, harm, line)| (at, Some(harm), line));
     let may_serve =
         code(source).zip(code(source).skip(1)).find(|(first, name)| [first.text, name.text] == ["fn", "may_serve"]);
@@ -161,11 +181,5 @@ async fn run(case: &Case, source: &str, seed: u64) -> Replay {
     if let Some(harm) = &harm {
         trial.scenario.view.speed_permille = if matches!(harm, Harm::Outage(..)) { 1_000 } else { 250 };
     }
-    Replay {
-        level: case.level,
-        scenario: Scenario { until_us: now.us() + 2 * SECOND, ..trial.scenario },
-        harm,
-        line,
-        end,
-    }
+    Replay { level, scenario: Scenario { until_us: now.us() + 2 * SECOND, ..trial.scenario }, harm, line, end }
 }

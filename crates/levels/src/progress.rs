@@ -48,6 +48,11 @@ impl Progress {
         level.number() <= self.reached && !self.revealed.contains(&level)
     }
 
+    /// Whether a level has passed, or its solution has been revealed.
+    pub fn has_reached(&self, level: Level) -> bool {
+        level.number() <= self.reached
+    }
+
     pub fn record_pass(&mut self, level: u8) {
         self.reached = self.reached.max(level);
     }

@@ -4,15 +4,22 @@ use ha_lab_text::stage::script::located;
 use ha_lab_text::{Lang, Names};
 
 use crate::check::SEEDS;
+use crate::search::Search;
 use crate::{Harm, Level, Replay, Report};
 
 macro_rules! say {
-    ($lang:expr, $en:literal, $zh:literal) => {
+    ($lang:expr, $en:literal, $zh:literal $(, $argument:expr)*) => {
         match $lang {
-            Lang::En => format!($en),
-            Lang::Zh => format!($zh),
+            Lang::En => format!($en $(, $argument)*),
+            Lang::Zh => format!($zh $(, $argument)*),
         }
     };
+}
+pub(crate) use say;
+
+/// Returns a time or a duration, to a hundredth of a second.
+pub fn seconds(lang: Lang, us: u64) -> String {
+    say!(lang, "{}.{:02} s", "{}.{:02} 秒", us / 1_000_000, us / 10_000 % 100)
 }
 
 /// Each handler, function and piece of syntax, with its meaning in English and Chinese.
@@ -109,7 +116,9 @@ pub fn harm(lang: Lang, harm: &Harm, line: Option<u16>) -> String {
         Harm::TwoMasters { old, new }
         | Harm::StillServes { old, new }
         | Harm::EpochUsedTwice { first: old, second: new, .. } => [new, old],
-        Harm::NotFollowing { standby, master } | Harm::FollowsReplaced { standby, master } => [standby, master],
+        Harm::NotFollowing { standby, master }
+        | Harm::FollowsReplaced { standby, master }
+        | Harm::DiscardedWrites { standby, master, .. } => [standby, master],
     }
     .map(Names::data);
     match harm {
@@ -133,8 +142,8 @@ pub fn harm(lang: Lang, harm: &Harm, line: Option<u16>) -> String {
         }
         Harm::StillServes { .. } => say!(
             lang,
-            "Two masters: {one} had taken over, but may_serve() was still true on {other}.",
-            "出现两个主节点：{one} 已经接管，{other} 的 may_serve() 却仍返回 true。"
+            "Two masters: {one} had taken over, but {other}'s may_serve(){at} was still true.",
+            "出现两个主节点：{one} 已经接管，{other} {at}的 may_serve() 却仍返回 true。"
         ),
         Harm::TwoMasters { .. } => say!(
             lang,
@@ -160,6 +169,16 @@ pub fn harm(lang: Lang, harm: &Harm, line: Option<u16>) -> String {
             "{one} promoted itself{at} in epoch {epoch}, which {other} had already won.",
             "{other} 已在任期 {epoch} 当选，{one} 又{at}以同一任期升主。"
         ),
+        Harm::DiscardedWrites { count, .. } => say!(
+            lang,
+            "Writes are lost: {one} followed {other}{at}, which lacks {count} that had been acknowledged.",
+            "写入丢失：{one} {at}跟随了 {other}，而 {other} 缺少 {count} 条已确认的写入。"
+        ),
+        Harm::LostWrites { count, .. } if line.is_some() => say!(
+            lang,
+            "Writes are lost: {one} promoted itself{at}, and lacks {count} that had been acknowledged.",
+            "写入丢失：{one} {at}升主，但缺少 {count} 条已确认的写入。"
+        ),
         Harm::LostWrites { count, .. } => say!(
             lang,
             "Writes are lost: the master {one} lacks {count} that had been acknowledged.",
@@ -178,4 +197,40 @@ pub fn earlier_version(lang: Lang, number: usize, source: &str) -> String {
         Some(level) => say!(lang, "{number}. The solution of level {level}", "{number}. 第 {level} 关的答案"),
         None => say!(lang, "{number}. Your program (lines: {lines})", "{number}. 你的程序，共 {lines} 行"),
     }
+}
+
+/// Says that a search has found nothing so far.
+pub fn nothing_found(lang: Lang, search: &Search) -> String {
+    let (runs, cut_short) = (search.progress().0, search.cut_short());
+    let found = say!(
+        lang,
+        "None of {runs} runs broke it. That is no proof that it is correct.",
+        "{runs} 次运行都没有找到问题，但这并不能证明程序正确。"
+    );
+    if cut_short == 0 {
+        return found;
+    }
+    say!(
+        lang,
+        "{found} {cut_short} of them ended early, because the program computes so much.",
+        "{found}其中 {cut_short} 次因程序运算量太大而提前结束。"
+    )
+}
+
+/// Says which run of the search has broken a program, and whether that passes all levels.
+pub fn broken_by(lang: Lang, run: u64, passes: bool) -> String {
+    if passes {
+        say!(lang, "All eight levels pass, but run {run} broke it.", "八关全部通过，但第 {run} 次运行找到了问题。")
+    } else {
+        say!(lang, "Run {run} broke it.", "第 {run} 次运行找到了问题。")
+    }
+}
+
+pub fn more_runs(lang: Lang, runs: u64) -> String {
+    say!(lang, "Try {runs} more", "再试 {runs} 次")
+}
+
+/// Says what the program in the editor passes.
+pub fn hand_in_result(lang: Lang, level: u8) -> String {
+    say!(lang, "This program: {}", "当前程序：{}", passed(lang, level))
 }

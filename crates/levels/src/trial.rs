@@ -2,8 +2,10 @@
 
 use ha_lab_engine::causes::pause;
 use ha_lab_engine::scenario::{Action, Latency, Router, Run, Scenario, Scheduled, Setup, Target, Text};
+use ha_lab_script::total_operations;
 use ha_lab_sim::{Domain, MachineId, Micros, Rng, SimTime, Sink};
 use ha_lab_systems::ha::config::{Decision, MasterStandby};
+use ha_lab_systems::ha::message::Pos;
 use ha_lab_systems::ha::{Ha, script};
 
 use crate::monitor::{Harm, Monitor, Node};
@@ -14,6 +16,8 @@ pub const SECOND: Micros = 1_000 * MS;
 pub const FAILOVER_US: Micros = 15 * SECOND;
 /// How often a case looks at the run. It is less than a message takes.
 const STEP_US: Micros = 20 * MS;
+/// The operations after which a run of the search ends early. It is many times what the last level's solution needs.
+pub const SEARCH_OPERATIONS: u64 = 2_000_000;
 
 /// Returns the system of all levels, with this program and without faults.
 pub fn system(source: &str) -> Scenario {
@@ -40,7 +44,7 @@ pub fn system(source: &str) -> Scenario {
     scenario
 }
 
-/// The run has missed a goal, which its monitor has recorded.
+/// The run has missed a goal, which its monitor has recorded, or has reached its deadline.
 pub struct Missed;
 pub type Outcome<T = ()> = Result<T, Missed>;
 
@@ -48,6 +52,10 @@ pub struct Trial {
     /// The system, with the faults so far.
     pub scenario: Scenario,
     pub monitor: Monitor,
+    /// The time at which every wait ends the case.
+    pub deadline: Option<SimTime>,
+    /// The operations that the program has used.
+    pub operations: u64,
     run: Run,
 }
 
@@ -57,11 +65,16 @@ pub fn others(node: Node) -> [Node; 2] {
 
 impl Trial {
     pub fn new(source: &str, seed: u64) -> Self {
-        let scenario = Scenario { seed, ..system(source) };
-        let mut run = Run::new(&scenario, seed);
+        Self::of(Scenario { seed, ..system(source) }, false)
+    }
+
+    /// Starts a scenario that has no faults.
+    pub fn of(scenario: Scenario, judges_safety: bool) -> Self {
+        let mut run = Run::new(&scenario, scenario.seed);
         let mut monitor = Monitor::new(run.world().config());
+        monitor.judges_safety = judges_safety;
         run.start(&mut (&mut monitor as &mut dyn Sink<Ha>));
-        Self { scenario, monitor, run }
+        Self { scenario, monitor, deadline: None, operations: 0, run }
     }
 
     pub fn now(&self) -> SimTime {
@@ -81,6 +94,15 @@ impl Trial {
         let result = self.run.act(&action, &mut (&mut self.monitor as &mut dyn Sink<Ha>));
         debug_assert_eq!(result, Ok(()), "the case can't apply {action:?}");
         self.scenario.faults.scheduled.push(Scheduled::at(self.now().us(), action));
+    }
+
+    /// Like [`Self::act`], but skips an action that doesn't apply. Returns whether it has applied.
+    pub fn try_act(&mut self, action: Action) -> bool {
+        let applies = self.run.can(&action).is_ok();
+        if applies {
+            self.act(action);
+        }
+        applies
     }
 
     pub fn kill(&mut self, node: Node) {
@@ -129,13 +151,32 @@ impl Trial {
     }
 
     async fn step(&mut self, to: SimTime) -> Outcome {
+        let (from, operations) = (self.now(), total_operations());
+        self.monitor.signals.clear();
         self.run.run_until(to, &mut (&mut self.monitor as &mut dyn Sink<Ha>));
+        self.operations += total_operations() - operations;
         if let Some((node, error)) = script::error(self.run.world()) {
             self.monitor.harm = Some((to, Harm::Error(node.number(), error.clone()), error.line));
         }
         self.monitor.check_durations(to);
+        if self.monitor.judges_safety {
+            self.check_safety(from);
+        }
         pause().await;
-        if self.monitor.harm.is_some() { Err(Missed) } else { Ok(()) }
+        if self.monitor.harm.is_some() || self.deadline.is_some_and(|end| to >= end) { Err(Missed) } else { Ok(()) }
+    }
+
+    fn check_safety(&mut self, since: SimTime) {
+        for master in 0..3 {
+            // A master that was elected long ago may lack writes for a moment, but must not go on from there.
+            let state = self.monitor.node(master);
+            if state.serves && state.acknowledged_at > since && self.first_missing_write(master).is_some() {
+                let _ = self.check_writes(master);
+            }
+        }
+        if self.operations > SEARCH_OPERATIONS {
+            self.deadline = Some(since);
+        }
     }
 
     pub async fn wait(&mut self, us: Micros) -> Outcome {
@@ -183,12 +224,30 @@ impl Trial {
         [standby, master].iter().all(|node| source(*node).map(MachineId::number) == Some(master))
     }
 
-    /// Checks that the only master has every acknowledged write.
+    /// Returns when the oldest write was acknowledged that a node's log lacks.
+    fn first_missing_write(&self, node: Node) -> Option<SimTime> {
+        let log = self.run.world().machine(MachineId::from_index(node.into())).process()?.data()?.log();
+        let lacks =
+            |pos: Pos| pos.index > log.base_index() && log.get(pos.index).is_none_or(|it| it.epoch != pos.epoch);
+        self.monitor.writes.iter().find(|(_, pos)| lacks(*pos)).map(|(at, _)| *at)
+    }
+
+    /// Checks that the only master has every acknowledged write. If not, it reports the call that has lost them.
     pub fn check_writes(&mut self, master: Node) -> Outcome {
         let (count, loss) = (self.monitor.recorder.losses().lost, self.monitor.recorder.last_loss());
         let Some(loss) = loss.filter(|_| count > 0) else { return Ok(()) };
-        let line = self.monitor.node(master).promotion.map(|(_, line)| line);
-        self.monitor.report(loss.until, Harm::LostWrites { count, master }, line);
+        let written = self.first_missing_write(master).unwrap_or(loss.until);
+        let discard = others(master).into_iter().find_map(|standby| {
+            let (at, line, _) =
+                self.monitor.node(standby).discard.filter(|(at, _, to)| *to == master && *at > written)?;
+            Some((at, Harm::DiscardedWrites { count, standby, master }, Some(line)))
+        });
+        let lost = Harm::LostWrites { count, master };
+        let (at, harm, line) = match self.monitor.node(master).promotion {
+            Some((at, line)) if at >= written => (at, lost, Some(line)),
+            _ => discard.unwrap_or((loss.until, lost, None)),
+        };
+        self.monitor.report(at, harm, line);
         Err(Missed)
     }
 }

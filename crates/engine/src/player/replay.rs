@@ -58,8 +58,24 @@ impl Player {
         self.tell_until(from, (last, until), sink, |_| false);
     }
 
+    /// Like [`Self::tell_again`], but also runs on beyond what has been simulated.
+    #[doc(hidden)]
+    pub fn foretell(&self, from: SimTime, last: SimTime, sink: &mut impl Sink<Ha>) {
+        self.tell(from, (last, u64::MAX), sink, |_| false);
+    }
+
     /// Like [`Self::tell_again`], but stops once `should_stop` returns true.
     pub fn tell_until<L: Sink<Ha>>(
+        &self,
+        from: SimTime,
+        (last, until): (SimTime, u64),
+        sink: &mut L,
+        should_stop: impl Fn(&L) -> bool,
+    ) {
+        self.tell(from, (last.min(self.explored()), until), sink, should_stop);
+    }
+
+    fn tell<L: Sink<Ha>>(
         &self,
         from: SimTime,
         (last, until): (SimTime, u64),
@@ -74,7 +90,6 @@ impl Player {
         } else {
             (checkpoint.run.clone(), checkpoint.done)
         };
-        let last = last.min(self.explored());
         while run.world().events() <= until && !should_stop(sink) {
             let action = self.actions.get(done).filter(|(at, _)| *at <= last);
             let next = run.next_at().filter(|at| *at <= last);

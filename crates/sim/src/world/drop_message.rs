@@ -16,6 +16,15 @@ impl<S: System> World<S> {
         Some(Fault::DropMessage { id, from, to, retransmits, brief })
     }
 
+    /// Returns the datagram with this ID, while it is in flight.
+    #[doc(hidden)]
+    pub fn datagram(&self, wanted: u64) -> Option<&S::Message> {
+        self.queue.iter().find_map(|(_, scheduled)| match scheduled {
+            Scheduled::Datagram { id, body, .. } if *id == wanted => Some(body),
+            _ => None,
+        })
+    }
+
     /// Returns the ID, summary and connection of each message in flight from `from` to `to`, ordered by ID.
     fn messages_between(&self, from: MachineId, to: MachineId) -> Vec<(u64, S::Brief, Option<u64>)> {
         let mut messages: Vec<(u64, S::Brief, Option<u64>)> = Vec::new();

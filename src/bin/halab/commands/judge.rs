@@ -13,6 +13,7 @@ mod name_encoding;
 mod names;
 mod report;
 mod roster;
+mod search;
 mod solution;
 mod spreadsheet;
 mod students;
@@ -53,7 +54,7 @@ Examples:
   halab judge 5 hand-ins.zip -o grades.csv
   halab judge 1 hand-ins/ --lesson lesson.json --csv --lang zh
   halab judge drill hand-ins.zip --assignment 4821 --level 2 -o grades.csv
-  halab judge code failover.rhai
+  halab judge code failover.rhai --search
   halab judge 3,5,9-11,drill:4821:2 hand-ins/ --roster class.xlsx -o grades.xlsx
 
 Only the settings that the challenge leaves open are taken from a solution. The clients, faults and network are always the \
@@ -103,6 +104,9 @@ pub struct Args {
     /// Number of runs for each solution, from 1 to 1000000
     #[arg(long, value_name = "N", value_parser = values::runs, default_value_t = RUNS)]
     runs: u64,
+    /// For programs: also search this many runs, by default 1000, for one that breaks each program. It changes no score
+    #[arg(long, value_name = "RUNS", num_args = 0..=1, default_missing_value = "", value_parser = search_runs)]
+    search: Option<u64>,
     /// Print the results as JSON
     #[arg(long)]
     json: bool,
@@ -114,6 +118,14 @@ pub struct Args {
     output: Option<PathBuf>,
     #[command(flatten)]
     overrides: Overrides,
+}
+
+fn search_runs(text: &str) -> Result<u64, String> {
+    if text.is_empty() {
+        return Ok(ha_lab_levels::search::RUNS);
+    }
+    values::runs(text)
+        .map_err(|error| tr!("{error}. Put --search after the files.", "{error}。请把 --search 写在文件之后。"))
 }
 
 impl Args {
@@ -152,6 +164,9 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
             "--assignment, --level, --generator, --same-cause and --kind are for 'halab judge drill'.",
             "--assignment、--level、--generator、--same-cause 和 --kind 只能用于 halab judge drill。"
         )));
+    }
+    if args.search.is_some() && !tasks.contains(&GradedTask::Code) {
+        return Err(Error::Usage(tr!("--search is for 'halab judge code'.", "--search 只能用于 halab judge code。")));
     }
     let output = args.output.as_ref().and_then(|path| path.canonicalize().ok());
     if output.is_some() && output == args.roster.as_ref().and_then(|path| std::fs::canonicalize(path).ok()) {

@@ -28,6 +28,11 @@ impl Message {
     }
 }
 
+/// Returns the word that says what kind of message a value is, or else the whole value.
+pub fn label(value: &Value) -> String {
+    name(value).map_or_else(|| value.to_string(), str::to_owned)
+}
+
 /// Returns the text that says what kind of message a value is.
 fn name(value: &Value) -> Option<&str> {
     match value {

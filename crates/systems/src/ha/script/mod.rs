@@ -12,7 +12,7 @@ use std::sync::OnceLock;
 
 use ha_lab_sim::{MachineId, Micros, World};
 
-pub use self::message::{Message, label_of};
+pub use self::message::{Message, label, label_of};
 pub use self::note::{Note, RoleChange};
 pub use self::value::{Fields, Value};
 use super::Ha;
@@ -167,4 +167,12 @@ pub fn shown_epoch(world: &World<Ha>, epoch: u32) -> u32 {
     let disks = world.machines().filter_map(|(_, machine)| machine.disk().image().script.as_deref());
     let label = disks.flat_map(|disk| disk.labels.iter()).find(|(known, _)| *known == epoch);
     if world.config().is_scripted() { label.map_or(0, |(_, label)| *label) } else { epoch }
+}
+
+/// Returns the value of a program's message, while it is in flight.
+pub fn in_flight(world: &World<Ha>, id: u64) -> Option<&Value> {
+    match world.datagram(id)? {
+        super::message::Message::Script(message) if let Message::Own { value, .. } = &**message => Some(value),
+        _ => None,
+    }
 }

@@ -11,12 +11,14 @@ use serde_json::json;
 use super::enrollment::{Enrollment, not_handed_in};
 use super::mark::Mark;
 use super::roster::Entry;
+use super::search::{self, Searched};
 use super::solution::{self, Solution};
 use super::students::{self, Row};
 use super::{Args, finish, with_roster, write_table};
 use crate::error::Error;
 use crate::language::{items, lang, pick, tr};
 use crate::output::write_json;
+use crate::progress;
 
 pub struct Grade<'a> {
     solution: &'a Solution,
@@ -28,13 +30,15 @@ pub struct Grade<'a> {
     /// The fragment of the link to the run that failed.
     link: Option<String>,
     pub mark: Mark,
+    pub searched: Option<Searched>,
 }
 
 impl<'a> Grade<'a> {
-    pub fn of(solution: &'a Solution) -> Self {
+    /// Grades a solution, and searches this many runs for one that breaks it.
+    pub fn of(solution: &'a Solution, search_runs: Option<u64>) -> Self {
         let ungraded = |verdict, reason| {
             let mark = Mark { is_passed: false, score: None, verdict, warnings: Vec::new() };
-            Self { solution, level: None, revealed: Vec::new(), reason, link: None, mark }
+            Self { solution, level: None, revealed: Vec::new(), reason, link: None, mark, searched: None }
         };
         let work = match &solution.work {
             Ok(work) => work,
@@ -50,6 +54,8 @@ impl<'a> Grade<'a> {
             Ok(report) => (report.passed, text::failure(lang(), &report).unwrap_or_default(), report.replay),
             Err(error) => (0, located(lang(), None, &error), None),
         };
+        let runs = search_runs.filter(|_| replay.is_some());
+        let searched = runs.map(|runs| Searched::of(&solution.name, source, runs));
         let link = replay.filter(|replay| replay.harm.is_some()).map(|replay| {
             format!(
                 "#m={}",
@@ -72,7 +78,11 @@ impl<'a> Grade<'a> {
         }
         let score = Some((100 * solved).div_ceil(Level::LAST.number().into()));
         let mark = Mark { is_passed: true, score, verdict: pick("graded", "已评分"), warnings };
-        Self { solution, level: Some(level), revealed, reason, link, mark }
+        Self { solution, level: Some(level), revealed, reason, link, mark, searched }
+    }
+
+    pub fn is_interrupted(&self) -> bool {
+        self.searched.as_ref().is_some_and(|searched| !searched.is_complete())
     }
 
     fn remarks(&self) -> impl Iterator<Item = String> {
@@ -90,6 +100,8 @@ impl<'a> Grade<'a> {
             "reason": self.reason,
             "warnings": self.mark.warnings,
             "link": self.link,
+            "searched_runs": self.searched.as_ref().map(Searched::runs),
+            "counterexample": self.searched.as_ref().and_then(Searched::to_json),
         })
     }
 }
@@ -105,12 +117,21 @@ pub fn execute(roster: Option<&[Entry]>, args: &Args, out: &mut impl Write) -> R
     let authors = students::group(&solutions);
     let class = roster.map(|_| Enrollment::new(roster, &[&authors], &solutions));
     let rows = class.as_ref().map(|class| class.rows(&authors)).unwrap_or(authors);
-    let grades: Vec<Grade> = solutions.iter().map(Grade::of).collect();
+    let grades = solutions.iter().map(|solution| Grade::of(solution, args.search));
+    let grades: Vec<Grade> = grades.take_while(|grade| !grade.is_interrupted()).collect();
+    if grades.len() < solutions.len() {
+        let label = |count| tr!("{count} programs", "{count} 个程序");
+        return Ok(progress::finish(grades.len() as u64, solutions.len() as u64, label));
+    }
     if args.is_table() {
         let header =
             pick("Student number,Name,Verdict,Level,Score,Remarks,Files", "学号,姓名,结果,通过关卡,得分,说明,文件");
-        let header = header.split(',').map(str::to_owned).collect();
-        let table: Vec<Vec<String>> = [header].into_iter().chain(rows.iter().map(|row| cells(row, &grades))).collect();
+        let header = header.split(',').chain(args.search.map(|_| search::column())).map(str::to_owned).collect();
+        let row = |row| {
+            let searched = best(row, &grades).and_then(|best| best.searched.as_ref()).map(Searched::summary);
+            cells(row, &grades).into_iter().chain(args.search.map(|_| searched.unwrap_or_default())).collect()
+        };
+        let table: Vec<Vec<String>> = [header].into_iter().chain(rows.iter().map(row)).collect();
         write_table(&table, &tr!("Students: {}", "共 {} 人", rows.len()), args, out)?;
     } else if args.json {
         let all = grades
@@ -122,7 +143,8 @@ pub fn execute(roster: Option<&[Entry]>, args: &Args, out: &mut impl Write) -> R
         for grade in &grades {
             let result = grade.level.map_or(grade.mark.verdict.to_owned(), |level| text::passed(lang(), level));
             writeln!(out, "{}", tr!("{}: {result}", "{}：{result}", grade.solution.name))?;
-            grade.remarks().try_for_each(|remark| writeln!(out, "  {remark}"))?;
+            let searched = grade.searched.iter().flat_map(Searched::lines);
+            grade.remarks().chain(searched).try_for_each(|remark| writeln!(out, "  {remark}"))?;
         }
     }
     finish(rows.iter().filter_map(|row| best(row, &grades)).all(|best| best.mark.is_passed), class.as_ref(), args, out)

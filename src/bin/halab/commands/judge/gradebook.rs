@@ -13,6 +13,7 @@ use super::enrollment::{Enrollment, Member, not_handed_in};
 use super::grade::Grader;
 use super::mark::Mark;
 use super::roster::Entry;
+use super::search::{self, Searched};
 use super::solution::{self, Solution};
 use super::students::{Row, group_among};
 use super::table::Graded;
@@ -29,6 +30,8 @@ struct Column {
     rows: Vec<Row>,
     /// The marks by the index of their solution.
     marks: BTreeMap<usize, Mark>,
+    /// The same for the searches, if its programs have been searched.
+    searches: Option<BTreeMap<usize, Searched>>,
 }
 
 impl Column {
@@ -50,7 +53,14 @@ impl Column {
             }
             GradedTask::Code => {
                 let rows = rows(&|solution| solution.work.as_ref().is_ok_and(|work| work.scenario.script().is_some()));
-                Self::graded(task, rows, |index, _| Some(super::code::Grade::of(&solutions[index]).mark))
+                let mut searches = BTreeMap::new();
+                let column = Self::graded(task, rows, |index, _| {
+                    let grade = Some(super::code::Grade::of(&solutions[index], args.search))
+                        .filter(|it| !it.is_interrupted())?;
+                    searches.extend(grade.searched.map(|searched| (index, searched)));
+                    Some(grade.mark)
+                });
+                column.map(|column| Self { searches: args.search.map(|_| searches), ..column })
             }
             GradedTask::Drill(assigned) => {
                 let assignment = Assignment::new(assigned, args)?;
@@ -63,7 +73,7 @@ impl Column {
     fn graded(task: GradedTask, rows: Vec<Row>, mut mark: impl FnMut(usize, &Student) -> Option<Mark>) -> Option<Self> {
         let all = rows.iter().flat_map(|row| row.solutions.iter().map(|index| (*index, &row.who.student)));
         let marks = all.map(|(index, who)| Some((index, mark(index, who)?))).collect::<Option<_>>()?;
-        Some(Self { name: task.name(), rows, marks })
+        Some(Self { name: task.name(), rows, marks, searches: None })
     }
 }
 
@@ -146,6 +156,12 @@ impl Gradebook<'_> {
         best.collect()
     }
 
+    /// Returns the search of the program that counts, if the programs have been searched.
+    fn searched(&self, member: &Member) -> Option<&Searched> {
+        let (column, own) = self.columns.iter().zip(&member.solutions).find(|(column, _)| column.searches.is_some())?;
+        column.searches.as_ref()?.get(own.iter().max_by_key(|index| &column.marks[index])?)
+    }
+
     fn total(&self, member: &Member) -> u64 {
         self.best(member).into_iter().filter_map(score).sum()
     }
@@ -184,6 +200,8 @@ impl Gradebook<'_> {
             totals.push(tr!("{} graded", "已评分 {} 人", scores.len()));
         }
         header.extend([tr!("Total", "总分"), tr!("Remarks", "备注"), tr!("Files", "文件")]);
+        let has_search = self.columns.iter().any(|column| column.searches.is_some());
+        header.extend(has_search.then(|| search::column().to_owned()));
         totals.resize(header.len(), String::new());
         let row = |member: &Member| {
             let mut cells = vec![member.student.number.clone(), member.student.name.clone()];
@@ -193,6 +211,7 @@ impl Gradebook<'_> {
             }
             let files = clauses(self.best(member).into_iter().flatten().map(|(_, solution)| solution.name.clone()));
             cells.extend([self.total(member).to_string(), self.remarks(member).join(pick(" ", "")), files]);
+            cells.extend(has_search.then(|| self.searched(member).map(Searched::summary).unwrap_or_default()));
             cells
         };
         std::iter::once(header).chain(members.iter().map(row)).chain([totals]).collect()
@@ -204,6 +223,7 @@ impl Gradebook<'_> {
             None => tr!("{name}: {}", "{name}：{}", verdict(best)),
         };
         let lines = self.columns.iter().zip(self.best(member)).map(result).chain(self.remarks(member));
+        let lines = lines.chain(self.searched(member).map(Searched::summary));
         std::iter::once(student(lang(), &member.student)).chain(lines).collect::<Vec<_>>().join("\n  ")
     }
 
@@ -213,6 +233,7 @@ impl Gradebook<'_> {
             json!({ "task": column.name, "score": score(best), "verdict": verdict(best), "solution": solution })
         };
         json!({
+            "counterexample": self.searched(member).and_then(Searched::to_json),
             "student": member.student,
             "on_roster": member.is_listed,
             "results": self.columns.iter().zip(self.best(member)).map(result).collect::<Vec<_>>(),

@@ -13,7 +13,7 @@ use super::{DataNode, State};
 use crate::ha::durable::Durable;
 use crate::ha::message::{Command, Message, Timer};
 use crate::ha::note::{AgentNote, Note, StepDown};
-use crate::ha::script::{self, Call, Disk, Effect, EpochLabels, Handler, Memory, Reply, RoleChange, TICK_US};
+use crate::ha::script::{self, Call, Disk, Effect, EpochLabels, Fields, Handler, Memory, Reply, RoleChange, TICK_US};
 use crate::ha::{Confirmations, Ha};
 
 /// The state of a node's program.
@@ -21,6 +21,8 @@ use crate::ha::{Confirmations, Ha};
 pub struct Scripted {
     /// Its variables, saved values and output.
     pub memory: Memory,
+    /// The `now()` at which each variable last changed.
+    pub changed_ms: Vec<u64>,
     /// What has stopped it.
     pub error: Option<script::Error>,
     /// Whether the node is master, and `may_serve` was true.
@@ -42,6 +44,14 @@ impl Scripted {
     pub(super) fn new(durable: &Durable) -> Self {
         let Disk { saved, labels } = durable.script.as_deref().cloned().unwrap_or_default();
         Self { memory: Memory { saved, ..Memory::default() }, labels, ..Self::default() }
+    }
+
+    fn note_changes(&mut self, before: &Fields, now_ms: u64) {
+        let changed_ms = |(name, value): &(_, _)| {
+            let old = before.binary_search_by(|(other, _)| other.cmp(name)).ok().filter(|old| before[*old].1 == *value);
+            old.map_or(now_ms, |old| self.changed_ms[old])
+        };
+        self.changed_ms = self.memory.variables.iter().map(changed_ms).collect();
     }
 
     pub(super) fn confirmations(&self, standbys: u8) -> Confirmations {
@@ -67,6 +77,13 @@ impl DataNode {
     #[doc(hidden)]
     pub fn scripted(&self) -> Option<&Scripted> {
         self.script.as_deref()
+    }
+
+    /// Returns what `last_entry()` returns on a node with a program: the program's epoch and the index.
+    #[doc(hidden)]
+    pub fn last_entry(&self) -> Option<(u32, u32)> {
+        let last = self.log.last();
+        Some((self.scripted()?.label(last.epoch), last.index))
     }
 
     pub(super) fn is_allowed_to_serve(&self) -> bool {
@@ -163,14 +180,14 @@ impl DataNode {
     }
 
     fn call(&mut self, handler: Handler, step: &mut Step) -> Outcome<Reply> {
-        let (config, last) = (self.config.clone(), self.log.last());
+        let config = self.config.clone();
         let call = Call {
             handler,
             me: self.index as u8,
             nodes: config.layout.data.len() as u8,
             now_ms: step.now.us() / 1_000,
             is_master: self.state != State::Standby,
-            last_entry: (self.program().label(last.epoch), last.index),
+            last_entry: self.last_entry().unwrap_or_default(),
             seed: step.rng.word(),
         };
         script::call(config.nodes.decision.script().unwrap_or_default(), call, &mut self.program().memory)
@@ -181,7 +198,10 @@ impl DataNode {
         if self.program().has_called_stop {
             return Ok(());
         }
-        for effect in self.call(handler, step)?.effects {
+        let before = self.program().memory.variables.clone();
+        let effects = self.call(handler, step)?.effects;
+        self.program().note_changes(&before, step.now.us() / 1_000);
+        for effect in effects {
             match effect {
                 Effect::Send(node, value) => {
                     let to = self.config.layout.data[usize::from(node)];
