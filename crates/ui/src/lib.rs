@@ -45,7 +45,7 @@ pub fn run() {
 /// Starts listening for jobs in a Web Worker, and reports that it is ready.
 pub fn work() {
     install_interpreter();
-    work_without_scripts();
+    browser::worker::run_with(|job| Some(ha_lab_levels::search::Job::from_json(job)?.start().finish().to_json()));
 }
 
 /// Starts an embedded lab that has few controls or none. A binary that calls only this contains neither the tools nor the other pages.

@@ -29,7 +29,7 @@ pub use fake::{
 pub use files::*;
 pub use location::*;
 pub use retry::with_retries;
-pub use storage::{STUDENT_KEY, Storage};
+pub use storage::{STUDENT_KEY, Storage, keep_storage};
 #[cfg(target_arch = "wasm32")]
 pub use {
     gloo_render::{AnimationFrame, request_animation_frame},

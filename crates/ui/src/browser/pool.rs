@@ -80,7 +80,8 @@ enum Executor {
     MainThread(Option<IncrementalJob>, Option<Timeout>),
 }
 
-struct WorkerHandle {
+/// A Web Worker. Dropping it terminates it.
+pub struct WorkerHandle {
     worker: Worker,
     // The closures must live as long as the worker can call them.
     _on_message: Closure<dyn FnMut(MessageEvent)>,
@@ -93,6 +94,19 @@ impl Drop for WorkerHandle {
         self.worker.set_onerror(None);
         self.worker.terminate();
     }
+}
+
+fn cores() -> u64 {
+    (browser::window().navigator().hardware_concurrency().max(1.0) as u64).min(MAX_WORKERS)
+}
+
+/// Starts a worker for each core, for jobs that aren't a study's. There are none if the browser refuses them, and in unit tests.
+///
+/// `callback` gets a worker's index with each of its messages, or with `None` if its script did not start.
+pub fn spawn(callback: &Callback<(usize, Option<String>)>) -> Vec<WorkerHandle> {
+    let Some(script) = (!cfg!(test)).then(WorkerScript::find).flatten() else { return Vec::new() };
+    let start = |index| WorkerHandle::start(&script, &callback.reform(move |text| (index, text)));
+    (0..cores() as usize).map(start).collect::<Result<_, _>>().unwrap_or_default()
 }
 
 fn next_id() -> u32 {
@@ -127,8 +141,7 @@ impl Pool {
             pool.fall_back();
             return Ok(pool);
         }
-        let cores = browser::window().navigator().hardware_concurrency().max(1.0) as u64;
-        let count = cores.min(MAX_WORKERS).min(scheduler.jobs()).max(1) as usize;
+        let count = cores().min(scheduler.jobs()).max(1) as usize;
         let script = WorkerScript::find().ok_or(PoolError::NotStarted)?;
         let id = next_id();
         let slots: Result<Vec<_>, _> = (0..count).map(|slot| Slot::start(&script, id, slot, callback)).collect();
@@ -236,7 +249,7 @@ impl Executor {
     /// Sends a job, and returns whether that succeeded.
     fn send(&mut self, job: Job) -> bool {
         match self {
-            Self::Worker(handle) => handle.worker.post_message(&JsValue::from_str(&job.to_json())).is_ok(),
+            Self::Worker(handle) => handle.send(&job.to_json()),
             Self::MainThread(current, _) => {
                 *current = Some(IncrementalJob::new(job));
                 true
@@ -247,6 +260,23 @@ impl Executor {
 
 impl Slot {
     fn start(script: &WorkerScript, pool: u32, slot: usize, callback: &Callback<PoolMessage>) -> Result<Self, JsValue> {
+        let payload =
+            |text: Option<String>| text.map_or(Payload::NotStarted, |text| Payload::Worker(WorkerMessage::read(&text)));
+        let worker = WorkerHandle::start(
+            script,
+            &callback.reform(move |text| PoolMessage { pool, slot, payload: payload(text) }),
+        )?;
+        Ok(Self { executor: Executor::Worker(worker), job: None, is_ready: false })
+    }
+}
+
+impl WorkerHandle {
+    /// Sends a job, and returns whether that succeeded.
+    pub fn send(&self, job: &str) -> bool {
+        self.worker.post_message(&JsValue::from_str(job)).is_ok()
+    }
+
+    fn start(script: &WorkerScript, callback: &Callback<Option<String>>) -> Result<Self, JsValue> {
         let options = WorkerOptions::new();
         options.set_type(if script.is_inline { WorkerType::Classic } else { WorkerType::Module });
         let worker = Worker::new_with_options(&script.url, &options)?;
@@ -255,22 +285,17 @@ impl Slot {
         }
         let message_callback = callback.clone();
         let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |message: MessageEvent| {
-            let payload = WorkerMessage::read(&message.data().as_string().unwrap_or_default());
-            message_callback.emit(PoolMessage { pool, slot, payload: Payload::Worker(payload) });
+            message_callback.emit(Some(message.data().as_string().unwrap_or_default()));
         });
         let error_callback = callback.clone();
         let on_error = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
             // A worker reports a panic in a message first, so an error event on its own means that the worker did not start.
             event.prevent_default();
-            error_callback.emit(PoolMessage { pool, slot, payload: Payload::NotStarted });
+            error_callback.emit(None);
         });
         worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
         worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
-        Ok(Self {
-            executor: Executor::Worker(WorkerHandle { worker, _on_message: on_message, _on_error: on_error }),
-            job: None,
-            is_ready: false,
-        })
+        Ok(Self { worker, _on_message: on_message, _on_error: on_error })
     }
 }
 

@@ -41,6 +41,26 @@ impl Storage {
     }
 }
 
+/// Asks the browser never to delete the stores by itself, and returns whether it has agreed.
+#[cfg(target_arch = "wasm32")]
+pub async fn keep_storage() -> bool {
+    use wasm_bindgen::prelude::{JsValue, wasm_bindgen};
+
+    #[wasm_bindgen]
+    extern "C" {
+        // It is missing in old browsers, and on pages that aren't served securely.
+        #[wasm_bindgen(catch, js_namespace = ["navigator", "storage"])]
+        fn persist() -> Result<web_sys::js_sys::Promise, JsValue>;
+    }
+    let Ok(answer) = persist() else { return false };
+    answer.await.is_ok_and(|answer| answer.is_truthy())
+}
+
+#[cfg(not(target_arch = "wasm32"))]
+pub fn keep_storage() -> impl Future<Output = bool> {
+    std::future::ready(false)
+}
+
 /// Without a browser, each thread has its own stores, in memory.
 #[cfg(not(target_arch = "wasm32"))]
 mod in_memory {

@@ -82,7 +82,7 @@ impl View<'_> {
                 if flight.brief.kind != Kind::Script {
                     paint(Traffic::Own(rect, &text, tint));
                 } else if claim_room(&mut labelled, at) {
-                    paint(Traffic::Own(Rect { y: rect.y + 10.0, ..rect }, &text, tint));
+                    paint(Traffic::Own(self.beside_cards(Rect { y: rect.y + 10.0, ..rect }), &text, tint));
                 }
             }
         }
@@ -169,6 +169,14 @@ impl View<'_> {
         let is_labelled =
             !self.stage.is_minimal() && (brief.kind == Kind::NodeFired || is_of_record && has_new_owner());
         is_labelled.then_some(manager::texts(self.lang).notify)
+    }
+
+    /// Moves a label that a card would cover to just above or below that card.
+    fn beside_cards(&self, label: Rect) -> Rect {
+        let Some(card) = self.stage.places.iter().map(|place| place.rect).find(|card| card.overlaps(label)) else {
+            return label;
+        };
+        Rect { y: if label.centre().y < card.centre().y - 1.0 { card.y - label.h } else { card.bottom() }, ..label }
     }
 
     /// Whether the label above a message would cover neither a card nor the manager's box.

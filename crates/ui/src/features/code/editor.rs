@@ -26,7 +26,16 @@ thread_local! {
     static TAKES_TAB: Cell<bool> = const { Cell::new(false) };
 }
 
-pub fn view(source: &str, marked: Option<u16>, label: &'static str, link: &Link<Msg>) -> Html {
+/// The lines that stand out.
+#[derive(Clone, Copy)]
+pub struct Marks<'a> {
+    pub line: Option<u16>,
+    /// Whether that line has done harm. Otherwise a handler has returned there.
+    pub is_harm: bool,
+    pub ran: &'a [u16],
+}
+
+pub fn view(source: &str, marks: Marks, label: &'static str, link: &Link<Msg>) -> Html {
     let mut lines = vec![Vec::new()];
     // A text that is too long to run stays plain.
     let (coloured, rest) =
@@ -44,8 +53,10 @@ pub fn view(source: &str, marked: Option<u16>, label: &'static str, link: &Link<
         line.push(rest.into());
     }
     let lines = lines.into_iter().zip(1..).map(|(spans, number)| {
-        let id = (marked == Some(number)).then_some(MARK);
-        html! { <div {id} data-testid={id}>{ for spans }</div> }
+        let id = (marks.line == Some(number)).then_some(MARK);
+        let class =
+            if id.is_some() && marks.is_harm { None } else { marks.ran.contains(&number).then_some("code-ran") };
+        html! { <div {id} {class} data-testid={id}>{ for spans }</div> }
     });
     let oninput =
         link.reform(|event: InputEvent| Msg::Typed(event.target_unchecked_into::<HtmlTextAreaElement>().value()));

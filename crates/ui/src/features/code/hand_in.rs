@@ -2,7 +2,7 @@
 
 use ha_lab_engine::lesson::{Student, limits};
 use ha_lab_engine::scenario::read_back;
-use ha_lab_levels::{HandIn, Progress};
+use ha_lab_levels::{Check, HandIn, Level, Progress, Report};
 use ha_lab_systems::ha::script::MAX_CHARACTERS;
 use yew::{Html, InputEvent, html};
 
@@ -23,6 +23,41 @@ pub enum Delivery {
     Link,
     /// Only the program, as a `.rhai` file.
     Source,
+}
+
+/// The levels that a program passes. The ticks show what any earlier program has passed.
+#[derive(Default)]
+pub struct Grade {
+    known: Option<(String, u8)>,
+    check: Option<(String, Check)>,
+}
+
+impl Grade {
+    /// Returns the highest level that this program passes, if that is known.
+    pub fn of(&self, source: &str) -> Option<u8> {
+        self.known.as_ref().filter(|(known, _)| known == source).map(|(_, level)| *level)
+    }
+
+    /// Keeps the result of a check, unless that has left later levels untried.
+    pub fn learn(&mut self, report: &Report, is_preview: bool) {
+        let source = report.replay.as_ref().and_then(|replay| replay.scenario.script()).filter(|_| !is_preview);
+        if let Some(source) = source.filter(|_| report.failed_runs > 0 || report.passed == Level::LAST.number()) {
+            self.known = Some((source.to_owned(), report.passed));
+        }
+    }
+
+    /// Checks a program against all levels, until `should_stop` returns true.
+    pub fn advance(&mut self, source: &str, should_stop: &mut dyn FnMut() -> bool) {
+        let started = self.check.take().filter(|(checked, _)| checked == source).map(|(_, check)| check);
+        let Some(mut check) = started.or_else(|| Check::up_to(Level::LAST, source).ok()) else {
+            self.known = Some((source.to_owned(), 0));
+            return;
+        };
+        match check.advance(should_stop) {
+            Some(report) => self.known = Some((source.to_owned(), report.passed)),
+            None => self.check = Some((source.to_owned(), check)),
+        }
+    }
 }
 
 impl Author {
@@ -54,8 +89,9 @@ impl Author {
         }
     }
 
-    pub fn view(&self, source: &str, lab: &Lab, link: &Link<Msg>) -> Html {
-        let w = lab.lang().homework();
+    pub fn view(&self, source: &str, grade: Option<u8>, lab: &Lab, link: &Link<Msg>) -> Html {
+        let (w, t) = (lab.lang().homework(), ha_lab_text::stage::script::editor(lab.lang()));
+        let result = |level| ha_lab_levels::text::hand_in_result(lab.lang(), level);
         let field = |index: usize, id: &'static str, label: &'static str| {
             let author = self.clone();
             let oninput = link.reform(move |event: InputEvent| {
@@ -68,7 +104,8 @@ impl Author {
         };
         html! {
             <>
-                <p>{ ha_lab_text::stage::script::editor(lab.lang()).hand_in_explain }</p>
+                <p>{ t.hand_in_explain }</p>
+                <p data-testid="code-grade" role="status"><b>{ grade.map_or_else(|| t.checking_hand_in.to_owned(), result) }</b></p>
                 <div class="code-actions">{ field(0, "code-name", w.name) }{ field(1, "code-number", w.number) }</div>
                 if self.student().name.is_empty() {
                     <p class="fine">{ w.name_missing }</p>

@@ -2,10 +2,12 @@
 //!
 //! It opens for every scenario with a script. A program from a link or a file is edited apart from the student's own.
 
+mod debugger;
 mod editor;
 mod hand_in;
 #[cfg(test)]
 mod page_tests;
+mod search;
 mod verdict;
 mod view;
 mod workspace;
@@ -13,6 +15,7 @@ mod workspace;
 use ha_lab_engine::player::Session;
 use ha_lab_engine::scenario::Setup;
 use ha_lab_engine::snapshot::{Snapshot, ViewState};
+use ha_lab_levels::debugger::Filter;
 use ha_lab_levels::{Check, Level, Replay, Report, system};
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::config::Decision;
@@ -20,8 +23,11 @@ use ha_lab_systems::ha::script::Error;
 use ha_lab_text::stage::script::editor as texts;
 use yew::Html;
 
+use self::debugger::Debugger;
+use self::search::Searching;
 use self::workspace::Workspace;
 use crate::browser::{self, Timeout};
+use crate::core::request::SNAPSHOT_PREFIX;
 use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots, Tab};
 
 /// The field of the query that links to a level.
@@ -40,6 +46,13 @@ pub struct CodePanel {
     /// Whether the check is a single run, which gives no verdict.
     is_preview: bool,
     report: Option<Report>,
+    /// The last search. Its result replaces the report, until the next check.
+    searching: Option<Searching>,
+    shows_search: bool,
+    debugger: Debugger,
+    grade: hand_in::Grade,
+    /// Whether the browser has agreed to keep the program, once it has answered.
+    is_storage_kept: Option<bool>,
     /// The time of the harm on the stage, until playback has paused there.
     pause_at: Option<SimTime>,
     section: Option<Section>,
@@ -68,6 +81,18 @@ pub enum Msg {
     /// Starts a check, or cancels it.
     Check,
     Run,
+    /// Starts a search, or stops it.
+    Search,
+    SearchMore,
+    Worker(search::Reply),
+    /// Shows the found run at a time.
+    Show(SimTime),
+    CopyRunLink,
+    /// Goes to the next call, or the previous one.
+    Step(bool),
+    LastCall(usize),
+    Filter(Filter),
+    StorageKept(bool),
     WatchAgain,
     Choose(Level),
     Toggle(Section),
@@ -102,9 +127,28 @@ impl Feature for CodePanel {
             Msg::Check => {
                 let last = self.work.level().and_then(Level::next).unwrap_or(Level::LAST);
                 self.begin(Check::up_to(last, self.work.source()), false, lab);
+                self.ask_to_keep_storage(lab, link);
             }
+            Msg::Search if let Some(running) = self.searching.as_mut().filter(|it| it.is_running()) => running.stop(),
+            Msg::Search => self.search(lab, link),
+            Msg::SearchMore => self.searching.iter_mut().for_each(|it| it.go_on(ha_lab_levels::search::RUNS, link)),
+            Msg::Worker(reply) if let Some(searching) = &mut self.searching => searching.on_reply(reply),
+            Msg::Worker(_) => {}
+            Msg::Show(at) => return self.show(at, lab),
+            Msg::CopyRunLink => {
+                let url = |replay: &Replay| format!("{}{SNAPSHOT_PREFIX}{}", browser::public_url(), replay.to_link());
+                return self.replay().map(url).map(Effect::CopyLink).into_iter().collect();
+            }
+            Msg::Step(is_forward) => {
+                let replay = self.on_stage(lab).cloned();
+                self.pause_at = None;
+                return self.debugger.step(is_forward, replay.as_ref(), lab);
+            }
+            Msg::LastCall(index) => return self.debugger.choose_last(index, lab),
+            Msg::Filter(filter) => self.debugger.filter = filter,
+            Msg::StorageKept(is_kept) => self.is_storage_kept = Some(is_kept),
             Msg::Run => return self.run(lab),
-            Msg::WatchAgain => return self.watch(),
+            Msg::WatchAgain => return self.watch(lab),
             Msg::Choose(level) => return self.choose(level, lab),
             Msg::Toggle(section) => self.section = (self.section != Some(section)).then_some(section),
             Msg::NextHint => self.hints += 1,
@@ -137,14 +181,22 @@ impl Feature for CodePanel {
             }
             Event::RunReplaced => {
                 if self.work.follow(lab) {
-                    (self.check, self.report, self.section) = (None, None, None);
+                    self.clear_results();
+                    self.section = None;
                     self.check_syntax();
                 }
+                self.debugger.forget_run();
                 self.pause_at = self.on_stage(lab).filter(|replay| replay.harm.is_some()).map(|replay| replay.end);
             }
             Event::Frame { .. } => return self.on_frame(lab),
             Event::Rendered => {
-                let line = verdict::marked_line(self, lab);
+                if let Some(replay) = self.on_stage(lab).filter(|it| debugger::is_at_harm(it, lab)).cloned()
+                    && self.debugger.explain(&replay, lab)
+                {
+                    lab.request_render();
+                    browser::wake();
+                }
+                let line = verdict::marks(self, lab).line;
                 // An unfinished line can cause an error far away, while the user is still typing.
                 if std::mem::replace(&mut self.scrolled_to, line) != line && self.pause.is_none() {
                     editor::scroll_to_mark();
@@ -159,6 +211,7 @@ impl Feature for CodePanel {
         match slot {
             Slot::Tab(Tab::Program) => Some(view::panel(self, lab, link)),
             Slot::Caption if lab.tabs().contains(&Tab::Program) => verdict::caption(self, lab),
+            Slot::Tab(Tab::Why) => verdict::why(self, lab),
             _ => None,
         }
     }
@@ -172,7 +225,7 @@ impl Feature for CodePanel {
     }
 
     fn is_busy(&self, _: &Lab) -> bool {
-        self.check.is_some()
+        self.check.is_some() || self.needs_grade() || self.searching.as_ref().is_some_and(Searching::needs_frames)
     }
 }
 
@@ -181,17 +234,53 @@ impl CodePanel {
         self.syntax_error = ha_lab_script::check_syntax(self.work.source()).err();
     }
 
-    /// Returns the check's run, if the stage shows it unchanged.
+    /// Returns the run of the last check or search.
+    fn replay(&self) -> Option<&Replay> {
+        if self.shows_search { self.searching.as_ref()?.found.as_ref() } else { self.report.as_ref()?.replay.as_ref() }
+    }
+
+    /// Returns that run, if the stage shows it unchanged.
     fn on_stage(&self, lab: &Lab) -> Option<&Replay> {
-        let (replay, player) = (self.report.as_ref()?.replay.as_ref()?, lab.player());
+        let (replay, player) = (self.replay()?, lab.player());
         (replay.scenario == *player.scenario() && replay.scenario.seed == player.seed() && player.actions().is_empty())
             .then_some(replay)
+    }
+
+    fn clear_results(&mut self) {
+        (self.check, self.report, self.shows_search) = (None, None, false);
+        self.searching.iter_mut().for_each(Searching::stop);
+    }
+
+    /// Whether a check has shown that this program passes all levels.
+    fn passes_all(&self, source: &str) -> bool {
+        self.grade.of(source) == Some(Level::LAST.number())
+    }
+
+    fn needs_grade(&self) -> bool {
+        self.section == Some(Section::HandIn) && self.grade.of(self.work.source()).is_none()
+    }
+
+    fn ask_to_keep_storage(&self, lab: &Lab, link: &Link<Msg>) {
+        if self.is_storage_kept.is_none() && self.work.level().is_some() && !lab.is_embedded() {
+            let link = link.clone();
+            browser::spawn_local(async move { link.emit(Msg::StorageKept(browser::keep_storage().await)) });
+        }
+    }
+
+    fn search(&mut self, lab: &mut Lab, link: &Link<Msg>) {
+        self.check_syntax();
+        if self.syntax_error.is_none() {
+            self.clear_results();
+            self.searching = Some(Searching::start(self.work.source(), self.searching.take(), link));
+            (self.shows_search, self.section) = (true, None);
+            lab.pause();
+        }
     }
 
     fn open_levels(&mut self, level: Level, lab: &mut Lab) -> Vec<Effect> {
         self.work.open_own();
         self.check_syntax();
-        self.report = None;
+        self.clear_results();
         lab.show_tab(Tab::Program);
         let source = if self.syntax_error.is_none() { self.work.source() } else { "" };
         let session = Session::of(system(source));
@@ -208,15 +297,16 @@ impl CodePanel {
 
     fn replace(&mut self, lab: &mut Lab, change: impl FnOnce(&mut ha_lab_levels::Progress)) -> Vec<Effect> {
         let effects = self.work.change(lab, change);
-        (self.check, self.report) = (None, None);
+        self.clear_results();
         self.check_syntax();
         lab.notify(texts(lab.lang()).is_kept);
         effects
     }
 
     fn begin(&mut self, check: Result<Check, Error>, is_preview: bool, lab: &mut Lab) {
+        self.clear_results();
         (self.syntax_error, self.check) = (check.as_ref().err().cloned(), check.ok());
-        (self.is_preview, self.report, self.pause_at) = (is_preview, None, None);
+        (self.is_preview, self.pause_at) = (is_preview, None);
         (self.pause, self.scrolled_to) = (None, None);
         lab.pause();
     }
@@ -233,7 +323,7 @@ impl CodePanel {
         };
         options.decision = Decision::Script(self.work.source().to_owned());
         self.work.expect(&scenario);
-        (self.check, self.report) = (None, None);
+        self.clear_results();
         vec![Effect::Reconfigure(Box::new(scenario))]
     }
 
@@ -242,24 +332,58 @@ impl CodePanel {
             lab.pause();
             lab.request_render();
         }
-        let Some(check) = &mut self.check else { return Vec::new() };
         let deadline_ms = browser::now_ms() + CHECK_BUDGET_MS;
-        lab.request_render();
-        let Some(report) = check.advance(&mut || browser::now_ms() > deadline_ms) else { return Vec::new() };
+        let should_stop = &mut || browser::now_ms() > deadline_ms;
+        if self.is_busy(lab) {
+            lab.request_render();
+        }
+        if self.needs_grade() {
+            self.grade.advance(self.work.source(), should_stop);
+        }
+        if let Some(keep) = self.searching.as_mut().and_then(|searching| searching.advance(should_stop)) {
+            let end = self.replay().map_or(SimTime::ZERO, |replay| replay.end);
+            return [self.show(end, lab), vec![keep]].concat();
+        }
+        let Some(report) = self.check.as_mut().and_then(|check| check.advance(should_stop)) else { return Vec::new() };
+        self.grade.learn(&report, self.is_preview);
         let saved = self.work.level().map(|_| self.work.change(lab, |progress| progress.record_pass(report.passed)));
         self.section.take_if(|_| Some(report.passed) >= self.work.level().map(Level::number));
         (self.check, self.report) = (None, Some(report));
-        [self.watch(), saved.unwrap_or_default()].concat()
+        [self.watch(lab), saved.unwrap_or_default()].concat()
     }
 
-    fn watch(&mut self) -> Vec<Effect> {
-        let Some(replay) = self.report.as_ref().and_then(|report| report.replay.as_ref()) else { return Vec::new() };
-        self.play(if self.is_preview { replay.before_faults() } else { replay.before_harm() })
+    fn watch(&mut self, lab: &Lab) -> Vec<Effect> {
+        let Some(replay) = self.replay() else { return Vec::new() };
+        let session = if self.is_preview && !self.shows_search { replay.before_faults() } else { replay.before_harm() };
+        scroll_to_stage(lab);
+        self.play(session)
+    }
+
+    /// Shows the last run at a time, paused.
+    fn show(&mut self, at: SimTime, lab: &mut Lab) -> Vec<Effect> {
+        let Some(replay) = self.replay() else { return Vec::new() };
+        if self.on_stage(lab).is_some() {
+            lab.pause();
+            return vec![Effect::Seek(at)];
+        }
+        let session = Session { now: at, ..replay.at_harm() };
+        scroll_to_stage(lab);
+        vec![self.open(session)]
+    }
+
+    fn open(&mut self, session: Session) -> Effect {
+        self.work.expect(&session.scenario);
+        Effect::OpenSnapshot(Box::new(Snapshot { session, hash: None, shown: ViewState::default() }), None)
     }
 
     fn play(&mut self, session: Session) -> Vec<Effect> {
-        self.work.expect(&session.scenario);
-        let snapshot = Snapshot { session, hash: None, shown: ViewState::default() };
-        vec![Effect::OpenSnapshot(Box::new(snapshot), None), Effect::TogglePlay]
+        vec![self.open(session), Effect::TogglePlay]
+    }
+}
+
+/// On a phone, the panel is below the stage.
+fn scroll_to_stage(lab: &Lab) {
+    if lab.env().narrow {
+        browser::root().set_scroll_top(0);
     }
 }

@@ -5,20 +5,36 @@ use ha_lab_systems::ha::script;
 use ha_lab_text::stage::script::{editor as texts, error, located};
 use yew::{Html, html};
 
+use super::debugger::is_at_harm;
+use super::editor::Marks;
+use super::hand_in::Delivery;
 use super::view::{button, prose};
 use super::{CodePanel, Msg};
 use crate::core::{Lab, Link};
 use crate::widgets::text::localized;
 
-/// Returns the line of the error, or else the one that acted. After an edit, a run's line numbers no longer apply.
-pub fn marked_line(state: &CodePanel, lab: &Lab) -> Option<u16> {
-    match &state.syntax_error {
-        Some(error) => error.line,
-        None if lab.player().scenario().script() != Some(state.work.source()) => None,
-        None => script::error(lab.player().world())
-            .and_then(|(_, error)| error.line)
-            .or(state.on_stage(lab).and_then(|replay| replay.line)),
+/// Returns the lines to mark: that of the error, those of the debugger's call, or the one that has done the harm.
+///
+/// After an edit, a run's line numbers no longer apply.
+pub fn marks<'a>(state: &'a CodePanel, lab: &Lab) -> Marks<'a> {
+    if state.syntax_error.is_some() || lab.player().scenario().script() != Some(state.work.source()) {
+        return Marks { line: state.syntax_error.as_ref().and_then(|error| error.line), is_harm: true, ran: &[] };
     }
+    let replay = state.on_stage(lab);
+    let harm = script::error(lab.player().world()).and_then(|(_, error)| error.line).or(replay.and_then(|it| it.line));
+    let Some(step) = state.debugger.current(replay, lab) else { return Marks { line: harm, is_harm: true, ran: &[] } };
+    let is_harm =
+        replay.is_none_or(|it| is_at_harm(it, lab)) && harm.is_some_and(|it| step.observed.lines.contains(&it));
+    Marks { line: if is_harm { harm } else { step.observed.last_line }, is_harm, ran: &step.observed.lines }
+}
+
+/// Renders the harm at the top of Why?, from its moment on.
+pub fn why(state: &CodePanel, lab: &Lab) -> Option<Html> {
+    let replay = state.on_stage(lab).filter(|replay| replay.end <= lab.player().now())?;
+    let harm = text::harm(lab.lang(), replay.harm.as_ref().filter(|_| replay.line.is_some())?, replay.line);
+    Some(
+        html! { <section class="code-why" data-testid="code-why"><p class="code-failed">{ prose(&harm) }</p></section> },
+    )
 }
 
 /// Renders the caption at the moment of the harm.
@@ -42,6 +58,9 @@ pub fn view(state: &CodePanel, lab: &Lab, link: &Link<Msg>) -> Html {
     if let Some(error) = &state.syntax_error {
         return failed(&located(lang, None, error));
     }
+    if let Some(searching) = state.searching.as_ref().filter(|_| state.shows_search) {
+        return super::search::view(state, searching, lab, link);
+    }
     let Some(report @ Report { replay: Some(replay), .. }) = &state.report else {
         return error(lang, lab.player().world(), lab.names()).map(|text| failed(&text)).unwrap_or_default();
     };
@@ -51,6 +70,11 @@ pub fn view(state: &CodePanel, lab: &Lab, link: &Link<Msg>) -> Html {
             if state.is_preview { <p>{ prose(&text::what_happened(lang, replay)) }{ again }</p> }
             else { { of_check(state, (report, replay), again, lab) } }
             if replay.scenario.script() != Some(state.work.source()) { <p class="fine">{ t.is_edited }</p> }
+            if state.is_storage_kept == Some(false) && passed_level(state).is_some() {
+                <p class="fine">
+                    { t.may_be_deleted }{ " " }{ button("code-keep", "text", t.download).html(link, Msg::Deliver(Delivery::Source)) }
+                </p>
+            }
         </>
     }
 }
@@ -68,7 +92,7 @@ fn of_check(state: &CodePanel, (report, replay): (&Report, &Replay), again: Html
             if report.passed > 0 { <p class="code-passed">{ text::passed(lang, report.passed) }</p> }
             if passed.is_some_and(|level| !state.work.progress().is_solved(level)) { <p>{ t.not_counted }</p> }
             if report.passed == Level::LAST.number() {
-                <p>{ t.in_raft }</p><ol>{ for parts }</ol><p class="fine">{ t.rest_of_raft }</p>
+                <p>{ t.in_raft }</p><ol>{ for parts }</ol><p>{ t.rest_of_raft }</p>
             } else if passed.is_some() {
                 <p>{ t.next_plays }{ " " }{ prose(&text::what_happened(lang, replay)) }{ again }</p>
             } else if let Some(failure) = text::failure(lang, report) {

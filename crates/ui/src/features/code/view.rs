@@ -53,10 +53,11 @@ pub fn panel(state: &CodePanel, lab: &Lab, link: &Link<Msg>) -> Html {
                     }
                 </div>
                 { level.map(|level| html! { <p class="code-goal" data-testid="code-goal">{ level.goal(lang) }</p> }) }
-                { editor::view(state.work.source(), verdict::marked_line(state, lab), t.program, link) }
+                { editor::view(state.work.source(), verdict::marks(state, lab), t.program, link) }
                 <p class="fine" id="code-keys">{ t.keys }</p>
                 { actions(state, lang, link) }
                 <div id="code-verdict" data-testid="code-verdict" role="status">{ verdict::view(state, lab, link) }</div>
+                if lab.has_script() { { state.debugger.view(state.on_stage(lab), lab, link) } }
                 { verdict::output(lab) }
                 <div class="code-tabs">{ tabs(state, lang, link) }</div>
                 if let Some(open) = state.section {
@@ -87,9 +88,17 @@ fn level_button(state: &CodePanel, level: Level, lang: Lang, link: &Link<Msg>) -
 fn actions(state: &CodePanel, lang: Lang, link: &Link<Msg>) -> Html {
     let (t, next) = (texts(lang), verdict::passed_level(state).and_then(Level::next));
     let progress = state.check.as_ref().filter(|_| !state.is_preview).map(ha_lab_levels::Check::progress);
+    let searched = state.searching.as_ref().filter(|it| it.is_running()).map(|it| it.search.progress());
+    let is_last = verdict::passed_level(state) == Some(Level::LAST);
+    let may_search = state.work.level().is_none() || state.work.progress().has_reached(Level::LAST);
+    let search = button(
+        "code-search",
+        if is_last { "primary" } else { "" },
+        if searched.is_some() { t.stop_search } else { t.search },
+    );
     let check = button(
         "code-check",
-        if next.is_some() { "" } else { "primary" },
+        if next.is_some() || is_last { "" } else { "primary" },
         if progress.is_some() { t.cancel } else { t.check },
     );
     html! {
@@ -97,7 +106,8 @@ fn actions(state: &CodePanel, lang: Lang, link: &Link<Msg>) -> Html {
             { check.html(link, Msg::Check) }
             { Button { title: t.run_explain, ..button("code-run", "", t.run) }.html(link, Msg::Run) }
             { next.map(|next| button("code-next", "primary", t.next).html(link, Msg::Choose(next))) }
-            { progress.map(|(done, all)| crate::widgets::progress::bar(done, all, text::checking(lang, done, all))) }
+            if may_search { { Button { title: t.search_explain, ..search }.html(link, Msg::Search) } }
+            { progress.or(searched).map(|(done, all)| crate::widgets::progress::bar(done, all, text::checking(lang, done, all))) }
         </div>
     }
 }
@@ -135,7 +145,7 @@ fn section(state: &CodePanel, section: Section, lab: &Lab, link: &Link<Msg>) -> 
             let entry = |(call, en, zh)| html! { <li><code>{ call }</code>{ " " }{ if lang == Lang::Zh { zh } else { en } }</li> };
             html! { <ul>{ for text::REFERENCE.map(entry) }</ul> }
         }
-        Section::HandIn => state.author.view(state.work.source(), lab, link),
+        Section::HandIn => state.author.view(state.work.source(), state.grade.of(state.work.source()), lab, link),
         Section::More => more(state, lab, link),
     }
 }

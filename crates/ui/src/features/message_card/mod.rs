@@ -7,6 +7,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use ha_lab_engine::player::Flight;
+use ha_lab_systems::ha::script;
 use ha_lab_text::inspector::panel::{route, texts};
 use ha_lab_text::message_between;
 use ha_lab_view::drawing::fixed::fixed;
@@ -244,7 +245,11 @@ fn card(lab: &Lab, flight: &Flight, link: &Link<Msg>) -> Html {
         Button { test_id: "message-drop".into(), class: "kill", text: texts(lang).drop_message, ..Button::default() };
     html! {
         <div class="message-card" role="status" data-testid="message-card">
-            <p><b>{ message_between(lang, &flight.brief, ends, lab.names()) }</b>{ route }</p>
+            <p>
+                <b>{ message_between(lang, &flight.brief, ends, lab.names()) }</b>
+                if let Some(value) = script::in_flight(lab.player().world(), flight.id) { <code>{ value.to_string() }</code> }
+                { route }
+            </p>
             { close.html(link, Msg::Close) }
             { drop.html(link, Msg::Drop) }
         </div>

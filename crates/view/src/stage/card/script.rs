@@ -9,8 +9,10 @@ use super::{Card, Gauge};
 use crate::stage::View;
 use crate::stage::card::node::Health;
 
-/// The most lines of variables on a card. Its tooltip has all of them.
-const ROWS: usize = 5;
+/// The most lines on a card: the variables that changed last, and the last entry. Its tooltip has all variables.
+const ROWS: usize = 6;
+/// Variables that have changed within this time of each other count as equally recent.
+const RECENT_MS: u64 = 500;
 pub(crate) const ROW_HEIGHT: f64 = 14.0;
 /// How much higher the card is for them. They also take the place of its timer.
 pub(crate) const EXTRA_HEIGHT: f64 = ROWS as f64 * ROW_HEIGHT - 8.0;
@@ -45,17 +47,18 @@ impl View<'_> {
             }
             card.is_overdue = node.as_master().is_some() && !program.serves;
         }
-        let mut rows: Vec<String> = program
-            .memory
-            .variables
-            .iter()
-            .map(|(name, value)| format!("{name}={value}").replace(char::is_control, " "))
-            .collect();
+        let mut variables: Vec<_> = program.memory.variables.iter().zip(&program.changed_ms).collect();
+        // Those that keep changing stay in their order, or they would swap places with every heartbeat.
+        let recent_ms = program.changed_ms.iter().max().map_or(0, |newest| newest.saturating_sub(RECENT_MS));
+        ha_lab_systems::sort::by_key(&mut variables, |(_, changed_ms)| recent_ms.saturating_sub(**changed_ms));
+        let row = |((name, value), _): (&(_, _), _)| format!("{name}={value}").replace(char::is_control, " ");
+        let mut rows: Vec<String> = variables.into_iter().map(row).collect();
         card.detail = rows.join("\n");
-        if rows.len() > ROWS {
-            rows[ROWS - 1] =
-                rows.split_off(ROWS).iter().fold(rows[ROWS - 1].clone(), |line, row| format!("{line} {row}"));
+        if rows.len() >= ROWS {
+            let rest = rows.split_off(ROWS - 2).join(" ");
+            rows.push(rest);
         }
+        rows.extend(node.last_entry().map(|(epoch, index)| say::last_entry(self.lang, epoch, index)));
         if self.stage.service.is_none() && self.stage.reduced.is_none() {
             card.gauge = Gauge::Variables(rows);
         }

@@ -1,0 +1,136 @@
+//! Stepping from one handler call to the next, and what a call has done.
+
+use ha_lab_levels::debugger::{self, Filter, Step};
+use ha_lab_levels::{Replay, text};
+use ha_lab_text::Names;
+use ha_lab_text::stage::script::editor as texts;
+use yew::{Html, html};
+
+use super::Msg;
+use super::view::{button, prose};
+use crate::core::{Effect, Lab, Link};
+use crate::widgets::button::{Button, on};
+use crate::widgets::form::selected_index;
+
+#[derive(Default)]
+pub struct Debugger {
+    pub filter: Filter,
+    /// The call that the user has stepped to, and the number of their actions then.
+    chosen: Option<(Step, usize)>,
+    /// The call that has done the harm of the run on the stage, or else the last calls before it. `None` until the run gets there.
+    at_harm: Option<(Option<Step>, Vec<Step>)>,
+}
+
+impl Debugger {
+    pub fn forget_run(&mut self) {
+        (self.chosen, self.at_harm) = (None, None);
+    }
+
+    /// Finds the calls that explain a harm, once the playhead has reached it. Returns whether it has done so now.
+    pub fn explain(&mut self, replay: &Replay, lab: &Lab) -> bool {
+        let is_due = self.at_harm.is_none() && is_at_harm(replay, lab);
+        if is_due {
+            let culprit = debugger::culprit(lab.player(), replay);
+            let last_calls =
+                if culprit.is_none() { debugger::last_calls(lab.player(), replay.end) } else { Vec::new() };
+            self.at_harm = Some((culprit, last_calls));
+        }
+        is_due
+    }
+
+    /// Returns the call at the playhead. `replay` is the run on the stage, if it is a check's.
+    pub fn current(&self, replay: Option<&Replay>, lab: &Lab) -> Option<&Step> {
+        let at = (lab.player().now(), lab.player().actions().len());
+        let chosen = self.chosen.as_ref().filter(|(step, actions)| (step.at, *actions) == at).map(|(step, _)| step);
+        chosen.or(self
+            .at_harm
+            .as_ref()
+            .filter(|_| replay.is_some_and(|it| is_at_harm(it, lab)))
+            .and_then(|it| it.0.as_ref()))
+    }
+
+    pub fn step(&mut self, is_forward: bool, replay: Option<&Replay>, lab: &mut Lab) -> Vec<Effect> {
+        match debugger::step(lab.player(), self.current(replay, lab), is_forward, self.filter) {
+            Some(step) => self.choose(step, lab),
+            None => vec![Effect::Notify(texts(lab.lang()).no_step.into())],
+        }
+    }
+
+    /// Goes to the one of the last calls that has this index.
+    pub fn choose_last(&mut self, index: usize, lab: &mut Lab) -> Vec<Effect> {
+        let step = self.at_harm.as_ref().and_then(|(_, calls)| calls.get(index)).cloned();
+        step.map(|step| self.choose(step, lab)).unwrap_or_default()
+    }
+
+    fn choose(&mut self, step: Step, lab: &mut Lab) -> Vec<Effect> {
+        lab.pause();
+        vec![Effect::Seek(self.chosen.insert((step, lab.player().actions().len())).0.at)]
+    }
+
+    pub fn view(&self, replay: Option<&Replay>, lab: &Lab, link: &Link<Msg>) -> Html {
+        let (lang, t) = (lab.lang(), texts(lab.lang()));
+        let last_calls = self.at_harm.as_ref().filter(|_| replay.is_some()).map_or(&[][..], |(_, calls)| calls);
+        let current = self.current(replay, lab);
+        let row = |(index, step): (usize, &Step)| {
+            let is_current = current.is_some_and(|it| (it.at, it.node()) == (step.at, step.node()));
+            html! {
+                <li><button type="button" data-testid={format!("code-call-{index}")} aria-pressed={is_current.to_string()}
+                    onclick={on(link, Msg::LastCall(index))}>
+                    <span>{ prose(&step.heading(lang)) }</span><span>{ prose(&step.ending(lang)) }</span>
+                </button></li>
+            }
+        };
+        html! {
+            <div class="code-debugger" role="group" aria-label={t.debugger}>
+                { self.controls(lab, link) }
+                <div aria-live="polite">{ current.map(|step| card(step, lab)) }</div>
+                if !last_calls.is_empty() {
+                    <p>{ t.last_calls }</p>
+                    <ul class="code-rows" data-testid="code-calls">{ for last_calls.iter().enumerate().map(row) }</ul>
+                }
+            </div>
+        }
+    }
+
+    fn controls(&self, lab: &Lab, link: &Link<Msg>) -> Html {
+        let (t, filter) = (texts(lab.lang()), self.filter);
+        let nodes = (0..lab.player().run().layout().data.len() as u8).map(|node| Names::data(node).to_string());
+        let selected = filter.node.map_or(0, |node| usize::from(node) + 1);
+        let option = |(index, name): (usize, String)| html! { <option selected={index == selected}>{ name }</option> };
+        let onchange = link.reform(move |event: yew::Event| {
+            Msg::Filter(Filter { node: selected_index(&event).checked_sub(1).map(|node| node as u8), ..filter })
+        });
+        html! {
+            <div class="code-actions">
+                { Button { title: t.step_back_explain, ..button("code-step-back", "", t.step_back) }.html(link, Msg::Step(false)) }
+                { Button { title: t.step_explain, ..button("code-step", "", t.step) }.html(link, Msg::Step(true)) }
+                <select data-testid="code-step-node" aria-label={t.debugger} data-index={selected.to_string()} {onchange}>
+                    { for [t.all_nodes.to_owned()].into_iter().chain(nodes).enumerate().map(option) }
+                </select>
+                <label title={t.repeats_explain}>
+                    <input type="checkbox" data-testid="code-step-repeats" checked={filter.has_repeats}
+                        onchange={link.reform(move |_| Msg::Filter(Filter { has_repeats: !filter.has_repeats, ..filter }))} />
+                    { t.repeats }
+                </label>
+            </div>
+        }
+    }
+}
+
+/// Whether the playhead is at a run's harm. An error stops the run a moment before the check notices it.
+pub fn is_at_harm(replay: &Replay, lab: &Lab) -> bool {
+    replay.harm.is_some()
+        && (lab.player().now() == replay.end || ha_lab_systems::ha::script::error(lab.player().world()).is_some())
+}
+
+fn card(step: &Step, lab: &Lab) -> Html {
+    let lang = lab.lang();
+    let row = |(label, value): (String, String)| html! { <><dt>{ label }</dt><dd>{ prose(&value) }</dd></> };
+    html! {
+        <div class="code-step" data-testid="code-call">
+            <p><time>{ text::seconds(lang, step.at.us()) }</time><b>{ prose(&step.heading(lang)) }</b></p>
+            <dl>{ for step.details(lang).into_iter().map(row) }</dl>
+            <p>{ prose(&step.ending(lang)) }</p>
+        </div>
+    }
+}
