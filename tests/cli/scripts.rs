@@ -37,3 +37,25 @@ fn judge_gives_the_highest_level_of_hand_ins_and_programs() {
     let table = String::from_utf8(halab(&["judge", "code", &hand_in, "--roster", &roster, "--csv"]).stdout).unwrap();
     assert!(table.contains("Ada,graded,2,13,") && table.contains("Joe,not handed in"), "{table}");
 }
+
+#[test]
+#[ignore = "slow; ./dev ci runs it"]
+fn the_search_adds_a_counterexample_and_changes_no_score() {
+    let [first, last] = [Level::FIRST, Level::LAST].map(Level::solution);
+    let files = [file("2021011 Ann.rhai", first), file("2021012 Ben.rhai", &last.replace("copies >= 2", "true"))];
+    let judge = |flags: &[&str]| prints(&[&["judge", "code", &files[0], &files[1]], flags].concat());
+    let [plain, searched] = [&["--json"][..], &["--json", "--search", "20"]]
+        .map(|flags| serde_json::from_str::<Value>(&judge(flags)).unwrap()["solutions"].clone());
+    assert_eq!([&searched[0]["score"], &searched[1]["score"]], [&plain[0]["score"], &plain[1]["score"]]);
+    assert_eq!(
+        [&plain[1]["counterexample"], &searched[1]["counterexample"]["harm"]],
+        [&Value::Null, &json!("lost_writes")]
+    );
+    let link = searched[1]["counterexample"]["link"].as_str().unwrap();
+    let run: Value = serde_json::from_slice(&halab(&["run", link, "--json"]).stdout).unwrap();
+    assert!(run["metrics"]["writes"]["lost"].as_u64() > Some(0), "{run}");
+    let table = prints(&["judge", "code", &files[0], "--csv", "--search", "1"]);
+    assert!(table.lines().next().unwrap().trim_end().ends_with(",Search") && table.contains("broke it"), "{table}");
+    assert!(refuses(&["judge", "code", "--search", &files[0]]).contains("after the files"));
+    assert!(refuses(&["judge", "1", &files[0], "--search"]).contains("judge code"));
+}

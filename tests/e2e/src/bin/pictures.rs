@@ -10,7 +10,13 @@ const WINDOW: Size = Size { width: 1200, height: 720 };
 /// A picture's name, the page's query, and the steps that lead to it.
 type Picture = (&'static str, &'static str, fn(&Lab));
 
-const PICTURES: [Picture; 12] = [
+const PICTURES: [Picture; 13] = [
+    ("search", "failover=8", |lab| {
+        let solution = include_str!("../../../../assets/levels/8.rhai");
+        lab.fill("code-text", &solution.replace("m.epoch < this.epoch", "m.epoch < this.epoch && m.kind != \"vote\""));
+        follow(lab, &["code-check", "code-search"], "code-faults");
+        lab.get("code-call").wait();
+    }),
     ("code", "failover=3", |lab| {
         lab.fill("code-text", include_str!("../../../../assets/levels/2.rhai"));
         follow(lab, &["code-start", "code-check"], "code-mark");
@@ -21,7 +27,11 @@ const PICTURES: [Picture; 12] = [
         follow(lab, &["why-status"], "why-what-if");
         lab.get("why-simulating").wait_gone();
     }),
-    ("cluster", "scenario=worker-crash&at=13.5s", |lab| follow(lab, &[], "manager")),
+    ("cluster", "lesson=3-clusters&step=20", |lab| {
+        follow(lab, &["kill-0"], "manager");
+        lab.wait_until("the lease is running out", || lab.clock() > 8.0);
+        lab.pause();
+    }),
     ("compare", "scenario=crash&at=22s", |lab| {
         follow(lab, &["why-status"], "why-what-if");
         // A better change may still take the first place.

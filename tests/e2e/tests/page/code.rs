@@ -32,3 +32,19 @@ fn the_interpreter_arrives_only_for_the_levels_whose_editor_works_by_keyboard() 
     lab.wait_until("the limit is reported", || lab.get("code-verdict").text().contains("nested more than"));
     lab.close();
 }
+
+#[test]
+fn workers_find_the_run_that_the_command_finds() {
+    let source = include_str!("../../../../assets/levels/8.rhai").replace("copies >= 2", "true");
+    let lab = Lab::open_simple("?lang=en&failover=8", DESKTOP);
+    for id in ["code-more", "code-reveal"] {
+        lab.get(id).click();
+    }
+    lab.fill("code-text", &source);
+    lab.get("code-search").click();
+    lab.get("code-call").wait();
+    let verdict = lab.get("code-verdict").text();
+    assert!(verdict.contains("Run 8 broke it") && verdict.contains("promoted itself on line 62"), "{verdict}");
+    lab.assert_accessible("a found run");
+    lab.close();
+}

@@ -26,16 +26,15 @@ impl Debugger {
         (self.chosen, self.at_harm) = (None, None);
     }
 
-    /// Finds the calls that explain a harm, once the playhead has reached it. Returns whether it has done so now.
-    pub fn explain(&mut self, replay: &Replay, lab: &Lab) -> bool {
-        let is_due = self.at_harm.is_none() && is_at_harm(replay, lab);
-        if is_due {
-            let culprit = debugger::culprit(lab.player(), replay);
-            let last_calls =
-                if culprit.is_none() { debugger::last_calls(lab.player(), replay.end) } else { Vec::new() };
-            self.at_harm = Some((culprit, last_calls));
-        }
-        is_due
+    pub fn has_explained(&self) -> bool {
+        self.at_harm.is_some()
+    }
+
+    /// Finds the calls that explain a harm.
+    pub fn explain(&mut self, replay: &Replay, lab: &Lab) {
+        let culprit = debugger::culprit(lab.player(), replay);
+        let last_calls = if culprit.is_none() { debugger::last_calls(lab.player(), replay.end) } else { Vec::new() };
+        self.at_harm = Some((culprit, last_calls));
     }
 
     /// Returns the call at the playhead. `replay` is the run on the stage, if it is a check's.

@@ -190,12 +190,6 @@ impl Feature for CodePanel {
             }
             Event::Frame { .. } => return self.on_frame(lab),
             Event::Rendered => {
-                if let Some(replay) = self.on_stage(lab).filter(|it| debugger::is_at_harm(it, lab)).cloned()
-                    && self.debugger.explain(&replay, lab)
-                {
-                    lab.request_render();
-                    browser::wake();
-                }
                 let line = verdict::marks(self, lab).line;
                 // An unfinished line can cause an error far away, while the user is still typing.
                 if std::mem::replace(&mut self.scrolled_to, line) != line && self.pause.is_none() {
@@ -224,8 +218,11 @@ impl Feature for CodePanel {
         None
     }
 
-    fn is_busy(&self, _: &Lab) -> bool {
-        self.check.is_some() || self.needs_grade() || self.searching.as_ref().is_some_and(Searching::needs_frames)
+    fn is_busy(&self, lab: &Lab) -> bool {
+        self.check.is_some()
+            || self.needs_grade()
+            || self.unexplained(lab).is_some()
+            || self.searching.as_ref().is_some_and(Searching::needs_frames)
     }
 }
 
@@ -254,6 +251,11 @@ impl CodePanel {
     /// Whether a check has shown that this program passes all levels.
     fn passes_all(&self, source: &str) -> bool {
         self.grade.of(source) == Some(Level::LAST.number())
+    }
+
+    /// Returns the run on the stage, if it has just reached its harm.
+    fn unexplained(&self, lab: &Lab) -> Option<&Replay> {
+        self.on_stage(lab).filter(|replay| !self.debugger.has_explained() && debugger::is_at_harm(replay, lab))
     }
 
     fn needs_grade(&self) -> bool {
@@ -336,6 +338,9 @@ impl CodePanel {
         let should_stop = &mut || browser::now_ms() > deadline_ms;
         if self.is_busy(lab) {
             lab.request_render();
+        }
+        if let Some(replay) = self.unexplained(lab).cloned() {
+            self.debugger.explain(&replay, lab);
         }
         if self.needs_grade() {
             self.grade.advance(self.work.source(), should_stop);

@@ -76,3 +76,60 @@ fn a_search_result_opens_its_level() {
     page.wait_until("the editor opens", |page| page.lab().has_script());
     assert!(stored().level == level(5) && page.lab().dialog().is_none());
 }
+
+/// Returns a page on which the last level's solution passes with one replacement.
+fn passing_with(old: &str, new: &str) -> Headless {
+    let mut progress = Progress::new(&level(8).solution().replace(old, new));
+    progress.record_pass(8);
+    Storage::Local.set("levels", &progress.to_json());
+    Headless::open_simple("?lang=en&failover=8")
+}
+
+#[test]
+#[ignore = "slow; ./dev ci runs it"]
+fn a_found_run_opens_at_its_call_is_kept_and_is_tried_first() {
+    let mut page = passing_with("copies >= 2", "true");
+    page.click("code-search");
+    page.wait_for("code-verdict", "broke it");
+    page.wait_for("code-call", "promote(");
+    assert!(!page.is_playing() && Storage::Local.get("counterexample").is_some());
+    for id in ["caption", "code-faults"] {
+        page.assert_says(id, "promoted itself on line 62");
+    }
+    page.assert_says("code-mark", "promote(this.epoch);");
+    page.assert_says("code-call", "gets vote from");
+    page.apply(Effect::ShowTab(Tab::Why));
+    page.wait_for("code-why", "promoted itself on line 62");
+    page.apply(Effect::ShowTab(Tab::Program));
+    page.click("code-search");
+    page.wait_for("code-verdict", "the same run as last time");
+    page.send(Msg::Typed(level(8).solution().into()));
+    page.click("code-search");
+    page.wait_for("code-verdict", "no longer does");
+    page.click("code-search");
+    page.assert_says("code-verdict", "That is no proof");
+    assert!(page.has("code-search-more") && stored().is_solved(level(8)));
+}
+
+#[test]
+fn the_last_calls_and_steps_explain_a_program_that_does_nothing() {
+    let mut page = passing_with("m.kind == \"vote\"", "m.kind == \"Vote\"");
+    page.click("code-check");
+    page.wait_for("code-calls", "gets vote from C");
+    page.assert_says("code-calls", "Returned after line 63, and did nothing.");
+    page.click("code-call-0");
+    let mut seen = vec![page.text("code-call")];
+    for _ in 0..2 {
+        page.click("code-step");
+        page.wait_until("the next call is shown", |page| {
+            page.has("code-call") && !seen.contains(&page.text("code-call"))
+        });
+        seen.push(page.text("code-call"));
+    }
+    page.click("code-step-back");
+    assert_eq!(page.text("code-call"), seen[1]);
+    page.click("code-hand-in");
+    page.wait_for("code-grade", "This program: No level passed.");
+    page.send(Msg::Typed(level(2).solution().into()));
+    page.wait_for("code-grade", "Levels 1 and 2 passed.");
+}

@@ -210,3 +210,24 @@ fn the_authors_solution_counts_only_for_that_very_task() {
     send(&mut page, DraftMsg::Edit(Edit::Challenge(0, ChallengeEdit::Limit(0, "0.5s".into()))));
     page.wait_for("challenge-unsolved", "Step 1");
 }
+
+#[test]
+fn a_click_on_the_picture_leaves_a_machine_out_and_a_reader_can_bring_it_back() {
+    let mut page = Headless::open_simple("?lang=en&scenario=worker-crash&at=2s");
+    page.press("a");
+    page.wait_until("the editor opens", |page| page.has("maker-pick"));
+    page.click("maker-pick");
+    let machines = page.lab().plan().places.len();
+    page.click("pick-0");
+    assert_eq!(page.get("pick-0").attribute("aria-pressed"), Some("false"));
+    page.click("maker-pick");
+    assert!(!page.has("pick-0") && page.lab().plan().places.len() == machines - 1);
+
+    let step = json!({ "text": { "en": "One idea" }, "moment": { "scenario": "worker-crash", "at": "2s" }, "hide": ["clients", "L1"] });
+    let mut page = open(&Lesson::parse(&json!({ "lesson": 6, "steps": [step] }).to_string()).unwrap());
+    page.wait_until("the step hides machines", |page| {
+        page.has("whole-system") && page.lab().plan().places.len() < machines
+    });
+    page.click("whole-system");
+    assert_eq!(page.lab().plan().places.len(), machines);
+}
