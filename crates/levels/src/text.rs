@@ -204,7 +204,7 @@ pub fn nothing_found(lang: Lang, search: &Search) -> String {
     let (runs, cut_short) = (search.progress().0, search.cut_short());
     let found = say!(
         lang,
-        "None of {runs} runs broke it. That is no proof that it is correct.",
+        "None of {runs} runs broke it. That doesn't prove that it is correct.",
         "{runs} 次运行都没有找到问题，但这并不能证明程序正确。"
     );
     if cut_short == 0 {
@@ -224,6 +224,14 @@ pub fn broken_by(lang: Lang, run: u64, passes: bool) -> String {
     } else {
         say!(lang, "Run {run} broke it.", "第 {run} 次运行找到了问题。")
     }
+}
+
+pub fn now_passes(lang: Lang, run: u64) -> String {
+    say!(
+        lang,
+        "Your program now passes run {run}, which broke it before.",
+        "之前出问题的第 {run} 次运行，现在已经通过。"
+    )
 }
 
 pub fn more_runs(lang: Lang, runs: u64) -> String {

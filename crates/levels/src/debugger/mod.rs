@@ -91,10 +91,13 @@ impl Step {
 
     /// Whether it does the same as an earlier call of its shape, shortly before.
     fn repeats(&self, earlier: &Self) -> bool {
-        let has_role = |step: &Self| step.observed.call.is_master;
+        let role = |effect: &Effect| if let Effect::Role(change, _) = effect { Some(*change) } else { None };
+        let deeds = |step: &Self| {
+            (step.observed.call.is_master, step.answer(), step.effects().iter().map(role).collect::<Vec<_>>())
+        };
         self.at.since(earlier.at) < SECOND / 2
-            && (&self.observed.lines, self.answer(), has_role(self))
-                == (&earlier.observed.lines, earlier.answer(), has_role(earlier))
+            && self.observed.lines == earlier.observed.lines
+            && deeds(self) == deeds(earlier)
             && self.observed.result.is_ok()
             && self.changed_saves().is_empty()
     }

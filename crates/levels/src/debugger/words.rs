@@ -56,7 +56,10 @@ impl Step {
             say!(lang, "Node", "节点"),
             format!("`now() = {now_ms}, last_entry() = #{{epoch: {epoch}, index: {index}}}`"),
         ));
-        let changed = |(name, old, new): Change| code(&format!("{name}: {} → {new}", old.unwrap_or(&Value::Nothing)));
+        rows.push((say!(lang, "Before", "调用前"), code(&Value::Map(self.observed.before.variables.clone()))));
+        let changed = |(name, old, new): Change| {
+            code(&old.map_or(format!("{name} = {new}"), |old| format!("{name}: {old} → {new}")))
+        };
         for (label, changes) in [
             (say!(lang, "Changed", "修改"), self.changed_variables()),
             (say!(lang, "Saved", "写盘"), self.changed_saves()),

@@ -138,19 +138,19 @@ impl Injector<'_> {
     async fn pause(&mut self) -> Outcome {
         let soon = self.trial.now().after(SECOND);
         if let Some((at, [node, peer])) = self.arrivals.iter().copied().filter(|(at, _)| *at > soon).min()
-            && self.rng.below(2) == 0
+            && self.rng.below(4) > 0
         {
             let us = at.since(self.trial.now()) - self.duration(20, 4);
             self.wait(us, None).await?;
             self.signal = Some(Signal { moment: Moment::Request, node, peer });
             // A master that hears of the message's effects would usually set them right.
             let other = self.pick(&others(self.last_master));
-            match self.rng.below(3) {
-                0 => self.cut(self.last_master, other, true, 3 * SECOND),
-                1 => self.isolate(self.last_master, 3 * SECOND),
-                _ => {}
+            match self.rng.below(4) {
+                0 => return Ok(()),
+                1 => self.cut(self.last_master, other, true, 3 * SECOND),
+                _ => self.isolate(self.last_master, 3 * SECOND),
             }
-            return Ok(());
+            return self.wait(SECOND, None).await;
         }
         if self.rng.below(3) == 0 {
             let us = self.duration(60, 6);
@@ -260,12 +260,14 @@ impl Injector<'_> {
                 self.arrivals.push((self.trial.now().after(us), [node, other]));
             }
             Move::StopMaster => {
-                let (on, standby) = (Target::Node(self.last_master), self.pick(&others(self.last_master)));
-                if self.rng.below(2) == 0 {
-                    let by_us = self.duration(2_000, 2);
-                    self.hold([self.last_master, standby], by_us, 2 * SECOND);
+                let (master, by_us) = (self.last_master, self.duration(5_000, 1));
+                for standby in others(master) {
+                    if self.rng.below(2) == 0 {
+                        self.hold([master, standby], by_us, 1_600 * MS);
+                    }
                 }
-                self.fault(Action::Stop { on }, Action::Restart { on }, us.max(2 * SECOND));
+                let on = Target::Node(master);
+                self.fault(Action::Stop { on }, Action::Restart { on }, 2 * SECOND);
             }
             Move::Hold => {
                 let signal = self.signal.filter(|signal| signal.node != signal.peer && self.rng.below(4) > 0);

@@ -7,6 +7,7 @@ mod ladder;
 mod linking;
 mod random;
 mod runs;
+mod search;
 
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Scenario, read};

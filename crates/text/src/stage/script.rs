@@ -45,16 +45,15 @@ texts! {
     output: "Output", "输出";
     no_level: "The levels are numbered from 1 to 8.", "关卡编号是 1 到 8。";
     in_raft: "Each level tried one part of Raft, which calls a master a leader, and an epoch a term:", "每一关测试了 Raft 的一个部分（Raft 把主节点叫作领导者）：";
-    rest_of_raft: "That was only 12 test cases. Select Try to break it to search for other faults that your program doesn't survive.", "这只是 12 个测试用例。点击“查找漏洞”，看看你的程序还有哪些故障扛不住。";
+    rest_of_raft: "That was only 12 test cases. Select Try to break it to search for other faults that your program doesn't survive.", "这只是 12 个测试用例。点击“查找错误”，看看你的程序还有哪些故障扛不住。";
     may_be_deleted: "This browser may delete your program if you stay away for some days.", "如果几天不访问，这个浏览器可能会删除你的程序。";
     checking_hand_in: "Checking this program against all levels.", "正在用全部关卡检查当前程序……";
 
-    search: "Try to break it", "查找漏洞";
+    search: "Try to break it", "查找错误";
     search_explain: "Search many runs with random faults for two masters, a lost write or an error", "在大量随机故障中查找双主、丢失写入和运行错误";
     stop_search: "Stop", "停止";
-    needed_faults: "It needs only these faults:", "只需要这些故障：";
+    needed_faults: "Steps to reproduce it:", "复现步骤：";
     no_faults: "It needs no fault.", "不需要任何故障。";
-    earlier_run_passes: "The run that broke your earlier program no longer does.", "之前出问题的那次运行，现在已经没有问题。";
     same_run: "It is the same run as last time.", "这还是上次出问题的那次运行。";
     copy_run_link: "Copy link", "复制链接";
 
@@ -64,8 +63,9 @@ texts! {
     step_back_explain: "Go back to the previous call of a handler", "回到上一次函数调用";
     step_explain: "Go to the next call of a handler", "前进到下一次函数调用";
     all_nodes: "All nodes", "全部节点";
-    repeats: "Repeats", "重复调用";
+    repeats: "Show repeated calls", "显示重复的调用";
     repeats_explain: "Also stop at calls that run the same lines as just before, such as heartbeats", "也停在与刚才执行相同代码的调用上，比如心跳";
+    later_calls: "The node handles more at this instant. Its card shows the result of all that.", "该节点在同一时刻还处理了别的调用，卡片显示的是全部处理完的状态。";
     no_step: "There is no such call within 30 seconds.", "30 秒之内没有这样的调用。";
     last_calls: "The last calls on each node:", "各节点最近的调用：";
 }

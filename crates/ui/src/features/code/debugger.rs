@@ -2,15 +2,19 @@
 
 use ha_lab_levels::debugger::{self, Filter, Step};
 use ha_lab_levels::{Replay, text};
+use ha_lab_systems::ha::script;
 use ha_lab_text::Names;
 use ha_lab_text::stage::script::editor as texts;
 use yew::{Html, html};
 
 use super::Msg;
 use super::view::{button, prose};
+use crate::browser;
 use crate::core::{Effect, Lab, Link};
 use crate::widgets::button::{Button, on};
 use crate::widgets::form::selected_index;
+
+const DEBUGGER: &str = "code-debugger";
 
 #[derive(Default)]
 pub struct Debugger {
@@ -63,6 +67,8 @@ impl Debugger {
 
     fn choose(&mut self, step: Step, lab: &mut Lab) -> Vec<Effect> {
         lab.pause();
+        // On a phone, the call would be below the edge of the panel.
+        browser::by_id(DEBUGGER).filter(|_| lab.env().narrow).iter().for_each(web_sys::Element::scroll_into_view);
         vec![Effect::Seek(self.chosen.insert((step, lab.player().actions().len())).0.at)]
     }
 
@@ -80,7 +86,7 @@ impl Debugger {
             }
         };
         html! {
-            <div class="code-debugger" role="group" aria-label={t.debugger}>
+            <div class="code-debugger" id={DEBUGGER} role="group" aria-label={t.debugger}>
                 { self.controls(lab, link) }
                 <div aria-live="polite">{ current.map(|step| card(step, lab)) }</div>
                 if !last_calls.is_empty() {
@@ -118,18 +124,20 @@ impl Debugger {
 
 /// Whether the playhead is at a run's harm. An error stops the run a moment before the check notices it.
 pub fn is_at_harm(replay: &Replay, lab: &Lab) -> bool {
-    replay.harm.is_some()
-        && (lab.player().now() == replay.end || ha_lab_systems::ha::script::error(lab.player().world()).is_some())
+    replay.harm.is_some() && (lab.player().now() == replay.end || script::error(lab.player().world()).is_some())
 }
 
 fn card(step: &Step, lab: &Lab) -> Html {
-    let lang = lab.lang();
+    let (lang, node) = (lab.lang(), lab.player().run().layout().data[usize::from(step.node())]);
+    let on_card = script::on(lab.player().world(), node).filter(|_| step.at == lab.player().now());
+    let has_later_calls = on_card.is_some_and(|it| it.memory.variables != step.observed.after.variables);
     let row = |(label, value): (String, String)| html! { <><dt>{ label }</dt><dd>{ prose(&value) }</dd></> };
     html! {
         <div class="code-step" data-testid="code-call">
             <p><time>{ text::seconds(lang, step.at.us()) }</time><b>{ prose(&step.heading(lang)) }</b></p>
             <dl>{ for step.details(lang).into_iter().map(row) }</dl>
             <p>{ prose(&step.ending(lang)) }</p>
+            if has_later_calls { <p class="fine">{ texts(lang).later_calls }</p> }
         </div>
     }
 }

@@ -130,7 +130,7 @@ impl Feature for CodePanel {
                 self.ask_to_keep_storage(lab, link);
             }
             Msg::Search if let Some(running) = self.searching.as_mut().filter(|it| it.is_running()) => running.stop(),
-            Msg::Search => self.search(lab, link),
+            Msg::Search => return self.search(lab, link).into_iter().collect(),
             Msg::SearchMore => self.searching.iter_mut().for_each(|it| it.go_on(ha_lab_levels::search::RUNS, link)),
             Msg::Worker(reply) if let Some(searching) = &mut self.searching => searching.on_reply(reply),
             Msg::Worker(_) => {}
@@ -269,14 +269,16 @@ impl CodePanel {
         }
     }
 
-    fn search(&mut self, lab: &mut Lab, link: &Link<Msg>) {
+    /// Starts a search. The stage gives up the run of an earlier program, which would contradict the result.
+    fn search(&mut self, lab: &mut Lab, link: &Link<Msg>) -> Option<Effect> {
         self.check_syntax();
-        if self.syntax_error.is_none() {
-            self.clear_results();
-            self.searching = Some(Searching::start(self.work.source(), self.searching.take(), link));
-            (self.shows_search, self.section) = (true, None);
-            lab.pause();
-        }
+        let source = self.syntax_error.is_none().then(|| self.work.source().to_owned())?;
+        let is_outdated = self.on_stage(lab).is_some_and(|replay| replay.scenario.script() != Some(&source));
+        self.clear_results();
+        self.searching = Some(Searching::start(&source, self.searching.take(), link));
+        (self.shows_search, self.section) = (true, None);
+        lab.pause();
+        is_outdated.then(|| self.open(Session::of(system(&source))))
     }
 
     fn open_levels(&mut self, level: Level, lab: &mut Lab) -> Vec<Effect> {
@@ -357,7 +359,7 @@ impl CodePanel {
         [self.watch(lab), saved.unwrap_or_default()].concat()
     }
 
-    fn watch(&mut self, lab: &Lab) -> Vec<Effect> {
+    fn watch(&mut self, lab: &mut Lab) -> Vec<Effect> {
         let Some(replay) = self.replay() else { return Vec::new() };
         let session = if self.is_preview && !self.shows_search { replay.before_faults() } else { replay.before_harm() };
         scroll_to_stage(lab);
@@ -386,9 +388,10 @@ impl CodePanel {
     }
 }
 
-/// On a phone, the panel is below the stage.
-fn scroll_to_stage(lab: &Lab) {
-    if lab.env().narrow {
-        browser::root().set_scroll_top(0);
+/// On a phone, the stage and the panel share the screen, and each of them scrolls.
+fn scroll_to_stage(lab: &mut Lab) {
+    if lab.is_panel_large() {
+        lab.toggle_panel_size();
     }
+    browser::by_id("stage").into_iter().for_each(|stage| stage.set_scroll_top(0));
 }

@@ -105,9 +105,9 @@ fn a_found_run_opens_at_its_call_is_kept_and_is_tried_first() {
     page.wait_for("code-verdict", "the same run as last time");
     page.send(Msg::Typed(level(8).solution().into()));
     page.click("code-search");
-    page.wait_for("code-verdict", "no longer does");
+    page.wait_for("code-verdict", "now passes run 8");
     page.click("code-search");
-    page.assert_says("code-verdict", "That is no proof");
+    page.assert_says("code-verdict", "doesn't prove");
     assert!(page.has("code-search-more") && stored().is_solved(level(8)));
 }
 

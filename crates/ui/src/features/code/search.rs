@@ -123,10 +123,10 @@ pub fn view(state: &CodePanel, searching: &Searching, lab: &Lab, link: &Link<Msg
     let (lang, t, search) = (lab.lang(), texts(lab.lang()), &searching.search);
     let is_edited = search.program() != state.work.source();
     let is_same = searching.kept.as_ref().zip(search.found()).is_some_and(|(kept, found)| kept.run == found.run);
-    let is_fixed = searching.kept.is_some() && search.progress().0 > 0 && !is_same;
+    let fixed = searching.kept.as_ref().filter(|_| search.progress().0 > 0 && !is_same);
     html! {
         <>
-            if is_fixed { <p class="code-passed">{ t.earlier_run_passes }</p> }
+            if let Some(kept) = fixed { <p class="code-passed">{ text::now_passes(lang, kept.run) }</p> }
             if let Some((found, replay)) = search.found().zip(searching.found.as_ref()) {
                 <p class="code-failed">
                     { text::broken_by(lang, found.run, state.passes_all(search.program())) }
@@ -164,7 +164,7 @@ fn faults(state: &CodePanel, found: &Counterexample, replay: &Replay, lab: &Lab,
         <>
             <p>
                 { heading }{ " " }
-                { button("code-again", "text", t.replay).html(link, Msg::WatchAgain) }
+                { button("code-again", "text", t.replay).html(link, Msg::WatchAgain) }{ " " }
                 { button("code-run-link", "text", t.copy_run_link).html(link, Msg::CopyRunLink) }
             </p>
             <ul class="code-rows" data-testid="code-faults">{ for steps.into_iter().enumerate().map(row) }</ul>

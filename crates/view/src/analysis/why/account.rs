@@ -82,10 +82,19 @@ fn lost_by(player: &Player, loss: &DataLoss) -> LostBy {
             .iter()
             .any(|record| matches!(record.event, Event::Fault { fault: Fault::WipeDisk(on), .. } if on == node))
     };
+    // A program can let an older master go on, after the one that had the writes has gone.
+    let has_gone = |node, since| {
+        events.iter().filter(|record| config.is_scripted() && record.at > since).any(|record| match record.event {
+            Event::Machine { machine, status, .. } => machine == node && !status.has_process(),
+            Event::Note { machine, note: Note::SteppedDown { .. }, .. } => machine == node,
+            _ => false,
+        })
+    };
     let last = events.iter().rev().find_map(|record| match record.event {
         Event::Fault { fault: Fault::WipeDisk(machine), .. } if record.at == loss.from => Some(LostBy::Disk(machine)),
         Event::Note { machine, note: Note::BecameMaster { .. }, .. } if config.layout.data.contains(&machine) => {
             Some(match () {
+                () if has_gone(machine, record.at) => LostBy::Unknown,
                 () if restore == Some(machine) => LostBy::Restore(machine),
                 () if failovers.iter().any(|it| it.at == record.at && (it.lost > 0 || config.shards() == 1)) => {
                     LostBy::Failover(machine, is_async)
