@@ -52,8 +52,8 @@ fn the_search_adds_a_counterexample_and_changes_no_score() {
         [&Value::Null, &json!("lost_writes")]
     );
     let link = searched[1]["counterexample"]["link"].as_str().unwrap();
-    let run: Value = serde_json::from_slice(&halab(&["run", link, "--json"]).stdout).unwrap();
-    assert!(run["metrics"]["writes"]["lost"].as_u64() > Some(0), "{run}");
+    let run: Value = serde_json::from_slice(&halab(&["run", link, "--json", "--until", "60s"]).stdout).unwrap();
+    assert!(run["writes"]["lost"].as_u64() > Some(0), "{run}");
     let table = prints(&["judge", "code", &files[0], "--csv", "--search", "1"]);
     assert!(table.lines().next().unwrap().trim_end().ends_with(",Search") && table.contains("broke it"), "{table}");
     assert!(refuses(&["judge", "code", "--search", &files[0]]).contains("after the files"));

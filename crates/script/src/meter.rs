@@ -76,7 +76,7 @@ fn charge_call(context: &EvalContext, result: &Dynamic) {
     charge_items(arguments.iter().chain([result]).map(items).sum());
     // `pad` is the only function whose work shows in neither.
     if let (Some("pad"), [_, length, item]) = (frame.map(|frame| frame.fn_name.as_str()), arguments) {
-        charge_items(length.as_int().unwrap_or(0).clamp(0, VALUE_ITEMS as i64) as usize * (1 + items(item)));
+        charge_items(usize::try_from(length.as_int().unwrap_or(0)).unwrap_or(0).min(VALUE_ITEMS) * (1 + items(item)));
     }
 }
 

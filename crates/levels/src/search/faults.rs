@@ -68,7 +68,7 @@ struct Injector<'a> {
 pub async fn run(source: &str, number: u64) -> Trial {
     let mut rng = Rng::keyed(number, Domain::Schedule, 0, 0);
     // Some runs begin like a level. Some have no clients, so that all logs stay equal and any node can be elected.
-    let case = (number % 4 == 0).then(|| &CASES[(number / 4) as usize % CASES.len()]);
+    let case = number.is_multiple_of(4).then(|| &CASES[(number / 4) as usize % CASES.len()]);
     let has_clients = case.is_some() || rng.below(5) < 2;
     let mut trial = Counterexample { run: number, has_clients, faults: Vec::new(), until_us: 0 }.start(source);
     if let Some(case) = case {
@@ -223,7 +223,9 @@ impl Injector<'_> {
     }
 
     fn isolate(&mut self, node: Node, us: Micros) {
-        others(node).into_iter().for_each(|other| self.cut(node, other, true, us));
+        for other in others(node) {
+            self.cut(node, other, true, us);
+        }
     }
 
     fn bounce(&mut self, node: Node) {

@@ -187,12 +187,13 @@ impl Search {
     /// Runs it on this many threads, until it is over or `goes_on` returns false. That gets the number of runs so far.
     #[cfg(not(target_arch = "wasm32"))]
     #[must_use]
-    #[expect(clippy::missing_panics_doc, reason = "only after another thread's panic")]
     pub fn run(self, threads: usize, goes_on: impl Fn(u64) -> bool + Sync) -> Self {
         let search = std::sync::Mutex::new(self);
         let next = |answer: Option<Answer>| {
             let mut search = search.lock().expect("no job has panicked");
-            answer.into_iter().for_each(|answer| search.take(answer));
+            if let Some(answer) = answer {
+                search.take(answer);
+            }
             goes_on(search.tried).then(|| search.hand_out()).flatten()
         };
         std::thread::scope(|scope| {

@@ -19,6 +19,13 @@ impl App {
         self.publish(&Event::Applied);
     }
 
+    fn toggle_details(&mut self) {
+        self.lab.set_details(!self.lab.details());
+        if !self.lab.env().is_lesson {
+            self.store("details", if self.lab.details() { "1" } else { "0" });
+        }
+    }
+
     fn execute(&mut self, effect: Effect) {
         let lab = &mut self.lab;
         if !effect.keeps_menu() {
@@ -44,11 +51,7 @@ impl App {
             Effect::SeekEnd => lab.seek(lab.player().explored()),
             Effect::SetSpeed(permille) => lab.set_speed(permille),
             Effect::ResetSpeed(permille) => lab.reset_speed(permille),
-            Effect::PauseAtStep(step) => {
-                if let Some(at) = ha_lab_view::playback::phases::time_of(lab.player(), step) {
-                    lab.pause_at(at);
-                }
-            }
+            Effect::PauseAtStep(step) => lab.pause_at_step(step),
             Effect::StopBuilding => lab.stop_building(),
             Effect::Faster => lab.speed_up(),
             Effect::Slower => lab.slow_down(),
@@ -90,12 +93,7 @@ impl App {
             Effect::Highlight(event) => self.publish(&Event::HighlightChosen(event)),
             Effect::Why(why) => self.publish(&Event::WhyAsked(why)),
             Effect::Inspect(machine) => lab.inspect(machine),
-            Effect::ToggleDetails => {
-                lab.set_details(!lab.details());
-                if !lab.env().is_lesson {
-                    self.store("details", if self.lab.details() { "1" } else { "0" });
-                }
-            }
+            Effect::ToggleDetails => self.toggle_details(),
             Effect::ToggleMenu(menu) => lab.toggle_menu(menu),
             Effect::ShowTab(tab) => lab.show_tab(tab),
             Effect::ShowSettings(section) => lab.show_settings(section),

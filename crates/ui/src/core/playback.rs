@@ -103,9 +103,11 @@ impl Lab {
         limit
     }
 
-    pub fn pause_at(&mut self, at: SimTime) {
-        self.pause();
-        self.jump_to(at);
+    pub fn pause_at_step(&mut self, step: ha_lab_text::playback::caption::Step) {
+        if let Some(at) = ha_lab_view::playback::phases::time_of(&self.player, step) {
+            self.pause();
+            self.jump_to(at);
+        }
     }
 
     pub fn speed_up(&mut self) {

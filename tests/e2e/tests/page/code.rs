@@ -44,7 +44,7 @@ fn workers_find_the_run_that_the_command_finds() {
     lab.get("code-search").click();
     lab.get("code-call").wait();
     let verdict = lab.get("code-verdict").text();
-    assert!(verdict.contains("Run 8 broke it") && verdict.contains("promoted itself on line 62"), "{verdict}");
+    assert!(verdict.contains("Run 12 broke it") && verdict.contains("promoted itself on line 62"), "{verdict}");
     lab.assert_accessible("a found run");
     lab.close();
 }

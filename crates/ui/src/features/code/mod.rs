@@ -393,5 +393,7 @@ fn scroll_to_stage(lab: &mut Lab) {
     if lab.is_panel_large() {
         lab.toggle_panel_size();
     }
-    browser::by_id("stage").into_iter().for_each(|stage| stage.set_scroll_top(0));
+    if let Some(stage) = browser::by_id("stage") {
+        stage.set_scroll_top(0);
+    }
 }

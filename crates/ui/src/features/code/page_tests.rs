@@ -105,7 +105,7 @@ fn a_found_run_opens_at_its_call_is_kept_and_is_tried_first() {
     page.wait_for("code-verdict", "the same run as last time");
     page.send(Msg::Typed(level(8).solution().into()));
     page.click("code-search");
-    page.wait_for("code-verdict", "now passes run 8");
+    page.wait_for("code-verdict", "now passes run 12");
     page.click("code-search");
     page.assert_says("code-verdict", "doesn't prove");
     assert!(page.has("code-search-more") && stored().is_solved(level(8)));

@@ -81,7 +81,9 @@ impl Searching {
         let text = text.unwrap_or_default();
         let answer = Answer::from_json(&text);
         let is_working = answer.is_some() || text == WorkerMessage::Ready.to_json();
-        answer.into_iter().for_each(|answer| self.search.take(answer));
+        if let Some(answer) = answer {
+            self.search.take(answer);
+        }
         if !is_working || self.search.hand_out().is_some_and(|job| !workers[worker].send(&job.to_json())) {
             self.search.resume(self.search.progress().1);
             self.runner = Some(Runner::MainThread(None));

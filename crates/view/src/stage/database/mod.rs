@@ -51,7 +51,7 @@ pub(super) fn picture(view: View) -> Picture {
     let (source, stage) = (Source::of(view), view.stage);
     let mut cards: Vec<_> =
         stage.places.iter().filter_map(|place| source.small_card(place)).chain(view.data_cards()).collect();
-    cards.retain(|card| stage.has(card.machine));
+    cards.retain(|card| stage.subset.has(card.machine));
     view.compare_with_record(&mut cards);
     Picture {
         cards,

@@ -48,7 +48,7 @@ fn place(
         let spare = ((width - 2.0 * MARGIN + GAPS.0) / count - WIDTHS.0 - GAPS.0).max(0.0);
         let (w, gap) = ((WIDTHS.0 + 0.6 * spare).min(WIDTHS.1), (GAPS.0 + 0.4 * spare).min(GAPS.1));
         let h = if options.without_buttons { 100.0 } else { 112.0 };
-        (Rect { x: (width - count * (w + gap) + gap) / 2.0, y: TOP, w, h }, Point::new(w + gap, 0.0), ABOVE_BOX)
+        (Rect { x: width / 2.0 - (count * (w + gap) - gap) / 2.0, y: TOP, w, h }, Point::new(w + gap, 0.0), ABOVE_BOX)
     } else {
         let w = width.min(FLAT_WIDTH) - 2.0 * FLAT.2;
         (Rect { x: (width - w) / 2.0, y: 4.0, w, h: FLAT.0 }, Point::new(0.0, FLAT.0 + FLAT.1), FLAT.1)
