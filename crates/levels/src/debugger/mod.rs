@@ -181,7 +181,9 @@ pub fn culprit(player: &Player, replay: &Replay) -> Option<Step> {
     let (harm, line) = (replay.harm.as_ref()?, replay.line?);
     let is_it = |step: &Step| match harm {
         Harm::Error(..) => step.observed.result.is_err(),
-        Harm::StillServes { .. } => matches!(step.observed.call.handler, Handler::MayServe),
+        Harm::StillServes { .. } => {
+            matches!(step.observed.call.handler, Handler::MayServe) && step.answer() == Some(true)
+        }
         _ => step.effects().iter().any(|effect| matches!(effect, Effect::Role(_, own) if *own == line)),
     };
     let mut steps = calls(player, earlier(replay.end, SUMMARY_US), replay.end).into_iter().map(|(step, _)| step);

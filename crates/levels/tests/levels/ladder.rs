@@ -25,13 +25,18 @@ fn each_solution_passes_its_level_and_fails_the_next() {
         assert_eq!(report.passed, level.number(), "{:?}", text::failure(Lang::En, &report));
         // The stage plays the same run from its schedule.
         let replay = report.replay.unwrap();
+        // The check has ended 2 s before the scenario. Lost writes are counted only after the call that has lost them.
+        let checked_at = ha_lab_sim::SimTime::from_us(replay.scenario.until_us - 2_000_000);
         let mut player = play(replay.scenario, 0);
         player.seek(replay.end);
         match replay.harm {
             Some(Harm::TwoMasters { .. } | Harm::FollowsReplaced { .. }) => {
                 assert!(player.metrics_recorder().dual_master());
             }
-            Some(Harm::LostWrites { count, .. }) => assert_eq!(player.metrics_recorder().losses().lost, count),
+            Some(Harm::LostWrites { count, .. }) => {
+                player.seek(checked_at);
+                assert_eq!(player.metrics_recorder().losses().lost, count);
+            }
             _ => assert_eq!(player.run().skipped(), []),
         }
     });

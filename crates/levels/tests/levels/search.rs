@@ -56,9 +56,11 @@ fn the_correct_programs_pass_the_levels_and_survive_the_search() {
 #[ignore = "slow; ./dev ci runs it"]
 fn the_search_finds_the_stored_runs() {
     let (stored, all) = (found_runs(), Mutex::new(BTreeMap::new()));
-    let is_early = |name: &str| stored.get(name).is_some_and(|found| found.run <= 5);
+    let is_early = |name: &str| stored.get(name).is_some_and(|found| found.run <= 8);
     on_all_cores(
-        mutants().into_iter().filter(|(name, ..)| is_updating() || is_full_size() || is_early(name)),
+        mutants()
+            .into_iter()
+            .filter(|(name, _, is_missed)| is_updating() || is_full_size() || !is_missed && is_early(name)),
         |mutant| {
             let (name, source, is_missed) = mutant;
             let found = if is_missed && is_updating() { None } else { searched(&source, RUNS, 1) };
@@ -93,7 +95,10 @@ fn a_found_run_shows_its_harm_in_the_player_and_spares_the_correct_program() {
         let (metrics, call) = (player.metrics(), debugger::culprit(&player, &replay));
         let shows = match replay.harm.as_ref().and_then(Harm::violation).expect(name) {
             "lost_writes" => metrics.writes.lost > 0,
-            "two_masters" => serving >= 2,
+            // A master that thaws can serve and step down in one instant.
+            "two_masters" => {
+                serving >= 2 || serving == 1 && call.as_ref().is_some_and(|call| call.answer() == Some(true))
+            }
             "error" => player.violation().is_some(),
             _ => call.is_some(),
         };

@@ -12,8 +12,8 @@ type Picture = (&'static str, &'static str, fn(&Lab));
 
 const PICTURES: [Picture; 13] = [
     ("search", "failover=8", |lab| {
-        let solution = include_str!("../../../../assets/levels/8.rhai");
-        lab.fill("code-text", &solution.replace("m.epoch < this.epoch", "m.epoch < this.epoch && m.kind != \"vote\""));
+        let raft = include_str!("../../../../crates/levels/tests/programs/raft.rhai");
+        lab.fill("code-text", &raft.replace("LEASE = 1000", "LEASE = 1800"));
         follow(lab, &["code-check", "code-search"], "code-faults");
         lab.get("code-call").wait();
     }),
