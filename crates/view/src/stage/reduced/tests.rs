@@ -30,10 +30,17 @@ fn hidden_machines_are_left_out_and_the_others_neither_overlap_nor_leave_the_fra
         for width in [343.0, 760.0] {
             let (stage, scale) = fit_stage(layout, RouterKind::Proxy, (width, 420.0), &options, Zoom::WHOLE);
             assert!(layout.data.iter().all(|node| stage.rect(*node).w > 0.0), "{}", preset.name);
+            // A service's collapsed tier has one card for all its machines, and a pod's card is inside its node's.
+            let cards = crate::stage::View::new(&player, &stage, &names, Lang::En).picture().cards;
+            let has_room = |machine| {
+                stage.service.is_none() || !layout.is_pod(machine) && cards.iter().any(|it| it.machine == machine)
+            };
             for (index, place) in stage.places.iter().enumerate() {
                 let is_inside =
                     place.rect.x >= 0.0 && place.rect.right() * scale <= width && place.rect.bottom() * scale <= 420.0;
-                let is_clear = stage.places[..index].iter().all(|other| !other.rect.overlaps(place.rect));
+                let mut others =
+                    stage.places[..index].iter().filter(|other| has_room(other.machine) && has_room(place.machine));
+                let is_clear = others.all(|other| !other.rect.overlaps(place.rect));
                 assert!(
                     is_inside && is_clear && !layout.clients.contains(&place.machine),
                     "{} at {width}: {place:?}",
