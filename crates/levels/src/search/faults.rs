@@ -87,8 +87,16 @@ pub async fn run(source: &str, number: u64) -> Trial {
             last_master: 0,
             signal: None,
         };
-        // The monitor has the result.
-        let _ = injector.inject(case.is_none(), has_clients).await;
+        // Random moves rarely form the two patterns, which therefore have short runs of their own.
+        let outcome = match number % 8 {
+            3 | 7 => injector.interrupt_election().await,
+            6 => injector.depose_new_masters().await,
+            _ => injector.mix(case.is_none()).await,
+        };
+        if outcome.is_ok() {
+            // The monitor has the result.
+            let _ = injector.recover(has_clients).await;
+        }
     }
     trial
 }
@@ -108,15 +116,21 @@ impl Injector<'_> {
         (low + self.rng.below(low)) / 20 * 20 * MS
     }
 
-    async fn inject(&mut self, needs_opening: bool, has_clients: bool) -> Outcome {
+    /// Runs for a moment without faults, and then makes one of these moves on the master.
+    async fn open(&mut self, moves: &[Move], least_ms: u64) -> Outcome {
+        let (start_us, opening) = (SECOND + self.duration(100, 4), self.pick(moves));
+        self.wait(start_us, None).await?;
+        self.make(opening, self.last_master, least_ms).await
+    }
+
+    /// Makes random moves.
+    async fn mix(&mut self, needs_opening: bool) -> Outcome {
         // A run with few kinds of moves combines those in more ways.
         let mut moves = [&OPENINGS[..], &OTHER_MOVES].concat();
         let always = self.pick(&moves);
         moves.retain(|kind| *kind == always || self.rng.below(2) == 0);
         if needs_opening {
-            let (start_us, opening) = (SECOND + self.duration(100, 4), self.pick(&OPENINGS));
-            self.wait(start_us, None).await?;
-            self.make(opening, self.last_master, 2_000).await?;
+            self.open(&OPENINGS, 2_000).await?;
         }
         for _ in 0..3 + self.rng.below(6) {
             self.pause().await?;
@@ -125,6 +139,43 @@ impl Injector<'_> {
                 self.make(kind, node, 250).await?;
             }
         }
+        Ok(())
+    }
+
+    /// Isolates the master, and holds one reply between the standbys. Until it arrives, one of them can reach only the old master.
+    async fn interrupt_election(&mut self) -> Outcome {
+        self.open(&[Move::Isolate], 8_000).await?;
+        let (master, standbys) = (self.last_master, others(self.last_master));
+        for _ in 0..=self.rng.below(2) {
+            let moment = self.pick(&[Moment::Request, Moment::Answer]);
+            self.wait(TRIGGER_US, Some(moment)).await?;
+        }
+        let (held_us, joined) = (self.duration(400, 4), self.pick(&standbys));
+        self.hold(standbys, held_us, 140 * MS);
+        self.mend(master, joined);
+        self.wait(140 * MS, None).await?;
+        self.cut(standbys[0], standbys[1], true, held_us - 140 * MS);
+        self.wait(held_us - 140 * MS, None).await?;
+        if self.rng.below(4) > 0 {
+            self.isolate(master, 30 * SECOND);
+        }
+        Ok(())
+    }
+
+    /// Isolates each new master just after its promotion, while the node that has missed the election returns.
+    async fn depose_new_masters(&mut self) -> Outcome {
+        self.open(&[Move::Kill, Move::Isolate], 4_000).await?;
+        for _ in 0..=self.rng.below(3) {
+            self.wait(TRIGGER_US, Some(Moment::Promotion)).await?;
+            let us = self.duration(40, 3);
+            self.wait(us, None).await?;
+            self.make(Move::IsolateInstead, self.last_master, 2_000).await?;
+        }
+        Ok(())
+    }
+
+    /// Lets the last faults take effect, repairs everything, and waits until clients are served.
+    async fn recover(&mut self, has_clients: bool) -> Outcome {
         let last_us = self.duration(500, 4);
         self.wait(last_us, None).await?;
         self.repair_all();
@@ -203,6 +254,10 @@ impl Injector<'_> {
     fn cut(&mut self, from: Node, to: Node, both_ways: bool, us: Micros) {
         let [from, to] = [from, to].map(Target::Node);
         self.fault(Action::Cut { from, to, both_ways }, Action::Mend { from, to, both_ways }, us);
+    }
+
+    fn mend(&mut self, one: Node, other: Node) {
+        self.trial.try_act(Action::Mend { from: Target::Node(one), to: Target::Node(other), both_ways: true });
     }
 
     /// Delays the messages that are sent on a link from now on, for a moment.
