@@ -12,6 +12,8 @@ pub const VARIABLES: usize = 128;
 pub const VALUE_ITEMS: usize = STATE_BYTES / ITEM_BYTES;
 /// Each use of a value costs one operation for this many of its items.
 pub const ITEMS_PER_OPERATION: usize = 8;
+/// What a method such as `contains` pays for each item, besides another use of its arguments.
+pub const OPERATIONS_PER_CALLBACK: u64 = 4;
 pub const VALUE_DEPTH: usize = 8;
 /// What each value adds to the sizes below, besides its text.
 pub const ITEM_BYTES: usize = 16;

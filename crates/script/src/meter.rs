@@ -7,7 +7,7 @@ use std::cell::{Cell, RefCell};
 use rhai::debugger::{DebuggerCommand, DebuggerEvent};
 use rhai::{ASTNode, Dynamic, Engine, EvalContext, Expr};
 
-use crate::limits::{ITEM_BYTES, ITEMS_PER_OPERATION, OPERATIONS_PER_CALL, VALUE_ITEMS};
+use crate::limits::{ITEM_BYTES, ITEMS_PER_OPERATION, OPERATIONS_PER_CALL, OPERATIONS_PER_CALLBACK, VALUE_ITEMS};
 
 /// The lines that a call has run.
 #[derive(Default)]
@@ -71,7 +71,15 @@ pub fn charge(value: &Dynamic) {
 
 /// Charges the arguments and the result of the function that is returning.
 fn charge_call(context: &EvalContext, result: &Dynamic) {
-    let frame = context.global_runtime_state().debugger().call_stack().last();
+    let frames = context.global_runtime_state().debugger().call_stack();
+    // A method such as `contains` calls a function for each item, from its own position. Each time, Rhai copies all frames.
+    if let [.., caller, callee] = frames
+        && caller.pos == callee.pos
+    {
+        OPERATIONS.set(OPERATIONS.get() + OPERATIONS_PER_CALLBACK);
+        charge_items(frames.iter().flat_map(|frame| &frame.args).map(items).sum());
+    }
+    let frame = frames.last();
     let arguments = frame.map_or(&[][..], |frame| &frame.args);
     charge_items(arguments.iter().chain([result]).map(items).sum());
     // `pad` is the only function whose work shows in neither.

@@ -76,6 +76,7 @@ fn everything_has_a_limit() {
             "line 3: More than 10000",
         ),
         ("this.a = []; this.a.pad(400, 1); for i in 0..300 { this.a.sort(); }", "More than 10000"),
+        ("let a = []; a.pad(60, #{ k: 1 }); for i in 0..20 { a.contains(#{ k: 0 }); }", "More than 10000"),
         ("for i in 0..300 { [].pad(200, #{ a: 1 }); }", "More than 10000"),
         ("let s = \"\"; s.pad(8000, 'a'); s.replace(\"a\", s);", "keep growing"),
         ("this.a = [];\nthis.a.pad(300, \"some text here\");", "line 3: A value is larger than 8192"),
