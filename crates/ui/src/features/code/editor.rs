@@ -138,6 +138,11 @@ fn indented(key: &str, shift: bool, before: &str, selected: &str) -> Option<Stri
     })
 }
 
+/// Returns the editor's height in pixels, if it is on the page.
+pub fn height() -> Option<i32> {
+    browser::by_id(SCROLLER).map(|scroller| scroller.client_height())
+}
+
 /// Scrolls the editor, but not the page, until the marked line is in view.
 pub fn scroll_to_mark() {
     let Some((mark, scroller)) = browser::by_id(MARK).zip(browser::by_id(SCROLLER)) else { return };

@@ -59,8 +59,8 @@ pub struct CodePanel {
     /// The number of hints that were asked for, after the first.
     hints: usize,
     author: hand_in::Author,
-    /// The line that the editor has last scrolled to.
-    scrolled_to: Option<u16>,
+    /// The line that the editor has last scrolled to, and its height then. A longer verdict leaves it less room.
+    scrolled_to: Option<(u16, i32)>,
 }
 
 /// What can be opened below the editor.
@@ -190,7 +190,7 @@ impl Feature for CodePanel {
             }
             Event::Frame { .. } => return self.on_frame(lab),
             Event::Rendered => {
-                let line = verdict::marks(self, lab).line;
+                let line = verdict::marks(self, lab).line.and_then(|line| Some((line, editor::height()?)));
                 // An unfinished line can cause an error far away, while the user is still typing.
                 if std::mem::replace(&mut self.scrolled_to, line) != line && self.pause.is_none() {
                     editor::scroll_to_mark();
