@@ -95,7 +95,7 @@ pub fn sent(lang: Lang, label: &str) -> String {
 
 /// Returns a card's row for `last_entry()`.
 pub fn last_entry(lang: Lang, epoch: u32, index: u32) -> String {
-    say!(lang, "log: epoch {epoch}, index {index}", "日志：任期 {epoch}，序号 {index}")
+    say!(lang, "log[{index}]: epoch {epoch}", "日志[{index}]：任期 {epoch}")
 }
 
 /// Returns the name of the decision mode.

@@ -82,7 +82,8 @@ impl View<'_> {
                 if flight.brief.kind != Kind::Script {
                     paint(Traffic::Own(rect, &text, tint));
                 } else if claim_room(&mut labelled, at) {
-                    paint(Traffic::Own(self.beside_cards(Rect { y: rect.y + 10.0, ..rect }), &text, tint));
+                    let y = (rect.y + 10.0).min(self.stage.height - rect.h);
+                    paint(Traffic::Own(self.beside_cards(Rect { y, ..rect }), &text, tint));
                 }
             }
         }

@@ -317,9 +317,10 @@ impl Grid<'_> {
             Band::Deciders => self.manager.is_none(),
             _ => false,
         };
-        // Arcs cross the borders of zones, but not those of a side.
+        // Arcs cross the borders of zones, but not those of a side. A program's messages stay labelled until they are lost there.
         let side = column.own.first().and_then(|item| item.side);
-        let peers = self.columns[0].items.iter().filter(|item| item.band == band && item.side == side).count();
+        let is_peer = |item: &&Item| item.band == band && (item.side == side || self.options.has_variables);
+        let peers = self.columns[0].items.iter().filter(is_peer).count();
         let span = peers.div_ceil(self.sizes.wrap(column, band).0.max(1)).saturating_sub(1);
         let least_span = if self.sizes.narrow { 1 } else { 2 };
         if has_arcs && span >= least_span { arc_depth(span) + at_level([2.0, 6.0, 12.0], level) } else { 0.0 }
