@@ -43,7 +43,7 @@ pub static CASES: [Case; 12] = [
         level: 4,
         run: |trial| Box::pin(frozen_master(trial)),
         en: "The master freezes and returns, and at first hears nobody. Then its successor does the same.",
-        zh: "主节点卡死后恢复，起初收不到任何消息。随后它的继任者也是如此。",
+        zh: "主节点冻结后恢复，起初收不到任何消息。随后它的继任者也是如此。",
     },
     Case {
         level: 4,
@@ -61,7 +61,7 @@ pub static CASES: [Case; 12] = [
         level: 5,
         run: |trial| Box::pin(late_replies(trial)),
         en: "A freezes and is cut off. When it returns, old replies are waiting for it.",
-        zh: "A 卡死并被隔离，恢复时才读到早先的回复。",
+        zh: "A 冻结并被隔离，恢复时才读到早先的回复。",
     },
     Case {
         level: 6,

@@ -26,7 +26,7 @@ fn describe(lang: Lang, action: &Action, names: &Names) -> String {
     match *action {
         Action::PowerLoss { on } => say!(lang, "{} loses power", "{} 断电", name(on)),
         Action::Stop { on } => say!(lang, "{} is stopped in an orderly way", "{} 正常停机", name(on)),
-        Action::Freeze { on } => say!(lang, "{} freezes", "{} 卡死", name(on)),
+        Action::Freeze { on } => say!(lang, "{} freezes", "{} 冻结", name(on)),
         Action::Cut { from, to, both_ways: true } => {
             say!(lang, "The link between {} and {} breaks", "{} 与 {} 之间的链路中断", name(from), name(to))
         }
