@@ -133,6 +133,14 @@ fn lost_writes_are_blamed_on_the_follow_that_discards_them() {
 }
 
 #[test]
+fn a_step_stops_at_a_promotion_that_runs_the_same_lines_as_the_idle_ticks() {
+    let player = crate::play(ha_lab_levels::system("fn on_tick() { if now() > 2000 { promote(); } }"), 1);
+    let filter = debugger::Filter { node: Some(1), has_repeats: false };
+    let step = debugger::step(&player, None, true, filter).unwrap();
+    assert!((2_000_000..2_200_000).contains(&step.at.us()) && !step.effects().is_empty(), "{step:?}");
+}
+
+#[test]
 fn a_kept_run_of_format_1_opens() {
     let kept =
         r#"{"format":1,"counterexample":{"run":7,"has_clients":false,"faults":[[1000000,"heal"]],"until_us":3000000}}"#;
