@@ -23,6 +23,9 @@ pub mod explain {
     #[doc(hidden)]
     #[deprecated = "use `PendingWrite`"]
     pub type Waiting = crate::explain::PendingWrite;
+    #[doc(hidden)]
+    #[deprecated = "use `Incident`"]
+    pub type Outage = crate::explain::Incident;
 }
 
 pub mod explain_limits {

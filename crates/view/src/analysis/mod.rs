@@ -3,3 +3,13 @@
 pub mod diagnosis;
 pub mod review;
 pub mod why;
+
+/// Released names of items that have been renamed.
+mod compat {
+    #[doc(hidden)]
+    #[deprecated = "use `why`"]
+    pub mod answer {
+        pub use crate::analysis::why::*;
+    }
+}
+pub use compat::*;

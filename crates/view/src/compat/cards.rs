@@ -102,12 +102,7 @@ pub fn worker_line(worker: &WorkerView, text: &CardText) -> String {
 
 /// Returns the English texts on the cards of a step's subject, for a stage of this size. A machine without a card has none.
 pub fn card_texts(player: &Player, subject: &[MachineId], size: (f64, f64)) -> Vec<Vec<String>> {
-    texts_about(
-        player,
-        &subject.iter().map(|machine| (*machine, String::new())).collect::<Vec<_>>(),
-        size,
-        &ha_lab_engine::scenario::Drawing::default(),
-    )
+    texts_about(player, &subject.iter().map(|machine| (*machine, String::new())).collect::<Vec<_>>(), size)
 }
 
 #[cfg(test)]
