@@ -7,9 +7,6 @@ pub mod why;
 /// Released names of items that have been renamed.
 mod compat {
     #[doc(hidden)]
-    #[deprecated = "use `why`"]
-    pub mod answer {
-        pub use crate::analysis::why::*;
-    }
+    pub use super::why as answer;
 }
 pub use compat::*;
