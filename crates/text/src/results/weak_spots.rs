@@ -112,9 +112,9 @@ pub fn outcome(lang: Lang, run: &FaultRun) -> String {
     }
 }
 
-/// Says that only some seeds had an outcome.
+/// Says that only some of a row's runs had an outcome. A row of identical machines has the runs of each.
 pub fn in_some_seeds(lang: Lang, outcome: &str, some: usize, all: usize) -> String {
-    say!(lang, "{outcome} ({some} of {all} seeds)", "{outcome}（{all} 个种子中的 {some} 个）")
+    say!(lang, "{outcome} ({some} of {all} runs)", "{outcome}（{all} 次运行中的 {some} 次）")
 }
 
 /// Adds the identical machines that share a failure's row, if there are any.
