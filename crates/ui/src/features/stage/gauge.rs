@@ -19,7 +19,9 @@ use crate::widgets::styles::class_list;
 pub fn view(lab: &Lab, machine: MachineId, gauge: &Gauge, room: Rect) -> Html {
     match gauge {
         Gauge::None => html! { <div class="bar"></div> },
-        Gauge::Variables(rows) => html! { <samp class="variables" data-verbatim="">{ rows.join("\n") }</samp> },
+        Gauge::Variables(rows) => html! {
+            <samp class="variables" data-verbatim="">{ for rows.iter().map(|row| variable(row)) }</samp>
+        },
         Gauge::Timer(_) => timer_bar(lab, machine),
         Gauge::Waiting(share) => html! {
             <svg class="timer waiting" viewBox="0 0 100 1" preserveAspectRatio="none" aria-hidden="true">
@@ -75,4 +77,12 @@ fn shard_list(lab: &Lab, shards: &[ShardView], labels: &[String]) -> Html {
             }) }
         </ul>
     }
+}
+
+/// Renders a row of a program's card. If it doesn't fit, a short value stays whole, and its name is shortened.
+fn variable(row: &str) -> Html {
+    const MAX_VALUE_BYTES: usize = 9;
+    let value_start = row.find('=').or_else(|| row.rfind(' ')).filter(|start| row.len() - start <= MAX_VALUE_BYTES);
+    let (name, value) = row.split_at(value_start.unwrap_or(row.len()));
+    html! { <span><span>{ name }</span>{ value }</span> }
 }
