@@ -7,6 +7,10 @@ use ha_lab_e2e::{Lab, Size};
 
 const WINDOW: Size = Size { width: 1200, height: 720 };
 
+/// Whether all animations have ended, except those that repeat.
+const IS_STILL: &str =
+    "return document.getAnimations().every(a => a.playState != 'running' || a.effect.getTiming().iterations > 1)";
+
 /// A picture's name, the page's query, and the steps that lead to it.
 type Picture = (&'static str, &'static str, fn(&Lab));
 
@@ -78,6 +82,7 @@ fn main() {
             let lab = Lab::open_simple(&format!("?lang={language}&theme=light&{query}"), WINDOW);
             steps(&lab);
             lab.browser.settle();
+            lab.wait_until("the machines have moved to their places", || lab.browser.eval(IS_STILL) == true);
             let file = repository().join(format!("docs/pictures/{name}-{language}.png"));
             fs::write(&file, lab.browser.screenshot()).expect("the picture can be written");
             println!("{}", file.display());
