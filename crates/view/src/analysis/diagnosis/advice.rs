@@ -40,6 +40,8 @@ const NOISE_PARTS: u64 = 10;
 pub struct Advice {
     /// The changes that help, those for the longest phase first.
     pub offers: Vec<Offer>,
+    /// The other changes that were simulated.
+    pub others: Vec<Offer>,
     /// The end of the simulated runs, which all start at time zero.
     pub until: SimTime,
     /// The number of changes that were simulated to that end.
@@ -56,6 +58,8 @@ pub struct Advice {
 pub struct Offer {
     /// The setting, with the changed scenario.
     pub setting: Setting,
+    /// The arguments of `--set` that make the change, each as `key=value`.
+    pub set: Vec<String>,
     /// The result of the unchanged run.
     pub before: RunResult,
     /// The result with the change.
@@ -75,6 +79,8 @@ pub struct RunResult {
     pub lost_writes: u64,
     /// The time with a split brain.
     pub split_brain_us: Micros,
+    /// The number of stale reads.
+    pub stale_reads: u64,
     /// The lost writes if the newer master wins a split brain that goes on.
     doomed_writes: u64,
     /// What became of the read that is explained.
@@ -193,7 +199,7 @@ impl AdviceSearch {
         }
     }
 
-    /// Returns the advice so far. Offers are only ever added.
+    /// Returns the advice so far. It changes whenever [`Advice::simulated`] grows, and when the search ends.
     pub fn advice(&self) -> &Advice {
         &self.advice
     }
@@ -300,7 +306,7 @@ impl AdviceSearch {
                 && (harm != HarmKind::Outage || measured.served > baseline.served)
             {
                 let cut_off_us = before.is_failing.then_some(self.advice.until.us());
-                self.advice.offers.push(Offer { setting, before, after: result, harm, cut_off_us });
+                self.advice.offers.push(Offer { setting, set: Vec::new(), before, after: result, harm, cut_off_us });
             }
         } else {
             (self.baseline, self.advice.until) = (Some(measured), trial.player.now());
@@ -360,6 +366,7 @@ fn result(player: &Player, harm: &Harm) -> RunResult {
         availability: recorder.run_availability(now),
         lost_writes: recorder.losses().lost,
         split_brain_us: player.metrics().split_brain_us,
+        stale_reads: player.metrics().reads.stale,
         doomed_writes: recorder.lost(),
         read: read.map(|read| read.state),
         is_failing: recorder.status(now).is_some_and(|status| status.level != Level::Up),
