@@ -265,3 +265,13 @@ fn product_names_work_in_their_usual_spellings() {
         prints(&["advise", "--has", product, "--scenario", &design]);
     }
 }
+
+#[test]
+fn a_fault_of_a_group_hits_the_machine_that_set_adds() {
+    let show = |apps: u8, set: &str| {
+        let file = format!("{}/group-of-{apps}.yaml", env!("CARGO_TARGET_TMPDIR"));
+        std::fs::write(&file, format!("app: {apps}\nevents: [10s: stop apps for 3s]")).unwrap();
+        prints(&["show", &file, "--json", "--set", set])
+    };
+    assert_eq!(show(2, "app.nodes=3"), show(3, "seed=1"));
+}

@@ -56,10 +56,17 @@ impl Overrides {
 
     /// Parses a scenario with the overrides applied. `name` is for error messages.
     pub fn parse(&self, text: &str, name: &str) -> Result<(Scenario, PresetReport), Error> {
-        if !scenario::is_json(text) {
-            let scenario = scenario::read(text).map_err(|error| Error::Yaml { name: name.to_owned(), error })?;
-            return self.parse(&scenario.to_json(), name);
+        if scenario::is_json(text) {
+            return self.parse_json(text, name, None);
         }
+        let yaml = scenario::read(text).map_err(|error| Error::Yaml { name: name.to_owned(), error })?;
+        let (mut scenario, report) = self.parse_json(&yaml.to_json(), name, Some(&yaml))?;
+        scenario.faults.written = yaml.faults.written;
+        Ok((scenario, report))
+    }
+
+    /// `yaml` is the scenario that the JSON was written from, whose events may name groups of machines.
+    fn parse_json(&self, text: &str, name: &str, yaml: Option<&Scenario>) -> Result<(Scenario, PresetReport), Error> {
         let invalid = |name: String| |problems| Error::Document { name, kind: Kind::Scenario, problems };
         if self.is_empty() {
             return Ok((scenario::parse(text).map_err(invalid(name.to_owned()))?, PresetReport::default()));
@@ -83,11 +90,14 @@ impl Overrides {
             }
             with_fields = changed;
         }
-        let result = if settings.is_empty() {
+        let mut result = if settings.is_empty() {
             with_fields.clone()
         } else {
             product_settings::apply(with_defaults(&with_fields), self.preset, &settings)?
         };
+        if let Some(yaml) = yaml {
+            scenario::regroup(yaml, &mut result);
+        }
         let scenario = scenario::parse(&result.to_string()).map_err(invalid(tr!(
             "{name} with {}",
             "{name} 加上 {}",

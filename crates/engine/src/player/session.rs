@@ -154,6 +154,7 @@ impl Player {
     /// The seed is kept too, unless the new scenario changes it, so any difference comes from the changed settings.
     pub fn carry_over(&self, mut scenario: Scenario) -> CarriedOver {
         let seed = if scenario.seed == self.scenario.seed { self.seed } else { scenario.seed };
+        scenario.faults.written.inherit(&self.scenario.faults.written);
         let scheduled = std::mem::take(&mut scenario.faults.scheduled);
         // An action may refer to a node that another one adds.
         let user_actions = self.actions.iter().chain(&self.undone).map(|(_, action)| action);

@@ -28,6 +28,7 @@ use super::presets::presets;
 use super::ranges::{LONGEST, MAX_SAFE_INTEGER};
 use super::systems::Setup;
 use super::words::Words;
+use super::yaml::WrittenEvents;
 
 /// The version of the format that this engine reads and writes.
 pub const VERSION: u32 = 1;
@@ -108,6 +109,10 @@ pub struct Faults {
     pub random: Vec<RandomFaults>,
     /// Other actions that are repeatedly applied and reverted at random times.
     pub recurring: Vec<Recurring>,
+    /// The YAML events that `scheduled` was read from.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub written: WrittenEvents,
 }
 
 impl HasOptions for Faults {

@@ -100,7 +100,8 @@ pub use yaml::{
 
 #[doc(hidden)]
 pub use yaml::{
-    SetError, Unsupported, Warning, WarningKind, field_path, is_top_level_key, read_with_warnings, set_key, unquoted,
+    SetError, Unsupported, Warning, WarningKind, WrittenEvents, assignments, field_path, is_top_level_key,
+    read_with_warnings, regroup, set_key, unquoted,
 };
 
 pub use crate::compat::scenario::*;

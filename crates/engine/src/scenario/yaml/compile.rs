@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 
 use super::machines::Directory;
 use super::mistake::{Mistake, MistakeKind, Noun, ReadError, Wanted, summary};
+use super::schedule::Time;
 use super::schema::{Names, names_in, nested};
 use super::section::{INGRESSES, SERVICE_TIERS, places_of};
 use super::validation::Source;
@@ -61,6 +62,8 @@ pub(super) struct Compiler {
     pub(super) warnings: Vec<Warning>,
     /// The built-in scenario that the document starts from.
     pub(super) base: Option<Scenario>,
+    /// The events that were written as lines of text.
+    pub(super) written: Vec<(Time, String)>,
 }
 
 impl Compiler {
@@ -88,7 +91,15 @@ impl Compiler {
 
     pub(super) fn new(document: Value, base: Option<Scenario>) -> Self {
         let directory = Directory::of(&parse_lenient(&document));
-        Self { document, directory, sources: Vec::new(), mistakes: Vec::new(), warnings: Vec::new(), base }
+        Self {
+            document,
+            directory,
+            sources: Vec::new(),
+            mistakes: Vec::new(),
+            warnings: Vec::new(),
+            base,
+            written: Vec::new(),
+        }
     }
 
     pub(super) fn without_mistakes(self) -> Result<Self, ReadError> {

@@ -202,6 +202,11 @@ impl Directory {
         Self { custom: Vec::new(), ..self }
     }
 
+    /// Returns the directory with the groups of another scenario. All other words keep their meaning.
+    pub(super) fn with_groups_of(self, other: &Scenario) -> Self {
+        Self { groups: groups(other, &other.layout()), ..self }
+    }
+
     pub(super) fn without_zones(self) -> Self {
         Self { zones: ZoneNames::default(), ..self }
     }

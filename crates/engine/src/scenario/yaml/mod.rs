@@ -8,6 +8,7 @@ mod balancer_product;
 mod compile;
 mod config_file;
 mod event;
+mod groups;
 mod kubernetes;
 mod machine_lists;
 mod machines;
@@ -31,12 +32,13 @@ mod zone_names;
 mod zones;
 
 pub use assignment::{SetError, field_path, is_top_level_key, set_key, unquoted};
+pub use groups::{WrittenEvents, regroup};
 use ha_lab_typed::yaml::{self, ErrorKind};
 pub use mistake::{Mistake, MistakeKind, Noun, ReadError, Unsupported, Wanted};
 use serde_json::Value;
 pub use warning::{Warning, WarningKind};
-pub use write::to_yaml;
 pub(crate) use write::write_event;
+pub use write::{assignments, to_yaml};
 
 use self::compile::Compiler;
 use self::machines::Directory;

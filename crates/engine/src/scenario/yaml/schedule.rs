@@ -25,8 +25,9 @@ pub(super) fn implied_until_us(default_us: u64, events: &[Scheduled], cues: &[Cu
     ends.fold(default_us, u64::max).min(LONGEST.unsigned_abs())
 }
 
-#[derive(Clone, Copy)]
-enum Time {
+/// The time of an event.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Time {
     At(i64),
     /// A random instant in this range.
     Between(i64, i64),
@@ -40,6 +41,17 @@ impl Time {
             Some((from, to)) => Ok(Self::Between(one(from)?, one(to)?)),
             None => one(text).map(Self::At),
         }
+    }
+
+    /// Returns the schedule's entries for an event at this time.
+    pub(super) fn entries(self, event: &event::Event) -> Result<Vec<Value>, MistakeKind> {
+        let mut entries: Vec<Value> = event.actions.iter().map(|action| self.entry(&to_value(action))).collect();
+        if let Some((duration_us, actions)) = &event.end {
+            let Self::At(at_us) = self else { return Err(MistakeKind::DurationWithoutTime) };
+            let end = Self::At(at_us.saturating_add_unsigned(*duration_us));
+            entries.extend(actions.iter().map(|action| end.entry(&to_value(action))));
+        }
+        Ok(entries)
     }
 
     fn entry(self, action: &Value) -> Value {
@@ -224,12 +236,8 @@ impl Compiler {
             return Ok(self.value(key, action, &path).iter().map(|action| time.entry(action)).collect());
         };
         let event = event::parse(text, &self.directory)?;
-        let mut entries: Vec<Value> = event.actions.iter().map(|action| time.entry(&to_value(action))).collect();
-        if let Some((duration_us, actions)) = event.end {
-            let Time::At(at_us) = time else { return Err(MistakeKind::DurationWithoutTime) };
-            let end = Time::At(at_us.saturating_add_unsigned(duration_us));
-            entries.extend(actions.iter().map(|action| end.entry(&to_value(action))));
-        }
+        let entries = time.entries(&event)?;
+        self.written.push((time, text.to_owned()));
         if let Some(example) = event.without_roles {
             schedule.first_holders.push(FirstHolder { line: action.line, index: schedule.entries.len(), example });
         }

@@ -6,6 +6,7 @@ use ha_lab_typed::yaml::{self, Content, Node};
 use ha_lab_typed::{Cause, Path, Step};
 
 use super::compile::Compiler;
+use super::groups::WrittenEvents;
 use super::mistake::{Mistake, MistakeKind, ReadError, Wanted};
 use super::schema::{Type, type_of};
 use super::units::{Unit, field_of, without_unit};
@@ -44,9 +45,10 @@ impl Compiler {
     /// Returns the scenario and its warnings, if it is valid.
     pub(super) fn finish(mut self) -> Result<(Scenario, Vec<Warning>), ReadError> {
         self.free_default_names();
-        let scenario = parse(&self.document.to_string())
+        let mut scenario = parse(&self.document.to_string())
             .map_err(|problems| ReadError::of(problems.0.into_iter().map(|problem| self.mistake(problem)).collect()))?;
         self.warn_of_surprises(&scenario);
+        scenario.faults.written = WrittenEvents(self.written);
         Ok((scenario, self.warnings))
     }
 

@@ -3,6 +3,7 @@
 //! The short forms come first: the product, its settings and the names. The reader then says what they amount to, and whatever
 //! still differs is written field by field. So a short form may be approximate, and the text is exact nevertheless.
 
+mod assignments;
 mod events;
 mod service;
 mod text;
@@ -11,6 +12,7 @@ mod zones;
 use ha_lab_typed::{Path, json, yaml};
 use serde_json::{Map, Value};
 
+pub use self::assignments::assignments;
 use self::service::Sections;
 use self::text::Item;
 use super::compile::Compiler;
