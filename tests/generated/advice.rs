@@ -1,23 +1,29 @@
-//! Checks that a change that "Why?" offers helps, by the naive calculation.
+//! Checks that a change that "Why?" offers helps, by the naive calculation, and that `halab run --set` repeats its numbers.
 
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::SimTime;
+use ha_lab_systems::measure::Share;
+use ha_lab_test_support::cli::halab;
+use ha_lab_test_support::sampling::sample_every;
 use ha_lab_text::Lang;
-use ha_lab_view::analysis::diagnosis::Advice;
+use ha_lab_view::analysis::diagnosis::{Advice, Offer};
+use serde_json::{Value, json};
 
 use crate::description::Description;
 use crate::generator::generate;
 use crate::naive::Log;
-use crate::search::{Findings, check_seeds, search};
+use crate::search::{Findings, check_seeds, save, search};
 
 const VALID: &str = "an offered change is a valid scenario";
 const HELPS: &str = "an offered change helps";
+const REPEATS: &str = "halab run with a change's arguments has its numbers";
+const DISTINCT: &str = "at most 20 changes are tried, each with its own name and arguments";
 
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn generated_outages_get_advice_that_helps() {
-    search(26, generate, check, &[VALID, HELPS]);
+    search(26, generate, check, &[VALID, HELPS, REPEATS, DISTINCT]);
 }
 
 /// In this seed, the users stop sending during the outage.
@@ -26,11 +32,24 @@ fn a_generated_outage_without_requests_gets_advice_that_helps() {
     check_seeds(&[44], generate, check, &[HELPS]);
 }
 
-fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
+fn check(description: &Description, scenario: &Scenario, findings: &mut Findings) {
     let mut player = Player::new(scenario.clone());
     player.seek(SimTime::from_us(scenario.until_us));
-    let Some(advice) = Advice::of(&player, Lang::En).filter(|advice| !advice.offers.is_empty()) else { return };
+    let Some(advice) = Advice::of(&player, Lang::En) else { return };
     let until_us = advice.until.us();
+    let tried: Vec<&Offer> = advice.offers.iter().chain(&advice.others).collect();
+    for (index, offer) in tried.iter().enumerate() {
+        let name = &offer.setting.alternative.name;
+        let is_new =
+            tried[..index].iter().all(|other| other.set != offer.set && other.setting.alternative.name != *name);
+        findings.require(DISTINCT, is_new && index < 20, || format!("{name}: {:?}", offer.set));
+    }
+    for offer in advice.offers.iter().chain(sample_every(4, &advice.others)) {
+        repeat(description, offer, until_us, findings);
+    }
+    if advice.offers.is_empty() {
+        return;
+    }
     // Under a light load, no user may send a request in the time that a change gains. The failed probes break that tie.
     let harm = |scenario: &Scenario| {
         let log = Log::of(&Scenario { until_us, ..scenario.clone() });
@@ -47,4 +66,26 @@ fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
             findings.require(HELPS, after < before, || format!("{name}: {before:.0?} becomes {after:.0?}"));
         }
     }
+}
+
+fn repeat(description: &Description, offer: &Offer, until_us: u64, findings: &mut Findings) {
+    let file = save(description, &format!("advice-{:?}", std::thread::current().id()));
+    let until = format!("{until_us}us");
+    let mut arguments = vec!["run", file.to_str().expect("UTF-8"), "--json", "--until", &until];
+    arguments.extend(offer.set.iter().flat_map(|set| ["--set", set]));
+    let output = halab(&arguments);
+    let run: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
+    let found = json!([run["run_availability"], run["writes"]["lost"], run["split_brain_us"], run["reads"]["stale"]]);
+    let after = offer.after;
+    let stated =
+        json!([after.availability.map(Share::fraction), after.lost_writes, after.split_brain_us, after.stale_reads]);
+    // Parsing may change the last bit of a fraction, so both sides are parsed.
+    let stated: Value = serde_json::from_str(&stated.to_string()).expect("JSON");
+    findings.require(REPEATS, found == stated, || {
+        format!(
+            "{:?} until {until}: {found} instead of {stated} {}",
+            offer.set,
+            String::from_utf8_lossy(&output.stderr)
+        )
+    });
 }

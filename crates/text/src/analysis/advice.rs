@@ -5,9 +5,47 @@ use ha_lab_systems::ha::limits::Limit;
 
 use crate::{Lang, count, duration, length};
 
-/// Says that none of the simulated changes helps.
-pub fn none_helps(lang: Lang) -> &'static str {
-    words!(lang, "The lab found no setting that helps.", "没有找到能改善结果的设置。")
+/// What the changes that aren't shown did.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Effect {
+    /// None reduced the harm.
+    None,
+    /// Some reduced it, but not clearly.
+    Little,
+    /// This many helped.
+    Helped(usize),
+}
+
+/// Says how many changes were tried besides those that are offered.
+pub fn others(lang: Lang, tried: usize, effect: Effect, has_offers: bool) -> String {
+    let s = if tried == 1 { "" } else { "s" };
+    let result = match effect {
+        Effect::Helped(helped) if helped < tried => {
+            return say!(
+                lang,
+                "{helped} of {tried} other changes also helped",
+                "另外 {tried} 项修改中，有 {helped} 项也有效"
+            );
+        }
+        Effect::Helped(_) => words!(lang, "also helped", "也有效"),
+        Effect::Little => words!(lang, "helped little or not at all", "没有明显效果"),
+        Effect::None => words!(lang, "didn't help", "没有效果"),
+    };
+    if has_offers {
+        say!(lang, "{tried} other change{s} {result}", "另外 {tried} 项修改{result}")
+    } else {
+        say!(lang, "The lab tried {tried} change{s}, which {result}", "已尝试的 {tried} 项修改{result}")
+    }
+}
+
+/// Adds that some changes weren't simulated to the end.
+pub fn with_untried(lang: Lang, verdict: &str) -> String {
+    say!(
+        lang,
+        "{verdict}; the simulation's limits kept the lab from trying more",
+        "{verdict}；受模拟上限所限，其余修改未能验证"
+    )
 }
 
 /// Says that the run is too long to simulate the changes.
@@ -31,23 +69,29 @@ pub fn none_verified(lang: Lang, limit: Limit) -> String {
     )
 }
 
-/// Compares the downtime of the changed run with that of the unchanged one. `until_us` is given if that is still failing then.
-pub fn downtime(lang: Lang, us: [Micros; 2], until_us: Option<Micros>) -> String {
-    let [before, after] = us.map(|us| if us == 0 { length(lang, 0) } else { duration(lang, us) });
-    let text = say!(lang, "downtime {after} instead of {before}", "停机时间从 {before}变为 {after}");
-    match until_us.map(|us| duration(lang, us)) {
-        Some(until) => say!(lang, "{text}, simulated up to {until}", "模拟到 {until}，{text}"),
-        None => text,
+fn time(lang: Lang, us: Micros) -> String {
+    if us == 0 { length(lang, 0) } else { duration(lang, us) }
+}
+
+/// Compares the downtime of the unchanged run with that of the changed one.
+pub fn downtime(lang: Lang, us: [Micros; 2]) -> String {
+    let [before, after] = us.map(|us| time(lang, us));
+    if before == after {
+        say!(lang, "still {after} of downtime", "停机时间仍为 {after}")
+    } else {
+        say!(lang, "{after} of downtime instead of {before}", "停机时间从 {before}变为 {after}")
     }
 }
 
 /// Compares the time with a split brain.
 pub fn split_brain(lang: Lang, us: [Micros; 2]) -> String {
-    let [before, after] = us.map(|us| duration(lang, us));
+    let [before, after] = us.map(|us| time(lang, us));
     if us[1] == 0 {
         words!(lang, "no split brain", "不会脑裂").into()
+    } else if before == after {
+        say!(lang, "still a split brain for {after}", "脑裂仍持续 {after}")
     } else {
-        say!(lang, "split brain for {after} instead of {before}", "脑裂从 {before}缩短到 {after}")
+        say!(lang, "split brain for {after} instead of {before}", "脑裂从 {before}变为 {after}")
     }
 }
 
@@ -56,9 +100,44 @@ pub fn lost_writes(lang: Lang, lost: [u64; 2]) -> String {
     let [before, after] = lost.map(count);
     if lost[1] == 0 {
         words!(lang, "no lost writes", "不丢失写入").into()
+    } else if before == after {
+        say!(lang, "still {after} lost", "仍丢失 {after} 条写入")
     } else {
-        say!(lang, "{after} lost instead of {before}", "丢失的写入从 {before} 条减到 {after} 条")
+        say!(lang, "{after} lost instead of {before}", "丢失的写入从 {before} 条变为 {after} 条")
     }
+}
+
+/// Compares the stale reads.
+pub fn stale_reads(lang: Lang, stale: [u64; 2]) -> String {
+    let ([before, after], s) = (stale.map(count), if stale[1] == 1 { "" } else { "s" });
+    if before == after {
+        say!(lang, "still {after} stale read{s}", "仍有 {after} 次读到旧数据")
+    } else {
+        say!(lang, "{after} stale read{s} instead of {before}", "读到旧数据的次数从 {before} 变为 {after}")
+    }
+}
+
+/// Says that the user's read is stale with the change too.
+pub fn still_stale(lang: Lang) -> &'static str {
+    words!(lang, "your read is still stale", "仍会读到旧数据")
+}
+
+/// Adds that a gain's numbers are those of the whole run, or of the run up to another time than the playhead.
+pub fn in_run(lang: Lang, gain: &str, until_us: Option<Micros>) -> String {
+    match until_us.map(|us| duration(lang, us)) {
+        Some(until) => say!(lang, "{gain} in the first {until}", "前 {until}内，{gain}"),
+        None => say!(lang, "{gain} in the whole run", "整次运行中，{gain}"),
+    }
+}
+
+/// Adds that a gain comes from another part of the run than the harm that is explained.
+pub fn at_another_time(lang: Lang, gain: &str) -> String {
+    say!(lang, "{gain}, from a gain at another time", "{gain}，改善来自其他时段")
+}
+
+/// Adds that a fault of a zone or of a whole tier didn't hit the machines that the change adds.
+pub fn if_spared(lang: Lang, gain: &str) -> String {
+    say!(lang, "{gain}, if no added machine fails too", "{gain}（前提是新增的机器不同时故障）")
 }
 
 /// Says that the user's read isn't stale any more.
@@ -70,15 +149,50 @@ pub fn fresh_read(lang: Lang, is_served: bool) -> &'static str {
     }
 }
 
-/// Adds its cost to a gain.
-pub fn with_more_downtime(lang: Lang, gain: &str) -> String {
-    say!(lang, "{gain}, but more downtime", "{gain}，但停机更久")
+/// What a change makes worse.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Cost {
+    /// There is more downtime.
+    Downtime,
+    /// This many more writes are lost.
+    LostWrites(u64),
+    /// This many writes will be lost when a split brain ends.
+    WritesAtRisk(u64),
+    /// There is this much more time with a split brain.
+    SplitBrain(Micros),
 }
 
-/// Adds the price of a change that trades data for availability.
-pub fn with_lost_writes(lang: Lang, gain: &str, lost: u64) -> String {
-    let (number, s) = (count(lost), if lost == 1 { "" } else { "s" });
-    say!(lang, "{gain}, but {number} more lost write{s}", "{gain}，但多丢失 {number} 条写入")
+/// Adds its costs to a gain.
+pub fn with_costs(lang: Lang, gain: &str, costs: &[Cost]) -> String {
+    let plural = |writes| (count(writes), if writes == 1 { "" } else { "s" });
+    let each = costs.iter().map(|cost| match *cost {
+        Cost::Downtime => words!(lang, "more downtime", "停机更久").into(),
+        Cost::LostWrites(writes) => {
+            let (number, s) = plural(writes);
+            say!(lang, "{number} more lost write{s}", "多丢失 {number} 条写入")
+        }
+        Cost::WritesAtRisk(writes) => {
+            let (number, s) = plural(writes);
+            say!(lang, "{number} write{s} at risk", "有 {number} 条写入可能丢失")
+        }
+        Cost::SplitBrain(us) => {
+            let time = duration(lang, us);
+            say!(lang, "{time} more of split brain", "脑裂时间增加 {time}")
+        }
+    });
+    let costs = each.collect::<Vec<String>>().join(words!(lang, " and ", "，且"));
+    if costs.is_empty() { gain.to_owned() } else { say!(lang, "{gain}, but {costs}", "{gain}，但{costs}") }
+}
+
+/// Returns the name of the number of nodes that store data.
+pub fn database_nodes(lang: Lang) -> &'static str {
+    words!(lang, "Database nodes", "数据库节点数量")
+}
+
+/// Names the change that adds a supervisor with a liveness probe.
+pub fn kubelet(lang: Lang) -> &'static str {
+    words!(lang, "Supervisor with a liveness probe", "带存活探针的进程守护")
 }
 
 /// Names two changes that are made together.

@@ -139,6 +139,7 @@ fn allowed_alternatives(scenario: &Scenario, challenge: Option<&Step>, lang: Lan
         let wanted = value_text(field, &changed, lang);
         // A product's nearest setting may give another value than the one that the card names.
         let changed = allowed::by_products(before, changed, &field.pointer, false)
+            .map(|fitted| fitted.document)
             .filter(|changed| value_text(field, changed, lang) == wanted)?;
         parse(&changed.to_string()).ok().filter(|changed| allowed::is_allowed(scenario, changed, challenge))
     })

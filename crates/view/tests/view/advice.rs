@@ -57,7 +57,7 @@ fn an_offer_helps_as_much_as_it_says_also_while_the_outage_lasts() {
         ("crash", 12, "Failure timeout: 1.5 s (3 heartbeats, 500 ms apart)"),
         ("crash", 22, "Failure timeout: 1.5 s (3 heartbeats, 500 ms apart)"),
         ("dns-long-ttl", 25, "DNS TTL: 15 s"),
-        ("operator-at-night", 30, "Operator's reaction time"),
+        ("operator-at-night", 30, "Election: Majority vote"),
         ("single-node", 12, "System"),
     ] {
         let player = built_in(name, seconds);
@@ -94,12 +94,13 @@ fn a_rate_limit_is_raised_only_together_with_the_capacity() {
 }
 
 #[test]
-fn it_says_so_when_nothing_helps() {
-    // With one or two more nodes, the three that are down are still the majority.
+fn it_says_how_many_changes_did_not_help() {
+    // The fault also hits any node that a change adds.
     let player = written("scenario: crash\nevents:\n  - 5s: kill nodes", 20);
     let advice = advice(&player);
     assert!(advice.offers.is_empty() && advice.simulated > 0 && !advice.is_incomplete, "{:?}", names(&advice));
-    assert!(advice.verdict(Lang::En).expect("a verdict").contains("no setting that helps"));
+    let verdict = format!("The lab tried {} changes, which didn't help", advice.others.len());
+    assert_eq!(advice.verdict(Lang::En), Some(verdict));
 }
 
 #[test]

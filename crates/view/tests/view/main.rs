@@ -4,6 +4,7 @@
 mod advice;
 mod blockers;
 mod captions;
+mod changes;
 mod glossary;
 mod incidents;
 mod manager_box;

@@ -91,7 +91,7 @@ fn an_offer_and_its_comparison_have_the_same_name_and_numbers() {
     page.wait_until("the comparison is at its end", |page| !page.lab().is_seeking());
     page.assert_says("run-2", &name);
     let row = page.get("w-figures").all(|it| it.tag() == "tr" && it.text().contains("Downtime")).remove(0).children();
-    assert_eq!(gain, format!("downtime {} instead of {}", row[2].text(), row[1].text()));
+    assert_eq!(gain, format!("{} of downtime instead of {}", row[2].text(), row[1].text()));
 }
 
 #[test]
@@ -112,6 +112,15 @@ fn an_incident_that_got_worse_has_one_length_in_the_status_and_in_the_answer() {
     ask(&mut page, "why-status");
     page.assert_says("status", "failing for 12.0 s");
     page.assert_says("why-answer", "Duration so far: 12.0 s");
+}
+
+#[test]
+fn a_pasted_fault_of_a_group_also_hits_the_machine_that_a_change_adds() {
+    for (machines, is_offered) in [("apps", false), ("app-1 app-2", true)] {
+        let mut page = after(&format!("load_balancers: nginx\napp: 2\nevents: [3s: stop {machines} for 3s]"), &[], 20);
+        ask(&mut page, "why-status");
+        assert_eq!(page.text("why-what-if") == "Nodes: 3", is_offered, "{machines}");
+    }
 }
 
 #[test]

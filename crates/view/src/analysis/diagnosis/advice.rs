@@ -1,58 +1,44 @@
-//! Simulates the changes that might help with a harm, and keeps those that do.
+//! The changes that were simulated: which of them help, which are the best, and what each did.
 //!
-//! Each change runs from the start, with the same seed and actions, and for as long as the unchanged run: to the playhead, or until
-//! the trouble is over. The result doesn't depend on how the work is sliced.
-//!
-//! A run that reaches a limit of the simulator is discarded. If that is the unchanged run, nothing is offered.
+//! A change is judged by the harm that is explained. Its numbers are those of the whole run, which `halab run` reports too.
 
-use std::collections::VecDeque;
-
-use ha_lab_engine::causes::{Harm, HarmKind};
-use ha_lab_engine::lesson::Step;
-use ha_lab_engine::player::{Player, Session};
+use ha_lab_engine::causes::HarmKind;
+use ha_lab_engine::player::Player;
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::ha::limits::Limit;
-use ha_lab_systems::measure::{Level, OperationState, Share};
+use ha_lab_systems::measure::{OperationState, Share};
+use ha_lab_systems::sort;
 use ha_lab_text::Lang;
-use ha_lab_text::analysis::advice as say;
+use ha_lab_text::analysis::advice::{self as say, Cost, Effect};
 
-use super::{Diagnosis, Setting};
+use super::search::MAX_EVENTS;
+use super::{AdviceSearch, Diagnosis, Setting};
 
-/// The maximum number of events in the unchanged run. A changed run may have twice as many, because it can have more machines.
-const MAX_EVENTS: u64 = 2_000_000;
-/// The maximum numbers of changes that are simulated, and that are offered.
-const MAX_CANDIDATES: usize = 8;
-const MAX_OFFERS: usize = 2;
-/// A split brain has three usual cures.
-const MAX_SPLIT_BRAIN_OFFERS: usize = 3;
-/// How far beyond the playhead an ongoing outage is followed, unless the scenario is longer.
-const LOOK_AHEAD_US: Micros = 60_000_000;
-/// How long the runs go on after the outage, in addition to one client timeout.
-const TAIL_US: Micros = 3_000_000;
-/// The time between two checks of the limits.
-const STEP_US: Micros = 1_000_000;
+const MAX_OFFERS: usize = 3;
 /// A gain of less than one part in this many is noise, because any change shifts when heartbeats and health checks are due.
 const NOISE_PARTS: u64 = 10;
+/// The downtime by which two runs can differ in addition, through the few requests at an outage's edges.
+const NOISE_US: Micros = 500_000;
 
-/// The changes that were simulated and help.
+/// The changes that were simulated.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
 pub struct Advice {
-    /// The changes that help, those for the longest phase first.
+    /// The changes that help most, the best first. Each changes another setting.
     pub offers: Vec<Offer>,
-    /// The other changes that were simulated.
+    /// The other changes that were simulated, those that help first.
     pub others: Vec<Offer>,
     /// The end of the simulated runs, which all start at time zero.
     pub until: SimTime,
     /// The number of changes that were simulated to that end.
     pub simulated: usize,
-    /// Whether a run stopped before that end, so that a change that helps may have been missed.
+    /// Whether a limit stopped a run or the search, so that a change that helps may have been missed.
     pub is_incomplete: bool,
     /// The first limit of the simulator that stopped a run.
     pub limit_reached: Option<Limit>,
 }
 
-/// A change that helps.
+/// A change, with its result.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Offer {
@@ -64,9 +50,20 @@ pub struct Offer {
     pub before: RunResult,
     /// The result with the change.
     pub after: RunResult,
-    harm: HarmKind,
-    /// The end of the runs, if requests still fail then in the unchanged one.
-    cut_off_us: Option<Micros>,
+    pub(super) harm: HarmKind,
+    pub(super) scope: Scope,
+    pub(super) spares_machines: bool,
+}
+
+/// What the numbers of the unchanged run cover.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Scope {
+    /// Just the harm that is explained.
+    Harm,
+    /// More than that, up to the playhead.
+    Run,
+    /// The run up to another time.
+    Until(SimTime),
 }
 
 /// The metrics of a run, from its start to [`Advice::until`].
@@ -81,11 +78,16 @@ pub struct RunResult {
     pub split_brain_us: Micros,
     /// The number of stale reads.
     pub stale_reads: u64,
-    /// The lost writes if the newer master wins a split brain that goes on.
-    doomed_writes: u64,
+    /// The further writes that are lost if the newer master wins a split brain that goes on.
+    pub(super) writes_at_risk: u64,
     /// What became of the read that is explained.
-    read: Option<OperationState>,
-    is_failing: bool,
+    pub(super) read: Option<OperationState>,
+    /// The share of requests that were served, among those with an outcome.
+    pub(super) served_ppb: u64,
+    /// The downtime, the time with a split brain, or the number of lost writes or stale reads, whichever is explained.
+    pub(super) amount: u64,
+    /// The part of that amount in the period that is explained.
+    pub(super) explained: u64,
 }
 
 impl RunResult {
@@ -101,274 +103,123 @@ impl Advice {
         Some(AdviceSearch::new(player, &Diagnosis::of(player, None)?, None, lang).finish())
     }
 
-    /// Says why there is no offer. Returns `None` if there is one, or if there was nothing to try.
+    /// Returns the line below the offers, which sums up [`Self::others`], or says why no change could be simulated.
     pub fn verdict(&self, lang: Lang) -> Option<String> {
-        match self.limit_reached {
-            _ if !self.offers.is_empty() => None,
-            Some(limit) => Some(say::none_verified(lang, limit)),
-            None if self.is_incomplete => Some(say::limit_reached(lang, MAX_EVENTS)),
-            None => (self.simulated > 0).then(|| say::none_helps(lang).into()),
+        if self.simulated == 0 {
+            let too_long = || self.is_incomplete.then(|| say::limit_reached(lang, MAX_EVENTS));
+            return self.limit_reached.map(|limit| say::none_verified(lang, limit)).or_else(too_long);
         }
+        let effect = match self.others.iter().filter(|other| other.helps()).count() {
+            0 if self.others.is_empty() => return None,
+            0 if self.others.iter().any(|other| other.saved() * 100 > other.before.explained) => Effect::Little,
+            0 => Effect::None,
+            helped => Effect::Helped(helped),
+        };
+        let verdict = say::others(lang, self.others.len(), effect, !self.offers.is_empty());
+        Some(if self.is_incomplete { say::with_untried(lang, &verdict) } else { verdict })
+    }
+
+    /// Adds a change, and chooses the best ones again.
+    pub(super) fn add(&mut self, offer: Offer) {
+        let mut all: Vec<Offer> = self.offers.drain(..).chain(self.others.drain(..)).chain([offer]).collect();
+        sort::by_key(&mut all, Offer::rank);
+        self.simulated = all.len();
+        for offer in all {
+            let is_new = self.offers.iter().all(|better| better.setting.pointer != offer.setting.pointer);
+            if offer.helps() && is_new && self.offers.len() < MAX_OFFERS {
+                self.offers.push(offer);
+            } else {
+                self.others.push(offer);
+            }
+        }
+    }
+
+    /// Whether a setting needs no other value: it has removed the harm or half of an outage, or it is a timer that helps. An ever
+    /// shorter timeout would always win, because one run doesn't show its false alarms.
+    pub(super) fn has_settled(&self, pointer: &str) -> bool {
+        let mut helpful =
+            self.offers.iter().chain(&self.others).filter(|it| it.setting.pointer == pointer && it.helps());
+        helpful.any(|it| {
+            let tolerated = if it.harm == HarmKind::Outage { it.before.explained / 2 } else { 0 };
+            pointer.ends_with("_us") || it.after.explained <= tolerated
+        })
     }
 }
 
 impl Offer {
     /// Describes what the change did in the simulation.
     pub fn gain(&self, lang: Lang) -> String {
-        let both = [self.before, self.after];
-        let [before_us, after_us] = both.map(RunResult::downtime_us);
-
+        let both @ [before, after] = [self.before, self.after];
         let gain = match self.harm {
-            HarmKind::Outage => {
-                let gain = say::downtime(lang, [before_us, after_us], self.cut_off_us);
-                return match self.after.lost_writes.saturating_sub(self.before.lost_writes) {
-                    0 => gain,
-                    lost => say::with_lost_writes(lang, &gain, lost),
-                };
-            }
+            HarmKind::Outage => say::downtime(lang, both.map(RunResult::downtime_us)),
             HarmKind::LostWrites => say::lost_writes(lang, both.map(|run| run.lost_writes)),
             HarmKind::SplitBrain => say::split_brain(lang, both.map(|run| run.split_brain_us)),
-            HarmKind::StaleRead => say::fresh_read(lang, self.after.read == Some(OperationState::Served)).into(),
+            HarmKind::StaleRead if before.read.is_none() => say::stale_reads(lang, both.map(|run| run.stale_reads)),
+            HarmKind::StaleRead if after.read == Some(OperationState::Stale) => say::still_stale(lang).into(),
+            HarmKind::StaleRead => say::fresh_read(lang, after.read == Some(OperationState::Served)).into(),
         };
-        if after_us > before_us + before_us / NOISE_PARTS + STEP_US / 2 {
-            say::with_more_downtime(lang, &gain)
-        } else {
-            gain
-        }
-    }
-}
-
-/// Works out the [`Advice`], in as many steps as the caller wants.
-#[derive(Debug)]
-pub struct AdviceSearch {
-    /// The unchanged run, at the playhead.
-    session: Session,
-    harm: Harm,
-    /// The start of the trouble, and its end unless it is ongoing.
-    started: SimTime,
-    ended: Option<SimTime>,
-    /// The changes that are still to be simulated. Two settings together come last, and are tried only if nothing else helps.
-    candidates: VecDeque<Setting>,
-    combined: Option<Setting>,
-    baseline: Option<Measured>,
-    /// The run in progress, or `None` when the search is over.
-    trial: Option<Trial>,
-    advice: Advice,
-}
-
-/// A run in progress.
-#[derive(Debug)]
-struct Trial {
-    /// The change, or `None` for the unchanged run.
-    setting: Option<Setting>,
-    player: Player,
-    /// The time of the next check.
-    next: SimTime,
-    /// The harm up to the start of the trouble, and up to the end of its tail.
-    harm_before: Option<u64>,
-    harm_after: Option<u64>,
-    /// The last check at which the trouble went on.
-    last_trouble: SimTime,
-}
-
-/// A finished run. Its *harm* is the downtime, the time with a split brain, or the number of lost writes or stale reads.
-#[derive(Clone, Copy, Debug)]
-struct Measured {
-    result: RunResult,
-    harm: u64,
-    harm_in_trouble: u64,
-    /// The share of requests that were served, among those with an outcome.
-    served: f64,
-}
-
-impl AdviceSearch {
-    /// Prepares the search, without simulating. In a `challenge`, it tries only the changes that the challenge allows.
-    pub fn new(player: &Player, diagnosis: &Diagnosis, challenge: Option<&Step>, lang: Lang) -> Self {
-        let (candidates, combined) = diagnosis.candidates(player, challenge, lang, MAX_CANDIDATES - 1);
-        let (session, harm) = (Session { undone: Vec::new(), ..player.session() }, diagnosis.harm.clone());
-        Self {
-            trial: (!candidates.is_empty()).then(|| Trial::new(session.clone(), None)),
-            session,
-            started: SimTime::from_us(harm.began().us().saturating_sub(1)),
-            ended: harm.ended(),
-            harm,
-            candidates: candidates.into(),
-            combined,
-            baseline: None,
-            advice: Advice::default(),
-        }
-    }
-
-    /// Returns the advice so far. It changes whenever [`Advice::simulated`] grows, and when the search ends.
-    pub fn advice(&self) -> &Advice {
-        &self.advice
-    }
-
-    /// Whether the advice is final.
-    pub fn is_done(&self) -> bool {
-        self.trial.is_none()
-    }
-
-    /// Simulates the rest, and returns the advice.
-    pub fn finish(mut self) -> Advice {
-        self.advance(|| false);
-        self.advice
-    }
-
-    /// Simulates until the advice is final or `should_stop` returns true.
-    pub fn advance(&mut self, mut should_stop: impl FnMut() -> bool) {
-        while let Some(mut trial) = self.trial.take() {
-            trial.player.play(trial.next, &mut should_stop);
-            self.trial = if trial.player.violation().is_some_and(|violation| violation.because.is_none()) {
-                self.give_up()
-            } else if trial.player.now() < trial.next {
-                Some(trial)
-            } else {
-                self.check(trial)
-            };
-            if should_stop() {
-                return;
-            }
-        }
-    }
-
-    fn tail_us(&self) -> Micros {
-        TAIL_US + self.session.scenario.clients.timeout_us
-    }
-
-    /// Looks at a run that has reached its next check, and returns the run to go on with.
-    fn check(&mut self, mut trial: Trial) -> Option<Trial> {
-        if let Some(reached) = trial.player.metrics_recorder().reached_limits().first() {
-            self.advice.limit_reached.get_or_insert(reached.limit);
-            return self.give_up();
-        }
-        let (now, events) = (trial.player.now(), trial.player.world().events());
-        let settled = self.ended.map(|ended| ended.after(self.tail_us()));
-        if now == self.started {
-            trial.harm_before = Some(self.amount(result(&trial.player, &self.harm)));
-        }
-        if Some(now) == settled {
-            trial.harm_after = Some(self.amount(result(&trial.player, &self.harm)));
-        }
-        let end = match self.baseline {
-            Some(_) if now >= self.advice.until => return self.conclude(trial),
-            Some(_) if events > 2 * MAX_EVENTS => return self.give_up(),
-            Some(_) => self.advice.until,
-            None if self.has_seen_enough(&mut trial) => return self.conclude(trial),
-            None if events <= MAX_EVENTS => self.session.now,
-            None if now >= self.ended.unwrap_or(self.session.now) => return self.conclude(trial),
-            None => return self.give_up(),
+        let mut gain = match self.scope {
+            _ if after.amount == 0 && matches!(self.harm, HarmKind::LostWrites | HarmKind::SplitBrain) => gain,
+            Scope::Harm => gain,
+            Scope::Run => say::in_run(lang, &gain, None),
+            Scope::Until(until) => say::in_run(lang, &gain, Some(until.us())),
         };
-        let step = SimTime::from_us((now.us() + 1).next_multiple_of(STEP_US));
-        trial.next = [self.started, end].into_iter().chain(settled).filter(|at| *at > now).fold(step, SimTime::min);
-        Some(trial)
+        let saved_elsewhere = before.amount.saturating_sub(after.amount) - self.saved();
+        if !self.helps() && saved_elsewhere > self.saved().max(before.explained / NOISE_PARTS) {
+            gain = say::at_another_time(lang, &gain);
+        }
+        if self.helps() && self.spares_machines {
+            gain = say::if_spared(lang, &gain);
+        }
+        say::with_costs(lang, &gain, &self.costs())
     }
 
-    /// Whether the unchanged run has reached the playhead, and the trouble is over or has been followed as far as it will be.
-    fn has_seen_enough(&self, trial: &mut Trial) -> bool {
-        let (recorder, now, playhead) = (trial.player.metrics_recorder(), trial.player.now(), self.session.now);
-        if now < playhead {
-            return false;
-        }
-        let goes_on = if self.harm.kind() == HarmKind::SplitBrain {
-            recorder.split_brain_now().is_some()
-        } else {
-            recorder.status(now).is_some_and(|status| status.level != Level::Up)
-        };
-        if goes_on || now == playhead {
-            trial.last_trouble = now;
-        }
-        let is_over = now >= self.ended.unwrap_or(trial.last_trouble).after(self.tail_us());
-        let last = playhead.after(LOOK_AHEAD_US).max(SimTime::from_us(self.session.scenario.until_us));
-        is_over && (now == playhead || now.us().is_multiple_of(STEP_US)) || now >= last
+    /// Returns how much of the explained harm the change removes. What it only moves to another time doesn't count.
+    fn saved(&self) -> u64 {
+        let Self { before, after, .. } = self;
+        before.explained.saturating_sub(after.explained).min(before.amount.saturating_sub(after.amount))
     }
 
-    fn amount(&self, result: RunResult) -> u64 {
-        match self.harm.kind() {
-            HarmKind::LostWrites => result.doomed_writes,
-            HarmKind::SplitBrain => result.split_brain_us,
-            HarmKind::Outage => result.downtime_us(),
-            HarmKind::StaleRead => (result.read == Some(OperationState::Stale)).into(),
-        }
-    }
-
-    /// Records a finished run, and starts the next.
-    fn conclude(&mut self, trial: Trial) -> Option<Trial> {
-        let result = result(&trial.player, &self.harm);
-        let harm = self.amount(result);
-        let harm_in_trouble = trial.harm_after.unwrap_or(harm).saturating_sub(trial.harm_before.unwrap_or(0));
-        let measured = Measured { result, harm, harm_in_trouble, served: served_share(&trial.player) };
-        if let (Some(baseline), Some(setting)) = (self.baseline, trial.setting) {
-            self.advice.simulated += 1;
+    fn helps(&self) -> bool {
+        let Self { before, after, .. } = self;
+        let is_clear = match self.harm {
             // An outage's edges lie between two requests, so they can move although no request fares better.
-            let (harm, before) = (self.harm.kind(), baseline.result);
-            if measured.is_better_than(&baseline, harm, setting.trades_data())
-                && (harm != HarmKind::Outage || measured.served > baseline.served)
-            {
-                let cut_off_us = before.is_failing.then_some(self.advice.until.us());
-                self.advice.offers.push(Offer { setting, set: Vec::new(), before, after: result, harm, cut_off_us });
-            }
-        } else {
-            (self.baseline, self.advice.until) = (Some(measured), trial.player.now());
+            HarmKind::Outage => self.saved() * NOISE_PARTS > before.explained && after.served_ppb > before.served_ppb,
+            HarmKind::SplitBrain => self.saved() * NOISE_PARTS > before.explained,
+            // These counts vary more, with the few requests that are in flight.
+            HarmKind::LostWrites | HarmKind::StaleRead => self.saved() * 2 > before.explained,
+        };
+        is_clear && after.availability.is_some() == before.availability.is_some()
+    }
+
+    /// Returns the other harms that the change makes worse.
+    fn costs(&self) -> Vec<Cost> {
+        let Self { before, after, harm, .. } = self;
+        let mut costs = Vec::new();
+        if *harm != HarmKind::LostWrites && after.lost_writes > before.lost_writes {
+            costs.push(Cost::LostWrites(after.lost_writes - before.lost_writes));
         }
-        self.next_trial()
+        if after.writes_at_risk > before.writes_at_risk {
+            costs.push(Cost::WritesAtRisk(after.writes_at_risk));
+        }
+        let more_split_us = after.split_brain_us.saturating_sub(before.split_brain_us);
+        if *harm != HarmKind::SplitBrain && more_split_us > before.split_brain_us / NOISE_PARTS {
+            costs.push(Cost::SplitBrain(more_split_us));
+        }
+        let more_down_us = after.downtime_us().saturating_sub(before.downtime_us());
+        if *harm != HarmKind::Outage && more_down_us > before.downtime_us() / NOISE_PARTS + NOISE_US {
+            costs.push(Cost::Downtime);
+        }
+        costs
     }
 
-    fn give_up(&mut self) -> Option<Trial> {
-        self.advice.is_incomplete = true;
-        self.baseline.and_then(|_| self.next_trial())
-    }
-
-    fn next_trial(&mut self) -> Option<Trial> {
-        let offers = self.advice.offers.len();
-        let setting = self.candidates.pop_front().or_else(|| self.combined.take().filter(|_| offers == 0));
-        let is_split = matches!(self.harm, Harm::SplitBrain(_) | Harm::LostWrites(_, Some(_)));
-        let setting = setting.filter(|_| offers < if is_split { MAX_SPLIT_BRAIN_OFFERS } else { MAX_OFFERS })?;
-        let session = Session { scenario: setting.alternative.scenario.clone(), ..self.session.clone() };
-        Some(Trial::new(session, Some(setting)))
-    }
-}
-
-impl Trial {
-    fn new(session: Session, setting: Option<Setting>) -> Self {
-        let (player, next) = (session.resume().0, SimTime::ZERO);
-        Self { setting, player, next, harm_before: None, harm_after: None, last_trouble: next }
-    }
-}
-
-impl Measured {
-    /// Whether this run has clearly less harm, both in the trouble and in all, and no more split brain. Unless the change `trades_data`,
-    /// it also has no more lost writes.
-    fn is_better_than(&self, baseline: &Self, harm: HarmKind, trades_data: bool) -> bool {
-        let gain = (baseline.harm_in_trouble.saturating_sub(self.harm_in_trouble))
-            .min(baseline.harm.saturating_sub(self.harm));
-        // The number of lost writes varies more, with the few that are in flight.
-        gain * (if harm == HarmKind::LostWrites { 2 } else { NOISE_PARTS }) > baseline.harm_in_trouble
-            && (harm != HarmKind::SplitBrain || baseline.harm.saturating_sub(self.harm) * NOISE_PARTS > baseline.harm)
-            && self.result.availability.is_some() == baseline.result.availability.is_some()
-            && (trades_data || self.result.doomed_writes <= baseline.result.doomed_writes)
-            && (harm == HarmKind::LostWrites || self.result.split_brain_us <= baseline.result.split_brain_us)
-    }
-}
-
-fn served_share(player: &Player) -> f64 {
-    let traffic = player.metrics_recorder().traffic(player.now());
-    let served: u64 = traffic.iter().map(|bucket| bucket.served).sum();
-    let failed: u64 = traffic.iter().map(|bucket| bucket.failed).sum();
-    served as f64 / (served + failed).max(1) as f64
-}
-
-fn result(player: &Player, harm: &Harm) -> RunResult {
-    let (recorder, now) = (player.metrics_recorder(), player.now());
-    let read =
-        recorder.operations().iter().find(|it| matches!(harm, Harm::StaleRead(read) if read.request == it.request));
-    RunResult {
-        availability: recorder.run_availability(now),
-        lost_writes: recorder.losses().lost,
-        split_brain_us: player.metrics().split_brain_us,
-        stale_reads: player.metrics().reads.stale,
-        doomed_writes: recorder.lost(),
-        read: read.map(|read| read.state),
-        is_failing: recorder.status(now).is_some_and(|status| status.level != Level::Up),
+    /// Returns a key that is lowest for the best change. Gains that differ only by noise keep the order of the search.
+    fn rank(&self) -> (bool, bool, u64) {
+        let Self { before, after, .. } = self;
+        let doomed = |run: &RunResult| run.lost_writes + run.writes_at_risk;
+        let endangers_data = doomed(after) > 2 * doomed(before) || after.split_brain_us > 2 * before.split_brain_us;
+        let fails_read = before.read.is_some() && after.read != Some(OperationState::Served);
+        let remaining = ((before.explained - self.saved()) * NOISE_PARTS).div_ceil(before.explained.max(1));
+        (!self.helps(), endangers_data && !self.setting.trades_data() || fails_read, remaining)
     }
 }

@@ -17,10 +17,13 @@
 
 mod advice;
 pub(crate) mod allowed;
+mod candidates;
 mod chain;
 mod compat;
+mod form;
 mod in_force;
 mod kubernetes;
+mod search;
 mod settings;
 #[cfg(test)]
 mod tests;
@@ -38,11 +41,14 @@ use ha_lab_text::Lang;
 use ha_lab_text::analysis::why::{self, Wait};
 
 #[doc(hidden)]
-pub use self::advice::{Advice, AdviceSearch, Offer, RunResult};
+pub use self::advice::{Advice, Offer, RunResult};
+use self::form::Form;
 use self::in_force::InForce;
+#[doc(hidden)]
+pub use self::search::AdviceSearch;
+use self::settings::MAX_SETTINGS;
 pub use self::settings::Setting;
 pub(crate) use self::settings::timeouts;
-use self::settings::{Form, MAX_SETTINGS};
 
 /// The settings behind an outage or another harm.
 #[derive(Clone, Debug)]
@@ -106,7 +112,7 @@ impl Diagnosis {
         self.waits.iter().map(|(_, us)| us).sum()
     }
 
-    fn form<'a>(&'a self, player: &'a Player, challenge: Option<&'a Step>, lang: Lang) -> Form<'a> {
+    fn form(&self, player: &Player, challenge: Option<&Step>, lang: Lang) -> Form {
         Form::of(self.in_force.as_ref().map_or(player.scenario(), |in_force| &in_force.scenario), challenge, lang)
     }
 
@@ -121,7 +127,9 @@ impl Diagnosis {
     /// Returns the rules of each wait of an outage, or else those of the harm.
     fn rules(&self, form: &Form) -> Vec<Vec<settings::Rule>> {
         match self.harm.kind() {
-            HarmKind::Outage => self.waits.iter().map(|(wait, _)| form.rules(*wait, &self.trigger)).collect(),
+            HarmKind::Outage => {
+                self.waits.iter().map(|(wait, _)| settings::rules(*wait, &self.trigger, form)).collect()
+            }
             HarmKind::LostWrites if matches!(self.harm, Harm::LostWrites(_, None)) => {
                 vec![settings::LOST_WRITES.to_vec()]
             }
@@ -129,34 +137,6 @@ impl Diagnosis {
             HarmKind::SplitBrain => vec![settings::SPLIT_BRAIN.to_vec()],
             HarmKind::StaleRead => vec![settings::STALE_READ.to_vec()],
         }
-    }
-
-    /// Returns a limited number of changes that might help, those for the longest wait first, and that wait's first two in one.
-    fn candidates(
-        &self,
-        player: &Player,
-        challenge: Option<&Step>,
-        lang: Lang,
-        most: usize,
-    ) -> (Vec<Setting>, Option<Setting>) {
-        let form = self.form(player, challenge, lang);
-        let (mut rules, mut found) = (self.rules(&form), Vec::<Setting>::new());
-        rules[0].splice(..0, self.ends.iter().filter_map(|end| settings::rule_of(*end, player.run().layout())));
-        // A faster network shortens nearly every outage, so it is tried only where messages took longest.
-        for minor in &mut rules[1..] {
-            minor.retain(|(ending, _)| !ending.ends_with("/lo_us"));
-        }
-        for setting in
-            rules.iter().flat_map(|rules| form.settings(rules)).filter_map(|setting| self.in_run(setting, player))
-        {
-            if found.iter().all(|known| known.alternative.scenario != setting.alternative.scenario) {
-                found.push(setting);
-            }
-            if found.len() == most {
-                break;
-            }
-        }
-        (found, form.first_two_together(&rules[0]).and_then(|setting| self.in_run(setting, player)))
     }
 
     /// Returns the settings behind all waits, those of the longest first. Each comes with its wait's part of the outage, as a text.
@@ -169,7 +149,7 @@ impl Diagnosis {
         let form = self.form(player, challenge, lang);
         let each = |(wait, us): &(Wait, Micros)| {
             let share = why::share(lang, *wait, *us, self.length_us());
-            let rules = form.rules(*wait, &self.trigger);
+            let rules = settings::rules(*wait, &self.trigger, &form);
             form.settings(&rules)
                 .filter_map(|setting| self.in_run(setting, player))
                 .take(MAX_SETTINGS)

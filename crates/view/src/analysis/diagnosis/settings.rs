@@ -2,25 +2,22 @@
 
 use ha_lab_engine::explain::chain::End;
 use ha_lab_engine::lesson::Step;
-use ha_lab_engine::scenario::{Router, Scenario, parse};
+use ha_lab_engine::scenario::{Router, Scenario, Supervisor, to_value};
 use ha_lab_sim::Fault;
-use ha_lab_systems::ha::Layout;
-use ha_lab_systems::ha::manager::registry::ttl_us;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::wait::{self, Timeout};
 use ha_lab_systems::measure::Cause;
-use ha_lab_text::analysis::advice;
-use ha_lab_text::analysis::why::{self, Wait};
-use ha_lab_text::{Lang, about, length};
+use ha_lab_text::Lang;
+use ha_lab_text::analysis::why::Wait;
 use serde_json::{Value, json};
 
-use super::{Trigger, allowed};
-use crate::forms::settings::{self, Control, Draft, Field, Page, Unit, variant};
-use crate::results::compare::{Alternative, setting_name, value_text};
+use super::Trigger;
+use super::form::Form;
+use crate::forms::settings::{Control, Page, variant};
+use crate::results::compare::Alternative;
 
 /// The maximum number of settings that are named for one wait.
 pub(super) const MAX_SETTINGS: usize = 2;
-const SECOND_US: u64 = 1_000_000;
 
 /// A setting that an outage depends on.
 #[derive(Clone, Debug, PartialEq)]
@@ -46,10 +43,11 @@ impl Setting {
 }
 
 /// How to change a setting.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Debug)]
 pub(super) enum Change {
     Halve,
-    CutByQuarter,
+    /// Divides a number by ten.
+    Tenth,
     /// Lowers a timeout to the client timeout divided by this number, which leaves time for a retry.
     WithinClientTimeout(u64),
     /// Multiplies a number.
@@ -64,19 +62,19 @@ pub(super) enum Change {
     Zero,
     SwitchOn,
     SwitchOff,
+    /// Adds a supervisor with the kubelet's liveness probe.
+    AddKubelet,
     /// Selects the variant with this name.
     Choose(&'static str),
 }
 
-use Change::{
-    Add, AtLeast, Choose, CutByQuarter, Halve, NextOdd, SwitchOff, SwitchOn, Times, WithinClientTimeout, Zero,
-};
+use Change::{Add, AtLeast, AtMost, Choose, Halve, NextOdd, SwitchOff, SwitchOn, Times, WithinClientTimeout, Zero};
 
 /// The end of a setting's JSON pointer, and its change. Settings that a system doesn't have are skipped.
 pub(super) type Rule = (&'static str, Change);
 
 /// The timeouts of the data nodes, and of the Sentinels that watch them.
-const DETECTION: &[Rule] = &[
+pub(super) const DETECTION: &[Rule] = &[
     ("/sentinels/down_after_us", Halve),
     ("/detection/heartbeat_us", Halve),
     ("/missed/heartbeats", Add(-1)),
@@ -89,7 +87,7 @@ const ELECTION_TIMEOUT: &[Rule] = &[
     ("/zookeeper/sync_limit", Add(-1)),
     ("/zookeeper/tick_us", Halve),
 ];
-const LEASE: &[Rule] = &[("/claim/ttl_us", Halve)];
+pub(super) const LEASE: &[Rule] = &[("/claim/ttl_us", Halve)];
 const UNCLEAN_ELECTION: Rule = ("/unclean_election", SwitchOn);
 const NODE_LATENCY: Rule = ("/between_nodes/lo_us", Halve);
 const MORE_NODES: &[Rule] =
@@ -97,6 +95,8 @@ const MORE_NODES: &[Rule] =
 
 /// The settings that keep an old master from acknowledging writes, or a second master from being chosen.
 pub(super) const SPLIT_BRAIN: &[Rule] = &[
+    ("/claim/checked", SwitchOn),
+    ("/workers/tokens", SwitchOn),
     ("/fencing/epochs", SwitchOn),
     ("/replication/mode", Choose("semi_sync")),
     ("/sentinels/min_replicas", SwitchOn),
@@ -122,29 +122,42 @@ pub(super) const LOST_WRITES: &[Rule] = &[
 /// The settings that keep a copy from answering with an old value.
 pub(super) const STALE_READ: &[Rule] = &[
     ("/reads", Choose("linearizable")),
+    ("/cache/ttl_us", AtMost(5_000_000)),
+    ("/cache/ttl_us", Halve),
     ("/clients/reads_anywhere", SwitchOff),
     ("/replication/mode", Choose("sync")),
     ("/standby/serves_reads", SwitchOff),
     ("/fencing/lease", SwitchOn),
 ];
 
-/// Pairs of settings that are the ends of one range, and are changed together.
-const RANGES: [(&str, &str); 3] =
-    [("/election_lo_us", "/election_hi_us"), ("/reaction_lo_us", "/reaction_hi_us"), ("/lo_us", "/hi_us")];
-
-/// Returns the setting of the timer, rule or count at the end of a chain, where the table of waits doesn't have it.
-pub(super) fn rule_of(end: End, layout: &Layout) -> Option<Rule> {
-    Some(match end {
-        End::Rule(_, wait::Rule::NotInSync) => UNCLEAN_ELECTION,
-        End::Fault(id, _) if layout.sentinels.contains(&id) => ("/sentinels/count", NextOdd),
-        End::Timer(id, Timeout::Cooldown, _) if layout.sentinels.contains(&id) => {
-            ("/sentinels/failover_timeout_us", Halve)
+/// Returns the rules of the timer or rule at the end of a chain.
+pub(super) fn rules_of(end: End, trigger: &Trigger, form: &Form) -> Vec<Rule> {
+    let rules: &[Rule] = match end {
+        End::Rule(_, wait::Rule::NotInSync) => &[UNCLEAN_ELECTION],
+        End::Timer(_, Timeout::Detection, _) => {
+            return [Wait::Detection, Wait::ElectionTimeout].map(|wait| rules(wait, trigger, form)).concat();
         }
-        _ => return None,
-    })
+        End::Timer(_, Timeout::Lease, _) => return rules(Wait::LeaseExpiry, trigger, form),
+        End::Timer(_, Timeout::Connection, _) => &[("/monitor/replica_timeout_us", Halve)],
+        End::Timer(_, Timeout::Cooldown, _) => {
+            &[("/sentinels/failover_timeout_us", Halve), ("/monitor/cooldown_us", Halve)]
+        }
+        End::Timer(_, Timeout::Supervisor, _) => &[("/supervisor/restart_delay_us", Halve)],
+        // Any other timer has a phase of its own, whose rules follow.
+        _ => &[],
+    };
+    rules.to_vec()
 }
 
-fn rules(wait: Wait, trigger: &Trigger, Form { document, raised_ttl_us, .. }: &Form) -> Vec<Rule> {
+/// Returns the rules of a wait, the most important first.
+pub(super) fn rules(wait: Wait, trigger: &Trigger, form: &Form) -> Vec<Rule> {
+    super::kubernetes::rules(wait, &form.scenario)
+        .or_else(|| service_rules(wait, trigger, &form.scenario))
+        .map_or_else(|| database_rules(wait, trigger, form), <[Rule]>::to_vec)
+}
+
+fn database_rules(wait: Wait, trigger: &Trigger, form: &Form) -> Vec<Rule> {
+    let document = &form.document;
     let options = &document["system"][variant(&document["system"])];
     let agent = &options["decision"]["manager"]["agent"];
     let has_sentinels = variant(&options["decision"]) == "sentinels";
@@ -159,7 +172,7 @@ fn rules(wait: Wait, trigger: &Trigger, Form { document, raised_ttl_us, .. }: &F
         }
         Wait::ElectionTimeout => ELECTION_TIMEOUT,
         // The manager raises a short lease to a multiple of its own timeout.
-        Wait::LeaseExpiry if raised_ttl_us.is_some() && !was_alive => ELECTION_TIMEOUT,
+        Wait::LeaseExpiry if form.raised_ttl_us().is_some() && !was_alive => ELECTION_TIMEOUT,
         Wait::LeaseExpiry => LEASE,
         Wait::HealthCheck if matches!(fault, Some(Fault::Command(_, Command::Gray { .. }))) => &[
             ("/check/deep", SwitchOn),
@@ -321,138 +334,12 @@ pub(crate) fn timeouts(scenario: &Scenario, challenge: Option<&Step>, lang: Lang
     groups.iter().filter_map(|rules| form.settings(rules).next()).collect()
 }
 
-/// A scenario's document, with the fields of all pages.
-pub(super) struct Form<'a> {
-    scenario: &'a Scenario,
-    /// The challenge that limits the changes.
-    challenge: Option<&'a Step>,
-    document: Value,
-    fields: Vec<(Page, Field)>,
-    has_products: bool,
-    /// The lease that the manager grants, if it is longer than the one asked for.
-    raised_ttl_us: Option<u64>,
-    lang: Lang,
-}
-
-impl<'a> Form<'a> {
-    pub(super) fn of(scenario: &'a Scenario, challenge: Option<&'a Step>, lang: Lang) -> Self {
-        let document = Draft::of(scenario).document().clone();
-        let pages = Page::TABS.iter().copied().take_while(|page| *page != Page::Failures);
-        let fields =
-            pages.flat_map(|page| settings::fields(&document, page, lang).into_iter().map(move |field| (page, field)));
-        let asked_us = scenario.system.manager().map(|(_, _, lease)| lease.ttl_us);
-        let raised_ttl_us =
-            asked_us.and_then(|asked_us| Some(ttl_us(&scenario.config(scenario.seed))).filter(|us| *us > asked_us));
-        let has_products = !allowed::products_of(&document).is_empty();
-        Self { scenario, challenge, fields: fields.collect(), document, has_products, raised_ttl_us, lang }
-    }
-
-    /// Returns the rules of a wait, the most important first.
-    pub(super) fn rules(&self, wait: Wait, trigger: &Trigger) -> Vec<Rule> {
-        super::kubernetes::rules(wait, self.scenario)
-            .or_else(|| service_rules(wait, trigger, self.scenario))
-            .map_or_else(|| rules(wait, trigger, self), <[Rule]>::to_vec)
-    }
-
-    /// Returns the setting of each rule that applies.
-    pub(super) fn settings(&self, rules: &[Rule]) -> impl Iterator<Item = Setting> {
-        rules.iter().filter_map(|&(ending, change)| {
-            // A product's rules may leave room for a smaller step.
-            let is_halved = self.has_products && matches!(change, Halve);
-            self.setting((ending, change)).or_else(|| is_halved.then(|| self.setting((ending, CutByQuarter)))?)
-        })
-    }
-
-    /// Returns the first setting of these rules, with an alternative that changes the second one too. A higher rate limit, for
-    /// example, helps only with more capacity.
-    pub(super) fn first_two_together(&self, rules: &[Rule]) -> Option<Setting> {
-        let (index, first) = (0..rules.len()).find_map(|at| Some((at, self.settings(&rules[at..=at]).next()?)))?;
-        let changed = Form::of(&first.alternative.scenario, self.challenge, self.lang);
-        let second = changed.settings(&rules[index + 1..]).next()?.alternative;
-        let name = advice::both(self.lang, &first.alternative.name, &second.name);
-        Some(Setting { alternative: Alternative { name, ..second }, ..first })
-    }
-
-    /// Returns `None` if the system has no such setting, or if the change does nothing, is invalid or isn't allowed.
-    fn setting(&self, (ending, change): Rule) -> Option<Setting> {
-        let (page, field) = self.fields.iter().find(|(_, field)| {
-            field.pointer.ends_with(ending)
-                && !(matches!(change, Change::AtMost(_)) && matches!(field.control, Control::Present(_)))
-        })?;
-        let upper = RANGES.iter().find_map(|(lo, hi)| Some(format!("{}{hi}", field.pointer.strip_suffix(lo)?)));
-        // A longer lease is of no use to a worker that gives up renewing it as soon as before.
-        let retry = field
-            .pointer
-            .strip_suffix("/ttl_us")
-            .filter(|_| matches!(change, Times(_)))
-            .map(|claim| format!("{claim}/retry_timeout_us"));
-        let retry = retry.filter(|pointer| self.document.pointer(pointer).is_some_and(Value::is_u64));
-        let mut changed = self.document.clone();
-        for pointer in std::iter::once(&field.pointer).chain(&upper).chain(&retry) {
-            let slot = changed.pointer_mut(pointer)?;
-            let value = change.apply(slot, &field.control, self.scenario.clients.timeout_us)?;
-            // Many settings of products take only whole seconds.
-            let seconds = |value: &Value| value.as_u64().filter(|us| pointer.ends_with("_us") && *us >= SECOND_US);
-            *slot = match seconds(slot).zip(seconds(&value)) {
-                Some((old, new)) if self.has_products && old.is_multiple_of(SECOND_US) => json!(new - new % SECOND_US),
-                _ => value,
-            };
-        }
-        if changed == self.document {
-            return None;
-        }
-        let changed = allowed::by_products(&self.document, changed, &field.pointer, change.lowers())?;
-        let scenario = parse(&changed.to_string()).ok().filter(|scenario| scenario != self.scenario)?;
-        if !allowed::is_allowed(self.scenario, &scenario, self.challenge) {
-            return None;
-        }
-        let is_failure_timeout = missed_heartbeats(field, &self.document).is_some();
-        let name = setting_name(ending, self.scenario, self.lang).unwrap_or(field.label.name);
-        let name = if is_failure_timeout { self.lang.edit().failure_timeout } else { name };
-        let [value, new_value] =
-            [&self.document, &changed].map(|document| self.value(field, upper.as_deref(), document));
-        let mut label = about(self.lang, name, &new_value);
-        if let Some((_, retry)) = self.fields.iter().find(|(_, field)| Some(&field.pointer) == retry.as_ref()) {
-            label = advice::both(
-                self.lang,
-                &label,
-                &about(self.lang, retry.label.name, &self.value(retry, None, &changed)),
-            );
-        }
-        let alternative = Alternative { name: label, explain: field.label.explain, scenario };
-        let value = match self.raised_ttl_us.filter(|_| ending == LEASE[0].0) {
-            Some(us) => why::raised(self.lang, &value, us),
-            None => value,
-        };
-        Some(Setting { name, value, page: *page, pointer: field.pointer.clone(), alternative })
-    }
-
-    fn value(&self, field: &Field, upper: Option<&str>, document: &Value) -> String {
-        let time = |pointer: &str| length(self.lang, document.pointer(pointer).and_then(Value::as_u64).unwrap_or(0));
-        if let Some(heartbeats) = missed_heartbeats(field, document) {
-            let interval_us = document.pointer(&field.pointer).and_then(Value::as_u64).unwrap_or(0);
-            return why::failure_timeout(self.lang, heartbeats, interval_us);
-        }
-        match (&field.control, upper.map(time)) {
-            (_, Some(upper)) => why::range(self.lang, &time(&field.pointer), &upper),
-            (Control::Number(Unit::Ms | Unit::Seconds), None) => time(&field.pointer),
-            _ => value_text(field, document, self.lang),
-        }
-    }
-}
-
-/// Returns the number of missed heartbeats that make up the failure timeout, if `field` is their interval.
-fn missed_heartbeats(field: &Field, document: &Value) -> Option<u64> {
-    let system = field.pointer.strip_suffix("/detection/heartbeat_us")?;
-    document.pointer(&format!("{system}/detection/limit/missed/heartbeats"))?.as_u64()
-}
-
 impl Change {
-    fn lowers(self) -> bool {
-        matches!(self, Halve | CutByQuarter | WithinClientTimeout(_) | Zero | Add(..0))
+    pub(super) fn lowers(self) -> bool {
+        matches!(self, Halve | Self::Tenth | WithinClientTimeout(_) | Zero | Add(..0))
     }
 
-    fn apply(self, value: &Value, control: &Control, client_timeout_us: u64) -> Option<Value> {
+    pub(super) fn apply(self, value: &Value, control: &Control, client_timeout_us: u64) -> Option<Value> {
         Some(match (self, control) {
             (SwitchOn, Control::Flag) => json!(true),
             (SwitchOff, Control::Flag) if value == true => json!(false),
@@ -460,16 +347,17 @@ impl Change {
             (Choose(name), Control::Choice(choices)) if variant(value) != name => {
                 choices.iter().find(|choice| variant(&choice.contents) == name)?.contents.clone()
             }
+            (Self::AddKubelet, _) if value.is_null() => to_value(&Supervisor::KUBERNETES),
             (Zero, _) => json!(0),
             (Halve, _) => json!(value.as_u64()? / 2),
-            (CutByQuarter, _) => json!(value.as_u64()? / 4 * 3),
+            (Self::Tenth, _) => json!(value.as_u64()? / 10),
             (WithinClientTimeout(parts), _) => json!(value.as_u64()?.min(client_timeout_us / parts)),
             (Times(factor), _) => json!(value.as_u64()?.checked_mul(factor)?),
             (Add(more), _) => json!(value.as_u64()?.checked_add_signed(more)?),
-            (Self::AtMost(most), _) => json!(value.as_u64()?.min(most)),
+            (AtMost(most), _) => json!(value.as_u64()?.min(most)),
             (AtLeast(least), _) => json!(value.as_u64()?.max(least)),
             (NextOdd, _) => json!((value.as_u64()? + 1) | 1),
-            (SwitchOn | SwitchOff | Choose(_), _) => return None,
+            (SwitchOn | SwitchOff | Self::AddKubelet | Choose(_), _) => return None,
         })
     }
 }

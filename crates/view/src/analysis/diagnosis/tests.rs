@@ -217,11 +217,13 @@ fn a_protection_that_was_switched_off_is_suggested_and_one_that_was_switched_on_
     let suggestion = |events: &str| {
         let player = overloaded(&format!("  - 1s: set app.shed_after=100ms\n{events}  - 3s: load 3x\n"), 12);
         let settings = Diagnosis::of(&player, None).unwrap().ranked_settings(&player, None, Lang::En);
-        let (candidates, _) = Diagnosis::of(&player, None).unwrap().candidates(&player, None, Lang::En, 8);
+        let mut candidates =
+            candidates::Candidates::new(&player, &Diagnosis::of(&player, None).unwrap(), None, Lang::En);
         assert!(settings.iter().all(|(setting, _)| {
             setting.alternative.scenario.service.as_ref().unwrap().app.worker.shed_after_us.is_none()
         }));
-        candidates.into_iter().find(|setting| setting.pointer.ends_with("/shed_after_us"))
+        let all = std::iter::from_fn(|| (!candidates.is_empty()).then(|| candidates.take(&Advice::default())));
+        all.flatten().map(|candidate| candidate.setting).find(|setting| setting.pointer.ends_with("/shed_after_us"))
     };
     assert_eq!(suggestion(""), None);
     let changed = played(suggestion("  - 2s: set app.shed_after=off\n").unwrap().alternative.scenario, 3);

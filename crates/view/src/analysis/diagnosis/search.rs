@@ -1,0 +1,283 @@
+//! Simulates the changes that might help with a harm.
+//!
+//! Each change runs from the start, with the same seed and actions, and for as long as the unchanged run: to the playhead, or until
+//! the harm is over. The result doesn't depend on how the work is sliced.
+//!
+//! A run that reaches a limit of the simulator is discarded. If that is the unchanged run, nothing is offered.
+
+use ha_lab_engine::causes::{Harm, HarmKind};
+use ha_lab_engine::lesson::Step;
+use ha_lab_engine::player::Player;
+use ha_lab_sim::{Micros, SimTime};
+use ha_lab_systems::measure::{Level, OperationState};
+use ha_lab_text::{Lang, duration};
+
+use super::advice::Scope;
+use super::candidates::{Candidate, Candidates};
+use super::{Advice, Diagnosis, Offer, RunResult};
+
+/// The maximum number of events in the unchanged run. A changed run may have twice as many, because it can have more machines.
+pub(super) const MAX_EVENTS: u64 = 2_000_000;
+/// The number of events in all runs after which no further change is tried.
+const BUDGET_EVENTS: u64 = 16_000_000;
+const MAX_CHANGES: usize = 20;
+/// How far before the playhead an open incident counts, and how far beyond it an ongoing harm is followed.
+const LOOK_BACK_US: Micros = 10_000_000;
+const LOOK_AHEAD_US: Micros = 60_000_000;
+/// How long the runs go on after the harm, in addition to one client timeout.
+const TAIL_US: Micros = 3_000_000;
+/// The time between two checks of the limits.
+const STEP_US: Micros = 1_000_000;
+
+/// Works out the [`Advice`], in as many steps as the caller wants.
+#[derive(Debug)]
+pub struct AdviceSearch {
+    harm: Harm,
+    playhead: SimTime,
+    /// The period in which the harm is measured. Without an end, it lasts as long as the runs.
+    from: SimTime,
+    to: Option<SimTime>,
+    tail_us: Micros,
+    candidates: Candidates,
+    /// The events of the runs that have ended.
+    events: u64,
+    baseline: Option<RunResult>,
+    state: State,
+    advice: Advice,
+}
+
+#[derive(Debug)]
+enum State {
+    Running(Box<Trial>),
+    Choosing,
+    Done,
+}
+
+/// A run in progress.
+#[derive(Debug)]
+struct Trial {
+    /// The change, or `None` for the unchanged run.
+    change: Option<Candidate>,
+    player: Player,
+    /// The time of the next check.
+    next: SimTime,
+    /// The amount of harm up to the start of its period, and up to the end.
+    amount_before: u64,
+    amount_after: Option<u64>,
+    /// The last check at which the harm went on.
+    last_harm: SimTime,
+}
+
+impl State {
+    fn running(player: Player, change: Option<Candidate>) -> Self {
+        let next = SimTime::ZERO;
+        Self::Running(Box::new(Trial { change, player, next, amount_before: 0, amount_after: None, last_harm: next }))
+    }
+}
+
+impl AdviceSearch {
+    /// Prepares the search, without simulating. In a `challenge`, it tries only the changes that the challenge allows.
+    pub fn new(player: &Player, diagnosis: &Diagnosis, challenge: Option<&Step>, lang: Lang) -> Self {
+        let candidates = Candidates::new(player, diagnosis, challenge, lang);
+        let (harm, playhead, timeout_us) = (diagnosis.harm.clone(), player.now(), player.scenario().clients.timeout_us);
+        let (began_us, tail_us) = (harm.began().us().saturating_sub(1), TAIL_US + timeout_us);
+        let (from_us, to) = match (harm.kind(), harm.ended()) {
+            (HarmKind::StaleRead, _) => (0, None),
+            (HarmKind::Outage, None) => (began_us.max(playhead.us().saturating_sub(LOOK_BACK_US)), None),
+            // The incident's last requests have their outcome one timeout later.
+            (HarmKind::Outage, Some(ended)) => (began_us, Some(ended.after(timeout_us))),
+            (_, ended) => (began_us, ended.map(|ended| ended.after(tail_us))),
+        };
+        let (from, state) = (SimTime::from_us(from_us), State::running(candidates.start.clone(), None));
+        Self {
+            harm,
+            playhead,
+            from,
+            to,
+            tail_us,
+            candidates,
+            events: 0,
+            baseline: None,
+            state,
+            advice: Advice::default(),
+        }
+    }
+
+    /// Returns the advice so far. It changes whenever [`Advice::simulated`] grows, and when the search ends.
+    pub fn advice(&self) -> &Advice {
+        &self.advice
+    }
+
+    /// Whether the advice is final.
+    pub fn is_done(&self) -> bool {
+        matches!(self.state, State::Done)
+    }
+
+    /// Simulates the rest, and returns the advice.
+    pub fn finish(mut self) -> Advice {
+        self.advance(|| false);
+        self.advice
+    }
+
+    /// Simulates until the advice is final or `should_stop` returns true.
+    pub fn advance(&mut self, mut should_stop: impl FnMut() -> bool) {
+        loop {
+            self.state = match std::mem::replace(&mut self.state, State::Done) {
+                State::Running(mut trial) => {
+                    trial.player.play(trial.next, &mut should_stop);
+                    self.check(trial)
+                }
+                State::Choosing => self.choose(),
+                State::Done => return,
+            };
+            if should_stop() {
+                return;
+            }
+        }
+    }
+
+    fn choose(&mut self) -> State {
+        if self.candidates.is_empty() || self.advice.simulated == MAX_CHANGES {
+            return State::Done;
+        }
+        let Some(change) = self.candidates.take(&self.advice) else { return State::Choosing };
+        if self.events >= BUDGET_EVENTS {
+            self.advice.is_incomplete = true;
+            return State::Done;
+        }
+        State::running(
+            self.candidates.start.carry_over(change.setting.alternative.scenario.clone()).player,
+            Some(change),
+        )
+    }
+
+    /// Looks at a run that has played on.
+    fn check(&mut self, mut trial: Box<Trial>) -> State {
+        let (now, events) = (trial.player.now(), trial.player.world().events());
+        if trial.player.violation().is_some_and(|violation| violation.because.is_none()) {
+            return self.give_up(events);
+        }
+        if now < trial.next {
+            return State::Running(trial);
+        }
+        if let Some(reached) = trial.player.metrics_recorder().reached_limits().first() {
+            self.advice.limit_reached.get_or_insert(reached.limit);
+            return self.give_up(events);
+        }
+        if now == self.from {
+            trial.amount_before = self.amount(&trial.player);
+        }
+        if Some(now) == self.to {
+            trial.amount_after = Some(self.amount(&trial.player));
+        }
+        let end = match self.baseline {
+            Some(_) if now >= self.advice.until => return self.conclude(*trial),
+            Some(_) if events > 2 * MAX_EVENTS => return self.give_up(events),
+            Some(_) => self.advice.until,
+            None if self.has_seen_enough(&mut trial) => return self.conclude(*trial),
+            None if events <= MAX_EVENTS => self.playhead,
+            None if now >= self.harm.ended().unwrap_or(self.playhead) => return self.conclude(*trial),
+            None => return self.give_up(events),
+        };
+        let step = SimTime::from_us((now.us() + 1).next_multiple_of(STEP_US));
+        trial.next = [self.from, end].into_iter().chain(self.to).filter(|at| *at > now).fold(step, SimTime::min);
+        State::Running(trial)
+    }
+
+    /// Whether the harm is the number of stale reads up to the playhead.
+    fn counts_stale_reads(&self) -> bool {
+        self.harm.kind() == HarmKind::StaleRead && !matches!(self.harm, Harm::StaleRead(_))
+    }
+
+    /// Whether the unchanged run has reached the playhead, and the harm is over or has been followed as far as it will be.
+    fn has_seen_enough(&self, trial: &mut Trial) -> bool {
+        let (recorder, now, playhead) = (trial.player.metrics_recorder(), trial.player.now(), self.playhead);
+        if now < playhead || self.counts_stale_reads() {
+            return now >= playhead;
+        }
+        let goes_on = if self.harm.kind() == HarmKind::SplitBrain {
+            recorder.split_brain_now().is_some()
+        } else {
+            recorder.status(now).is_some_and(|status| status.level != Level::Up)
+        };
+        if goes_on || now == playhead {
+            trial.last_harm = now;
+        }
+        let is_over = now >= self.harm.ended().unwrap_or(trial.last_harm).after(self.tail_us);
+        is_over && (now == playhead || now.us().is_multiple_of(STEP_US)) || now >= playhead.after(LOOK_AHEAD_US)
+    }
+
+    /// Returns what became of the user's read, if that is the harm.
+    fn read(&self, player: &Player) -> Option<OperationState> {
+        let Harm::StaleRead(read) = &self.harm else { return None };
+        Some(player.metrics_recorder().operations().iter().find(|it| it.request == read.request)?.state)
+    }
+
+    /// Returns the harm of this kind since the start of a run.
+    fn amount(&self, player: &Player) -> u64 {
+        let recorder = player.metrics_recorder();
+        match self.harm.kind() {
+            HarmKind::LostWrites => recorder.lost(),
+            HarmKind::SplitBrain => player.metrics().split_brain_us,
+            HarmKind::Outage => recorder.run_availability(player.now()).map_or(0, |share| share.all - share.good),
+            HarmKind::StaleRead if self.counts_stale_reads() => player.metrics().reads.stale,
+            HarmKind::StaleRead => (self.read(player) == Some(OperationState::Stale)).into(),
+        }
+    }
+
+    fn result(&self, Trial { player, amount_before, amount_after, .. }: &Trial) -> RunResult {
+        let (recorder, metrics, amount) = (player.metrics_recorder(), player.metrics(), self.amount(player));
+        let traffic = recorder.traffic(player.now());
+        let served: u64 = traffic.iter().map(|bucket| bucket.served).sum();
+        let failed: u64 = traffic.iter().map(|bucket| bucket.failed).sum();
+        RunResult {
+            availability: recorder.run_availability(player.now()),
+            lost_writes: recorder.losses().lost,
+            split_brain_us: metrics.split_brain_us,
+            stale_reads: metrics.reads.stale,
+            writes_at_risk: recorder.losses().at_risk,
+            read: self.read(player),
+            served_ppb: served * 1_000_000_000 / (served + failed).max(1),
+            amount,
+            explained: amount_after.unwrap_or(amount).saturating_sub(*amount_before),
+        }
+    }
+
+    fn scope(&self, baseline: RunResult) -> Scope {
+        let is_same = match &self.harm {
+            Harm::StaleRead(_) => true,
+            _ if self.harm.ended().is_none() || self.counts_stale_reads() => false,
+            Harm::Outage(incident) => {
+                duration(Lang::En, incident.record.unavailable_us) == duration(Lang::En, baseline.amount)
+            }
+            _ => baseline.explained == baseline.amount,
+        };
+        if is_same {
+            Scope::Harm
+        } else if self.advice.until == self.playhead {
+            Scope::Run
+        } else {
+            Scope::Until(self.advice.until)
+        }
+    }
+
+    /// Records a finished run.
+    fn conclude(&mut self, trial: Trial) -> State {
+        let after = self.result(&trial);
+        self.events += trial.player.world().events();
+        if let (Some(before), Some(Candidate { setting, set, spares_machines })) = (self.baseline, trial.change) {
+            let (harm, scope) = (self.harm.kind(), self.scope(before));
+            self.advice.add(Offer { setting, set, before, after, harm, scope, spares_machines });
+        } else {
+            (self.baseline, self.advice.until) = (Some(after), trial.player.now());
+        }
+        State::Choosing
+    }
+
+    /// Discards a run that has simulated this many events.
+    fn give_up(&mut self, events: u64) -> State {
+        self.events += events;
+        self.advice.is_incomplete = true;
+        if self.baseline.is_some() { State::Choosing } else { State::Done }
+    }
+}
