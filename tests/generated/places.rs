@@ -111,13 +111,16 @@ fn named(situation: &Situation, layout: &Layout) -> Vec<Tier> {
     let machines = |ends: &[End]| ends.iter().flat_map(|end| end.machines()).collect::<Vec<_>>();
     match situation {
         Situation::Mistaken(belief) => of(&[belief.about()]),
-        Situation::Trouble(trouble) if !layout.is_pool() => of(trouble.who()),
+        Situation::Faulty(defect, all) if !layout.is_pool() => {
+            of(&all.iter().flat_map(|id| End::Fault(*id, *defect).machines()).collect::<Vec<_>>())
+        }
         Situation::Failing(Reason::Unknown(point)) => of(&[point.fate.machine]),
         Situation::Failing(Reason::Timer(machine, _, ends)) => of(&[machines(ends), vec![*machine]].concat()),
         Situation::Failing(Reason::Stuck(ends)) => of(&machines(ends)),
         Situation::Failing(Reason::PacketLoss(_)) => Tier::ALL.to_vec(),
         Situation::Failing(Reason::NoBackend(..) | Reason::Pending { .. }) => vec![Tier::LoadBalancers],
-        Situation::Trouble(_)
+        Situation::Faulty(..)
+        | Situation::PoolOverloaded(_)
         | Situation::Tiers(
             Condition::TierDown(Tier::Apps)
             | Condition::Kubernetes(..)
@@ -171,7 +174,8 @@ fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
         if let Some(tier) =
             most(0..SECOND).filter(|tier| is_about_requests && most(timeout_us..timeout_us + SECOND) == Some(*tier))
         {
-            let sentences = [Some(caption.situation.clone()), caption.also.clone().map(Situation::Tiers)];
+            let others = Situation::Failing(Reason::Stuck(caption.other_faults.clone()));
+            let sentences = [Some(caption.situation.clone()), caption.also.clone().map(Situation::Tiers), Some(others)];
             findings.require(PLACE, sentences.iter().flatten().any(|it| named(it, layout).contains(&tier)), || {
                 format!(
                     "at {} µs, they fail at {tier:?}: {}",

@@ -1,4 +1,4 @@
-//! Keeps our code from using what `ha-lab-view` and `ha-lab-text` have only for compatibility.
+//! Keeps our code from using what the crates have only for compatibility.
 
 use std::collections::BTreeSet;
 
@@ -136,6 +136,22 @@ fn no_method_that_only_a_compat_module_has_is_used() {
                 users.map(|(file, _)| format!("{file}: {method} is only kept for compatibility: see {provider}")),
             );
         }
+    }
+    assert_none(&violations);
+}
+
+#[test]
+fn the_lab_explains_with_the_chain_of_waits_only() {
+    const RELEASED: [&str; 6] =
+        ["why_not_master(", "oldest_write(", "oldest_write_of(", "troubles(", "Explanation::of(", "Explanation::with("];
+    let mut violations = Vec::new();
+    for (file, code) in our_code().filter(|(file, _)| !file.contains("/compat") && !file.contains("tests")) {
+        let used = RELEASED.iter().filter(|call| code.contains(**call));
+        violations.extend(
+            used.map(|call| {
+                format!("{file}: {call}) is from explain/compat: use the chain, or Explanation::at_playhead")
+            }),
+        );
     }
     assert_none(&violations);
 }

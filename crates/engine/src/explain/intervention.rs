@@ -11,9 +11,8 @@ use ha_lab_systems::ha::{Ha, Layout, Node};
 
 use super::kubernetes::{ClusterState, cluster_state, pod_serves};
 use super::manager::{member, registry};
-use super::obstacle::{all_held, hold};
 use super::quorum::{configuration, is_running, running, voters};
-use super::roles::{lacks_master, with_role};
+use super::roles::{all_held, hold, lacks_master, with_role};
 use crate::scenario::{Action, Target};
 
 /// A command without which the service stays down.

@@ -34,34 +34,33 @@ mod belief;
 pub mod chain;
 mod code;
 mod compat;
+mod defects;
 mod history;
 mod incident;
 mod intervention;
 mod kubernetes;
 pub mod limits;
 mod manager;
-mod obstacle;
 mod outlook;
-mod pending_write;
 mod place;
 mod quorum;
 mod roles;
 #[cfg(test)]
 mod tests;
 mod tiers;
-mod trouble;
 
 #[doc(hidden)]
 pub use assessment::{Assessment, Reason, Removal, Situation};
 pub use belief::{ActualState, Belief, StopReason, beliefs};
 pub use code::{Code, code_at};
-pub use compat::ServiceStatus;
+pub use compat::*;
 use ha_lab_sim::{Event, MachineId, Micros, SimTime, Status, World};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::config::{Decision, SystemKind};
-use ha_lab_systems::ha::inspect::{best_standby, current_master};
+use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_systems::ha::manager::registry::ttl_us;
 use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::pool::inspect::Load;
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_systems::measure::{self, Degradation, Level, SplitBrain};
@@ -76,17 +75,14 @@ pub use kubernetes::{ClusterState, Silence, cluster_state, pod_serves};
 #[doc(hidden)]
 pub use manager::{Committed, awaits_old_lease};
 pub use manager::{manager, member, registry, session_time_left};
-#[doc(hidden)]
-pub use obstacle::is_outside_group;
-pub use obstacle::{Obstacle, Votes, why_not_master};
 pub use outlook::Outlook;
-pub use pending_write::{LagReason, PendingWrite, WriteBlocker, oldest_write, oldest_write_of};
 #[doc(hidden)]
 pub use place::{FailurePoint, Place};
 pub(crate) use quorum::lacks_majority;
 pub use quorum::{Quorum, can_communicate, can_vote, configuration, voters};
+#[doc(hidden)]
+pub use roles::is_outside_group;
 pub use tiers::{Condition, ConditionKind, conditions};
-pub use trouble::{Trouble, troubles};
 
 pub use crate::compat::explain::*;
 use crate::player::{Player, RecordedEvent};
@@ -144,40 +140,40 @@ pub struct Explanation {
     /// What blocks the service, or else what the system is doing. The caption says the same.
     #[doc(hidden)]
     pub situation: Situation,
+    /// The faults that are in effect, each with its machines.
+    #[doc(hidden)]
+    pub defects: Vec<(chain::Defect, Vec<MachineId>)>,
+    /// A pool's load, if that is above its capacity.
+    #[doc(hidden)]
+    pub pool_overload: Option<Load>,
 }
 
 impl Explanation {
-    /// Explains the state at the playhead, running the lookahead to completion.
-    pub fn of(player: &Player) -> Self {
-        Self::with(player, &Outlook::of(player))
-    }
-
-    /// Like [`Self::of`], with an outlook that is valid for the playhead but may be incomplete.
-    pub fn with(player: &Player, outlook: &Outlook) -> Self {
+    /// Like [`Self::with`], but leaves empty what the lab doesn't read: `fare`, `troubles`, `obstacle` and `write`.
+    #[doc(hidden)]
+    pub fn at_playhead(player: &Player, outlook: &Outlook) -> Self {
         let (now, world) = (player.now(), player.world());
         let status = player.metrics_recorder().status(now);
         let has_roles = world.config().shape().masters == Masters::One;
         let is_up = |id: &MachineId| world.machine(*id).status() == Status::Up;
         let leader = current_master(world).filter(|id| has_roles && is_up(id));
-        let best_candidate = || {
-            let standby = best_standby(world).filter(is_up)?;
-            Some((standby, why_not_master(world, standby)?))
-        };
         Self {
             at: now,
             split: player.metrics_recorder().split_brain_now(),
             notice_us: leader.and_then(|leader| notice_us(world, leader)),
             beliefs: beliefs(world),
-            troubles: troubles(world),
+            defects: defects::defects(world),
+            pool_overload: defects::pool_overload(world),
             conditions: conditions_at(player),
-            obstacle: if has_roles && leader.is_none() { best_candidate() } else { None },
-            write: oldest_write(world).filter(|_| !is_up_or_unknown(status)),
             lost: player.metrics_recorder().losses().lost,
             forecast: forecast(world, now, outlook),
             situation: Assessment::of(player).situation,
             leader,
-            fare: compat::service_status(player),
             status,
+            fare: ServiceStatus::Unknown,
+            troubles: Vec::new(),
+            obstacle: None,
+            write: None,
         }
     }
 
@@ -198,7 +194,8 @@ impl Explanation {
         self.is_up()
             && self.split.is_none()
             && self.beliefs.is_empty()
-            && self.troubles.is_empty()
+            && self.defects.is_empty()
+            && self.pool_overload.is_none()
             && self.conditions.is_empty()
             && self.forecast.next.is_none()
     }

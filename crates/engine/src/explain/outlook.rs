@@ -16,7 +16,7 @@ use ha_lab_systems::ha::shards::Database;
 use ha_lab_systems::ha::{Config, Ha, sentinel, service};
 
 use super::belief::beliefs;
-use super::trouble::lossy_link;
+use super::defects::lossy_link;
 use super::{is_up_or_unknown, limits, serves_some_writes};
 use crate::player::{Lookahead, Player, RecordedEvent};
 

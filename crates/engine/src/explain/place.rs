@@ -8,7 +8,7 @@ use ha_lab_systems::measure::{Ending, FailedRequest, Fate};
 use crate::player::Player;
 
 /// The failures that count are those within this time of the latest one.
-const WINDOW_US: Micros = 1_000_000;
+pub(super) const WINDOW_US: Micros = 1_000_000;
 const STEP_US: usize = 200_000;
 
 /// Where a request can fail, in the order of its route.
@@ -57,13 +57,6 @@ pub struct FailurePoint {
 }
 
 impl FailurePoint {
-    /// Returns where requests fail, if an incident is open.
-    pub(super) fn at_playhead(player: &Player) -> Option<Self> {
-        let incident =
-            player.metrics_recorder().latest_incident(player.now()).filter(|incident| incident.ended.is_none())?;
-        Self::since(player, incident.started)
-    }
-
     /// Like [`Self::since`], but if nothing shows yet, plays on until it does or the requests in flight have timed out.
     pub(super) fn in_past_incident(player: &Player, started: SimTime) -> Option<Self> {
         let (mut scout, end) = (player.scout(), player.now().after(player.scenario().clients.timeout_us + WINDOW_US));

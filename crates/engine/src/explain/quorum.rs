@@ -58,7 +58,7 @@ pub fn can_vote(world: &World<Ha>, id: MachineId) -> bool {
     let machine = world.machine(id);
     machine.status() == Status::Up
         && !member(machine).is_some_and(Member::is_outside)
-        && !matches!(machine.process().and_then(super::obstacle::hold), Some(Hold::OutsideGroup | Hold::Replaced))
+        && !matches!(machine.process().and_then(super::roles::hold), Some(Hold::OutsideGroup | Hold::Replaced))
 }
 
 /// Whether the system votes, and no voter can reach a majority. MHA needs every replica instead, and orchestrator

@@ -7,6 +7,7 @@ pub(crate) mod cards;
 pub(crate) mod diagnosis;
 mod flat;
 mod objective;
+pub(crate) mod obstacle;
 mod summary;
 
 pub use self::flat::*;

@@ -2,12 +2,14 @@
 
 #[doc(inline)]
 pub use ha_lab_engine::explain::Situation;
+use ha_lab_engine::explain::chain::End;
 use ha_lab_engine::explain::{ClusterState, Condition, ConditionKind, Intervention};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::shape::Decider;
 
+use crate::analysis::why::chain::{fault, other_faults};
 use crate::data::{DataNews, PartitionNews};
-use crate::playback::explain::{describe_belief, describe_trouble, list, master_word};
+use crate::playback::explain::{describe_belief, list, master_word};
 use crate::playback::{condition, intervention};
 use crate::stage::manager::{ShardNews, step_of_shard, wait_too};
 use crate::{Lang, Names, Terminology, count, duration};
@@ -42,6 +44,12 @@ pub struct Caption {
     /// The operator's command without which the service stays down.
     #[doc(hidden)]
     pub intervention: Option<Intervention>,
+    /// The faults that also block requests, at another hop or shard.
+    #[doc(hidden)]
+    pub other_faults: Vec<End>,
+    /// Whether the affected requests are only overdue, and none has failed yet.
+    #[doc(hidden)]
+    pub is_provisional: bool,
 }
 
 /// How clients are affected.
@@ -138,6 +146,8 @@ impl Caption {
             shards: None,
             other_shards: Vec::new(),
             intervention: None,
+            other_faults: Vec::new(),
+            is_provisional: false,
         }
     }
 
@@ -145,8 +155,9 @@ impl Caption {
     pub fn text(&self, lang: Lang, names: &Names) -> String {
         let also = self.also.as_ref().map(|also| condition::describe(lang, also, names)).unwrap_or_default();
         let command = self.intervention.map(|it| intervention::describe(lang, it, names)).unwrap_or_default();
+        let others = other_faults(lang, &self.other_faults, names);
         let mut sentences =
-            [self.situation(lang, names), also, self.impact(lang).to_owned(), self.data(lang, names), command];
+            [self.situation(lang, names), also, others, self.impact(lang).to_owned(), self.data(lang, names), command];
         // A cause comes before its effect.
         if self.also.as_ref().is_some_and(|also| {
             also.kind() == ConditionKind::Zones || matches!(self.situation, Situation::Recovered(..))
@@ -174,7 +185,7 @@ impl Caption {
             _ if let Some(news) = &self.shards => news.text(lang, names) + &wait_too(lang, &self.other_shards),
             Situation::Healthy(master, others) => healthy(lang, *master, others, names),
             Situation::Mistaken(belief) => describe_belief(lang, belief, names),
-            Situation::Trouble(trouble) => describe_trouble(lang, trouble, names).unwrap_or_default(),
+            Situation::Trouble(trouble) => outcome(lang, &trouble.situation(), names),
             other => transition(lang, other, names),
         }
     }
@@ -184,6 +195,12 @@ impl Caption {
             (Impact::Unknown, _)
             | (Impact::Up, Situation::Healthy(..) | Situation::Recovered(..) | Situation::SplitBrain(_)) => "",
             (Impact::Up, _) => words!(lang, "The service is up.", "服务正常。"),
+            (Impact::Degraded, _) if self.is_provisional => {
+                words!(lang, "Some requests are waiting.", "部分请求仍在等待。")
+            }
+            (Impact::ReadsOnly, _) if self.is_provisional => {
+                words!(lang, "Reads work, but writes are waiting.", "可以读，但写入仍在等待。")
+            }
             (Impact::Degraded, _) => words!(lang, "Some requests fail.", "部分请求失败。"),
             (Impact::ReadsOnly, _) => words!(lang, "Reads work, but writes fail.", "可以读，但写入失败。"),
             (Impact::Down, Situation::Resuming(_)) => words!(lang, "The service is not up yet.", "服务尚未恢复。"),
@@ -367,8 +384,8 @@ fn takeover(lang: Lang, situation: &Situation, names: &Names) -> String {
             let node = name(node);
             say!(
                 lang,
-                "{node} is the new {word}, and requests are on their way to it.",
-                "{node} 已是新的{word}，请求正在发往它。"
+                "{node} is the new {word}, and is starting to serve requests.",
+                "{node} 已是新的{word}，开始处理请求。"
             )
         }
         _ => outcome(lang, situation, names),
@@ -410,6 +427,8 @@ fn outcome(lang: Lang, situation: &Situation, names: &Names) -> String {
                 "有备节点没有响应，{node} 已退位。管理器不可用，没有节点能成为主节点。"
             )
         }
+        Situation::Faulty(defect, machines) => fault(lang, *defect, machines, names),
+        Situation::PoolOverloaded(load) => crate::stage::pool::pressure(lang, *load).into(),
         Situation::Tiers(condition) => condition::describe(lang, condition, names),
         Situation::Failing(reason) => crate::analysis::why::account::reason(lang, reason, names),
         Situation::RetryStormAfterFailover => condition::retry_storm_after_failover(lang).into(),

@@ -122,6 +122,18 @@ pub fn disk_fault(lang: Lang, is_full: bool) -> &'static str {
     if is_full { blocked_writes(lang).disk_full } else { words!(lang, "slow disk", "磁盘变慢") }
 }
 
+/// Returns the label of a full disk.
+#[doc(hidden)]
+pub fn disk_full(lang: Lang) -> &'static str {
+    words!(lang, "disk full", "磁盘已满")
+}
+
+/// Returns the label of a slow machine.
+#[doc(hidden)]
+pub fn slowed(lang: Lang) -> &'static str {
+    words!(lang, "slowed", "运行缓慢")
+}
+
 /// Returns the line of a master with a gray failure.
 #[doc(hidden)]
 pub fn gray_master(lang: Lang) -> &'static str {

@@ -289,8 +289,8 @@ impl ShardNews {
             Self::Resuming(..) => {
                 say!(
                     lang,
-                    "{name} now owns {owned}, and requests are on their way to it.",
-                    "{name} 已拥有{owned}，请求正在发往它。"
+                    "{name} now owns {owned}, and is starting to serve requests.",
+                    "{name} 已拥有{owned}，开始处理请求。"
                 )
             }
         }

@@ -103,7 +103,7 @@ fn after(actions: &[&str], us: u64) -> Player {
 #[test]
 fn slow_machines_and_lossy_links_are_named() {
     for (action, en, zh) in [
-        (r#"{"slow":{"on":{"node":1},"permille":5000}}"#, "B works more slowly than usual.", "B 比平时慢。"),
+        (r#"{"slow":{"on":{"node":1},"permille":5000}}"#, "B is slow.", "B 运行缓慢。"),
         (r#"{"slow_disk":{"on":{"node":1},"permille":10000}}"#, "B has a slow disk.", "B 的磁盘很慢。"),
         (
             r#"{"loss":{"between":[{"node":0},{"node":1}],"ppm":10000}}"#,

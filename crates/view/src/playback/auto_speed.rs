@@ -25,6 +25,8 @@ const BRIEF_SPEED: u32 = 500;
 const MAX_STALE_US: Micros = 600_000;
 /// The time between two looks at the caption: while it is being read, and in a long wait.
 const STEPS_US: [Micros; 2] = [50_000, 250_000];
+/// The time between two looks at the playhead's caption while there is no key event. The page renders no more often.
+const QUIET_US: Micros = 100_000;
 /// The longest wait whose end is searched. One without an end isn't fast-forwarded.
 const MAX_WAIT_US: Micros = 600_000_000;
 
@@ -75,11 +77,30 @@ struct Phase {
     /// The time up to which it is known to last.
     until: SimTime,
     has_end: bool,
+    /// When it was last compared with the playhead's caption.
+    checked_at: SimTime,
     /// The copy of the run, while it searches for the end.
     scout: Option<Box<Player>>,
 }
 
 impl Phase {
+    /// Returns the last phase if the playhead still has its caption, and otherwise a new one.
+    fn at_playhead(player: &Player, names: &Names, version: (u32, usize), last: Option<Self>) -> Self {
+        let (now, said) = (player.now(), Said::of(player, names));
+        if let Some(last) = last.filter(|last| last.said == said) {
+            return Self { checked_at: now, ..last };
+        }
+        let scout = Some(Box::new(player.scout()));
+        Self { said, version, from: now, until: now, has_end: false, checked_at: now, scout }
+    }
+
+    /// Whether the playhead can be assumed to be in this phase. A caption is too expensive to make for every frame.
+    fn is_current(&self, player: &Player) -> bool {
+        let is_quiet = !self.has_end && player.story().last().is_none_or(|event| event.at <= self.checked_at);
+        let until = if is_quiet { self.until.max(self.checked_at.after(QUIET_US)) } else { self.until };
+        (self.checked_at..=until).contains(&player.now())
+    }
+
     fn length_us(&self) -> Micros {
         self.until.since(self.from)
     }
@@ -136,22 +157,16 @@ impl AutoSpeed {
         real_us: Micros,
         should_stop: &mut dyn FnMut() -> bool,
     ) -> (u32, Option<SimTime>) {
-        let (now, said, version) = (player.now(), Said::of(player, names), (player.branch(), player.actions().len()));
-        let shown = self.shown.get_or_insert_with(|| Shown { said: said.clone(), real_us: 0, true_at: now });
-        shown.real_us += real_us;
-        if self.phase.as_ref().is_some_and(|phase| phase.version != version) {
-            // The answer to a click doesn't wait.
-            shown.real_us = READING_US;
-        }
-        self.phase.take_if(|phase| phase.version != version || phase.said != said);
-        let phase = self.phase.get_or_insert_with(|| Phase {
-            said,
-            version,
-            from: now,
-            until: now,
-            has_end: false,
-            scout: Some(Box::new(player.scout())),
-        });
+        let (now, version) = (player.now(), (player.branch(), player.actions().len()));
+        let has_acted = self.phase.take_if(|phase| phase.version != version).is_some();
+        let phase = match self.phase.take() {
+            Some(phase) if phase.is_current(player) => phase,
+            last => Phase::at_playhead(player, names, version, last),
+        };
+        let phase = self.phase.insert(phase);
+        let shown = self.shown.get_or_insert_with(|| Shown { said: phase.said.clone(), real_us: 0, true_at: now });
+        // The answer to a click doesn't wait.
+        shown.real_us = if has_acted { READING_US } else { shown.real_us + real_us };
         phase.search(names, should_stop);
         if shown.said != phase.said {
             let is_brief = phase.length_us() < BRIEF_US && now.since(shown.true_at) < MAX_STALE_US;

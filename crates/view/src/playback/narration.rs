@@ -43,7 +43,15 @@ impl Narration {
             };
         }
         let Assessment {
-            situation, also, failover, other_shards, is_planned, has_recent_fault, has_earlier_loss, ..
+            situation,
+            also,
+            failover,
+            other_shards,
+            other_faults,
+            is_planned,
+            has_recent_fault,
+            has_earlier_loss,
+            ..
         } = Assessment::of(player);
         let (recorder, shards) = (player.metrics_recorder(), of_shards(player, &situation));
         let current = failover.and_then(step_of).filter(|step| is_planned || *step != Step::Handover);
@@ -55,7 +63,8 @@ impl Narration {
             || has_recent_fault
             || matches!(situation, Situation::Tiers(Condition::Kubernetes(_, true))))
             && !has_failed_over;
-        let impact = match impact(recorder.status(player.now())) {
+        let status = recorder.status(player.now());
+        let impact = match impact(status) {
             Impact::Up if is_early => Impact::Unknown,
             impact => impact,
         };
@@ -65,6 +74,8 @@ impl Narration {
         let is_named = |shard: &u8| shards.as_ref().is_none_or(|news| news.shards().contains(shard));
         caption.other_shards = other_shards.iter().map(|chain| chain.shard).filter(|shard| !is_named(shard)).collect();
         (caption.also, caption.has_earlier_loss, caption.shards) = (also, has_earlier_loss, shards);
+        caption.other_faults = other_faults;
+        caption.is_provisional = status.is_some_and(|status| status.is_provisional);
         caption.intervention = Intervention::needed(player.world());
         // Waiting doesn't help clients that are cut off, and the master that is left after a split brain isn't new.
         let is_cut_off = matches!(caption.situation, Situation::Failing(Reason::CutOff(..)));

@@ -124,7 +124,7 @@ impl Breakdown {
 /// Returns the phase of a failover under whose name a wait is shown.
 fn failover_phase(wait: Wait) -> Option<Wait> {
     match wait {
-        Wait::ElectionTimeout | Wait::LeaseExpiry | Wait::HealthCheck => Some(Wait::Detection),
+        Wait::ElectionTimeout | Wait::LeaseExpiry => Some(Wait::Detection),
         Wait::RepeatedElections => Some(Wait::Election),
         Wait::Undetected => Some(Wait::Repair),
         _ => FAILOVER.contains(&wait).then_some(wait),

@@ -6,6 +6,7 @@ use ha_lab_sim::MachineId;
 use ha_lab_text::{Lang, Names};
 
 use super::service::{GaugeChoice, Tiers};
+use super::waiting::Waiting;
 use super::{Card, Wire, database, service};
 use crate::drawing::geometry::{Point, Rect};
 use crate::stage::card::text::CardFormatter;
@@ -56,14 +57,24 @@ impl<'a> View<'a> {
 
     /// Returns the picture at the playhead.
     pub fn picture(self) -> Picture {
+        self.picture_with(Waiting::of(self.player).as_ref())
+    }
+
+    pub(super) fn picture_with(self, waiting: Option<&Waiting>) -> Picture {
         let mut picture = match &self.stage.service {
-            Some(tiers) => service::picture(self, tiers),
-            None if let Some(own) = &self.stage.reduced => super::reduced::picture(self, own),
-            None => database::picture(self),
+            Some(tiers) => service::picture(self, tiers, waiting),
+            None if let Some(own) = &self.stage.reduced => super::reduced::picture(self, own, waiting),
+            None => database::picture(self, waiting),
         };
-        super::waiting::add_timer(self, &mut picture.cards);
+        super::waiting::add_timer(self, waiting, &mut picture.cards);
         if self.stage.subset.cards == Cards::Lock {
             super::lock::show_contenders(self, &mut picture);
+        }
+        // A service places its tags together with its other labels.
+        if self.stage.service.is_none() && !self.stage.is_minimal() {
+            for card in &mut picture.cards {
+                self.show_faults(card);
+            }
         }
         picture
     }

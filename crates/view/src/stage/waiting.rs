@@ -12,11 +12,23 @@ use super::card::marks::Marks;
 use super::layout::Link;
 use super::{Card, Form, Gauge, View};
 
-/// Returns the incident that is open, and what its requests wait for.
-fn chain(player: &Player) -> Option<(Incident, Chain)> {
-    let (recorder, now) = (player.metrics_recorder(), player.now());
-    let incident = Incident::of(recorder, recorder.latest_incident(now).filter(|open| open.ended.is_none())?, now);
-    incident.chain(player).map(|chain| (incident, chain))
+/// The incident that is open, and what its requests wait for. It is computed once for a picture.
+pub(super) struct Waiting {
+    incident: Incident,
+    chain: Chain,
+}
+
+impl Waiting {
+    pub(super) fn of(player: &Player) -> Option<Self> {
+        let (recorder, now) = (player.metrics_recorder(), player.now());
+        let incident = Incident::of(recorder, recorder.latest_incident(now).filter(|open| open.ended.is_none())?, now);
+        incident.chain(player).map(|chain| Self { incident, chain })
+    }
+
+    /// Whether the requests wait at a running master, so that the other nodes' refusals say nothing.
+    pub(super) fn is_at_master(&self, player: &Player) -> bool {
+        self.chain.needs.first().is_some_and(|need| Some(need.by) == self.chain.master(player.world()))
+    }
 }
 
 /// The pairs of machines on the chain.
@@ -26,8 +38,8 @@ impl WaitingLinks {
     /// The least stroke width of such a link, so that colour isn't its only sign.
     pub(super) const WIDTH: f64 = 3.5;
 
-    pub(super) fn of(player: &Player) -> Self {
-        Self(chain(player).map(|(_, chain)| chain.links(player.run())).unwrap_or_default())
+    pub(super) fn of(player: &Player, waiting: Option<&Waiting>) -> Self {
+        Self(waiting.map(|waiting| waiting.chain.links(player.run())).unwrap_or_default())
     }
 
     pub(super) fn has(&self, link: &Link) -> bool {
@@ -35,15 +47,10 @@ impl WaitingLinks {
     }
 }
 
-/// Whether the requests wait at a running master, so that the other nodes' refusals say nothing.
-pub(super) fn is_at_master(player: &Player) -> bool {
-    chain(player)
-        .is_some_and(|(_, chain)| chain.needs.first().is_some_and(|need| Some(need.by) == chain.master(player.world())))
-}
-
 /// Puts the deciding timer on the small card that owns it: as a bar, or as a label if that has no room.
-pub(super) fn add_timer(View { player, names, lang, .. }: View, cards: &mut [Card]) -> Option<()> {
-    let (incident, chain) = chain(player)?;
+pub(super) fn add_timer(view: View, waiting: Option<&Waiting>, cards: &mut [Card]) -> Option<()> {
+    let View { player, names, lang, .. } = view;
+    let Waiting { incident, chain } = waiting?;
     let (owner, _, left_us) = chain.timer()?;
     let card =
         cards.iter_mut().find(|card| card.machine == owner && matches!(card.form, Form::Compact | Form::Bare))?;
@@ -64,7 +71,7 @@ pub(super) fn add_timer(View { player, names, lang, .. }: View, cards: &mut [Car
     let with_bar = Card { gauge: Gauge::Waiting(left_us as f64 / length_us.max(1) as f64), ..card.clone() };
     if has_room && card.form == Form::Compact && with_bar.parts(names, lang).gauge.is_some() {
         *card = with_bar;
-    } else if card.insets.is_empty() && left_us > 0 {
+    } else if card.insets.is_empty() && left_us > 0 && view.faults(owner).is_empty() {
         card.tag = Some(Tag { text: gist::waits_up_to(lang, left_us), ink: "--warn" });
     }
     Some(())

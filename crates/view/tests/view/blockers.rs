@@ -74,7 +74,7 @@ fn agrees(situation: &Situation, wait: Wait) -> bool {
                 | Situation::Mistaken(Belief::Rule { .. } | Belief::Claim { manager: None, .. })
         ),
         (_, Wait::NoNode | Wait::NoStorage) => {
-            matches!(situation, Situation::Trouble(_) | Situation::Tiers(Condition::Starting(_)))
+            matches!(situation, Situation::Faulty(..) | Situation::Tiers(Condition::Starting(_)))
         }
         _ => !matches!(wait, Wait::RetryStorm | Wait::Stampede | Wait::SlowDependency | Wait::DnsTtl),
     }

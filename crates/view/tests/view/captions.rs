@@ -27,7 +27,11 @@ fn check_status(player: &Player, caption: &str, context: &str) {
     let level = player.metrics_recorder().status(player.now()).map(|status| status.level);
     let says = |phrases: &[&str]| phrases.iter().any(|phrase| caption.contains(phrase));
     assert_eq!(says(&["No request succeeds", "not up yet"]), level == Some(Level::Down), "{context}");
-    assert_eq!(says(&["Some requests fail", "writes fail"]), level == Some(Level::Degraded), "{context}");
+    assert_eq!(
+        says(&["Some requests fail", "writes fail", "requests are waiting", "writes are waiting"]),
+        level == Some(Level::Degraded),
+        "{context}"
+    );
     assert!(!says(&["service is up", "took over"]) || level == Some(Level::Up), "{context}");
 }
 

@@ -13,6 +13,7 @@ mod random_actions;
 mod service_availability;
 mod service_parts;
 mod services;
+mod several_faults;
 mod state_diagrams;
 mod vocabulary;
 mod waits;

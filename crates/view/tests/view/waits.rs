@@ -203,7 +203,7 @@ fn a_caption_is_about_the_requests_and_not_about_a_bystander() {
 fn workers_stop_when_the_caption_says_so() {
     let (mut player, names) = run("database: {type: cluster}", "10s: kill M1 M2", 14);
     let caption = Narration::of(&player).caption.text(Lang::En, &names);
-    let stop_s: u64 = caption.split("will stop at ").nth(1).unwrap().split(' ').next().unwrap().parse().unwrap();
+    let stop_s: u64 = caption.split("will stop by ").nth(1).unwrap().split(' ').next().unwrap().parse().unwrap();
     let mut has_owner_at = |seconds: u64| {
         player.seek(SimTime::from_us(seconds * 1_000_000));
         player.world().machines().filter_map(|(_, machine)| machine.process()?.holder()).any(|it| it.owns().count() > 0)

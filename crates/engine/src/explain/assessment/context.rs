@@ -1,13 +1,41 @@
-//! The second sentence of a caption: the failed zone behind a situation, or what the situation does to the tiers.
+//! The second sentence of a caption: the other faults or the failed zone behind a situation, or what the situation does to the tiers.
 
+use ha_lab_sim::Status;
 use ha_lab_systems::ha::service::Hop;
+use ha_lab_systems::sort;
 
-use super::{Facts, Situation};
-use crate::explain::chain::Chain;
+use super::{Facts, Situation, faults_and_rules};
+use crate::explain::chain::{Chain, Defect, End, Progress};
 use crate::explain::incident::part_of;
-use crate::explain::{Belief, Condition, ConditionKind, Place, Trouble};
+use crate::explain::{Belief, Condition, ConditionKind, Place};
 
 impl Facts<'_> {
+    /// Returns the faults that also block requests, but that the situation of the deciding chain doesn't name.
+    pub(super) fn other_faults(&self, situation: &Situation, chain: &Chain, chains: &[Chain]) -> Vec<End> {
+        // The zone's name stands for its machines.
+        if self.condition(&|it| it.kind() == ConditionKind::Zones).is_some() {
+            return Vec::new();
+        }
+        if let Situation::Tiers(Condition::Kubernetes(state, _)) = situation
+            && let Some(named) = state.machine()
+        {
+            let nodes = sort::distinct(chain.targets.iter().filter_map(|pod| self.world.network().host(*pod)));
+            let down = nodes.into_iter().filter(|id| *id != named && self.world.machine(*id).status() == Status::Down);
+            return down.map(|node| End::Fault(node, Defect::Down)).collect();
+        }
+        let is_cut = |end: &End| matches!(end, End::Fault(_, Defect::Cut(_)));
+        // A refusal's sentence doesn't say what is behind it. The links of a partition count as one fault.
+        let is_named = |end: &End| {
+            chain.refuser.is_none() && chain.ends.iter().any(|own| own == end || is_cut(own) && is_cut(end))
+        };
+        let blocks = |other: &&Chain| {
+            other.waits() && other.hop != chain.hop || [other.progress, chain.progress] == [Progress::Stuck; 2]
+        };
+        let mut ends = faults_and_rules(chains.iter().filter(blocks));
+        ends.retain(|end| matches!(end, End::Fault(..)) && !is_named(end));
+        ends
+    }
+
     /// Returns the condition that goes with a situation. If the situation says little, a condition replaces it.
     pub(super) fn with_context(&self, situation: Situation, chain: Option<&Chain>) -> (Situation, Option<Condition>) {
         let first = |kind| self.condition(&|condition| condition.kind() == kind);
@@ -42,7 +70,7 @@ impl Facts<'_> {
             Situation::SplitBrain(_) | Situation::RetryStormAfterFailover => (situation, zone),
             Situation::Tiers(_) | Situation::Failing(_) => (situation, zone.or(effect)),
             // The zone's name says more than a list of its machines, or of their wrong views.
-            Situation::Trouble(Trouble::Down(_) | Trouble::Apart(_) | Trouble::CutOff(_))
+            Situation::Faulty(Defect::Down | Defect::Cut(_) | Defect::Isolated, _)
             | Situation::Healthy(..)
             | Situation::Running
                 if let Some(zone) = zone.clone() =>
@@ -50,8 +78,8 @@ impl Facts<'_> {
                 (Situation::Tiers(zone), self.condition(&|it| matches!(it, Condition::TrafficMoved(_))))
             }
             Situation::Mistaken(Belief::Rule { .. }) if let Some(zone) = zone.clone() => (Situation::Tiers(zone), None),
-            Situation::Trouble(Trouble::Load(_)) => (situation, None),
-            Situation::Trouble(_) => {
+            Situation::PoolOverloaded(_) => (situation, None),
+            Situation::Faulty(..) => {
                 let starting = chain.and_then(Chain::timer).and_then(|(machine, ..)| self.starting(machine));
                 (situation, zone.or(effect).or(starting).or(change))
             }

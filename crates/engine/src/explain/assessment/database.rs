@@ -7,11 +7,11 @@ use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::wait::{Goal, Rule, Timeout};
 
 use super::failover::failsafe;
-use super::{Facts, Reason, Situation, common_trouble, faults_and_rules};
+use super::{Facts, Reason, Situation, common_fault, faults_and_rules};
 use crate::explain::chain::{Chain, Defect, End};
 use crate::explain::quorum::running;
 use crate::explain::roles::lacks_master;
-use crate::explain::{Belief, Condition, Quorum, Trouble, Wait, can_communicate, troubles};
+use crate::explain::{Belief, Condition, Quorum, Wait, can_communicate};
 
 impl Facts<'_> {
     pub(super) fn of_database(&self, chain: &Chain) -> Option<Situation> {
@@ -27,21 +27,18 @@ impl Facts<'_> {
             Wait::Fencing => owner.map(Situation::Fencing),
             Wait::Promotion => self.promoted(chain, owner?).map(|node| self.promoting(node)),
             Wait::Redirection => self.new_master(chain).map(Situation::Redirecting).or_else(|| self.about_route(chain)),
-            Wait::ClientTimeout | Wait::NoRouter => self.about_route(chain).or_else(|| common_trouble(chain)),
+            Wait::ClientTimeout | Wait::NoRouter => self.about_route(chain).or_else(|| common_fault(chain)),
             Wait::Restart => (self.only_node(chain).or_else(|| no_replica(chain)))
                 .or_else(|| self.about_master(chain))
                 .or_else(|| self.stopped_on_route(chain))
                 .or_else(|| self.starting(owner?).map(Situation::Tiers)),
-            Wait::NoNode | Wait::NoStorage => self.only_node(chain).or_else(|| common_trouble(chain)),
+            Wait::NoNode | Wait::NoStorage => self.only_node(chain).or_else(|| common_fault(chain)),
             Wait::NoMajority => held(chain).or_else(|| self.no_majority(chain)),
             Wait::NoSuccessor => held(chain),
             Wait::Replica => no_replica(chain).or_else(|| self.resuming().filter(|_| timer.is_some())),
             Wait::Network => self.cut_off(chain, master?).or_else(|| self.about_route(chain)),
             Wait::Undetected => self.fault_of_master(chain, master?),
-            Wait::Restore => {
-                let is_poison = |trouble: &Trouble| matches!(trouble, Trouble::Poisoned(_)) && timer.is_none();
-                troubles(self.world).into_iter().find(is_poison).map(Situation::Trouble)
-            }
+            Wait::Restore if timer.is_none() => self.fault(&|defect, _| defect == Defect::BadData),
             Wait::Breaker => Some(Situation::Tiers(Condition::BreakerOpen(self.hop_of_breaker(chain.caller)))),
             Wait::ReadOnly => Some(Situation::Tiers(Condition::ReadOnly)),
             _ => None,
@@ -93,7 +90,7 @@ impl Facts<'_> {
     fn stopped_on_route(&self, chain: &Chain) -> Option<Situation> {
         let last = chain.route(self.world).pop()?;
         let is_down = matches!(self.world.machine(last).status(), Status::Down | Status::Crashed);
-        is_down.then(|| Situation::Trouble(Trouble::Down(vec![last])))
+        is_down.then(|| Situation::Faulty(Defect::Down, vec![last]))
     }
 
     /// Returns the machines of a machine's tier that are starting, if it is one of them.
@@ -103,9 +100,11 @@ impl Facts<'_> {
         tier.contains(&machine).then_some(Condition::Starting(tier))
     }
 
-    fn next_attempt(&self, (machine, _, left_us): (MachineId, Timeout, Micros)) -> Option<Situation> {
+    /// Returns when a Sentinel's pause ends. The end of TILT mode isn't predicted, because another wait can follow it.
+    fn next_attempt(&self, (machine, timeout, left_us): (MachineId, Timeout, Micros)) -> Option<Situation> {
         let is_sentinel = self.world.config().layout.sentinels.contains(&machine);
-        is_sentinel.then(|| Situation::Failing(Reason::NextAttempt(machine, self.second_after(left_us))))
+        (is_sentinel && timeout == Timeout::Cooldown)
+            .then(|| Situation::Failing(Reason::NextAttempt(machine, self.second_after(left_us))))
     }
 
     /// Returns the end of a timer, rounded up to a second. Unlike a countdown, it keeps the caption steady.
@@ -149,10 +148,12 @@ impl Facts<'_> {
     fn fault_of_master(&self, chain: &Chain, master: MachineId) -> Option<Situation> {
         let has = |defect| chain.ends.contains(&End::Fault(master, defect));
         let has_standbys = self.world.config().layout.data.len() > 1;
-        match () {
-            () if has(Defect::Gray) => self.belief(&|it| matches!(it, Belief::Healthy { who, .. } if *who == master)),
-            () if has(Defect::DiskFull) => Some(Situation::Failing(Reason::DiskFull(master, has_standbys))),
-            () => common_trouble(chain),
+        if has(Defect::Gray) {
+            self.belief(&|it| matches!(it, Belief::Healthy { who, .. } if *who == master))
+        } else if has(Defect::DiskFull) {
+            Some(Situation::Failing(Reason::DiskFull(master, has_standbys)))
+        } else {
+            common_fault(chain)
         }
     }
 }

@@ -51,12 +51,12 @@ impl Facts<'_> {
     }
 
     pub(super) fn promoting(&self, node: MachineId) -> Situation {
-        match () {
-            () if self.world.config().shape().decider == Decider::Nobody => {
-                Situation::Tiers(Condition::Starting(vec![node]))
-            }
-            () if is_promoted_by_hand(self.player, node) => Situation::PromotingByHand(node),
-            () => Situation::Promoting(node),
+        if self.world.config().shape().decider == Decider::Nobody {
+            Situation::Tiers(Condition::Starting(vec![node]))
+        } else if is_promoted_by_hand(self.player, node) {
+            Situation::PromotingByHand(node)
+        } else {
+            Situation::Promoting(node)
         }
     }
 

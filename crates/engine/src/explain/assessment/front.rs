@@ -8,7 +8,7 @@ use ha_lab_systems::ha::pool::Backend;
 use ha_lab_systems::ha::service::{Hop, Tier};
 use ha_lab_systems::ha::wait::{Rule, Timeout};
 
-use super::{Facts, Reason, Removal, Situation, common_trouble};
+use super::{Facts, Reason, Removal, Situation, common_fault};
 use crate::explain::chain::{Chain, End};
 use crate::explain::quorum::running;
 use crate::explain::{Belief, ClusterState, Condition, Place};
@@ -23,17 +23,16 @@ impl Facts<'_> {
         }
         let balancer = process.balancer().filter(|it| !it.backends().iter().any(|backend| it.sends_to(backend)))?;
         let is_on_kubernetes = self.world.config().layout.is_on_kubernetes();
-        let listed = || balancer.backends().iter().filter(|backend| !is_on_kubernetes || !backend.draining);
-        let all = |is_so: &dyn Fn(&Backend) -> bool| listed().all(is_so);
-        let removal = match () {
-            () if listed().next().is_none() => Removal::NoEndpoints,
-            () if all(&|backend| backend.draining) => Removal::Drained,
-            () if all(&|backend| !backend.checks.is_up()) => Removal::FailedChecks,
-            () if all(&|backend| backend.outlier.is_out()) => {
-                Removal::Ejected(balancer.options().passive_check.map(|check| check.fail_timeout_us))
-            }
-            () => Removal::Mixed,
-        };
+        let listed = balancer.backends().iter().filter(|backend| !is_on_kubernetes || !backend.draining);
+        let ejected = Removal::Ejected(balancer.options().passive_check.map(|check| check.fail_timeout_us));
+        let all = |is_so: fn(&Backend) -> bool| listed.clone().all(is_so);
+        let shared_reasons = [
+            (Removal::NoEndpoints, listed.clone().next().is_none()),
+            (Removal::Drained, all(|backend| backend.draining)),
+            (Removal::FailedChecks, all(|backend| !backend.checks.is_up())),
+            (ejected, all(|backend| backend.outlier.is_out())),
+        ];
+        let removal = shared_reasons.iter().find(|(_, applies)| *applies).map_or(Removal::Mixed, |(why, _)| *why);
         let pods = || self.of_pods().filter(|_| removal == Removal::NoEndpoints);
         (self.tier_down(Tier::Apps).or_else(pods)).or(Some(Situation::Failing(Reason::NoBackend(machine, removal))))
     }
@@ -65,7 +64,7 @@ impl Facts<'_> {
                 };
                 let vip = || self.condition(&|it| matches!(it, Condition::VipVacant(_) | Condition::VipStuck(_)));
                 let vip = || vip().filter(|_| chain.hop == Hop::Service).map(Situation::Tiers);
-                return vip().or_else(|| self.belief(&is_about_target)).or_else(|| common_trouble(chain));
+                return vip().or_else(|| self.belief(&is_about_target)).or_else(|| common_fault(chain));
             }
         };
         Some(Situation::Tiers(condition))

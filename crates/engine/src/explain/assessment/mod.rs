@@ -20,9 +20,10 @@ pub use reason::{Reason, Removal};
 pub use situation::Situation;
 
 use super::chain::{Chain, Defect, End};
+use super::defects::defects;
 use super::history::{before, harmed_since};
 use super::incident::main_incident;
-use super::{Belief, Condition, FailurePoint, Incident, Trouble, Wait, beliefs, conditions_at};
+use super::{Belief, Condition, FailurePoint, Incident, Wait, beliefs, conditions_at};
 use crate::player::Player;
 
 /// What matters most at the playhead.
@@ -36,6 +37,8 @@ pub struct Assessment {
     pub chain: Option<Chain>,
     /// The chains of the other shards that wait.
     pub other_shards: Vec<Chain>,
+    /// The faults that also block requests, at another hop or shard.
+    pub other_faults: Vec<End>,
     /// The phase of an incident, unless nothing shows it yet.
     pub phase: Option<Wait>,
     /// The phase of the data system's failover, even if requests fail elsewhere.
@@ -63,9 +66,11 @@ struct Facts<'a> {
 }
 
 impl Assessment {
-    /// Assesses the run at the playhead. It replays nothing, so it can run for every frame.
+    /// Assesses the run at the playhead. It replays nothing, so it can run for every render.
     pub fn of(player: &Player) -> Self {
-        Self::with(player, FailurePoint::at_playhead(player))
+        let incident = main_incident(player);
+        let open = incident.filter(|incident| incident.ended.is_none());
+        Self::with(player, incident, open.and_then(|open| FailurePoint::since(player, open.started)))
     }
 
     /// Assesses a run whose playhead is in an incident. If that is known from later, the status may not show it yet.
@@ -73,14 +78,14 @@ impl Assessment {
         if incident.is_ongoing {
             Self::of(player)
         } else {
-            Self::with(player, FailurePoint::in_past_incident(player, incident.started))
+            Self::with(player, main_incident(player), FailurePoint::in_past_incident(player, incident.started))
         }
     }
 
-    pub(super) fn with(player: &Player, point: Option<FailurePoint>) -> Self {
-        let (world, recorder, chains) = (player.world(), player.metrics_recorder(), Chain::all(player.run()));
+    pub(super) fn with(player: &Player, incident: Option<ServiceIncident>, point: Option<FailurePoint>) -> Self {
+        let (world, recorder, chains) = (player.world(), player.metrics_recorder(), Chain::of_every_hop(player.run()));
         let point = point.filter(|point| Chain::reach(&chains, *point, world));
-        let (chain, incident) = (Chain::deciding(&chains, point, world), main_incident(player));
+        let chain = Chain::deciding(&chains, point, world);
         let facts =
             Facts { player, world, conditions: conditions_at(player), beliefs: beliefs(world), point, incident };
         let waiting = chain.as_ref().filter(|chain| chain.waits());
@@ -103,6 +108,7 @@ impl Assessment {
             }),
             phase: facts.phase(waiting, blocking.as_ref()),
             other_shards: waiting.map(|chain| other_shards(chain, &chains)).unwrap_or_default(),
+            other_faults: waiting.map(|chain| facts.other_faults(&situation, chain, &chains)).unwrap_or_default(),
             situation,
             also,
             chain,
@@ -146,6 +152,11 @@ impl Facts<'_> {
         self.beliefs.iter().find(|belief| matches(belief)).cloned().map(Situation::Mistaken)
     }
 
+    fn fault(&self, matches: &dyn Fn(Defect, &[MachineId]) -> bool) -> Option<Situation> {
+        let (defect, machines) = defects(self.world).into_iter().find(|(defect, all)| matches(*defect, all))?;
+        Some(Situation::Faulty(defect, machines))
+    }
+
     fn condition(&self, matches: &dyn Fn(&Condition) -> bool) -> Option<Condition> {
         self.conditions.iter().find(|condition| matches(condition)).cloned()
     }
@@ -166,18 +177,12 @@ fn faults_and_rules<'a>(chains: impl IntoIterator<Item = &'a Chain>) -> Vec<End>
     all
 }
 
-/// Returns the problem of a chain whose ends are all the same fault.
-fn common_trouble(chain: &Chain) -> Option<Situation> {
+/// Returns the situation of a chain whose ends are all the same fault.
+fn common_fault(chain: &Chain) -> Option<Situation> {
     let End::Fault(_, defect) = *chain.ends.first()? else { return None };
     let machine = |end: &End| if let End::Fault(id, other) = *end { (other == defect).then_some(id) } else { None };
     let machines = sort::distinct(chain.ends.iter().map(machine).collect::<Option<Vec<_>>>()?);
-    Some(Situation::Trouble(match defect {
-        Defect::Down => Trouble::Down(machines),
-        Defect::Frozen => Trouble::Frozen(machines),
-        Defect::Slow => Trouble::Slow(machines),
-        Defect::DiskSlow => Trouble::SlowDisk(machines),
-        Defect::Lossy(other) => Trouble::Lossy([machines[0], other]),
-        Defect::Delayed(other) => Trouble::Delayed([machines[0], other]),
-        _ => return None,
-    }))
+    // These need a sentence that also says what they block.
+    let says_little = matches!(defect, Defect::ProgramDown | Defect::Gray | Defect::DiskFull | Defect::Cut(_));
+    (!says_little).then_some(Situation::Faulty(defect, machines))
 }

@@ -1,22 +1,25 @@
 //! Names the phase of an incident after the same wait as the caption.
 
+use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::kubernetes::{ProbeKind, ProbeTarget};
 use ha_lab_systems::ha::service::{Hop, Tier};
+use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::wait::Timeout;
 
 use super::failover::phase_of;
 use super::{Facts, Reason, Situation};
 use crate::explain::chain::{Chain, Defect, End};
-use crate::explain::{ClusterState, Condition, ConditionKind, Place, Trouble, Wait};
+use crate::explain::roles::with_role;
+use crate::explain::{Belief, ClusterState, Condition, ConditionKind, Place, Wait};
 
 impl Facts<'_> {
     /// Returns the phase of a chain that waits, or else of why requests fail.
     pub(super) fn phase(&self, chain: Option<&Chain>, blocking: Option<&Situation>) -> Option<Wait> {
         let phase = match (chain, blocking?) {
-            (Some(chain), _) if chain.hop == Hop::Database => chain.phase(self.world),
+            (Some(chain), _) if chain.hop == Hop::Database => self.phase_of_database(chain),
             (Some(chain), _) if chain.hop == Hop::Dependency => Wait::Dependency,
             (_, Situation::Tiers(Condition::Kubernetes(state, _))) if let Some(chain) = self.behind_probe(*state) => {
-                chain.phase(self.world)
+                self.phase_of_database(&chain)
             }
             (_, Situation::Failing(Reason::NoBackend(..))) => Wait::NoBackend,
             (_, Situation::Failing(Reason::Pending { .. })) => Wait::Scheduling,
@@ -29,6 +32,21 @@ impl Facts<'_> {
             (Wait::NoRouter | Wait::NoApp | Wait::NoNode, Some(Condition::ZoneDown(_))) => Wait::Zone,
             _ => phase,
         })
+    }
+
+    /// Returns the phase of the calls to the data system. Without a failover, it is named after the timer.
+    fn phase_of_database(&self, chain: &Chain) -> Wait {
+        match chain.phase(self.world) {
+            Wait::Redirection if self.new_master(chain).is_none() => match chain.timer() {
+                Some((_, Timeout::HealthCheck, _)) => Wait::HealthCheck,
+                Some((_, Timeout::Dns, _)) => Wait::DnsTtl,
+                _ => Wait::InFlight,
+            },
+            Wait::Detection | Wait::Promotion if self.world.config().shape().decider == Decider::Nobody => {
+                Wait::Restart
+            }
+            phase => phase,
+        }
     }
 
     /// Returns the database's wait, if a probe that depends on it keeps taking the pods out. That lasts as long as the wait does.
@@ -71,14 +89,18 @@ impl Facts<'_> {
         Some(match situation {
             Situation::RetryStormAfterFailover => Wait::RetryStorm,
             Situation::Vacant(_) | Situation::Failing(Reason::ScriptRefuses(..)) => Wait::Script,
+            Situation::Mistaken(Belief::Healthy { .. }) => Wait::Repair,
             Situation::Mistaken(_) => Wait::Redirection,
-            Situation::Trouble(Trouble::Load(_)) => Wait::Overload,
-            Situation::Trouble(Trouble::Down(_)) if self.point.and_then(|it| self.load_at(it)).is_some() => {
+            Situation::PoolOverloaded(_) => Wait::Overload,
+            Situation::Faulty(Defect::Down, _) if self.point.and_then(|it| self.load_at(it)).is_some() => {
                 Wait::Overload
             }
-            Situation::Trouble(Trouble::Down(_) | Trouble::Frozen(_)) => Wait::InFlight,
-            Situation::Trouble(Trouble::Slow(_) | Trouble::SlowDisk(_)) if is_in_database => Wait::Undetected,
-            Situation::Trouble(_) | Situation::Failing(Reason::Blocked { .. } | Reason::Stuck(_)) => Wait::Repair,
+            Situation::Faulty(Defect::Down | Defect::Frozen, _) => Wait::InFlight,
+            Situation::Faulty(Defect::Slow | Defect::DiskSlow, slow) if is_in_database => {
+                let masters = with_role(self.world, &[Role::Master, Role::Leader]);
+                if slow.iter().any(|id| masters.contains(id)) { Wait::Undetected } else { Wait::Replica }
+            }
+            Situation::Faulty(..) | Situation::Failing(Reason::Blocked { .. } | Reason::Stuck(_)) => Wait::Repair,
             _ => return phase_of(situation),
         })
     }

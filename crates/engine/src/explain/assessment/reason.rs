@@ -52,8 +52,8 @@ pub enum Reason {
     },
     /// This Sentinel makes no attempt at a failover before this time.
     NextAttempt(MachineId, SimTime),
-    /// These workers can't renew their leases because of those ends, and will have stopped by this time.
-    CannotRenew(Vec<MachineId>, Vec<End>, SimTime),
+    /// These workers can't renew their leases because of those ends. They stop by this time, if that is certain.
+    CannotRenew(Vec<MachineId>, Vec<End>, Option<SimTime>),
     /// Only the fate of the requests is known.
     Unknown(FailurePoint),
 }

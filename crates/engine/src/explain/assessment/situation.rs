@@ -1,8 +1,10 @@
 //! The situations that a caption describes.
 
 use ha_lab_sim::{MachineId, Micros};
+use ha_lab_systems::ha::pool::inspect::Load;
 use ha_lab_systems::ha::shape::Decider;
 
+use crate::explain::chain::Defect;
 use crate::explain::{Belief, Condition, Reason, Trouble};
 
 /// What the system is doing.
@@ -15,7 +17,7 @@ pub enum Situation {
     Running,
     /// A machine has a wrong view of another.
     Mistaken(Belief),
-    /// Another problem.
+    /// Another problem. It is kept for compatibility, and the lab's own captions don't have it.
     Trouble(Trouble),
     /// These two nodes can acknowledge conflicting writes.
     SplitBrain([MachineId; 2]),
@@ -63,4 +65,10 @@ pub enum Situation {
     /// Requests fail for this reason.
     #[doc(hidden)]
     Failing(Reason),
+    /// These machines have this fault.
+    #[doc(hidden)]
+    Faulty(Defect, Vec<MachineId>),
+    /// A pool's load is above its capacity.
+    #[doc(hidden)]
+    PoolOverloaded(Load),
 }

@@ -1,7 +1,8 @@
 //! The sentences for a time at which no request waits: what was measured while requests still fail, or what the system is doing.
 
-use ha_lab_sim::{MachineId, World};
+use ha_lab_sim::{Event, MachineId, World};
 use ha_lab_systems::ha::inspect::{Role, current_master};
+use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::product::Hold;
 use ha_lab_systems::ha::protection::BreakerState;
 use ha_lab_systems::ha::service::{Failure, Hop, Tier};
@@ -10,16 +11,15 @@ use ha_lab_systems::ha::{Ha, script};
 use ha_lab_systems::measure::{Ending, ServiceIncident};
 
 use super::failover::failsafe;
-use super::{Facts, Reason, Situation, common_trouble, faults_and_rules};
-use crate::explain::chain::Chain;
-use crate::explain::history::harmed_since;
-use crate::explain::obstacle::hold;
+use super::{Facts, Reason, Situation, common_fault, faults_and_rules};
+use crate::explain::chain::{Chain, Defect};
+use crate::explain::defects::pool_overload;
+use crate::explain::history::{before, events_after, harmed_since};
 use crate::explain::quorum::running;
-use crate::explain::roles::{lacks_master, with_role};
+use crate::explain::roles::{hold, lacks_master, with_role};
 use crate::explain::tiers::overload_of_pool;
 use crate::explain::{
-    Belief, Condition, ConditionKind, FailurePoint, Place, Trouble, can_communicate, cluster_state, configuration,
-    troubles,
+    Belief, Condition, ConditionKind, FailurePoint, Place, can_communicate, cluster_state, configuration,
 };
 use crate::player::Player;
 
@@ -45,13 +45,16 @@ impl Facts<'_> {
             Some(_) => false,
             None => point.place >= Place::Router || point.fate.ending == Ending::Rejected(Some(Failure::BreakerOpen)),
         };
-        let stopped = || {
-            let is_there = |it: &Trouble| matches!(it, Trouble::Down(all) | Trouble::Frozen(all) if all.contains(&point.fate.machine));
-            troubles(self.world).into_iter().find(is_there).map(Situation::Trouble)
-        };
+        let machine = point.fate.machine;
+        let stopped =
+            || self.fault(&|defect, all| matches!(defect, Defect::Down | Defect::Frozen) && all.contains(&machine));
         let delay = || {
-            let chain = chain.filter(|chain| !point.fate.ending.is_error() && chain.names(point.fate.machine))?;
-            common_trouble(chain).or_else(|| self.by_ends(chain))
+            // A master's answers are also late if the standby that it needs is slow.
+            let is_there = |chain: &Chain| {
+                chain.names(machine) || chain.hop == Hop::Database && chain.master(self.world) == Some(machine)
+            };
+            let chain = chain.filter(|chain| !point.fate.ending.is_error() && is_there(chain))?;
+            common_fault(chain).or_else(|| self.by_ends(chain))
         };
         let rest = match self.player.scenario().network.loss_ppm {
             ppm @ NOTABLE_LOSS_PPM.. if !point.fate.ending.is_error() => Reason::PacketLoss(ppm),
@@ -74,11 +77,11 @@ impl Facts<'_> {
         let has_failed_over = (self.incident.zip(self.player.metrics_recorder().failovers().last()))
             .is_some_and(|(incident, failover)| failover.at >= incident.started);
         // A pool is overloaded by its load or by the loss of workers.
-        let is_cause = |trouble: &Trouble| matches!(trouble, Trouble::Down(_) | Trouble::Load(_));
-        let cause = || troubles(self.world).into_iter().find(is_cause).filter(|_| !self.world.config().is_service());
+        let cause = || self.fault(&|defect, _| defect == Defect::Down).or_else(|| self.pool_overload());
+        let is_pool = !self.world.config().is_service();
         Some(match condition {
             Condition::RetryStorm if has_failed_over => Situation::RetryStormAfterFailover,
-            Condition::RetryStorm | Condition::Overloaded if let Some(cause) = cause() => Situation::Trouble(cause),
+            Condition::RetryStorm | Condition::Overloaded if is_pool && let Some(cause) = cause() => cause,
             condition => Situation::Tiers(condition),
         })
     }
@@ -138,8 +141,7 @@ impl Facts<'_> {
         };
         self.world.config().is_scripted().then_some(())?;
         if lacks_master(self.world) {
-            let down = || troubles(self.world).into_iter().next().map(Situation::Trouble);
-            return self.takeover().or_else(|| self.without_master()).or_else(down);
+            return self.takeover().or_else(|| self.without_master()).or_else(|| self.fault(&|_, _| true));
         }
         let refusals: Option<Vec<_>> = with_role(self.world, &[Role::Master]).into_iter().map(refusal).collect();
         let misrouted = || self.belief(&|belief| matches!(belief, Belief::Ask { .. }));
@@ -170,7 +172,23 @@ impl Facts<'_> {
             .or_else(|| of_cluster(self.world, false))
             .or_else(|| recovery(self.player, self.incident?))
             .or_else(|| self.belief(&|_| true))
+            .or_else(|| self.fault(&|_, _| true))
+            .or_else(|| self.pool_overload())
             .unwrap_or_else(|| steady_state(self.world))
+    }
+
+    fn pool_overload(&self) -> Option<Situation> {
+        pool_overload(self.world).map(Situation::PoolOverloaded)
+    }
+
+    /// Whether a lease may be renewed once more: by a leader that has lost its majority, or by an answer that is in flight.
+    fn may_renew(&self, worker: MachineId) -> bool {
+        let config = self.world.config();
+        let leads = |id| running(self.world, id).is_some_and(|process| process.leads().is_some());
+        let mut latest = events_after(self.player, before(self.player, config.clients.timeout_us));
+        config.members().iter().any(|id| leads(*id) && can_communicate(self.world, worker, *id))
+            || latest
+                .any(|it| matches!(it.event, Event::Fault { .. } | Event::Note { note: Note::SteppedDown { .. }, .. }))
     }
 
     fn cannot_renew(&self) -> Option<Situation> {
@@ -179,7 +197,8 @@ impl Facts<'_> {
         let left_us = chains.iter().filter_map(Chain::timer).map(|(.., left_us)| left_us).max()?;
         let workers = chains.iter().map(|chain| chain.caller).collect();
         let ends = Some(faults_and_rules(&chains)).filter(|ends| !ends.is_empty())?;
-        Some(Situation::Failing(Reason::CannotRenew(workers, ends, self.second_after(left_us))))
+        let is_certain = !chains.iter().any(|chain| self.may_renew(chain.caller));
+        Some(Situation::Failing(Reason::CannotRenew(workers, ends, is_certain.then(|| self.second_after(left_us)))))
     }
 }
 
@@ -201,9 +220,6 @@ fn recovery(player: &Player, incident: ServiceIncident) -> Option<Situation> {
 }
 
 fn steady_state(world: &World<Ha>) -> Situation {
-    if let Some(trouble) = troubles(world).into_iter().next() {
-        return Situation::Trouble(trouble);
-    }
     if let Some(situation) = of_cluster(world, true) {
         return situation;
     }

@@ -1,5 +1,7 @@
 //! Chooses the chain that explains the failures. It starts where the requests were measured to fail.
 
+use std::cmp::Reverse;
+
 use ha_lab_sim::World;
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::service::{Failure, Hop, Tier};
@@ -17,10 +19,26 @@ impl Chain {
         waiting.rev().max_by_key(|chain| chain.progress)
     }
 
-    /// Returns the first wait on the requests' route from where they fail. Without one, returns what delays them there.
+    /// Like [`Self::all`]. If a fault keeps requests from reaching the data system, adds the wait that they would all find there.
+    pub fn of_every_hop(run: &Run) -> Vec<Self> {
+        let mut chains = Self::all(run);
+        let has_fault = |chain: &Self| chain.waits() && chain.ends.iter().any(|end| matches!(end, End::Fault(..)));
+        if chains.iter().any(has_fault)
+            && chains.iter().all(|chain| chain.hop != Hop::Database)
+            && !run.world().config().is_scripted()
+        {
+            let behind = Self::of_apps(run);
+            if behind.iter().all(|chain| chain.waits() && !chain.names(chain.caller)) {
+                chains.extend(behind);
+            }
+        }
+        chains
+    }
+
+    /// Returns the wait that is furthest from the clients. Without one, returns what delays the requests where they fail.
     pub fn deciding(chains: &[Self], point: Option<FailurePoint>, world: &World<Ha>) -> Option<Self> {
         let Some(point) = point.filter(|point| Self::reach(chains, *point, world)) else {
-            return first_on_route(chains, &|_| true);
+            return furthest(chains, &|_| true);
         };
         let (start, machine) = (start_of(point, world), point.fate.machine);
         // Retries can hide the failures of one machine, while requests fail at another.
@@ -41,15 +59,15 @@ impl Chain {
                     | Failure::DeadlinePassed
             ))
         );
-        first_on_route(chains, &|chain| chain.place > start || chain.place == start && is_about_machine(chain))
+        furthest(chains, &|chain| chain.place > start || chain.place == start && is_about_machine(chain))
             .or_else(|| is_limited.then(|| Self::new(machine, point.place, Progress::Served, vec![End::Load(machine)])))
             .or_else(delayed)
-            .or_else(|| first_on_route(chains, &|chain| chain.place == start))
+            .or_else(|| furthest(chains, &|chain| chain.place == start))
     }
 
     /// Returns the wait of the calls to the data system, wherever requests fail.
     pub fn of_database(chains: &[Self]) -> Option<Self> {
-        first_on_route(chains, &|chain| chain.hop == Hop::Database)
+        furthest(chains, &|chain| chain.hop == Hop::Database)
     }
 
     /// Whether new requests get as far as the latest ones that failed.
@@ -69,9 +87,9 @@ fn start_of(point: FailurePoint, world: &World<Ha>) -> Place {
     }
 }
 
-/// Returns the longest wait of the first place that has one. A caller that is left behind, as by a cut, comes after those whose
+/// Returns the longest wait of the last hop that has one. A caller that is left behind, as by a cut, comes after those whose
 /// failover is in progress, and so does a shard that still has its master.
-fn first_on_route(chains: &[Chain], counts: &dyn Fn(&Chain) -> bool) -> Option<Chain> {
+fn furthest(chains: &[Chain], counts: &dyn Fn(&Chain) -> bool) -> Option<Chain> {
     let is_alone = |chain: &Chain| {
         let is_peer = |other: &&Chain| (other.place, other.shard) == (chain.place, chain.shard);
         chain.progress == Progress::Stuck
@@ -86,5 +104,11 @@ fn first_on_route(chains: &[Chain], counts: &dyn Fn(&Chain) -> bool) -> Option<C
         }
     };
     let waiting = chains.iter().filter(|chain| chain.waits() && counts(chain));
-    waiting.min_by_key(|it| (it.place, is_alone(it), has_master(it), std::cmp::Reverse(it.progress))).cloned()
+    // A machine that refuses requests because of a later hop has that hop's wait, and stands for it.
+    let depth = |chain: &Chain| match chain.hop {
+        Hop::Database => Place::Database,
+        Hop::Dependency => Place::Dependency,
+        _ => chain.place,
+    };
+    waiting.min_by_key(|it| (Reverse(depth(it)), it.place, is_alone(it), has_master(it), Reverse(it.progress))).cloned()
 }

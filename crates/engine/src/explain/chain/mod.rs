@@ -4,6 +4,7 @@
 //! Each caller that requests reach has a chain for each of its hops.
 
 mod choice;
+mod machine;
 mod phase;
 mod walk;
 
@@ -106,6 +107,12 @@ pub enum Defect {
     Lossy(MachineId),
     /// Its link with this machine is delayed.
     Delayed(MachineId),
+    /// It is on the smaller side of a partition. A chain has the cut links instead.
+    Isolated,
+    /// Its database is down, while its agent runs. A chain has the agent's timer instead.
+    DatabaseDown,
+    /// It has applied a poison write. A chain has the rule by which it refuses instead.
+    BadData,
 }
 
 impl End {

@@ -56,44 +56,68 @@ impl Chain {
     }
 
     fn phase_without_timer(&self, world: &World<Ha>) -> Wait {
-        let (layout, master) = (&world.config().layout, self.master(world));
-        let has = |matches: &dyn Fn(End) -> bool| self.ends.iter().copied().any(matches);
-        let has_stopped = |id: &MachineId| !is_running(world, *id) && self.has_fault(*id);
-        let is_cut = has(&|end| matches!(end, End::Fault(_, Defect::Cut(_) | Defect::Delayed(_))));
-        let needs_copies = self.needs.first().is_some_and(|need| need.goal == Goal::Copy);
-        let has_rule = has(&|end| matches!(end, End::Rule(..)));
-        // A master whose standbys are only down needs one of them, whether or not they vote.
-        let needs_majority =
-            !self.needs.is_empty() && (!needs_copies || is_cut || has_rule || world.config().ensemble().is_some());
-        match () {
-            () if has(&|end| matches!(end, End::Rule(_, Rule::BadData))) => Wait::Restore,
-            () if !layout.fronts().is_empty() && layout.fronts().iter().all(has_stopped) => Wait::NoRouter,
-            () if layout.storage.iter().any(has_stopped) => Wait::NoStorage,
-            () if !layout.data.iter().any(|id| is_running(world, *id)) => Wait::NoNode,
-            () if has(
-                &|end| matches!(end, End::Fault(id, Defect::Gray | Defect::DiskFull | Defect::DiskSlow) if Some(id) == master),
-            ) =>
-            {
-                Wait::Undetected
-            }
-            () if needs_majority && lacks_majority(world) => Wait::NoMajority,
-            () if is_cut && !(needs_copies && self.reaches(master)) => Wait::Network,
-            () if needs_copies && master.is_some() => Wait::Replica,
-            () if has(&|end| matches!(end, End::Rule(_, Rule::NoSpace))) => Wait::Repair,
-            () if has_rule => Wait::NoSuccessor,
-            () if layout.sentinels.iter().any(has_stopped) => Wait::NoMajority,
-            () if !has(
-                &|end| !matches!(end, End::Fault(id, Defect::Down | Defect::Frozen) if layout.data.contains(&id)),
-            ) =>
-            {
-                if self.needs.is_empty() {
-                    Wait::NoNode
-                } else {
-                    Wait::NoSuccessor
-                }
-            }
-            () => Wait::Repair,
+        if self.has_rule(|rule| rule == Rule::BadData) {
+            return Wait::Restore;
         }
+        self.missing_tier(world).or_else(|| self.missing_answer(world)).unwrap_or_else(|| self.missing_successor(world))
+    }
+
+    /// Returns the phase in which every router, the storage or every node has stopped.
+    fn missing_tier(&self, world: &World<Ha>) -> Option<Wait> {
+        let layout = &world.config().layout;
+        if !layout.fronts().is_empty() && layout.fronts().iter().all(|id| self.has_stopped(world, *id)) {
+            Some(Wait::NoRouter)
+        } else if layout.storage.is_some_and(|id| self.has_stopped(world, id)) {
+            Some(Wait::NoStorage)
+        } else {
+            layout.data.iter().all(|id| !is_running(world, *id)).then_some(Wait::NoNode)
+        }
+    }
+
+    /// Returns the phase in which the master, a majority or a replica doesn't answer.
+    fn missing_answer(&self, world: &World<Ha>) -> Option<Wait> {
+        let master = self.master(world);
+        let has = |defect| master.is_some_and(|id| self.ends.contains(&End::Fault(id, defect)));
+        if has(Defect::Gray) || has(Defect::DiskFull) || has(Defect::DiskSlow) {
+            return Some(Wait::Undetected);
+        }
+        let is_cut = self.ends.iter().any(|end| matches!(end, End::Fault(_, Defect::Cut(_) | Defect::Delayed(_))));
+        let needs_copies = self.needs.first().is_some_and(|need| need.goal == Goal::Copy);
+        // A master whose standbys are only down needs one of them, whether or not they vote.
+        let needs_only_standby =
+            needs_copies && !is_cut && !self.has_rule(|_| true) && world.config().ensemble().is_none();
+        if !self.needs.is_empty() && !needs_only_standby && lacks_majority(world) {
+            Some(Wait::NoMajority)
+        } else if is_cut && !(needs_copies && self.reaches(master)) {
+            Some(Wait::Network)
+        } else {
+            (needs_copies && master.is_some()).then_some(Wait::Replica)
+        }
+    }
+
+    /// Returns the phase in which nodes are running and connected, but none takes over.
+    fn missing_successor(&self, world: &World<Ha>) -> Wait {
+        let layout = &world.config().layout;
+        if self.has_rule(|_| true) {
+            return if self.has_rule(|rule| rule == Rule::NoSpace) { Wait::Repair } else { Wait::NoSuccessor };
+        }
+        if layout.sentinels.iter().any(|id| self.has_stopped(world, *id)) {
+            return Wait::NoMajority;
+        }
+        let is_stopped_node =
+            |end: &End| matches!(end, End::Fault(id, Defect::Down | Defect::Frozen) if layout.data.contains(id));
+        if !self.ends.iter().all(is_stopped_node) {
+            return Wait::Repair;
+        }
+        if self.needs.is_empty() { Wait::NoNode } else { Wait::NoSuccessor }
+    }
+
+    fn has_rule(&self, matches: fn(Rule) -> bool) -> bool {
+        self.ends.iter().any(|end| matches!(end, End::Rule(_, rule) if matches(*rule)))
+    }
+
+    fn has_stopped(&self, world: &World<Ha>, machine: MachineId) -> bool {
+        !is_running(world, machine) && self.has_fault(machine)
     }
 
     /// Whether the first need is this machine's, and the caller isn't cut off.

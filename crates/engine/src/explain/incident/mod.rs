@@ -70,7 +70,7 @@ impl Incident {
     /// Returns what the requests wait for at the playhead, which is in this incident.
     pub fn chain(&self, player: &Player) -> Option<Chain> {
         let point = FailurePoint::since(player, self.started);
-        Chain::deciding(&Chain::all(player.run()), point, player.world()).filter(Chain::waits)
+        Chain::deciding(&Chain::of_every_hop(player.run()), point, player.world()).filter(Chain::waits)
     }
 
     /// Returns the kind of event that started the probes' outage.
@@ -88,7 +88,11 @@ impl Incident {
 
     /// Returns what the service waited for, longest first. There is at least one wait, and they add up to the duration.
     pub fn waits(&self, player: &Player) -> Vec<(Wait, Micros)> {
-        let mut waits = totals(&self.periods(player, &mut WaitSamples::default()));
+        let mut periods = self.periods(player, &mut WaitSamples::default());
+        for period in &mut periods {
+            period.wait = waits::in_hindsight(player, self, *period);
+        }
+        let mut waits = totals(&periods);
         ha_lab_systems::sort::by_key(&mut waits, |(_, us)| std::cmp::Reverse(*us));
         waits
     }
@@ -96,6 +100,6 @@ impl Incident {
     /// Returns a node and what excludes it, if the outage goes on because the real program's rules exclude every candidate.
     pub fn hold(&self, player: &Player) -> Option<(MachineId, Hold)> {
         let is_brief = |hold| matches!(hold, Hold::Patroni(Ineligible::PrimaryAlive | Ineligible::Behind));
-        super::obstacle::all_held(player.world()).filter(|(_, hold)| self.is_ongoing && !is_brief(*hold))
+        super::roles::all_held(player.world()).filter(|(_, hold)| self.is_ongoing && !is_brief(*hold))
     }
 }

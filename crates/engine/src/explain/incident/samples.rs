@@ -3,7 +3,7 @@
 use ha_lab_sim::{Event, Micros, SimTime};
 use ha_lab_systems::ha::note::Note;
 
-use super::{Incident, Wait};
+use super::{Incident, Wait, main_incident};
 use crate::explain::history::key_events;
 use crate::explain::{Assessment, FailurePoint};
 use crate::player::limits::CHECKPOINT_US;
@@ -53,7 +53,8 @@ impl WaitSamples {
         let reached = scout.play(until, || false);
         self.events += scout.world().events() - before;
         if reached == at {
-            let Assessment { phase, point, .. } = Assessment::with(scout, FailurePoint::since(scout, incident.started));
+            let Assessment { phase, point, .. } =
+                Assessment::with(scout, main_incident(scout), FailurePoint::since(scout, incident.started));
             self.taken.push((at, phase));
             self.failing.extend(point.map(|_| at));
         }

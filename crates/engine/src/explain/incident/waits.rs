@@ -11,6 +11,7 @@ use ha_lab_systems::sort;
 
 use super::{Incident, Period, Wait, WaitSamples};
 use crate::explain::history::{faults, key_events};
+use crate::explain::place::WINDOW_US;
 use crate::player::Player;
 
 impl Incident {
@@ -19,12 +20,7 @@ impl Incident {
         while samples.advance(player, self) {}
         let (now, is_loop) = (player.now(), is_fence_loop(player, self));
         let taken = &samples.taken[..samples.taken.partition_point(|(at, _)| *at < now)];
-        let wait_at = |at: SimTime| {
-            let (earlier, later) = taken.split_at(taken.partition_point(|(from, _)| *from <= at).saturating_sub(1));
-            // A time at which nothing shows belongs to the wait that follows it, or else to the one before.
-            let wait = later.iter().chain(earlier.iter().rev()).find_map(|(_, wait)| *wait);
-            if is_loop { Wait::FenceLoop } else { wait.unwrap_or(Wait::Unknown) }
-        };
+        let wait_at = |at| if is_loop { Wait::FenceLoop } else { sampled(player, taken, at) };
         let changes = taken.iter().map(|(at, _)| *at).collect();
         let periods = self.divide(&player.metrics_recorder().levels(now), changes, &wait_at).into_iter();
         let typical = |Period { from, until, .. }: Period| {
@@ -40,20 +36,47 @@ impl Incident {
     }
 }
 
-fn classify(player: &Player, incident: &Incident, Period { from, until, wait, .. }: Period) -> Wait {
+/// Returns the wait at a time. Failures show only when requests time out, so a sample that shows nothing belongs to a wait
+/// just before it, or else to one just after it that no new fault has started.
+fn sampled(player: &Player, taken: &[(SimTime, Option<Wait>)], at: SimTime) -> Wait {
+    let lag_us = player.scenario().clients.timeout_us + WINDOW_US;
+    let (earlier, later) = taken.split_at(taken.partition_point(|(from, _)| *from <= at));
+    let at = earlier.last().map_or(at, |(from, _)| *from);
+    let is_near = |(other, _): &&(SimTime, Option<Wait>)| other.us().abs_diff(at.us()) <= lag_us;
+    // An incident begins with the first request that its fault breaks, which was sent before that fault.
+    let is_start = taken.first().is_some_and(|(first, _)| at.since(*first) <= lag_us);
+    let after = later
+        .iter()
+        .take_while(is_near)
+        .take_while(|(until, _)| is_start || faults(player, at.after(1), *until).next().is_none());
+    earlier.iter().rev().take_while(is_near).chain(after).find_map(|(_, wait)| *wait).unwrap_or(Wait::Unknown)
+}
+
+/// Returns what a period turned out to be waiting for. That chooses the advice, but doesn't rename a phase.
+pub(super) fn in_hindsight(player: &Player, incident: &Incident, Period { from, until, wait, .. }: Period) -> Wait {
     let has_command = || {
         faults(player, from, until).any(|(_, fault)| {
             matches!(fault, Fault::Command(_, Command::Promote | Command::ForceNewCluster | Command::AcceptLoss(_)))
         })
     };
-    let is_handover = || {
-        let next = player.metrics_recorder().failovers().iter().find(|failover| failover.at >= from);
-        incident.cause() == Cause::Planned && next.is_none_or(|failover| failover.planned)
-    };
     let is_detected = || {
         key_events(player, from, until)
             .iter()
             .any(|it| matches!(it.event, Event::Note { note: Note::Suspected { .. }, .. }))
+    };
+    match wait {
+        // Patroni finds that no standby is eligible only once the lock has expired.
+        Wait::LeaseExpiry if incident.hold(player).is_some() => Wait::NoSuccessor,
+        Wait::Undetected if is_detected() => Wait::Detection,
+        Wait::NoSuccessor | Wait::Repair | Wait::Undetected if has_command() => Wait::Manual,
+        wait => wait,
+    }
+}
+
+fn classify(player: &Player, incident: &Incident, Period { from, until, wait, .. }: Period) -> Wait {
+    let is_handover = || {
+        let next = player.metrics_recorder().failovers().iter().find(|failover| failover.at >= from);
+        incident.cause() == Cause::Planned && next.is_none_or(|failover| failover.planned)
     };
     let terms = key_events(player, from, until).iter().filter_map(|record| match record.event {
         Event::Note { note: Note::Canvassing { epoch, .. }, .. } => Some(epoch),
@@ -61,10 +84,6 @@ fn classify(player: &Player, incident: &Incident, Period { from, until, wait, ..
     });
     match wait {
         Wait::Detection | Wait::ElectionTimeout | Wait::Election if is_handover() => Wait::Handover,
-        // Patroni finds that no standby is eligible only once the lock has expired.
-        Wait::LeaseExpiry if incident.hold(player).is_some() => Wait::NoSuccessor,
-        Wait::Undetected if is_detected() => Wait::Detection,
-        Wait::NoSuccessor | Wait::Repair | Wait::Undetected if has_command() => Wait::Manual,
         Wait::Election
             if player.world().config().shape().decider == Decider::Members && sort::distinct(terms).len() > 1 =>
         {

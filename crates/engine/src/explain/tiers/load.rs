@@ -137,17 +137,16 @@ impl Traffic<'_> {
     fn overload(&self) -> Option<Condition> {
         let waits_for_database = self.waits_for_database();
         let is_saturated = self.is_saturated();
-        Some(match () {
-            () if is_saturated && occupy(self.dependency_calls(), self.worker_count().div_ceil(2)) => {
-                Condition::SlowDependency
-            }
-            () if waits_for_database && !self.is_database_healthy() => Condition::WaitingForDatabase,
-            () if waits_for_database && self.mostly_misses() => Condition::Stampede,
-            () if is_saturated && self.has_retry_storm() => Condition::RetryStorm,
-            () if waits_for_database => Condition::WaitingForDatabase,
-            () if is_saturated => Condition::Overloaded,
-            () => return None,
-        })
+        if is_saturated && occupy(self.dependency_calls(), self.worker_count().div_ceil(2)) {
+            return Some(Condition::SlowDependency);
+        }
+        let storm = (is_saturated && self.has_retry_storm()).then_some(Condition::RetryStorm);
+        if !waits_for_database {
+            return storm.or(is_saturated.then_some(Condition::Overloaded));
+        }
+        // Misses and retries are to blame only if the database itself has no fault.
+        let excess = self.mostly_misses().then_some(Condition::Stampede).or(storm);
+        Some(excess.filter(|_| self.is_database_healthy()).unwrap_or(Condition::WaitingForDatabase))
     }
 
     /// Whether there is a master that works at its normal speed, and that all app servers can reach.

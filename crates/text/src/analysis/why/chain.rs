@@ -40,7 +40,7 @@ pub(super) fn stuck(lang: Lang, ends: &[End], names: &Names) -> String {
 }
 
 /// Says which timer the requests wait for, after the faults that have started it.
-pub(super) fn timer(lang: Lang, (machine, timeout): (MachineId, Timeout), ends: &[End], names: &Names) -> String {
+pub(crate) fn timer(lang: Lang, (machine, timeout): (MachineId, Timeout), ends: &[End], names: &Names) -> String {
     let (subject, what) = (waiter(lang, (machine, timeout), false, names), awaited(lang, timeout));
     let waits = say!(lang, "{subject} for {what}.", "{subject}等待{what}。");
     if ends.is_empty() {
@@ -116,14 +116,47 @@ pub(super) fn next_attempt(lang: Lang, sentinel: MachineId, at: SimTime, names: 
 }
 
 /// Says which workers are going to stop, and why.
-pub(super) fn cannot_renew(lang: Lang, workers: &[MachineId], ends: &[End], at: SimTime, names: &Names) -> String {
-    let (who, why, at) = (list(lang, names, workers), in_caption(lang, ends, names), rounded_time(lang, at));
+pub(super) fn cannot_renew(
+    lang: Lang,
+    workers: &[MachineId],
+    ends: &[End],
+    at: Option<SimTime>,
+    names: &Names,
+) -> String {
+    let (who, why) = (list(lang, names, workers), in_caption(lang, ends, names));
     let leases = if workers.len() == 1 { "its lease" } else { "their leases" };
+    let Some(at) = at.map(|at| rounded_time(lang, at)) else {
+        return say!(lang, "{why}, so {who} will lose {leases}.", "{why}，{who} 将失去租约。");
+    };
     say!(
         lang,
-        "{why}, so {who} can't renew {leases}, and will stop at {at}.",
-        "{why}，{who} 无法续约，将在 {at}时停止服务。"
+        "{why}, so {who} can't renew {leases}, and will stop by {at}.",
+        "{why}，{who} 无法续约，最迟在 {at}时停止服务。"
     )
+}
+
+/// Says that machines have a fault.
+#[rustfmt::skip]
+pub(crate) fn fault(lang: Lang, defect: Defect, machines: &[MachineId], names: &Names) -> String {
+    let clause = clause(lang, End::Fault(MachineId::from_index(0), defect), machines, false, names);
+    match defect {
+        // Either end may be the one that is cut off.
+        Defect::Cut(other) => {
+            let (one, other) = (list(lang, names, machines), names.name(lang, other));
+            say!(lang, "The network between {one} and {other} is cut.", "{one} 与 {other} 之间的网络不通。")
+        }
+        Defect::DatabaseDown => say!(lang, "{clause}, and its agent is restarting it.", "{clause}，守护进程会就地重启它。"),
+        Defect::BadData => say!(lang,
+            "{clause} and cannot serve requests. Replicas don't help, because the corrupt data was replicated too.",
+            "{clause}，无法提供服务。损坏的数据同样复制到了副本，切换也没有用。"),
+        _ => say!(lang, "{clause}.", "{clause}。"),
+    }
+}
+
+/// Names the faults that also block requests, if there are any.
+pub(crate) fn other_faults(lang: Lang, ends: &[End], names: &Names) -> String {
+    let faults = first_clauses(MAX_IN_CAPTION - 1, lang, ends, false, names);
+    if ends.is_empty() { faults } else { say!(lang, "Also, {faults}.", "此外，{faults}。") }
 }
 
 fn in_caption(lang: Lang, ends: &[End], names: &Names) -> String {
@@ -131,7 +164,7 @@ fn in_caption(lang: Lang, ends: &[End], names: &Names) -> String {
 }
 
 /// Lists the faults and rules. Machines with the same one share a clause.
-pub(super) fn clauses(lang: Lang, ends: &[End], is_over: bool, names: &Names) -> String {
+pub(crate) fn clauses(lang: Lang, ends: &[End], is_over: bool, names: &Names) -> String {
     first_clauses(MAX_IN_LINE, lang, ends, is_over, names)
 }
 
@@ -175,25 +208,29 @@ fn clause(lang: Lang, kind: End, machines: &[MachineId], is_over: bool, names: &
         (false, _) => ("is", "are", "have", "may"),
     };
     let (is, a, s) = if machines.len() == 1 { (one_is, "a ", "") } else { (are, "", "s") };
+    // A list reads better after the single machine.
+    let link_ends = |other| if machines.len() == 1 { [who.clone(), name(other)] } else { [name(other), who.clone()] };
     match kind {
         End::Fault(_, Defect::Down) => say!(lang, "{who} {is} down", "{who} 已宕机"),
         End::Fault(_, Defect::ProgramDown) => say!(lang, "the service on {who} {one_is} down", "{who} 上的服务进程已退出"),
+        End::Fault(_, Defect::DatabaseDown) => say!(lang, "the database on {who} {one_is} down", "{who} 的数据库没有运行"),
+        End::Fault(_, Defect::Isolated) => say!(lang, "{who} {is} cut off from the other nodes", "{who} 与其他节点之间的网络不通"),
         End::Fault(_, Defect::Frozen) => say!(lang, "{who} {is} frozen", "{who} 已冻结"),
         End::Fault(_, Defect::Slow) => say!(lang, "{who} {is} slow", "{who} 运行缓慢"),
         End::Fault(_, Defect::Gray) => say!(lang, "{who} {has} a gray failure", "{who} 发生了灰色故障"),
         End::Fault(_, Defect::DiskFull) => say!(lang, "{who} {has} {a}full disk{s}", "{who} 的磁盘已满"),
-        End::Fault(_, Defect::DiskSlow) => say!(lang, "{who} {has} {a}slow disk{s}", "{who} 的磁盘太慢"),
+        End::Fault(_, Defect::DiskSlow) => say!(lang, "{who} {has} {a}slow disk{s}", "{who} 的磁盘很慢"),
         End::Fault(_, Defect::Cut(other)) => {
             let other = name(other);
             say!(lang, "{other} {one_is} cut off from {who}", "{other} 与 {who} 之间的网络不通")
         }
         End::Fault(_, Defect::Lossy(other)) => {
-            let other = name(other);
-            say!(lang, "packets between {who} and {other} {are} dropped", "{who} 与 {other} 之间在丢包")
+            let [one, other] = link_ends(other);
+            say!(lang, "some packets between {one} and {other} {are} dropped", "{one} 与 {other} 之间在丢包")
         }
         End::Fault(_, Defect::Delayed(other)) => {
-            let other = name(other);
-            say!(lang, "messages between {who} and {other} {are} late", "{who} 与 {other} 之间的消息延迟太高")
+            let [one, other] = link_ends(other);
+            say!(lang, "messages between {one} and {other} {are} delayed", "{one} 与 {other} 之间的延迟偏高")
         }
         End::Rule(_, Rule::NotInSync) => say!(lang, "{who} {is} not in the in-sync set", "{who} 不在同步集中"),
         End::Rule(_, Rule::Drained) => say!(lang, "{who} {is} drained", "{who} 已排空"),
@@ -202,7 +239,7 @@ fn clause(lang: Lang, kind: End, machines: &[MachineId], is_over: bool, names: &
         End::Rule(_, Rule::Unschedulable) => say!(lang, "{who} {is} Pending", "{who} 处于 Pending"),
         End::Rule(_, Rule::NoEviction) => say!(lang, "the pods on {who} {are} not evicted", "{who} 上的 Pod 不会被驱逐"),
         End::Rule(_, Rule::NoData) => say!(lang, "{who} {has} no usable data", "{who} 没有可用的数据"),
-        End::Rule(_, Rule::BadData) => say!(lang, "{who} {has} bad data", "{who} 的数据已损坏"),
+        End::Fault(_, Defect::BadData) | End::Rule(_, Rule::BadData) => say!(lang, "{who} {has} corrupt data", "{who} 的数据已损坏"),
         End::Rule(_, Rule::NoSpace) if matches!(names.part(machines[0]), Some(Part::Member(_))) => {
             say!(lang, "the manager {one_is} full", "集群管理器的存储已满")
         }

@@ -17,7 +17,7 @@ use crate::{Lang, Names, Terminology, clock, duration, event, on_axis};
 pub mod account;
 #[doc(hidden)]
 pub mod causes;
-mod chain;
+pub(crate) mod chain;
 #[doc(hidden)]
 pub mod lines;
 pub(crate) mod wait;

@@ -45,7 +45,8 @@ pub(super) fn past_reason(wait: Wait, lang: Lang) -> &'static str {
 
 fn name(wait: Wait, lang: Lang) -> &'static str {
     match wait {
-        Wait::Detection | Wait::ElectionTimeout | Wait::HealthCheck => {
+        Wait::HealthCheck => words!(lang, "waiting for health checks", "等待健康检查"),
+        Wait::Detection | Wait::ElectionTimeout => {
             words!(lang, "failure detection", "故障检测")
         }
         Wait::LeaseExpiry => words!(lang, "waiting for the lease", "等待租约到期"),
@@ -117,8 +118,8 @@ fn reason(wait: Wait, lang: Lang) -> &'static str {
             "no other node may take over until the old master's lease has expired",
             "旧主节点的租约到期之前，其他节点不能接管"),
         Wait::HealthCheck => words!(lang,
-            "the load balancer keeps sending requests to the failed node until it notices the failure",
-            "负载均衡器发现故障之前，仍会把请求发给故障节点"),
+            "a load balancer or proxy changes its routes only when it notices that a node has failed or recovered",
+            "负载均衡器或代理发现节点故障或恢复之后，才会调整路由"),
         Wait::Undetected => words!(lang,
             "the master still sends heartbeats, so the fault isn't detected and there is no failover",
             "主节点仍在发送心跳，故障检测不到，也就不会故障转移"),

@@ -1,10 +1,10 @@
 //! The forecast in an explanation: what happens next without further actions, and whether the service recovers.
 
-use ha_lab_engine::explain::{Belief, Explanation, Forecast, WriteBlocker};
+use ha_lab_engine::explain::{Belief, Explanation, Forecast};
 use ha_lab_engine::player::RecordedEvent;
 use ha_lab_sim::{MachineId, Micros, SimTime};
 
-use super::{Explainer, next, obstacle, waiting};
+use super::{Explainer, next};
 
 /// A service is reported as flapping only if it is still unstable after this long.
 const FLAPPING_US: Micros = 20_000_000;
@@ -85,7 +85,9 @@ impl Explainer<'_> {
                     "如果不再发生别的事，{when}后一部分写入恢复，其余的仍会失败。"
                 ));
             }
-            (None, None) if state.status.is_some() => all.push(self.stuck(state)),
+            (None, None) if state.status.is_some() => {
+                all.push(words!(self.lang, "The system will not recover by itself.", "系统无法自行恢复。").into());
+            }
             (None, None) => {}
         }
         all
@@ -141,23 +143,5 @@ impl Explainer<'_> {
                 "如果不再发生别的事，{when}后 {node} {promotion}。"
             ),
         }
-    }
-
-    /// Explains what is missing when the service can't recover by itself.
-    fn stuck(&self, state: &Explanation) -> String {
-        let lang = self.lang;
-        let why = match (&state.obstacle, &state.write) {
-            // If a node is about to take over, the missing master is not what blocks the service.
-            (Some((node, why)), _) if state.forecast.master.is_none() => obstacle(lang, *node, why, self.names),
-            // If some writes are served, the oldest pending write may be one of them.
-            (None, Some(write))
-                if !state.is_partly_up()
-                    && matches!(write.why, WriteBlocker::Copies { .. } | WriteBlocker::Disk { .. }) =>
-            {
-                waiting(lang, write, self.names)
-            }
-            _ => return words!(lang, "The system will not recover by itself.", "系统无法自行恢复。").into(),
-        };
-        say!(lang, "The system will not recover by itself. {why}", "系统无法自行恢复。{why}")
     }
 }

@@ -5,18 +5,22 @@
 //! names as the page.
 
 mod forecast;
+mod guard;
+mod machine;
 mod next;
-mod reason;
 
 use std::ops::RangeInclusive;
 
-use ha_lab_engine::explain::{
-    ActualState, Belief, Condition, ConditionKind, Explanation, Situation, StopReason, Trouble,
-};
+pub use guard::guard;
+use ha_lab_engine::explain::chain::Defect;
+use ha_lab_engine::explain::{ActualState, Belief, Condition, ConditionKind, Explanation, Situation, StopReason};
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_systems::measure::Level;
-pub use reason::{guard, obstacle, waiting};
+#[doc(hidden)]
+pub use machine::{wait_of_candidate, wait_of_clients};
 
+use crate::analysis::why::chain::fault;
+pub use crate::compat::obstacle::{obstacle, waiting};
 use crate::stage::card::countdown;
 use crate::{Lang, Names, Terminology};
 
@@ -91,11 +95,6 @@ pub(crate) fn describe_belief(lang: Lang, belief: &Belief, names: &Names) -> Str
 /// Describes a machine's actual state: "A is down".
 pub(crate) fn describe_state(lang: Lang, machine: MachineId, state: ActualState, names: &Names) -> String {
     Explainer { lang, names, at: SimTime::ZERO }.reality(machine, state)
-}
-
-/// Describes one problem.
-pub(crate) fn describe_trouble(lang: Lang, trouble: &Trouble, names: &Names) -> Option<String> {
-    Explainer { lang, names, at: SimTime::ZERO }.further_problem(trouble, &[])
 }
 
 /// Writes the sentences of an explanation.
@@ -215,15 +214,19 @@ impl Explainer<'_> {
         }
         causes.extend(conditions(ConditionKind::Overload..=ConditionKind::Protection));
         let zone = state.conditions.first().filter(|condition| condition.kind() == ConditionKind::Zones);
-        let is_covered = |trouble: &&Trouble| {
-            zone.is_some() && matches!(trouble, Trouble::Down(_) | Trouble::Apart(_) | Trouble::CutOff(_))
-        };
-        let unknown = state
-            .troubles
-            .iter()
-            .filter(|trouble| !is_covered(trouble))
-            .filter_map(|trouble| self.further_problem(trouble, &known));
-        causes.extend(unknown.collect::<Vec<_>>());
+        for (defect, machines) in &state.defects {
+            let unnamed: Vec<_> = machines.iter().copied().filter(|id| !known.contains(id)).collect();
+            let machines = match defect {
+                Defect::Down | Defect::Cut(_) | Defect::Isolated if zone.is_some() => continue,
+                Defect::Cut(other) if known.contains(other) => continue,
+                Defect::Isolated if unnamed.is_empty() => continue,
+                Defect::Down | Defect::Frozen | Defect::Cut(_) | Defect::BadData => &unnamed,
+                // No belief says that a machine has one of the other faults.
+                _ => machines,
+            };
+            causes.extend((!machines.is_empty()).then(|| fault(self.lang, *defect, machines, self.names)));
+        }
+        causes.extend(state.pool_overload.map(|load| crate::stage::pool::pressure(self.lang, load).to_owned()));
         causes.extend(self.lost(state.lost));
         causes.extend(conditions(ConditionKind::Changed..=ConditionKind::Changed));
         let upcoming = self.forecast(state, complete);
@@ -243,18 +246,19 @@ impl Explainer<'_> {
     fn blocker(&self, situation: &Situation, known: &mut Vec<MachineId>) -> Option<String> {
         let describe = |condition| crate::playback::condition::describe(self.lang, condition, self.names);
         match situation {
-            Situation::NoMajority { .. } | Situation::NoSideHasMajority | Situation::Failing(_) => {
-                Some(crate::playback::caption::transition(self.lang, situation, self.names))
-            }
+            Situation::NoMajority { .. }
+            | Situation::NoSideHasMajority
+            | Situation::Held(..)
+            | Situation::Failing(_) => Some(crate::playback::caption::transition(self.lang, situation, self.names)),
             Situation::RetryStormAfterFailover => Some(describe(&Condition::RetryStorm)),
             Situation::Tiers(condition)
                 if (ConditionKind::Blocked..=ConditionKind::Protection).contains(&condition.kind()) =>
             {
                 Some(describe(condition))
             }
-            Situation::Trouble(trouble @ (Trouble::Down(machines) | Trouble::Frozen(machines))) => {
-                known.extend(machines);
-                self.further_problem(trouble, &[])
+            Situation::Faulty(defect, machines) => {
+                known.extend(machines.iter().filter(|_| matches!(defect, Defect::Down | Defect::Frozen)));
+                Some(fault(self.lang, *defect, machines, self.names))
             }
             _ => None,
         }
@@ -285,6 +289,12 @@ impl Explainer<'_> {
 
         Some(match (state.status.map(|status| (status.level, status.degradation)), leader) {
             (Some((Level::Down, _)), _) => words!(lang, "The service is down.", "服务已中断。").into(),
+            (Some((_, Some(_))), _) if state.status.is_some_and(|status| status.is_provisional) => words!(
+                lang,
+                "The service is degraded: some requests have no answer yet.",
+                "服务部分可用：部分请求还没有得到响应。"
+            )
+            .into(),
             (Some((_, Some(degradation))), _) => {
                 let which = crate::results::status::degradation(lang, degradation);
                 say!(lang, "The service is degraded: {which}.", "服务部分可用：{which}。")
@@ -467,58 +477,5 @@ impl Explainer<'_> {
                 "{machines} 仍能通过存活检查，看起来一切正常，其实发给它的请求会出错。"
             )
         }
-    }
-
-    /// Describes a further problem, leaving out the machines in `known`, which earlier sentences have covered.
-    fn further_problem(&self, trouble: &Trouble, known: &[MachineId]) -> Option<String> {
-        let lang = self.lang;
-        let unmentioned: Vec<MachineId> = trouble.who().iter().copied().filter(|id| !known.contains(id)).collect();
-        let (subject, all_names) = (self.list(&unmentioned), self.list(trouble.who()));
-        let (is, has) = if unmentioned.len() == 1 { ("is", "has") } else { ("are", "have") };
-        let is_one = trouble.who().len() == 1;
-        Some(match trouble {
-            Trouble::Load(load) => crate::stage::pool::pressure(lang, *load).to_owned(),
-            // No node has a wrong view of these machines, so no other sentence has named them.
-            Trouble::Slow(_) => {
-                let works = if is_one { "works" } else { "work" };
-                say!(lang, "{all_names} {works} more slowly than usual.", "{all_names} 比平时慢。")
-            }
-            Trouble::SlowDisk(_) => {
-                let has = if is_one { "has a slow disk" } else { "have slow disks" };
-                say!(lang, "{all_names} {has}.", "{all_names} 的磁盘很慢。")
-            }
-            Trouble::Lossy(both) => {
-                let [first, other] = both.map(|id| self.name(id));
-                say!(lang, "Some packets between {first} and {other} are dropped.", "{first} 与 {other} 之间在丢包。")
-            }
-            Trouble::Delayed(both) => {
-                let [first, other] = both.map(|id| self.name(id));
-                say!(lang, "Messages between {first} and {other} are delayed.", "{first} 与 {other} 之间的延迟偏高。")
-            }
-            Trouble::Apart(both) if unmentioned.len() == 2 => {
-                let [first, other] = both.map(|id| self.name(id));
-                say!(lang, "The network between {first} and {other} is cut.", "{first} 与 {other} 之间的网络不通。")
-            }
-            Trouble::DatabaseDown(_) => say!(
-                lang,
-                "The database on {all_names} is down, and its agent is restarting it.",
-                "{all_names} 的数据库没有运行，守护进程会就地重启它。"
-            ),
-            Trouble::Apart(_) => return None,
-            _ if unmentioned.is_empty() => return None,
-            Trouble::Down(_) => say!(lang, "{subject} {is} down.", "{subject} 已宕机。"),
-            Trouble::CutOff(_) => {
-                let is = if is_one { "is" } else { "are" };
-                say!(lang, "{all_names} {is} cut off from the other nodes.", "{all_names} 与其他节点之间的网络不通。")
-            }
-            Trouble::Frozen(_) => say!(lang, "{subject} {is} frozen.", "{subject} 已冻结。"),
-            Trouble::Poisoned(_) => say!(
-                lang,
-                "{subject} {has} corrupt data and cannot serve requests. Replicas don't help, because the corrupt \
-                 data was replicated too.",
-                "{subject} 的数据已损坏，无法提供服务。损坏的数据同样复制到了副本，切换也没有用。"
-            ),
-            Trouble::DiskFull(_) => say!(lang, "{subject} cannot write to disk.", "{subject} 的磁盘无法写入。"),
-        })
     }
 }

@@ -58,7 +58,7 @@ fn an_operator_accepts_the_loss_of_a_shard_without_an_owner() {
 #[test]
 fn every_client_group_says_why_it_waits_and_a_step_names_its_condition() {
     for [lang, down, suspects, missed] in
-        [["en", "which is down", "suspects", "3 heartbeats missed"], ["zh", "已宕机", "怀疑", "丢失 3 次心跳"]]
+        [["en", "A is down", "suspects", "3 heartbeats missed"], ["zh", "已宕机", "怀疑", "丢失 3 次心跳"]]
     {
         let mut page = Headless::open(&format!("?scenario=crash&at=14s&lang={lang}"));
         let log = rows(page.lab(), Filter::Story, false);

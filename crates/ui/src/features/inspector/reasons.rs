@@ -1,10 +1,10 @@
 //! The reasons for the selected machine's state: the condition of its last step, that step's code, and why it is not the master.
 
-use ha_lab_engine::explain::{Code, code_at, oldest_write_of, why_not_master};
+use ha_lab_engine::explain::{Code, code_at};
 use ha_lab_sim as sim;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_text::Terminology;
-use ha_lab_text::playback::explain::{guard, obstacle, waiting};
+use ha_lab_text::playback::explain::{guard, wait_of_candidate, wait_of_clients};
 use yew::{Component, Context, Html, Properties, html};
 
 use crate::core::Lab;
@@ -20,9 +20,8 @@ pub fn reasons(lab: &Lab, last: Option<&Note>, code: Option<sim::SourceLocation>
     let machine = lab.selected();
     let condition =
         last.and_then(|note| guard(lab.lang(), machine, note, world.config(), &lab.names().spoken_by(machine)));
-    let obstacle =
-        why_not_master(world, machine).map(|why| obstacle(lab.lang(), machine, &why, &lab.names().spoken_by(machine)));
-    let waits = oldest_write_of(world, &[machine]).map(|write| waiting(lab.lang(), &write, lab.names()));
+    let why_not = wait_of_candidate(lab.lang(), lab.player().run(), machine, &lab.names().spoken_by(machine));
+    let waits = wait_of_clients(lab.lang(), lab.player().run(), machine, lab.names());
     let is_pair = lab.names().spoken_by(machine).dialect == Terminology::Pair;
     let question = if is_pair { t.why_not_master } else { t.why_not_leader };
     html! {
@@ -30,8 +29,8 @@ pub fn reasons(lab: &Lab, last: Option<&Note>, code: Option<sim::SourceLocation>
             if let Some(condition) = condition {
                 <p class="why" data-testid="guard"><b>{ t.condition }</b>{ " " }{ terms(lab, &condition) }</p>
             }
-            if let Some(obstacle) = obstacle {
-                <p class="why" data-testid="why-not"><b>{ question }</b>{ " " }{ terms(lab, &obstacle) }</p>
+            if let Some(why_not) = why_not {
+                <p class="why" data-testid="why-not"><b>{ question }</b>{ " " }{ terms(lab, &why_not) }</p>
             }
             if let Some(waits) = waits {
                 <p class="why" data-testid="why-waits"><b>{ t.why_no_answer }</b>{ " " }{ terms(lab, &waits) }</p>

@@ -1,7 +1,7 @@
 //! The warnings on the stage, and the first visit's hint.
 
 use ha_lab_engine::causes::HarmKind;
-use ha_lab_engine::explain::{Belief, Quorum, Situation, Trouble};
+use ha_lab_engine::explain::{Belief, Quorum, Situation};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::pool::inspect::{Pressure, load};
 use ha_lab_systems::ha::shape::Decider;
@@ -18,9 +18,11 @@ use crate::widgets::terms::terms;
 
 /// Renders the warning of a split brain, two masters, a lost majority or an overloaded pool.
 pub fn alarm(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    if repeats_caption(lab) {
-        return html! {};
-    }
+    // There is seldom a warning, and only then is it worth making the caption.
+    warning(lab, effects).filter(|_| !repeats_caption(lab)).unwrap_or_default()
+}
+
+fn warning(lab: &Lab, effects: &Callback<Effect>) -> Option<Html> {
     if !lab.player().world().config().shape().has_roles() {
         return overload(lab);
     }
@@ -36,12 +38,12 @@ pub fn alarm(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let text = terms(lab, text);
     let has_why_button = !lab.is_small_frame() && recorder.split_brain_now().is_some();
     let style = lab.plan().gaps().next().map(|gap| format!("--gap:{}px", whole(gap.centre().x)));
-    html! {
+    Some(html! {
         <p {class} {style} role="status">
             { Icon::Alert.html() }{ text }
             if has_why_button { { why_button(lab, effects, "why-split", Why::Harm(Some(HarmKind::SplitBrain))) } }
         </p>
-    }
+    })
 }
 
 /// Whether the lab's caption is on the page, and says what the warning would.
@@ -52,14 +54,14 @@ fn repeats_caption(lab: &Lab) -> bool {
             Situation::SplitBrain(_)
                 | Situation::NoMajority { .. }
                 | Situation::Mistaken(Belief::Rule { frozen: false, .. })
-                | Situation::Trouble(Trouble::Load(_))
+                | Situation::PoolOverloaded(_)
         )
 }
 
 /// Renders the warning that a lost majority blocks progress, although some machines are up.
-fn no_majority(lab: &Lab) -> Html {
+fn no_majority(lab: &Lab) -> Option<Html> {
     let world = lab.player().world();
-    let Some(quorum) = Quorum::of(world).filter(|quorum| quorum.is_lost()) else { return html! {} };
+    let quorum = Quorum::of(world).filter(|quorum| quorum.is_lost())?;
     let of = match world.config().shape().decider {
         Decider::Members => MajorityDecides::Everything,
         Decider::Manager => MajorityDecides::Owners,
@@ -70,20 +72,22 @@ fn no_majority(lab: &Lab) -> Html {
     let clients = lab.plan().places.iter().filter(|place| matches!(place.part, Part::Client(_)));
     let free_width = lab.plan().width - clients.map(|place| place.rect.right()).fold(0.0, f64::max) - 80.0;
     let style = (!lab.env().narrow).then(|| format!("max-width:{}px", whole(free_width.clamp(130.0, 300.0))));
-    html! { <p class="alarm pressure" {style} role="status" data-testid="no-majority">{ Icon::Alert.html() }{ text }</p> }
+    Some(
+        html! { <p class="alarm pressure" {style} role="status" data-testid="no-majority">{ Icon::Alert.html() }{ text }</p> },
+    )
 }
 
 /// Renders the warning that the pool is overloaded, or close to it.
-fn overload(lab: &Lab) -> Html {
-    let Some(now) = load(lab.player().world()) else { return html! {} };
+fn overload(lab: &Lab) -> Option<Html> {
+    let now = load(lab.player().world())?;
     let class = match now.pressure() {
-        Pressure::Calm => return html! {},
+        Pressure::Calm => return None,
         Pressure::Tight => "alarm pressure",
         Pressure::Over => "alarm pressure split",
     };
-    html! {
+    Some(html! {
         <p {class} role="status" data-testid="pressure">{ Icon::Alert.html() }{ pool::pressure(lab.lang(), now) }</p>
-    }
+    })
 }
 
 /// Renders the first visit's hint, at the master's kill button.

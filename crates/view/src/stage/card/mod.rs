@@ -2,6 +2,7 @@
 
 pub mod cluster;
 mod data;
+mod faults;
 mod inset;
 pub(crate) mod lease;
 pub mod log;

@@ -9,6 +9,7 @@ use crate::drawing::geometry::{Point, Rect};
 use crate::export::figure::{TextStyle, width};
 use crate::stage::FailureLabel;
 use crate::stage::failed_requests::{failed_requests, window_us};
+use crate::stage::waiting::Waiting;
 
 /// The height of a failure's label, with its margin.
 const LABEL_HEIGHT: f64 = 26.0;
@@ -17,7 +18,7 @@ const LABEL_PADDING: f64 = 21.0;
 
 impl Source<'_> {
     /// Returns the labels that say why requests fail in a run that plays at this speed.
-    pub(super) fn failures(&self, speed_permille: u32) -> Vec<FailureLabel> {
+    pub(super) fn failures(&self, speed_permille: u32, waiting: Option<&Waiting>) -> Vec<FailureLabel> {
         let label = |(machine, failure)| {
             let rect = self.stage.rect(machine);
             // There is no room above the clients, or between a machine and the heading of its side or zone.
@@ -34,9 +35,7 @@ impl Source<'_> {
         // The label would contradict the card of a node that has become master since.
         failures
             .retain(|(machine, why)| *why != gist::Failure::NotMaster || current_master(self.world) != Some(*machine));
-        if failures.iter().any(|(_, why)| *why == gist::Failure::NotMaster)
-            && crate::stage::waiting::is_at_master(self.player)
-        {
+        if waiting.is_some_and(|waiting| waiting.is_at_master(self.player)) {
             failures.retain(|(_, why)| *why != gist::Failure::NotMaster);
         }
         ha_lab_systems::sort::by_key(&mut failures, |(machine, _)| *machine);

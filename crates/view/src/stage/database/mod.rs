@@ -17,7 +17,7 @@ pub use self::wires::{LinkState, is_cut_at_far_end};
 use super::{Picture, View, Wire};
 use crate::stage::card::node::current_routes;
 use crate::stage::layout::StageLayout;
-use crate::stage::waiting::WaitingLinks;
+use crate::stage::waiting::{Waiting, WaitingLinks};
 
 /// What a picture is read from.
 struct Source<'a> {
@@ -37,17 +37,17 @@ impl<'a> Source<'a> {
         Self { view, player, world, stage, names, lang, routes: current_routes(world) }
     }
 
-    fn wires(&self) -> Vec<Wire> {
-        let waiting = WaitingLinks::of(self.player);
+    fn wires(&self, waiting: Option<&Waiting>) -> Vec<Wire> {
+        let waiting = WaitingLinks::of(self.player, waiting);
         (0..self.stage.links.len()).map(|index| self.wire(index, &waiting)).collect()
     }
 }
 
-pub(super) fn wires(view: View) -> Vec<Wire> {
-    Source::of(view).wires()
+pub(super) fn wires(view: View, waiting: Option<&Waiting>) -> Vec<Wire> {
+    Source::of(view).wires(waiting)
 }
 
-pub(super) fn picture(view: View) -> Picture {
+pub(super) fn picture(view: View, waiting: Option<&Waiting>) -> Picture {
     let (source, stage) = (Source::of(view), view.stage);
     let mut cards: Vec<_> =
         stage.places.iter().filter_map(|place| source.small_card(place)).chain(view.data_cards()).collect();
@@ -55,8 +55,8 @@ pub(super) fn picture(view: View) -> Picture {
     view.compare_with_record(&mut cards);
     Picture {
         cards,
-        wires: source.wires(),
-        failures: source.failures(view.speed_permille),
+        wires: source.wires(waiting),
+        failures: source.failures(view.speed_permille, waiting),
         hubs: stage.hubs.iter().map(|hub| source.hub(hub)).collect(),
         tiers: None,
     }

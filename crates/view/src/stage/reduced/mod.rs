@@ -21,6 +21,7 @@ use crate::stage::card::node::Health;
 use crate::stage::card::text::{Badge, Icon, Tone};
 use crate::stage::layout::{Placement, StageLayout};
 use crate::stage::lock::Lock;
+use crate::stage::waiting::Waiting;
 
 /// What a reduced stage has besides its machines and links.
 #[derive(Clone, Debug, PartialEq)]
@@ -29,8 +30,8 @@ pub struct Reduced {
     whole: StageLayout,
 }
 
-pub(super) fn picture(view: View, reduced: &Reduced) -> Picture {
-    let whole = View { stage: &reduced.whole, ..view }.picture().cards;
+pub(super) fn picture(view: View, reduced: &Reduced, waiting: Option<&Waiting>) -> Picture {
+    let whole = View { stage: &reduced.whole, ..view }.picture_with(waiting).cards;
     let card = |place: &Placement| {
         let full = whole
             .iter()
@@ -44,7 +45,7 @@ pub(super) fn picture(view: View, reduced: &Reduced) -> Picture {
         Card { rect: place.rect, form: Form::Compact, gauge, control: None, header: None, insets: Vec::new(), ..full }
     };
     let cards = view.stage.places.iter().map(card).collect();
-    Picture { cards, wires: database::wires(view), failures: Vec::new(), hubs: Vec::new(), tiers: None }
+    Picture { cards, wires: database::wires(view, waiting), failures: Vec::new(), hubs: Vec::new(), tiers: None }
 }
 
 /// Returns a card with only the name and the role. Each of its words is a `Term`, which the author can replace.

@@ -64,7 +64,9 @@ pub fn conditions(world: &World<Ha>) -> Vec<Condition> {
         let machine = world.machine(id);
         Condition {
             health: Health::of(machine.status()),
-            is_impaired: machine.slow_permille() > USUAL || machine.process().is_some_and(Node::is_gray),
+            is_impaired: machine.slow_permille().max(machine.disk().slow_permille()) > USUAL
+                || machine.disk().is_full()
+                || machine.process().is_some_and(Node::is_gray),
             side: all().find(|other| group(*other) == group(id)).unwrap_or(id),
             node: inspect::cluster(world).and_then(|cluster| cluster.pod(id)?.node),
         }

@@ -1,10 +1,10 @@
 //! The card of each machine in a tier.
 
 use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::action::USUAL;
 use ha_lab_systems::ha::pool::inspect::BackendStatus;
-use ha_lab_systems::ha::{Node, Part};
-use ha_lab_text::stage::{mechanism, partition};
+use ha_lab_text::stage::partition;
 
 use super::Source;
 use crate::stage::card::node::Health;
@@ -98,18 +98,11 @@ impl Source<'_> {
         } else if is_overloaded && matches!(card.tone, Tone::Standby | Tone::Master) {
             self.lang.service_stage().overloaded.clone_into(&mut card.line);
         }
-        if matches!(card.tone, Tone::Standby | Tone::Master) && (is_overloaded || self.fault(card.machine).is_some()) {
+        if matches!(card.tone, Tone::Standby | Tone::Master)
+            && (is_overloaded || !self.view.faults(card.machine).is_empty())
+        {
             card.tone = Tone::Warn;
         }
-    }
-
-    /// Names the fault of a machine that is still running.
-    fn fault(&self, machine: MachineId) -> Option<String> {
-        let permille = self.world.machine(machine).slow_permille();
-        if self.process(machine).map(Node::is_gray)? {
-            return Some(self.lang.texts().gray.to_owned());
-        }
-        (permille > USUAL).then(|| mechanism::slower(self.lang, permille))
     }
 
     /// Returns the most important of a card's tags.
@@ -119,8 +112,9 @@ impl Source<'_> {
         let is_client = matches!(self.part(machine), Part::Client(_));
         let zone = self.service.zones.iter().find(|zone| is_client && zone.machines.contains(&machine));
         let retries = || self.retries(machine).filter(|text| !card.texts(self.names, lang).contains(text));
-        (side.map(|side| note(partition::side(lang, side + 1))))
-            .or_else(|| self.fault(machine).map(|text| Tag { text, ink: "--warn" }))
+        self.view
+            .fault_tag(card)
+            .or_else(|| side.map(|side| note(partition::side(lang, side + 1))))
             .or_else(|| (self.holds_vip(machine) && card.line != lang.service_stage().holds_vip).then(|| note("VIP")))
             .or_else(|| retries().map(|text| Tag { text, ink: Tint::Retry.property() }))
             .or_else(|| card.tag.clone())

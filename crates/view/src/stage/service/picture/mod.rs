@@ -34,6 +34,7 @@ use crate::export::figure::TextStyle;
 use crate::stage::card::parts::{MIN_FONT_SIZE, widest};
 use crate::stage::layout::StageLayout;
 use crate::stage::partition::Cuts;
+use crate::stage::waiting::Waiting;
 use crate::stage::{Picture, View};
 
 /// What surrounds the cards of a service or a pool.
@@ -61,13 +62,25 @@ pub struct Label {
     pub size: f64,
 }
 
-pub(in crate::stage) fn picture(view: View, service: &ServiceStage) -> Picture {
+pub(in crate::stage) fn picture(view: View, service: &ServiceStage, waiting: Option<&Waiting>) -> Picture {
     let (View { player, stage, names, lang, .. }, world) = (view, view.player.world());
     let recorder = player.metrics_recorder();
     let counts = recorder.sent_calls().map(|tiers| tiers.last_second(player.now())).unwrap_or_default();
     let (sides, status) = (Cuts::of(world).sides(world.config()), recorder.status(player.now()));
-    let source =
-        Source { view, player, world, stage, service, names, lang, status, counts, rates: OnceCell::new(), sides };
+    let source = Source {
+        view,
+        player,
+        world,
+        stage,
+        service,
+        names,
+        lang,
+        status,
+        counts,
+        rates: OnceCell::new(),
+        sides,
+        waiting,
+    };
     let zone_links = source.zone_links();
     let is_split = !source.sides.is_empty() && !zone_links.iter().any(|link| link.is_cut);
     let mut cards = source.cards(is_split);
@@ -107,6 +120,7 @@ fn fits(text: &str, max_width: f64, style: TextStyle) -> bool {
 /// What a picture is read from.
 struct Source<'a> {
     view: View<'a>,
+    waiting: Option<&'a Waiting>,
     status: Option<ServiceStatus>,
     player: &'a Player,
     world: &'a World<Ha>,

@@ -58,7 +58,7 @@ impl Source<'_> {
         let is_partitioned = !self.sides.is_empty() || zone_links.iter().any(|link| link.is_cut);
         let leads = |id: MachineId| self.process(id).is_some_and(|node| node.leads().or(node.masters()).is_some());
         let is_leaders = |link: &Link| link.pairs.iter().any(|(a, b)| leads(*a) || leads(*b));
-        let waiting = WaitingLinks::of(self.player);
+        let waiting = WaitingLinks::of(self.player, self.waiting);
         let wire = |(index, (link, (usual, sent))): (usize, (&Link, &(WireState, u64)))| {
             let damage = self.damage(link);
             let handle = damage.filter(|_| !is_partitioned).map(|_| link.handle);

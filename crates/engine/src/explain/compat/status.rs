@@ -1,4 +1,4 @@
-//! The status of the write probes, for the released field [`Explanation::fare`](super::Explanation::fare). The lab doesn't read it.
+//! The status of the write probes, for the released field [`Explanation::fare`](crate::explain::Explanation::fare).
 
 use ha_lab_sim::SimTime;
 use ha_lab_systems::measure::{Degradation, Health, Level, MetricsRecorder};

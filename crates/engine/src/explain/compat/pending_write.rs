@@ -7,9 +7,9 @@ use ha_lab_systems::ha::message::{OpKind, RequestId, Timer};
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::{Ha, Node, NodeKind};
 
-use super::belief::{ActualState, StopReason, actual_state, hangs};
-use super::manager::manager;
-use super::quorum::{can_communicate, voters};
+use crate::explain::belief::{ActualState, StopReason, actual_state, hangs};
+use crate::explain::manager::manager;
+use crate::explain::quorum::{can_communicate, voters};
 
 /// A write that is waiting for a response.
 #[derive(Clone, Debug, PartialEq, Eq)]

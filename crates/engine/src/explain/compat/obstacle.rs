@@ -13,9 +13,10 @@ use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::ha::shards::{Database, Worker};
 use ha_lab_systems::ha::{Ha, Node, NodeKind, VoteRequest};
 
-use super::belief::{StopReason, left_us, sole_data_node, timer_of};
-use super::manager::{manager, registry, session_time_left};
-use super::quorum::{can_communicate, voters};
+use crate::explain::belief::{StopReason, left_us, sole_data_node, timer_of};
+use crate::explain::manager::{manager, registry, session_time_left};
+use crate::explain::quorum::{can_communicate, voters};
+use crate::explain::roles::hold;
 
 /// What keeps a node from being master.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -239,25 +240,6 @@ fn node_obstacle(world: &World<Ha>, id: MachineId, process: &Node, node: &DataNo
     }
 }
 
-/// Returns why the real program's own rules exclude a data node.
-pub(super) fn hold(process: &Node) -> Option<Hold> {
-    process.holder().and_then(Worker::ineligible).map(Hold::Patroni).or_else(|| sole_data_node(process)?.hold())
-}
-
-/// Whether a machine is running, but can't join its replication group.
-pub fn is_outside_group(world: &World<Ha>, machine: MachineId) -> bool {
-    super::quorum::running(world, machine).and_then(hold) == Some(Hold::OutsideGroup)
-}
-
-/// Returns the first running candidate and what excludes it, if the real program's rules exclude all of them.
-pub(super) fn all_held(world: &World<Ha>) -> Option<(MachineId, Hold)> {
-    let config = world.config();
-    let candidates = config.layout.data.iter().enumerate().filter(|(index, _)| config.is_candidate(*index));
-    let holds =
-        candidates.filter_map(|(_, id)| Some(hold(super::quorum::running(world, *id)?).map(|hold| (*id, hold))));
-    holds.collect::<Option<Vec<_>>>()?.into_iter().next()
-}
-
 /// Returns how the voters would answer the candidate now.
 fn votes_for(world: &World<Ha>, id: MachineId, node: &DataNode) -> Votes {
     let layout = &world.config().layout;
@@ -269,7 +251,7 @@ fn votes_for(world: &World<Ha>, id: MachineId, node: &DataNode) -> Votes {
     let mut votes = Votes { needed: node.majority(), agree: vec![id], ..Votes::default() };
     for voter in layout.voters().filter(|voter| *voter != id && node.is_voter(*voter)) {
         let answer = match world.machine(voter).process().map(|process| &process.kind) {
-            _ if !can_communicate(world, id, voter) || !super::quorum::can_vote(world, voter) => None,
+            _ if !can_communicate(world, id, voter) || !crate::explain::quorum::can_vote(world, voter) => None,
             // It has to store its vote first.
             _ if world.machine(voter).disk().is_full() => None,
             Some(NodeKind::Data(other)) => Some(other.would_say(id, request)),
