@@ -21,6 +21,10 @@ fn seconds(causes: &Value) -> Vec<u64> {
     causes.as_array().unwrap().iter().map(|cause| cause["at_us"].as_u64().unwrap() / 1_000_000).collect()
 }
 
+fn share_without(answer: &Value, action: &Value) -> f64 {
+    action["without"].as_f64().unwrap() / answer["amount"].as_f64().unwrap()
+}
+
 #[track_caller]
 fn assert_says(answer: &Value, words: &str) {
     assert!(answer["text"].as_str().unwrap().contains(words), "{answer}");
@@ -43,17 +47,13 @@ fn a_split_brain_is_due_to_the_partition_also_after_it_has_healed() {
         assert_eq!(each(&answer["causes"], "at_us"), json!([3_000_000]));
     }
     assert_eq!(why[1]["preventions"].as_array().unwrap().len(), 3);
-    assert_says(&why[2], "waiting for the network");
+    assert_says(&why[2], "P1 was cut off from Clients 2.");
 }
 
 #[test]
 fn requests_that_stop_at_the_load_balancer_are_no_cache_stampede() {
     let why = why("no-backend", "scenario: web-service", "3s: kill cache-1, 9s: kill A", "17s");
-    assert_eq!(
-        why[0]["text"],
-        "lb-1 waits for the ejection to end: up to 6.0 s more. \
-         lb-1 has no backend: after failed requests, it took each server out for 10 s."
-    );
+    assert_eq!(why[0]["text"], "lb-1 has no backend: after failed requests, it took each server out for 10 s.");
     assert_eq!(each(&why[0]["waits"], "kind"), json!(["timer"]));
     assert_eq!(each(&why[0]["repairs"], "name"), json!(["Wait"]));
 }
@@ -66,7 +66,7 @@ fn a_dead_node_without_pods_is_not_why_a_drained_cluster_is_down() {
         "1s: drain node-1, 2s: drain node-2, 3s: drain node-3, 10s: kill node-1",
         "38s",
     );
-    assert_says(&why[0], "3 pods are Pending: every node is cordoned");
+    assert_says(&why[0], "are Pending, and node-1, node-2 and node-3 are cordoned.");
     assert_eq!(seconds(&why[0]["causes"]), [1, 2, 3]);
     assert_eq!(why[0]["repairs"][0]["name"], "Uncordon node-2");
 }
@@ -82,7 +82,7 @@ fn either_fault_behind_a_lost_majority_can_be_repaired() {
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn of_two_sufficient_sets_the_earlier_is_named_and_both_are_repaired() {
-    let why = why("two-sets", "database: 1", "3s: gray A, 8s: disk_full A", "20s");
+    let why = why("two-sets", "database: 1\nclients: {read: 0%}", "3s: gray A, 8s: disk_full A", "20s");
     assert_eq!((seconds(&why[0]["causes"]), seconds(&why[0]["also_enough"])), (vec![3], vec![8]));
     assert_eq!(why[0]["repairs"][0]["actions"].as_array().unwrap().len(), 2);
 }
@@ -122,8 +122,10 @@ fn the_text_has_the_answer_or_says_that_there_is_none() {
 fn several_losses_and_split_brains_add_up_to_the_metrics() {
     let events = "3s: cut A B, 4s: slow B 3x, 9s: write x, 12s: freeze A for 3s, 17s: heal";
     let why = why("repeated", "scenario: split-brain", events, "25s");
-    assert_says(&why[0], "lost 7 acknowledged writes. 3 more were lost earlier.");
-    assert_says(&why[1], "that makes 8.30 s");
+    assert_says(&why[0], "lost 7 acknowledged writes.");
+    assert_eq!((&why[0]["amount"], &why[0]["unit"]), (&json!(10), &json!("writes")));
+    assert_eq!(why[0]["note"], "3 more were lost earlier.");
+    assert_eq!(why[1]["note"], "With the earlier split brains, that makes 8.30 s.");
 }
 
 #[test]
@@ -139,12 +141,50 @@ fn a_master_that_waits_for_its_group_is_not_called_slow() {
     let events = "3s: kill B, 4s: kill C, 6s: slow A 3x, 15s: restart B, 17s: restart C";
     assert_says(
         &why("group", "database: mysql-group-replication", events, "35s")[0],
-        "each write. B and C are outside the group.",
+        "B and C are outside the group. A can't get enough copies",
     );
 }
 
 #[test]
-fn a_lost_majority_has_two_causes_even_if_a_failover_takes_as_long() {
+fn a_second_fault_is_no_cause_if_the_failover_takes_as_long_without_it() {
     let events = "3s: freeze B for 15s, 5s: kill A, 7s: slow C 5x, 25s: restart A";
-    assert_eq!(seconds(&why("slow-failover", "database: mongodb", events, "40s")[0]["causes"]), [3, 5]);
+    let answer = &why("slow-failover", "database: mongodb", events, "40s")[0];
+    assert_eq!((seconds(&answer["causes"]), seconds(&answer["other_actions"])), (vec![5], vec![3, 7]));
+    assert!(share_without(answer, &answer["other_actions"][0]) > 0.85, "{answer}");
+}
+
+#[test]
+#[ignore = "slow; ./dev ci runs it"]
+fn a_gray_app_server_does_not_hide_a_dead_database() {
+    let answer = &why("masked", "scenario: web-service", "8.7s: gray app-2, 12.4s: kill A, 18.1s: kill B", "30s")[0];
+    assert_eq!(answer["text"], "The database has no majority: A and B are down.");
+    assert_eq!((seconds(&answer["causes"]), &answer["unit"]), (vec![12, 18], &json!("us")));
+    assert_eq!(each(&answer["waits"], "machines"), json!([["A"], ["B"]]));
+    assert!(share_without(answer, &answer["causes"][0]) < 0.2, "{answer}");
+    assert!(share_without(answer, &answer["other_actions"][0]) > 0.9, "{answer}");
+    assert_eq!(answer["partial_repairs"][0]["failing_percent"], 10);
+}
+
+#[test]
+#[ignore = "slow; ./dev ci runs it"]
+fn a_command_that_needs_the_control_plane_is_a_second_step() {
+    let events = "10s: drain node-1, 12s: drain node-2, 14s: drain node-3, 30s: kill control-plane";
+    let answer = &why("two-steps", "kubernetes: {nodes: 3}\napp: {replicas: 3}\nload: 20/s", events, "45s")[0];
+    assert_eq!(seconds(&answer["causes"]), [10, 12, 14]);
+    assert_eq!(answer["partial_repairs"][0]["name"], "Restart the control plane");
+    assert!(answer["partial_repairs"][0]["then"].is_object(), "{answer}");
+}
+
+#[test]
+#[ignore = "slow; ./dev ci runs it"]
+fn the_clients_stale_reads_count_above_those_of_the_run_without_actions() {
+    let (system, events) = ("app: 3\ncache: {nodes: 3, ttl: 10m}\ndatabase: 2", "10s: isolate cache-1 for 10s");
+    let stale = |events: &str| {
+        let path = file("why-stale-count.yaml", &format!("{system}\nuntil: 40s\nevents: [{events}]"));
+        serde_json::from_str::<Value>(&prints(&["run", &path, "--json"])).unwrap()["reads"]["stale"].as_u64().unwrap()
+    };
+    let answer = &why("stale-cache", system, events, "40s")[0];
+    assert_eq!((&answer["amount"], &answer["unit"]), (&json!(stale(events) - stale("")), &json!("reads")));
+    assert_eq!(each(&answer["causes"], "without"), json!([0]));
+    assert_says(answer, "came from cache-1.");
 }

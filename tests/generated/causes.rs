@@ -178,14 +178,25 @@ const ASKED_AT: SimTime = SimTime::from_secs(125);
 
 /// Whether nearly all requests succeed for some seconds, from `after_us` after these actions on.
 fn serves_after(player: &Player, actions: &[Action], after_us: u64) -> bool {
+    share_after(player, actions, after_us, 7) >= Some(0.97)
+}
+
+fn share_after(player: &Player, actions: &[Action], after_us: u64, seconds: u64) -> Option<f64> {
     let (mut scenario, from_us) = (player.as_scenario(), ASKED_AT.us() + after_us + SECOND);
     scenario.faults.scheduled.extend(actions.iter().map(|action| Scheduled::at(ASKED_AT.us(), action.clone())));
-    scenario.until_us = from_us + 7 * SECOND + scenario.clients.timeout_us;
-    Log::of(&scenario).count(from_us..from_us + 7 * SECOND).share() >= Some(0.97)
+    scenario.until_us = from_us + seconds * SECOND + scenario.clients.timeout_us;
+    Log::of(&scenario).count(from_us..from_us + seconds * SECOND).share()
 }
 
 fn check_repairs(case: &Case, player: &Player, repairs: &[Repair]) -> Result<(), String> {
     for repair in repairs {
+        if let Some(percent) = repair.failing_percent {
+            let served = share_after(player, &repair.actions, repair.after_us, 40).unwrap_or(0.0);
+            if (100.0 * (1.0 - served) - f64::from(percent)).abs() > 10.0 {
+                return Err(format!("{repair:?} serves {served}"));
+            }
+            continue;
+        }
         let mut repaired = player.scout();
         repair.actions.iter().for_each(|action| _ = repaired.act(action.clone()));
         repaired.seek(ASKED_AT.after(repair.after_us + SECOND));

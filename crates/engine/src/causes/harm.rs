@@ -3,13 +3,15 @@
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::{DataLoss, Operation, OperationState, SplitBrain};
 
-use crate::explain::Incident;
+use crate::explain::{Incident, faults};
 use crate::player::Player;
 
 /// A harm that ended this long before an incident began still belongs to it.
 const GAP_US: Micros = 1_000_000;
 /// Writes that are lost this soon after a split brain were lost to it.
 const SETTLE_US: Micros = 10_000_000;
+/// A cache has this many stale reads by chance, when a read races with a write.
+const FEW_STALE_READS: u64 = 10;
 
 /// The kinds of harm, worst first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,6 +46,8 @@ pub enum Harm {
     Outage(Incident),
     /// The user's read of `x` missed an acknowledged write.
     StaleRead(Operation),
+    /// This many of the clients' reads did, the last one at this time.
+    StaleReads(u64, SimTime),
 }
 
 impl Harm {
@@ -71,10 +75,52 @@ impl Harm {
                 Self::SplitBrain(recorder.split_brain_now().or(recorder.split_brains().last().copied())?)
             }
             HarmKind::Outage => Self::Outage(Incident::at_playhead(player, None)?),
-            HarmKind::StaleRead => {
-                Self::StaleRead(recorder.operations().iter().rfind(|read| read.state == OperationState::Stale)?.clone())
-            }
+            HarmKind::StaleRead => match recorder.operations().iter().rfind(|it| it.state == OperationState::Stale) {
+                Some(read) => Self::StaleRead(read.clone()),
+                None => Self::stale_reads(player)?,
+            },
         })
+    }
+
+    /// Returns the clients' stale reads, unless lost writes explain them, or the normal operation of a cache.
+    fn stale_reads(player: &Player) -> Option<Self> {
+        let recorder = player.metrics_recorder();
+        let (reads, last) = recorder.stale_reads().filter(|_| recorder.lost() == 0)?;
+        let harm = Self::StaleReads(reads, last);
+        let stands_out = || reads > FEW_STALE_READS && faults(player, SimTime::ZERO, last).next().is_some();
+        (!harm.may_be_usual(player) || stands_out()).then_some(harm)
+    }
+
+    /// Whether only a replay can tell it from normal operation. A cache has some stale reads all the time.
+    pub fn may_be_usual(&self, player: &Player) -> bool {
+        matches!(self, Self::StaleReads(..)) && !player.run().layout().service.caches.is_empty()
+    }
+
+    /// Returns the user's write, if this harm is the run's only loss and includes it.
+    pub fn own_write<'a>(&self, player: &'a Player) -> Option<&'a Operation> {
+        let recorder = player.metrics_recorder();
+        let is_only_loss = matches!(self, Self::LostWrites(loss, _) if recorder.losses().lost == loss.writes);
+        recorder.operations().iter().rfind(|write| is_only_loss && write.state == OperationState::Lost)
+    }
+
+    /// Returns the amount up to the playhead, in [its unit](Self::unit). The user's own write or read counts alone.
+    pub fn amount(&self, player: &Player) -> u64 {
+        match self {
+            Self::LostWrites(..) if self.own_write(player).is_none() => player.metrics_recorder().losses().lost,
+            Self::LostWrites(..) | Self::StaleRead(_) => 1,
+            Self::SplitBrain(split) => split.until.unwrap_or(player.now()).since(split.from),
+            Self::Outage(outage) => outage.record.unavailable_us,
+            Self::StaleReads(reads, _) => *reads,
+        }
+    }
+
+    /// Returns the unit of its amounts in JSON.
+    pub fn unit(&self) -> &'static str {
+        match self.kind() {
+            HarmKind::LostWrites => "writes",
+            HarmKind::SplitBrain | HarmKind::Outage => "us",
+            HarmKind::StaleRead => "reads",
+        }
     }
 
     /// Returns the harm's kind.
@@ -83,7 +129,7 @@ impl Harm {
             Self::LostWrites(..) => HarmKind::LostWrites,
             Self::SplitBrain(_) => HarmKind::SplitBrain,
             Self::Outage(_) => HarmKind::Outage,
-            Self::StaleRead(_) => HarmKind::StaleRead,
+            Self::StaleRead(_) | Self::StaleReads(..) => HarmKind::StaleRead,
         }
     }
 
@@ -94,6 +140,7 @@ impl Harm {
             Self::LostWrites(loss, None) => loss.from,
             Self::Outage(outage) => outage.started,
             Self::StaleRead(read) => read.at,
+            Self::StaleReads(..) => SimTime::ZERO,
         }
     }
 
@@ -104,6 +151,7 @@ impl Harm {
             Self::SplitBrain(split) => split.until,
             Self::Outage(outage) => outage.record.ended,
             Self::StaleRead(read) => read.ended,
+            Self::StaleReads(_, last) => Some(*last),
         }
     }
 }

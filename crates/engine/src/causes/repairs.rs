@@ -1,51 +1,54 @@
 //! Simulates the actions that might end a harm now, and keeps those that do.
-//!
-//! Each is tried as the page would apply it, so the scheduled and random faults go on.
 
-use ha_lab_sim::{Event, Micros, Origin, SimTime, Status};
-use ha_lab_systems::ha::Impact;
+use ha_lab_sim::{Micros, Status};
 use ha_lab_systems::ha::inspect::best_standby;
 use ha_lab_systems::ha::service::Tier;
-use ha_lab_systems::measure::Level;
 use ha_lab_systems::sort;
 
+use super::measure::STABLE_US;
 use super::sliced_work::Budget;
+use super::trial::Trials;
 use super::{CausalAction, Harm, Script};
-use crate::explain::{Intervention, key_events};
+use crate::explain::Intervention;
 use crate::player::Player;
 use crate::scenario::{Action, Setting, SettingValue, Target};
 
 /// The most events in all trials.
 const MAX_EVENTS: u64 = 10_000_000;
-/// A trial lasts this long, and then until it has had its events, but not beyond the longest time.
-const SHORTEST_US: Micros = 60_000_000;
+/// The longest time that a repair may take.
 const LONGEST_US: Micros = 1_800_000_000;
 /// The events of a trial that only waits, of one that undoes a cause, and of any other.
 const WAIT_EVENTS: u64 = 800_000;
 const CAUSE_EVENTS: u64 = 400_000;
 const OTHER_EVENTS: u64 = 100_000;
-/// The time between two looks at the status.
-const STEP_US: Micros = 250_000;
-/// How long the service has to stay up.
-const STABLE_US: Micros = 10_000_000;
-/// The same if failures have come and gone so far, so that a pause between them isn't taken for a recovery.
-const INTERMITTENT_STABLE_US: Micros = 60_000_000;
 /// An action has to save this much time, and a fifth of the wait.
 const MIN_GAIN_US: Micros = 1_000_000;
+/// The most repairs of two steps that are tried.
+const MAX_TWO_STEPS: usize = 4;
 /// The most repairs that are offered, besides waiting.
 const MAX_OFFERS: usize = 2;
 
-/// Something that ends a harm if it is done at the playhead.
+/// Something that ends a harm, or most of it, if it is done at the playhead.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Repair {
     /// The actions. There are none if waiting is enough.
     pub actions: Vec<Action>,
-    /// The time until the service is up.
+    /// A second step, which has to wait until the first has started a machine.
+    pub then: Option<Action>,
+    /// The time until the service is up, or until only `failing_percent` fail.
     pub after_us: Micros,
+    /// The rounded percentage of requests that go on failing, unless the service is up.
+    pub failing_percent: Option<u8>,
     /// The acknowledged writes that are lost on the way.
     pub lost_writes: u64,
     /// Whether a repair or command of the run's own comes first, such as a scheduled restart.
     pub is_helped: bool,
+}
+
+impl Repair {
+    fn is_complete(&self) -> bool {
+        self.failing_percent.is_none()
+    }
 }
 
 /// Returns the repairs of a harm that goes on, the fastest that loses nothing first. Waiting comes last, if it is enough.
@@ -56,108 +59,65 @@ pub async fn repairs(player: &Player, script: Option<&Script>, harm: &Harm, caus
 
     let mut trials =
         Trials { player, allows_split, is_intermittent, within_us: LONGEST_US, budget: Budget(MAX_EVENTS) };
-    let wait = trials.run(Vec::new(), WAIT_EVENTS).await;
-
+    let wait = trials.run(Vec::new(), None, WAIT_EVENTS).await;
+    let unrepaired_percent =
+        wait.as_ref().and_then(|wait| wait.failing_percent).filter(|_| matches!(harm, Harm::Outage(_)));
+    let wait = wait.filter(Repair::is_complete);
     if let Some(wait) = &wait {
         trials.within_us = wait.after_us.saturating_sub(MIN_GAIN_US.max(wait.after_us / 5));
     }
-    let of_causes = possible(player, causes.iter().filter_map(|cause| undo(player, &cause.applied.resolved)).collect());
-    let undos = possible(player, [of_causes.clone(), other_undos(player, script)].concat());
-    let mut found = Vec::new();
+    let cause_undos: Vec<_> = causes.iter().filter_map(|cause| undo(player, &cause.applied.resolved)).collect();
+    let undos = possible(player, [cause_undos.clone(), other_undos(player, script)].concat());
+    let (mut found, mut partial) = (Vec::new(), Vec::new());
     for action in &undos {
-        if found.len() < MAX_OFFERS || of_causes.contains(action) {
-            found.extend(
-                trials
-                    .run(vec![action.clone()], if of_causes.contains(action) { CAUSE_EVENTS } else { OTHER_EVENTS })
-                    .await,
-            );
+        let is_of_cause = cause_undos.contains(action);
+        let events = if is_of_cause { CAUSE_EVENTS } else { OTHER_EVENTS };
+        if (found.len() < MAX_OFFERS || is_of_cause)
+            && let Some(repair) = trials.run(vec![action.clone()], None, events).await
+        {
+            if repair.is_complete() { &mut found } else { &mut partial }.push(repair);
         }
     }
     // A repair that relies on a scheduled one may be much slower than several together.
     if found.iter().all(|repair| repair.is_helped) && undos.len() > 1 {
-        let together = trials.fewest_of(undos).await;
+        let together = trials.fewest_of(undos.clone()).await;
         found
             .extend(together.filter(|together| found.iter().all(|one| together.after_us + MIN_GAIN_US < one.after_us)));
     }
-    for action in possible(player, commands(player, harm)) {
+    // A command is lost on a machine that is still starting, such as the control plane.
+    let is_start = |action: &&Action| matches!(action, Action::Restart { .. });
+    let two_steps = undos.iter().filter(is_start).flat_map(|start| {
+        cause_undos.iter().filter(|then| !is_start(then)).map(|then| (start.clone(), Some(then.clone())))
+    });
+    let commands = possible(player, commands(player, harm)).into_iter().map(|command| (command, None));
+    for (action, then) in two_steps.take(MAX_TWO_STEPS).chain(commands) {
         if found.is_empty() && wait.as_ref().is_none_or(|wait| wait.after_us > STABLE_US) {
-            found.extend(trials.run(vec![action], OTHER_EVENTS).await);
+            found.extend(trials.run(vec![action], then, OTHER_EVENTS).await.filter(Repair::is_complete));
         }
     }
-    sort::by_key(&mut found, |repair| (repair.lost_writes > 0, repair.after_us));
+    // One action that ends two thirds of the failures is worth offering beside several that end them all.
+    if found.iter().all(|repair| repair.actions.len() > 1) {
+        let ends_most = |repair: &Repair| repair.failing_percent < unrepaired_percent.map(|percent| percent / 3);
+        found.extend(partial.into_iter().filter(ends_most));
+    }
+    sort::by_key(&mut found, |repair| (repair.failing_percent, repair.lost_writes > 0, repair.after_us));
     found.truncate(MAX_OFFERS);
     found.extend(wait);
     found
 }
 
-struct Trials<'a> {
-    player: &'a Player,
-    /// Whether a split brain may go on, because it is there already and isn't what is repaired.
-    allows_split: bool,
-    is_intermittent: bool,
-    /// The time within which a repair has to work.
-    within_us: Micros,
-    budget: Budget,
-}
-
 impl Trials<'_> {
-    async fn run(&mut self, actions: Vec<Action>, events: u64) -> Option<Repair> {
-        let (mut run, start) = (self.player.scout(), self.player.now());
-        for action in &actions {
-            run.act(action.clone()).ok()?;
-        }
-        loop {
-            let now = run.now().after(STEP_US);
-            self.budget.play(&mut run, now).await?;
-            let recorder = run.metrics_recorder();
-            let up =
-                recorder.status(now).filter(|status| status.level == Level::Up).map(|status| status.since.max(start));
-            let split =
-                recorder.split_brain_now().or(recorder.split_brains().last().copied()).filter(|_| !self.allows_split);
-            let since = split.map_or(up, |split| Some(up?.max(split.until?)));
-            let after_us = since.unwrap_or(now).since(start);
-            let is_over = after_us > SHORTEST_US && run.world().events() - self.player.world().events() > events;
-            match since {
-                Some(since) if self.is_stable(&run, since) => {
-                    let lost_writes =
-                        recorder.losses().lost.saturating_sub(self.player.metrics_recorder().losses().lost);
-                    let is_helped = key_events(&run, start.after(1), since).iter().any(|record| match record.event {
-                        Event::Fault { origin: Origin::Schedule | Origin::Random, fault } => {
-                            Impact::of(&fault) != Impact::Harm
-                        }
-                        _ => false,
-                    });
-                    return (after_us < self.within_us).then_some(Repair { actions, after_us, lost_writes, is_helped });
-                }
-                // The status shows a recovery a little after it has happened.
-                None if is_over || after_us > self.within_us + MIN_GAIN_US => return None,
-                _ => {}
-            }
-        }
-    }
-
-    /// Whether a run that recovered at `since` has been up for long enough. What follows another fault says nothing about that.
-    fn is_stable(&self, run: &Player, since: SimTime) -> bool {
-        let up_us = run.now().since(since);
-        let has_new_fault =
-            || key_events(run, since, run.now()).iter().any(|it| matches!(it.event, Event::Fault { .. }));
-        up_us >= STABLE_US
-            && (!self.is_intermittent
-                || up_us >= INTERMITTENT_STABLE_US.max(since.since(self.player.now()))
-                || has_new_fault())
-    }
-
     /// Tries all actions together, and leaves out those that aren't needed.
     async fn fewest_of(&mut self, mut actions: Vec<Action>) -> Option<Repair> {
         // One action can make another impossible, as healing the network does for reconnecting a link.
         let mut run = self.player.scout();
         actions.retain(|action| run.act(action.clone()).is_ok());
-        let mut best = self.run(actions, CAUSE_EVENTS).await?;
+        let mut best = self.run(actions, None, CAUSE_EVENTS).await.filter(Repair::is_complete)?;
         for index in (0..best.actions.len()).rev() {
             let mut fewer = best.actions.clone();
             fewer.remove(index);
             if fewer.len() > 1
-                && let Some(repair) = self.run(fewer, OTHER_EVENTS).await
+                && let Some(repair) = self.run(fewer, None, OTHER_EVENTS).await.filter(Repair::is_complete)
             {
                 best = repair;
             }
@@ -198,7 +158,11 @@ fn undo(player: &Player, action: &Action) -> Option<Action> {
 /// Returns what undoes the actions that are in effect, the latest first, and what starts the machines that failed at random.
 fn other_undos(player: &Player, script: Option<&Script>) -> Vec<Action> {
     let open = script.into_iter().flat_map(|script| {
-        script.changes().rev().filter(|index| script.is_open(*index)).map(|index| &script.actions[index])
+        script
+            .changes()
+            .rev()
+            .filter(|index| script.is_in_effect(*index, player.now()))
+            .map(|index| &script.actions[index])
     });
     let open: Vec<_> = open.collect();
     let machines = player.world().machines().filter(|(id, _)| {

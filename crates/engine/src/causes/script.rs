@@ -2,17 +2,18 @@
 
 use std::mem::discriminant;
 
-use ha_lab_sim::{Event, Micros, SimTime, Status};
-use ha_lab_systems::ha::Impact;
+use ha_lab_sim::{Event, Micros, Origin, SimTime, Sink, Status};
 use ha_lab_systems::ha::action::ANY;
 use ha_lab_systems::ha::kubernetes::Release;
 use ha_lab_systems::ha::service::Tier;
+use ha_lab_systems::ha::{Ha, Impact};
 use ha_lab_systems::sort;
 
+use super::measure::LOOK_AHEAD_US;
 use super::sliced_work::{Budget, pause};
 use crate::explain::key_events;
 use crate::player::{Player, changes_schedule};
-use crate::scenario::{Action, AppliedAction, Scenario, Scheduled, Target};
+use crate::scenario::{Action, AppliedAction, Run, Scenario, Scheduled, Skipped, Target};
 
 /// The most events that are replayed to resolve the targets.
 const MAX_EVENTS: u64 = 10_000_000;
@@ -24,13 +25,16 @@ const ROLLOUT_US: Micros = 60_000_000;
 /// For how long a lost disk does after its machine is up again.
 const RESYNC_US: Micros = 30_000_000;
 
-/// The actions that were applied up to the playhead.
+/// The actions that were applied up to the playhead, and the repairs that are scheduled in the minute after it.
 #[derive(Clone, Debug)]
 pub struct Script {
     /// In order of time.
     pub(super) actions: Vec<AppliedAction>,
     /// For each action, the index of the one that undid or replaced it.
     ended_by: Vec<Option<usize>>,
+    /// The scheduled faults that couldn't be applied, such as freezing a dead machine. Without another action, they may be.
+    pub(super) skipped: Vec<usize>,
+    playhead: SimTime,
 }
 
 impl Script {
@@ -53,14 +57,23 @@ impl Script {
                 pause().await;
             }
         }
+        let skipped = skipped_actions(&list_coming_repairs(player, &mut actions, &mut budget).await?);
+        actions.extend(skipped.iter().cloned());
+        sort::by_key(&mut actions, |applied| applied.at);
         actions.retain(|applied| !changes_schedule(&applied.action));
         let ended_by = |index: usize| (index + 1..actions.len()).find(|later| ends(&actions[*later], &actions[index]));
-        Some(Self { ended_by: (0..actions.len()).map(ended_by).collect(), actions })
+        let ended_by = (0..actions.len()).map(ended_by).collect();
+        let mut script = Self { actions, ended_by, skipped: Vec::new(), playhead: player.now() };
+        script.skipped = script.changes().filter(|index| skipped.contains(&script.actions[*index])).collect();
+        Some(script)
     }
 
     /// Returns the indexes of the faults and changes: all actions but repairs and operations on `x`.
     pub(super) fn changes(&self) -> impl DoubleEndedIterator<Item = usize> {
-        (0..self.actions.len()).filter(|index| !self.actions[*index].action.is_operation() && !self.is_repair(*index))
+        let applied = 0..self.actions.partition_point(|applied| applied.at <= self.playhead);
+        applied.filter(|index| {
+            !self.actions[*index].action.is_operation() && !self.is_repair(*index) && !self.skipped.contains(index)
+        })
     }
 
     fn is_repair(&self, index: usize) -> bool {
@@ -78,9 +91,9 @@ impl Script {
         self.ended_by[index].filter(|later| self.is_repair(*later))
     }
 
-    /// Whether nothing has undone an action.
-    pub(super) fn is_open(&self, index: usize) -> bool {
-        self.ended_by[index].is_none()
+    /// Whether an action has been applied by a time, and nothing has undone it.
+    pub(super) fn is_in_effect(&self, index: usize, at: SimTime) -> bool {
+        self.actions[index].at <= at && self.ended_by[index].is_none_or(|end| self.actions[end].at > at)
     }
 
     /// Returns until when an action was in effect. A crash is until its machine is up again.
@@ -112,6 +125,8 @@ impl Script {
     }
 
     /// Returns the actions with their indexes, except the omitted ones and the repairs that only those need.
+    ///
+    /// A scheduled `kill master` keeps its role, as it would in an edited file. A manual action keeps the machine that it hit.
     pub(super) fn without(&self, scenario: &Scenario, omitted: &[usize]) -> Vec<(usize, AppliedAction)> {
         let is_needless = |index| {
             self.ended_with(index).next().is_some()
@@ -123,7 +138,10 @@ impl Script {
         // A machine that isn't added can't fail, but the rest of a partition still happens.
         let layout = scenario.layout();
         let (mut nodes, mut apps) = (layout.data.len(), layout.machines_of(Tier::Apps).len());
-        kept.retain_mut(|(_, AppliedAction { resolved, .. })| {
+        kept.retain_mut(|(_, AppliedAction { resolved, action, origin, .. })| {
+            if *origin == Origin::Schedule {
+                resolved.clone_from(action);
+            }
             apps = apps.max(resolved.scales_to().unwrap_or(0).into());
             nodes = (nodes + usize::from(resolved.adds_node())).max(if layout.is_pool() { apps } else { 0 });
             let exists = |target: &Target| match *target {
@@ -143,7 +161,7 @@ impl Script {
         kept
     }
 
-    /// Returns the run up to its playhead as a scenario, without some actions. Returns `None` if no schedule can hold them.
+    /// Returns the run as a scenario, without some actions. Returns `None` if no schedule can hold them.
     pub fn scenario(&self, player: &Player, omitted: &[usize]) -> Option<Scenario> {
         let mut scenario = Scenario { seed: player.seed(), ..player.scenario().clone() };
         let actions = self.without(&scenario, omitted).into_iter();
@@ -151,6 +169,31 @@ impl Script {
             actions.map(|(_, applied)| Scheduled::at(applied.at.us(), applied.resolved)).collect();
         scenario.validate().is_ok().then_some(scenario)
     }
+}
+
+/// Plays on without further faults, and lists the scheduled repairs and commands. Returns the run after the last.
+async fn list_coming_repairs(player: &Player, actions: &mut Vec<AppliedAction>, budget: &mut Budget) -> Option<Run> {
+    let (mut run, end) = (player.run().clone(), player.now().after(LOOK_AHEAD_US));
+    if let Some(cancel) = run.schedule().cancel_faults() {
+        run.change_schedule(&cancel);
+    }
+    while run.schedule().upcoming().iter().any(|entry| !entry.is_cancelled && entry.at <= end) {
+        let before = run.world().events();
+        run.run_and_list(run.now().after(STEP_US), &mut (&mut () as &mut dyn Sink<Ha>), actions);
+        budget.spend(run.world().events() - before)?;
+        pause().await;
+    }
+    Some(run)
+}
+
+fn skipped_actions(run: &Run) -> Vec<AppliedAction> {
+    let listed = |Skipped { at, action, .. }: &Skipped| {
+        let mut resolved = action.clone();
+        let targets = resolved.row(ANY, ANY).whom.targets();
+        let machines = targets.into_iter().filter_map(|target| run.layout().machine(*target)).collect();
+        AppliedAction { at: *at, origin: Origin::Schedule, action: action.clone(), resolved, machines }
+    };
+    run.skipped().iter().map(listed).collect()
 }
 
 /// Whether `later` undoes or replaces `fault`.

@@ -1,27 +1,35 @@
-//! Finds a set of actions that produces a harm, and doesn't if any one of them is left out.
+//! Finds the fewest actions that keep a harm.
 //!
 //! Actions are left out one by one, the latest first. If two sets would each suffice, the one that was complete first remains.
 
 use ha_lab_sim::{Micros, SimTime};
 
 use super::experiment::{Experiment, Variant};
+use super::measure::{Measure, Outcome};
 use super::script::earlier;
-use super::{Harm, Script};
+use super::{Harm, HarmKind, Script};
 use crate::player::Player;
 use crate::scenario::AppliedAction;
 
+/// The share of the original harm that a replay has to keep, in percent.
+const KEPT_PERCENT: u64 = 85;
+/// Any action shifts when heartbeats are due, so a time of several seconds is also kept if it loses less than one.
+const SEVERAL_SECONDS_US: Micros = 3_000_000;
+const JITTER_US: Micros = 1_000_000;
 /// By how much actions are moved to tell a cause from a race. Neither is a multiple of a usual interval.
 const SHIFTS_US: [Micros; 2] = [37_003, 163_007];
-/// A loss or a split brain can begin this long after the repair of its fault, as when a frozen master resumes.
-const DELAY_US: Micros = 3_000_000;
+/// A fault that was repaired this long before a harm stays in the replays, so that they needn't start hours earlier.
+const HISTORY_US: Micros = 120_000_000;
 
-/// An action without which a harm doesn't happen.
+/// An action, and what leaving it out does to a harm.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CausalAction {
     /// Its index in the [`Script`].
     pub index: usize,
     /// The action.
     pub applied: AppliedAction,
+    /// The outcome with all other actions, once that has been replayed.
+    pub without: Option<Outcome>,
 }
 
 /// Why a harm happens without any action.
@@ -35,6 +43,20 @@ pub enum Background {
     Unknown,
 }
 
+/// How the causes of a harm work together.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Combination {
+    /// Little of the harm remains without any one of them.
+    #[default]
+    AllNeeded,
+    /// Much of it remains without one of them.
+    EachAdds,
+    /// They are enough, but other actions keep the harm without one of them.
+    Enough,
+    /// They do this much harm only with the timing that other actions have given the run.
+    WithTiming,
+}
+
 /// The causes of a harm.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Causes {
@@ -44,79 +66,109 @@ pub struct Causes {
     pub also_enough: Vec<CausalAction>,
     /// What produces it, if no action is needed.
     pub background: Option<Background>,
+    /// How the needed actions work together.
+    pub combination: Combination,
+    /// The actions that were left out, oldest first.
+    pub others: Vec<CausalAction>,
+    /// Those of them that made most of an open incident so far.
+    pub earlier: Vec<CausalAction>,
+    /// The outcome with all actions.
+    pub whole: Outcome,
+    /// The stale reads of the run without actions. They are part of each outcome, but not of the harm.
+    pub usual: u64,
+    /// The period in which a time is measured.
+    pub period: (SimTime, SimTime),
 }
 
-impl Causes {
-    /// Finds the causes. Those of an outage are those of its failures in `period`, or at its end if it is open. Returns `None` if
-    /// the replays reach their limit, or don't show the harm.
-    pub async fn of(player: &Player, script: &Script, harm: &Harm, period: (SimTime, SimTime)) -> Option<Self> {
-        let mut experiment = Experiment::new(player, script, harm, period).await?;
-        // A fault also hits the requests that were sent before it.
-        let (until, began) = match harm {
-            Harm::Outage(_) => {
-                (period.1.after(player.scenario().clients.timeout_us), start_of_split_brain(player, harm.began()))
-            }
-            _ => (harm.ended().unwrap_or(SimTime::NEVER), earlier(start_of_incident(player, harm.began()), DELAY_US)),
-        };
-        let all: Vec<usize> = script.changes().filter(|index| script.actions[*index].at <= until).collect();
+/// The search for the causes of one harm. Its methods return `None` once the replays have reached their limit.
+pub struct CauseSearch<'a> {
+    experiment: Experiment<'a>,
+    /// The actions that may be left out.
+    candidates: Vec<usize>,
+    /// The amount from which a replay keeps the harm.
+    least: u64,
+}
 
-        let mut candidates: Vec<usize> =
-            all.iter().copied().filter(|index| script.effect_until(player, *index) >= began).collect();
-        let mut set = experiment.minimize(&candidates, candidates.clone()).await?;
+impl<'a> CauseSearch<'a> {
+    /// Prepares the search, without simulating.
+    pub fn new(player: &'a Player, script: &'a Script, harm: &'a Harm) -> Self {
+        Self { experiment: Experiment::new(script, Measure::new(player, harm)), candidates: Vec::new(), least: 0 }
+    }
+
+    /// Finds the causes, each with the outcome without it.
+    pub async fn causes(&mut self) -> Option<Causes> {
+        let (Measure { player, harm, from, until }, script) = (self.experiment.measure, self.experiment.script);
+        let last = harm.ended().unwrap_or(player.now());
+        let all: Vec<usize> = script.changes().filter(|index| script.actions[*index].at <= last).collect();
+        let whole = self.experiment.outcome(Variant::default()).await.filter(|whole| whole.amount > 0)?;
+        let usual = if matches!(harm, Harm::StaleReads(..)) { self.omit(all.clone()).await?.amount } else { 0 };
+        let least = least_amount(harm, whole.amount, usual);
+        let keeps = |outcome: Outcome| outcome.amount >= least;
+
+        let since = if is_time(harm) { earlier(harm.began(), HISTORY_US) } else { SimTime::ZERO };
+        let recent: Vec<usize> = all.iter().copied().filter(|it| script.effect_until(player, *it) >= since).collect();
+        (self.candidates, self.least) = (recent.clone(), least);
+        let mut set = if usual >= least { Vec::new() } else { self.minimize(recent.clone(), &keeps).await? };
         // A repaired fault can leave something behind, such as a stale ARP entry.
         if set.is_empty() {
-            set = experiment.minimize(&all, difference(&all, &candidates)).await?;
-            candidates = all;
+            self.candidates = all;
+            set = self.minimize(difference(&self.candidates, &recent), &keeps).await?;
         }
-        if set.is_empty() {
-            return Some(Self { background: Some(experiment.background(candidates).await), ..Self::default() });
-        }
-        let mut needed = experiment.without_races(&candidates, set).await?;
-        let also_enough = experiment.another_set(&candidates, &needed).await.unwrap_or_default();
+        let background = if set.is_empty() { Some(self.background().await) } else { None };
+        let mut set = self.without_races(set).await?;
+        let is_enough = self.amount(self.only(&set)).await? >= least;
+        let also_enough = self.another_set(&set).await.unwrap_or_default();
+        let earlier = self.earlier_causes(&set, whole).await.unwrap_or_default();
         if matches!(harm, Harm::SplitBrain(_) | Harm::LostWrites(..)) {
-            let returns = experiment.needed_repairs(&candidates, &needed).await?;
-            needed.extend(returns);
-            needed.sort_unstable();
+            let repairs = self.needed_repairs(&set).await?;
+            set.extend(repairs);
+            set.sort_unstable();
         }
-        let [needed, also_enough] = [needed, also_enough].map(|set| {
-            set.into_iter().map(|index| CausalAction { index, applied: script.actions[index].clone() }).collect()
-        });
-        Some(Self { needed, also_enough, background: None })
+        let action = |index: usize| CausalAction { index, applied: script.actions[index].clone(), without: None };
+        let [others, mut needed, also_enough, earlier] =
+            [difference(&self.candidates, &set), set, also_enough, earlier]
+                .map(|set| set.into_iter().map(action).collect::<Vec<_>>());
+        for cause in &mut needed {
+            cause.without = self.without(cause).await;
+        }
+        let combination = match needed.iter().map(|cause| cause.without.map_or(least, |it| it.amount)).max() {
+            _ if !is_enough => Combination::WithTiming,
+            Some(left) if left >= least => Combination::Enough,
+            Some(left) if 3 * left.saturating_sub(usual) > whole.amount - usual => Combination::EachAdds,
+            _ => Combination::AllNeeded,
+        };
+        let period = (from, until);
+        Some(Causes { needed, also_enough, background, combination, others, earlier, whole, usual, period })
     }
-}
 
-/// Returns the start of the incident that was open at a time, or else that time.
-fn start_of_incident(player: &Player, at: SimTime) -> SimTime {
-    let incidents = player.metrics_recorder().service_incidents(player.now());
-    incidents.iter().find(|it| it.ended.is_none_or(|ended| ended >= at)).map_or(at, |incident| incident.started.min(at))
-}
+    /// Returns the outcome of the run without one action, and without its repair.
+    pub async fn without(&mut self, action: &CausalAction) -> Option<Outcome> {
+        self.omit(vec![action.index]).await
+    }
 
-/// Returns the start of the split brain that lasted until about a time, or else that time. Its end makes clients change masters.
-fn start_of_split_brain(player: &Player, at: SimTime) -> SimTime {
-    let splits = player.metrics_recorder().split_brains();
-    splits
-        .iter()
-        .find(|it| it.until.is_none_or(|until| until.after(DELAY_US) >= at))
-        .map_or(at, |split| split.from.min(at))
-}
+    async fn omit(&mut self, omitted: Vec<usize>) -> Option<Outcome> {
+        self.experiment.outcome(Variant { omitted, ..Variant::default() }).await
+    }
 
-fn difference(all: &[usize], some: &[usize]) -> Vec<usize> {
-    all.iter().copied().filter(|index| !some.contains(index)).collect()
-}
+    /// Returns the run that has only `set` of the candidates.
+    fn only(&self, set: &[usize]) -> Variant {
+        Variant {
+            omitted: [&difference(&self.candidates, set)[..], &self.experiment.script.skipped].concat(),
+            ..Variant::default()
+        }
+    }
 
-/// Returns the run that has only `set` of the candidates.
-fn only(candidates: &[usize], set: &[usize]) -> Variant {
-    Variant { omitted: difference(candidates, set), ..Variant::default() }
-}
+    async fn amount(&mut self, variant: Variant) -> Option<u64> {
+        Some(self.experiment.outcome(variant).await?.amount)
+    }
 
-impl Experiment<'_> {
-    /// Shrinks a set that produces the harm until every member is needed.
-    async fn minimize(&mut self, candidates: &[usize], mut set: Vec<usize>) -> Option<Vec<usize>> {
+    /// Shrinks a set until every member is needed for an outcome that `keeps` accepts.
+    async fn minimize(&mut self, mut set: Vec<usize>, keeps: &dyn Fn(Outcome) -> bool) -> Option<Vec<usize>> {
         loop {
             let before = set.clone();
             for index in before.iter().rev() {
                 let smaller = difference(&set, &[*index]);
-                if self.has_harm(only(candidates, &smaller)).await? {
+                if keeps(self.experiment.outcome(self.only(&smaller)).await?) {
                     set = smaller;
                 }
             }
@@ -127,66 +179,106 @@ impl Experiment<'_> {
     }
 
     /// Removes the members that matter only by shifting the timing of later messages.
-    async fn without_races(&mut self, candidates: &[usize], set: Vec<usize>) -> Option<Vec<usize>> {
+    async fn without_races(&mut self, set: Vec<usize>) -> Option<Vec<usize>> {
         let mut needed = set.clone();
-        for &index in &set {
-            if needed.len() > 1 && self.is_race(candidates, &set, index).await? {
+        for index in set {
+            if needed.len() > 1 && self.is_race(&needed, index).await? {
                 needed.retain(|other| *other != index);
             }
         }
         Some(needed)
     }
 
-    /// Whether the harm goes away if an action is moved slightly, or comes without it if the others are.
-    async fn is_race(&mut self, candidates: &[usize], set: &[usize], index: usize) -> Option<bool> {
-        let (others, at) = (difference(set, &[index]), |index: &usize| self.script.actions[*index].at);
+    /// Whether the harm depends on the exact timing rather than on an action.
+    async fn is_race(&mut self, set: &[usize], index: usize) -> Option<bool> {
+        let (actions, began) = (&self.experiment.script.actions, self.experiment.measure.harm.began());
+        let (others, least) = (difference(set, &[index]), self.least);
+        let little = self.amount(self.only(&others)).await?.midpoint(least);
+        let (keeps, loses) = (|amount| amount >= least, |amount| amount <= little);
         // The exact time of the action that sets the harm off may matter, as for a write that is in flight.
-        let is_earlier = others.iter().any(|other| at(&index) < at(other) && at(other) <= self.harm.began());
+        let is_earlier = others.iter().map(|other| actions[*other].at).any(|at| actions[index].at < at && at <= began);
+        Some(match self.count_shifts(&others, &others, &keeps).await? {
+            0 => is_earlier && self.count_shifts(set, &[index], &loses).await? > 0,
+            // Bad luck, such as a split vote, can do as much harm. The action is still a cause if it makes the harm certain.
+            1 => self.count_shifts(set, &others, &loses).await? > 0,
+            _ => true,
+        })
+    }
+
+    /// Replays a set with some of its actions moved by each shift, and counts the amounts that match.
+    async fn count_shifts(&mut self, set: &[usize], moved: &[usize], matches: &dyn Fn(u64) -> bool) -> Option<usize> {
+        let mut count = 0;
         for by_us in SHIFTS_US {
-            if self.has_harm(Variant { moved: (others.clone(), by_us), ..only(candidates, &others) }).await?
-                || is_earlier
-                    && !self.has_harm(Variant { moved: (vec![index], by_us), ..only(candidates, set) }).await?
-            {
-                return Some(true);
-            }
+            count +=
+                usize::from(matches(self.amount(Variant { moved: (moved.to_vec(), by_us), ..self.only(set) }).await?));
         }
-        Some(false)
+        Some(count)
     }
 
     /// Returns the repairs of these faults without which the harm doesn't happen, such as the restart of a replaced master.
-    async fn needed_repairs(&mut self, candidates: &[usize], faults: &[usize]) -> Option<Vec<usize>> {
-        let mut needed = Vec::new();
-        for repair in faults.iter().filter_map(|fault| self.script.repair_of(*fault)) {
-            let mut variant = only(candidates, faults);
+    async fn needed_repairs(&mut self, faults: &[usize]) -> Option<Vec<usize>> {
+        let (script, mut needed) = (self.experiment.script, Vec::new());
+        for repair in faults.iter().filter_map(|fault| script.repair_of(*fault)) {
+            let mut variant = self.only(faults);
             variant.omitted.push(repair);
-            let is_earlier = self.script.actions[repair].at <= self.harm.began();
-            if is_earlier && !needed.contains(&repair) && !self.has_harm(variant).await? {
+            let is_earlier = script.actions[repair].at <= self.experiment.measure.harm.began();
+            if is_earlier && !needed.contains(&repair) && self.amount(variant).await? < self.least {
                 needed.push(repair);
             }
         }
         Some(needed)
     }
 
-    async fn another_set(&mut self, candidates: &[usize], first: &[usize]) -> Option<Vec<usize>> {
+    async fn another_set(&mut self, first: &[usize]) -> Option<Vec<usize>> {
+        let least = self.least;
         for index in first.iter().rev() {
-            let rest = difference(candidates, &[*index]);
-            if self.has_harm(only(candidates, &rest)).await? {
-                let set = self.minimize(candidates, rest).await?;
-                return self.without_races(candidates, set).await.filter(|set| !difference(set, first).is_empty());
+            let rest = difference(&self.candidates, &[*index]);
+            if self.amount(self.only(&rest)).await? >= least {
+                let set = self.minimize(rest, &|outcome| outcome.amount >= least).await?;
+                return Some(set).filter(|set| !difference(set, first).is_empty());
             }
         }
         None
     }
 
-    async fn background(&mut self, omitted: Vec<usize>) -> Background {
-        let faults = &self.player.scenario().faults;
+    /// Returns the other actions behind an open incident, if its present causes made less than half of it so far.
+    async fn earlier_causes(&mut self, causes: &[usize], whole: Outcome) -> Option<Vec<usize>> {
+        let own_us = self.experiment.outcome(self.only(causes)).await?.so_far_us;
+        if 2 * own_us + JITTER_US >= whole.so_far_us {
+            return None;
+        }
+        let keeps = |outcome: Outcome| 100 * outcome.so_far_us >= KEPT_PERCENT * whole.so_far_us;
+        Some(difference(&self.minimize(self.candidates.clone(), &keeps).await?, causes))
+    }
+
+    async fn background(&mut self) -> Background {
+        let faults = &self.experiment.measure.player.scenario().faults;
         if faults.random.is_empty() && faults.recurring.is_empty() {
             return Background::LoadOrDesign;
         }
-        match self.has_harm(Variant { omitted, omits_random_faults: true, ..Variant::default() }).await {
-            Some(true) => Background::LoadOrDesign,
-            Some(false) => Background::RandomFault,
+        match self.amount(Variant { omits_random_faults: true, ..self.only(&[]) }).await {
+            Some(amount) if amount >= self.least => Background::LoadOrDesign,
+            Some(_) => Background::RandomFault,
             None => Background::Unknown,
         }
     }
+}
+
+fn is_time(harm: &Harm) -> bool {
+    matches!(harm.kind(), HarmKind::Outage | HarmKind::SplitBrain)
+}
+
+/// Returns the amount from which a replay keeps a harm, of which the run has `whole`, and `usual` without actions.
+fn least_amount(harm: &Harm, whole: u64, usual: u64) -> u64 {
+    let excess = whole.saturating_sub(usual);
+    // The usual stale reads are random events, so their count varies by about its square root.
+    if usual > 0 && excess <= 3 * usual.isqrt() {
+        return usual;
+    }
+    let least = usual + (excess * KEPT_PERCENT).div_ceil(100);
+    if is_time(harm) && whole >= SEVERAL_SECONDS_US { least.min(whole - JITTER_US + 1) } else { least }
+}
+
+fn difference(all: &[usize], some: &[usize]) -> Vec<usize> {
+    all.iter().copied().filter(|index| !some.contains(index)).collect()
 }

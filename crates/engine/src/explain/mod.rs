@@ -78,7 +78,8 @@ pub use manager::{manager, member, registry, session_time_left};
 pub use outlook::Outlook;
 #[doc(hidden)]
 pub use place::{FailurePoint, Place};
-pub(crate) use quorum::lacks_majority;
+#[doc(hidden)]
+pub use quorum::lacks_majority;
 pub use quorum::{Quorum, can_communicate, can_vote, configuration, voters};
 #[doc(hidden)]
 pub use roles::is_outside_group;

@@ -1,11 +1,11 @@
 //! Cheap copies of a player, which only play forward.
 
-use ha_lab_sim::SimTime;
+use ha_lab_sim::{Origin, SimTime};
 use ha_lab_systems::measure::recorder::TraceRecorder;
 
 use super::Player;
 use super::checkpoint::{Checkpoint, Checkpoints};
-use crate::scenario::Action;
+use crate::scenario::{AppliedAction, Schedule};
 
 impl Player {
     /// Returns a cheap copy that plays on from the playhead. It can't seek back, and has no [`wire`](Self::wire).
@@ -44,11 +44,17 @@ impl Player {
         }
     }
 
-    /// Drops the scheduled and manual actions that are still ahead, and keeps the fates of all requests that fail from now on.
-    pub(crate) fn begin_experiment(&mut self) {
+    /// Replaces the actions that are still ahead with those of another run, and injects no random fault after `calm_from`.
+    pub(crate) fn replace_future(&mut self, actions: &[AppliedAction], calm_from: SimTime) {
+        // A checkpoint comes after the scheduled actions of its microsecond, and before the manual ones.
+        let now = self.now();
+        let ahead = |origin| {
+            let is_due = origin == Origin::Hand || now == SimTime::ZERO;
+            let own = actions.iter().filter(move |it| it.origin == origin && (it.at > now || it.at == now && is_due));
+            own.map(|applied| (applied.at, applied.resolved.clone()))
+        };
         self.actions.truncate(self.done);
-        let entries = self.run.schedule().upcoming().iter().map(|entry| entry.index).collect();
-        self.run.change_schedule(&Action::CancelScheduled { entries });
-        self.recorder.instant.fates.keep_more();
+        self.actions.extend(ahead(Origin::Hand));
+        self.run.replace_plan(Schedule::of(ahead(Origin::Schedule)), calm_from);
     }
 }

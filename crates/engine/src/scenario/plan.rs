@@ -48,6 +48,8 @@ pub(super) struct Plan {
     seed: u64,
     pub(super) schedule: Schedule,
     streams: Vec<Stream>,
+    /// After this time, the streams only repair what has failed.
+    pub(super) calm_from: SimTime,
     /// Sorted by the time of the next check.
     joining: Vec<Joining>,
     supervise_at: Option<SimTime>,
@@ -110,6 +112,7 @@ impl Plan {
             seed,
             schedule: Schedule::new(scenario, seed),
             streams,
+            calm_from: SimTime::NEVER,
             joining: Vec::new(),
             supervise_at,
             restarts: Vec::new(),
@@ -170,6 +173,10 @@ impl Plan {
             return Some(Planned::Supervise);
         }
         let stream = self.streams.iter_mut().find(|stream| stream.next == at)?;
+        if at > self.calm_from && stream.ordinal.is_multiple_of(2) {
+            stream.next = SimTime::NEVER;
+            return Some(Planned::Nothing);
+        }
         let planned = stream.take();
         stream.ordinal += 1;
         stream.next = stream.next.after(stream.pause_us(self.seed));

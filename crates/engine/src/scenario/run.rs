@@ -132,6 +132,11 @@ impl Run {
         self.plan.schedule.apply(change);
     }
 
+    /// Replaces the schedule, and injects no random fault after `calm_from`.
+    pub(crate) fn replace_plan(&mut self, schedule: Schedule, calm_from: SimTime) {
+        (self.plan.schedule, self.plan.calm_from) = (schedule, calm_from);
+    }
+
     /// Returns the first 64 planned actions that could not be applied.
     pub fn skipped(&self) -> &[Skipped] {
         &self.skipped

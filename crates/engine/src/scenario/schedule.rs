@@ -49,6 +49,12 @@ impl Schedule {
         Self { entries, done: 0 }
     }
 
+    /// Returns the schedule of these actions, which are in order of time.
+    pub(crate) fn of(actions: impl Iterator<Item = (SimTime, Action)>) -> Self {
+        let entry = |(index, (at, action))| ScheduleEntry { index, at, action, is_cancelled: false };
+        Self { entries: (0..).zip(actions).map(entry).collect(), done: 0 }
+    }
+
     /// Returns all entries, sorted by time.
     pub(crate) fn entries(&self) -> &[ScheduleEntry] {
         &self.entries

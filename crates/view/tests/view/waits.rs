@@ -8,12 +8,14 @@ use ha_lab_sim::SimTime;
 use ha_lab_systems::measure::Cause;
 use ha_lab_text::analysis::why::causes::{cause, repair};
 use ha_lab_text::{Lang, Names};
-use ha_lab_view::analysis::why::{Answer, AnswerSearch};
+use ha_lab_view::analysis::why::Answer;
 use ha_lab_view::inspector::tier_facts::tier_rows;
 use ha_lab_view::playback::narration::Narration;
 use ha_lab_view::results::breakdown::Breakdown;
 use ha_lab_view::stage::layout::{RouterKind, StageLayout};
 use ha_lab_view::stage::{Card, Gauge, View, WireState};
+
+use crate::why::with_causes;
 
 const SENTINELS: &str = "database: {product: redis, down-after-milliseconds: 5000}";
 const RAFT: &str = "database: {type: cluster, data: through_the_log}\nrouter: discovery";
@@ -72,26 +74,15 @@ fn a_caption_names_the_ends_of_a_wait_that_no_timer_ends() {
 }
 
 #[test]
-fn in_front_of_the_database_why_names_the_target_the_fault_and_the_timer() {
+fn in_front_of_the_database_why_names_the_fault_and_the_timer() {
     for (system, events, until_s, parts) in [
-        (
-            "scenario: web-service",
-            "10s: kill lb-1",
-            12,
-            ["Requests go to lb-1.", "lb-1 is down.", "lb-2 waits for the VRRP"],
-        ),
-        ("scenario: kubernetes", "5s: kill node-1", 12, ["sends requests to app-1", "node-1 is down.", "grace period"]),
-        ("scenario: pool-crash", "3s: freeze B", 6, ["L1 sends requests to B.", "B is frozen.", "health checks"]),
-        (
-            SENTINELS,
-            "3s: freeze sentinel2, 8s: kill A",
-            11,
-            ["Writes go to A.", "A is down.", "down-after-milliseconds"],
-        ),
+        ("scenario: web-service", "10s: kill lb-1", 12, ["lb-1 is down.", "lb-2 waits for the VRRP"]),
+        ("scenario: kubernetes", "5s: kill node-1", 12, ["node-1 is down.", "grace period"]),
+        ("scenario: pool-crash", "3s: freeze B", 6, ["B is frozen.", "health checks"]),
+        (SENTINELS, "3s: freeze sentinel2, 8s: kill A", 11, ["A is down.", "down-after-milliseconds"]),
     ] {
         let (player, _) = run(system, events, until_s);
-        let search = AnswerSearch::new(&player, Harm::last(&player, HarmKind::Outage).unwrap(), None, Lang::En);
-        let answer = search.answer();
+        let answer = with_causes(&player, HarmKind::Outage);
         assert!(parts.iter().all(|part| answer.account.contains(part)), "{}", answer.account);
         assert_eq!(answer.waits.iter().map(|end| end.kind()).collect::<Vec<_>>(), ["fault", "timer"], "{events}");
     }
@@ -135,24 +126,15 @@ fn the_small_card_that_owns_the_deciding_timer_has_a_bar_that_drains() {
 }
 
 #[test]
-fn why_has_the_chain_line_by_line_in_the_right_tense() {
-    let lines = |system, events, until_s| {
-        let (player, _) = run(system, events, until_s);
-        let mut search = AnswerSearch::new(&player, Harm::last(&player, HarmKind::Outage).unwrap(), None, Lang::En);
-        while search.answer().account.is_empty() {
-            search.advance(&mut || true);
-        }
-        search.answer().parts.0.clone()
-    };
+fn the_first_line_has_the_ends_of_the_chain_in_the_right_tense() {
+    let lines = |system, events, until_s| with_causes(&run(system, events, until_s).0, HarmKind::Outage).parts.0;
     assert_eq!(
-        lines(RAFT, "4s: kill C, 6s: slow_disk B 1000x", 13)[1..],
-        ["A needs B or C to store each write.", "C is down, and B has a slow disk."]
+        lines(RAFT, "4s: kill C, 6s: slow_disk B 1000x", 13),
+        ["C is down, and B has a slow disk.", "A can't get enough copies of a write to acknowledge it."]
     );
-    assert!(
-        lines("database: 3", "5s: kill C, 8s: disk_full B, 12s: freeze A", 30).concat().contains("B has a full disk")
-    );
+    assert!(lines("database: 3", "8s: disk_full B, 12s: freeze A", 30).concat().contains("B has a full disk"));
     let over = lines("database: 3", "3s: kill A", 15);
-    assert_eq!(over[..2], ["Writes went to A.", "A was down."]);
+    assert_eq!(over, ["A was down.", "C waited 2.20 s for its failure timeout."]);
 }
 
 #[test]
@@ -216,20 +198,20 @@ fn workers_stop_when_the_caption_says_so() {
 fn a_load_is_no_cause_and_a_restart_can_be_one() {
     let causes = |system, events, until_s, kind| {
         let (player, names) = run(system, events, until_s);
-        answer(&player, kind).needed().iter().map(|it| cause(Lang::En, &it.applied, &names)).collect::<Vec<_>>()
+        with_causes(&player, kind).needed().iter().map(|it| cause(Lang::En, &it.applied, &names)).collect::<Vec<_>>()
     };
     let of_outage = causes("scenario: web-service", "6s: load 10x, 12s: kill lb-1", 28, HarmKind::Outage);
     assert_eq!(of_outage, ["At 12 s, the scenario killed lb-1."]);
     let of_overload =
         causes("scenario: three-zones", "10s: cut A B, 14s: zone_down 3, 18s: drain app-1", 45, HarmKind::Outage);
-    assert!(of_overload.len() == 2 && !of_overload.concat().contains("drained"), "{of_overload:?}");
+    assert!(of_overload.len() == 3 && of_overload[2].contains("drained"), "{of_overload:?}");
     let of_wait = causes(
         "scenario: kubernetes",
         "10s: hang app-1, 14s: kill app-2, 18s: load 2x, 22s: kill node-3",
         33,
         HarmKind::Outage,
     );
-    assert_eq!(of_wait, ["At 22 s, the scenario killed node-3."]);
+    assert_eq!(of_wait, ["At 10 s, the scenario gave app-1 a gray failure.", "At 22 s, the scenario killed node-3."]);
     let of_quorum = causes(
         "database: redis",
         "8s: kill sentinel1, 10s: freeze sentinel2 for 35s, 12s: kill A",

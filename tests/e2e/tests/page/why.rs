@@ -88,7 +88,7 @@ fn an_event_goes_from_the_log_to_the_diagram_and_back() {
 }
 
 #[test]
-fn why_names_the_phase_and_the_setting_of_an_outage_without_moving_the_playhead() {
+fn why_names_the_timer_and_the_setting_of_an_outage_without_moving_the_playhead() {
     let lab = Lab::open("?lang=en&scenario=dns-long-ttl&at=40s", DESKTOP);
     lab.wait_until("the start time is reached", || lab.clock() >= 40.0);
     lab.get("why-outage").click();
@@ -96,7 +96,7 @@ fn why_names_the_phase_and_the_setting_of_an_outage_without_moving_the_playhead(
     // The buttons move while the suggestions arrive.
     lab.get("why-simulating").wait_gone();
     let answer = lab.get("why-answer").text().replace('\u{a0}', " ");
-    assert!(["killed A", "redirecting clients", "DNS TTL: 15 s"].iter().all(|part| answer.contains(part)), "{answer}");
+    assert!(["killed A", "the old DNS answer", "DNS TTL: 15 s"].iter().all(|part| answer.contains(part)), "{answer}");
     let is_beside =
         "const [stage, panel] = ['#stage', '.panel'].map(css => document.querySelector(css).getBoundingClientRect());
         return stage.right <= panel.left";

@@ -174,7 +174,7 @@ impl Chain {
     }
 
     /// Returns the chains from the running app servers to the data system, whether or not requests reach them.
-    pub(super) fn of_apps(run: &Run) -> Vec<Self> {
+    pub fn of_apps(run: &Run) -> Vec<Self> {
         let mut walk = Walk::new(run, 0, false);
         let apps = run.layout().service.apps.iter().filter(|app| running(run.world(), **app).is_some());
         apps.map(|app| Self::of(&mut walk, *app, Hop::Database)).collect()

@@ -1,13 +1,13 @@
 //! The first part of the answer to "Why?": where and how requests failed, or a write was lost.
 
 use ha_lab_engine::causes::{Harm, HarmKind};
-use ha_lab_engine::explain::{FailurePoint, Intervention, Place, Reason, Removal, Wait};
+use ha_lab_engine::explain::{FailurePoint, Place, Reason, Removal};
 use ha_lab_sim::{MachineId, Micros};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::service::Failure;
 use ha_lab_systems::measure::{Ending, Level};
 
-use super::{chain, wait};
+use super::chain;
 use crate::playback::explain::{list, master_word};
 use crate::results::status;
 use crate::stage::{kubernetes, tiers};
@@ -22,6 +22,7 @@ pub fn title(lang: Lang, harm: &Harm, level: Option<Level>) -> &'static str {
         (HarmKind::Outage, None) if level == Some(Level::Down) => words!(lang, "Why is it down?", "为什么服务中断？"),
         (HarmKind::Outage, None) => words!(lang, "Why do requests fail?", "为什么有请求失败？"),
         (HarmKind::Outage, _) => words!(lang, "Why did requests fail?", "刚才的请求为什么失败？"),
+        _ if matches!(harm, Harm::StaleReads(..)) => words!(lang, "Why were reads stale?", "为什么有请求读到旧数据？"),
         (HarmKind::StaleRead, _) => words!(lang, "Why was your read stale?", "为什么读到了旧数据？"),
     }
 }
@@ -35,32 +36,6 @@ pub fn incident_duration(lang: Lang, us: Micros, is_ongoing: bool) -> String {
         let time = duration(lang, us);
         say!(lang, "Duration: {time}", "持续了 {time}")
     }
-}
-
-/// Names the longest phase of an incident that has ended, after the lines that describe it.
-pub fn was_longest_phase(lang: Lang, (wait, us): (Wait, Micros), names: &Names) -> String {
-    let (name, part) = (wait::describe(wait, lang).0, duration(lang, us));
-    names.finish(
-        lang,
-        say!(lang, "This was in the longest phase, {name} ({part}).", "以上发生在最长的阶段：{name}（{part}）。"),
-    )
-}
-
-/// Names the longest phase of an incident that has ended, and says why it took time.
-pub fn longest_phase(lang: Lang, (wait, us): (Wait, Micros), names: &Names) -> String {
-    if wait == Wait::Unknown {
-        return String::new();
-    }
-    let (name, part, reason) = (wait::describe(wait, lang).0, duration(lang, us), wait::past_reason(wait, lang));
-    names.finish(
-        lang,
-        say!(lang, "The longest phase was {name} ({part}): {reason}.", "最长的阶段是{name}（{part}）：{reason}。"),
-    )
-}
-
-/// Names the command that the operator has to run.
-pub fn command(lang: Lang, intervention: Intervention, names: &Names) -> String {
-    names.finish(lang, crate::playback::intervention::describe(lang, intervention, names))
 }
 
 /// Says where and how the latest requests failed.
@@ -255,5 +230,27 @@ pub fn stale_read(lang: Lang, machine: MachineId, [read, written]: [u8; 2], name
         "{machine} answered from its own copy, which had x = {read}, although x = {written} had been acknowledged.",
         "x = {written} 已经确认，但 {machine} 用自己的副本响应，其中仍是 x = {read}。"
     );
+    names.finish(lang, text)
+}
+
+/// Says which machines answered most stale reads. Without any, it says only what a stale read is.
+pub fn stale_reads(lang: Lang, sources: &[MachineId], names: &Names) -> String {
+    let who = list(lang, names, sources);
+    let text = if sources.is_empty() {
+        words!(lang, "A stale read misses a write that was already acknowledged.", "这些读请求没有读到已确认的写入。")
+            .into()
+    } else if sources.iter().all(|source| matches!(names.part(*source), Some(Part::Cache(_)))) {
+        say!(
+            lang,
+            "Most old values came from {who}. Unless a delete reaches it, a cached value stays until its TTL ends.",
+            "旧数据主要来自 {who}。只要没有收到删除，缓存的旧值就会保留到 TTL 到期。"
+        )
+    } else {
+        say!(
+            lang,
+            "Most old values came from {who}, which lacked the latest write.",
+            "旧数据主要来自 {who}，那里还没有最新的写入。"
+        )
+    };
     names.finish(lang, text)
 }

@@ -1,8 +1,8 @@
 //! What "Why?" says about the causes and repairs that its replays have found.
 
-use ha_lab_engine::causes::{Background, Causes, HarmKind, Repair};
+use ha_lab_engine::causes::{Background, CausalAction, Causes, Combination, HarmKind, Repair};
 use ha_lab_engine::scenario::{Action, AppliedAction, Target};
-use ha_lab_sim::{Origin, SimTime};
+use ha_lab_sim::{MachineId, Origin};
 use ha_lab_systems::ha::action::ANY;
 use ha_lab_systems::ha::kubernetes::Release;
 
@@ -16,12 +16,13 @@ texts! {
     #[non_exhaustive]
     AnswerTexts;
 
-    replay: "Replay without it", "去掉它重放";
+    replay: "Replay", "重放";
+    replay_help: "Replay the run without this action", "去掉这个操作重放";
     no_replay: "These actions don't fit into the schedule of a replay.", "这些操作无法放入重放的计划中。";
     your_run: "Your run", "你的运行";
     back: "Back to your run", "返回你的运行";
     repairs: "To recover now", "现在如何恢复";
-    no_repair: "The lab found no repair that works.", "没有找到有效的恢复办法。";
+    no_repair: "None of the repairs that were tried worked.", "试过的恢复办法都没有奏效。";
     preventions: "To do better next time", "下次如何改进";
     compare: "Compare it with your run", "与你的运行对比";
     searching: "Replaying…", "正在重放…";
@@ -36,18 +37,34 @@ pub fn texts(lang: Lang) -> &'static AnswerTexts {
     }
 }
 
-/// Returns the heading above this many causes.
-pub fn heading(lang: Lang, causes: usize) -> &'static str {
-    match causes {
-        0 | 1 => words!(lang, "The cause", "原因"),
-        2 => words!(lang, "It took both of these", "两个原因缺一不可"),
-        _ => words!(lang, "It took all of these", "以下原因缺一不可"),
+/// Returns the heading above the causes.
+pub fn heading(lang: Lang, causes: Option<&Causes>) -> &'static str {
+    match causes.map(|causes| (causes.needed.len(), causes.combination)).unwrap_or_default() {
+        (1, Combination::Enough) => words!(lang, "This alone is enough", "仅此一项就足以导致"),
+        (0 | 1, _) => words!(lang, "The cause", "原因"),
+        (_, Combination::WithTiming) => words!(lang, "The causes", "原因"),
+        (_, Combination::Enough) => words!(lang, "Together, these are enough", "这几项加在一起就足以导致"),
+        (_, Combination::EachAdds) => words!(lang, "Each of these adds to it", "每一项都加重了影响"),
+        (2, Combination::AllNeeded) => words!(lang, "It took both of these", "两个原因缺一不可"),
+        (_, Combination::AllNeeded) => words!(lang, "It took all of these", "以下原因缺一不可"),
     }
+}
+
+/// Returns the heading above this many actions that aren't among the causes.
+pub fn other_actions(lang: Lang, number: usize) -> String {
+    let s = if number == 1 { "" } else { "s" };
+    say!(lang, "{number} other action{s}", "另外 {number} 个操作")
 }
 
 /// Says who did what, and when: "At 8 s, you killed B."
 pub fn cause(lang: Lang, applied: &AppliedAction, names: &Names) -> String {
     names.finish(lang, clause(lang, applied, names) + words!(lang, ".", "。"))
+}
+
+/// Says how an earlier cause set a later one up.
+pub fn took_over(lang: Lang, node: MachineId, names: &Names) -> String {
+    let node = names.name(lang, node);
+    names.finish(lang, say!(lang, "{node} then took over.", "随后 {node} 接管。"))
 }
 
 fn clause(lang: Lang, applied: &AppliedAction, names: &Names) -> String {
@@ -114,15 +131,36 @@ fn done(lang: Lang, action: &Action, names: &Names) -> String {
     }
 }
 
-/// Mentions another set of causes, or says why a harm needs no action. `is_overload` says whether it is one.
+/// Mentions the other actions that matter, or says why a harm needs no action. `is_overload` says whether it is one.
 pub fn remark(lang: Lang, causes: &Causes, is_overload: bool, names: &Names) -> Option<String> {
+    let (reads, are) = (count(causes.usual), if causes.usual == 1 { "read is" } else { "reads are" });
+    let usual = (causes.usual > 0)
+        .then(|| say!(lang, "Without any action, {reads} {are} stale.", "没有任何操作时，也有 {reads} 次读到旧数据。"));
     let Some(background) = causes.background else {
-        let others: Vec<_> = causes.also_enough.iter().map(|cause| clause(lang, &cause.applied, names)).collect();
-        let others = Some(others.join(words!(lang, ", and ", "，并且 "))).filter(|others| !others.is_empty())?;
-        return Some(names.finish(
-            lang,
-            say!(lang, "This would have been enough too: {others}.", "以下操作也足以导致同样的结果：{others}。"),
-        ));
+        let list = |actions: &[CausalAction]| {
+            let clauses: Vec<_> = actions.iter().map(|cause| clause(lang, &cause.applied, names)).collect();
+            (!clauses.is_empty()).then(|| clauses.join(words!(lang, ", and ", "；")))
+        };
+        let enough = list(&causes.also_enough).map(|list| {
+            say!(lang, "This would have been enough too: {list}.", "以下操作也足以导致同样的结果：{list}。")
+        });
+        let earlier = list(&causes.earlier).map(|list| {
+            say!(
+                lang,
+                "Most of this incident's downtime so far had other causes: {list}.",
+                "此前的停机时间大多另有原因：{list}。"
+            )
+        });
+        let timing = (causes.combination == Combination::WithTiming).then(|| {
+            words!(
+                lang,
+                "The exact timing matters too, and other actions have shifted it.",
+                "结果还取决于具体的时序，而其他操作改变了时序。"
+            )
+            .into()
+        });
+        let sentences: Vec<_> = [timing, enough, earlier, usual].into_iter().flatten().collect();
+        return (!sentences.is_empty()).then(|| names.finish(lang, sentences.join(words!(lang, " ", ""))));
     };
     let text = match background {
         Background::RandomFault => {
@@ -138,13 +176,7 @@ pub fn remark(lang: Lang, causes: &Causes, is_overload: bool, names: &Names) -> 
             words!(lang, "It happens without any scheduled or manual action.", "没有任何计划或手动操作也会发生。")
         }
     };
-    Some(text.into())
-}
-
-/// Says that an incident began before its present causes.
-pub fn began_earlier(lang: Lang, at: SimTime) -> String {
-    let at = rounded_time(lang, at);
-    say!(lang, "Other requests had been failing since {at}.", "在此之前，从 {at}起就已有请求失败。")
+    Some(usual.filter(|_| !causes.others.is_empty()).unwrap_or_else(|| text.into()))
 }
 
 /// Returns the title of the run that leaves an action out.
@@ -157,34 +189,43 @@ pub fn without(lang: Lang, action: &Action, names: &Names) -> String {
     say!(lang, "Without “{action}”", "去掉“{action}”")
 }
 
+fn step(lang: Lang, action: &Action, names: &Names) -> String {
+    let on = target_names(lang, action.clone().row(ANY, ANY).whom, names);
+    match action {
+        Action::Restart { .. } => say!(lang, "Restart {on}", "重启 {on}"),
+        Action::Thaw { .. } => say!(lang, "Unfreeze {on}", "解冻 {on}"),
+        Action::Promote { .. } => say!(lang, "Promote {on}", "提升 {on}"),
+        Action::Slow { .. } => say!(lang, "Restore the speed of {on}", "恢复 {on} 的速度"),
+        Action::SlowDisk { .. } => say!(lang, "Restore the disk speed of {on}", "恢复 {on} 的磁盘速度"),
+        Action::Delay { .. } => say!(lang, "Remove the latency of {on}", "去掉 {on} 的延迟"),
+        Action::Loss { .. } => say!(lang, "End the packet loss of {on}", "消除 {on} 的丢包"),
+        Action::Ready { on: Target::KubernetesNode(_) } => say!(lang, "Uncordon {on}", "恢复调度 {on}"),
+        _ => action_among(lang, action, names),
+    }
+}
+
 /// Names a repair: "Restart B", "Wait".
 pub fn repair(lang: Lang, repair: &Repair, names: &Names) -> String {
-    let name = |action: &Action| {
-        let on = target_names(lang, action.clone().row(ANY, ANY).whom, names);
-        match action {
-            Action::Restart { .. } => say!(lang, "Restart {on}", "重启 {on}"),
-            Action::Thaw { .. } => say!(lang, "Unfreeze {on}", "解冻 {on}"),
-            Action::Promote { .. } => say!(lang, "Promote {on}", "提升 {on}"),
-            Action::Slow { .. } => say!(lang, "Restore the speed of {on}", "恢复 {on} 的速度"),
-            Action::SlowDisk { .. } => say!(lang, "Restore the disk speed of {on}", "恢复 {on} 的磁盘速度"),
-            Action::Delay { .. } => say!(lang, "Remove the latency of {on}", "去掉 {on} 的延迟"),
-            Action::Loss { .. } => say!(lang, "End the packet loss of {on}", "消除 {on} 的丢包"),
-            Action::Ready { on: Target::KubernetesNode(_) } => say!(lang, "Uncordon {on}", "恢复调度 {on}"),
-            _ => action_among(lang, action, names),
-        }
-    };
     match &repair.actions[..] {
         [] => words!(lang, "Wait", "等待").into(),
-        actions => actions.iter().map(name).collect::<Vec<_>>().join(" + "),
+        actions => actions.iter().map(|action| step(lang, action, names)).collect::<Vec<_>>().join(" + "),
     }
 }
 
 /// Says what a repair did in the simulation: "up again in about 6 s".
-pub fn outcome(lang: Lang, repair: &Repair, harm: HarmKind) -> String {
+pub fn outcome(lang: Lang, repair: &Repair, harm: HarmKind, names: &Names) -> String {
     let time = on_axis(lang, ((repair.after_us + 500_000) / 1_000_000).max(1) * 1_000_000);
-    let result = match harm {
-        HarmKind::SplitBrain => say!(lang, "one master in about {time}", "约 {time}后只剩一个主节点"),
-        _ => say!(lang, "up again in about {time}", "约 {time}后恢复"),
+    let result = match (harm, repair.failing_percent) {
+        (HarmKind::SplitBrain, _) => say!(lang, "one master in about {time}", "约 {time}后只剩一个主节点"),
+        (_, None) => say!(lang, "up again in about {time}", "约 {time}后恢复"),
+        (_, Some(0)) => say!(lang, "under 5 % fail after about {time}", "约 {time}后失败的请求不到 5%"),
+        (_, Some(percent)) => {
+            say!(lang, "{percent} % fail after about {time}", "约 {time}后只有 {percent}% 的请求失败")
+        }
+    };
+    let result = match repair.then.as_ref().map(|then| step(lang, then, names)) {
+        Some(then) => say!(lang, "once it has started, use “{then}”: {result}", "启动后再执行“{then}”，{result}"),
+        None => result,
     };
     let result = if repair.is_helped {
         say!(lang, "{result}, after the scenario's own repair", "场景自行修复，{result}")

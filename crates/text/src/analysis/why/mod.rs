@@ -16,10 +16,12 @@ use crate::{Lang, Names, Terminology, clock, duration, event, on_axis};
 #[doc(hidden)]
 pub mod account;
 #[doc(hidden)]
+pub mod amount;
+#[doc(hidden)]
 pub mod causes;
 pub(crate) mod chain;
 #[doc(hidden)]
-pub mod lines;
+pub mod first_line;
 pub(crate) mod wait;
 
 #[doc(hidden)]

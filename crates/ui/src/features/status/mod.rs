@@ -95,7 +95,8 @@ fn counts(lab: &Lab, effects: Option<&Callback<Effect>>) -> Html {
 
 /// Returns the button that asks about the worst recent harm, if there is one.
 fn why(lab: &Lab, effects: &Callback<Effect>) -> Option<Html> {
-    let text = question(lab.player(), Harm::recent(lab.player()).first()?, lab.lang());
+    let harm = Harm::recent(lab.player()).into_iter().find(|harm| !harm.may_be_usual(lab.player()))?;
+    let text = question(lab.player(), &harm, lab.lang());
     let button = Button { class: "text", test_id: "why-status".into(), text, ..Button::default() };
     Some(button.html(effects, Effect::Why(Why::Harm(None))))
 }

@@ -1,9 +1,11 @@
-//! The answer to "Why?" in the side panel. It is about the paused run, and doesn't move the playhead.
+//! The answer to "Why?" in the side panel. It doesn't move the playhead.
 //!
+//! A harm that goes on is explained while the run is paused, and one that is over also while it plays.
 //! The replays get a part of every frame, and each part of the answer appears when it is established.
 
 use ha_lab_engine::causes::{Harm, HarmKind};
 use ha_lab_engine::event_chain::Cause;
+use ha_lab_sim::{Micros, SimTime};
 use ha_lab_text::Lang;
 use ha_lab_view::analysis::why::AnswerSearch;
 use yew::Html;
@@ -14,6 +16,10 @@ use crate::core::{Effect, Event, Feature, Lab, Link, MainView, Slot, Slots, Tab,
 
 /// The real time per frame that the replays may take. Nothing else moves while the run is paused.
 const SEARCH_BUDGET_MS: f64 = 40.0;
+/// The same while it plays.
+const PLAYING_BUDGET_MS: f64 = 6.0;
+/// How long a harm has to be over before it is explained during playback, because it may come back.
+const SETTLED_US: Micros = 2_000_000;
 
 #[derive(Default)]
 pub struct AnswerPanel {
@@ -25,26 +31,42 @@ pub struct AnswerPanel {
     search: Option<AnswerSearch>,
     /// The chain of events, while it is expanded.
     pub(super) chain: Option<Vec<Cause>>,
+    /// Whether the actions that aren't causes are listed, and the changes that aren't offered.
+    pub(super) shows_other_actions: bool,
+    pub(super) shows_other_changes: bool,
+    /// Whether the tab was shown after the last change of the panel.
+    was_shown: bool,
     /// Whether asking has paused the run, which then continues when Details closes.
     has_paused: bool,
 }
 
-/// Changes whenever an answer could: the time, the events, the branch, the actions, the chosen outage and the language.
-type Version = (u64, u64, u32, usize, Option<usize>, Lang);
+/// Changes whenever an answer could.
+#[derive(Clone, Copy, PartialEq)]
+struct Version {
+    subject: Subject,
+    branch: u32,
+    actions: usize,
+    lang: Lang,
+}
 
-fn version(lab: &Lab) -> Version {
-    let player = lab.player();
-    (player.now().us(), player.world().events(), player.branch(), player.actions().len(), lab.outage(), lab.lang())
+#[derive(Clone, Copy, PartialEq)]
+enum Subject {
+    /// The harm that ended at this time.
+    Past(HarmKind, SimTime),
+    /// The run at this time, after this many events.
+    Present(SimTime, u64),
 }
 
 #[derive(Clone, Copy)]
 pub enum Msg {
-    /// Compares the run with a replay that leaves out the cause with this index.
+    /// Compares the run with a replay that leaves out the action with this index, among the causes and then the others.
     ReplayWithout(usize),
     /// Applies the repair with this index, and plays.
     Repair(usize),
     /// Compares the run with the offer that has this index.
     Try(usize),
+    ToggleOtherActions,
+    ToggleOtherChanges,
     ToggleChain,
     /// Goes to the event with this number, in the log and on the stage.
     ShowEvent(u64),
@@ -57,12 +79,22 @@ impl Feature for AnswerPanel {
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         let Some(answer) = self.search(lab).map(|search| search.answer().clone()) else { return Vec::new() };
         match msg {
+            Msg::ToggleOtherActions => {
+                self.shows_other_actions ^= true;
+                Vec::new()
+            }
+            Msg::ToggleOtherChanges => {
+                self.shows_other_changes ^= true;
+                Vec::new()
+            }
             Msg::ToggleChain => {
                 self.chain =
                     answer.diagnosis.filter(|_| self.chain.is_none()).map(|diagnosis| diagnosis.chain(lab.player()));
                 Vec::new()
             }
-            Msg::ReplayWithout(index) => match answer.replay_without(lab.player(), &answer.needed()[index]) {
+            Msg::ReplayWithout(index) => match answer
+                .replay_without(lab.player(), &[answer.needed(), answer.others()].concat()[index])
+            {
                 Some(runs) => vec![Effect::CompareReplays(Box::new(runs))],
                 None => vec![Effect::Notify(ha_lab_text::analysis::why::causes::texts(lab.lang()).no_replay.into())],
             },
@@ -95,7 +127,24 @@ impl Feature for AnswerPanel {
                     lab.play();
                 }
             }
-            Event::RunReplaced | Event::Frame { played: true } => *self = Self::default(),
+            Event::PanelChanged => {
+                let was_shown = std::mem::replace(&mut self.was_shown, lab.shows(Tab::Why));
+                let has_harm = || self.harm(lab).is_some_and(|harm| !harm.may_be_usual(lab.player()));
+                if self.was_shown && !was_shown && lab.pace().playing && !self.is_settled(lab) && has_harm() {
+                    self.has_paused = true;
+                    lab.pause();
+                    self.ask(lab);
+                }
+            }
+            Event::RunReplaced => self.forget(),
+            Event::Frame { played: true } => {
+                self.has_paused = false;
+                if self.asked_at.is_some() && (!lab.shows(Tab::Why) || self.is_outdated(lab)) {
+                    self.forget();
+                } else if self.is_busy(lab) {
+                    self.advance(lab);
+                }
+            }
             Event::Frame { .. } if self.is_busy(lab) => self.advance(lab),
             _ => {}
         }
@@ -103,9 +152,10 @@ impl Feature for AnswerPanel {
     }
 
     fn is_busy(&self, lab: &Lab) -> bool {
-        let is_still = !lab.pace().playing && !lab.is_seeking() && !lab.is_scrubbing();
         lab.shows(Tab::Why)
-            && is_still
+            && !lab.is_seeking()
+            && !lab.is_scrubbing()
+            && (!lab.pace().playing || self.is_settled(lab))
             && (self.is_outdated(lab) || self.search.as_ref().is_some_and(|search| !search.is_done()))
     }
 
@@ -125,17 +175,38 @@ impl AnswerPanel {
     }
 
     fn is_outdated(&self, lab: &Lab) -> bool {
-        self.asked_at != Some(version(lab))
+        self.asked_at != Some(self.version(lab))
     }
 
-    fn ask(&mut self, lab: &mut Lab) {
+    fn is_settled(&self, lab: &Lab) -> bool {
+        matches!(self.version(lab).subject, Subject::Past(..))
+    }
+
+    fn version(&self, lab: &Lab) -> Version {
+        let (player, now) = (lab.player(), lab.player().now());
+        // The clients' stale reads are counted up to the playhead, so they are never over.
+        let past = self.harm(lab).filter(|harm| !matches!(harm, Harm::StaleReads(..))).and_then(|harm| {
+            harm.ended().filter(|ended| now.since(*ended) >= SETTLED_US).map(|ended| Subject::Past(harm.kind(), ended))
+        });
+        let subject = past.unwrap_or(Subject::Present(now, player.world().events()));
+        Version { subject, branch: player.branch(), actions: player.actions().len(), lang: lab.lang() }
+    }
+
+    fn harm(&self, lab: &Lab) -> Option<Harm> {
         let asked = self.kind.and_then(|kind| match kind {
             HarmKind::Outage => lab.shown_outage().map(Harm::Outage),
             kind => Harm::last(lab.player(), kind),
         });
-        let harm = asked.or_else(|| Harm::recent(lab.player()).into_iter().next());
-        self.search = harm.map(|harm| AnswerSearch::new(lab.player(), harm, lab.challenge(), lab.lang()));
-        (self.asked_at, self.chain) = (Some(version(lab)), None);
+        asked.or_else(|| Harm::recent(lab.player()).into_iter().next())
+    }
+
+    fn forget(&mut self) {
+        *self = Self { was_shown: self.was_shown, ..Self::default() };
+    }
+
+    fn ask(&mut self, lab: &mut Lab) {
+        self.search = self.harm(lab).map(|harm| AnswerSearch::new(lab.player(), harm, lab.challenge(), lab.lang()));
+        (self.asked_at, self.chain) = (Some(self.version(lab)), None);
         lab.request_render();
     }
 
@@ -146,7 +217,8 @@ impl AnswerPanel {
             self.ask(lab);
         }
         let Some(search) = &mut self.search else { return };
-        let (before, deadline_ms) = (progress(search), browser::now_ms() + SEARCH_BUDGET_MS);
+        let budget_ms = if lab.pace().playing { PLAYING_BUDGET_MS } else { SEARCH_BUDGET_MS };
+        let (before, deadline_ms) = (progress(search), browser::now_ms() + budget_ms);
         search.advance(&mut || browser::now_ms() > deadline_ms);
         if progress(search) != before {
             lab.request_render();
@@ -158,15 +230,18 @@ impl AnswerPanel {
 fn progress(search: &AnswerSearch) -> ([bool; 4], usize) {
     let answer = search.answer();
     (
-        [answer.account.is_empty(), answer.diagnosis.is_some(), answer.repairs.is_some(), search.is_done()],
-        answer.advice.offers.len(),
+        [
+            answer.others().iter().any(|other| other.without.is_some()),
+            answer.diagnosis.is_some(),
+            answer.repairs.is_some(),
+            search.is_done(),
+        ],
+        answer.advice.simulated,
     )
 }
 
 #[cfg(test)]
 mod tests {
-    use ha_lab_sim::SimTime;
-
     use super::*;
 
     fn asked(name: &str, seconds: u64, kind: HarmKind) -> (AnswerPanel, Lab) {

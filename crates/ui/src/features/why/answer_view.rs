@@ -1,10 +1,11 @@
 //! Renders the answer to "Why?", and the numbers of its causes on the stage.
 
-use ha_lab_engine::causes::Harm;
+use ha_lab_engine::causes::{CausalAction, Harm};
 use ha_lab_engine::event_chain::Cause;
 use ha_lab_text::analysis::why::{causes as say, link as describe};
 use ha_lab_text::playback::limit;
 use ha_lab_text::{clock, unbroken};
+use ha_lab_view::analysis::diagnosis::Offer;
 use ha_lab_view::analysis::why::{Answer, question};
 use ha_lab_view::drawing::fixed::whole;
 use ha_lab_view::stage::causes::anchors;
@@ -17,7 +18,7 @@ use crate::widgets::button::{Button, on};
 use crate::widgets::styles::Styles;
 use crate::widgets::terms::terms;
 
-/// Renders the answer, or the questions that can be asked while the run plays.
+/// Renders the answer, or the questions about the harms that go on while the run plays.
 pub fn view(state: &AnswerPanel, lab: &Lab, link: &Link<Msg>) -> Html {
     let answer = state.search(lab).map(|search| (search.answer(), search.is_done()));
     let asked = answer.as_ref().map(|(answer, _)| answer.harm.kind());
@@ -33,9 +34,14 @@ pub fn view(state: &AnswerPanel, lab: &Lab, link: &Link<Msg>) -> Html {
         <Styles css={STYLES} />
         if let Some((answer, is_done)) = &answer {
             <section class="why-answer" data-testid="why-answer">
-                <h2 data-testid="why-title">{ answer.title }</h2>
-                if let Some(duration) = &answer.duration { <p class="why-remark" data-testid="why-duration">{ duration.clone() }</p> }
-                { findings(answer, *is_done, lab, link) }
+                <h2 data-testid="why-title">{ unbroken(&answer.heading) }</h2>
+                <div aria-live="polite">
+                    { first_line(answer, lab) }
+                    if answer.diagnosis.is_some() { { causes(answer, state.shows_other_actions, lab, link) } }
+                    { repairs(answer, lab, link) }
+                    { changes(answer, state.shows_other_changes, lab, link) }
+                    if !is_done { <p class="why-remark" data-testid="why-simulating">{ say::texts(lab.lang()).searching }</p> }
+                </div>
                 { links(answer, questions, state.chain.as_deref(), lab, link) }
             </section>
         } else {
@@ -44,85 +50,100 @@ pub fn view(state: &AnswerPanel, lab: &Lab, link: &Link<Msg>) -> Html {
     </> }
 }
 
-fn findings(answer: &Answer, is_done: bool, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (lang, t) = (lab.lang(), say::texts(lab.lang()));
-    // A lesson's step decides what its stage shows, and a repair would give away what happens next.
-    let is_lesson = lab.env().is_lesson;
-    let causes = answer.needed().iter().enumerate().map(|(index, cause)| {
-        let replay = Button {
-            test_id: format!("why-replay-{index}"),
-            class: "quiet why-link",
-            text: t.replay,
-            ..Button::default()
-        };
+fn first_line(answer: &Answer, lab: &Lab) -> Html {
+    let (_, note) = &answer.parts;
+    html! { <>
+        <p data-testid="why-account">{ terms(lab, &unbroken(&answer.account)) }</p>
+        if !note.is_empty() { <p class="why-remark" data-testid="why-note">{ unbroken(note) }</p> }
+        if let Some(reached) = lab.player().metrics_recorder().reached_limits().first() {
+            <p data-testid="why-limit"><b>{ limit::reached(lab.lang(), reached, lab.names()) }</b></p>
+        }
+    </> }
+}
+
+fn causes(answer: &Answer, shows_others: bool, lab: &Lab, link: &Link<Msg>) -> Html {
+    let (lang, t, needed, others) = (lab.lang(), say::texts(lab.lang()), answer.needed(), answer.others());
+    let row = |(index, action): (usize, &CausalAction)| {
+        let (test_id, class) = (format!("why-replay-{index}"), "quiet why-link");
+        let replay = Button { test_id, class, text: t.replay, title: t.replay_help, ..Button::default() };
         html! {
             <li>
-                <b class="why-number" aria-hidden="true">{ index + 1 }</b>
-                <span>{ unbroken(&say::cause(lang, &cause.applied, lab.names())) }</span>
-                if !is_lesson { { replay.html(link, Msg::ReplayWithout(index)) } }
+                if index < needed.len() { <b class="why-number" aria-hidden="true">{ index + 1 }</b> }
+                <div>
+                    <p>{ unbroken(&answer.describe(action, lab.player(), lab.names(), lang)) }</p>
+                    if let Some(text) = answer.evidence(action, lab.player(), lang) { <p class="why-evidence">{ unbroken(&text) }</p> }
+                </div>
+                if !lab.env().is_lesson { { replay.html(link, Msg::ReplayWithout(index)) } }
             </li>
         }
-    });
-    let offer = |button: Button, msg, result: String| {
-        let button = if is_lesson {
-            html! { <b>{ button.text.to_owned() }</b> }
-        } else {
-            button.html(link, msg)
-        };
-        html! { <p class="why-offer">{ button }<span>{ unbroken(&result) }</span></p> }
     };
-    let repairs = answer.repairs.iter().flatten().enumerate().map(|(index, repair)| {
-        let (class, text) = (if index == 0 { "primary" } else { "" }, &say::repair(lang, repair, lab.names()));
-        let button = Button { test_id: format!("why-repair-{index}"), class, text, ..Button::default() };
-        offer(button, Msg::Repair(index), say::outcome(lang, repair, answer.harm.kind()))
-    });
-    let preventions = answer.advice.offers.iter().enumerate().map(|(index, change)| {
-        let test_id = if index == 0 { "why-what-if".into() } else { format!("why-what-if-{index}") };
-        let button = Button { test_id, text: &change.setting.alternative.name, title: t.compare, ..Button::default() };
-        offer(button, Msg::Try(index), change.gain(lang))
-    });
-    let verdict = answer.advice.verdict(lang);
     html! {
-        <div aria-live="polite">
-            if !answer.account.is_empty() { { account(answer, lab) } }
-            if let Some(reached) = lab.player().metrics_recorder().reached_limits().first() {
-                <p data-testid="why-limit"><b>{ limit::reached(lang, reached, lab.names()) }</b></p>
+        <div data-testid="why-causes">
+            <h3>{ say::heading(lang, answer.causes.as_ref()) }</h3>
+            <ol class="why-causes">{ for (0..).zip(needed).map(row) }</ol>
+            if let Some(remark) = &answer.remark { <p class="why-remark">{ unbroken(remark) }</p> }
+            if !others.is_empty() {
+                { fold("why-other-actions", &say::other_actions(lang, others.len()), shows_others, link, Msg::ToggleOtherActions) }
+                if shows_others { <ul class="why-causes">{ for (needed.len()..).zip(others).map(row) }</ul> }
             }
-            if answer.diagnosis.is_some() {
-                <div data-testid="why-causes">
-                    <h3>{ say::heading(lang, answer.needed().len()) }</h3>
-                    <ol class="why-causes">{ for causes }</ol>
-                    if let Some(remark) = &answer.remark { <p class="why-remark">{ unbroken(remark) }</p> }
-                </div>
-            }
-            if let Some(found) = answer.repairs.as_ref().filter(|_| !is_lesson) {
-                <div data-testid="why-repairs">
-                    <h3>{ t.repairs }</h3>
-                    { for repairs }
-                    if found.is_empty() { <p class="why-remark">{ t.no_repair }</p> }
-                </div>
-            }
-            if verdict.is_some() || !answer.advice.offers.is_empty() {
-                <div data-testid="why-advice">
-                    <h3>{ t.preventions }</h3>
-                    { for preventions }
-                    if let Some(verdict) = verdict { <p class="why-remark">{ unbroken(&verdict) }</p> }
-                </div>
-            }
-            if !is_done { <p class="why-remark" data-testid="why-simulating">{ t.searching }</p> }
         </div>
     }
 }
 
-/// Renders the chain of waits line by line, and the text after it.
-fn account(Answer { parts: (lines, rest), .. }: &Answer, lab: &Lab) -> Html {
-    html! {
-        <div data-testid="why-account">
-            if !lines.is_empty() {
-                <ol class="why-waits">{ for lines.iter().map(|line| html! { <li>{ terms(lab, &unbroken(line)) }</li> }) }</ol>
-            }
-            if !rest.is_empty() { <p>{ terms(lab, &unbroken(rest)) }</p> }
+fn repairs(answer: &Answer, lab: &Lab, link: &Link<Msg>) -> Option<Html> {
+    // In a lesson, a repair would give away what happens next.
+    let (found, lang) = (answer.repairs.as_ref().filter(|_| !lab.env().is_lesson)?, lab.lang());
+    let rows = found.iter().enumerate().map(|(index, repair)| {
+        let (class, text) = (if index == 0 { "primary" } else { "" }, &say::repair(lang, repair, lab.names()));
+        let button = Button { test_id: format!("why-repair-{index}"), class, text, ..Button::default() };
+        offer(button.html(link, Msg::Repair(index)), &say::outcome(lang, repair, answer.harm.kind(), lab.names()))
+    });
+    Some(html! {
+        <div data-testid="why-repairs">
+            <h3>{ say::texts(lang).repairs }</h3>
+            { for rows }
+            if found.is_empty() { <p class="why-remark">{ say::texts(lang).no_repair }</p> }
         </div>
+    })
+}
+
+fn changes(Answer { advice, .. }: &Answer, shows_others: bool, lab: &Lab, link: &Link<Msg>) -> Html {
+    let (lang, t, verdict) = (lab.lang(), say::texts(lab.lang()), advice.verdict(lab.lang()));
+    let plain =
+        |change: &Offer| offer(html! { <b>{ change.setting.alternative.name.clone() }</b> }, &change.gain(lang));
+    let rows = advice.offers.iter().enumerate().map(|(index, change)| {
+        let test_id = if index == 0 { "why-what-if".into() } else { format!("why-what-if-{index}") };
+        let button = Button { test_id, text: &change.setting.alternative.name, title: t.compare, ..Button::default() };
+        // A lesson's step decides what its stage shows.
+        if lab.env().is_lesson { plain(change) } else { offer(button.html(link, Msg::Try(index)), &change.gain(lang)) }
+    });
+    html! {
+        if verdict.is_some() || !advice.offers.is_empty() {
+            <div data-testid="why-advice">
+                <h3>{ t.preventions }</h3>
+                { for rows }
+                if let Some(verdict) = verdict {
+                    if advice.others.is_empty() {
+                        <p class="why-remark">{ unbroken(&verdict) }</p>
+                    } else {
+                        { fold("why-other-changes", &verdict, shows_others, link, Msg::ToggleOtherChanges) }
+                    }
+                }
+                { for advice.others.iter().filter(|_| shows_others).map(plain) }
+            </div>
+        }
+    }
+}
+
+fn offer(name: Html, result: &str) -> Html {
+    html! { <p class="why-offer">{ name }<span>{ unbroken(result) }</span></p> }
+}
+
+/// Renders the button that shows or hides a list.
+fn fold(test_id: &'static str, text: &str, is_open: bool, link: &Link<Msg>, msg: Msg) -> Html {
+    html! {
+        <button type="button" class="quiet why-link" data-testid={test_id} aria-expanded={is_open.to_string()}
+            onclick={on(link, msg)}>{ text.to_owned() }</button>
     }
 }
 

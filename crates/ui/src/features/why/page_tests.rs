@@ -85,7 +85,7 @@ fn a_replay_without_a_cause_is_shown_beside_the_run_and_leads_back_to_it() {
 fn an_offer_and_its_comparison_have_the_same_name_and_numbers() {
     let mut page = after("database: 3", &[(3, "kill A")], 12);
     ask(&mut page, "why-status");
-    page.assert_says("why-account", "waited for 3 missed heartbeats, 1 s apart.");
+    page.assert_says("why-account", "for its failure timeout.");
     let (name, gain) = (page.text("why-what-if"), page.get("why-advice").first("p").first("span").text());
     page.click("why-what-if");
     page.wait_until("the comparison is at its end", |page| !page.lab().is_seeking());
@@ -101,17 +101,17 @@ fn the_signs_of_a_split_brain_and_of_lost_writes_open_their_answers() {
     page.assert_says("why-repairs", "Heal the network");
     let mut page = after("scenario: split-brain", &[], 35);
     ask(&mut page, "status-lost");
-    page.assert_says("why-answer", "Why were writes lost?");
+    page.assert_says("why-title", "writes lost?");
     ask(&mut page, "why-harm-split_brain");
     page.assert_says("why-causes", "At 10 s, the scenario partitioned the network");
 }
 
 #[test]
 fn an_incident_that_got_worse_has_one_length_in_the_status_and_in_the_answer() {
-    let mut page = after("database: 3", &[(3, "disk_full A"), (8, "kill P1")], 15);
+    let mut page = after("database: 3", &[(3, "disk_full A"), (12, "kill P1")], 15);
     ask(&mut page, "why-status");
     page.assert_says("status", "failing for 12.0 s");
-    page.assert_says("why-answer", "Duration so far: 12.0 s");
+    page.assert_says("why-answer", "failing for 12.0 s?");
 }
 
 #[test]
@@ -160,11 +160,38 @@ fn asking_pauses_the_run_until_the_panel_closes() {
 #[test]
 fn the_answer_follows_the_playhead_and_gives_way_to_playback() {
     let mut page = without_majority();
-    page.apply(Effect::Seek(SimTime::from_secs(15)));
-    page.wait_for("why-duration", "7.0 s");
+    page.apply(Effect::Seek(SimTime::from_secs(12)));
+    page.wait_for("why-title", "4.0 s");
     page.click("play");
     assert!(!page.has("why-answer"));
     page.assert_says("explain", "majority");
     ask(&mut page, "why-harm-outage");
     assert!(!page.is_playing());
+}
+
+#[test]
+fn the_tab_opens_with_the_answer_and_pauses_only_for_a_harm_that_goes_on() {
+    for (until, plays) in [(5, false), (15, true)] {
+        let mut page = after("database: 3", &[(3, "kill A")], until);
+        for button in ["play", "details", "tab-why"] {
+            page.click(button);
+        }
+        page.wait_for("why-causes", "At 3 s, you killed A.");
+        assert_eq!(page.is_playing(), plays);
+    }
+}
+
+#[test]
+fn the_other_actions_and_changes_are_listed_on_request() {
+    let mut page = after("database: 3", &[(2, "slow C 2x"), (3, "kill B"), (8, "kill A")], 22);
+    ask(&mut page, "why-status");
+    page.assert_says("why-causes", "Without it, the service is up.");
+    assert!(!page.text("why-causes").contains("slowed"));
+    page.click("why-other-actions");
+    page.assert_says("why-causes", "Without it, all requests fail.");
+    let before = page.text("why-advice");
+    page.click("why-other-changes");
+    assert!(page.text("why-advice").len() > before.len());
+    page.click("why-replay-2");
+    page.wait_for("status-beside", "Down");
 }

@@ -1,14 +1,17 @@
-//! The answer to "Why?", for the page and the command line: where and how, the causes, the repairs, and what prevents it.
+//! The answer to "Why?", for the page and the command line: the harm, its causes, the repairs, and what prevents it.
 //!
+//! The harm is measured first, replays find its causes, and only then is the first line chosen.
 //! Each part appears when its simulations are done. The playhead doesn't move.
 
 mod account;
+mod first_line;
+mod stale_reads;
 
 use std::cell::{Ref, RefCell};
 use std::cmp::Reverse;
 use std::rc::Rc;
 
-use ha_lab_engine::causes::{CausalAction, Causes, Harm, Repair, Script, SlicedWork, pause, repairs, state_at};
+use ha_lab_engine::causes::{CausalAction, CauseSearch, Causes, Harm, Repair, Script, SlicedWork, pause, repairs};
 use ha_lab_engine::explain::chain::End;
 use ha_lab_engine::explain::{Incident, Period, Wait, WaitSamples, totals};
 use ha_lab_engine::lesson::Step;
@@ -16,12 +19,12 @@ use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Scenario, Text};
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::sort;
-use ha_lab_text::analysis::why::account::{incident_duration, title};
-use ha_lab_text::analysis::why::causes as say;
+use ha_lab_text::analysis::why::account::{self as say_account, incident_duration, title};
+use ha_lab_text::analysis::why::{amount, causes as say};
 use ha_lab_text::{Lang, Names};
 
-use self::account::Waiting;
 pub use self::account::of_outage as where_and_how;
+use self::first_line::{Outage, is_overload};
 use super::diagnosis::{Advice, AdviceSearch, Diagnosis};
 
 /// What is known about a harm so far.
@@ -32,14 +35,17 @@ pub struct Answer {
     pub harm: Harm,
     /// The question.
     pub title: &'static str,
+    /// The question, with the harm's amount.
+    #[doc(hidden)]
+    pub heading: String,
     /// The duration of an outage.
     pub duration: Option<String>,
-    /// Where and how it happened.
+    /// The first line: how it happened. Until the causes are known, it says only what was measured.
     pub account: String,
-    /// The account's lines of a chain of waits, and the text after them.
+    /// The sentences of the first line, and a note on what the harm's amount includes.
     #[doc(hidden)]
     pub parts: (Vec<String>, String),
-    /// The ends of the chain that an outage's requests waited for.
+    /// The ends of the chain of waits that the first line names.
     #[doc(hidden)]
     pub waits: Vec<End>,
     /// The causes, if replays have established them.
@@ -63,9 +69,35 @@ impl Answer {
         search.answer().clone()
     }
 
-    fn set_account(&mut self, Waiting { ends, lines, rest }: Waiting, lang: Lang) {
-        self.account = account::join(lang, lines.iter().chain([&rest]).cloned());
-        (self.waits, self.parts) = (ends, (lines, rest));
+    fn set_first_line(&mut self, sentences: Vec<String>, lang: Lang) {
+        (self.account, self.parts.0) = (account::join(lang, sentences.clone()), sentences);
+    }
+
+    /// Returns the actions that the replays have left out.
+    #[doc(hidden)]
+    pub fn others(&self) -> &[CausalAction] {
+        self.causes.as_ref().map_or(&[], |causes| &causes.others)
+    }
+
+    /// Says who did what, and when. If that made another node master, which a later cause then hit, it says so.
+    #[doc(hidden)]
+    pub fn describe(&self, action: &CausalAction, player: &Player, names: &Names, lang: Lang) -> String {
+        let mut failovers = player.metrics_recorder().failovers().iter();
+        let failover = failovers.find(|it| it.at > action.applied.at).filter(|failover| {
+            let hits_successor =
+                |it: &CausalAction| it.applied.at > failover.at && it.applied.machines.contains(&failover.to);
+            failover.at < self.harm.began()
+                && failover.from.is_some_and(|from| from != failover.to && action.applied.machines.contains(&from))
+                && self.needed().iter().any(hits_successor)
+        });
+        let sequel = failover.map(|failover| say::took_over(lang, failover.to, names));
+        account::join(lang, [say::cause(lang, &action.applied, names), sequel.unwrap_or_default()])
+    }
+
+    /// Says what the replay without an action has of the harm, once that is known.
+    #[doc(hidden)]
+    pub fn evidence(&self, action: &CausalAction, player: &Player, lang: Lang) -> Option<String> {
+        Some(amount::without(lang, &self.harm, self.causes.as_ref()?, action.without?, player))
     }
 
     /// Returns the actions that produce the harm together.
@@ -94,20 +126,18 @@ pub struct AnswerSearch {
 impl AnswerSearch {
     /// Prepares the search, without simulating. In a `challenge`, it tries only the changes that the challenge allows.
     pub fn new(player: &Player, harm: Harm, challenge: Option<&Step>, lang: Lang) -> Self {
-        let first_part = match &harm {
-            Harm::Outage(incident) if incident.is_ongoing => Waiting::now(player, incident, lang),
-            other => Waiting { rest: account::of_harm(player, other, lang), ..Waiting::default() },
-        };
+        let (account, note) = account::of_harm(player, &harm, lang);
         let answer = Rc::new(RefCell::new(Answer {
             title: question(player, &harm, lang),
+            heading: amount::heading(lang, &harm, player),
             duration: match &harm {
                 Harm::Outage(incident) => {
                     Some(incident_duration(lang, incident.record.failing_us(), incident.is_ongoing))
                 }
                 _ => None,
             },
-            account: String::new(),
-            parts: Default::default(),
+            parts: (vec![account.clone()], note.unwrap_or_default()),
+            account,
             waits: Vec::new(),
             harm,
             causes: None,
@@ -117,11 +147,10 @@ impl AnswerSearch {
             diagnosis: None,
             script: None,
         }));
-        answer.borrow_mut().set_account(first_part, lang);
         Self { work: SlicedWork::new(search(player.clone(), challenge.cloned(), lang, Rc::clone(&answer))), answer }
     }
 
-    /// Returns the answer so far. Its parts are only ever added.
+    /// Returns the answer so far.
     pub fn answer(&self) -> Ref<'_, Answer> {
         self.answer.borrow()
     }
@@ -154,62 +183,80 @@ pub fn main_period(incident: &Incident, periods: &[Period]) -> (Period, SimTime)
     (period, if incident.is_ongoing { incident.until } else { period.typical })
 }
 
-async fn search(player: Player, challenge: Option<Step>, lang: Lang, answer: Rc<RefCell<Answer>>) {
-    let (player, harm) = (&player, answer.borrow().harm.clone());
-    let names = Names::in_scenario(player.scenario(), player.world().config());
-    let (mut waits, mut period): (Vec<(Wait, Micros)>, _) = (Vec::new(), (harm.began(), player.now()));
-    if let Harm::Outage(incident) = &harm {
-        let mut samples = WaitSamples::default();
-        while samples.advance(player, incident) {
-            pause().await;
-        }
-        let periods = incident.periods(player, &mut samples);
-        let (main, at) = main_period(incident, &periods);
-        (waits, period) = (totals(&periods), (main.from, main.until));
-        sort::by_key(&mut waits, |(wait, us)| (*wait != main.wait, Reverse(*us)));
-        if !incident.is_ongoing {
-            let state = state_at(player, at).await;
-            answer.borrow_mut().set_account(Waiting::then(&state, incident, waits[0], lang), lang);
-        }
+/// Returns an incident's periods, and the time in each phase. The main phase comes first, and then the longest.
+async fn phases(player: &Player, incident: &Incident) -> (Vec<Period>, Vec<(Wait, Micros)>) {
+    let mut samples = WaitSamples::default();
+    while samples.advance(player, incident) {
+        pause().await;
     }
+    let periods = incident.periods(player, &mut samples);
+    let ((main, _), mut totals) = (main_period(incident, &periods), totals(&periods));
+    sort::by_key(&mut totals, |(phase, us)| (*phase != main.wait, Reverse(*us)));
+    (periods, totals)
+}
 
-    let script = Script::of(player).await;
-    let causes = match &script {
-        Some(script) => Causes::of(player, script, &harm, period).await,
-        None => None,
-    };
-    let is_overload =
-        matches!(waits.first(), Some((Wait::Overload | Wait::Limited | Wait::RetryStorm | Wait::Stampede, _)));
-    let remark = match &causes {
-        Some(causes) => say::remark(lang, causes, is_overload, &names).or_else(|| {
-            let is_later = causes.needed.first()?.applied.at.since(harm.began()) > player.scenario().clients.timeout_us;
-            (is_later && matches!(harm, Harm::Outage(_))).then(|| say::began_earlier(lang, harm.began()))
-        }),
+/// Adds the first line, the remark and the diagnosis to an answer whose causes have been searched.
+async fn add_words(answer: &mut Answer, player: &Player, lang: Lang) -> Diagnosis {
+    let (harm, names) = (answer.harm.clone(), &Names::in_scenario(player.scenario(), player.world().config()));
+    let (periods, totals) = if let Harm::Outage(it) = &harm { phases(player, it).await } else { Default::default() };
+    match (&harm, &answer.script, &answer.causes) {
+        (Harm::Outage(incident), Some(script), Some(causes)) => {
+            let outage = Outage { player, incident, script, causes, names, lang };
+            if let Some(line) = if incident.is_ongoing { outage.now().await } else { outage.then(periods).await } {
+                answer.set_first_line(line.sentences, lang);
+                answer.waits = line.ends;
+            }
+        }
+        (Harm::StaleReads(..), _, Some(_)) => {
+            let sources = stale_reads::main_sources(player).await;
+            answer.set_first_line(vec![say_account::stale_reads(lang, &sources, names)], lang);
+        }
+        _ => {}
+    }
+    answer.remark = match &answer.causes {
+        Some(causes) => say::remark(lang, causes, totals.first().is_some_and(|(it, _)| is_overload(*it)), names),
         None => Some(say::texts(lang).undetermined.into()),
     };
-    let needed = causes.as_ref().map(|causes| causes.needed.clone()).unwrap_or_default();
-    let mut diagnosis = Diagnosis::new(player, harm.clone(), waits, needed.last().map(|cause| cause.applied.at));
-    diagnosis.ends.clone_from(&answer.borrow().waits);
-    answer.replace_with(|known| Answer {
-        causes,
-        remark,
-        script: script.clone(),
-        diagnosis: Some(diagnosis.clone()),
-        ..known.clone()
-    });
+    let mut diagnosis = Diagnosis::new(player, harm, totals, answer.needed().last().map(|cause| cause.applied.at));
+    diagnosis.ends.clone_from(&answer.waits);
+    answer.diagnosis.insert(diagnosis).clone()
+}
+
+async fn search(player: Player, challenge: Option<Step>, lang: Lang, answer: Rc<RefCell<Answer>>) {
+    let (player, mut known) = (&player, answer.borrow().clone());
+    let (harm, script) = (known.harm.clone(), Script::of(player).await);
+    let mut replays = script.as_ref().map(|script| CauseSearch::new(player, script, &harm));
+    if let Some(replays) = &mut replays {
+        (known.causes, known.script) = (replays.causes().await, script.clone());
+    }
+    let diagnosis = add_words(&mut known, player, lang).await;
+    answer.replace(known.clone());
 
     if harm.ended().is_none() {
-        let found = repairs(player, script.as_ref(), &harm, &needed).await;
+        let found = repairs(player, script.as_ref(), &harm, known.needed()).await;
         answer.borrow_mut().repairs = Some(found);
     }
 
     pause().await;
     let mut advice = AdviceSearch::new(player, &diagnosis, challenge.as_ref(), lang);
-    while !advice.is_done() {
+    // The first change matters more than the other actions, which are shown only on request.
+    advise(&mut advice, &answer, |advice| advice.simulated > 0).await;
+    if let (Some(replays), Some(causes)) = (&mut replays, &mut known.causes) {
+        for action in causes.others.iter_mut().chain(&mut causes.also_enough).chain(&mut causes.earlier) {
+            action.without = replays.without(action).await;
+        }
+        answer.borrow_mut().causes = known.causes;
+    }
+    advise(&mut advice, &answer, |_| false).await;
+}
+
+/// Simulates changes until all have been tried, or the advice `is_enough`.
+async fn advise(search: &mut AdviceSearch, answer: &RefCell<Answer>, is_enough: fn(&Advice) -> bool) {
+    while !search.is_done() && !is_enough(search.advice()) {
         pause().await;
-        advice.advance(|| true);
-        if advice.is_done() || advice.advice().offers.len() > answer.borrow().advice.offers.len() {
-            answer.borrow_mut().advice.clone_from(advice.advice());
+        search.advance(|| true);
+        if search.is_done() || search.advice().simulated > answer.borrow().advice.simulated {
+            answer.borrow_mut().advice.clone_from(search.advice());
         }
     }
 }
