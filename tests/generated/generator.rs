@@ -35,6 +35,17 @@ pub fn generate(seed: u64) -> Description {
     generator.description
 }
 
+/// Returns a system with two rounds of scheduled faults, and enough requests to measure them.
+pub fn generate_many_faults(seed: u64) -> Description {
+    let mut generator = healthy(seed);
+    generator.description.settings.retain(|(path, _)| path != "load");
+    generator.description.set("load", "40/s");
+    generator.faults();
+    generator.faults();
+    generator.description.settings.retain(|(path, _)| RANDOM_FAULTS.iter().all(|(_, random, _)| path != random));
+    generator.description
+}
+
 /// Returns the scenario of a seed without its faults.
 pub fn generate_healthy(seed: u64) -> Description {
     healthy(seed).description
