@@ -18,7 +18,7 @@ pub fn run() {
     println!("\nframes per second: {} px wide, {} s with a failover", PHONE.width, PLAYS_FOR.as_secs());
     for scenario in SCENARIOS {
         let [full, slow] = SLOWDOWNS.map(|slowdown| frame_rate(scenario, slowdown));
-        println!("{slow:>10.0} {scenario}, with the CPU slowed four times (goal 45); {full:.0} at full speed");
+        println!("{slow:>10.0} {scenario}, with the CPU slowed four times (goal 55); {full:.0} at full speed");
     }
 }
 

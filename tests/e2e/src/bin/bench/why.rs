@@ -7,7 +7,9 @@ const ACTIONS: &str = "10s: kill app-3, 30s: kill B, 50s: kill cache-1, 70s: slo
 const LAST_ACTIONS: [(&str, &str); 2] =
     [("100s: kill A", "an open incident"), ("100s: kill lb-1", "an incident that has ended")];
 
-/// Clicks "Why?", and returns the seconds until its first part and until all of it.
+const PARTS: [&str; 4] = ["the heading (goal 0.3)", "the causes (goal 3)", "the first change (goal 5)", "all of it"];
+
+/// Clicks "Why?", and returns the seconds until each of the [`PARTS`] is there.
 const TIME_ANSWER: &str = "
     const find = id => document.querySelector(`[data-testid='${id}']`), start = performance.now();
     const until = async holds => {
@@ -15,7 +17,9 @@ const TIME_ANSWER: &str = "
       return (performance.now() - start) / 1000;
     };
     find('why-outage').click();
-    return [await until(() => find('why-account')), await until(() => !find('why-simulating'))]";
+    const isDone = () => !find('why-simulating');
+    return [await until(() => find('why-title')), await until(() => find('why-causes')),
+      await until(() => find('why-what-if') || isDone()), await until(isDone)]";
 
 pub fn run() {
     println!("\nWhy? after two minutes and five actions on web-service");
@@ -32,8 +36,8 @@ pub fn run() {
         }
         lab.pause();
         let times = lab.browser.eval_async(TIME_ANSWER);
-        for (index, (part, goal)) in [("the first part", 0.3), ("all of it", 5.0)].into_iter().enumerate() {
-            println!("{:>10.2} s  {part}, for {label}; the goal is {goal}", times[index].as_f64().expect("a time"));
+        for (index, part) in PARTS.into_iter().enumerate() {
+            println!("{:>10.2} s  {part}, for {label}", times[index].as_f64().expect("a time"));
         }
     }
 }
