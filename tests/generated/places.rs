@@ -40,6 +40,13 @@ fn generated_captions_name_the_place_while_a_node_restarts() {
     check_seeds(&[754, 1_007], generate, check, &[PLACE]);
 }
 
+/// In these seeds, a partition cuts two hops, and the clients' breaker opens in front of a dead load balancer.
+#[test]
+#[ignore = "slow; ./dev ci runs it"]
+fn generated_captions_also_name_the_nearer_place() {
+    check_seeds(&[119, 150], generate, check, &[PLACE]);
+}
+
 /// The last machine that got, rejected or answered a request. It is `None` for a request that was still moving in the second half of
 /// its timeout, which is late but has failed at no one place.
 type Last = Option<MachineId>;

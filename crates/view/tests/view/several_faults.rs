@@ -41,6 +41,12 @@ fn a_caption_starts_with_the_furthest_hop_and_adds_the_other_faults() {
         (GRAY_APP, 30_000, "With 1 of 3 voters up", "app-2 has a gray failure"),
         (FULL_DISK, 36_000, "No worker can take over a shard: A is frozen", "C has a full disk"),
         (SLOW_DISK, 22_000, "B has a slow disk", "fail"),
+        (
+            ("database: mha\ncache: 1\nclients: {sites: 2}", "6s: partition B | app-2 clients2"),
+            9_000,
+            "A is the master, but",
+            "Also, ",
+        ),
         (two_nodes, 25_000, "node-1 has failed", "node-2 is down"),
     ] {
         let caption = caption(&run(case, until_ms));

@@ -1,13 +1,13 @@
 //! The second sentence of a caption: the other faults or the failed zone behind a situation, or what the situation does to the tiers.
 
 use ha_lab_sim::Status;
-use ha_lab_systems::ha::service::Hop;
+use ha_lab_systems::ha::service::{Hop, Tier};
 use ha_lab_systems::sort;
 
 use super::{Facts, Situation, faults_and_rules};
 use crate::explain::chain::{Chain, Defect, End, Progress};
 use crate::explain::incident::part_of;
-use crate::explain::{Belief, Condition, ConditionKind, Place};
+use crate::explain::{Belief, Condition, ConditionKind, FailurePoint, Place};
 
 impl Facts<'_> {
     /// Returns the faults that also block requests, but that the situation of the deciding chain doesn't name.
@@ -24,15 +24,15 @@ impl Facts<'_> {
             return down.map(|node| End::Fault(node, Defect::Down)).collect();
         }
         let is_cut = |end: &End| matches!(end, End::Fault(_, Defect::Cut(_)));
-        // A refusal's sentence doesn't say what is behind it. The links of a partition count as one fault.
-        let is_named = |end: &End| {
-            chain.refuser.is_none() && chain.ends.iter().any(|own| own == end || is_cut(own) && is_cut(end))
-        };
-        let blocks = |other: &&Chain| {
-            other.waits() && other.hop != chain.hop || [other.progress, chain.progress] == [Progress::Stuck; 2]
-        };
-        let mut ends = faults_and_rules(chains.iter().filter(blocks));
-        ends.retain(|end| matches!(end, End::Fault(..)) && !is_named(end));
+        let is_stuck_too = |other: &&Chain| [other.progress, chain.progress] == [Progress::Stuck; 2];
+        let mut ends = faults_and_rules(chains.iter().filter(|other| other.waits() && other.hop != chain.hop));
+        // On one hop, the links of a partition count as one fault.
+        let is_new = |end: &End| !(ends.contains(end) || is_cut(end) && chain.ends.iter().any(is_cut));
+        ends.extend(
+            faults_and_rules(chains.iter().filter(is_stuck_too)).into_iter().filter(is_new).collect::<Vec<_>>(),
+        );
+        // A refusal's sentence doesn't say what is behind it.
+        ends.retain(|end| matches!(end, End::Fault(..)) && (chain.refuser.is_some() || !chain.ends.contains(end)));
         ends
     }
 
@@ -42,8 +42,10 @@ impl Facts<'_> {
         let (zone, change) = (first(ConditionKind::Zones), first(ConditionKind::Changed));
         let fallback = self.condition(&|it| matches!(it, Condition::Fallback(_) | Condition::ReadOnly));
         // What the wait or the lost machine does to the tier in which the requests fail.
-        let is_in_front = |place| chain.is_none_or(|chain| chain.place > place);
-        let point = self.point.filter(|point| point.place < Place::Router && is_in_front(point.place));
+        let is_in_front = |point: &FailurePoint| {
+            self.tier_of(point.fate.machine) == Tier::Clients || chain.is_none_or(|chain| chain.place > point.place)
+        };
+        let point = self.point.filter(|point| point.place < Place::Router && is_in_front(point));
         let effect = point.and_then(|point| self.load_at(point));
         match situation {
             Situation::Recovered(..)

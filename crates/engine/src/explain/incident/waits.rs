@@ -37,7 +37,7 @@ impl Incident {
 }
 
 /// Returns the wait at a time. Failures show only when requests time out, so a sample that shows nothing belongs to a wait
-/// just before it, or else to one just after it that no new fault has started.
+/// just after it that no new fault has started, or else to one just before it.
 fn sampled(player: &Player, taken: &[(SimTime, Option<Wait>)], at: SimTime) -> Wait {
     let lag_us = player.scenario().clients.timeout_us + WINDOW_US;
     let (earlier, later) = taken.split_at(taken.partition_point(|(from, _)| *from <= at));
@@ -49,7 +49,8 @@ fn sampled(player: &Player, taken: &[(SimTime, Option<Wait>)], at: SimTime) -> W
         .iter()
         .take_while(is_near)
         .take_while(|(until, _)| is_start || faults(player, at.after(1), *until).next().is_none());
-    earlier.iter().rev().take_while(is_near).chain(after).find_map(|(_, wait)| *wait).unwrap_or(Wait::Unknown)
+    let mut before = earlier.iter().rev().take_while(is_near);
+    before.next().into_iter().chain(after).chain(before).find_map(|(_, wait)| *wait).unwrap_or(Wait::Unknown)
 }
 
 /// Returns what a period turned out to be waiting for. That chooses the advice, but doesn't rename a phase.
