@@ -81,8 +81,6 @@ pub use place::{FailurePoint, Place};
 #[doc(hidden)]
 pub use quorum::lacks_majority;
 pub use quorum::{Quorum, can_communicate, can_vote, configuration, voters};
-#[doc(hidden)]
-pub use roles::is_outside_group;
 pub use tiers::{Condition, ConditionKind, conditions};
 
 pub use crate::compat::explain::*;

@@ -31,11 +31,6 @@ pub(super) fn hold(process: &Node) -> Option<Hold> {
     process.holder().and_then(Worker::ineligible).map(Hold::Patroni).or_else(|| sole_data_node(process)?.hold())
 }
 
-/// Whether a machine is running, but can't join its replication group.
-pub fn is_outside_group(world: &World<Ha>, machine: MachineId) -> bool {
-    running(world, machine).and_then(hold) == Some(Hold::OutsideGroup)
-}
-
 /// Returns the first running candidate and what excludes it, if the real program's rules exclude all of them.
 pub(super) fn all_held(world: &World<Ha>) -> Option<(MachineId, Hold)> {
     let config = world.config();
