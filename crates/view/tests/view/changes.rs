@@ -84,6 +84,8 @@ events:
   - 18s: power_loss A
   - 40s: restart A";
 
+const LOST_ZONE: &str = "scenario: three-zones\nuntil: 40s\nevents: [10s: zone_down 2, 13s: drain app-8]";
+
 const TWO_NODES: &str = "
 scenario: kubernetes
 until: 83s
@@ -112,6 +114,8 @@ fn the_known_remedy_is_among_the_best_three() {
         (GRAY_MASTER, HarmKind::Outage, "supervisor=kubernetes"),
         (ORCHESTRATOR, HarmKind::Outage, "slave_net_timeout=30s"),
         (ORCHESTRATOR, HarmKind::LostWrites, "rpl_semi_sync_master_enabled=true"),
+        ("scenario: poison-write", HarmKind::LostWrites, "database.backup.every=800ms"),
+        (LOST_ZONE, HarmKind::Outage, "global_balancer.check.interval=500ms"),
         (TWO_NODES, HarmKind::Outage, "kubernetes.nodes=4"),
         (NO_MAJORITY, HarmKind::Outage, "database.nodes=5"),
     ] {
@@ -186,4 +190,16 @@ fn numbers_that_cover_more_than_the_incident_say_so() {
     assert!(!gain("until: 25s\nevents: [3s: kill A]").contains(" in the "));
     assert!(gain("until: 6s\nevents: [3s: kill A]").contains(" in the first "));
     assert!(gain("events: [3s: kill P1 for 2s, 40s: kill A]").contains(" in the whole run"));
+}
+
+#[test]
+fn the_stale_reads_of_all_users_are_counted() {
+    let yaml = "
+app: 3
+cache: {nodes: 3, ttl: 10m}
+database: 2
+events: [10s: isolate cache-1 for 10s, 40s: isolate cache-1 for 10s]
+until: 80s";
+    let advice = advice(yaml, HarmKind::StaleRead);
+    assert_says(find(&advice.offers, "cache.ttl=5s"), "0 stale reads instead of 109 in the whole run");
 }

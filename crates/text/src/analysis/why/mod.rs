@@ -171,11 +171,13 @@ pub fn setting_name(lang: Lang, ending: &str) -> Option<&'static str> {
         "/claim/ttl_us" => words!(lang, "Lease TTL", "租约时长（TTL）"),
         "/agent/synchronous_node_count" => words!(lang, "Second synchronous standby", "第二个同步备节点"),
         "/dns/ttl_us" | "/ingress/dns/ttl_us" => words!(lang, "DNS TTL", "DNS 缓存时间（TTL）"),
-        "/proxy/check_us"
-        | "/check/interval_us"
-        | "/load_balancers/check/interval_us"
-        | "/dns/check/interval_us"
-        | "/global_balancer/check/interval_us" => words!(lang, "Health check interval", "健康检查间隔"),
+        "/proxy/check_us" | "/check/interval_us" | "/load_balancers/check/interval_us" => {
+            words!(lang, "Health check interval", "健康检查间隔")
+        }
+        "/dns/check/interval_us" => words!(lang, "Health check interval of DNS", "DNS 的健康检查间隔"),
+        "/global_balancer/check/interval_us" => {
+            words!(lang, "Health check interval of the global balancer", "全局负载均衡器的健康检查间隔")
+        }
         "/degrade/after_us" => words!(lang, "Replication timeout", "复制等待超时"),
         "/clients/circuit_breaker" => words!(lang, "Circuit breaker at the clients", "客户端熔断器"),
         "/database/circuit_breaker" => words!(lang, "Circuit breaker for the database", "对数据库的熔断器"),

@@ -19,7 +19,7 @@ use ha_lab_text::analysis::advice as say;
 use ha_lab_text::{Lang, about};
 
 use super::form::Form;
-use super::settings::Change::{Add, AddKubelet, AtLeast, Choose, Halve, NextOdd, SwitchOn, Tenth, Times};
+use super::settings::Change::{Add, AddKubelet, AtLeast, Choose, CutByQuarter, Halve, NextOdd, SwitchOn, Tenth, Times};
 use super::settings::{self, Rule};
 use super::{Advice, Diagnosis, Setting, allowed};
 
@@ -29,6 +29,11 @@ const MAX_FOR_WAITS: usize = 10;
 /// The settings that shorten many outages, whatever the service waited for.
 const COMMON: &[Rule] = &[
     ("/claim/ttl_us", Halve),
+    ("/global_balancer/check/interval_us", Halve),
+    ("/dns/check/interval_us", Halve),
+    ("/dns/ttl_us", Halve),
+    ("/continuous/heartbeat_us", Halve),
+    ("/etcd/pre_vote", SwitchOn),
     ("/check/deep", SwitchOn),
     ("/proxy/deep", SwitchOn),
     ("/check/interval_us", Halve),
@@ -100,11 +105,11 @@ impl Candidates {
         let mut waits = diagnosis.rules(&form).into_iter();
         let on_chain = diagnosis.ends.iter().flat_map(|end| settings::rules_of(*end, &diagnosis.trigger, &form));
         let main: Vec<Rule> = on_chain.chain(waits.next().unwrap_or_default()).collect();
-        // Half of a timer may still outlast the outage.
-        let larger_steps = main.iter().filter(|(ending, change)| matches!(change, Halve) && ending.ends_with("_us"));
-        let larger_steps = larger_steps.map(|(ending, _)| (*ending, Tenth));
+        // Half of a timer may still outlast the outage, or be too short for the network.
+        let timers = main.iter().filter(|(ending, change)| matches!(change, Halve) && ending.ends_with("_us"));
+        let other_steps = timers.flat_map(|(ending, _)| [(*ending, CutByQuarter), (*ending, Tenth)]);
         // A faster network shortens nearly every outage, so it is tried only where messages took longest.
-        let further = waits.flatten().chain(larger_steps).filter(|(ending, _)| !ending.ends_with("/lo_us"));
+        let further = waits.flatten().chain(other_steps).filter(|(ending, _)| !ending.ends_with("/lo_us"));
         let mut ideas: VecDeque<_> = main.iter().copied().chain(further).map(Idea::ForWait).collect();
         ideas.push_back(Idea::Pair(main));
         let is_outage = diagnosis.harm.kind() == HarmKind::Outage;

@@ -48,6 +48,7 @@ pub(super) enum Change {
     Halve,
     /// Divides a number by ten.
     Tenth,
+    CutByQuarter,
     /// Lowers a timeout to the client timeout divided by this number, which leaves time for a retry.
     WithinClientTimeout(u64),
     /// Multiplies a number.
@@ -106,7 +107,7 @@ pub(super) const SPLIT_BRAIN: &[Rule] = &[
     ("/fencing/stonith", SwitchOn),
 ];
 
-/// The settings that make a master wait for another copy or for the disk.
+/// The settings that make a master wait for another copy or for the disk, or that keep a backup recent.
 pub(super) const LOST_WRITES: &[Rule] = &[
     ("/persistence/appendonly", SwitchOn),
     ("/persistence/appendfsync", Choose("always")),
@@ -117,6 +118,7 @@ pub(super) const LOST_WRITES: &[Rule] = &[
     ("/sentinels/min_replicas", SwitchOn),
     ("/min_replicas", SwitchOn),
     ("/workers/copies", Add(1)),
+    ("/backup/every_us", Change::Tenth),
     ("/system", Choose("master_standby")),
 ];
 /// The settings that keep a copy from answering with an old value.
@@ -336,7 +338,7 @@ pub(crate) fn timeouts(scenario: &Scenario, challenge: Option<&Step>, lang: Lang
 
 impl Change {
     pub(super) fn lowers(self) -> bool {
-        matches!(self, Halve | Self::Tenth | WithinClientTimeout(_) | Zero | Add(..0))
+        matches!(self, Halve | Self::Tenth | Self::CutByQuarter | WithinClientTimeout(_) | Zero | Add(..0))
     }
 
     pub(super) fn apply(self, value: &Value, control: &Control, client_timeout_us: u64) -> Option<Value> {
@@ -350,6 +352,7 @@ impl Change {
             (Self::AddKubelet, _) if value.is_null() => to_value(&Supervisor::KUBERNETES),
             (Zero, _) => json!(0),
             (Halve, _) => json!(value.as_u64()? / 2),
+            (Self::CutByQuarter, _) => json!(value.as_u64()? / 4 * 3),
             (Self::Tenth, _) => json!(value.as_u64()? / 10),
             (WithinClientTimeout(parts), _) => json!(value.as_u64()?.min(client_timeout_us / parts)),
             (Times(factor), _) => json!(value.as_u64()?.checked_mul(factor)?),
