@@ -158,12 +158,6 @@ impl<S: System> Machine<S> {
         self.status
     }
 
-    /// Returns the time from power-on until the process runs.
-    #[doc(hidden)]
-    pub fn start_up_us(&self) -> Micros {
-        self.spec.boot_us + self.spec.start_us
-    }
-
     /// Returns the process, if there is one.
     pub fn process(&self) -> Option<&S::Process> {
         self.process.as_ref()

@@ -24,6 +24,16 @@ impl<S: System> World<S> {
         }
     }
 
+    /// Returns the time until the process of a machine that is booting or starting runs.
+    #[doc(hidden)]
+    pub fn start_left_us(&self, id: MachineId) -> crate::Micros {
+        let own = &self.machines[id.index()];
+        let next = self.queue.iter().find(|(_, event)| {
+            matches!(event, Scheduled::Starts { machine, incarnation } if (*machine, *incarnation) == (id, own.incarnation))
+        });
+        next.map_or(0, |(at, _)| at.since(self.now)) + if own.status == Status::Booting { own.spec.start_us } else { 0 }
+    }
+
     pub(super) fn finish_start(&mut self, id: MachineId, incarnation: u32, sink: &mut impl Sink<S>) {
         let machine = &self.machines[id.index()];
         if machine.incarnation != incarnation {

@@ -18,7 +18,7 @@ use super::note::{Note, Stale};
 use super::pool::{attempt_rng, crosses_threshold};
 use super::shape::Decider;
 use super::system::Ha;
-use crate::ha::wait::{Goal, Query, Task, Timeout, Wait};
+use crate::ha::wait::{Goal, Query, Task, Wait};
 
 /// A proxy: checks the nodes' health and forwards requests to the master.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -96,32 +96,51 @@ impl Proxy {
 
     pub(super) fn wait(&self, query: Query<'_>) -> Wait {
         let Router::Proxy(options) = self.config.router else { return Wait::NOTHING };
-        let checks = u64::from(options.rise.max(options.fall)) + 1;
-        let checked = Wait::Timer(Timeout::HealthCheck, checks * (options.check_us + options.check_timeout_us));
+        let layout = &self.config.layout;
+        // A check that fails may take its whole timeout, or in HAProxy an interval to connect.
+        let connect_us = if super::haproxy::runs_on(&self.config, self.machine) { options.check_us } else { 0 };
+        let checked = |node, passes: bool| {
+            let index = layout.data_index(node).expect("a backend is a data node");
+            let backend = self.backends[index];
+            let (count, each_us) =
+                if passes { (options.rise, 0) } else { (options.fall, options.check_timeout_us.max(connect_us)) };
+            let done = if backend.master == passes { 0 } else { backend.role_against };
+            query.checks(index, count.saturating_sub(done), options.check_us, each_us)
+        };
         match (query.goal, self.target()) {
             (Goal::Serve | Goal::Call(_), _) if query.is_read && self.config.spreads_reads() => {
                 let nodes = || self.config.layout.data.iter().copied().zip(&self.backends);
                 let read = |node| Wait::Answer(node, Goal::Serve);
-                let left = |node| Wait::each([Wait::Answer(node, Goal::Reply).fails(), checked.clone()]);
+                let left = |node| Wait::each([Wait::Answer(node, Goal::Reply).fails(), checked(node, false)]);
                 let used =
                     nodes().filter(|(_, backend)| backend.up).map(|(node, _)| Wait::any([read(node), left(node)]));
-                let found =
-                    |(node, backend): (_, &Backend)| Wait::each([read(node), checked.clone().when(!backend.up)]);
+                let found = |(node, backend): (_, &Backend)| {
+                    Wait::each([read(node), checked(node, true).needed_if(!backend.up)])
+                };
                 Wait::each([Wait::any(nodes().map(found)), Wait::all(used)])
             }
             (Goal::Serve | Goal::Call(_), target) => Wait::any(self.config.layout.data.iter().map(|&node| {
                 let write = Wait::Answer(node, Goal::Serve);
                 // The checks find only an ensemble's leader, even if the other members forward writes.
                 let leads = Wait::Progress(node, Goal::Lead(Task::Commit))
-                    .when(self.config.shape().decider == Decider::Members);
+                    .needed_if(self.config.shape().decider == Decider::Members);
                 let in_time = Wait::RoundTrip(node, options.check_timeout_us);
                 let left = target.map_or(Wait::NOTHING, |target| Wait::Answer(target, Goal::Serve).fails());
-                if target == Some(node) { write } else { Wait::each([left, leads, write, in_time, checked.clone()]) }
+                // Without epochs, the old target stays in use until it is marked down.
+                let old = target.filter(|_| !self.config.nodes.fencing.epochs).map(|target| checked(target, false));
+                let noticed = Wait::all(old.into_iter().chain([checked(node, true)]));
+                if target == Some(node) { write } else { Wait::each([left, leads, write, in_time, noticed]) }
             })),
             (Goal::Respond, Some(target)) => Wait::Answer(target, Goal::Reply),
-            // orchestrator learns from the checks which nodes are left.
-            (Goal::Promote(_), Some(target)) => Wait::each([Wait::Answer(target, Goal::Reply).fails(), checked]),
-            (Goal::Promote(_), None) => checked,
+            // orchestrator does without a majority only once the checks no longer reach one.
+            (Goal::Promote(node), target) => {
+                let needed = layout.majority() - usize::from(layout.witness.is_some());
+                Wait::each([
+                    target.map_or(Wait::NOTHING, |target| Wait::Answer(target, Goal::Reply).fails()),
+                    Wait::answers(needed, layout.data.iter().copied(), Goal::Reply).fails(),
+                    checked(node, false),
+                ])
+            }
             _ => Wait::NOTHING,
         }
     }

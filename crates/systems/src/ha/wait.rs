@@ -5,6 +5,7 @@
 
 use ha_lab_sim::{ArmedTimer, LocalTime, MachineId, Micros};
 
+use super::config::Config;
 use super::kubernetes::ProbeTarget;
 use super::manager::registry::Revision;
 use super::message::{Pos, Timer};
@@ -207,6 +208,8 @@ pub enum Rule {
     Unschedulable,
     /// The pods of this failed node are not evicted.
     NoEviction,
+    /// It keeps the lease, although it can't finish its promotion.
+    KeepsLease,
 }
 
 impl Wait {
@@ -234,13 +237,13 @@ impl Wait {
         Self::Quorum(needed, from.into_iter().map(|machine| Self::Answer(machine, goal)).collect())
     }
 
-    /// Returns this wait if `condition` holds, and otherwise none.
-    pub(super) fn when(self, condition: bool) -> Self {
-        if condition { self } else { Self::NOTHING }
+    /// Returns this wait if it is needed, and otherwise [`Self::NOTHING`].
+    pub(super) fn needed_if(self, is_needed: bool) -> Self {
+        if is_needed { self } else { Self::NOTHING }
     }
 
-    /// Returns this wait if it is possible, and otherwise one that never ends.
-    pub(super) fn only_if(self, is_possible: bool) -> Self {
+    /// Returns this wait if it is possible, and otherwise [`Self::NEVER`].
+    pub(super) fn possible_if(self, is_possible: bool) -> Self {
         if is_possible { self } else { Self::NEVER }
     }
 
@@ -281,6 +284,32 @@ impl Query<'_> {
     pub(super) fn timer(&self, timeout: Timeout, timer: Timer) -> Wait {
         Wait::Timer(timeout, self.left_us(timer))
     }
+
+    /// Returns the timer for `count` more health checks of a backend, each of which takes `each_us`.
+    pub(super) fn checks(&self, index: usize, count: u8, interval_us: Micros, each_us: Micros) -> Wait {
+        let next_us = match self.left_us(Timer::CheckTimeout(index as u8)) {
+            0 => self.left_us(Timer::Check(index as u8)),
+            // The check in flight may be from before the change.
+            left_us => left_us + interval_us,
+        };
+        Wait::Timer(Timeout::HealthCheck, next_us + u64::from(count.max(1)) * (interval_us + each_us) - interval_us)
+    }
+}
+
+impl Config {
+    /// Returns what a machine would still have to wait for after a repair or a start, whatever its state is then.
+    #[doc(hidden)]
+    pub fn wait_after_repair(&self, machine: MachineId, query: Query<'_>) -> Wait {
+        let needs_role =
+            matches!(query.goal, Goal::Serve | Goal::Lead(_)) && !(query.is_read && self.clients.reads_anywhere);
+        let Some(index) = self.layout.data_index(machine).filter(|_| needs_role) else { return Wait::NOTHING };
+        if self.shape().is_managed() {
+            return self.manager_wait(Task::Assign(index as u8));
+        }
+        let fails_back = index == 0 && self.nodes.failback_after_us.is_some();
+        let others = self.layout.data.iter().copied().filter(|node| *node != machine);
+        Wait::all(others.map(Wait::Silence)).needed_if(!fails_back)
+    }
 }
 
 impl Node {
@@ -307,7 +336,7 @@ impl Node {
             (NodeKind::Witness(witness), _) => witness.wait(query),
             (NodeKind::Sentinel(sentinel), _) => sentinel.wait(query),
             (NodeKind::Operator(operator), _) => operator.wait(query),
-            (NodeKind::Storage(_), _) => Wait::DiskPerRequest.when(query.goal == Goal::Copy),
+            (NodeKind::Storage(_), _) => Wait::DiskPerRequest.needed_if(query.goal == Goal::Copy),
             // A read that the cache fails goes on to the database.
             (NodeKind::Fencer(_) | NodeKind::Cache(_), _) => Wait::NOTHING,
         }

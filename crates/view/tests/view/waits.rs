@@ -40,7 +40,7 @@ fn offers(answer: &Answer) -> Vec<&str> {
 fn a_caption_names_the_ends_of_a_wait_that_no_timer_ends() {
     for (system, events, until_s, sentence) in [
         ("database: patroni", "10s: manager_full, 20s: kill A", 80, "primary: A is down, and the DCS is full."),
-        (RAFT, "4s: kill C, 6s: slow_disk B 1000x", 13, "Writes are blocked: C is down, and B has a slow disk."),
+        (RAFT, "4s: kill C, 6s: slow_disk B 1000x", 13, "Writes are blocked: B has a slow disk, and C is down."),
         (
             "database: {product: zookeeper, nodes: 3}",
             "13s: freeze A, 16s: disk_full B",
@@ -130,7 +130,7 @@ fn the_first_line_has_the_ends_of_the_chain_in_the_right_tense() {
     let lines = |system, events, until_s| with_causes(&run(system, events, until_s).0, HarmKind::Outage).parts.0;
     assert_eq!(
         lines(RAFT, "4s: kill C, 6s: slow_disk B 1000x", 13),
-        ["C is down, and B has a slow disk.", "A can't get enough copies of a write to acknowledge it."]
+        ["B has a slow disk, and C is down.", "A can't get enough copies of a write to acknowledge it."]
     );
     assert!(lines("database: 3", "8s: disk_full B, 12s: freeze A", 30).concat().contains("B has a full disk"));
     let over = lines("database: 3", "3s: kill A", 15);

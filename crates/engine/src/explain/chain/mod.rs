@@ -181,18 +181,14 @@ impl Chain {
     }
 
     fn of(walk: &mut Walk, caller: MachineId, hop: Hop) -> Self {
-        let (Branch { progress, mut ends, needs }, world) = (walk.ask(caller, Goal::Call(hop)), walk.world);
+        let (Branch { progress, mut ends, needs, .. }, world) = (walk.ask(caller, Goal::Call(hop)), walk.world);
         let place = place_of(world.config(), caller, hop);
         let behind = |need: &Need| if let Goal::Call(hop) = need.goal { Some((need.by, hop)) } else { None };
         if let Some((app, next)) = needs.iter().find_map(behind).filter(|_| hop != Hop::Database) {
             return Self { place, refuser: Some((caller, hop)), ..Self::of(walk, app, next) };
         }
-        let says_little = |end: &End| match end {
-            End::Fault(_, Defect::Slow) | End::Load(_) => progress == Progress::Stuck,
-            _ => matches!(end, End::Cycle(_)),
-        };
-        if !ends.iter().all(says_little) {
-            ends.retain(|end| !says_little(end));
+        if !ends.iter().all(|end| matches!(end, End::Cycle(_))) {
+            ends.retain(|end| !matches!(end, End::Cycle(_)));
         }
         let needs = if hop == Hop::Database { main_needs(world, walk.shard, needs) } else { Vec::new() };
         let (shard, is_read) = (walk.shard, walk.is_read);

@@ -20,10 +20,12 @@ pub(super) struct Branch {
     pub(super) ends: Vec<End>,
     /// What the machines on the way to its ends need, the nearest first.
     pub(super) needs: Vec<Need>,
+    /// Whether it would be stuck even without its faults, like a standby whose master is still heard.
+    is_futile: bool,
 }
 
 impl Branch {
-    const SERVED: Self = Self { progress: Progress::Served, ends: Vec::new(), needs: Vec::new() };
+    const SERVED: Self = Self { progress: Progress::Served, ends: Vec::new(), needs: Vec::new(), is_futile: false };
 
     fn stuck(end: End) -> Self {
         Self { progress: Progress::Stuck, ends: vec![end], ..Self::SERVED }
@@ -78,14 +80,37 @@ impl Branch {
         self
     }
 
-    /// Goes on with the next wait, if this one is over.
+    /// Goes on with the next wait, if this one is over. If that is stuck, the faults that only led to it no longer matter.
     pub(super) fn then(mut self, next: impl FnOnce() -> Self) -> Self {
         if self.progress == Progress::Served {
             let next = next();
-            self.progress = next.progress;
+            self.ends.retain(|_| next.progress != Progress::Stuck);
+            (self.progress, self.is_futile) = (next.progress, next.is_futile);
             self.add(next);
         }
         self
+    }
+
+    /// Adds what would still block this stuck wait after its repair.
+    fn and(mut self, next: Self) -> Self {
+        self.is_futile |= next.is_futile;
+        if next.is_blocked() {
+            self.add(next);
+        }
+        self
+    }
+
+    /// Returns this wait for a machine's repair or start, unless its `later` wait shows that this wouldn't help.
+    fn before(mut self, id: MachineId, later: Self) -> Self {
+        let is_excluded = matches!(later.ends[..], [End::Rule(excluded, _)] if excluded == id);
+        if later.is_futile {
+            self.ends.retain(|end| !matches!(end, End::Timer(..)));
+            Self { progress: Progress::Stuck, is_futile: true, ..self }
+        } else if is_excluded || later.is_blocked() && self.progress != Progress::Stuck {
+            later
+        } else {
+            self
+        }
     }
 
     /// Returns the result of waiting for this wait to fail. Its faults stay on the chain, because they started the next timer.
@@ -94,7 +119,7 @@ impl Branch {
         self.ends.retain(|end| has_failed && matches!(end, End::Fault(..)));
         // A missing copy starts the replication timeout. What else the failed machine needs no longer matters.
         self.needs.retain(|need| need.goal == Goal::Copy && !self.ends.is_empty());
-        Self { progress: if has_failed { Progress::Served } else { Progress::Stuck }, ..self }
+        Self { progress: if has_failed { Progress::Served } else { Progress::Stuck }, is_futile: !has_failed, ..self }
     }
 }
 
@@ -111,7 +136,7 @@ fn drop_stand_ins(waits: &[Wait], branches: &mut [Branch]) {
         .any(|(wait, branch)| !is_stopped(wait, branch) && branch.progress == Progress::Stuck)
     {
         let stopped = waits.iter().zip(branches).filter(|(wait, branch)| is_stopped(wait, branch));
-        stopped.for_each(|(_, branch)| branch.ends.clear());
+        stopped.for_each(|(_, branch)| (branch.ends, branch.is_futile) = (Vec::new(), true));
     }
 }
 
@@ -145,13 +170,12 @@ impl<'a> Walk<'a> {
         self.known.push((id, goal, None));
         let (now, timers) = (machine.local(self.world.now()), machine.timers());
         let query = Query { goal, shard: self.shard, is_read: self.is_read, now, timers };
-        let mut branch = self.machine(id, goal);
+        let state = self.machine(id, goal);
         let mut own = || machine.process().map_or(Branch::SERVED, |process| self.follow(id, &process.wait(query)));
-        if branch.ends == [End::Fault(id, Defect::Gray)] && branch.progress == Progress::Stuck {
-            // Its repair doesn't help while something else blocks it too.
-            branch.add(Some(own()).filter(Branch::is_blocked).unwrap_or(Branch::SERVED));
-        } else {
-            branch = branch.then(own);
+        let (is_faulty, is_gray) = (state.progress != Progress::Served, state.ends == [End::Fault(id, Defect::Gray)]);
+        let mut branch = if is_gray { state.and(own()) } else { state.then(own) };
+        if is_faulty || branch.is_blocked() {
+            branch = branch.before(id, self.follow(id, &self.world.config().wait_after_repair(id, query)));
         }
         self.known[position].2 = Some(branch.clone());
         branch
@@ -190,11 +214,15 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Follows waits in order, up to the first that isn't over. Detecting a failure doesn't help if a fault or rule blocks what
-    /// follows, and repairing other machines doesn't if the machine's own disk does.
+    /// Follows waits in order, up to the first that isn't over. Detecting a failure or reconnecting doesn't help if a fault or
+    /// rule blocks what follows, and repairing other machines doesn't if the machine's own disk does.
     fn each(&mut self, id: MachineId, waits: &[Wait]) -> Branch {
-        let is_detection =
-            |end: &End| matches!(end, End::Timer(_, Timeout::Detection | Timeout::Connection | Timeout::Lease, _));
+        let is_preliminary = |end: &End| {
+            matches!(
+                end,
+                End::Timer(_, Timeout::Detection | Timeout::Connection | Timeout::Lease | Timeout::Reconnection, _)
+            )
+        };
         let mut branch = Branch::SERVED;
         for wait in waits {
             let is_own_disk = matches!(wait, Wait::Disk | Wait::DiskWithin(_));
@@ -202,33 +230,32 @@ impl<'a> Walk<'a> {
             let holds_calls = matches!(wait, Wait::Timer(Timeout::Breaker | Timeout::Ejection | Timeout::ReadOnly, _));
             if holds_calls && branch.ends.iter().any(|end| matches!(end, End::Timer(_, Timeout::Request, _))) {
                 branch = self.follow(id, wait);
-            } else if !(branch.ends.iter().any(is_detection) || is_own_disk && branch.is_blocked()) {
+            } else if !(branch.ends.iter().any(is_preliminary) || is_own_disk && branch.is_blocked()) {
                 branch = branch.then(|| self.follow(id, wait));
             } else if let Some(next) = Some(self.follow(id, wait)).filter(Branch::is_blocked) {
-                branch.ends.retain(|end| !is_detection(end));
-                branch.progress = Progress::Stuck;
-                branch.add(next);
+                branch = if branch.is_blocked() {
+                    branch.and(next)
+                } else {
+                    Branch { progress: Progress::Served, ..branch }.then(|| next)
+                };
             }
         }
         branch
     }
 
     fn answer(&mut self, id: MachineId, other: MachineId, goal: Goal) -> Branch {
-        let (mut link, answer) = (self.link(id, other).then(|| self.link(other, id)), self.ask(other, goal));
+        let (link, answer) = (self.link(id, other).then(|| self.link(other, id)), self.ask(other, goal));
         let own = [other, self.host(other)];
         let is_own = |end: &End| matches!(end, End::Fault(id, Defect::Down | Defect::Frozen) if own.contains(id));
-        match (link.progress, answer.progress) {
+        match link.progress {
             // The link with a machine that doesn't run is of no interest yet.
             _ if answer.ends.iter().any(is_own) => answer,
-            (Progress::Stuck, Progress::Stuck) => {
-                link.add(answer);
-                link
-            }
+            Progress::Stuck => link.and(answer),
             _ => link.then(|| answer),
         }
     }
 
-    /// Follows the quickest branches that are enough. If too few end by themselves, it follows all those that are stuck.
+    /// Follows the quickest branches that are enough. If too few end by themselves, it follows those that a repair would end.
     fn quorum(&mut self, id: MachineId, needed: usize, waits: &[Wait]) -> Branch {
         let Some(last) = needed.checked_sub(1) else { return Branch::SERVED };
         let (mut branches, mut healthy) = (Vec::new(), 0);
@@ -245,13 +272,15 @@ impl<'a> Walk<'a> {
             &mut branches,
             |branch| if needed == 1 { branch.rank() } else { (0, branch.progress, branch.ends.len()) },
         );
-        let mut quorum =
-            Branch { progress: branches.get(last).map_or(Progress::Stuck, |it| it.progress), ..Branch::SERVED };
+        let progress = branches.get(last).map_or(Progress::Stuck, |it| it.progress);
+        let is_futile = branches.iter().filter(|it| !it.is_futile).count() < needed;
+        let has_repair = !is_futile && branches.iter().any(|it| !it.is_futile && it.is_blocked());
+        let mut quorum = Branch { progress, is_futile, ..Branch::SERVED };
         for (rank, branch) in branches.into_iter().enumerate() {
             let counts = match quorum.progress {
                 Progress::Served => rank <= last,
                 Progress::Within(_) => rank == last,
-                Progress::Stuck => branch.progress == Progress::Stuck,
+                Progress::Stuck => branch.progress == Progress::Stuck && !(branch.is_futile && has_repair),
             };
             if counts {
                 quorum.add(branch);
@@ -295,12 +324,15 @@ impl<'a> Walk<'a> {
         let defect = match machine.status() {
             Status::Frozen if only_connects => return Branch::SERVED,
             Status::Up if is_request && has_no_program => return Branch::stuck(End::Fault(id, Defect::ProgramDown)),
-            Status::Booting | Status::Starting => return Branch::timer(id, Timeout::Start, machine.start_up_us()),
+            Status::Booting | Status::Starting => {
+                return Branch::timer(id, Timeout::Start, self.world.start_left_us(id));
+            }
             Status::Down | Status::Crashed => Defect::Down,
             Status::Frozen => Defect::Frozen,
             Status::Up if is_request && machine.process().is_some_and(Node::is_gray) => Defect::Gray,
             Status::Up if machine.slow_permille() > USUAL => {
-                return Branch::delayed(Some(End::Fault(id, Defect::Slow)));
+                let slow = if self.world.machine(host).slow_permille() > USUAL { host } else { id };
+                return Branch::delayed(Some(End::Fault(slow, Defect::Slow)));
             }
             Status::Up => return Branch::delayed((machine.waiting() >= LONG_QUEUE).then_some(End::Load(id))),
         };
@@ -319,25 +351,27 @@ impl<'a> Walk<'a> {
     fn link_within(&self, from: MachineId, to: MachineId, limit_us: Micros) -> Branch {
         let (link, from, to) = (self.world.network().link(from, to), self.host(from), self.host(to));
         let fault = |defect: fn(MachineId) -> Defect| End::Fault(from.min(to), defect(from.max(to)));
-        match () {
-            () if from == to => Branch::SERVED,
-            () if !self.world.network().passes(from, to) => Branch::stuck(fault(Defect::Cut)),
-            () if link.extra_us > 0 && 2 * (link.spec.latency_hi_us + link.extra_us) > limit_us => {
-                Branch::stuck(fault(Defect::Delayed))
-            }
-            () if link.extra_loss_ppm > 0 => Branch::delayed(Some(fault(Defect::Lossy))),
-            () => Branch::delayed((link.extra_us > 0).then(|| fault(Defect::Delayed))),
+        if from == to {
+            return Branch::SERVED;
+        }
+        if !self.world.network().passes(from, to) {
+            return Branch::stuck(fault(Defect::Cut));
+        }
+        match (link.extra_us > 0).then(|| fault(Defect::Delayed)) {
+            Some(delay) if 2 * (link.spec.latency_hi_us + link.extra_us) > limit_us => Branch::stuck(delay),
+            delay => Branch::delayed((link.extra_loss_ppm > 0).then(|| fault(Defect::Lossy)).or(delay)),
         }
     }
 
     /// Looks at a disk. It blocks a wait if it is full, or if a sync outlasts the limit.
     fn disk(&self, id: MachineId, limit_us: Micros) -> Branch {
-        let (disk, slow) = (self.world.machine(id).disk(), End::Fault(id, Defect::DiskSlow));
-        match () {
-            () if disk.is_full() => Branch::stuck(End::Fault(id, Defect::DiskFull)),
-            () if disk.slow_permille() <= USUAL => Branch::SERVED,
-            () if disk.sync_us() > limit_us => Branch::stuck(slow),
-            () => Branch::delayed(Some(slow)),
+        let disk = self.world.machine(id).disk();
+        if disk.is_full() {
+            return Branch::stuck(End::Fault(id, Defect::DiskFull));
+        }
+        match (disk.slow_permille() > USUAL).then_some(End::Fault(id, Defect::DiskSlow)) {
+            Some(slow) if disk.sync_us() > limit_us => Branch::stuck(slow),
+            slow => Branch::delayed(slow),
         }
     }
 }

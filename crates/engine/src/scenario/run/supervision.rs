@@ -119,7 +119,9 @@ impl Run {
             _ if watched.is_left_down => return None,
             Status::Crashed => watched.restart_at.map_or(0, |at| at.since(self.now())),
             Status::Up | Status::Frozen => {
-                options.liveness_probe.map(|probe| u64::from(probe.failures + 1) * probe.period_us)?
+                let probe = options.liveness_probe?;
+                let next_us = watched.probe_at.map_or(probe.period_us, |at| at.since(self.now()));
+                next_us + u64::from(probe.failures.saturating_sub(watched.failed_probes + 1)) * probe.period_us
             }
             Status::Starting | Status::Down | Status::Booting => return None,
         };

@@ -122,7 +122,7 @@ impl Keepalived {
                 let silent = peers().map(|peer| Wait::Silence(fronts[peer]));
                 Wait::each(silent.chain([query.timer(Timeout::Vrrp, Timer::Vrrp(VrrpTimer::MasterDown))]))
             }
-            (Goal::Hold, VrrpState::Fault) => noticed.only_if(script.is_some()),
+            (Goal::Hold, VrrpState::Fault) => noticed.possible_if(script.is_some()),
             (Goal::StepDown, VrrpState::Master) => {
                 let own = self.priority_at(self.position, self.is_program_up);
                 let is_preempted =

@@ -39,7 +39,7 @@ impl DataNode {
 
     /// Returns the time until the leader next looks for followers that lag, or `None` if it does in this heartbeat interval.
     /// The `isr-expiration` task runs every half `replica.lag.time.max.ms`.
-    fn until_lag_check_us(&self, now: LocalTime) -> Option<Micros> {
+    pub(super) fn until_lag_check_us(&self, now: LocalTime) -> Option<Micros> {
         let period_us = self.max_lag_us() / 2;
         let since_us = now.us().checked_rem(period_us)?;
         (since_us >= self.config.nodes.detection.heartbeat_us).then_some(period_us - since_us)

@@ -7,6 +7,9 @@ use super::super::note::{FencedBy, Note};
 use super::super::system::Ha;
 use super::{DataNode, Decided, State};
 
+/// The heartbeat intervals for which a node waits for the fencing device's reply, beyond the device's delay.
+pub(super) const FENCE_REPLY_BEATS: u64 = 4;
+
 /// The progress of fencing the old master.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Fencing {
@@ -156,7 +159,7 @@ impl DataNode {
             out.note(Note::FenceOrdered { target, order: fencing.order });
             out.stream(fencer, Message::Fence { target, epoch: fencing.epoch, order: fencing.order });
         }
-        let timeout_us = stonith.delay_us + 4 * self.config.nodes.detection.heartbeat_us;
+        let timeout_us = stonith.delay_us + FENCE_REPLY_BEATS * self.config.nodes.detection.heartbeat_us;
         out.set_timer(Timer::Fence, timeout_us, timeout_us);
     }
 

@@ -49,6 +49,7 @@ impl Agent {
 
 impl Config {
     /// Returns the wait until the primary's agent replaces a synchronous standby that doesn't answer.
+    /// PostgreSQL drops its connection first. The agent notices in its next loop, which is shorter than the TTL.
     pub(in crate::ha) fn wait_for_other_standbys(&self) -> Wait {
         Wait::Timer(Timeout::Replication, WAL_SENDER_TIMEOUT_US + registry::ttl_us(self))
     }

@@ -164,8 +164,8 @@ impl Worker {
         let has_no_token = self.bucket(query.now).is_some_and(|(tokens, _)| tokens == 0);
         let is_saturated = has_no_token || self.overflows() || self.queued() > u16::from(self.options.servers);
         match query.goal {
-            Goal::Accept | Goal::Serve => Wait::Capacity.when(is_saturated),
-            Goal::Reject => Wait::NOTHING.only_if(self.gray.trouble == GrayFailure::Fails),
+            Goal::Accept | Goal::Serve => Wait::Capacity.needed_if(is_saturated),
+            Goal::Reject => Wait::NOTHING.possible_if(self.gray.trouble == GrayFailure::Fails),
             _ => Wait::NOTHING,
         }
     }

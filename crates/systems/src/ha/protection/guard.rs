@@ -111,7 +111,7 @@ impl Guard {
     pub(in crate::ha) fn wait(&self, query: Query<'_>, callee: impl FnOnce(Goal) -> Wait) -> Wait {
         let is_limited = self.waiting() > 0 || self.bucket(query.now).is_some_and(|(tokens, _)| tokens == 0);
         match self.breaker.map_or(0, |breaker| breaker.open_for_us(query.now)) {
-            0 => Wait::each([Wait::Capacity.when(is_limited), callee(query.goal)]),
+            0 => Wait::each([Wait::Capacity.needed_if(is_limited), callee(query.goal)]),
             // It opens again unless its trial calls succeed.
             left_us => Wait::each([callee(Goal::Serve), Wait::Timer(Timeout::Breaker, left_us)]),
         }

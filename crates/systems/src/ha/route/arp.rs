@@ -55,7 +55,7 @@ impl ArpRoute {
         // A master renews the entry, whether or not its program runs.
         let stale = Wait::each([Wait::Answer(self.current, Goal::Hold).fails(), expiry]);
         Wait::any(self.config.layout.entry_points().iter().map(|&front| {
-            let found = stale.clone().when(front != self.current);
+            let found = stale.clone().needed_if(front != self.current);
             Wait::each([Wait::Answer(front, query.goal), Wait::Answer(front, Goal::Hold), found])
         }))
     }

@@ -105,6 +105,7 @@ impl DataRoute {
         let is_discovery = self.config.router == Router::Discovery;
         let stays = current.filter(|_| is_discovery).map_or(Wait::NEVER, |current| Wait::Answer(current, Goal::Reject));
         let left = Wait::each([left, stays.fails()]);
+        // The request in flight may time out, and then one at each machine.
         let retry = Wait::Timer(Timeout::Request, (machines.len() as u64 + 1) * self.timeout_us);
         let asks_sentinels = is_discovery && !layout.sentinels.is_empty();
         let discovery = |to| {
@@ -112,13 +113,13 @@ impl DataRoute {
                 return Wait::each([Wait::Answer(dns, Goal::Announce(to)), query.timer(Timeout::Dns, Timer::Ttl)]);
             }
             let named = Wait::answers(1, layout.sentinels.iter().copied(), Goal::Announce(to));
-            Wait::each([named.when(asks_sentinels), retry.clone()])
+            Wait::each([named.needed_if(asks_sentinels), retry.clone()])
         };
         Wait::any(machines.iter().map(|&to| {
             let write = Wait::Answer(to, query.goal);
             // An address or a name points only at an ensemble's leader.
             let leads = Wait::Progress(to, Goal::Lead(Task::Commit))
-                .when(self.targets_ensemble() && !has_fronts && !is_discovery);
+                .needed_if(self.targets_ensemble() && !has_fronts && !is_discovery);
             if current == Some(to) { write } else { Wait::each([left.clone(), leads, write, discovery(to)]) }
         }))
     }

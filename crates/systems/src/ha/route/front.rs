@@ -60,6 +60,7 @@ impl FrontRoute {
                 Wait::Answer(dns, self.current.map_or(Goal::Reply, Goal::Delist)),
                 query.timer(Timeout::Dns, Timer::Ttl),
             ]),
+            // The request in flight may time out, and then one at each machine.
             None => Wait::Timer(Timeout::Request, (fronts.len() as u64 + 1) * self.config.clients.timeout_us),
         };
         let left = self.current.map_or(Wait::NOTHING, |current| Wait::Answer(current, Goal::Accept).fails());

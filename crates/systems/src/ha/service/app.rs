@@ -144,13 +144,15 @@ impl App {
             ]),
             Goal::Call(Hop::Dependency) => {
                 let answer = call(Hop::Dependency, query.with(Goal::Accept));
-                let skipped = answer.clone().fails().only_if(self.config.skips_dependency());
+                let skipped = answer.clone().fails().possible_if(self.config.skips_dependency());
                 Wait::any([answer, skipped])
             }
             Goal::Call(hop) => Wait::each([
                 call(hop, query.with(Goal::Serve)),
-                query.timer(Timeout::ReadOnly, Timer::ReadOnly).when(self.is_read_only && !query.is_read),
+                query.timer(Timeout::ReadOnly, Timer::ReadOnly).needed_if(self.is_read_only && !query.is_read),
             ]),
+            // It queues behind the requests, which hold their workers while they wait for the database.
+            Goal::Check { deep: true } => Wait::Own(Goal::Call(Hop::Database)).needed_if(self.worker.queued() > 0),
             Goal::Probe(ProbeTarget::Database) => Wait::Own(Goal::Call(Hop::Database)),
             _ => self.worker.wait(query),
         }

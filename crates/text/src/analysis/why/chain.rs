@@ -235,6 +235,7 @@ fn clause(lang: Lang, kind: End, machines: &[MachineId], is_over: bool, names: &
         End::Rule(_, Rule::NotInSync) => say!(lang, "{who} {is} not in the in-sync set", "{who} 不在同步集中"),
         End::Rule(_, Rule::Drained) => say!(lang, "{who} {is} drained", "{who} 已排空"),
         End::Rule(_, Rule::KeepsAddress) => say!(lang, "the virtual IP {one_is} still on {who}", "虚拟 IP 仍在 {who} 上"),
+        End::Rule(_, Rule::KeepsLease) => say!(lang, "the lease {one_is} still held by {who}", "租约仍由 {who} 持有"),
         End::Rule(_, Rule::Cordoned) => say!(lang, "{who} {is} cordoned", "{who} 已禁止调度"),
         End::Rule(_, Rule::Unschedulable) => say!(lang, "{who} {is} Pending", "{who} 处于 Pending"),
         End::Rule(_, Rule::NoEviction) => say!(lang, "the pods on {who} {are} not evicted", "{who} 上的 Pod 不会被驱逐"),

@@ -31,7 +31,7 @@ impl ControlPlane {
         })
     }
 
-    /// Returns the wait for a node that is `NotReady` to renew its Lease.
+    /// Returns the wait for a node that is `NotReady` to renew its Lease. A renewal that was lost has to time out first.
     fn wait_for_lease(&self, node: MachineId) -> Wait {
         let renewal_us = options(&self.config).lease_renewal_us() + HEARTBEAT_TIMEOUT_US;
         Wait::each([Wait::Answer(node, Goal::Reply), Wait::Timer(Timeout::Reconnection, renewal_us)])
@@ -49,7 +49,7 @@ impl ControlPlane {
                 Wait::any(returns.chain([Wait::Refusal(machine, Rule::Unschedulable)]).chain(cordoned))
             }
             Some(node) if !node.is_ready => {
-                let evicted = self.wait_for_eviction(*node, query).only_if(!pod.is_terminating);
+                let evicted = self.wait_for_eviction(*node, query).possible_if(!pod.is_terminating);
                 Wait::any([self.wait_for_lease(node.machine), evicted])
             }
             // Its place or its turn may be what another pod needs.
@@ -66,6 +66,7 @@ impl ControlPlane {
         match options.deployment.toleration_us {
             Some(_) if node.is_tainted => query.timer(Timeout::Toleration, Timer::Toleration(node.machine).into()),
             Some(toleration_us) if !self.pauses_evictions(node.zone) => {
+                // The next check queues the node, and every other node may be tainted before it.
                 let queue_us = self.cluster.nodes.len() as u64 * query.left_us(Timer::Taint.into());
                 Wait::Timer(Timeout::Toleration, options.node_monitor_period_us + queue_us + toleration_us)
             }

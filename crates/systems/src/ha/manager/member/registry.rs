@@ -122,12 +122,10 @@ impl Member {
     /// On the leader: returns what has to happen before a worker may have a shard.
     pub(super) fn wait_for_assignment(&self, worker: u8, query: Query<'_>) -> Wait {
         let Some(shard) = self.state.registry.shard(query.shard) else { return Wait::NEVER };
-        let Some(owner) = shard.owner else {
-            let exclusion = self.state.registry.exclusion(shard, worker);
-            // The rule is about the worker, and not about this member.
-            let refused = |rule| Wait::Refusal(self.config.layout.data[usize::from(worker)], rule);
-            return exclusion.map_or(Wait::NOTHING, refused);
-        };
+        // The rule is about the worker, and not about this member.
+        let refused = |rule| Wait::Refusal(self.config.layout.data[usize::from(worker)], rule);
+        let is_eligible = self.state.registry.exclusion(shard, worker).map_or(Wait::NOTHING, refused);
+        let Some(owner) = shard.owner else { return is_eligible };
         let machine = self.config.layout.data[usize::from(owner)];
         let lease_timer = self.registry_server.leases.get(&owner);
         let is_kept = match lease_timer {
@@ -137,9 +135,10 @@ impl Member {
         };
         let expiry = match self.lease_left_us(owner, |timer| query.left_us(timer)) {
             Some(left_us @ 1..) => Wait::Timer(Timeout::Lease, left_us),
+            // The lease is being revoked, or a new leader is about to give it a whole TTL.
             _ => Wait::Timer(Timeout::Election, ttl_us(&self.config) + REVOKE_RETRY_US),
         };
-        Wait::any([is_kept.clone().only_if(owner == worker), Wait::each([is_kept.fails(), expiry])])
+        Wait::any([is_kept.clone().possible_if(owner == worker), Wait::each([is_kept.fails(), is_eligible, expiry])])
     }
 
     /// Returns the workers and balancers connected to this member.

@@ -14,7 +14,7 @@ impl Member {
         match query.goal {
             Goal::StepDown => self.wait_for_step_down(),
             Goal::Respond => Wait::NOTHING,
-            Goal::Reject => Wait::NOTHING.only_if(self.gray.trouble == GrayFailure::Fails),
+            Goal::Reject => Wait::NOTHING.possible_if(self.gray.trouble == GrayFailure::Fails),
             _ if self.outside => Wait::Rule(Rule::NoData),
             _ if self.role() == Role::Halted => Wait::each([Wait::Disk, query.timer(Timeout::Start, self.countdown())]),
             Goal::Serve if self.state.poisoned => Wait::Rule(Rule::BadData),
@@ -26,10 +26,10 @@ impl Member {
                 self.wait_as_leader(task, query)
             }
             Goal::Lead(_) => self.wait_for_election(query),
-            Goal::Copy => Wait::DiskPerRequest.only_if(!self.is_arbiter(self.me)),
+            Goal::Copy => Wait::DiskPerRequest.possible_if(!self.is_arbiter(self.me)),
             Goal::Vote(candidate, last) => Wait::each([
-                self.wait_for_timeout(query).when(self.leader() != Some(candidate)),
-                Wait::Disk.only_if(self.is_arbiter(self.me) || self.log().last() <= last),
+                self.wait_for_timeout(query).needed_if(self.leader() != Some(candidate)),
+                Wait::Disk.possible_if(self.is_arbiter(self.me) || self.log().last() <= last),
             ]),
             Goal::Announce(_) => Wait::Timer(Timeout::Dns, DNS_UPDATE_US),
             _ => Wait::NOTHING,
@@ -74,31 +74,32 @@ impl Member {
         let renews_by_writing = self.config.cluster().is_some_and(|cluster| cluster.workers.claim.poll_us.is_some());
         let is_serving = self.leadership.is_some_and(|leadership| leadership.serves);
         let writes = task != Task::Renew || renews_by_writing;
-        let copies = match () {
-            () if is_serving && !writes => self.wait_for_majority(Goal::Reply),
-            () if is_serving && self.acknowledges_early() => Wait::Disk,
-            () => {
-                let others = self.other_members().into_iter().map(|member| Wait::Answer(member, Goal::Copy));
-                let copies = [Wait::DiskPerRequest].into_iter().chain(others).collect();
-                Wait::each([Wait::Disk, Wait::Quorum(self.quorum().into(), copies)])
-            }
+        let copies = if is_serving && !writes {
+            self.wait_for_majority(Goal::Reply)
+        } else if is_serving && self.acknowledges_early() {
+            Wait::Disk
+        } else {
+            let others = self.other_members().into_iter().map(|member| Wait::Answer(member, Goal::Copy));
+            let copies = [Wait::DiskPerRequest].into_iter().chain(others).collect();
+            Wait::each([Wait::Disk, Wait::Quorum(self.quorum().into(), copies)])
         };
         Wait::each([
-            Wait::Timer(Timeout::Handover, self.election_us()).when(self.handing_to().is_some() || self.stopping),
+            Wait::Timer(Timeout::Handover, self.election_us()).needed_if(self.handing_to().is_some() || self.stopping),
             copies,
-            Wait::Timer(Timeout::Promotion, 2 * self.election_us()).when(!is_serving),
+            Wait::Timer(Timeout::Promotion, self.election_us()).needed_if(!is_serving),
             if let Task::Assign(worker) = task { self.wait_for_assignment(worker, query) } else { Wait::NOTHING }
-                .when(!self.no_space),
-            Wait::Rule(Rule::NoSpace).when(self.no_space && writes),
+                .needed_if(!self.no_space),
+            Wait::Rule(Rule::NoSpace).needed_if(self.no_space && writes),
         ])
     }
 
     fn wait_for_step_down(&self) -> Wait {
         let checks_quorum =
             !matches!(self.options().protocol, Protocol::Raft(raft) if !raft.check_quorum) || self.is_mongodb();
-        let timeout = Wait::Timer(Timeout::StepDown, 2 * self.election_us()).only_if(checks_quorum);
+        // The next check of the quorum may still count answers from before the fault, so it takes two.
+        let timeout = Wait::Timer(Timeout::StepDown, 2 * self.election_us()).possible_if(checks_quorum);
         let is_leading = self.leadership.is_some() || self.role() == Role::Elected;
-        Wait::each([self.wait_for_majority(Goal::Reply).fails(), timeout]).when(is_leading)
+        Wait::each([self.wait_for_majority(Goal::Reply).fails(), timeout]).needed_if(is_leading)
     }
 
     /// Returns what has to happen before this member gives up its leader.
@@ -112,10 +113,11 @@ impl Member {
 
     fn wait_for_election(&self, query: Query<'_>) -> Wait {
         Wait::each([
-            Wait::NOTHING.only_if(self.is_member() && !self.is_arbiter(self.me)),
+            Wait::NOTHING.possible_if(self.is_member() && !self.is_arbiter(self.me)),
             self.wait_for_timeout(query),
             self.wait_for_majority(Goal::Vote(self.me, self.log().last())),
             Wait::Disk,
+            // The vote may be split once.
             Wait::Timer(Timeout::Election, query.left_us(self.countdown()) + self.election_us()),
         ])
     }

@@ -61,13 +61,16 @@ impl Registry {
         shard.is_held_by(worker) && self.may_be_chosen(worker) && shard.in_sync.has(worker.into())
     }
 
-    /// Returns the rule that keeps a registered worker from getting a shard that has no owner. Patroni's agents have their own.
+    /// Returns the rule that keeps a worker from getting a shard that has no owner. Patroni's agents have their own.
     pub(in crate::ha) fn exclusion(&self, shard: &Shard, worker: u8) -> Option<Rule> {
-        match () {
-            () if self.patroni.is_some() || !self.is_registered(worker) || self.may_own(shard, worker) => None,
-            () if !self.may_be_chosen(worker) => Some(Rule::Barred),
-            () => (shard.eligible & bit(worker) == 0 && !self.elects_unclean).then_some(Rule::NotInSync),
+        if self.patroni.is_some() {
+            return None;
         }
+        if self.is_registered(worker) && !self.may_be_chosen(worker) {
+            return Some(Rule::Barred);
+        }
+        let is_in_sync = shard.is_held_by(worker) && shard.in_sync.has(worker.into());
+        (!is_in_sync && shard.eligible & bit(worker) == 0 && !self.elects_unclean).then_some(Rule::NotInSync)
     }
 
     /// Whether a worker is alive and the manager may choose it.

@@ -306,7 +306,7 @@ impl Registrar {
     /// Returns what the renewal of a lease waits for. Where leases queue, nobody renews that of an earlier process.
     pub(in crate::ha) fn wait_for_renewal(&self, lease: Revision) -> Wait {
         let is_own = self.lease() == Some(lease) || self.has_joined() && !self.config.queues_leases();
-        self.config.manager_wait(Task::Renew).only_if(is_own)
+        self.config.manager_wait(Task::Renew).possible_if(is_own)
     }
 
     fn send(&self, body: Message, out: &mut Outbox<Ha>) {

@@ -16,8 +16,8 @@ impl Balancer {
         match query.goal {
             Goal::Call(_) => self.guard.wait(query.with(Goal::Accept), |goal| self.wait_for_workers(query.with(goal))),
             Goal::Serve => self.guard.wait(query, |goal| self.wait_for_workers(query.with(goal))),
-            Goal::Check { .. } => Wait::NOTHING.only_if(self.in_use().next().is_some()),
-            Goal::Delist(node) if self.in_use().any(|used| used == node) => self.wait_for_checks_to_fail(node),
+            Goal::Check { .. } => Wait::NOTHING.possible_if(self.in_use().next().is_some()),
+            Goal::Delist(node) if self.in_use().any(|used| used == node) => self.wait_for_checks_to_fail(node, query),
             _ => Wait::NOTHING,
         }
     }
@@ -40,7 +40,7 @@ impl Balancer {
         }
         let shares =
             self.in_use().map(|node| Wait::any([self.wait_for_answer(node), self.wait_for_removal(node, query)]));
-        Wait::each([Wait::Capacity.when(self.are_all_full()), Wait::all(shares)])
+        Wait::each([Wait::Capacity.needed_if(self.are_all_full()), Wait::all(shares)])
     }
 
     fn wait_for_answer(&self, node: MachineId) -> Wait {
@@ -54,26 +54,31 @@ impl Balancer {
         // Unless another worker takes the requests, they fail just the same.
         let replaced =
             Wait::any(others.map(|(other, _)| self.wait_for_answer(*other)).chain([self.wait_for_ingress_to_switch()]));
-        let own = Wait::each([replaced, Wait::any([self.wait_for_checks_to_fail(node), self.wait_for_ejection(node)])]);
+        let own = Wait::each([
+            replaced,
+            Wait::any([self.wait_for_checks_to_fail(node, query), self.wait_for_ejection(node)]),
+        ]);
         let delisted = self.endpoints.as_ref().map(|endpoints| endpoints.wait_for_removal(node, &self.config, query));
         Wait::each([self.wait_for_answer(node).fails(), Wait::any([own].into_iter().chain(delisted))])
     }
 
     /// Returns the wait for a health check to pass, and the timer of the checks that change a worker's state.
-    fn check_of(&self, node: MachineId) -> Option<(Wait, Wait)> {
+    fn check_of(&self, node: MachineId, query: Query<'_>) -> Option<(Wait, Wait)> {
         let check = self.options.check?;
         let goal = if self.is_haproxy() && !check.deep { Goal::Connect } else { Goal::Check { deep: check.deep } };
-        let each_us = check.interval_us + check.timeout_us.max(if self.is_haproxy() { check.interval_us } else { 0 });
-        let backend = self.backends[self.index_of(node)?].checks;
-        let checks = if backend.is_up() { check.fall } else { check.rise }.saturating_sub(backend.against());
+        // A check that fails may take its whole timeout, or in HAProxy an interval to connect.
+        let failure_us = check.timeout_us.max(if self.is_haproxy() { check.interval_us } else { 0 });
+        let index = self.index_of(node)?;
+        let backend = self.backends[index].checks;
+        let (count, each_us) = if backend.is_up() { (check.fall, failure_us) } else { (check.rise, 0) };
         Some((
             Wait::each([Wait::Answer(node, goal), Wait::RoundTrip(node, check.timeout_us)]),
-            Wait::Timer(Timeout::HealthCheck, u64::from(checks.max(1)) * each_us),
+            query.checks(index, count.saturating_sub(backend.against()), check.interval_us, each_us),
         ))
     }
 
-    fn wait_for_checks_to_fail(&self, node: MachineId) -> Wait {
-        let checks = self.check_of(node).filter(|_| !self.panic_mode);
+    fn wait_for_checks_to_fail(&self, node: MachineId, query: Query<'_>) -> Wait {
+        let checks = self.check_of(node, query).filter(|_| !self.panic_mode);
         checks.map_or(Wait::NEVER, |(passed, counted)| Wait::each([passed.fails(), counted]))
     }
 
@@ -87,14 +92,14 @@ impl Balancer {
             // nginx doesn't count a request whose client has left.
             let counted = |timeout_us| {
                 let is_counted = ejection.is_some() || timeout_us < self.config.clients.timeout_us;
-                Wait::Timer(Timeout::Outlier, arrivals_us + timeout_us).only_if(is_counted)
+                Wait::Timer(Timeout::Outlier, arrivals_us + timeout_us).possible_if(is_counted)
             };
             let unconnected = self.options.connect_timeout_us.map_or(Wait::NEVER, counted);
-            let rejected = Wait::each([Wait::Answer(node, Goal::Reject), counted(0)]).only_if(ejection.is_some());
+            let rejected = Wait::each([Wait::Answer(node, Goal::Reject), counted(0)]).possible_if(ejection.is_some());
             let unconnected = Wait::each([Wait::Answer(node, Goal::Connect).fails(), unconnected]);
             // A real product starts its response timeout once it is connected.
             let connected = Wait::Answer(node, Goal::Connect)
-                .when(self.options.product.is_some() && self.options.connect_timeout_us.is_some());
+                .needed_if(self.options.product.is_some() && self.options.connect_timeout_us.is_some());
             let unanswered =
                 Wait::each([connected, Wait::Answer(node, Goal::Reject).fails(), counted(self.options.timeout_us)]);
             Wait::any([rejected, unconnected, unanswered])
@@ -105,14 +110,14 @@ impl Balancer {
     fn wait_for_return(&self, index: usize, query: Query<'_>) -> Wait {
         let (node, backend) = (self.nodes[index], &self.backends[index]);
         if backend.draining {
-            return Wait::Refusal(node, Rule::Drained).only_if(self.endpoints.is_none());
+            return Wait::Refusal(node, Rule::Drained).possible_if(self.endpoints.is_none());
         }
-        let checks = self.check_of(node).filter(|_| !backend.checks.is_up());
+        let checks = self.check_of(node, query).filter(|_| !backend.checks.is_up());
         let ejection = query.timer(Timeout::Ejection, Timer::Ejection(index as u8));
         Wait::each([
             checks.map_or(Wait::NOTHING, |(passed, counted)| Wait::each([passed, counted])),
             // It is ejected again unless it serves its next requests.
-            Wait::each([Wait::Answer(node, Goal::Serve), ejection]).when(backend.outlier.is_out()),
+            Wait::each([Wait::Answer(node, Goal::Serve), ejection]).needed_if(backend.outlier.is_out()),
         ])
     }
 
@@ -122,7 +127,7 @@ impl Balancer {
         let is_checked =
             manager.is_some_and(|it| it.check.is_some()) && traffic_manager(&self.config, self.machine).is_none();
         let others = self.config.layout.entry_points().iter().filter(|other| **other != self.machine);
-        Wait::any(others.map(|other| Wait::Progress(*other, Goal::Check { deep: false }))).only_if(is_checked)
+        Wait::any(others.map(|other| Wait::Progress(*other, Goal::Check { deep: false }))).possible_if(is_checked)
     }
 
     /// Returns what has to happen before the clients of a balancer without workers use another one.

@@ -4,7 +4,7 @@ use super::Worker;
 use crate::ha::manager::registry;
 use crate::ha::master_standby::DataNode;
 use crate::ha::message::Timer;
-use crate::ha::wait::{Goal, Query, Task, Timeout, Wait};
+use crate::ha::wait::{Goal, Query, Rule, Task, Timeout, Wait};
 
 impl Worker {
     pub(in crate::ha) fn wait(&self, query: Query<'_>) -> Wait {
@@ -14,12 +14,15 @@ impl Worker {
             Goal::StepDown => return self.wait_for_expiry(query),
             _ => {}
         }
-        let Some(node) = self.node(query.shard) else { return Wait::NOTHING.only_if(query.goal == Goal::Reply) };
+        let Some(node) = self.node(query.shard) else { return Wait::NOTHING.possible_if(query.goal == Goal::Reply) };
         let database = self.agent.as_ref().map_or(Wait::NOTHING, |agent| agent.wait_for_database(&self.config, query));
         match query.goal {
             Goal::Serve if self.has_left() => Wait::NEVER,
             Goal::Serve if node.epoch_as_master().is_some() || query.is_read && node.serves_spread_reads() => {
-                Wait::each([database, node.wait(query)])
+                let is_promoting = node.epoch_as_master().is_some() && node.as_master().is_none();
+                let blocks_others =
+                    Wait::Rule(Rule::KeepsLease).possible_if(is_promoting && self.registrar.claim().is_some());
+                Wait::each([database, Wait::any([node.wait(query), blocks_others])])
             }
             Goal::Serve => Wait::each([database, self.registrar.wait_for_lease(), self.wait_for_shard(node, query)]),
             Goal::Copy | Goal::Outrank(_) => Wait::each([database, node.wait(query)]),
@@ -45,7 +48,8 @@ impl Worker {
         }
         let keys = self.registrar.map();
         let race = self.agent.as_ref().map_or(Wait::NOTHING, |agent| agent.wait_for_race(node, keys));
-        let polls_us = self.poll_us().map_or(0, |pause_us| registry::ttl_us(&self.config) + 5 * pause_us);
+        // The TTL counts from one poll, and another ends it. With jitter, each comes after up to 2.2 pauses.
+        let polls_us = self.poll_us().map_or(0, |pause_us| registry::ttl_us(&self.config) + pause_us * 44 / 10);
         let left_us = self.registrar.round_us() + query.left_us(Timer::Agent) + polls_us;
         Wait::each([self.config.manager_wait(Task::Assign(self.index)), race, Wait::Timer(Timeout::Election, left_us)])
     }
