@@ -1,6 +1,6 @@
 //! Runs a check on many generated scenarios, counts how often each rule applied and failed, and shrinks the failures.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
@@ -31,6 +31,11 @@ impl Findings {
         }
     }
 
+    /// Returns whether a rule holds, if it applies.
+    pub fn holds(&self, rule: &str) -> Option<bool> {
+        self.0.get(rule).map(Option::is_none)
+    }
+
     fn of(description: &Description, check: Check) -> Self {
         let mut findings = Self::default();
         if let Ok(scenario) = description.scenario() {
@@ -59,8 +64,19 @@ pub fn check_seeds(seeds: &[u64], generate: fn(u64) -> Description, check: Check
     check_share(100, seeds, generate, check, rules);
 }
 
-/// Like [`check_seeds`], for rules that have to hold in only `percent` of the scenarios. No scenario may panic.
+/// Like [`check_seeds`], but each rule has to hold in only `percent` of the scenarios to which it applies. No scenario may panic.
 pub fn check_share(percent: usize, seeds: &[u64], generate: fn(u64) -> Description, check: Check, rules: &[&str]) {
+    check_shares(&|_| percent, seeds, generate, check, rules);
+}
+
+/// Like [`check_share`], with a percentage for each rule.
+pub fn check_shares(
+    percent: &dyn Fn(&str) -> usize,
+    seeds: &[u64],
+    generate: fn(u64) -> Description,
+    check: Check,
+    rules: &[&str],
+) {
     let results = Mutex::new(BTreeMap::<&str, (Vec<u64>, BTreeMap<u64, String>)>::new());
     on_all_cores(seeds, |&seed| {
         for (rule, violation) in Findings::of(&generate(seed), check).0 {
@@ -83,9 +99,10 @@ pub fn check_share(percent: usize, seeds: &[u64], generate: fn(u64) -> Descripti
             println!("  seed {seed}: {details}");
         }
     }
-    let failed: BTreeSet<_> = results.values().flat_map(|(_, violations)| violations.keys()).collect();
-    let are_few = 100 * failed.len() <= (100 - percent) * seeds.len();
-    for (rule, (_, violations)) in results.iter().filter(|(rule, _)| !are_few || **rule == NO_PANIC) {
+    for (rule, (applied, violations)) in &results {
+        if *rule != NO_PANIC && 100 * violations.len() <= (100 - percent(rule)) * applied.len() {
+            continue;
+        }
         if let Some((seed, details)) = violations.first_key_value() {
             let (small, details) = shrink(generate(*seed), details.clone(), check, rule);
             let path = save(&small, &rule.replace(|letter: char| !letter.is_ascii_alphanumeric(), "-"));
@@ -158,4 +175,17 @@ fn the_exemption_of_a_generated_seed_fails_unless_its_rule_is_violated() {
     let passes =
         |rule| catch_unwind(|| assert_exemptions_are_needed(&[0], crate::generator::generate, check, &[rule])).is_ok();
     assert_eq!(["is violated", "holds", "doesn't apply"].map(passes), [true, false, false]);
+}
+
+#[test]
+#[should_panic(expected = "applies once")]
+fn generated_scenarios_to_which_a_rule_does_not_apply_are_no_passes() {
+    let generate =
+        |seed| Description { settings: vec![("database".into(), "3".into()), ("seed".into(), format!("{seed}"))] };
+    let check: Check = |_, scenario, findings| {
+        if scenario.seed == 3 {
+            findings.require("applies once", false, String::new);
+        }
+    };
+    check_share(50, &[0, 1, 2, 3], generate, check, &[]);
 }
