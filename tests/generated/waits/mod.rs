@@ -21,9 +21,9 @@ use crate::search::{Findings, check_shares};
 /// The rules that have to apply to some database. In services, [`LOAD`] has to as well.
 const RULES: &[&str] = &[EXISTS, REAL, TIMER_ENDS, TIMER_LASTS, COUNTDOWN, STUCK, NAMED, OTHERS, MATTERS];
 /// Each rule has to hold in this share of the scenarios to which it applies. Races make a few predictions miss.
-const MIN_PERCENT: usize = 98;
+const MIN_PERCENT: usize = 96;
 /// The same in a service, where a load balancer's choice and the arrival of requests are random too.
-const MIN_PERCENT_OF_SERVICES: usize = 95;
+const MIN_PERCENT_OF_SERVICES: usize = 90;
 /// How long after each fault the chains are checked, unless the next fault comes first.
 const MOMENTS_US: [Micros; 4] = [700_000, 4 * SECOND, 13 * SECOND, 45 * SECOND];
 

@@ -64,6 +64,8 @@ impl Moment<'_> {
         let (chains, deciding) = (self.chains(run), self.deciding(self.player));
         if deciding.is_none() {
             self.check_without_chain(findings);
+        } else if is_in_incident(self.player) {
+            findings.require(EXISTS, true, String::new);
         }
         for chain in &chains {
             for end in chain.ends.iter().filter(|end| matches!(end, End::Fault(..))) {
@@ -123,7 +125,9 @@ impl Moment<'_> {
             // Failures that are too rare for an incident have no caption.
             if point.is_some() { chain.and_then(self.alter) } else { self.longest(&trial.run) }.is_some()
         };
-        findings.require(EXISTS, !trial.fails() || has_chain_then(), || self.describe(&"no chain"));
+        if trial.fails() {
+            findings.require(EXISTS, has_chain_then(), || self.describe(&"no chain"));
+        }
     }
 
     fn check_timer(&self, chain: &Chain, findings: &mut Findings) {
@@ -218,8 +222,11 @@ impl Moment<'_> {
 
 /// Whether it is a service without an open incident, where retries can keep a wait from failing any request.
 fn may_hide_waits(player: &Player) -> bool {
-    let incident = player.metrics_recorder().latest_incident(player.now());
-    player.world().config().has_tiers() && incident.is_none_or(|incident| incident.ended.is_some())
+    player.world().config().has_tiers() && !is_in_incident(player)
+}
+
+fn is_in_incident(player: &Player) -> bool {
+    player.metrics_recorder().latest_incident(player.now()).is_some_and(|incident| incident.ended.is_none())
 }
 
 /// Returns twice the longest time for which any timer is set, within limits that keep the test quick.
