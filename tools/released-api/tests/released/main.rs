@@ -64,3 +64,5 @@ mod release_2ff03af3;
 mod release_4c5baaf7;
 #[rustfmt::skip]
 mod release_4c49b82c;
+#[rustfmt::skip]
+mod release_3d45f3c0;
