@@ -77,7 +77,7 @@ impl FailurePoint {
         if now.since(newest) <= WINDOW_US { of_failed().or_else(of_stuck) } else { of_stuck().or_else(of_failed) }
     }
 
-    pub(crate) fn among(requests: &[FailedRequest], config: &Config) -> Option<Self> {
+    fn among(requests: &[FailedRequest], config: &Config) -> Option<Self> {
         let mut counts: Vec<(Place, Fate, usize)> = Vec::new();
         for request in requests {
             match counts.iter_mut().find(|(_, fate, _)| *fate == request.fate) {

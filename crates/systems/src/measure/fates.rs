@@ -16,11 +16,8 @@ use crate::ha::note::{Note, Outcome};
 use crate::ha::service::{self, Failure};
 use crate::ha::{Config, Ha};
 
-/// The number of failed requests that are kept, usually and after [`FateRecorder::keep_more`].
+/// The number of failed requests that are kept.
 const KEPT: usize = 64;
-const KEPT_FOR_REPLAY: usize = 1 << 16;
-/// The number of requests whose times a replay keeps.
-const SENT_FOR_REPLAY: usize = 1 << 20;
 
 /// What happened to a request at its last machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -124,9 +121,6 @@ pub struct FateRecorder {
     /// Each client group, with its requests and its probes.
     groups: Vec<(MachineId, [Stream; 2])>,
     failed: VecDeque<FailedRequest>,
-    capacity: usize,
-    /// In a replay: when the latest requests were sent that count.
-    sent: VecDeque<SimTime>,
 }
 
 impl FateRecorder {
@@ -138,19 +132,7 @@ impl FateRecorder {
             load_permille: USUAL,
             groups: config.layout.clients.iter().map(|machine| (*machine, Default::default())).collect(),
             failed: VecDeque::new(),
-            capacity: KEPT,
-            sent: VecDeque::new(),
         }
-    }
-
-    /// Keeps the failures of a whole replay from now on. They are too many for checkpoints.
-    pub fn keep_more(&mut self) {
-        self.capacity = KEPT_FOR_REPLAY;
-    }
-
-    /// Returns how many requests were sent in a period, since [`Self::keep_more`].
-    pub fn sent_in(&self, from: SimTime, until: SimTime) -> usize {
-        self.sent.partition_point(|at| *at <= until).saturating_sub(self.sent.partition_point(|at| *at < from))
     }
 
     /// Returns the latest requests that failed, oldest first.
@@ -204,12 +186,6 @@ impl FateRecorder {
         let is_used = self.read_permille != if is_read { 0 } else { 1_000 };
         let permille = u64::from(self.load_permille) * self.groups.len() as u64;
         let counts = !id.canary || is_used && is_light_load(self.mean_gap_us, permille);
-        if counts && self.capacity == KEPT_FOR_REPLAY {
-            if self.sent.len() == SENT_FOR_REPLAY {
-                self.sent.pop_front();
-            }
-            self.sent.push_back(now);
-        }
         let (machine, streams) = &mut self.groups[usize::from(id.site)];
         let stream = &mut streams[usize::from(id.canary)];
         if stream.requests.is_empty() {
@@ -232,7 +208,7 @@ impl FateRecorder {
                 self.failed.extend(slot.map(|request| request.fail(request.sent.after(timeout_us))));
             }
         }
-        while self.failed.len() > self.capacity {
+        while self.failed.len() > KEPT {
             self.failed.pop_front();
         }
     }
