@@ -1,8 +1,9 @@
 //! Splits an incident by what the service was waiting for.
 //!
-//! A sample says what it waited for at one time. What only shows over a whole period, such as repeated elections, is added here.
+//! A sample says what it waited for at one time. What only the events before it show, such as repeated elections, is added here.
 
 use ha_lab_sim::{Event, Fault, Origin, SimTime};
+use ha_lab_systems::ha::Impact;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::shape::Decider;
@@ -18,9 +19,9 @@ impl Incident {
     /// Returns what the service waited for, in order of time. It takes the samples that are missing.
     pub fn periods(&self, player: &Player, samples: &mut WaitSamples) -> Vec<Period> {
         while samples.advance(player, self) {}
-        let (now, is_loop) = (player.now(), is_fence_loop(player, self));
+        let now = player.now();
         let taken = &samples.taken[..samples.taken.partition_point(|(at, _)| *at < now)];
-        let wait_at = |at| if is_loop { Wait::FenceLoop } else { sampled(player, taken, at) };
+        let wait_at = |at| with_history(player, self, at, sampled(player, taken, at));
         let changes = taken.iter().map(|(at, _)| *at).collect();
         let periods = self.divide(&player.metrics_recorder().levels(now), changes, &wait_at).into_iter();
         let typical = |Period { from, until, .. }: Period| {
@@ -30,9 +31,7 @@ impl Incident {
             };
             taken.iter().filter(|(at, _)| (from..until).contains(at)).min_by_key(rank).map_or(middle, |(at, _)| *at)
         };
-        periods
-            .map(|period| Period { wait: classify(player, self, period), typical: typical(period), ..period })
-            .collect()
+        periods.map(|period| Period { typical: typical(period), ..period }).collect()
     }
 }
 
@@ -66,6 +65,8 @@ pub(super) fn in_hindsight(player: &Player, incident: &Incident, Period { from, 
             .any(|it| matches!(it.event, Event::Note { note: Note::Suspected { .. }, .. }))
     };
     match wait {
+        _ if is_fence_loop(player, incident, incident.until) => Wait::FenceLoop,
+        Wait::Election => with_history(player, incident, until, wait),
         // Patroni finds that no standby is eligible only once the lock has expired.
         Wait::LeaseExpiry if incident.hold(player).is_some() => Wait::NoSuccessor,
         Wait::Undetected if is_detected() => Wait::Detection,
@@ -74,31 +75,35 @@ pub(super) fn in_hindsight(player: &Player, incident: &Incident, Period { from, 
     }
 }
 
-fn classify(player: &Player, incident: &Incident, Period { from, until, wait, .. }: Period) -> Wait {
+/// Refines a sample by the events up to its time. Later ones don't count, so that it keeps its name when the run goes on.
+fn with_history(player: &Player, incident: &Incident, at: SimTime, wait: Wait) -> Wait {
     let is_handover = || {
-        let next = player.metrics_recorder().failovers().iter().find(|failover| failover.at >= from);
-        incident.cause() == Cause::Planned && next.is_none_or(|failover| failover.planned)
+        let mut later = faults(player, incident.started.after(1), at);
+        incident.cause() == Cause::Planned && later.all(|(_, fault)| Impact::of(&fault) != Impact::Harm)
     };
-    let terms = key_events(player, from, until).iter().filter_map(|record| match record.event {
-        Event::Note { note: Note::Canvassing { epoch, .. }, .. } => Some(epoch),
-        _ => None,
-    });
+    let is_repeated = || {
+        let terms = key_events(player, incident.started, at).iter().filter_map(|record| match record.event {
+            Event::Note { note: Note::Canvassing { epoch, .. }, .. } => Some(epoch),
+            _ => None,
+        });
+        player.world().config().shape().decider == Decider::Members && sort::distinct(terms).len() > 1
+    };
     match wait {
+        _ if is_fence_loop(player, incident, at) => Wait::FenceLoop,
         Wait::Detection | Wait::ElectionTimeout | Wait::Election if is_handover() => Wait::Handover,
-        Wait::Election
-            if player.world().config().shape().decider == Decider::Members && sort::distinct(terms).len() > 1 =>
-        {
-            Wait::RepeatedElections
-        }
+        Wait::Election if is_repeated() => Wait::RepeatedElections,
         wait => wait,
     }
 }
 
-/// Whether the fencing device has powered off both ends of a broken link.
-fn is_fence_loop(player: &Player, incident: &Incident) -> bool {
+/// Whether the fencing device has powered off both ends of a broken link by this time.
+fn is_fence_loop(player: &Player, incident: &Incident, at: SimTime) -> bool {
+    if player.world().config().nodes.fencing.stonith.is_none() {
+        return false;
+    }
     let fault = incident.nearest_fault(player);
     let since = fault.map_or(incident.started, |(at, _)| at);
-    let fenced = key_events(player, since, incident.until).iter().filter_map(|record| match record.event {
+    let fenced = key_events(player, since, at).iter().filter_map(|record| match record.event {
         Event::Fault { fault, origin: Origin::Process } => fault.machine(),
         _ => None,
     });
