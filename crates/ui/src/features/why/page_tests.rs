@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::read_event;
 use ha_lab_sim::SimTime;
 
-use crate::core::Effect;
+use crate::core::{Effect, Tab};
 use crate::headless::Headless;
 use crate::widgets::event_kind::EventKind;
 
@@ -173,9 +173,8 @@ fn the_answer_follows_the_playhead_and_gives_way_to_playback() {
 fn the_tab_opens_with_the_answer_and_pauses_only_for_a_harm_that_goes_on() {
     for (until, plays) in [(5, false), (15, true)] {
         let mut page = after("database: 3", &[(3, "kill A")], until);
-        for button in ["play", "details", "tab-why"] {
-            page.click(button);
-        }
+        page.click("play");
+        page.apply(Effect::ShowTab(Tab::Why));
         page.wait_for("why-causes", "At 3 s, you killed A.");
         assert_eq!(page.is_playing(), plays);
     }

@@ -80,7 +80,9 @@ impl Outage<'_> {
         let mut waiting: Vec<_> =
             chains.chain(Chain::of_apps(state.run())).filter(Chain::waits).map(|it| self.matched(it, state)).collect();
         waiting.retain(|it| !it.causes.is_empty());
-        sort::by_key(&mut waiting, |it| Reverse(it.causes.len()));
+        // One fault can block several hops, and retries can hide all but the one at which the requests fail.
+        let place = assessment.point.map(|point| point.place);
+        sort::by_key(&mut waiting, |it| (Reverse(it.causes.len()), Some(it.chain.place) != place));
         let named_causes = sort::distinct(waiting.iter().flat_map(|it| it.causes.clone())).len();
 
         let phase = period.map(|period| period.wait).or(assessment.phase);
