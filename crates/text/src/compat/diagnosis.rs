@@ -3,7 +3,7 @@
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure;
 
-use crate::analysis::why::{Wait, rounded_time, wait};
+use crate::analysis::why::{Phase, phase, rounded_time};
 use crate::stage::cluster;
 use crate::{Lang, Names, about, duration};
 
@@ -32,12 +32,12 @@ pub fn without_fault(lang: Lang, at: SimTime, cause: measure::Cause) -> String {
 /// Names the longest phase of an outage, with its duration and what happens in it.
 pub fn longest(
     lang: Lang,
-    (wait, us): (Wait, Micros),
+    (wait, us): (Phase, Micros),
     total_us: Micros,
     is_ongoing: bool,
     shard: Option<u8>,
 ) -> String {
-    let (name, reason) = wait::describe(wait, lang);
+    let (name, reason) = phase::describe(wait, lang);
     let (part, total) = (duration(lang, us), duration(lang, total_us));
     let outage = shard.map(|shard| cluster::shard(lang, shard).to_lowercase()).map_or_else(
         || words!(lang, "The outage", "这次中断").to_owned(),

@@ -1,6 +1,6 @@
 //! Choosing and breaking down the probes' outages. The lab shows the users' incidents.
 
-use ha_lab_engine::explain::{Incident, Wait, WaitSamples};
+use ha_lab_engine::explain::{Incident, Phase, WaitSamples};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::SimTime;
 use ha_lab_systems::measure::{self, Level, MetricsRecorder};
@@ -45,12 +45,12 @@ impl Breakdown {
     pub fn recorded(recorder: &MetricsRecorder, outage: &measure::Outage, until: SimTime, lang: Lang) -> Self {
         let times = recorder.phases(outage, until);
         let phases = failover_phases(lang, &|wait| match wait {
-            Wait::Detection => times.detect_us,
-            Wait::Election => times.decide_us,
-            Wait::Fencing => times.fence_us,
-            Wait::Promotion => times.promote_us,
-            Wait::Redirection => times.redirect_us,
-            Wait::FirstWrite => times.resume_us,
+            Phase::Detection => times.detect_us,
+            Phase::Election => times.decide_us,
+            Phase::Fencing => times.fence_us,
+            Phase::Promotion => times.promote_us,
+            Phase::Redirection => times.redirect_us,
+            Phase::FirstWrite => times.resume_us,
             _ => times.repair_us,
         });
         let notice_us = outage.notice_us().filter(|us| *us > 0);

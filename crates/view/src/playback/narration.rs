@@ -2,7 +2,7 @@
 //!
 //! Both are mappings of the engine's assessment and of the service's status, so they hold for any settings.
 
-use ha_lab_engine::explain::{Assessment, ClusterState, Condition, Intervention, Reason, Wait};
+use ha_lab_engine::explain::{Assessment, ClusterState, Condition, Intervention, Phase, Reason};
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Target;
 use ha_lab_systems::ha::Config;
@@ -127,15 +127,15 @@ fn impact(status: Option<ServiceStatus>) -> Impact {
 }
 
 /// Returns the step that a phase of an incident belongs to.
-pub(super) fn step_of(phase: Wait) -> Option<Step> {
+pub(super) fn step_of(phase: Phase) -> Option<Step> {
     Some(match phase {
-        Wait::Detection | Wait::ElectionTimeout | Wait::LeaseExpiry => Step::Detect,
-        Wait::Handover => Step::Handover,
-        Wait::Election | Wait::RepeatedElections | Wait::Operator | Wait::Monitor => Step::Elect,
-        Wait::Fencing => Step::Fence,
-        Wait::Promotion => Step::Promote,
-        Wait::Redirection => Step::Redirect,
-        Wait::FirstWrite => Step::Resume,
+        Phase::Detection | Phase::ElectionTimeout | Phase::LeaseExpiry => Step::Detect,
+        Phase::Handover => Step::Handover,
+        Phase::Election | Phase::RepeatedElections | Phase::Operator | Phase::Monitor => Step::Elect,
+        Phase::Fencing => Step::Fence,
+        Phase::Promotion => Step::Promote,
+        Phase::Redirection => Step::Redirect,
+        Phase::FirstWrite => Step::Resume,
         _ => return None,
     })
 }

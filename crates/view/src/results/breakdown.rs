@@ -1,6 +1,6 @@
 //! The phases of an incident, as the page, the figure and the command line show them.
 
-use ha_lab_engine::explain::{Incident, Wait, WaitSamples, totals};
+use ha_lab_engine::explain::{self, Incident, WaitSamples, totals};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::Cause;
@@ -12,14 +12,14 @@ use ha_lab_text::stage::manager::{has_owners, step_of_shard};
 /// The colours of the phases, as CSS custom properties.
 const COLOURS: [&str; 7] = ["--p0", "--p1", "--p2", "--p3", "--p4", "--p5", "--p6"];
 /// The phases of a failover, in order.
-const FAILOVER: [Wait; 7] = [
-    Wait::Detection,
-    Wait::Election,
-    Wait::Fencing,
-    Wait::Promotion,
-    Wait::Redirection,
-    Wait::FirstWrite,
-    Wait::Repair,
+const FAILOVER: [explain::Phase; 7] = [
+    explain::Phase::Detection,
+    explain::Phase::Election,
+    explain::Phase::Fencing,
+    explain::Phase::Promotion,
+    explain::Phase::Redirection,
+    explain::Phase::FirstWrite,
+    explain::Phase::Repair,
 ];
 
 /// One part of an outage.
@@ -70,7 +70,7 @@ impl Breakdown {
         }
         // "Repair" alone would read as a repair in progress.
         if let Some(repair) = steps.last_mut() {
-            [repair.name, _] = wait_label(Wait::Repair, lang);
+            [repair.name, _] = wait_label(explain::Phase::Repair, lang);
         }
         let is_free = |colour: &&str| steps.iter().all(|step| step.us == 0 || step.colour != *colour);
         let mut colours = COLOURS.into_iter().rev().filter(is_free).chain(["--down"]).cycle();
@@ -122,17 +122,17 @@ impl Breakdown {
 }
 
 /// Returns the phase of a failover under whose name a wait is shown.
-fn failover_phase(wait: Wait) -> Option<Wait> {
+fn failover_phase(wait: explain::Phase) -> Option<explain::Phase> {
     match wait {
-        Wait::ElectionTimeout | Wait::LeaseExpiry => Some(Wait::Detection),
-        Wait::RepeatedElections => Some(Wait::Election),
-        Wait::Undetected => Some(Wait::Repair),
+        explain::Phase::ElectionTimeout | explain::Phase::LeaseExpiry => Some(explain::Phase::Detection),
+        explain::Phase::RepeatedElections => Some(explain::Phase::Election),
+        explain::Phase::Undetected => Some(explain::Phase::Repair),
         _ => FAILOVER.contains(&wait).then_some(wait),
     }
 }
 
 /// Returns the seven phases of a failover.
-pub(crate) fn failover_phases(lang: Lang, length_us: &dyn Fn(Wait) -> Micros) -> Vec<Phase> {
+pub(crate) fn failover_phases(lang: Lang, length_us: &dyn Fn(explain::Phase) -> Micros) -> Vec<Phase> {
     let f = lang.figures();
     let labels = [
         ("detect", f.detect),

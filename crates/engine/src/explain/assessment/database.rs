@@ -11,7 +11,7 @@ use super::{Facts, Reason, Situation, common_fault, faults_and_rules};
 use crate::explain::chain::{Chain, Defect, End};
 use crate::explain::quorum::running;
 use crate::explain::roles::lacks_master;
-use crate::explain::{Belief, Condition, Quorum, Wait, can_communicate};
+use crate::explain::{Belief, Condition, Phase, Quorum, can_communicate};
 
 impl Facts<'_> {
     pub(super) fn of_database(&self, chain: &Chain) -> Option<Situation> {
@@ -20,27 +20,29 @@ impl Facts<'_> {
         let undecided = || self.about_master(chain).or_else(|| master.is_none().then(|| self.vacancy()));
         match chain.phase(self.world) {
             _ if let Some(failsafe) = failsafe(self.player) => Some(failsafe),
-            Wait::Detection | Wait::ElectionTimeout | Wait::LeaseExpiry | Wait::Operator => undecided(),
-            Wait::Election => self.campaign().or_else(undecided),
-            Wait::Monitor => self.next_attempt(timer?),
-            Wait::Handover => self.handover(owner?),
-            Wait::Fencing => owner.map(Situation::Fencing),
-            Wait::Promotion => self.promoted(chain, owner?).map(|node| self.promoting(node)),
-            Wait::Redirection => self.new_master(chain).map(Situation::Redirecting).or_else(|| self.about_route(chain)),
-            Wait::ClientTimeout | Wait::NoRouter => self.about_route(chain).or_else(|| common_fault(chain)),
-            Wait::Restart => (self.only_node(chain).or_else(|| no_replica(chain)))
+            Phase::Detection | Phase::ElectionTimeout | Phase::LeaseExpiry | Phase::Operator => undecided(),
+            Phase::Election => self.campaign().or_else(undecided),
+            Phase::Monitor => self.next_attempt(timer?),
+            Phase::Handover => self.handover(owner?),
+            Phase::Fencing => owner.map(Situation::Fencing),
+            Phase::Promotion => self.promoted(chain, owner?).map(|node| self.promoting(node)),
+            Phase::Redirection => {
+                self.new_master(chain).map(Situation::Redirecting).or_else(|| self.about_route(chain))
+            }
+            Phase::ClientTimeout | Phase::NoRouter => self.about_route(chain).or_else(|| common_fault(chain)),
+            Phase::Restart => (self.only_node(chain).or_else(|| no_replica(chain)))
                 .or_else(|| self.about_master(chain))
                 .or_else(|| self.stopped_on_route(chain))
                 .or_else(|| self.starting(owner?).map(Situation::Tiers)),
-            Wait::NoNode | Wait::NoStorage => self.only_node(chain).or_else(|| common_fault(chain)),
-            Wait::NoMajority => held(chain).or_else(|| self.no_majority(chain)),
-            Wait::NoSuccessor => held(chain),
-            Wait::Replica => no_replica(chain).or_else(|| self.resuming().filter(|_| timer.is_some())),
-            Wait::Network => self.cut_off(chain, master?).or_else(|| self.about_route(chain)),
-            Wait::Undetected => self.fault_of_master(chain, master?),
-            Wait::Restore if timer.is_none() => self.fault(&|defect, _| defect == Defect::BadData),
-            Wait::Breaker => Some(Situation::Tiers(Condition::BreakerOpen(self.hop_of_breaker(chain.caller)))),
-            Wait::ReadOnly => Some(Situation::Tiers(Condition::ReadOnly)),
+            Phase::NoNode | Phase::NoStorage => self.only_node(chain).or_else(|| common_fault(chain)),
+            Phase::NoMajority => held(chain).or_else(|| self.no_majority(chain)),
+            Phase::NoSuccessor => held(chain),
+            Phase::Replica => no_replica(chain).or_else(|| self.resuming().filter(|_| timer.is_some())),
+            Phase::Network => self.cut_off(chain, master?).or_else(|| self.about_route(chain)),
+            Phase::Undetected => self.fault_of_master(chain, master?),
+            Phase::Restore if timer.is_none() => self.fault(&|defect, _| defect == Defect::BadData),
+            Phase::Breaker => Some(Situation::Tiers(Condition::BreakerOpen(self.hop_of_breaker(chain.caller)))),
+            Phase::ReadOnly => Some(Situation::Tiers(Condition::ReadOnly)),
             _ => None,
         }
     }

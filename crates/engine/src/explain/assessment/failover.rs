@@ -13,12 +13,12 @@ use crate::explain::history::{before, events_after, is_harm};
 use crate::explain::manager::{has_failsafe_mode, in_failsafe_mode};
 use crate::explain::quorum::running;
 use crate::explain::roles::{lacks_master, with_role};
-use crate::explain::{Condition, Quorum, Wait};
+use crate::explain::{Condition, Phase, Quorum};
 use crate::player::{Player, RecordedEvent};
 
 impl Facts<'_> {
     /// Returns the phase of the failover that is in progress. `chain` is that of the calls to the data system, if they wait.
-    pub(super) fn stage(&self, chain: Option<&Chain>) -> Option<Wait> {
+    pub(super) fn stage(&self, chain: Option<&Chain>) -> Option<Phase> {
         let is_by_hand = |node| is_promoted_by_hand(self.player, node);
         if self.world.config().shape().decider == Decider::Nobody
             || with_role(self.world, &[Role::Promoting]).into_iter().any(is_by_hand)
@@ -27,11 +27,11 @@ impl Facts<'_> {
         }
         let Some(chain) = chain else { return self.takeover().as_ref().and_then(phase_of) };
         match chain.phase(self.world) {
-            Wait::Detection | Wait::ElectionTimeout | Wait::LeaseExpiry => Some(Wait::Detection),
-            Wait::Election | Wait::Operator | Wait::Monitor => Some(Wait::Election),
-            Wait::Redirection => self.new_master(chain).map(|_| Wait::Redirection),
-            Wait::Breaker | Wait::ReadOnly | Wait::Replica => self.new_master(chain).map(|_| Wait::FirstWrite),
-            phase => Some(phase).filter(|phase| matches!(phase, Wait::Handover | Wait::Fencing | Wait::Promotion)),
+            Phase::Detection | Phase::ElectionTimeout | Phase::LeaseExpiry => Some(Phase::Detection),
+            Phase::Election | Phase::Operator | Phase::Monitor => Some(Phase::Election),
+            Phase::Redirection => self.new_master(chain).map(|_| Phase::Redirection),
+            Phase::Breaker | Phase::ReadOnly | Phase::Replica => self.new_master(chain).map(|_| Phase::FirstWrite),
+            phase => Some(phase).filter(|phase| matches!(phase, Phase::Handover | Phase::Fencing | Phase::Promotion)),
         }
     }
 
@@ -105,12 +105,12 @@ impl Facts<'_> {
 }
 
 /// Returns the phase that a stage of a failover belongs to.
-pub(super) fn phase_of(situation: &Situation) -> Option<Wait> {
+pub(super) fn phase_of(situation: &Situation) -> Option<Phase> {
     Some(match situation {
-        Situation::Campaign(_) => Wait::Election,
-        Situation::Fencing(_) => Wait::Fencing,
-        Situation::Promoting(_) | Situation::PromotingByHand(_) => Wait::Promotion,
-        Situation::Resuming(_) => Wait::FirstWrite,
+        Situation::Campaign(_) => Phase::Election,
+        Situation::Fencing(_) => Phase::Fencing,
+        Situation::Promoting(_) | Situation::PromotingByHand(_) => Phase::Promotion,
+        Situation::Resuming(_) => Phase::FirstWrite,
         _ => return None,
     })
 }

@@ -23,7 +23,7 @@ use super::chain::{Chain, Defect, End};
 use super::defects::defects;
 use super::history::{before, harmed_since};
 use super::incident::main_incident;
-use super::{Belief, Condition, FailurePoint, Incident, Wait, beliefs, conditions_at};
+use super::{Belief, Condition, FailurePoint, Incident, Phase, beliefs, conditions_at};
 use crate::player::Player;
 
 /// What matters most at the playhead.
@@ -40,9 +40,9 @@ pub struct Assessment {
     /// The faults that also block requests, at another hop or shard.
     pub other_faults: Vec<End>,
     /// The phase of an incident, unless nothing shows it yet.
-    pub phase: Option<Wait>,
+    pub phase: Option<Phase>,
     /// The phase of the data system's failover, even if requests fail elsewhere.
-    pub failover: Option<Wait>,
+    pub failover: Option<Phase>,
     /// Whether the current or last change of master was ordered.
     pub is_planned: bool,
     /// Whether a fault is so recent that the requests it has broken may not have timed out yet.
@@ -96,10 +96,10 @@ impl Assessment {
             facts.with_context(split.or_else(|| blocking.clone()).unwrap_or_else(|| facts.while_up()), waiting);
         Self {
             is_planned: match (failover, &situation) {
-                (Some(Wait::Redirection | Wait::FirstWrite), _) | (None, Situation::Recovered(..)) => {
+                (Some(Phase::Redirection | Phase::FirstWrite), _) | (None, Situation::Recovered(..)) => {
                     recorder.failovers().last().is_some_and(|failover| failover.planned)
                 }
-                (Some(Wait::Detection) | None, _) => false,
+                (Some(Phase::Detection) | None, _) => false,
                 (Some(_), _) => failover::is_ordered(player),
             },
             has_recent_fault: harmed_since(player, before(player, world.config().clients.timeout_us)),

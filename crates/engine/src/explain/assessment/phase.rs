@@ -10,40 +10,40 @@ use super::failover::phase_of;
 use super::{Facts, Reason, Situation};
 use crate::explain::chain::{Chain, Defect, End};
 use crate::explain::roles::with_role;
-use crate::explain::{Belief, ClusterState, Condition, ConditionKind, Place, Wait};
+use crate::explain::{Belief, ClusterState, Condition, ConditionKind, Phase, Place};
 
 impl Facts<'_> {
     /// Returns the phase of a chain that waits, or else of why requests fail.
-    pub(super) fn phase(&self, chain: Option<&Chain>, blocking: Option<&Situation>) -> Option<Wait> {
+    pub(super) fn phase(&self, chain: Option<&Chain>, blocking: Option<&Situation>) -> Option<Phase> {
         let phase = match (chain, blocking?) {
             (Some(chain), _) if chain.hop == Hop::Database => self.phase_of_database(chain),
-            (Some(chain), _) if chain.hop == Hop::Dependency => Wait::Dependency,
+            (Some(chain), _) if chain.hop == Hop::Dependency => Phase::Dependency,
             (_, Situation::Tiers(Condition::Kubernetes(state, _))) if let Some(chain) = self.behind_probe(*state) => {
                 self.phase_of_database(&chain)
             }
-            (_, Situation::Failing(Reason::NoBackend(..))) => Wait::NoBackend,
-            (_, Situation::Failing(Reason::Pending { .. })) => Wait::Scheduling,
+            (_, Situation::Failing(Reason::NoBackend(..))) => Phase::NoBackend,
+            (_, Situation::Failing(Reason::Pending { .. })) => Phase::Scheduling,
             (_, Situation::Tiers(condition)) if let Some(phase) = wait_of(condition) => self.in_pool(phase),
             (Some(chain), _) => self.phase_of_front(chain),
             (None, situation) => self.phase_without_wait(situation)?,
         };
         Some(match (phase, self.condition(&|condition| condition.kind() == ConditionKind::Zones)) {
-            (Wait::NoMajority, Some(_)) => Wait::ZoneMajority,
-            (Wait::NoRouter | Wait::NoApp | Wait::NoNode, Some(Condition::ZoneDown(_))) => Wait::Zone,
+            (Phase::NoMajority, Some(_)) => Phase::ZoneMajority,
+            (Phase::NoRouter | Phase::NoApp | Phase::NoNode, Some(Condition::ZoneDown(_))) => Phase::Zone,
             _ => phase,
         })
     }
 
     /// Returns the phase of the calls to the data system. Without a failover, it is named after the timer.
-    fn phase_of_database(&self, chain: &Chain) -> Wait {
+    fn phase_of_database(&self, chain: &Chain) -> Phase {
         match chain.phase(self.world) {
-            Wait::Redirection if self.new_master(chain).is_none() => match chain.timer() {
-                Some((_, Timeout::HealthCheck, _)) => Wait::HealthCheck,
-                Some((_, Timeout::Dns, _)) => Wait::DnsTtl,
-                _ => Wait::InFlight,
+            Phase::Redirection if self.new_master(chain).is_none() => match chain.timer() {
+                Some((_, Timeout::HealthCheck, _)) => Phase::HealthCheck,
+                Some((_, Timeout::Dns, _)) => Phase::DnsTtl,
+                _ => Phase::InFlight,
             },
-            Wait::Detection | Wait::Promotion if self.world.config().shape().decider == Decider::Nobody => {
-                Wait::Restart
+            Phase::Detection | Phase::Promotion if self.world.config().shape().decider == Decider::Nobody => {
+                Phase::Restart
             }
             phase => phase,
         }
@@ -61,71 +61,71 @@ impl Facts<'_> {
     }
 
     /// A pool has one phase for every overload.
-    fn in_pool(&self, phase: Wait) -> Wait {
-        if phase == Wait::RetryStorm && !self.world.config().is_service() { Wait::Overload } else { phase }
+    fn in_pool(&self, phase: Phase) -> Phase {
+        if phase == Phase::RetryStorm && !self.world.config().is_service() { Phase::Overload } else { phase }
     }
 
-    fn phase_of_front(&self, chain: &Chain) -> Wait {
+    fn phase_of_front(&self, chain: &Chain) -> Phase {
         let layout = &self.world.config().layout;
         let tier = chain.targets.first().map(|target| layout.machines_of(self.tier_of(*target))).unwrap_or_default();
         let are_all_down = tier.iter().all(|id| crate::explain::quorum::running(self.world, *id).is_none());
         let has_bad_release = tier.iter().all(|id| self.world.machine(*id).disk().image().bad_release);
         let is_cut = chain.ends.iter().any(|end| matches!(end, End::Fault(_, Defect::Cut(_))));
         match (chain.timer().map(|(_, timeout, _)| timeout), chain.hop) {
-            _ if are_all_down && chain.place == Place::Apps => Wait::NoNode,
-            _ if are_all_down => Wait::NoRouter,
-            (Some(Timeout::Request), _) => Wait::ClientTimeout,
-            (Some(Timeout::Vrrp | Timeout::TrackScript), _) => Wait::Vrrp,
-            _ if layout.service.ingress == Some(chain.caller) => Wait::Ingress,
-            (None, _) if is_cut && (tier.len() == 1 || chain.hop == Hop::Service) => Wait::Network,
-            (_, Hop::Backends) if !has_bad_release => Wait::HealthCheck,
-            (Some(Timeout::Start | Timeout::Supervisor), _) => Wait::Restart,
-            _ => Wait::Repair,
+            _ if are_all_down && chain.place == Place::Apps => Phase::NoNode,
+            _ if are_all_down => Phase::NoRouter,
+            (Some(Timeout::Request), _) => Phase::ClientTimeout,
+            (Some(Timeout::Vrrp | Timeout::TrackScript), _) => Phase::Vrrp,
+            _ if layout.service.ingress == Some(chain.caller) => Phase::Ingress,
+            (None, _) if is_cut && (tier.len() == 1 || chain.hop == Hop::Service) => Phase::Network,
+            (_, Hop::Backends) if !has_bad_release => Phase::HealthCheck,
+            (Some(Timeout::Start | Timeout::Supervisor), _) => Phase::Restart,
+            _ => Phase::Repair,
         }
     }
 
-    fn phase_without_wait(&self, situation: &Situation) -> Option<Wait> {
+    fn phase_without_wait(&self, situation: &Situation) -> Option<Phase> {
         let is_in_database = self.point.is_some_and(|point| point.place == Place::Database);
         Some(match situation {
-            Situation::RetryStormAfterFailover => Wait::RetryStorm,
-            Situation::Vacant(_) | Situation::Failing(Reason::ScriptRefuses(..)) => Wait::Script,
-            Situation::Mistaken(Belief::Healthy { .. }) => Wait::Repair,
-            Situation::Mistaken(_) => Wait::Redirection,
-            Situation::PoolOverloaded(_) => Wait::Overload,
+            Situation::RetryStormAfterFailover => Phase::RetryStorm,
+            Situation::Vacant(_) | Situation::Failing(Reason::ScriptRefuses(..)) => Phase::Script,
+            Situation::Mistaken(Belief::Healthy { .. }) => Phase::Repair,
+            Situation::Mistaken(_) => Phase::Redirection,
+            Situation::PoolOverloaded(_) => Phase::Overload,
             Situation::Faulty(Defect::Down, _) if self.point.and_then(|it| self.load_at(it)).is_some() => {
-                Wait::Overload
+                Phase::Overload
             }
-            Situation::Faulty(Defect::Down | Defect::Frozen, _) => Wait::InFlight,
+            Situation::Faulty(Defect::Down | Defect::Frozen, _) => Phase::InFlight,
             Situation::Faulty(Defect::Slow | Defect::DiskSlow, slow) if is_in_database => {
                 let masters = with_role(self.world, &[Role::Master, Role::Leader]);
-                if slow.iter().any(|id| masters.contains(id)) { Wait::Undetected } else { Wait::Replica }
+                if slow.iter().any(|id| masters.contains(id)) { Phase::Undetected } else { Phase::Replica }
             }
-            Situation::Faulty(..) | Situation::Failing(Reason::Blocked { .. } | Reason::Stuck(_)) => Wait::Repair,
+            Situation::Faulty(..) | Situation::Failing(Reason::Blocked { .. } | Reason::Stuck(_)) => Phase::Repair,
             _ => return phase_of(situation),
         })
     }
 }
 
 /// Returns what the service waits for under a condition, if that makes requests fail.
-fn wait_of(condition: &Condition) -> Option<Wait> {
+fn wait_of(condition: &Condition) -> Option<Phase> {
     Some(match condition {
         Condition::Kubernetes(state, _) => state.wait(),
-        Condition::TierDown(Tier::Apps) => Wait::NoApp,
-        Condition::TierDown(_) => Wait::NoRouter,
-        Condition::VipVacant(_) => Wait::Vrrp,
-        Condition::VipStuck(_) => Wait::VipStuck,
-        Condition::StaleArp(..) => Wait::StaleArp,
-        Condition::DnsUnaware(_) => Wait::Ingress,
-        Condition::DnsCached(_) => Wait::DnsTtl,
-        Condition::SlowDependency => Wait::SlowDependency,
-        Condition::Stampede => Wait::Stampede,
-        Condition::RetryStorm => Wait::RetryStorm,
-        Condition::WaitingForDatabase => Wait::Database,
-        Condition::Overloaded => Wait::Overload,
-        Condition::DependencyFails => Wait::Dependency,
-        Condition::BreakerOpen(_) => Wait::Breaker,
-        Condition::ReadOnly => Wait::ReadOnly,
-        Condition::RateLimited(_) | Condition::Shedding | Condition::BulkheadFull(_) => Wait::Limited,
+        Condition::TierDown(Tier::Apps) => Phase::NoApp,
+        Condition::TierDown(_) => Phase::NoRouter,
+        Condition::VipVacant(_) => Phase::Vrrp,
+        Condition::VipStuck(_) => Phase::VipStuck,
+        Condition::StaleArp(..) => Phase::StaleArp,
+        Condition::DnsUnaware(_) => Phase::Ingress,
+        Condition::DnsCached(_) => Phase::DnsTtl,
+        Condition::SlowDependency => Phase::SlowDependency,
+        Condition::Stampede => Phase::Stampede,
+        Condition::RetryStorm => Phase::RetryStorm,
+        Condition::WaitingForDatabase => Phase::Database,
+        Condition::Overloaded => Phase::Overload,
+        Condition::DependencyFails => Phase::Dependency,
+        Condition::BreakerOpen(_) => Phase::Breaker,
+        Condition::ReadOnly => Phase::ReadOnly,
+        Condition::RateLimited(_) | Condition::Shedding | Condition::BulkheadFull(_) => Phase::Limited,
         _ => return None,
     })
 }

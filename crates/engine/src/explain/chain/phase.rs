@@ -7,18 +7,18 @@ use ha_lab_systems::ha::wait::{Goal, Rule, Timeout};
 
 use super::{Chain, Defect, End};
 use crate::explain::quorum::is_running;
-use crate::explain::{Wait, lacks_majority};
+use crate::explain::{Phase, lacks_majority};
 
 impl Chain {
     /// Returns the phase of an outage in which the calls to the data system wait like this.
-    pub(in crate::explain) fn phase(&self, world: &World<Ha>) -> Wait {
+    pub(in crate::explain) fn phase(&self, world: &World<Ha>) -> Phase {
         match self.timer() {
             Some((machine, timeout, _)) => self.phase_of_timer(world, machine, timeout),
             None => self.phase_without_timer(world),
         }
     }
 
-    fn phase_of_timer(&self, world: &World<Ha>, machine: MachineId, timeout: Timeout) -> Wait {
+    fn phase_of_timer(&self, world: &World<Ha>, machine: MachineId, timeout: Timeout) -> Phase {
         let (shape, layout) = (world.config().shape(), &world.config().layout);
         let is_in_manager = shape.is_managed() && layout.members.contains(&machine);
         let has_lost_router = || self.route(world).iter().any(|id| layout.fronts().contains(id) && self.has_fault(*id));
@@ -28,58 +28,58 @@ impl Chain {
             Timeout::Detection | Timeout::StepDown | Timeout::Election | Timeout::Start
                 if lacks_majority(world) && layout.data.iter().any(|id| is_running(world, *id)) =>
             {
-                Wait::NoMajority
+                Phase::NoMajority
             }
-            Timeout::Detection | Timeout::StepDown if has_candidate => Wait::Election,
-            Timeout::Start | Timeout::Supervisor => Wait::Restart,
-            Timeout::Lease => Wait::LeaseExpiry,
+            Timeout::Detection | Timeout::StepDown if has_candidate => Phase::Election,
+            Timeout::Start | Timeout::Supervisor => Phase::Restart,
+            Timeout::Lease => Phase::LeaseExpiry,
             Timeout::Detection | Timeout::StepDown | Timeout::Promotion | Timeout::Handover if is_in_manager => {
-                Wait::Election
+                Phase::Election
             }
-            Timeout::Detection | Timeout::StepDown if shape.decider == Decider::Members => Wait::ElectionTimeout,
-            Timeout::Detection | Timeout::StepDown => Wait::Detection,
-            Timeout::Reconnection if self.needs.iter().any(|need| need.goal == Goal::Copy) => Wait::Replica,
-            Timeout::Election | Timeout::Reconnection => Wait::Election,
-            Timeout::Cooldown | Timeout::Tilt => Wait::Monitor,
-            Timeout::Operator => Wait::Operator,
-            Timeout::Fencing => Wait::Fencing,
-            Timeout::Promotion => Wait::Promotion,
-            Timeout::Handover => Wait::Handover,
-            Timeout::Replication | Timeout::Recording => Wait::Replica,
-            Timeout::Restore => Wait::Restore,
-            Timeout::Request if machine == self.caller && has_lost_router() => Wait::ClientTimeout,
-            Timeout::HealthCheck if self.master(world).is_none() => Wait::Detection,
-            Timeout::Breaker => Wait::Breaker,
-            Timeout::ReadOnly => Wait::ReadOnly,
-            _ => Wait::Redirection,
+            Timeout::Detection | Timeout::StepDown if shape.decider == Decider::Members => Phase::ElectionTimeout,
+            Timeout::Detection | Timeout::StepDown => Phase::Detection,
+            Timeout::Reconnection if self.needs.iter().any(|need| need.goal == Goal::Copy) => Phase::Replica,
+            Timeout::Election | Timeout::Reconnection => Phase::Election,
+            Timeout::Cooldown | Timeout::Tilt => Phase::Monitor,
+            Timeout::Operator => Phase::Operator,
+            Timeout::Fencing => Phase::Fencing,
+            Timeout::Promotion => Phase::Promotion,
+            Timeout::Handover => Phase::Handover,
+            Timeout::Replication | Timeout::Recording => Phase::Replica,
+            Timeout::Restore => Phase::Restore,
+            Timeout::Request if machine == self.caller && has_lost_router() => Phase::ClientTimeout,
+            Timeout::HealthCheck if self.master(world).is_none() => Phase::Detection,
+            Timeout::Breaker => Phase::Breaker,
+            Timeout::ReadOnly => Phase::ReadOnly,
+            _ => Phase::Redirection,
         }
     }
 
-    fn phase_without_timer(&self, world: &World<Ha>) -> Wait {
+    fn phase_without_timer(&self, world: &World<Ha>) -> Phase {
         if self.has_rule(|rule| rule == Rule::BadData) {
-            return Wait::Restore;
+            return Phase::Restore;
         }
         self.missing_tier(world).or_else(|| self.missing_answer(world)).unwrap_or_else(|| self.missing_successor(world))
     }
 
     /// Returns the phase in which every router, the storage or every node has stopped.
-    fn missing_tier(&self, world: &World<Ha>) -> Option<Wait> {
+    fn missing_tier(&self, world: &World<Ha>) -> Option<Phase> {
         let layout = &world.config().layout;
         if !layout.fronts().is_empty() && layout.fronts().iter().all(|id| self.has_stopped(world, *id)) {
-            Some(Wait::NoRouter)
+            Some(Phase::NoRouter)
         } else if layout.storage.is_some_and(|id| self.has_stopped(world, id)) {
-            Some(Wait::NoStorage)
+            Some(Phase::NoStorage)
         } else {
-            layout.data.iter().all(|id| !is_running(world, *id)).then_some(Wait::NoNode)
+            layout.data.iter().all(|id| !is_running(world, *id)).then_some(Phase::NoNode)
         }
     }
 
     /// Returns the phase in which the master, a majority or a replica doesn't answer.
-    fn missing_answer(&self, world: &World<Ha>) -> Option<Wait> {
+    fn missing_answer(&self, world: &World<Ha>) -> Option<Phase> {
         let master = self.master(world);
         let has = |defect| master.is_some_and(|id| self.ends.contains(&End::Fault(id, defect)));
         if has(Defect::Gray) || has(Defect::DiskFull) || has(Defect::DiskSlow) {
-            return Some(Wait::Undetected);
+            return Some(Phase::Undetected);
         }
         let is_cut = self.ends.iter().any(|end| matches!(end, End::Fault(_, Defect::Cut(_) | Defect::Delayed(_))));
         let needs_copies = self.needs.first().is_some_and(|need| need.goal == Goal::Copy);
@@ -87,29 +87,29 @@ impl Chain {
         let needs_only_standby =
             needs_copies && !is_cut && !self.has_rule(|_| true) && world.config().ensemble().is_none();
         if !self.needs.is_empty() && !needs_only_standby && lacks_majority(world) {
-            Some(Wait::NoMajority)
+            Some(Phase::NoMajority)
         } else if is_cut && !(needs_copies && self.reaches(master)) {
-            Some(Wait::Network)
+            Some(Phase::Network)
         } else {
-            (needs_copies && master.is_some()).then_some(Wait::Replica)
+            (needs_copies && master.is_some()).then_some(Phase::Replica)
         }
     }
 
     /// Returns the phase in which nodes are running and connected, but none takes over.
-    fn missing_successor(&self, world: &World<Ha>) -> Wait {
+    fn missing_successor(&self, world: &World<Ha>) -> Phase {
         let layout = &world.config().layout;
         if self.has_rule(|_| true) {
-            return if self.has_rule(|rule| rule == Rule::NoSpace) { Wait::Repair } else { Wait::NoSuccessor };
+            return if self.has_rule(|rule| rule == Rule::NoSpace) { Phase::Repair } else { Phase::NoSuccessor };
         }
         if layout.sentinels.iter().any(|id| self.has_stopped(world, *id)) {
-            return Wait::NoMajority;
+            return Phase::NoMajority;
         }
         let is_stopped_node =
             |end: &End| matches!(end, End::Fault(id, Defect::Down | Defect::Frozen) if layout.data.contains(id));
         if !self.ends.iter().all(is_stopped_node) {
-            return Wait::Repair;
+            return Phase::Repair;
         }
-        if self.needs.is_empty() { Wait::NoNode } else { Wait::NoSuccessor }
+        if self.needs.is_empty() { Phase::NoNode } else { Phase::NoSuccessor }
     }
 
     fn has_rule(&self, matches: fn(Rule) -> bool) -> bool {

@@ -12,6 +12,8 @@ pub use pending_write::{LagReason, PendingWrite, WriteBlocker, oldest_write, old
 pub use status::ServiceStatus;
 pub use trouble::{Trouble, troubles};
 
+#[doc(hidden)]
+pub use super::Phase as Wait;
 use super::quorum::is_running;
 use super::{Explanation, Outlook};
 use crate::player::Player;

@@ -2,8 +2,8 @@
 
 mod choice;
 mod periods;
+mod phase;
 mod samples;
-mod wait;
 mod waits;
 
 pub use choice::main_incident;
@@ -14,8 +14,8 @@ use ha_lab_systems::ha::product::Hold;
 use ha_lab_systems::ha::{Ha, Impact};
 use ha_lab_systems::measure::{self, Cause, MetricsRecorder, ServiceIncident};
 pub use periods::{Period, totals};
+pub use phase::Phase;
 pub use samples::WaitSamples;
-pub use wait::Wait;
 
 use super::FailurePoint;
 use super::chain::Chain;
@@ -87,7 +87,7 @@ impl Incident {
     }
 
     /// Returns what the service waited for, longest first. There is at least one wait, and they add up to the duration.
-    pub fn waits(&self, player: &Player) -> Vec<(Wait, Micros)> {
+    pub fn waits(&self, player: &Player) -> Vec<(Phase, Micros)> {
         let mut periods = self.periods(player, &mut WaitSamples::default());
         for period in &mut periods {
             period.wait = waits::in_hindsight(player, self, *period);

@@ -3,7 +3,7 @@
 use ha_lab_sim::{MachineId, Micros};
 use ha_lab_systems::ha::kubernetes::{ProbeKind, ProbeTarget, Unschedulable};
 
-use crate::explain::Wait;
+use crate::explain::Phase;
 
 /// Why a node doesn't renew its Lease.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,18 +88,18 @@ impl ClusterState {
     }
 
     /// Returns what requests that fail in this state are waiting for.
-    pub(in crate::explain) fn wait(self) -> Wait {
+    pub(in crate::explain) fn wait(self) -> Phase {
         match self {
-            Self::Undetected(..) => Wait::NodeNotReady,
-            Self::RemovingEndpoints(_) | Self::StaleEndpoint => Wait::Endpoints,
-            Self::Tolerating(..) => Wait::Toleration,
-            Self::EvictionsPaused | Self::Pending(..) | Self::OutOfSlots => Wait::Scheduling,
-            Self::NoControlPlane(_) => Wait::ControlPlane,
-            Self::FailingPod(..) => Wait::FailingPod,
-            Self::CrashLoop(..) | Self::RolloutStuck(_) => Wait::CrashLoop,
-            Self::KilledByProbe(..) => Wait::Liveness,
-            Self::Unready(_) => Wait::Readiness,
-            _ => Wait::PodStart,
+            Self::Undetected(..) => Phase::NodeNotReady,
+            Self::RemovingEndpoints(_) | Self::StaleEndpoint => Phase::Endpoints,
+            Self::Tolerating(..) => Phase::Toleration,
+            Self::EvictionsPaused | Self::Pending(..) | Self::OutOfSlots => Phase::Scheduling,
+            Self::NoControlPlane(_) => Phase::ControlPlane,
+            Self::FailingPod(..) => Phase::FailingPod,
+            Self::CrashLoop(..) | Self::RolloutStuck(_) => Phase::CrashLoop,
+            Self::KilledByProbe(..) => Phase::Liveness,
+            Self::Unready(_) => Phase::Readiness,
+            _ => Phase::PodStart,
         }
     }
 

@@ -1,7 +1,7 @@
 //! The first line about an outage: the faults, and the timer, rule or count that the requests wait for.
 
 use ha_lab_engine::explain::chain::End;
-use ha_lab_engine::explain::{Incident, Situation, Wait};
+use ha_lab_engine::explain::{Incident, Phase, Situation};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{MachineId, Micros, World};
 use ha_lab_systems::ha::Ha;
@@ -9,7 +9,7 @@ use ha_lab_systems::ha::wait::{Rule, Timeout};
 use ha_lab_systems::measure::{Degradation, Level};
 
 use super::chain::{awaited, clauses, waiter};
-use super::wait;
+use super::phase;
 use crate::inspector::log::product_rules::hold;
 use crate::playback::caption::{Caption, Impact};
 use crate::playback::explain::master_word;
@@ -97,10 +97,10 @@ impl Writer<'_> {
     }
 
     /// Says why a phase takes time.
-    pub fn phase(&self, phase: Wait) -> String {
-        let (lang, is, (name, present)) = (self.lang, self.verb("is", "was"), wait::describe(phase, self.lang));
-        let reason = self.verb(present, wait::past_reason(phase, lang));
-        let has_name = matches!(phase, Wait::RetryStorm | Wait::Stampede);
+    pub fn phase(&self, phase: Phase) -> String {
+        let (lang, is, (name, present)) = (self.lang, self.verb("is", "was"), phase::describe(phase, self.lang));
+        let reason = self.verb(present, phase::past_reason(phase, lang));
+        let has_name = matches!(phase, Phase::RetryStorm | Phase::Stampede);
         self.sentence(if has_name {
             say!(lang, "this {is} {name}: {reason}", "{name}：{reason}")
         } else {

@@ -2,7 +2,9 @@
 
 use ha_lab_engine::event_chain::{Cause, CauseKind};
 #[doc(inline)]
-pub use ha_lab_engine::explain::Wait;
+pub use ha_lab_engine::explain::Phase;
+/// The released name of [`Phase`].
+pub use ha_lab_engine::explain::Phase as Wait;
 use ha_lab_sim::{Event, Fault, Micros, SimTime};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::note::Note;
@@ -22,10 +24,10 @@ pub mod causes;
 pub(crate) mod chain;
 #[doc(hidden)]
 pub mod first_line;
-pub(crate) mod wait;
+pub(crate) mod phase;
 
 #[doc(hidden)]
-pub use wait::wait_label;
+pub use phase::wait_label;
 
 pub use crate::compat::diagnosis::{longest, settings, what_if, without_fault, zone_down_at};
 
@@ -130,8 +132,8 @@ pub fn split_brain(lang: Lang, split: &measure::SplitBrain, length_us: Micros, n
 }
 
 /// Says how much of an outage a phase took.
-pub fn share(lang: Lang, wait: Wait, us: Micros, total_us: Micros) -> String {
-    let (name, part, total) = (wait::describe(wait, lang).0, duration(lang, us), duration(lang, total_us));
+pub fn share(lang: Lang, wait: Phase, us: Micros, total_us: Micros) -> String {
+    let (name, part, total) = (phase::describe(wait, lang).0, duration(lang, us), duration(lang, total_us));
     say!(lang, "{part} of the {total} outage went to {name}.", "中断共 {total}，其中 {part}用于{name}。")
 }
 

@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 
 use ha_lab_engine::causes::HarmKind;
 use ha_lab_engine::explain::chain::End;
-use ha_lab_engine::explain::{Wait, faults};
+use ha_lab_engine::explain::{Phase, faults};
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::products::{self, Product, Reading, Unit};
@@ -192,12 +192,12 @@ fn for_machines(player: &Player, diagnosis: &Diagnosis) -> Vec<Idea> {
     let is_failover = matches!(
         diagnosis.waits.first(),
         Some((
-            Wait::Detection
-                | Wait::ElectionTimeout
-                | Wait::LeaseExpiry
-                | Wait::Operator
-                | Wait::Promotion
-                | Wait::Redirection,
+            Phase::Detection
+                | Phase::ElectionTimeout
+                | Phase::LeaseExpiry
+                | Phase::Operator
+                | Phase::Promotion
+                | Phase::Redirection,
             _
         ))
     );

@@ -1,6 +1,6 @@
 //! The settings behind each wait of Kubernetes.
 
-use ha_lab_engine::explain::Wait;
+use ha_lab_engine::explain::Phase;
 use ha_lab_engine::scenario::Scenario;
 
 use super::settings::Change::{Add, AtLeast, AtMost, Choose, Halve, SwitchOn, Times};
@@ -10,41 +10,41 @@ const MORE_REPLICAS: Rule = ("/app/nodes", Add(1));
 const READINESS: Rule = ("/deployment/readiness_probe", SwitchOn);
 const RETRY: Rule = ("/clients/attempts", Add(1));
 
-pub(super) fn rules(wait: Wait, scenario: &Scenario) -> Option<&'static [Rule]> {
+pub(super) fn rules(wait: Phase, scenario: &Scenario) -> Option<&'static [Rule]> {
     scenario.kubernetes()?;
     Some(match wait {
-        Wait::NodeNotReady => &[("/node_monitor_grace_period_us", Halve), RETRY, MORE_REPLICAS],
-        Wait::Endpoints => &[("/pre_stop_us", AtLeast(5_000_000)), ("/endpoint_delay_us", Halve), RETRY],
-        Wait::Toleration => {
+        Phase::NodeNotReady => &[("/node_monitor_grace_period_us", Halve), RETRY, MORE_REPLICAS],
+        Phase::Endpoints => &[("/pre_stop_us", AtLeast(5_000_000)), ("/endpoint_delay_us", Halve), RETRY],
+        Phase::Toleration => {
             &[("/toleration_us", AtMost(30_000_000)), ("/pod_anti_affinity", Choose("node")), MORE_REPLICAS]
         }
-        Wait::Scheduling => &[("/kubernetes/nodes", Add(1))],
-        Wait::PodStart => &[
+        Phase::Scheduling => &[("/kubernetes/nodes", Add(1))],
+        Phase::PodStart => &[
             READINESS,
             ("/deployment/strategy", Choose("rolling_update")),
             MORE_REPLICAS,
             ("/disruption_budget", SwitchOn),
             ("/readiness_probe/period_us", Halve),
         ],
-        Wait::FailingPod => &[
+        Phase::FailingPod => &[
             READINESS,
             ("/readiness_probe/depends_on", Choose("app")),
             ("/readiness_probe/period_us", Halve),
             ("/deployment/liveness_probe", SwitchOn),
         ],
-        Wait::CrashLoop => {
+        Phase::CrashLoop => {
             &[READINESS, ("/min_ready_us", AtLeast(30_000_000)), ("/deployment/strategy", Choose("rolling_update"))]
         }
-        Wait::Liveness => &[
+        Phase::Liveness => &[
             ("/startup_probe/failure_threshold", Times(10)),
             ("/liveness_probe/depends_on", Choose("app")),
             ("/liveness_probe/initial_delay_us", AtLeast(120_000_000)),
             ("/liveness_probe/failure_threshold", Times(4)),
         ],
-        Wait::Readiness => {
+        Phase::Readiness => {
             &[("/readiness_probe/depends_on", Choose("app")), ("/readiness_probe/failure_threshold", Times(4))]
         }
-        Wait::ControlPlane => &[RETRY],
+        Phase::ControlPlane => &[RETRY],
         _ => return None,
     })
 }

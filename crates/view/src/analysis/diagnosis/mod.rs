@@ -38,7 +38,7 @@ use ha_lab_systems::ha::product::Hold;
 use ha_lab_systems::ha::{Ha, Impact};
 use ha_lab_systems::measure::{Cause, ReachedLimit};
 use ha_lab_text::Lang;
-use ha_lab_text::analysis::why::{self, Wait};
+use ha_lab_text::analysis::why::{self, Phase};
 
 #[doc(hidden)]
 pub use self::advice::{Advice, Offer, RunResult};
@@ -57,7 +57,7 @@ pub struct Diagnosis {
     /// The end of the harm, or the present.
     until: SimTime,
     /// What the service waited for in an outage, the most important first. The durations add up to the outage.
-    waits: Vec<(Wait, Micros)>,
+    waits: Vec<(Phase, Micros)>,
     /// The ends of the outage's chain of waits, if that is known.
     pub(crate) ends: Vec<End>,
     trigger: Trigger,
@@ -88,7 +88,7 @@ impl Diagnosis {
     }
 
     /// `caused_at` is the time of the harm's last cause, if that is known.
-    pub(crate) fn new(player: &Player, harm: Harm, waits: Vec<(Wait, Micros)>, caused_at: Option<SimTime>) -> Self {
+    pub(crate) fn new(player: &Player, harm: Harm, waits: Vec<(Phase, Micros)>, caused_at: Option<SimTime>) -> Self {
         let outage = if let Harm::Outage(outage) = &harm { Some(outage) } else { None };
         let fault = faults(player, SimTime::ZERO, caused_at.unwrap_or(harm.began()))
             .rfind(|(_, fault)| Impact::of(fault) != Impact::Repair)
@@ -147,7 +147,7 @@ impl Diagnosis {
         lang: Lang,
     ) -> Vec<(Setting, String)> {
         let form = self.form(player, challenge, lang);
-        let each = |(wait, us): &(Wait, Micros)| {
+        let each = |(wait, us): &(Phase, Micros)| {
             let share = why::share(lang, *wait, *us, self.length_us());
             let rules = settings::rules(*wait, &self.trigger, &form);
             form.settings(&rules)

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use ha_lab_engine::causes::{Causes, Script, Source, state_at};
 use ha_lab_engine::explain::chain::{Chain, Defect, End, Progress};
-use ha_lab_engine::explain::{Assessment, Incident, Period, Reason, Situation, Wait, lacks_majority, voters};
+use ha_lab_engine::explain::{Assessment, Incident, Period, Phase, Reason, Situation, lacks_majority, voters};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{MachineId, Micros, SimTime};
 use ha_lab_systems::ha::service::Hop;
@@ -28,8 +28,8 @@ pub(super) struct FirstLine {
 }
 
 /// Whether a phase is a matter of load, which no chain has to wait for.
-pub(super) fn is_overload(phase: Wait) -> bool {
-    matches!(phase, Wait::Overload | Wait::Limited | Wait::RetryStorm | Wait::Stampede)
+pub(super) fn is_overload(phase: Phase) -> bool {
+    matches!(phase, Phase::Overload | Phase::Limited | Phase::RetryStorm | Phase::Stampede)
 }
 
 /// An outage whose causes are known.
@@ -86,7 +86,7 @@ impl Outage<'_> {
         let named_causes = sort::distinct(waiting.iter().flat_map(|it| it.causes.clone())).len();
 
         let phase = period.map(|period| period.wait).or(assessment.phase);
-        let load = phase.filter(|it| is_overload(*it) || matches!(it, Wait::SlowDependency | Wait::Database));
+        let load = phase.filter(|it| is_overload(*it) || matches!(it, Phase::SlowDependency | Phase::Database));
         let (sentences, ends) = match (waiting.first(), deciding) {
             // The causes block different requests, so no single wait explains the outage.
             (Some(best), _) if best.causes.len() < named_causes => {
@@ -160,7 +160,7 @@ impl Outage<'_> {
         let has_no_backend = matches!(assessment.situation, Situation::Failing(Reason::NoBackend(..)));
         let sentences = match chain.timer() {
             Some(_) if has_no_backend && chain.ends.len() == 1 => {
-                vec![if say.is_over { say.phase(Wait::NoBackend) } else { say.situation(&assessment.situation) }]
+                vec![if say.is_over { say.phase(Phase::NoBackend) } else { say.situation(&assessment.situation) }]
             }
             Some((machine, timeout, _)) => {
                 say.timer(&chain.ends, (machine, timeout), self.waited_us(chain, period).await)

@@ -13,7 +13,7 @@ use std::rc::Rc;
 
 use ha_lab_engine::causes::{CausalAction, CauseSearch, Causes, Harm, Repair, Script, SlicedWork, pause, repairs};
 use ha_lab_engine::explain::chain::End;
-use ha_lab_engine::explain::{Incident, Period, Wait, WaitSamples, totals};
+use ha_lab_engine::explain::{Incident, Period, Phase, WaitSamples, totals};
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Scenario, Text};
@@ -184,7 +184,7 @@ pub fn main_period(incident: &Incident, periods: &[Period]) -> (Period, SimTime)
 }
 
 /// Returns an incident's periods, and the time in each phase. The main phase comes first, and then the longest.
-async fn phases(player: &Player, incident: &Incident) -> (Vec<Period>, Vec<(Wait, Micros)>) {
+async fn phases(player: &Player, incident: &Incident) -> (Vec<Period>, Vec<(Phase, Micros)>) {
     let mut samples = WaitSamples::default();
     while samples.advance(player, incident) {
         pause().await;

@@ -1,8 +1,8 @@
-//! The waits into which an outage is split.
+//! The phases into which an outage is split.
 
 /// What the service waits for during a part of an outage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Wait {
+pub enum Phase {
     /// The standbys or Sentinels have not noticed the failure.
     Detection,
     /// No follower's election timeout has expired.
