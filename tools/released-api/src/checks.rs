@@ -277,7 +277,7 @@ impl Checks<'_> {
         }
     }
 
-    /// Assigns the function to a pointer of its released type. A generic or `const` function is called instead, by a
+    /// Assigns the function to a pointer of its released type. A generic, `const` or `async` function is called instead, by a
     /// function with the released signature.
     fn function(&mut self, printer: Printer, scope: &Scope, path: &str, function: &Function) {
         let mut scope = scope.with(printer, &function.generics);
@@ -294,7 +294,7 @@ impl Checks<'_> {
         }
 
         let has_impl_trait = inputs.iter().chain([&output]).any(|ty| ty.contains("impl "));
-        if scope.params.is_empty() && !has_impl_trait && !function.header.is_const {
+        if scope.params.is_empty() && !has_impl_trait && !function.header.is_const && !function.header.is_async {
             printer.unnameable.set(false);
             self.statements.push(format!(
                 "let _: {}fn({}){output} = {path};",
@@ -308,7 +308,11 @@ impl Checks<'_> {
         let inputs = join(names.iter().zip(&inputs).map(|(name, ty)| format!("{name}: {ty}")), ", ");
         let types = params(&function.generics).filter(|param| !is_lifetime(param)).map(|param| param.name.clone());
         let call = format!("{path}{}({})", list("::<", types, ">"), names.join(", "));
-        let keyword = if function.header.is_const { "const fn" } else { "fn" };
+        let (keyword, call) = if function.header.is_async {
+            ("async fn", call + ".await")
+        } else {
+            (if function.header.is_const { "const fn" } else { "fn" }, call)
+        };
         self.define(printer, keyword, &scope, &format!("({inputs}){output}"), &call);
     }
 

@@ -105,11 +105,8 @@ fn f1334() { let _: fn(&str, u64) -> ha_lab_levels::Trial = <ha_lab_levels::Tria
     ha_lab_levels::Trial, u8) = <ha_lab_levels::Trial>::freeze; let _: fn(&mut ha_lab_levels::Trial, u8) = <ha_lab_levels::Trial>::thaw; let
     _: fn(&mut ha_lab_levels::Trial, u8, u8) = <ha_lab_levels::Trial>::cut; let _: fn(&mut ha_lab_levels::Trial, u8) =
     <ha_lab_levels::Trial>::isolate; let _: fn(&mut ha_lab_levels::Trial, Option<Micros>) = <ha_lab_levels::Trial>::allow_outage; let _:
-    fn(&mut ha_lab_levels::Trial, Micros) -> Result<(), _> = <ha_lab_levels::Trial>::wait; let _: fn(&mut ha_lab_levels::Trial) ->
-    Result<(), _> = <ha_lab_levels::Trial>::warm_up; let _: fn(&mut ha_lab_levels::Trial, &[u8]) -> Result<u8, _> =
-    <ha_lab_levels::Trial>::master_among; let _: fn(&mut ha_lab_levels::Trial, [u8; 2]) -> Result<[u8; 2], _> =
-    <ha_lab_levels::Trial>::failover_to; let _: fn(&ha_lab_levels::Trial, u8, u8) -> bool = <ha_lab_levels::Trial>::follows; let _: fn(&mut
-    ha_lab_levels::Trial, u8) -> Result<(), _> = <ha_lab_levels::Trial>::check_writes; }
+    fn(&ha_lab_levels::Trial, u8, u8) -> bool = <ha_lab_levels::Trial>::follows; let _: fn(&mut ha_lab_levels::Trial, u8) -> Result<(), _> =
+    <ha_lab_levels::Trial>::check_writes; }
 fn f1335(x: ha_lab_levels::debugger::Filter) { fields!(x => node: Option<u8>, has_repeats: bool); ha_lab_levels::debugger::Filter { ..x }; }
 fn f1336() where ha_lab_levels::debugger::Filter: Send + Sync + Clone + Copy + std::fmt::Debug + Default + PartialEq + Eq { }
 fn f1337(x: ha_lab_levels::debugger::Step) { fields!(x => at: SimTime, sent_at: Option<SimTime>, observed: _); }
@@ -132,51 +129,51 @@ fn f1344() { let _: fn(&str) -> Option<ha_lab_levels::search::Answer> = <ha_lab_
     fn(&ha_lab_levels::search::Answer) -> String = <ha_lab_levels::search::Answer>::to_json; }
 fn f1345(x: Counterexample) { fields!(x => run: u64, has_clients: bool, faults: Vec<(Micros, Action)>, until_us: Micros); Counterexample {
     ..x }; }
-fn f1346() where Counterexample: Send + Sync + Clone + std::fmt::Debug + PartialEq + Eq + serde::ser::Serialize + for<'de>
+async fn f1346(a: &Counterexample, b: &str) -> ha_lab_levels::Replay { <Counterexample>::replay(a, b).await }
+fn f1347() where Counterexample: Send + Sync + Clone + std::fmt::Debug + PartialEq + Eq + serde::ser::Serialize + for<'de>
     serde::de::Deserialize<'de> { }
-fn f1347() { let _: fn(&str) -> Option<Counterexample> = <Counterexample>::from_json; let _: fn(&Counterexample) -> String =
-    <Counterexample>::to_json; let _: fn(&Counterexample, &str) -> ha_lab_levels::Replay = <Counterexample>::replay; let _:
-    fn(&Counterexample, Lang, &Names) -> Vec<(SimTime, String)> = <Counterexample>::steps; }
-fn f1348() where ha_lab_levels::search::Job: Send + Sync + Clone + std::fmt::Debug + serde::ser::Serialize + for<'de>
+fn f1348() { let _: fn(&str) -> Option<Counterexample> = <Counterexample>::from_json; let _: fn(&Counterexample) -> String =
+    <Counterexample>::to_json; let _: fn(&Counterexample, Lang, &Names) -> Vec<(SimTime, String)> = <Counterexample>::steps; }
+fn f1349() where ha_lab_levels::search::Job: Send + Sync + Clone + std::fmt::Debug + serde::ser::Serialize + for<'de>
     serde::de::Deserialize<'de> { }
-fn f1349() { let _: fn(&str) -> Option<ha_lab_levels::search::Job> = <ha_lab_levels::search::Job>::from_json; let _:
+fn f1350() { let _: fn(&str) -> Option<ha_lab_levels::search::Job> = <ha_lab_levels::search::Job>::from_json; let _:
     fn(&ha_lab_levels::search::Job) -> String = <ha_lab_levels::search::Job>::to_json; let _: fn(ha_lab_levels::search::Job) ->
     ha_lab_levels::search::Pending<ha_lab_levels::search::Answer> = <ha_lab_levels::search::Job>::start; }
-fn f1350<T: 'static>(a: impl std::future::Future<Output = T> + 'static) -> ha_lab_levels::search::Pending<T> {
+fn f1351<T: 'static>(a: impl std::future::Future<Output = T> + 'static) -> ha_lab_levels::search::Pending<T> {
     <ha_lab_levels::search::Pending<T>>::new(a) }
-fn f1351<T: 'static>(a: &mut ha_lab_levels::search::Pending<T>, b: &mut (dyn FnMut() -> bool)) -> Option<T> {
+fn f1352<T: 'static>(a: &mut ha_lab_levels::search::Pending<T>, b: &mut (dyn FnMut() -> bool)) -> Option<T> {
     <ha_lab_levels::search::Pending<T>>::advance(a, b) }
-fn f1352<T: 'static>(a: ha_lab_levels::search::Pending<T>) -> T { <ha_lab_levels::search::Pending<T>>::finish(a) }
-fn f1353() { let _: u64 = ha_lab_levels::search::RUNS; }
-fn f1354(a: Search, b: usize, c: impl Fn(u64) -> bool + Sync) -> Search { <Search>::run(a, b, c) }
-fn f1355() where Search: Send + Sync + Clone + std::fmt::Debug { }
-fn f1356() { let _: fn(&str, u64, Option<Counterexample>) -> Search = <Search>::new; let _: for<'s> fn(&'s Search) -> &'s str =
+fn f1353<T: 'static>(a: ha_lab_levels::search::Pending<T>) -> T { <ha_lab_levels::search::Pending<T>>::finish(a) }
+fn f1354() { let _: u64 = ha_lab_levels::search::RUNS; }
+fn f1355(a: Search, b: usize, c: impl Fn(u64) -> bool + Sync) -> Search { <Search>::run(a, b, c) }
+fn f1356() where Search: Send + Sync + Clone + std::fmt::Debug { }
+fn f1357() { let _: fn(&str, u64, Option<Counterexample>) -> Search = <Search>::new; let _: for<'s> fn(&'s Search) -> &'s str =
     <Search>::program; let _: fn(&mut Search, u64) = <Search>::resume; let _: fn(&mut Search) -> Option<ha_lab_levels::search::Job> =
     <Search>::hand_out; let _: fn(&mut Search, ha_lab_levels::search::Answer) = <Search>::take; let _: fn(&Search) -> (u64, u64) =
     <Search>::progress; let _: fn(&Search) -> u64 = <Search>::cut_short; let _: for<'s> fn(&'s Search) -> Option<&'s Counterexample> =
     <Search>::found; let _: fn(&Search) -> bool = <Search>::is_over; }
-fn f1357() { let _: fn(&Counterexample, &str) -> ha_lab_levels::search::Pending<ha_lab_levels::Replay> = ha_lab_levels::search::replay; }
-fn f1360() { let _: fn(Lang, u64, bool) -> String = ha_lab_levels::text::broken_by; }
-fn f1364() { let _: fn(Lang, u8) -> String = ha_lab_levels::text::hand_in_result; }
-fn f1367() { let _: fn(Lang, u64) -> String = ha_lab_levels::text::more_runs; }
-fn f1368() { let _: fn(Lang, &Search) -> String = ha_lab_levels::text::nothing_found; }
-fn f1369() { let _: fn(Lang, u64) -> String = ha_lab_levels::text::now_passes; }
-fn f1371() { let _: fn(Lang, u64) -> String = ha_lab_levels::text::seconds; }
-fn f1398(x: ClusterOptions) { fields!(x => zero_lag_only: i18n::Label); }
-fn f1431(x: i18n::Options) { fields!(x => persistence: i18n::Label, appendonly: i18n::Label, appendfsync: i18n::Label, fsync_always:
+fn f1358() { let _: fn(&Counterexample, &str) -> ha_lab_levels::search::Pending<ha_lab_levels::Replay> = ha_lab_levels::search::replay; }
+fn f1361() { let _: fn(Lang, u64, bool) -> String = ha_lab_levels::text::broken_by; }
+fn f1365() { let _: fn(Lang, u8) -> String = ha_lab_levels::text::hand_in_result; }
+fn f1368() { let _: fn(Lang, u64) -> String = ha_lab_levels::text::more_runs; }
+fn f1369() { let _: fn(Lang, &Search) -> String = ha_lab_levels::text::nothing_found; }
+fn f1370() { let _: fn(Lang, u64) -> String = ha_lab_levels::text::now_passes; }
+fn f1372() { let _: fn(Lang, u64) -> String = ha_lab_levels::text::seconds; }
+fn f1399(x: ClusterOptions) { fields!(x => zero_lag_only: i18n::Label); }
+fn f1432(x: i18n::Options) { fields!(x => persistence: i18n::Label, appendonly: i18n::Label, appendfsync: i18n::Label, fsync_always:
     i18n::Label, fsync_everysec: i18n::Label, fsync_no: i18n::Label, save: i18n::Label, save_after: i18n::Label, changes: i18n::Label); }
-fn f1969(x: TierTexts) { fields!(x => pending: &'static str); }
-fn f1998(x: Wait) { variants!(x, Wait => Restart); }
-fn f2174(x: Incident) -> measure::Outage { x }
-fn f2189() { let _: for<'s> fn(&'s MetricsRecorder) -> &'s [std::rc::Rc<measure::Outage>] = <MetricsRecorder>::outages; }
-fn f2252() { let _: usize = measure::limits::OUTAGES; }
-fn f2253() { let _: usize = measure::limits::OUTAGE_FAULTS; }
-fn f2484(x: Cards) { variants!(x, Cards => Lock); }
-fn f2642(x: Sentinels) { fields!(x => persistence: Option<Persistence>); }
-fn f2662(x: StagePart) { variants!(x, StagePart => ManagerServers, Leases, Owners, Queue, Shards, Copies, Tokens); }
-fn f2663() where StagePart: Send + Sync + Clone + Copy + std::fmt::Debug + PartialEq + Eq + std::hash::Hash + serde::ser::Serialize +
+fn f1970(x: TierTexts) { fields!(x => pending: &'static str); }
+fn f1999(x: Wait) { variants!(x, Wait => Restart); }
+fn f2175(x: Incident) -> measure::Outage { x }
+fn f2190() { let _: for<'s> fn(&'s MetricsRecorder) -> &'s [std::rc::Rc<measure::Outage>] = <MetricsRecorder>::outages; }
+fn f2253() { let _: usize = measure::limits::OUTAGES; }
+fn f2254() { let _: usize = measure::limits::OUTAGE_FAULTS; }
+fn f2485(x: Cards) { variants!(x, Cards => Lock); }
+fn f2643(x: Sentinels) { fields!(x => persistence: Option<Persistence>); }
+fn f2663(x: StagePart) { variants!(x, StagePart => ManagerServers, Leases, Owners, Queue, Shards, Copies, Tokens); }
+fn f2664() where StagePart: Send + Sync + Clone + Copy + std::fmt::Debug + PartialEq + Eq + std::hash::Hash + serde::ser::Serialize +
     for<'de> serde::de::Deserialize<'de> { }
-fn f2701(x: View) { fields!(x => hide_parts: Vec<StagePart>); }
-fn f2756(x: scenario::products::Unit) { variants!(x, scenario::products::Unit => SavePoints); }
-fn f4464(x: WireState) { variants!(x, WireState => Waiting); }
-fn f4508() { let _ = |x: view::spacetime::Piece| -> view::spacetime::Filter { x }; }
+fn f2702(x: View) { fields!(x => hide_parts: Vec<StagePart>); }
+fn f2757(x: scenario::products::Unit) { variants!(x, scenario::products::Unit => SavePoints); }
+fn f4465(x: WireState) { variants!(x, WireState => Waiting); }
+fn f4509() { let _ = |x: view::spacetime::Piece| -> view::spacetime::Filter { x }; }
