@@ -149,10 +149,12 @@ pub fn fresh_read(lang: Lang, is_served: bool) -> &'static str {
     }
 }
 
-/// What a change makes worse.
+/// What a change makes worse, or leaves as it was.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Cost {
+    /// The user's own write is still lost.
+    OwnWrite,
     /// There is more downtime.
     Downtime,
     /// This many more writes are lost.
@@ -167,6 +169,7 @@ pub enum Cost {
 pub fn with_costs(lang: Lang, gain: &str, costs: &[Cost]) -> String {
     let plural = |writes| (count(writes), if writes == 1 { "" } else { "s" });
     let each = costs.iter().map(|cost| match *cost {
+        Cost::OwnWrite => words!(lang, "with your write among them", "你的写入仍会丢失").into(),
         Cost::Downtime => words!(lang, "more downtime", "停机更久").into(),
         Cost::LostWrites(writes) => {
             let (number, s) = plural(writes);

@@ -80,6 +80,8 @@ pub struct RunResult {
     pub stale_reads: u64,
     /// The further writes that are lost if the newer master wins a split brain that goes on.
     pub(super) writes_at_risk: u64,
+    /// Whether one of the lost writes is the user's own.
+    pub(super) loses_own_write: bool,
     /// What became of the read that is explained.
     pub(super) read: Option<OperationState>,
     /// The share of requests that were served, among those with an outcome.
@@ -196,6 +198,9 @@ impl Offer {
     fn costs(&self) -> Vec<Cost> {
         let Self { before, after, harm, .. } = self;
         let mut costs = Vec::new();
+        if *harm == HarmKind::LostWrites && after.loses_own_write && self.helps() {
+            costs.push(Cost::OwnWrite);
+        }
         if *harm != HarmKind::LostWrites && after.lost_writes > before.lost_writes {
             costs.push(Cost::LostWrites(after.lost_writes - before.lost_writes));
         }
@@ -219,7 +224,8 @@ impl Offer {
         let doomed = |run: &RunResult| run.lost_writes + run.writes_at_risk;
         let endangers_data = doomed(after) > 2 * doomed(before) || after.split_brain_us > 2 * before.split_brain_us;
         let fails_read = before.read.is_some() && after.read != Some(OperationState::Served);
+        let fails_write = self.harm == HarmKind::LostWrites && after.loses_own_write;
         let remaining = ((before.explained - self.saved()) * NOISE_PARTS).div_ceil(before.explained.max(1));
-        (!self.helps(), endangers_data && !self.setting.trades_data() || fails_read, remaining)
+        (!self.helps(), endangers_data && !self.setting.trades_data() || fails_read || fails_write, remaining)
     }
 }

@@ -236,6 +236,7 @@ impl AdviceSearch {
             split_brain_us: metrics.split_brain_us,
             stale_reads: metrics.reads.stale,
             writes_at_risk: recorder.losses().at_risk,
+            loses_own_write: recorder.operations().iter().any(|write| write.state == OperationState::Lost),
             read: self.read(player),
             served_ppb: served * 1_000_000_000 / (served + failed).max(1),
             amount,
