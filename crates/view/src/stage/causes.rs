@@ -23,7 +23,7 @@ pub fn anchors(causes: &[CausalAction], plan: &StageLayout) -> Vec<(usize, Point
         for place in plan.places.iter().filter(|place| is_hit(cause, place)) {
             // The title of a partition's side is just above the clients.
             let lowered = if matches!(place.part, Part::Client(_)) { SPACING / 2.0 } else { 0.0 };
-            let mut at = Point::new(place.rect.x, place.rect.y + lowered);
+            let mut at = Point::new(place.rect.x.max(SPACING / 2.0), place.rect.y + lowered);
             while marks.iter().any(|(other, taken)| *other != index && *taken == at) {
                 at.x += SPACING;
             }
