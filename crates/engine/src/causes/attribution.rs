@@ -5,6 +5,7 @@ use ha_lab_systems::ha::wait::Rule;
 
 use super::{Causes, Script};
 use crate::explain::chain::{Defect, End};
+use crate::explain::defects;
 use crate::player::Player;
 use crate::scenario::{Action, AppliedAction, Target};
 
@@ -20,6 +21,17 @@ pub enum Source {
 }
 
 impl Script {
+    /// Returns the faults that the causes have left at the playhead of `state`, each with the index of its cause.
+    pub fn faults_of(&self, causes: &Causes, state: &Player) -> Vec<(usize, End)> {
+        let all = defects(state.world());
+        let ends =
+            all.iter().flat_map(|(defect, machines)| machines.iter().map(|machine| End::Fault(*machine, *defect)));
+        ends.filter_map(|end| {
+            if let Source::Cause(index) = self.source(end, causes, state) { Some((index, end)) } else { None }
+        })
+        .collect()
+    }
+
     /// Returns the source of an end that a chain has at the playhead of `state`.
     pub fn source(&self, end: End, causes: &Causes, state: &Player) -> Source {
         let among = |matches: &dyn Fn(&AppliedAction) -> bool| {

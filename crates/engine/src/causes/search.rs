@@ -46,10 +46,10 @@ pub enum Background {
 /// How the causes of a harm work together.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Combination {
-    /// Little of the harm remains without any one of them.
+    /// Without any one of them, the rest do at most a third of the harm.
     #[default]
     AllNeeded,
-    /// Much of it remains without one of them.
+    /// Without one of them, the rest do more than that.
     EachAdds,
     /// They are enough, but other actions keep the harm without one of them.
     Enough,
@@ -116,7 +116,7 @@ impl<'a> CauseSearch<'a> {
         }
         let background = if set.is_empty() { Some(self.background().await) } else { None };
         let mut set = self.without_races(set).await?;
-        let is_enough = self.amount(self.only(&set)).await? >= least;
+        let combination = self.combination(&set, whole.amount, usual).await?;
         let also_enough = self.another_set(&set).await.unwrap_or_default();
         let earlier = self.earlier_causes(&set, whole).await.unwrap_or_default();
         if matches!(harm, Harm::SplitBrain(_) | Harm::LostWrites(..)) {
@@ -131,14 +131,25 @@ impl<'a> CauseSearch<'a> {
         for cause in &mut needed {
             cause.without = self.without(cause).await;
         }
-        let combination = match needed.iter().map(|cause| cause.without.map_or(least, |it| it.amount)).max() {
-            _ if !is_enough => Combination::WithTiming,
-            Some(left) if left >= least => Combination::Enough,
-            Some(left) if 3 * left.saturating_sub(usual) > whole.amount - usual => Combination::EachAdds,
-            _ => Combination::AllNeeded,
-        };
         let period = (from, until);
         Some(Causes { needed, also_enough, background, combination, others, earlier, whole, usual, period })
+    }
+
+    async fn combination(&mut self, set: &[usize], whole: u64, usual: u64) -> Option<Combination> {
+        if self.amount(self.only(set)).await? < self.least {
+            return Some(Combination::WithTiming);
+        }
+        let mut combination = Combination::AllNeeded;
+        for &index in set {
+            if self.omit(vec![index]).await?.amount >= self.least {
+                return Some(Combination::Enough);
+            }
+            let rest = self.amount(self.only(&difference(set, &[index]))).await?;
+            if 3 * rest.saturating_sub(usual) > whole.saturating_sub(usual) {
+                combination = Combination::EachAdds;
+            }
+        }
+        Some(combination)
     }
 
     /// Returns the outcome of the run without one action, and without its repair.

@@ -12,7 +12,7 @@ use super::chain::Defect;
 use super::quorum::{can_communicate, cut_off, is_running};
 
 /// Returns each fault with the machines that have it, the most severe first. A gray failure is a false belief instead.
-pub(super) fn defects(world: &World<Ha>) -> Vec<(Defect, Vec<MachineId>)> {
+pub(crate) fn defects(world: &World<Ha>) -> Vec<(Defect, Vec<MachineId>)> {
     let (layout, mut found) = (&world.config().layout, Vec::new());
     let mut add = |defect, has_it: fn(&Machine<Ha>) -> bool| {
         // It is normal for a pod to stop.

@@ -54,6 +54,7 @@ pub use assessment::{Assessment, Reason, Removal, Situation};
 pub use belief::{ActualState, Belief, StopReason, beliefs};
 pub use code::{Code, code_at};
 pub use compat::*;
+pub(crate) use defects::defects;
 use ha_lab_sim::{Event, MachineId, Micros, SimTime, Status, World};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::config::{Decision, SystemKind};
@@ -161,7 +162,7 @@ impl Explanation {
             split: player.metrics_recorder().split_brain_now(),
             notice_us: leader.and_then(|leader| notice_us(world, leader)),
             beliefs: beliefs(world),
-            defects: defects::defects(world),
+            defects: defects(world),
             pool_overload: defects::pool_overload(world),
             conditions: conditions_at(player),
             lost: player.metrics_recorder().losses().lost,

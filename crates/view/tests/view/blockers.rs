@@ -18,10 +18,10 @@ const DOUBLE_FAULTS: [(&[&str], &str, &str); 3] = [
     (
         &["A", "C"],
         "With 1 of 3 voters up, no majority can elect a master.",
-        "B needs the vote of A or C. A and C are down.",
+        "The database has no majority: A and C are down.",
     ),
-    (&["A", "B", "C"], "A, B and C are down.", "A, B and C are down."),
-    (&["A", "P1"], "to P1, but P1 is down.", "Writes go to P1. P1 is down."),
+    (&["A", "B", "C"], "A, B and C are down.", "The database has no majority: A and B are down."),
+    (&["A", "P1"], "to P1, but P1 is down.", "P1 is down. At 2 s"),
 ];
 
 #[test]

@@ -101,3 +101,18 @@ fn of_the_hops_that_one_fault_blocks_the_first_line_names_the_one_where_requests
     assert!(answer.account.contains("The global load balancer waited"), "{}", answer.account);
     assert!(answer.heading.contains("of downtime") && answer.parts.1.contains("only the share that failed"));
 }
+
+#[test]
+#[ignore = "slow; ./dev ci runs it"]
+fn the_first_line_names_no_timer_if_its_chain_lacks_a_cause_or_has_a_bystander() {
+    for (system, events, line) in [
+        (
+            "database: etcd",
+            "4s: slow_disk A 2s, 6s: kill B for 8s, 10s: disk_full C",
+            "A has a slow disk, and C has a full disk.",
+        ),
+        ("scenario: manager-lease", "2s: kill M1, 4.733102s: slow_disk C 1000x", "C had a slow disk."),
+    ] {
+        assert_eq!(with_causes(&played(system, events, 30), HarmKind::Outage).account, line);
+    }
+}

@@ -59,8 +59,8 @@ pub fn period(lang: Lang, harm: &Harm) -> Option<String> {
     } else {
         say!(
             lang,
-            "{when}, requests failed for {time}. Downtime counts only the share that failed.",
-            "{when}，有 {time}出现请求失败。停机时间按失败请求的比例折算。"
+            "{when}, requests failed for {time} in all. Downtime counts only the share that failed.",
+            "{when}，共有 {time}出现请求失败。停机时间按失败请求的比例折算。"
         )
     })
 }
@@ -74,6 +74,9 @@ pub fn without(lang: Lang, harm: &Harm, causes: &Causes, outcome: Outcome, playe
         (Harm::Outage(incident), _) if incident.is_ongoing => in_open_incident(lang, causes, outcome),
         (Harm::Outage(_), 0) => words!(lang, "there is no downtime in that period", "这段时间没有停机").into(),
         (Harm::Outage(_), _) => say!(lang, "there is {time} of downtime in that period", "这段时间停机 {time}"),
+        (Harm::SplitBrain(split), 0) if split.until.is_none() => {
+            words!(lang, "there is no split brain now", "现在没有脑裂").into()
+        }
         (Harm::SplitBrain(_), 0) => words!(lang, "this split brain doesn't happen", "不会发生这次脑裂").into(),
         (Harm::SplitBrain(_), _) => compared(lang, words!(lang, "split brain", "脑裂"), causes, outcome),
         (_, 0) if is_own_write => {
@@ -94,9 +97,11 @@ fn in_open_incident(lang: Lang, causes: &Causes, outcome: Outcome) -> String {
     // Shares are rounded to 5 %, so one step between them may be no change.
     let is_steady = |it: Outcome| it.percent_now.is_some_and(|now| now.abs_diff(it.percent_ahead) <= 5);
     let (whole, percent) = (causes.whole, outcome.percent_ahead);
+    let is_alike = 10 * outcome.amount.abs_diff(whole.amount) < whole.amount;
+    let still = if is_alike { words!(lang, " still", "仍然") } else { "" };
     match (outcome.recovered, whole.recovered) {
         (None, _) if outcome.amount == 0 => words!(lang, "the service is up", "服务正常").into(),
-        (Some(at), None) => {
+        (Some(at), None) if !is_alike => {
             let at = rounded_time(lang, at);
             say!(lang, "the service is back at {at}", "服务在 {at}时恢复")
         }
@@ -104,16 +109,13 @@ fn in_open_incident(lang: Lang, causes: &Causes, outcome: Outcome) -> String {
             let [at, usual] = [at, usual].map(|at| rounded_time(lang, at));
             say!(lang, "the service is back at {at} instead of {usual}", "服务在 {at}时恢复，而不是 {usual}")
         }
-        (None, None) if percent == 100 && is_steady(outcome) => {
-            words!(lang, "all requests fail", "请求全部失败").into()
+        (None, None) if percent == 100 && (is_steady(outcome) || is_alike) => {
+            say!(lang, "all requests{still} fail", "请求{still}全部失败")
         }
         (None, None) if percent > 0 && is_steady(outcome) && is_steady(whole) => {
-            say!(lang, "{percent} % fail", "{percent}% 的请求失败")
+            say!(lang, "{percent} %{still} fail", "{percent}% 的请求{still}失败")
         }
-        (None, None) if percent > 0 && percent == whole.percent_ahead => {
-            say!(lang, "{percent} % still fail in the next minute", "接下来一分钟仍有 {percent}% 的请求失败")
-        }
-        (None, None) if percent > 0 && whole.percent_ahead > 0 => {
+        (None, None) if percent > 0 && whole.percent_ahead > 0 && percent != whole.percent_ahead => {
             let usual = whole.percent_ahead;
             say!(
                 lang,

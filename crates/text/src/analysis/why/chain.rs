@@ -81,7 +81,7 @@ pub(super) fn awaited(lang: Lang, timeout: Timeout) -> &'static str {
         Timeout::Fencing => words!(lang, "the old master to be fenced", "旧主节点被隔离"),
         Timeout::Promotion => words!(lang, "the promotion to finish", "升主完成"),
         Timeout::Handover => words!(lang, "the handover or shutdown to finish", "交接或关闭完成"),
-        Timeout::Replication => words!(lang, "its replication timeout", "复制超时"),
+        Timeout::Replication => words!(lang, "a standby to answer or time out", "备节点响应或超时"),
         Timeout::Recording => words!(lang, "a smaller in-sync set to be recorded", "缩小后的同步集被记录"),
         Timeout::Restore => words!(lang, "the resync or restore to finish", "全量同步或备份恢复完成"),
         Timeout::Start => words!(lang, "its start-up to finish", "启动完成"),

@@ -111,7 +111,17 @@ impl Writer<'_> {
     /// Names the faults, and the timer that they have started. `waited_us` is how long it kept the requests waiting.
     pub fn timer(&self, ends: &[End], timer: (MachineId, Timeout), waited_us: Option<Micros>) -> Vec<String> {
         let (lang, what) = (self.lang, self.awaited(timer));
-        let subject = waiter(lang, timer, self.is_over, self.names);
+        // Each member has a random timeout, and the one on the chain need not be the first.
+        let subject = if self.is_election_timeout(timer) {
+            let wait = self.verb("wait", "waited");
+            if self.world.config().shape().is_managed() {
+                say!(lang, "the servers of the manager {wait}", "集群管理器的成员")
+            } else {
+                say!(lang, "the followers {wait}", "跟随者")
+            }
+        } else {
+            waiter(lang, timer, self.is_over, self.names)
+        };
         let waits = match waited_us.map(|us| duration(lang, us)) {
             Some(time) => say!(lang, "{subject} {time} for {what}", "{subject}等待{what}，用了 {time}"),
             None if self.is_over => say!(lang, "{subject} for {what}", "{subject}当时在等待{what}"),
@@ -120,10 +130,13 @@ impl Writer<'_> {
         vec![self.faults(ends), self.sentence(waits)]
     }
 
+    fn is_election_timeout(&self, (machine, timeout): (MachineId, Timeout)) -> bool {
+        timeout == Timeout::Detection && self.world.machine(machine).process().is_some_and(|it| it.member().is_some())
+    }
+
     fn awaited(&self, (machine, timeout): (MachineId, Timeout)) -> &'static str {
-        let is_member = self.world.machine(machine).process().is_some_and(|process| process.member().is_some());
         match timeout {
-            Timeout::Detection if is_member => words!(self.lang, "its election timeout", "选举超时"),
+            _ if self.is_election_timeout((machine, timeout)) => words!(self.lang, "an election timeout", "选举超时"),
             Timeout::Detection if self.world.config().layout.sentinels.contains(&machine) => {
                 words!(self.lang, "down-after-milliseconds to pass", " down-after-milliseconds 超时")
             }

@@ -187,7 +187,7 @@ fn the_other_actions_and_changes_are_listed_on_request() {
     page.assert_says("why-causes", "Without it, the service is up.");
     assert!(!page.text("why-causes").contains("slowed"));
     page.click("why-other-actions");
-    page.assert_says("why-causes", "Without it, all requests fail.");
+    page.assert_says("why-causes", "Without it, all requests still fail.");
     let before = page.text("why-advice");
     page.click("why-other-changes");
     assert!(page.text("why-advice").len() > before.len());

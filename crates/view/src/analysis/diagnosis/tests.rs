@@ -25,7 +25,7 @@ fn names(player: &Player) -> Names {
 fn answer(player: &Player) -> String {
     let mut search =
         AnswerSearch::new(player, Harm::last(player, HarmKind::Outage).expect("an outage"), None, Lang::En);
-    while search.answer().account.is_empty() && !search.is_done() {
+    while search.answer().diagnosis.is_none() {
         search.advance(&mut || true);
     }
     search.answer().account.clone()

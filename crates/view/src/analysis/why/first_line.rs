@@ -47,7 +47,7 @@ struct Match {
     chain: Chain,
     /// The causes among its ends.
     causes: Vec<usize>,
-    /// Whether it had no other faults.
+    /// Whether no other fault blocked it.
     is_whole: bool,
 }
 
@@ -85,12 +85,13 @@ impl Outage<'_> {
         sort::by_key(&mut waiting, |it| (Reverse(it.causes.len()), Some(it.chain.place) != place));
         let named_causes = sort::distinct(waiting.iter().flat_map(|it| it.causes.clone())).len();
 
+        let unnamed = self.unnamed_faults(&waiting, state);
         let phase = period.map(|period| period.wait).or(assessment.phase);
         let load = phase.filter(|it| is_overload(*it) || matches!(it, Phase::SlowDependency | Phase::Database));
         let (sentences, ends) = match (waiting.first(), deciding) {
-            // The causes block different requests, so no single wait explains the outage.
-            (Some(best), _) if best.causes.len() < named_causes => {
-                let ends = self.ends_of_causes(&waiting, state);
+            // No single wait explains the outage, so only the faults are certain.
+            (Some(best), _) if best.causes.len() < named_causes || !unnamed.is_empty() => {
+                let ends = [self.ends_of_causes(&waiting, state), unnamed].concat();
                 (vec![say.faults(&ends)], ends)
             }
             (Some(best), _) => self.of_wait(best, &assessment, &say, period).await,
@@ -113,15 +114,15 @@ impl Outage<'_> {
     }
 
     fn matched(&self, mut chain: Chain, state: &Player) -> Match {
-        let (mut causes, before) = (Vec::new(), chain.ends.len());
+        let (mut causes, mut is_whole) = (Vec::new(), true);
         chain.ends.retain(|end| {
             let source = self.script.source(*end, self.causes, state);
             if let Source::Cause(index) = source {
                 causes.push(index);
             }
+            is_whole &= source != Source::Bystander || matches!(end, End::Fault(_, Defect::Slow));
             source != Source::Bystander
         });
-        let is_whole = chain.ends.len() == before;
         self.shorten_partitions(&mut chain.ends, state);
         Match { chain, causes: sort::distinct(causes), is_whole }
     }
@@ -136,6 +137,14 @@ impl Outage<'_> {
             let worst = hit.iter().rev().max_by_key(|id| hit.iter().filter(|other| other == id).count());
             !cuts.contains(end) || worst.is_some_and(|id| end.machines().contains(id))
         });
+    }
+
+    /// Returns the faults of the causes that are in effect, but on none of the chains.
+    fn unnamed_faults(&self, matches: &[Match], state: &Player) -> Vec<End> {
+        let is_named = |(cause, end): &(usize, End)| {
+            matches.iter().any(|it| it.causes.contains(cause) || end.machines().iter().any(|id| it.chain.names(*id)))
+        };
+        self.script.faults_of(self.causes, state).into_iter().filter(|it| !is_named(it)).map(|(_, end)| end).collect()
     }
 
     fn ends_of_causes(&self, matches: &[Match], state: &Player) -> Vec<End> {
@@ -157,6 +166,11 @@ impl Outage<'_> {
         period: Option<&Period>,
     ) -> (Vec<String>, Vec<End>) {
         let chain = &found.chain;
+        // A fault that isn't named may have started the timer.
+        if chain.timer().is_some() && !found.is_whole {
+            let ends: Vec<_> = chain.ends.iter().copied().filter(|end| !matches!(end, End::Timer(..))).collect();
+            return (vec![say.faults(&ends)], ends);
+        }
         let has_no_backend = matches!(assessment.situation, Situation::Failing(Reason::NoBackend(..)));
         let sentences = match chain.timer() {
             Some(_) if has_no_backend && chain.ends.len() == 1 => {
@@ -200,7 +214,9 @@ fn blockage(Match { chain, is_whole, .. }: &Match, Writer { world, .. }: &Writer
     let are_voters =
         chain.ends.iter().all(|end| is_unreachable(end) && end.machines().iter().any(|it| voters.contains(it)));
     let needs_copy = chain.needs.first().is_some_and(|need| need.goal == Goal::Copy && Some(need.by) == master);
-    let has_standbys = world.config().layout.data.len() > 1;
+    let layout = &world.config().layout;
+    let reaches_nodes = !chain.names(chain.caller) && layout.fronts().iter().all(|router| !chain.names(*router));
+    let has_standbys = layout.data.len() > 1;
     match (master, &chain.ends[..]) {
         (Some(master), [End::Fault(id, Defect::Gray | Defect::DiskFull | Defect::DiskSlow)]) if *id == master => {
             has_standbys.then_some(Blockage::StillMaster)
@@ -208,7 +224,7 @@ fn blockage(Match { chain, is_whole, .. }: &Match, Writer { world, .. }: &Writer
         (Some(master), _) if needs_copy && *is_whole => Some(Blockage::NoCopies(master)),
         _ if lacks_majority(world) && are_voters && is_half_stopped(&voters) => Some(Blockage::NoMajority),
         (None, _) if lacks_sentinels => Some(Blockage::FewSentinels),
-        (None, _) if *is_whole && !chain.is_read && chain.progress == Progress::Stuck => {
+        (None, _) if *is_whole && reaches_nodes && !chain.is_read && chain.progress == Progress::Stuck => {
             Some(if has_standbys { Blockage::NoMaster } else { Blockage::NoStandby })
         }
         _ => None,
