@@ -14,7 +14,7 @@ use crate::scenario::{Action, AppliedAction, Target};
 pub enum Source {
     /// The cause with this index in the [`Script`].
     Cause(usize),
-    /// An action that is no cause.
+    /// An action that isn't a cause.
     Bystander,
     /// The system itself, or a random fault.
     NoAction,
@@ -54,6 +54,9 @@ fn produces(applied: &AppliedAction, end: End, state: &Player) -> bool {
         (End::Fault(one, Defect::Cut(other)), Action::Partition { groups }) => {
             let side = |id: MachineId| groups.iter().position(|it| it.contains(&Target::of(state.run().layout(), id)));
             side(one) != side(other)
+        }
+        (End::Fault(machine, Defect::Isolated), Action::Partition { groups }) => {
+            groups.contains(&vec![Target::of(state.run().layout(), machine)])
         }
         (End::Fault(pod, Defect::Gray | Defect::Down), Action::Rollout { .. } | Action::BadRelease)
             if state.run().layout().is_pod(pod) =>

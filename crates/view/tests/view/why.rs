@@ -116,3 +116,9 @@ fn the_first_line_names_no_timer_if_its_chain_lacks_a_cause_or_has_a_bystander()
         assert_eq!(with_causes(&played(system, events, 30), HarmKind::Outage).account, line);
     }
 }
+
+#[test]
+fn an_isolated_machine_is_named_without_the_other_ends_of_its_links() {
+    let answer = with_causes(&played("database: 3", "3s: isolate P1", 10), HarmKind::Outage);
+    assert_eq!((answer.account.as_str(), answer.waits.len()), ("P1 is cut off from the other nodes.", 1));
+}

@@ -127,9 +127,18 @@ impl Outage<'_> {
         Match { chain, causes: sort::distinct(causes), is_whole }
     }
 
-    /// Of the many links that one action has cut, keeps those of the machine that has lost the most.
+    /// Of the many links that one action has cut, keeps those of the machine that has lost the most. An isolated machine
+    /// is named alone, because the machines at the other ends aren't at fault.
     fn shorten_partitions(&self, ends: &mut Vec<End>, state: &Player) {
         let source = |end: &End| self.script.source(*end, self.causes, state);
+        for end in std::mem::take(ends) {
+            let mut isolated = end.machines().into_iter().map(|machine| End::Fault(machine, Defect::Isolated));
+            let is_cut = matches!((end, source(&end)), (End::Fault(_, Defect::Cut(_)), Source::Cause(_)));
+            let end = isolated.find(|it| is_cut && source(it) == source(&end)).unwrap_or(end);
+            if !ends.contains(&end) {
+                ends.push(end);
+            }
+        }
         let cuts: Vec<End> = ends.iter().copied().filter(|end| matches!(end, End::Fault(_, Defect::Cut(_)))).collect();
         ends.retain(|end| {
             let hit: Vec<_> =
@@ -207,10 +216,13 @@ fn blockage(Match { chain, is_whole, .. }: &Match, Writer { world, .. }: &Writer
         return has_faulty_target.then_some(Blockage::StillRouted);
     }
     let (master, voters) = (chain.master(world), voters(world).unwrap_or_default());
-    let is_stopped = |id| [Defect::Down, Defect::Frozen].iter().any(|it| chain.ends.contains(&End::Fault(id, *it)));
+    let is_stopped = |id| {
+        [Defect::Down, Defect::Frozen, Defect::Isolated].iter().any(|it| chain.ends.contains(&End::Fault(id, *it)))
+    };
     let is_half_stopped = |all: &[MachineId]| 2 * all.iter().filter(|id| is_stopped(**id)).count() >= all.len().max(1);
     let lacks_sentinels = is_half_stopped(&world.config().layout.sentinels);
-    let is_unreachable = |end: &End| matches!(end, End::Fault(_, Defect::Down | Defect::Frozen | Defect::Cut(_)));
+    let is_unreachable =
+        |end: &End| matches!(end, End::Fault(_, Defect::Down | Defect::Frozen | Defect::Cut(_) | Defect::Isolated));
     let are_voters =
         chain.ends.iter().all(|end| is_unreachable(end) && end.machines().iter().any(|it| voters.contains(it)));
     let needs_copy = chain.needs.first().is_some_and(|need| need.goal == Goal::Copy && Some(need.by) == master);
