@@ -117,7 +117,7 @@ fn on_a_phone_the_runs_are_stacked() {
 
 #[test]
 fn the_outages_of_a_run_are_listed_with_aligned_phases() {
-    let lab = Lab::open("?lang=en&scenario=random-failures&at=240s", DESKTOP);
+    let lab = Lab::open("?lang=en&scenario=planned-switchover&at=40s", DESKTOP);
     lab.get("compare-outages").click();
     lab.get("outages").wait();
     in_both(&lab, ["promote", "升主"], |promote| {
