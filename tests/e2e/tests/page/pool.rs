@@ -25,10 +25,11 @@ fn a_pool_warns_before_it_breaks_and_a_node_can_be_drained() {
     lab.wait_until("the node is back in rotation", || {
         lab.get("node-1").attribute("data-standing").as_deref() == Some("in")
     });
-    lab.get("kill-0").click();
-    lab.wait_until("the balancer notices", || lab.get("node-0").attribute("data-standing").as_deref() == Some("out"));
+    // The scenario kills the first node at 10 s, which turns its button into Restart.
+    lab.get("kill-2").click();
+    lab.wait_until("the balancer notices", || lab.get("node-2").attribute("data-standing").as_deref() == Some("out"));
     lab.shot("pool-one-less");
-    lab.get("restart-0").wait();
+    lab.get("restart-2").wait();
     lab.close();
 }
 
