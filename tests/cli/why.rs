@@ -188,3 +188,10 @@ fn the_clients_stale_reads_count_above_those_of_the_run_without_actions() {
     assert_eq!(each(&answer["causes"], "without"), json!([0]));
     assert_says(answer, "came from cache-1.");
 }
+
+#[test]
+fn the_first_line_does_not_wait_for_a_master_that_was_replaced() {
+    let events = "5s: isolate A for 15s, 12s: kill B, 16s: freeze C for 10s";
+    let why = why("replaced", "database: 3", events, "40s");
+    assert_says(&why[0], "no majority");
+}

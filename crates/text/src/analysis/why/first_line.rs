@@ -31,8 +31,8 @@ pub enum Blockage {
     NoCopies(MachineId),
     /// The master is faulty, and isn't replaced.
     StillMaster,
-    /// Requests are still sent to a faulty machine.
-    StillRouted,
+    /// Requests are still sent to this faulty machine.
+    StillRouted(MachineId),
 }
 
 /// Writes sentences about one state of a run.
@@ -157,7 +157,8 @@ impl Writer<'_> {
             return vec![self.faults(&rest), self.names.finish(lang, hold(lang, &name(*node), *rule, self.names))];
         }
         let (is, has, can) = (self.verb("is", "was"), self.verb("has", "had"), self.verb("can", "could"));
-        let are = self.verb("are", "were");
+        // Chinese verbs have no tense.
+        let (are, then) = (self.verb("are", "were"), self.verb("", "当时"));
         let (why, word) = (self.clauses(ends), master_word(lang, self.names, MachineId::from_index(0)));
         let effect = match blockage {
             None => String::new(),
@@ -171,32 +172,38 @@ impl Writer<'_> {
                 return vec![self.sentence(say!(
                     lang,
                     "the {who} {has} no majority: {why}",
-                    "{who}凑不够多数派：{why}"
+                    "{who}{then}凑不够多数派：{why}"
                 ))];
             }
             Some(Blockage::FewSentinels) => {
-                say!(lang, "too few Sentinels {are} left for a failover", "剩下的哨兵不足以发起故障转移")
+                say!(lang, "too few Sentinels {are} left for a failover", "{then}剩下的哨兵不足以发起故障转移")
             }
             Some(Blockage::NoMaster) if config.shards() > 1 => {
-                say!(lang, "at least one shard {has} no worker that {can} serve it", "至少有一个分片没有可用的工作节点")
+                say!(
+                    lang,
+                    "at least one shard {has} no worker that {can} serve it",
+                    "{then}至少有一个分片没有可用的工作节点"
+                )
             }
-            Some(Blockage::NoMaster) => say!(lang, "no node {can} serve as {word}", "没有节点能担任{word}"),
-            Some(Blockage::NoStandby) => say!(lang, "there {is} no standby to take over", "没有备节点可以接管"),
+            Some(Blockage::NoMaster) => say!(lang, "no node {can} serve as {word}", "{then}没有节点能担任{word}"),
+            Some(Blockage::NoStandby) => say!(lang, "there {is} no standby to take over", "{then}没有备节点可以接管"),
             Some(Blockage::NoCopies(master)) => {
                 let (master, cannot) = (name(master), self.verb("can't", "couldn't"));
                 say!(
                     lang,
                     "{master} {cannot} get enough copies of a write to acknowledge it",
-                    "{master} 凑不够副本，无法确认写入"
+                    "{master} {then}凑不够副本，无法确认写入"
                 )
             }
             Some(Blockage::StillMaster) if config.shards() > 1 => {
-                say!(lang, "it {is} still the {word} of a shard", "它仍是分片的{word}")
+                say!(lang, "it {is} still the {word} of a shard", "它{then}仍是分片的{word}")
             }
-            Some(Blockage::StillMaster) => say!(lang, "it {is} still the {word}", "它仍是{word}"),
-            Some(Blockage::StillRouted) => {
-                say!(lang, "requests {are} still sent there", "请求仍会发往那里")
+            Some(Blockage::StillMaster) => say!(lang, "it {is} still the {word}", "它{then}仍是{word}"),
+            Some(Blockage::StillRouted(target)) if ends.iter().any(|end| end.machines() != [target]) => {
+                let target = name(target);
+                say!(lang, "requests {are} still sent to {target}", "请求{then}仍会发往 {target}")
             }
+            Some(Blockage::StillRouted(_)) => say!(lang, "requests {are} still sent there", "请求{then}仍会发往那里"),
         };
         vec![self.sentence(why), self.sentence(effect)]
     }

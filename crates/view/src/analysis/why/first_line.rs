@@ -6,9 +6,10 @@ use ha_lab_engine::causes::{Causes, Script, Source, state_at};
 use ha_lab_engine::explain::chain::{Chain, Defect, End, Progress};
 use ha_lab_engine::explain::{Assessment, Incident, Period, Phase, Reason, Situation, lacks_majority, voters};
 use ha_lab_engine::player::Player;
-use ha_lab_sim::{MachineId, Micros, SimTime};
+use ha_lab_sim::{MachineId, Micros, SimTime, World};
 use ha_lab_systems::ha::service::Hop;
 use ha_lab_systems::ha::wait::Goal;
+use ha_lab_systems::ha::{Ha, Node};
 use ha_lab_systems::sort;
 use ha_lab_text::analysis::why::first_line::{Blockage, Writer};
 use ha_lab_text::{Lang, Names};
@@ -205,6 +206,12 @@ impl Outage<'_> {
     }
 }
 
+/// Whether no other node is master in a newer epoch.
+fn is_newest_master(world: &World<Ha>, master: MachineId) -> bool {
+    let epoch = |id: MachineId| world.machine(id).process().and_then(Node::masters);
+    world.config().shards() > 1 || world.config().layout.data.iter().all(|node| epoch(*node) <= epoch(master))
+}
+
 fn is_load(end: End) -> bool {
     matches!(end, End::Load(_) | End::Cycle(_))
 }
@@ -212,8 +219,7 @@ fn is_load(end: End) -> bool {
 /// Returns what the named ends of a stuck chain block, unless that takes faults which aren't named.
 fn blockage(Match { chain, is_whole, .. }: &Match, Writer { world, .. }: &Writer) -> Option<Blockage> {
     if chain.hop != Hop::Database {
-        let has_faulty_target = chain.targets.iter().any(|target| chain.names(*target));
-        return has_faulty_target.then_some(Blockage::StillRouted);
+        return chain.targets.iter().copied().find(|target| chain.names(*target)).map(Blockage::StillRouted);
     }
     let (master, voters) = (chain.master(world), voters(world).unwrap_or_default());
     let is_stopped = |id| {
@@ -233,7 +239,10 @@ fn blockage(Match { chain, is_whole, .. }: &Match, Writer { world, .. }: &Writer
         (Some(master), [End::Fault(id, Defect::Gray | Defect::DiskFull | Defect::DiskSlow)]) if *id == master => {
             has_standbys.then_some(Blockage::StillMaster)
         }
-        (Some(master), _) if needs_copy && *is_whole => Some(Blockage::NoCopies(master)),
+        // A master that has been replaced may still believe in its role, but the requests don't wait for it.
+        (Some(master), _) if needs_copy && *is_whole && is_newest_master(world, master) => {
+            Some(Blockage::NoCopies(master))
+        }
         _ if lacks_majority(world) && are_voters && is_half_stopped(&voters) => Some(Blockage::NoMajority),
         (None, _) if lacks_sentinels => Some(Blockage::FewSentinels),
         (None, _) if *is_whole && reaches_nodes && !chain.is_read && chain.progress == Progress::Stuck => {
