@@ -2,11 +2,12 @@
 //!
 //! Both are mappings of the engine's assessment and of the service's status, so they hold for any settings.
 
-use ha_lab_engine::explain::{Assessment, ClusterState, Condition, Intervention, Phase, Reason};
+use ha_lab_engine::explain::{Assessment, ClusterState, Condition, Intervention, Phase, Reason, faults};
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Target;
-use ha_lab_systems::ha::Config;
+use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::shape::Decider;
+use ha_lab_systems::ha::{self, Config};
 use ha_lab_systems::measure::{Degradation, Level, ServiceStatus};
 use ha_lab_text::playback::caption::{Caption, Impact, Situation, Step};
 
@@ -66,6 +67,7 @@ impl Narration {
         let status = recorder.status(player.now());
         let impact = match impact(status) {
             Impact::Up if is_early => Impact::Unknown,
+            Impact::ReadsOnly if status.is_some_and(|status| has_unmeasured_fault(player, status)) => Impact::Degraded,
             impact => impact,
         };
         let mut caption = Caption::new(situation, impact, recorder.losses().lost);
@@ -113,6 +115,14 @@ fn replacement(situation: &Situation, also: Option<&Condition>) -> Option<Progre
     Some(Progress {
         steps: vec![Step::Detect, Step::RemoveEndpoints, Step::Evict, Step::Schedule, Step::Ready],
         current,
+    })
+}
+
+/// Whether a fault has followed a status so recently that the requests since then may not have timed out yet.
+fn has_unmeasured_fault(player: &Player, status: ServiceStatus) -> bool {
+    let from = SimTime::from_us(player.now().us().saturating_sub(player.scenario().clients.timeout_us));
+    faults(player, from, player.now()).any(|(at, fault)| {
+        at > status.since.after(player.scenario().clients.timeout_us) && ha::Impact::of(&fault) == ha::Impact::Harm
     })
 }
 

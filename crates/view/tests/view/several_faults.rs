@@ -136,3 +136,10 @@ fn a_standby_says_why_it_is_not_master() {
         assert_eq!(why.as_deref(), Some(expected));
     }
 }
+
+#[test]
+fn reads_are_not_said_to_work_right_after_another_fault() {
+    let case = ("database: 3", "3.4s: cut A B, 6.2s: disk_full C, 11.5s: freeze A");
+    let says_reads_work = |until_ms| caption(&run(case, until_ms)).contains("Reads work");
+    assert!(says_reads_work(11_400) && !says_reads_work(11_900));
+}
