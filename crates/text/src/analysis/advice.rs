@@ -202,3 +202,9 @@ pub fn kubelet(lang: Lang) -> &'static str {
 pub fn both(lang: Lang, first: &str, second: &str) -> String {
     say!(lang, "{first}, {second}", "{first}，{second}")
 }
+
+/// Returns the name of the number of a manager's members, for use outside its form.
+#[doc(hidden)]
+pub fn manager_servers(lang: Lang) -> &'static str {
+    words!(lang, "Servers of the manager", "集群管理器的成员数")
+}

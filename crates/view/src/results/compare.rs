@@ -194,6 +194,9 @@ fn name_of(field: &Field, scenario: &Scenario, lang: Lang) -> &'static str {
 pub(crate) fn setting_name(ending: &str, scenario: &Scenario, lang: Lang) -> Option<&'static str> {
     match ending {
         "/app/nodes" if scenario.kubernetes().is_some() => Some(lang.kubernetes().replicas),
+        "/members" if scenario.config(scenario.seed).shape().is_managed() => {
+            Some(ha_lab_text::analysis::advice::manager_servers(lang))
+        }
         _ => why::setting_name(lang, ending),
     }
 }

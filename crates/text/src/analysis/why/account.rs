@@ -228,7 +228,7 @@ pub fn stale_read(lang: Lang, machine: MachineId, [read, written]: [u8; 2], name
     let text = say!(
         lang,
         "{machine} answered from its own copy, which had x = {read}, although x = {written} had been acknowledged.",
-        "x = {written} 已经确认，但 {machine} 用自己的副本响应，其中仍是 x = {read}。"
+        "x = {written} 已经确认，但 {machine} 用自己的数据响应，其中仍是 x = {read}。"
     );
     names.finish(lang, text)
 }

@@ -135,7 +135,11 @@ fn compared(lang: Lang, what: &str, causes: &Causes, outcome: Outcome) -> String
     let [time, usual] = [outcome.amount, causes.whole.amount].map(|us| duration(lang, us));
     let [from, until] = [causes.period.0, causes.period.1].map(|at| rounded_time(lang, at));
     if time == usual {
-        return say!(lang, "the {what} is just as long", "{what}时间不变");
+        return say!(
+            lang,
+            "the {what} between {from} and {until} is just as long",
+            "{from}到 {until}之间的{what}时间不变"
+        );
     }
     say!(
         lang,

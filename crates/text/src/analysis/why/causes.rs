@@ -99,6 +99,7 @@ fn done(lang: Lang, action: &Action, names: &Names) -> String {
         Action::Slow { .. } => say!(lang, "slowed {on} down", "让 {on} 变慢"),
         Action::SlowDisk { .. } => say!(lang, "slowed the disk of {on} down", "让 {on} 的磁盘变慢"),
         Action::Gray { .. } => say!(lang, "gave {on} a gray failure", "让 {on} 发生灰色故障"),
+        Action::CrashLoop { .. } => say!(lang, "put {on} into a crash loop", "让 {on} 反复崩溃"),
         Action::Cut { .. } | Action::CutZones { .. } => say!(lang, "cut the link {on}", "切断了链路 {on}"),
         Action::Delay { .. } => say!(lang, "added latency to the link {on}", "增加了链路 {on} 的延迟"),
         Action::Loss { .. } => say!(lang, "made the link {on} drop packets", "让链路 {on} 丢包"),
