@@ -18,6 +18,7 @@ const ENGINE: Dependencies = &[
     ("compare", &["player"]),
     ("snapshot", &["player"]),
     ("causes", &["explain"]),
+    ("sequence", &["event_chain"]),
     ("event_chain", &["player"]),
     ("explain", &["player"]),
     ("player", &["scenario", "measure"]),

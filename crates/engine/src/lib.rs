@@ -4,7 +4,7 @@
 //!
 //! ```text
 //! lesson → snapshot → player → scenario
-//!       event_chain → player
+//! sequence → event_chain → player
 //!           explain → player
 //!           compare → player
 //! ```
@@ -25,6 +25,8 @@ pub mod explain;
 pub mod lesson;
 pub mod player;
 pub mod scenario;
+#[doc(hidden)]
+pub mod sequence;
 pub mod snapshot;
 
 #[doc(hidden)]

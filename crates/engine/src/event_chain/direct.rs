@@ -13,7 +13,7 @@ use super::window::Replayed;
 
 /// The purpose of a timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum TimerKind {
+pub(crate) enum TimerKind {
     /// A periodic timer.
     Periodic,
     /// Processing time or a deliberate delay.
@@ -23,7 +23,7 @@ pub(super) enum TimerKind {
 }
 
 impl TimerKind {
-    pub(super) fn of(timer: Timer) -> Self {
+    pub(crate) fn of(timer: Timer) -> Self {
         use ha_lab_systems::ha::kubernetes::Timer as K;
         use raft::Timer as R;
         use registry::Timer as G;

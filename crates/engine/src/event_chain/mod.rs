@@ -30,6 +30,7 @@ mod limits;
 mod protocol;
 mod shorten;
 mod timeout;
+mod triggers;
 mod walk;
 mod window;
 
@@ -37,9 +38,11 @@ mod window;
 mod tests;
 
 pub use boundaries::{outage_began, outage_ended, split_brain_began};
+pub(crate) use direct::TimerKind;
 use ha_lab_sim::{Event, MachineId, SimTime};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::sort;
+pub(crate) use triggers::Triggers;
 
 pub use crate::compat::event_chain::*;
 use crate::player::Player;
@@ -116,4 +119,9 @@ pub fn chains(player: &Player, orders: &[u64]) -> Vec<Vec<Cause>> {
         chains[index] = search.back(orders[index]);
     }
     chains
+}
+
+/// Like [`chain`], but with every event that the walk visits, in the order of the walk.
+pub(crate) fn whole_chain(player: &Player, at: SimTime, order: u64) -> Vec<Cause> {
+    walk::Search::new(player).walk(at, order)
 }

@@ -56,8 +56,12 @@ impl<'a> Search<'a> {
 
     /// Returns the causal chain of event number `order`.
     pub(super) fn back(&mut self, order: u64) -> Vec<Cause> {
+        time_of(self.player, order).map_or_else(Vec::new, |at| shorten::shorten(self.walk(at, order)))
+    }
+
+    /// Returns all events on the way back from event number `order`, which is at or after `at`.
+    pub(super) fn walk(&mut self, mut at: SimTime, order: u64) -> Vec<Cause> {
         let player = self.player;
-        let Some(mut at) = time_of(player, order) else { return Vec::new() };
         let mut links = Vec::new();
         let (mut order, mut window_index) = (order, 0);
         while let Some(window_us) = limits::WINDOWS_US.get(window_index) {
@@ -72,7 +76,7 @@ impl<'a> Search<'a> {
             window_index = if open.order == order { window_index + 1 } else { 0 };
             (at, order) = (open.at, open.order);
         }
-        shorten::shorten(links)
+        links
     }
 }
 

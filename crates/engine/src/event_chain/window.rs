@@ -1,13 +1,12 @@
-//! A replayed window of a run, annotated with the event that triggered each step, which the trace doesn't record.
+//! A replayed window of a run, annotated with the event that triggered each step.
 
 use std::collections::VecDeque;
 
-use ha_lab_sim::{Event, MachineId, Output, SimTime, Sink, Ticket};
+use ha_lab_sim::{Event, MachineId, Output, SimTime, Sink};
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::message::Timer;
-use litemap::LiteMap;
 
 use super::limits;
+use super::triggers::Triggers;
 use crate::player::{Player, RecordedEvent};
 
 /// An event and its trigger.
@@ -24,14 +23,7 @@ pub(super) struct Window {
     events: VecDeque<Replayed>,
     /// The number of the last event requested.
     until: u64,
-    /// The last event that each machine handled.
-    last_handled: LiteMap<MachineId, u64>,
-    timers: LiteMap<(MachineId, Timer), u64>,
-    writes: std::collections::BTreeMap<(MachineId, Ticket), u64>,
-    /// Machines that another machine has powered on or off.
-    power_commands: LiteMap<MachineId, u64>,
-    /// Connections that the first machine has closed to the second.
-    closed: LiteMap<(MachineId, MachineId), u64>,
+    triggers: Triggers,
 }
 
 impl Window {
@@ -74,36 +66,11 @@ impl Window {
     pub(super) fn first_order(&self) -> u64 {
         self.events.front().map_or(0, |replayed| replayed.record.order)
     }
-
-    fn cause(&mut self, event: &Event<Ha>) -> Option<u64> {
-        match *event {
-            Event::Sent { from, to, .. } => {
-                // The operating system rejects messages to a machine that has no process.
-                let refuses = |last: &&Replayed| match last.record.event {
-                    Event::Lost { to: receiver, from: sender, .. } => (receiver, sender) == (from, to),
-                    _ => false,
-                };
-                let refused = self.events.back().filter(refuses).map(|last| last.record.order);
-                refused.or_else(|| self.last_handled.get(&from).copied())
-            }
-            Event::Note { machine, .. } => self.last_handled.get(&machine).copied(),
-            Event::Fired { machine, timer } => self.timers.remove(&(machine, timer)),
-            Event::Synced { machine, ticket } => {
-                let written = self.writes.range((machine, Ticket::FIRST)..=(machine, ticket));
-                let last = written.last().map(|(_, cause)| *cause);
-                self.writes.retain(|(owner, write), _| *owner != machine || *write > ticket);
-                last
-            }
-            Event::Fault { fault, .. } => fault.machine().and_then(|machine| self.power_commands.remove(&machine)),
-            Event::Closed { machine, peer, .. } => self.closed.remove(&(peer, machine)),
-            _ => None,
-        }
-    }
 }
 
 impl Sink<Ha> for Window {
     fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
-        let cause = self.cause(event);
+        let cause = self.triggers.event(order, event);
         if self.events.len() == limits::WINDOW_EVENTS {
             self.events.pop_front();
         }
@@ -111,15 +78,6 @@ impl Sink<Ha> for Window {
     }
 
     fn answer(&mut self, machine: MachineId, cause: u64, effects: &[Output<Ha>]) {
-        self.last_handled.insert(machine, cause);
-        for effect in effects {
-            let _known = match *effect {
-                Output::SetTimer(timer, ..) | Output::Work(timer, _) => self.timers.insert((machine, timer), cause),
-                Output::Persist(ticket, _) => self.writes.insert((machine, ticket), cause),
-                Output::PowerOff(target) | Output::PowerOn(target) => self.power_commands.insert(target, cause),
-                Output::Close(peer) | Output::TimeOutIfStalled(peer) => self.closed.insert((machine, peer), cause),
-                _ => None,
-            };
-        }
+        self.triggers.answer(machine, cause, effects);
     }
 }

@@ -324,6 +324,9 @@ pub struct View {
     /// How much the cards show in embedded labs, figures and clips.
     #[serde(skip_serializing_if = "Cards::is_full")]
     pub cards: Cards,
+    /// Where an embedded lab shows the sequence figure. By default, it has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sequence: Option<super::SequencePlace>,
     /// The buttons of an embedded lab.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub buttons: Vec<EventButton>,
@@ -384,7 +387,8 @@ impl Scenario {
     }
 
     /// Whether the description is that of a built-in scenario.
-    fn has_built_in_story(&self) -> bool {
+    #[doc(hidden)]
+    pub fn has_built_in_story(&self) -> bool {
         let has_same_story = |built_in: &Self| built_in.story == self.story;
         // Parsing all of them would take longer than the edit.
         let mut candidates = presets().iter().filter(|preset| preset.json.contains(self.story.en.as_str()));
@@ -487,6 +491,7 @@ impl Default for View {
             hide: Vec::new(),
             hide_parts: Vec::new(),
             cards: Cards::Full,
+            sequence: None,
             buttons: Vec::new(),
             control: None,
         }

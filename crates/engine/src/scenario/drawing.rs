@@ -30,6 +30,18 @@ impl Cards {
     }
 }
 
+/// Where an embedded lab or a lesson's step shows the sequence figure.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum SequencePlace {
+    /// Beside the stage, or below it on a narrow screen.
+    Beside,
+    /// In place of the stage.
+    Alone,
+}
+
 /// A part of the picture that isn't a machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]

@@ -54,7 +54,7 @@ pub use document::{
 };
 #[doc(hidden)]
 pub use drawing::Drawing;
-pub use drawing::{Cards, StagePart};
+pub use drawing::{Cards, SequencePlace, StagePart};
 pub use geography::{Geography, Zone, ZoneLink};
 use ha_lab_systems::ha::action;
 pub use ha_lab_systems::ha::action::{Action, Setting, SettingValue, Target};
@@ -91,7 +91,8 @@ pub use supervisor::{LivenessProbe, StartLimit, Supervisor};
 pub use systems::{Redundancy, Setup, SingleNode, Stateless, Theory};
 pub use words::{Term, Word, Words};
 pub use write::{to_text, to_value};
-pub(crate) use yaml::read_machines;
+#[doc(hidden)]
+pub use yaml::read_machines;
 pub(crate) use yaml::write_event;
 pub use yaml::{
     Mistake, MistakeKind, Noun, ReadError, Wanted, is_json, is_yaml, read, read_event, read_machine, set_service_key,

@@ -62,6 +62,7 @@ mod tests {
             // Without `logs`, the run decides, so it isn't off.
             complete["view"].as_object_mut().unwrap().remove("logs");
             complete["view"].as_object_mut().unwrap().remove("control");
+            complete["view"].as_object_mut().unwrap().remove("sequence");
             assert_eq!(count_fields(&document), count_fields(&complete), "{}", preset.name);
         }
     }

@@ -22,7 +22,7 @@ pub use database::Database;
 use ha_lab_sim::{Input, LocalTime, Micros, Outbox, System};
 pub(in crate::ha) use handover::candidates;
 pub use race::Ineligible;
-pub use rest::{Call, STATUS_TIMEOUT_US};
+pub use rest::{Call, STATUS_TIMEOUT_US, Status};
 pub(in crate::ha) use sync::initial_sync_key;
 
 use super::config::Config;

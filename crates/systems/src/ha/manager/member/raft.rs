@@ -152,6 +152,16 @@ impl RaftCore {
     }
 }
 
+impl From<RaftRefusal> for Refusal {
+    fn from(why: RaftRefusal) -> Self {
+        match why {
+            RaftRefusal::OlderTerm | RaftRefusal::AlreadyVoted => Self::AlreadyVoted,
+            RaftRefusal::HasLeader | RaftRefusal::HearsLeader => Self::HearsMaster,
+            RaftRefusal::BehindMe => Self::BehindMe,
+        }
+    }
+}
+
 impl Member {
     /// Runs one step of the core and carries out its effects. `request` is the write being proposed, if any.
     pub(super) fn step_raft(
@@ -413,12 +423,7 @@ impl Member {
                 out.note(Note::Voted { candidate, epoch: term, why: Refusal::None });
             }
             RaftNote::VoteRefused { candidate, term, pre: false, why } => {
-                let why = match why {
-                    RaftRefusal::OlderTerm | RaftRefusal::AlreadyVoted => Refusal::AlreadyVoted,
-                    RaftRefusal::HasLeader | RaftRefusal::HearsLeader => Refusal::HearsMaster,
-                    RaftRefusal::BehindMe => Refusal::BehindMe,
-                };
-                out.note(Note::Voted { candidate, epoch: term, why });
+                out.note(Note::Voted { candidate, epoch: term, why: why.into() });
             }
             RaftNote::ConflictRepaired { after, dropped } => out.note(Note::Rewound { to: to_pos(after), dropped }),
             RaftNote::SnapshotInstalled { pos } => out.note(Note::Copied { pos: to_pos(pos) }),

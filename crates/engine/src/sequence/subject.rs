@@ -1,0 +1,180 @@
+//! What a sequence is about.
+
+use ha_lab_sim::{Event, MachineId, SimTime, Status};
+use ha_lab_systems::ha::ingress::VrrpState;
+use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::service;
+use ha_lab_systems::measure::{Operation, OperationState, SplitBrain};
+use ha_lab_systems::sort;
+
+use crate::player::{Player, RecordedEvent};
+
+/// The kinds of subjects.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SubjectKind {
+    Operations,
+    Failover,
+    SplitBrain,
+}
+
+impl SubjectKind {
+    pub const ALL: [Self; 3] = [Self::Operations, Self::Failover, Self::SplitBrain];
+
+    /// Returns the name on the command line.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Operations => "x",
+            Self::Failover => "failover",
+            Self::SplitBrain => "split-brain",
+        }
+    }
+}
+
+/// What a sequence is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Subject {
+    /// The user's writes and reads of `x`, up to the one with this index.
+    Operations(usize),
+    Failover(Promotion),
+    SplitBrain(SplitBrain),
+}
+
+/// A machine's becoming master, leader, or the holder of keepalived's virtual IP.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Promotion {
+    pub record: RecordedEvent,
+    pub machine: MachineId,
+    pub shard: u8,
+    /// The machine that had the role before.
+    pub previous: Option<MachineId>,
+    /// Whether it is a switchover or a failback, and so follows no failure.
+    pub is_planned: bool,
+}
+
+impl Subject {
+    /// Returns the last subject of a kind between `from` and the playhead.
+    ///
+    /// Without a kind, it is a split brain, or else the operations up to the last one that went wrong or had to wait for a
+    /// failover, or else a failover, or else any operations. A switchover counts only if there is no failover.
+    pub fn last(player: &Player, kind: Option<SubjectKind>, from: SimTime) -> Option<Self> {
+        let recorder = player.metrics_recorder();
+        let split_brain = || {
+            let split = recorder.split_brain_now().or(recorder.split_brains().last().copied());
+            split.filter(|split| split.until.is_none_or(|until| until >= from))
+        };
+        let promotions: Vec<Promotion> = Promotion::all(player).into_iter().filter(|it| it.record.at >= from).collect();
+        let operation = |is_wanted: &dyn Fn(&Operation) -> bool| {
+            recorder.operations().iter().rposition(|it| it.at >= from && is_wanted(it)).map(Self::Operations)
+        };
+        let has_waited = |operation: &Operation| {
+            promotions.iter().any(|it| (Some(operation.at)..=operation.ended).contains(&Some(it.record.at)))
+        };
+        let failover =
+            || promotions.iter().rfind(|it| !it.is_planned).or(promotions.last()).copied().map(Self::Failover);
+        match kind {
+            Some(SubjectKind::Operations) => operation(&|_| true),
+            Some(SubjectKind::Failover) => failover(),
+            Some(SubjectKind::SplitBrain) => split_brain().map(Self::SplitBrain),
+            None => split_brain()
+                .map(|split| Self::of_split_brain(player, split))
+                .or_else(|| operation(&|it| went_wrong(it) || has_waited(it)))
+                .or_else(failover)
+                .or_else(|| operation(&|_| true)),
+        }
+    }
+
+    /// Returns a split brain, unless it began and ended while one of the user's operations waited. That operation then shows
+    /// what became of the old master's answer.
+    pub fn of_split_brain(player: &Player, split: SplitBrain) -> Self {
+        let has_waited =
+            |it: &Operation| it.at < split.from && split.until.is_some_and(|until| it.ended >= Some(until));
+        player
+            .metrics_recorder()
+            .operations()
+            .iter()
+            .rposition(has_waited)
+            .map_or(Self::SplitBrain(split), Self::Operations)
+    }
+
+    pub fn kind(&self) -> SubjectKind {
+        match self {
+            Self::Operations(_) => SubjectKind::Operations,
+            Self::Failover(_) => SubjectKind::Failover,
+            Self::SplitBrain(_) => SubjectKind::SplitBrain,
+        }
+    }
+}
+
+pub(super) fn went_wrong(operation: &Operation) -> bool {
+    !matches!(operation.state, OperationState::Pending | OperationState::Acknowledged | OperationState::Served)
+}
+
+impl Promotion {
+    /// Returns the promotions up to the playhead, oldest first. Those with which a run starts don't count, nor does the restart
+    /// of a single node.
+    pub fn all(player: &Player) -> Vec<Self> {
+        let (layout, failovers) = (player.run().layout(), player.metrics_recorder().failovers());
+        let mut promotions = Self::of_virtual_ip(player);
+        let (mut leader, mut elected) = (None, None);
+        for record in player.story() {
+            let Event::Note { machine, lane: shard, note } = record.event else { continue };
+            let promotion = |previous, is_planned| Self { record: *record, machine, shard, previous, is_planned };
+            match note {
+                Note::Decided { .. } if layout.members.contains(&machine) => elected = Some(machine),
+                Note::BecameMaster { .. } if layout.members.contains(&machine) => {
+                    let previous = leader.replace(machine);
+                    promotions.extend((elected == Some(machine)).then(|| promotion(previous, false)));
+                }
+                Note::BecameMaster { .. } if layout.data.len() > 1 => {
+                    let later = &failovers[failovers.partition_point(|failover| failover.at < record.at)..];
+                    let mut now = later.iter().take_while(|failover| failover.at == record.at);
+                    let failover = now.find(|failover| (failover.to, failover.shard) == (machine, shard));
+                    promotions.extend(failover.map(|failover| promotion(failover.from, failover.planned)));
+                }
+                _ => {}
+            }
+        }
+        sort::by_key(&mut promotions, |promotion| promotion.record.order);
+        promotions
+    }
+
+    fn of_virtual_ip(player: &Player) -> Vec<Self> {
+        // The machines that hold it, and those that have come back since it last moved or a machine failed.
+        let (mut holders, mut returned) = (Vec::new(), Vec::new());
+        let (mut previous, mut promotions) = (None, Vec::new());
+        for record in player.story() {
+            match record.event {
+                Event::Note { machine, note: Note::Service(service::Note::Vrrp { state, .. }), .. } => {
+                    if state != VrrpState::Master {
+                        holders.retain(|holder| *holder != machine);
+                    } else if !holders.contains(&machine) {
+                        let (previous, is_planned) = (previous.replace(machine), returned.contains(&machine));
+                        let promotion = Self { record: *record, machine, shard: 0, previous, is_planned };
+                        promotions.extend(Some(promotion).filter(|_| record.at > SimTime::ZERO));
+                        holders.push(machine);
+                        returned.clear();
+                    }
+                }
+                Event::Note { machine, note: Note::Service(service::Note::Program { up: true }), .. }
+                | Event::Machine { machine, status: Status::Up, .. } => {
+                    returned.extend(Some(machine).filter(|_| record.at > SimTime::ZERO));
+                }
+                Event::Machine { machine, status: Status::Down | Status::Crashed, .. } => {
+                    holders.retain(|holder| *holder != machine);
+                    returned.clear();
+                }
+                _ => {}
+            }
+        }
+        promotions
+    }
+
+    /// Returns the new epoch. keepalived has none.
+    pub fn epoch(&self) -> Option<u32> {
+        if let Event::Note { note: Note::BecameMaster { epoch, .. }, .. } = self.record.event {
+            Some(epoch)
+        } else {
+            None
+        }
+    }
+}
