@@ -81,7 +81,7 @@ use crate::scenario::{Drawing, Problems, Scenario, Target, Text};
 use crate::snapshot::{Snapshot, ViewState};
 
 /// The highest format version that can be read. A lesson is written in the lowest version that can hold it.
-pub const VERSION: u64 = 6;
+pub const VERSION: u64 = 7;
 
 /// A lesson.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

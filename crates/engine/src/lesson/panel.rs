@@ -1,7 +1,7 @@
 //! The panels that a step shows beside the stage and its text.
 
 use super::Step;
-use crate::scenario::edit_distance;
+use crate::scenario::{SequencePlace, edit_distance};
 
 /// A part of the page that a step can ask for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -24,6 +24,10 @@ pub enum Panel {
     Diagram,
     /// The calculator, in place of the stage.
     Calculator,
+    /// The sequence figure, beside the stage.
+    Sequence,
+    /// The sequence figure, in place of the stage.
+    SequenceAlone,
 }
 
 impl Panel {
@@ -36,6 +40,8 @@ impl Panel {
         Self::Metrics,
         Self::Log,
         Self::Node,
+        Self::Sequence,
+        Self::SequenceAlone,
         Self::Diagram,
         Self::Calculator,
     ];
@@ -52,12 +58,16 @@ impl Panel {
             Self::Node => "node",
             Self::Diagram => "diagram",
             Self::Calculator => "calculator",
+            Self::Sequence => "sequence",
+            Self::SequenceAlone => "sequence_alone",
         }
     }
 
     /// Returns the panel that an unknown name probably means: a typo, a prefix, or another word for it.
     pub(super) fn closest(name: &str) -> Option<Self> {
-        const SYNONYMS: [(&str, Panel); 8] = [
+        const SYNONYMS: [(&str, Panel); 10] = [
+            ("alone", Panel::SequenceAlone),
+            ("only", Panel::SequenceAlone),
             ("availability", Panel::Status),
             ("chart", Panel::Timeline),
             ("breakdown", Panel::Outage),
@@ -80,6 +90,15 @@ impl Panel {
 }
 
 impl Step {
+    /// Returns where the step shows the sequence figure, if it does.
+    #[doc(hidden)]
+    pub fn sequence(&self) -> Option<SequencePlace> {
+        let shows = |panel| self.show.as_ref().is_some_and(|declared| declared.contains(&panel));
+        shows(Panel::SequenceAlone)
+            .then_some(SequencePlace::Alone)
+            .or(shows(Panel::Sequence).then_some(SequencePlace::Beside))
+    }
+
     /// Returns the panels to show: the declared ones, or a default that follows from the step's other fields.
     pub fn panels(&self) -> Vec<Panel> {
         if self.is_text_only {

@@ -293,6 +293,9 @@ impl Reader {
             let name = item.value.as_str().unwrap_or_default();
             match (Panel::ALL.iter().find(|panel| panel.name() == name), Panel::closest(name)) {
                 (Some(panel), _) if panels.contains(panel) => {}
+                (Some(Panel::Sequence | Panel::SequenceAlone), _) if self.version < 7 => {
+                    self.advise(&item, Advice::LessonVersion { version: 7 });
+                }
                 (Some(panel), _) => panels.push(*panel),
                 (None, Some(closest)) => self.advise(&item, Advice::ClosestPanel { name: closest.name() }),
                 (None, None) => {

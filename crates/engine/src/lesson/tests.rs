@@ -257,12 +257,12 @@ fn errors_in_a_link_have_paths() {
 
 #[test]
 fn a_newer_format_version_is_the_only_error_reported() {
-    let newer = Lesson::parse(r#"{"lesson": 7, "chapters": []}"#).unwrap_err().to_string();
+    let newer = Lesson::parse(r#"{"lesson": 8, "chapters": []}"#).unwrap_err().to_string();
     assert_eq!(
         newer,
-        "lesson: found 7; expected at most 6: a newer release of the lab has made this, and only a newer one can read it"
+        "lesson: found 8; expected at most 7: a newer release of the lab has made this, and only a newer one can read it"
     );
-    assert!(Lesson::parse("{}").unwrap_err().to_string().starts_with("lesson: missing; expected 6, the version"));
+    assert!(Lesson::parse("{}").unwrap_err().to_string().starts_with("lesson: missing; expected 7, the version"));
 }
 
 /// A step with every field of version 2.

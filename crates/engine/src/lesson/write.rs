@@ -104,6 +104,7 @@ pub(super) fn lesson(lesson: &Lesson) -> String {
     let has_markup = !lesson.has_literal_marks && lesson.has_marks();
     let version = if has_markup || lesson.steps.iter().any(|step| step.task.is_some()) { 5 } else { version };
     let version = if lesson.steps.iter().any(needs_version_6) { 6 } else { version };
+    let version = if lesson.steps.iter().any(|step| step.sequence().is_some()) { 7 } else { version };
     let mut text = to_text(&Document { lesson: version, answers, title: &lesson.title, notes: &lesson.notes, steps });
     text.push('\n');
     text

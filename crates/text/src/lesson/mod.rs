@@ -28,6 +28,8 @@ pub fn panel_name(lang: Lang, panel: Panel) -> &'static str {
         Panel::Log => words!(lang, "Event log", "事件日志"),
         Panel::Node => words!(lang, "State diagram", "状态图"),
         Panel::Diagram => words!(lang, "Space-time diagram", "时空图"),
+        Panel::Sequence => words!(lang, "Sequence diagram", "时序图"),
+        Panel::SequenceAlone => words!(lang, "Sequence diagram without the stage", "只显示时序图"),
         Panel::Calculator => words!(lang, "Calculator", "计算器"),
     }
 }

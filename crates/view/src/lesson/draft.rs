@@ -409,7 +409,10 @@ impl Draft {
         match (declaration, &mut step.challenge) {
             (Declaration::Toggle(panel), _) => {
                 let before = step.panels();
-                let is_shown = |other: &Panel| before.contains(other) != (*other == panel);
+                // The sequence figure has only one place.
+                let is_sequence = |panel: Panel| matches!(panel, Panel::Sequence | Panel::SequenceAlone);
+                let is_replaced = |other: Panel| other != panel && is_sequence(other) && is_sequence(panel);
+                let is_shown = |other: &Panel| before.contains(other) != (*other == panel) && !is_replaced(*other);
                 step.show = Some(Panel::ALL.iter().copied().filter(is_shown).collect());
                 if panel == Panel::Calculator && before.contains(&panel) {
                     (step.calculator, self.typed_model) = (None, None);
