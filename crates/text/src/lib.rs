@@ -99,6 +99,8 @@ pub mod playback;
 #[warn(missing_docs)]
 pub mod results;
 #[doc(hidden)]
+pub mod sequence;
+#[doc(hidden)]
 #[warn(missing_docs)]
 pub mod stage;
 mod texts;

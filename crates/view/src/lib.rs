@@ -44,6 +44,8 @@ pub mod playback;
 #[warn(missing_docs)]
 pub mod results;
 #[doc(hidden)]
+pub mod sequence;
+#[doc(hidden)]
 pub mod stage;
 #[doc(hidden)]
 #[warn(missing_docs)]

@@ -23,6 +23,7 @@ texts! {
     position: "Position in the log", "日志中的位置";
     no_entries: "no writes yet", "暂无写入";
     history: "What you saw", "你看到的结果";
+    sequence: "Sequence diagram", "时序图";
     invitation: "x is your own value. Write it, break something, and read it back.", "x 是你自己的变量。先写入，再制造故障，然后读回来看看。";
     read: "Read x", "读取 x";
     read_here: "Read x here", "在此节点读取 x";

@@ -37,6 +37,7 @@ fn fixed_texts_are_well_formed() {
         most.concat(),
         [
             ShareTexts::ALL,
+            crate::sequence::SequenceTexts::ALL,
             crate::export::public_address::AddressTexts::ALL,
             crate::export::clip::ClipTexts::ALL,
             LessonTexts::ALL,

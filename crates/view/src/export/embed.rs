@@ -1,7 +1,7 @@
 //! An embedded lab: its options, its height, and how a scenario that plays by itself starts, ends and is paced.
 
 use ha_lab_engine::player::{Player, RecordedEvent};
-use ha_lab_engine::scenario::{Cue, Drawing, Scenario, closest};
+use ha_lab_engine::scenario::{Cue, Drawing, Scenario, SequencePlace, closest};
 use ha_lab_sim::{Event, Micros, SimTime};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_text::export::embed as say;
@@ -28,6 +28,9 @@ const ROW_HEIGHT: f64 = 46.0;
 /// The width of a phone, and the height that its screen has for the tiers of a service.
 const PHONE_WIDTH: f64 = 440.0;
 const PHONE_STAGE_HEIGHT: f64 = 400.0;
+
+/// The height of a sequence figure with ten rows.
+const USUAL_FIGURE_HEIGHT: f64 = 400.0;
 
 /// The options that authors write, as attributes or in the URL.
 const OPTIONS: [&str; 14] = [
@@ -121,6 +124,22 @@ pub fn stage_height(player: &Player, names: &Names, width: f64) -> f64 {
     if drawing.hides_anything() { own.min(height_of(player, names, width, &drawing.without_hiding())) } else { own }
 }
 
+/// Returns the height of the stage with the sequence figure, if the scenario has one. Without its height, that is estimated.
+#[doc(hidden)]
+pub fn scene_height(player: &Player, names: &Names, width: f64, figure: Option<f64>) -> f64 {
+    // These match `sequence-scene.css`.
+    const SIDE_BY_SIDE_WIDTH: f64 = 760.0;
+    const AROUND_FIGURE: f64 = 28.0;
+    let figure_width = (0.44 * width).clamp(376.0, 560.0) + 16.0;
+    let figure = figure.unwrap_or(USUAL_FIGURE_HEIGHT) + AROUND_FIGURE;
+    match player.scenario().view.sequence {
+        None => stage_height(player, names, width),
+        Some(SequencePlace::Alone) => figure,
+        Some(_) if width < SIDE_BY_SIDE_WIDTH => stage_height(player, names, width) + figure,
+        Some(_) => stage_height(player, names, width - figure_width).max(figure),
+    }
+}
+
 fn height_of(player: &Player, names: &Names, width: f64, drawing: &Drawing) -> f64 {
     let options = StageOptions::of(player, names, true).with_drawing(player, names, drawing).without_partition();
     let options = options.with_open(&crate::playback::captions::ever_highlighted(player));
@@ -154,11 +173,11 @@ pub fn frame_height(player: &Player, width: f64, has_controls: bool) -> f64 {
         (has_controls, 36.0),
         (is_full, 96.0),
         (is_full && !scenario.story.en.is_empty(), 56.0),
-        (crate::data::wants_logs(player) == Some(true), 180.0),
+        (crate::data::wants_logs(player) == Some(true) && scenario.view.sequence.is_none(), 180.0),
         (true, 40.0 * own_controls.div_ceil(if is_phone { 2 } else { 4 }) as f64),
     ];
     let around: f64 = rows.iter().filter(|(is_shown, _)| *is_shown).map(|(_, height)| height).sum();
-    (stage_height(player, &Names::in_scenario(scenario, player.world().config()), width) + around).ceil()
+    (scene_height(player, &Names::in_scenario(scenario, player.world().config()), width, None) + around).ceil()
 }
 
 #[cfg(test)]

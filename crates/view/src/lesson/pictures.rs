@@ -49,11 +49,16 @@ impl Pictures {
             // A violation that no fault explains stops the run for good.
             if reached >= *to || player.violation().is_some_and(|violation| violation.because.is_none()) {
                 player.seek(reached);
-                self.drawn[*step].push(match () {
+                let is_alone = panels.contains(&Panel::SequenceAlone);
+                self.drawn[*step].extend((!is_alone).then(|| match () {
                     () if panels.contains(&Panel::Diagram) => figure::spacetime(player, &self.options),
                     () if drawing.is_whole() => figure::stage(player, &self.options),
                     () => figure::stage_of_step(player, &self.options, drawing),
-                });
+                }));
+                if is_alone || panels.contains(&Panel::Sequence) {
+                    let choices = crate::sequence::options(player, drawing);
+                    self.drawn[*step].push(figure::sequence_of_run(player, &choices, &self.options));
+                }
                 if panels.contains(&Panel::Outage) && !player.metrics_recorder().outages().is_empty() {
                     let options = FigureOptions { width: BREAKDOWN_WIDTH, ..self.options.clone() };
                     self.breakdowns[*step].get_or_insert_with(|| figure::outage(player, &options));

@@ -53,6 +53,15 @@ pub fn caption(player: &Player, lang: Lang) -> Option<&str> {
     current(player, lang).map(|(_, text)| text)
 }
 
+/// Returns the author's captions that have appeared, oldest first, each with its time.
+pub(crate) fn said(player: &Player, lang: Lang) -> Vec<(SimTime, &str)> {
+    let mut said: Vec<_> = started(player)
+        .filter_map(|shown| Some((SimTime::from_us(shown.at_us), either(lang, shown.cue.say.as_ref()?).trim())))
+        .collect();
+    ha_lab_systems::sort::by_key(&mut said, |(at, _)| *at);
+    said
+}
+
 /// Returns all of a scenario's captions.
 pub fn all(scenario: &Scenario, lang: Lang) -> impl Iterator<Item = &str> {
     scenario.captions.iter().filter_map(move |cue| Some(either(lang, cue.say.as_ref()?)))

@@ -28,6 +28,7 @@ mod metrics;
 mod outage;
 mod palette;
 mod plain;
+mod sequence;
 mod spacetime;
 mod stage;
 mod state_machine;
@@ -45,12 +46,15 @@ pub use outage::outage;
 pub use palette::Palette;
 #[doc(hidden)]
 pub use plain::plain;
+#[doc(hidden)]
+pub use sequence::{of_run as sequence_of_run, sequence};
 pub use spacetime::{spacetime, spacetime_as};
 pub use stage::stage;
 pub(crate) use stage::with_title as stage_of_step;
 pub use state_machine::diagram;
 use svg::Svg;
 pub use svg::{TextStyle, truncate, width};
+pub(crate) use svg::{name_width, wrap};
 
 use crate::drawing::geometry::Point;
 
@@ -68,11 +72,19 @@ pub enum FigureKind {
     Numbers,
     /// The space-time diagram.
     Spacetime,
+    /// The sequence figure.
+    Sequence,
 }
 
 impl FigureKind {
-    /// All kinds.
+    /// All kinds but [`Self::Sequence`]. [`Self::all`] has that too.
     pub const ALL: [Self; 5] = [Self::Stage, Self::Anatomy, Self::Diagram, Self::Numbers, Self::Spacetime];
+
+    /// Returns all kinds.
+    pub fn all() -> [Self; 6] {
+        let [stage, anatomy, diagram, numbers, spacetime] = Self::ALL;
+        [stage, Self::Sequence, anatomy, diagram, numbers, spacetime]
+    }
 
     /// Returns the name used on the command line and in file names.
     pub fn word(self) -> &'static str {
@@ -82,6 +94,7 @@ impl FigureKind {
             Self::Diagram => "diagram",
             Self::Numbers => "numbers",
             Self::Spacetime => "spacetime",
+            Self::Sequence => "sequence",
         }
     }
 
@@ -93,6 +106,7 @@ impl FigureKind {
             Self::Diagram => diagram(player, machine, options),
             Self::Numbers => numbers(player, options),
             Self::Spacetime => spacetime(player, options),
+            Self::Sequence => sequence_of_run(player, &crate::sequence::options_of_view(player), options),
         }
     }
 }

@@ -331,7 +331,7 @@ pub fn width(text: &str, style: TextStyle) -> f64 {
 }
 
 /// Like [`width`], with a margin for the widest bold Latin fonts, because a name is sized to fill its space.
-pub(super) fn name_width(name: &str, style: TextStyle) -> f64 {
+pub(crate) fn name_width(name: &str, style: TextStyle) -> f64 {
     let latin: String = name.chars().filter(char::is_ascii).collect();
     width(name, style) + if style.bold { 0.15 * width(&latin, style) } else { 0.0 }
 }
@@ -354,7 +354,7 @@ pub fn truncate(text: &str, max_width: f64, style: TextStyle) -> String {
 }
 
 /// Wraps text at spaces. Chinese also wraps before any Han character, but never before punctuation.
-pub(super) fn wrap(text: &str, max_width: f64, max_lines: usize, style: TextStyle, lang: Lang) -> Vec<String> {
+pub(crate) fn wrap(text: &str, max_width: f64, max_lines: usize, style: TextStyle, lang: Lang) -> Vec<String> {
     let mut lines = vec![String::new()];
     let mut pieces = Vec::new();
     for letter in text.chars() {

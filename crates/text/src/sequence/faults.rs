@@ -1,0 +1,114 @@
+//! The labels of faults, repairs and commands.
+
+use ha_lab_sim::{Event, Fault, MachineId, Origin, Scope};
+use ha_lab_systems::ha::message::Command;
+use ha_lab_systems::ha::{Ha, Impact, about};
+use ha_lab_systems::sort;
+
+use super::Wording;
+use crate::fault_mark;
+
+impl Wording<'_> {
+    /// Returns the label of the faults of one action.
+    pub(super) fn faults(&self, events: &[Event<Ha>]) -> String {
+        let Some(&Event::Fault { origin, fault }) = events.first() else { return String::new() };
+        let Some(machine) = fault.machine() else { return self.of_network(events, origin, &fault) };
+        let (lang, name) = (self.lang, self.name(about(&fault).unwrap_or(machine)));
+        let verb = match fault {
+            Fault::MachineCrash(_) | Fault::PowerLoss(_) if origin == Origin::Process => {
+                words!(lang, "is powered off", "被断电")
+            }
+            Fault::MachineCrash(_) => words!(lang, "crashes", "宕机"),
+            Fault::ProcessCrash(_) => words!(lang, "process crashes", "进程崩溃"),
+            Fault::Command(_, Command::DatabaseCrash) => words!(lang, "database crashes", "数据库崩溃"),
+            Fault::Command(_, Command::ServiceCrash) => words!(lang, "service crashes", "服务进程崩溃"),
+            Fault::PowerLoss(_) => words!(lang, "loses power", "断电"),
+            Fault::WipeDisk(_) => words!(lang, "loses its disk", "磁盘损坏"),
+            Fault::Restart(_) => words!(lang, "restarts", "重启"),
+            Fault::Freeze(_) => words!(lang, "freezes", "被冻结"),
+            Fault::Thaw(_) => words!(lang, "resumes", "恢复运行"),
+            Fault::Command(_, Command::Stop) => words!(lang, "is shut down", "正常停止"),
+            Fault::Command(_, Command::Gray { hang: true }) => words!(lang, "lets requests hang", "请求开始挂起"),
+            Fault::Command(_, Command::Gray { hang: false }) => words!(lang, "gray failure", "灰色故障"),
+            Fault::Command(_, Command::Switchover(_)) => words!(lang, "switchover ordered", "收到计划切换命令"),
+            Fault::Command(_, Command::Promote) => words!(lang, "promotion ordered", "收到升主命令"),
+            _ => return fault_mark(lang, origin, &fault, &name),
+        };
+        let shares_lane = self.sequence.lane(machine).is_some_and(|lane| self.sequence.lanes[lane].len() > 1);
+        if shares_lane { self.because(&name, verb) } else { verb.into() }
+    }
+
+    /// Names the lanes that a fault of the network separates, or else the machines.
+    fn of_network(&self, events: &[Event<Ha>], origin: Origin, fault: &Fault<Ha>) -> String {
+        let lang = self.lang;
+        let faults = || {
+            events.iter().filter_map(|event| if let Event::Fault { fault, .. } = event { Some(fault) } else { None })
+        };
+        let all: Vec<MachineId> = self.names.machines().collect();
+        let drawn: Vec<MachineId> = self.sequence.lanes.concat();
+        let list = |machines: &[MachineId]| self.machines(machines);
+        if let Fault::Partition(groups @ 1..) = *fault {
+            let group = |machine: &MachineId| groups >> (2 * machine.index()) & 3;
+            let sides = |machines: &[MachineId]| -> Vec<String> {
+                let mut numbers: Vec<u64> = Vec::new();
+                for number in machines.iter().map(group) {
+                    numbers.extend(Some(number).filter(|number| !numbers.contains(number)));
+                }
+                let side = |number| machines.iter().copied().filter(|it| group(it) == number).collect::<Vec<_>>();
+                numbers.into_iter().map(|number| list(&side(number))).collect()
+            };
+            let is_alone =
+                |machine: &&MachineId| all.iter().filter(|other| group(other) == group(machine)).count() == 1;
+            if let (Some(alone), 2) = (all.iter().find(is_alone), sides(&all).len()) {
+                return self.isolated(*alone);
+            }
+            let sides = Some(sides(&drawn)).filter(|sides| sides.len() > 1).unwrap_or_else(|| sides(&all));
+            return self.because(words!(lang, "partition", "网络分区"), &sides.join(" | "));
+        }
+        if matches!(fault, Fault::Heal | Fault::Partition(0)) {
+            return words!(lang, "the network heals", "网络恢复").into();
+        }
+        let links: Vec<(MachineId, MachineId)> = faults()
+            .filter_map(|fault| match fault.scope() {
+                Scope::Way(a, b) | Scope::Link(a, b) => Some((a, b)),
+                Scope::Machine(_) | Scope::Network => None,
+            })
+            .collect();
+        let mark = fault_mark(lang, origin, fault, "");
+        let mut ends = links.iter().take(1).flat_map(|(a, b)| [*a, *b]);
+        let Some(centre) = ends.find(|end| links.iter().all(|(a, b)| [a, b].contains(&end))) else { return mark };
+        let peers = sort::distinct(links.iter().map(|(a, b)| if *a == centre { *b } else { *a }));
+        let shown: Vec<MachineId> = peers.iter().copied().filter(|peer| drawn.contains(peer)).collect();
+        let (name, others) = (self.name(centre), list(if shown.is_empty() { &peers } else { &shown }));
+        let is_one_way = matches!(fault.scope(), Scope::Way(..)) && links.iter().all(|(from, _)| *from == centre);
+        match fault {
+            Fault::Cut(..) if peers.len() + 1 == all.len() && !is_one_way => self.isolated(centre),
+            Fault::Cut(..) if is_one_way => {
+                say!(lang, "link from {name} to {others} is cut", "{name} 到 {others} 的链路断开")
+            }
+            Fault::Cut(..) => say!(lang, "{name} is cut off from {others}", "{name} 与 {others} 之间的链路断开"),
+            Fault::Mend(..) => say!(lang, "{name} can reach {others} again", "{name} 与 {others} 之间的链路恢复"),
+            _ if Impact::of(fault) == Impact::Harm && peers.len() == 1 => {
+                self.because(&mark, &format!("{name} – {others}"))
+            }
+            _ => mark,
+        }
+    }
+
+    fn isolated(&self, machine: MachineId) -> String {
+        let name = self.name(machine);
+        say!(self.lang, "{name} is isolated", "{name} 被网络隔离")
+    }
+
+    /// Lists machines, with a manager's name for all its servers.
+    fn machines(&self, machines: &[MachineId]) -> String {
+        let mut names: Vec<String> = Vec::new();
+        for machine in machines {
+            let lane = self.sequence.lane(*machine).map(|lane| &self.sequence.lanes[lane]);
+            let whole = lane.filter(|lane| lane.iter().all(|machine| machines.contains(machine)));
+            let name = whole.map_or_else(|| self.name(*machine), |lane| self.lane(lane));
+            names.extend(Some(name).filter(|name| !names.contains(name)));
+        }
+        names.join(words!(self.lang, ", ", "、"))
+    }
+}

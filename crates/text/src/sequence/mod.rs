@@ -1,0 +1,271 @@
+//! The texts of the sequence figure. A label has to fit on an arrow at 360 px, so it is a few words, and its lane is its subject.
+
+mod arrows;
+mod faults;
+mod notes;
+
+use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::Term;
+use ha_lab_engine::sequence::{Promotion, Sequence, Subject, SubjectKind};
+use ha_lab_sim::{MachineId, SimTime};
+use ha_lab_systems::ha::shape::Decider;
+use ha_lab_systems::ha::{Config, Part};
+use ha_lab_systems::measure::{Operation, OperationState};
+
+use crate::data::Labels;
+use crate::texts::texts;
+use crate::{Lang, Names, Terminology};
+
+texts! {
+    /// The fixed texts of the sequence figure.
+    SequenceTexts;
+
+    title: "Sequence diagram", "时序图";
+    none: "This run has no failover, split brain or operation on x so far. An overload or a pod's eviction has no sequence.",
+        "到目前为止，这次运行中没有故障转移、脑裂或对 x 的操作。过载和 Pod 驱逐没有时序图。";
+    left_out: "Each arrow is a message of this run. Routine messages and other requests are left out. Select a row to go there.",
+        "每个箭头都是这次运行中的一条消息，例行消息和其他请求未画出。选中一行可跳到那一刻。";
+    unfold: "Show all steps", "显示全部步骤";
+    fold: "Show fewer steps", "收起部分步骤";
+    subject: "Subject", "主题";
+    lanes: "Lanes", "泳道";
+    from: "From", "起点";
+    automatic: "Automatic", "自动";
+    copy_mermaid: "Copy as Mermaid", "复制为 Mermaid";
+    mermaid_copied: "The Mermaid code is copied. Paste it into a mermaid code block.", "已复制 Mermaid 代码，可粘贴到 mermaid 代码块中。";
+    mermaid_by_hand: "The browser didn't allow copying. Copy the code below.", "浏览器不允许复制，请手动复制下面的代码。";
+}
+
+pub fn texts(lang: Lang) -> &'static SequenceTexts {
+    match lang {
+        Lang::En => &SequenceTexts::EN,
+        Lang::Zh => &SequenceTexts::ZH,
+    }
+}
+
+pub fn subject_name(lang: Lang, kind: SubjectKind) -> &'static str {
+    match kind {
+        SubjectKind::Operations => words!(lang, "Writes and reads of x", "对 x 的读写"),
+        SubjectKind::Failover => words!(lang, "Failover", "故障转移"),
+        SubjectKind::SplitBrain => words!(lang, "Split brain", "脑裂"),
+    }
+}
+
+/// Says that there is no figure of this kind in the time range.
+pub fn missing(lang: Lang, kind: Option<SubjectKind>) -> &'static str {
+    match kind {
+        None => texts(lang).none,
+        Some(SubjectKind::Operations) => {
+            words!(lang, "There is no write or read of x in this time range.", "这段时间内没有对 x 的读写。")
+        }
+        Some(SubjectKind::Failover) => {
+            words!(lang, "There is no failover in this time range.", "这段时间内没有故障转移。")
+        }
+        Some(SubjectKind::SplitBrain) => {
+            words!(lang, "There is no split brain in this time range.", "这段时间内没有脑裂。")
+        }
+    }
+}
+
+/// Returns a label with the number of its repeats.
+pub fn repeated(lang: Lang, label: &str, times: usize) -> String {
+    say!(lang, "{label}, {times} times", "{label}，共 {times} 次")
+}
+
+/// Returns the label of rows that are left out.
+pub fn folded(lang: Lang, rows: usize) -> String {
+    let plural = if rows == 1 { "" } else { "s" };
+    say!(lang, "{rows} more step{plural}", "另有 {rows} 步")
+}
+
+/// Says how many operations have no rows.
+pub fn omitted_operations(lang: Lang, count: usize) -> String {
+    let (plural, verb) = if count == 1 { ("", "is") } else { ("s", "are") };
+    say!(lang, "{count} other operation{plural} on x {verb} left out.", "另有 {count} 次对 x 的操作未画出。")
+}
+
+/// Returns a time in seconds, with this many decimals.
+pub fn time(lang: Lang, at: SimTime, decimals: u32) -> String {
+    let (seconds, width) = (at.us() / 1_000_000, decimals as usize);
+    let fraction = at.us() % 1_000_000 / 10_u64.pow(6 - decimals);
+    say!(lang, "{seconds}.{fraction:0width$} s", "{seconds}.{fraction:0width$} 秒")
+}
+
+/// Describes an arrow for screen readers.
+pub fn spoken_arrow(lang: Lang, from: &str, to: &str, label: &str) -> String {
+    say!(lang, "{from} to {to}: {label}", "{from} 发给 {to}：{label}")
+}
+
+/// Describes a note on a lane for screen readers.
+pub fn spoken_note(lang: Lang, lane: &str, label: &str) -> String {
+    say!(lang, "{lane}: {label}", "{lane}：{label}")
+}
+
+/// Says that a message arrives only now, where no line can show that.
+pub fn arrives(lang: Lang, label: &str) -> String {
+    say!(lang, "“{label}” arrives", "“{label}”此时到达")
+}
+
+/// The texts of one figure, in the lab's terms. [`Names::reword`] gives them the scenario's words.
+#[derive(Clone, Copy)]
+pub struct Wording<'a> {
+    pub lang: Lang,
+    pub player: &'a Player,
+    pub names: &'a Names,
+    pub sequence: &'a Sequence,
+}
+
+impl Wording<'_> {
+    fn config(&self) -> &Config {
+        self.player.world().config()
+    }
+
+    fn labels(&self) -> Labels<'_> {
+        Labels::of(self.player.scenario(), self.lang)
+    }
+
+    fn name(&self, machine: MachineId) -> String {
+        let is_only_client = self.config().layout.clients == [machine] && self.names.own(machine).is_none();
+        if is_only_client {
+            words!(self.lang, "Client", "客户端").into()
+        } else {
+            self.names.name(self.lang, machine)
+        }
+    }
+
+    /// Returns the heading of a lane.
+    pub fn lane(&self, machines: &[MachineId]) -> String {
+        let clients = &self.config().layout.clients;
+        let client_lanes = self.sequence.lanes.iter().filter(|lane| clients.contains(&lane[0])).count();
+        match *machines {
+            [only] if clients.contains(&only) && client_lanes == 1 && self.names.own(only).is_none() => {
+                words!(self.lang, "Client", "客户端").into()
+            }
+            [only] => {
+                let name = self.names.heading(self.lang, only);
+                match self.names.part(only).filter(|_| self.names.own(only).is_none()) {
+                    Some(Part::Proxy(_)) => say!(self.lang, "Proxy {name}", "代理 {name}"),
+                    Some(Part::Balancer(_)) => say!(self.lang, "Balancer {name}", "负载均衡 {name}"),
+                    _ => name,
+                }
+            }
+            _ if self.names.reword(self.lang, words!(self.lang, "manager", "管理器"))
+                != words!(self.lang, "manager", "管理器") =>
+            {
+                words!(self.lang, "manager", "管理器").into()
+            }
+            _ if self.names.sessions => "ZooKeeper".into(),
+            _ => "etcd".into(),
+        }
+    }
+
+    fn dialect(&self, machine: MachineId) -> Terminology {
+        self.names.spoken_by(machine).dialect
+    }
+
+    /// Returns what the winner of a machine's elections is called.
+    fn role(&self, machine: MachineId) -> &'static str {
+        match self.dialect(machine) {
+            Terminology::Pair if self.names.has_owners => words!(self.lang, "owner", "所有者"),
+            Terminology::Pair => words!(self.lang, "master", "主节点"),
+            Terminology::Raft | Terminology::Zab => words!(self.lang, "leader", "领导者"),
+        }
+    }
+
+    /// Returns "epoch 2", "term 2", or "token 2" if a manager hands it out.
+    fn epoch(&self, machine: MachineId, epoch: u32) -> String {
+        let is_member = matches!(self.names.part(machine), Some(Part::Member(_)));
+        let has_word = self.player.scenario().product.is_some() || self.labels().own(Term::Epoch).is_some();
+        if self.names.manager.is_some() && !is_member && !has_word {
+            return say!(self.lang, "token {epoch}", "令牌 {epoch}");
+        }
+        self.labels().epoch(epoch, &self.names.spoken_by(machine))
+    }
+
+    /// Returns a label with an epoch, unless nothing in the system compares epochs.
+    fn with_epoch(&self, label: &str, machine: MachineId, epoch: u32) -> String {
+        let config = self.config();
+        let has_elections = config.members().contains(&machine) || config.shape().decider == Decider::Majority;
+        // A product's manual has no such number unless it holds elections.
+        let is_fenced =
+            config.nodes.fencing.epochs && (self.player.scenario().product.is_none() || self.compares_epochs());
+        if epoch > 0 && (is_fenced || has_elections) {
+            self.pair(label, &self.epoch(machine, epoch))
+        } else {
+            label.to_owned()
+        }
+    }
+
+    fn pair(&self, first: &str, second: &str) -> String {
+        say!(self.lang, "{first}, {second}", "{first}，{second}")
+    }
+
+    fn because(&self, what: &str, why: &str) -> String {
+        say!(self.lang, "{what}: {why}", "{what}：{why}")
+    }
+
+    /// Returns the figure's heading, which says how its subject ended.
+    pub fn heading(&self) -> String {
+        match self.sequence.subject {
+            Subject::Operations(last) => self.operation_heading(&self.player.metrics_recorder().operations()[last]),
+            Subject::Failover(promotion) => self.failover_heading(&promotion),
+            Subject::SplitBrain(split) => {
+                let [old, new] = split.nodes.map(|node| self.name(node));
+                say!(self.lang, "Split brain: {old} and {new} are both master", "脑裂：{old} 和 {new} 都是主节点")
+            }
+        }
+    }
+
+    fn operation_heading(&self, operation: &Operation) -> String {
+        let (lang, value) = (self.lang, operation.value.unwrap_or(0));
+        match (operation.state, operation.request.is_read) {
+            (OperationState::Pending, true) => say!(lang, "The read of x has no answer yet", "对 x 的读取还没有结果"),
+            (OperationState::Pending, false) => {
+                say!(lang, "The write of x = {value} has no answer yet", "写入 x = {value} 还没有结果")
+            }
+            (OperationState::Failed, true) => say!(lang, "The read of x fails", "对 x 的读取失败"),
+            (OperationState::Failed, false) => say!(lang, "The write of x = {value} fails", "写入 x = {value} 失败"),
+            (OperationState::Unknown, _) => {
+                say!(lang, "The write of x = {value} is not acknowledged", "写入 x = {value} 没有得到确认")
+            }
+            (OperationState::Acknowledged, _) => {
+                say!(lang, "The write of x = {value} is acknowledged", "写入 x = {value} 得到确认")
+            }
+            (OperationState::Disputed, _) => {
+                say!(lang, "Only one of two masters has x = {value}", "两个主节点中只有一个有 x = {value}")
+            }
+            (OperationState::Lost, _) => {
+                say!(lang, "x = {value} is acknowledged, and then lost", "x = {value} 已确认，随后丢失")
+            }
+            (OperationState::Restored, _) => {
+                say!(lang, "x = {value} is lost, and later comes back", "x = {value} 一度丢失，后来恢复")
+            }
+            (OperationState::Served, _) => say!(lang, "The read returns x = {value}", "读到 x = {value}"),
+            (OperationState::Stale, _) => {
+                say!(lang, "The read returns x = {value}, which is stale", "读到旧数据 x = {value}")
+            }
+        }
+    }
+
+    fn failover_heading(&self, promotion: &Promotion) -> String {
+        let (lang, name, role) = (self.lang, self.name(promotion.machine), self.role(promotion.machine));
+        match (promotion.epoch(), self.names.shard(promotion.shard, promotion.machine, promotion.machine)) {
+            (None, _) => say!(lang, "{name} takes over the virtual IP", "{name} 接管虚拟 IP"),
+            (_, Some(shard)) => say!(lang, "{name} takes over shard {shard}", "{name} 接管分片 {shard}"),
+            (Some(epoch), None) if self.dialect(promotion.machine) != Terminology::Pair => {
+                let epoch = self.epoch(promotion.machine, epoch);
+                say!(lang, "{name} is elected {role} for {epoch}", "{name} 当选为{role}（{epoch}）")
+            }
+            _ => say!(lang, "{name} becomes the {role}", "{name} 成为{role}"),
+        }
+    }
+
+    /// Returns the shard that the figure is about.
+    fn shard(&self) -> u8 {
+        match self.sequence.subject {
+            Subject::Operations(_) => 0,
+            Subject::Failover(promotion) => promotion.shard,
+            Subject::SplitBrain(split) => split.shard,
+        }
+    }
+}
