@@ -98,7 +98,10 @@ fn markup_in_a_title_is_escaped() {
 #[test]
 fn invalid_options_are_rejected() {
     for (arguments, expected) in [
-        (&["figure", "crash", "--what", "moon"][..], "possible values: stage, anatomy, diagram, numbers, spacetime"),
+        (
+            &["figure", "crash", "--what", "moon"][..],
+            "possible values: stage, sequence, anatomy, diagram, numbers, spacetime",
+        ),
         (&["figure", "crash", "--size", "big"], "expected width and height, such as 1280x720"),
         (&["figure", "crash", "--size", "9000x10"], "width: expected a whole number from 320 to 4096"),
         (&["figure", "crash", "--node", "Z"], "--node: found 'Z'; expected one of A, B, C, "),

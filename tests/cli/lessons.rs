@@ -264,16 +264,31 @@ fn a_lesson_in_markdown_is_recognized_in_any_case() {
 
 const VERSION_5: &str = include_str!("../data/lesson-5.json");
 const VERSION_6: &str = include_str!("../data/lesson-6.json");
+const VERSION_7: &str = include_str!("../data/lesson-7.json");
 
 #[test]
-fn lessons_of_versions_5_and_6_pass_and_keep_their_version_when_saved() {
-    for (version, text) in [(5, VERSION_5), (6, VERSION_6)] {
+fn lessons_of_versions_5_to_7_pass_and_keep_their_version_when_saved() {
+    for (version, text) in [(5, VERSION_5), (6, VERSION_6), (7, VERSION_7)] {
         assert!(!prints(&["check", &file(&format!("lesson-{version}.json"), text)]).contains("FAILS"));
         let lesson = ha_lab_engine::lesson::Lesson::parse(text).unwrap();
         assert!(lesson.to_json().contains(&format!("\"lesson\": {version}")));
         // A lesson ignores its scenario's `view.hide`.
-        assert_eq!(lesson.steps[0].drawing.is_whole(), version == 5);
+        assert_eq!(lesson.steps[0].drawing.is_whole(), version != 6);
         assert_eq!(ha_lab_engine::lesson::Lesson::parse(&lesson.to_json()), Ok(lesson));
+    }
+}
+
+#[test]
+fn a_sequence_figure_needs_version_7_and_something_to_show() {
+    let without_failover = r#""scenario": "single-node""#;
+    for (from, to, expected) in [
+        (r#""lesson": 7"#, r#""lesson": 6"#, "steps[0].show[1]"),
+        (r#""scenario": "crash""#, without_failover, "would be empty"),
+    ] {
+        let text = VERSION_7.replace(from, to).replace(r#""hide": ["P1"], "#, "");
+        let output = ha_lab_test_support::cli::halab(&["check", &file("sequence.json", &text)]);
+        let printed = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+        assert!(!output.status.success() && printed.contains(expected), "{expected}: {printed}");
     }
 }
 

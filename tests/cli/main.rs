@@ -28,6 +28,7 @@ mod products;
 mod restarts;
 mod results;
 mod scripts;
+mod sequences;
 mod serve;
 mod service;
 mod show;

@@ -5,12 +5,14 @@
 use std::fmt::Write as _;
 
 use ha_lab_engine::player::Player;
-use ha_lab_engine::scenario::Scenario;
+use ha_lab_engine::scenario::{Scenario, SequencePlace};
+use ha_lab_engine::sequence::Sequence;
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_text::Lang;
 use ha_lab_view::export::embed;
-use ha_lab_view::export::figure::{FigureOptions, plain};
+use ha_lab_view::export::figure::{FigureOptions, plain, sequence};
 use ha_lab_view::forms::number_input::NumberInput;
+use ha_lab_view::sequence::{Figure, Foresight, options_of_view};
 use pulldown_cmark::{Event, Parser, Tag, TagEnd};
 
 use crate::picture::Theme;
@@ -40,8 +42,13 @@ pub fn elements(mut scenario: Scenario, options: &[(String, String)], page: &str
     let mut player = Player::new(scenario);
     player.seek(at);
     let lang = option("lang").map_or_else(|| language_of(page), Lang::from_tag);
-    let [(wide, caption), (narrow, _)] = WIDTHS
-        .map(|width| plain(&player, &FigureOptions { lang, palette: Theme::Light.palette(), width, height: f64::MAX }));
+    let figure = whole_sequence(&player, lang);
+    let [(wide, caption), (narrow, _)] = WIDTHS.map(|width| {
+        let options = FigureOptions { lang, palette: Theme::Light.palette(), width, height: f64::MAX };
+        figure
+            .as_ref()
+            .map_or_else(|| plain(&player, &options), |figure| (sequence(figure, &options), figure.heading.clone()))
+    });
     let heights =
         WIDTHS.map(|width| embed::frame_height(&player, width, option("controls") != Some("none")).to_string());
     vec![
@@ -56,6 +63,15 @@ pub fn elements(mut scenario: Scenario, options: &[(String, String)], page: &str
             ],
         ),
     ]
+}
+
+/// Returns the finished figure of a lab that shows nothing else.
+fn whole_sequence(player: &Player, lang: Lang) -> Option<Figure> {
+    player.scenario().view.sequence.filter(|place| *place == SequencePlace::Alone)?;
+    let mut foresight = Foresight::new(player, None);
+    foresight.advance(|| false);
+    let sequence = Sequence::of(foresight.player(), &options_of_view(player))?;
+    Some(Figure::new(foresight.player(), &sequence, lang).with_authors_words(foresight.player()))
 }
 
 /// Returns the language of a page's prose. Generators have no common way to tell a plugin.

@@ -1,7 +1,9 @@
-//! `halab figure`: draws a point in a run as SVG or PNG.
+//! `halab figure`: draws a point in a run as SVG, PNG or Mermaid.
+
+mod sequence;
 
 use std::io::Write;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use clap::builder::{PossibleValue, TypedValueParser};
@@ -9,8 +11,9 @@ use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Target;
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_text::{Lang, Names};
-use ha_lab_view::export::figure::{FigureKind, FigureOptions};
+use ha_lab_view::export::figure::{self, FigureKind, FigureOptions};
 
+use self::sequence::SequenceArgs;
 use super::SCENARIO_HELP;
 use super::link::{open, run_to};
 use crate::error::Error;
@@ -26,6 +29,7 @@ const MAX_PNG_SIDE: u32 = 8_192;
 const AFTER_HELP: &str = "\
 Figures:
   stage      the machines, and the messages in flight
+  sequence   a sequence diagram of a split brain, of the writes and reads of x, or of a failover
   anatomy    the breakdown of the last outage
   diagram    the state machine of a node
   numbers    the availability, and the metrics behind it
@@ -33,16 +37,17 @@ Figures:
 
 Examples:
   halab figure crash --at 12s > crash.svg
-  halab figure crash --at 12s --scale 2 -o crash.png";
+  halab figure crash --at 12s --scale 2 -o crash.png
+  halab figure crash --what sequence -o failover.mmd";
 
-/// Draw a point in a run as SVG or PNG, for manuals, slides and other places where the lab can't run
+/// Draw a point in a run as SVG, PNG or Mermaid, for manuals, slides and other places where the lab can't run
 #[derive(clap::Args)]
 #[command(after_help = AFTER_HELP)]
 pub struct Args {
     #[arg(help = SCENARIO_HELP)]
     scenario: String,
     /// The point in the run: 500ms, 12s, 1.5m [default: the end of the scenario, or the link's time]
-    #[arg(long = "at", value_name = "TIME", value_parser = values::at_us)]
+    #[arg(long = "at", visible_alias = "to", value_name = "TIME", value_parser = values::at_us)]
     at_us: Option<u64>,
     /// Random seed, from 0 to 9007199254740991 [default: the scenario's]
     #[arg(long, value_name = "N", value_parser = values::seed)]
@@ -56,10 +61,10 @@ pub struct Args {
     /// Colour theme
     #[arg(long, value_enum, default_value_t = Theme::Light)]
     theme: Theme,
-    /// Maximum width and height in pixels, from 320x200 to 4096x4096
+    /// Maximum width and height in pixels, from 320x200 to 4096x4096. A sequence is as high as its rows need
     #[arg(long, value_name = "WxH", value_parser = parse_size, default_value = "960x600")]
     size: (u32, u32),
-    /// Write to this .svg or .png file [default: SVG on standard output]
+    /// Write to this .svg or .png file, or a sequence as Mermaid to this .mmd file [default: SVG on standard output]
     #[arg(short, long, value_name = "FILE")]
     output: Option<PathBuf>,
     /// Enlarge a PNG by this factor, from 1 to 4, for sharp text on dense screens
@@ -67,10 +72,12 @@ pub struct Args {
     scale: u64,
     #[command(flatten)]
     overrides: Overrides,
+    #[command(flatten)]
+    sequence: SequenceArgs,
 }
 
 fn figures() -> impl TypedValueParser<Value = FigureKind> {
-    keywords(FigureKind::ALL.map(|kind| {
+    keywords(FigureKind::all().map(|kind| {
         let alias = (kind == FigureKind::Anatomy).then_some("outage");
         (PossibleValue::new(kind.word()).aliases(alias), kind)
     }))
@@ -83,7 +90,16 @@ fn parse_size(text: &str) -> Result<(u32, u32), String> {
 }
 
 pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
-    let file = args.output.as_deref().map(|path| OutputFile::new(path, &["svg", "png"])).transpose()?;
+    let is_sequence = args.what == FigureKind::Sequence;
+    let is_mermaid = args.output.as_deref().and_then(Path::extension).is_some_and(|it| it.eq_ignore_ascii_case("mmd"));
+    if let Some(option) = args.sequence.first_given().or(is_mermaid.then_some("Mermaid")).filter(|_| !is_sequence) {
+        return Err(Error::Usage(tr!(
+            "{option} applies only to a sequence diagram: add --what sequence.",
+            "{option} 只适用于时序图：请加上 --what sequence。"
+        )));
+    }
+    let extensions: &[&str] = if is_sequence { &["svg", "png", "mmd"] } else { &["svg", "png"] };
+    let file = args.output.as_deref().map(|path| OutputFile::new(path, extensions)).transpose()?;
     let (is_png, scale) = (file.as_ref().is_some_and(|file| file.extension == "png"), args.scale as u32);
     if scale > 1 && !is_png {
         return Err(Error::Usage(tr!(
@@ -111,11 +127,15 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let (width, height) = (args.size.0.into(), args.size.1.into());
     let options = FigureOptions { lang: lang(), palette: args.theme.palette(), width, height };
     let machine = machine(&player, args.node.as_deref(), selected)?;
-    let svg = args.what.draw(&player, machine, &options);
+    let text = match is_sequence.then(|| args.sequence.figure(&player)).transpose()? {
+        Some(sequence) if is_mermaid => sequence.mermaid(),
+        Some(sequence) => figure::sequence(&sequence, &options),
+        None => args.what.draw(&player, machine, &options),
+    };
     match file {
-        Some(file) if is_png => file.write(&Rasterizer::new()?.png(&svg, scale as f32)?)?,
-        Some(file) => file.write(svg.as_bytes())?,
-        None => out.write_all(svg.as_bytes())?,
+        Some(file) if is_png => file.write(&Rasterizer::new()?.png(&text, scale as f32)?)?,
+        Some(file) => file.write(text.as_bytes())?,
+        None => out.write_all(text.as_bytes())?,
     }
     Ok(ExitCode::SUCCESS)
 }

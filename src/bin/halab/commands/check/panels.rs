@@ -1,7 +1,9 @@
 //! Checks a step's `show`: each declared panel has content, and the text names no other panel.
 
 use ha_lab_engine::lesson::{Panel, Step};
+use ha_lab_engine::player::Player;
 use ha_lab_study::Progress;
+use ha_lab_view::sequence::Foresight;
 
 use super::lint::{Finding, prose, texts};
 use crate::language::{pick, tr};
@@ -12,14 +14,15 @@ pub const KIND: &str = "panel";
 /// The phrases that refer to a panel, and the panels that satisfy them. `docs/lesson-format.md` lists them.
 ///
 /// "The log" alone is not one of them, because it usually means a replicated log.
-const PHRASES: [(&[&str], &[Panel]); 7] = [
+const PHRASES: [(&[&str], &[Panel]); 8] = [
     (&["the timeline", "时间轴"], &[Panel::Timeline]),
     (&["breakdown", "中断分解", "中断构成", "中断的构成"], &[Panel::Outage]),
     (&["event log", "the log shows", "the log says", "事件日志", "日志显示"], &[Panel::Log]),
     (&["state diagram", "状态图"], &[Panel::Node]),
     (&["space-time diagram", "时空图"], &[Panel::Diagram]),
     (&["calculator", "block diagram", "计算器", "框图"], &[Panel::Calculator]),
-    (&["the diagram"], &[Panel::Diagram, Panel::Node, Panel::Calculator]),
+    (&["sequence diagram", "时序图"], &[Panel::Sequence, Panel::SequenceAlone]),
+    (&["the diagram"], &[Panel::Diagram, Panel::Node, Panel::Calculator, Panel::Sequence, Panel::SequenceAlone]),
 ];
 
 /// Checks the step with this number. A step without `show` always passes.
@@ -66,8 +69,32 @@ fn defect(panel: Panel, step: &Step, progress: &Progress) -> Option<&'static str
             "can't be shown with \"calculator\", because both take the place of the stage",
             "不能与 \"calculator\" 同时显示：两者都占用系统图的位置",
         )),
+        Panel::Sequence | Panel::SequenceAlone
+            if step.beside.is_some() || step.panels().into_iter().any(replaces_stage) =>
+        {
+            Some(pick("needs the stage of a single run", "需要单次运行的系统图"))
+        }
+        // The reader's own actions may bring one.
+        Panel::Sequence | Panel::SequenceAlone
+            if step.task.is_none() && step.turn.is_none() && !has_sequence(&player()) =>
+        {
+            Some(pick(
+                "would be empty: the run has no failover, split brain or operation on x",
+                "会是空的：这次运行中没有故障转移、脑裂或对 x 的操作",
+            ))
+        }
         _ => None,
     }
+}
+
+fn replaces_stage(panel: Panel) -> bool {
+    matches!(panel, Panel::Diagram | Panel::Calculator)
+}
+
+fn has_sequence(player: &Player) -> bool {
+    let mut foresight = Foresight::new(player, Some(player.now()));
+    foresight.advance(|| false);
+    foresight.subject().is_some()
 }
 
 /// Reports each phrase in the readers' texts that refers to an undeclared panel.

@@ -16,7 +16,9 @@ pub fn check(number: usize, step: &Step, progress: &Progress) -> Vec<Finding> {
     if step.subject.is_empty() {
         return Vec::new();
     }
-    if step.beside.is_some() || step.panels().iter().any(|panel| matches!(panel, Panel::Diagram | Panel::Calculator)) {
+    if step.beside.is_some()
+        || step.panels().iter().any(|panel| matches!(panel, Panel::Diagram | Panel::Calculator | Panel::SequenceAlone))
+    {
         let message = tr!(
             "The subject can't be highlighted in a comparison, the diagram or the calculator.",
             "对比视图、时空图和计算器中无法高亮 \"subject\"。"

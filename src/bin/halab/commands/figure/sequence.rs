@@ -1,0 +1,87 @@
+//! The options of `halab figure --what sequence`.
+
+use clap::builder::{PossibleValue, TypedValueParser};
+use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::read_machines;
+use ha_lab_engine::sequence::{Options, Sequence, SubjectKind, limits};
+use ha_lab_sim::{MachineId, SimTime};
+use ha_lab_text::Names;
+use ha_lab_text::sequence::missing;
+use ha_lab_view::sequence::{Figure, options_of_view};
+
+use crate::error::Error;
+use crate::language::{lang, tr};
+use crate::values::{self, keywords};
+
+#[derive(clap::Args)]
+#[command(next_help_heading = "Options of a sequence")]
+pub struct SequenceArgs {
+    /// What it is about [default: a split brain, or else an operation on x that went wrong, or else the last failover]
+    #[arg(long, value_name = "SUBJECT", value_parser = subjects())]
+    subject: Option<SubjectKind>,
+    /// Leave out what happened before this time. --to ends the range
+    #[arg(long = "from", value_name = "TIME", value_parser = values::at_us)]
+    from_us: Option<u64>,
+    /// The machines or groups that get a lane, from left to right, such as clients,P1,A,B
+    #[arg(long, value_name = "NAMES", value_delimiter = ',')]
+    lanes: Vec<String>,
+    /// The number of rows up to which details are added, from 4 to 60 [default: 14]
+    #[arg(long, value_name = "N", value_parser = |text: &str| values::integer(text, 4..=limits::MAX_ROWS as u64))]
+    rows: Option<u64>,
+}
+
+fn subjects() -> impl TypedValueParser<Value = SubjectKind> {
+    keywords(SubjectKind::ALL.map(|kind| {
+        let alias = (kind == SubjectKind::Failover).then_some("election");
+        (PossibleValue::new(kind.name()).aliases(alias), kind)
+    }))
+}
+
+impl SequenceArgs {
+    /// Returns the first of these options that was given.
+    pub fn first_given(&self) -> Option<&'static str> {
+        let given = [
+            ("--subject", self.subject.is_some()),
+            ("--from", self.from_us.is_some()),
+            ("--lanes", !self.lanes.is_empty()),
+            ("--rows", self.rows.is_some()),
+        ];
+        given.into_iter().find_map(|(name, is_given)| is_given.then_some(name))
+    }
+
+    pub fn figure(&self, player: &Player) -> Result<Figure, Error> {
+        let from = SimTime::from_us(self.from_us.unwrap_or(0));
+        if from > player.now() {
+            let end = ha_lab_text::length(lang(), player.now().us());
+            return Err(Error::Usage(tr!(
+                "--from is after the end, which is at {end}.",
+                "--from 晚于结束时间 {end}。"
+            )));
+        }
+        let rows = self.rows.map_or(limits::ROWS, |rows| rows as usize);
+        let options =
+            Options { subject: self.subject, from, lanes: self.lanes(player)?, rows, ..options_of_view(player) };
+        let sequence =
+            Sequence::of(player, &options).ok_or_else(|| Error::Usage(missing(lang(), self.subject).into()))?;
+        Ok(Figure::new(player, &sequence, lang()).with_authors_words(player))
+    }
+
+    fn lanes(&self, player: &Player) -> Result<Vec<MachineId>, Error> {
+        let mut machines = Vec::new();
+        for name in self.lanes.iter().flat_map(|names| names.split(['，', '、'])).map(str::trim) {
+            let targets = read_machines(name, player.scenario()).unwrap_or_default();
+            let found: Vec<MachineId> =
+                targets.into_iter().filter_map(|target| player.run().resolve(target).ok()).collect();
+            if found.is_empty() {
+                let names = Names::in_scenario(player.scenario(), player.world().config());
+                let all = names.list(lang(), names.machines());
+                return Err(Error::Usage(tr!(
+                    "--lanes: found '{name}'; expected a group such as clients, or one of {all}.",
+                    "--lanes：实际为 {name}；应为 clients 这样的机器组，或以下之一：{all}。"
+                )));
+            }
+            machines.extend(found);
+        }
+        Ok(machines)
+    }
+}

@@ -1,0 +1,82 @@
+//! `halab figure --what sequence`: what the figures of textbook cases show, the author's choices, and the three formats.
+
+use ha_lab_test_support::cli::{prints, refuses};
+
+use super::file;
+
+const LOST_WRITE: &str = include_str!("../../examples/sequences/lost-write.yaml");
+
+/// Returns the figure's Mermaid code, with the lanes' names for their IDs. `name` has to be unique.
+fn figure(name: &str, yaml: &str, options: &[&str]) -> String {
+    let (scenario, output) = (file(&format!("sequence-{name}.yaml"), yaml), file(&format!("sequence-{name}.mmd"), ""));
+    prints(&[&["figure", &scenario, "--what", "sequence", "-o", &output], options].concat());
+    let code = std::fs::read_to_string(output).unwrap();
+    let lanes = code.lines().filter_map(|line| line.trim().strip_prefix("participant ")?.split_once(" as "));
+    lanes.fold(code.replace("#60;", "<").replace("#62;", ">"), |code, (id, name)| code.replace(id, name))
+}
+
+#[track_caller]
+fn assert_in_order(code: &str, rows: &[&str]) {
+    let mut rest = code;
+    for row in rows {
+        rest = rest.split_once(row).unwrap_or_else(|| panic!("no “{row}” at its place in\n{code}")).1;
+    }
+}
+
+#[test]
+fn a_lost_write_is_acknowledged_and_then_missing() {
+    let rows = ["Client->>db1: write x = 1", "db1->>Client: OK", "db1: crashes", "has x = 0", "Client: x = 0 (stale)"];
+    assert_in_order(&figure("lost", LOST_WRITE, &[]), &rows);
+    assert_in_order(&figure("lost-zh", LOST_WRITE, &["--lang", "zh"]), &["写入 x = 1", "宕机", "x = 0（旧数据）"]);
+}
+
+#[test]
+fn an_old_token_is_rejected_after_a_lease_has_expired() {
+    let yaml = "scenario: manager-lease\nclients: {sites: 1, timeout: 30s, mean_gap: off, canary: off}\nuntil: 25s\n\
+        database: {replication: {mode: async, durability: received}, fencing: {epochs: true}, \
+        decision: {manager: {claim: {checked: false}}}}\n\
+        events: [3s: freeze A, 4s: write x, 20s: thaw A]";
+    let rows = ["A: freezes", "lease expires", "becomes master, token 2", "x = 1, token 1", "B: rejected: token 1 < 2"];
+    assert_in_order(&figure("fencing", yaml, &[]), &rows);
+}
+
+#[test]
+fn an_election_has_its_rounds_by_name_and_its_count() {
+    let etcd = "database: {product: etcd, nodes: 3}\nuntil: 25s\nevents: [5s: kill leader]";
+    let rows = ["crashes", "election timeout", "pre-vote? term 2", ": vote? term 2", "2 of 3 votes: leader, term 2"];
+    assert_in_order(&figure("raft", etcd, &[]), &rows);
+    assert_in_order(&figure("zab", &etcd.replace("etcd", "zookeeper"), &[]), &["crashes", "zxid", "2 of 3 votes"]);
+}
+
+#[test]
+fn the_author_chooses_the_subject_the_range_and_the_lanes() {
+    let failover = figure("subject", LOST_WRITE, &["--subject", "failover", "--lanes", "db2,witness,db1"]);
+    assert_in_order(&failover, &["as db2", "as W", "as db1", "vote?"]);
+    assert!(!failover.contains("write x"), "{failover}");
+    assert!(!figure("from", LOST_WRITE, &["--from", "9s"]).contains("write x"));
+    assert!(!figure("to", LOST_WRITE, &["--to", "4.9s"]).contains("crashes"));
+}
+
+#[test]
+fn a_mistake_or_a_missing_subject_is_named() {
+    for (options, message) in [
+        (&["crash", "--what", "sequence", "--lanes", "Z"][..], "--lanes: found 'Z'"),
+        (&["crash", "--what", "sequence", "--subject", "split-brain"], "no split brain"),
+        (&["crash", "--what", "sequence", "--from", "2h"], "--from is after the end"),
+        (&["crash", "--lanes", "A"], "--what sequence"),
+        (&["overload-cascade", "--what", "sequence", "--at", "5s"], "no sequence"),
+    ] {
+        let printed = refuses(&[&["figure"], options].concat());
+        assert!(printed.contains(message), "{options:?}: {printed}");
+    }
+}
+
+#[test]
+fn names_and_captions_stay_text() {
+    let (scenario, output) = (file("signs.yaml", include_str!("../mermaid/signs.yaml")), file("signs.mmd", ""));
+    let svg = prints(&["figure", &scenario, "--what", "sequence"]);
+    assert!(svg.contains("&lt;db&gt;&amp;2") && svg.contains("&lt;br&gt;") && !svg.contains("<b>"), "{svg}");
+    prints(&["figure", &scenario, "--what", "sequence", "-o", &output]);
+    let code = std::fs::read_to_string(output).unwrap();
+    assert!(code.contains(" as end\n") && !code.contains(['<', '%', '$', '`', '&']), "{code}");
+}
