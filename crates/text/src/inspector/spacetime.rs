@@ -17,7 +17,7 @@ texts! {
     stage: "Stage", "系统图";
     diagram: "Diagram", "时空图";
     title: "Space-time diagram", "时空图";
-    how: "Time runs downwards, and each machine has a lane. The up and down arrows select events, and left and right follow a message. Plus and minus zoom, 0 shows the whole run, and Page Up and Page Down scroll.", "时间自上而下，每台机器一条泳道。上下方向键在事件之间移动，左右方向键沿消息移动；加号和减号缩放，0 显示整个过程，翻页键滚动。";
+    how: "Time runs downwards, and each machine has a lane. The up and down arrows select events, and left and right follow a message. Plus and minus zoom, 0 shows the whole run, and the mouse wheel, Page Up and Page Down scroll.", "时间自上而下，每台机器一条泳道。上下方向键在事件之间移动，左右方向键沿消息移动；加号和减号缩放，0 显示整个过程，鼠标滚轮和翻页键用于滚动。";
     read: "Click a message or an event for details.", "点击消息或事件可查看详情。";
     search: "Find messages and events", "查找消息与事件";
     search_hint: "Find: “votes”, “lost heartbeats”, “to B after A is down”…", "查找：投票、丢失的心跳、A 宕机后发给 B……";
@@ -238,4 +238,16 @@ fn note_briefly(lang: Lang, note: &Note, names: &Names) -> Option<String> {
         Note::QueueFull { .. } => words!(lang, "queue full", "队列已满").into(),
         _ => return None,
     })
+}
+
+/// Returns the name on a message's line. The two rounds of an election have different names.
+#[doc(hidden)]
+pub fn message_name(lang: Lang, brief: &ha_lab_systems::ha::message::Brief) -> &'static str {
+    use ha_lab_systems::ha::message::Kind;
+    match (brief.kind, brief.count) {
+        (Kind::Canvass, 1) => words!(lang, "pre-vote request", "预投票请求"),
+        (Kind::VoteGranted, 1) => words!(lang, "pre-vote granted", "同意预投票"),
+        (Kind::VoteRefused, 1) => words!(lang, "pre-vote denied", "拒绝预投票"),
+        (other, _) => crate::kind(lang, other),
+    }
 }

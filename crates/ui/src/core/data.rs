@@ -1,6 +1,7 @@
-//! Whether the logs are shown, and how playback follows the user's own writes and reads.
+//! Whether the logs and the sequence figure are shown, and how playback follows the user's own writes and reads.
 
-use ha_lab_engine::scenario::Scenario;
+use ha_lab_engine::scenario::{Scenario, SequencePlace};
+use ha_lab_sim::SimTime;
 use ha_lab_view::data::{is_about_data, wants_logs};
 
 use super::Lab;
@@ -32,8 +33,29 @@ impl Lab {
             Some(step) => step.shows_logs && !self.player.world().config().has_tiers(),
             None => self.data.is_about_data && !self.is_stage_only(),
         };
-        let has_room = self.player.run().shape().stores_data && !self.is_half();
-        has_room && self.data.chosen.or_else(|| wants_logs(&self.player)).unwrap_or(by_default)
+        let has_room = self.player.run().shape().stores_data && !self.is_half() && !self.is_sequence_alone();
+        // The sequence figure has the writes and reads, so beside it the logs have to be asked for.
+        let wanted =
+            if self.sequence_place().is_some() { self.player.scenario().view.logs } else { wants_logs(&self.player) };
+        has_room && self.data.chosen.or(wanted).unwrap_or(by_default)
+    }
+
+    /// Returns where the lesson's step or the embedded lab shows the sequence figure.
+    pub fn sequence_place(&self) -> Option<SequencePlace> {
+        match self.step_data {
+            _ if self.is_half() => None,
+            Some(step) => step.sequence.map(|(place, _)| place).filter(|_| !self.shows_all_controls),
+            None => self.player.scenario().view.sequence.filter(|_| self.is_small_frame()),
+        }
+    }
+
+    pub fn is_sequence_alone(&self) -> bool {
+        self.sequence_place() == Some(SequencePlace::Alone)
+    }
+
+    /// Returns the time at which the lesson's step stops, if it shows the sequence figure.
+    pub fn step_end(&self) -> Option<SimTime> {
+        self.step_data?.sequence.map(|(_, end)| end)
     }
 
     pub fn show_logs(&mut self, is_shown: bool) {

@@ -131,6 +131,8 @@ pub enum Slot {
     Main,
     /// The logs and the user's own value, beside the picture.
     Data,
+    /// The sequence figure of a lesson's step or an embedded lab, beside the picture or in its place.
+    Sequence,
     /// The side panel, if it has any tabs.
     Panel,
     /// The content of a tab. For the tabs of Details, it is a list.

@@ -46,6 +46,8 @@ pub enum Why {
     Event(u64),
     /// Explains the last harm of this kind, or else the worst one of the current or last incident.
     Harm(Option<HarmKind>),
+    /// Shows the sequence figure of the user's writes and reads.
+    Operations,
 }
 
 impl Lab {
@@ -71,7 +73,7 @@ impl Lab {
                 self.highlight.expanded = true;
                 self.show_tab(Tab::Log);
             }
-            Why::Harm(_) => self.show_tab(Tab::Why),
+            Why::Harm(_) | Why::Operations => self.show_tab(Tab::Why),
         }
     }
 

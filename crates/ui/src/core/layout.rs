@@ -123,7 +123,7 @@ impl Lab {
     }
 
     /// Returns what the stage draws of the system.
-    fn drawing(&self) -> Drawing {
+    pub fn drawing(&self) -> Drawing {
         match self.env.mode {
             mode if mode.is_authored() => self.player.scenario().view.drawing(),
             _ if self.shows_whole || self.is_building() => Drawing::default(),

@@ -23,6 +23,8 @@ pub struct StepData {
     pub shows_logs: bool,
     /// Whether the reader controls playback.
     pub can_play: bool,
+    /// Where it shows the sequence figure, and the time at which the step stops.
+    pub sequence: Option<(ha_lab_engine::scenario::SequencePlace, ha_lab_sim::SimTime)>,
 }
 
 impl Lab {

@@ -27,6 +27,7 @@ mod predict;
 mod scenarios;
 mod schedule;
 mod search;
+mod sequence;
 mod settings;
 mod share;
 mod spacetime;
@@ -154,6 +155,8 @@ features! {
     TOOLS: why::Causes,
     TOOLS: why::AnswerPanel,
     TOOLS: explain::Explainer,
+    TOOLS: sequence::LiveSequence<false>,
+    EMBED: sequence::LiveSequence<true>,
     EMBED: embed::Embed,
     PAGES: calculator::LessonCalculator,
     PAGES: calculator::CalculatorPage,

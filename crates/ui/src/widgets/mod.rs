@@ -19,6 +19,7 @@ pub mod progress;
 pub mod public_address;
 pub mod qr_code;
 pub mod search_field;
+pub mod sequence;
 pub mod status;
 pub mod styles;
 pub mod symbols;

@@ -45,6 +45,7 @@ mod prediction_questions;
 mod projector;
 mod public_address;
 mod security;
+mod sequence;
 mod service_stage;
 mod service_state;
 mod session;

@@ -114,14 +114,13 @@ fn a_failover_is_searched_read_and_exported_in_both_languages() {
     for (language, question, sentence) in sample_every(2, languages) {
         let lab = fail_over(language);
         lab.wait_until("messages are visible", || shown(&lab) > 0);
+        lab.wait_until("a standby is promoted", || lab.clock() > 12.0);
         lab.get("st-search").type_text(question);
         lab.css("#st-list li").wait();
         lab.browser.press(&[key::ENTER]);
-        lab.get("st-part").wait();
+        lab.wait_until("Enter goes to the first match", || lab.get("st-said").text().contains(sentence));
         // The first master and its successor.
-        lab.wait_until("a standby is promoted", || lab.get("st-count").text().contains('2'));
-        lab.pause();
-        lab.get("st-next").click();
+        assert!(lab.get("st-count").text().contains('2'));
         lab.get("st-next").click();
         lab.wait_until("the log's sentence is there", || lab.get("st-said").text().contains(sentence));
         let promotion = lab.get("st-said").text();
@@ -163,16 +162,15 @@ fn a_question_is_typed_in_one_go() {
 }
 
 #[test]
-fn the_diagram_zooms_with_buttons_and_keys_and_leaves_the_wheel_to_the_page() {
+fn the_diagram_zooms_with_buttons_and_keys_and_pans_with_the_wheel() {
     let lab = after_failover();
-    let key_messages = shown(&lab);
-    lab.get("st-all").click();
-    lab.wait_until("all messages are shown", || shown(&lab) > key_messages);
     let length = || visible_range(&lab)[1] - visible_range(&lab)[0];
     let is_pressed = |test: &str| lab.get(test).attribute("aria-pressed").as_deref() == Some("true");
     in_both(&lab, ["heartbeat", "心跳"], |heartbeats| {
-        let before = length();
-        lab.browser.turn_wheel(500.0, 300.0, 240);
+        lab.get("st-in").click();
+        let (before, start) = (length(), visible_range(&lab)[0]);
+        lab.browser.turn_wheel(500.0, 300.0, -240);
+        lab.wait_until("the wheel has panned", || visible_range(&lab)[0] < start);
         lab.get("st-in").click();
         lab.wait_until("the diagram has zoomed in", || length() < 0.8 * before);
         assert!(length() > 0.3 * before, "the wheel alone does not zoom");

@@ -101,8 +101,7 @@ fn why_names_the_timer_and_the_setting_of_an_outage_without_moving_the_playhead(
         "const [stage, panel] = ['#stage', '.panel'].map(css => document.querySelector(css).getBoundingClientRect());
         return stage.right <= panel.left";
     assert!(lab.browser.eval(is_beside) == true && lab.get("why-mark-0").is_shown());
-    lab.get("why-chain").click();
-    lab.get("why-events").wait();
+    assert!(lab.get("sequence").wait().text().contains("crashes"));
     lab.assert_accessible("the explanation of an outage");
     assert!(lab.clock() >= 40.0);
 

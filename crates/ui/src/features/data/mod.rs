@@ -11,7 +11,7 @@ use ha_lab_view::data::{HistoryLine, history};
 use yew::{Html, html};
 
 use crate::browser;
-use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};
+use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots, Why};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::Styles;
@@ -82,7 +82,7 @@ impl Feature for Data {
                     <Styles css={STYLES} />
                     if lab.can_write() { { buttons::view(lab, !self.skips_delay, link) } }
                     { grid::view(lab) }
-                    { operations(lab) }
+                    { operations(lab, link) }
                 </section>
             }),
             _ => None,
@@ -91,7 +91,7 @@ impl Feature for Data {
 }
 
 /// Renders "What you saw". Its box is laid out in reverse, so it stays scrolled to the newest line.
-fn operations(lab: &Lab) -> Option<Html> {
+fn operations(lab: &Lab, link: &Link<Msg>) -> Option<Html> {
     let (t, labels) = (texts(lab.lang()), Labels::of(lab.player().scenario(), lab.lang()));
     let lines = history(lab.player().world(), lab.player().metrics_recorder().operations(), labels, lab.names());
     let line = |HistoryLine { time, request, outcome }| {
@@ -103,17 +103,22 @@ fn operations(lab: &Lab) -> Option<Html> {
     let mut actions = scheduled.chain(scenario.view.buttons.iter().flat_map(|button| &button.actions));
     // Otherwise, an embedded lab would grow at its first operation.
     let is_reserved = lab.is_small_frame() && actions.any(Action::is_operation);
-    (lab.can_write() || is_reserved || !lines.is_empty()).then(|| {
+    let is_empty = lines.is_empty();
+    (lab.can_write() || is_reserved || !is_empty).then(|| {
         html! {
             <div class="data-history">
                 <h2>{ labels.word(Term::History) }</h2>
                 <div role="log" aria-label={labels.word(Term::History)} tabindex="0" data-testid="operations">
-                    if !lines.is_empty() {
+                    if !is_empty {
                         <ol>{ for lines.into_iter().map(line) }</ol>
                     } else if lab.can_write() {
                         <p>{ t.invitation }</p>
                     }
                 </div>
+                if lab.can_write() && !lab.is_stage_only() {
+                    { Button { test_id: "data-sequence".into(), class: "quiet small-text", text: t.sequence, disabled: is_empty,
+                        ..Button::default() }.html(&link.effects, Effect::Why(Why::Operations)) }
+                }
             </div>
         }
     })

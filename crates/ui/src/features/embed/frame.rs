@@ -6,7 +6,7 @@ use ha_lab_systems::measure::Losses;
 use ha_lab_text::export::embed as say;
 use ha_lab_text::results::status;
 use ha_lab_text::{clock, text, times, unbroken};
-use ha_lab_view::export::embed::stage_height;
+use ha_lab_view::export::embed::scene_height;
 use yew::{Html, MouseEvent, html};
 
 use super::{Embed, Msg};
@@ -87,7 +87,8 @@ pub fn preferred_height(lab: &Lab) -> f64 {
     let fixed = [".caption", ".time", ".data", ".embed-controls"]
         .map(|selector| find(selector).map(|element| element.client_height()));
     let around: i32 = fixed.into_iter().chain([about]).flatten().sum();
-    (stage_height(lab.player(), lab.names(), browser::viewport().0) + f64::from(around)).ceil()
+    let figure = find(".sequence").map(|figure| f64::from(figure.client_height()));
+    (scene_height(lab.player(), lab.names(), browser::viewport().0, figure) + f64::from(around)).ceil()
 }
 
 fn full_lab_link(lab: &Lab, link: &Link<Msg>) -> Html {

@@ -1,6 +1,7 @@
 //! Sharing the current state: as a link, a QR code, embed code, a file, a figure, an animated GIF or a printed sheet.
 
 mod clip;
+mod sequence;
 mod sheet;
 
 use std::rc::Rc;
@@ -8,7 +9,7 @@ use std::rc::Rc;
 use ha_lab_engine::snapshot::unpack;
 use ha_lab_text::no_code;
 use ha_lab_view::export::embed_code::embed_code;
-use ha_lab_view::export::figure::{FigureKind, FigureOptions, Palette, spacetime_as};
+use ha_lab_view::export::figure::{self as figures, FigureKind, FigureOptions, Palette, spacetime_as};
 use ha_lab_view::export::{file_name, qr};
 use ha_lab_view::inspector::spacetime::Spacetime;
 use wasm_bindgen::{JsCast as _, JsValue};
@@ -17,6 +18,7 @@ use yew::platform::spawn_local;
 use yew::{FocusEvent, Html, TargetCast as _, html};
 
 use self::clip::ClipExport;
+use self::sequence::SequenceExport;
 use crate::browser::images::Canvas;
 use crate::browser::{self};
 use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, MainView, Page, Slot, Slots};
@@ -31,6 +33,8 @@ pub struct Share {
     diagram: Option<Rc<Spacetime>>,
     /// The export of a GIF, while it is shown instead of the figure.
     clip: Option<ClipExport>,
+    /// The sequence figure, while it is the chosen one. Building it takes a replay.
+    sequence: Option<SequenceExport>,
     /// Whether the embed code has been copied, once the user has asked for it.
     is_embed_copied: Option<bool>,
     /// What became of the last image that the user copied or saved.
@@ -43,6 +47,7 @@ pub enum Msg {
     Figure(FigureKind),
     ShowClip,
     Clip(clip::Msg),
+    Sequence(sequence::Msg),
     /// Saves the figure as a PNG file.
     Png,
     CopyImage,
@@ -76,6 +81,11 @@ impl Feature for Share {
                     clip.update(msg, lab, &link.reform(Msg::Clip));
                 }
             }
+            Msg::Sequence(msg) => {
+                if let Some(sequence) = &mut self.sequence {
+                    sequence.update(msg, lab, &link.reform(Msg::Sequence));
+                }
+            }
             Msg::Png => self.image_status = self.save_png(lab).map_or(s.image_failed, |()| ""),
             Msg::CopyImage => match paint_figure().map(|canvas| canvas.copy()) {
                 Ok(copied) => spawn_local(async move { link.emit(Msg::ImageCopied(copied.await)) }),
@@ -93,6 +103,7 @@ impl Feature for Share {
             Msg::Print => return vec![Effect::Print],
             Msg::Printing(is_printing) => self.is_printing = is_printing,
         }
+        self.prepare_sequence(lab);
         Vec::new()
     }
 
@@ -104,8 +115,10 @@ impl Feature for Share {
             }
             Event::FigureChosen(figure) => self.figure = *figure,
             Event::DiagramInView(diagram) => self.diagram = Some(Rc::clone(diagram)),
+            Event::LanguageChanged => self.sequence = None,
             _ => {}
         }
+        self.prepare_sequence(lab);
         Vec::new()
     }
 
@@ -123,12 +136,25 @@ impl Feature for Share {
 }
 
 impl Share {
+    fn prepare_sequence(&mut self, lab: &Lab) {
+        if self.figure == FigureKind::Sequence && lab.dialog() == Some(Dialog::Share) {
+            self.sequence.get_or_insert_with(|| SequenceExport::new(lab));
+        }
+    }
+
     /// Returns a figure of a run as SVG.
     fn svg(&self, lab: &Lab, figure: FigureKind, palette: Palette) -> String {
         let options = FigureOptions { lang: lab.lang(), palette, width: SIZE.0, height: SIZE.1 };
         // If the space-time diagram is open, the figure shows the part that is in view.
         if let Some(shown) = self.diagram.as_ref().filter(|_| figure == FigureKind::Spacetime) {
             return spacetime_as(lab.player(), shown, &options);
+        }
+        if let Some(sequence) = self.sequence.as_ref().filter(|_| figure == FigureKind::Sequence) {
+            let options = FigureOptions { width: SEQUENCE_WIDTH, ..options };
+            return match &sequence.figure {
+                Some(figure) => figures::sequence(figure, &options),
+                None => figures::sequence_of_run(lab.player(), sequence.options(), &options),
+            };
         }
         figure.draw(lab.player(), lab.selected(), &options)
     }
@@ -161,6 +187,8 @@ const STYLES: &str = include_str!("../../../../../assets/styles/share.css");
 const MAX_SAFE_URL: usize = 2_000;
 /// Width and height that a figure fits into, in pixels.
 const SIZE: (f64, f64) = (960.0, 600.0);
+/// The width of a sequence figure, which is that of a column of text.
+const SEQUENCE_WIDTH: f64 = 680.0;
 /// The id of the `<img>` from which the PNG is painted.
 const FIGURE_ID: &str = "figure";
 
@@ -243,7 +271,7 @@ fn pictures(state: &Share, lab: &Lab, link: &Link<Msg>) -> Html {
     let choice = |id: &str, text: &'static str, is_chosen: bool, msg: Msg| {
         Button { test_id: format!("figure-{id}"), text, pressed: Some(is_chosen), ..Button::default() }.html(link, msg)
     };
-    let figures = FigureKind::ALL.map(|kind| {
+    let figures = FigureKind::all().map(|kind| {
         choice(kind.word(), figure_name(lab, kind), state.clip.is_none() && state.figure == kind, Msg::Figure(kind))
     });
     html! {
@@ -265,6 +293,7 @@ fn figure_name(lab: &Lab, kind: FigureKind) -> &'static str {
         FigureKind::Diagram => s.diagram,
         FigureKind::Numbers => s.numbers,
         FigureKind::Spacetime => s.spacetime,
+        FigureKind::Sequence => ha_lab_text::sequence::texts(lab.lang()).title,
     }
 }
 
@@ -275,16 +304,21 @@ fn figure(state: &Share, lab: &Lab, link: &Link<Msg>) -> Html {
         Button { test_id: test_id.to_owned(), text, ..Button::default() }.html(link, msg)
     };
     let svg = browser::data_url("image/svg+xml", &state.svg(lab, state.figure, Palette::read(browser::style_property)));
+    let (sequence, sequence_link) =
+        (state.sequence.as_ref().filter(|_| state.figure == FigureKind::Sequence), link.reform(Msg::Sequence));
     html! {
         <>
+            { sequence.map(|sequence| sequence.choices(lab, &sequence_link)).unwrap_or_default() }
             <img id={FIGURE_ID} data-testid="figure" alt={format!("{}: {}", s.figure, figure_name(lab, state.figure))} src={svg.clone()} />
             <div class="choices">
                 { button("copy-image", s.copy_image, Msg::CopyImage) }
                 { button("save-png", s.save_png, Msg::Png) }
                 <a class="button" data-testid="save-svg" download={state.download_name(lab, "svg")} href={svg}>{ s.save_svg }</a>
+                { sequence.map(|sequence| sequence.mermaid_button(lab, &sequence_link)).unwrap_or_default() }
                 { button("print", s.print, Msg::Print) }
                 <p class="fine" role="status" data-testid="image-status">{ state.image_status }</p>
             </div>
+            { sequence.map(|sequence| sequence.code(lab)).unwrap_or_default() }
         </>
     }
 }

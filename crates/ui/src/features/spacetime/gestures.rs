@@ -1,7 +1,7 @@
 //! Mouse and touch gestures on the diagram.
 //!
-//! A click selects. A mouse drag pans, and two fingers pan and zoom. The wheel zooms with Ctrl and pans with Shift. A plain
-//! wheel or a single finger scrolls the page.
+//! A click selects. A mouse drag pans, and two fingers pan and zoom. The wheel pans, and zooms with Ctrl. A single finger
+//! scrolls the page.
 
 use web_sys::PointerEvent;
 use yew::{Callback, WheelEvent};
@@ -120,7 +120,7 @@ pub fn pointer(link: &Link<Msg>, phase: Phase) -> Callback<PointerEvent> {
     })
 }
 
-/// Returns a wheel handler that zooms with Ctrl and pans with Shift. Browsers report a trackpad pinch as Ctrl+wheel.
+/// Returns a wheel handler that pans, and zooms with Ctrl. Browsers report a trackpad pinch as Ctrl+wheel.
 pub fn wheel(link: &Link<Msg>) -> Callback<WheelEvent> {
     let link = link.clone();
     Callback::from(move |event: WheelEvent| {
@@ -129,10 +129,11 @@ pub fn wheel(link: &Link<Msg>) -> Callback<WheelEvent> {
         let delta = if event.delta_y() == 0.0 { event.delta_x() } else { event.delta_y() } * px_per_unit;
         let msg = if event.ctrl_key() || event.meta_key() {
             Msg::Zoom(libm::exp((delta / 240.0).clamp(-1.0, 1.0)), Some(f64::from(event.offset_y())))
-        } else if event.shift_key() {
-            Msg::Pan(delta)
-        } else {
+        } else if event.delta_x().abs() > event.delta_y().abs() && !event.shift_key() {
+            // Many lanes scroll sideways.
             return;
+        } else {
+            Msg::Pan(delta)
         };
         event.prevent_default();
         link.emit(msg);

@@ -105,8 +105,6 @@ pub enum Msg {
     Follow,
     /// Spaces the events by time or by order.
     Spacing(Spacing),
-    /// Goes to the last outage and shows only its key messages, or shows all messages.
-    KeyMessages(bool),
     /// Hides or shows a category of messages.
     ToggleCategory(Category),
     /// Seeks to the end of the visible range, to load the messages of a range that is too long for a replay.
@@ -190,8 +188,6 @@ impl State {
                 model.axis.show(playhead);
             }
             Msg::Spacing(spacing) => model.space(lab.player(), spacing),
-            Msg::KeyMessages(true) => model.show_key_messages(lab.player()),
-            Msg::KeyMessages(false) => model.show_all_messages(),
             Msg::ToggleCategory(category) => {
                 let is_hidden = &mut model.folds.away[category as usize];
                 *is_hidden = !*is_hidden;
@@ -225,15 +221,7 @@ impl State {
                 };
                 *open = true;
             }
-            Msg::AcceptSuggestion(index) => {
-                let mut suggestions = search::suggestions(self, lab);
-                let index = index.unwrap_or(self.search.highlighted);
-                if index < suggestions.len() {
-                    let accepted = suggestions.swap_remove(index);
-                    self.search = SearchInput { open: !accepted.whole, ..SearchInput::default() };
-                    self.model.ask(lab.player(), accepted.query);
-                }
-            }
+            Msg::AcceptSuggestion(index) => return self.accept(index, lab),
             Msg::RemoveLastFilter => {
                 if let Some(last) = model.query.pieces().last() {
                     let query = model.query.without(*last);
@@ -249,6 +237,23 @@ impl State {
             }
         }
         Vec::new()
+    }
+
+    /// Accepts a suggestion. Enter, which has no index, also goes to the first match, or without new text to the next one.
+    fn accept(&mut self, index: Option<usize>, lab: &Lab) -> Vec<Effect> {
+        let SearchInput { text, highlighted, .. } = &self.search;
+        if index.is_none() && text.trim().is_empty() && *highlighted == 0 && !self.model.query.is_empty() {
+            let next = self.model.next_find(lab.highlight().event, true);
+            self.search.open = false;
+            return select_event(lab, &mut self.model, next);
+        }
+        let Some(accepted) = search::suggestions(self, lab).into_iter().nth(index.unwrap_or(*highlighted)) else {
+            return Vec::new();
+        };
+        self.search = SearchInput { open: !accepted.whole, ..SearchInput::default() };
+        self.model.ask(lab.player(), accepted.query);
+        let first = self.model.finds.first().copied().filter(|_| index.is_none());
+        select_event(lab, &mut self.model, first)
     }
 
     fn pan(&mut self, lab: &Lab, px: f64) {
@@ -340,7 +345,7 @@ impl State {
             self.model = Spacetime::new(lab.player(), width, height);
             // A selected event is at the playhead, which the diagram follows.
             if !self.is_stale && lab.highlight().event.is_none() {
-                self.model.show_key_messages(lab.player());
+                self.model.show_last_outage(lab.player());
             }
         }
         let (old_width, old_height) = (self.model.lanes.width, self.model.axis.height);

@@ -3,7 +3,7 @@
 use ha_lab_text::inspector::spacetime::in_sight;
 use ha_lab_text::{clock, event};
 use ha_lab_view::drawing::fixed::whole;
-use ha_lab_view::inspector::spacetime::{Category, Spacetime, Spacing, colour, family};
+use ha_lab_view::inspector::spacetime::{Category, Spacing, colour, family};
 use yew::{Html, KeyboardEvent, html};
 
 use super::canvas::ID;
@@ -178,8 +178,7 @@ fn selected_event(state: &State, lab: &Lab) -> Html {
     }
 }
 
-/// Renders the switch for the key messages, and a toggle for each category of messages with the number of hidden
-/// messages in the visible range.
+/// Renders a toggle for each category of messages, with the number of hidden messages in the visible range.
 fn legend(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang().spacetime();
     let has = |category: Category| {
@@ -198,20 +197,9 @@ fn legend(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
             </button></li>
         }
     };
-    let is_focused = state.model.folds.only.is_some();
-    let scope = |test_id: &str, text, title, only_key: bool| {
-        Button { test_id: test_id.into(), text, title, pressed: Some(is_focused == only_key), ..Button::default() }
-            .html(link, Msg::KeyMessages(only_key))
-    };
     html! {
         <ul class="legend" aria-label={t.legend}>
-            if is_focused || Spacetime::has_outage(lab.player()) {
-                <li class="st-switch">
-                    { scope("st-key", t.key_messages, t.key_messages_explain, true) }
-                    { scope("st-all", t.all_messages, "", false) }
-                </li>
-            }
-            { for Category::ALL.into_iter().filter(|category| !is_focused && has(*category)).map(item) }
+            { for Category::ALL.into_iter().filter(|category| has(*category)).map(item) }
         </ul>
     }
 }

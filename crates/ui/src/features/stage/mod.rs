@@ -79,6 +79,8 @@ fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     let has_own_caption = || lab.player().scenario().captions.iter().any(|cue| cue.say.is_some());
     let has_caption = match lab.env().mode {
         Mode::Audience | Mode::Slide => false,
+        // The figure has the author's captions.
+        _ if lab.is_sequence_alone() && (has_own_caption() || lab.is_plain()) => false,
         Mode::Embedded(Controls::None) => has_own_caption(),
         _ => !lab.plan().is_minimal() || has_own_caption(),
     };

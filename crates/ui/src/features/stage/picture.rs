@@ -10,8 +10,18 @@ use crate::core::{Effect, Lab, Slot, Slots};
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::{class_list, position_style};
 
-/// Renders the system, with its logs if they are shown.
+/// Renders the system, with its logs and the sequence figure if they are shown.
 pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
+    let Some(figure) = slots.top(Slot::Sequence) else { return with_logs(lab, effects, slots) };
+    html! {
+        <div class="with-sequence" key="with-sequence">
+            if !lab.is_sequence_alone() { <div class="scene">{ with_logs(lab, effects, slots) }</div> }
+            { figure }
+        </div>
+    }
+}
+
+fn with_logs(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     let system = system(lab, effects, slots);
     if !lab.shows_logs() {
         return system;

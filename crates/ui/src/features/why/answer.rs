@@ -1,18 +1,20 @@
-//! The answer to "Why?" in the side panel. It doesn't move the playhead.
+//! The answer to "Why?" in the side panel. Only a row of its figure moves the playhead, and the answer then stays.
 //!
 //! A harm that goes on is explained while the run is paused, and one that is over also while it plays.
 //! The replays get a part of every frame, and each part of the answer appears when it is established.
 
 use ha_lab_engine::causes::{Harm, HarmKind};
-use ha_lab_engine::event_chain::Cause;
+use ha_lab_engine::player::Player;
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_text::Lang;
 use ha_lab_view::analysis::why::AnswerSearch;
 use yew::Html;
 
 use super::answer_view;
+use super::figure::HarmFigure;
 use crate::browser;
-use crate::core::{Effect, Event, Feature, Lab, Link, MainView, Slot, Slots, Tab, Why};
+use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots, Tab, Why};
+use crate::widgets::sequence;
 
 /// The real time per frame that the replays may take. Nothing else moves while the run is paused.
 const SEARCH_BUDGET_MS: f64 = 40.0;
@@ -29,8 +31,9 @@ pub struct AnswerPanel {
     asked_at: Option<Version>,
     /// The search, if there is a harm.
     search: Option<AnswerSearch>,
-    /// The chain of events, while it is expanded.
-    pub(super) chain: Option<Vec<Cause>>,
+    pub(super) figure: HarmFigure,
+    /// The run as it was when it was asked about, while the user looks at earlier rows of the figure.
+    kept: Option<Player>,
     /// Whether the actions that aren't causes are listed, and the changes that aren't offered.
     pub(super) shows_other_actions: bool,
     pub(super) shows_other_changes: bool,
@@ -67,16 +70,20 @@ pub enum Msg {
     Try(usize),
     ToggleOtherActions,
     ToggleOtherChanges,
-    ToggleChain,
-    /// Goes to the event with this number, in the log and on the stage.
-    ShowEvent(u64),
-    ShowDiagram,
+    Figure(sequence::Msg),
 }
 
 impl Feature for AnswerPanel {
     type Msg = Msg;
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        if let Msg::Figure(msg) = msg {
+            if matches!(msg, sequence::Msg::Select(_)) {
+                self.keep(lab);
+            }
+            self.figure.update(msg, lab);
+            return Vec::new();
+        }
         let Some(answer) = self.search(lab).map(|search| search.answer().clone()) else { return Vec::new() };
         match msg {
             Msg::ToggleOtherActions => {
@@ -87,14 +94,11 @@ impl Feature for AnswerPanel {
                 self.shows_other_changes ^= true;
                 Vec::new()
             }
-            Msg::ToggleChain => {
-                self.chain =
-                    answer.diagnosis.filter(|_| self.chain.is_none()).map(|diagnosis| diagnosis.chain(lab.player()));
-                Vec::new()
-            }
-            Msg::ReplayWithout(index) => match answer
-                .replay_without(lab.player(), &[answer.needed(), answer.others()].concat()[index])
-            {
+            Msg::Figure(_) => Vec::new(),
+            Msg::ReplayWithout(index) => match answer.replay_without(
+                self.kept(lab).unwrap_or(lab.player()),
+                &[answer.needed(), answer.others()].concat()[index],
+            ) {
                 Some(runs) => vec![Effect::CompareReplays(Box::new(runs))],
                 None => vec![Effect::Notify(ha_lab_text::analysis::why::causes::texts(lab.lang()).no_replay.into())],
             },
@@ -106,8 +110,6 @@ impl Feature for AnswerPanel {
                 let change = answer.advice.offers[index].setting.alternative.clone();
                 vec![Effect::CompareChange(Box::new(change), Some(answer.advice.until))]
             }
-            Msg::ShowEvent(order) => vec![Effect::Why(Why::Event(order))],
-            Msg::ShowDiagram => vec![Effect::Highlight(None), Effect::ShowMainView(MainView::Spacetime)],
         }
     }
 
@@ -116,8 +118,26 @@ impl Feature for AnswerPanel {
             Event::WhyAsked(Why::Harm(kind)) => {
                 self.has_paused |= lab.pace().playing;
                 lab.pause();
+                self.kept = None;
+                self.figure.leave_operations();
                 if std::mem::replace(&mut self.kind, *kind) != *kind || self.is_outdated(lab) {
                     self.ask(lab);
+                }
+            }
+            Event::WhyAsked(Why::Operations) => {
+                self.forget();
+                self.figure.show_operations(lab);
+            }
+            Event::Applying(effect) if matches!(**effect, Effect::PauseAtStep(_)) && !lab.is_stage_only() => {
+                self.show_failover(lab)
+            }
+            Event::Rendered | Event::LayoutChanged if lab.shows(Tab::Why) => {
+                self.figure.rendered(lab, self.kept.is_some())
+            }
+            Event::Frame { .. } if self.figure.shows_operations() => {
+                self.release(lab);
+                if self.is_busy(lab) {
+                    self.figure.show_operations(lab);
                 }
             }
             Event::PanelChanged if !lab.details() => {
@@ -130,7 +150,13 @@ impl Feature for AnswerPanel {
             Event::PanelChanged => {
                 let was_shown = std::mem::replace(&mut self.was_shown, lab.shows(Tab::Why));
                 let has_harm = || self.harm(lab).is_some_and(|harm| !harm.may_be_usual(lab.player()));
-                if self.was_shown && !was_shown && lab.pace().playing && !self.is_settled(lab) && has_harm() {
+                if self.was_shown
+                    && !was_shown
+                    && !self.figure.shows_operations()
+                    && lab.pace().playing
+                    && !self.is_settled(lab)
+                    && has_harm()
+                {
                     self.has_paused = true;
                     lab.pause();
                     self.ask(lab);
@@ -139,6 +165,7 @@ impl Feature for AnswerPanel {
             Event::RunReplaced => self.forget(),
             Event::Frame { played: true } => {
                 self.has_paused = false;
+                self.release(lab);
                 if self.asked_at.is_some() && (!lab.shows(Tab::Why) || self.is_outdated(lab)) {
                     self.forget();
                 } else if self.is_busy(lab) {
@@ -152,11 +179,15 @@ impl Feature for AnswerPanel {
     }
 
     fn is_busy(&self, lab: &Lab) -> bool {
-        lab.shows(Tab::Why)
-            && !lab.is_seeking()
-            && !lab.is_scrubbing()
-            && (!lab.pace().playing || self.is_settled(lab))
-            && (self.is_outdated(lab) || self.search.as_ref().is_some_and(|search| !search.is_done()))
+        if !lab.shows(Tab::Why) || lab.is_seeking() || lab.is_scrubbing() {
+            return false;
+        }
+        if self.figure.shows_operations() {
+            return self.kept(lab).is_none() && self.figure.lacks_operations(lab);
+        }
+        (!lab.pace().playing || self.is_settled(lab))
+            && (self.is_outdated(lab)
+                || self.search.as_ref().is_some_and(|search| !search.is_done() || !self.figure.is_built()))
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
@@ -174,6 +205,51 @@ impl AnswerPanel {
         self.search.as_ref().filter(|_| !self.is_outdated(lab))
     }
 
+    /// Returns the run that the answer is about, if the playhead has gone back to a row of its figure.
+    pub(super) fn kept(&self, lab: &Lab) -> Option<&Player> {
+        let state = |player: &Player| (player.branch(), player.actions().len());
+        self.kept.as_ref().filter(|kept| state(kept) == state(lab.player()) && lab.player().now() < kept.now())
+    }
+
+    /// Keeps the answer while the playhead goes back.
+    fn keep(&mut self, lab: &Lab) {
+        self.has_paused = false;
+        if self.kept(lab).is_none() {
+            self.kept = Some(lab.player().scout());
+        }
+    }
+
+    fn release(&mut self, lab: &Lab) {
+        if self.kept(lab).is_none() {
+            self.kept = None;
+        }
+    }
+
+    /// Opens the figure of the latest outage before the playhead goes to one of its phases, if it has one.
+    fn show_failover(&mut self, lab: &mut Lab) {
+        let is_shown =
+            self.kind == Some(HarmKind::Outage) && !self.figure.shows_operations() && self.kept(lab).is_some();
+        if !is_shown {
+            let harm = Harm::last(lab.player(), HarmKind::Outage);
+            if lab.env().is_lesson
+                || harm.is_none_or(|harm| ha_lab_view::sequence::of_harm(lab.player(), &harm).is_none())
+            {
+                return;
+            }
+            (self.kind, self.kept) = (Some(HarmKind::Outage), None);
+            self.ask(lab);
+            self.build_figure(lab);
+            self.keep(lab);
+        }
+        lab.show_tab(Tab::Why);
+    }
+
+    fn build_figure(&mut self, lab: &mut Lab) {
+        if let Some(search) = &self.search {
+            self.figure.show_harm(&search.answer().harm, lab);
+        }
+    }
+
     fn is_outdated(&self, lab: &Lab) -> bool {
         self.asked_at != Some(self.version(lab))
     }
@@ -183,6 +259,9 @@ impl AnswerPanel {
     }
 
     fn version(&self, lab: &Lab) -> Version {
+        if let Some(asked) = self.asked_at.filter(|asked| asked.lang == lab.lang() && self.kept(lab).is_some()) {
+            return asked;
+        }
         let (player, now) = (lab.player(), lab.player().now());
         // The clients' stale reads are counted up to the playhead, so they are never over.
         let past = self.harm(lab).filter(|harm| !matches!(harm, Harm::StaleReads(..))).and_then(|harm| {
@@ -205,8 +284,9 @@ impl AnswerPanel {
     }
 
     fn ask(&mut self, lab: &mut Lab) {
+        (self.kept, self.figure) = (None, HarmFigure::default());
         self.search = self.harm(lab).map(|harm| AnswerSearch::new(lab.player(), harm, lab.challenge(), lab.lang()));
-        (self.asked_at, self.chain) = (Some(self.version(lab)), None);
+        self.asked_at = Some(self.version(lab));
         lab.request_render();
     }
 
@@ -222,6 +302,10 @@ impl AnswerPanel {
         search.advance(&mut || browser::now_ms() > deadline_ms);
         if progress(search) != before {
             lab.request_render();
+        }
+        // The causes come first.
+        if !self.figure.is_built() && (search.is_done() || search.answer().diagnosis.is_some()) {
+            self.build_figure(lab);
         }
     }
 }

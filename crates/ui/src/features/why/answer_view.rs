@@ -1,10 +1,10 @@
 //! Renders the answer to "Why?", and the numbers of its causes on the stage.
 
 use ha_lab_engine::causes::{CausalAction, Harm};
-use ha_lab_engine::event_chain::Cause;
-use ha_lab_text::analysis::why::{causes as say, link as describe};
+use ha_lab_engine::player::Player;
+use ha_lab_text::analysis::why::causes as say;
 use ha_lab_text::playback::limit;
-use ha_lab_text::{clock, unbroken};
+use ha_lab_text::unbroken;
 use ha_lab_view::analysis::diagnosis::Offer;
 use ha_lab_view::analysis::why::{Answer, question};
 use ha_lab_view::drawing::fixed::whole;
@@ -21,15 +21,16 @@ use crate::widgets::terms::terms;
 /// Renders the answer, or the questions about the harms that go on while the run plays.
 pub fn view(state: &AnswerPanel, lab: &Lab, link: &Link<Msg>) -> Html {
     let answer = state.search(lab).map(|search| (search.answer(), search.is_done()));
+    let (kept, figure) = (state.kept(lab), state.figure.view(lab, &link.map(Msg::Figure)));
+    let (answer, player) = (answer.filter(|_| !state.figure.shows_operations()), kept.unwrap_or(lab.player()));
     let asked = answer.as_ref().map(|(answer, _)| answer.harm.kind());
     let class = if asked.is_some() { "quiet why-link" } else { "primary" };
     let ask = |harm: Harm| {
-        let (test_id, text) = (format!("why-harm-{}", harm.kind().name()), question(lab.player(), &harm, lab.lang()));
+        let (test_id, text) = (format!("why-harm-{}", harm.kind().name()), question(player, &harm, lab.lang()));
         Button { test_id, class, text, ..Button::default() }
             .html(&link.effects, Effect::Why(Why::Harm(Some(harm.kind()))))
     };
-    let questions: Html =
-        Harm::recent(lab.player()).into_iter().filter(|harm| Some(harm.kind()) != asked).map(ask).collect();
+    let questions: Html = Harm::recent(player).into_iter().filter(|harm| Some(harm.kind()) != asked).map(ask).collect();
     html! { <>
         <Styles css={STYLES} />
         if let Some((answer, is_done)) = &answer {
@@ -37,15 +38,18 @@ pub fn view(state: &AnswerPanel, lab: &Lab, link: &Link<Msg>) -> Html {
                 <h2 data-testid="why-title">{ unbroken(&answer.heading) }</h2>
                 <div aria-live="polite">
                     { first_line(answer, lab) }
-                    if answer.diagnosis.is_some() { { causes(answer, state.shows_other_actions, lab, link) } }
-                    { repairs(answer, lab, link) }
+                    if answer.diagnosis.is_some() { { causes(answer, state.shows_other_actions, player, lab, link) } }
+                    // They were simulated from the time of the question.
+                    if kept.is_none() { { repairs(answer, lab, link) } }
                     { changes(answer, state.shows_other_changes, lab, link) }
                     if !is_done { <p class="why-remark" data-testid="why-simulating">{ say::texts(lab.lang()).searching }</p> }
                 </div>
-                { links(answer, questions, state.chain.as_deref(), lab, link) }
+                <div class="why-actions">{ questions }</div>
+                { figure }
             </section>
         } else {
             <p class="why-questions">{ questions }</p>
+            if state.figure.shows_operations() { { figure } }
         }
     </> }
 }
@@ -61,7 +65,7 @@ fn first_line(answer: &Answer, lab: &Lab) -> Html {
     </> }
 }
 
-fn causes(answer: &Answer, shows_others: bool, lab: &Lab, link: &Link<Msg>) -> Html {
+fn causes(answer: &Answer, shows_others: bool, player: &Player, lab: &Lab, link: &Link<Msg>) -> Html {
     let (lang, t, needed, others) = (lab.lang(), say::texts(lab.lang()), answer.needed(), answer.others());
     let row = |(index, action): (usize, &CausalAction)| {
         let (test_id, class) = (format!("why-replay-{index}"), "quiet why-link");
@@ -70,8 +74,8 @@ fn causes(answer: &Answer, shows_others: bool, lab: &Lab, link: &Link<Msg>) -> H
             <li>
                 if index < needed.len() { <b class="why-number" aria-hidden="true">{ index + 1 }</b> }
                 <div>
-                    <p>{ unbroken(&answer.describe(action, lab.player(), lab.names(), lang)) }</p>
-                    if let Some(text) = answer.evidence(action, lab.player(), lang) { <p class="why-evidence">{ unbroken(&text) }</p> }
+                    <p>{ unbroken(&answer.describe(action, player, lab.names(), lang)) }</p>
+                    if let Some(text) = answer.evidence(action, player, lang) { <p class="why-evidence">{ unbroken(&text) }</p> }
                 </div>
                 if !lab.env().is_lesson { { replay.html(link, Msg::ReplayWithout(index)) } }
             </li>
@@ -145,33 +149,6 @@ fn fold(test_id: &'static str, text: &str, is_open: bool, link: &Link<Msg>, msg:
         <button type="button" class="quiet why-link" data-testid={test_id} aria-expanded={is_open.to_string()}
             onclick={on(link, msg)}>{ text.to_owned() }</button>
     }
-}
-
-/// Renders the links to the other harms, and the chain of events.
-fn links(answer: &Answer, questions: Html, chain: Option<&[Cause]>, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (t, class) = (lab.lang().why(), "quiet why-link");
-    html! { <>
-        <div class="why-actions">
-            { questions }
-            <button type="button" {class} data-testid="why-chain" aria-expanded={chain.is_some().to_string()}
-                disabled={answer.diagnosis.is_none()} onclick={on(link, Msg::ToggleChain)}>{ t.chain }</button>
-            if chain.is_some() {
-                { Button { test_id: "why-diagram".into(), class, text: t.diagram, ..Button::default() }.html(link, Msg::ShowDiagram) }
-            }
-        </div>
-        if let Some(chain) = chain {
-            <ol class="why-chain" data-testid="why-events">
-                { for chain.iter().map(|cause| html! {
-                    <li key={cause.order}>
-                        <button type="button" class="quiet" onclick={on(link, Msg::ShowEvent(cause.order))}>
-                            <time>{ clock(cause.at.us()) }</time>
-                            <span>{ unbroken(&describe(lab.lang(), cause, lab.names())) }</span>
-                        </button>
-                    </li>
-                }) }
-            </ol>
-        }
-    </> }
 }
 
 pub fn marks(answer: &Answer, lab: &Lab) -> Html {

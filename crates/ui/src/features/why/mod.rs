@@ -2,6 +2,7 @@
 
 mod answer;
 mod answer_view;
+mod figure;
 #[cfg(test)]
 mod page_tests;
 

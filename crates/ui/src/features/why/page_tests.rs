@@ -130,7 +130,7 @@ fn a_running_drill_is_not_explained() {
     assert!(!page.body().markup().contains("why-"));
     page.apply(Effect::Why(crate::core::Why::Harm(None)));
     page.wait_ms(100);
-    assert!(!page.has("why-account") && !page.has("why-causes"));
+    assert!(!page.has("why-account") && !page.has("why-causes") && !page.has("sequence"));
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! The released methods of [`Diagnosis`] that the lab doesn't use. Its own answer is in [`why`](crate::analysis::why).
 
+mod chain;
+
 use ha_lab_engine::causes::{Harm, HarmKind};
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::Player;

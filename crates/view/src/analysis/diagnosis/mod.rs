@@ -18,7 +18,6 @@
 mod advice;
 pub(crate) mod allowed;
 mod candidates;
-mod chain;
 mod compat;
 mod form;
 mod in_force;

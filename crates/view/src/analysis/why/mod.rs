@@ -56,7 +56,7 @@ pub struct Answer {
     pub repairs: Option<Vec<Repair>>,
     /// The changes of design that help.
     pub advice: Advice,
-    /// The diagnosis behind the advice, which has the chain of events.
+    /// The diagnosis behind the advice.
     pub diagnosis: Option<Diagnosis>,
     script: Option<Script>,
 }

@@ -4,8 +4,8 @@ use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{Event, SimTime};
 use ha_lab_systems::measure::State;
 use ha_lab_systems::sort;
-use ha_lab_text::inspector::spacetime::{folded, turn_briefly};
-use ha_lab_text::{Lang, Names, clock, duration, kind, state};
+use ha_lab_text::inspector::spacetime::{folded, message_name, turn_briefly};
+use ha_lab_text::{Lang, Names, clock, duration, state};
 
 use super::key_events::{EventKind, Location};
 use super::labels::Labels;
@@ -61,6 +61,17 @@ const MAX_LABELED_LINES: usize = 70;
 const MAX_LABELED_EVENTS: usize = 240;
 /// Similar lines within this many pixels of each other are drawn once, because drawing dominates the frame time.
 const MERGE_DISTANCE: f64 = 2.0;
+
+/// The width of an arrowhead's strokes.
+pub(super) const HEAD_WIDTH: f64 = 1.3;
+
+/// Returns the two strokes of an arrowhead. Its tip stays clear of the receiver's bar.
+fn arrowhead(start: Point, end: Point) -> [(Point, Point); 2] {
+    let length = start.distance(end).max(1.0);
+    let (x, y) = ((end.x - start.x) / length, (end.y - start.y) / length);
+    let point = |back: f64, aside: f64| Point::new(end.x - back * x - aside * y, end.y - back * y + aside * x);
+    [-3.5, 3.5].map(|aside| (point(11.0, aside), point(4.0, 0.0)))
+}
 
 /// Returns the color of a machine's bar.
 pub fn colour(tone: Tone) -> &'static str {
@@ -289,6 +300,18 @@ impl<'a> Renderer<'a> {
         for (tint, lines) in Tint::ALL.into_iter().zip(&plain) {
             painter.lines(lines, Stroke::new(tint.property(), width).pale(strength * fade));
         }
+        if lines.len() <= MAX_MARKED_LINES {
+            for tint in Tint::ALL {
+                let is_wanted = |line: &&Line| {
+                    line.message.fate == Delivery::Arrived
+                        && mark(line.message.brief.kind).tint == tint
+                        && (line.is_match || !is_searching)
+                };
+                let heads: Vec<_> =
+                    lines.iter().filter(is_wanted).flat_map(|line| arrowhead(line.start, line.end)).collect();
+                painter.lines(&heads, Stroke::new(tint.property(), HEAD_WIDTH));
+            }
+        }
         painter.lines(&held, Stroke::new("--warn-line", 1.4).dashed().pale(fade));
         painter.lines(&lost, Stroke::new("--down-line", 1.2).dashed().pale(strength * fade));
         for (tint, lines) in Tint::ALL.into_iter().zip(&found) {
@@ -322,7 +345,7 @@ impl<'a> Renderer<'a> {
             }
             if few {
                 let max_width = (self.it.lanes.pitch - 26.0).min((end.x - start.x).abs() - 24.0);
-                let name = kind(self.lang, message.brief.kind);
+                let name = message_name(self.lang, &message.brief);
                 labels.put(
                     Point::new(at.x + 8.0, at.y - 3.0),
                     TextStyle::plain(10.5, "--muted"),

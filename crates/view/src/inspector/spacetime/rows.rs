@@ -1,7 +1,7 @@
-//! The rows for spacing by order: one per shown event, and one per run of folded events.
+//! The rows for spacing by order: one per shown event, and one per long run of folded events.
 
 use ha_lab_engine::player::Player;
-use ha_lab_sim::SimTime;
+use ha_lab_sim::{Micros, SimTime};
 
 use super::Folds;
 use super::key_events::EventKind;
@@ -22,6 +22,9 @@ pub struct Row {
 
 /// The value of [`Row::folded`] for an unknown number of events that aren't in memory.
 pub const FORGOTTEN: u32 = u32::MAX;
+
+/// The shortest run of folded events that has a row. Routine messages lie between nearly all shown ones, and the legend counts them.
+const MIN_FOLD_US: Micros = 500_000;
 
 /// All rows, in order.
 #[derive(Clone, Debug, Default)]
@@ -58,6 +61,7 @@ impl Rows {
     }
 
     fn show(&mut self, at: SimTime, order: u64) {
+        self.0.pop_if(|last| (1..FORGOTTEN).contains(&last.folded) && at.since(last.at) < MIN_FOLD_US);
         self.0.push(Row { at, order, last: order, folded: 0 });
     }
 

@@ -110,8 +110,6 @@ fn spacetime() {
         let text = lab.get("spacetime").attribute(name).unwrap_or_default();
         text.parse::<u64>().unwrap_or_default()
     };
-    // The diagram opens on the key messages of the last outage.
-    lab.get("st-all").wait().click();
     lab.get("st-follow").wait().click();
     lab.wait_until("the start time is reached", || number("data-until") >= 59_000_000);
     for family in ["pulse", "probe"] {

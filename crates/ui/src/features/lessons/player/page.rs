@@ -29,6 +29,7 @@ impl LessonPlayer {
                 markup: Markup::of(&playback.lesson),
                 shows_logs: panels.contains(&Panel::Writes),
                 can_play: panels.contains(&Panel::Timeline),
+                sequence: playback.step().sequence().map(|place| (place, playback.step().moment.session.now)),
             }
         };
         lab.apply_lesson_layout(LessonLayout {
@@ -180,10 +181,12 @@ pub fn main_view(lab: &Lab, panels: &[Panel], effects: &Callback<Effect>, slots:
         <main class="stage" id="stage" tabindex="-1" key="picture" data-testid="stage" aria-label={text!(lab.lang(), stage)}>
             if lab.env().narrow { { slots.top(Slot::Alarm) } }
             { slots.top(Slot::Picture) }
-            <div class="l-below">
-                <ul class="legend l-legend" aria-label={text!(lab.lang(), legend)}>{ slots.top(Slot::Legend) }</ul>
-                if !lab.is_stage_only() { { whole_button(lab, effects) } }
-            </div>
+            if !lab.is_sequence_alone() {
+                <div class="l-below">
+                    <ul class="legend l-legend" aria-label={text!(lab.lang(), legend)}>{ slots.top(Slot::Legend) }</ul>
+                    if !lab.is_stage_only() { { whole_button(lab, effects) } }
+                </div>
+            }
             { notice(lab, effects) }
         </main>
     }

@@ -11,7 +11,7 @@ use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::service;
 use ha_lab_systems::sort;
 
-use super::Diagnosis;
+use crate::analysis::diagnosis::Diagnosis;
 use crate::inspector::spacetime::EventKind;
 
 /// The maximum number of events that are listed besides the causes of the failover.

@@ -1,0 +1,103 @@
+//! The sequence figure in the tab Why?: that of the explained harm, or that of the user's writes and reads.
+
+use ha_lab_engine::causes::Harm;
+use ha_lab_engine::sequence::{Options, Subject, SubjectKind};
+use ha_lab_sim::SimTime;
+use ha_lab_systems::measure::OperationState;
+use ha_lab_text::Lang;
+use ha_lab_text::sequence::texts;
+use ha_lab_view::sequence::of_harm;
+use yew::{Html, html};
+
+use crate::core::{Lab, Link};
+use crate::widgets::sequence::{LaterRows, Msg, SequenceView};
+
+#[derive(Default)]
+pub struct HarmFigure {
+    view: Option<SequenceView>,
+    is_built: bool,
+    /// The operations that the figure has, if it is about those.
+    operations: Option<Operations>,
+}
+
+/// Changes whenever the figure of the operations could.
+#[derive(PartialEq)]
+struct Operations {
+    states: Vec<OperationState>,
+    failovers: usize,
+    branch: u32,
+    lang: Lang,
+    /// The number of events while the run is paused, since a write's copies can follow its answer.
+    paused_at: Option<u64>,
+}
+
+impl Operations {
+    fn of(lab: &Lab) -> Self {
+        let (player, recorder) = (lab.player(), lab.player().metrics_recorder());
+        Self {
+            states: recorder.operations().iter().map(|operation| operation.state).collect(),
+            failovers: recorder.failovers().len(),
+            branch: player.branch(),
+            lang: lab.lang(),
+            paused_at: (!lab.pace().playing).then(|| player.world().events()),
+        }
+    }
+}
+
+impl HarmFigure {
+    pub fn is_built(&self) -> bool {
+        self.is_built
+    }
+
+    pub fn shows_operations(&self) -> bool {
+        self.operations.is_some()
+    }
+
+    pub fn lacks_operations(&self, lab: &Lab) -> bool {
+        self.operations != Some(Operations::of(lab))
+    }
+
+    pub fn show_harm(&mut self, harm: &Harm, lab: &mut Lab) {
+        self.show(of_harm(lab.player(), harm), lab);
+    }
+
+    pub fn show_operations(&mut self, lab: &mut Lab) {
+        self.show(Subject::last(lab.player(), Some(SubjectKind::Operations), SimTime::ZERO), lab);
+        self.operations = Some(Operations::of(lab));
+    }
+
+    pub fn leave_operations(&mut self) {
+        if self.shows_operations() {
+            *self = Self::default();
+        }
+    }
+
+    fn show(&mut self, subject: Option<Subject>, lab: &mut Lab) {
+        let build = |subject| SequenceView::new("why-sequence", lab.player(), subject, &Options::default(), lab.lang());
+        *self = Self { view: subject.and_then(build), is_built: true, operations: None };
+        lab.request_render();
+    }
+
+    pub fn update(&mut self, msg: Msg, lab: &mut Lab) {
+        self.view.iter_mut().for_each(|view| view.update(msg, lab));
+    }
+
+    /// Fits the figure to the panel. `follows` scrolls to the row at the playhead.
+    pub fn rendered(&mut self, lab: &mut Lab, follows: bool) {
+        let Some(view) = &mut self.view else { return };
+        view.measure(lab);
+        if follows {
+            view.follow_playhead(lab, ".tab");
+        }
+    }
+
+    pub fn view(&self, lab: &Lab, link: &Link<Msg>) -> Option<Html> {
+        let view = self.view.as_ref()?;
+        Some(html! {
+            <div class="why-sequence">
+                { view.view(lab, LaterRows::Shown, link) }
+                <p class="why-remark">{ texts(lab.lang()).left_out }</p>
+            </div>
+        })
+    }
+}
