@@ -24,6 +24,7 @@ mod predictions;
 mod probes;
 mod recovery;
 mod search;
+mod sequence;
 mod stage;
 mod status;
 mod waits;
