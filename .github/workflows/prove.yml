@@ -26,6 +26,7 @@ jobs:
           - samples
           - generated
           - compose
+          - mermaid
           - models
           - debug
           - wasm

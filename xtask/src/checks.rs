@@ -127,7 +127,9 @@ fn clippy_wasm() -> Result<()> {
 
 /// Applies the rules in `.oxlintrc.json`.
 fn oxlint() -> Result<()> {
-    program(tools::npm_program("oxlint")?).args(["--deny-warnings", "assets", "adapters", "docs/theme"]).run()
+    program(tools::npm_program("oxlint")?)
+        .args(["--deny-warnings", "assets", "adapters", "docs/theme", "tests/mermaid"])
+        .run()
 }
 
 pub fn actionlint() -> Result<()> {

@@ -18,6 +18,7 @@ mod files;
 mod fonts;
 mod fuzz;
 mod hosts;
+mod mermaid;
 mod notices;
 mod package;
 mod page;

@@ -12,7 +12,7 @@ use crate::cmd::{Run as _, cmd};
 use crate::e2e::{self, Browser};
 use crate::steps::{self, OnFailure, Step};
 use crate::wasm_runner::WasmRunner;
-use crate::{docs, fonts, fuzz, notices, package, page, paths, size, system, tools, trunk};
+use crate::{docs, fonts, fuzz, mermaid, notices, package, page, paths, size, system, tools, trunk};
 
 const PARTS: &[Step] = &[
     Step { name: "workflows", description: "the GitHub workflows, with actionlint", run: actionlint },
@@ -31,6 +31,7 @@ const PARTS: &[Step] = &[
     },
     Step { name: GENERATED, description: "thousands of generated scenarios", run: generated_scenarios },
     Step { name: "compose", description: "generated Compose projects, against docker compose config", run: compose },
+    Step { name: "mermaid", description: "the sequence figures, against Mermaid's parser", run: mermaid::check },
     Step { name: "models", description: "a Raft model check with a proposal", run: || model_checks(&[PROPOSAL]) },
     Step {
         name: "debug",
