@@ -1,7 +1,9 @@
-//! The gallery of recipes: each is short, low and has one button, and its text is that of its live lab.
+//! The gallery of recipes: each is short, has one button or one sequence figure, and its text is that of its live lab.
 
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::read;
+use ha_lab_engine::sequence::{Options, Sequence};
+use ha_lab_sim::SimTime;
 use ha_lab_view::export::embed::frame_height;
 
 const PAGES: [&str; 2] =
@@ -16,12 +18,17 @@ fn blocks<'a>(page: &'a str, language: &str) -> Vec<&'a str> {
 fn every_recipe_is_small_and_is_the_lab_above_it() {
     for page in PAGES {
         let recipes = blocks(page, "yaml");
-        assert_eq!((recipes.len(), &recipes), (6, &blocks(page, "ha-lab")));
+        assert_eq!((recipes.len(), &recipes), (9, &blocks(page, "ha-lab")));
         for yaml in recipes {
-            let player = Player::new(read(yaml).unwrap());
-            assert_eq!(player.scenario().view.buttons.len(), 1, "{yaml}");
-            let height = frame_height(&player, 700.0, true);
-            assert!(yaml.lines().count() <= 15 && height <= 360.0, "{height} px:\n{yaml}");
+            let mut player = Player::new(read(yaml).unwrap());
+            assert!(yaml.lines().count() <= 15, "{yaml}");
+            if player.scenario().view.sequence.is_some() {
+                player.seek(SimTime::from_us(player.scenario().until_us));
+                assert!(Sequence::of(&player, &Options::default()).is_some_and(|it| it.rows.len() >= 6), "{yaml}");
+            } else {
+                let height = frame_height(&player, 700.0, true);
+                assert!(player.scenario().view.buttons.len() == 1 && height <= 360.0, "{height} px:\n{yaml}");
+            }
         }
     }
 }

@@ -13,7 +13,9 @@ use crate::paths::{self, DIST};
 use crate::{e2e, files, hosts, page, preview, system, tools};
 
 /// The arguments of `halab` for the pictures that aren't screenshots.
-const DRAWN_PICTURES: [&str; 3] = [
+const DRAWN_PICTURES: [&str; 5] = [
+    "figure examples/sequences/lost-write.yaml --what sequence --size 520x600 --scale 2 -o docs/pictures/sequence-en.png",
+    "figure examples/sequences/lost-write.yaml --what sequence --size 520x600 --scale 2 --lang zh -o docs/pictures/sequence-zh.png",
     "clip crash --from 7s --to 22s -o docs/pictures/failover-en.gif",
     "clip crash --from 7s --to 22s --lang zh -o docs/pictures/failover-zh.gif",
     "figure crash --at 12.9s --size 1200x630 -o assets/install/ha-lab.png",
