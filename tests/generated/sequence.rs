@@ -277,7 +277,7 @@ fn misplaced_row(sequence: &Sequence) -> Option<usize> {
             return Some(index);
         }
         let mut touch = |machine, position, order| {
-            touches.extend(sequence.lane(machine).map(|lane| (lane, position, order, index)))
+            touches.extend(sequence.lane(machine).map(|lane| (lane, position, order, index)));
         };
         match &row.step {
             Step::Arrow(arrow) => {
@@ -287,7 +287,7 @@ fn misplaced_row(sequence: &Sequence) -> Option<usize> {
                 }
             }
             Step::Note(note) => {
-                note.machine.into_iter().for_each(|machine| touch(machine, 2 * index, note.record.order))
+                note.machine.into_iter().for_each(|machine| touch(machine, 2 * index, note.record.order));
             }
             Step::Fold(_) => {}
         }

@@ -59,7 +59,9 @@ impl<'a> Failover<'a> {
         let start = earlier.find(|record| is_same_role(record, &promotion, player)).map_or(0, |record| record.order);
         let mut walk = whole_chain(player, at, order);
         walk.retain(|cause| cause.order > start || is_fault(cause) && !promotion.is_planned);
-        walk.iter_mut().for_each(|cause| silence::start_at_heartbeat(player, cause));
+        for cause in &mut walk {
+            silence::start_at_heartbeat(player, cause);
+        }
         Self { player, promotion, walk, start, routes, follower }
     }
 

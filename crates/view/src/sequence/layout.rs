@@ -268,8 +268,8 @@ impl<'a> Canvas<'a> {
             Mark::Arrow { from, to, .. } | Mark::Lost { from, to } => self.arrow(index, from, to),
             Mark::Note { lane, .. } => {
                 self.label(index, Point::new(self.x(lane), y), true);
-                let top = y - (LINE_HEIGHT * self.labels[index].len() as f64 + FRAME_PADDING.1) / 2.0;
-                let rect = Rect::centred(self.x(lane), top - 4.0, 7.0, 7.0);
+                let height = LINE_HEIGHT * self.labels[index].len() as f64 + FRAME_PADDING.1;
+                let rect = Rect::centred(self.x(lane), y - height / 2.0 - 4.0, 7.0, 7.0);
                 self.shapes.push(Shape::Box { rect, radius: 3.5, fill: row.colour, stroke: "" });
             }
             Mark::Crash { lane } => {

@@ -129,10 +129,10 @@ impl Feature for AnswerPanel {
                 self.figure.show_operations(lab);
             }
             Event::Applying(effect) if matches!(**effect, Effect::PauseAtStep(_)) && !lab.is_stage_only() => {
-                self.show_failover(lab)
+                self.show_failover(lab);
             }
             Event::Rendered | Event::LayoutChanged if lab.shows(Tab::Why) => {
-                self.figure.rendered(lab, self.kept.is_some())
+                self.figure.rendered(lab, self.kept.is_some());
             }
             Event::Frame { .. } if self.figure.shows_operations() => {
                 self.release(lab);
