@@ -28,6 +28,6 @@ pub fn check() -> Result<()> {
         }
     }
     files::copy(format!("{FOLDER}/parse.mjs"), out.join("parse.mjs"))?;
-    cmd("ln -s").arg(tools::npm_project(&["mermaid", "jsdom"])?.join("node_modules")).arg(&out).run()?;
+    cmd("ln -s").arg(tools::npm_project(&["mermaid"])?.join("node_modules")).arg(&out).run()?;
     cmd("node parse.mjs").current_dir(out).run()
 }

@@ -62,7 +62,7 @@ impl<'a> Lanes<'a> {
         steps
     }
 
-    /// Returns the lanes of these steps: the author's order, or else that of a request's path, with whoever decides a failover
+    /// Returns the lanes of these steps: the author's order, or else that of a request's path, with the manager or the Sentinels
     /// between the first data node and the others.
     pub fn of(&self, steps: &[Step]) -> Vec<Vec<MachineId>> {
         let machines = sort::distinct(steps.iter().flat_map(Step::machines));
