@@ -90,7 +90,8 @@ impl SequenceView {
     /// Scrolls to the row at the playhead when that changes or is pushed down. It moves only `container`, and never a page that
     /// embeds the lab.
     pub fn follow_playhead(&mut self, lab: &Lab, container: &str) {
-        let row = browser::by_id(self.id).and_then(|figure| figure.query_selector("[aria-current]").ok()?);
+        let selector = format!("li:nth-child({})", self.figure().rows_until(lab.player()).max(1));
+        let row = browser::by_id(self.id).and_then(|figure| figure.query_selector(&selector).ok()?);
         let Some((row, container)) = row.and_then(|row| Some((row.clone(), row.closest(container).ok()??))) else {
             self.scrolled_to = None;
             return;
