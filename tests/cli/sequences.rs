@@ -55,6 +55,7 @@ fn the_author_chooses_the_subject_the_range_and_the_lanes() {
     assert!(!failover.contains("write x"), "{failover}");
     assert!(!figure("from", LOST_WRITE, &["--from", "9s"]).contains("write x"));
     assert!(!figure("to", LOST_WRITE, &["--to", "4.9s"]).contains("crashes"));
+    assert!(figure("early", LOST_WRITE, &["--to", "4.45s"]).contains("write x = 1 (in flight)"));
 }
 
 #[test]

@@ -175,7 +175,9 @@ fn check_sequence(player: &Player, trace: &Trace, sequence: &Sequence, findings:
                 let ends = [arrow.first().from, arrow.last().to].map(|machine| sequence.lane(machine));
                 let is_drawn = match drawn.mark {
                     Mark::Arrow { from, to, .. } => arrow.last().arrived().is_some() && ends == [Some(from), Some(to)],
-                    Mark::Lost { from, to } => arrow.last().arrived().is_none() && ends == [Some(from), Some(to)],
+                    Mark::Lost { from, to } | Mark::InFlight { from, to } => {
+                        arrow.last().arrived().is_none() && ends == [Some(from), Some(to)]
+                    }
                     _ => false,
                 };
                 findings.require(ARROWS, is_drawn && trace.has(arrow), || details(index));

@@ -68,7 +68,7 @@ impl<'a> Lanes<'a> {
         let machines = sort::distinct(steps.iter().flat_map(Step::machines));
         let first_node = machines.iter().copied().find(|machine| self.layout.data.contains(machine));
         // A machine that the author has asked for has a lane even without rows. "clients" means those with requests.
-        let listed = self.options.lanes.iter().chain(&self.options.kept).filter(|it| !self.layout.clients.contains(it));
+        let listed = self.options.lanes.iter().filter(|it| !self.layout.clients.contains(it)).chain(&self.options.kept);
         let mut lanes = sort::distinct(machines.iter().chain(listed).map(|machine| self.lane(*machine)));
         sort::by_key(&mut lanes, |lane| {
             let tier = match self.layout.part(lane[0]) {

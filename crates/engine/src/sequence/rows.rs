@@ -52,6 +52,12 @@ pub struct Message {
 }
 
 impl Message {
+    /// Whether it has left so shortly before `now` that nothing says it won't arrive.
+    pub fn is_in_flight(&self, now: SimTime) -> bool {
+        matches!(self.fate, Fate::Undelivered(until) if until >= now)
+            && now.since(self.sent.at) < super::limits::MARGIN_US
+    }
+
     /// Returns its arrival, if it has arrived.
     pub fn arrived(&self) -> Option<Stamp> {
         if let Fate::Arrived(stamp) = self.fate { Some(stamp) } else { None }

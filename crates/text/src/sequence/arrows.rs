@@ -26,6 +26,7 @@ impl Wording<'_> {
             self.traffic(arrow).or_else(|| self.of_body(message)).unwrap_or_else(|| self.of_summary(message))
         };
         match message.fate {
+            _ if message.is_in_flight(self.player.now()) => say!(lang, "{label} (in flight)", "{label}（传输中）"),
             // "Lost" would suggest a lost write.
             Fate::Undelivered(_) | Fate::Lost(..) => say!(lang, "{label} (not delivered)", "{label}（未送达）"),
             Fate::Arrived(_) => label,

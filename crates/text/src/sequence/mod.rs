@@ -6,7 +6,7 @@ mod notes;
 
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Term;
-use ha_lab_engine::sequence::{Promotion, Sequence, Subject, SubjectKind};
+use ha_lab_engine::sequence::{Options, Promotion, Sequence, Subject, SubjectKind};
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Config, Part};
@@ -23,13 +23,14 @@ texts! {
     title: "Sequence diagram", "时序图";
     none: "This run has no failover, split brain or operation on x so far. An overload or a pod's eviction has no sequence.",
         "到目前为止，这次运行中没有故障转移、脑裂或对 x 的操作。过载和 Pod 驱逐没有时序图。";
-    left_out: "Each arrow is a message of this run. Routine messages and other requests are left out. Select a row to go there.",
+    left_out: "Each arrow is a message of this run. Routine messages and other requests are left out. Select a row to go to its time.",
         "每个箭头都是这次运行中的一条消息，例行消息和其他请求未画出。选中一行可跳到那一刻。";
     unfold: "Show all steps", "显示全部步骤";
     fold: "Show fewer steps", "收起部分步骤";
     subject: "Subject", "主题";
     lanes: "Lanes", "泳道";
-    from: "From", "起点";
+    from: "Start time", "起始时间";
+    ends_stay: "The machines that the figure is about keep their lanes.", "图所讲述的机器始终保留泳道。";
     automatic: "Automatic", "自动";
     copy_mermaid: "Copy as Mermaid", "复制为 Mermaid";
     mermaid_copied: "The Mermaid code is copied. Paste it into a mermaid code block.", "已复制 Mermaid 代码，可粘贴到 mermaid 代码块中。";
@@ -52,9 +53,14 @@ pub fn subject_name(lang: Lang, kind: SubjectKind) -> &'static str {
 }
 
 /// Says that there is no figure of this kind in the time range.
-pub fn missing(lang: Lang, kind: Option<SubjectKind>) -> &'static str {
-    match kind {
-        None => texts(lang).none,
+pub fn missing(lang: Lang, options: &Options) -> &'static str {
+    match options.subject {
+        None if options.from == SimTime::ZERO => texts(lang).none,
+        None => words!(
+            lang,
+            "There is no failover, split brain or operation on x in this time range.",
+            "这段时间内没有故障转移、脑裂或对 x 的操作。"
+        ),
         Some(SubjectKind::Operations) => {
             words!(lang, "There is no write or read of x in this time range.", "这段时间内没有对 x 的读写。")
         }

@@ -152,7 +152,7 @@ impl<'a> Canvas<'a> {
     fn y(&self, index: usize) -> f64 {
         let (top, height) = self.rows[index];
         match self.figure.rows[index].mark {
-            Mark::Arrow { .. } | Mark::Lost { .. } => top + height - 10.0,
+            Mark::Arrow { .. } | Mark::Lost { .. } | Mark::InFlight { .. } => top + height - 10.0,
             _ => top + height / 2.0 + 2.0,
         }
     }
@@ -265,7 +265,9 @@ impl<'a> Canvas<'a> {
         let (row, y) = (&self.figure.rows[index], self.y(index));
         let middle = f64::midpoint(self.gutter, self.width - MARGIN);
         match row.mark {
-            Mark::Arrow { from, to, .. } | Mark::Lost { from, to } => self.arrow(index, from, to),
+            Mark::Arrow { from, to, .. } | Mark::Lost { from, to } | Mark::InFlight { from, to } => {
+                self.arrow(index, from, to);
+            }
             Mark::Note { lane, .. } => {
                 self.label(index, Point::new(self.x(lane), y), true);
                 let height = LINE_HEIGHT * self.labels[index].len() as f64 + FRAME_PADDING.1;
@@ -312,6 +314,11 @@ impl<'a> Canvas<'a> {
                 let end = tip - 12.0 * direction;
                 self.line(&[(start, y), (end, y)], colour, 1.8, true);
                 self.cross(end, y, 4.5);
+            }
+            Mark::InFlight { .. } => {
+                let end = f64::midpoint(start, tip);
+                self.line(&[(start, y), (end, y)], colour, 1.8, true);
+                self.head(end, y, direction, colour);
             }
             Mark::Arrow { arrives_after: None, .. } => {
                 self.line(&[(start, y), (tip, y)], colour, 1.8, false);

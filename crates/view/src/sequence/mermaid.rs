@@ -32,7 +32,9 @@ impl Figure {
             let label = escaped(&row.label);
             lines.push(match row.mark {
                 Mark::Arrow { from, to, arrives_after: None } => format!("{}->>{}: {label}", id(from), id(to)),
-                Mark::Arrow { from, to, .. } => format!("{}--){}: {label}", id(from), id(to)),
+                Mark::Arrow { from, to, .. } | Mark::InFlight { from, to } => {
+                    format!("{}--){}: {label}", id(from), id(to))
+                }
                 Mark::Lost { from, to } => format!("{}--x{}: {label}", id(from), id(to)),
                 Mark::Note { lane, .. } | Mark::Crash { lane } => format!("Note over {}: {label}", id(lane)),
                 Mark::Across | Mark::Caption => format!("Note over {all}: {label}"),

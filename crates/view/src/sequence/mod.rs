@@ -63,6 +63,8 @@ pub enum Mark {
     Arrow { from: usize, to: usize, arrives_after: Option<usize> },
     /// A message that doesn't arrive.
     Lost { from: usize, to: usize },
+    /// A message that is still on its way at the playhead.
+    InFlight { from: usize, to: usize },
     /// An event on a lane. `timer` is the row in which the timer that ends here was started.
     Note { lane: usize, timer: Option<usize> },
     /// The end of a lane's process.
@@ -100,7 +102,7 @@ impl Figure {
                 time: String::new(),
                 label: reword(if row.times > 1 { say::repeated(lang, &label, row.times) } else { label }),
                 colour: colour(&row.step),
-                mark: mark(sequence, index),
+                mark: mark(sequence, index, player.now()),
                 folded: row.folded,
                 states: row.states.clone(),
             }
@@ -180,7 +182,7 @@ impl Figure {
     /// Describes a row in a sentence, for screen readers.
     pub fn spoken(&self, row: &Row) -> String {
         match row.mark {
-            Mark::Arrow { from, to, .. } | Mark::Lost { from, to } => {
+            Mark::Arrow { from, to, .. } | Mark::Lost { from, to } | Mark::InFlight { from, to } => {
                 say::spoken_arrow(self.lang, &self.lanes[from], &self.lanes[to], &row.label)
             }
             Mark::Note { lane, .. } | Mark::Crash { lane } => {
@@ -191,7 +193,7 @@ impl Figure {
     }
 }
 
-fn mark(sequence: &Sequence, index: usize) -> Mark {
+fn mark(sequence: &Sequence, index: usize, now: SimTime) -> Mark {
     let row = &sequence.rows[index];
     let lane = |machine| sequence.lane(machine).expect("every machine of a row has a lane");
     match &row.step {
@@ -199,6 +201,7 @@ fn mark(sequence: &Sequence, index: usize) -> Mark {
             let (from, to) = (lane(arrow.first().from), lane(arrow.last().to));
             match arrow.last().fate {
                 Fate::Arrived(_) => Mark::Arrow { from, to, arrives_after: arrow.arrives_after },
+                _ if arrow.last().is_in_flight(now) => Mark::InFlight { from, to },
                 Fate::Lost(..) | Fate::Undelivered(_) => Mark::Lost { from, to },
             }
         }

@@ -105,6 +105,9 @@ impl SequenceExport {
                         placeholder={Some("0 s".to_owned())} on_input={link.reform(Msg::From)} />
                 </label>
                 <div class="choices" role="group" aria-label={t.lanes}>{ t.lanes }{ for lab.names().machines().map(lane) }</div>
+                if self.drawn.iter().any(|machine| self.options.hide.contains(machine)) {
+                    <p class="fine" role="status">{ t.ends_stay }</p>
+                }
             </div>
         }
     }
@@ -113,7 +116,7 @@ impl SequenceExport {
     pub fn mermaid_button(&self, lab: &Lab, link: &Callback<Msg>) -> Html {
         let t = texts(lab.lang());
         if self.figure.is_none() {
-            return html! { <p class="sr" role="status">{ missing(lab.lang(), self.options.subject) }</p> };
+            return html! { <p class="sr" role="status">{ missing(lab.lang(), &self.options) }</p> };
         }
         Button { test_id: "copy-mermaid".into(), text: t.copy_mermaid, ..Button::default() }
             .html(link, Msg::CopyMermaid)

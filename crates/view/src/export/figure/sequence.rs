@@ -19,7 +19,7 @@ const MAX_LINES: usize = 6;
 /// Draws the sequence of a run with these choices, or says that it has none.
 pub fn of_run(player: &Player, choices: &Options, options: &FigureOptions) -> String {
     let Some(found) = Sequence::of(player, choices) else {
-        let (text, width) = (missing(options.lang, choices.subject), options.width.min(480.0));
+        let (text, width) = (missing(options.lang, choices), options.width.min(480.0));
         let lines = wrapped(text, width, REMARK);
         let mut svg = Svg::new(None, options, width, 2.0 * PADDING + lines.len() as f64 * LINE_HEIGHT, text);
         write(&mut svg, &lines, PADDING, REMARK);

@@ -61,8 +61,7 @@ impl SequenceArgs {
         let rows = self.rows.map_or(limits::ROWS, |rows| rows as usize);
         let options =
             Options { subject: self.subject, from, lanes: self.lanes(player)?, rows, ..options_of_view(player) };
-        let sequence =
-            Sequence::of(player, &options).ok_or_else(|| Error::Usage(missing(lang(), self.subject).into()))?;
+        let sequence = Sequence::of(player, &options).ok_or_else(|| Error::Usage(missing(lang(), &options).into()))?;
         Ok(Figure::new(player, &sequence, lang()).with_authors_words(player))
     }
 
