@@ -174,7 +174,9 @@ impl<'a> Page<'a> {
     fn write_inner_types(&mut self, schema: &'a Value, prefix: &str) -> fmt::Result {
         let forms = std::iter::once(schema).chain(items(&schema["oneOf"]));
         for (name, field) in forms.flat_map(|form| entries(&form["properties"])) {
-            if let Some(section) = self.section_of(field).filter(|section| self.listed.insert(section)) {
+            // A list can have a name of its own.
+            let section = self.section_of(field).or_else(|| self.section_of(self.resolve(field)));
+            if let Some(section) = section.filter(|section| self.listed.insert(section)) {
                 self.write_type(section, &format!("{prefix}{name}"))?;
             }
             // A choice's own fields have no named type.
