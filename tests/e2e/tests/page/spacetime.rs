@@ -114,10 +114,12 @@ fn a_failover_is_searched_read_and_exported_in_both_languages() {
     for (language, question, sentence) in sample_every(2, languages) {
         let lab = fail_over(language);
         lab.wait_until("messages are visible", || shown(&lab) > 0);
-        lab.wait_until("a standby is promoted", || lab.clock() > 12.0);
+        let killed = lab.clock();
+        lab.wait_until("the failover is over", || lab.clock() > killed + 8.0);
         lab.get("st-search").type_text(question);
         lab.css("#st-list li").wait();
         lab.browser.press(&[key::ENTER]);
+        lab.get("st-part").wait();
         lab.wait_until("Enter goes to the first match", || lab.get("st-said").text().contains(sentence));
         // The first master and its successor.
         assert!(lab.get("st-count").text().contains('2'));
