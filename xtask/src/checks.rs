@@ -39,9 +39,9 @@ const STEPS: &[Step] = &[
 ];
 
 /// The steps of `ci` before `e2e`, in two lanes that run side by side, because each alone often leaves a core idle.
-const CI_TESTS: &[&str] = &["native", "slow", "verification"];
+const CI_TESTS: &[&str] = &["native", "slow"];
 const CI_BESIDE_TESTS: &[&str] =
-    &["fmt", "oxlint", "tsc", "python", "licences", "size", "clippy", "clippy-wasm", "tools"];
+    &["fmt", "oxlint", "tsc", "python", "licences", "size", "clippy", "clippy-wasm", "tools", "verification"];
 
 /// The last step of `ci`, which needs the page and `halab` from both lanes.
 const CI_LAST: &[&str] = &["e2e"];
