@@ -151,6 +151,7 @@ fn programs_that_a_policy_blocks_name_the_missing_directive() {
 
 /// A single proxy is a single point of failure, and a second one solves the challenge.
 #[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn a_challenge_is_checked_inspected_fixed_and_solved() {
     let lab = Lab::open("?lang=en&details=1&lesson=8-challenges&step=4", DESKTOP);
     lab.get("show-hint").click();

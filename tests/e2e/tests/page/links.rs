@@ -64,6 +64,7 @@ fn back_leads_to_the_run_before() {
 }
 
 #[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn back_and_forward_move_through_the_course_map_and_a_lesson() {
     let lab = Lab::open_simple("?lang=en", DESKTOP);
     let master = lab.master();

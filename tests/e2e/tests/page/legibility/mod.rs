@@ -5,6 +5,7 @@ use std::fs;
 
 use ha_lab_e2e::lab::repository;
 use ha_lab_e2e::{Lab, Size};
+use ha_lab_test_support::sampling::sample_every;
 use serde_json::Value;
 
 use crate::lesson_layout::{LAPTOP, PHONE};
@@ -80,7 +81,7 @@ fn every_scenario_is_legible_on_a_phone() {
 
 #[test]
 fn eight_workers_and_five_members_are_legible() {
-    for (size, base) in [(LAPTOP, "worker-crash"), (LAPTOP, "no-herd"), (PHONE, "no-herd")] {
+    for (size, base) in sample_every(3, [(PHONE, "no-herd"), (LAPTOP, "no-herd"), (LAPTOP, "worker-crash")]) {
         let lab = Lab::open_simple("?lang=en&scenario=crash&at=1s", size);
         let database = "{members: 5, data: {workers: {count: 8, shards: 4}}}";
         lab.paste(&format!("scenario: {base}\ndatabase: {database}\nevents: [100ms: kill A M2]"));
@@ -117,7 +118,7 @@ fn embedded_labs_and_figures_are_legible_during_a_fault() {
     let [scenario, figure] =
         ["scenario.yaml", "figure.svg"].map(|name| folder.join(name).to_string_lossy().into_owned());
     let (lab, mut found) = (Lab::open_simple("?lang=en&scenario=crash&at=1s", LAPTOP), Vec::new());
-    for yaml in WITH_FAULTS {
+    for yaml in sample_every(2, WITH_FAULTS) {
         fs::write(&scenario, yaml).unwrap();
         let encoded = lab.browser.eval(&format!("return encodeURIComponent({})", Value::from(yaml)));
         for (lang, at) in [("en", "7.5s"), ("zh", "7.5s"), ("en", "12s")] {

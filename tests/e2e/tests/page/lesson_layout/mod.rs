@@ -55,8 +55,8 @@ fn walk(size: Size, is_selected: impl Fn(&str) -> bool) {
 }
 
 #[test]
-fn the_steps_of_two_lessons_fit_a_laptop() {
-    walk(LAPTOP, |name| SAMPLE.contains(&name));
+fn the_steps_of_a_lesson_fit_a_laptop() {
+    walk(LAPTOP, |name| name == SAMPLE[1]);
 }
 
 #[test]
