@@ -18,9 +18,9 @@ is the difference between the largest and the smallest of the lab's longest gaps
 const DIFFERENCES: &str = "\
 ## Known differences
 
-`./dev ci` fails if an experiment differs and isn't listed here, is listed and agrees, or exceeds its bound. The *bound* is how far a \
-real time may be outside the lab's range. For a different outcome, it also lists what the lab may end with: `[D] up` means that D is the \
-primary and requests succeed.";
+`./dev fidelity compare` fails if an experiment differs and isn't listed here, is listed and agrees, or exceeds its bound. The *bound* \
+is how far a real time may be outside the lab's range. For a different outcome, it also lists what the lab may end with: `[D] up` \
+means that D is the primary and requests succeed.";
 
 const IMPORTED: &str = "\
 ## Imported configurations

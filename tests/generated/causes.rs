@@ -8,7 +8,7 @@ use ha_lab_engine::causes::{Harm, HarmKind, Repair};
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, Scenario, Scheduled, read, read_event};
 use ha_lab_sim::{Domain, Rng, SimTime};
-use ha_lab_test_support::sampling::{on_all_cores, seeds};
+use ha_lab_test_support::sampling::{on_all_cores, sample_every, seeds};
 use ha_lab_text::Lang;
 use ha_lab_view::analysis::why::Answer;
 
@@ -243,7 +243,7 @@ fn check(case: &Case) -> [Result<(), String>; 2] {
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn generated_causes_are_found_and_their_repairs_work() {
-    let (all, wrong) = (seeds(SYSTEMS.len() as u64), Mutex::new([0, 0]));
+    let (all, wrong) = (sample_every(2, seeds(SYSTEMS.len() as u64)).collect::<Vec<_>>(), Mutex::new([0, 0]));
     on_all_cores(all.clone(), |seed| {
         let case = generate(seed);
         for (index, error) in
@@ -253,7 +253,7 @@ fn generated_causes_are_found_and_their_repairs_work() {
             wrong.lock().expect("the lock is not poisoned")[index] += 1;
         }
     });
-    let ([causes, repairs], cases) = (wrong.into_inner().expect("the lock is not poisoned"), all.count());
+    let ([causes, repairs], cases) = (wrong.into_inner().expect("the lock is not poisoned"), all.len());
     println!("of {cases} cases, {causes} have other causes, and {repairs} have wrong repairs");
     assert!(100 * causes <= 5 * cases && repairs == 0);
 }

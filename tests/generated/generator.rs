@@ -22,6 +22,10 @@ use crate::options::{
 /// The seeds from this one on generate services on Kubernetes.
 pub const FIRST_KUBERNETES_SEED: u64 = 1_000_000;
 
+/// The number of seeds after which the systems repeat. A pool takes two turns with each load balancer, because it has no
+/// other way into the sample.
+pub const TURNS: usize = DATABASES.len() + 2 * LOAD_BALANCERS.len();
+
 const ZONES: [&str; 3] = ["east", "north", "west"];
 
 /// Returns the scenario of a seed.
@@ -180,8 +184,7 @@ impl Generator {
 
     /// Draws a system. A database has tiers in front of it with this probability.
     fn system_with(&mut self, seed: u64, tiers_percent: u64) {
-        // A pool takes two turns with each load balancer, because it has no other way into the sample.
-        let turn = seed as usize % (DATABASES.len() + 2 * LOAD_BALANCERS.len());
+        let turn = seed as usize % TURNS;
         let database = DATABASES.get(turn);
         if let Some(database) = database {
             self.draw("database/", database);

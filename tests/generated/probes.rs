@@ -55,8 +55,8 @@ fn generated_probes_leave_the_connections_of_readers_open() {
 }
 
 #[test]
-#[ignore = "slow; ./dev ci runs it"]
-fn generated_probes_need_their_exemptions() {
+#[ignore = "slow; ./dev prove runs it"]
+fn prove_only_generated_probes_need_their_exemptions() {
     let seeds = KNOWN_DIFFERENCES.map(|(seed, _)| seed);
     let strict: Check = |_, scenario, findings| check_within(TOLERANCE, scenario, findings);
     assert_exemptions_are_needed(&seeds, with_light_load, strict, &[SAME_SERVICE, SAME_SHARE]);

@@ -13,7 +13,7 @@ use ha_lab_view::playback::narration::Narration;
 use crate::description::{Description, EVENT};
 use crate::generator::{generate, machines};
 use crate::naive::{Log, SECOND};
-use crate::search::{Findings, check_seeds, search};
+use crate::search::{Findings, check_seeds, search_seeds};
 
 const RECOVERS: &str = "at a light load, the service recovers once all faults are undone";
 const NEEDED: &str = "a command is named only if the service stays down without it";
@@ -32,7 +32,8 @@ const MAX_COMMANDS: usize = 4;
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn generated_services_recover_once_their_faults_are_undone() {
-    search(52, with_outage, check, &[RECOVERS, NEEDED, ENOUGH]);
+    // In a smaller sample, no scenario needs a command.
+    search_seeds(52, with_outage, check, &[RECOVERS, NEEDED, ENOUGH]);
 }
 
 /// In these seeds, a leader's only update of DNS is lost, a probe kills every pod while it starts, and the Pacemaker node with

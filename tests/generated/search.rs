@@ -7,10 +7,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
 use ha_lab_engine::scenario::Scenario;
-use ha_lab_test_support::sampling::{on_all_cores, seeds};
+use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds};
 
 use crate::description::Description;
-use crate::generator::FIRST_KUBERNETES_SEED;
+use crate::generator::{FIRST_KUBERNETES_SEED, TURNS};
 
 /// The most scenarios that are tried to shrink one failure.
 const MAX_SHRINK_ATTEMPTS: usize = 150;
@@ -48,8 +48,13 @@ impl Findings {
 
 const NO_PANIC: &str = "nothing panics";
 
-/// Calls [`check_seeds`] with `count` seeds, and a third as many more for services on Kubernetes.
+/// Calls [`search_seeds`] with `count` seeds at full size. The sample has each system once.
 pub fn search(count: u64, generate: fn(u64) -> Description, check: Check, rules: &[&str]) {
+    search_seeds(sample_or(TURNS as u64, count), generate, check, rules);
+}
+
+/// Calls [`check_seeds`] with `count` seeds, and a third as many more for services on Kubernetes.
+pub fn search_seeds(count: u64, generate: fn(u64) -> Description, check: Check, rules: &[&str]) {
     let mut seeds: Vec<_> = seeds(count).collect();
     // `HALAB_SEED` selects one scenario, to which not every rule applies.
     let rules = if seeds.len() == 1 { &[] } else { rules };

@@ -4,6 +4,7 @@ use std::mem::discriminant;
 
 use ha_lab_sim::{Event, SimTime};
 use ha_lab_systems::ha::note::Note;
+use ha_lab_test_support::sampling::{is_full_size, sample_every};
 
 use super::{Cause, CauseKind, chain, chains, outage_began, outage_ended, split_brain_began};
 use crate::player::Player;
@@ -39,14 +40,14 @@ fn a_promotion_traces_back_through_votes_and_a_timeout_to_the_crash() {
     assert_eq!((steps[0], steps[5]), (1, chain.len()), "from the kill to the promotion: {chain:#?}");
 }
 
-/// For every built-in scenario, checks outages, split brains and the last key event of each kind, which has the longest
-/// history. With `HALAB_TIMES`, which `./dev prove` sets, checks every key event.
+/// Checks the outages, the split brains and the key events of the built-in scenarios. The sample has the last key event
+/// of each kind, which has the longest history.
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn every_key_event_traces_back_to_a_root_cause() {
-    let is_thorough = std::env::var_os("HALAB_TIMES").is_some();
+    let is_thorough = is_full_size();
     let mut failures = Vec::new();
-    for preset in presets() {
+    for preset in sample_every(3, presets()) {
         let mut player = Player::new(parse(preset.json).expect("a built-in scenario"));
         player.seek(SimTime::from_us(60_000_000));
         let recorder = player.metrics_recorder();

@@ -10,13 +10,12 @@ use std::collections::BTreeSet;
 
 use ha_lab_sim::{Domain, Origin, Rng};
 use ha_lab_systems::ha::kubernetes::inspect::is_free_slot;
+use ha_lab_test_support::sampling::sample_or;
 
 use super::outlook::is_key_event;
 use super::*;
 use crate::scenario::{Scenario, parse, presets_with_clients};
 
-/// The number of sample times per scenario.
-const SAMPLES: usize = 10;
 /// The time span from which samples are drawn.
 const SPAN_US: Micros = 60_000_000;
 
@@ -26,7 +25,7 @@ fn for_each_sample(mut visit: impl FnMut(&str, &Player)) {
     for (number, preset) in presets_with_clients().iter().enumerate() {
         let scenario: Scenario = parse(preset.json).expect("built-in scenarios are valid");
         let mut rng = Rng::keyed(seed, Domain::Step, number as u64, 0);
-        let mut times: Vec<Micros> = (0..SAMPLES).map(|_| rng.below(SPAN_US)).collect();
+        let mut times: Vec<Micros> = (0..sample_or(4, 10)).map(|_| rng.below(SPAN_US)).collect();
         times.sort_unstable();
         let mut player = Player::new(scenario);
         for at_us in times {

@@ -90,7 +90,7 @@ fn damaged_files_give_a_valid_scenario_or_an_error() {
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn a_damaged_deployment_gives_a_plan_or_an_error() {
-    for seed in seeds(sample_or(300, 3_000)) {
+    for seed in seeds(sample_or(75, 3_000)) {
         let text = damage(include_str!("deployments/shop.yaml"), &mut Rng::keyed(seed, Domain::Schedule, 0, 0));
         let plan = || check(&[File::new("f", &text)]).as_ref().map(ha_lab_import::review::Plan::new);
         assert!(std::panic::catch_unwind(plan).is_ok(), "seed {seed}: {text}");
@@ -115,7 +115,7 @@ fn line_breaks_comments_and_the_file_name_change_nothing() {
 fn an_address_in_place_of_any_word_stays_out_of_the_scenario() {
     for file in files() {
         let words: Vec<&str> = file.text.split_inclusive([' ', '\n', '=', ',']).collect();
-        for seed in seeds(sample_or(30, 500)) {
+        for seed in seeds(sample_or(10, 500)) {
             let mut rng = Rng::keyed(seed, Domain::Schedule, 0, 0);
             let address =
                 ["198.51.100.77", "ip-198-51-100-77", "db.intranet.example", "[fd00::198]"][below(&mut rng, 4)];

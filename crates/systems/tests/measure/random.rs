@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ha_lab_sim::{
     Domain, Event, Fault, LinkSpec, MachineId, MachineSpec, Origin, Rng, SimTime, Sink, Status, Wire, World, WorldSpec,
 };
-use ha_lab_test_support::sampling::seeds;
+use ha_lab_test_support::sampling::{sample_or, seeds};
 
 use super::reference::System;
 use super::trace_builder::{TraceBuilder, cluster, config};
@@ -412,7 +412,7 @@ fn random_traces_match_the_reference() {
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn random_clusters_match_the_reference() {
-    for seed in seeds(20) {
+    for seed in seeds(sample_or(8, 20)) {
         let (config, events) = random_trace(seed, 1 + (seed % 4) as u8);
         println!("HALAB_SEED={seed} cargo test --lib random_clusters: {} events", events.len());
         compare(&config, &events, seed, 3);

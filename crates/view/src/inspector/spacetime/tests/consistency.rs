@@ -8,6 +8,7 @@ use ha_lab_engine::scenario::{parse, presets_with_clients};
 use ha_lab_sim::{Event, MachineId, SimTime};
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::note::Note;
+use ha_lab_test_support::sampling::sample_every;
 use ha_lab_text::{Lang, Names, event};
 
 use super::{HEIGHT, Recorder, WIDTH, open};
@@ -143,7 +144,7 @@ impl Views {
 fn the_four_views_agree_on_every_key_event_of_every_built_in_scenario() {
     let mut errors: BTreeMap<String, Vec<String>> = BTreeMap::new();
     let mut events = 0;
-    for preset in presets_with_clients() {
+    for preset in sample_every(2, presets_with_clients()) {
         let mut full_run = Player::new(parse(preset.json).expect("valid"));
         full_run.seek(SimTime::from_us(full_run.scenario().until_us));
         let mut views = Views::of(&full_run);
