@@ -32,8 +32,6 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-          # ./dev prove api reads the last release from the history.
-          fetch-depth: 0
       - name: Let git use the checkout, which belongs to another user
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: ./.github/actions/rust

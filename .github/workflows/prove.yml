@@ -20,7 +20,6 @@ jobs:
         part:
           - workflows
           - manual
-          - api
           - notices
           - cross
           - samples

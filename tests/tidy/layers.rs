@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use crate::assert_none;
-use crate::source::{code, files, items_under, relative, rust_files};
+use crate::source::{code, files, items_under, relative};
 
 /// Each top-level module of a crate, and the modules that it may use. The permission is transitive.
 type Dependencies = &'static [(&'static str, &'static [&'static str])];
@@ -28,13 +28,6 @@ const ENGINE: Dependencies = &[
     ("ha", &[]),
     ("sort", &[]),
 ];
-
-/// The layers that a crate re-exports only to keep released paths compiling.
-const REEXPORTS: [(&str, &[&str]); 2] =
-    [("systems", &["sim"]), ("engine", &["sim", "ha", "measure", "sort", "theory", "typed"])];
-
-/// The files that provide the released paths, or check them.
-const COMPATIBILITY: [&str; 2] = ["crates/page/src/lib.rs", "tools/released-api/"];
 
 #[test]
 fn modules_use_only_the_modules_below_them() {
@@ -61,39 +54,6 @@ fn modules_use_only_the_modules_below_them() {
     assert_none(&violations);
 }
 
-#[test]
-fn no_layer_is_reached_through_a_compatibility_reexport() {
-    let mut violations = Vec::new();
-    for file in rust_files() {
-        let name = relative(&file);
-        if name == file!().replace('\\', "/") || COMPATIBILITY.iter().any(|prefix| name.starts_with(prefix)) {
-            continue;
-        }
-        for (line, path) in reexports_used(&name, &code(&file)) {
-            violations.push(format!("{name}:{line}: {path} is a re-export: name the crate or module that defines it"));
-        }
-    }
-    assert_none(&violations);
-}
-
-/// Returns the paths in a file that go through a compatibility re-export, with their line numbers.
-fn reexports_used(file: &str, code: &str) -> Vec<(usize, String)> {
-    let mut used = Vec::new();
-    let mut find = |root: &str, is_reexport: &dyn Fn(&str) -> bool| {
-        let items = items_under(root, code).into_iter().filter(|(_, item)| is_reexport(item));
-        used.extend(items.map(|(line, item)| (line, format!("{root}::{item}"))));
-    };
-    find("ha_lab_page", &|_| true);
-    find("ha", &|item| item == "cluster");
-    for (layer, reexports) in REEXPORTS {
-        find(&format!("ha_lab_{layer}"), &|item| reexports.contains(&item));
-        if file.starts_with(&format!("crates/{layer}/src/")) {
-            find("crate", &|item| reexports.contains(&item));
-        }
-    }
-    used
-}
-
 /// Returns the modules that `module` may use, directly or indirectly, or `None` if it isn't listed.
 fn reachable(dependencies: Dependencies, module: &str) -> Option<BTreeSet<&'static str>> {
     let (_, direct) = dependencies.iter().find(|(name, _)| *name == module)?;
@@ -104,29 +64,15 @@ fn reachable(dependencies: Dependencies, module: &str) -> Option<BTreeSet<&'stat
     Some(found)
 }
 
-/// Returns the top-level module that a file belongs to, or `None` for a crate root or its released names.
+/// Returns the top-level module that a file belongs to, or `None` for a crate root.
 fn top_level_module(file: &Path) -> Option<String> {
     let path = relative(file);
     let first = path.split("/src/").nth(1)?.split('/').next()?;
-    (!matches!(first, "lib.rs" | "compat.rs" | "bin")).then(|| first.trim_end_matches(".rs").to_owned())
+    (!matches!(first, "lib.rs" | "bin")).then(|| first.trim_end_matches(".rs").to_owned())
 }
 
 #[test]
 fn permissions_are_transitive_and_point_down() {
     assert!(reachable(ENGINE, "lesson").is_some_and(|modules| modules.contains("ha")));
     assert!(reachable(ENGINE, "measure").is_some_and(|modules| !modules.contains("scenario")));
-}
-
-#[test]
-fn reexports_are_told_from_a_crates_own_modules() {
-    let code = "use crate::{ha, sim};\nuse ha_lab_engine::{player, theory};\nuse ha_lab_page::view;\n";
-    let paths = |file| reexports_used(file, code).into_iter().map(|(_, path)| path).collect::<Vec<_>>();
-    assert_eq!(paths("crates/systems/src/sort.rs"), ["ha_lab_page::view", "crate::sim", "ha_lab_engine::theory"]);
-    assert_eq!(paths("crates/view/src/lib.rs"), ["ha_lab_page::view", "ha_lab_engine::theory"]);
-}
-
-#[test]
-fn the_reexport_of_the_manager_and_the_shards_is_found() {
-    let code = "use crate::ha::{manager, cluster::raft};\nuse crate::ha::kubernetes::cluster;\n";
-    assert_eq!(reexports_used("crates/systems/src/measure/mod.rs", code), [(1, "ha::cluster".to_owned())]);
 }

@@ -3,7 +3,6 @@
 //! Each failure names the place and the fix.
 #![cfg(not(target_arch = "wasm32"))]
 
-mod compat;
 mod determinism;
 mod ha_folders;
 mod hygiene;

@@ -17,11 +17,6 @@ use crate::{docs, fonts, fuzz, mermaid, notices, package, page, paths, size, sys
 const PARTS: &[Step] = &[
     Step { name: "workflows", description: "the GitHub workflows, with actionlint", run: actionlint },
     Step { name: "manual", description: "the manual and its links", run: docs::check },
-    Step {
-        name: "api",
-        description: "docs/api-changes.md and the last release's programs, against the last commit",
-        run: api,
-    },
     Step { name: "notices", description: "the licence notices, against the dependencies", run: notices::check },
     Step { name: "cross", description: "type checks for Windows and macOS", run: cross_check },
     Step {
@@ -135,11 +130,6 @@ pub fn run(args: &[&str]) -> Result<()> {
 /// Returns the command that runs native tests in an optimized build, which pays off for large samples.
 pub fn optimized_tests(args: &str) -> Command {
     cmd(&format!("cargo test --locked --profile checked {args}"))
-}
-
-fn api() -> Result<()> {
-    let run = |task| cmd(&format!("cargo run --locked --quiet -p ha-lab-released-api -- {task}")).run();
-    run("changes --check").and(run("programs"))
 }
 
 fn with_page(check: impl FnOnce() -> Result<()>) -> Result<()> {
