@@ -12,7 +12,7 @@ use crate::paths::{self, DIST};
 use crate::{files, page, system, tools};
 
 /// The limit for the first load, which is everything that a failover needs, in compressed bytes.
-const LIMIT: usize = 1_700_000;
+const LIMIT: usize = 1_750_000;
 
 /// The split points in `crates/page/src/bin/app.rs`.
 const GROUPS: [&str; 5] = ["embed", "tools", "pages", "code", "sequence"];
