@@ -7,9 +7,9 @@ use std::path::{Path, PathBuf};
 /// The built page, relative to the root.
 pub const DIST: &str = "dist";
 
-/// Returns an environment variable, unless it is unset or empty. For `HALAB_`, the released prefix `HA_LAB_` works too.
+/// Returns an environment variable, unless it is unset or empty.
 pub fn var(name: &str) -> Option<OsString> {
-    env::var_os(name).or_else(|| env::var_os(name.replacen("HALAB_", "HA_LAB_", 1))).filter(|value| !value.is_empty())
+    env::var_os(name).filter(|value| !value.is_empty())
 }
 
 /// Returns the root of the repository.

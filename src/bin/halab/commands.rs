@@ -98,9 +98,7 @@ pub enum Command {
 impl Command {
     /// Parses the arguments of this process.
     pub fn from_command_line() -> Result<Self, clap::Error> {
-        // Released versions accept `halab -- COMMAND`, which clap rejects.
-        let args = std::env::args_os().enumerate().filter(|(index, arg)| *index != 1 || arg != "--");
-        let matches = definition().try_get_matches_from(args.map(|(_, arg)| arg))?;
+        let matches = definition().try_get_matches()?;
         language::init(&matches);
         Self::from_arg_matches(&matches)
     }

@@ -9,8 +9,7 @@ pub mod cli;
 pub mod linearizability;
 pub mod sampling;
 
-/// Whether tests rewrite the files that they generate, instead of comparing them. `HALAB_UPDATE` is the switch, and the others
-/// are its released names.
+/// Whether tests rewrite the files that they generate, instead of comparing them.
 pub fn is_updating() -> bool {
-    ["HALAB_UPDATE", "UPDATE_GOLDEN", "BLESS"].iter().any(|name| std::env::var_os(name).is_some())
+    std::env::var_os("HALAB_UPDATE").is_some()
 }
