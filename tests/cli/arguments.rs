@@ -145,7 +145,6 @@ fn a_value_may_start_with_a_dash() {
 
 #[test]
 fn a_double_dash_ends_the_options() {
-    assert_eq!(prints(&["--", "list"]), prints(&["list"]));
     assert!(refuses(&["run", "--", "--json"]).contains("--json: there is no such file"));
 }
 

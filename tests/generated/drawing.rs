@@ -63,7 +63,7 @@ fn choose(scenario: &Scenario, rng: &mut Rng) -> (Scenario, MachineId) {
 /// Lays the stage out as an embedded lab does, and returns it with its scale.
 fn embedded(player: &Player, names: &Names, width: f64, subject: MachineId) -> (StageLayout, f64) {
     let (config, size) = (player.world().config(), (width, stage_height(player, names, width)));
-    let options = StageOptions::of(player, names, true).as_authored(player, names).with_open(&[subject]).read_only();
+    let options = StageOptions::of(player, names).as_authored(player, names).with_open(&[subject]).read_only();
     let options = options.with_buttons(!player.scenario().view.is_plain());
     let zoom = if config.has_tiers() { Zoom::FIT } else { Zoom::WHOLE };
     fit_stage(&config.layout, RouterKind::from(&config.router), size, &options, zoom)

@@ -38,7 +38,7 @@ fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
         player.play(SimTime::from_us(at_us), || false);
         let config = player.world().config();
         let names = Names::in_scenario(scenario, config);
-        let options = StageOptions::of(&player, &names, true);
+        let options = StageOptions::of(&player, &names);
         let (stage, _) =
             fit_stage(&config.layout, RouterKind::from(&config.router), (1_900.0, 900.0), &options, Zoom::NONE);
         let view = View::new(&player, &stage, &names, Lang::En);

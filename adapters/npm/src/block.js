@@ -63,14 +63,11 @@ function startTag([tag, attributes]) {
 function check(yaml, options, file, line) {
   const origin = `${file}:${line}`;
   const flags = options.map(([name, value]) => `--option=${name}=${value}`);
-  const show = (/** @type {string[]} */ ...more) =>
-    spawnSync('halab', ['show', '-', '--origin', origin, ...flags, ...more], { input: yaml, encoding: 'utf8', maxBuffer: 2 ** 24 });
-  const drawn = show('--poster');
-  // An older halab has no posters.
-  const { error, status, stderr } = drawn.status === 0 ? drawn : show();
+  const command = ['show', '-', '--origin', origin, ...flags, '--poster'];
+  const { error, status, stdout, stderr } = spawnSync('halab', command, { input: yaml, encoding: 'utf8', maxBuffer: 2 ** 24 });
   if (status === 0 && stderr) process.stderr.write(stderr);
-  if (drawn.status === 0) return JSON.parse(drawn.stdout);
-  if (status === 0 || (error && 'code' in error && error.code === 'ENOENT')) return [];
+  if (status === 0) return JSON.parse(stdout);
+  if (error && 'code' in error && error.code === 'ENOENT') return [];
   const message = stderr?.trim() || error?.message || 'it was interrupted';
   throw new Error(message.includes(file) ? message : `${origin}: halab could not check this block: ${message}`);
 }

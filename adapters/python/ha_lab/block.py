@@ -50,21 +50,14 @@ class Block:
             return None
         origin = f"{self.file}:{self.yaml_line}"
         flags = [f"--option={name}={value}" for name, value in self.options.items()]
-        command = [halab, "show", "-", "--origin", origin, *flags]
-        result = self.run([*command, "--poster"])
+        command = [halab, "show", "-", "--origin", origin, *flags, "--poster"]
+        result = subprocess.run(command, input=self.yaml, capture_output=True, encoding="utf-8", check=False)
         if result.returncode == 0:
             self.poster = "".join(start_tag(tag, attributes) for tag, attributes in json.loads(result.stdout))
-        else:
-            # An older halab has no posters.
-            result = self.run(command)
-        if result.returncode == 0:
             sys.stderr.write(result.stderr)
             return None
         message = result.stderr.strip()
         return message if self.file in message else f"{origin}: halab could not check this block: {message}"
-
-    def run(self, command: list[str]) -> subprocess.CompletedProcess[str]:
-        return subprocess.run(command, input=self.yaml, capture_output=True, encoding="utf-8", check=False)
 
     def html(self) -> str:
         """Returns the block as one line of HTML.

@@ -9,17 +9,10 @@
 //!           compare → player
 //! ```
 
-// Released paths. New code names the crate.
-#[doc(hidden)]
-pub use {
-    ha_lab_sim as sim, ha_lab_systems::ha, ha_lab_systems::measure, ha_lab_systems::sort, ha_lab_theory as theory,
-    ha_lab_typed as typed,
-};
 
 #[doc(hidden)]
 pub mod causes;
 pub mod compare;
-mod compat;
 pub mod event_chain;
 pub mod explain;
 pub mod lesson;
@@ -29,14 +22,4 @@ pub mod scenario;
 pub mod sequence;
 pub mod snapshot;
 
-#[doc(hidden)]
-#[deprecated = "use `snapshot`"]
-pub mod moment {
-    pub use crate::snapshot::*;
-}
 
-#[doc(hidden)]
-#[deprecated = "use `event_chain`"]
-pub mod why {
-    pub use crate::event_chain::*;
-}

@@ -62,12 +62,3 @@ pub use trace::{Event, Loss, Retention, Sink, TraceHash};
 pub use world::Handling;
 pub use world::{Detail, Fault, InFlight, MachineId, Origin, Scope, World, WorldSpec};
 
-// Released names.
-#[doc(hidden)]
-pub use self::{Retention as Tier, StableHash as Words};
-#[doc(hidden)]
-#[deprecated = "use `Rng`"]
-pub type Dice = Rng;
-#[doc(hidden)]
-#[deprecated = "use `SourceLocation`"]
-pub type Source = SourceLocation;

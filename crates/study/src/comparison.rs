@@ -27,7 +27,6 @@ use serde::{Deserialize, Serialize};
 use super::progress::Progress;
 use super::runs::parallel_map;
 use super::{MAX_SEED, limits};
-pub use crate::compat::comparison::*;
 
 /// The default number of seeds.
 pub const RUNS: u64 = 100;

@@ -26,7 +26,6 @@ use serde::{Deserialize, Serialize};
 use super::progress::Progress;
 use super::projection::shape as nodes_of;
 use super::runs::parallel_map;
-pub use crate::compat::failover::*;
 
 /// The interval in which the crash happens. It starts in steady state and covers every heartbeat phase.
 pub const CRASH_BETWEEN_US: (Micros, Micros) = (10_000_000, 20_000_000);

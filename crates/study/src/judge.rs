@@ -35,7 +35,6 @@ use serde::{Deserialize, Serialize};
 use super::comparison::{instants, simulate, with_shifted_faults};
 use super::progress::Progress;
 use super::runs::parallel_map;
-pub use crate::compat::judge::*;
 
 /// The number of runs that a solution must pass.
 pub const RUNS: u64 = 100;

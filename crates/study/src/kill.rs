@@ -37,7 +37,6 @@ pub use self::victim::Victim;
 use super::failover::{SHARD, crash_at_us, victim, without_faults};
 use super::progress::Progress;
 use super::runs::{MAX_SEED, parallel_map};
-pub use crate::compat::kill::*;
 
 /// The settings of the clients' probe writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -18,7 +18,6 @@
 
 pub mod choose;
 pub mod comparison;
-mod compat;
 pub mod evaluate;
 pub mod failover;
 pub mod faults;
@@ -43,23 +42,7 @@ use runs::MAX_SEED;
 pub use runs::{Outage, RunResult, Study};
 pub use summary::{QUANTILES, Summary};
 
-pub use crate::compat::root::*;
 
-/// Long-term availability simulation. [`ha_lab_years`] describes it.
-pub mod years {
-    pub use ha_lab_years::*;
+pub use ha_lab_years as years;
 
-    pub use crate::compat::years::*;
-}
 
-#[doc(hidden)]
-#[deprecated = "use `comparison`"]
-pub mod worlds {
-    pub use crate::comparison::*;
-}
-
-#[doc(hidden)]
-#[deprecated = "use `projection`"]
-pub mod upscale {
-    pub use crate::projection::*;
-}

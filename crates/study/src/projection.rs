@@ -23,7 +23,6 @@ use ha_lab_systems::measure::MetricsRecorder;
 use super::failover::{Measurement, SHARD, crash_scenario, without_faults};
 use super::predict::{Rates, agrees_in_sync, entry_takeover_us, replicas};
 use super::years::{Distribution, EventKind, FailoverConfig, History, Serving, SystemModel};
-pub use crate::compat::projection::*;
 
 /// The duration of a failover that never happens: a thousand years. The first repaired node serves instead.
 pub const NEVER: Distribution = Distribution::Constant { us: 1_000 * super::years::YEAR_US };

@@ -2,9 +2,6 @@
 //!
 //! A simulation spends its time in this crate and the two below it.
 
-// Released paths. New code names the crate.
-#[doc(hidden)]
-pub use ha_lab_sim as sim;
 
 #[doc(hidden)]
 pub mod event_loop;

@@ -68,24 +68,18 @@ macro_rules! text {
     };
 }
 
-// `doc(hidden)` turns off the lint `missing_docs`, but `compat` has these modules' items in the documented API.
 #[doc(hidden)]
-#[warn(missing_docs)]
 pub mod analysis;
 pub mod calculator;
-mod compat;
 #[doc(hidden)]
 pub mod data;
 pub mod edit;
 #[doc(hidden)]
-#[warn(missing_docs)]
 pub mod export;
 #[doc(hidden)]
-#[warn(missing_docs)]
 pub mod forms;
 pub mod guide;
 #[doc(hidden)]
-#[warn(missing_docs)]
 pub mod inspector;
 pub mod lesson;
 #[doc(hidden)]
@@ -93,15 +87,12 @@ pub mod loading;
 mod names;
 mod number;
 #[doc(hidden)]
-#[warn(missing_docs)]
 pub mod playback;
 #[doc(hidden)]
-#[warn(missing_docs)]
 pub mod results;
 #[doc(hidden)]
 pub mod sequence;
 #[doc(hidden)]
-#[warn(missing_docs)]
 pub mod stage;
 mod texts;
 mod timeline;
@@ -111,14 +102,11 @@ mod vocabulary;
 mod tests;
 
 pub use calculator::years::YearsTexts;
-pub use compat::*;
 pub use edit::notice::{carried_over, moved_to_redo, no_moment, out_of_range, passed_over, redone, undone};
 pub use export::share::{ShareTexts, no_code};
 pub use forms::action::{action, action_among, action_name, target, unable, unable_among};
 pub use forms::labels::{ClusterOptions, Label, MetricLabels, Options, PoolOptions, option};
 pub use forms::mistake::{mistake, mistake_with_line, read_error};
-#[doc(hidden)]
-pub use forms::problem::compat::{place, unread};
 #[doc(hidden)]
 pub use forms::problem::expected_of_field;
 pub use forms::problem::{expected, found, location, no_text};

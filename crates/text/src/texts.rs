@@ -379,23 +379,6 @@ texts! {
     // Screen reader announcements.
     live: "Live events", "实时播报";
 
-    // Released fields that the page does not use.
-    file_unreadable: "The file could not be read.", "无法读取该文件。";
-    amount_normal: "back to normal", "恢复正常";
-    disk_full: "full", "写满";
-    disk_has_room: "space freed", "已释放空间";
-    gray_fails: "requests fail", "请求失败";
-    gray_hangs: "requests hang", "请求挂起";
-    apply: "Apply", "应用";
-    apply_restarts: "Applying restarts the run and replays your actions at their original times.", "应用后将从头运行，并在原来的时刻重放你的操作。";
-    settings_explain: "All settings of the system. Changing one starts a new run.", "系统的全部设置。更改后将重新运行。";
-    document_explain: "The full scenario, as it is saved. Changes here appear on the other tabs, and vice versa.", "保存到文件的完整场景，与其他标签页双向同步。";
-    log_diverged: "differs from the master", "与主节点不一致";
-    chip_fencing: "Fencing", "隔离";
-    on_storage: "data on shared storage", "数据在共享存储上";
-    more_room: "Expand this tab and hide the metrics", "展开此标签页并收起指标";
-    drag_hint: "drag the timeline to rewind", "拖动时间轴可回看";
-    inspector: "Inspector", "节点详情";
 }
 
 texts! {

@@ -9,7 +9,7 @@ use serde_json::{Map, Value as Json};
 
 use super::problem::{Kind, Problems, Range, ValidationError};
 use super::share::Share;
-use super::{compat, decimal, limits};
+use super::{field_problem, decimal, limits};
 
 /// The field visitor.
 #[derive(Debug)]
@@ -53,8 +53,8 @@ impl<'a> Fields<'a> {
     }
 
     /// Returns all errors, including unknown fields in the document.
-    pub fn problems(self) -> Vec<compat::Problem> {
-        compat::convert(self.finish())
+    pub fn problems(self) -> Vec<field_problem::Problem> {
+        field_problem::convert(self.finish())
     }
 
     pub(crate) fn finish(mut self) -> Problems {

@@ -25,7 +25,7 @@
 pub mod article;
 pub mod blocks;
 pub mod chain;
-mod compat;
+mod field_problem;
 mod decimal;
 pub mod explore;
 mod fields;
@@ -40,7 +40,7 @@ mod steady;
 mod transient;
 
 pub use chain::Chain;
-pub use compat::Problem;
+pub use field_problem::Problem;
 pub use decimal::complement;
 pub use fields::{Fields, HasFields};
 pub use gamma::gamma_quantile;
@@ -52,4 +52,3 @@ pub use share::Share;
 pub use steady::{SteadyState, mean_hours_to_failure};
 pub use transient::{TransientState, reliability};
 
-pub use crate::compat::root::*;

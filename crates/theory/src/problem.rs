@@ -83,12 +83,6 @@ pub enum ValidationError {
         /// The families that have the model.
         right: Vec<&'static str>,
     },
-    /// A syntax error as English text. The parser returns [`Self::Syntax`] or [`Self::TooLarge`] instead.
-    #[doc(hidden)]
-    Json {
-        /// The error message.
-        found: String,
-    },
     /// The result is too large or too small to represent precisely.
     Digits,
     /// User input is not a single valid number.
@@ -212,7 +206,6 @@ impl fmt::Display for ValidationError {
             Self::Family { found, right } => {
                 write!(f, "found {found}; expected {}, where this model belongs", right.join(" or "))
             }
-            Self::Json { found } => write!(f, "expected a JSON document; {found}"),
             Self::Syntax { error, field } => {
                 let field = field.as_ref().map(|field| format!("{field}: ")).unwrap_or_default();
                 let Position { line, column } = error.position;

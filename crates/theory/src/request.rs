@@ -12,7 +12,7 @@ use super::models::{Model, check_precision};
 use super::outputs::Outputs;
 use super::problem::{Kind, Problems, Range, ValidationError};
 use super::transient::TransientState;
-use super::{compat, limits};
+use super::{field_problem, limits};
 
 /// The family that evaluates chains at given times.
 const TRANSIENT: &str = "transient";
@@ -28,18 +28,18 @@ pub struct Request {
 
 impl Request {
     /// Parses one request from text.
-    pub fn parse(text: &str) -> Result<Self, Vec<compat::Problem>> {
-        document(text).and_then(|json| Self::from_json(&json)).map_err(compat::convert)
+    pub fn parse(text: &str) -> Result<Self, Vec<field_problem::Problem>> {
+        document(text).and_then(|json| Self::from_json(&json)).map_err(field_problem::convert)
     }
 
     /// Reads one request from a JSON value.
-    pub fn read(json: &Json) -> Result<Self, Vec<compat::Problem>> {
-        Self::from_json(json).map_err(compat::convert)
+    pub fn read(json: &Json) -> Result<Self, Vec<field_problem::Problem>> {
+        Self::from_json(json).map_err(field_problem::convert)
     }
 
     /// Computes the results. The parameters must already be validated.
-    pub fn answer(&self) -> Result<Outputs, Vec<compat::Problem>> {
-        self.solve().map_err(compat::convert)
+    pub fn answer(&self) -> Result<Outputs, Vec<field_problem::Problem>> {
+        self.solve().map_err(field_problem::convert)
     }
 
     fn from_json(json: &Json) -> Result<Self, Problems> {
@@ -118,8 +118,8 @@ impl Request {
 /// let problems = ha_lab_theory::answer(&request.replace("99", "-99")).unwrap_err();
 /// assert_eq!(problems[0].to_string(), "params.mttf_hours: found -99; expected from 1e-9 to 1e9 hours");
 /// ```
-pub fn answer(text: &str) -> Result<String, Vec<compat::Problem>> {
-    respond(text).map_err(compat::convert)
+pub fn answer(text: &str) -> Result<String, Vec<field_problem::Problem>> {
+    respond(text).map_err(field_problem::convert)
 }
 
 fn respond(text: &str) -> Result<String, Problems> {

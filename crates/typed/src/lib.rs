@@ -3,7 +3,6 @@
 //! Ambiguous input is returned with both readings rather than guessed, and incomplete input is not mistaken for a smaller number.
 //! Errors are data rather than text, so that `ha-lab-text` can translate them.
 
-mod compat;
 mod file;
 pub mod json;
 mod number;
@@ -14,8 +13,6 @@ pub mod secrets;
 mod width;
 pub mod yaml;
 
-#[doc(hidden)]
-pub use compat::*;
 pub use file::{Found, NoText, table_text_of, text_of};
 pub use json::diagnose::{Cause, Diagnosis, column_of, diagnose};
 #[doc(hidden)]

@@ -48,14 +48,6 @@ pub fn work() {
     browser::worker::run_with(|job| Some(ha_lab_levels::search::Job::from_json(job)?.start().finish().to_json()));
 }
 
-/// Starts an embedded lab that has few controls or none. A binary that calls only this contains neither the tools nor the other pages.
-///
-/// # Panics
-///
-/// If the document has no element `#app`.
-pub fn run_embed() {
-    mount(|group| Box::pin(std::future::ready((group == Group::Embed).then_some(Features::EMBED))));
-}
 
 /// Like [`run`], for a program that is split. `fetch` returns a group, and `fetch_work` returns [`work`].
 #[doc(hidden)]

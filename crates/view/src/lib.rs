@@ -14,41 +14,32 @@
 //! assert!(stage.places.iter().all(|place| place.rect.right() <= width));
 //! ```
 
-// `doc(hidden)` turns off the lint `missing_docs`, but `compat` has these modules' items in the documented API.
 #[doc(hidden)]
-#[warn(missing_docs)]
 pub mod analysis;
 pub mod calculator;
-mod compat;
 #[doc(hidden)]
 pub mod data;
 #[doc(hidden)]
-#[warn(missing_docs)]
 pub mod drawing;
 pub mod edit;
 #[doc(hidden)]
-#[warn(missing_docs)]
 pub mod export;
 #[doc(hidden)]
-#[warn(missing_docs)]
 pub mod forms;
 pub mod guide;
 #[doc(hidden)]
-#[warn(missing_docs)]
 pub mod inspector;
 pub mod lesson;
 #[doc(hidden)]
-#[warn(missing_docs)]
 pub mod playback;
 #[doc(hidden)]
-#[warn(missing_docs)]
 pub mod results;
 #[doc(hidden)]
 pub mod sequence;
 #[doc(hidden)]
 pub mod stage;
 #[doc(hidden)]
-#[warn(missing_docs)]
 pub mod timeline;
 
-pub use compat::*;
+pub use results::weak_spots;
+

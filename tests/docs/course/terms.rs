@@ -141,7 +141,7 @@ fn on_stage(run: &Player, step: &Step, lang: Lang) -> String {
         .iter()
         .filter_map(|it| Some((run.run().resolve(it.machine).ok()?, GaugeChoice::parse(&it.shows, &names))));
     let focus = &subject.collect::<Vec<_>>();
-    let options = StageOptions::of(run, &names, true).with_drawing(run, &names, &step.drawn()).read_only();
+    let options = StageOptions::of(run, &names).with_drawing(run, &names, &step.drawn()).read_only();
     let (stage, _) = fit_stage(&config.layout, RouterKind::from(&config.router), STAGE_SIZES[0], &options, Zoom::NONE);
     let picture = View { focus, is_in_lesson: true, ..View::new(run, &stage, &names, lang) }.picture();
     let of_cards = picture.cards.iter().flat_map(|card| card.texts(&names, lang));

@@ -151,8 +151,6 @@ impl Judge<'_> {
                 ("they have this fault", machines.iter().all(|it| self.has_fault(*it, defect)))
             }
             Situation::PoolOverloaded(_) => ("the pool's load exceeds its capacity", self.layout().is_pool()),
-            // The lab's captions don't have the first, and the second stands for later releases.
-            Situation::Trouble(_) | _ => ("every sentence has premises", false),
         }
     }
 

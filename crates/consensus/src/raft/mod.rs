@@ -239,6 +239,3 @@ impl<C: Command> Raft<C> {
     }
 }
 
-// Released names.
-#[doc(hidden)]
-pub use self::RoleChangeReason as Why;

@@ -324,6 +324,3 @@ impl<A: Service> Core<A> {
     }
 }
 
-// Released names.
-#[doc(hidden)]
-pub use self::LookingReason as Why;

@@ -445,9 +445,3 @@ impl<A: Service> Zab<A> {
     }
 }
 
-// Released names.
-#[doc(hidden)]
-pub use self::{DropReason as Dropped, LeaderDiscovery as How, LookingReason as Why};
-#[doc(hidden)]
-#[deprecated = "use `ProcessingDelays`"]
-pub type Work = ProcessingDelays;

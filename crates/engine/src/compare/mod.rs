@@ -29,7 +29,6 @@ pub use divergence::{Divergence, DivergenceSearch, KeyEvent};
 pub use rows::rows_of;
 pub use rows::{Metric, MetricValue, Row, side_by_side};
 
-pub use crate::compat::compare::*;
 
 #[cfg(test)]
 mod tests;

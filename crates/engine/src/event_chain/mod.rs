@@ -44,7 +44,6 @@ use ha_lab_systems::ha::Ha;
 use ha_lab_systems::sort;
 pub(crate) use triggers::Triggers;
 
-pub use crate::compat::event_chain::*;
 use crate::player::Player;
 
 /// One link of a causal chain.

@@ -6,7 +6,7 @@ use ha_lab_sim::{MachineId, Micros, Status, World};
 use ha_lab_systems::ha::ingress::{Ingress, Keepalived, VrrpState};
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::master_standby::{DataNode, GrayFailure};
-use ha_lab_systems::ha::message::{NodeTimer, Timer};
+use ha_lab_systems::ha::message::Timer;
 use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::ha::{Ha, Node, NodeKind};
 use ha_lab_systems::sort;
@@ -454,7 +454,3 @@ pub(super) fn hangs(process: &Node) -> bool {
     }
 }
 
-/// Maps a data node's timer to the timer of the process that hosts it.
-pub(super) fn timer_of(process: &Node, timer: NodeTimer) -> Timer {
-    if process.holder().is_some() { Timer::Shard(0, timer) } else { timer.plain() }
-}

@@ -2,7 +2,6 @@
 
 use ha_lab_sim::Micros;
 
-pub use crate::compat::explain_limits::*;
 
 /// The minimum horizon, unless the system settles earlier.
 pub const HORIZON_US: Micros = 60_000_000;

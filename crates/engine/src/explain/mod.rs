@@ -33,7 +33,6 @@ mod belief;
 #[doc(hidden)]
 pub mod chain;
 mod code;
-mod compat;
 mod defects;
 mod history;
 mod incident;
@@ -53,7 +52,6 @@ mod tiers;
 pub use assessment::{Assessment, Reason, Removal, Shortage, Situation, Strain};
 pub use belief::{ActualState, Belief, StopReason, beliefs};
 pub use code::{Code, code_at};
-pub use compat::*;
 pub(crate) use defects::defects;
 use ha_lab_sim::{Event, MachineId, Micros, SimTime, Status, World};
 use ha_lab_systems::ha::Ha;
@@ -84,7 +82,6 @@ pub use quorum::{Quorum, can_communicate, can_vote, configuration, voters};
 pub use quorum::{lacks_majority, voters_for};
 pub use tiers::{Condition, ConditionKind, conditions};
 
-pub use crate::compat::explain::*;
 use crate::player::{Player, RecordedEvent};
 
 /// What will happen if there are no further faults or actions.
@@ -113,8 +110,6 @@ pub struct Forecast {
 pub struct Explanation {
     /// The time being explained.
     pub at: SimTime,
-    /// Whether write probes are being served.
-    pub fare: ServiceStatus,
     /// Whether the service is up, degraded or down, or `None` if that isn't measured.
     pub status: Option<measure::ServiceStatus>,
     /// The current split brain, in which two nodes can acknowledge conflicting writes.
@@ -123,16 +118,10 @@ pub struct Explanation {
     pub leader: Option<MachineId>,
     /// The false beliefs, most important first.
     pub beliefs: Vec<Belief>,
-    /// Other current problems.
-    pub troubles: Vec<Trouble>,
     /// What is happening in a service's tiers and zones, most important first.
     pub conditions: Vec<Condition>,
     /// How long the leader would have to be silent for its failure to be detected.
     pub notice_us: Option<Micros>,
-    /// If there is no master, the best candidate and what blocks its promotion.
-    pub obstacle: Option<(MachineId, Obstacle)>,
-    /// If writes aren't served, what the oldest one is waiting for.
-    pub write: Option<PendingWrite>,
     /// The number of acknowledged writes that were lost.
     pub lost: u64,
     /// What will happen next.
@@ -149,9 +138,13 @@ pub struct Explanation {
 }
 
 impl Explanation {
-    /// Like [`Self::with`], but leaves empty what the lab doesn't read: `fare`, `troubles`, `obstacle` and `write`.
-    #[doc(hidden)]
-    pub fn at_playhead(player: &Player, outlook: &Outlook) -> Self {
+    /// Explains the state at the playhead, running the lookahead to completion.
+    pub fn of(player: &Player) -> Self {
+        Self::with(player, &Outlook::of(player))
+    }
+
+    /// Explains the state at the playhead, with an outlook that is valid there but may be incomplete.
+    pub fn with(player: &Player, outlook: &Outlook) -> Self {
         let (now, world) = (player.now(), player.world());
         let status = player.metrics_recorder().status(now);
         let has_roles = world.config().shape().masters == Masters::One;
@@ -170,10 +163,6 @@ impl Explanation {
             situation: Assessment::of(player).situation,
             leader,
             status,
-            fare: ServiceStatus::Unknown,
-            troubles: Vec::new(),
-            obstacle: None,
-            write: None,
         }
     }
 

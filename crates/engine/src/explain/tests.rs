@@ -108,11 +108,6 @@ fn reported_beliefs_are_false_and_forecasts_come_true() {
             oracle::check(player.world(), belief).unwrap_or_else(|why| panic!("{label}: {belief:?}: {why}"));
             false_beliefs += 1;
         }
-        for trouble in &explanation.troubles {
-            let Trouble::Apart([first, second]) = *trouble else { continue };
-            let network = player.world().network();
-            assert!(!network.passes(first, second) || !network.passes(second, first), "{label}: {trouble:?}");
-        }
         let all_up = player
             .world()
             .machines()

@@ -1,6 +1,5 @@
 //! Limits of a lesson. Text lengths are in characters.
 
-pub use crate::compat::lesson_limits::*;
 
 /// The maximum document size in bytes.
 pub const DOCUMENT_BYTES: usize = 4 << 20;

@@ -79,7 +79,6 @@ pub use variant::Variant;
 #[doc(hidden)]
 pub use warning::ScenarioWarnings;
 
-pub use crate::compat::lesson::*;
 use crate::scenario::{Drawing, Problems, Scenario, Target, Text};
 use crate::snapshot::{Snapshot, ViewState};
 

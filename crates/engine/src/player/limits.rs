@@ -31,6 +31,3 @@ pub const TROUBLE_US: Micros = 10_000;
 /// How far ahead a step searches for the next event.
 pub const STEP_US: Micros = 60_000_000;
 
-// Released names.
-#[doc(hidden)]
-pub use self::KEY_EVENTS as STORY;

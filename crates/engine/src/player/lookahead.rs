@@ -51,11 +51,6 @@ impl Lookahead {
         &self.recorder.instant.ledger
     }
 
-    #[doc(hidden)]
-    #[deprecated = "use `metrics_recorder`"]
-    pub fn ledger(&self) -> &MetricsRecorder {
-        self.metrics_recorder()
-    }
 
     /// Returns the key events since the copy was made.
     pub fn story(&self) -> &[RecordedEvent] {

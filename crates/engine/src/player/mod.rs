@@ -61,7 +61,6 @@ pub(crate) use schedule::changes_schedule;
 pub use seek::StepBy;
 pub use session::{CarriedOver, Session, SessionError};
 
-pub use crate::compat::player::*;
 use crate::scenario::{Action, Run, Scenario};
 
 /// The exclusive upper bound for randomly chosen seeds.
@@ -198,11 +197,6 @@ impl Player {
         &self.recorder.instant.ledger
     }
 
-    #[doc(hidden)]
-    #[deprecated = "use `metrics_recorder`"]
-    pub fn ledger(&self) -> &MetricsRecorder {
-        self.metrics_recorder()
-    }
 
     /// Returns where the latest requests failed.
     pub(crate) fn fates(&self) -> &FateRecorder {
@@ -214,22 +208,12 @@ impl Player {
         self.recorder.instant.promises.violation()
     }
 
-    #[doc(hidden)]
-    #[deprecated = "use `violation`"]
-    pub fn breach(&self) -> Option<Violation> {
-        self.violation()
-    }
 
     /// Returns the metrics recorder at the furthest time on this branch, for drawing the timeline beyond the playhead.
     pub fn explored_metrics_recorder(&self) -> &MetricsRecorder {
         self.furthest.as_ref().map_or(self.metrics_recorder(), |furthest| &furthest.instant.ledger)
     }
 
-    #[doc(hidden)]
-    #[deprecated = "use `explored_metrics_recorder`"]
-    pub fn explored_ledger(&self) -> &MetricsRecorder {
-        self.explored_metrics_recorder()
-    }
 
     /// Returns the trace hash up to the playhead.
     pub fn hash(&self) -> u64 {
@@ -289,7 +273,3 @@ impl Player {
     }
 }
 
-// Released names.
-#[doc(hidden)]
-#[deprecated = "use `RecordedEvent`"]
-pub type Told = RecordedEvent;

@@ -582,18 +582,3 @@ fn user_actions_are_limited_and_undo_frees_one() {
     assert!(player.act(clock_jump).is_ok());
 }
 
-#[test]
-#[expect(deprecated, reason = "released functions")]
-fn measuring_later_gives_the_same_run_and_metrics() {
-    let [mut late, early] = [Player::unmeasured, Player::new].map(|start| {
-        let mut player = start(Scenario::default());
-        player.seek(SimTime::from_us(2_000_000));
-        player.act(Action::MachineCrash { on: Target::Master }).unwrap();
-        player.seek(SimTime::from_us(12_000_000));
-        player
-    });
-    assert_eq!((late.metrics().failovers, early.metrics().failovers), (1, 1));
-    late.measure();
-    assert_eq!((late.now(), late.hash(), late.metrics()), (early.now(), early.hash(), early.metrics()));
-    assert!(late.can_undo());
-}

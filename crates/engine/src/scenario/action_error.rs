@@ -1,7 +1,7 @@
 //! The reasons an action can't be applied to a running system.
 
 use super::action::Target;
-use super::compat::Problem;
+use super::problems::Problem;
 
 /// The reason an action can't be applied.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

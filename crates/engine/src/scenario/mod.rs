@@ -10,7 +10,7 @@
 mod action_error;
 mod advice;
 mod changes;
-mod compat;
+mod problems;
 mod controls;
 mod cue;
 mod database_access;
@@ -46,7 +46,7 @@ mod yaml;
 pub use action_error::ActionError;
 pub use advice::{Advice, time_text};
 pub use changes::{Change, changes};
-pub use compat::{Problem, Problems};
+pub use problems::{Problem, Problems};
 pub use controls::{EventButton, SettingControl};
 pub use cue::{Cue, Trigger};
 pub use document::{
@@ -114,9 +114,4 @@ pub use yaml::{
     read_with_warnings, regroup, set_key, unquoted,
 };
 
-pub use crate::compat::scenario::*;
 
-// Released names.
-#[doc(hidden)]
-#[deprecated = "use `LeaseConfig`"]
-pub type Claim = LeaseConfig;

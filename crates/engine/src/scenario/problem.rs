@@ -94,9 +94,6 @@ impl Mismatch {
 /// What a field was expected to contain.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Expected {
-    /// Valid JSON, with the syntax error as English text. The parser returns [`Self::Syntax`] instead.
-    #[doc(hidden)]
-    Json(String),
     /// At most this many bytes.
     Bytes(usize),
     /// This version of the format.
@@ -477,7 +474,6 @@ impl fmt::Display for Rule {
 impl fmt::Display for Expected {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Json(why) => write!(f, "JSON ({why})"),
             Self::Syntax(error) => write!(f, "JSON ({error})"),
             Self::Bytes(most) => write!(f, "at most {most} bytes"),
             Self::Version(version) => write!(f, "{version}, the version that this engine reads"),

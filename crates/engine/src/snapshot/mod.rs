@@ -39,7 +39,6 @@ pub use link::unpack;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
-pub use crate::compat::snapshot::*;
 use crate::player::{Player, Session, SessionError};
 use crate::scenario::{Scenario, Target, Text, parse_built_in, preset, presets, to_value};
 

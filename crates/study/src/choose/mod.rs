@@ -30,7 +30,6 @@ use ha_lab_theory::Share;
 pub use replication::{Mode, Replication};
 pub use sizing::{Sizing, sizings};
 
-pub use crate::compat::choose::*;
 use crate::predict::{Phase, Prediction, Rates};
 use crate::progress::Progress;
 use crate::runs::parallel_map;

@@ -56,7 +56,6 @@ pub(crate) use tiers::{detection_us, entry_takeover_us};
 pub(crate) use zones::replicas;
 pub use zones::{ZONE_MTTF_FACTOR, ZoneModel, zones};
 
-pub use crate::compat::predict::*;
 use crate::projection::ReliabilityAssumptions;
 
 /// The microseconds in an hour.

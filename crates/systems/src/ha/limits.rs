@@ -40,9 +40,6 @@ pub const LEASE_ROUNDS: usize = 16;
 const LIVE_LEASE_ROUNDS: usize = 1_024;
 /// Client requests that wait at a master for their acknowledgement.
 pub const UNACKNOWLEDGED: usize = 4_096;
-/// Heartbeats between two announcements of where the master is (keepalived calls it `vrrp_garp_master_refresh`).
-#[deprecated = "nothing uses this limit"]
-pub const ANNOUNCE_EVERY: u32 = 5;
 /// Messages that wait at one machine for its disk sync.
 pub(crate) const HELD_MESSAGES: usize = 1_024;
 /// Recent requests of each client group that a member remembers having applied.

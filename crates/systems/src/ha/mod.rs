@@ -23,7 +23,6 @@ mod products;
 mod tiers;
 mod vocabulary;
 
-pub mod cluster;
 pub mod config;
 pub mod inspect;
 pub mod limits;
@@ -63,15 +62,3 @@ pub use vocabulary::node_set::NodeSet;
 #[doc(hidden)]
 pub use vocabulary::part::{DefaultName, Function, MACHINE_KINDS, MachineDescriptor};
 
-// Released names.
-#[doc(hidden)]
-pub use self::GrayFailure as Trouble;
-#[doc(hidden)]
-#[deprecated = "use `VoteRequest`"]
-pub type Ask = VoteRequest;
-/// The name by which a release's integration tests import `product`.
-#[doc(hidden)]
-#[deprecated = "use `product`"]
-pub mod program {
-    pub use super::product::Hold;
-}

@@ -137,6 +137,3 @@ pub const fn fields(name: &'static str, inner: &'static [Field]) -> Field {
     field(name, FieldType::Part(inner))
 }
 
-// Released names.
-#[doc(hidden)]
-pub use self::FieldType as Holds;

@@ -131,11 +131,6 @@ impl InvariantChecker {
         self.violation
     }
 
-    #[doc(hidden)]
-    #[deprecated = "use `violation`"]
-    pub fn breach(&self) -> Option<Violation> {
-        self.violation()
-    }
 
     /// Checks an event that the metrics recorder has already processed.
     pub fn event(&mut self, at: SimTime, event: &Event<Ha>, recorder: &MetricsRecorder) {

@@ -63,17 +63,8 @@ pub const FLIGHTS: usize = 8_192;
 /// Lost messages that are remembered for drawing.
 pub const LOSSES: usize = 64;
 
-// Released names.
-#[doc(hidden)]
-pub use self::{KEY_EVENTS as STORY, TIMELINE as RIBBON};
 
 /// The acknowledged writes that are remembered after their requests have ended, to count late duplicates.
 pub(super) const RECENT_WRITES: usize = 128;
 
-pub use compat::*;
 
-mod compat {
-    #[doc(hidden)]
-    #[deprecated = "use `OUTAGE_FAULTS`"]
-    pub const INCIDENT_FAULTS: usize = super::OUTAGE_FAULTS;
-}

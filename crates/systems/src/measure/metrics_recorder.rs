@@ -422,22 +422,12 @@ impl MetricsRecorder {
         self.overall.timeline()
     }
 
-    #[doc(hidden)]
-    #[deprecated = "use `timeline`"]
-    pub fn ribbon(&self) -> &[StateChange] {
-        self.timeline()
-    }
 
     /// Returns the timeline with split brains overlaid, which shows correctness as well as availability.
     pub fn timeline_with_splits(&self) -> Vec<StateChange> {
         split_brain::overlay_on(self.timeline(), self.split_brains())
     }
 
-    #[doc(hidden)]
-    #[deprecated = "use `timeline_with_splits`"]
-    pub fn ribbon_with_splits(&self) -> Vec<StateChange> {
-        self.timeline_with_splits()
-    }
 
     /// Returns the current split brain, if there is one.
     pub fn split_brain_now(&self) -> Option<SplitBrain> {
@@ -521,11 +511,6 @@ impl MetricsRecorder {
         }
     }
 
-    #[doc(hidden)]
-    #[deprecated = "use `metrics`"]
-    pub fn figures(&self, now: SimTime) -> Metrics {
-        self.metrics(now)
-    }
 }
 
 impl Sink<Ha> for MetricsRecorder {

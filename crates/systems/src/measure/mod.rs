@@ -78,7 +78,6 @@
 
 mod budget;
 mod capped;
-mod compat;
 mod elections;
 mod fates;
 mod faults;
@@ -110,7 +109,6 @@ mod tiers;
 mod user_metrics;
 
 pub use budget::Budget;
-pub use compat::*;
 pub use elections::{Election, Elections};
 #[doc(hidden)]
 pub use fates::{Ending, FailedRequest, Fate, FateRecorder};

@@ -38,9 +38,6 @@ impl Remedy {
     /// All variants, in order.
     pub const KINDS: [Self; 4] = [Self::Failover, Self::Planned, Self::Repair, Self::Rerouting];
 
-    #[doc(hidden)]
-    #[deprecated = "use `KINDS`, which includes `Rerouting`"]
-    pub const ALL: [Self; 3] = [Self::Failover, Self::Planned, Self::Repair];
 
     pub(super) fn of(cause: Cause, promotion: Option<&Promotion>) -> Self {
         match promotion {

@@ -210,19 +210,3 @@ impl EventLog {
     }
 }
 
-// Released names.
-#[doc(hidden)]
-#[deprecated = "use `SeenEvents`"]
-pub type Heard = SeenEvents;
-#[doc(hidden)]
-#[deprecated = "use `RecorderState`"]
-pub type Instant = RecorderState;
-#[doc(hidden)]
-#[deprecated = "use `EventLog`"]
-pub type Memory = EventLog;
-#[doc(hidden)]
-#[deprecated = "use `TraceRecorder`"]
-pub type Recorder = TraceRecorder;
-#[doc(hidden)]
-#[deprecated = "use `RecordedEvent`"]
-pub type Told = RecordedEvent;

@@ -5,7 +5,7 @@ use ha_lab_theory::explore::Amount;
 use ha_lab_theory::{Kind, Share, ValidationError};
 use ha_lab_typed::NumberError;
 
-use crate::forms::problem::{compat, syntax_error};
+use crate::forms::problem::syntax_error;
 use crate::{Lang, no_text};
 
 /// The largest number of nines that is displayed.
@@ -298,10 +298,6 @@ fn file_error(lang: Lang, problem: &ValidationError) -> String {
         ValidationError::Family { found, right: valid } => {
             let valid = valid.join(", ");
             say!(lang, "This file contains {found}; expected {valid}.", "该文件的内容是 {found}，应为 {valid}。")
-        }
-        ValidationError::Json { found } => {
-            let reason = if lang == Lang::Zh { compat::unread(found) } else { found.clone() };
-            say!(lang, "This is not JSON: {reason}.", "这不是 JSON：{reason}。")
         }
         ValidationError::Syntax { error, field } => {
             let reason = syntax_error(lang, error, field.as_deref());

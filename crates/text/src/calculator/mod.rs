@@ -32,6 +32,3 @@ impl Lang {
     }
 }
 
-#[doc(hidden)]
-#[deprecated = "use `CalculatorTexts`"]
-pub type Words = CalculatorTexts;

@@ -160,6 +160,4 @@ texts! {
     b_too_deep: "Blocks can be nested at most 10 levels deep. Nothing was changed.", "模块最多嵌套 10 层，未作更改。";
     b_file_bad: "This file is not valid. The diagram is unchanged.", "该文件无效，框图保持不变。";
 
-    // Released fields that the page does not use.
-    b_file_unreadable: "The file could not be read.", "无法读取文件。";
 }

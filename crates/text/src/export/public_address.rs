@@ -40,8 +40,6 @@ texts! {
         "链接和二维码将使用此地址。请先把实验室发布到网站，或运行 halab serve --host 0.0.0.0 供教室局域网访问。";
     save: "Save", "保存";
 
-    // Released fields that the page does not use.
-    not_for_phones: "Phones can't open this address", "手机打不开此地址";
 }
 
 /// Returns the fixed texts of the form for the public address.

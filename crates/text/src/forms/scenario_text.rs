@@ -25,9 +25,6 @@ texts! {
     examples: "Examples", "示例";
     edit_title: "Editing the text", "编辑文本";
 
-    // Released fields that the page does not use.
-    open_briefly: "Text", "文本";
-    close: "Close the text view", "关闭文本视图";
 }
 
 impl Lang {

@@ -199,9 +199,6 @@ texts! {
     student_number: "Student number", "学号";
     preparing_pictures: "Preparing the pictures…", "正在生成插图…";
 
-    // Released fields that the page does not use.
-    make_explain: "Add moments of a run as steps, write their texts, and send the lesson as a link.", "把运行中的关键时刻添加为步骤，写好讲解文字，再把课程链接发给学生。";
-    add_to_lesson: "Add to a lesson", "添加到课程";
 }
 
 impl Lang {

@@ -197,7 +197,6 @@ impl Caption {
             _ if let Some(news) = &self.shards => news.text(lang, names) + &wait_too(lang, &self.other_shards),
             Situation::Healthy(master, others) => healthy(lang, *master, others, names),
             Situation::Mistaken(belief) => describe_belief(lang, belief, names),
-            Situation::Trouble(trouble) => outcome(lang, &trouble.situation(), names),
             other => transition(lang, other, names),
         }
     }

@@ -51,12 +51,6 @@ texts! {
     read_median: "Read latency, p50", "读延迟 P50";
     read_slowest: "Read latency, p99", "读延迟 P99";
 
-    // Released fields that the page does not use.
-    title: "What if one setting were different?", "如果换一项设置，会怎样？";
-    others: "Change other settings…", "其他设置…";
-    go: "Compare", "并排对比";
-    in_settings: "Compare with the current run", "与当前运行对比";
-    keep: "Keep this run", "保留这次运行";
 }
 
 /// Says that asynchronous replication has lost nothing by luck, and labels the button that replays the crash without luck.

@@ -36,8 +36,6 @@ texts! {
     per_months: "months", "个月";
     still: "Showing the result for the last valid value.", "仍按上一个有效值计算。";
 
-    // Released fields that the page does not use.
-    tab: "Theory", "理论";
 }
 
 impl Lang {

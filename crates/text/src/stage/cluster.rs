@@ -4,7 +4,6 @@ use ha_lab_sim::{MachineId, Micros};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::note::Note;
 
-pub use crate::compat::cards::{claim_left, member_line, member_line_briefly, via, waits};
 use crate::stage::card::countdown;
 use crate::{Lang, Names, Terminology, note as say_note};
 

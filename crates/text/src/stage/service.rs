@@ -2,8 +2,6 @@
 
 use ha_lab_sim::Micros;
 
-#[doc(hidden)]
-pub use crate::compat::cards::failing;
 use crate::texts::texts;
 use crate::{Lang, count, length};
 

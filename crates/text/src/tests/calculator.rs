@@ -38,7 +38,6 @@ fn block_diagram_texts_are_well_formed() {
     let errors = [
         ValidationError::Missing,
         ValidationError::Twice,
-        ValidationError::Json { found: "mttf_hours: expected value at line 1 column 60".into() },
         ValidationError::Unknown { known: vec!["mttf_hours"] },
         ValidationError::Mtbf,
         ValidationError::Word { found: "\"x\"".into(), known: vec!["pair"] },

@@ -66,10 +66,6 @@ fn card_texts_are_in_both_languages() {
         let mut texts = vec![
             cluster::shard(lang, 0),
             cluster::shards(lang, &[0, 2]),
-            cluster::claim_left(lang, 3_400_000, &names),
-            cluster::via(lang, layout.members[0], &names),
-            cluster::waits(lang, Some(3_400_000)),
-            cluster::member_line(lang, (3, 40, 41), &tier_names),
             cluster::member_numbers(lang, (3, 40, 41), &tier_names),
             cluster::cut(lang, 3, 2),
         ];

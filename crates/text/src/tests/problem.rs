@@ -58,7 +58,6 @@ fn found_values_and_syntax_errors_are_translated() {
         crate::calculator::wrong(Lang::Zh, request, ha_lab_theory::explore::Amount::Count),
         "这不是 JSON：第 1 行第 16 列，mttf_hours：数字写法有误，应如 0.5 或 -20。"
     );
-    assert_eq!(place(Lang::Zh, "line 3, column 7"), "第 3 行第 7 列");
     let english = ha_lab_engine::scenario::parse("").unwrap_err();
     assert_eq!(found(Lang::En, &english.0[0]), "nothing");
 }
@@ -67,13 +66,8 @@ fn found_values_and_syntax_errors_are_translated() {
 #[test]
 fn input_and_file_errors_are_explained_in_both_languages() {
     for cause in Cause::ALL {
-        let rendered = format!("{cause} at line 3 column 14");
-        let chinese = unread(&rendered);
-        assert!(chinese.starts_with("第 3 行第 14 列，") && !chinese.contains("at line"), "{chinese}");
-        assert_ne!(chinese, format!("第 3 行第 14 列，{cause}"), "the message is not translated");
+        assert!(crate::forms::problem::chinese_cause(cause).chars().any(is_han), "{cause}");
     }
-    let field = format!("mttf_hours: {} at line 1 column 2", Cause::Number);
-    assert_eq!(unread(&field), "第 1 行第 2 列，mttf_hours：数字写法有误，应如 0.5 或 -20");
     let files = [NoText::Unreadable, NoText::Empty, NoText::Picture, NoText::Packed, NoText::Unknown { byte: 35 }];
     for why in files {
         check_sentence("no text", |lang| no_text(lang, why));

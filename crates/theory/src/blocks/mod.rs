@@ -32,7 +32,6 @@ pub use document::to_request;
 use super::explore::{Architecture, Inputs};
 use super::models::Single;
 use super::share::Share;
-pub use crate::compat::blocks::*;
 
 /// The path to a block: child indices from the outermost block, whose own path is empty.
 pub type BlockPath = Vec<usize>;

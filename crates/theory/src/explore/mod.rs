@@ -33,4 +33,3 @@ pub use budget::Budget;
 pub use input::{Amount, Input, Scale, Span, TIMES, Time, read, read_as};
 pub use symbol::Symbol;
 
-pub use crate::compat::explore::*;

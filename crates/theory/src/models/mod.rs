@@ -38,13 +38,12 @@ pub use succession::Succession;
 
 use super::article::Article;
 use super::chain::Chain;
-use super::compat;
+use super::field_problem;
 use super::fields::{Fields, HasFields};
 use super::outputs::{Outputs, Value, YEAR_HOURS};
 use super::problem::{Problems, ValidationError};
 use super::share::Share;
 use super::steady::SteadyState;
-pub use crate::compat::models::*;
 
 /// A model, with its parameters.
 pub trait Theory: HasFields {
@@ -205,11 +204,11 @@ models! {
 
 impl Model {
     /// Validates the parameters and computes the results, usually for the steady state.
-    pub fn solve(&mut self) -> Result<Outputs, Vec<compat::Problem>> {
+    pub fn solve(&mut self) -> Result<Outputs, Vec<field_problem::Problem>> {
         let mut visitor = Fields::checking("");
         self.fields(&mut visitor);
         let problems = visitor.problems();
-        if problems.is_empty() { self.answer().map_err(compat::convert) } else { Err(problems) }
+        if problems.is_empty() { self.answer().map_err(field_problem::convert) } else { Err(problems) }
     }
 
     /// Computes the results for validated parameters. Fails if they lose precision.

@@ -52,7 +52,7 @@ struct ServiceInputs {
 }
 
 fn options(player: &Player, names: &Names, drawing: &Drawing) -> StageOptions {
-    StageOptions::of(player, names, true).with_drawing(player, names, drawing)
+    StageOptions::of(player, names).with_drawing(player, names, drawing)
 }
 
 /// Returns the plan of a run and its scale on the screen. `is_half` is true for each stage of a comparison.

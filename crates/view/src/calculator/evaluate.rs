@@ -169,12 +169,6 @@ impl Form {
     }
 }
 
-/// Released names of items that have been renamed.
-mod compat {
-    #[doc(hidden)]
-    pub use super::DateField as End;
-}
-pub use compat::*;
 
 #[cfg(test)]
 mod tests {

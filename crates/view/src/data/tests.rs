@@ -30,7 +30,7 @@ fn caption(player: &Player) -> String {
 
 fn picture(player: &Player) -> (Picture, StageLayout) {
     let (config, names) = (player.world().config(), names(player));
-    let options = StageOptions::of(player, &names, true);
+    let options = StageOptions::of(player, &names);
     let stage = StageLayout::with_options(&config.layout, RouterKind::from(&config.router), (1366.0, 500.0), &options);
     (View::new(player, &stage, &names, Lang::En).picture(), stage)
 }

@@ -159,7 +159,7 @@ pub fn total_height(scenario: &Scenario, scene: f64, around: f64) -> f64 {
 }
 
 fn height_of(player: &Player, names: &Names, width: f64, drawing: &Drawing) -> f64 {
-    let options = StageOptions::of(player, names, true).with_drawing(player, names, drawing).without_partition();
+    let options = StageOptions::of(player, names).with_drawing(player, names, drawing).without_partition();
     let options = options.with_open(&crate::playback::captions::ever_highlighted(player));
     let config = player.world().config();
     if config.has_tiers() || options.reduced.is_some() {
@@ -292,8 +292,8 @@ mod tests {
         let before = stage_height(&player, &names, 375.0);
         player.seek(at(15));
         assert_ne!(
-            StageOptions::of(&player, &names, true),
-            StageOptions::of(&player, &names, true).without_partition()
+            StageOptions::of(&player, &names),
+            StageOptions::of(&player, &names).without_partition()
         );
         assert_eq!(stage_height(&player, &names, 375.0).to_bits(), before.to_bits());
     }

@@ -68,7 +68,7 @@ pub fn thumbnail(scenario: &Scenario, second: u64) -> Thumbnail {
     player.seek(SimTime::from_secs(second));
     let config = player.world().config();
     let names = Names::in_scenario(scenario, config);
-    let options = StageOptions::of(&player, &names, true).read_only().with_buttons(false);
+    let options = StageOptions::of(&player, &names).read_only().with_buttons(false);
     let (stage, _) = fit_stage(&config.layout, RouterKind::from(&config.router), SIZE, &options, Zoom::WHOLE);
     let picture = View::new(&player, &stage, &names, Lang::En).picture();
     let zones = stage.service.iter().flat_map(|service| &service.zones).map(|zone| zone.rect);

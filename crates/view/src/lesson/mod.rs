@@ -83,32 +83,3 @@ pub fn either(lang: Lang, text: &Text) -> &str {
     if first.trim().is_empty() { second } else { first }
 }
 
-/// Released names of items that have been renamed.
-mod compat {
-    #[doc(hidden)]
-    #[deprecated = "use `Playback`"]
-    pub type Playing = super::Playback;
-    #[doc(hidden)]
-    pub use super::SyncMessage as Said;
-    #[doc(hidden)]
-    #[deprecated = "use `Heartbeat`"]
-    pub type Beat = super::Heartbeat;
-    #[doc(hidden)]
-    #[deprecated = "use `Position`"]
-    pub type Here = super::Position;
-    #[doc(hidden)]
-    #[deprecated = "use `SyncState`"]
-    pub type Whole = super::SyncState;
-    #[doc(hidden)]
-    pub use super::Correction as Remedy;
-    #[doc(hidden)]
-    #[deprecated = "use `SyncMonitor`"]
-    pub type Watch = super::SyncMonitor;
-    #[doc(hidden)]
-    pub use super::MissingPart as Gap;
-    #[doc(hidden)]
-    pub use super::PenInput as Pen;
-    #[doc(hidden)]
-    pub use super::Span as Piece;
-}
-pub use compat::*;

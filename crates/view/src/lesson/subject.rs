@@ -36,7 +36,7 @@ pub fn drawn_texts_about(
     let config = world.config();
     let names = Names::in_scenario(player.scenario(), config);
     let options =
-        StageOptions::of(player, &names, true).with_drawing(player, &names, drawing).with_open(subject).read_only();
+        StageOptions::of(player, &names).with_drawing(player, &names, drawing).with_open(subject).read_only();
     let (options, zoom) =
         if config.has_tiers() { (options, Zoom::ENLARGE) } else { (options.for_lesson(), Zoom::LESSON) };
     let (stage, _) = fit_stage(&config.layout, RouterKind::from(&config.router), size, &options, zoom);
@@ -106,11 +106,6 @@ pub fn scroll_target(player: &Player, stage: &StageLayout, subject: &[MachineId]
     Some(f64::midpoint(top, bottom))
 }
 
-/// Released items that the lab no longer uses.
-mod compat {
-    pub use crate::compat::cards::card_texts;
-}
-pub use compat::*;
 
 #[cfg(test)]
 mod tests {

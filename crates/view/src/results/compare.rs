@@ -312,22 +312,6 @@ pub fn histogram(samples: [&[u64]; 2], steps: usize) -> Option<Histogram> {
     Some(Histogram { counts, most, range: (from, to) })
 }
 
-/// Released names of items that have been renamed.
-mod compat {
-    #[doc(hidden)]
-    #[deprecated = "use `Alternative`"]
-    pub type Offer = super::Alternative;
-    #[doc(hidden)]
-    #[deprecated = "use `Histogram`"]
-    pub type Heap = super::Histogram;
-    #[doc(hidden)]
-    pub use super::alternatives as offers;
-    #[doc(hidden)]
-    pub use super::histogram as heap;
-    #[doc(hidden)]
-    pub use super::similar_scenarios as kin;
-}
-pub use compat::*;
 
 #[cfg(test)]
 mod tests {

@@ -82,7 +82,7 @@ pub fn nines_of(outage_us: Micros, every_us: Micros) -> f64 {
 mod tests {
     use ha_lab_engine::player::{Player, RecordedEvent, StepBy};
     use ha_lab_engine::scenario::{parse, preset};
-    use ha_lab_sim::{Event, SimTime};
+    use ha_lab_sim::Event;
     use ha_lab_systems::ha::note::Note;
 
     use super::*;
@@ -124,14 +124,6 @@ mod tests {
         assert_eq!(phases.sum_us(), outage.outage_us(player.now()));
     }
 
-    #[test]
-    fn an_ongoing_outage_is_preferred_to_a_finished_one() {
-        let mut player = Player::new(parse(preset("lease-too-long").unwrap().json).unwrap());
-        player.seek(SimTime::from_us(25_000_000));
-        let outages = player.metrics_recorder().outages();
-        let shown = &outages[crate::compat::focused_outage(player.metrics_recorder())];
-        assert!(shown.open() && !outages.last().unwrap().open(), "{outages:?}");
-    }
 
     #[test]
     fn fractional_nines_fill_a_box_partly() {

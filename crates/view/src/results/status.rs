@@ -40,7 +40,6 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::compat::{default_outage, main_outages};
 
     fn builtin(name: &str) -> Player {
         Player::new(parse(preset(name).unwrap().json).unwrap())
@@ -151,6 +150,5 @@ mod tests {
         assert!(recorder.outages().len() > 20);
         // The last probes fail after the last request that does.
         assert!(recorder.outages_of(incident).count() > 20);
-        assert_eq!((main_outages(recorder, now), default_outage(recorder, now)), (vec![0], 0));
     }
 }

@@ -117,7 +117,7 @@ mod tests {
     fn cards(player: &Player) -> Vec<String> {
         let config = player.world().config();
         let names = ha_lab_text::Names::of(config);
-        let options = StageOptions::of(player, &names, true);
+        let options = StageOptions::of(player, &names);
         let stage =
             StageLayout::with_options(&config.layout, RouterKind::from(&config.router), (1366.0, 500.0), &options);
         used(of_cards(player, &stage, Lang::En))

@@ -25,9 +25,6 @@ pub struct View<'a> {
     pub lang: Lang,
     /// How long the texts of large cards are.
     pub density: Density,
-    /// Kept for compatibility, and ignored. To show a healthy machine's numbers, put it in `focus`.
-    #[doc(hidden)]
-    pub details: bool,
     /// Whether the cards have buttons.
     pub has_buttons: bool,
     /// Whether healthy tiers show their settings too.
@@ -50,7 +47,6 @@ impl<'a> View<'a> {
             names,
             lang,
             density: stage.density,
-            details: false,
             has_buttons: true,
             shows_settings: false,
             focus: &[],

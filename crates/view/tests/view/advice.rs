@@ -1,5 +1,7 @@
 //! "Why?" offers only changes that help, and that the product and the challenge allow. "What if" keeps to the same rules.
 
+use ha_lab_engine::causes::{Harm, HarmKind};
+use ha_lab_view::analysis::why::AnswerSearch;
 use ha_lab_engine::event_chain::split_brain_began;
 use ha_lab_engine::lesson::{Lesson, Step};
 use ha_lab_engine::player::Player;
@@ -8,12 +10,19 @@ use ha_lab_engine::scenario::{Action, Scenario, Target, parse, preset, read, to_
 use ha_lab_sim::SimTime;
 use ha_lab_study::judge::{Submission, graded_scenario};
 use ha_lab_text::{Lang, Names};
-use ha_lab_view::analysis::diagnosis::{Advice, AdviceSearch, Diagnosis, Offer};
+use ha_lab_view::analysis::diagnosis::{Advice, AdviceSearch, Diagnosis, Offer, Setting};
 use ha_lab_view::lesson::failure_time;
 use ha_lab_view::results::compare::Suggestions;
 
 fn at(seconds: u64) -> SimTime {
     SimTime::from_us(seconds * 1_000_000)
+}
+
+/// Returns the settings behind the longest wait of the last outage, if there is one.
+pub fn settings(player: &Player) -> Vec<Setting> {
+    let ranked = Diagnosis::of(player, None).map(|it| it.ranked_settings(player, None, Lang::En)).unwrap_or_default();
+    let longest = ranked.first().map(|(_, share)| share.clone());
+    ranked.into_iter().filter(|(_, share)| Some(share) == longest.as_ref()).map(|(setting, _)| setting).collect()
 }
 
 fn played(scenario: Scenario, until: SimTime) -> Player {
@@ -143,7 +152,7 @@ fn patronis_ttl_stays_at_its_minimum() {
 #[test]
 fn nginx_is_not_given_active_health_checks() {
     let player = written(&format!("{PATRONI_BEHIND_NGINX}events:\n  - 3s: kill app-1"), 15);
-    let settings = Diagnosis::of(&player, None).expect("an outage").settings(&player, Lang::En);
+    let settings = settings(&player);
     let pointers: Vec<_> = settings.iter().map(|setting| setting.pointer.as_str()).collect();
     assert_eq!(pointers, ["/service/load_balancers/connect_timeout_us", "/service/load_balancers/timeout_us"]);
     assert_eq!(service_products(&to_value(&settings[0].alternative.scenario)).len(), 2);
@@ -163,7 +172,7 @@ fn every_product_accepts_the_settings_that_are_suggested_for_it() {
         };
         player.act(Action::MachineCrash { on }).expect("the node runs");
         player.seek(at(60));
-        for setting in Diagnosis::of(&player, None).iter().flat_map(|diagnosis| diagnosis.settings(&player, Lang::En)) {
+        for setting in settings(&player) {
             let readings = product.read(&to_value(&setting.alternative.scenario));
             let given: Vec<_> = readings.iter().map(|it| (it.setting.name.as_str(), it.text.as_str())).collect();
             let adjusted = product.apply(&document, &given).map(|applied| applied.adjusted);
@@ -209,10 +218,14 @@ fn in_a_challenge_only_its_free_settings_are_offered() {
 #[test]
 fn a_split_brain_is_explained_and_what_prevents_it_is_offered() {
     let player = built_in("split-brain", 20);
-    let diagnosis = Diagnosis::of_split_brain(&player).expect("a split brain");
-    let why = crate::why::about(&player, ha_lab_engine::causes::HarmKind::SplitBrain);
+    let harm = Harm::last(&player, HarmKind::SplitBrain).expect("a split brain");
+    let mut search = AnswerSearch::new(&player, harm, None, Lang::En);
+    while search.answer().diagnosis.is_none() {
+        search.advance(&mut || true);
+    }
+    let diagnosis = search.answer().diagnosis.clone().expect("a diagnosis");
+    let why = crate::why::about(&player, HarmKind::SplitBrain);
     assert!(why.contains("B became master, but nothing stops A.") && why.contains("At 10 s"), "{why}");
-    assert_eq!(diagnosis.chain(&player)[0].at, at(10));
     let advice = AdviceSearch::new(&player, &diagnosis, None, Lang::En).finish();
     assert!(advice.offers.iter().any(|offer| offer.after.split_brain_us == 0), "{:?}", names(&advice));
     assert!(advice.offers.iter().all(|offer| offer.after.split_brain_us < offer.before.split_brain_us));
@@ -230,8 +243,8 @@ events:
     let player = written(text, 20);
     let split = player.metrics_recorder().split_brain_now().expect("a split brain");
     assert!(split.from >= at(15) && split_brain_began(&player, &split).is_some());
-    let chain = Diagnosis::of_split_brain(&player).expect("a split brain").chain(&player);
-    assert_eq!(chain.last().map(|cause| cause.at), Some(split.from));
+    let why = crate::why::about(&player, HarmKind::SplitBrain);
+    assert!(why.contains("At 5 s"), "{why}");
 }
 
 fn cards(suggestions: &Suggestions) -> Vec<&str> {

@@ -106,9 +106,8 @@ fn a_blip_after_a_partition_heals_does_not_replace_its_outage() {
 #[test]
 fn a_node_that_reaches_no_other_is_not_described_by_one_link() {
     let mut player = written("scenario: crash\nevents:\n  - 2s: isolate C");
-    let troubles = |player: &Player| format!("{:?}", ha_lab_engine::explain::troubles(player.world()));
-    player.seek(at(3_000));
-    assert!(troubles(&player).starts_with("[CutOff("), "{}", troubles(&player));
+    let caption = caption_at(&mut player, 3_000);
+    assert!(caption.contains("C is cut off"), "{caption}");
     let mut player = written("scenario: crash\nevents:\n  - 2s: cut B C");
     assert!(caption_at(&mut player, 3_000).starts_with("The network between B and C is cut."));
 }

@@ -29,7 +29,7 @@ impl Scene {
         player.seek(SimTime::from_us(at_ms * 1_000));
         let config = player.world().config();
         let names = Names::in_scenario(player.scenario(), config);
-        let options = StageOptions::of(&player, &names, true).as_authored(&player, &names);
+        let options = StageOptions::of(&player, &names).as_authored(&player, &names);
         let stage = fit_stage(&config.layout, RouterKind::from(&config.router), size, &options, Zoom::NONE).0;
         Self { player, names, stage }
     }

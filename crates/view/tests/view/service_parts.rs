@@ -6,7 +6,6 @@ use ha_lab_sim::SimTime;
 use ha_lab_study::predict::{Series, tiers};
 use ha_lab_systems::measure::Level;
 use ha_lab_text::Lang;
-use ha_lab_view::analysis::diagnosis::Diagnosis;
 
 /// Reads a scenario, and checks that it is written in a form that reads back the same.
 fn scenario(yaml: &str) -> Scenario {
@@ -76,7 +75,7 @@ fn a_slow_dependency_overloads_a_pool_until_a_bulkhead_and_a_fallback_are_set() 
     assert!(!scenario.shape().stores_data && tiers(&scenario).iter().any(|tier| tier.part == Series::Dependency));
     let mut player = Player::new(scenario);
     assert_eq!([4, 19].map(|seconds| is_up_at(&mut player, seconds)), [true, false]);
-    let settings = Diagnosis::of(&player, None).unwrap().settings(&player, Lang::En);
+    let settings = crate::advice::settings(&player);
     assert!(settings[0].pointer.contains("dependency"), "{settings:?}");
     assert!(is_up_at(&mut player, 35));
     assert!(read("app: {fallbacks: {skip_dependency: true}}\ndependency: true\n").unwrap().skips_dependency());

@@ -10,7 +10,6 @@ use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::service;
 use ha_lab_text::playback::explain::explanation;
 use ha_lab_text::{Lang, Names};
-use ha_lab_view::analysis::diagnosis::Diagnosis;
 use ha_lab_view::forms::actions;
 use ha_lab_view::inspector::log_folding::fold;
 use ha_lab_view::inspector::state_diagram::State;
@@ -176,7 +175,7 @@ fn clients_of_a_lost_zone_wait_for_the_dns_ttl() {
         "{}",
         why(&player)
     );
-    let setting = Diagnosis::of(&player, None).unwrap().settings(&player, Lang::En).remove(0);
+    let setting = crate::advice::settings(&player).remove(0);
     assert_eq!((setting.name, setting.value.as_str()), ("DNS TTL", "1 min"));
     assert!(leads_to_the_action(&player, |note| matches!(note, Note::Health { up: false, .. })));
 
@@ -206,7 +205,7 @@ fn each_overload_is_named_steadily_and_its_cure_is_suggested() {
         let until_ms = from_ms + 4_500;
         let seen = captions(&mut player, until_ms);
         assert!(seen.iter().all(|seen| seen.starts_with(caption)), "{name}: {seen:#?}");
-        let setting = Diagnosis::of(&player, None).expect(name).settings(&player, Lang::En).remove(0);
+        let setting = crate::advice::settings(&player).remove(0);
         assert!(setting.pointer.ends_with(cure), "{name}: {}", why(&player));
         assert_eq!(Suggestions::of(&player, None, Lang::En).behind_outage[0].0, setting.alternative, "{name}");
         let availability =

@@ -113,7 +113,7 @@ fn every_fault_of_a_running_machine_is_on_its_card() {
         ] {
             let player = run((system, &events.replace('X', name)), 1_100);
             let (config, names) = (player.world().config(), names(&player));
-            let options = StageOptions::of(&player, &names, true);
+            let options = StageOptions::of(&player, &names);
             let (stage, _) =
                 fit_stage(&config.layout, RouterKind::from(&config.router), (1_300.0, 560.0), &options, Zoom::ENLARGE);
             let cards = View::new(&player, &stage, &names, Lang::En).picture().cards;

@@ -5,7 +5,7 @@ use ha_lab_systems::ha::pool::inspect::Load;
 use ha_lab_systems::ha::shape::Decider;
 
 use crate::explain::chain::Defect;
-use crate::explain::{Belief, Condition, Reason, Trouble};
+use crate::explain::{Belief, Condition, Reason};
 
 /// What the system is doing.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,8 +17,6 @@ pub enum Situation {
     Running,
     /// A machine has a wrong view of another.
     Mistaken(Belief),
-    /// Another problem. It is kept for compatibility, and the lab's own captions don't have it.
-    Trouble(Trouble),
     /// These two nodes can acknowledge conflicting writes.
     SplitBrain([MachineId; 2]),
     /// The only node isn't running.

@@ -1,12 +1,11 @@
 //! Checks the explanations of specific situations.
 
 use ha_lab_sim::{Event, MachineId, SimTime};
-use ha_lab_systems::ha::message::Refusal;
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::message::{Kind, Refusal};
 use ha_lab_systems::ha::note::Note;
 
-use crate::explain::{
-    ActualState, Belief, Explanation, LagReason, Obstacle, ServiceStatus, StopReason, WriteBlocker, why_not_master,
-};
+use crate::explain::{ActualState, Belief, Explanation, Situation, StopReason};
 use crate::player::Player;
 use crate::scenario::{Action, Scenario, Target, parse, preset};
 
@@ -48,13 +47,9 @@ fn standbys_follow_a_dead_master_until_their_timeout() {
 fn a_standby_that_gets_heartbeats_follows_its_master() {
     let player = player_at("crash", 5_000);
     assert!(Explanation::of(&player).is_calm(), "{:?}", Explanation::of(&player));
-    let Some(Obstacle::Follows { master, silence: Some((silent_us, limit_us)), .. }) =
-        why_not_master(player.world(), m(1))
-    else {
-        panic!("{:?}", why_not_master(player.world(), m(1)))
-    };
-    assert!(master == m(0) && silent_us < limit_us && limit_us == 3_000_000);
-    assert_eq!(why_not_master(player.world(), m(0)), None, "the node is the master");
+    let explanation = Explanation::of(&player);
+    assert_eq!(explanation.situation, Situation::Healthy(m(0), vec![m(1), m(2)]));
+    assert_eq!(explanation.notice_us, Some(3_000_000));
 }
 
 #[test]
@@ -80,11 +75,7 @@ fn a_minority_leader_is_reported_until_it_steps_down() {
         panic!("{:?}", explanation.beliefs)
     };
     assert_eq!((*who, *hears), (m(0), Some((2, 3))), "two of five servers are not a majority");
-    let write = explanation.write.expect("the clients on its side are waiting");
-    if let WriteBlocker::Copies { master, have, needed, missing } = write.why {
-        assert!(master == m(0) && have < needed);
-        assert!(missing.iter().any(|(_, why)| *why == LagReason::CutOff));
-    }
+    assert!(!explanation.is_up(), "the clients on its side are waiting");
 }
 
 #[test]
@@ -96,9 +87,8 @@ fn no_promotion_is_forecast_without_a_majority() {
     }
     player.seek(at(15_000));
     let explanation = Explanation::of(&player);
-    assert!(matches!(explanation.fare, ServiceStatus::Down { .. }), "{:?}", explanation.fare);
-    let Some((who, Obstacle::Votes(votes))) = &explanation.obstacle else { panic!("{:?}", explanation.obstacle) };
-    assert_eq!((*who, votes.needed, &votes.agree[..], &votes.silent[..]), (m(2), 2, &[m(2)][..], &[m(0), m(1)][..]));
+    assert!(!explanation.is_up(), "{:?}", explanation.status);
+    assert!(matches!(explanation.situation, Situation::NoMajority { up: 1, .. }), "{:?}", explanation.situation);
     assert_eq!(
         (explanation.forecast.master, explanation.forecast.served),
         (None, None),
@@ -113,11 +103,11 @@ fn a_refused_vote_has_a_reason() {
     player.seek(at(5_000));
     player.act(Action::Cut { from: Target::Node(0), to: Target::Node(2), both_ways: true }).unwrap();
     player.seek(at(12_000));
-    let Some(Obstacle::Votes(votes)) = why_not_master(player.world(), m(2)) else {
-        panic!("{:?}", why_not_master(player.world(), m(2)))
+    let is_refusal = |event: Event<Ha>| {
+        matches!(event, Event::Sent { from, to, brief, .. }
+            if (from, to, brief.kind, brief.number) == (m(1), m(2), Kind::VoteRefused, Refusal::HearsMaster as u32))
     };
-    assert_eq!(votes.refuse, [(m(1), Refusal::HearsMaster)]);
-    assert_eq!(votes.silent, [m(0)]);
+    assert!(player.wire().any(|record| is_refusal(record.event)));
     let explanation = Explanation::of(&player);
     assert!(
         explanation.beliefs.contains(&Belief::Miss { who: vec![m(2)], whom: m(0), is_cut: true }),

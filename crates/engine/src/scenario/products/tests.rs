@@ -29,13 +29,13 @@ fn problem(name: &str, given: Given<'_>) -> SettingProblem {
 }
 
 #[test]
-fn the_presets_are_those_that_were_released() {
-    let released: Vec<Value> = serde_json::from_str(include_str!("released_presets.json")).unwrap();
-    for released in released {
-        let timing = timings().iter().find(|timing| released["name"] == timing.name).unwrap();
-        assert_eq!(timing.settings, released["settings"], "{}", timing.name);
-        assert_eq!(timing.balancer.as_ref(), released.get("balancer"), "{}", timing.name);
-        assert!(released["of"] == timing.of && released["complete"] == timing.complete, "{}", timing.name);
+fn the_presets_match_the_golden_file() {
+    let golden: Vec<Value> = serde_json::from_str(include_str!("golden_presets.json")).unwrap();
+    for golden in golden {
+        let timing = timings().iter().find(|timing| golden["name"] == timing.name).unwrap();
+        assert_eq!(timing.settings, golden["settings"], "{}", timing.name);
+        assert_eq!(timing.balancer.as_ref(), golden.get("balancer"), "{}", timing.name);
+        assert!(golden["of"] == timing.of && golden["complete"] == timing.complete, "{}", timing.name);
     }
 }
 

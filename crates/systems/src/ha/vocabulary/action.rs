@@ -889,9 +889,6 @@ const fn yes() -> bool {
     true
 }
 
-// Released names.
-#[doc(hidden)]
-pub use self::TargetsMut as Whom;
 
 #[cfg(test)]
 mod tests {

@@ -609,7 +609,3 @@ impl StableHash for Command {
     }
 }
 
-// Released names.
-#[doc(hidden)]
-#[deprecated = "use `EnsembleStatus`"]
-pub type Standing = EnsembleStatus;

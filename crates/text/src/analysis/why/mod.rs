@@ -3,8 +3,6 @@
 use ha_lab_engine::event_chain::{Cause, CauseKind};
 #[doc(inline)]
 pub use ha_lab_engine::explain::Phase;
-/// The released name of [`Phase`].
-pub use ha_lab_engine::explain::Phase as Wait;
 use ha_lab_sim::{Event, Fault, Micros, SimTime};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::note::Note;
@@ -28,7 +26,6 @@ pub(crate) mod phase;
 #[doc(hidden)]
 pub use phase::wait_label;
 
-pub use crate::compat::diagnosis::{longest, settings, what_if, without_fault, zone_down_at};
 
 texts! {
     /// The fixed texts of the dialog that explains an outage.

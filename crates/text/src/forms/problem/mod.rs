@@ -2,7 +2,6 @@
 //!
 //! Every `match` here is exhaustive, so that a new kind of error doesn't compile until it has a Chinese text.
 
-pub(crate) mod compat;
 
 use ha_lab_engine::scenario::{Actual, Advice, Expected, Problem, Rule, time_text};
 use ha_lab_typed::json::{Position, SyntaxError, SyntaxErrorKind};
@@ -112,7 +111,7 @@ fn chinese_syntax(kind: SyntaxErrorKind) -> &'static str {
     }
 }
 
-fn chinese_cause(cause: Cause) -> &'static str {
+pub(crate) fn chinese_cause(cause: Cause) -> &'static str {
     match cause {
         Cause::Empty => "没有任何内容",
         Cause::TrailingComma => "多了一个逗号，后面已没有内容",
@@ -137,7 +136,6 @@ fn chinese_cause(cause: Cause) -> &'static str {
 
 fn chinese(expected: &Expected) -> String {
     match expected {
-        Expected::Json(why) => format!("JSON 文档（{}）", compat::unread(why)),
         Expected::Syntax(error) => format!("JSON 文档（{}）", chinese_syntax(error.kind)),
         Expected::Bytes(limit) => format!("不超过 {limit} 字节"),
         Expected::Version(version) => format!("{version}，即本引擎支持的版本"),

@@ -20,7 +20,6 @@ use ha_lab_systems::measure::Level;
 pub use machine::{wait_of_candidate, wait_of_clients};
 
 use crate::analysis::why::chain::fault;
-pub use crate::compat::obstacle::{obstacle, waiting};
 use crate::stage::card::countdown;
 use crate::{Lang, Names, Terminology};
 

@@ -70,7 +70,7 @@ impl Explainer {
         if !is_due || self.inputs == Some(key) {
             return false;
         }
-        let sentences = explanation(lang, &Explanation::at_playhead(player, outlook), is_complete, names);
+        let sentences = explanation(lang, &Explanation::with(player, outlook), is_complete, names);
         (self.inputs, self.updated_ms) = (Some(key), at);
         std::mem::replace(&mut self.sentences, sentences) != self.sentences
     }

@@ -12,13 +12,12 @@
 //! let mut player = Player::new(parse(preset("dns-long-ttl").unwrap().json).unwrap());
 //! player.seek(SimTime::from_us(40_000_000));
 //! let diagnosis = Diagnosis::of(&player, None).unwrap();
-//! assert_eq!(diagnosis.settings(&player, Lang::En)[0].pointer, "/router/dns/ttl_us");
+//! assert_eq!(diagnosis.ranked_settings(&player, None, Lang::En)[0].0.pointer, "/router/dns/ttl_us");
 //! ```
 
 mod advice;
 pub(crate) mod allowed;
 mod candidates;
-mod compat;
 mod form;
 mod in_force;
 mod kubernetes;
@@ -32,10 +31,9 @@ use ha_lab_engine::explain::chain::End;
 use ha_lab_engine::explain::{Incident, faults};
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::Player;
-use ha_lab_sim::{Fault, MachineId, Micros, SimTime};
-use ha_lab_systems::ha::product::Hold;
+use ha_lab_sim::{Fault, Micros, SimTime};
 use ha_lab_systems::ha::{Ha, Impact};
-use ha_lab_systems::measure::{Cause, ReachedLimit};
+use ha_lab_systems::measure::Cause;
 use ha_lab_text::Lang;
 use ha_lab_text::analysis::why::{self, Phase};
 
@@ -60,12 +58,6 @@ pub struct Diagnosis {
     /// The ends of the outage's chain of waits, if that is known.
     pub(crate) ends: Vec<End>,
     trigger: Trigger,
-    /// The machines that the trigger hit, as a bit set.
-    hit: u32,
-    /// The first limit of the simulator that the run has reached.
-    limit: Option<ReachedLimit>,
-    /// A node that the product's rules keep from ending the outage.
-    hold: Option<(MachineId, Hold)>,
     /// The settings during the outage, if they are not those of the scenario.
     in_force: Option<InForce>,
 }
@@ -92,15 +84,11 @@ impl Diagnosis {
         let fault = faults(player, SimTime::ZERO, caused_at.unwrap_or(harm.began()))
             .rfind(|(_, fault)| Impact::of(fault) != Impact::Repair)
             .or_else(|| outage?.nearest_fault(player));
-        let together = fault.into_iter().flat_map(|(at, _)| faults(player, at, at));
         Self {
             until: harm.ended().unwrap_or(player.now()),
             waits,
             ends: Vec::new(),
             trigger: Trigger { fault, cause: outage.map_or(Cause::Unknown, Incident::cause) },
-            hit: together.filter_map(|(_, fault)| fault.machine()).fold(0, |set, machine| set | 1 << machine.index()),
-            limit: player.metrics_recorder().reached_limits().first().copied(),
-            hold: outage.and_then(|outage| outage.hold(player)),
             in_force: InForce::during(&harm, player),
             harm,
         }
@@ -139,7 +127,7 @@ impl Diagnosis {
     }
 
     /// Returns the settings behind all waits, those of the longest first. Each comes with its wait's part of the outage, as a text.
-    pub(crate) fn ranked_settings(
+    pub fn ranked_settings(
         &self,
         player: &Player,
         challenge: Option<&Step>,

@@ -1,8 +1,6 @@
 //! The diagnosis names the right wait and setting, and the engine confirms that the setting matters.
 
 use ha_lab_engine::scenario::{Scenario, parse, preset};
-use ha_lab_text::Names;
-use ha_lab_text::analysis::why::link;
 
 use super::*;
 use crate::analysis::why::AnswerSearch;
@@ -17,9 +15,6 @@ fn built_in(name: &str, seconds: u64) -> Player {
     played(parse(preset(name).expect("a built-in scenario").json).expect("valid"), seconds)
 }
 
-fn names(player: &Player) -> Names {
-    Names::in_scenario(player.scenario(), player.world().config())
-}
 
 /// Returns the first part of "Why?".
 fn answer(player: &Player) -> String {
@@ -31,8 +26,13 @@ fn answer(player: &Player) -> String {
     search.answer().account.clone()
 }
 
+/// Returns the settings behind the longest wait of the last outage.
 fn settings(player: &Player) -> Vec<Setting> {
-    Diagnosis::of(player, None).expect("an outage").settings(player, Lang::En)
+    let diagnosis = Diagnosis::of(player, None).expect("an outage");
+    let (wait, us) = diagnosis.waits[0];
+    let longest = why::share(Lang::En, wait, us, diagnosis.length_us());
+    let ranked = diagnosis.ranked_settings(player, None, Lang::En).into_iter();
+    ranked.filter(|(_, share)| *share == longest).map(|(setting, _)| setting).collect()
 }
 
 /// A scenario, a time in seconds, the longest wait of its outage, and the end of the pointer of the setting behind it.
@@ -75,7 +75,7 @@ fn changing_the_named_setting_shortens_the_longest_wait() {
         let diagnosis = Diagnosis::of(&player, None).expect(name);
         assert_eq!(diagnosis.length_us(), Incident::at_playhead(&player, None).unwrap().record.failing_us(), "{name}");
         let (found, before_us) = diagnosis.waits[0];
-        let setting = diagnosis.settings(&player, Lang::En).into_iter().next();
+        let setting = settings(&player).into_iter().next();
         let Some(setting) = setting.filter(|setting| found == wait && setting.pointer.ends_with(ending)) else {
             wrong.push(format!("{name}: {}", answer(&player)));
             continue;
@@ -94,7 +94,7 @@ fn a_lease_that_expires_under_a_healthy_master_is_made_longer() {
     let player = built_in("lease-too-short", 28);
     assert_eq!(settings(&player)[0].value, "1.5 s, which the manager raises to 4.5 s");
     let before = Diagnosis::of(&player, None).expect("an outage");
-    let longer = before.settings(&player, Lang::En).remove(0).alternative.scenario;
+    let longer = settings(&player).remove(0).alternative.scenario;
     let after = Diagnosis::of(&played(longer, 28), None).expect("the slow link outlasts this lease too");
     assert!(after.harm.began() > before.until);
 }
@@ -145,38 +145,16 @@ fn an_ongoing_outage_is_explained_even_before_a_probe_has_timed_out() {
 }
 
 #[test]
-fn the_released_sentences_have_the_cause_the_phase_and_the_setting() {
+fn the_longest_wait_agrees_with_the_probes_and_has_its_setting() {
     let player = built_in("leader-crash", 22);
-    let [cause, phase, setting] =
-        Diagnosis::of(&player, None).unwrap().sentences(&settings(&player), &names(&player), Lang::En);
-    assert_eq!(cause, "At 10 s, A crashes.");
     let longest_us = Diagnosis::of(&player, None).unwrap().waits[0].1;
-    assert!(phase.contains(&ha_lab_text::duration(Lang::En, longest_us)), "{phase}");
     // The probes time the same phase by its events, and the chain by samples.
     let detect_us = player.metrics_recorder().outages()[0].phases.detect_us;
     assert!(longest_us.abs_diff(detect_us) <= 200_000, "{longest_us} µs, but {detect_us} µs by the probes");
-    assert!(
-        phase.contains("failure detection") && setting.ends_with("Election timeout (3 s to 6 s)."),
-        "{phase} {setting}"
-    );
+    let setting = settings(&player).remove(0);
+    assert_eq!((setting.name, setting.value.as_str()), ("Election timeout", "3 s to 6 s"));
 }
 
-#[test]
-fn the_chain_leads_from_the_fault_to_the_end_without_probes() {
-    for (name, seconds, last) in [("crash", 20, "B"), ("gray-failure", 40, "A"), ("pool-crash", 20, "")] {
-        let player = built_in(name, seconds);
-        let chain = Diagnosis::of(&player, None).expect(name).chain(&player);
-        let lines: Vec<String> = chain.iter().map(|cause| link(Lang::En, cause, &names(&player))).collect();
-        assert!(
-            lines.len() > 1 && chain[0].at.us() == 10_000_000 && lines[lines.len() - 1].contains(last),
-            "{lines:#?}"
-        );
-        assert!(
-            lines.iter().all(|line| !line.to_lowercase().contains("probe") && !line.contains("anary")),
-            "{lines:#?}"
-        );
-    }
-}
 
 #[test]
 fn a_products_own_rule_is_named_when_it_prevents_the_failover() {
@@ -207,7 +185,7 @@ fn overloaded(events: &str, seconds: u64) -> Player {
 #[test]
 fn the_named_value_is_the_one_in_force_and_its_alternative_comes_after_the_change() {
     let player = overloaded("  - 1s: set clients.attempts=1\n  - 3s: set app.nodes=1\n", 12);
-    let setting = Diagnosis::of(&player, None).unwrap().settings(&player, Lang::En).remove(0);
+    let setting = settings(&player).remove(0);
     assert_eq!((setting.pointer.as_str(), setting.value.as_str()), ("/service/app/nodes", "1"));
     assert_eq!(played(setting.alternative.scenario, 4).run().apps_in_use(), 2);
 }
@@ -236,5 +214,5 @@ fn too_few_servers_after_scaling_down_are_an_overload_and_not_a_retry_storm() {
     let player = played(ha_lab_engine::scenario::read(yaml).unwrap(), 20);
     let diagnosis = Diagnosis::of(&player, None).expect("an outage");
     assert_eq!(diagnosis.waits[0].0, Phase::Overload);
-    assert_eq!(diagnosis.settings(&player, Lang::En)[0].pointer, "/service/app/nodes");
+    assert_eq!(settings(&player)[0].pointer, "/service/app/nodes");
 }

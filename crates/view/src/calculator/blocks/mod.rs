@@ -30,21 +30,3 @@ pub use formula::formula;
 pub use layout::{DiagramLayout, Direction, Shape, fit, letters_of};
 pub use system::of_scenario;
 
-/// Released names of items that have been renamed.
-mod compat {
-    #[doc(hidden)]
-    pub use super::Edit as Act;
-    #[doc(hidden)]
-    pub use super::PartKind as Is;
-    #[doc(hidden)]
-    #[deprecated = "use `Editor`"]
-    pub type Board = super::Editor;
-    #[doc(hidden)]
-    pub use super::EditorError as Told;
-    #[doc(hidden)]
-    #[deprecated = "use `DiagramLayout`"]
-    pub type Picture = super::DiagramLayout;
-    #[doc(hidden)]
-    pub use super::Direction as Towards;
-}
-pub use compat::*;

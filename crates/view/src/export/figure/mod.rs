@@ -148,20 +148,6 @@ fn caption(svg: &mut Svg, player: &Player, width: f64, scale: f64) {
     svg.text(Point::new(width - margin, y), 120.0 * scale, time, &clock(player.now().us()));
 }
 
-/// Released names of items that have been renamed.
-mod compat {
-    #[doc(hidden)]
-    pub use super::FigureKind as What;
-    #[doc(hidden)]
-    #[deprecated = "use `FigureOptions`"]
-    pub type Look = super::FigureOptions;
-    #[doc(hidden)]
-    #[deprecated = "use `TextStyle`"]
-    pub type Type = super::TextStyle;
-    #[doc(hidden)]
-    pub use super::truncate as fitting;
-}
-pub use compat::*;
 
 #[cfg(test)]
 mod tests;

@@ -58,7 +58,7 @@ pub(super) fn lay_out_drawing(
     (width, height): (f64, f64),
     drawing: &Drawing,
 ) -> (StageLayout, f64) {
-    let options = StageOptions::of(player, names, true).with_buttons(false).with_drawing(player, names, drawing);
+    let options = StageOptions::of(player, names).with_buttons(false).with_drawing(player, names, drawing);
     let config = player.world().config();
     if options.service.is_some() || !options.subset.is_whole() {
         let (size, zoom) = ((width, height), Zoom::WHOLE);

@@ -50,7 +50,7 @@ pub(crate) fn with_title(player: &Player, options: &FigureOptions, drawing: &Dra
         if !drawing.is_whole() {
             return super::plain::lay_out_drawing(player, &names, size, drawing);
         }
-        let options = StageOptions::of(player, &names, true).with_buttons(false).read_only();
+        let options = StageOptions::of(player, &names).with_buttons(false).read_only();
         (StageLayout::with_options(&config.layout, RouterKind::from(&config.router), size, &options), 1.0)
     };
     let keys_of = |stage: &StageLayout| crate::stage::legend::of_cards(player, stage, options.lang);

@@ -116,22 +116,6 @@ impl Page {
         Self::Dependency,
     ];
 
-    /// The tabs of a system without tiers, in order.
-    #[deprecated = "use `TABS`, which includes the tabs of a service"]
-    pub const ALL: [Self; 12] = [
-        Self::System,
-        Self::Replication,
-        Self::Failover,
-        Self::Balancer,
-        Self::Router,
-        Self::Clients,
-        Self::Machines,
-        Self::Failures,
-        Self::Schedule,
-        Self::About,
-        Self::Timings,
-        Self::Document,
-    ];
 
     /// Returns the tab's title.
     pub fn name(self, t: &Texts) -> &'static str {

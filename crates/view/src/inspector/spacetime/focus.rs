@@ -1,11 +1,9 @@
 //! Shows the last outage, and replays messages that are no longer in memory.
 
-mod compat;
 
-pub use compat::KeyMessages;
 use ha_lab_engine::explain::Incident;
 use ha_lab_engine::player::Player;
-use ha_lab_sim::{MachineId, Micros, SimTime};
+use ha_lab_sim::{Micros, SimTime};
 
 use super::message_log::MAX_REPLAYED;
 use super::{Spacetime, Spacing};
@@ -13,15 +11,9 @@ use super::{Spacetime, Spacing};
 /// The outage that the diagram is focused on.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Focus {
-    /// When the outage started.
-    started: SimTime,
-    /// The machine that its fault hit, if it hit only one.
-    failed: Option<MachineId>,
     /// Its time range. It has no end while the outage is ongoing.
     range: (SimTime, SimTime),
     branch: u32,
-    /// What hides messages during the outage. Only `compat` has such a function.
-    filter: Option<fn(&mut Spacetime, &Player, &Focus)>,
 }
 
 impl Spacetime {
@@ -38,11 +30,8 @@ impl Spacetime {
         self.axis.per_px = until.since(from).max(1_000) as f64 / self.axis.height;
         (self.axis.top, self.axis.follows) = (from.us() as f64, outage.is_ongoing);
         self.focus = Some(Focus {
-            started: outage.started,
-            failed: outage.nearest_fault(player).and_then(|(_, fault)| fault.machine()),
             range: (from, if outage.is_ongoing { SimTime::NEVER } else { until }),
             branch: player.branch(),
-            filter: None,
         });
         self.recall(player);
         self.follow(player);
@@ -94,17 +83,14 @@ impl Spacetime {
         true
     }
 
-    /// Applies the focus to new messages. An action in the past ends the focus.
+    /// Folds the losses among new messages, and ends the focus after an action in the past.
     pub(super) fn filter(&mut self, player: &Player) {
         if self.folds.first_irregular.is_some() {
             self.fold_repeated_losses();
         }
-        let Some(focus) = self.focus else { return };
-        if focus.branch != player.branch() {
+        if self.focus.is_some_and(|focus| focus.branch != player.branch()) {
             self.axis.follows = true;
-            (self.focus, self.folds.only) = (None, None);
-        } else if let Some(filter) = focus.filter {
-            filter(self, player, &focus);
+            self.focus = None;
         }
     }
 }

@@ -37,7 +37,6 @@ mod suggestions;
 mod tests;
 
 pub use axis::{Axis, Spacing, tick_name, ticks};
-pub use focus::KeyMessages;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Micros, SimTime};
 pub use hit_test::Hit;
@@ -65,8 +64,6 @@ pub struct Folds {
     pub away: [bool; Category::ALL.len()],
     /// The ranges of event numbers that the user has expanded.
     pub open: Vec<(u64, u64)>,
-    /// The only messages that are shown during an outage, whatever their categories.
-    pub only: Option<KeyMessages>,
     /// If set, the sorted events of the only irregular messages that are shown although their category is folded.
     #[doc(hidden)]
     pub first_irregular: Option<Vec<u64>>,
@@ -77,7 +74,6 @@ impl Default for Folds {
         Self {
             away: Category::ALL.map(|category| matches!(category, Category::Pulse | Category::Probe)),
             open: Vec::new(),
-            only: None,
             first_irregular: None,
         }
     }
@@ -86,9 +82,8 @@ impl Default for Folds {
 impl Folds {
     /// Whether the message event `order` is shown. `irregular` is [`Message::is_odd`].
     pub fn shows(&self, category: Category, irregular: bool, order: u64) -> bool {
-        let is_key = self.only.as_ref().and_then(|only| only.shows(order));
         let is_first = || self.first_irregular.as_ref().is_none_or(|first| first.binary_search(&order).is_ok());
-        is_key.unwrap_or(!self.away[category as usize] || irregular && category != Category::Probe && is_first())
+        !self.away[category as usize] || irregular && category != Category::Probe && is_first()
             || self.open.iter().any(|(from, to)| (*from..=*to).contains(&order))
     }
 }
@@ -290,51 +285,3 @@ impl Spacetime {
     }
 }
 
-/// Released names of items that have been renamed.
-mod compat {
-    #[doc(hidden)]
-    pub use super::Painter as Brush;
-    #[doc(hidden)]
-    #[deprecated = "use `Stroke`"]
-    pub type Ink = super::Stroke;
-    #[doc(hidden)]
-    #[deprecated = "use `Renderer`"]
-    pub type Drawing<'a> = super::Renderer<'a>;
-    #[doc(hidden)]
-    #[deprecated = "use `RenderStats`"]
-    pub type Seen = super::RenderStats;
-    #[doc(hidden)]
-    #[deprecated = "use `StateHistory`"]
-    pub type Spells = super::StateHistory;
-    #[doc(hidden)]
-    #[deprecated = "use `StateSpan`"]
-    pub type Spell = super::StateSpan;
-    #[doc(hidden)]
-    pub use super::LaneState as Being;
-    #[doc(hidden)]
-    #[deprecated = "use `MessageLog`"]
-    pub type Tape = super::MessageLog;
-    #[doc(hidden)]
-    pub use super::Category as Family;
-    #[doc(hidden)]
-    pub use super::Delivery as Fate;
-    #[doc(hidden)]
-    #[deprecated = "use `MessageEnd`"]
-    pub type End = super::MessageEnd;
-    #[doc(hidden)]
-    pub use super::EventKind as Turn;
-    #[doc(hidden)]
-    pub use super::Location as Where;
-    #[doc(hidden)]
-    #[deprecated = "use `EventRef`"]
-    pub type Moment = super::EventRef;
-    #[doc(hidden)]
-    pub use super::ExampleQuery as Question;
-    #[doc(hidden)]
-    pub use super::Filter as Piece;
-    #[doc(hidden)]
-    pub use super::Subject as What;
-    #[doc(hidden)]
-    pub use super::find_event as told;
-}
-pub use compat::*;

@@ -384,7 +384,7 @@ fn last_outage(name: &str, seconds: u64) -> (Player, Spacetime, Vec<Message>) {
     let mut player = Player::new(ha_lab_engine::scenario::parse(json).expect("valid"));
     player.seek(SimTime::from_us(seconds * 1_000_000));
     let mut diagram = Spacetime::new(&player, 800.0, 500.0);
-    diagram.show_key_messages(&player);
+    diagram.show_last_outage(&player);
     let (from, until) = diagram.in_sight();
     let is_shown = |message: &&Message| message.left >= from && message.end <= until && diagram.shows(message);
     let shown = diagram.tape.messages().filter(is_shown).copied().collect();

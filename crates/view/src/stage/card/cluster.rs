@@ -309,16 +309,6 @@ pub fn survives(members: usize) -> (usize, bool) {
     (losses, members > 1 && members.is_multiple_of(2))
 }
 
-/// Released names of items that have been renamed.
-mod compat {
-    #[doc(hidden)]
-    pub use super::ShardRole as Hold;
-    #[doc(hidden)]
-    pub use super::WorkerStatus as Standing;
-    #[doc(hidden)]
-    pub use super::active_routes as ways;
-}
-pub use compat::*;
 
 #[cfg(test)]
 mod tests {

@@ -124,7 +124,6 @@ impl View<'_> {
                     .then(|| timer_bar(self.player.world(), worker.machine)),
                 flags: [None, warning(worker.gray, self.lang.texts().gray)],
                 standing: Some(worker_status(worker.standing)),
-                sequence: worker.sequence.map(|number| (number, worker.coordinates)),
                 control,
                 ..self.large_card(worker.machine, "holder", badge, Gauge::Shards(worker.shards))
             }

@@ -81,17 +81,8 @@ pub struct Card {
     pub header: Option<(f64, f64)>,
     /// Its further content, with bounds relative to the card.
     pub insets: Vec<(Rect, Inset)>,
-    /// Kept for compatibility. It is empty, because a card has no footer.
-    #[doc(hidden)]
-    pub footer: [String; 2],
     /// Whether a compact card has its line beside its name.
     pub(crate) is_flat: bool,
-    /// Kept for compatibility: the sequence number of a worker's ephemeral node, and whether the worker is the coordinator.
-    #[doc(hidden)]
-    pub sequence: Option<(u32, bool)>,
-    /// Kept for compatibility. It is false, because the faults are in a card's menu.
-    #[doc(hidden)]
-    pub has_faults_button: bool,
 }
 
 /// The forms of a card.
@@ -201,15 +192,12 @@ impl View<'_> {
             tag: self.backoff_tag(machine),
             value: None,
             flags: [None; 2],
-            footer: Default::default(),
             election_timer: None,
             is_overdue: false,
             role: part.descriptor().role,
             standing: None,
-            sequence: None,
             has_kill_button: self.has_buttons && (health == Health::Down || !matches!(part, Part::Client(_))),
             control: None,
-            has_faults_button: false,
             is_flat: false,
             header: None,
             insets: Vec::new(),

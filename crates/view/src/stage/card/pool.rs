@@ -70,17 +70,6 @@ pub fn active_routes(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
     balancers(world).flat_map(routes_of).collect()
 }
 
-/// Released items that the lab no longer uses, and the released names of what has been renamed.
-mod compat {
-    #[doc(hidden)]
-    pub use super::Slot as Place;
-    #[doc(hidden)]
-    pub use super::active_routes as ways;
-    #[doc(hidden)]
-    pub use super::slots as places;
-    pub use crate::compat::cards::{Slot, slots};
-}
-pub use compat::*;
 
 #[cfg(test)]
 mod tests {

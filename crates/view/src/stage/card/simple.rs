@@ -305,12 +305,6 @@ pub fn name_width(name: &str) -> f64 {
     name.chars().map(width).sum()
 }
 
-/// Released items that the lab no longer uses.
-mod compat {
-    pub use crate::compat::card_text::SimpleCard;
-    pub use crate::compat::cards::worker_line;
-}
-pub use compat::*;
 
 #[cfg(test)]
 mod tests {

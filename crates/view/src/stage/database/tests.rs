@@ -30,7 +30,7 @@ impl Run {
         player.seek(SimTime::from_us(ms * 1_000));
         let config = player.world().config();
         let names = Names::of(config);
-        let options = StageOptions::of(&player, &names, true);
+        let options = StageOptions::of(&player, &names);
         let stage =
             StageLayout::with_options(&config.layout, RouterKind::from(&config.router), (960.0, 530.0), &options);
         Self { player, names, stage }
@@ -176,15 +176,6 @@ fn a_draining_worker_can_be_put_back() {
     }
 }
 
-#[test]
-fn the_released_switches_between_two_looks_change_nothing() {
-    for name in ["crash", "leader-crash", "worker-crash", "pool-crash"] {
-        let run = Run::at(name, 11_000);
-        let options = |simple| StageOptions::of(&run.player, &run.names, simple);
-        let picture = |details| format!("{:?}", View { details, ..run.view() }.picture());
-        assert_eq!((options(false), picture(true)), (options(true), picture(false)), "{name}");
-    }
-}
 
 #[test]
 fn held_messages_queue_up() {

@@ -46,8 +46,8 @@ pub struct StageOptions {
 }
 
 impl StageOptions {
-    /// Returns the options for a run at its playhead. The last argument is ignored, because there is one kind of card.
-    pub fn of(player: &Player, names: &Names, _simple: bool) -> Self {
+    /// Returns the options for a run at its playhead.
+    pub fn of(player: &Player, names: &Names) -> Self {
         let config = player.world().config();
         let name_width = |machine| names.own(machine).map_or(0.0, |name| width(name, TextStyle::bold(1.0, "")));
         let machines_of = |zone: &Vec<Target>| {

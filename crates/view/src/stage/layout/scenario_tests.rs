@@ -18,7 +18,7 @@ fn start(json: &str) -> Player {
 }
 
 fn options(player: &Player) -> StageOptions {
-    StageOptions::of(player, &Names::in_scenario(player.scenario(), player.world().config()), true)
+    StageOptions::of(player, &Names::in_scenario(player.scenario(), player.world().config()))
 }
 
 fn fit(player: &Player, size: (f64, f64), options: &StageOptions) -> (StageLayout, f64) {

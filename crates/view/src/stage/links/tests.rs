@@ -19,7 +19,7 @@ names: {clients1: app}
 fn draw<T>(player: &Player, width: f64, read: impl FnOnce(&Picture, &StageLayout, &Names) -> T) -> T {
     let config = player.world().config();
     let names = Names::in_scenario(player.scenario(), config);
-    let options = StageOptions::of(player, &names, true).with_buttons(false).as_authored(player, &names).read_only();
+    let options = StageOptions::of(player, &names).with_buttons(false).as_authored(player, &names).read_only();
     let (stage, _) = fit_stage(&config.layout, RouterKind::from(&config.router), (width, 0.0), &options, Zoom::WHOLE);
     read(&View { has_buttons: false, ..View::new(player, &stage, &names, Lang::En) }.picture(), &stage, &names)
 }

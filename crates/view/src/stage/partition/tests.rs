@@ -124,7 +124,7 @@ fn a_zone_without_power_is_down() {
     for (seconds, text) in [(11, "Zone 1"), (13, "Zone 1: down")] {
         let player = run("power-loss", seconds);
         let config = player.world().config();
-        let options = crate::stage::layout::StageOptions::of(&player, &ha_lab_text::Names::of(config), true);
+        let options = crate::stage::layout::StageOptions::of(&player, &ha_lab_text::Names::of(config));
         let stage = StageLayout::with_options(&config.layout, RouterKind::Proxy, (1_000.0, 430.0), &options);
         assert_eq!(stage.areas[0].machines, config.layout.data);
         assert_eq!(Heading::of(player.world(), &stage.areas[0], Lang::En).text, text);

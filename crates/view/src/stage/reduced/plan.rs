@@ -46,7 +46,7 @@ impl Plan {
     pub(crate) fn of(player: &Player, names: &Names, subset: &Subset) -> Self {
         let (config, is_minimal) = (player.world().config(), subset.cards == Cards::Minimal);
         let (layout, all) = (&config.layout, names.machines().collect::<Vec<_>>());
-        let options = StageOptions::of(player, names, true).with_open(&all).read_only();
+        let options = StageOptions::of(player, names).with_open(&all).read_only();
         let mut whole = StageLayout::with_options(layout, RouterKind::from(&config.router), WHOLE_SIZE, &options);
         whole.subset = subset.only_parts();
         let is_drawn = |machine: &MachineId| subset.has_card(layout, *machine);

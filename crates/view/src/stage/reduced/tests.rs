@@ -28,7 +28,7 @@ fn hidden_machines_are_left_out_and_the_others_neither_overlap_nor_leave_the_fra
         let (player, names) =
             during_failure(&format!("scenario: {}\nview: {{hide: clients, cards: {cards}}}", preset.name));
         let (layout, options) =
-            (player.run().layout(), StageOptions::of(&player, &names, true).as_authored(&player, &names));
+            (player.run().layout(), StageOptions::of(&player, &names).as_authored(&player, &names));
         for width in [343.0, 760.0] {
             let (stage, scale) = fit_stage(layout, RouterKind::Proxy, (width, 420.0), &options, Zoom::WHOLE);
             assert!(layout.data.iter().all(|node| stage.rect(*node).w > 0.0), "{}", preset.name);
@@ -82,7 +82,7 @@ fn a_partition_of_minimal_cards_counts_the_votes_and_shows_no_held_messages() {
     let (player, names) = during_failure(
         "database: {product: etcd, nodes: 4}\nview: {cards: minimal, hide: [clients]}\nevents: [5s: partition A B C | D]",
     );
-    let options = StageOptions::of(&player, &names, true).as_authored(&player, &names);
+    let options = StageOptions::of(&player, &names).as_authored(&player, &names);
     let (stage, _) = fit_stage(player.run().layout(), RouterKind::Proxy, (760.0, 420.0), &options, Zoom::WHOLE);
     let headings: Vec<_> =
         stage.areas.iter().map(|area| Heading::on_stage(player.world(), &stage, area, Lang::En).text).collect();

@@ -47,7 +47,7 @@ pub(super) fn lay_out(player: &Player, size: (f64, f64)) -> (StageLayout, f64) {
 /// Lays out a service as the page does, with these machines open.
 fn lay_out_with(player: &Player, size: (f64, f64), open: &[MachineId]) -> (StageLayout, f64) {
     let config = player.world().config();
-    let options = StageOptions::of(player, &Names::in_scenario(player.scenario(), config), true).with_open(open);
+    let options = StageOptions::of(player, &Names::in_scenario(player.scenario(), config)).with_open(open);
     let options = if [LESSON, HALF].contains(&size) { options.read_only() } else { options };
     fit_stage(&config.layout, RouterKind::from(&config.router), size, &options, Zoom::ENLARGE)
 }

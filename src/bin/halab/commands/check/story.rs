@@ -82,7 +82,7 @@ fn unused_link_rules(scenario: &Scenario, progress: &Progress) -> Vec<usize> {
             player.seek(SimTime::from_us(at_us));
             let config = player.world().config();
             let names = Names::in_scenario(scenario, config);
-            let options = StageOptions::of(&player, &names, true).as_authored(&player, &names);
+            let options = StageOptions::of(&player, &names).as_authored(&player, &names);
             let (stage, _) =
                 fit_stage(&config.layout, RouterKind::from(&config.router), (700.0, 0.0), &options, Zoom::WHOLE);
             let applied = View::new(&player, &stage, &names, lang()).applied_link_rules();

@@ -1,7 +1,6 @@
 //! Options of clusters as scenarios write them, and the configuration specific to an ensemble's members. The default
 //! timings are slowed down so that you can watch: a hundred times those of the Raft paper, and longer than etcd's.
 
-mod compat;
 mod protocols;
 mod workers;
 

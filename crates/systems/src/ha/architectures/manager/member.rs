@@ -667,6 +667,3 @@ impl Member {
     }
 }
 
-// Released names.
-#[doc(hidden)]
-pub use self::CoreRef as Inside;

@@ -29,13 +29,3 @@ use crate::ha::shape::{Decider, Masters, Shape};
 pub const ENSEMBLE: Shape =
     Shape { stores_data: true, masters: Masters::One, decider: Decider::Members, has_balancers: false };
 
-// Released names.
-#[doc(hidden)]
-#[deprecated = "use `LeaseConfig`"]
-pub type Claim = LeaseConfig;
-#[doc(hidden)]
-#[deprecated = "use `LoggedCommand`"]
-pub type Decree = LoggedCommand;
-#[doc(hidden)]
-#[deprecated = "use `EnsembleStatus`"]
-pub type Standing = EnsembleStatus;

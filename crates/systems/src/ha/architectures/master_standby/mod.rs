@@ -497,6 +497,3 @@ pub struct Decided {
     pub lease_left_us: Micros,
 }
 
-// Released names.
-#[doc(hidden)]
-pub use self::GrayFailure as Trouble;

@@ -135,6 +135,3 @@ pub fn load(world: &World<Ha>) -> Option<Load> {
     })
 }
 
-// Released names.
-#[doc(hidden)]
-pub use self::BackendStatus as Standing;

@@ -352,12 +352,3 @@ impl Sentinel {
     }
 }
 
-// Released names.
-#[doc(hidden)]
-pub use self::ReconfigState as Move;
-#[doc(hidden)]
-#[deprecated = "use `SavedConfig`"]
-pub type Memory = SavedConfig;
-#[doc(hidden)]
-#[deprecated = "use `Instance`"]
-pub type Watched = Instance;

@@ -502,21 +502,3 @@ fn bit(worker: u8) -> u8 {
     1_u8.checked_shl(worker.into()).unwrap_or(0)
 }
 
-// Released names.
-#[doc(hidden)]
-pub use self::RegistryCommand as Order;
-#[doc(hidden)]
-#[deprecated = "use `MostUpToDate`"]
-pub type Ahead = MostUpToDate;
-#[doc(hidden)]
-#[deprecated = "use `CommandId`"]
-pub type Ask = CommandId;
-#[doc(hidden)]
-#[deprecated = "use `ShardReport`"]
-pub type Held = ShardReport;
-#[doc(hidden)]
-#[deprecated = "use `ShardReports`"]
-pub type Logs = ShardReports;
-#[doc(hidden)]
-#[deprecated = "use `RegistrarUpdate`"]
-pub type News = RegistrarUpdate;

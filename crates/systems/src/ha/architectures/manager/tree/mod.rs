@@ -351,9 +351,3 @@ impl Tree {
     }
 }
 
-// Released names.
-#[doc(hidden)]
-pub use self::{PathComponent as Word, ReadKind as Look};
-#[doc(hidden)]
-#[deprecated = "use `ReadResult`"]
-pub type Found = ReadResult;

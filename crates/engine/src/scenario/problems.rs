@@ -1,4 +1,4 @@
-//! The released form of validation errors. The validators produce [`ha_lab_typed::Problem`], and the public functions convert it.
+//! The validation errors that callers get, with their paths as text. The validators produce [`ha_lab_typed::Problem`].
 
 use std::fmt;
 

@@ -1,4 +1,4 @@
-//! The released form of this crate's errors. The validators produce [`ha_lab_typed::Problem`], and the public functions convert it.
+//! The validation errors that callers get, with their paths as text. The validators produce [`ha_lab_typed::Problem`].
 
 use std::fmt;
 
@@ -26,7 +26,7 @@ impl fmt::Display for Problem {
     }
 }
 
-/// Converts problems to their released form.
+/// Converts the validators' problems to those that callers get.
 pub(crate) fn convert(problems: crate::problem::Problems) -> Vec<Problem> {
     problems.into_iter().map(Problem::from).collect()
 }
