@@ -123,7 +123,7 @@ fn named(situation: &Situation, layout: &Layout) -> Vec<Tier> {
         }
         Situation::Failing(Reason::Unknown(point)) => of(&[point.fate.machine]),
         Situation::Failing(Reason::Timer(machine, _, ends)) => of(&[machines(ends), vec![*machine]].concat()),
-        Situation::Failing(Reason::Blocked(Shortage::Route(..), ends) | Reason::Stuck(ends)) => of(&machines(ends)),
+        Situation::Failing(Reason::Blocked(Shortage::Route(..) | Shortage::Unknown, ends)) => of(&machines(ends)),
         Situation::Failing(Reason::PacketLoss(_)) => Tier::ALL.to_vec(),
         Situation::Failing(Reason::NoBackend(..) | Reason::Pending { .. }) => vec![Tier::LoadBalancers],
         Situation::Failing(Reason::ShortTimeout(..))
@@ -182,7 +182,7 @@ fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
         if let Some(tier) =
             most(0..SECOND).filter(|tier| is_about_requests && most(timeout_us..timeout_us + SECOND) == Some(*tier))
         {
-            let others = Situation::Failing(Reason::Stuck(caption.other_faults.clone()));
+            let others = Situation::Failing(Reason::Blocked(Shortage::Unknown, caption.other_faults.clone()));
             let sentences = [Some(caption.situation.clone()), caption.also.clone().map(Situation::Tiers), Some(others)];
             findings.require(PLACE, sentences.iter().flatten().any(|it| named(it, layout).contains(&tier)), || {
                 format!(

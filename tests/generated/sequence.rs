@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use ha_lab_engine::causes::Harm;
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, Scenario, Target};
-use ha_lab_engine::sequence::{Arrow, Detail, Fate, Options, Outcome, Sequence, Step, Subject, SubjectKind, limits};
+use ha_lab_engine::sequence::{Arrow, Detail, Fate, Options, Sequence, Step, Subject, SubjectKind, limits};
 use ha_lab_sim::{Domain, Event, MachineId, Output, Rng, SimTime, Sink};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::decision::Decision;
@@ -62,7 +62,7 @@ fn a_generated_check_notices_a_falsified_sequence() {
     };
     assert_eq!(violated(&|_| {}), None);
     assert_eq!(violated(&|it| last_arrow(it, |arrow| arrow.hops[0].id += 1)), Some(ARROWS));
-    assert_eq!(violated(&|it| note(it, |note| note.record.order += 1)), Some(NOTES));
+    assert_eq!(violated(&|it| note(it, |note| note.stamp.order += 1)), Some(NOTES));
     assert_eq!(violated(&|it| it.rows.swap(0, 1)), Some(ORDER));
     assert_eq!(violated(&|it| last_arrow(it, |arrow| arrow.hops[0].value = Some(7))), Some(NUMBERS));
     let has_the_write = |note: &mut ha_lab_engine::sequence::Note| {
@@ -84,7 +84,7 @@ events: [3s: cut A B, 4s: freeze C for 6s, 5s: write x delayed, 6s: kill A, 20s:
             Step::Note(note) if note.detail == Detail::Decision(Decision::MissesHeartbeat) => note.since,
             _ => None,
         });
-    assert_eq!(starts.map(|start| start.at.us() / 10_000).collect::<Vec<_>>(), [1_000]);
+    assert_eq!(starts.map(|start| start.us() / 10_000).collect::<Vec<_>>(), [1_000]);
 }
 
 /// All events of a run, by number.
@@ -139,18 +139,18 @@ impl Trace {
 
     /// Whether a note's event is the one that it names. A decision without an event of its own follows the one that it names.
     fn has_note(&self, note: &ha_lab_engine::sequence::Note) -> bool {
-        let (at, event) = self.events[note.record.order as usize];
+        let (at, event) = self.events[note.stamp.order as usize];
         match (&note.detail, event) {
-            _ if event != note.record.event => false,
             _ if note.place > 0 => {
-                at <= note.record.at
-                    && self.events.get(note.record.order as usize + 1).is_none_or(|next| note.record.at <= next.0)
+                at <= note.stamp.at
+                    && self.events.get(note.stamp.order as usize + 1).is_none_or(|next| note.stamp.at <= next.0)
             }
-            _ if at != note.record.at => false,
+            _ if at != note.stamp.at => false,
             (Detail::Faults(faults), _) => faults.contains(&event),
-            (Detail::Promotion { .. }, Event::Note { note: noted, machine, .. })
-                if let Some(Decision::TakesOver { epoch }) = &note.takeover =>
-            {
+            (
+                Detail::Promotion { decision: Decision::TakesOver { epoch }, .. },
+                Event::Note { note: noted, machine, .. },
+            ) => {
                 matches!(noted, Note::BecameMaster { epoch: its, .. } if its == *epoch) && note.machine == Some(machine)
             }
             (Detail::Promotion { .. } | Detail::Decision(_) | Detail::Attempts { .. }, _) => {
@@ -206,14 +206,11 @@ fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
         SubjectKind::ALL.into_iter().filter_map(|kind| Subject::last(&player, Some(kind), SimTime::ZERO)).collect();
     subjects.extend(Subject::last(&player, None, SimTime::ZERO).filter(|default| !subjects.contains(default)));
     let of_harms: Vec<Subject> = Harm::recent(&player).iter().filter_map(|harm| of_harm(&player, harm, None)).collect();
-    subjects.extend(
-        of_harms
-            .into_iter()
-            .filter(|subject| matches!(subject.outcome(), Some(Outcome::Outage(_) | Outcome::LostWrites(_)))),
-    );
+    subjects
+        .extend(of_harms.into_iter().filter(|subject| matches!(subject, Subject::Outage(_) | Subject::LostWrites(_))));
     for subject in subjects {
         let found = Sequence::with_unfolded(&player, subject, &Options::default());
-        findings.require(SUBJECT, found.is_some() || matches!(subject.outcome(), Some(Outcome::Outage(_))), || {
+        findings.require(SUBJECT, found.is_some() || matches!(subject, Subject::Outage(_)), || {
             format!("{subject:?} has no rows")
         });
         let Some((usual, unfolded)) = found else { continue };
@@ -305,11 +302,11 @@ fn has_its_numbers(player: &Player, trace: &Trace, arrow: &Arrow, label: &str) -
 fn is_in_log(player: &Player, note: &ha_lab_engine::sequence::Note) -> Option<bool> {
     let (value, has_it) = match note.detail {
         Detail::Promotion { value: Some(value), .. } => (value, true),
-        Detail::NotReplicated(value) => (value, false),
+        Detail::NotReplicated(Some(value)) => (value, false),
         _ => return None,
     };
     let mut replay = player.replay(SimTime::ZERO);
-    replay.run_until(note.record.at, &mut ());
+    replay.run_until(note.stamp.at, &mut ());
     let log = log_of(replay.world().machine(note.machine?));
     let newest = log.newest_first().find_map(|(_, entry)| entry.own_value());
     // A compacted log doesn't show it.
@@ -341,7 +338,7 @@ fn misplaced_row(sequence: &Sequence) -> Option<usize> {
                 let own = arrow.first();
                 let between = rows.iter().filter_map(|row| match &row.step {
                     Step::Arrow(other) => other.last().arrived().filter(|_| other.last().to == own.from),
-                    Step::Note(note) => Some(note.stamp()).filter(|_| note.machine == Some(own.from)),
+                    Step::Note(note) => Some(note.stamp).filter(|_| note.machine == Some(own.from)),
                     Step::Fold(_) => None,
                 });
                 let neighbours = arrows.map(Arrow::first).filter(|other| {
@@ -354,7 +351,7 @@ fn misplaced_row(sequence: &Sequence) -> Option<usize> {
                 }
             }
             Step::Note(note) => {
-                note.machine.into_iter().for_each(|machine| touch(machine, 2 * index, note.record.order));
+                note.machine.into_iter().for_each(|machine| touch(machine, 2 * index, note.stamp.order));
             }
             Step::Fold(_) => {}
         }
@@ -368,9 +365,8 @@ fn misplaced_row(sequence: &Sequence) -> Option<usize> {
 fn has_subject(player: &Player, trace: &Trace, sequence: &Sequence) -> bool {
     let has_event = |order: u64| sequence.rows.iter().any(|row| row.step.stamp().order == order);
     match sequence.subject {
-        Subject::Failover(failover) => {
-            matches!(failover.outcome, Outcome::Outage(_)) || has_event(failover.record.order)
-        }
+        Subject::Failover(promotion) | Subject::LostWrites(promotion) => has_event(promotion.record.order),
+        Subject::Outage(_) => true,
         Subject::SplitBrain(split) => {
             let is_new_master = |(order, machine, note): &(usize, MachineId, Note)| {
                 trace.events[*order].0 > SimTime::ZERO

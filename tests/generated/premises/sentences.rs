@@ -242,7 +242,6 @@ impl Judge<'_> {
                             || matches!(timeout, Timeout::Start | Timeout::Supervisor | Timeout::BackOff)),
                 )
             }
-            Reason::Stuck(ref ends) => (self.shortage(Shortage::Unknown).0, self.ends(ends)),
             Reason::Blocked(shortage, ref ends) => {
                 let (sentence, holds) = self.shortage(shortage);
                 (sentence, holds && self.ends(ends))

@@ -43,7 +43,7 @@ fn the_rules_notice_a_missing_vote_and_wrong_words() {
     assert_eq!(violated(&|_, _| {}), None);
     let earlier = |sequence: &mut Sequence, figure: &mut Figure| {
         let Step::Note(note) = &mut sequence.rows[row(figure, "election timeout")].step else { unreachable!() };
-        note.since = Some(ha_lab_engine::sequence::TimerStart { at: SimTime::from_secs(4) });
+        note.since = Some(SimTime::from_secs(4));
     };
     assert_eq!(violated(&earlier), Some(BARS));
     let relabelled = |old: &'static str, new: &'static str| {
@@ -94,7 +94,7 @@ pub fn check(trace: &Trace, sequence: &Sequence, figure: &Figure, findings: &mut
                 }
             }
             Step::Note(note) => {
-                if let (Some(since), Some(machine)) = (note.since.map(|start| start.at), note.machine) {
+                if let (Some(since), Some(machine)) = (note.since, note.machine) {
                     let is_drawn = match drawn.mark {
                         Mark::Note { timer: Some(first), .. } => {
                             let has_begun = |row: &Row| row.step.stamp().at <= since.after(STEP_US);
@@ -104,7 +104,7 @@ pub fn check(trace: &Trace, sequence: &Sequence, figure: &Figure, findings: &mut
                         _ => false,
                     };
                     let ran =
-                        has_run(trace, machine, since, note) && states_its_time(label, note.record.at.since(since));
+                        has_run(trace, machine, since, note) && states_its_time(label, note.stamp.at.since(since));
                     findings.require(BARS, is_drawn && ran, details);
                 }
                 for (word, is_pre_vote) in [(" elections fail", false), (" pre-votes fail", true)] {
@@ -138,9 +138,9 @@ fn is_repeated(trace: &Trace, arrow: &Arrow, times: usize, end: Option<u64>) -> 
 
 /// Whether a timer of a machine ran from `since` until a note, or the machine has logged a silence of that length.
 fn has_run(trace: &Trace, machine: MachineId, since: SimTime, note: &Noted) -> bool {
-    let (end, length_us) = (note.record.order as usize + 1, note.record.at.since(since));
+    let (end, length_us) = (note.stamp.order as usize + 1, note.stamp.at.since(since));
     let own =
-        trace.events[..end].iter().enumerate().rev().take_while(|(_, (at, _))| at.after(STEP_US) >= note.record.at);
+        trace.events[..end].iter().enumerate().rev().take_while(|(_, (at, _))| at.after(STEP_US) >= note.stamp.at);
     let is_logged = |(_, event): &(SimTime, Event<Ha>)| match *event {
         Event::Note {
             machine: by,
@@ -173,7 +173,7 @@ fn states_its_time(label: &str, us: u64) -> bool {
 /// Returns the number of elections that a note's machine has begun since the last fault or step-down, within the figure.
 fn rounds(trace: &Trace, sequence: &Sequence, note: &Noted, is_pre_vote: bool) -> usize {
     let start = if is_pre_vote { 0 } else { sequence.rows[0].step.stamp().order as usize };
-    let earlier = trace.events[start..=note.record.order as usize].iter().rev();
+    let earlier = trace.events[start..=note.stamp.order as usize].iter().rev();
     let since_fault = earlier.take_while(|(_, event)| {
         !matches!(event, Event::Fault { .. } | Event::Note { note: Note::SteppedDown { .. }, .. })
     });
@@ -185,8 +185,7 @@ fn rounds(trace: &Trace, sequence: &Sequence, note: &Noted, is_pre_vote: bool) -
         }
         _ => false,
     };
-    let own =
-        since_fault.filter(|(at, event)| event.machine() == note.machine && begins(event) && *at < note.record.at);
+    let own = since_fault.filter(|(at, event)| event.machine() == note.machine && begins(event) && *at < note.stamp.at);
     own.map(|(at, _)| *at).collect::<BTreeSet<_>>().len()
 }
 
@@ -200,7 +199,7 @@ pub fn check_completeness(
 ) {
     let figure = Figure::new(player, usual, Lang::En);
     for (row, drawn) in usual.rows.iter().zip(&figure.rows) {
-        let Step::Note(Noted { machine: Some(winner), record, .. }) = row.step else { continue };
+        let Step::Note(Noted { machine: Some(winner), stamp, .. }) = row.step else { continue };
         let is_won = !drawn.label.contains("needed")
             && !drawn.label.contains("no failover")
             && usual.lane(winner).is_some_and(|it| usual.lanes[it].len() == 1);
@@ -219,9 +218,7 @@ pub fn check_completeness(
                 .iter()
                 .filter_map(|row| if let Step::Arrow(it) = &row.step { Some(it.last()) } else { None });
             let counted = arrows.filter(|it| {
-                it.to == winner
-                    && it.arrived().is_some_and(|at| at.order <= record.order)
-                    && supports(trace.brief(it.id))
+                it.to == winner && it.arrived().is_some_and(|at| at <= stamp) && supports(trace.brief(it.id))
             });
             counted.map(|message| message.from).collect::<BTreeSet<_>>().len() + 1
         };

@@ -117,7 +117,7 @@ fn join_promotions(steps: &mut Vec<Step>) {
             && let Detail::Decision(Decision::Wins { votes: count, voters, .. }) = won.detail
             && let Detail::Promotion { votes, .. } = &mut next.detail
             && won.machine == next.machine
-            && next.record.at.since(won.record.at) < limits::PROMOTION_US
+            && next.stamp.at.since(won.stamp.at) < limits::PROMOTION_US
         {
             *votes = Some((count, voters));
             steps.remove(index - 1);

@@ -210,7 +210,7 @@ struct Recorder<'a> {
     triggers: Triggers,
     collector: Collector<'a>,
     /// The last event, and the number of events so far.
-    last: Option<RecordedEvent>,
+    last: Stamp,
     events: u64,
     /// The messages of the current step that haven't been sent yet.
     outbox: VecDeque<(MachineId, message::Message)>,
@@ -228,7 +228,7 @@ impl<'a> Recorder<'a> {
             following: Following::new(player, requests),
             triggers: Triggers::default(),
             collector: Collector::new(&player.run().layout().members, Decisions::default()),
-            last: None,
+            last: Stamp::default(),
             events: 0,
             outbox: VecDeque::new(),
             recent: VecDeque::new(),
@@ -284,14 +284,7 @@ impl<'a> Recorder<'a> {
         }
     }
 
-    fn sent(
-        &mut self,
-        id: u64,
-        (from, to): (MachineId, MachineId),
-        brief: Brief,
-        sent: &RecordedEvent,
-        trigger: Trigger,
-    ) {
+    fn sent(&mut self, id: u64, (from, to): (MachineId, MachineId), brief: Brief, sent: Stamp, trigger: Trigger) {
         let is_next = |(receiver, body): &mut (MachineId, message::Message)| *receiver == to && body.brief() == brief;
         let body = self.outbox.pop_front_if(is_next).map(|(_, body)| match body {
             message::Message::Shard(_, inner) => *inner,
@@ -302,8 +295,7 @@ impl<'a> Recorder<'a> {
             id,
             from,
             to,
-            sent: sent.into(),
-            sending: sent.event,
+            sent,
             fate: Fate::Undelivered(SimTime::NEVER),
             brief,
             topic,
@@ -355,14 +347,14 @@ impl Sink<Ha> for Recorder<'_> {
         let (stamp, record) = (Stamp { order, at }, RecordedEvent { at, order, event: *event });
         let cause = self.triggers.event(order, event);
         let trigger = self.input(cause);
-        (self.last, self.events) = (Some(record), self.events + 1);
+        (self.last, self.events) = (stamp, self.events + 1);
         match *event {
-            Event::Sent { .. } | Event::Note { .. } => self.collector.emitted(&record),
+            Event::Sent { .. } | Event::Note { .. } => self.collector.emitted(stamp),
             Event::Fired { machine, timer } => self.collector.fired(order, machine, timer),
             _ => {}
         }
         match *event {
-            Event::Sent { id, from, to, brief, .. } => self.sent(id, (from, to), brief, &record, trigger),
+            Event::Sent { id, from, to, brief, .. } => self.sent(id, (from, to), brief, stamp, trigger),
             Event::Arrived { id, .. } => {
                 self.ended(id, Fate::Arrived(stamp));
                 let input = Trigger { input: Some(order), message: Some(id), is_direct: true, origin: Some(order) };
@@ -388,7 +380,7 @@ impl Sink<Ha> for Recorder<'_> {
         if let Some(index) = input.message.filter(|_| input.is_direct).and_then(|id| self.index(id)) {
             self.collector.handled(index.map_or_else(|index| &self.kept[index], |index| &self.recent[index]));
         }
-        for id in self.last.map(|last| self.collector.step(machine, input, &last, effects)).unwrap_or_default() {
+        for id in self.collector.step(machine, input, self.last, effects) {
             self.keep(Some(id));
         }
         self.outbox.clear();
@@ -405,21 +397,6 @@ impl Sink<Ha> for Recorder<'_> {
     fn reports(&mut self, at: SimTime, machine: MachineId, reports: Vec<Report>) {
         self.collector.reported(at, machine, reports);
     }
-}
-
-/// Returns the event at a place in the trace.
-pub(super) fn record_at(player: &Player, stamp: Stamp) -> Option<RecordedEvent> {
-    struct Finder(u64, Option<RecordedEvent>);
-    impl Sink<Ha> for Finder {
-        fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
-            self.1 = self.1.or((order == self.0).then_some(RecordedEvent { at, order, event: *event }));
-        }
-    }
-    player.story().iter().rfind(|record| record.order == stamp.order).copied().or_else(|| {
-        let mut finder = Finder(stamp.order, None);
-        player.tell_again(stamp.at, (stamp.at, u64::MAX), &mut finder);
-        finder.1
-    })
 }
 
 /// Appends an item, and returns the oldest one if that has to make room.

@@ -25,7 +25,7 @@ pub(super) fn candidates(player: &Player, promotion: &Promotion, has_loss: bool)
     let mut candidates =
         Candidates { groups: failover.groups(&excerpt, lost.is_none()), ends, ..Candidates::default() };
     if let Some(write) = lost.and_then(|write| Request::of(player, &excerpt, write.id)) {
-        let lacks = Note::fact(promotion.record, promotion.machine, Detail::LacksWrite);
+        let lacks = Note::fact(Stamp::from(&promotion.record), promotion.machine, Detail::NotReplicated(None));
         candidates.groups.push(Group::new(Rank::Subject, vec![Step::Note(lacks)]));
         candidates.add(&write, &[promotion.machine]);
     }
@@ -138,8 +138,8 @@ impl<'a> Failover<'a> {
     }
 
     /// Returns the first fault that has led to the promotion.
-    pub fn fault(&self, excerpt: &Excerpt) -> Option<RecordedEvent> {
-        super::excerpt::record_at(self.player, self.walk(excerpt).faults().min()?)
+    pub fn fault(&self, excerpt: &Excerpt) -> Option<Stamp> {
+        self.walk(excerpt).faults().min()
     }
 
     /// Returns the groups of rows. If the failover isn't the figure's subject, its details are folded into its promotion.
@@ -149,9 +149,16 @@ impl<'a> Failover<'a> {
         let Some(decision) = decided.map(|it| it.decision).or(decision(&record).map(|(.., it)| it)) else {
             return Vec::new();
         };
-        let detail = Detail::Promotion { votes: None, value: excerpt.value(record.at, machine) };
-        let note = Note::new(record, Some(machine), detail).since(decided.and_then(|decided| decided.since));
-        let mut rows = vec![Step::Note(Note { shard: self.promotion.shard, takeover: Some(decision), ..note })];
+        let detail = Detail::Promotion { decision, votes: None, value: excerpt.value(record.at, machine) };
+        let (stamp, since) = (Stamp::from(&record), decided.and_then(|decided| decided.since));
+        let mut rows = vec![Step::Note(Note {
+            stamp,
+            place: 0,
+            shard: self.promotion.shard,
+            machine: Some(machine),
+            since,
+            detail,
+        })];
         let is_order = |it: &&RecordedEvent| {
             (self.start.order..record.order).contains(&it.order)
                 && matches!(it.event, Event::Fault { fault: Fault::Command(_, Command::Switchover(_)), .. })

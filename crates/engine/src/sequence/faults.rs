@@ -126,7 +126,14 @@ impl<'a> Faults<'a> {
                 Some(_) => action.iter().map(|(record, _)| record.event).collect(),
                 None => links.map(|(record, ..)| record.event).collect(),
             };
-            steps.push(Step::Note(Note::new(*first, None, Detail::Faults(events))));
+            steps.push(Step::Note(Note {
+                stamp: first.into(),
+                place: 0,
+                shard: 0,
+                machine: None,
+                since: None,
+                detail: Detail::Faults(events),
+            }));
         }
     }
 }
@@ -134,7 +141,7 @@ impl<'a> Faults<'a> {
 /// Returns the step of a fault that is a cause.
 pub(super) fn step(record: &RecordedEvent) -> Step {
     let (machine, detail) = (record.event.machine(), Detail::Faults(vec![record.event]));
-    Step::Note(Note::new(*record, machine, detail))
+    Step::Note(Note { stamp: record.into(), place: 0, shard: 0, machine, since: None, detail })
 }
 
 fn is_same_kind(first: &Fault<Ha>, second: &Fault<Ha>) -> bool {

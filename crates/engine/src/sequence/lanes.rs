@@ -22,17 +22,9 @@ pub(super) struct Lanes<'a> {
 impl<'a> Lanes<'a> {
     pub fn new(config: &'a Config, subject: &Subject, ends: &'a [MachineId], options: &'a Options) -> Self {
         let (layout, unreal) = (&config.layout, config.layout.witness.filter(|_| !config.has_messages_on(Topic::Vote)));
-        let is_their_election =
-            matches!(subject.outcome(), Some(super::Outcome::Promoted(it)) if layout.members.contains(&it.machine));
+        let is_their_election = matches!(subject, Subject::Failover(it) if layout.members.contains(&it.machine));
         let manager: &[MachineId] = if is_their_election { &[] } else { &layout.members };
-        Self {
-            layout,
-            manager,
-            unreal,
-            is_outage: matches!(subject.outcome(), Some(super::Outcome::Outage(_))),
-            ends,
-            options,
-        }
+        Self { layout, manager, unreal, is_outage: matches!(subject, Subject::Outage(_)), ends, options }
     }
 
     /// Returns the machines that share a machine's lane.

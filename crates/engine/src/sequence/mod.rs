@@ -40,8 +40,8 @@ mod split_brain;
 mod subject;
 
 use ha_lab_sim::{MachineId, SimTime};
-pub use rows::{Arrow, Detail, Fate, LaneState, Message, Note, Row, Stamp, Step, TimerStart};
-pub use subject::{Failover, Outage, Outcome, Promotion, Subject, SubjectKind};
+pub use rows::{Arrow, Detail, Fate, LaneState, Message, Note, Row, Stamp, Step};
+pub use subject::{Outage, Promotion, Subject, SubjectKind};
 
 use self::choice::{Candidates, Group, Rank};
 use self::faults::Faults;
@@ -133,13 +133,11 @@ fn candidates(player: &Player, subject: &Subject, options: &Options) -> Candidat
     let faults = Faults::of(player);
     let causes: Vec<Step> = options.causes.iter().flat_map(|(at, machines)| faults.of_action(*at, machines)).collect();
     let mut candidates = match subject {
-        Subject::Failover(Failover { outcome, .. }) => match outcome {
-            Outcome::Promoted(promotion) => failover::candidates(player, promotion, false),
-            Outcome::LostWrites(promotion) => failover::candidates(player, promotion, true),
-            Outcome::Outage(outage) => outage::candidates(player, outage, &causes, options),
-        },
+        Subject::Failover(promotion) => failover::candidates(player, promotion, false),
+        Subject::LostWrites(promotion) => failover::candidates(player, promotion, true),
         Subject::Operations(last) => operations::candidates(player, *last, options.from),
         Subject::SplitBrain(split) => split_brain::candidates(player, split),
+        Subject::Outage(outage) => outage::candidates(player, outage, &causes, options),
     };
     candidates.groups.push(Group::new(Rank::Subject, causes));
     let last = player.metrics_recorder().operations().len().checked_sub(1);

@@ -14,7 +14,7 @@ use super::failover::{self, Failover};
 use super::faults::Faults;
 use super::subject::went_wrong;
 use super::{Arrow, Detail, Note, Promotion, Stamp, Step, limits};
-use crate::player::{Player, RecordedEvent};
+use crate::player::Player;
 
 /// Returns all that the figure of the operations up to index `last` could show.
 pub(super) fn candidates(player: &Player, last: usize, from: SimTime) -> Candidates {
@@ -150,18 +150,17 @@ fn reasons(
         return groups;
     };
     // A log that lacks the write at `read_at` has lacked it before.
-    let lacks = |node: MachineId, record: RecordedEvent, read_at: SimTime| {
-        let stamp = Stamp::from(&record);
+    let lacks = |node: MachineId, stamp: Stamp, read_at: SimTime| {
         let was_sent = write.messages().any(|it| it.is_copy() && it.to == node && it.sent < stamp);
         let is_missing = excerpt.value(read_at, node).is_some_and(|held| held < value);
         let is_written = write.served_by().is_some_and(|answer| answer.sent < stamp && answer.from != node);
-        let note = Note::fact(record, node, Detail::NotReplicated(value));
+        let note = Note::fact(stamp, node, Detail::NotReplicated(Some(value)));
         (is_written && is_missing && !was_sent).then_some(Step::Note(note))
     };
     let at_fault = failovers.iter().find_map(|it| lacks(it.promotion.machine, it.fault(excerpt)?, it.at()));
     let at_read = || {
         let (answer, ended) = (last.served_by().filter(|_| operation.request.is_read)?, operation.ended?);
-        lacks(answer.from, answer.sending(), ended).filter(|_| failovers.is_empty())
+        lacks(answer.from, answer.sent, ended).filter(|_| failovers.is_empty())
     };
     groups.push(Group::new(Rank::Cause, at_fault.or_else(at_read).into_iter().collect()));
     groups.push(Group::new(Rank::Cause, write.removal().into_iter().collect()));

@@ -53,8 +53,6 @@ pub struct Message {
     pub refusal: Option<Decision>,
     /// The ID of the request that it answers, unless that is a client's.
     pub(super) request: Option<u64>,
-    /// The event that sends it.
-    pub(super) sending: Event<Ha>,
     pub(super) trigger: Trigger,
     pub(super) is_kept: bool,
 }
@@ -74,17 +72,6 @@ impl Message {
     /// Whether it confirms such entries.
     pub(super) fn is_confirmation(&self) -> bool {
         self.topic == Topic::Copy && self.is_answer
-    }
-
-    /// Returns the event that sends it.
-    pub(super) fn sending(&self) -> RecordedEvent {
-        RecordedEvent { at: self.sent.at, order: self.sent.order, event: self.sending }
-    }
-
-    /// Returns the event of its arrival, if it has arrived.
-    pub(super) fn arrival(&self) -> Option<RecordedEvent> {
-        let (Self { id, from, to, brief, .. }, Stamp { order, at }) = (self, self.arrived()?);
-        Some(RecordedEvent { at, order, event: Event::Arrived { id: *id, from: *from, to: *to, brief: *brief } })
     }
 
     /// Returns its arrival, if it has arrived.
@@ -141,42 +128,18 @@ impl Arrow {
 /// A decision, another event, or a fact about a machine at an event.
 #[derive(Clone, Debug)]
 pub struct Note {
-    /// Its event. A decision that has none follows this one, and has its own time.
-    pub record: RecordedEvent,
+    pub stamp: Stamp,
     /// Its place among the rows with that stamp. The event itself has 0.
     pub place: i32,
     /// The machine on whose lane it is. A fault of the network has none.
     pub machine: Option<MachineId>,
     pub shard: u8,
-    /// The timer that ends here.
-    pub since: Option<TimerStart>,
+    /// When the timer that ends here was started.
+    pub since: Option<SimTime>,
     pub detail: Detail,
-    /// The decision behind a [promotion](Detail::Promotion).
-    pub takeover: Option<Decision>,
-}
-
-/// The start of a timer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct TimerStart {
-    pub at: SimTime,
 }
 
 impl Note {
-    /// Returns its place in the trace.
-    pub fn stamp(&self) -> Stamp {
-        Stamp::from(&self.record)
-    }
-
-    /// Returns the row of an event.
-    pub(super) fn new(record: RecordedEvent, machine: Option<MachineId>, detail: Detail) -> Self {
-        Self { record, place: 0, shard: 0, machine, since: None, detail, takeover: None }
-    }
-
-    /// Adds the time at which its timer was started.
-    pub(super) fn since(self, at: Option<SimTime>) -> Self {
-        Self { since: at.map(|at| TimerStart { at }), ..self }
-    }
-
     /// Returns the row of an event that needs no replay to be understood.
     pub(super) fn of(record: &RecordedEvent) -> Option<Self> {
         let detail = match record.event {
@@ -187,12 +150,12 @@ impl Note {
             _ => return None,
         };
         let shard = if let Event::Note { lane, .. } = record.event { lane } else { 0 };
-        Some(Self { shard, ..Self::new(*record, record.event.machine(), detail) })
+        Some(Self { stamp: record.into(), place: 0, shard, machine: record.event.machine(), since: None, detail })
     }
 
     /// Returns a fact that holds just before an event.
-    pub(super) fn fact(record: RecordedEvent, machine: MachineId, detail: Detail) -> Self {
-        Self { place: -1, ..Self::new(record, Some(machine), detail) }
+    pub(super) fn fact(stamp: Stamp, machine: MachineId, detail: Detail) -> Self {
+        Self { stamp, place: -1, shard: 0, machine: Some(machine), since: None, detail }
     }
 }
 
@@ -202,6 +165,7 @@ pub enum Detail {
     Decision(Decision),
     /// A promotion, with its votes and the number of voters, and with the value of `x` in the new master's log.
     Promotion {
+        decision: Decision,
         votes: Option<(u8, u8)>,
         value: Option<u8>,
     },
@@ -210,10 +174,8 @@ pub enum Detail {
         last: Decision,
         count: usize,
     },
-    /// The machine's log lacks this value of `x`, which nobody has sent it.
-    NotReplicated(u8),
-    /// The machine's log lacks the write that is drawn.
-    LacksWrite,
+    /// The machine's log lacks this value of `x`, which nobody has sent it, or else the write that is drawn.
+    NotReplicated(Option<u8>),
     /// The answer that has arrived is discarded, because its epoch is older than `newest`.
     Discarded {
         epoch: u32,
@@ -251,7 +213,7 @@ impl Step {
     pub fn stamp(&self) -> Stamp {
         match self {
             Self::Arrow(arrow) => arrow.first().sent,
-            Self::Note(note) => note.stamp(),
+            Self::Note(note) => note.stamp,
             Self::Fold(stamp) => *stamp,
         }
     }

@@ -66,9 +66,8 @@ pub(super) fn candidates(player: &Player, split: &SplitBrain) -> Candidates {
         |node| failovers.iter().max_by_key(|it| it.at()).is_some_and(|it| it.promotion.machine == node);
     for (node, epoch) in split.nodes.into_iter().zip(split.epochs) {
         if !is_last_promoted(node) && writes.iter().all(|write| write.node != Some(node)) {
-            let began = split_brain_began(player, split)
-                .and_then(|order| super::excerpt::record_at(player, Stamp { order, at: split.from }));
-            let note = |record| Note { place: i32::MAX, ..Note::fact(record, node, Detail::StillServes { epoch }) };
+            let began = split_brain_began(player, split).map(|order| Stamp { order, at: split.from });
+            let note = |stamp| Note { place: i32::MAX, ..Note::fact(stamp, node, Detail::StillServes { epoch }) };
             steps.extend(began.map(note).map(Step::Note));
         }
     }

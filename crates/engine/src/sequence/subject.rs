@@ -36,25 +36,10 @@ impl SubjectKind {
 pub enum Subject {
     /// The user's writes and reads of `x`, up to the one with this index.
     Operations(usize),
-    Failover(Failover),
-    SplitBrain(SplitBrain),
-}
-
-/// A failover that has happened, or that hasn't.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Failover {
-    /// The promotion, or else the last key event of the outage.
-    pub record: RecordedEvent,
-    pub outcome: Outcome,
-}
-
-/// What has become of a failover.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Outcome {
-    Promoted(Promotion),
-    /// It has lost the clients' writes.
+    Failover(Promotion),
+    /// A failover that has lost the clients' writes.
     LostWrites(Promotion),
-    /// There has been none.
+    SplitBrain(SplitBrain),
     Outage(Outage),
 }
 
@@ -82,24 +67,6 @@ pub struct Promotion {
 }
 
 impl Subject {
-    pub fn promoted(promotion: Promotion) -> Self {
-        Self::Failover(Failover { record: promotion.record, outcome: Outcome::Promoted(promotion) })
-    }
-
-    pub fn lost_writes(promotion: Promotion) -> Self {
-        Self::Failover(Failover { record: promotion.record, outcome: Outcome::LostWrites(promotion) })
-    }
-
-    pub fn outage(player: &Player, outage: Outage) -> Option<Self> {
-        let record = *player.story().iter().rfind(|record| record.at <= outage.until)?;
-        Some(Self::Failover(Failover { record, outcome: Outcome::Outage(outage) }))
-    }
-
-    /// Returns the outcome, if the subject is a failover.
-    pub fn outcome(&self) -> Option<Outcome> {
-        if let Self::Failover(failover) = self { Some(failover.outcome) } else { None }
-    }
-
     /// Returns the last subject of a kind between `from` and the playhead.
     ///
     /// Without a kind, it is a split brain, or else the operations up to the last one that went wrong or had to wait for a
@@ -118,13 +85,13 @@ impl Subject {
             promotions.iter().any(|it| (Some(operation.at)..=operation.ended).contains(&Some(it.record.at)))
         };
         let failover =
-            || promotions.iter().rfind(|it| !it.is_planned).or(promotions.last()).copied().map(Self::promoted);
+            || promotions.iter().rfind(|it| !it.is_planned).or(promotions.last()).copied().map(Self::Failover);
         match kind {
             Some(SubjectKind::Operations) => operation(&|_| true),
             Some(SubjectKind::Failover) => failover(),
             Some(SubjectKind::SplitBrain) => split_brain()
                 .map(Self::SplitBrain)
-                .or_else(|| promotions.iter().rfind(|it| it.is_contested).copied().map(Self::promoted)),
+                .or_else(|| promotions.iter().rfind(|it| it.is_contested).copied().map(Self::Failover)),
             None => split_brain()
                 .map(|split| Self::of_split_brain(player, split))
                 .or_else(|| operation(&|it| went_wrong(it) || has_waited(it)))
@@ -150,9 +117,9 @@ impl Subject {
     pub fn kind(&self) -> Option<SubjectKind> {
         match self {
             Self::Operations(_) => Some(SubjectKind::Operations),
-            Self::Failover(Failover { outcome: Outcome::Outage(_), .. }) => None,
-            Self::Failover(_) => Some(SubjectKind::Failover),
+            Self::Failover(_) | Self::LostWrites(_) => Some(SubjectKind::Failover),
             Self::SplitBrain(_) => Some(SubjectKind::SplitBrain),
+            Self::Outage(_) => None,
         }
     }
 }

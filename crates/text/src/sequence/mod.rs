@@ -8,9 +8,7 @@ mod notes;
 
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Term;
-use ha_lab_engine::sequence::{
-    Detail, Failover, Note, Options, Outage, Outcome, Promotion, Sequence, Step, Subject, SubjectKind,
-};
+use ha_lab_engine::sequence::{Detail, Note, Options, Outage, Promotion, Sequence, Step, Subject, SubjectKind};
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_systems::ha::product::ProductKind;
 use ha_lab_systems::ha::shape::Decider;
@@ -252,10 +250,8 @@ impl Wording<'_> {
     pub fn heading(&self) -> String {
         match self.sequence.subject {
             Subject::Operations(last) => self.operation_heading(&self.player.metrics_recorder().operations()[last]),
-            Subject::Failover(Failover { outcome: Outcome::Promoted(promotion), .. }) => {
-                self.failover_heading(&promotion)
-            }
-            Subject::Failover(Failover { outcome: Outcome::LostWrites(promotion), .. }) => {
+            Subject::Failover(promotion) => self.failover_heading(&promotion),
+            Subject::LostWrites(promotion) => {
                 let (name, role) = (self.name(promotion.machine), self.role(promotion.machine));
                 say!(
                     self.lang,
@@ -263,7 +259,7 @@ impl Wording<'_> {
                     "{name} 成为{role}，已确认的写入丢失"
                 )
             }
-            Subject::Failover(Failover { outcome: Outcome::Outage(outage), .. }) => self.outage_heading(outage).into(),
+            Subject::Outage(outage) => self.outage_heading(outage).into(),
             Subject::SplitBrain(split) => {
                 let [old, new] = split.nodes.map(|node| self.name(node));
                 say!(self.lang, "Split brain: {old} and {new} are both master", "脑裂：{old} 和 {new} 都是主节点")

@@ -28,14 +28,12 @@ impl Wording<'_> {
     fn detail(&self, note: &Note) -> String {
         let lang = self.lang;
         let machine = note.machine.unwrap_or(self.config().layout.first_node());
-        let waited_us = note.since.map(|since| note.record.at.since(since.at));
+        let waited_us = note.since.map(|since| note.stamp.at.since(since));
         match note.detail {
             Detail::Faults(ref events) => self.faults(events, note.machine.is_some()),
             Detail::Decision(decision) => self.on_lane(machine, decision, self.decision(decision, machine, waited_us)),
             Detail::Attempts { last, count } => self.on_lane(machine, last, self.attempts(last, machine, count)),
-            Detail::Promotion { votes, value }
-                if let Some(decision @ Decision::TakesOver { epoch }) = note.takeover =>
-            {
+            Detail::Promotion { decision: decision @ Decision::TakesOver { epoch }, votes, value } => {
                 let role = self.role(machine);
                 let label = match votes.filter(|_| !self.runs(ProductKind::GroupReplication)) {
                     Some(_) if value.is_some() => say!(lang, "elected {role}", "当选为{role}"),
@@ -54,14 +52,12 @@ impl Wording<'_> {
                 let has = value.map(|value| self.assignment(value)).map(|x| say!(lang, "has {x}", "持有 {x}"));
                 has.map_or(label.clone(), |has| self.pair(&label, &has))
             }
-            Detail::Promotion { .. } => {
-                note.takeover.map(|it| self.decision(it, machine, waited_us)).unwrap_or_default()
-            }
-            Detail::NotReplicated(missing) => {
+            Detail::Promotion { decision, .. } => self.decision(decision, machine, waited_us),
+            Detail::NotReplicated(Some(missing)) => {
                 let x = self.assignment(missing);
                 say!(lang, "{x} not replicated yet", "{x} 尚未复制过来")
             }
-            Detail::LacksWrite => words!(lang, "doesn't have that write", "没有这条写入").into(),
+            Detail::NotReplicated(None) => words!(lang, "doesn't have that write", "没有这条写入").into(),
             Detail::Discarded { epoch, newest } => {
                 self.outdated(words!(lang, "discarded", "丢弃"), machine, epoch, newest)
             }

@@ -60,7 +60,7 @@ impl Said {
             && match &caption.situation {
                 Situation::NoMajority { .. }
                 | Situation::NoSideHasMajority
-                | Situation::Failing(Reason::Blocked(..) | Reason::Stuck(_) | Reason::ManagerPartitioned)
+                | Situation::Failing(Reason::Blocked(..) | Reason::ManagerPartitioned)
                 | Situation::Tiers(Condition::TierDown(_)) => false,
                 Situation::Mistaken(_) | Situation::Tiers(Condition::Starting(_)) => true,
                 Situation::Tiers(condition) => condition.kind() == ConditionKind::Blocked,

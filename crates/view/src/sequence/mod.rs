@@ -273,7 +273,7 @@ fn mark(sequence: &Sequence, index: usize, now: SimTime) -> Mark {
                 };
                 sequence.rows[..index].iter().rposition(is_before).map_or(0, |before| before + 1)
             };
-            Mark::Note { lane, timer: since.map(|start| first(start.at)) }
+            Mark::Note { lane, timer: since.map(first) }
         }
         Step::Note(_) | Step::Fold(_) => Mark::Across,
     }

@@ -28,7 +28,7 @@ pub fn of_harm(player: &Player, harm: &Harm, causes: Option<&Causes>) -> Option<
                 Some(Subject::Operations(stale.map_or(write, |offset| write + 1 + offset)))
             }
             (None, Some(split)) => Some(Subject::SplitBrain(*split)),
-            (None, None) => Promotion::of_loss(player, loss.until).map(Subject::lost_writes),
+            (None, None) => Promotion::of_loss(player, loss.until).map(Subject::LostWrites),
         },
         Harm::Outage(incident) => of_outage(player, incident, causes),
     }
@@ -51,7 +51,7 @@ fn of_outage(player: &Player, incident: &Incident, causes: Option<&Causes>) -> O
         !later.any(|it| matches!(it.event, Event::Fault { fault, .. } if Impact::of(&fault) == Impact::Repair))
     };
     if let Some(promotion) = of_nodes.or(promotions.last().filter(|_| hits_manager)).filter(is_last_change) {
-        return Some(Subject::promoted(*promotion));
+        return Some(Subject::Failover(*promotion));
     }
 
     let is_of_pods = |machine| {
@@ -67,9 +67,12 @@ fn of_outage(player: &Player, incident: &Incident, causes: Option<&Causes>) -> O
         // It may be the load's, unless a node has never been elected.
         _ => !player.world().config().is_service() && player.run().shape().stores_data,
     };
-    let outage =
-        Outage { from: incident.started, until: incident.until, is_ongoing: incident.is_ongoing, fails_requests: true };
-    Subject::outage(player, outage).filter(|_| is_drawn)
+    is_drawn.then_some(Subject::Outage(Outage {
+        from: incident.started,
+        until: incident.until,
+        is_ongoing: incident.is_ongoing,
+        fails_requests: true,
+    }))
 }
 
 /// Returns options with which each cause is a row, and the user's operations stay in the figure.
@@ -103,9 +106,12 @@ fn of_harmless_faults(player: &Player) -> Option<Subject> {
     let is_replicated =
         player.run().shape().stores_data && layout.data.len() > 1 && !player.world().config().is_service();
     let (from, _) = faults(player, SimTime::ZERO, until).find(|(_, fault)| Impact::of(fault) == Impact::Harm)?;
-    let outage = Outage { from, until, is_ongoing: true, fails_requests: false };
-    Subject::outage(player, outage)
-        .filter(|_| is_replicated && player.metrics_recorder().latest_incident(until).is_none())
+    (is_replicated && player.metrics_recorder().latest_incident(until).is_none()).then_some(Subject::Outage(Outage {
+        from,
+        until,
+        is_ongoing: true,
+        fails_requests: false,
+    }))
 }
 
 /// Finds a harm's causes at once, which replays the run several times.

@@ -192,10 +192,7 @@ impl<'a> Facts<'a> {
         Some(Situation::Failing(match chain.timer() {
             Some((machine, timeout, _)) => Reason::Timer(machine, timeout, ends),
             None if ends.is_empty() => return None,
-            None => match self.shortage(chain) {
-                Shortage::Unknown => Reason::Stuck(ends),
-                shortage => Reason::Blocked(shortage, ends),
-            },
+            None => Reason::Blocked(self.shortage(chain), ends),
         }))
     }
 

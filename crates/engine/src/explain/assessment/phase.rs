@@ -100,7 +100,7 @@ impl Facts<'_> {
                 let masters = with_role(self.world, &[Role::Master, Role::Leader]);
                 if slow.iter().any(|id| masters.contains(id)) { Phase::Undetected } else { Phase::Replica }
             }
-            Situation::Faulty(..) | Situation::Failing(Reason::Blocked(..) | Reason::Stuck(_)) => Phase::Repair,
+            Situation::Faulty(..) | Situation::Failing(Reason::Blocked(..)) => Phase::Repair,
             _ => return phase_of(situation),
         })
     }

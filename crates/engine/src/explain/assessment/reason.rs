@@ -43,9 +43,7 @@ pub enum Reason {
     HandingOver(MachineId),
     /// The requests wait for this machine's timer, which those faults have started.
     Timer(MachineId, Timeout, Vec<End>),
-    /// No timer ends the wait for these faults and rules.
-    Stuck(Vec<End>),
-    /// Like [`Self::Stuck`], but it is known what they leave the system short of.
+    /// No timer ends the wait for those faults and rules.
     Blocked(Shortage, Vec<End>),
     /// These candidates have shared the votes of the last election. The next attempt is at this time, if that is certain.
     SplitVote(Vec<MachineId>, Option<SimTime>),

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use ha_lab_sim::{Event, MachineId, Output, Report, SimTime};
+use ha_lab_sim::{MachineId, Output, Report, SimTime};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::decision::{Decision, Explanation, Reason, Role};
 use ha_lab_systems::ha::message::Timer;
@@ -10,7 +10,6 @@ use ha_lab_systems::ha::topic::Topic;
 use litemap::LiteMap;
 
 use super::Trigger;
-use crate::player::RecordedEvent;
 use crate::sequence::{Detail, Message, Note, Stamp, limits};
 
 /// A decision of the replay.
@@ -23,8 +22,6 @@ pub(in crate::sequence) struct Decided {
     pub step: u64,
     /// Its note, or else the last event before it.
     pub stamp: Stamp,
-    /// That event.
-    event: Event<Ha>,
     /// 0 if it has a note, and otherwise its place among the decisions after that event.
     pub place: i32,
     /// When the timer that ends here was started.
@@ -36,9 +33,8 @@ pub(in crate::sequence) struct Decided {
 
 impl Decided {
     pub fn note(&self) -> Note {
-        let Self { stamp: Stamp { order, at }, event, place, lane: shard, .. } = *self;
-        let note = Note::new(RecordedEvent { at, order, event }, Some(self.machine), Detail::Decision(self.decision));
-        Note { place, shard, ..note }.since(self.since)
+        let Self { stamp, place, since, lane: shard, .. } = *self;
+        Note { stamp, place, shard, machine: Some(self.machine), since, detail: Detail::Decision(self.decision) }
     }
 }
 
@@ -200,27 +196,20 @@ impl<'a> Collector<'a> {
     }
 
     /// Records that the current step has sent a message or made a note.
-    pub fn emitted(&mut self, record: &RecordedEvent) {
+    pub fn emitted(&mut self, stamp: Stamp) {
         for (number, events) in &mut self.unstamped {
             *events -= 1;
             if let Some(index) = number.checked_sub(self.decisions.first) {
-                let decided = &mut self.decisions.all[index];
-                (decided.stamp, decided.event) = (record.into(), record.event);
+                self.decisions.all[index].stamp = stamp;
             }
         }
         self.unstamped.retain(|(_, events)| *events > 0);
     }
 
     /// Records the decisions of a step whose effects follow event `last`. Returns the messages that they name.
-    pub fn step(
-        &mut self,
-        machine: MachineId,
-        input: Trigger,
-        last: &RecordedEvent,
-        effects: &[Output<Ha>],
-    ) -> Vec<u64> {
+    pub fn step(&mut self, machine: MachineId, input: Trigger, last: Stamp, effects: &[Output<Ha>]) -> Vec<u64> {
         let (at, reports) = self.reports.remove(&machine).unwrap_or((last.at, Vec::new()));
-        let (stamp, mut named) = (Stamp { at: at.max(last.at), order: last.order }, Vec::new());
+        let (stamp, mut named) = (Stamp { at: at.max(last.at), ..last }, Vec::new());
         self.unstamped.clear();
         for (place, (lane, events, explanation)) in (1..).zip(explanations(&reports, effects)) {
             let mut decided = Decided {
@@ -229,7 +218,6 @@ impl<'a> Collector<'a> {
                 decision: explanation.decision,
                 step: input.input.unwrap_or(0),
                 stamp,
-                event: last.event,
                 place: if explanation.is_of_note { 0 } else { place },
                 since: None,
                 grounds: Vec::new(),

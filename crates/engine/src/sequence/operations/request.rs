@@ -112,7 +112,7 @@ impl<'a> Request<'a> {
 
     /// Returns the row of a timeout, a closed connection, a rejection, or an end that no answer shows.
     fn note(&self, noted: &Noted) -> Option<Step> {
-        let note = Note::of(&noted.record)?.since(noted.since);
+        let note = Note { since: noted.since, ..Note::of(&noted.record)? };
         let is_finished = |other: &&Noted| Some(&other.record) == self.finished();
         match noted.record.event {
             Event::Note {
@@ -131,7 +131,7 @@ impl<'a> Request<'a> {
                 // An error doesn't say that an earlier attempt may have taken effect.
                 (!is_answered || outcome == Outcome::Unknown && self.notes().any(is_own_timeout)).then(|| {
                     let detail = if timer.is_some() { Detail::TimedOut(Some(outcome)) } else { note.detail.clone() };
-                    Step::Note(Note { detail, ..note }.since(timer.and_then(|timer| timer.since)))
+                    Step::Note(Note { since: timer.and_then(|timer| timer.since), detail, ..note })
                 })
             }
             Event::Fired { .. }
@@ -155,7 +155,7 @@ impl<'a> Request<'a> {
                 }
                 _ => None,
             });
-            let (arrived, (_, newest)) = (answer.arrival()?, newest?);
+            let (arrived, (_, newest)) = (answer.arrived()?, newest?);
             Some((answer, Note { place: 0, ..Note::fact(arrived, answer.to, Detail::Discarded { epoch, newest }) }))
         })
     }
@@ -242,11 +242,11 @@ impl<'a> Request<'a> {
             });
             records.extend(state.filter(|(_, refuses)| *refuses).map(|(record, _)| record));
         }
-        if let Some(Step::Note(Note { machine: Some(app), record, .. })) = self.missing_delete() {
+        if let Some(Step::Note(Note { machine: Some(app), stamp, .. })) = self.missing_delete() {
             let is_ejection =
                 |note: &TraceNote| matches!(note, TraceNote::Service(service::Note::CacheEjected { on: true, .. }));
             records.extend(
-                self.last_note(app, record.order, |note| is_ejection(note).then_some(())).map(|(record, ())| record),
+                self.last_note(app, stamp.order, |note| is_ejection(note).then_some(())).map(|(record, ())| record),
             );
         }
         // A master that has waited for its standbys in vain acknowledges the write alone.
@@ -268,7 +268,7 @@ impl<'a> Request<'a> {
         let is_write = self.operation.is_some_and(|it| !it.request.is_read) && !service.caches.is_empty();
         let answer = self.messages().rfind(|it| it.brief.kind == Kind::Done && service.apps.contains(&it.from))?;
         (is_write && self.messages().all(|message| message.brief.kind != Kind::CacheUpdate))
-            .then(|| Step::Note(Note::fact(answer.sending(), answer.from, Detail::NotDeleted)))
+            .then(|| Step::Note(Note::fact(answer.sent, answer.from, Detail::NotDeleted)))
     }
 
     /// Returns a group for each machine to which the write is copied: the first copy that fails, the first that arrives, and the

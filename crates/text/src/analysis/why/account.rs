@@ -125,7 +125,6 @@ pub(crate) fn reason(lang: Lang, reason: &Reason, names: &Names) -> String {
             say!(lang, "{master} can't acknowledge writes, because it can't copy them to {missing}.",
                 "{master} 无法把写入复制到 {missing}，因此不能确认。")
         }
-        Reason::Stuck(ends) => chain::blocked(lang, ha_lab_engine::explain::Shortage::Unknown, ends, names),
         Reason::Blocked(shortage, ends) => chain::blocked(lang, *shortage, ends, names),
         Reason::ManagerPartitioned => words!(lang,
             "The manager's servers are cut off from each other, and have no majority. No node can take over.",

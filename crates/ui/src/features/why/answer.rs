@@ -5,7 +5,7 @@
 
 use ha_lab_engine::causes::{Harm, HarmKind};
 use ha_lab_engine::player::Player;
-use ha_lab_engine::sequence::Outcome;
+use ha_lab_engine::sequence::Subject as Figured;
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_text::Lang;
 use ha_lab_view::analysis::why::AnswerSearch;
@@ -234,9 +234,7 @@ impl AnswerPanel {
         if !is_shown {
             let harm = Harm::last(lab.player(), HarmKind::Outage);
             if lab.env().is_lesson
-                || !harm.is_some_and(|harm| {
-                    matches!(of_harm(lab.player(), &harm, None).and_then(|it| it.outcome()), Some(Outcome::Promoted(_)))
-                })
+                || !harm.is_some_and(|harm| matches!(of_harm(lab.player(), &harm, None), Some(Figured::Failover(_))))
             {
                 return;
             }

@@ -91,7 +91,7 @@ impl Outage<'_> {
             Situation::Failing(Reason::Unknown(_)) if !self.causes.needed.is_empty() => return None,
             // A fault that isn't named may have started the timer.
             Situation::Failing(Reason::Timer(..)) if has_bystander => return None,
-            Situation::Failing(Reason::Blocked(_, ends) | Reason::Stuck(ends) | Reason::Timer(.., ends)) => {
+            Situation::Failing(Reason::Blocked(_, ends) | Reason::Timer(.., ends)) => {
                 self.shorten_partitions(ends, state);
             }
             _ => {}
