@@ -29,7 +29,6 @@
 //! The repository's `examples` directory has two complete programs. For traces, protocols and the types of a scenario's
 //! options, depend on the layer crates, such as `ha-lab-engine`.
 
-
 pub use ha_lab_engine::player::Player;
 pub use ha_lab_engine::scenario::{Action, ActionError, Problems, Scenario, Target, parse as parse_scenario};
 use ha_lab_engine::scenario::{preset, presets};

@@ -40,7 +40,7 @@ fn operate(player: &mut Player, rng: &mut Rng) {
     let action = if rng.below(2) == 0 {
         Action::Read { from, on }
     } else {
-        Action::Write { from, on, delayed: rng.below(2) == 0 }
+        Action::Write { value: String::new(), from, on, delayed: rng.below(2) == 0 }
     };
     // The client group may be down.
     _ = player.act(action);

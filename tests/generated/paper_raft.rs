@@ -59,7 +59,7 @@ fn random_step(rng: &mut Rng, player: &Player) -> Action {
         (12 | 13, _) => Action::DeliverAll,
         (14, _) => Action::MachineCrash { on },
         (15..19, _) => Action::Restart { on },
-        (19..22, _) => Action::Write { from: None, on: Some(on), delayed: false },
+        (19..22, _) => Action::Write { value: String::new(), from: None, on: Some(on), delayed: false },
         _ => Action::FireTimer { on },
     }
 }

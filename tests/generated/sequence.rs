@@ -191,7 +191,7 @@ fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
         if player.run().shape().stores_data {
             let from = Some(Target::Site(rng.below(layout.clients.len() as u64) as u8));
             let on = (rng.below(4) == 0).then(|| Target::Node(rng.below(layout.data.len() as u64) as u8));
-            let write = Action::Write { from, on, delayed: rng.below(2) == 0 };
+            let write = Action::Write { value: String::new(), from, on, delayed: rng.below(2) == 0 };
             _ = player.act(if rng.below(2) == 0 { write } else { Action::Read { from, on } });
         }
         if hit == Some(step) {

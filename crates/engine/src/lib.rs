@@ -9,7 +9,6 @@
 //!           compare → player
 //! ```
 
-
 #[doc(hidden)]
 pub mod causes;
 pub mod compare;
@@ -21,5 +20,3 @@ pub mod scenario;
 #[doc(hidden)]
 pub mod sequence;
 pub mod snapshot;
-
-

@@ -61,4 +61,3 @@ pub use trace::{Event, Loss, Retention, Sink, TraceHash};
 #[doc(hidden)]
 pub use world::Handling;
 pub use world::{Detail, Fault, InFlight, MachineId, Origin, Scope, World, WorldSpec};
-

@@ -42,7 +42,4 @@ use runs::MAX_SEED;
 pub use runs::{Outage, RunResult, Study};
 pub use summary::{QUANTILES, Summary};
 
-
 pub use ha_lab_years as years;
-
-

@@ -2,7 +2,6 @@
 
 pub use ha_lab_years::limits::*;
 
-
 /// The maximum number of runs.
 pub const RUNS: u64 = 1_000_000;
 /// The maximum size of an incident list, in bytes.

@@ -9,7 +9,7 @@ use serde_json::{Map, Value as Json};
 
 use super::problem::{Kind, Problems, Range, ValidationError};
 use super::share::Share;
-use super::{field_problem, decimal, limits};
+use super::{decimal, field_problem, limits};
 
 /// The field visitor.
 #[derive(Debug)]

@@ -25,9 +25,9 @@
 pub mod article;
 pub mod blocks;
 pub mod chain;
-mod field_problem;
 mod decimal;
 pub mod explore;
+mod field_problem;
 mod fields;
 mod gamma;
 pub mod limits;
@@ -40,8 +40,8 @@ mod steady;
 mod transient;
 
 pub use chain::Chain;
-pub use field_problem::Problem;
 pub use decimal::complement;
+pub use field_problem::Problem;
 pub use fields::{Fields, HasFields};
 pub use gamma::gamma_quantile;
 pub use models::Model;
@@ -51,4 +51,3 @@ pub use request::{Request, answer, beside_params};
 pub use share::Share;
 pub use steady::{SteadyState, mean_hours_to_failure};
 pub use transient::{TransientState, reliability};
-

@@ -48,7 +48,6 @@ pub fn work() {
     browser::worker::run_with(|job| Some(ha_lab_levels::search::Job::from_json(job)?.start().finish().to_json()));
 }
 
-
 /// Like [`run`], for a program that is split. `fetch` returns a group, and `fetch_work` returns [`work`].
 #[doc(hidden)]
 pub fn run_split(fetch: app::Fetch, fetch_work: impl Future<Output = Option<fn()>> + 'static) {

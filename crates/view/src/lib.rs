@@ -42,4 +42,3 @@ pub mod stage;
 pub mod timeline;
 
 pub use results::weak_spots;
-

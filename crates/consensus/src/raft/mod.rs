@@ -238,4 +238,3 @@ impl<C: Command> Raft<C> {
         }
     }
 }
-

@@ -323,4 +323,3 @@ impl<A: Service> Core<A> {
         if self.vote.leader == self.me { Transition::Lead(how) } else { Transition::Follow(how) }
     }
 }
-

@@ -444,4 +444,3 @@ impl<A: Service> Zab<A> {
         self.role = Role::Halted;
     }
 }
-

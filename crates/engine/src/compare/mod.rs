@@ -29,6 +29,5 @@ pub use divergence::{Divergence, DivergenceSearch, KeyEvent};
 pub use rows::rows_of;
 pub use rows::{Metric, MetricValue, Row, side_by_side};
 
-
 #[cfg(test)]
 mod tests;

@@ -453,4 +453,3 @@ pub(super) fn hangs(process: &Node) -> bool {
         _ => process.data_nodes().any(|node| node.trouble() == GrayFailure::Hangs),
     }
 }
-

@@ -2,7 +2,6 @@
 
 use ha_lab_sim::Micros;
 
-
 /// The minimum horizon, unless the system settles earlier.
 pub const HORIZON_US: Micros = 60_000_000;
 /// The longest timer that can extend the horizon.

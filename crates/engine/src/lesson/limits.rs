@@ -1,6 +1,5 @@
 //! Limits of a lesson. Text lengths are in characters.
 
-
 /// The maximum document size in bytes.
 pub const DOCUMENT_BYTES: usize = 4 << 20;
 /// The maximum number of steps.

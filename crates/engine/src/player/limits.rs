@@ -30,4 +30,3 @@ pub const SLICE_US: Micros = 1_000_000;
 pub const TROUBLE_US: Micros = 10_000;
 /// How far ahead a step searches for the next event.
 pub const STEP_US: Micros = 60_000_000;
-

@@ -51,7 +51,6 @@ impl Lookahead {
         &self.recorder.instant.ledger
     }
 
-
     /// Returns the key events since the copy was made.
     pub fn story(&self) -> &[RecordedEvent] {
         self.recorder.memory.story(u64::MAX).0

@@ -197,7 +197,6 @@ impl Player {
         &self.recorder.instant.ledger
     }
 
-
     /// Returns where the latest requests failed.
     pub(crate) fn fates(&self) -> &FateRecorder {
         &self.recorder.instant.fates
@@ -208,12 +207,10 @@ impl Player {
         self.recorder.instant.promises.violation()
     }
 
-
     /// Returns the metrics recorder at the furthest time on this branch, for drawing the timeline beyond the playhead.
     pub fn explored_metrics_recorder(&self) -> &MetricsRecorder {
         self.furthest.as_ref().map_or(self.metrics_recorder(), |furthest| &furthest.instant.ledger)
     }
-
 
     /// Returns the trace hash up to the playhead.
     pub fn hash(&self) -> u64 {
@@ -272,4 +269,3 @@ impl Player {
         self.done
     }
 }
-

@@ -581,4 +581,3 @@ fn user_actions_are_limited_and_undo_frees_one() {
     assert!(player.undo());
     assert!(player.act(clock_jump).is_ok());
 }
-

@@ -10,7 +10,6 @@
 mod action_error;
 mod advice;
 mod changes;
-mod problems;
 mod controls;
 mod cue;
 mod database_access;
@@ -25,6 +24,7 @@ mod parse;
 mod plan;
 mod presets;
 mod problem;
+mod problems;
 pub mod products;
 mod ranges;
 mod rules;
@@ -46,7 +46,6 @@ mod yaml;
 pub use action_error::ActionError;
 pub use advice::{Advice, time_text};
 pub use changes::{Change, changes};
-pub use problems::{Problem, Problems};
 pub use controls::{EventButton, SettingControl};
 pub use cue::{Cue, Trigger};
 pub use document::{
@@ -82,6 +81,7 @@ pub(crate) use presets::parse_built_in;
 pub use presets::{Preset, Topic, preset, presets, presets_with_clients};
 pub(crate) use problem::MAX_PROBLEMS;
 pub use problem::{Actual, Expected, Mismatch, Rule};
+pub use problems::{Problem, Problems};
 pub(crate) use ranges::MAX_SAFE_INTEGER;
 pub use ranges::{LENGTHS, Length, RANGES, Range, Table, range_of};
 #[doc(hidden)]
@@ -113,5 +113,3 @@ pub use yaml::{
     SetError, Unsupported, Warning, WarningKind, WrittenEvents, assignments, field_path, is_top_level_key,
     read_with_warnings, regroup, set_key, unquoted,
 };
-
-

@@ -9,9 +9,9 @@ use ha_lab_typed::{Path, Problem, Step};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use super::problems::Problems;
 use super::document::{Scenario, VERSION};
 use super::problem::{Actual, Expected, MAX_PROBLEMS, Mismatch};
+use super::problems::Problems;
 use super::write::{to_text, to_value};
 use super::{ranges, rules, words};
 

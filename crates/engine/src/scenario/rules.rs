@@ -245,7 +245,6 @@ impl Checker<'_> {
             }
             Action::MoveTraffic { .. } if self.layout.service.ingress.is_none() => Some(Rule::NeedsTrafficManager),
             Action::Write { .. }
-            | Action::WriteValue { .. }
             | Action::Read { .. }
             | Action::PoisonWrite
             | Action::RestoreBackup { .. }

@@ -357,7 +357,7 @@ impl Run {
                 let fault = self.world.drop_fault(self.resolve(from)?, self.resolve(to)?, position.into());
                 return Ok(vec![fault.ok_or(ActionError::NoMessage)?]);
             }
-            Action::Write { from, on, .. } | Action::WriteValue { from, on, .. } | Action::Read { from, on } => {
+            Action::Write { from, on, .. } | Action::Read { from, on } => {
                 return Ok(vec![self.own_request(action, from, on)?]);
             }
             Action::FireTimer { on } => {

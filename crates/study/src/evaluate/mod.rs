@@ -47,7 +47,6 @@ pub use metrics::{
 pub use table::Layout;
 pub use zone::parse_offset;
 
-
 /// The options for evaluating an incident list.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Query {

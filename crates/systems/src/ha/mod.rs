@@ -61,4 +61,3 @@ pub use vocabulary::impact::{Impact, about, is_momentary, remedy};
 pub use vocabulary::node_set::NodeSet;
 #[doc(hidden)]
 pub use vocabulary::part::{DefaultName, Function, MACHINE_KINDS, MachineDescriptor};
-

@@ -136,4 +136,3 @@ pub const fn part<T: HasOptions>(name: &'static str) -> Field {
 pub const fn fields(name: &'static str, inner: &'static [Field]) -> Field {
     field(name, FieldType::Part(inner))
 }
-

@@ -131,7 +131,6 @@ impl InvariantChecker {
         self.violation
     }
 
-
     /// Checks an event that the metrics recorder has already processed.
     pub fn event(&mut self, at: SimTime, event: &Event<Ha>, recorder: &MetricsRecorder) {
         match *event {

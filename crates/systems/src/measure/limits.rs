@@ -63,8 +63,5 @@ pub const FLIGHTS: usize = 8_192;
 /// Lost messages that are remembered for drawing.
 pub const LOSSES: usize = 64;
 
-
 /// The acknowledged writes that are remembered after their requests have ended, to count late duplicates.
 pub(super) const RECENT_WRITES: usize = 128;
-
-

@@ -422,12 +422,10 @@ impl MetricsRecorder {
         self.overall.timeline()
     }
 
-
     /// Returns the timeline with split brains overlaid, which shows correctness as well as availability.
     pub fn timeline_with_splits(&self) -> Vec<StateChange> {
         split_brain::overlay_on(self.timeline(), self.split_brains())
     }
-
 
     /// Returns the current split brain, if there is one.
     pub fn split_brain_now(&self) -> Option<SplitBrain> {
@@ -510,7 +508,6 @@ impl MetricsRecorder {
             per_node: self.nodes.iter().map(|node| node.metrics(now)).collect(),
         }
     }
-
 }
 
 impl Sink<Ha> for MetricsRecorder {

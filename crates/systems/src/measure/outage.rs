@@ -38,7 +38,6 @@ impl Remedy {
     /// All variants, in order.
     pub const KINDS: [Self; 4] = [Self::Failover, Self::Planned, Self::Repair, Self::Rerouting];
 
-
     pub(super) fn of(cause: Cause, promotion: Option<&Promotion>) -> Self {
         match promotion {
             // The master can fail during a planned change of another tier.

@@ -209,4 +209,3 @@ impl EventLog {
         (&self.key_events, self.key_events.partition_point(|recorded| recorded.order < order))
     }
 }
-

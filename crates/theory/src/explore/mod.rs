@@ -32,4 +32,3 @@ pub use architecture::{Architecture, Basis, Inputs};
 pub use budget::Budget;
 pub use input::{Amount, Input, Scale, Span, TIMES, Time, read, read_as};
 pub use symbol::Symbol;
-

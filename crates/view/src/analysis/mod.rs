@@ -3,4 +3,3 @@
 pub mod diagnosis;
 pub mod review;
 pub mod why;
-

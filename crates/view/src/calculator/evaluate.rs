@@ -169,7 +169,6 @@ impl Form {
     }
 }
 
-
 #[cfg(test)]
 mod tests {
     use ha_lab_text::Lang;

@@ -291,10 +291,7 @@ mod tests {
         let names = Names::of(player.world().config());
         let before = stage_height(&player, &names, 375.0);
         player.seek(at(15));
-        assert_ne!(
-            StageOptions::of(&player, &names),
-            StageOptions::of(&player, &names).without_partition()
-        );
+        assert_ne!(StageOptions::of(&player, &names), StageOptions::of(&player, &names).without_partition());
         assert_eq!(stage_height(&player, &names, 375.0).to_bits(), before.to_bits());
     }
 }

@@ -31,11 +31,9 @@ impl ActionButton {
 pub(crate) fn is_offered(action: &Action, layout: &Layout) -> bool {
     let (has_balancers, has_members) = (layout.is_pool() || !layout.balancers.is_empty(), !layout.members.is_empty());
     match action {
-        Action::Write { .. }
-        | Action::WriteValue { .. }
-        | Action::Read { .. }
-        | Action::PoisonWrite
-        | Action::FireTimer { .. } => !layout.is_stateless(),
+        Action::Write { .. } | Action::Read { .. } | Action::PoisonWrite | Action::FireTimer { .. } => {
+            !layout.is_stateless()
+        }
         Action::Rollout { .. } | Action::Cordon { .. } | Action::DeletePod { .. } => layout.is_on_kubernetes(),
         Action::BadRelease => !layout.is_on_kubernetes(),
         Action::Switchover { .. } => layout.data.len() > 1 && !has_balancers,

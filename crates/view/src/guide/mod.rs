@@ -15,4 +15,3 @@ pub use demos::{Demo, DemoResult, Demos, observe};
 pub use glossary::TermContext;
 pub use glossary::{Glossary, PictureCell, SYSTEMS, Term, TermMatch, signs};
 pub use index::Index;
-

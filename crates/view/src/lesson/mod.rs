@@ -82,4 +82,3 @@ pub fn either(lang: Lang, text: &Text) -> &str {
     };
     if first.trim().is_empty() { second } else { first }
 }
-

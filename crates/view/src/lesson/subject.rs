@@ -35,8 +35,7 @@ pub fn drawn_texts_about(
     let (world, lang) = (player.world(), Lang::En);
     let config = world.config();
     let names = Names::in_scenario(player.scenario(), config);
-    let options =
-        StageOptions::of(player, &names).with_drawing(player, &names, drawing).with_open(subject).read_only();
+    let options = StageOptions::of(player, &names).with_drawing(player, &names, drawing).with_open(subject).read_only();
     let (options, zoom) =
         if config.has_tiers() { (options, Zoom::ENLARGE) } else { (options.for_lesson(), Zoom::LESSON) };
     let (stage, _) = fit_stage(&config.layout, RouterKind::from(&config.router), size, &options, zoom);
@@ -105,7 +104,6 @@ pub fn scroll_target(player: &Player, stage: &StageLayout, subject: &[MachineId]
         })?;
     Some(f64::midpoint(top, bottom))
 }
-
 
 #[cfg(test)]
 mod tests {

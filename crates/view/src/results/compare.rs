@@ -312,7 +312,6 @@ pub fn histogram(samples: [&[u64]; 2], steps: usize) -> Option<Histogram> {
     Some(Histogram { counts, most, range: (from, to) })
 }
 
-
 #[cfg(test)]
 mod tests {
     use ha_lab_engine::scenario::{preset, presets};

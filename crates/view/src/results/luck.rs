@@ -16,7 +16,7 @@ pub struct UnluckyCrash {
     write_at: SimTime,
 }
 
-const WRITE: Action = Action::Write { from: None, on: None, delayed: true };
+const WRITE: Action = Action::Write { value: String::new(), from: None, on: None, delayed: true };
 
 impl UnluckyCrash {
     /// Starts the replay, if one of two runs is asynchronous, and has replaced a crashed master without losing a write.

@@ -124,7 +124,6 @@ mod tests {
         assert_eq!(phases.sum_us(), outage.outage_us(player.now()));
     }
 
-
     #[test]
     fn fractional_nines_fill_a_box_partly() {
         let fills = nine_boxes(Some(1.2)).map(|nine| nine.fill);

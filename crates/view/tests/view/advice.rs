@@ -1,7 +1,6 @@
 //! "Why?" offers only changes that help, and that the product and the challenge allow. "What if" keeps to the same rules.
 
 use ha_lab_engine::causes::{Harm, HarmKind};
-use ha_lab_view::analysis::why::AnswerSearch;
 use ha_lab_engine::event_chain::split_brain_began;
 use ha_lab_engine::lesson::{Lesson, Step};
 use ha_lab_engine::player::Player;
@@ -11,6 +10,7 @@ use ha_lab_sim::SimTime;
 use ha_lab_study::judge::{Submission, graded_scenario};
 use ha_lab_text::{Lang, Names};
 use ha_lab_view::analysis::diagnosis::{Advice, AdviceSearch, Diagnosis, Offer, Setting};
+use ha_lab_view::analysis::why::AnswerSearch;
 use ha_lab_view::lesson::failure_time;
 use ha_lab_view::results::compare::Suggestions;
 

@@ -85,7 +85,7 @@ impl Run {
             }
             // An exercise says "deliver all" whether or not anything is left.
             Action::DeliverAll => (ANY, Command::ByHand(Handling::DeliverAll)),
-            Action::Write { on, .. } | Action::WriteValue { on, .. } | Action::Read { on, .. } => {
+            Action::Write { on, .. } | Action::Read { on, .. } => {
                 (self.leader_with_room(on.unwrap_or(Target::Leader))?, Command::Own(self.next_request(action, None)?))
             }
             _ => return Ok(None),

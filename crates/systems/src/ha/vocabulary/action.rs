@@ -10,7 +10,7 @@
 //! predictions and the page all use these tables.
 
 use ha_lab_sim::{Fault, MachineId};
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 use crate::ha::kubernetes::Release;
 use crate::ha::limits;
@@ -23,7 +23,7 @@ pub use crate::ha::vocabulary::target::Target;
 /// A fault, its repair, or an operator command.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(remote = "Action", rename_all = "snake_case", deny_unknown_fields)]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Action {
     /// The process crashes, and its machine keeps running. The operating system closes its connections at once.
     ProcessCrash {
@@ -341,10 +341,13 @@ pub enum Action {
         /// The zone's index in `network.zones`.
         zone: u8,
     },
-    /// A client writes to `x`, a single value that you can follow through the system. The first write sets it to 1, the
-    /// next to 2, and so on.
-    #[serde(skip_deserializing)]
+    /// A client writes to `x`, a single value that you can follow through the system.
     Write {
+        /// The number or text to write. By default, the first write sets `x` to 1, the second to 2, and so on.
+        #[serde(default, deserialize_with = "crate::ha::own_value::deserialize_label")]
+        #[serde(skip_serializing_if = "String::is_empty")]
+        #[cfg_attr(feature = "schema", schemars(schema_with = "crate::ha::own_value::label_schema"))]
+        value: String,
         /// The client group that sends the request. By default, the first group sends it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         from: Option<Target>,
@@ -386,24 +389,6 @@ pub enum Action {
         /// The target data node.
         on: Target,
     },
-    /// A client writes to `x`, a single value that you can follow through the system.
-    #[doc(hidden)]
-    #[serde(rename = "write")]
-    WriteValue {
-        /// The number or text to write. By default, the first write sets `x` to 1, the second to 2, and so on.
-        #[serde(default, deserialize_with = "crate::ha::own_value::deserialize_label")]
-        #[cfg_attr(feature = "schema", schemars(schema_with = "crate::ha::own_value::label_schema"))]
-        value: String,
-        /// The client group that sends the request. By default, the first group sends it.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        from: Option<Target>,
-        /// A data node to send the request to directly, without retries. By default, the request takes the same route as any other.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        on: Option<Target>,
-        /// Whether an asynchronous master waits 2 s before it replicates this write and those after it.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        delayed: bool,
-    },
     /// In a run by hand, one message arrives. It is lost if its receiver is down or cut off.
     Deliver {
         /// Sender.
@@ -426,22 +411,6 @@ pub enum Action {
         #[serde(default)]
         position: u16,
     },
-}
-
-impl Serialize for Action {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        Self::serialize(self, serializer)
-    }
-}
-
-// Released code builds `Write` field by field, so a write with a value is another variant. In a file, both are `write`.
-impl<'de> Deserialize<'de> for Action {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        Self::deserialize(deserializer).map(|action| match action {
-            Self::WriteValue { value, from, on, delayed } => Self::write(value, from, on, delayed),
-            other => other,
-        })
-    }
 }
 
 /// The maximum number of zones.
@@ -688,7 +657,7 @@ impl Action {
             | Self::Join { on }
             | Self::DeletePod { on }
             | Self::AddNodeBeside { on } => operator_command(None, Node(on)),
-            Self::Write { from, on, .. } | Self::WriteValue { from, on, .. } | Self::Read { from, on } => {
+            Self::Write { from, on, .. } | Self::Read { from, on } => {
                 operator_command(None, TargetsMut::Request(from, on))
             }
             Self::Rollout { .. } => operator_command(Self::RollBack, Nodes),
@@ -705,25 +674,22 @@ impl Action {
     /// Whether the action writes or reads the user's own value.
     #[doc(hidden)]
     pub fn is_operation(&self) -> bool {
-        matches!(self, Self::Write { .. } | Self::WriteValue { .. } | Self::Read { .. })
-    }
-
-    /// Returns a write of `value`, or of the write's number if `value` is empty.
-    #[doc(hidden)]
-    pub fn write(value: String, from: Option<Target>, on: Option<Target>, delayed: bool) -> Self {
-        if value.is_empty() { Self::Write { from, on, delayed } } else { Self::WriteValue { value, from, on, delayed } }
+        matches!(self, Self::Write { .. } | Self::Read { .. })
     }
 
     /// Returns the value that the user has given a write.
     #[doc(hidden)]
     pub fn written_value(&self) -> Option<&str> {
-        if let Self::WriteValue { value, .. } = self { Some(value) } else { None }
+        match self {
+            Self::Write { value, .. } if !value.is_empty() => Some(value),
+            _ => None,
+        }
     }
 
     /// Whether the action is a write that an asynchronous master replicates late.
     #[doc(hidden)]
     pub fn is_delayed(&self) -> bool {
-        matches!(self, Self::Write { delayed: true, .. } | Self::WriteValue { delayed: true, .. })
+        matches!(self, Self::Write { delayed: true, .. })
     }
 
     /// Whether only a run by hand has the action.
@@ -852,7 +818,7 @@ impl Action {
             (Group::Service, vec![Self::PoisonWrite]),
             (Group::Service, [2_000, 10_000, 100_000, 500, 0, USUAL].map(|permille| Self::Load { permille }).into()),
             (Group::Service, [true, false].map(|full| Self::ManagerFull { full }).into()),
-            (Group::Service, vec![Self::Write { from: None, on: None, delayed: false }]),
+            (Group::Service, vec![Self::Write { value: String::new(), from: None, on: None, delayed: false }]),
             (Group::Service, vec![Self::Read { from: None, on: None }]),
             (Group::Orders, vec![Self::RestoreBackup { on: node }]),
             (Group::Orders, vec![Self::Promote { on: node }]),
@@ -888,7 +854,6 @@ impl Action {
 const fn yes() -> bool {
     true
 }
-
 
 #[cfg(test)]
 mod tests {

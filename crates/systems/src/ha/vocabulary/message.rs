@@ -608,4 +608,3 @@ impl StableHash for Command {
         sink(tag << 32 | detail);
     }
 }
-

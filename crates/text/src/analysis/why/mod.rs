@@ -26,7 +26,6 @@ pub(crate) mod phase;
 #[doc(hidden)]
 pub use phase::wait_label;
 
-
 texts! {
     /// The fixed texts of the dialog that explains an outage.
     #[non_exhaustive]

@@ -2,7 +2,6 @@
 //!
 //! Every `match` here is exhaustive, so that a new kind of error doesn't compile until it has a Chinese text.
 
-
 use ha_lab_engine::scenario::{Actual, Advice, Expected, Problem, Rule, time_text};
 use ha_lab_typed::json::{Position, SyntaxError, SyntaxErrorKind};
 use ha_lab_typed::{Cause, NoText};

@@ -132,7 +132,7 @@ pub fn action_label(lang: Lang, action: &Action) -> &'static Label {
         Action::BadRelease => &labels.bad_release,
         Action::BadCanary { .. } => &labels.bad_canary,
         Action::RollBack => &labels.roll_back,
-        Action::Write { .. } | Action::WriteValue { .. } => &labels.write,
+        Action::Write { .. } => &labels.write,
         Action::Read { .. } => &labels.read,
         Action::PoisonWrite => &labels.poison_write,
         Action::RestoreBackup { .. } => &labels.restore_backup,

@@ -87,7 +87,7 @@ fn buttons(row: &Row, lab: &Lab, effects: &Callback<Effect>) -> Html {
         State::Down => vec![("restart", "go", t.restart, Action::Restart { on })],
         State::Frozen => vec![("thaw", "go", t.thaw, Action::Thaw { on }), kill],
         State::Leader => {
-            let write = Action::Write { from: None, on: Some(on), delayed: false };
+            let write = Action::Write { value: String::new(), from: None, on: Some(on), delayed: false };
             vec![("write", "", t.write, write), ("timer", "", t.heartbeat, timer), kill]
         }
         State::Follower | State::Candidate => vec![("timer", "", t.time_out, timer), kill],

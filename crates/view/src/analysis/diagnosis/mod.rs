@@ -127,12 +127,7 @@ impl Diagnosis {
     }
 
     /// Returns the settings behind all waits, those of the longest first. Each comes with its wait's part of the outage, as a text.
-    pub fn ranked_settings(
-        &self,
-        player: &Player,
-        challenge: Option<&Step>,
-        lang: Lang,
-    ) -> Vec<(Setting, String)> {
+    pub fn ranked_settings(&self, player: &Player, challenge: Option<&Step>, lang: Lang) -> Vec<(Setting, String)> {
         let form = self.form(player, challenge, lang);
         let each = |(wait, us): &(Phase, Micros)| {
             let share = why::share(lang, *wait, *us, self.length_us());

@@ -15,7 +15,6 @@ fn built_in(name: &str, seconds: u64) -> Player {
     played(parse(preset(name).expect("a built-in scenario").json).expect("valid"), seconds)
 }
 
-
 /// Returns the first part of "Why?".
 fn answer(player: &Player) -> String {
     let mut search =
@@ -154,7 +153,6 @@ fn the_longest_wait_agrees_with_the_probes_and_has_its_setting() {
     let setting = settings(&player).remove(0);
     assert_eq!((setting.name, setting.value.as_str()), ("Election timeout", "3 s to 6 s"));
 }
-
 
 #[test]
 fn a_products_own_rule_is_named_when_it_prevents_the_failover() {

@@ -29,4 +29,3 @@ pub use example::{Example, example};
 pub use formula::formula;
 pub use layout::{DiagramLayout, Direction, Shape, fit, letters_of};
 pub use system::of_scenario;
-

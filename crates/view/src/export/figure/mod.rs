@@ -148,6 +148,5 @@ fn caption(svg: &mut Svg, player: &Player, width: f64, scale: f64) {
     svg.text(Point::new(width - margin, y), 120.0 * scale, time, &clock(player.now().us()));
 }
 
-
 #[cfg(test)]
 mod tests;

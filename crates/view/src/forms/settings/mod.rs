@@ -116,7 +116,6 @@ impl Page {
         Self::Dependency,
     ];
 
-
     /// Returns the tab's title.
     pub fn name(self, t: &Texts) -> &'static str {
         match self {

@@ -1,6 +1,5 @@
 //! Shows the last outage, and replays messages that are no longer in memory.
 
-
 use ha_lab_engine::explain::Incident;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Micros, SimTime};

@@ -83,7 +83,8 @@ impl Folds {
     /// Whether the message event `order` is shown. `irregular` is [`Message::is_odd`].
     pub fn shows(&self, category: Category, irregular: bool, order: u64) -> bool {
         let is_first = || self.first_irregular.as_ref().is_none_or(|first| first.binary_search(&order).is_ok());
-        !self.away[category as usize] || irregular && category != Category::Probe && is_first()
+        !self.away[category as usize]
+            || irregular && category != Category::Probe && is_first()
             || self.open.iter().any(|(from, to)| (*from..=*to).contains(&order))
     }
 }
@@ -284,4 +285,3 @@ impl Spacetime {
             || !self.query.is_empty() && self.query.finds(message)
     }
 }
-

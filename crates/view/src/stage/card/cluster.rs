@@ -309,7 +309,6 @@ pub fn survives(members: usize) -> (usize, bool) {
     (losses, members > 1 && members.is_multiple_of(2))
 }
 
-
 #[cfg(test)]
 mod tests {
     use ha_lab_engine::scenario::{Action, Target, parse};

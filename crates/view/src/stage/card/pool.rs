@@ -70,7 +70,6 @@ pub fn active_routes(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
     balancers(world).flat_map(routes_of).collect()
 }
 
-
 #[cfg(test)]
 mod tests {
     use ha_lab_engine::player::Player;

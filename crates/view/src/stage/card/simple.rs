@@ -305,7 +305,6 @@ pub fn name_width(name: &str) -> f64 {
     name.chars().map(width).sum()
 }
 
-
 #[cfg(test)]
 mod tests {
     use ha_lab_engine::scenario::{parse, preset};

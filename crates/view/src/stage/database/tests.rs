@@ -176,7 +176,6 @@ fn a_draining_worker_can_be_put_back() {
     }
 }
 
-
 #[test]
 fn held_messages_queue_up() {
     let mut run = Run::at("crash", 2_000);

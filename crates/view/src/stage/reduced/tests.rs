@@ -27,8 +27,7 @@ fn hidden_machines_are_left_out_and_the_others_neither_overlap_nor_leave_the_fra
     for (preset, cards) in presets_with_clients().iter().zip(["minimal", "full"].iter().cycle()) {
         let (player, names) =
             during_failure(&format!("scenario: {}\nview: {{hide: clients, cards: {cards}}}", preset.name));
-        let (layout, options) =
-            (player.run().layout(), StageOptions::of(&player, &names).as_authored(&player, &names));
+        let (layout, options) = (player.run().layout(), StageOptions::of(&player, &names).as_authored(&player, &names));
         for width in [343.0, 760.0] {
             let (stage, scale) = fit_stage(layout, RouterKind::Proxy, (width, 420.0), &options, Zoom::WHOLE);
             assert!(layout.data.iter().all(|node| stage.rect(*node).w > 0.0), "{}", preset.name);

@@ -119,7 +119,11 @@ impl Line<'_> {
                 return Err(usage);
             }
         }
-        Ok(if is_write { Action::write(value.to_owned(), from, on, delayed) } else { Action::Read { from, on } })
+        Ok(if is_write {
+            Action::Write { value: value.to_owned(), from, on, delayed }
+        } else {
+            Action::Read { from, on }
+        })
     }
 
     /// Removes `x`, or the author's name for it, which may have several words.

@@ -6,7 +6,7 @@ use super::super::{MistakeKind, Wanted, read, read_event};
 use crate::scenario::{Action, ActionError, Run, Scenario, Target, parse, to_value, to_yaml};
 
 fn write(value: &str) -> Action {
-    Action::write(value.to_owned(), None, None, false)
+    Action::Write { value: value.to_owned(), from: None, on: None, delayed: false }
 }
 
 #[track_caller]
@@ -41,7 +41,12 @@ fn a_value_is_read_in_a_block_and_in_a_list_and_is_written_back() {
 
 #[test]
 fn a_value_goes_with_the_other_options_in_every_form() {
-    let expected = [Action::write("1,5".to_owned(), Some(Target::Site(0)), Some(Target::Node(1)), true)];
+    let expected = [Action::Write {
+        value: "1,5".to_owned(),
+        from: Some(Target::Site(0)),
+        on: Some(Target::Node(1)),
+        delayed: true,
+    }];
     for event in [
         "write x = \"1,5\" from clients1 on B delayed",
         "write delayed x on B from clients1 = '1,5'",

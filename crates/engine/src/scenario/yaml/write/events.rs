@@ -175,7 +175,7 @@ fn operands(actions: &[Action], directory: &Directory) -> String {
         }
     }
     let separator = match &actions[0] {
-        action @ (Action::Write { from, on, .. } | Action::WriteValue { from, on, .. } | Action::Read { from, on }) => {
+        action @ (Action::Write { from, on, .. } | Action::Read { from, on }) => {
             let part = |keyword, machine: &Option<Target>| {
                 machine.map(|it| format!(" {keyword} {}", list(&[it]))).unwrap_or_default()
             };

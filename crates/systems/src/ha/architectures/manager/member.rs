@@ -666,4 +666,3 @@ impl Member {
         out.datagram(from, Message::CheckReply { round, master, epoch: self.epoch, well: healthy });
     }
 }
-

@@ -28,4 +28,3 @@ use crate::ha::shape::{Decider, Masters, Shape};
 /// The shape of an ensemble that holds the client data itself.
 pub const ENSEMBLE: Shape =
     Shape { stores_data: true, masters: Masters::One, decider: Decider::Members, has_balancers: false };
-

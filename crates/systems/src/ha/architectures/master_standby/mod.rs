@@ -496,4 +496,3 @@ pub struct Decided {
     /// The longest time for which an old master's lease may still be valid.
     pub lease_left_us: Micros,
 }
-

@@ -134,4 +134,3 @@ pub fn load(world: &World<Ha>) -> Option<Load> {
         workers,
     })
 }
-

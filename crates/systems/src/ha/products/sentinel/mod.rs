@@ -351,4 +351,3 @@ impl Sentinel {
         self.tilted_at.is_some()
     }
 }
-

@@ -13,7 +13,6 @@ use crate::stage::service::tests::{HALF, LAPTOP, LESSON, PHONE, built_in_service
 use crate::stage::service::{GaugeChoice, moving};
 use crate::stage::{self, Card, Form, Gauge, Picture, WireState};
 
-
 /// Returns the page's picture on a laptop.
 fn on_page(player: &Player) -> stage::Picture {
     let names = Names::in_scenario(player.scenario(), player.world().config());
@@ -334,7 +333,7 @@ fn a_card_says_what_is_wrong() {
         ("cache-stampede", 12_000, "A", "overloaded"),
     ] {
         let card = card(&built_in_at(scenario, ms), machine);
- let line = state(&card);
+        let line = state(&card);
         assert!(line.starts_with(words), "{scenario}: {line}");
     }
 }

@@ -501,4 +501,3 @@ impl Registry {
 fn bit(worker: u8) -> u8 {
     1_u8.checked_shl(worker.into()).unwrap_or(0)
 }
-
