@@ -244,6 +244,8 @@ impl Transcript {
             Note::FailoverDeferred { why, left_us } => format!("defers the failover for {left_us} µs: {why:?}"),
             Note::Held(_) | Note::Produced { .. } | Note::Logged { .. } => format!("{note:?}"),
             Note::Agent(inner) => format!("(agent) {inner:?}"),
+            Note::Script(inner) => format!("(script) {inner:?}"),
+            Note::PaperRaft(inner) => format!("(raft) {}", self.with_names(&format!("{inner:?}"))),
             Note::Outside => "has lost its disk and takes no part".to_owned(),
             Note::Raft(inner) => format!("(raft) {}", self.with_names(&format!("{inner:?}"))),
             Note::Zab(inner) => format!("(zab) {}", self.with_names(&format!("{inner:?}"))),

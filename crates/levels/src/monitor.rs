@@ -289,12 +289,12 @@ impl Monitor {
                 Note::Rewound { .. } => state.discard = state.follow,
                 Note::SteppedDown { .. } => (state.is_master, state.serves) = (false, false),
                 Note::BecameMaster { .. } => state.is_master = true,
-                Note::Agent(AgentNote::Script(script::Note::Serves { on: true, .. })) if !state.serves => {
+                Note::Script(script::Note::Serves { on: true, .. }) if !state.serves => {
                     state.serves = true;
                     self.signal(Moment::Serving, node, node);
                 }
-                Note::Agent(AgentNote::Script(script::Note::Serves { on, .. })) => state.serves = on,
-                Note::Agent(AgentNote::Script(script::Note::Called { change, line })) => {
+                Note::Script(script::Note::Serves { on, .. }) => state.serves = on,
+                Note::Script(script::Note::Called { change, line }) => {
                     self.called(at, node, change, line);
                 }
                 _ => {}

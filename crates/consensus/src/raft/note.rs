@@ -234,17 +234,11 @@ pub enum Note {
     DiskFailed,
     /// The server has rewritten its state to disk.
     DiskRecovered,
-    /// A decision of a server of the paper's Raft.
-    #[doc(hidden)]
-    Paper(crate::paper::Note),
 }
 
 impl Note {
     /// Whether the note is a key event rather than low-level detail.
     pub fn is_story(&self) -> bool {
-        if let Self::Paper(note) = self {
-            return note.is_key();
-        }
         !matches!(
             self,
             Self::CommittedTo { .. }
@@ -266,7 +260,6 @@ impl StableHash for Note {
             u64::from(voters) << 32 | u64::from(learners)
         };
         let (tag, a, b): (u64, u64, u64) = match *self {
-            Self::Paper(note) => return note.words(sink),
             Self::BecameFollower { term, leader, why } => (1, optional_id(leader) | (why as u64) << 8, term.into()),
             Self::BecamePreCandidate { term, why } => (2, why as u64, term.into()),
             Self::BecameCandidate { term, why } => (3, why as u64, term.into()),

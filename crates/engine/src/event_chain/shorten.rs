@@ -56,7 +56,7 @@ fn note_noise(note: &Note) -> u8 {
         | Note::InSyncSet { .. }
         | Note::CaughtUp { .. } => MAX_NOISE,
         Note::Canvassing { .. } | Note::Fenced { .. } | Note::Health { .. } | Note::Zab(zab::Note::Elected { .. }) => 2,
-        Note::Raft(_) | Note::Zab(_) | Note::Registry(_) | Note::Sentinel(_) => 4,
+        Note::Raft(_) | Note::PaperRaft(_) | Note::Zab(_) | Note::Registry(_) | Note::Sentinel(_) => 4,
         _ => 3,
     }
 }

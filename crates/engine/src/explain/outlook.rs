@@ -300,6 +300,7 @@ pub(super) fn is_key_event(event: &Event<Ha>) -> bool {
             | Note::MasterStopped { .. }
             | Note::FailoverDeferred { .. }
             | Note::Agent(_)
+            | Note::Script(_)
             | Note::SwitchoverFailed { .. }
             | Note::Ejected { .. }
             | Note::Reinstated { .. }

@@ -291,6 +291,7 @@ impl Note {
     pub fn is_turn(&self) -> bool {
         match self {
             Self::Raft(note) => note.is_story(),
+            Self::PaperRaft(note) => note.is_key(),
             Self::Zab(note) => note.is_story(),
             Self::Service(note) => note.is_story(),
             Self::Suspected { .. }
@@ -310,6 +311,7 @@ impl Note {
             | Self::MasterStopped { .. }
             | Self::FailoverDeferred { .. }
             | Self::Agent(_)
+            | Self::Script(_)
             | Self::Outside
             | Self::Registry(_)
             | Self::Sentinel(_)

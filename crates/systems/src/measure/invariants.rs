@@ -139,11 +139,7 @@ impl InvariantChecker {
             Event::Note { note: Note::Registry(RegistryNote::LossAccepted { shard, .. }), .. } => {
                 self.loss_accepted |= 1 << shard;
             }
-            Event::Note {
-                machine,
-                note: Note::Agent(AgentNote::Script(crate::ha::script::Note::Failed { .. })),
-                ..
-            } => {
+            Event::Note { machine, note: Note::Script(crate::ha::script::Note::Failed { .. }), .. } => {
                 self.violation.get_or_insert(Violation { at, promise: Invariant::ScriptRuns(machine), because: None });
             }
             Event::Note { machine, lane, note: Note::BecameMaster { epoch, .. } } => {

@@ -175,7 +175,7 @@ impl MetricsRecorder {
             (_, Note::LimitReached(limit)) => {
                 return reached_limits::record(&mut self.reached_limits, at, machine, *limit);
             }
-            (_, Note::Agent(AgentNote::Script(script::Note::Failed { .. }))) => {
+            (_, Note::Script(script::Note::Failed { .. })) => {
                 reached_limits::record(&mut self.reached_limits, at, machine, Limit::ScriptError);
                 lane
             }

@@ -114,9 +114,6 @@ pub enum AgentNote {
         /// How many are allowed.
         limit: u32,
     },
-    /// An event of the user's program, which takes an agent's place.
-    #[doc(hidden)]
-    Script(crate::ha::script::Note),
     /// The agent restarts the database on the operator's command, which takes at most this long.
     #[doc(hidden)]
     RestartOrdered { takes_us: Micros },
@@ -558,6 +555,10 @@ pub enum Note {
     /// An event of Kubernetes.
     #[doc(hidden)]
     Kubernetes(crate::ha::kubernetes::Note),
+    /// A decision of a server of the paper's Raft.
+    PaperRaft(ha_lab_consensus::paper::Note),
+    /// An event of the user's program.
+    Script(crate::ha::script::Note),
 }
 
 impl Note {
@@ -572,6 +573,7 @@ impl Note {
             | Self::Tries { .. }
             | Self::LimitReached(_) => false,
             Self::Raft(note) => note.is_story(),
+            Self::PaperRaft(note) => note.is_key(),
             Self::Zab(note) => note.is_story(),
             Self::Service(note) => note.is_story(),
             _ => true,
@@ -654,6 +656,11 @@ impl StableHash for Note {
                 sink(42 << 56);
                 return note.words(sink);
             }
+            // Links carry the trace's hash, in which both kinds of Raft have one tag.
+            Self::PaperRaft(note) => {
+                sink(42 << 56);
+                return note.words(sink);
+            }
             Self::Zab(note) => {
                 sink(43 << 56);
                 return note.words(sink);
@@ -697,7 +704,7 @@ impl StableHash for Note {
             Self::Produced { key, version, .. } => {
                 (121, key.into(), version.map_or(0, |pos| pair(pos.epoch, pos.index.into())))
             }
-            Self::Agent(AgentNote::Script(note)) => (124, note.words().0, note.words().1),
+            Self::Script(note) => (124, note.words().0, note.words().1),
             Self::Logged { id, pos } => (122, request(id), at(pos)),
             Self::Agent(AgentNote::Exited) => (125, 1, 0),
             Self::Agent(AgentNote::Resumed) => (125, 2, 0),

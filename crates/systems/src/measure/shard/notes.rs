@@ -217,7 +217,7 @@ impl ShardRecorder {
                 self.promotions.decided(at, node);
                 self.nodes.rejects_entries(at, node);
             }
-            Note::Agent(AgentNote::Script(note)) => self.script_note(at, node, note),
+            Note::Script(note) => self.script_note(at, node, note),
             Note::Fenced { by, .. } => self.promotions.fenced(at, node, by),
             Note::BecameMaster { epoch, base, .. } => self.became_master(at, machine, (node, epoch, base), records),
             Note::SteppedDown { why, .. } => {

@@ -9,7 +9,6 @@ use crate::{Lang, length};
 /// Returns the log message for a note of the agent on `actor`.
 pub(crate) fn note(lang: Lang, actor: &str, note: AgentNote) -> String {
     match note {
-        AgentNote::Script(note) => crate::stage::script::note(lang, actor, note),
         AgentNote::Crashed => {
             say!(
                 lang,

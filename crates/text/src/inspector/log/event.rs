@@ -141,6 +141,7 @@ pub fn announcement(lang: Lang, candidate: &Event<Ha>, names: &Names) -> Option<
                 | Note::MasterStopped { .. }
                 | Note::FailoverDeferred { .. }
                 | Note::Agent(_)
+                | Note::Script(_)
                 | Note::Held(_)
                 | Note::Kubernetes(
                     kubernetes::Note::NodeNotReady { .. }

@@ -116,6 +116,7 @@ fn note(lang: Lang, machine: MachineId, lane: u8, note: &Note, names: &Names) ->
             say!(lang, "{actor} aborts the switchover to {to}", "{actor} 放弃切换到 {to}")
         }
         Note::Agent(note) => agent::note(lang, &actor, note).trim_end_matches(['.', '。']).to_owned(),
+        Note::Script(note) => crate::stage::script::note(lang, &actor, note).trim_end_matches(['.', '。']).to_owned(),
         Note::Registry(note) => registry(lang, &actor, &note, names),
         Note::Sentinel(note) => sentinel(lang, &actor, note, names),
         _ => routing(lang, &actor, note, names).unwrap_or_else(|| {

@@ -108,7 +108,7 @@ impl Process {
                     out.datagram(MachineId::from_index(to.into()), ha::message::Message::PaperRaft(message));
                 }
                 Effect::ResetTimer => self.reset_timer(out),
-                Effect::Note(note) => out.note(ha::note::Note::Raft(raft::Note::Paper(note))),
+                Effect::Note(note) => out.note(ha::note::Note::PaperRaft(note)),
             }
         }
     }
@@ -144,7 +144,7 @@ pub fn server(world: &World<Ha>, id: MachineId) -> Option<Cow<'_, Server>> {
 
 /// Returns the decision that an event is.
 pub fn note_of(event: &Event<Ha>) -> Option<Note> {
-    if let Event::Note { note: ha::note::Note::Raft(raft::Note::Paper(note)), .. } = *event { Some(note) } else { None }
+    if let Event::Note { note: ha::note::Note::PaperRaft(note), .. } = *event { Some(note) } else { None }
 }
 
 /// Returns the running leader with the highest term.

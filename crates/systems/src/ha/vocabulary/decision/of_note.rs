@@ -32,6 +32,8 @@ impl Note {
             Self::Finished { outcome, .. } => D::EndsRequest(outcome),
             Self::Agent(note) => return of_agent(note),
             Self::Raft(note) => return of_raft(note),
+            // No figure follows their reasons.
+            Self::PaperRaft(_) | Self::Script(_) => return None,
             Self::Zab(note) => return of_zab(note),
             Self::Registry(note) => return of_registry(note),
             Self::Sentinel(note) => return of_sentinel(note),
@@ -97,8 +99,7 @@ fn of_agent(note: AgentNote) -> Option<D> {
     use AgentNote as N;
     match note {
         N::Lagging { behind, .. } => Some(D::Lags { behind }),
-        N::Script(script::Note::Called { .. } | script::Note::Serves { .. } | script::Note::Failed { .. })
-        | N::Crashed
+        N::Crashed
         | N::Restarting { .. }
         | N::Started
         | N::ReleasesLock
@@ -135,9 +136,7 @@ fn of_raft(note: raft::Note) -> Option<D> {
         | N::ReadRefused { .. }
         | N::Refused { .. }
         | N::DiskFailed
-        | N::DiskRecovered
-        // No figure follows reasons in the paper's Raft.
-        | N::Paper(_) => None,
+        | N::DiskRecovered => None,
     }
 }
 

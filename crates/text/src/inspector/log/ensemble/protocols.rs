@@ -8,7 +8,6 @@ use crate::{Lang, Names};
 pub(super) fn raft_note(lang: Lang, node: &str, note: &raft::Note, names: &Names) -> String {
     let name = |machine| names.name(lang, machine);
     match *note {
-        raft::Note::Paper(note) => crate::stage::paper_raft::note(lang, node, note, names),
         raft::Note::BecameFollower { term, why, .. } => {
             let why = role_change_reason(lang, why);
             say!(

@@ -104,6 +104,8 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Strin
         Note::Logged { id, pos } => requests::logged(lang, actor, id, pos.index, names),
         Note::Produced { version, .. } => crate::inspector::log::product_rules::produced(lang, version.is_some()),
         Note::Agent(note) => agent::note(lang, actor, note),
+        Note::Script(note) => crate::stage::script::note(lang, actor, note),
+        Note::PaperRaft(note) => crate::stage::paper_raft::note(lang, actor, note, names),
         Note::Kubernetes(note) => crate::stage::kubernetes::note(lang, actor, note, names),
         Note::Service(note) => tiers::note(lang, actor, note, names),
         Note::Registry(note) => registry::note(lang, actor, &note, names),

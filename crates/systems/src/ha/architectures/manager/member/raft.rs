@@ -472,8 +472,7 @@ impl Member {
             RaftNote::CommittedTo { .. }
             | RaftNote::SnapshotTaken { .. }
             | RaftNote::TransferDone { .. }
-            | RaftNote::ReadRefused { .. }
-            | RaftNote::Paper(_) => {}
+            | RaftNote::ReadRefused { .. } => {}
             RaftNote::BecameFollower { .. }
             | RaftNote::VoteGranted { .. }
             | RaftNote::VoteRefused { .. }

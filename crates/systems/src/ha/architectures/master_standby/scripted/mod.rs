@@ -106,7 +106,7 @@ impl DataNode {
         if self.program().error.is_none()
             && let Err(error) = self.dispatch(input, first, &mut Step { now, rng, out })
         {
-            out.note(Note::Agent(AgentNote::Script(script::Note::Failed { line: error.line })));
+            out.note(Note::Script(script::Note::Failed { line: error.line }));
             self.program().error = Some(error);
         }
     }
@@ -230,7 +230,7 @@ impl DataNode {
         if is_unchanged {
             return;
         }
-        out.note(Note::Agent(AgentNote::Script(script::Note::Called { change, line })));
+        out.note(Note::Script(script::Note::Called { change, line }));
         self.step_down(*now, StepDown::Handover, out);
         out.cancel_timer(Timer::Silence);
         (self.state, self.program().serves) = (State::Standby, false);
@@ -265,7 +265,7 @@ impl DataNode {
         let program = self.program();
         (program.serves, program.copies, program.is_current, program.announced) = (serves, copies, is_current, epoch);
         if before != (serves, copies, epoch) {
-            step.out.note(Note::Agent(AgentNote::Script(script::Note::Serves { on: serves, copies })));
+            step.out.note(Note::Script(script::Note::Serves { on: serves, copies }));
             self.commit(step.now, step.out);
         }
         if announced != epoch && epoch > 1 {
