@@ -149,6 +149,9 @@ impl Transcript {
                 other => format!("{} is told: {}", n(m), self.with_names(&format!("{other:?}"))),
             },
             other @ (Fault::ClockJump(..)
+            | Fault::Deliver { .. }
+            | Fault::Duplicate { .. }
+            | Fault::DeliverAll
             | Fault::DropMessage { .. }
             | Fault::CutBetween(..)
             | Fault::MendBetween(..)) => self.with_names(&format!("{other:?}")),

@@ -58,6 +58,4 @@ pub use system::GuestOrder;
 pub use system::{Input, Lane, MessageBrief, Outbox, Output, Process, SourceLocation, StableHash, System, Wire};
 pub use time::{LocalTime, Micros, SimTime};
 pub use trace::{Event, Loss, Retention, Sink, TraceHash};
-#[doc(hidden)]
-pub use world::Handling;
 pub use world::{Detail, Fault, InFlight, MachineId, Origin, Scope, World, WorldSpec};

@@ -14,7 +14,7 @@ use super::limits::Buffer;
 use super::report::{Report, Reports};
 use super::rng::Rng;
 use super::time::{LocalTime, Micros};
-use super::world::{Handling, MachineId};
+use super::world::MachineId;
 
 /// A value with a portable encoding as 64-bit words, the input to the trace hash.
 ///
@@ -99,12 +99,6 @@ pub trait System: Copy + Eq + Hash + Debug + 'static {
     #[doc(hidden)]
     fn is_by_hand(_: &Self::Config) -> bool {
         false
-    }
-
-    /// Returns what a command does with the held datagrams, if it is for them and not for a process.
-    #[doc(hidden)]
-    fn handling(_: &Self::Command) -> Option<Handling> {
-        None
     }
 
     /// Returns the machine on which a machine runs at the start, if it is a guest.

@@ -8,7 +8,6 @@ mod growth;
 mod guests;
 mod machines;
 
-pub use by_hand::Handling;
 pub use fault::{Detail, Fault, Origin, Scope};
 use serde::Serialize;
 

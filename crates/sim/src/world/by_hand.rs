@@ -1,42 +1,19 @@
 //! A run in which the user delivers each datagram.
 //!
-//! A datagram is held until a [`Handling`] releases it. It then arrives at once, and is lost if its link is cut by then.
-
-use serde::Serialize;
+//! A datagram is held until [`Fault::Deliver`](super::Fault::Deliver) or [`Fault::DeliverAll`](super::Fault::DeliverAll)
+//! releases it. It then arrives at once, and is lost if its link is cut by then.
 
 use super::{MachineId, Scheduled, World};
 use crate::queue::Queue;
 use crate::system::{MessageBrief, System, Wire};
 use crate::trace::{Event, Sink};
 
-/// What the user does with the held datagrams. A position counts those from one sender to the command's machine, oldest first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Handling {
-    /// Delivers one.
-    Deliver {
-        /// Its sender.
-        from: MachineId,
-        /// Its position, from 0.
-        position: u16,
-    },
-    /// Adds a copy of one, as the newest.
-    Duplicate {
-        /// Its sender.
-        from: MachineId,
-        /// Its position, from 0.
-        position: u16,
-    },
-    /// Delivers the oldest, again and again, until none is left.
-    DeliverAll,
-}
-
 /// The datagrams of a run by hand.
 #[derive(Clone, Debug)]
 pub(super) struct Held<S: System> {
     /// Oldest first.
     pub(super) datagrams: Vec<Scheduled<S>>,
-    /// Whether new ones are delivered at once, because they result from [`Handling::DeliverAll`].
+    /// Whether new ones are delivered at once, because they result from delivering all.
     pub(super) is_releasing: bool,
 }
 
@@ -72,26 +49,38 @@ impl<S: System> World<S> {
         }
     }
 
-    pub(super) fn handle(&mut self, receiver: MachineId, handling: Handling, sink: &mut impl Sink<S>) -> Option<()> {
-        let held = self.held.as_mut()?;
-        let (Handling::Deliver { from: sender, position } | Handling::Duplicate { from: sender, position }) = handling
-        else {
-            // Events of one instant run first in, first out, which keeps the order.
-            held.is_releasing = true;
-            held.datagrams.drain(..).for_each(|datagram| self.queue.push(self.now, datagram));
-            return Some(());
-        };
-        let is_on_link = |index: &usize| match held.datagrams[*index] {
+    pub(super) fn deliver_held(&mut self, from: MachineId, to: MachineId, position: u16) {
+        if let Some(held) = &mut self.held
+            && let Some(index) = held.index_of(from, to, position)
+        {
+            self.queue.push(self.now, held.datagrams.remove(index));
+        }
+    }
+
+    pub(super) fn duplicate_held(&mut self, from: MachineId, to: MachineId, position: u16, sink: &mut impl Sink<S>) {
+        if let Some(held) = &self.held
+            && let Some(index) = held.index_of(from, to, position)
+            && let Scheduled::Datagram { body, .. } = held.datagrams[index].clone()
+        {
+            self.hold_datagram(from, to, body, sink);
+        }
+    }
+
+    pub(super) fn deliver_all_held(&mut self) {
+        let Some(held) = &mut self.held else { return };
+        // Events of one instant run first in, first out, which keeps the order.
+        held.is_releasing = true;
+        held.datagrams.drain(..).for_each(|datagram| self.queue.push(self.now, datagram));
+    }
+}
+
+impl<S: System> Held<S> {
+    /// Returns the index of the datagram at this position among those from `sender` to `receiver`.
+    fn index_of(&self, sender: MachineId, receiver: MachineId, position: u16) -> Option<usize> {
+        let is_on_link = |index: &usize| match self.datagrams[*index] {
             Scheduled::Datagram { from, to, .. } => (from, to) == (sender, receiver),
             _ => false,
         };
-        let index = (0..held.datagrams.len()).filter(is_on_link).nth(position.into())?;
-        match (handling, held.datagrams[index].clone()) {
-            (Handling::Duplicate { .. }, Scheduled::Datagram { body, .. }) => {
-                self.hold_datagram(sender, receiver, body, sink);
-            }
-            _ => self.queue.push(self.now, held.datagrams.remove(index)),
-        }
-        Some(())
+        (0..self.datagrams.len()).filter(is_on_link).nth(position.into())
     }
 }

@@ -83,6 +83,26 @@ pub enum Fault<S: System> {
     CutBetween(u32, u32),
     /// Restores the links between two sets of machines.
     MendBetween(u32, u32),
+    /// In a run by hand, one held datagram arrives.
+    Deliver {
+        /// Sender.
+        from: MachineId,
+        /// Receiver.
+        to: MachineId,
+        /// Its position among the held datagrams from `from` to `to`; 0 is the oldest.
+        position: u16,
+    },
+    /// In a run by hand, the network adds a copy of one held datagram, as the newest.
+    Duplicate {
+        /// Sender.
+        from: MachineId,
+        /// Receiver.
+        to: MachineId,
+        /// Its position among the held datagrams from `from` to `to`; 0 is the oldest.
+        position: u16,
+    },
+    /// In a run by hand, the oldest held datagram arrives, again and again, until none is left.
+    DeliverAll,
 }
 
 /// The target of a fault.
@@ -115,6 +135,9 @@ pub enum Detail<S: System> {
     Command(S::Command),
 }
 
+/// The tag of a command in the trace hash.
+const COMMAND_TAG: u64 = 19;
+
 impl<S: System> Fault<S> {
     /// Returns the fault's tag in the trace hash, its name, its scope and its parameters.
     fn describe(&self) -> (u64, &'static str, Scope, Detail<S>) {
@@ -140,10 +163,17 @@ impl<S: System> Fault<S> {
             }
             Self::ClockJump(m, by_us) => (17, "clock_jump", Machine(m), Detail::Number("by_us", by_us)),
             Self::ClockRate(m, ppb) => (18, "clock_rate", Machine(m), Detail::Number("ppb", ppb)),
-            Self::Command(m, command) => (19, "command", Machine(m), Detail::Command(command)),
+            Self::Command(m, command) => (COMMAND_TAG, "command", Machine(m), Detail::Command(command)),
             Self::DropMessage { id, from, to, .. } => {
                 (20, "drop_message", Way(from, to), Detail::Number("message", id.cast_signed()))
             }
+            Self::Deliver { from, to, position } => {
+                (91, "deliver", Way(from, to), Detail::Number("position", position.into()))
+            }
+            Self::Duplicate { from, to, position } => {
+                (92, "duplicate", Way(from, to), Detail::Number("position", position.into()))
+            }
+            Self::DeliverAll => (93, "deliver_all", Network, Detail::None),
             Self::CutBetween(a, b) => (21, "cut_zones", Network, Detail::Numbers([("first", a), ("second", b)])),
             Self::MendBetween(a, b) => (22, "mend_zones", Network, Detail::Numbers([("first", a), ("second", b)])),
         }
@@ -213,6 +243,18 @@ fn links_between(first: u32, second: u32) -> impl Iterator<Item = (MachineId, Ma
 impl<S: System> StableHash for Fault<S> {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         let (tag, _, scope, detail) = self.describe();
+        // Links carry the trace's hash, in which a step by hand counts as a command to the receiver.
+        let step = match *self {
+            Self::Deliver { from, to, position } | Self::Duplicate { from, to, position } => {
+                Some((u64::from(to.number()), u64::from(from.number()) << 16 | u64::from(position)))
+            }
+            Self::DeliverAll => Some((0, 0)),
+            _ => None,
+        };
+        if let Some((receiver, message)) = step {
+            sink(COMMAND_TAG << 32 | receiver);
+            return sink(tag << 32 | message);
+        }
         let target = match scope {
             Scope::Machine(m) => u64::from(m.number()),
             Scope::Way(a, b) | Scope::Link(a, b) => u64::from(a.number()) << 8 | u64::from(b.number()),
@@ -320,9 +362,9 @@ impl<S: System> World<S> {
                 self.reschedule_timers(m);
             }
             Fault::DropMessage { id, .. } => self.drop_message(id, sink),
-            Fault::Command(m, command) if let Some(handling) = S::handling(&command) => {
-                _ = self.handle(m, handling, sink);
-            }
+            Fault::Deliver { from, to, position } => self.deliver_held(from, to, position),
+            Fault::Duplicate { from, to, position } => self.duplicate_held(from, to, position, sink),
+            Fault::DeliverAll => self.deliver_all_held(),
             Fault::Command(m, command) => {
                 if self.machines[m.index()].status.has_process() {
                     self.deliver(m, Input::Command(command), sink);

@@ -5,7 +5,7 @@
 use std::rc::Rc;
 
 use ha_lab_sim::limits::Buffer;
-use ha_lab_sim::{Handling, Input, LocalTime, MachineId, Micros, Outbox, Process, Rng, System};
+use ha_lab_sim::{Input, LocalTime, MachineId, Micros, Outbox, Process, Rng, System};
 
 use super::client::Client;
 use super::config::{Config, Part, Router};
@@ -312,10 +312,6 @@ impl System for Ha {
 
     fn is_by_hand(config: &Rc<Config>) -> bool {
         config.paper_raft().is_some_and(|raft| raft.by_hand)
-    }
-
-    fn handling(command: &Command) -> Option<Handling> {
-        if let Command::ByHand(handling) = *command { Some(handling) } else { None }
     }
 
     fn is_turn(note: &Note) -> bool {

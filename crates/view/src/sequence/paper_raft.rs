@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use ha_lab_engine::player::Player;
 use ha_lab_engine::sequence::{LaneState, Options, Stamp};
-use ha_lab_sim::{Event, Fault, Handling, MachineId, Output, SimTime, Sink, Status};
+use ha_lab_sim::{Event, Fault, MachineId, Output, SimTime, Sink, Status};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::paper_raft::{Message, Note, Rpc, note_of};
@@ -53,10 +53,18 @@ impl Sink<Ha> for Recorder {
                 }
             }
             Event::Machine { machine, status, .. } => self.states.push((order, machine, status)),
-            Event::Fault { fault: Fault::Command(_, Command::ByHand(Handling::Duplicate { .. })), .. } => {
+            Event::Fault { fault: Fault::Duplicate { .. }, .. } => {
                 self.notes.push((stamp, *event));
             }
-            Event::Fault { fault: Fault::Command(..) | Fault::DropMessage { .. } | Fault::Restart(_), .. } => {}
+            Event::Fault {
+                fault:
+                    Fault::Command(..)
+                    | Fault::Deliver { .. }
+                    | Fault::DeliverAll
+                    | Fault::DropMessage { .. }
+                    | Fault::Restart(_),
+                ..
+            } => {}
             Event::Fault { .. } => self.notes.push((stamp, *event)),
             Event::Note { machine, .. } if let Some(note) = note_of(event) => {
                 if matches!(note, Note::CountsVote { .. } | Note::Wins { .. }) {

@@ -1,6 +1,6 @@
 //! The steps of the paper's Raft, and the end of its run at the first violation.
 
-use ha_lab_sim::{Fault, Handling, MachineId, SimTime, Sink};
+use ha_lab_sim::{Fault, MachineId, SimTime, Sink};
 use ha_lab_systems::event_loop;
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::action::ANY;
@@ -73,24 +73,23 @@ impl Run {
         if sends && raft.by_hand && self.world.datagrams().count() >= MAX_MESSAGES {
             return Err(StepError::TooManyMessages(MAX_MESSAGES).into());
         }
-        let (machine, command) = match *action {
+        Ok(Some(match *action {
             Action::Deliver { from, to, position } | Action::Duplicate { from, to, position } => {
                 let (from, to) = (self.resolve(from)?, self.resolve(to)?);
                 self.world.drop_fault(from, to, position.into()).ok_or(ActionError::NoMessage)?;
-                let handling = match action {
-                    Action::Deliver { .. } => Handling::Deliver { from, position },
-                    _ => Handling::Duplicate { from, position },
-                };
-                (to, Command::ByHand(handling))
+                match action {
+                    Action::Deliver { .. } => Fault::Deliver { from, to, position },
+                    _ => Fault::Duplicate { from, to, position },
+                }
             }
             // An exercise says "deliver all" whether or not anything is left.
-            Action::DeliverAll => (ANY, Command::ByHand(Handling::DeliverAll)),
+            Action::DeliverAll => Fault::DeliverAll,
             Action::Write { on, .. } | Action::Read { on, .. } => {
-                (self.leader_with_room(on.unwrap_or(Target::Leader))?, Command::Own(self.next_request(action, None)?))
+                let leader = self.leader_with_room(on.unwrap_or(Target::Leader))?;
+                Fault::Command(leader, Command::Own(self.next_request(action, None)?))
             }
             _ => return Ok(None),
-        };
-        Ok(Some(Fault::Command(machine, command)))
+        }))
     }
 
     fn leader_with_room(&self, on: Target) -> Result<MachineId, ActionError> {

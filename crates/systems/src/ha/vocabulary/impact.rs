@@ -116,7 +116,7 @@ pub fn about(fault: &Fault<Ha>) -> Option<MachineId> {
             | Command::Ready(machine),
         ) => Some(machine),
         // A shard is not a machine, and load concerns all clients.
-        Fault::Command(_, Command::AcceptLoss(_) | Command::Load(_) | Command::Own(_) | Command::ByHand(_)) => None,
+        Fault::Command(_, Command::AcceptLoss(_) | Command::Load(_) | Command::Own(_)) => None,
         Fault::Command(_, Command::Kubernetes(command)) => command.subject(),
         _ => fault.machine(),
     }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ha_lab_sim::{Handling, MachineId, StableHash};
+use ha_lab_sim::{MachineId, StableHash};
 use serde::Serialize;
 
 pub use crate::ha::entry::{Answer, Entry, InSync, Op, OpKind, Pos, RequestId, Snapshot};
@@ -488,9 +488,6 @@ pub enum Command {
     Kubernetes(crate::ha::kubernetes::Command),
     /// The agent stops its database, and starts it again.
     DatabaseRestart,
-    /// The user delivers or duplicates messages, in a run by hand. No process sees it.
-    #[doc(hidden)]
-    ByHand(Handling),
 }
 
 impl StableHash for Timer {
@@ -580,13 +577,6 @@ impl StableHash for Command {
             Self::BackOff(delay_ms) => (71, delay_ms.into()),
             Self::GiveUp => (72, 0),
             Self::Kubernetes(command) => (90, command.code()),
-            Self::ByHand(Handling::Deliver { from, position }) => {
-                (91, u64::from(from.number()) << 16 | u64::from(position))
-            }
-            Self::ByHand(Handling::Duplicate { from, position }) => {
-                (92, u64::from(from.number()) << 16 | u64::from(position))
-            }
-            Self::ByHand(Handling::DeliverAll) => (93, 0),
             Self::Own(request) => (80, request.ordinal().into()),
             Self::AddApp(app) => (73, app.number().into()),
             Self::Set(setting, value) => {

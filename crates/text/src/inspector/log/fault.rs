@@ -291,6 +291,15 @@ pub(crate) fn fault_clause(lang: Lang, fault: &Fault<Ha>, names: &Names) -> Stri
         Fault::DropMessage { from, to, retransmits, brief, .. } => {
             dropped_message(lang, &brief, (from, to), retransmits, names)
         }
+        Fault::Deliver { from, to, .. } => {
+            let (from, to) = (name(from), name(to));
+            say!(lang, "a message from {from} to {to} is delivered", "投递一条从 {from} 到 {to} 的消息")
+        }
+        Fault::Duplicate { from, to, .. } => {
+            let (from, to) = (name(from), name(to));
+            say!(lang, "a message from {from} to {to} is duplicated", "复制一条从 {from} 到 {to} 的消息")
+        }
+        Fault::DeliverAll => words!(lang, "all messages are delivered", "投递全部消息").into(),
         Fault::Command(actor, order) => command(lang, &name(actor), order, names),
     }
 }
@@ -457,7 +466,6 @@ fn command(lang: Lang, actor: &str, order: Command, names: &Names) -> String {
             let timer = timer_name(lang, timer);
             say!(lang, "the {timer} on {actor} fires early", "{actor} 的{timer}提前触发")
         }
-        Command::ByHand(handling) => crate::stage::paper_raft::handling(lang, actor, handling, names),
         Command::Stop => say!(lang, "{actor} is told to stop", "通知 {actor} 正常停止"),
         Command::AcceptLoss(shard) => {
             let number = u32::from(shard) + 1;
@@ -517,6 +525,7 @@ pub(crate) fn fault_briefly(lang: Lang, fault: &Fault<Ha>, names: &Names) -> Str
         Fault::ClockRate(_, 0) => words!(lang, "drift ends", "时钟恢复").into(),
         Fault::ClockRate(..) => words!(lang, "clock drift", "时钟漂移").into(),
         Fault::DropMessage { .. } => words!(lang, "message dropped", "消息被丢弃").into(),
+        Fault::Deliver { .. } | Fault::Duplicate { .. } | Fault::DeliverAll => words!(lang, "delivery", "投递").into(),
         Fault::Command(_, command) => command_briefly(lang, command, names),
     }
 }
@@ -566,7 +575,6 @@ fn command_briefly(lang: Lang, command: Command, names: &Names) -> String {
         Command::DatabaseRestart => words!(lang, "database restart", "数据库重启").into(),
         Command::DatabaseCrash => words!(lang, "database killed", "数据库崩溃").into(),
         Command::FireTimer(_) => words!(lang, "timer fired", "定时器触发").into(),
-        Command::ByHand(_) => words!(lang, "delivery", "投递").into(),
         Command::Stop => words!(lang, "shutdown", "正常停止").into(),
     }
 }

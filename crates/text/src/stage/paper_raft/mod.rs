@@ -3,7 +3,6 @@
 pub mod board;
 
 use ha_lab_engine::scenario::{RaftRule, StepError};
-use ha_lab_sim::Handling;
 use ha_lab_systems::ha::paper_raft::{EntryCommand, Id, Mismatch, Note, Refusal, Violation};
 
 use crate::{Lang, Names};
@@ -149,21 +148,6 @@ pub fn violation(lang: Lang, violation: Violation, names: &Names) -> String {
                 "违反领导者完整性：{by} 在任期 {then} 提交了索引 {index}（任期 {entry_term}），而 {leader} 没有这个条目，却赢得了任期 {term}。"
             )
         }
-    }
-}
-
-/// Says in a clause what the user does with the messages to a server.
-pub(crate) fn handling(lang: Lang, to: &str, handling: Handling, names: &Names) -> String {
-    match handling {
-        Handling::Deliver { from, .. } => {
-            let from = names.name(lang, from);
-            say!(lang, "a message from {from} to {to} is delivered", "投递一条从 {from} 到 {to} 的消息")
-        }
-        Handling::Duplicate { from, .. } => {
-            let from = names.name(lang, from);
-            say!(lang, "a message from {from} to {to} is duplicated", "复制一条从 {from} 到 {to} 的消息")
-        }
-        Handling::DeliverAll => words!(lang, "all messages are delivered", "投递全部消息").into(),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use ha_lab_sim::{Event, Fault, Handling, MachineId, Output};
+use ha_lab_sim::{Event, Fault, MachineId, Output};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::message::{Command, Message as AnyMessage};
 use ha_lab_systems::ha::paper_raft::Message;
@@ -36,9 +36,7 @@ impl Bodies {
             Event::Arrived { id, .. } | Event::Lost { id, .. } => {
                 Some(self.flying.remove(self.flying.iter().position(|flight| flight.0 == id)?).2)
             }
-            Event::Fault {
-                fault: Fault::Command(to, Command::ByHand(Handling::Duplicate { from, position })), ..
-            } => {
+            Event::Fault { fault: Fault::Duplicate { from, to, position }, .. } => {
                 let original = self.flying.iter().filter(|flight| flight.1 == [from, to]).nth(position.into())?;
                 self.outbox.push_back(original.2.clone());
                 None

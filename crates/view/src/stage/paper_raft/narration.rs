@@ -2,7 +2,7 @@
 
 use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_engine::scenario::{Action, Target};
-use ha_lab_sim::{Event, Fault, Handling, MachineId};
+use ha_lab_sim::{Event, Fault, MachineId};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::message::{Command, Message as AnyMessage};
 use ha_lab_systems::ha::paper_raft::{Message, Note, Role, Rpc, note_of};
@@ -119,10 +119,13 @@ fn weight(record: &RecordedEvent) -> Option<u8> {
             _ => 3,
         },
         Event::Lost { .. } => 1,
-        Event::Fault { fault: Fault::Command(_, Command::ByHand(Handling::DeliverAll)), .. } => 0,
-        Event::Fault { fault: Fault::Command(_, Command::ByHand(Handling::Duplicate { .. })), .. } => 3,
+        Event::Fault { fault: Fault::DeliverAll, .. } => 0,
+        Event::Fault { fault: Fault::Duplicate { .. }, .. } => 3,
         // The events that follow say more.
-        Event::Fault { fault: Fault::Command(..) | Fault::DropMessage { .. } | Fault::Restart(_), .. } => return None,
+        Event::Fault {
+            fault: Fault::Command(..) | Fault::Deliver { .. } | Fault::DropMessage { .. } | Fault::Restart(_),
+            ..
+        } => return None,
         Event::Fault { .. } => 3,
         _ => return None,
     })
@@ -135,10 +138,8 @@ pub fn sentence(what: &Event<Ha>, names: &Names, lang: Lang) -> String {
         Event::Lost { from, to, why, .. } => say::lost(lang, &name(from), &name(to), why),
         Event::Fault { fault, .. } => match fault {
             Fault::MachineCrash(id) | Fault::ProcessCrash(id) | Fault::PowerLoss(id) => say::crashes(lang, &name(id)),
-            Fault::Command(to, Command::ByHand(Handling::Duplicate { from, .. })) => {
-                say::duplicated(lang, &name(from), &name(to))
-            }
-            Fault::Command(..) => texts(lang).none_to_deliver.to_owned(),
+            Fault::Duplicate { from, to, .. } => say::duplicated(lang, &name(from), &name(to)),
+            Fault::DeliverAll => texts(lang).none_to_deliver.to_owned(),
             Fault::Partition(_) => texts(lang).partitioned.to_owned(),
             Fault::Heal => texts(lang).healed.to_owned(),
             _ => event(lang, what, names),
