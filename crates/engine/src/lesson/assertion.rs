@@ -156,8 +156,8 @@ pub struct StepResult {
 }
 
 impl Metric {
-    /// The metrics of outages and data. [`all`](Self::all) has those of the traffic too.
-    pub const ALL: [Self; 9] = [
+    /// The metrics of a system with clients, in serialization order.
+    pub const OF_SERVICE: [Self; 16] = [
         Self::Outages,
         Self::LongestOutage,
         Self::Downtime,
@@ -167,6 +167,13 @@ impl Metric {
         Self::LostWrites,
         Self::StaleReads,
         Self::AcknowledgedWrites,
+        Self::Served,
+        Self::ServedLast5s,
+        Self::FailedRequests,
+        Self::FallbackAnswers,
+        Self::DatabaseCalls,
+        Self::LongestIncident,
+        Self::WriteLatency,
     ];
 
     /// The metrics of the paper's Raft, which has no others.
@@ -177,14 +184,7 @@ impl Metric {
     /// Returns the metrics that a scenario has, in serialization order.
     #[doc(hidden)]
     pub fn of(scenario: &Scenario) -> Vec<Self> {
-        if scenario.paper_raft().is_some() { Self::OF_RAFT.into() } else { Self::all().collect() }
-    }
-
-    /// Returns all metrics of a system with clients, in serialization order.
-    pub fn all() -> impl Iterator<Item = Self> {
-        let traffic =
-            [Self::Served, Self::ServedLast5s, Self::FailedRequests, Self::FallbackAnswers, Self::DatabaseCalls];
-        Self::ALL.into_iter().chain(traffic).chain([Self::LongestIncident, Self::WriteLatency])
+        if scenario.paper_raft().is_some() { Self::OF_RAFT.into() } else { Self::OF_SERVICE.into() }
     }
 
     /// Returns the metric's field name in a lesson.

@@ -36,7 +36,7 @@ pub enum Remedy {
 
 impl Remedy {
     /// All variants, in order.
-    pub const KINDS: [Self; 4] = [Self::Failover, Self::Planned, Self::Repair, Self::Rerouting];
+    pub const ALL: [Self; 4] = [Self::Failover, Self::Planned, Self::Repair, Self::Rerouting];
 
     pub(super) fn of(cause: Cause, promotion: Option<&Promotion>) -> Self {
         match promotion {

@@ -35,7 +35,7 @@ use crate::ha::{Config, Part};
 /// Totals of the outages that have ended.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct OutageTotals {
-    /// Count and total duration by what ended the outage, in the order of [`Remedy::KINDS`].
+    /// Count and total duration by what ended the outage, in the order of [`Remedy::ALL`].
     pub(super) ended_by: [(u64, Micros); 4],
     pub(super) longest_us: Micros,
     pub(super) detected: u64,

@@ -11,14 +11,14 @@ impl MetricsRecorder {
     #[doc(hidden)]
     pub fn user_metrics(&self, now: SimTime) -> Metrics {
         let (metrics, time, incidents) = (self.metrics(now), self.run_availability(now), self.service_incidents(now));
-        let (mut total_us, mut counts) = ([0; Remedy::KINDS.len()], [0; Remedy::KINDS.len()]);
+        let (mut total_us, mut counts) = ([0; Remedy::ALL.len()], [0; Remedy::ALL.len()]);
         for incident in incidents.iter().filter(|incident| incident.ended.is_some()) {
             let remedy = self.remedy_of(incident) as usize;
             total_us[remedy] += incident.unavailable_us;
             counts[remedy] += 1;
         }
         let [failover_us, planned_us, repair_us, rerouting_us] =
-            Remedy::KINDS.map(|remedy| mean(total_us[remedy as usize], counts[remedy as usize]));
+            Remedy::ALL.map(|remedy| mean(total_us[remedy as usize], counts[remedy as usize]));
         let Losses { lost, conflicting, .. } = self.losses();
         Metrics {
             availability: Availability { time, ..metrics.availability },

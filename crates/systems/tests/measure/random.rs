@@ -54,8 +54,7 @@ fn check_sums(recorder: &MetricsRecorder, now: SimTime, seed: u64) {
         }
     }
     let by = metrics.mttr_by;
-    for (remedy, mean) in Remedy::KINDS.into_iter().zip([by.failover_us, by.planned_us, by.repair_us, by.rerouting_us])
-    {
+    for (remedy, mean) in Remedy::ALL.into_iter().zip([by.failover_us, by.planned_us, by.repair_us, by.rerouting_us]) {
         let matching = recorder.outages().iter().filter(|outage| outage.remedy == Some(remedy));
         let lengths: Vec<u64> = matching.map(|outage| outage.outage_us(now)).collect();
         assert_eq!(mean, lengths.iter().sum::<u64>().checked_div(lengths.len() as u64), "seed {seed}: {remedy:?}");

@@ -96,7 +96,7 @@ impl Attempt {
         let of_page = |page| {
             (page, settings::fields(self.draft.fields(), page, lang).into_iter().filter(is_free).collect::<Vec<_>>())
         };
-        Page::TABS.iter().copied().map(of_page).filter(|(_, fields)| !fields.is_empty()).collect()
+        Page::ALL.iter().copied().map(of_page).filter(|(_, fields)| !fields.is_empty()).collect()
     }
 
     /// Returns the run of the current settings, at the step's time.

@@ -22,7 +22,7 @@ pub(super) fn named_fields(scenario: &Scenario, lang: Lang) -> Vec<NamedField> {
     let (draft, names, quick) =
         (Draft::of(scenario), Names::in_scenario(scenario, &scenario.config(0)), quick_names(scenario, lang));
     let of_page = |&page| settings::fields(draft.document(), page, lang).into_iter().map(move |field| (page, field));
-    let all: Vec<(Page, Field)> = Page::TABS.iter().flat_map(of_page).collect();
+    let all: Vec<(Page, Field)> = Page::ALL.iter().flat_map(of_page).collect();
     let named = |(index, (page, field)): (usize, &(Page, Field))| {
         let label = field.label.name;
         let mut name = match quick.iter().find(|(end, _)| field.pointer.ends_with(end)) {

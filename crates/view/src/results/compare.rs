@@ -252,7 +252,7 @@ pub fn changes(sides: [&Scenario; 2], lang: Lang) -> Vec<Change> {
     let is_service = sides.iter().any(|side| side.is_service());
     let documents = sides.map(|side| if is_service { Draft::of(side).document().clone() } else { to_value(side) });
     let mut changes: Vec<(String, Change)> = Vec::new();
-    let pages = Page::TABS.iter().copied().filter(|page| *page != Page::About);
+    let pages = Page::ALL.iter().copied().filter(|page| *page != Page::About);
     for page in pages {
         let fields = documents.each_ref().map(|document| settings::fields(document, page, lang));
         for field in fields.iter().flatten() {

@@ -40,7 +40,7 @@ fn texts(scenario: &Scenario) -> Vec<String> {
             if second % 10 == 0 {
                 let options = FigureOptions { lang, palette: Palette::of(STYLES, false), width: 1200.0, height: 700.0 };
                 let node = player.world().config().layout.data[1];
-                texts.extend(FigureKind::all().map(|kind| text_of(&kind.draw(&player, node, &options))));
+                texts.extend(FigureKind::ALL.map(|kind| text_of(&kind.draw(&player, node, &options))));
             }
         }
     }

@@ -80,7 +80,7 @@ pub struct Args {
 }
 
 fn figures() -> impl TypedValueParser<Value = FigureKind> {
-    keywords(FigureKind::all().map(|kind| {
+    keywords(FigureKind::ALL.map(|kind| {
         let alias = (kind == FigureKind::Anatomy).then_some("outage");
         (PossibleValue::new(kind.word()).aliases(alias), kind)
     }))

@@ -62,7 +62,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     }
     let outages = Summary::of(runs.iter().flat_map(|run| run.outages.iter().map(|outage| outage.length_us)));
     // Failovers, planned changes and repairs take very different times, so each gets its own summary.
-    let ended_by = Remedy::KINDS.map(|kind| {
+    let ended_by = Remedy::ALL.map(|kind| {
         let outages = runs.iter().flat_map(|run| &run.outages).filter(|outage| outage.remedy == kind);
         Summary::of(outages.map(|outage| outage.length_us))
     });
@@ -77,7 +77,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
             "runs": runs.iter().map(|run| run_json(run, &scenario.objective)).collect::<Vec<_>>(),
             "summary": {
                 "outages": outages.as_ref().map(summary_json),
-                "outages_by": Remedy::KINDS.iter().zip(&ended_by).map(|(kind, summary)| {
+                "outages_by": Remedy::ALL.iter().zip(&ended_by).map(|(kind, summary)| {
                     (remedy(*kind).to_owned(), json!(summary.as_ref().map(summary_json)))
                 }).collect::<serde_json::Map<_, _>>(),
                 "elections": elections.as_ref().map(summary_json),
@@ -89,7 +89,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         preset_report.add_to(&mut json);
         write_json(out, &json)?;
     } else {
-        let incidents = Remedy::KINDS.map(|kind| {
+        let incidents = Remedy::ALL.map(|kind| {
             let incidents = runs.iter().flat_map(|run| &run.incidents).filter(|(_, remedy)| *remedy == Some(kind));
             Summary::of(incidents.map(|(incident, _)| incident.failing_us()))
         });

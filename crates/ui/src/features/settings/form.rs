@@ -108,7 +108,7 @@ fn status(editing: &Editing, page: Option<Page>, shown: &[Field], lab: &Lab, lin
 
 /// Returns the page whose field shows a problem, and its message.
 fn locate(lab: &Lab, values: &Value, problem: &Problem) -> Option<(Page, String)> {
-    Page::TABS.iter().find_map(|page| {
+    Page::ALL.iter().find_map(|page| {
         let all = settings::fields(values, *page, lab.lang());
         let field = &all[field_of(&all, &problem.path)?];
         let advice = fields::advice(lab, problem, field).unwrap_or_else(|message| message);

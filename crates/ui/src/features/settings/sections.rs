@@ -16,7 +16,7 @@ use crate::widgets::styles::Styles;
 pub fn pages_of(draft: &Draft, lang: Lang) -> Vec<Page> {
     let has_settings =
         |page: &Page| *page == Page::Timings || !settings::fields(draft.document(), *page, lang).is_empty();
-    Page::TABS.iter().copied().filter(has_settings).collect()
+    Page::ALL.iter().copied().filter(has_settings).collect()
 }
 
 /// Renders the list of sections above the body of the shown one.

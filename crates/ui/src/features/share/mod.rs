@@ -272,7 +272,7 @@ fn pictures(state: &Share, lab: &Lab, link: &Link<Msg>) -> Html {
         Button { test_id: format!("figure-{id}"), text, pressed: Some(is_chosen), ..Button::default() }.html(link, msg)
     };
     let is_offered = |kind: &FigureKind| lab.has_service() || matches!(kind, FigureKind::Stage | FigureKind::Sequence);
-    let figures = FigureKind::all().into_iter().filter(is_offered).map(|kind| {
+    let figures = FigureKind::ALL.into_iter().filter(is_offered).map(|kind| {
         choice(kind.word(), figure_name(lab, kind), state.clip.is_none() && state.figure == kind, Msg::Figure(kind))
     });
     html! {

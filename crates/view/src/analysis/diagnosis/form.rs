@@ -34,7 +34,7 @@ pub(super) struct Form {
 impl Form {
     pub(super) fn of(scenario: &Scenario, challenge: Option<&Step>, lang: Lang) -> Self {
         let document = Draft::of(scenario).document().clone();
-        let pages = Page::TABS.iter().copied().take_while(|page| *page != Page::Failures);
+        let pages = Page::ALL.iter().copied().take_while(|page| *page != Page::Failures);
         let fields =
             pages.flat_map(|page| settings::fields(&document, page, lang).into_iter().map(move |field| (page, field)));
         let has_products = !allowed::products_of(&document).is_empty();

@@ -174,7 +174,7 @@ mod tests {
         for tier in Tier::sides() {
             let (page, _) = options(&Scenario::default(), tier);
             assert!(addable(Lang::En).iter().any(|(other, _)| *other == tier), "{tier:?}");
-            assert!(Page::TABS.contains(&page) && Page::BEHAVIOR.contains(&page), "{tier:?}");
+            assert!(Page::ALL.contains(&page) && Page::BEHAVIOR.contains(&page), "{tier:?}");
         }
     }
 }

@@ -78,14 +78,9 @@ pub enum FigureKind {
 }
 
 impl FigureKind {
-    /// All kinds but [`Self::Sequence`]. [`Self::all`] has that too.
-    pub const ALL: [Self; 5] = [Self::Stage, Self::Anatomy, Self::Diagram, Self::Numbers, Self::Spacetime];
-
-    /// Returns all kinds.
-    pub fn all() -> [Self; 6] {
-        let [stage, anatomy, diagram, numbers, spacetime] = Self::ALL;
-        [stage, Self::Sequence, anatomy, diagram, numbers, spacetime]
-    }
+    /// All kinds.
+    pub const ALL: [Self; 6] =
+        [Self::Stage, Self::Sequence, Self::Anatomy, Self::Diagram, Self::Numbers, Self::Spacetime];
 
     /// Returns the name used on the command line and in file names.
     pub fn word(self) -> &'static str {

@@ -22,7 +22,7 @@ fn every_built_in_scenario_can_be_drawn() {
             let options = FigureOptions { lang, palette, width, height };
             let machines = player.world().config().layout.parts();
             let machine = machines[number % machines.len()].0;
-            for svg in FigureKind::all().map(|kind| kind.draw(&player, machine, &options)) {
+            for svg in FigureKind::ALL.map(|kind| kind.draw(&player, machine, &options)) {
                 assert!(!svg.contains("NaN") && !svg.contains("inf"), "{}", preset.name);
                 assert!(!svg.contains("\"#000\""), "{}: a colour that the style sheet lacks", preset.name);
             }

@@ -83,7 +83,7 @@ pub enum Page {
 
 impl Page {
     /// All tabs, in order.
-    pub const TABS: &[Self] = &[
+    pub const ALL: &[Self] = &[
         Self::System,
         Self::Replication,
         Self::Failover,

@@ -45,7 +45,7 @@ struct Side {
 impl Side {
     fn of(document: &Value, lang: Lang) -> Self {
         let document = to_value(&parse_lenient(document));
-        let fields = Page::TABS.iter().copied().flat_map(|page| fields(&document, page, lang)).collect();
+        let fields = Page::ALL.iter().copied().flat_map(|page| fields(&document, page, lang)).collect();
         Self { document, fields }
     }
 

@@ -34,7 +34,7 @@ fn every_system_has_a_name() {
 
 /// Returns the fields of all tabs.
 fn all_fields(document: &Value) -> Vec<Field> {
-    Page::TABS.iter().flat_map(|page| fields(document, *page, Lang::En)).collect()
+    Page::ALL.iter().flat_map(|page| fields(document, *page, Lang::En)).collect()
 }
 
 /// Whether a field shows the leaf: directly, as a machine in a set, or as part of a choice such as `{"node": 1}`.
@@ -287,8 +287,7 @@ fn problems_with(document: &Value, pointer: &str, contents: Value) -> Vec<Proble
 fn every_choice_is_valid_on_its_own() {
     let pool = Scenario { system: Setup::Pool(Pool::default()), ..Scenario::default() };
     let documents: Vec<_> = [Scenario::default(), pool].iter().map(to_value).chain(clusters()).collect();
-    for (document, page) in
-        documents.iter().flat_map(|document| Page::TABS.iter().map(|page| (document.clone(), *page)))
+    for (document, page) in documents.iter().flat_map(|document| Page::ALL.iter().map(|page| (document.clone(), *page)))
     {
         for field in fields(&document, page, Lang::En) {
             let contents = match field.control {

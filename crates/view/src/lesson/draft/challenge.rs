@@ -110,7 +110,7 @@ fn default_goal(metric: Metric) -> Condition {
 pub fn unused_metrics(challenge: &Challenge) -> Vec<Metric> {
     let has =
         |metric| challenge.goal.facts.iter().any(|goal| matches!(goal, Condition::Within(used, _) if *used == metric));
-    Metric::all().filter(|metric| !has(*metric)).collect()
+    Metric::OF_SERVICE.into_iter().filter(|metric| !has(*metric)).collect()
 }
 
 pub(super) fn apply(step: &mut Step, edit: ChallengeEdit) {
