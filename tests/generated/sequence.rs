@@ -269,7 +269,7 @@ fn has_its_numbers(player: &Player, trace: &Trace, arrow: &Arrow, label: &str) -
     let brief = trace.brief(arrow.first().id);
     let sent = arrow.first().sent.order as usize;
     let writes = |id: RequestId, value: u32| id.own().is_some_and(|own| !own.is_read && value == u32::from(own.number));
-    let entries = u64::from(brief.number) + 1..=u64::from(brief.number) + u64::from(brief.count);
+    let entries = brief.appended();
     let is_value = |value: u32| match (brief.kind, OwnRequest::of_ordinal(brief.number)) {
         (Kind::WriteRequest, Some(write)) => value == u32::from(write.number),
         // The answer that reaches the client has what the client read. An earlier attempt's may differ.
@@ -278,7 +278,7 @@ fn has_its_numbers(player: &Player, trace: &Trace, arrow: &Arrow, label: &str) -
             operation.ended != arrow.last().arrived().map(|arrived| arrived.at) || operation.value == Some(value as u8)
         }
         (Kind::Append, _) => trace.notes().any(|(.., note)| match note {
-            Note::Logged { id, pos } => writes(id, value) && entries.contains(&pos.index.into()),
+            Note::Logged { id, pos } => writes(id, value) && entries.contains(&pos.index),
             _ => false,
         }),
         _ => {

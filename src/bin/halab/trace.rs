@@ -120,7 +120,7 @@ impl Fields {
 
     fn brief(&mut self, brief: &Brief) {
         self.put("message", brief.kind).put("canary", brief.canary).put("epoch", brief.epoch);
-        self.put("number", brief.number).put("count", brief.count);
+        self.put("number", brief.number).put("count", brief.encoded_detail);
     }
 }
 

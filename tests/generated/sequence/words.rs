@@ -178,7 +178,7 @@ fn rounds(trace: &Trace, sequence: &Sequence, note: &Noted, is_pre_vote: bool) -
         !matches!(event, Event::Fault { .. } | Event::Note { note: Note::SteppedDown { .. }, .. })
     });
     let begins = |event: &Event<Ha>| match *event {
-        Event::Sent { brief, .. } => is_pre_vote && (brief.kind, brief.count) == (Kind::Canvass, 1),
+        Event::Sent { brief, .. } => is_pre_vote && brief.kind == Kind::Canvass && brief.is_pre_vote(),
         Event::Note { note, .. } => {
             !is_pre_vote
                 && matches!(note, Note::Canvassing { .. } | Note::Sentinel(sentinel::Note::TriesFailover { .. }))
@@ -206,10 +206,10 @@ pub fn check_completeness(
         let votes = number_before(&drawn.label, " of ").filter(|_| drawn.label.contains(" votes"));
         let Some(count) = votes.or(number_before(&drawn.label, " agree,")).filter(|_| is_won) else { continue };
         let supports = |brief: Brief| match brief.kind {
-            Kind::VoteGranted => brief.count == 0,
+            Kind::VoteGranted => !brief.is_pre_vote(),
             Kind::Notification => brief.number == u32::from(winner.number()),
             Kind::MasterDown if votes.is_some() => brief.number == u32::from(winner.number()) + 1,
-            Kind::MasterDown => brief.count == 1,
+            Kind::MasterDown => brief.detail() == ha_lab_systems::ha::message::Detail::MasterIsDown,
             _ => false,
         };
         let supporters = |sequence: &Sequence| {

@@ -4,7 +4,7 @@
 use ha_lab_sim::{Event, MachineId};
 use ha_lab_systems::ha::ingress::VrrpTimer;
 use ha_lab_systems::ha::manager::{registry, zab};
-use ha_lab_systems::ha::message::{Brief, Kind, Timer};
+use ha_lab_systems::ha::message::{Brief, Detail, Kind, Timer};
 use ha_lab_systems::ha::note::{Note, StepDown};
 use ha_lab_systems::ha::{Ha, sentinel, service};
 
@@ -52,7 +52,7 @@ impl Walk<'_> {
                     _ => false,
                 });
                 let votes = self.messages_since(machine, candidacy, before, &|brief| {
-                    brief.kind == Kind::VoteGranted && brief.epoch == epoch && brief.count == 0
+                    brief.kind == Kind::VoteGranted && brief.epoch == epoch && !brief.is_pre_vote()
                 });
                 return self.or_step(replayed, candidacy, votes);
             }
@@ -136,7 +136,7 @@ impl Walk<'_> {
             _ => None,
         };
         let agrees = |brief: &Brief| match *emitted {
-            sentinel::Note::ObjectivelyDown { .. } => brief.count == 1,
+            sentinel::Note::ObjectivelyDown { .. } => brief.detail() == Detail::MasterIsDown,
             sentinel::Note::Elected { epoch, .. } => {
                 brief.epoch == epoch && brief.number == u32::from(machine.number()) + 1
             }

@@ -21,7 +21,7 @@ fn noise(cause: &Cause) -> u8 {
     match &cause.event {
         Event::Note { note, .. } => note_noise(note),
         Event::Arrived { brief, .. } => match brief.kind {
-            Kind::VoteGranted if brief.count == 0 => 2,
+            Kind::VoteGranted if !brief.is_pre_vote() => 2,
             Kind::Handover
             | Kind::Promote
             | Kind::ReplicaOf

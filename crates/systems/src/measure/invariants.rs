@@ -20,7 +20,7 @@ use crate::ha::config::ReplicationMode;
 use crate::ha::manager::Member;
 use crate::ha::manager::registry::Note as RegistryNote;
 use crate::ha::message::Command;
-use crate::ha::note::{AgentNote, Note};
+use crate::ha::note::Note;
 use crate::ha::shape::Decider;
 use crate::ha::{Config, Ha, Node, Part};
 

@@ -34,7 +34,7 @@ use super::tiers::TierRecorder;
 use crate::ha::limits::{KEYS, Limit};
 use crate::ha::manager::registry;
 use crate::ha::message::{Brief, Command, Kind, Pos};
-use crate::ha::note::{AgentNote, Note};
+use crate::ha::note::Note;
 use crate::ha::own_value::{KEY as OWN_KEY, OwnRequest};
 use crate::ha::service::{self, Failure};
 use crate::ha::{Config, Ha, Part, script};

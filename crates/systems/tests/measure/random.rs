@@ -254,7 +254,8 @@ fn add_manager(rng: &mut Rng, config: &Config, events: &mut Events) {
             3 => Note::BecameMaster { epoch: token + 100, base: Pos::default(), logs_read: 1 },
             4 => Note::SteppedDown { epoch: token, why: StepDown::NoQuorum },
             _ => {
-                let brief = Brief { kind: Kind::Heartbeat, canary: false, epoch: 1, number: 0, count: 0, lane: shard };
+                let brief =
+                    Brief { kind: Kind::Heartbeat, canary: false, epoch: 1, number: 0, encoded_detail: 0, lane: shard };
                 let arrives = SimTime::from_us(at + 1);
                 add(at, Event::Sent { id: 0, from, to: config.layout.data[0], wire: Wire::Datagram, arrives, brief });
                 continue;

@@ -222,7 +222,8 @@ impl TraceBuilder {
 
     /// Adds a heartbeat from the master.
     pub fn heartbeat(&mut self, at: u64, master: MachineId, epoch: u32) {
-        let brief = Brief { kind: Kind::Heartbeat, canary: false, epoch, number: 0, count: 0, lane: self.shard };
+        let brief =
+            Brief { kind: Kind::Heartbeat, canary: false, epoch, number: 0, encoded_detail: 0, lane: self.shard };
         let event = Event::Sent { id: 0, from: master, to: C, arrives: ms(at + 1), wire: sim::Wire::Datagram, brief };
         self.event(at, event);
     }

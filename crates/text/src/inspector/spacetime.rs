@@ -245,10 +245,10 @@ fn note_briefly(lang: Lang, note: &Note, names: &Names) -> Option<String> {
 #[doc(hidden)]
 pub fn message_name(lang: Lang, brief: &ha_lab_systems::ha::message::Brief) -> &'static str {
     use ha_lab_systems::ha::message::Kind;
-    match (brief.kind, brief.count) {
-        (Kind::Canvass, 1) => words!(lang, "pre-vote request", "预投票请求"),
-        (Kind::VoteGranted, 1) => words!(lang, "pre-vote granted", "同意预投票"),
-        (Kind::VoteRefused, 1) => words!(lang, "pre-vote denied", "拒绝预投票"),
+    match (brief.kind, brief.is_pre_vote()) {
+        (Kind::Canvass, true) => words!(lang, "pre-vote request", "预投票请求"),
+        (Kind::VoteGranted, true) => words!(lang, "pre-vote granted", "同意预投票"),
+        (Kind::VoteRefused, true) => words!(lang, "pre-vote denied", "拒绝预投票"),
         (other, _) => crate::kind(lang, other),
     }
 }

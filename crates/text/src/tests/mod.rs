@@ -333,7 +333,7 @@ fn every_message_and_wire_event_is_a_sentence_in_both_languages() {
     }
     for kind in KINDS {
         for (canary, number, count) in [(false, 3, 0), (true, 3, 1), (false, 0, 5)] {
-            let brief = Brief { kind, canary, epoch: 2, number, count, lane: 0 };
+            let brief = Brief { kind, canary, epoch: 2, number, encoded_detail: count, lane: 0 };
             all.push(Event::Sent { id: 1, from, to, wire: Wire::Datagram, arrives: SimTime::ZERO, brief });
             all.push(Event::Arrived { id: 1, from, to, brief });
         }

@@ -103,7 +103,7 @@ fn every_message_and_timer_of_the_registry_is_a_sentence_in_both_languages() {
     let mut all: Vec<Event<Ha>> = timers.into();
     for kind in kinds {
         for count in 0..=10 {
-            let brief = Brief { kind, canary: false, epoch: 7, number: 1, count, lane: 0 };
+            let brief = Brief { kind, canary: false, epoch: 7, number: 1, encoded_detail: count, lane: 0 };
             all.push(Event::Arrived { id: 1, from: m(0), to: m(1), brief });
         }
     }

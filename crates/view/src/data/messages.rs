@@ -35,17 +35,16 @@ pub(crate) enum OwnMessage {
 impl OwnMessage {
     pub(crate) fn of(player: &Player, flight: &Flight) -> Option<Self> {
         player.metrics_recorder().operations().first()?;
-        let Brief { kind, number, count, epoch, lane, canary } = flight.brief;
+        let Brief { kind, number, epoch, lane, canary, .. } = flight.brief;
         let (request, log) = (OwnRequest::of_ordinal(number), || log_of(player.world().machine(flight.from)));
         match kind {
             _ if canary || lane > 0 => None,
             Kind::ReadRequest | Kind::WriteRequest => request.map(Self::Request),
             Kind::Done => request.map(Self::Success),
             Kind::NotMaster | Kind::Failed => request.and(Some(Self::Failure)),
-            Kind::Append => (number + 1..=number + count)
-                .rev()
-                .find_map(|index| log().get(index)?.own_value())
-                .map(Self::Replication),
+            Kind::Append => {
+                flight.brief.appended().rev().find_map(|index| log().get(index)?.own_value()).map(Self::Replication)
+            }
             Kind::Propose => log().transaction(epoch, number)?.own_value().map(Self::Replication),
             _ => None,
         }

@@ -4,7 +4,7 @@ use ha_lab_engine::scenario::timings::timings;
 use ha_lab_engine::scenario::{Action, Decision, Fencing, ReplicationMode, Router, Stonith, Target, parse};
 use ha_lab_sim::{Event, Fault, MachineId};
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::message::{Brief, Kind};
+use ha_lab_systems::ha::message::{Brief, Detail, Kind};
 use ha_lab_systems::ha::note::Note;
 
 use super::fixture::{A, B, Builder, Observed, builder, crash};
@@ -57,8 +57,9 @@ fn a_thawed_owner_does_not_announce_the_address() {
     let frozen = pair(Fencing { stonith: None, lease: None, epochs: false });
     let frozen = frozen.at(2_000, Action::Freeze { on: Target::Node(0) });
     let observed = frozen.at(4_000, Action::Thaw { on: Target::Node(0) }).run(8_000);
-    let gratuitous =
-        |sender| sent(&observed, Kind::Announce, sender).iter().filter(|(_, brief)| brief.count == 0).count();
+    let gratuitous = |sender| {
+        sent(&observed, Kind::Announce, sender).iter().filter(|(_, brief)| brief.detail() != Detail::Asked).count()
+    };
     let sites = observed.run.layout().clients.len();
     assert_eq!((gratuitous(A), gratuitous(B)), (0, 3 * sites), "only B has become its owner");
     // B has released the address, and A doesn't know that it ever lost it. Clients resolve it again only after a

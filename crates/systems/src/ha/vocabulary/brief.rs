@@ -1,5 +1,8 @@
 //! Message summaries for the trace and the visualization: the kind of message and its key numbers.
 
+mod detail;
+
+pub use detail::{CommandKind, Detail};
 use ha_lab_sim::{MessageBrief, StableHash};
 use serde::Serialize;
 
@@ -20,8 +23,9 @@ pub struct Brief {
     pub epoch: u32,
     /// The message's log index, round, or request ordinal.
     pub number: u32,
-    /// A second number: entries carried, or attempt.
-    pub count: u32,
+    /// The [`detail`](Self::detail) as a number, for the trace.
+    #[serde(rename = "count")]
+    pub encoded_detail: u32,
     /// The sending shard, if the process has several. The same as in notes.
     #[serde(skip_serializing_if = "is_first")]
     pub lane: u8,
@@ -128,13 +132,14 @@ pub enum Kind {
 impl StableHash for Brief {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         sink(self.kind as u64 | u64::from(self.canary) << 8 | u64::from(self.lane) << 16 | u64::from(self.epoch) << 32);
-        sink(u64::from(self.number) << 32 | u64::from(self.count));
+        sink(u64::from(self.number) << 32 | u64::from(self.encoded_detail));
     }
 }
 
 impl MessageBrief<Brief> for Message {
     fn brief(&self) -> Brief {
-        let summary = |kind, epoch, number, count| Brief { kind, canary: false, epoch, number, count, lane: 0 };
+        let summary =
+            |kind, epoch, number, encoded_detail| Brief { kind, canary: false, epoch, number, encoded_detail, lane: 0 };
         match self {
             Self::Request { id, attempt, op, epoch, .. } => {
                 let kind = if op.kind == OpKind::Read { Kind::ReadRequest } else { Kind::WriteRequest };

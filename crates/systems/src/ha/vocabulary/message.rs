@@ -12,7 +12,7 @@ use crate::ha::manager::{Cmd, Ensemble, raft, registry, zab};
 use crate::ha::parts::log::Log;
 pub use crate::ha::parts::voter::Refusal;
 use crate::ha::sentinel;
-pub use crate::ha::vocabulary::brief::{Brief, Kind};
+pub use crate::ha::vocabulary::brief::{Brief, CommandKind, Detail, Kind};
 pub use crate::ha::vocabulary::node_timer::NodeTimer;
 use crate::ha::vocabulary::setting::{Setting, SettingValue};
 

@@ -11,7 +11,7 @@ use super::count::{Count, UNIT};
 use super::slice::{Request, SLICE_US, Slice};
 use super::stream::{Guess, Stream, Trouble};
 use crate::ha::limits::{KEYS, SHARDS, SITES};
-use crate::ha::message::{Command, Kind, OpKind, RequestId};
+use crate::ha::message::{Command, OpKind, RequestId};
 use crate::ha::note::{Note, Outcome};
 use crate::ha::{Config, FaultDescriptor, Ha, Impact, service};
 
@@ -99,13 +99,11 @@ impl Requests {
                 self.is_fallback = false;
             }
             Event::Note { note: Note::Service(service::Note::FellBack { .. }), .. } => self.is_fallback = true,
-            // A request's `count` is its attempt number.
             Event::Sent { from, ref brief, .. }
                 if let Some(retries) = &mut self.retries
-                    && brief.count > 0 =>
+                    && brief.is_retry() =>
             {
-                let is_request = matches!(brief.kind, Kind::ReadRequest | Kind::WriteRequest);
-                *retries += u32::from(is_request && self.groups.iter().any(|group| group.machine == from));
+                *retries += u32::from(self.groups.iter().any(|group| group.machine == from));
             }
             Event::Machine { machine, status, .. } => self.machine_changed(at, machine, status),
             Event::Fault { origin, ref fault } if origin != Origin::Process => self.injected(at, fault),

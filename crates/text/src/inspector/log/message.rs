@@ -2,7 +2,7 @@
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Part;
-use ha_lab_systems::ha::message::{Brief, Kind, Refusal, Timer};
+use ha_lab_systems::ha::message::{Brief, Detail, Kind, Refusal, Timer};
 
 use crate::inspector::log::{ensemble, registry, sentinel};
 use crate::stage::tiers;
@@ -68,7 +68,8 @@ pub fn message(lang: Lang, brief: &Brief, names: &Names) -> String {
         return rendered;
     }
     let name = kind(lang, brief.kind);
-    let Brief { epoch, number, count, canary, .. } = *brief;
+    let Brief { epoch, number, canary, .. } = *brief;
+    let detail = brief.detail();
     let target = |number: u32| names.name(lang, MachineId::from_index(number as usize));
     let details = match brief.kind {
         Kind::ReadRequest | Kind::WriteRequest | Kind::Done | Kind::NotMaster | Kind::Failed | Kind::Miss => {
@@ -80,16 +81,16 @@ pub fn message(lang: Lang, brief: &Brief, names: &Names) -> String {
                 say!(lang, "no. {number}", "编号 {number}")
             };
             // Attempts are numbered from 0, and only retries are mentioned.
-            match count {
-                0 => no,
-                again => say!(lang, "{no}, retry {again}", "{no}，第 {again} 次重试"),
+            match detail {
+                Detail::Attempt(again @ 1..) => say!(lang, "{no}, retry {again}", "{no}，第 {again} 次重试"),
+                _ => no,
             }
         }
         Kind::Script => ha_lab_systems::ha::script::label_of(brief),
         Kind::ReplicationStart => return name.into(),
-        Kind::Check if count == 1 => words!(lang, "deep", "深度").into(),
+        Kind::Check if detail == Detail::Deep => words!(lang, "deep", "深度").into(),
         Kind::Check => words!(lang, "shallow", "浅层").into(),
-        Kind::CheckReply if count == 1 => say!(lang, "healthy, epoch {epoch}", "正常，任期 {epoch}"),
+        Kind::CheckReply if detail == Detail::Healthy => say!(lang, "healthy, epoch {epoch}", "正常，任期 {epoch}"),
         Kind::CheckReply => say!(lang, "unhealthy, epoch {epoch}", "异常，任期 {epoch}"),
         Kind::Announce | Kind::WhoHas | Kind::DnsQuery | Kind::Decline | Kind::Stopping | Kind::Cooldown => {
             return name.into();
@@ -98,30 +99,30 @@ pub fn message(lang: Lang, brief: &Brief, names: &Names) -> String {
             let target = target(number);
             say!(lang, "{target}, epoch {epoch}", "{target}，任期 {epoch}")
         }
-        Kind::Heartbeat => {
-            say!(lang, "no. {number}, epoch {epoch}, index {count}", "编号 {number}，任期 {epoch}，索引 {count}")
+        Kind::Heartbeat if let Detail::Index(index) = detail => {
+            say!(lang, "no. {number}, epoch {epoch}, index {index}", "编号 {number}，任期 {epoch}，索引 {index}")
         }
         Kind::HeartbeatReply => say!(lang, "no. {number}, epoch {epoch}", "编号 {number}，任期 {epoch}"),
-        Kind::Append if count == 0 => {
+        Kind::Append if brief.appended().is_empty() => {
             say!(lang, "no entries after index {number}, epoch {epoch}", "索引 {number} 之后无新日志，任期 {epoch}")
         }
         Kind::Append => {
-            let (first, last) = (number + 1, number + count);
+            let (first, last) = brief.appended().into_inner();
             if first == last {
                 say!(lang, "index {last}, epoch {epoch}", "索引 {last}，任期 {epoch}")
             } else {
                 say!(lang, "index {first} to {last}, epoch {epoch}", "索引 {first} 至 {last}，任期 {epoch}")
             }
         }
-        Kind::AppendReply => {
-            say!(lang, "received {number}, synced {count}", "已收到 {number}，已落盘 {count}")
+        Kind::AppendReply if let Detail::Synced(synced) = detail => {
+            say!(lang, "received {number}, synced {synced}", "已收到 {number}，已落盘 {synced}")
         }
         Kind::VoteRefused => {
             let why = refusal(lang, refusal_from(number));
             say!(lang, "epoch {epoch}: {why}", "任期 {epoch}：{why}")
         }
-        Kind::SetInSync | Kind::InSyncRecorded => {
-            let members = names.members(lang, count as u8);
+        Kind::SetInSync | Kind::InSyncRecorded if let Detail::InSync(members) = detail => {
+            let members = names.members(lang, members);
             if members.is_empty() {
                 say!(lang, "empty, epoch {epoch}", "空，任期 {epoch}")
             } else {
@@ -129,12 +130,12 @@ pub fn message(lang: Lang, brief: &Brief, names: &Names) -> String {
             }
         }
         Kind::Advert => say!(lang, "priority {number}", "优先级 {number}"),
-        Kind::CacheUpdate if count == 1 => say!(lang, "store item {number}", "写入条目 {number}"),
+        Kind::CacheUpdate if detail == Detail::Stores => say!(lang, "store item {number}", "写入条目 {number}"),
         Kind::CacheUpdate => say!(lang, "delete item {number}", "删除条目 {number}"),
         Kind::Fence => target(number),
         Kind::FenceReply => {
             let target = target(number);
-            if count == 1 {
+            if detail == Detail::Succeeded {
                 say!(lang, "{target} is off", "{target} 已断电")
             } else {
                 say!(lang, "{target} may still be on", "{target} 可能仍在运行")

@@ -1,7 +1,7 @@
 //! Log messages for a cluster's registry: leases and sessions, shard owners, and watches.
 
 use ha_lab_systems::ha::manager::registry::{Note, Timer};
-use ha_lab_systems::ha::message::{Brief, Kind};
+use ha_lab_systems::ha::message::{Brief, CommandKind, Detail, Kind};
 
 use crate::inspector::log::znodes;
 use crate::{Lang, Names, duration};
@@ -318,17 +318,24 @@ pub fn kind(lang: Lang, kind: Kind) -> &'static str {
 
 /// Describes a registry message with its key fields. Returns `None` for other messages.
 pub fn message(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
-    let Brief { kind: message_kind, epoch, number: argument, count, .. } = *brief;
+    let Brief { kind: message_kind, epoch, number: argument, .. } = *brief;
+    let detail = brief.detail();
     let lease_word = claim(lang, names);
     let details = match message_kind {
         Kind::Watch => say!(lang, "from revision {argument}", "从修订号 {argument} 起"),
         Kind::Map | Kind::WatchFired => say!(lang, "revision {argument}", "修订号 {argument}"),
-        Kind::KeepAlive if count == 0 => say!(lang, "no. {argument}, nothing to renew", "编号 {argument}，无需续期"),
-        Kind::KeepAlive => say!(lang, "no. {argument}, {lease_word} {count}", "编号 {argument}，{lease_word} {count}"),
+        Kind::KeepAlive if let Detail::Lease(lease) = detail => {
+            say!(lang, "no. {argument}, {lease_word} {lease}", "编号 {argument}，{lease_word} {lease}")
+        }
+        Kind::KeepAlive => say!(lang, "no. {argument}, nothing to renew", "编号 {argument}，无需续期"),
         Kind::Kept => say!(lang, "no. {argument}", "编号 {argument}"),
         Kind::ClaimGone => say!(lang, "{lease_word} {argument}", "{lease_word} {argument}"),
-        Kind::Order => order(lang, (epoch, argument as u8, count), lease_word),
-        Kind::Ordered if count == 1 => say!(lang, "done, revision {argument}", "完成，修订号 {argument}"),
+        Kind::Order if let Detail::Command(command) = detail => {
+            order(lang, (epoch, argument as u8, command), lease_word)
+        }
+        Kind::Ordered if detail == Detail::Succeeded => {
+            say!(lang, "done, revision {argument}", "完成，修订号 {argument}")
+        }
         Kind::Ordered => words!(lang, "rejected", "拒绝").into(),
         Kind::Look | Kind::Found | Kind::NodeFired => znodes::details(lang, brief),
         Kind::Unavailable | Kind::TooNew => return Some(kind(lang, message_kind).into()),
@@ -338,26 +345,32 @@ pub fn message(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
     Some(say!(lang, "{name} ({details})", "{name}（{details}）"))
 }
 
-/// Describes a registry command. The message summary stores the command's kind in `count`.
-fn order(lang: Lang, (token, argument, kind): (u32, u8, u32), lease_word: &str) -> String {
+/// Describes a registry command.
+fn order(lang: Lang, (token, argument, kind): (u32, u8, CommandKind), lease_word: &str) -> String {
     let (worker, shard) = (char::from(b'A'.saturating_add(argument)), number(argument));
     match kind {
-        1 | 11 => say!(lang, "register {worker}", "注册 {worker}"),
-        2 | 12 => say!(lang, "revoke {lease_word} {token} of {worker}", "撤销 {worker} 的{lease_word} {token}"),
-        3 => say!(lang, "in-sync set of shard {shard}, token {token}", "分片 {shard} 的同步集，令牌 {token}"),
-        4 => say!(lang, "hand over shard {shard}, token {token}", "移交分片 {shard}，令牌 {token}"),
-        5 => say!(lang, "drain {worker}", "排空 {worker}"),
-        7 => say!(lang, "accept the loss of shard {shard}", "接受分片 {shard} 的数据丢失"),
-        8 => say!(lang, "create a znode for {worker}", "为 {worker} 创建 znode"),
-        9 => say!(lang, "set a znode for {worker}", "为 {worker} 更新 znode"),
-        10 => say!(lang, "delete a znode of {worker}", "删除 {worker} 的 znode"),
-        13 => say!(lang, "revoke each expired {lease_word}", "撤销所有已过期的{lease_word}"),
-        14 => say!(lang, "{worker} must not be master", "{worker} 不能担任主节点"),
-        15 => say!(lang, "{worker} may be master", "{worker} 可以担任主节点"),
-        16 => say!(lang, "record the master's log position, token {token}", "记录主节点的日志位置，令牌 {token}"),
-        17 => say!(lang, "write a key of Patroni, token {token}", "写入 Patroni 的键，令牌 {token}"),
-        18 => say!(lang, "acquire the lease for {worker}", "为 {worker} 获取租约"),
-        _ => say!(lang, "undrain {worker}", "取消排空 {worker}"),
+        CommandKind::Grant | CommandKind::Resume => say!(lang, "register {worker}", "注册 {worker}"),
+        CommandKind::Revoke | CommandKind::Lapse => {
+            say!(lang, "revoke {lease_word} {token} of {worker}", "撤销 {worker} 的{lease_word} {token}")
+        }
+        CommandKind::Record => {
+            say!(lang, "in-sync set of shard {shard}, token {token}", "分片 {shard} 的同步集，令牌 {token}")
+        }
+        CommandKind::HandOver => say!(lang, "hand over shard {shard}, token {token}", "移交分片 {shard}，令牌 {token}"),
+        CommandKind::Drain => say!(lang, "drain {worker}", "排空 {worker}"),
+        CommandKind::AcceptLoss => say!(lang, "accept the loss of shard {shard}", "接受分片 {shard} 的数据丢失"),
+        CommandKind::Create => say!(lang, "create a znode for {worker}", "为 {worker} 创建 znode"),
+        CommandKind::Set => say!(lang, "set a znode for {worker}", "为 {worker} 更新 znode"),
+        CommandKind::Delete => say!(lang, "delete a znode of {worker}", "删除 {worker} 的 znode"),
+        CommandKind::RevokeAll => say!(lang, "revoke each expired {lease_word}", "撤销所有已过期的{lease_word}"),
+        CommandKind::Unfit => say!(lang, "{worker} must not be master", "{worker} 不能担任主节点"),
+        CommandKind::Fit => say!(lang, "{worker} may be master", "{worker} 可以担任主节点"),
+        CommandKind::Position => {
+            say!(lang, "record the master's log position, token {token}", "记录主节点的日志位置，令牌 {token}")
+        }
+        CommandKind::Patroni => say!(lang, "write a key of Patroni, token {token}", "写入 Patroni 的键，令牌 {token}"),
+        CommandKind::Acquire => say!(lang, "acquire the lease for {worker}", "为 {worker} 获取租约"),
+        CommandKind::Undrain => say!(lang, "undrain {worker}", "取消排空 {worker}"),
     }
 }
 

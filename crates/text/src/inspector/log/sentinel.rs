@@ -1,7 +1,7 @@
 //! Log messages, message names and card texts for Redis Sentinel.
 
 use ha_lab_sim::MachineId;
-use ha_lab_systems::ha::message::{Brief, Kind};
+use ha_lab_systems::ha::message::{Brief, Detail, Kind};
 use ha_lab_systems::ha::sentinel::{Abort, Note, Phase, Sentinel};
 
 use crate::number::rounded;
@@ -135,20 +135,26 @@ pub fn kind(lang: Lang, kind: Kind) -> Option<&'static str> {
 
 /// Describes a message's key fields. Returns `None` if its name is enough.
 pub fn details(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
-    let Brief { epoch, number, count, .. } = *brief;
+    let Brief { epoch, number, .. } = *brief;
+    let detail = brief.detail();
     let name = |number: u32| names.name(lang, MachineId::from_index(number as usize));
     Some(match brief.kind {
-        Kind::Report if count == 1 => say!(lang, "master, offset {number}", "主节点，偏移量 {number}"),
+        Kind::Report if detail == Detail::FromMaster => {
+            say!(lang, "master, offset {number}", "主节点，偏移量 {number}")
+        }
         Kind::Report => say!(lang, "replica, offset {number}", "副本，偏移量 {number}"),
         Kind::ReplicaOf if number == 0 => words!(lang, "NO ONE: become master", "NO ONE：成为主节点").into(),
         Kind::ReplicaOf => name(number - 1),
-        Kind::IsMasterDown if count == 1 => {
+        Kind::IsMasterDown if detail == Detail::AsksForVote => {
             say!(lang, "with a vote request for epoch {epoch}", "附带任期 {epoch} 的投票请求")
         }
         Kind::IsMasterDown => name(number),
         Kind::MasterDown => {
-            let down =
-                if count == 1 { words!(lang, "down", "已下线") } else { words!(lang, "not down", "未下线") };
+            let down = if detail == Detail::MasterIsDown {
+                words!(lang, "down", "已下线")
+            } else {
+                words!(lang, "not down", "未下线")
+            };
             if number == 0 {
                 return Some(down.into());
             }

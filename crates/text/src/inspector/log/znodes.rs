@@ -2,7 +2,7 @@
 
 use ha_lab_systems::ha::manager::registry::Note;
 use ha_lab_systems::ha::manager::tree::{Change, Event, Path};
-use ha_lab_systems::ha::message::{Brief, Kind};
+use ha_lab_systems::ha::message::{Brief, Detail, Kind};
 
 use crate::{Lang, Names};
 
@@ -77,18 +77,17 @@ fn happened(lang: Lang, event: Event) -> &'static str {
 
 /// Describes the key fields of a request, response or watch event.
 pub(crate) fn details(lang: Lang, brief: &Brief) -> String {
-    let Brief { kind, number, count, .. } = *brief;
+    let Brief { kind, number, .. } = *brief;
+    let detail = brief.detail();
     let path = number.checked_sub(1).map_or(Path::ELECTION, |number| Path::CANDIDATE.numbered(number));
     match kind {
-        Kind::Look if count == 1 => say!(lang, "{path}, with a watch", "{path}，并设置监听"),
+        Kind::Look if detail == Detail::SetsWatch => say!(lang, "{path}, with a watch", "{path}，并设置监听"),
         Kind::Look => path.to_string(),
-        Kind::Found if count == 0 => words!(lang, "no such znode", "节点不存在").into(),
+        Kind::Found if detail != Detail::Exists => words!(lang, "no such znode", "节点不存在").into(),
         Kind::Found if number == 0 => words!(lang, "the znode exists", "节点存在").into(),
         Kind::Found => say!(lang, "{number} children", "{number} 个子节点"),
         _ => {
-            let events = [Event::Created, Event::Changed, Event::Deleted, Event::Children];
-            let event = events.into_iter().find(|event| *event as u32 == count);
-            let change = happened(lang, event.unwrap_or(Event::Children));
+            let change = happened(lang, if let Detail::Watch(event) = detail { event } else { Event::Children });
             say!(lang, "{path}: {change}", "{path}：{change}")
         }
     }

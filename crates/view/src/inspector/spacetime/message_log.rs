@@ -38,7 +38,7 @@ impl Category {
     pub fn of(brief: &Brief) -> Self {
         match brief.kind {
             // An empty append only carries the commit index.
-            Kind::Append if brief.count == 0 => Self::Pulse,
+            Kind::Append if brief.appended().is_empty() => Self::Pulse,
             Kind::NotMaster | Kind::Failed | Kind::Forward => Self::Request,
             Kind::AppendRefused => Self::Replication,
             Kind::KeepAlive | Kind::Kept => Self::Pulse,

@@ -422,7 +422,7 @@ mod tests {
                 player.flights().filter(|flight| flight.brief.kind == ha_lab_systems::ha::message::Kind::Append)
             {
                 let layout = &player.world().config().layout;
-                if layout.data_index(flight.from).is_some() && flight.brief.count == 1 {
+                if layout.data_index(flight.from).is_some() && flight.brief.appended().count() == 1 {
                     let probe = crate::stage::card::node::is_probe_message(
                         player.world(),
                         flight.from,

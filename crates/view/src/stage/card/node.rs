@@ -146,9 +146,9 @@ pub fn is_probe_message(world: &World<Ha>, from: MachineId, to: MachineId, brief
         let entry = cluster::log_of_shard(world.machine(owner), brief.lane).get(index);
         entry.is_some_and(|entry| entry.request.is_some_and(|id| id.canary))
     };
-    let Brief { kind, canary, number, count, .. } = *brief;
+    let Brief { kind, canary, number, .. } = *brief;
     match kind {
-        Kind::Append if count > 0 => (number + 1..=number + count).all(|index| is_probe_write(from, index)),
+        Kind::Append if !brief.appended().is_empty() => brief.appended().all(|index| is_probe_write(from, index)),
         // It only announces a commit.
         Kind::Append => is_probe_write(from, number),
         Kind::AppendReply => is_probe_write(to, number),

@@ -10,7 +10,7 @@ use super::registry::{self, Outcome, RegistryCommand};
 use super::service::{Cmd, Ensemble};
 use super::{raft, tree, zab};
 use crate::ha::message::Refusal;
-use crate::ha::vocabulary::brief::{Brief, Kind};
+use crate::ha::vocabulary::brief::{Brief, CommandKind, Kind};
 
 fn is_probe(cmd: &Cmd) -> bool {
     cmd.request().is_some_and(|id| id.canary)
@@ -18,7 +18,14 @@ fn is_probe(cmd: &Cmd) -> bool {
 
 pub(in crate::ha) fn raft_brief(message: &raft::Message<Cmd>) -> Brief {
     use raft::Message as M;
-    let summary = |kind, number, count| Brief { kind, canary: false, epoch: message.term(), number, count, lane: 0 };
+    let summary = |kind, number, encoded_detail| Brief {
+        kind,
+        canary: false,
+        epoch: message.term(),
+        number,
+        encoded_detail,
+        lane: 0,
+    };
     match message {
         M::RequestVote { last, pre, .. } => summary(Kind::Canvass, last.index, u32::from(*pre)),
         M::Vote { granted: true, pre, .. } => summary(Kind::VoteGranted, 0, u32::from(*pre)),
@@ -54,7 +61,7 @@ pub(in crate::ha) fn zab_brief(message: &zab::Message<Ensemble>) -> Brief {
         canary: false,
         epoch: zab_summary.epoch,
         number: zab_summary.zxid.counter(),
-        count: 0,
+        encoded_detail: 0,
         lane: 0,
     };
     match message {
@@ -63,7 +70,7 @@ pub(in crate::ha) fn zab_brief(message: &zab::Message<Ensemble>) -> Brief {
             canary: false,
             epoch: notification.vote.peer_epoch,
             number: notification.vote.leader.number().into(),
-            count: notification.state as u32 | notification.vote.round << 8,
+            encoded_detail: notification.state as u32 | notification.vote.round << 8,
             lane: 0,
         },
         M::FollowerInfo { .. } => summary(Kind::FollowerInfo),
@@ -73,7 +80,7 @@ pub(in crate::ha) fn zab_brief(message: &zab::Message<Ensemble>) -> Brief {
         M::Diff { .. } => summary(Kind::Diff),
         M::Trunc { .. } => summary(Kind::Trunc),
         M::Snap { .. } => summary(Kind::Copy),
-        M::History(records) => Brief { count: records.len() as u32, ..summary(Kind::History) },
+        M::History(records) => Brief { encoded_detail: records.len() as u32, ..summary(Kind::History) },
         M::NewLeader { .. } => summary(Kind::NewLeader),
         M::UpToDate => summary(Kind::UpToDate),
         M::Propose(record) => Brief { canary: is_probe(&record.txn), ..summary(Kind::Propose) },
@@ -90,7 +97,8 @@ pub(in crate::ha) fn zab_brief(message: &zab::Message<Ensemble>) -> Brief {
 
 pub(in crate::ha) fn registry_brief(message: &registry::Message) -> Brief {
     use registry::Message as M;
-    let summary = |kind, number, count| Brief { kind, canary: false, epoch: 0, number, count, lane: 0 };
+    let summary =
+        |kind, number, encoded_detail| Brief { kind, canary: false, epoch: 0, number, encoded_detail, lane: 0 };
     match message {
         M::Watch { has, .. } => summary(Kind::Watch, *has, 0),
         M::Map(map) => summary(Kind::Map, map.revision(), 0),
@@ -117,24 +125,26 @@ pub(in crate::ha) fn registry_brief(message: &registry::Message) -> Brief {
 
 /// Summarizes a registry command: its token, its worker or shard, and its kind.
 fn command_brief(command: RegistryCommand) -> Brief {
-    let (epoch, number, count) = match command {
-        RegistryCommand::Grant { worker, .. } => (0, worker, 1),
-        RegistryCommand::Revoke { worker, lease } => (lease, worker, 2),
-        RegistryCommand::Record { shard, token, .. } => (token, shard, 3),
-        RegistryCommand::HandOver { shard, token, .. } => (token, shard, 4),
-        RegistryCommand::Drain { worker, on: true } => (0, worker, 5),
-        RegistryCommand::Drain { worker, on: false } => (0, worker, 6),
-        RegistryCommand::AcceptLoss { shard } => (0, shard, 7),
-        RegistryCommand::Resume { worker, .. } => (0, worker, 11),
-        RegistryCommand::Lapse { worker, lease, .. } => (lease, worker, 12),
-        RegistryCommand::RevokeAll { workers, upto } => (upto, workers, 13),
-        RegistryCommand::Patroni { token, .. } => (token, 0, 17),
-        RegistryCommand::Acquire { token, worker, .. } => (token, worker, 18),
-        RegistryCommand::Fitness { worker, fit } => (0, worker, 14 + u32::from(fit)),
-        RegistryCommand::Position { token, .. } => (token, 0, 16),
-        RegistryCommand::Tree { by: (worker, _), op: tree::Op::Create { .. } } => (0, worker, 8),
-        RegistryCommand::Tree { by: (worker, _), op: tree::Op::Set { .. } } => (0, worker, 9),
-        RegistryCommand::Tree { by: (worker, _), op: tree::Op::Delete { .. } } => (0, worker, 10),
+    let (epoch, number, kind) = match command {
+        RegistryCommand::Grant { worker, .. } => (0, worker, CommandKind::Grant),
+        RegistryCommand::Revoke { worker, lease } => (lease, worker, CommandKind::Revoke),
+        RegistryCommand::Record { shard, token, .. } => (token, shard, CommandKind::Record),
+        RegistryCommand::HandOver { shard, token, .. } => (token, shard, CommandKind::HandOver),
+        RegistryCommand::Drain { worker, on: true } => (0, worker, CommandKind::Drain),
+        RegistryCommand::Drain { worker, on: false } => (0, worker, CommandKind::Undrain),
+        RegistryCommand::AcceptLoss { shard } => (0, shard, CommandKind::AcceptLoss),
+        RegistryCommand::Resume { worker, .. } => (0, worker, CommandKind::Resume),
+        RegistryCommand::Lapse { worker, lease, .. } => (lease, worker, CommandKind::Lapse),
+        RegistryCommand::RevokeAll { workers, upto } => (upto, workers, CommandKind::RevokeAll),
+        RegistryCommand::Patroni { token, .. } => (token, 0, CommandKind::Patroni),
+        RegistryCommand::Acquire { token, worker, .. } => (token, worker, CommandKind::Acquire),
+        RegistryCommand::Fitness { worker, fit } => {
+            (0, worker, if fit { CommandKind::Fit } else { CommandKind::Unfit })
+        }
+        RegistryCommand::Position { token, .. } => (token, 0, CommandKind::Position),
+        RegistryCommand::Tree { by: (worker, _), op: tree::Op::Create { .. } } => (0, worker, CommandKind::Create),
+        RegistryCommand::Tree { by: (worker, _), op: tree::Op::Set { .. } } => (0, worker, CommandKind::Set),
+        RegistryCommand::Tree { by: (worker, _), op: tree::Op::Delete { .. } } => (0, worker, CommandKind::Delete),
     };
-    Brief { kind: Kind::Order, canary: false, epoch, number: number.into(), count, lane: 0 }
+    Brief { kind: Kind::Order, canary: false, epoch, number: number.into(), encoded_detail: kind as u32, lane: 0 }
 }

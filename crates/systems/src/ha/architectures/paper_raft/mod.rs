@@ -156,7 +156,7 @@ pub fn leader(world: &World<Ha>) -> Option<MachineId> {
 
 /// Returns a message's summary for the trace, with the numbers that other systems give the same kind of message.
 pub(in crate::ha) fn brief(Message { term, rpc }: &Message) -> Brief {
-    let (kind, number, count) = match *rpc {
+    let (kind, number, encoded_detail) = match *rpc {
         Rpc::RequestVote { last_log_index, .. } => (Kind::Canvass, last_log_index, 0),
         Rpc::RequestVoteReply { vote_granted: true } => (Kind::VoteGranted, 0, 0),
         Rpc::RequestVoteReply { vote_granted: false } => (Kind::VoteRefused, 0, 0),
@@ -166,5 +166,5 @@ pub(in crate::ha) fn brief(Message { term, rpc }: &Message) -> Brief {
         }
         Rpc::AppendEntriesReply { success: false, prev_log_index, .. } => (Kind::AppendRefused, prev_log_index, 0),
     };
-    Brief { kind, canary: false, epoch: *term, number, count, lane: 0 }
+    Brief { kind, canary: false, epoch: *term, number, encoded_detail, lane: 0 }
 }

@@ -48,7 +48,7 @@ fn name(value: &Value) -> Option<&str> {
 
 /// Returns the short label of a program's own message.
 pub fn label_of(brief: &Brief) -> String {
-    let bytes = [brief.epoch, brief.number, brief.count].map(u32::to_le_bytes);
+    let bytes = [brief.epoch, brief.number, brief.encoded_detail].map(u32::to_le_bytes);
     let label = std::str::from_utf8(&bytes.as_flattened()[..LABEL_BYTES]).unwrap_or_default();
     label.chars().filter(|character| !character.is_control()).collect()
 }

@@ -7,7 +7,7 @@ use crate::ha::ingress::VrrpState;
 use crate::ha::manager::{raft, registry, zab};
 use crate::ha::note::{AgentNote, Note};
 use crate::ha::protection::BreakerState;
-use crate::ha::{script, sentinel, service};
+use crate::ha::{sentinel, service};
 
 impl Note {
     /// Returns the decision that the note records, unless that is none, or takes a report from its process.

@@ -6,7 +6,7 @@ mod variables;
 use ha_lab_sim::{MachineId, Micros};
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::manager::{raft, zab};
-use ha_lab_systems::ha::message::{Brief, Kind, Refusal, Timer};
+use ha_lab_systems::ha::message::{Brief, Detail, Kind, Refusal, Timer};
 use ha_lab_systems::ha::note::{Note, StepDown};
 use protocols::{raft_note, zab_note};
 pub use variables::{progress, variables};
@@ -344,11 +344,12 @@ pub fn kind(lang: Lang, kind: Kind) -> &'static str {
 
 /// Describes an ensemble's message with its key fields. Returns `None` for other messages.
 pub fn message(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
-    let Brief { kind: message_kind, epoch, number, count, .. } = *brief;
+    let Brief { kind: message_kind, epoch, number, .. } = *brief;
+    let detail = brief.detail();
     let epoch_word = epoch_word(lang, names);
     let name = kind(lang, message_kind);
     let details = match message_kind {
-        Kind::Canvass | Kind::VoteGranted | Kind::VoteRefused if count == 1 => {
+        _ if brief.is_pre_vote() => {
             say!(lang, "pre-vote for {epoch_word} {epoch}", "预投票，{epoch_word} {epoch}")
         }
         Kind::Canvass => say!(lang, "{epoch_word} {epoch}, index {number}", "{epoch_word} {epoch}，索引 {number}"),
@@ -356,11 +357,11 @@ pub fn message(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
             say!(lang, "{epoch_word} {epoch}", "{epoch_word} {epoch}")
         }
         Kind::Heartbeat | Kind::HeartbeatReply if names.dialect == Terminology::Zab => return Some(name.into()),
-        Kind::Heartbeat => {
-            say!(lang, "{epoch_word} {epoch}, committed {count}", "{epoch_word} {epoch}，已提交 {count}")
+        Kind::Heartbeat if let Detail::Index(index) = detail => {
+            say!(lang, "{epoch_word} {epoch}, committed {index}", "{epoch_word} {epoch}，已提交 {index}")
         }
         Kind::HeartbeatReply => say!(lang, "{epoch_word} {epoch}", "{epoch_word} {epoch}"),
-        Kind::Append if count == 0 => {
+        Kind::Append if brief.appended().is_empty() => {
             say!(
                 lang,
                 "{epoch_word} {epoch}, no entries after index {number}",
@@ -368,7 +369,7 @@ pub fn message(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
             )
         }
         Kind::Append => {
-            let (first, last) = (number + 1, number + count);
+            let (first, last) = brief.appended().into_inner();
             if first == last {
                 say!(lang, "{epoch_word} {epoch}, index {last}", "{epoch_word} {epoch}，索引 {last}")
             } else {
@@ -385,21 +386,20 @@ pub fn message(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
         Kind::AppendRefused | Kind::Copy => {
             say!(lang, "{epoch_word} {epoch}, index {number}", "{epoch_word} {epoch}，索引 {number}")
         }
-        Kind::ReadIndexReply if count == 0 => words!(lang, "not leader", "不是领导者").into(),
+        Kind::ReadIndexReply if detail != Detail::Succeeded => words!(lang, "not leader", "不是领导者").into(),
         Kind::ReadIndexReply => say!(lang, "index {number}", "索引 {number}"),
-        Kind::Notification => {
+        Kind::Notification if let Detail::Election(state, round) = detail => {
             let leader = names.name(lang, MachineId::from_index(number as usize));
-            let round = count >> 8;
-            let state = match count & 0xff {
-                1 => words!(lang, "following", "正在跟随"),
-                2 => words!(lang, "leading", "正在领导"),
-                _ => words!(lang, "looking", "正在选举"),
+            let state = match state {
+                zab::PeerState::Following => words!(lang, "following", "正在跟随"),
+                zab::PeerState::Leading => words!(lang, "leading", "正在领导"),
+                zab::PeerState::Looking => words!(lang, "looking", "正在选举"),
             };
             say!(lang, "for {leader}, round {round}, {state}", "投给 {leader}，第 {round} 轮，{state}")
         }
         Kind::Designate => names.name(lang, MachineId::from_index(number as usize)),
         Kind::LeaderInfo | Kind::NewLeader | Kind::FollowerInfo => say!(lang, "epoch {epoch}", "任期 {epoch}"),
-        Kind::History => say!(lang, "{count} transactions", "{count} 个事务"),
+        Kind::History if let Detail::Entries(count) = detail => say!(lang, "{count} transactions", "{count} 个事务"),
         Kind::AckEpoch | Kind::Diff | Kind::Trunc | Kind::Propose | Kind::Ack | Kind::Commit => {
             say!(lang, "zxid {epoch}.{number}", "zxid {epoch}.{number}")
         }

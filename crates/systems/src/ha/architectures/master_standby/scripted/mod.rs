@@ -11,7 +11,7 @@ use ha_lab_sim::{Input, LocalTime, Outbox, Rng};
 use self::disk::Saving;
 use super::{DataNode, State};
 use crate::ha::message::{Command, Message, Timer};
-use crate::ha::note::{AgentNote, Note, StepDown};
+use crate::ha::note::{Note, StepDown};
 use crate::ha::parts::durable::Durable;
 use crate::ha::script::{self, Call, Disk, Effect, EpochLabels, Fields, Handler, Memory, Reply, RoleChange, TICK_US};
 use crate::ha::{Confirmations, Ha};
