@@ -69,7 +69,7 @@ pub use kind::{Kind, MAX_KIND_BYTES};
 pub use leftover::Leftover;
 pub use link::Address;
 pub use metric::{Metric, Series};
-pub use monitoring::{Alert, Change, Check, Group, LogLine, Machine, Message, Monitoring, OwnButton, Phase, Pod};
+pub use monitoring::{Alert, Change, Check, Group, LogLine, Machine, Message, Monitoring, OwnButton, Pod, PodPhase};
 pub use order::{Order, Verb};
 pub use own_action::OwnAction;
 pub use review::{Cost, Effect, Review, Risk, Verdict};

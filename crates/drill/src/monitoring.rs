@@ -118,7 +118,7 @@ pub struct Change {
 /// The status of a pod.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Phase {
+pub enum PodPhase {
     Pending,
     NotReady,
     Ready,
@@ -129,7 +129,7 @@ pub enum Phase {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Pod {
-    pub phase: Phase,
+    pub phase: PodPhase,
     pub node: Option<String>,
     pub version: u32,
     pub restarts: u16,

@@ -364,7 +364,7 @@ mod tests {
     };
 
     use super::super::failover::measure;
-    use super::super::years::{DependencyKind, Event, Outage, Study};
+    use super::super::years::{DependencyKind, Event, SimulatedOutage, Study};
     use super::*;
 
     const HOUR_US: Micros = 3_600_000_000;
@@ -468,7 +468,7 @@ mod tests {
         let length_us = worst.outage_us.expect("a standby took over");
         let event = |at_us, node, what| Event { at_us, node, what };
         let history = History {
-            outage: Outage { length_us, chunk: 0, from_us: 900 },
+            outage: SimulatedOutage { length_us, chunk: 0, from_us: 900 },
             down_before: Vec::new(),
             zones_down_before: Vec::new(),
             supports_away_before: Vec::new(),

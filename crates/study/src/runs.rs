@@ -90,7 +90,7 @@ impl Study {
         run.start(&mut sinks);
         run.run_until(self.until, &mut sinks);
         let (hash, (recorder, elections)) = sinks;
-        let finished = |outage: &measure::Outage| {
+        let finished = |outage: &measure::ProbeOutage| {
             let length_us = outage.outage_us(self.until);
             Some(Outage { length_us, remedy: outage.remedy?, phases: outage.phases })
         };

@@ -25,7 +25,7 @@ pub(super) use transitions::CoverageDraw;
 
 use super::distribution::{ChunkRng, Distribution};
 use super::model::{FailoverConfig, NODES, Serving, SystemModel};
-use super::tally::{Cause, Outage, Tally, YEAR_US};
+use super::tally::{Cause, SimulatedOutage, Tally, YEAR_US};
 
 /// The node that failback returns the service to.
 const PREFERRED: u8 = 0;

@@ -10,13 +10,13 @@ use serde::Serialize;
 
 use super::engine::{Chunk, NodeState};
 use super::limits;
-use super::tally::Outage;
+use super::tally::SimulatedOutage;
 
 /// An outage, with what led to it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct History {
     /// The outage.
-    pub outage: Outage,
+    pub outage: SimulatedOutage,
     /// The nodes that were down before the first event.
     pub down_before: Vec<u8>,
     /// The zones that were down before the first event.
@@ -133,7 +133,7 @@ fn change(before: NodeState, after: NodeState) -> Option<EventKind> {
 }
 
 /// Reruns a chunk to the end of an outage and returns its history.
-pub(super) fn history(mut chunk: Chunk, outage: Outage) -> History {
+pub(super) fn history(mut chunk: Chunk, outage: SimulatedOutage) -> History {
     let end = outage.from_us + outage.length_us;
     let mut events = VecDeque::new();
     let (mut during, mut left_out) = (0, 0);

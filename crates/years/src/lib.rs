@@ -64,7 +64,7 @@ pub use model::{
 pub use rare::{RareEstimate, RareTally};
 pub use report::{AnalyticalResults, Report};
 pub use shard::{MergeError, Shard, ShardResult, merge};
-pub use tally::{ALL_CAUSES, CAUSES, Cause, Cycles, Outage, Tally, YEAR_US};
+pub use tally::{ALL_CAUSES, CAUSES, Cause, Cycles, SimulatedOutage, Tally, YEAR_US};
 pub use to_theory::model_of;
 
 use self::progress::{Progress, parallel_sum};
@@ -108,7 +108,7 @@ impl<'a> Study<'a> {
     }
 
     /// Returns the history of an outage, such as [`Tally::longest`], by rerunning its chunk.
-    pub fn history(&self, outage: Outage) -> Result<History, ModelError> {
+    pub fn history(&self, outage: SimulatedOutage) -> Result<History, ModelError> {
         self.plant.check()?;
         let chunk = engine::Chunk::new(self.plant, outage.chunk, ChunkRng::new(self.seed, outage.chunk));
         Ok(history::history(chunk, outage))

@@ -115,7 +115,7 @@ pub struct Cycles {
 /// An outage and its location. Chunks are deterministic, so this is enough to reproduce it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Outage {
+pub struct SimulatedOutage {
     /// The outage's duration.
     pub length_us: Micros,
     /// The chunk in which it occurred.
@@ -124,7 +124,7 @@ pub struct Outage {
     pub from_us: Micros,
 }
 
-impl Outage {
+impl SimulatedOutage {
     /// Returns the longer outage, or the earlier one on a tie.
     fn longer(self, other: Self) -> Self {
         let key = |outage: Self| (outage.length_us, std::cmp::Reverse((outage.chunk, outage.from_us)));
@@ -144,7 +144,7 @@ pub struct Tally {
     /// The number of outages that began.
     pub outages: u64,
     /// The longest outage that ended within its chunk.
-    pub longest: Option<Outage>,
+    pub longest: Option<SimulatedOutage>,
     /// The highest downtime in any year.
     pub worst_year_us: Micros,
     /// The number of failovers that produced a new leader.
@@ -267,7 +267,7 @@ impl Tally {
     }
 
     /// Records an outage that has ended.
-    pub(super) fn outage_over(&mut self, outage: Outage) {
+    pub(super) fn outage_over(&mut self, outage: SimulatedOutage) {
         self.longest = Some(self.longest.map_or(outage, |longest| longest.longer(outage)));
     }
 

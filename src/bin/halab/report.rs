@@ -15,8 +15,8 @@ use ha_lab_sim::{Event, MachineId, Micros, SimTime};
 use ha_lab_study::virtual_ip::VipRecorder;
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::measure::{
-    Attainments, Cause, Failover, Metrics, MetricsRecorder, Outage, Phases, Reads, Remedy, Response, Share, SplitBrain,
-    Writes,
+    Attainments, Cause, Failover, Metrics, MetricsRecorder, Phases, ProbeOutage, Reads, Remedy, Response, Share,
+    SplitBrain, Writes,
 };
 use ha_lab_text::Names;
 use serde_json::{Value, json};
@@ -232,7 +232,7 @@ impl Report<'_> {
         entry
     }
 
-    fn outage(&self, outage: &Outage) -> Value {
+    fn outage(&self, outage: &ProbeOutage) -> Value {
         let phases: serde_json::Map<_, _> = phases(self.recorder.phases(outage, self.until))
             .iter()
             .map(|(name, us)| ((*name).to_owned(), json!(us)))

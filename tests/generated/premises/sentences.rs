@@ -3,7 +3,7 @@
 
 use ha_lab_engine::explain::chain::{Defect, End};
 use ha_lab_engine::explain::{
-    ActualState, Belief, ClusterState, Condition, Phase, Reason, Shortage, Situation, StopReason, Strain,
+    ActualState, Belief, ClusterState, Condition, Reason, Shortage, Situation, StopReason, Strain, WaitPhase,
 };
 use ha_lab_sim::{MachineId, Status, World};
 use ha_lab_systems::ha::product::ProductKind;
@@ -433,8 +433,8 @@ impl Judge<'_> {
     }
 
     /// Judges the clause that says why a phase takes time.
-    pub fn phase(&self, phase: Phase) -> Verdict {
-        use Phase as P;
+    pub fn phase(&self, phase: WaitPhase) -> Verdict {
+        use WaitPhase as P;
         let (facts, layout) = (self.facts, self.layout());
         let has_master = layout.data.iter().any(|node| facts.is_up(*node) && facts.is_master(*node));
         match phase {

@@ -20,7 +20,7 @@ use ha_lab_text::Names;
 use self::log::{LastError, REPEAT_S, is_logged};
 use crate::metric::Sample;
 use crate::simulation::SECOND_US;
-use crate::{Change, Check, Drill, Group, Machine, Message, Metric, Monitoring, OwnButton, Phase, Pod, Series};
+use crate::{Change, Check, Drill, Group, Machine, Message, Metric, Monitoring, OwnButton, Pod, PodPhase, Series};
 
 /// A database counts as having a master for this long after it has answered a query.
 const ANSWERED_S: u32 = 5;
@@ -182,7 +182,7 @@ impl Exporter {
             |it: &Change| [&machine.name, machine.place()].contains(&&*it.machine) && it.at_s + RECENT_S > now_s;
         let keepalived = process.and_then(Node::keepalived);
         let is_ready =
-            node.is_some_and(|node| node.is_ready) || pod.as_ref().is_some_and(|pod| pod.phase == Phase::Ready);
+            node.is_some_and(|node| node.is_ready) || pod.as_ref().is_some_and(|pod| pod.phase == PodPhase::Ready);
         for (state, holds) in [
             (Metric::Reporting, is_reporting),
             (Metric::Running, process.is_some() && keepalived.is_none_or(Keepalived::is_program_up)),
@@ -329,10 +329,10 @@ fn group_of(part: Part) -> Group {
 fn pod_of(world: &World<Ha>, machine: MachineId, monitoring: &Monitoring) -> Option<Pod> {
     let pod = cluster(world)?.pod(machine)?;
     let phase = match (pod.is_terminating, pod.has_started, pod.ready_since) {
-        (true, ..) => Phase::Terminating,
-        (_, false, _) => Phase::Pending,
-        (.., None) => Phase::NotReady,
-        _ => Phase::Ready,
+        (true, ..) => PodPhase::Terminating,
+        (_, false, _) => PodPhase::Pending,
+        (.., None) => PodPhase::NotReady,
+        _ => PodPhase::Ready,
     };
     let node = pod.node.map(|node| monitoring.machines[node.index()].name.clone());
     Some(Pod { phase, node, version: pod.spec.version, restarts: pod.restarts })

@@ -15,7 +15,7 @@ pub use self::orders::{action, action_description, order, order_description, pro
 pub use self::page::{PageTexts, page};
 pub use self::postmortem::{postmortem, still_broken};
 use crate::monitoring::DEPLOYMENT;
-use crate::{Alert, Check, Group, LogLine, Machine, Message, Metric, Monitoring, Phase, Ticket};
+use crate::{Alert, Check, Group, LogLine, Machine, Message, Metric, Monitoring, PodPhase, Ticket};
 
 pub fn localized(lang: Lang, text: &Text) -> &str {
     if lang == Lang::En { &text.en } else { &text.zh }
@@ -194,8 +194,8 @@ pub fn status(lang: Lang, machine: &Machine) -> String {
 fn on_kubernetes(machine: &Machine) -> Option<String> {
     let ready = if machine.series.is(Metric::Ready) { "Ready" } else { "NotReady" };
     Some(match &machine.pod {
-        Some(pod) if pod.phase == Phase::Pending => "Pending".to_owned(),
-        Some(pod) if pod.phase == Phase::Terminating => "Terminating".to_owned(),
+        Some(pod) if pod.phase == PodPhase::Pending => "Pending".to_owned(),
+        Some(pod) if pod.phase == PodPhase::Terminating => "Terminating".to_owned(),
         None if machine.group != Group::Node => return None,
         None if machine.series.is(Metric::Cordoned) => format!("{ready}, SchedulingDisabled"),
         _ => ready.to_owned(),

@@ -4,20 +4,20 @@ use ha_lab_sim::{Event, SimTime, Sink};
 use ha_lab_systems::ha::message::OpKind;
 use ha_lab_systems::ha::note::{Note, Outcome};
 use ha_lab_systems::ha::{Config, Ha};
-use ha_lab_systems::measure::{Outage, SplitBrain};
+use ha_lab_systems::measure::{ProbeOutage, SplitBrain};
 
 use super::limits;
 use crate::player::Player;
 
 /// Returns the event number of an outage's first failed probe.
-pub fn outage_began(player: &Player, outage: &Outage) -> Option<u64> {
+pub fn outage_began(player: &Player, outage: &ProbeOutage) -> Option<u64> {
     // A hanging probe may fail only after others have succeeded again.
     let last = outage.started.after(limits::NOTICE_US);
     first(player, outage.started, last, |config, event| is_probe_result(config, event, outage.shard, false))
 }
 
 /// Returns the event number of the successful probe that ended an outage.
-pub fn outage_ended(player: &Player, outage: &Outage) -> Option<u64> {
+pub fn outage_ended(player: &Player, outage: &ProbeOutage) -> Option<u64> {
     let ended = outage.ended?;
     first(player, ended, ended, |config, event| is_probe_result(config, event, outage.shard, true))
 }

@@ -66,7 +66,7 @@ use ha_lab_systems::measure::{self, Degradation, Level, SplitBrain};
 #[doc(hidden)]
 pub use history::{faults, key_events};
 #[doc(hidden)]
-pub use incident::{Incident, Period, Phase, WaitSamples, main_incident, totals};
+pub use incident::{Incident, Period, WaitPhase, WaitSamples, main_incident, totals};
 #[doc(hidden)]
 pub use intervention::Intervention;
 #[doc(hidden)]

@@ -41,7 +41,7 @@ mod subject;
 
 use ha_lab_sim::{MachineId, SimTime};
 pub use rows::{Arrow, Detail, Fate, LaneState, Message, Note, Row, Stamp, Step};
-pub use subject::{Outage, Promotion, Subject, SubjectKind};
+pub use subject::{OutageWindow, Promotion, Subject, SubjectKind};
 
 use self::choice::{Candidates, Group, Rank};
 use self::faults::Faults;

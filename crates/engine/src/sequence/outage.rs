@@ -10,11 +10,11 @@ use super::excerpt::{Decided, Excerpt, Ground, Wanted};
 use super::faults::{self, Faults};
 use super::operations::Request;
 use super::reasons::Walk;
-use super::{Arrow, Message, Options, Outage, Stamp, Step, attempts, failover, limits, search};
+use super::{Arrow, Message, Options, OutageWindow, Stamp, Step, attempts, failover, limits, search};
 use crate::player::{Player, RecordedEvent};
 
 /// Returns all that the figure of an outage could show. Without `causes`, it has the faults that were in effect.
-pub(super) fn candidates(player: &Player, outage: &Outage, causes: &[Step], options: &Options) -> Candidates {
+pub(super) fn candidates(player: &Player, outage: &OutageWindow, causes: &[Step], options: &Options) -> Candidates {
     let (faults, end) = (Faults::of(player), Stamp { at: outage.until, order: u64::MAX });
     let everyone: Vec<MachineId> = player.world().machines().map(|(machine, _)| machine).collect();
     let causes = if causes.is_empty() { faults.in_effect(&everyone, outage.from, end) } else { causes.to_vec() };

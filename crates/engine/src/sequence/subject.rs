@@ -40,12 +40,12 @@ pub enum Subject {
     /// A failover that has lost the clients' writes.
     LostWrites(Promotion),
     SplitBrain(SplitBrain),
-    Outage(Outage),
+    Outage(OutageWindow),
 }
 
 /// A time with faults that no failover ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Outage {
+pub struct OutageWindow {
     pub from: SimTime,
     pub until: SimTime,
     pub is_ongoing: bool,

@@ -8,7 +8,7 @@ use ha_lab_sim::{Event, Fault, MachineId, Micros, Origin, SimTime};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::message::Refusal;
 use ha_lab_systems::ha::note::{FencedBy, Note, Outcome, Stale, StepDown};
-use ha_lab_systems::measure::{Cause, Health, Metrics, MetricsRecorder, Outage, Phases, State};
+use ha_lab_systems::measure::{Cause, Health, Metrics, MetricsRecorder, Phases, ProbeOutage, State};
 
 /// A finished run of a built-in scenario.
 struct Observed {
@@ -53,12 +53,12 @@ impl Observed {
         self.recorder.metrics(self.until)
     }
 
-    fn outages(&self) -> &[Rc<Outage>] {
+    fn outages(&self) -> &[Rc<ProbeOutage>] {
         self.recorder.outages()
     }
 
     /// Returns the only outage.
-    fn outage(&self) -> &Outage {
+    fn outage(&self) -> &ProbeOutage {
         match self.outages() {
             [outage] => outage,
             other => panic!("{}: one outage expected, not {other:#?}", self.replay()),

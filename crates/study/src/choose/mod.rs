@@ -30,7 +30,7 @@ use ha_lab_theory::Share;
 pub use replication::{Mode, Replication};
 pub use sizing::{Sizing, sizings};
 
-use crate::predict::{Phase, Prediction, Rates};
+use crate::predict::{PredictedPhase, Prediction, Rates};
 use crate::progress::Progress;
 use crate::runs::parallel_map;
 
@@ -239,7 +239,7 @@ pub enum Weakness {
     /// It doesn't recover by itself from a zone failure.
     Zone,
     /// This phase, of this length, is the longest part of a failover.
-    Phase(Phase, Micros),
+    Phase(PredictedPhase, Micros),
     /// It loses writes only when two machines fail.
     DoubleFault,
     /// It falls back to asynchronous replication.

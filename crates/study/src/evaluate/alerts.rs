@@ -46,7 +46,7 @@ impl Alert {
     /// Returns the seconds from the start of outage `index` until the alert fires, or `None` if the outage ends first.
     ///
     /// The downtime in a sliding window never decreases during an outage, so bisection finds the time.
-    pub fn fires(&self, outages: &Outages, index: usize) -> Option<i64> {
+    pub fn fires(&self, outages: &OutageIntervals, index: usize) -> Option<i64> {
         // The threshold, as the fraction of a window that must be downtime.
         let share = self.after_s? as f64 / self.long_s as f64;
         let (from, to) = outages.0[index];
@@ -69,9 +69,9 @@ impl Alert {
 
 /// The start and end times of outages, sorted and disjoint.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Outages(pub Vec<(i64, i64)>);
+pub struct OutageIntervals(pub Vec<(i64, i64)>);
 
-impl Outages {
+impl OutageIntervals {
     /// Returns the seconds of downtime between two times.
     pub fn down_s(&self, from: i64, to: i64) -> i64 {
         let first = self.0.partition_point(|outage| outage.1 <= from);
@@ -104,14 +104,14 @@ mod tests {
     #[test]
     fn an_alert_fires_sooner_after_a_recent_outage() {
         let hour = Alert::usual(&MONTH)[0];
-        let alone = Outages(vec![(10_000, 10_600)]);
+        let alone = OutageIntervals(vec![(10_000, 10_600)]);
         assert_eq!(hour.fires(&alone, 0), Some(52));
-        let second = Outages(vec![(8_000, 8_600), (10_000, 10_600)]);
+        let second = OutageIntervals(vec![(8_000, 8_600), (10_000, 10_600)]);
         assert_eq!(
             hour.fires(&second, 1),
             Some(5),
             "the long window is full already; the short one needs some seconds"
         );
-        assert_eq!(hour.fires(&Outages(vec![(0, 30)]), 0), None, "the outage ends before the alert fires");
+        assert_eq!(hour.fires(&OutageIntervals(vec![(0, 30)]), 0), None, "the outage ends before the alert fires");
     }
 }

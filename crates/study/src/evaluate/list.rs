@@ -14,7 +14,7 @@ use super::{EvaluationError, Query, values};
 
 /// An incident. Times are seconds since 1970, on the list's clock.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Incident {
+pub struct ListedIncident {
     /// The line in the file.
     pub line: u64,
     /// The position in a JSON array, if the line doesn't identify the row.
@@ -37,7 +37,7 @@ pub struct Incident {
     pub users: Option<Users>,
 }
 
-impl Incident {
+impl ListedIncident {
     /// A remark about its row.
     pub fn remark(&self, why: RemarkKind) -> Remark {
         Remark { line: self.line, record: self.record, why }
@@ -181,7 +181,7 @@ pub struct Assumptions {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct List {
     /// The incidents, sorted by start time.
-    pub incidents: Vec<Incident>,
+    pub incidents: Vec<ListedIncident>,
     /// The remarks, sorted by line.
     pub remarks: Vec<Remark>,
     /// The date order, if any date was ambiguous.
@@ -402,7 +402,7 @@ impl Reader<'_> {
         record: &Record,
         start: Time,
         event: Event,
-    ) -> Result<(Incident, Option<RemarkKind>), RemarkKind> {
+    ) -> Result<(ListedIncident, Option<RemarkKind>), RemarkKind> {
         let (table, row, from) = (self.table, record.row, start.at);
         let state = table.state(row);
         let (to, remark) = match event {
@@ -422,7 +422,7 @@ impl Reader<'_> {
         };
         // An unreadable detection time doesn't invalidate the incident.
         let noticed = self.calendar.time(record, Column::Noticed, Near::Around(from)).ok().flatten();
-        let incident = Incident {
+        let incident = ListedIncident {
             line: row.line,
             record: row.record,
             from,

@@ -4,9 +4,9 @@
 use ha_lab_systems::sort;
 use ha_lab_theory::{Share, gamma_quantile};
 
-use super::alerts::{Alert, Outages};
+use super::alerts::{Alert, OutageIntervals};
 use super::datetime::{DAY_S, DateOrder, month_of};
-use super::list::{Assumptions, Incident, List, Remark, RemarkKind, Users};
+use super::list::{Assumptions, List, ListedIncident, Remark, RemarkKind, Users};
 use super::table::Layout;
 use super::{EvaluationError, Query, test_plan, values};
 use crate::limits;
@@ -36,7 +36,7 @@ pub struct Mean {
 
 /// An outage, which consists of one incident or several overlapping ones.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Outage {
+pub struct ListedOutage {
     /// The line of the first incident.
     pub line: u64,
     /// The start time.
@@ -114,7 +114,7 @@ pub struct Evaluation {
     /// The evaluated period.
     pub period: Period,
     /// The outages, in order of time.
-    pub outages: Vec<Outage>,
+    pub outages: Vec<ListedOutage>,
     /// The total downtime, in seconds.
     pub down_s: i64,
     /// The availability.
@@ -161,7 +161,7 @@ impl Evaluation {
         let List { incidents, mut remarks, order, in_minutes, mixes_zones, intervals, layout, mut assumptions } = list;
         let services = services(&incidents);
         let wanted = query.service.as_ref().map(|name| values::service_key(name));
-        let is_selected = |incident: &Incident| {
+        let is_selected = |incident: &ListedIncident| {
             let mut names = values::services(&incident.service).chain([incident.service.as_str()]);
             wanted.as_ref().is_none_or(|wanted| names.any(|name| values::service_key(name) == *wanted))
         };
@@ -207,7 +207,7 @@ impl Evaluation {
         let (mut outages, causes) = merge(&counted, &mut remarks);
         sort::by_key(&mut remarks, |remark| (remark.line, remark.record));
 
-        let times = Outages(outages.iter().map(|outage| (outage.from, outage.to)).collect());
+        let times = OutageIntervals(outages.iter().map(|outage| (outage.from, outage.to)).collect());
         let alerts = Alert::usual(&query.budget);
         for (index, outage) in outages.iter_mut().enumerate() {
             let fired = alerts.iter().enumerate().filter_map(|(alert, rule)| Some((alert, rule.fires(&times, index)?)));
@@ -277,7 +277,7 @@ fn unchecked(checks: impl Iterator<Item = i64>, usual: i64, period: Period) -> V
 /// Places incidents that have the same date and no time of day one after another, and returns how many it moved.
 ///
 /// Those of different services may have been simultaneous, so together they fill at most their day.
-fn serialize_date_only(incidents: &mut [Incident]) -> usize {
+fn serialize_date_only(incidents: &mut [ListedIncident]) -> usize {
     let mut moved = 0;
     for day in incidents.chunk_by_mut(|one, next| one.from / DAY_S == next.from / DAY_S) {
         let is_one_service =
@@ -296,9 +296,9 @@ fn serialize_date_only(incidents: &mut [Incident]) -> usize {
 }
 
 /// Merges overlapping incidents. Returns the outages, and the downtime by cause.
-fn merge(counted: &[Incident], remarks: &mut Vec<Remark>) -> (Vec<Outage>, Vec<(String, i64)>) {
+fn merge(counted: &[ListedIncident], remarks: &mut Vec<Remark>) -> (Vec<ListedOutage>, Vec<(String, i64)>) {
     let mut causes: Vec<(String, i64)> = Vec::new();
-    let mut outages: Vec<Outage> = Vec::new();
+    let mut outages: Vec<ListedOutage> = Vec::new();
     // The record or the line of the incident that ends last so far.
     let mut latest = 0;
     for incident in counted {
@@ -315,8 +315,8 @@ fn merge(counted: &[Incident], remarks: &mut Vec<Remark>) -> (Vec<Outage>, Vec<(
             }
         } else {
             latest = incident.record.unwrap_or(incident.line);
-            let Incident { line, from, to, .. } = *incident;
-            outages.push(Outage { line, from, to, cause: incident.cause.clone(), alert: None });
+            let ListedIncident { line, from, to, .. } = *incident;
+            outages.push(ListedOutage { line, from, to, cause: incident.cause.clone(), alert: None });
         }
         match causes.iter().position(|(cause, _)| cause.eq_ignore_ascii_case(&incident.cause)) {
             Some(index) => causes[index].1 += own_s,
@@ -332,7 +332,7 @@ fn merge(counted: &[Incident], remarks: &mut Vec<Remark>) -> (Vec<Outage>, Vec<(
 }
 
 /// The services of all incidents in alphabetical order. Names that differ only in case, width or spacing are one service.
-fn services(incidents: &[Incident]) -> Vec<String> {
+fn services(incidents: &[ListedIncident]) -> Vec<String> {
     let names = incidents.iter().flat_map(|incident| values::services(&incident.service));
     let mut names = sort::distinct(names.map(|name| (values::service_key(name), name)));
     names.dedup_by(|a, b| a.0 == b.0);
@@ -377,7 +377,7 @@ fn mttr(lengths: &[i64]) -> Option<Mean> {
     Some(Mean { mean_s, interval_s: (bound(1.0 - TAIL), bound(TAIL)) })
 }
 
-fn budget_usage(times: &Outages, allowed_s: f64, window_s: i64, until: i64) -> BudgetUsage {
+fn budget_usage(times: &OutageIntervals, allowed_s: f64, window_s: i64, until: i64) -> BudgetUsage {
     // The worst window ends with an outage.
     let ends = times.0.iter().map(|outage| (times.down_s(outage.1 - window_s, outage.1), outage.1));
     let worst = ends.max_by_key(|(down_s, at)| (*down_s, -at)).unwrap_or((0, until));
@@ -385,7 +385,7 @@ fn budget_usage(times: &Outages, allowed_s: f64, window_s: i64, until: i64) -> B
 }
 
 fn improvements(
-    counted: &[Incident],
+    counted: &[ListedIncident],
     lengths: &[i64],
     causes: &[(String, i64)],
     period_s: i64,
@@ -425,7 +425,7 @@ fn suggested_tests(causes: &[(String, i64)]) -> Vec<SuggestedTest> {
     tests
 }
 
-fn user_reports(counted: &[Incident], outages: &[Outage], period_s: i64) -> Option<UserReports> {
+fn user_reports(counted: &[ListedIncident], outages: &[ListedOutage], period_s: i64) -> Option<UserReports> {
     let mut reports = UserReports::default();
     let mut earlier = Vec::new();
     let mut extra_s = 0;

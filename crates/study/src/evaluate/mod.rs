@@ -42,7 +42,7 @@ pub use file::IncidentFile;
 use ha_lab_theory::explore::Budget;
 pub use list::{Assumptions, Remark, RemarkKind};
 pub use metrics::{
-    BudgetUsage, Evaluation, Improvement, ImprovementEffect, Mean, Outage, Period, SuggestedTest, UserReports,
+    BudgetUsage, Evaluation, Improvement, ImprovementEffect, ListedOutage, Mean, Period, SuggestedTest, UserReports,
 };
 pub use table::Layout;
 pub use zone::parse_offset;

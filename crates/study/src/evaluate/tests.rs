@@ -3,7 +3,7 @@
 use rand::{RngExt as _, SeedableRng as _};
 use rand_xoshiro::Xoshiro256PlusPlus;
 
-use super::list::Incident;
+use super::list::ListedIncident;
 use super::*;
 
 fn found(text: &str) -> Evaluation {
@@ -193,7 +193,7 @@ fn the_confidence_interval_covers_the_true_value_for_skewed_lengths() {
                 let from = at as i64;
                 let to = from + (1_800.0 * libm::exp(sigma * normal)) as i64;
                 let text = String::new;
-                list.incidents.push(Incident {
+                list.incidents.push(ListedIncident {
                     line: 0,
                     record: None,
                     from,

@@ -8,12 +8,12 @@ use ha_lab_systems::ha::action::{ANY, Kind, Row, TargetsMut};
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Ha, Impact, remedy};
-use ha_lab_systems::measure::{Cause, Outage};
+use ha_lab_systems::measure::{Cause, ProbeOutage};
 
 use super::capacity::Load;
 use super::failover::Latencies;
 use super::tiers::tiers;
-use super::{Model, Phase, Prediction, step};
+use super::{Model, PredictedPhase, Prediction, step};
 use crate::faults::longest_pause_us;
 
 /// An assumption of a prediction.
@@ -226,7 +226,7 @@ fn nodes(model: &Model) -> u32 {
 
 /// Returns the time from the failure until the new master serves.
 fn until_promoted_us(prediction: &Prediction) -> f64 {
-    prediction.failover.iter().filter(|step| step.phase < Phase::Redirect).map(step::Step::us).sum()
+    prediction.failover.iter().filter(|step| step.phase < PredictedPhase::Redirect).map(step::Step::us).sum()
 }
 
 /// Whether epochs are checked. Without them, a proxy also sends requests to the old master until it marks it down.
@@ -243,7 +243,7 @@ fn until_marked_down_us(proxy: &Proxy) -> f64 {
 
 impl Prediction {
     /// Returns the assumptions, including the violations that these outages show.
-    pub fn premises_after<'a>(&self, outages: impl IntoIterator<Item = &'a Outage>) -> Vec<CheckedAssumption> {
+    pub fn premises_after<'a>(&self, outages: impl IntoIterator<Item = &'a ProbeOutage>) -> Vec<CheckedAssumption> {
         let mut assumptions = self.premises.clone();
         let mut mark_violated = |assumption: Assumption| {
             if let Some(checked) = assumptions.iter_mut().find(|checked| checked.assumption == assumption) {

@@ -16,7 +16,7 @@ use super::failover::{
     Latencies, client_steps, detection_timeout, probe_latency_us, solve_with_helpers, stall, write, write_nodes,
 };
 use super::heartbeat_age::LeaderTraffic;
-use super::step::{Part, Phase, Step, Term, steps, sum_us, syncs, trips};
+use super::step::{Part, PredictedPhase, Step, Term, steps, sum_us, syncs, trips};
 use super::{HOUR_US, InSeries, Model, Rates, Series, SystemPrediction, agrees_in_sync, solve_steady_state};
 
 /// Returns the mean leader election time of a manager with `members` members that holds leases with these settings.
@@ -108,18 +108,18 @@ impl Managed<'_> {
             let vouched_us = interval_us / 6.0 + interval_us / 2.0 / f64::from(self.nodes.max(1));
             decided.push(Part { term: Term::LeaseLeft { length_us: ttl_us }, us: vouched_us });
         }
-        let decide = Step::new(Phase::Decide, decided);
+        let decide = Step::new(PredictedPhase::Decide, decided);
         let startup = [
             Part { term: Term::StartUp { start_up_us: self.start_up_us }, us: self.start_up_us as f64 },
             Part { term: Term::Recovery { recovery_us: self.recovery_us }, us: self.recovery_us as f64 },
         ];
-        let promote = Step::new(Phase::Promote, startup);
-        let detect = Step::new(Phase::Detect, expiry);
+        let promote = Step::new(PredictedPhase::Promote, startup);
+        let detect = Step::new(PredictedPhase::Detect, expiry);
         let elapsed_us = detect.us() + decide.us() + promote.us();
         let [redirect, resume] = client_steps(elapsed_us);
         let failover = steps([detect, decide.clone(), promote.clone(), redirect, resume]);
         // A node that returns has to register again.
-        let registers = Step::new(Phase::Detect, [trips(3, node)]);
+        let registers = Step::new(PredictedPhase::Detect, [trips(3, node)]);
         let [redirect, resume] = client_steps(f64::INFINITY);
         let again = steps([registers, decide, promote, redirect, resume]);
         let unseen_us = times.unseen_us(probe_latency_us(scenario, &times, 2.0 * node));
@@ -239,7 +239,10 @@ pub(super) fn shards(
     let steps_to_owner = |_: f64| {
         let request = [times.next_probe(), trips(3, node), write(*write_us), syncs(1, times.sync_us)];
         let response = [trips(1, node), trips(1, client)];
-        [Step::new(Phase::Redirect, []), Step::new(Phase::Resume, request.into_iter().chain(response))]
+        [
+            Step::new(PredictedPhase::Redirect, []),
+            Step::new(PredictedPhase::Resume, request.into_iter().chain(response)),
+        ]
     };
     let (holders, failover, again, unseen_us) = managed.system(scenario, rates, steps_to_owner);
     let (share, outages_per_hour) = solve_steady_state(&holders.chain());

@@ -14,7 +14,7 @@ use ha_lab_theory::models::Succession;
 use super::failover::{ClientPath, Latencies, probe_latency_us, write};
 use super::heartbeat_age::LeaderTraffic;
 use super::race::{PeriodicChecks, Race};
-use super::step::{Part, Phase, Step, Term, steps, sum_us, syncs, trips, work};
+use super::step::{Part, PredictedPhase, Step, Term, steps, sum_us, syncs, trips, work};
 use super::{Model, Rates, SystemPrediction, binomial, solve_steady_state};
 
 /// The phases of an election after the leader fails, and after a member returns to an ensemble that has no leader.
@@ -167,7 +167,7 @@ fn client_steps(scenario: &Scenario, cluster: &Cluster, times: &Latencies, elaps
     let mut resume = path.request;
     resume.extend([work(session_us), write(cluster.write_us), trips(2, times.node_us), syncs(1, times.sync_us)]);
     resume.extend(path.response);
-    [Step::new(Phase::Redirect, path.redirect), Step::new(Phase::Resume, resume)]
+    [Step::new(PredictedPhase::Redirect, path.redirect), Step::new(PredictedPhase::Resume, resume)]
 }
 
 /// Returns the election in an ensemble of `members` with `waiting` followers up. `traffic` is what the leader sends
@@ -250,16 +250,16 @@ fn raft(
     let is_single_member = members == 1;
     let waits_us = if is_single_member { first_us } else { next_campaign_us(lo_us, hi_us, connection_timeout_us) };
     Election {
-        detect: Step::new(Phase::Detect, [detection]),
-        decide: Step::new(Phase::Decide, decide(request_trips)),
+        detect: Step::new(PredictedPhase::Detect, [detection]),
+        decide: Step::new(PredictedPhase::Decide, decide(request_trips)),
         // The first entry of the term has to reach a majority of disks.
-        promote: Step::new(Phase::Promote, [trips(2, node), syncs(1, sync_us)]),
-        restart_detect: Step::new(Phase::Detect, [Part { term: Term::NextCampaign, us: waits_us }]),
+        promote: Step::new(PredictedPhase::Promote, [trips(2, node), syncs(1, sync_us)]),
+        restart_detect: Step::new(PredictedPhase::Detect, [Part { term: Term::NextCampaign, us: waits_us }]),
         // By then no member still follows a leader, so the first campaign succeeds.
         restart_decide: if race.needs_majority_timeout() {
-            Step::new(Phase::Decide, campaign(request_trips))
+            Step::new(PredictedPhase::Decide, campaign(request_trips))
         } else {
-            Step::new(Phase::Decide, decide(request_trips))
+            Step::new(PredictedPhase::Decide, decide(request_trips))
         },
     }
 }
@@ -316,9 +316,9 @@ fn zab(zookeeper: &Zookeeper, members: u32, times: &Latencies, traffic: LeaderTr
     let (others, needed) = (members.saturating_sub(1), members / 2);
     let agreed_share = if needed > 1 { f64::from(needed) / f64::from(others) } else { 1.0 };
     Election {
-        detect: Step::new(Phase::Detect, [Part { term, us: silence_us.max(0.0) }]),
+        detect: Step::new(PredictedPhase::Detect, [Part { term, us: silence_us.max(0.0) }]),
         decide: Step::new(
-            Phase::Decide,
+            PredictedPhase::Decide,
             [
                 work(jvm.stop_us + jvm.cold_us),
                 trips(3, node),
@@ -330,13 +330,13 @@ fn zab(zookeeper: &Zookeeper, members: u32, times: &Latencies, traffic: LeaderTr
         ),
         // The members agree on the leader's epoch and history.
         promote: Step::new(
-            Phase::Promote,
+            PredictedPhase::Promote,
             [trips(if is_single_member { 0 } else { 4 }, node), syncs(3, sync_us), work(jvm.serve_us)],
         ),
         // A member that returns notifies the others immediately.
-        restart_detect: Step::new(Phase::Detect, []),
+        restart_detect: Step::new(PredictedPhase::Detect, []),
         restart_decide: Step::new(
-            Phase::Decide,
+            PredictedPhase::Decide,
             [rejoin, votes, waits, follower_connects].into_iter().filter(|_| !is_single_member),
         ),
     }

@@ -15,7 +15,7 @@ use ha_lab_systems::ha::{Config, Detector, ReplicationTimeout, WriteQuorum};
 use ha_lab_theory::Share;
 use ha_lab_theory::models::Succession;
 
-use super::step::{Part, Phase, Step, Term, steps, sum_us, syncs, trips};
+use super::step::{Part, PredictedPhase, Step, Term, steps, sum_us, syncs, trips};
 use super::tiers::exactly;
 use super::{HOUR_US, Model, Rates, SystemPrediction, agrees_in_sync, midpoint_us, sentinel, solve_steady_state};
 
@@ -144,7 +144,7 @@ fn through_proxy(proxy: &Proxy, times: &Latencies) -> Vec<Part> {
 pub(super) fn single(scenario: &Scenario, single: &SingleNode, rates: Rates) -> SystemPrediction {
     let times = Latencies::of(scenario);
     let recovery = Part { term: Term::Recovery { recovery_us: single.recovery_us }, us: single.recovery_us as f64 };
-    let promote = Step::new(Phase::Promote, [recovery]);
+    let promote = Step::new(PredictedPhase::Promote, [recovery]);
     let path = ClientPath::of(scenario, &times, rates.mttr_us);
     let write = write(single.write_us);
     let local_syncs = u32::from(single.durability == Durability::Synced);
@@ -153,7 +153,8 @@ pub(super) fn single(scenario: &Scenario, single: &SingleNode, rates: Rates) -> 
     let redirect = if matches!(scenario.router, Router::Proxy(_)) { path.redirect } else { Vec::new() };
     resume.extend([write, syncs(local_syncs, times.sync_us)]);
     resume.extend(path.response);
-    let recovery_steps = steps([promote, Step::new(Phase::Redirect, redirect), Step::new(Phase::Resume, resume)]);
+    let recovery_steps =
+        steps([promote, Step::new(PredictedPhase::Redirect, redirect), Step::new(PredictedPhase::Resume, resume)]);
     let unseen_us = times.unseen_us(probe_latency_us(scenario, &times, 0.0));
     let succession = Succession {
         again_seconds: SystemPrediction::observed_seconds(sum_us(&recovery_steps), unseen_us),
@@ -352,14 +353,14 @@ pub(super) fn client_steps(
     if let (Decision::Sentinels(sentinels), Router::Discovery) = (&pair.decision, &scenario.router) {
         path.redirect = if elapsed_us.is_finite() { sentinel::notify_clients(sentinels, times) } else { Vec::new() };
     }
-    let redirect = Step::new(Phase::Redirect, path.redirect);
+    let redirect = Step::new(PredictedPhase::Redirect, path.redirect);
     let mut resume = path.request;
     resume.push(write(pair.write_us));
     let node = times.node_us;
     if pair.replication.mode == ReplicationMode::SharedStorage {
         resume.extend([trips(4, node), syncs(1, times.sync_us)]);
     } else if let Some(after_us) = stall_us {
-        let request_us = redirect.us() + Step::new(Phase::Resume, resume.iter().copied()).us();
+        let request_us = redirect.us() + Step::new(PredictedPhase::Resume, resume.iter().copied()).us();
         let rejoin_wait_us = (returns_us - request_us).max(0.0);
         let returns = Part { term: Term::Returns, us: rejoin_wait_us };
         let timeout = Part { term: Term::GivenUp { after_us }, us: after_us as f64 };
@@ -370,14 +371,14 @@ pub(super) fn client_steps(
         }
     } else if write_quorum(pair).standbys_awaited() > 0 {
         // A standby has to hear from the new master, connect and start replicating. Earlier writes wait for that.
-        let arrival_us = redirect.us() + Step::new(Phase::Resume, resume.iter().copied()).us();
+        let arrival_us = redirect.us() + Step::new(PredictedPhase::Resume, resume.iter().copied()).us();
         resume.push(Part { term: Term::Followers, us: (4.0 * node - arrival_us).max(0.0) });
         resume.extend([trips(2, node), syncs(1, times.sync_us)]);
     } else if pair.replication.durability == Durability::Synced {
         resume.push(syncs(1, times.sync_us));
     }
     resume.extend(path.response);
-    [redirect, Step::new(Phase::Resume, resume)]
+    [redirect, Step::new(PredictedPhase::Resume, resume)]
 }
 
 /// Predicts a master with standbys.
@@ -391,13 +392,13 @@ pub(super) fn master_standby(
     let nodes = u32::from(pair.standbys) + 1;
     let (limit_us, detection) = detection_timeout(scenario, &pair.detection, &times);
     let detect = match &pair.decision {
-        Decision::Sentinels(sentinels) => Step::new(Phase::Detect, sentinel::detect(sentinels)),
-        _ => Step::new(Phase::Detect, [detection]),
+        Decision::Sentinels(sentinels) => Step::new(PredictedPhase::Detect, sentinel::detect(sentinels)),
+        _ => Step::new(PredictedPhase::Detect, [detection]),
     };
     let (decided, lease_elapsed_us) = decide(pair, &times, false);
-    let decide_step = Step::new(Phase::Decide, decided);
-    let fence_step = Step::new(Phase::Fence, fence(pair, &times, limit_us + lease_elapsed_us));
-    let promoted = Step::new(Phase::Promote, promote(pair, &times));
+    let decide_step = Step::new(PredictedPhase::Decide, decided);
+    let fence_step = Step::new(PredictedPhase::Fence, fence(pair, &times, limit_us + lease_elapsed_us));
+    let promoted = Step::new(PredictedPhase::Promote, promote(pair, &times));
     let elapsed_us = [&detect, &decide_step, &fence_step, &promoted].into_iter().map(Step::us).sum();
     let interval_us = pair.detection.heartbeat_us as f64;
     let catch_up_us = interval_us / 2.0 + 6.0 * times.node_us + times.sync_us as f64;
@@ -543,9 +544,9 @@ fn restart_steps(
     let fenced = fence(pair, times, waited_us + lease_elapsed_us);
     let [redirect, resume] = client_steps(scenario, pair, times, f64::INFINITY, None, f64::INFINITY);
     steps([
-        Step::new(Phase::Detect, [detect]),
-        Step::new(Phase::Decide, decided),
-        Step::new(Phase::Fence, fenced),
+        Step::new(PredictedPhase::Detect, [detect]),
+        Step::new(PredictedPhase::Decide, decided),
+        Step::new(PredictedPhase::Fence, fenced),
         promoted,
         redirect,
         resume,

@@ -50,7 +50,7 @@ use ha_lab_theory::models::Succession;
 use ha_lab_theory::{Chain, Share, SteadyState, YEAR_HOURS};
 pub use observed::{Observed, Verdict, Z_95};
 pub use rates::Rates;
-pub use step::{Part, Phase, Step, Term};
+pub use step::{Part, PredictedPhase, Step, Term};
 pub use tiers::{Series, TierModel, routers, tiers};
 pub(crate) use tiers::{detection_us, entry_takeover_us};
 pub(crate) use zones::replicas;

@@ -2,7 +2,7 @@
 
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::ha::FaultDescriptor;
-use ha_lab_systems::measure::{Cause, FaultRef, MetricsRecorder, Outage};
+use ha_lab_systems::measure::{Cause, FaultRef, MetricsRecorder, ProbeOutage};
 use ha_lab_systems::sort;
 
 use super::Prediction;
@@ -107,7 +107,7 @@ impl Observed {
 
 /// Whether an outage was a plain failover: one node failed, and another took over without waiting for a repair. Planned
 /// switchovers don't count, because they have no detection phase.
-fn failed_over(outage: &Outage) -> bool {
+fn failed_over(outage: &ProbeOutage) -> bool {
     // The prediction is for a crash. A node that stops in order, or whose agent survives, doesn't wait for a timeout.
     let reacts = |active: &FaultRef| FaultDescriptor::of(&active.fault).is_announced;
     let failed = outage.cause == Cause::Fault && !outage.faults.iter().any(reacts);

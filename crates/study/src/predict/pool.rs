@@ -10,7 +10,7 @@ use ha_lab_systems::ha::pool::{BalancerConfig, Strategy};
 use ha_lab_theory::{Chain, Share};
 
 use super::failover::Latencies;
-use super::step::{Part, Phase, Step, Term, steps, sum_us, trips};
+use super::step::{Part, PredictedPhase, Step, Term, steps, sum_us, trips};
 use super::tiers::{entry_takeover_us, exactly};
 use super::{HOUR_US, InSeries, Model, Prediction, Rates, Series, SystemPrediction, in_series, solve_steady_state};
 
@@ -34,8 +34,8 @@ pub(super) fn pool(scenario: &Scenario, pool: &Pool, rates: Rates) -> SystemPred
     }
     waits.push(trips(2, times.node_us));
     let again = steps([
-        Step::new(Phase::Redirect, waits),
-        Step::new(Phase::Resume, [times.next_probe(), trips(2, times.node_us), trips(2, times.client_us)]),
+        Step::new(PredictedPhase::Redirect, waits),
+        Step::new(PredictedPhase::Resume, [times.next_probe(), trips(2, times.node_us), trips(2, times.client_us)]),
     ]);
     let unseen_us = times.unseen_us(2.0 * times.client_us + 2.0 * times.node_us);
     let (failure_rate, repair_rate) = (HOUR_US / rates.mttf_us, HOUR_US / rates.mttr_us);

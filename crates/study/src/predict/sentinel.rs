@@ -72,7 +72,7 @@ pub(super) fn split_vote(sentinels: &Sentinels, times: &Latencies) -> Part {
 /// queried all replicas when it found the master down, and does so again a second later, unless it already polls every
 /// second.
 pub(super) fn notify_clients(sentinels: &Sentinels, times: &Latencies) -> Vec<Part> {
-    let elapsed_us = super::step::Step::new(super::Phase::Decide, decide(times)).us() - 2.0 * times.node_us;
+    let elapsed_us = super::step::Step::new(super::PredictedPhase::Decide, decide(times)).us() - 2.0 * times.node_us;
     let since_then_us = (SECOND_US + 2.0 * times.node_us - elapsed_us).max(0.0) % SECOND_US;
     let next_info_us = if sentinels.info_us > 1_000_000 { since_then_us } else { SECOND_US / 2.0 };
     let others = 1.0 - 1.0 / f64::from(sentinels.count.max(1));

@@ -4,7 +4,7 @@ use ha_lab_sim::Micros;
 
 /// A phase of an outage, as in the breakdown of a measured one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Phase {
+pub enum PredictedPhase {
     /// Until the failure is detected.
     Detect,
     /// Until a new master is chosen.
@@ -240,14 +240,14 @@ pub struct Part {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Step {
     /// The phase.
-    pub phase: Phase,
+    pub phase: PredictedPhase,
     /// The parts in order, which add up to the phase's duration.
     pub parts: Vec<Part>,
 }
 
 impl Step {
     /// Creates a step, omitting parts that take no time.
-    pub(super) fn new(phase: Phase, parts: impl IntoIterator<Item = Part>) -> Self {
+    pub(super) fn new(phase: PredictedPhase, parts: impl IntoIterator<Item = Part>) -> Self {
         Self { phase, parts: parts.into_iter().filter(|part| part.us > 0.0).collect() }
     }
 

@@ -19,14 +19,14 @@ fn predict(change: impl FnOnce(&mut Scenario, &mut MasterStandby)) -> Prediction
     Prediction::of(&scenario, Rates::NEVER)
 }
 
-fn seconds(prediction: &Prediction, phase: Phase) -> f64 {
+fn seconds(prediction: &Prediction, phase: PredictedPhase) -> f64 {
     prediction.failover.iter().filter(|step| step.phase == phase).map(Step::us).sum::<f64>() / 1e6
 }
 
 #[test]
 fn three_missed_heartbeats_take_two_and_a_half_intervals_and_a_trip() {
     let three = predict(|_, _| ());
-    assert!((seconds(&three, Phase::Detect) - 2.65).abs() < 1e-9);
+    assert!((seconds(&three, PredictedPhase::Detect) - 2.65).abs() < 1e-9);
     let six = predict(|_, pair| pair.detection.limit = SilenceLimit::Missed { heartbeats: 6 });
     assert!((six.failover_us().unwrap() - three.failover_us().unwrap() - 3e6).abs() < 1.0);
     assert!(six.availability.down > three.availability.down);
@@ -39,10 +39,10 @@ fn fencing_waits_only_for_the_rest_of_the_lease() {
         predict(|_, pair| pair.fencing = Fencing { lease, ..Fencing::default() })
     };
     assert!(
-        seconds(&leased(3 * SECOND_US), Phase::Fence).abs() < 1e-9,
+        seconds(&leased(3 * SECOND_US), PredictedPhase::Fence).abs() < 1e-9,
         "the lease expires before the master is suspected"
     );
-    let ten = seconds(&leased(10 * SECOND_US), Phase::Fence);
+    let ten = seconds(&leased(10 * SECOND_US), PredictedPhase::Fence);
     assert!((6.0..7.0).contains(&ten), "{ten}");
 }
 
@@ -54,7 +54,7 @@ fn both_of_two_client_groups_must_resolve_the_name_again() {
             scenario.clients.sites = sites;
         })
     };
-    let difference = seconds(&with_dns(2), Phase::Redirect) - seconds(&with_dns(1), Phase::Redirect);
+    let difference = seconds(&with_dns(2), PredictedPhase::Redirect) - seconds(&with_dns(1), PredictedPhase::Redirect);
     assert!((difference - 10.0).abs() < 1e-6, "two thirds of a minute, not half of it: {difference}");
     let broken = |checked: &&CheckedAssumption| checked.broken == Some(Violation::Configured);
     let broken: Vec<_> = with_dns(2).premises.iter().filter(broken).map(|checked| checked.assumption).collect();

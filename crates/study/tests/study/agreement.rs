@@ -19,7 +19,7 @@ use ha_lab_engine::scenario::{
 use ha_lab_sim::SimTime;
 use ha_lab_study::failover::measure_all;
 use ha_lab_study::predict::{Assumption, Model, Observed, Prediction, Rates, Verdict, Violation};
-use ha_lab_systems::measure::{MetricsRecorder, Outage};
+use ha_lab_systems::measure::{MetricsRecorder, ProbeOutage};
 use ha_lab_test_support::sampling::{is_full_size, sample_or};
 use ha_lab_theory::SteadyState;
 use ha_lab_theory::models::Succession;
@@ -78,14 +78,14 @@ fn observe(scenario: &Scenario, seed: u64) -> (Observed, MetricsRecorder) {
 }
 
 /// Returns the length of one phase of an outage.
-type Length = fn(&Outage) -> u64;
+type Length = fn(&ProbeOutage) -> u64;
 
 /// Formats the prediction and the observation, with the phases of a failover.
 fn side_by_side(seed: u64, prediction: &Prediction, observed: &Observed, recorder: &MetricsRecorder) -> String {
     let (low, high) = observed.interval(STANDARD_ERRORS).unwrap_or_default();
     let down = prediction.availability.down;
     let year_us = 365.0 * 86_400e6;
-    let failovers: Vec<&Outage> =
+    let failovers: Vec<&ProbeOutage> =
         recorder.outages().iter().map(|outage| &**outage).filter(|outage| outage.promoted.is_some()).collect();
     let mean = |length: Length| {
         failovers.iter().map(|outage| length(outage) as f64).sum::<f64>() / failovers.len().max(1) as f64 / 1e6

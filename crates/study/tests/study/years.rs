@@ -3,7 +3,7 @@
 
 use ha_lab_study::years::{
     Cause, Dependency, DependencyKind, Distribution, Estimate, EventKind, Failback, FailoverConfig, ModelError,
-    NodeDistributions, Outage, Serving, Study, SystemModel, Tally, YEAR_US, poisson_bounds,
+    NodeDistributions, Serving, SimulatedOutage, Study, SystemModel, Tally, YEAR_US, poisson_bounds,
 };
 use ha_lab_test_support::sampling;
 use ha_lab_theory::{Request, Value};
@@ -332,7 +332,7 @@ fn the_longest_outage_is_replayed_with_its_causes() {
     let periodic =
         SystemModel { nodes: 1, crews: 1, up: times.clone(), repair: times, serving: Serving::Everybody, ..pair(1) };
     let study = Study { plant: &periodic, seed: 1, years: 10_001 };
-    let first = Outage { length_us: hundred_hours_us, chunk: 0, from_us: hundred_hours_us };
+    let first = SimulatedOutage { length_us: hundred_hours_us, chunk: 0, from_us: hundred_hours_us };
     for threads in [1, 2] {
         assert_eq!(study.run(threads).unwrap().longest, Some(first));
     }

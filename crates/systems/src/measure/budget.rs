@@ -2,7 +2,7 @@
 
 use ha_lab_sim::{Micros, SimTime};
 
-use super::outage::Outage;
+use super::outage::ProbeOutage;
 
 /// The error budget of one window of time that ends now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -20,9 +20,15 @@ pub struct Budget {
 impl Budget {
     /// Computes the budget of an objective in parts per million (999,000 is three nines), for a system with `shards`
     /// shards and a window that ends at `now`.
-    pub fn of(outages: &[impl AsRef<Outage>], shards: u8, now: SimTime, objective_ppm: u32, window_us: Micros) -> Self {
+    pub fn of(
+        outages: &[impl AsRef<ProbeOutage>],
+        shards: u8,
+        now: SimTime,
+        objective_ppm: u32,
+        window_us: Micros,
+    ) -> Self {
         let from = SimTime::from_us(now.us().saturating_sub(window_us));
-        let used = |outage: &Outage| {
+        let used = |outage: &ProbeOutage| {
             let ended = outage.ended.unwrap_or(now).min(now);
             ended.since(outage.started.max(from))
         };

@@ -19,7 +19,7 @@ use super::capped::Archive;
 use super::metrics::{Availability, MeansByRemedy, Metrics, Reads, Share, Writes, mean};
 use super::nodes::NodeTally;
 use super::operations::Operation;
-use super::outage::Outage;
+use super::outage::ProbeOutage;
 use super::overall::{AffectedShards, Overall};
 use super::phases::Phases;
 use super::probe::Health;
@@ -319,7 +319,7 @@ impl MetricsRecorder {
 
     /// Returns the outages of an incident, with their indexes in [`outages`](Self::outages). There are none if
     /// every shard kept serving most client groups.
-    pub fn outages_of(&self, incident: ServiceIncident) -> impl Iterator<Item = (usize, &Outage)> {
+    pub fn outages_of(&self, incident: ServiceIncident) -> impl Iterator<Item = (usize, &ProbeOutage)> {
         self.outages().iter().map(Rc::as_ref).enumerate().filter(move |(_, outage)| incident.includes(outage))
     }
 
@@ -359,12 +359,12 @@ impl MetricsRecorder {
     }
 
     /// Returns every outage of a shard, including those in progress, ordered by start time.
-    pub fn outages(&self) -> &[Rc<Outage>] {
+    pub fn outages(&self) -> &[Rc<ProbeOutage>] {
         &self.records.outages
     }
 
     /// Returns an outage's breakdown, up to `now` if it still lasts.
-    pub fn phases(&self, outage: &Outage, now: SimTime) -> Phases {
+    pub fn phases(&self, outage: &ProbeOutage, now: SimTime) -> Phases {
         if outage.open() { self.shards[usize::from(outage.shard)].phases_so_far(now) } else { outage.phases }
     }
 
@@ -406,7 +406,7 @@ impl MetricsRecorder {
 
     /// Returns the time up to which a live display should count an outage at `now`. An outage's end is recorded with a
     /// delay, so a counter that ran up to `now` would have to go backwards.
-    pub fn counted_until(&self, outage: &Outage, now: SimTime) -> SimTime {
+    pub fn counted_until(&self, outage: &ProbeOutage, now: SimTime) -> SimTime {
         let groups = &self.shards[usize::from(outage.shard)].groups;
         outage.ended.unwrap_or_else(|| groups.surely_down_until(now).max(outage.started))
     }

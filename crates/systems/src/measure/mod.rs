@@ -121,7 +121,7 @@ pub use nodes::NodeMetrics;
 pub use objective::{Attainment, Attainments};
 #[doc(hidden)]
 pub use operations::{Operation, OperationState};
-pub use outage::{Cause, Outage, Remedy};
+pub use outage::{Cause, ProbeOutage, Remedy};
 pub use phases::Phases;
 pub use probe::Health;
 #[doc(hidden)]

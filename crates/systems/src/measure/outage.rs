@@ -57,7 +57,7 @@ impl Remedy {
 ///
 /// Outages time the phases within the users' [`ServiceIncident`](super::ServiceIncident).
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Outage {
+pub struct ProbeOutage {
     /// The shard that was down, or 0 if there is only one.
     pub shard: u8,
     /// The cause.
@@ -82,7 +82,7 @@ pub struct Outage {
     pub noticed: Option<SimTime>,
 }
 
-impl Outage {
+impl ProbeOutage {
     /// Returns the outage's duration, up to `now` if it still lasts.
     pub fn outage_us(&self, now: SimTime) -> Micros {
         self.ended.unwrap_or(now).since(self.started)

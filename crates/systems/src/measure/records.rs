@@ -9,7 +9,7 @@ use ha_lab_sim::{MachineId, SimTime};
 
 use super::capped::{Archive, Capped};
 use super::limits;
-use super::outage::Outage;
+use super::outage::ProbeOutage;
 use super::split_brain::{SplitBrain, SplitBrains};
 
 /// A change of master.
@@ -36,7 +36,7 @@ pub struct Failover {
 /// The lists that all shard recorders write into.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Records {
-    pub(super) outages: Capped<Rc<Outage>>,
+    pub(super) outages: Capped<Rc<ProbeOutage>>,
     /// Number of the first outage that is kept.
     first: u64,
     pub(super) failovers: Capped<Failover>,
@@ -48,7 +48,7 @@ pub(super) struct Records {
 /// The lists in archived form.
 #[derive(Clone, Debug)]
 pub(super) struct ArchivedRecords {
-    outages: Archive<Rc<Outage>>,
+    outages: Archive<Rc<ProbeOutage>>,
     failovers: Archive<Failover>,
     split_brains: Archive<SplitBrain>,
 }
@@ -82,7 +82,7 @@ impl Records {
     }
 
     /// Records the start of an outage, and returns its number.
-    pub(super) fn open_outage(&mut self, outage: &Rc<Outage>) -> u64 {
+    pub(super) fn open_outage(&mut self, outage: &Rc<ProbeOutage>) -> u64 {
         let dropped = self.outages.push(Rc::clone(outage));
         if dropped > 0 {
             self.first += dropped as u64;
@@ -99,7 +99,7 @@ impl Records {
     }
 
     /// Updates the record of an outage.
-    pub(super) fn update_outage(&mut self, number: u64, outage: &Rc<Outage>) {
+    pub(super) fn update_outage(&mut self, number: u64, outage: &Rc<ProbeOutage>) {
         if let Some(position) = self.index_of(number) {
             self.outages.items_mut()[position] = Rc::clone(outage);
         }

@@ -17,7 +17,7 @@ use super::faults::Faults;
 use super::history::History;
 use super::metrics::{Reads, Writes};
 use super::operations::Operations;
-use super::outage::Outage;
+use super::outage::ProbeOutage;
 #[cfg(doc)]
 use super::outage::Remedy;
 use super::ownership::Ownership;
@@ -49,7 +49,7 @@ pub(super) struct OpenOutage {
     /// How the outage began.
     onset: Onset,
     /// The outage's record in `Records`. `number` is its number there.
-    pub(super) outage: Rc<Outage>,
+    pub(super) outage: Rc<ProbeOutage>,
     number: u64,
 }
 

@@ -2,7 +2,7 @@
 //! assumptions.
 
 use ha_lab_sim::Micros;
-use ha_lab_study::predict::{Assumption, Model, Part, Phase, Term, Verdict, Violation};
+use ha_lab_study::predict::{Assumption, Model, Part, PredictedPhase, Term, Verdict, Violation};
 
 use crate::texts::texts;
 use crate::{Label, Lang, count, duration, length, ppm};
@@ -92,15 +92,15 @@ pub fn model(lang: Lang, model: &Model) -> String {
 }
 
 /// Returns a failover phase's label.
-pub fn phase(lang: Lang, phase: Phase) -> &'static Label {
+pub fn phase(lang: Lang, phase: PredictedPhase) -> &'static Label {
     let figures = lang.figures();
     match phase {
-        Phase::Detect => &figures.detect,
-        Phase::Decide => &figures.decide,
-        Phase::Fence => &figures.fence,
-        Phase::Promote => &figures.promote,
-        Phase::Redirect => &figures.redirect,
-        Phase::Resume => &figures.resume,
+        PredictedPhase::Detect => &figures.detect,
+        PredictedPhase::Decide => &figures.decide,
+        PredictedPhase::Fence => &figures.fence,
+        PredictedPhase::Promote => &figures.promote,
+        PredictedPhase::Redirect => &figures.redirect,
+        PredictedPhase::Resume => &figures.resume,
     }
 }
 

@@ -8,7 +8,7 @@ mod notes;
 
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Term;
-use ha_lab_engine::sequence::{Detail, Note, Options, Outage, Promotion, Sequence, Step, Subject, SubjectKind};
+use ha_lab_engine::sequence::{Detail, Note, Options, OutageWindow, Promotion, Sequence, Step, Subject, SubjectKind};
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_systems::ha::product::ProductKind;
 use ha_lab_systems::ha::shape::Decider;
@@ -267,7 +267,7 @@ impl Wording<'_> {
         }
     }
 
-    fn outage_heading(&self, outage: Outage) -> &'static str {
+    fn outage_heading(&self, outage: OutageWindow) -> &'static str {
         let (lang, config) = (self.lang, self.config());
         let is_promotion = |step: &Step| matches!(step, Step::Note(Note { detail: Detail::Promotion { .. }, .. }));
         let has_roles = config.shape().stores_data && config.layout.data.len() > 1 && !config.is_service();

@@ -2,7 +2,7 @@
 
 use ha_lab_study::choose::{DESIGNS, FaultImpact, Job, Recommendation, Requirements, Shortfall, Weakness};
 use ha_lab_study::evaluate::{Column, DateOrder, EvaluationError, Query, Remark, RemarkKind, Unit};
-use ha_lab_study::predict::Phase;
+use ha_lab_study::predict::PredictedPhase;
 
 use super::check_sentence;
 use crate::Lang;
@@ -104,7 +104,7 @@ fn every_shortfall_of_a_design_is_a_sentence_in_both_languages() {
         Weakness::Repair,
         Weakness::Human,
         Weakness::Zone,
-        Weakness::Phase(Phase::Detect, 3_000_000),
+        Weakness::Phase(PredictedPhase::Detect, 3_000_000),
         Weakness::DoubleFault,
         Weakness::Fallback,
     ] {

@@ -35,7 +35,7 @@ pub struct ManagedCluster {
 
 /// The phase of the data nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Phase {
+enum NodesPhase {
     /// A node serves.
     Serving,
     /// The failed node's lease is expiring, and then another node is promoted.
@@ -49,7 +49,7 @@ enum Phase {
 /// A state of the chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct ClusterState {
-    phase: Phase,
+    phase: NodesPhase,
     data_nodes: u32,
     members: u32,
     has_leader: bool,
@@ -58,10 +58,10 @@ struct ClusterState {
 impl ClusterState {
     fn name(self) -> String {
         let phase = match self.phase {
-            Phase::Serving => 'L',
-            Phase::FailingOver => 'E',
-            Phase::Promoting => 'R',
-            Phase::AllDown => 'N',
+            NodesPhase::Serving => 'L',
+            NodesPhase::FailingOver => 'E',
+            NodesPhase::Promoting => 'R',
+            NodesPhase::AllDown => 'N',
         };
         let manager = if self.has_leader { 'L' } else { 'N' };
         format!("({}, '{phase}', {}, '{manager}')", self.data_nodes, self.members)
@@ -78,33 +78,33 @@ impl ManagedCluster {
         let mut next = self.next_of_manager(state);
         let (failure_rate, repair_rate) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
         let ClusterState { phase, data_nodes, .. } = state;
-        let with = |phase: Phase, data_nodes: u32| ClusterState {
-            phase: if data_nodes == 0 { Phase::AllDown } else { phase },
+        let with = |phase: NodesPhase, data_nodes: u32| ClusterState {
+            phase: if data_nodes == 0 { NodesPhase::AllDown } else { phase },
             data_nodes,
             ..state
         };
-        if phase == Phase::Serving {
-            next.push((with(Phase::FailingOver, data_nodes - 1), failure_rate));
+        if phase == NodesPhase::Serving {
+            next.push((with(NodesPhase::FailingOver, data_nodes - 1), failure_rate));
         }
-        let others = if phase == Phase::Serving { data_nodes - 1 } else { data_nodes };
+        let others = if phase == NodesPhase::Serving { data_nodes - 1 } else { data_nodes };
         if others > 0 {
             next.push((with(phase, data_nodes - 1), f64::from(others) * failure_rate));
         }
         if data_nodes < self.copies {
-            let after = if phase == Phase::AllDown { Phase::Promoting } else { phase };
+            let after = if phase == NodesPhase::AllDown { NodesPhase::Promoting } else { phase };
             next.push((with(after, data_nodes + 1), f64::from(self.copies - data_nodes) * repair_rate));
         }
         // Only the manager gives leases, and only it renews them.
         let duration_s = match phase {
-            Phase::FailingOver => self.lease_mean_seconds + self.promotion_mean_seconds,
-            Phase::Promoting => self.promotion_mean_seconds,
-            Phase::Serving | Phase::AllDown => self.lease_mean_seconds,
+            NodesPhase::FailingOver => self.lease_mean_seconds + self.promotion_mean_seconds,
+            NodesPhase::Promoting => self.promotion_mean_seconds,
+            NodesPhase::Serving | NodesPhase::AllDown => self.lease_mean_seconds,
         };
         match (phase, state.has_leader) {
-            (Phase::FailingOver | Phase::Promoting, true) => {
-                next.push((with(Phase::Serving, data_nodes), HOUR_S / duration_s));
+            (NodesPhase::FailingOver | NodesPhase::Promoting, true) => {
+                next.push((with(NodesPhase::Serving, data_nodes), HOUR_S / duration_s));
             }
-            (Phase::Serving, false) => next.push((with(Phase::Promoting, data_nodes), HOUR_S / duration_s)),
+            (NodesPhase::Serving, false) => next.push((with(NodesPhase::Promoting, data_nodes), HOUR_S / duration_s)),
             _ => {}
         }
         next
@@ -150,9 +150,13 @@ impl HasFields for ManagedCluster {
 
 impl Theory for ManagedCluster {
     fn chain(&self) -> Option<Chain> {
-        let first =
-            ClusterState { phase: Phase::Serving, data_nodes: self.copies, members: self.members, has_leader: true };
-        let describe = |state: ClusterState| (state.name(), state.phase == Phase::Serving);
+        let first = ClusterState {
+            phase: NodesPhase::Serving,
+            data_nodes: self.copies,
+            members: self.members,
+            has_leader: true,
+        };
+        let describe = |state: ClusterState| (state.name(), state.phase == NodesPhase::Serving);
         Some(Chain::explore(first, describe, |state| self.next(state)))
     }
 

@@ -44,7 +44,7 @@ pub struct Succession {
 
 /// The phase of the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Phase {
+enum ClusterPhase {
     /// A leader serves.
     Serving,
     /// There is a leader, but writes wait for a standby that has failed.
@@ -62,7 +62,7 @@ enum Phase {
 /// A state of the chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct ClusterState {
-    phase: Phase,
+    phase: ClusterPhase,
     /// The number of in-sync nodes that are up.
     in_sync_up: u32,
     /// The number of stale nodes that are up. Nonzero only without a leader, because a leader brings them up to date.
@@ -78,12 +78,12 @@ impl ClusterState {
 
     fn name(self) -> String {
         let ch = match self.phase {
-            Phase::Serving => 'L',
-            Phase::Stalled => 'S',
-            Phase::Rejoining => 'J',
-            Phase::FailingOver => 'E',
-            Phase::Electing => 'R',
-            Phase::NoCandidate => 'N',
+            ClusterPhase::Serving => 'L',
+            ClusterPhase::Stalled => 'S',
+            ClusterPhase::Rejoining => 'J',
+            ClusterPhase::FailingOver => 'E',
+            ClusterPhase::Electing => 'R',
+            ClusterPhase::NoCandidate => 'N',
         };
         let Self { in_sync_up, stale, set_size, .. } = self;
         if stale == 0 {
@@ -101,22 +101,27 @@ impl Succession {
     }
 
     /// Returns the state with a leader and `up` nodes up.
-    fn with_leader(&self, up: u32, phase: Phase) -> ClusterState {
+    fn with_leader(&self, up: u32, phase: ClusterPhase) -> ClusterState {
         // A failed node leaves the in-sync set if enough remain for writes, but not while writes still wait for it.
-        let kept = (up + u32::from(phase == Phase::Stalled)).max(self.write).min(self.nodes);
+        let kept = (up + u32::from(phase == ClusterPhase::Stalled)).max(self.write).min(self.nodes);
         ClusterState { phase, in_sync_up: up, stale: 0, set_size: if self.in_sync { kept } else { self.nodes } }
     }
 
     /// Returns the state in which a leader serves, stalling first if it is short of standbys.
     fn serving(&self, up: u32) -> ClusterState {
         let stalls = self.stall.is_some_and(|(below, _)| up < below) && up >= self.write;
-        self.with_leader(up, if stalls { Phase::Stalled } else { Phase::Serving })
+        self.with_leader(up, if stalls { ClusterPhase::Stalled } else { ClusterPhase::Serving })
     }
 
     /// Returns a state without a leader: `phase` if there is a candidate, otherwise waiting.
-    fn leaderless(&self, phase: Phase, in_sync_up: u32, stale: u32, set_size: u32) -> ClusterState {
+    fn leaderless(&self, phase: ClusterPhase, in_sync_up: u32, stale: u32, set_size: u32) -> ClusterState {
         let has_candidate = in_sync_up >= 1 && in_sync_up + stale >= self.choose;
-        ClusterState { phase: if has_candidate { phase } else { Phase::NoCandidate }, in_sync_up, stale, set_size }
+        ClusterState {
+            phase: if has_candidate { phase } else { ClusterPhase::NoCandidate },
+            in_sync_up,
+            stale,
+            set_size,
+        }
     }
 
     /// Returns a state's successors and their rates per hour.
@@ -125,20 +130,25 @@ impl Succession {
         let rate_of = |seconds: f64| HOUR_S / seconds.max(1e-6);
         let (up, ClusterState { phase, in_sync_up, stale, set_size }) = (state.up(), state);
         let mut next = match phase {
-            Phase::Serving | Phase::NoCandidate => Vec::new(),
-            Phase::Stalled => {
-                vec![(self.with_leader(up, Phase::Serving), rate_of(self.stall.map_or(0.0, |(_, seconds)| seconds)))]
+            ClusterPhase::Serving | ClusterPhase::NoCandidate => Vec::new(),
+            ClusterPhase::Stalled => {
+                vec![(
+                    self.with_leader(up, ClusterPhase::Serving),
+                    rate_of(self.stall.map_or(0.0, |(_, seconds)| seconds)),
+                )]
             }
-            Phase::Rejoining => vec![(self.with_leader(up, Phase::Serving), rate_of(self.rejoin_seconds))],
-            Phase::FailingOver => {
+            ClusterPhase::Rejoining => {
+                vec![(self.with_leader(up, ClusterPhase::Serving), rate_of(self.rejoin_seconds))]
+            }
+            ClusterPhase::FailingOver => {
                 let revived = u32::from(self.revives && up < self.nodes);
                 vec![(self.serving(up + revived), rate_of(self.takeover_seconds))]
             }
-            Phase::Electing => vec![(self.serving(up), rate_of(self.again_seconds))],
+            ClusterPhase::Electing => vec![(self.serving(up), rate_of(self.again_seconds))],
         };
-        if matches!(phase, Phase::FailingOver | Phase::Electing | Phase::NoCandidate) {
+        if matches!(phase, ClusterPhase::FailingOver | ClusterPhase::Electing | ClusterPhase::NoCandidate) {
             // A node that returns while there is no candidate may allow an election.
-            let after = if phase == Phase::NoCandidate { Phase::Electing } else { phase };
+            let after = if phase == ClusterPhase::NoCandidate { ClusterPhase::Electing } else { phase };
             if in_sync_up > 0 {
                 next.push((
                     self.leaderless(phase, in_sync_up - 1, stale, set_size),
@@ -163,21 +173,23 @@ impl Succession {
             return next;
         }
         // The leader dies, or one of the others does.
-        next.push((self.leaderless(Phase::FailingOver, up - 1, 0, set_size), failure_rate));
-        let waits = |up: u32| phase == Phase::Rejoining && up >= self.write;
+        next.push((self.leaderless(ClusterPhase::FailingOver, up - 1, 0, set_size), failure_rate));
+        let waits = |up: u32| phase == ClusterPhase::Rejoining && up >= self.write;
         if up > 1 {
             let below = match up - 1 {
-                remaining if !self.may_lead(remaining) => self.leaderless(Phase::FailingOver, remaining, 0, set_size),
-                remaining if waits(remaining) => self.with_leader(remaining, Phase::Rejoining),
+                remaining if !self.may_lead(remaining) => {
+                    self.leaderless(ClusterPhase::FailingOver, remaining, 0, set_size)
+                }
+                remaining if waits(remaining) => self.with_leader(remaining, ClusterPhase::Rejoining),
                 remaining => self.serving(remaining),
             };
             next.push((below, f64::from(up - 1) * failure_rate));
         }
         if up < self.nodes {
             let above = match phase {
-                Phase::Stalled => self.serving(up + 1),
-                _ if waits(up + 1) || up + 1 == self.write => self.with_leader(up + 1, Phase::Rejoining),
-                _ => self.with_leader(up + 1, Phase::Serving),
+                ClusterPhase::Stalled => self.serving(up + 1),
+                _ if waits(up + 1) || up + 1 == self.write => self.with_leader(up + 1, ClusterPhase::Rejoining),
+                _ => self.with_leader(up + 1, ClusterPhase::Serving),
             };
             next.push((above, f64::from(self.nodes - up) * repair_rate));
         }
@@ -186,9 +198,9 @@ impl Succession {
 
     /// Builds the chain of reachable states.
     pub fn chain(&self) -> Chain {
-        let is_up = |state: ClusterState| state.phase == Phase::Serving && state.in_sync_up >= self.write;
+        let is_up = |state: ClusterState| state.phase == ClusterPhase::Serving && state.in_sync_up >= self.write;
         Chain::explore(
-            self.with_leader(self.nodes, Phase::Serving),
+            self.with_leader(self.nodes, ClusterPhase::Serving),
             |state| (state.name(), is_up(state)),
             |state| self.next(state),
         )

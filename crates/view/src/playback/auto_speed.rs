@@ -71,7 +71,7 @@ impl Said {
 
 /// A period with one caption.
 #[derive(Debug)]
-struct Phase {
+struct CaptionPeriod {
     said: Said,
     /// The player's branch and number of actions. An action changes what lies ahead.
     version: (u32, usize),
@@ -85,7 +85,7 @@ struct Phase {
     scout: Option<Box<Player>>,
 }
 
-impl Phase {
+impl CaptionPeriod {
     /// Returns the last phase if the playhead still has its caption, and otherwise a new one.
     fn at_playhead(player: &Player, names: &Names, version: (u32, usize), last: Option<Self>) -> Self {
         let (now, said) = (player.now(), Said::of(player, names));
@@ -154,7 +154,7 @@ impl Shown {
 /// Chooses the speed and the caption of each frame. Replace it after a seek.
 #[derive(Debug, Default)]
 pub struct AutoSpeed {
-    phase: Option<Phase>,
+    phase: Option<CaptionPeriod>,
     shown: Option<Shown>,
 }
 
@@ -176,7 +176,7 @@ impl AutoSpeed {
         let has_acted = self.phase.take_if(|phase| phase.version != version).is_some();
         let phase = match self.phase.take() {
             Some(phase) if phase.is_current(player) => phase,
-            last => Phase::at_playhead(player, names, version, last),
+            last => CaptionPeriod::at_playhead(player, names, version, last),
         };
         let phase = self.phase.insert(phase);
         let shown = self.shown.get_or_insert_with(|| Shown { said: phase.said.clone(), real_us: 0, true_at: now });

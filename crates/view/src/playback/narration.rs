@@ -2,7 +2,7 @@
 //!
 //! Both are mappings of the engine's assessment and of the service's status, so they hold for any settings.
 
-use ha_lab_engine::explain::{Assessment, ClusterState, Condition, Intervention, Phase, Reason, Strain, faults};
+use ha_lab_engine::explain::{Assessment, ClusterState, Condition, Intervention, Reason, Strain, WaitPhase, faults};
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Target;
 use ha_lab_sim::SimTime;
@@ -139,15 +139,15 @@ fn impact(status: Option<ServiceStatus>) -> Impact {
 }
 
 /// Returns the step that a phase of an incident belongs to.
-pub(super) fn step_of(phase: Phase) -> Option<Step> {
+pub(super) fn step_of(phase: WaitPhase) -> Option<Step> {
     Some(match phase {
-        Phase::Detection | Phase::ElectionTimeout | Phase::LeaseExpiry => Step::Detect,
-        Phase::Handover => Step::Handover,
-        Phase::Election | Phase::RepeatedElections | Phase::Operator | Phase::Monitor => Step::Elect,
-        Phase::Fencing => Step::Fence,
-        Phase::Promotion => Step::Promote,
-        Phase::Redirection => Step::Redirect,
-        Phase::FirstWrite => Step::Resume,
+        WaitPhase::Detection | WaitPhase::ElectionTimeout | WaitPhase::LeaseExpiry => Step::Detect,
+        WaitPhase::Handover => Step::Handover,
+        WaitPhase::Election | WaitPhase::RepeatedElections | WaitPhase::Operator | WaitPhase::Monitor => Step::Elect,
+        WaitPhase::Fencing => Step::Fence,
+        WaitPhase::Promotion => Step::Promote,
+        WaitPhase::Redirection => Step::Redirect,
+        WaitPhase::FirstWrite => Step::Resume,
         _ => return None,
     })
 }

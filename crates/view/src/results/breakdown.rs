@@ -12,19 +12,19 @@ use ha_lab_text::stage::manager::{has_owners, step_of_shard};
 /// The colours of the phases, as CSS custom properties.
 const COLOURS: [&str; 7] = ["--p0", "--p1", "--p2", "--p3", "--p4", "--p5", "--p6"];
 /// The phases of a failover, in order.
-const FAILOVER: [explain::Phase; 7] = [
-    explain::Phase::Detection,
-    explain::Phase::Election,
-    explain::Phase::Fencing,
-    explain::Phase::Promotion,
-    explain::Phase::Redirection,
-    explain::Phase::FirstWrite,
-    explain::Phase::Repair,
+const FAILOVER: [explain::WaitPhase; 7] = [
+    explain::WaitPhase::Detection,
+    explain::WaitPhase::Election,
+    explain::WaitPhase::Fencing,
+    explain::WaitPhase::Promotion,
+    explain::WaitPhase::Redirection,
+    explain::WaitPhase::FirstWrite,
+    explain::WaitPhase::Repair,
 ];
 
 /// One part of an outage.
 #[derive(Clone, Debug)]
-pub struct Phase {
+pub struct BreakdownPhase {
     /// The same in both languages.
     pub id: &'static str,
     /// The label.
@@ -51,7 +51,7 @@ pub struct Breakdown {
     /// The time from the fault to the start, if there was any.
     pub notice_us: Option<Micros>,
     /// The phases in order. They add up to the duration.
-    pub phases: Vec<Phase>,
+    pub phases: Vec<BreakdownPhase>,
 }
 
 impl Breakdown {
@@ -70,16 +70,16 @@ impl Breakdown {
         }
         // "Repair" alone would read as a repair in progress.
         if let Some(repair) = steps.last_mut() {
-            [repair.name, _] = wait_label(explain::Phase::Repair, lang);
+            [repair.name, _] = wait_label(explain::WaitPhase::Repair, lang);
         }
         let is_free = |colour: &&str| steps.iter().all(|step| step.us == 0 || step.colour != *colour);
         let mut colours = COLOURS.into_iter().rev().filter(is_free).chain(["--down"]).cycle();
-        let mut phases: Vec<Phase> = Vec::new();
+        let mut phases: Vec<BreakdownPhase> = Vec::new();
         for &(wait, us) in &waits {
             let step = step_of(wait).and_then(|step| FAILOVER.iter().position(|other| *other == step));
             let phase = step.and_then(|index| steps.get(index).cloned()).unwrap_or_else(|| {
                 let [name, explain] = wait_label(wait, lang);
-                Phase { id: "other", name, explain, colour: colours.next().unwrap_or_default(), us }
+                BreakdownPhase { id: "other", name, explain, colour: colours.next().unwrap_or_default(), us }
             });
             match phases.iter_mut().find(|known| known.name == phase.name) {
                 Some(known) if known.id == "other" => known.us += us,
@@ -92,17 +92,23 @@ impl Breakdown {
 
     /// Returns the lengths of a failover's phases, and last that of all other waits, so that incidents can be aligned.
     #[doc(hidden)]
-    pub fn columns(&self, lang: Lang) -> [Phase; FAILOVER.len() + 1] {
+    pub fn columns(&self, lang: Lang) -> [BreakdownPhase; FAILOVER.len() + 1] {
         let named = failover_phases(lang, &|_| 0);
         let others = || self.phases.iter().filter(|phase| phase.id == "other");
         let name = others().map(|phase| phase.name.as_str()).collect::<Vec<_>>().join(" + ");
-        let rest =
-            Phase { id: "other", name, explain: String::new(), colour: "--down", us: others().map(|it| it.us).sum() };
-        let column = |empty: &Phase| self.phases.iter().find(|phase| phase.id == empty.id).unwrap_or(empty).clone();
+        let rest = BreakdownPhase {
+            id: "other",
+            name,
+            explain: String::new(),
+            colour: "--down",
+            us: others().map(|it| it.us).sum(),
+        };
+        let column =
+            |empty: &BreakdownPhase| self.phases.iter().find(|phase| phase.id == empty.id).unwrap_or(empty).clone();
         std::array::from_fn(|index| named.get(index).map_or_else(|| rest.clone(), column))
     }
 
-    fn new(outage: &Incident, phases: Vec<Phase>) -> Self {
+    fn new(outage: &Incident, phases: Vec<BreakdownPhase>) -> Self {
         let Incident { started, until, is_ongoing, .. } = *outage;
         let notice_us =
             outage.probes.as_ref().and_then(|probes| Some(started.since(probes.fault_at?))).filter(|us| *us > 0);
@@ -122,17 +128,17 @@ impl Breakdown {
 }
 
 /// Returns the phase of a failover under whose name a wait is shown.
-fn failover_phase(wait: explain::Phase) -> Option<explain::Phase> {
+fn failover_phase(wait: explain::WaitPhase) -> Option<explain::WaitPhase> {
     match wait {
-        explain::Phase::ElectionTimeout | explain::Phase::LeaseExpiry => Some(explain::Phase::Detection),
-        explain::Phase::RepeatedElections => Some(explain::Phase::Election),
-        explain::Phase::Undetected => Some(explain::Phase::Repair),
+        explain::WaitPhase::ElectionTimeout | explain::WaitPhase::LeaseExpiry => Some(explain::WaitPhase::Detection),
+        explain::WaitPhase::RepeatedElections => Some(explain::WaitPhase::Election),
+        explain::WaitPhase::Undetected => Some(explain::WaitPhase::Repair),
         _ => FAILOVER.contains(&wait).then_some(wait),
     }
 }
 
 /// Returns the seven phases of a failover.
-pub(crate) fn failover_phases(lang: Lang, length_us: &dyn Fn(explain::Phase) -> Micros) -> Vec<Phase> {
+pub(crate) fn failover_phases(lang: Lang, length_us: &dyn Fn(explain::WaitPhase) -> Micros) -> Vec<BreakdownPhase> {
     let f = lang.figures();
     let labels = [
         ("detect", f.detect),
@@ -143,7 +149,7 @@ pub(crate) fn failover_phases(lang: Lang, length_us: &dyn Fn(explain::Phase) -> 
         ("resume", f.resume),
         ("repair", f.repair),
     ];
-    let phases = labels.into_iter().zip(FAILOVER).zip(COLOURS).map(|(((id, label), wait), colour)| Phase {
+    let phases = labels.into_iter().zip(FAILOVER).zip(COLOURS).map(|(((id, label), wait), colour)| BreakdownPhase {
         id,
         name: label.name.into(),
         explain: label.explain.into(),

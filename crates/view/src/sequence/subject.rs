@@ -7,7 +7,7 @@ use ha_lab_engine::causes::{CauseSearch, Causes, Harm, Script, SlicedWork};
 use ha_lab_engine::explain::{Incident, faults};
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Action;
-use ha_lab_engine::sequence::{Options, Outage, Promotion, Sequence, Subject};
+use ha_lab_engine::sequence::{Options, OutageWindow, Promotion, Sequence, Subject};
 use ha_lab_sim::{Event, SimTime};
 use ha_lab_systems::ha::{Impact, Part};
 use ha_lab_systems::measure::{Operation, OperationState};
@@ -67,7 +67,7 @@ fn of_outage(player: &Player, incident: &Incident, causes: Option<&Causes>) -> O
         // It may be the load's, unless a node has never been elected.
         _ => !player.world().config().is_service() && player.run().shape().stores_data,
     };
-    is_drawn.then_some(Subject::Outage(Outage {
+    is_drawn.then_some(Subject::Outage(OutageWindow {
         from: incident.started,
         until: incident.until,
         is_ongoing: incident.is_ongoing,
@@ -106,12 +106,8 @@ fn of_harmless_faults(player: &Player) -> Option<Subject> {
     let is_replicated =
         player.run().shape().stores_data && layout.data.len() > 1 && !player.world().config().is_service();
     let (from, _) = faults(player, SimTime::ZERO, until).find(|(_, fault)| Impact::of(fault) == Impact::Harm)?;
-    (is_replicated && player.metrics_recorder().latest_incident(until).is_none()).then_some(Subject::Outage(Outage {
-        from,
-        until,
-        is_ongoing: true,
-        fails_requests: false,
-    }))
+    (is_replicated && player.metrics_recorder().latest_incident(until).is_none())
+        .then_some(Subject::Outage(OutageWindow { from, until, is_ongoing: true, fails_requests: false }))
 }
 
 /// Finds a harm's causes at once, which replays the run several times.

@@ -4,7 +4,7 @@ use ha_lab_engine::explain::{Belief, Condition, ConditionKind, Explanation, Inci
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{parse, presets_with_clients, read};
 use ha_lab_sim::{Micros, SimTime};
-use ha_lab_text::analysis::why::Phase;
+use ha_lab_text::analysis::why::WaitPhase;
 use ha_lab_text::playback::caption::Situation;
 use ha_lab_text::playback::explain::explanation;
 use ha_lab_text::{Lang, Names};
@@ -56,24 +56,28 @@ events: [11514ms: crash_loop A]";
 }
 
 /// Whether a situation is one in which the service has this wait.
-fn agrees(situation: &Situation, wait: Phase) -> bool {
+fn agrees(situation: &Situation, wait: WaitPhase) -> bool {
     match (situation, wait) {
         (Situation::NoMajority { .. } | Situation::NoSideHasMajority, _) => {
-            matches!(wait, Phase::NoMajority | Phase::ZoneMajority)
+            matches!(wait, WaitPhase::NoMajority | WaitPhase::ZoneMajority)
         }
-        (Situation::NoStandby(_), _) => wait == Phase::NoNode,
-        (Situation::Tiers(Condition::RetryStorm) | Situation::RetryStormAfterFailover, _) => wait == Phase::RetryStorm,
-        (Situation::Tiers(Condition::Stampede), _) => wait == Phase::Stampede,
-        (Situation::Tiers(Condition::SlowDependency), _) => wait == Phase::SlowDependency,
-        (Situation::Tiers(Condition::DnsCached(_)), _) => wait == Phase::DnsTtl,
-        (Situation::Tiers(condition), Phase::ZoneMajority | Phase::Zone) => condition.kind() <= ConditionKind::Blocked,
-        (_, Phase::NoMajority | Phase::ZoneMajority) => matches!(
+        (Situation::NoStandby(_), _) => wait == WaitPhase::NoNode,
+        (Situation::Tiers(Condition::RetryStorm) | Situation::RetryStormAfterFailover, _) => {
+            wait == WaitPhase::RetryStorm
+        }
+        (Situation::Tiers(Condition::Stampede), _) => wait == WaitPhase::Stampede,
+        (Situation::Tiers(Condition::SlowDependency), _) => wait == WaitPhase::SlowDependency,
+        (Situation::Tiers(Condition::DnsCached(_)), _) => wait == WaitPhase::DnsTtl,
+        (Situation::Tiers(condition), WaitPhase::ZoneMajority | WaitPhase::Zone) => {
+            condition.kind() <= ConditionKind::Blocked
+        }
+        (_, WaitPhase::NoMajority | WaitPhase::ZoneMajority) => matches!(
             situation,
             Situation::Failsafe(..)
                 | Situation::FailsafeEnded(_)
                 | Situation::Mistaken(Belief::Rule { .. } | Belief::Claim { manager: None, .. })
         ),
-        (_, Phase::NoNode | Phase::NoStorage) => {
+        (_, WaitPhase::NoNode | WaitPhase::NoStorage) => {
             matches!(
                 situation,
                 Situation::Faulty(..)
@@ -81,12 +85,14 @@ fn agrees(situation: &Situation, wait: Phase) -> bool {
                     | Situation::Failing(Reason::Blocked(Shortage::Nodes | Shortage::Successor, _))
             )
         }
-        _ => !matches!(wait, Phase::RetryStorm | Phase::Stampede | Phase::SlowDependency | Phase::DnsTtl),
+        _ => {
+            !matches!(wait, WaitPhase::RetryStorm | WaitPhase::Stampede | WaitPhase::SlowDependency | WaitPhase::DnsTtl)
+        }
     }
 }
 
 /// Plays for one period. Returns the caption's situation and the wait of "Why?", if an outage had the same throughout.
-fn situation_and_wait(player: &mut Player) -> Option<(Situation, Phase)> {
+fn situation_and_wait(player: &mut Player) -> Option<(Situation, WaitPhase)> {
     let observe = |player: &Player| {
         let outage = Incident::at_playhead(player, None).filter(|outage| outage.is_ongoing)?;
         Some((Narration::of(player).caption.situation, outage.waits(player)))
@@ -94,7 +100,7 @@ fn situation_and_wait(player: &mut Player) -> Option<(Situation, Phase)> {
     let (first, before) = observe(player)?;
     player.seek(player.now().after(PERIOD_US));
     let (situation, after) = observe(player)?;
-    let earlier_us = |wait: Phase| before.iter().find(|(other, _)| *other == wait).map_or(0, |(_, us)| *us);
+    let earlier_us = |wait: WaitPhase| before.iter().find(|(other, _)| *other == wait).map_or(0, |(_, us)| *us);
     let (wait, _) = after.into_iter().find(|(wait, us)| *us == earlier_us(*wait) + PERIOD_US)?;
     (std::mem::discriminant(&first) == std::mem::discriminant(&situation)).then_some((situation, wait))
 }

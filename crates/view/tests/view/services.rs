@@ -1,7 +1,7 @@
 //! The caption, the timeline, "Why?", "What if", the inspector and the menus tell what happens in a service's tiers and zones.
 
 use ha_lab_engine::event_chain::{self, CauseKind};
-use ha_lab_engine::explain::{Condition, Explanation, Incident, Phase, conditions_at};
+use ha_lab_engine::explain::{Condition, Explanation, Incident, WaitPhase, conditions_at};
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, Scenario, Target, parse, preset, to_value};
 use ha_lab_engine::snapshot::Snapshot;
@@ -135,7 +135,7 @@ fn a_virtual_ip_that_was_held_twice_can_leave_a_stale_arp_entry() {
         &["a stale ARP entry still sends clients to lb-2. No request succeeds."],
     );
     assert!(why(&stale).contains("ARP"), "{}", why(&stale));
-    assert_eq!(Incident::at_playhead(&stale, None).unwrap().waits(&stale)[0].0, Phase::StaleArp);
+    assert_eq!(Incident::at_playhead(&stale, None).unwrap().waits(&stale)[0].0, WaitPhase::StaleArp);
 }
 
 #[test]

@@ -8,7 +8,7 @@ use ha_lab_sim::Micros;
 use super::{Diagram, DiagramTally};
 use crate::distribution::ChunkRng;
 use crate::engine::Chunk;
-use crate::tally::{Cause, Outage, Tally, YEAR_US};
+use crate::tally::{Cause, SimulatedOutage, Tally, YEAR_US};
 
 /// The state of one block during a chunk.
 struct BlockState {
@@ -153,7 +153,7 @@ impl<'a> DiagramChunk<'a> {
             }
             (true, false) => {
                 let (length_us, chunk, from_us) = (now - self.outage_from, self.number, self.outage_from);
-                self.tally.whole.outage_over(Outage { length_us, chunk, from_us });
+                self.tally.whole.outage_over(SimulatedOutage { length_us, chunk, from_us });
             }
             _ => {}
         }

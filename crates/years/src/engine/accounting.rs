@@ -1,6 +1,6 @@
 //! Downtime accounting: by cause, by regeneration cycle and by year, plus the longest outage.
 
-use super::{Cause, Chunk, Micros, Outage, PREFERRED, ServiceTimer, YEAR_US};
+use super::{Cause, Chunk, Micros, PREFERRED, ServiceTimer, SimulatedOutage, YEAR_US};
 
 impl Chunk<'_> {
     /// Records any change in the service state.
@@ -56,7 +56,7 @@ impl Chunk<'_> {
         let (length_us, chunk, from_us) = (self.now - self.outage_from, self.number, self.outage_from);
         if length_us > self.longest_us {
             self.longest_us = length_us;
-            self.tally.outage_over(Outage { length_us, chunk, from_us });
+            self.tally.outage_over(SimulatedOutage { length_us, chunk, from_us });
         }
     }
 

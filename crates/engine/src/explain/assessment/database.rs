@@ -11,7 +11,7 @@ use super::{Facts, Reason, Situation, common_fault, faults_and_rules};
 use crate::explain::chain::{Chain, Defect, End, is_searching};
 use crate::explain::quorum::running;
 use crate::explain::roles::lacks_master;
-use crate::explain::{Belief, Condition, Phase, Quorum, can_communicate, voters};
+use crate::explain::{Belief, Condition, Quorum, WaitPhase, can_communicate, voters};
 
 impl Facts<'_> {
     pub(super) fn of_database(&self, chain: &Chain) -> Option<Situation> {
@@ -20,7 +20,7 @@ impl Facts<'_> {
         let undecided = || self.about_master(chain).or_else(|| master.is_none().then(|| self.vacancy()));
         match chain.phase(self.world) {
             _ if let Some(failsafe) = failsafe(self.player) => Some(failsafe),
-            Phase::Detection | Phase::ElectionTimeout | Phase::Election | Phase::Monitor
+            WaitPhase::Detection | WaitPhase::ElectionTimeout | WaitPhase::Election | WaitPhase::Monitor
                 if let Some(candidates) = self.split_vote().filter(|_| master.is_none()) =>
             {
                 let pause = timer.filter(|(_, timeout, _)| *timeout == Timeout::Cooldown);
@@ -29,39 +29,41 @@ impl Facts<'_> {
                     pause.map(|(.., left_us)| self.second_after(left_us)),
                 )))
             }
-            Phase::Detection | Phase::ElectionTimeout | Phase::LeaseExpiry | Phase::Operator => undecided(),
-            Phase::Election => self.campaign().or_else(undecided),
-            Phase::Monitor => self.next_attempt(timer?),
-            Phase::Handover => self.handover(owner?),
-            Phase::Fencing => owner.map(Situation::Fencing),
-            Phase::Promotion => self.promoted(chain, owner?).map(|node| self.promoting(node)),
-            Phase::Redirection => {
+            WaitPhase::Detection | WaitPhase::ElectionTimeout | WaitPhase::LeaseExpiry | WaitPhase::Operator => {
+                undecided()
+            }
+            WaitPhase::Election => self.campaign().or_else(undecided),
+            WaitPhase::Monitor => self.next_attempt(timer?),
+            WaitPhase::Handover => self.handover(owner?),
+            WaitPhase::Fencing => owner.map(Situation::Fencing),
+            WaitPhase::Promotion => self.promoted(chain, owner?).map(|node| self.promoting(node)),
+            WaitPhase::Redirection => {
                 (self.new_master(chain).map(Situation::Redirecting).or_else(|| self.slowness(master?)))
                     .or_else(|| self.about_route(chain))
             }
-            Phase::ClientTimeout | Phase::NoRouter => self.about_route(chain).or_else(|| common_fault(chain)),
-            Phase::Restart => (self.only_node(chain).or_else(|| no_replica(chain)))
+            WaitPhase::ClientTimeout | WaitPhase::NoRouter => self.about_route(chain).or_else(|| common_fault(chain)),
+            WaitPhase::Restart => (self.only_node(chain).or_else(|| no_replica(chain)))
                 .or_else(|| self.about_master(chain))
                 .or_else(|| self.stopped_on_route(chain))
                 .or_else(|| self.starting(owner?).map(Situation::Tiers)),
-            Phase::NoNode => self.only_node(chain),
-            Phase::NoStorage => self.only_node(chain).or_else(|| common_fault(chain)),
-            Phase::NoMajority => held(chain).or_else(|| self.no_majority(chain)),
-            Phase::NoSuccessor => held(chain),
-            Phase::Replica => no_replica(chain).or_else(|| self.resuming().filter(|_| timer.is_some())),
-            Phase::Network => {
+            WaitPhase::NoNode => self.only_node(chain),
+            WaitPhase::NoStorage => self.only_node(chain).or_else(|| common_fault(chain)),
+            WaitPhase::NoMajority => held(chain).or_else(|| self.no_majority(chain)),
+            WaitPhase::NoSuccessor => held(chain),
+            WaitPhase::Replica => no_replica(chain).or_else(|| self.resuming().filter(|_| timer.is_some())),
+            WaitPhase::Network => {
                 let cut_off = self.cut_off(chain, master?);
                 cut_off
                     .map(|cut_off| master.and_then(|it| self.replaced(it)).unwrap_or(cut_off))
                     .or_else(|| self.about_route(chain))
             }
-            Phase::Undetected => self.fault_of_master(chain, master?),
-            Phase::Restore if timer.is_none() => self.fault(&|defect, _| defect == Defect::BadData),
-            Phase::Repair => self.fault(&|defect, machines| {
+            WaitPhase::Undetected => self.fault_of_master(chain, master?),
+            WaitPhase::Restore if timer.is_none() => self.fault(&|defect, _| defect == Defect::BadData),
+            WaitPhase::Repair => self.fault(&|defect, machines| {
                 defect == Defect::AgentDown && machines.iter().any(|id| chain.ends.contains(&End::Fault(*id, defect)))
             }),
-            Phase::Breaker => Some(Situation::Tiers(Condition::BreakerOpen(self.hop_of_breaker(chain.caller)))),
-            Phase::ReadOnly => Some(Situation::Tiers(Condition::ReadOnly)),
+            WaitPhase::Breaker => Some(Situation::Tiers(Condition::BreakerOpen(self.hop_of_breaker(chain.caller)))),
+            WaitPhase::ReadOnly => Some(Situation::Tiers(Condition::ReadOnly)),
             _ => None,
         }
     }

@@ -13,14 +13,14 @@ use crate::explain::history::{before, events_after, is_harm};
 use crate::explain::manager::{has_failsafe_mode, in_failsafe_mode};
 use crate::explain::quorum::running;
 use crate::explain::roles::{lacks_master, with_role};
-use crate::explain::{Condition, Phase, Quorum, can_communicate, lacks_majority};
+use crate::explain::{Condition, Quorum, WaitPhase, can_communicate, lacks_majority};
 use crate::player::{Player, RecordedEvent};
 use ha_lab_systems::ha::sentinel;
 use ha_lab_systems::sort;
 
 impl Facts<'_> {
     /// Returns the phase of the failover that is in progress. `chain` is that of the calls to the data system, if they wait.
-    pub(super) fn stage(&self, chain: Option<&Chain>) -> Option<Phase> {
+    pub(super) fn stage(&self, chain: Option<&Chain>) -> Option<WaitPhase> {
         let is_by_hand = |node| is_promoted_by_hand(self.player, node);
         if self.world.config().shape().decider == Decider::Nobody
             || with_role(self.world, &[Role::Promoting]).into_iter().any(is_by_hand)
@@ -29,11 +29,14 @@ impl Facts<'_> {
         }
         let Some(chain) = chain else { return self.takeover().as_ref().and_then(phase_of) };
         match chain.phase(self.world) {
-            Phase::Detection | Phase::ElectionTimeout | Phase::LeaseExpiry => Some(Phase::Detection),
-            Phase::Election | Phase::Operator | Phase::Monitor => Some(Phase::Election),
-            Phase::Redirection => self.new_master(chain).map(|_| Phase::Redirection),
-            Phase::Breaker | Phase::ReadOnly | Phase::Replica => self.new_master(chain).map(|_| Phase::FirstWrite),
-            phase => Some(phase).filter(|phase| matches!(phase, Phase::Handover | Phase::Fencing | Phase::Promotion)),
+            WaitPhase::Detection | WaitPhase::ElectionTimeout | WaitPhase::LeaseExpiry => Some(WaitPhase::Detection),
+            WaitPhase::Election | WaitPhase::Operator | WaitPhase::Monitor => Some(WaitPhase::Election),
+            WaitPhase::Redirection => self.new_master(chain).map(|_| WaitPhase::Redirection),
+            WaitPhase::Breaker | WaitPhase::ReadOnly | WaitPhase::Replica => {
+                self.new_master(chain).map(|_| WaitPhase::FirstWrite)
+            }
+            phase => Some(phase)
+                .filter(|phase| matches!(phase, WaitPhase::Handover | WaitPhase::Fencing | WaitPhase::Promotion)),
         }
     }
 
@@ -136,12 +139,12 @@ impl Facts<'_> {
 }
 
 /// Returns the phase that a stage of a failover belongs to.
-pub(super) fn phase_of(situation: &Situation) -> Option<Phase> {
+pub(super) fn phase_of(situation: &Situation) -> Option<WaitPhase> {
     Some(match situation {
-        Situation::Campaign(_) => Phase::Election,
-        Situation::Fencing(_) => Phase::Fencing,
-        Situation::Promoting(_) | Situation::PromotingByHand(_) => Phase::Promotion,
-        Situation::Resuming(_) => Phase::FirstWrite,
+        Situation::Campaign(_) => WaitPhase::Election,
+        Situation::Fencing(_) => WaitPhase::Fencing,
+        Situation::Promoting(_) | Situation::PromotingByHand(_) => WaitPhase::Promotion,
+        Situation::Resuming(_) => WaitPhase::FirstWrite,
         _ => return None,
     })
 }

@@ -27,7 +27,7 @@ use super::chain::{Chain, Defect, End};
 use super::defects::defects;
 use super::history::{before, harmed_since};
 use super::incident::main_incident;
-use super::{Belief, Condition, FailurePoint, Incident, Phase, beliefs, conditions_at};
+use super::{Belief, Condition, FailurePoint, Incident, WaitPhase, beliefs, conditions_at};
 use crate::player::Player;
 
 /// What matters most at the playhead.
@@ -46,9 +46,9 @@ pub struct Assessment {
     /// The faults that also block requests, at another hop or shard.
     pub other_faults: Vec<End>,
     /// The phase of an incident, unless nothing shows it yet.
-    pub phase: Option<Phase>,
+    pub phase: Option<WaitPhase>,
     /// The phase of the data system's failover, even if requests fail elsewhere.
-    pub failover: Option<Phase>,
+    pub failover: Option<WaitPhase>,
     /// Whether the current or last change of master was ordered.
     pub is_planned: bool,
     /// Whether a fault is so recent that the requests it has broken may not have timed out yet.
@@ -121,10 +121,10 @@ impl Assessment {
             facts.with_context(split.or_else(|| blocking.clone()).unwrap_or_else(|| facts.while_up()), waiting);
         Self {
             is_planned: match (failover, &situation) {
-                (Some(Phase::Redirection | Phase::FirstWrite), _) | (None, Situation::Recovered(..)) => {
+                (Some(WaitPhase::Redirection | WaitPhase::FirstWrite), _) | (None, Situation::Recovered(..)) => {
                     recorder.failovers().last().is_some_and(|failover| failover.planned)
                 }
-                (Some(Phase::Detection) | None, _) => false,
+                (Some(WaitPhase::Detection) | None, _) => false,
                 (Some(_), _) => failover::is_ordered(player),
             },
             has_recent_fault: harmed_since(player, before(player, world.config().clients.timeout_us)),

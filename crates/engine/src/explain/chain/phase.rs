@@ -7,18 +7,18 @@ use ha_lab_systems::ha::wait::{Goal, Rule, Timeout};
 
 use super::{Chain, Defect, End};
 use crate::explain::quorum::is_running;
-use crate::explain::{Phase, lacks_majority};
+use crate::explain::{WaitPhase, lacks_majority};
 
 impl Chain {
     /// Returns the phase of an outage in which the calls to the data system wait like this.
-    pub(in crate::explain) fn phase(&self, world: &World<Ha>) -> Phase {
+    pub(in crate::explain) fn phase(&self, world: &World<Ha>) -> WaitPhase {
         match self.timer() {
             Some((machine, timeout, _)) => self.phase_of_timer(world, machine, timeout),
             None => self.phase_without_timer(world),
         }
     }
 
-    fn phase_of_timer(&self, world: &World<Ha>, machine: MachineId, timeout: Timeout) -> Phase {
+    fn phase_of_timer(&self, world: &World<Ha>, machine: MachineId, timeout: Timeout) -> WaitPhase {
         let (shape, layout) = (world.config().shape(), &world.config().layout);
         let is_in_manager = shape.is_managed() && layout.members.contains(&machine);
         let has_lost_router = || self.route(world).iter().any(|id| layout.fronts().contains(id) && self.has_fault(*id));
@@ -28,58 +28,58 @@ impl Chain {
             Timeout::Detection | Timeout::StepDown | Timeout::Election | Timeout::Start
                 if lacks_majority(world) && layout.data.iter().any(|id| is_running(world, *id)) =>
             {
-                Phase::NoMajority
+                WaitPhase::NoMajority
             }
-            Timeout::Detection | Timeout::StepDown if has_candidate => Phase::Election,
-            Timeout::Start | Timeout::Supervisor => Phase::Restart,
-            Timeout::Lease => Phase::LeaseExpiry,
+            Timeout::Detection | Timeout::StepDown if has_candidate => WaitPhase::Election,
+            Timeout::Start | Timeout::Supervisor => WaitPhase::Restart,
+            Timeout::Lease => WaitPhase::LeaseExpiry,
             Timeout::Detection | Timeout::StepDown | Timeout::Promotion | Timeout::Handover if is_in_manager => {
-                Phase::Election
+                WaitPhase::Election
             }
-            Timeout::Detection | Timeout::StepDown if shape.decider == Decider::Members => Phase::ElectionTimeout,
-            Timeout::Detection | Timeout::StepDown => Phase::Detection,
-            Timeout::Reconnection if self.needs.iter().any(|need| need.goal == Goal::Copy) => Phase::Replica,
-            Timeout::Election | Timeout::Reconnection => Phase::Election,
-            Timeout::Cooldown | Timeout::Tilt => Phase::Monitor,
-            Timeout::Operator => Phase::Operator,
-            Timeout::Fencing => Phase::Fencing,
-            Timeout::Promotion => Phase::Promotion,
-            Timeout::Handover => Phase::Handover,
-            Timeout::Replication | Timeout::Recording => Phase::Replica,
-            Timeout::Restore => Phase::Restore,
-            Timeout::Request if machine == self.caller && has_lost_router() => Phase::ClientTimeout,
-            Timeout::HealthCheck if self.master(world).is_none() => Phase::Detection,
-            Timeout::Breaker => Phase::Breaker,
-            Timeout::ReadOnly => Phase::ReadOnly,
-            _ => Phase::Redirection,
+            Timeout::Detection | Timeout::StepDown if shape.decider == Decider::Members => WaitPhase::ElectionTimeout,
+            Timeout::Detection | Timeout::StepDown => WaitPhase::Detection,
+            Timeout::Reconnection if self.needs.iter().any(|need| need.goal == Goal::Copy) => WaitPhase::Replica,
+            Timeout::Election | Timeout::Reconnection => WaitPhase::Election,
+            Timeout::Cooldown | Timeout::Tilt => WaitPhase::Monitor,
+            Timeout::Operator => WaitPhase::Operator,
+            Timeout::Fencing => WaitPhase::Fencing,
+            Timeout::Promotion => WaitPhase::Promotion,
+            Timeout::Handover => WaitPhase::Handover,
+            Timeout::Replication | Timeout::Recording => WaitPhase::Replica,
+            Timeout::Restore => WaitPhase::Restore,
+            Timeout::Request if machine == self.caller && has_lost_router() => WaitPhase::ClientTimeout,
+            Timeout::HealthCheck if self.master(world).is_none() => WaitPhase::Detection,
+            Timeout::Breaker => WaitPhase::Breaker,
+            Timeout::ReadOnly => WaitPhase::ReadOnly,
+            _ => WaitPhase::Redirection,
         }
     }
 
-    fn phase_without_timer(&self, world: &World<Ha>) -> Phase {
+    fn phase_without_timer(&self, world: &World<Ha>) -> WaitPhase {
         if self.has_rule(|rule| rule == Rule::BadData) {
-            return Phase::Restore;
+            return WaitPhase::Restore;
         }
         self.missing_tier(world).or_else(|| self.missing_answer(world)).unwrap_or_else(|| self.missing_successor(world))
     }
 
     /// Returns the phase in which every router, the storage or every node has stopped.
-    fn missing_tier(&self, world: &World<Ha>) -> Option<Phase> {
+    fn missing_tier(&self, world: &World<Ha>) -> Option<WaitPhase> {
         let layout = &world.config().layout;
         if !layout.fronts().is_empty() && layout.fronts().iter().all(|id| self.has_stopped(world, *id)) {
-            Some(Phase::NoRouter)
+            Some(WaitPhase::NoRouter)
         } else if layout.storage.is_some_and(|id| self.has_stopped(world, id)) {
-            Some(Phase::NoStorage)
+            Some(WaitPhase::NoStorage)
         } else {
-            layout.data.iter().all(|id| !is_running(world, *id)).then_some(Phase::NoNode)
+            layout.data.iter().all(|id| !is_running(world, *id)).then_some(WaitPhase::NoNode)
         }
     }
 
     /// Returns the phase in which the master, a majority or a replica doesn't answer.
-    fn missing_answer(&self, world: &World<Ha>) -> Option<Phase> {
+    fn missing_answer(&self, world: &World<Ha>) -> Option<WaitPhase> {
         let master = self.master(world);
         let has = |defect| master.is_some_and(|id| self.ends.contains(&End::Fault(id, defect)));
         if has(Defect::Gray) || has(Defect::DiskFull) || has(Defect::DiskSlow) {
-            return Some(Phase::Undetected);
+            return Some(WaitPhase::Undetected);
         }
         let is_cut = self.ends.iter().any(|end| matches!(end, End::Fault(_, Defect::Cut(_) | Defect::Delayed(_))));
         let needs_copies = self.needs.first().is_some_and(|need| need.goal == Goal::Copy);
@@ -87,32 +87,36 @@ impl Chain {
         let needs_only_standby =
             needs_copies && !is_cut && !self.has_rule(|_| true) && world.config().ensemble().is_none();
         if !self.needs.is_empty() && !needs_only_standby && lacks_majority(world) {
-            Some(Phase::NoMajority)
+            Some(WaitPhase::NoMajority)
         } else if is_cut && !(needs_copies && self.reaches(master)) {
-            Some(Phase::Network)
+            Some(WaitPhase::Network)
         } else {
-            (needs_copies && master.is_some()).then_some(Phase::Replica)
+            (needs_copies && master.is_some()).then_some(WaitPhase::Replica)
         }
     }
 
     /// Returns the phase in which nodes are running and connected, but none takes over.
-    fn missing_successor(&self, world: &World<Ha>) -> Phase {
+    fn missing_successor(&self, world: &World<Ha>) -> WaitPhase {
         let layout = &world.config().layout;
         if self.master(world).is_some_and(|master| self.ends.contains(&End::Fault(master, Defect::AgentDown))) {
-            return Phase::Repair;
+            return WaitPhase::Repair;
         }
         if self.has_rule(|_| true) {
-            return if self.has_rule(|rule| rule == Rule::NoSpace) { Phase::Repair } else { Phase::NoSuccessor };
+            return if self.has_rule(|rule| rule == Rule::NoSpace) {
+                WaitPhase::Repair
+            } else {
+                WaitPhase::NoSuccessor
+            };
         }
         if layout.sentinels.iter().any(|id| self.has_stopped(world, *id)) {
-            return Phase::NoMajority;
+            return WaitPhase::NoMajority;
         }
         let is_stopped_node =
             |end: &End| matches!(end, End::Fault(id, Defect::Down | Defect::Frozen) if layout.data.contains(id));
         if !self.ends.iter().all(is_stopped_node) {
-            return Phase::Repair;
+            return WaitPhase::Repair;
         }
-        if self.needs.is_empty() { Phase::NoNode } else { Phase::NoSuccessor }
+        if self.needs.is_empty() { WaitPhase::NoNode } else { WaitPhase::NoSuccessor }
     }
 
     fn has_rule(&self, matches: fn(Rule) -> bool) -> bool {

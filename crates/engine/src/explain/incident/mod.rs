@@ -14,7 +14,7 @@ use ha_lab_systems::ha::product::Hold;
 use ha_lab_systems::ha::{Ha, Impact};
 use ha_lab_systems::measure::{self, Cause, MetricsRecorder, ServiceIncident};
 pub use periods::{Period, totals};
-pub use phase::Phase;
+pub use phase::WaitPhase;
 pub use samples::WaitSamples;
 
 use super::FailurePoint;
@@ -34,7 +34,7 @@ pub struct Incident {
     /// Whether it hasn't ended yet.
     pub is_ongoing: bool,
     /// The longest outage of the probes in it.
-    pub probes: Option<Box<measure::Outage>>,
+    pub probes: Option<Box<measure::ProbeOutage>>,
 }
 
 impl Incident {
@@ -87,7 +87,7 @@ impl Incident {
     }
 
     /// Returns what the service waited for, longest first. There is at least one wait, and they add up to the duration.
-    pub fn waits(&self, player: &Player) -> Vec<(Phase, Micros)> {
+    pub fn waits(&self, player: &Player) -> Vec<(WaitPhase, Micros)> {
         let mut periods = self.periods(player, &mut WaitSamples::default());
         for period in &mut periods {
             period.wait = waits::in_hindsight(player, self, *period);

@@ -4,7 +4,7 @@ use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::Level;
 use ha_lab_systems::sort;
 
-use super::{Incident, Phase};
+use super::{Incident, WaitPhase};
 
 /// A part of an incident.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -18,12 +18,12 @@ pub struct Period {
     /// The time in it for which the service was down or degraded.
     pub us: Micros,
     /// What the service waited for.
-    pub wait: Phase,
+    pub wait: WaitPhase,
 }
 
 /// Returns the total time of each wait, in the order in which they first occur.
-pub fn totals(periods: &[Period]) -> Vec<(Phase, Micros)> {
-    let mut totals: Vec<(Phase, Micros)> = Vec::new();
+pub fn totals(periods: &[Period]) -> Vec<(WaitPhase, Micros)> {
+    let mut totals: Vec<(WaitPhase, Micros)> = Vec::new();
     for period in periods {
         match totals.iter_mut().find(|(wait, _)| *wait == period.wait) {
             Some((_, us)) => *us += period.us,
@@ -39,7 +39,7 @@ impl Incident {
         &self,
         levels: &[(SimTime, Level)],
         mut changes: Vec<SimTime>,
-        wait_at: &dyn Fn(SimTime) -> Phase,
+        wait_at: &dyn Fn(SimTime) -> WaitPhase,
     ) -> Vec<Period> {
         changes.extend(levels.iter().map(|(at, _)| *at));
         changes.retain(|at| self.started < *at && *at < self.until);

@@ -2,7 +2,7 @@
 
 /// What the service waits for during a part of an outage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Phase {
+pub enum WaitPhase {
     /// The standbys or Sentinels have not noticed the failure.
     Detection,
     /// No follower's election timeout has expired.

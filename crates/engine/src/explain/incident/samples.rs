@@ -3,7 +3,7 @@
 use ha_lab_sim::{Event, Micros, SimTime};
 use ha_lab_systems::ha::note::Note;
 
-use super::{Incident, Phase, main_incident};
+use super::{Incident, WaitPhase, main_incident};
 use crate::explain::history::key_events;
 use crate::explain::{Assessment, FailurePoint};
 use crate::player::limits::CHECKPOINT_US;
@@ -25,7 +25,7 @@ pub struct WaitSamples {
     scout: Option<Box<Player>>,
     events: u64,
     /// `None` where nothing shows, because failures and the counts of traffic lag.
-    pub(super) taken: Vec<(SimTime, Option<Phase>)>,
+    pub(super) taken: Vec<(SimTime, Option<WaitPhase>)>,
     /// The times of the samples at which requests were known to fail.
     pub(super) failing: Vec<SimTime>,
 }

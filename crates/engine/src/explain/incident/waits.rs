@@ -10,7 +10,7 @@ use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::measure::Cause;
 use ha_lab_systems::sort;
 
-use super::{Incident, Period, Phase, WaitSamples};
+use super::{Incident, Period, WaitPhase, WaitSamples};
 use crate::explain::history::{faults, key_events};
 use crate::explain::place::WINDOW_US;
 use crate::player::Player;
@@ -26,7 +26,7 @@ impl Incident {
         let periods = self.divide(&player.metrics_recorder().levels(now), changes, &wait_at).into_iter();
         let typical = |Period { from, until, .. }: Period| {
             let middle = from.after(until.since(from) / 2);
-            let rank = |(at, wait): &&(SimTime, Option<Phase>)| {
+            let rank = |(at, wait): &&(SimTime, Option<WaitPhase>)| {
                 (wait.is_none(), samples.failing.binary_search(at).is_err(), at.us().abs_diff(middle.us()))
             };
             taken.iter().filter(|(at, _)| (from..until).contains(at)).min_by_key(rank).map_or(middle, |(at, _)| *at)
@@ -37,11 +37,11 @@ impl Incident {
 
 /// Returns the wait at a time. Failures show only when requests time out, so a sample that shows nothing belongs to a wait
 /// just after it that no new fault has started, or else to one just before it.
-fn sampled(player: &Player, taken: &[(SimTime, Option<Phase>)], at: SimTime) -> Phase {
+fn sampled(player: &Player, taken: &[(SimTime, Option<WaitPhase>)], at: SimTime) -> WaitPhase {
     let lag_us = player.scenario().clients.timeout_us + WINDOW_US;
     let (earlier, later) = taken.split_at(taken.partition_point(|(from, _)| *from <= at));
     let at = earlier.last().map_or(at, |(from, _)| *from);
-    let is_near = |(other, _): &&(SimTime, Option<Phase>)| other.us().abs_diff(at.us()) <= lag_us;
+    let is_near = |(other, _): &&(SimTime, Option<WaitPhase>)| other.us().abs_diff(at.us()) <= lag_us;
     // An incident begins with the first request that its fault breaks, which was sent before that fault.
     let is_start = taken.first().is_some_and(|(first, _)| at.since(*first) <= lag_us);
     let after = later
@@ -49,11 +49,15 @@ fn sampled(player: &Player, taken: &[(SimTime, Option<Phase>)], at: SimTime) -> 
         .take_while(is_near)
         .take_while(|(until, _)| is_start || faults(player, at.after(1), *until).next().is_none());
     let mut before = earlier.iter().rev().take_while(is_near);
-    before.next().into_iter().chain(after).chain(before).find_map(|(_, wait)| *wait).unwrap_or(Phase::Unknown)
+    before.next().into_iter().chain(after).chain(before).find_map(|(_, wait)| *wait).unwrap_or(WaitPhase::Unknown)
 }
 
 /// Returns what a period turned out to be waiting for. That chooses the advice, but doesn't rename a phase.
-pub(super) fn in_hindsight(player: &Player, incident: &Incident, Period { from, until, wait, .. }: Period) -> Phase {
+pub(super) fn in_hindsight(
+    player: &Player,
+    incident: &Incident,
+    Period { from, until, wait, .. }: Period,
+) -> WaitPhase {
     let has_command = || {
         faults(player, from, until).any(|(_, fault)| {
             matches!(fault, Fault::Command(_, Command::Promote | Command::ForceNewCluster | Command::AcceptLoss(_)))
@@ -65,18 +69,18 @@ pub(super) fn in_hindsight(player: &Player, incident: &Incident, Period { from, 
             .any(|it| matches!(it.event, Event::Note { note: Note::Suspected { .. }, .. }))
     };
     match wait {
-        _ if is_fence_loop(player, incident, incident.until) => Phase::FenceLoop,
-        Phase::Election => with_history(player, incident, until, wait),
+        _ if is_fence_loop(player, incident, incident.until) => WaitPhase::FenceLoop,
+        WaitPhase::Election => with_history(player, incident, until, wait),
         // Patroni finds that no standby is eligible only once the lock has expired.
-        Phase::LeaseExpiry if incident.hold(player).is_some() => Phase::NoSuccessor,
-        Phase::Undetected if is_detected() => Phase::Detection,
-        Phase::NoSuccessor | Phase::Repair | Phase::Undetected if has_command() => Phase::Manual,
+        WaitPhase::LeaseExpiry if incident.hold(player).is_some() => WaitPhase::NoSuccessor,
+        WaitPhase::Undetected if is_detected() => WaitPhase::Detection,
+        WaitPhase::NoSuccessor | WaitPhase::Repair | WaitPhase::Undetected if has_command() => WaitPhase::Manual,
         wait => wait,
     }
 }
 
 /// Refines a sample by the events up to its time. Later ones don't count, so that it keeps its name when the run goes on.
-fn with_history(player: &Player, incident: &Incident, at: SimTime, wait: Phase) -> Phase {
+fn with_history(player: &Player, incident: &Incident, at: SimTime, wait: WaitPhase) -> WaitPhase {
     let is_handover = || {
         let mut later = faults(player, incident.started.after(1), at);
         incident.cause() == Cause::Planned && later.all(|(_, fault)| Impact::of(&fault) != Impact::Harm)
@@ -89,9 +93,9 @@ fn with_history(player: &Player, incident: &Incident, at: SimTime, wait: Phase) 
         player.world().config().shape().decider == Decider::Members && sort::distinct(terms).len() > 1
     };
     match wait {
-        _ if is_fence_loop(player, incident, at) => Phase::FenceLoop,
-        Phase::Detection | Phase::ElectionTimeout | Phase::Election if is_handover() => Phase::Handover,
-        Phase::Election if is_repeated() => Phase::RepeatedElections,
+        _ if is_fence_loop(player, incident, at) => WaitPhase::FenceLoop,
+        WaitPhase::Detection | WaitPhase::ElectionTimeout | WaitPhase::Election if is_handover() => WaitPhase::Handover,
+        WaitPhase::Election if is_repeated() => WaitPhase::RepeatedElections,
         wait => wait,
     }
 }

@@ -3,7 +3,7 @@
 use ha_lab_sim::{MachineId, Micros};
 use ha_lab_systems::ha::kubernetes::{ProbeKind, ProbeTarget, Unschedulable};
 
-use crate::explain::Phase;
+use crate::explain::WaitPhase;
 
 /// Why a node doesn't renew its Lease.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,18 +88,18 @@ impl ClusterState {
     }
 
     /// Returns what requests that fail in this state are waiting for.
-    pub(in crate::explain) fn wait(self) -> Phase {
+    pub(in crate::explain) fn wait(self) -> WaitPhase {
         match self {
-            Self::Undetected(..) => Phase::NodeNotReady,
-            Self::RemovingEndpoints(_) | Self::StaleEndpoint => Phase::Endpoints,
-            Self::Tolerating(..) => Phase::Toleration,
-            Self::EvictionsPaused | Self::Pending(..) | Self::OutOfSlots => Phase::Scheduling,
-            Self::NoControlPlane(_) => Phase::ControlPlane,
-            Self::FailingPod(..) => Phase::FailingPod,
-            Self::CrashLoop(..) | Self::RolloutStuck(_) => Phase::CrashLoop,
-            Self::KilledByProbe(..) => Phase::Liveness,
-            Self::Unready(_) => Phase::Readiness,
-            _ => Phase::PodStart,
+            Self::Undetected(..) => WaitPhase::NodeNotReady,
+            Self::RemovingEndpoints(_) | Self::StaleEndpoint => WaitPhase::Endpoints,
+            Self::Tolerating(..) => WaitPhase::Toleration,
+            Self::EvictionsPaused | Self::Pending(..) | Self::OutOfSlots => WaitPhase::Scheduling,
+            Self::NoControlPlane(_) => WaitPhase::ControlPlane,
+            Self::FailingPod(..) => WaitPhase::FailingPod,
+            Self::CrashLoop(..) | Self::RolloutStuck(_) => WaitPhase::CrashLoop,
+            Self::KilledByProbe(..) => WaitPhase::Liveness,
+            Self::Unready(_) => WaitPhase::Readiness,
+            _ => WaitPhase::PodStart,
         }
     }
 

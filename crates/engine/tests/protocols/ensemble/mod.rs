@@ -13,7 +13,7 @@ use ha_lab_sim::{Domain, Event, MachineId, Micros, Rng, SimTime};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::manager::raft::{Busy, Note as RaftNote};
 use ha_lab_systems::ha::note::{Note, StepDown};
-use ha_lab_systems::measure::{Metrics, MetricsRecorder, Outage};
+use ha_lab_systems::measure::{Metrics, MetricsRecorder, ProbeOutage};
 use ha_lab_test_support::sampling;
 use ha_lab_test_support::sampling::sample_or;
 
@@ -75,7 +75,7 @@ impl Observed {
         self.recorder.metrics(self.until)
     }
 
-    fn outage(&self) -> &Outage {
+    fn outage(&self) -> &ProbeOutage {
         match self.recorder.outages() {
             [outage] => outage,
             other => panic!("one outage expected, not {other:#?}\n{}", self.replay),

@@ -7,7 +7,7 @@ use ha_lab_sim::{Fault, MachineId, Micros, Origin, SimTime, Status};
 
 use super::super::faults::FaultRef;
 use super::super::limits;
-use super::super::outage::{Cause, Outage, Remedy};
+use super::super::outage::{Cause, ProbeOutage, Remedy};
 use super::super::phases::Phases;
 use super::super::probe::{Failure, Transition};
 use super::super::records::Records;
@@ -147,7 +147,7 @@ impl ShardRecorder {
     }
 
     /// Updates the outage in progress, if there is one.
-    pub(super) fn update_outage(&mut self, records: &mut Records, change: impl FnOnce(&mut Outage)) {
+    pub(super) fn update_outage(&mut self, records: &mut Records, change: impl FnOnce(&mut ProbeOutage)) {
         if let Some(open) = &mut self.open {
             change(Rc::make_mut(&mut open.outage));
             records.update_outage(open.number, &open.outage);
@@ -220,7 +220,7 @@ impl ShardRecorder {
 
     /// Whether requests can go around an outage's fault: it hit a tier in front of the data, it is still active at `at`, and
     /// another machine of that tier is up and has no fault.
-    fn has_detour(&self, outage: &Outage, at: SimTime) -> bool {
+    fn has_detour(&self, outage: &ProbeOutage, at: SimTime) -> bool {
         let is_faulty = |machine| self.faults.active_since(at).any(|active| active.fault.machine() == Some(machine));
         let can_replace = |other: usize, part: Part| {
             discriminant(&self.parts[other]) == discriminant(&part)
@@ -259,7 +259,7 @@ impl ShardRecorder {
         let since = self.related_since(fault_at, started);
         let faults = self.faults.active_since(since).take(limits::OUTAGE_FAULTS).collect();
         let noticed = self.promotions.first_suspicion(since, self.now);
-        let outage = Rc::new(Outage {
+        let outage = Rc::new(ProbeOutage {
             shard: self.shard,
             cause,
             faults,

@@ -33,7 +33,7 @@ use self::tracker::Tracker;
 use super::capped::Capped;
 use super::limits;
 use super::metrics::Share;
-use super::outage::Outage;
+use super::outage::ProbeOutage;
 use crate::ha::{Config, Ha};
 
 /// The three statuses, from best to worst.
@@ -126,7 +126,7 @@ impl ServiceIncident {
     }
 
     /// Whether an outage of a shard overlaps this incident.
-    pub fn includes(&self, outage: &Outage) -> bool {
+    pub fn includes(&self, outage: &ProbeOutage) -> bool {
         self.ended.is_none_or(|ended| outage.started < ended) && outage.ended.is_none_or(|ended| ended > self.started)
     }
 }

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::event_chain::{Cause, CauseKind};
 #[doc(inline)]
-pub use ha_lab_engine::explain::Phase;
+pub use ha_lab_engine::explain::WaitPhase;
 use ha_lab_sim::{Event, Fault, Micros, SimTime};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::note::Note;
@@ -140,7 +140,7 @@ pub fn split_brain(
 }
 
 /// Says how much of an outage a phase took.
-pub fn share(lang: Lang, wait: Phase, us: Micros, total_us: Micros) -> String {
+pub fn share(lang: Lang, wait: WaitPhase, us: Micros, total_us: Micros) -> String {
     let (name, part, total) = (phase::describe(wait, lang).0, duration(lang, us), duration(lang, total_us));
     say!(lang, "{part} of the {total} outage went to {name}.", "中断共 {total}，其中 {part}用于{name}。")
 }

@@ -2,7 +2,7 @@
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::message::{Brief, Detail, Kind};
-use ha_lab_systems::ha::sentinel::{Abort, Note, Phase, Sentinel};
+use ha_lab_systems::ha::sentinel::{Abort, FailoverPhase, Note, Sentinel};
 
 use crate::number::rounded;
 use crate::{Lang, Names};
@@ -186,13 +186,13 @@ fn phase(lang: Lang, sentinel: &Sentinel, names: &Names) -> String {
     let node = |index: usize| names.name(lang, MachineId::from_index(index));
     match sentinel.failover().map(|failover| failover.phase) {
         None => words!(lang, "none", "无").into(),
-        Some(Phase::WaitStart) => words!(lang, "waiting for votes", "等待选票").into(),
-        Some(Phase::Select) => words!(lang, "selecting a replica", "选择副本").into(),
-        Some(Phase::Promote(index) | Phase::WaitPromotion(index)) => {
+        Some(FailoverPhase::WaitStart) => words!(lang, "waiting for votes", "等待选票").into(),
+        Some(FailoverPhase::Select) => words!(lang, "selecting a replica", "选择副本").into(),
+        Some(FailoverPhase::Promote(index) | FailoverPhase::WaitPromotion(index)) => {
             let node = node(index);
             say!(lang, "promoting {node}", "正在将 {node} 升为主节点")
         }
-        Some(Phase::Move(index) | Phase::Update(index)) => {
+        Some(FailoverPhase::Move(index) | FailoverPhase::Update(index)) => {
             let node = node(index);
             say!(lang, "pointing replicas to {node}", "让副本改为跟随 {node}")
         }

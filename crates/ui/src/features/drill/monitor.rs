@@ -2,7 +2,7 @@
 //!
 //! These views get only the [`Monitoring`], so they can't show a fault.
 
-use ha_lab_drill::{Check, Group, Machine, Metric, Monitoring, Phase, Series, text};
+use ha_lab_drill::{Check, Group, Machine, Metric, Monitoring, PodPhase, Series, text};
 use ha_lab_text::Lang;
 use yew::{Html, html};
 
@@ -81,7 +81,7 @@ impl Monitor<'_> {
 
     fn card(&self, machine: &Machine, is_selected: bool) -> Html {
         let has_errors = machine.group == Group::Clients && machine.series.latest(Metric::Errors) >= Some(5);
-        let is_unready = machine.pod.as_ref().is_some_and(|pod| pod.phase != Phase::Ready);
+        let is_unready = machine.pod.as_ref().is_some_and(|pod| pod.phase != PodPhase::Ready);
         let warns =
             has_errors || is_unready || !machine.series.is(Metric::Running) || machine.check == Some(Check::Fails);
         html! {

@@ -11,7 +11,7 @@ use crate::core::Link;
 
 /// The type of a pointer event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Phase {
+pub enum PointerPhase {
     Down,
     /// The pointer moved, whether or not it is pressed.
     Move,
@@ -24,7 +24,7 @@ pub enum Phase {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct PointerInput {
     pub id: i32,
-    pub phase: Phase,
+    pub phase: PointerPhase,
     pub x: f64,
     pub y: f64,
     /// A mouse can hover, unlike a finger or a pen.
@@ -62,20 +62,20 @@ impl Pointers {
         let PointerInput { id, phase, x, y, is_mouse } = input;
         let index = self.down.iter().position(|(other_id, ..)| *other_id == id);
         match (phase, index) {
-            (Phase::Down, _) => {
+            (PointerPhase::Down, _) => {
                 self.down.retain(|(other_id, ..)| *other_id != id);
                 self.down.push((id, x, y));
                 self.moved = self.down.len() > 1;
                 Gesture::None
             }
-            (Phase::Move, None) => {
+            (PointerPhase::Move, None) => {
                 if is_mouse {
                     Gesture::Hover(x, y)
                 } else {
                     Gesture::None
                 }
             }
-            (Phase::Move, Some(index)) => {
+            (PointerPhase::Move, Some(index)) => {
                 let (_, old_x, old_y) = self.down[index];
                 if !self.moved && (x - old_x).abs().max((y - old_y).abs()) < DRAG_THRESHOLD {
                     return Gesture::None;
@@ -97,21 +97,21 @@ impl Pointers {
                     None => Gesture::None,
                 }
             }
-            (Phase::Up | Phase::Cancel, Some(index)) => {
+            (PointerPhase::Up | PointerPhase::Cancel, Some(index)) => {
                 self.down.remove(index);
-                let is_click = phase == Phase::Up && !self.moved;
+                let is_click = phase == PointerPhase::Up && !self.moved;
                 if is_click { Gesture::Click(x, y) } else { Gesture::None }
             }
-            (Phase::Up | Phase::Cancel, None) => Gesture::None,
+            (PointerPhase::Up | PointerPhase::Cancel, None) => Gesture::None,
         }
     }
 }
 
 /// Returns a handler that forwards pointer events. It ignores presses of any button but the primary one.
-pub fn pointer(link: &Link<Msg>, phase: Phase) -> Callback<PointerEvent> {
+pub fn pointer(link: &Link<Msg>, phase: PointerPhase) -> Callback<PointerEvent> {
     let link = link.clone();
     Callback::from(move |event: PointerEvent| {
-        if phase == Phase::Down && event.button() != 0 {
+        if phase == PointerPhase::Down && event.button() != 0 {
             return;
         }
         let is_mouse = event.pointer_type() == "mouse";

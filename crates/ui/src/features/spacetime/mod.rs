@@ -18,7 +18,7 @@ use ha_lab_view::inspector::spacetime::{Category, Hit, Query, RenderStats, Rende
 use yew::Html;
 
 use self::canvas::Canvas;
-use self::gestures::{Gesture, Phase, PointerInput, Pointers};
+use self::gestures::{Gesture, PointerInput, PointerPhase, Pointers};
 use self::search::SearchInput;
 use crate::browser;
 use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, MainView, Slot, Slots};
@@ -266,7 +266,7 @@ impl State {
     fn on_pointer(&mut self, lab: &mut Lab, input: PointerInput) -> Option<Effect> {
         match self.pointers.track(input) {
             Gesture::None => {
-                if input.phase == Phase::Cancel {
+                if input.phase == PointerPhase::Cancel {
                     self.show_tooltip(lab, None);
                 }
             }

@@ -7,7 +7,7 @@ use ha_lab_view::inspector::spacetime::{Category, Spacing, colour, family};
 use yew::{Html, KeyboardEvent, html};
 
 use super::canvas::ID;
-use super::gestures::{Phase, pointer, wheel};
+use super::gestures::{PointerPhase, pointer, wheel};
 use super::{Msg, State, search};
 use crate::core::{Effect, Lab, Link, MainView};
 use crate::widgets::button::{Button, on};
@@ -123,9 +123,9 @@ fn picture(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
                 <canvas id={ID} data-testid="spacetime" tabindex="0" role="application" aria-label={label}
                     aria-describedby="st-how" data-shown={state.stats.shown.to_string()}
                     data-from={from.us().to_string()} data-until={until.us().to_string()}
-                    onpointerdown={pointer(link, Phase::Down)} onpointermove={pointer(link, Phase::Move)}
-                    onpointerup={pointer(link, Phase::Up)} onpointercancel={pointer(link, Phase::Cancel)}
-                    onpointerleave={pointer(link, Phase::Cancel)} onwheel={wheel(link)} onkeydown={key_handler(state, link)}></canvas>
+                    onpointerdown={pointer(link, PointerPhase::Down)} onpointermove={pointer(link, PointerPhase::Move)}
+                    onpointerup={pointer(link, PointerPhase::Up)} onpointercancel={pointer(link, PointerPhase::Cancel)}
+                    onpointerleave={pointer(link, PointerPhase::Cancel)} onwheel={wheel(link)} onkeydown={key_handler(state, link)}></canvas>
                 <div id="st-tip" class="st-tip" hidden=true aria-hidden="true"></div>
             </div>
             <p class="sr" id="st-how">{ t.how }</p>

@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 
 use ha_lab_engine::causes::HarmKind;
 use ha_lab_engine::explain::chain::End;
-use ha_lab_engine::explain::{Phase, faults};
+use ha_lab_engine::explain::{WaitPhase, faults};
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::products::{self, Product, Reading, Unit};
@@ -113,7 +113,7 @@ impl Candidates {
         let other_steps = timers.flat_map(|(ending, _)| [(*ending, CutByQuarter), (*ending, Tenth)]);
         // A faster network shortens nearly every outage, so it is tried only where messages took longest.
         let further = waits.flatten().chain(other_steps).filter(|(ending, _)| !ending.ends_with("/lo_us"));
-        let lacks_replicas = matches!(diagnosis.waits.first(), Some((Phase::Replica, _)));
+        let lacks_replicas = matches!(diagnosis.waits.first(), Some((WaitPhase::Replica, _)));
         let mut ideas: VecDeque<_> = fewer_replicas(&form).into_iter().filter(|_| lacks_replicas).collect();
         ideas.extend(main.iter().copied().chain(further).map(Idea::ForWait));
         ideas.push_back(Idea::Pair(main));
@@ -197,12 +197,12 @@ fn for_machines(player: &Player, diagnosis: &Diagnosis) -> Vec<Idea> {
     let is_failover = matches!(
         diagnosis.waits.first(),
         Some((
-            Phase::Detection
-                | Phase::ElectionTimeout
-                | Phase::LeaseExpiry
-                | Phase::Operator
-                | Phase::Promotion
-                | Phase::Redirection,
+            WaitPhase::Detection
+                | WaitPhase::ElectionTimeout
+                | WaitPhase::LeaseExpiry
+                | WaitPhase::Operator
+                | WaitPhase::Promotion
+                | WaitPhase::Redirection,
             _
         ))
     );

@@ -35,7 +35,7 @@ use ha_lab_sim::{Fault, Micros, SimTime};
 use ha_lab_systems::ha::{Ha, Impact};
 use ha_lab_systems::measure::Cause;
 use ha_lab_text::Lang;
-use ha_lab_text::analysis::why::{self, Phase};
+use ha_lab_text::analysis::why::{self, WaitPhase};
 
 #[doc(hidden)]
 pub use self::advice::{Advice, Offer, RunResult};
@@ -54,7 +54,7 @@ pub struct Diagnosis {
     /// The end of the harm, or the present.
     until: SimTime,
     /// What the service waited for in an outage, the most important first. The durations add up to the outage.
-    waits: Vec<(Phase, Micros)>,
+    waits: Vec<(WaitPhase, Micros)>,
     /// The ends of the outage's chain of waits, if that is known.
     pub(crate) ends: Vec<End>,
     trigger: Trigger,
@@ -79,7 +79,12 @@ impl Diagnosis {
     }
 
     /// `caused_at` is the time of the harm's last cause, if that is known.
-    pub(crate) fn new(player: &Player, harm: Harm, waits: Vec<(Phase, Micros)>, caused_at: Option<SimTime>) -> Self {
+    pub(crate) fn new(
+        player: &Player,
+        harm: Harm,
+        waits: Vec<(WaitPhase, Micros)>,
+        caused_at: Option<SimTime>,
+    ) -> Self {
         let outage = if let Harm::Outage(outage) = &harm { Some(outage) } else { None };
         let fault = faults(player, SimTime::ZERO, caused_at.unwrap_or(harm.began()))
             .rfind(|(_, fault)| Impact::of(fault) != Impact::Repair)
@@ -129,7 +134,7 @@ impl Diagnosis {
     /// Returns the settings behind all waits, those of the longest first. Each comes with its wait's part of the outage, as a text.
     pub fn ranked_settings(&self, player: &Player, challenge: Option<&Step>, lang: Lang) -> Vec<(Setting, String)> {
         let form = self.form(player, challenge, lang);
-        let each = |(wait, us): &(Phase, Micros)| {
+        let each = |(wait, us): &(WaitPhase, Micros)| {
             let share = why::share(lang, *wait, *us, self.length_us());
             let rules = settings::rules(*wait, &self.trigger, &form);
             form.settings(&rules)

@@ -8,7 +8,7 @@ use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::wait::{self, Timeout};
 use ha_lab_systems::measure::Cause;
 use ha_lab_text::Lang;
-use ha_lab_text::analysis::why::Phase;
+use ha_lab_text::analysis::why::WaitPhase;
 use serde_json::{Value, json};
 
 use super::Trigger;
@@ -137,9 +137,9 @@ pub(super) fn rules_of(end: End, trigger: &Trigger, form: &Form) -> Vec<Rule> {
     let rules: &[Rule] = match end {
         End::Rule(_, wait::Rule::NotInSync) => &[UNCLEAN_ELECTION],
         End::Timer(_, Timeout::Detection, _) => {
-            return [Phase::Detection, Phase::ElectionTimeout].map(|wait| rules(wait, trigger, form)).concat();
+            return [WaitPhase::Detection, WaitPhase::ElectionTimeout].map(|wait| rules(wait, trigger, form)).concat();
         }
-        End::Timer(_, Timeout::Lease, _) => return rules(Phase::LeaseExpiry, trigger, form),
+        End::Timer(_, Timeout::Lease, _) => return rules(WaitPhase::LeaseExpiry, trigger, form),
         End::Timer(_, Timeout::Connection, _) => &[("/monitor/replica_timeout_us", Halve)],
         End::Timer(_, Timeout::Cooldown, _) => {
             &[("/sentinels/failover_timeout_us", Halve), ("/monitor/cooldown_us", Halve)]
@@ -152,13 +152,13 @@ pub(super) fn rules_of(end: End, trigger: &Trigger, form: &Form) -> Vec<Rule> {
 }
 
 /// Returns the rules of a wait, the most important first.
-pub(super) fn rules(wait: Phase, trigger: &Trigger, form: &Form) -> Vec<Rule> {
+pub(super) fn rules(wait: WaitPhase, trigger: &Trigger, form: &Form) -> Vec<Rule> {
     super::kubernetes::rules(wait, &form.scenario)
         .or_else(|| service_rules(wait, trigger, &form.scenario))
         .map_or_else(|| database_rules(wait, trigger, form), <[Rule]>::to_vec)
 }
 
-fn database_rules(wait: Phase, trigger: &Trigger, form: &Form) -> Vec<Rule> {
+fn database_rules(wait: WaitPhase, trigger: &Trigger, form: &Form) -> Vec<Rule> {
     let document = &form.document;
     let options = &document["system"][variant(&document["system"])];
     let agent = &options["decision"]["manager"]["agent"];
@@ -166,24 +166,24 @@ fn database_rules(wait: Phase, trigger: &Trigger, form: &Form) -> Vec<Rule> {
     let fault = trigger.fault.map(|(_, fault)| fault);
     let was_alive = trigger.cause == Cause::FalseAlarm || matches!(fault, Some(Fault::Delay(..) | Fault::Loss(..)));
     let rules: &[Rule] = match wait {
-        Phase::Detection if has_sentinels => &DETECTION[..1],
-        Phase::Detection => DETECTION,
+        WaitPhase::Detection if has_sentinels => &DETECTION[..1],
+        WaitPhase::Detection => DETECTION,
         // A member that can't hear its leader deposes it, unless it has to win a pre-vote first.
-        Phase::ElectionTimeout if matches!(fault, Some(Fault::Cut(..))) => {
+        WaitPhase::ElectionTimeout if matches!(fault, Some(Fault::Cut(..))) => {
             return [&[("/etcd/pre_vote", SwitchOn)], ELECTION_TIMEOUT].concat();
         }
-        Phase::ElectionTimeout => ELECTION_TIMEOUT,
+        WaitPhase::ElectionTimeout => ELECTION_TIMEOUT,
         // The manager raises a short lease to a multiple of its own timeout.
-        Phase::LeaseExpiry if form.raised_ttl_us().is_some() && !was_alive => ELECTION_TIMEOUT,
-        Phase::LeaseExpiry => LEASE,
-        Phase::HealthCheck if matches!(fault, Some(Fault::Command(_, Command::Gray { .. }))) => &[
+        WaitPhase::LeaseExpiry if form.raised_ttl_us().is_some() && !was_alive => ELECTION_TIMEOUT,
+        WaitPhase::LeaseExpiry => LEASE,
+        WaitPhase::HealthCheck if matches!(fault, Some(Fault::Command(_, Command::Gray { .. }))) => &[
             ("/check/deep", SwitchOn),
             ("/ejection/failures", Halve),
             ("/balancer/ejection", SwitchOn),
             ("/check/interval_us", Halve),
             ("/retries/except_error_responses", SwitchOff),
         ],
-        Phase::HealthCheck => &[
+        WaitPhase::HealthCheck => &[
             ("/balancer/check", SwitchOn),
             ("/check/interval_us", Halve),
             ("/check/fall", Add(-1)),
@@ -191,44 +191,44 @@ fn database_rules(wait: Phase, trigger: &Trigger, form: &Form) -> Vec<Rule> {
             ("/balancer/retries", SwitchOn),
             ("/balancer/timeout_us", WithinClientTimeout(2)),
         ],
-        Phase::Election => &[
+        WaitPhase::Election => &[
             ("/alone/canvass_us", Halve),
             ("/claim/poll_us", Halve),
             ("/cluster/manager/zookeeper/finalize_wait_us", Halve),
             NODE_LATENCY,
         ],
-        Phase::RepeatedElections if matches!(fault, Some(Fault::Cut(..))) => {
+        WaitPhase::RepeatedElections if matches!(fault, Some(Fault::Cut(..))) => {
             &[("/etcd/pre_vote", SwitchOn), ("/continuous/election_hi_us", Times(2))]
         }
-        Phase::RepeatedElections => &[("/continuous/election_hi_us", Times(2)), ("/etcd/pre_vote", SwitchOn)],
-        Phase::Operator => &[("/operator/reaction_lo_us", Halve), ("/decision", Choose("majority"))],
-        Phase::Monitor => &[("/monitor/cooldown_us", Halve), ("/monitor/replica_timeout_us", Halve)],
-        Phase::Handover => &[NODE_LATENCY],
-        Phase::Fencing => &[("/lease/length_us", Halve), ("/stonith/delay_us", Halve)],
-        Phase::FenceLoop => &[("/stonith/wait_for_all", SwitchOn), ("/stonith/stagger_us", AtLeast(5_000_000))],
-        Phase::Promotion if options["data"] == "through_the_log" => &[NODE_LATENCY],
-        Phase::Promotion => &[("/standby/start_up_us", Halve), ("/recovery_us", Halve)],
-        Phase::Redirection => match variant(&document["router"]) {
+        WaitPhase::RepeatedElections => &[("/continuous/election_hi_us", Times(2)), ("/etcd/pre_vote", SwitchOn)],
+        WaitPhase::Operator => &[("/operator/reaction_lo_us", Halve), ("/decision", Choose("majority"))],
+        WaitPhase::Monitor => &[("/monitor/cooldown_us", Halve), ("/monitor/replica_timeout_us", Halve)],
+        WaitPhase::Handover => &[NODE_LATENCY],
+        WaitPhase::Fencing => &[("/lease/length_us", Halve), ("/stonith/delay_us", Halve)],
+        WaitPhase::FenceLoop => &[("/stonith/wait_for_all", SwitchOn), ("/stonith/stagger_us", AtLeast(5_000_000))],
+        WaitPhase::Promotion if options["data"] == "through_the_log" => &[NODE_LATENCY],
+        WaitPhase::Promotion => &[("/standby/start_up_us", Halve), ("/recovery_us", Halve)],
+        WaitPhase::Redirection => match variant(&document["router"]) {
             "dns" => &[("/dns/ttl_us", Halve)],
             "discovery" => &[("/clients/timeout_us", Halve)],
             "vip" => &[("/to_clients/lo_us", Halve)],
             _ => &[("/proxy/check_us", Halve), ("/proxy/rise", Add(-1))],
         },
-        Phase::FirstWrite => &[NODE_LATENCY, ("/to_clients/lo_us", Halve)],
-        Phase::Replica => {
+        WaitPhase::FirstWrite => &[NODE_LATENCY, ("/to_clients/lo_us", Halve)],
+        WaitPhase::Replica => {
             &[("/workers/heartbeat_us", Halve), ("/degrade/after_us", Halve), ("/replication/mode", Choose("async"))]
         }
-        Phase::ClientTimeout => &[("/clients/timeout_us", Halve)],
-        Phase::Overload if matches!(fault, Some(Fault::Command(_, Command::Load(_)))) => {
+        WaitPhase::ClientTimeout => &[("/clients/timeout_us", Halve)],
+        WaitPhase::Overload if matches!(fault, Some(Fault::Command(_, Command::Load(_)))) => {
             &[("/worker/servers", Times(2)), ("/pool/nodes", AtLeast(8))]
         }
-        Phase::Overload => &[("/clients/retry_budget", SwitchOn), ("/pool/nodes", Add(1))],
-        Phase::Restore => &[("/backup", SwitchOn), ("/backup/restore_us", Halve)],
-        Phase::NoMajority => &[("/members", NextOdd), ("/master_standby/standbys", AtLeast(4))],
-        Phase::NoNode if variant(&document["system"]) == "single_node" => &[("/system", Choose("master_standby"))],
-        Phase::NoSuccessor if document["product"] == "mha" => &[],
-        Phase::NoSuccessor if agent["pause"] == true => &[("/agent/pause", SwitchOff)],
-        Phase::NoSuccessor
+        WaitPhase::Overload => &[("/clients/retry_budget", SwitchOn), ("/pool/nodes", Add(1))],
+        WaitPhase::Restore => &[("/backup", SwitchOn), ("/backup/restore_us", Halve)],
+        WaitPhase::NoMajority => &[("/members", NextOdd), ("/master_standby/standbys", AtLeast(4))],
+        WaitPhase::NoNode if variant(&document["system"]) == "single_node" => &[("/system", Choose("master_standby"))],
+        WaitPhase::NoSuccessor if document["product"] == "mha" => &[],
+        WaitPhase::NoSuccessor if agent["pause"] == true => &[("/agent/pause", SwitchOff)],
+        WaitPhase::NoSuccessor
             if agent.is_object() && options["replication"]["mode"] != "async" && options["standbys"] != 1 =>
         {
             &[
@@ -237,83 +237,85 @@ fn database_rules(wait: Phase, trigger: &Trigger, form: &Form) -> Vec<Rule> {
                 ("/replication/mode", Choose("async")),
             ]
         }
-        Phase::NoNode | Phase::NoSuccessor => MORE_NODES,
-        Phase::NoRouter => &[("/proxy/proxies", Add(1)), ("/balancers", Add(1))],
+        WaitPhase::NoNode | WaitPhase::NoSuccessor => MORE_NODES,
+        WaitPhase::NoRouter => &[("/proxy/proxies", Add(1)), ("/balancers", Add(1))],
         // Calls may run into a timeout that is too short.
-        Phase::Unknown => &[
+        WaitPhase::Unknown => &[
             ("/load_balancers/timeout_us", Times(10)),
             ("/balancer/timeout_us", Times(10)),
             ("/database/timeout_us", Times(4)),
             ("/clients/timeout_us", Times(2)),
         ],
-        Phase::NoStorage => &[("/replication/mode", Choose("semi_sync"))],
+        WaitPhase::NoStorage => &[("/replication/mode", Choose("semi_sync"))],
         _ => &[],
     };
     // If the master was alive, its timeout was too short and not too long.
-    if was_alive && matches!(wait, Phase::Detection | Phase::ElectionTimeout | Phase::LeaseExpiry) {
+    if was_alive && matches!(wait, WaitPhase::Detection | WaitPhase::ElectionTimeout | WaitPhase::LeaseExpiry) {
         return rules.iter().map(|(ending, _)| (*ending, Times(8))).collect();
     }
     let mut rules = rules.to_vec();
     // A manager's members vote, and the standbys don't.
-    if wait == Phase::NoMajority && variant(&options["decision"]) == "manager" {
+    if wait == WaitPhase::NoMajority && variant(&options["decision"]) == "manager" {
         rules[1] = (LEASE[0].0, Times(4));
     }
     rules
 }
 
 /// Returns the rules of the waits that only a service has, or for which it has other settings.
-fn service_rules(wait: Phase, trigger: &Trigger, scenario: &Scenario) -> Option<&'static [Rule]> {
+fn service_rules(wait: WaitPhase, trigger: &Trigger, scenario: &Scenario) -> Option<&'static [Rule]> {
     let is_gray = matches!(trigger.fault, Some((_, Fault::Command(_, Command::Gray { .. }))));
     Some(match wait {
-        Phase::Vrrp => &[("/keepalived/advert_us", Halve)],
-        Phase::VipStuck => {
+        WaitPhase::Vrrp => &[("/keepalived/advert_us", Halve)],
+        WaitPhase::VipStuck => {
             &[("/track_script", SwitchOn), ("/track_script/weight", Zero), ("/track_script/interval_us", Halve)]
         }
-        Phase::StaleArp => &[("/higher_prio_send_advert", SwitchOn), ("/arp_timeout_us", Halve)],
-        Phase::Ingress => &[
+        WaitPhase::StaleArp => &[("/higher_prio_send_advert", SwitchOn), ("/arp_timeout_us", Halve)],
+        WaitPhase::Ingress => &[
             ("/dns/check", SwitchOn),
             ("/global_balancer/check", SwitchOn),
             ("/dns/check/interval_us", Halve),
             ("/global_balancer/check/interval_us", Halve),
         ],
-        Phase::DnsTtl => &[("/ingress/dns/ttl_us", Halve)],
-        Phase::NoBackend => &[
+        WaitPhase::DnsTtl => &[("/ingress/dns/ttl_us", Halve)],
+        WaitPhase::NoBackend => &[
             ("/fail_timeout_us", Halve),
             ("/database/timeout_us", Halve),
             ("/app/nodes", Add(1)),
             ("/pool/nodes", Add(1)),
         ],
-        Phase::NoApp => &[("/app/nodes", Add(1)), ("/pool/nodes", Add(1))],
-        Phase::RetryStorm => &[
+        WaitPhase::NoApp => &[("/app/nodes", Add(1)), ("/pool/nodes", Add(1))],
+        WaitPhase::RetryStorm => &[
             ("/database/circuit_breaker", SwitchOn),
             ("/clients/retry_budget", SwitchOn),
             ("/app/worker/shed_after_us", SwitchOn),
         ],
-        Phase::Stampede => {
+        WaitPhase::Stampede => {
             &[("/cache/coalesce", SwitchOn), ("/cache/ttl_jitter_permille", AtLeast(500)), ("/cache/nodes", Add(1))]
         }
-        Phase::SlowDependency => &[
+        WaitPhase::SlowDependency => &[
             ("/dependency/call/bulkhead", SwitchOn),
             ("/dependency/call/circuit_breaker", SwitchOn),
             ("/dependency/call/timeout_us", Halve),
         ],
-        Phase::Dependency => &[("/skip_dependency", SwitchOn)],
-        Phase::Database => &[("/database/circuit_breaker", SwitchOn), ("/database/timeout_us", Halve)],
-        Phase::Breaker => &[("/circuit_breaker/open_us", Halve)],
-        Phase::ReadOnly => &[("/read_only_us", Halve)],
-        Phase::Limited => &[("/rate_limit/per_second", Times(2)), ("/app/nodes", Times(2)), ("/pool/nodes", Times(2))],
+        WaitPhase::Dependency => &[("/skip_dependency", SwitchOn)],
+        WaitPhase::Database => &[("/database/circuit_breaker", SwitchOn), ("/database/timeout_us", Halve)],
+        WaitPhase::Breaker => &[("/circuit_breaker/open_us", Halve)],
+        WaitPhase::ReadOnly => &[("/read_only_us", Halve)],
+        WaitPhase::Limited => {
+            &[("/rate_limit/per_second", Times(2)), ("/app/nodes", Times(2)), ("/pool/nodes", Times(2))]
+        }
         _ if scenario.service.is_none() => return None,
-        Phase::Overload => &[
+        WaitPhase::Overload => &[
             ("/app/nodes", Times(2)),
             ("/load_balancers/rate_limit", SwitchOn),
             ("/app/worker/shed_after_us", SwitchOn),
         ],
-        Phase::HealthCheck if is_gray => &[
+        WaitPhase::HealthCheck if is_gray => &[
             ("/load_balancers/check/deep", SwitchOn),
             ("/load_balancers/ejection", SwitchOn),
             ("/retries/except_error_responses", SwitchOff),
         ],
-        Phase::HealthCheck => &[
+        WaitPhase::HealthCheck => &[
             ("/load_balancers/check", SwitchOn),
             ("/load_balancers/check/interval_us", Halve),
             ("/load_balancers/check/fall", Add(-1)),
@@ -321,7 +323,7 @@ fn service_rules(wait: Phase, trigger: &Trigger, scenario: &Scenario) -> Option<
             ("/load_balancers/retries", SwitchOn),
             ("/load_balancers/timeout_us", WithinClientTimeout(2)),
         ],
-        Phase::NoRouter
+        WaitPhase::NoRouter
             if trigger
                 .fault
                 .and_then(|(_, fault)| fault.machine())
@@ -329,7 +331,7 @@ fn service_rules(wait: Phase, trigger: &Trigger, scenario: &Scenario) -> Option<
         {
             &[("/load_balancers/balancers", Add(1))]
         }
-        Phase::Redirection if scenario.router == Router::Discovery => &[("/database/timeout_us", Halve)],
+        WaitPhase::Redirection if scenario.router == Router::Discovery => &[("/database/timeout_us", Halve)],
         _ => return None,
     })
 }

@@ -35,34 +35,34 @@ fn settings(player: &Player) -> Vec<Setting> {
 }
 
 /// A scenario, a time in seconds, the longest wait of its outage, and the end of the pointer of the setting behind it.
-const CASES: [(&str, u64, Phase, &str); 27] = [
-    ("crash", 20, Phase::Detection, "/detection/heartbeat_us"),
-    ("redis-sentinel", 25, Phase::Detection, "/down_after_us"),
-    ("leader-crash", 22, Phase::ElectionTimeout, "/election_lo_us"),
-    ("leader-crash-zookeeper", 22, Phase::ElectionTimeout, "/sync_limit"),
-    ("asymmetric-link", 22, Phase::RepeatedElections, "/pre_vote"),
-    ("split-votes", 32, Phase::RepeatedElections, "/election_hi_us"),
-    ("manager-lease", 28, Phase::LeaseExpiry, "/claim/ttl_us"),
-    ("lease-too-long", 44, Phase::LeaseExpiry, "/claim/ttl_us"),
-    ("vip-hanging-connections", 17, Phase::Detection, "/detection/heartbeat_us"),
-    ("operator-at-night", 75, Phase::Operator, "/reaction_lo_us"),
-    ("cold-standby", 35, Phase::Promotion, "/start_up_us"),
-    ("dns-long-ttl", 45, Phase::Redirection, "/dns/ttl_us"),
-    ("planned-switchover", 18, Phase::FirstWrite, "/between_nodes/lo_us"),
-    ("drain-and-join", 16, Phase::Handover, "/between_nodes/lo_us"),
-    ("majority-loss", 42, Phase::NoMajority, "/members"),
-    ("four-members", 42, Phase::NoMajority, "/members"),
-    ("no-failover-without-majority", 48, Phase::NoMajority, "/standbys"),
-    ("single-node", 35, Phase::NoNode, "/system"),
-    ("no-copies", 40, Phase::NoNode, "/copies"),
-    ("only-balancer", 35, Phase::NoRouter, "/balancers"),
-    ("two-proxies", 18, Phase::ClientTimeout, "/clients/timeout_us"),
-    ("silent-fallback", 15, Phase::Replica, "/degrade/after_us"),
-    ("pool-crash", 20, Phase::HealthCheck, "/check/interval_us"),
-    ("gray-node", 35, Phase::HealthCheck, "/check/deep"),
-    ("overload", 36, Phase::Overload, "/servers"),
-    ("overload-cascade", 90, Phase::Overload, "/retry_budget"),
-    ("poison-write", 36, Phase::Restore, "/restore_us"),
+const CASES: [(&str, u64, WaitPhase, &str); 27] = [
+    ("crash", 20, WaitPhase::Detection, "/detection/heartbeat_us"),
+    ("redis-sentinel", 25, WaitPhase::Detection, "/down_after_us"),
+    ("leader-crash", 22, WaitPhase::ElectionTimeout, "/election_lo_us"),
+    ("leader-crash-zookeeper", 22, WaitPhase::ElectionTimeout, "/sync_limit"),
+    ("asymmetric-link", 22, WaitPhase::RepeatedElections, "/pre_vote"),
+    ("split-votes", 32, WaitPhase::RepeatedElections, "/election_hi_us"),
+    ("manager-lease", 28, WaitPhase::LeaseExpiry, "/claim/ttl_us"),
+    ("lease-too-long", 44, WaitPhase::LeaseExpiry, "/claim/ttl_us"),
+    ("vip-hanging-connections", 17, WaitPhase::Detection, "/detection/heartbeat_us"),
+    ("operator-at-night", 75, WaitPhase::Operator, "/reaction_lo_us"),
+    ("cold-standby", 35, WaitPhase::Promotion, "/start_up_us"),
+    ("dns-long-ttl", 45, WaitPhase::Redirection, "/dns/ttl_us"),
+    ("planned-switchover", 18, WaitPhase::FirstWrite, "/between_nodes/lo_us"),
+    ("drain-and-join", 16, WaitPhase::Handover, "/between_nodes/lo_us"),
+    ("majority-loss", 42, WaitPhase::NoMajority, "/members"),
+    ("four-members", 42, WaitPhase::NoMajority, "/members"),
+    ("no-failover-without-majority", 48, WaitPhase::NoMajority, "/standbys"),
+    ("single-node", 35, WaitPhase::NoNode, "/system"),
+    ("no-copies", 40, WaitPhase::NoNode, "/copies"),
+    ("only-balancer", 35, WaitPhase::NoRouter, "/balancers"),
+    ("two-proxies", 18, WaitPhase::ClientTimeout, "/clients/timeout_us"),
+    ("silent-fallback", 15, WaitPhase::Replica, "/degrade/after_us"),
+    ("pool-crash", 20, WaitPhase::HealthCheck, "/check/interval_us"),
+    ("gray-node", 35, WaitPhase::HealthCheck, "/check/deep"),
+    ("overload", 36, WaitPhase::Overload, "/servers"),
+    ("overload-cascade", 90, WaitPhase::Overload, "/retry_budget"),
+    ("poison-write", 36, WaitPhase::Restore, "/restore_us"),
 ];
 
 #[test]
@@ -101,11 +101,11 @@ fn a_lease_that_expires_under_a_healthy_master_is_made_longer() {
 #[test]
 fn some_outages_have_no_setting_that_shortens_them() {
     for (name, seconds, wait) in [
-        ("gray-failure", 40, Phase::Undetected),
-        ("full-disk", 35, Phase::Undetected),
-        ("bad-release", 30, Phase::Undetected),
-        ("deep-checks", 28, Phase::Manual),
-        ("manager-full", 52, Phase::Repair),
+        ("gray-failure", 40, WaitPhase::Undetected),
+        ("full-disk", 35, WaitPhase::Undetected),
+        ("bad-release", 30, WaitPhase::Undetected),
+        ("deep-checks", 28, WaitPhase::Manual),
+        ("manager-full", 52, WaitPhase::Repair),
     ] {
         let player = built_in(name, seconds);
         let answer = answer(&player);
@@ -118,19 +118,19 @@ fn some_outages_have_no_setting_that_shortens_them() {
 fn an_ongoing_outage_is_explained_even_before_a_probe_has_timed_out() {
     assert!(Diagnosis::of(&built_in("crash", 9), None).is_none());
     for (name, seconds, wait) in [
-        ("crash", 12, Phase::Detection),
-        ("leader-crash", 14, Phase::ElectionTimeout),
-        ("worker-crash", 12, Phase::LeaseExpiry),
-        ("worker-crash", 18, Phase::LeaseExpiry),
-        ("operator-at-night", 30, Phase::Operator),
-        ("dns-long-ttl", 25, Phase::Redirection),
-        ("majority-loss", 25, Phase::NoMajority),
-        ("single-node", 12, Phase::NoNode),
-        ("fence-race", 45, Phase::FenceLoop),
-        ("leader-in-minority", 12, Phase::ElectionTimeout),
-        ("leader-in-minority", 24, Phase::Network),
-        ("split-brain-prevented", 24, Phase::Network),
-        ("lost-disk", 24, Phase::NoSuccessor),
+        ("crash", 12, WaitPhase::Detection),
+        ("leader-crash", 14, WaitPhase::ElectionTimeout),
+        ("worker-crash", 12, WaitPhase::LeaseExpiry),
+        ("worker-crash", 18, WaitPhase::LeaseExpiry),
+        ("operator-at-night", 30, WaitPhase::Operator),
+        ("dns-long-ttl", 25, WaitPhase::Redirection),
+        ("majority-loss", 25, WaitPhase::NoMajority),
+        ("single-node", 12, WaitPhase::NoNode),
+        ("fence-race", 45, WaitPhase::FenceLoop),
+        ("leader-in-minority", 12, WaitPhase::ElectionTimeout),
+        ("leader-in-minority", 24, WaitPhase::Network),
+        ("split-brain-prevented", 24, WaitPhase::Network),
+        ("lost-disk", 24, WaitPhase::NoSuccessor),
     ] {
         let player = built_in(name, seconds);
         let diagnosis = Diagnosis::of(&player, None).expect(name);
@@ -168,7 +168,7 @@ fn a_products_own_rule_is_named_when_it_prevents_the_failover() {
         let yaml = format!("database: {{nodes: 3, {keys}}}\nevents: [10s: kill A B]");
         let player = played(ha_lab_engine::scenario::read(&yaml).unwrap(), 55);
         assert!(answer(&player).contains(reason), "{}", answer(&player));
-        assert_eq!(Diagnosis::of(&player, None).unwrap().waits[0].0, Phase::NoSuccessor, "{keys}");
+        assert_eq!(Diagnosis::of(&player, None).unwrap().waits[0].0, WaitPhase::NoSuccessor, "{keys}");
         assert_eq!(settings(&player).first().map_or("", |setting| setting.name), setting, "{keys}");
     }
 }
@@ -211,6 +211,6 @@ fn too_few_servers_after_scaling_down_are_an_overload_and_not_a_retry_storm() {
     let yaml = "scenario: traffic-spike\nclients: {attempts: 3}\nload: 60/s\nevents: [5s: set app.nodes=1]";
     let player = played(ha_lab_engine::scenario::read(yaml).unwrap(), 20);
     let diagnosis = Diagnosis::of(&player, None).expect("an outage");
-    assert_eq!(diagnosis.waits[0].0, Phase::Overload);
+    assert_eq!(diagnosis.waits[0].0, WaitPhase::Overload);
     assert_eq!(settings(&player)[0].pointer, "/service/app/nodes");
 }

@@ -26,7 +26,7 @@ pub(super) struct FirstLine {
 }
 
 /// An outage whose causes are known.
-pub(super) struct Outage<'a> {
+pub(super) struct ExplainedOutage<'a> {
     pub(super) player: &'a Player,
     pub(super) incident: &'a Incident,
     pub(super) script: &'a Script,
@@ -44,7 +44,7 @@ struct Match {
     is_whole: bool,
 }
 
-impl Outage<'_> {
+impl ExplainedOutage<'_> {
     /// Returns the line about an open incident, or `None` if no chain matches.
     pub(super) async fn now(&self) -> Option<FirstLine> {
         self.at(self.player, None).await.or_else(|| self.faults(self.player))

@@ -13,7 +13,7 @@ use std::rc::Rc;
 
 use ha_lab_engine::causes::{CausalAction, CauseSearch, Causes, Harm, Repair, Script, SlicedWork, pause, repairs};
 use ha_lab_engine::explain::chain::End;
-use ha_lab_engine::explain::{Incident, Period, Phase, WaitSamples, totals};
+use ha_lab_engine::explain::{Incident, Period, WaitPhase, WaitSamples, totals};
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Scenario, Text};
@@ -24,7 +24,7 @@ use ha_lab_text::analysis::why::{amount, causes as say};
 use ha_lab_text::{Lang, Names};
 
 pub use self::account::of_outage as where_and_how;
-use self::first_line::Outage;
+use self::first_line::ExplainedOutage;
 use super::diagnosis::{Advice, AdviceSearch, Diagnosis};
 
 /// What is known about a harm so far.
@@ -184,7 +184,7 @@ pub fn main_period(incident: &Incident, periods: &[Period]) -> (Period, SimTime)
 }
 
 /// Returns an incident's periods, and the time in each phase. The main phase comes first, and then the longest.
-async fn phases(player: &Player, incident: &Incident) -> (Vec<Period>, Vec<(Phase, Micros)>) {
+async fn phases(player: &Player, incident: &Incident) -> (Vec<Period>, Vec<(WaitPhase, Micros)>) {
     let mut samples = WaitSamples::default();
     while samples.advance(player, incident) {
         pause().await;
@@ -196,8 +196,8 @@ async fn phases(player: &Player, incident: &Incident) -> (Vec<Period>, Vec<(Phas
 }
 
 /// Whether a phase is a matter of load.
-fn is_overload(phase: Phase) -> bool {
-    matches!(phase, Phase::Overload | Phase::Limited | Phase::RetryStorm | Phase::Stampede)
+fn is_overload(phase: WaitPhase) -> bool {
+    matches!(phase, WaitPhase::Overload | WaitPhase::Limited | WaitPhase::RetryStorm | WaitPhase::Stampede)
 }
 
 /// Adds the first line, the remark and the diagnosis to an answer whose causes have been searched.
@@ -206,7 +206,7 @@ async fn add_words(answer: &mut Answer, player: &Player, lang: Lang) -> Diagnosi
     let (periods, totals) = if let Harm::Outage(it) = &harm { phases(player, it).await } else { Default::default() };
     match (&harm, &answer.script, &answer.causes) {
         (Harm::Outage(incident), Some(script), Some(causes)) => {
-            let outage = Outage { player, incident, script, causes, names, lang };
+            let outage = ExplainedOutage { player, incident, script, causes, names, lang };
             if let Some(line) = if incident.is_ongoing { outage.now().await } else { outage.then(periods).await } {
                 answer.set_first_line(line.sentences, lang);
                 answer.waits = line.ends;

@@ -26,7 +26,7 @@ pub struct Failover {
     /// The failover's epoch.
     pub epoch: u32,
     /// The current phase.
-    pub phase: Phase,
+    pub phase: FailoverPhase,
     /// When the current phase began.
     pub since: LocalTime,
     /// Whether the operator forced the failover, so that it needs no agreement.
@@ -35,7 +35,7 @@ pub struct Failover {
 
 /// The phase of a failover. Each timer tick advances it by one step at most. Nodes are given by index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Phase {
+pub enum FailoverPhase {
     /// Waiting to be elected leader.
     WaitStart,
     /// Choosing the replica to promote.
@@ -114,7 +114,7 @@ impl Sentinel {
         self.saved.epoch += 1;
         let epoch = self.saved.epoch;
         out.note(HaNote::Sentinel(Note::TriesFailover { epoch }));
-        self.failover = Some(Failover { epoch, phase: Phase::WaitStart, since: now, forced });
+        self.failover = Some(Failover { epoch, phase: FailoverPhase::WaitStart, since: now, forced });
         self.record_attempt(now, rng);
         if !forced {
             self.vote(now, self.me, epoch, rng, out);
@@ -190,41 +190,43 @@ impl Sentinel {
         let timeout_us = self.options().failover_timeout_us;
         let timed_out = now.since(failover.since) > timeout_us;
         match failover.phase {
-            Phase::WaitStart => {
+            FailoverPhase::WaitStart => {
                 let needed = self.votes_needed();
                 let votes = self.votes(failover.epoch);
                 if votes >= needed || failover.forced {
                     let (votes, needed) = if failover.forced { (0, 0) } else { (votes as u8, needed as u8) };
                     out.note(HaNote::Sentinel(Note::Elected { epoch: failover.epoch, votes, needed }));
                     self.explain_election(failover, votes, out);
-                    self.enter(now, Phase::Select);
+                    self.enter(now, FailoverPhase::Select);
                 } else if self.failover_started_at.is_some_and(|at| now.since(at) > ELECTION_TIMEOUT_US.min(timeout_us))
                 {
                     self.abort(now, Abort::NotElected, out);
                 }
             }
-            Phase::Select => match self.select_replica(now) {
+            FailoverPhase::Select => match self.select_replica(now) {
                 Some(node) => {
                     out.note(HaNote::Sentinel(Note::Selected { node: self.nodes[node].machine }));
-                    self.enter(now, Phase::Promote(node));
+                    self.enter(now, FailoverPhase::Promote(node));
                 }
                 None => self.abort(now, Abort::NoGoodReplica, out),
             },
-            Phase::Promote(node) if self.nodes[node].connected => {
+            FailoverPhase::Promote(node) if self.nodes[node].connected => {
                 // The old master may restart as master in an epoch of its own, which must be older than this one.
                 let newest = self.nodes.iter().map(|node| node.report.newest).max().unwrap_or(0);
                 let epoch = newest + self.nodes.len() as u32;
                 out.decides(|| (Decision::Implied(Role::Asks), vec![Reason::Own(Role::Wins)]));
                 self.nodes[node].send(Message::ReplicaOf { master: None, epoch }, out);
-                self.enter(now, Phase::WaitPromotion(node));
+                self.enter(now, FailoverPhase::WaitPromotion(node));
             }
-            Phase::Promote(_) | Phase::WaitPromotion(_) if timed_out => self.abort(now, Abort::ReplicaTimeout, out),
-            Phase::Move(node) => self.reconfigure_replicas(now, node, timed_out, out),
-            Phase::Promote(_) | Phase::WaitPromotion(_) | Phase::Update(_) => {}
+            FailoverPhase::Promote(_) | FailoverPhase::WaitPromotion(_) if timed_out => {
+                self.abort(now, Abort::ReplicaTimeout, out)
+            }
+            FailoverPhase::Move(node) => self.reconfigure_replicas(now, node, timed_out, out),
+            FailoverPhase::Promote(_) | FailoverPhase::WaitPromotion(_) | FailoverPhase::Update(_) => {}
         }
     }
 
-    fn enter(&mut self, now: LocalTime, phase: Phase) {
+    fn enter(&mut self, now: LocalTime, phase: FailoverPhase) {
         if let Some(failover) = &mut self.failover {
             (failover.phase, failover.since) = (phase, now);
         }
@@ -272,9 +274,12 @@ impl Sentinel {
             return;
         }
         let promoted = match self.failover.map(|failover| failover.phase) {
-            Some(Phase::Promote(node) | Phase::WaitPromotion(node) | Phase::Move(node) | Phase::Update(node)) => {
-                Some(node)
-            }
+            Some(
+                FailoverPhase::Promote(node)
+                | FailoverPhase::WaitPromotion(node)
+                | FailoverPhase::Move(node)
+                | FailoverPhase::Update(node),
+            ) => Some(node),
             _ => None,
         };
         let grace_us = if report.is_master { 4 * HELLO_US } else { self.options().failover_timeout_us };
@@ -282,7 +287,7 @@ impl Sentinel {
         let misconfigured_since = if report.is_master { node.role_at } else { node.master_at };
         let is_misconfigured = report.is_master || report.follows != Some(self.saved.master);
         if report.is_master && promoted == Some(index) {
-            if let Some(Failover { phase: Phase::WaitPromotion(_), epoch, .. }) = self.failover {
+            if let Some(Failover { phase: FailoverPhase::WaitPromotion(_), epoch, .. }) = self.failover {
                 self.promoted(now, index, epoch, out);
             }
         } else if is_misconfigured
@@ -307,7 +312,7 @@ impl Sentinel {
         out.note(HaNote::Sentinel(Note::Promoted { node: self.nodes[node].machine }));
         self.saved.since = epoch;
         self.save(out);
-        self.enter(now, Phase::Move(node));
+        self.enter(now, FailoverPhase::Move(node));
         for node in &mut self.nodes {
             node.reconfig = ReconfigState::None;
         }
@@ -349,7 +354,7 @@ impl Sentinel {
         }
         let is_done = |index: usize| self.nodes[index].reconfig == ReconfigState::Done || self.nodes[index].is_down;
         if !self.nodes[promoted].is_down && (timed_out || (0..self.nodes.len()).filter(replicas).all(is_done)) {
-            self.enter(now, Phase::Update(promoted));
+            self.enter(now, FailoverPhase::Update(promoted));
         }
     }
 

@@ -33,7 +33,7 @@ mod wait;
 
 use std::rc::Rc;
 
-pub use failover::{Failover, Phase};
+pub use failover::{Failover, FailoverPhase};
 use ha_lab_sim::{Input, LocalTime, MachineId, Micros, Outbox, Rng, Ticket};
 pub use instance::{Instance, ReconfigState};
 pub(in crate::ha) use message::brief;
@@ -215,7 +215,7 @@ impl Sentinel {
                 other.set_down(now, silent_us > limit_us);
             }
         }
-        if let Some(Failover { phase: Phase::Update(node), .. }) = self.failover {
+        if let Some(Failover { phase: FailoverPhase::Update(node), .. }) = self.failover {
             self.switch_master(now, self.nodes[node].machine, out);
         }
         let pause = 1_000 / (HZ + rng.below(HZ)) * 1_000;
@@ -326,7 +326,9 @@ impl Sentinel {
     /// Returns the master that this Sentinel reports to clients (`sentinelGetCurrentMasterAddress`).
     pub fn master(&self) -> MachineId {
         match self.failover {
-            Some(Failover { phase: Phase::Move(node) | Phase::Update(node), .. }) => self.nodes[node].machine,
+            Some(Failover { phase: FailoverPhase::Move(node) | FailoverPhase::Update(node), .. }) => {
+                self.nodes[node].machine
+            }
             _ => self.saved.master,
         }
     }

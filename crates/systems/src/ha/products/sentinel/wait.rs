@@ -4,7 +4,7 @@ use ha_lab_sim::{LocalTime, MachineId};
 
 use super::failover::ELECTION_TIMEOUT_US;
 use super::instance::{HELLO_US, INFO_US, PING_US};
-use super::{Failover, INITIAL_UPTIME_US, Phase, Sentinel, TILT_US};
+use super::{Failover, FailoverPhase, INITIAL_UPTIME_US, Sentinel, TILT_US};
 use crate::ha::product::Hold;
 use crate::ha::wait::{Goal, Query, Rule, Timeout, Wait};
 
@@ -64,14 +64,14 @@ impl Sentinel {
         };
         let abort_us = since.after(self.options().failover_timeout_us).since(now);
         match phase {
-            Phase::WaitStart | Phase::Select => {
+            FailoverPhase::WaitStart | FailoverPhase::Select => {
                 let left_us = since.after(ELECTION_TIMEOUT_US).since(now);
                 Wait::each([votes, Wait::Timer(Timeout::Election, left_us)])
             }
-            Phase::Promote(chosen) | Phase::WaitPromotion(chosen) => {
+            FailoverPhase::Promote(chosen) | FailoverPhase::WaitPromotion(chosen) => {
                 Wait::Timer(Timeout::Promotion, abort_us).possible_if(self.nodes[chosen].machine == node)
             }
-            Phase::Move(new) | Phase::Update(new) => {
+            FailoverPhase::Move(new) | FailoverPhase::Update(new) => {
                 let master = self.nodes[new].machine;
                 let is_down = Wait::Answer(master, Goal::Reply).fails();
                 // Redis ends no failover whose new master is down.
