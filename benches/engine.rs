@@ -72,7 +72,7 @@ fn years() {
     let mut speeds: Vec<f64> = (0..5)
         .map(|seed| {
             let start = now_s();
-            let tally = Study { plant: &pair, seed, years: YEARS }.run(1).expect("a valid model");
+            let tally = Study { system_model: &pair, seed, years: YEARS }.run(1).expect("a valid model");
             let elapsed_s = now_s() - start;
             say!("  years, seed {seed}: {} failures and {} outages in {elapsed_s:.3} s", tally.failures, tally.outages);
             total.add(&tally);
@@ -81,7 +81,7 @@ fn years() {
         .collect();
     speeds.sort_by(f64::total_cmp);
     say!("years of a pair: {:.0} a second (median of 5, {:.0} to {:.0})", speeds[2], speeds[0], speeds[4]);
-    let report = Study { plant: &pair, seed: 0, years: 5 * YEARS }.report([&total]).expect("years");
+    let report = Study { system_model: &pair, seed: 0, years: 5 * YEARS }.report([&total]).expect("years");
     let (low, high) = report.interval().expect("enough outages");
     let (observed, outages) = (report.estimate.unavailability, report.estimate.outages_per_year);
     say!("  unavailability {observed:.4e}, 95 %: {low:.4e} to {high:.4e}; {outages:.3} outages a year");
@@ -110,7 +110,7 @@ use wasm_bindgen_test::console_log as say;
 
 fn measure() {
     let (raft, pair, largest) = (scenario(RAFT), scenario(PAIR), LARGEST.to_owned());
-    for (name, text, canary_us) in [
+    for (name, text, probe_us) in [
         ("Raft, no probe", &raft, None),
         ("Raft, 50 ms probe", &raft, Some(50_000)),
         ("master and standbys, no probe", &pair, None),
@@ -119,7 +119,7 @@ fn measure() {
         ("largest stage, 50 ms probe", &largest, Some(50_000)),
     ] {
         let mut scenario = parse(text).unwrap_or_else(|problems| panic!("{problems}"));
-        scenario.clients.canary_us = canary_us;
+        scenario.clients.probe_us = probe_us;
         time(name, &scenario, SIMULATED_S);
     }
     time("five tiers at 500 requests/s", &parse(FIVE_TIERS).unwrap_or_else(|problems| panic!("{problems}")), 600);

@@ -28,7 +28,7 @@ fn hand_in(lesson: &Lesson, challenge: usize, (name, number): (&str, &str), (pat
     let (index, task) = lesson.challenges(None).nth(challenge - 1).unwrap();
     let student = Student::new(name, number);
     let variant = lesson.steps[index].variant_of(&student);
-    let session = lesson.steps[index].in_variant(variant).moment.session;
+    let session = lesson.steps[index].in_variant(variant).snapshot.session;
     let scenario = parse(&set(&to_value(&session.scenario), path, value).to_string()).unwrap();
     HandIn::new(student, task, variant, Session { scenario, ..session })
 }
@@ -222,7 +222,7 @@ fn the_student_number_selects_the_variant_whatever_the_file_says() {
 #[test]
 fn the_home_page_is_not_an_answer_to_challenge_4() {
     let scenario = Scenario::default();
-    let session = Session { scenario, ..course().steps[0].moment.session.clone() };
+    let session = Session { scenario, ..course().steps[0].snapshot.session.clone() };
     let link = format!(
         "见 http://127.0.0.1:8080/#m={}。",
         Snapshot { session, hash: None, shown: ViewState::default() }.to_link()

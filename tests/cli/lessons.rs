@@ -27,10 +27,10 @@ fn every_documented_form_of_the_moment_field_parses() {
     let forms: Vec<&str> = DOCS.lines().filter_map(|line| line.strip_prefix("| `")?.split("` |").next()).collect();
     let moments: Vec<_> = forms.iter().filter(|form| form.starts_with(['{', '"'])).collect();
     assert!(moments.len() >= 5, "{forms:?}");
-    for moment in moments {
+    for snapshot in moments {
         let before = r#"{"moment": {"scenario": "crash"}}"#;
         let lesson = format!(r#"{{"lesson": 1, "steps": [{before}, {{"moment": {moment}}}]}}"#);
-        assert!(Lesson::parse(&lesson).is_ok(), "{moment}: {:?}", Lesson::parse(&lesson));
+        assert!(Lesson::parse(&lesson).is_ok(), "{snapshot}: {:?}", Lesson::parse(&lesson));
     }
 }
 

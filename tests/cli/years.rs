@@ -148,7 +148,7 @@ fn the_simulation_matches_theory_for_each_variant() {
         let system = read_system_model(&text).unwrap_or_else(|problems| panic!("{variant}: {problems}"));
         let model = model_of(&system);
         assert_eq!(model.as_ref().map_or("", ha_lab_theory::Model::name), name, "{variant}");
-        let study = Study { plant: &system, seed, years: 10_000 };
+        let study = Study { system_model: &system, seed, years: 10_000 };
         let report = Report::of(study, study.run(1).unwrap()).unwrap();
         let Some(theory) = &report.theory else { continue };
         let (observed, error) = (report.estimate.unavailability, report.estimate.standard_error.unwrap());

@@ -40,7 +40,7 @@ fn every_claim_of_a_built_in_lesson_holds() {
                 failures.push(format!("{path}, step {number}: {claimed}; found: {found}"));
             }
             if !fails.is_empty() {
-                let (link, until) = (step.moment.to_link(), time_text(result.at.us()));
+                let (link, until) = (step.snapshot.to_link(), time_text(result.at.us()));
                 failures.push(format!("  replay it: halab run {link} --until {until}"));
             }
         }

@@ -186,7 +186,7 @@ fn the_chapter_on_kubernetes_quotes_the_settings_of_its_scenarios() {
         (12, "deployment/liveness_probe/period_us"),
     ] {
         let step = &steps[number - 1];
-        let scenario: Value = serde_json::from_str(&step.moment.session.scenario.to_json()).unwrap();
+        let scenario: Value = serde_json::from_str(&step.snapshot.session.scenario.to_json()).unwrap();
         let us = scenario.pointer(&format!("/service/kubernetes/{setting}")).and_then(Value::as_u64).expect(setting);
         for (text, unit) in [(&step.text.en, "seconds"), (&step.text.zh, "秒")] {
             assert!(text.contains(&format!(" {} {unit}", us / 1_000_000)), "{setting}: {text}");
@@ -199,7 +199,7 @@ fn the_chapter_on_kubernetes_quotes_the_settings_of_its_scenarios() {
 fn workers_and_the_command_line_judge_alike() {
     let steps = chapter("8-challenges").steps;
     let submissions: Vec<_> =
-        steps.iter().filter_map(|step| Submission::new(step, &step.moment.session.scenario).ok()).collect();
+        steps.iter().filter_map(|step| Submission::new(step, &step.snapshot.session.scenario).ok()).collect();
     assert!(submissions.len() >= 12);
     for submission in submissions {
         let mut scheduler = Scheduler::new(Task::Judge(submission.case()));

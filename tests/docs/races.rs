@@ -320,7 +320,7 @@ impl Race {
     /// Returns how many runs each machine won.
     fn wins(&self) -> BTreeMap<String, u64> {
         let mut scenario = read(&format!("{}\nload: 0", self.system)).unwrap();
-        scenario.clients.canary_us = None;
+        scenario.clients.probe_us = None;
         let names = Names::in_scenario(&scenario, &scenario.config(1));
         let mut wins = BTreeMap::new();
         for seed in 1..=SEEDS {

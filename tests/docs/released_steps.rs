@@ -32,7 +32,7 @@ pub fn lesson(name: &str) -> Lesson {
 /// Returns the time of each step, after a `/` if the step has another scenario than the one before it.
 fn moments(lesson: &Lesson) -> Vec<String> {
     let mut before = None;
-    let sessions = lesson.steps.iter().map(|step| &step.moment.session);
+    let sessions = lesson.steps.iter().map(|step| &step.snapshot.session);
     sessions
         .map(|session| {
             let mark = if before.replace(&session.scenario) == Some(&session.scenario) { "" } else { "/" };

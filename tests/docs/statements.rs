@@ -22,7 +22,7 @@ const STATEMENTS: [(&[&str], &[&str]); 5] = [
 ];
 
 /// Whether a step's text describes a run. A challenge's describes the many runs that its goal judges.
-fn is_about_its_moment(step: &Value) -> bool {
+fn is_about_its_snapshot(step: &Value) -> bool {
     step["stage"] != false && step["challenge"].is_null()
 }
 
@@ -35,7 +35,7 @@ fn every_stated_status_or_result_has_a_claim() {
     for name in names {
         let json: Value = serde_json::from_str(&lesson(name).to_json()).unwrap();
         for (index, step) in
-            json["steps"].as_array().unwrap().iter().enumerate().filter(|(_, step)| is_about_its_moment(step))
+            json["steps"].as_array().unwrap().iter().enumerate().filter(|(_, step)| is_about_its_snapshot(step))
         {
             // A task's explanation appears when its goal is met.
             for (text, claim) in [(&step["text"], &step["claim"]), (&step["task"]["why"], &step["task"]["goal"])] {

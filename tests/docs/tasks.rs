@@ -36,10 +36,10 @@ fn every_task_has_a_goal_in_words_and_accepts_its_solution_later_and_reordered()
     let (tasks, failures) = (tasks(), std::sync::Mutex::new(Vec::new()));
     assert!(tasks.len() >= 18);
     on_all_cores(tasks, |(name, step)| {
-        let (task, start) = (step.task.as_ref().unwrap(), step.moment.session.now);
+        let (task, start) = (step.task.as_ref().unwrap(), step.snapshot.session.now);
         assert!(!task.label.en.is_empty() && !task.label.zh.is_empty(), "{name}");
         let solved = task.solved_run(&step);
-        let earlier = step.moment.session.actions.iter().filter(|(at, _)| *at <= start).count();
+        let earlier = step.snapshot.session.actions.iter().filter(|(at, _)| *at <= start).count();
         let has_groups = solved.actions[earlier..].windows(2).any(|pair| pair[0].0 == pair[1].0);
         // A task may be to act before a scheduled fault.
         let scheduled = solved.scenario.faults.scheduled.iter().map(|entry| entry.span_us().0);
@@ -71,7 +71,7 @@ fn every_task_has_a_goal_in_words_and_accepts_its_solution_later_and_reordered()
 fn the_manager_may_lose_any_two_of_its_servers() {
     let step = crate::course::chapter("3-clusters").steps.swap_remove(21);
     for (first, second) in [("M2", "M3"), ("M3", "M1")] {
-        let mut attempt = step.moment.session.clone();
+        let mut attempt = step.snapshot.session.clone();
         for (after_us, name) in [(0, first), (350_000, second)] {
             let kill =
                 ha_lab_engine::scenario::read_event(&format!("kill {name}"), &attempt.scenario).unwrap().remove(0);

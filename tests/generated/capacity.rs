@@ -52,7 +52,7 @@ fn has_room(scenario: &Scenario) -> bool {
     let document = to_value(scenario);
     let number = |value: &Value| value.as_f64().unwrap_or(0.0);
     let (network, clients, service) = (&scenario.network, &scenario.clients, &document["service"]);
-    let rate_per_us = clients.mean_gap_us.map_or(0.0, |gap_us| f64::from(clients.sites) / gap_us as f64);
+    let rate_per_us = clients.mean_gap_us.map_or(0.0, |gap_us| f64::from(clients.client_groups) / gap_us as f64);
     let zones_us = network.geography.as_ref().map_or(0, |zones| zones.between_zones_us.max(zones.between_regions_us));
     let trip_us = (network.between_nodes.hi_us + zones_us) as f64;
     // The first call on a connection takes two more trips.

@@ -100,8 +100,8 @@ impl Sink<Ha> for Log {
     fn event(&mut self, at: SimTime, _: u64, event: &Event<Ha>) {
         match *event {
             Event::Note { machine, note: Note::Issued { id, kind, .. }, .. } => {
-                self.in_flight.insert((machine, id.canary, id.ordinal), self.requests.len());
-                let (is_probe, is_read) = (id.canary, kind == OpKind::Read);
+                self.in_flight.insert((machine, id.is_probe, id.ordinal), self.requests.len());
+                let (is_probe, is_read) = (id.is_probe, kind == OpKind::Read);
                 let is_light_load = self.rate() < RATE_WITHOUT_PROBES;
                 self.requests.push(Request {
                     sent_us: at.us(),
@@ -113,7 +113,7 @@ impl Sink<Ha> for Log {
                 });
             }
             Event::Note { machine, note: Note::Finished { id, outcome, .. }, .. } => {
-                if let Some(index) = self.in_flight.remove(&(machine, id.canary, id.ordinal)) {
+                if let Some(index) = self.in_flight.remove(&(machine, id.is_probe, id.ordinal)) {
                     self.requests[index].end = Some((at.us(), outcome == Outcome::Done));
                 }
             }

@@ -35,7 +35,7 @@ fn a_generated_write_outlives_a_frozen_former_leader() {
 /// Writes or reads, from any client group, and sometimes on one node.
 fn operate(player: &mut Player, rng: &mut Rng) {
     let layout = player.run().layout();
-    let from = Some(Target::Site(rng.below(layout.clients.len() as u64) as u8));
+    let from = Some(Target::ClientGroup(rng.below(layout.clients.len() as u64) as u8));
     let on = (rng.below(3) == 0).then(|| Target::Node(rng.below(layout.data.len() as u64) as u8));
     let action = if rng.below(2) == 0 {
         Action::Read { from, on }
@@ -93,7 +93,8 @@ fn check_grid(player: &Player, findings: &mut Findings) {
             let entry = cell.index.and_then(|index| log.get(index));
             let of_master = cell.index.and_then(|index| master?.get(index));
             let value = entry.and_then(|entry| entry.own_value());
-            let is_shown = entry.is_some_and(|entry| !entry.request.is_some_and(|id| id.canary)) && cell.value == value;
+            let is_shown =
+                entry.is_some_and(|entry| !entry.request.is_some_and(|id| id.is_probe)) && cell.value == value;
             let (matches, is_entry) = match cell.state {
                 CellState::Missing => (row.cells[column..].iter().all(|next| next.state == CellState::Missing), false),
                 CellState::Snapshot => (log.base_index() > 0, false),

@@ -83,7 +83,7 @@ impl Sink<Ha> for Unserved {
     fn answer(&mut self, machine: MachineId, _: u64, effects: &[Output<Ha>]) {
         for effect in effects {
             match *effect {
-                Output::Note(_, Note::Issued { id, .. }) if !id.canary && id.own().is_none() => {
+                Output::Note(_, Note::Issued { id, .. }) if !id.is_probe && id.own().is_none() => {
                     self.requests.insert(id, (self.now, Some(machine)));
                 }
                 Output::Note(_, Note::Finished { id, outcome: Outcome::Done, .. }) if self.in_time(id).is_some() => {

@@ -94,7 +94,7 @@ impl Sink<Ha> for PlainCount {
     fn event(&mut self, at: SimTime, _: u64, event: &Event<Ha>) {
         let Event::Note { note, .. } = *event else { return };
         match note {
-            Note::Issued { id, .. } if !id.canary && at.us() < self.until_us => {
+            Note::Issued { id, .. } if !id.is_probe && at.us() < self.until_us => {
                 self.sent_at.insert(id, at);
                 self.sent += 1;
             }
@@ -134,7 +134,7 @@ fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
 
 fn check_within(tolerance: f64, scenario: &Scenario, findings: &mut Findings) {
     let mut unprobed = scenario.clone();
-    unprobed.clients.canary_us = None;
+    unprobed.clients.probe_us = None;
     // Availability is a mean over time, so it is a share of all requests only under a steady load.
     let is_steady = !scenario.faults.scheduled.iter().any(|event| matches!(event.action, Action::Load { .. }))
         && !crate::naive::Log::of(&unprobed).has_stopped_client;

@@ -121,7 +121,7 @@ impl Sink<Ha> for Trace {
 impl Trace {
     fn of(player: &Player) -> Self {
         let mut trace = Self::default();
-        player.tell_again(SimTime::ZERO, (player.now(), u64::MAX), &mut trace);
+        player.replay_into(SimTime::ZERO, (player.now(), u64::MAX), &mut trace);
         trace
     }
 
@@ -189,7 +189,7 @@ fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
         player.play(SimTime::from_us(scenario.until_us / 10 * step + rng.below(500_000)), || false);
         let layout = player.run().layout();
         if player.run().shape().stores_data {
-            let from = Some(Target::Site(rng.below(layout.clients.len() as u64) as u8));
+            let from = Some(Target::ClientGroup(rng.below(layout.clients.len() as u64) as u8));
             let on = (rng.below(4) == 0).then(|| Target::Node(rng.below(layout.data.len() as u64) as u8));
             let write = Action::Write { value: String::new(), from, on, delayed: rng.below(2) == 0 };
             _ = player.act(if rng.below(2) == 0 { write } else { Action::Read { from, on } });

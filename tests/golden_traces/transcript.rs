@@ -55,11 +55,11 @@ impl Sink<Ha> for Transcript {
     fn event(&mut self, now: SimTime, order: u64, event: &Event<Ha>) {
         self.hash.event(now, order, event);
         if let Event::Note { note: Note::Finished { id, outcome, .. }, .. } = event
-            && !id.canary
+            && !id.is_probe
         {
             self.requests[*outcome as usize - 1] += 1;
         }
-        if event.tier() != Retention::Story {
+        if event.tier() != Retention::KeyEvent {
             return;
         }
         match *event {
@@ -236,7 +236,13 @@ impl Transcript {
             Note::Recovered => "serves well again".to_owned(),
             Note::Repeated { id, first, pos, twice } => {
                 let what = if twice { "applies" } else { "does not apply" };
-                format!("{what} S{} {} again at {}: it stands at {}", id.site + 1, id.ordinal, at(pos), at(first))
+                format!(
+                    "{what} S{} {} again at {}: it stands at {}",
+                    id.client_group + 1,
+                    id.ordinal,
+                    at(pos),
+                    at(first)
+                )
             }
             Note::Registry(inner) => format!("(registry) {}", self.with_names(&format!("{inner:?}"))),
             Note::Sentinel(inner) => format!("(sentinel) {}", self.with_names(&format!("{inner:?}"))),

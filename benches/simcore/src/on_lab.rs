@@ -72,7 +72,7 @@ impl System for Heartbeats {
         0
     }
 
-    fn is_story(_: &Tick) -> bool {
+    fn is_key_event(_: &Tick) -> bool {
         false
     }
 }

@@ -284,7 +284,7 @@ impl Monitor {
             Event::Note { note, .. } => match note {
                 Note::Acknowledged { id, pos, .. } => {
                     (state.acknowledged_at, self.served_at) = (at, at);
-                    self.writes.extend((!id.canary).then_some((at, pos)));
+                    self.writes.extend((!id.is_probe).then_some((at, pos)));
                 }
                 Note::Rewound { .. } => state.discard = state.follow,
                 Note::SteppedDown { .. } => (state.is_master, state.serves) = (false, false),
@@ -314,7 +314,7 @@ impl Sink<Ha> for Monitor {
             }
             (Some(node @ 0..3), _) => self.node_event(at, node, event),
             (_, Event::Note { note: Note::Finished { id, kind: OpKind::Write, outcome: Outcome::Done, .. }, .. })
-                if !id.canary =>
+                if !id.is_probe =>
             {
                 self.confirmed_at = at;
             }

@@ -36,7 +36,7 @@ pub fn system(source: &str) -> Scenario {
         ..Scenario::default()
     };
     let (latency, clients) = (Latency { lo_us: 40 * MS, hi_us: 60 * MS }, &mut scenario.clients);
-    (clients.mean_gap_us, clients.read_permille, clients.canary_us) = (Some(200 * MS), 200, Some(250 * MS));
+    (clients.mean_gap_us, clients.read_permille, clients.probe_us) = (Some(200 * MS), 200, Some(250 * MS));
     (clients.timeout_us, clients.backoff_us) = (600 * MS, 100 * MS);
     (scenario.network.between_nodes, scenario.network.to_clients) = (latency, latency);
     (scenario.machines.boot_us, scenario.machines.start_us) = (100 * MS, 100 * MS);
@@ -129,7 +129,7 @@ impl Trial {
     pub fn isolate(&mut self, node: Node) {
         let [one, other] = others(node).map(Target::Node);
         self.act(Action::Partition {
-            groups: vec![vec![Target::Node(node), Target::Site(0)], vec![one, other, Target::Site(1)]],
+            groups: vec![vec![Target::Node(node), Target::ClientGroup(0)], vec![one, other, Target::ClientGroup(1)]],
         });
     }
 

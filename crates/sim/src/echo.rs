@@ -77,7 +77,7 @@ impl System for Echo {
         if matches!(input, Input::Message { .. }) { process.config.cost_us } else { 0 }
     }
 
-    fn is_story(_: &Greeting) -> bool {
+    fn is_key_event(_: &Greeting) -> bool {
         true
     }
 }

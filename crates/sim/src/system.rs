@@ -89,7 +89,7 @@ pub trait System: Copy + Eq + Hash + Debug + 'static {
         None
     }
     /// Whether a note is a key event (kept for the session) rather than low-level detail.
-    fn is_story(note: &Self::Note) -> bool;
+    fn is_key_event(note: &Self::Note) -> bool;
     /// Whether a note records a state transition of its process. If so, the machine remembers the source location.
     fn is_turn(_: &Self::Note) -> bool {
         false

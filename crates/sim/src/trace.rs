@@ -154,7 +154,7 @@ pub enum Event<S: System> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Retention {
     /// For the session: faults, roles, incidents.
-    Story,
+    KeyEvent,
     /// In a ring buffer, and rebuilt by replay: messages and timers.
     Wire,
 }
@@ -163,8 +163,8 @@ impl<S: System> Event<S> {
     /// Returns the event's retention tier.
     pub fn tier(&self) -> Retention {
         match self {
-            Self::Machine { .. } | Self::Fault { .. } => Retention::Story,
-            Self::Note { note, .. } if S::is_story(note) => Retention::Story,
+            Self::Machine { .. } | Self::Fault { .. } => Retention::KeyEvent,
+            Self::Note { note, .. } if S::is_key_event(note) => Retention::KeyEvent,
             _ => Retention::Wire,
         }
     }

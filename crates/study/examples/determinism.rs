@@ -65,7 +65,7 @@ fn simulated_years_have_the_same_totals() {
             ..FailoverConfig::lasting(Distribution::Empirical(vec![9_000_000, 11_000_000, 30_000_000]))
         }),
     };
-    let tally = Study { plant: &model, seed: 11, years: 3_000 }.run(1).expect("a valid system model");
+    let tally = Study { system_model: &model, seed: 11, years: 3_000 }.run(1).expect("a valid system model");
     let sums = (tally.failures, tally.outages, tally.down_in_all_us(), tally.year_squared);
     assert_eq!(sums, (46_380, 19_235, 44_873_042_059_285, 5_974_984_206_509_404_621_634_831));
 }

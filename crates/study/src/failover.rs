@@ -86,8 +86,8 @@ pub(super) fn without_faults(scenario: &Scenario) -> Scenario {
     if let Some(cache) = steady.service.as_mut().and_then(|service| service.cache.as_mut()) {
         cache.start = CacheStart::Steady;
     }
-    if steady.clients.canary_us.is_none() {
-        steady.clients.canary_us = Clients::default().canary_us;
+    if steady.clients.probe_us.is_none() {
+        steady.clients.probe_us = Clients::default().probe_us;
     }
     steady
 }
@@ -128,8 +128,8 @@ impl Trial {
         let mut recorder = MetricsRecorder::new(run.world().config());
         run.start(&mut recorder);
         // An outage is recorded once two probes in a row have been sent and have timed out.
-        let Clients { timeout_us, canary_us, .. } = crash.clients;
-        let noticed_at_us = crash_at_us + 2 * timeout_us + CHECK_EVERY_US.max(2 * canary_us.unwrap_or(0));
+        let Clients { timeout_us, probe_us, .. } = crash.clients;
+        let noticed_at_us = crash_at_us + 2 * timeout_us + CHECK_EVERY_US.max(2 * probe_us.unwrap_or(0));
         Some(Self { run, recorder, seed, crash_at_us, noticed_at_us, timeout_us: self::timeout_us(&crash) })
     }
 
@@ -209,7 +209,7 @@ mod tests {
     #[test]
     fn a_long_outage_is_found_by_infrequent_probes() {
         let mut scenario = parse(preset("worker-crash").expect("a built-in scenario").json).expect("a valid scenario");
-        (scenario.clients.canary_us, scenario.clients.timeout_us) = (Some(4_000_000), 1_000_000);
+        (scenario.clients.probe_us, scenario.clients.timeout_us) = (Some(4_000_000), 1_000_000);
         for seed in 1..6 {
             let outage_us = measure(&scenario, seed).expect("a master").outage_us;
             assert!(outage_us > Some(7_000_000), "the lease has to expire first; seed {seed}: {outage_us:?}");

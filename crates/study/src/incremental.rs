@@ -38,11 +38,11 @@ pub enum IncrementalJob {
         measured: Vec<Measurement>,
     },
     /// A comparison, which advances one seed per step.
-    Worlds {
+    Seeds {
         /// The comparison to run.
         comparison: Box<Comparison>,
         /// The results so far.
-        worlds: Vec<SeedResult>,
+        seeds: Vec<SeedResult>,
     },
     /// Single failures, which advance one simulated second per step.
     Faults(Box<Batch>),
@@ -51,10 +51,10 @@ pub enum IncrementalJob {
 impl IncrementalJob {
     /// Prepares a job without running any of it.
     pub fn new(job: Job) -> Self {
-        if let Job::Worlds { sides, seed, runs, until_us } = &job
+        if let Job::Seeds { sides, seed, runs, until_us } = &job
             && let Ok(comparison) = parse_comparison(sides, *seed, *runs, *until_us)
         {
-            return Self::Worlds { comparison: Box::new(comparison), worlds: Vec::new() };
+            return Self::Seeds { comparison: Box::new(comparison), seeds: Vec::new() };
         }
         if let Job::Faults { scenario, seed, faults } = &job
             && let Ok(scenario) = parse(scenario)
@@ -79,9 +79,9 @@ impl IncrementalJob {
         match self {
             Self::Whole(job) => Some(job.clone().run()),
             Self::Faults(batch) => batch.go_on().map(JobResult::Faults),
-            Self::Worlds { comparison, worlds: results } => {
+            Self::Seeds { comparison, seeds: results } => {
                 if results.len() as u64 == comparison.runs {
-                    return Some(JobResult::Worlds(std::mem::take(results)));
+                    return Some(JobResult::Seeds(std::mem::take(results)));
                 }
                 results.push(comparison.world(results.len() as u64));
                 None

@@ -44,7 +44,7 @@ pub enum Task {
     /// A long-term simulation of a system model.
     Years {
         /// The system model.
-        plant: Box<SystemModel>,
+        system_model: Box<SystemModel>,
         /// Seed of the study.
         seed: u64,
         /// The number of years to simulate.
@@ -69,7 +69,7 @@ pub enum Task {
         runs: u64,
     },
     /// A comparison of two scenarios over many seeds.
-    Worlds {
+    Seeds {
         /// The two scenario documents.
         sides: [String; 2],
         /// Seed of the first run.
@@ -99,7 +99,7 @@ pub enum Job {
     /// One chunk of a long-term study.
     Years {
         /// The system model.
-        plant: Box<SystemModel>,
+        system_model: Box<SystemModel>,
         /// Seed of the study.
         seed: u64,
         /// Years of the whole study.
@@ -110,7 +110,7 @@ pub enum Job {
     /// One chunk of importance sampling, used when the plain simulation sees almost no outages.
     Rare {
         /// The system model.
-        plant: Box<SystemModel>,
+        system_model: Box<SystemModel>,
         /// Seed of the study.
         seed: u64,
         /// Years of the whole study.
@@ -139,7 +139,7 @@ pub enum Job {
         runs: u64,
     },
     /// A comparison of two scenarios over a batch of seeds.
-    Worlds {
+    Seeds {
         /// The two scenario documents.
         sides: [String; 2],
         /// Seed of the first run.
@@ -186,7 +186,7 @@ pub enum JobResult {
     /// Failover measurements, in seed order.
     Failovers(Vec<Measurement>),
     /// Comparison results, in seed order.
-    Worlds(Vec<SeedResult>),
+    Seeds(Vec<SeedResult>),
     /// The grade for one run.
     Judged(GradedRun),
     /// The job failed. Holds the reason in English, for a report.
@@ -234,15 +234,15 @@ impl Job {
     /// Runs the job.
     pub fn run(self) -> JobResult {
         match self {
-            Self::Years { plant: model, seed, years, chunk } => {
-                let tally = Study { plant: &model, seed, years }.chunk(chunk);
+            Self::Years { system_model: model, seed, years, chunk } => {
+                let tally = Study { system_model: &model, seed, years }.chunk(chunk);
                 tally.map_or_else(
                     |error| JobResult::Refused(error.to_string()),
                     |tally| JobResult::Years(Box::new(tally)),
                 )
             }
-            Self::Rare { plant: model, seed, years, chunk } => {
-                let tally = Study { plant: &model, seed, years }.rare_chunk(chunk);
+            Self::Rare { system_model: model, seed, years, chunk } => {
+                let tally = Study { system_model: &model, seed, years }.rare_chunk(chunk);
                 tally.map_or_else(
                     |error| JobResult::Refused(error.to_string()),
                     |tally| JobResult::Rare(Box::new(tally)),
@@ -268,8 +268,8 @@ impl Job {
                 Ok(graded) => JobResult::Judged(graded.world(run)),
                 Err(problems) => JobResult::Refused(problems.to_string()),
             },
-            Self::Worlds { sides, seed, runs, until_us } => match parse_comparison(&sides, seed, runs, until_us) {
-                Ok(comparison) => JobResult::Worlds(comparison.run(1)),
+            Self::Seeds { sides, seed, runs, until_us } => match parse_comparison(&sides, seed, runs, until_us) {
+                Ok(comparison) => JobResult::Seeds(comparison.run(1)),
                 Err(refused) => refused,
             },
             Self::Faults { scenario, seed, faults } => match parse(&scenario) {
@@ -319,7 +319,7 @@ pub enum MergedResults {
     /// Failover measurements, in seed order.
     Failovers(Vec<Measurement>),
     /// Comparison results, in seed order.
-    Worlds(Vec<SeedResult>),
+    Seeds(Vec<SeedResult>),
     /// A solution's grades, in run order.
     Judged(Vec<GradedRun>),
     /// The results of single failures, in seed order.
@@ -355,8 +355,8 @@ impl Scheduler {
     /// Starts a task, capped by [`limits`].
     pub fn new(task: Task) -> Self {
         let (jobs, sum) = match &task {
-            Task::Years { plant: model, seed, years } => (
-                Study { plant: model, seed: *seed, years: *years }.chunks(),
+            Task::Years { system_model: model, seed, years } => (
+                Study { system_model: model, seed: *seed, years: *years }.chunks(),
                 MergedResults::Years(Box::default(), None),
             ),
             Task::Diagram { diagram, seed, years } => {
@@ -366,7 +366,7 @@ impl Scheduler {
                 (runs.min(&limits::RUNS).div_ceil(RUNS_PER_JOB), MergedResults::Failovers(Vec::new()))
             }
             // Use one seed per job, so the first result appears quickly and the workers finish together.
-            Task::Worlds { runs, .. } => (*runs.min(&limits::RUNS), MergedResults::Worlds(Vec::new())),
+            Task::Seeds { runs, .. } => (*runs.min(&limits::RUNS), MergedResults::Seeds(Vec::new())),
             Task::Judge(_) => (RUNS, MergedResults::Judged(Vec::new())),
             Task::Faults { scenario, seeds } => (faults::jobs(scenario, seeds), MergedResults::Faults(Vec::new())),
             Task::Batches(jobs) => (jobs.len() as u64, MergedResults::Batches(Vec::new())),
@@ -387,12 +387,12 @@ impl Scheduler {
         }
         self.next += 1;
         let job = match &self.task {
-            Task::Years { plant: model, seed, years } => {
+            Task::Years { system_model: model, seed, years } => {
                 let (model, seed, years) = (model.clone(), *seed, *years);
-                let chunks = Study { plant: &model, seed, years }.chunks();
+                let chunks = Study { system_model: &model, seed, years }.chunks();
                 match number.checked_sub(chunks) {
-                    None => Job::Years { plant: model, seed, years, chunk: number },
-                    Some(chunk) => Job::Rare { plant: model, seed, years, chunk },
+                    None => Job::Years { system_model: model, seed, years, chunk: number },
+                    Some(chunk) => Job::Rare { system_model: model, seed, years, chunk },
                 }
             }
             Task::Diagram { diagram, seed, years } => {
@@ -403,8 +403,8 @@ impl Scheduler {
                 let runs = (runs - from).min(RUNS_PER_JOB);
                 Job::Failovers { scenario: scenario.clone(), seed: seed + from, runs }
             }
-            Task::Worlds { sides, seed, until_us, .. } => {
-                Job::Worlds { sides: sides.clone(), seed: seed + number, runs: 1, until_us: *until_us }
+            Task::Seeds { sides, seed, until_us, .. } => {
+                Job::Seeds { sides: sides.clone(), seed: seed + number, runs: 1, until_us: *until_us }
             }
             Task::Judge(submission) => Job::Judge(submission.clone(), number),
             Task::Faults { scenario, seeds } => {
@@ -429,7 +429,7 @@ impl Scheduler {
             | (JobResult::Failovers(_), MergedResults::Failovers(_))
             | (JobResult::Judged(_), MergedResults::Judged(_))
             | (JobResult::Faults(_), MergedResults::Faults(_) | MergedResults::Batches(_))
-            | (JobResult::Worlds(_), MergedResults::Worlds(_)) => {}
+            | (JobResult::Seeds(_), MergedResults::Seeds(_)) => {}
             _ => return Err(RejectedResult::Other),
         }
         self.decide_on_sampling(number, &result);
@@ -440,7 +440,7 @@ impl Scheduler {
                 (JobResult::Rare(tally), MergedResults::Years(_, sum)) => sum.get_or_insert_default().add(&tally),
                 (JobResult::Diagram(tally), MergedResults::Diagram(sum)) => sum.add(&tally),
                 (JobResult::Failovers(runs), MergedResults::Failovers(all)) => all.extend(runs),
-                (JobResult::Worlds(results), MergedResults::Worlds(all)) => all.extend(results),
+                (JobResult::Seeds(results), MergedResults::Seeds(all)) => all.extend(results),
                 (JobResult::Judged(run), MergedResults::Judged(all)) => all.push(run),
                 (JobResult::Faults(runs), MergedResults::Faults(all)) => all.extend(runs),
                 (JobResult::Faults(runs), MergedResults::Batches(all)) => all.push(runs),
@@ -453,8 +453,10 @@ impl Scheduler {
 
     /// Uses the first chunk to decide on importance sampling, which doubles the number of jobs.
     fn decide_on_sampling(&mut self, number: u64, result: &JobResult) {
-        if let (0, JobResult::Years(first), Task::Years { plant: model, seed, years }) = (number, result, &self.task) {
-            let study = Study { plant: model, seed: *seed, years: *years };
+        if let (0, JobResult::Years(first), Task::Years { system_model: model, seed, years }) =
+            (number, result, &self.task)
+        {
+            let study = Study { system_model: model, seed: *seed, years: *years };
             if study.is_rare_after(first) {
                 self.jobs = 2 * study.chunks();
             }
@@ -511,10 +513,11 @@ mod tests {
     #[test]
     fn results_in_any_order_equal_an_unsplit_study() {
         let model = pair();
-        let study = Study { plant: &model, seed: 5, years: 45_000 };
+        let study = Study { system_model: &model, seed: 5, years: 45_000 };
         let whole = Report::of(study, study.run(1).unwrap()).unwrap().to_json().to_string();
         for order in [[0, 1, 2, 3, 4], [4, 3, 2, 1, 0], [2, 0, 4, 1, 3]] {
-            let mut scheduler = Scheduler::new(Task::Years { plant: Box::new(model.clone()), seed: 5, years: 45_000 });
+            let mut scheduler =
+                Scheduler::new(Task::Years { system_model: Box::new(model.clone()), seed: 5, years: 45_000 });
             let jobs: Vec<_> = std::iter::from_fn(|| scheduler.hand_out()).collect();
             assert_eq!(jobs.len(), 5);
             for (done, index) in (1..).zip(order) {
@@ -534,13 +537,14 @@ mod tests {
     #[test]
     fn merging_stops_at_a_gap() {
         let model = pair();
-        let mut scheduler = Scheduler::new(Task::Years { plant: Box::new(model.clone()), seed: 5, years: 45_000 });
+        let mut scheduler =
+            Scheduler::new(Task::Years { system_model: Box::new(model.clone()), seed: 5, years: 45_000 });
         let jobs: Vec<_> = std::iter::from_fn(|| scheduler.hand_out()).collect();
         for (index, merged) in [(1, 0), (0, 2), (3, 2)] {
             scheduler.take(jobs[index].0, answer(&jobs[index].1)).unwrap();
             assert_eq!(scheduler.merged(), merged, "after job {index}");
         }
-        let shorter = Study { plant: &model, seed: 5, years: 20_000 }.run(1).unwrap();
+        let shorter = Study { system_model: &model, seed: 5, years: 20_000 }.run(1).unwrap();
         assert_eq!(*scheduler.sum(), MergedResults::Years(Box::new(shorter), None));
         assert!(!scheduler.is_over());
     }
@@ -551,10 +555,11 @@ mod tests {
         let exponential = |hours: u64| Distribution::Exponential { mean_us: hours * 3_600_000_000 };
         let model =
             SystemModel { crews: 3, ..SystemModel::of(3, 1, exponential(10_000), exponential(1), Serving::Everybody) };
-        let study = Study { plant: &model, seed: 2, years: 15_000 };
+        let study = Study { system_model: &model, seed: 2, years: 15_000 };
         let whole = ShardResult::run(&study, Shard::WHOLE, 1, false).unwrap();
         assert!(whole.rare.is_some(), "three simultaneous failures are rare in 15,000 years");
-        let mut scheduler = Scheduler::new(Task::Years { plant: Box::new(model.clone()), seed: 2, years: 15_000 });
+        let mut scheduler =
+            Scheduler::new(Task::Years { system_model: Box::new(model.clone()), seed: 2, years: 15_000 });
         while let Some((number, job)) = scheduler.hand_out() {
             scheduler.take(number, answer(&job)).unwrap();
         }
@@ -565,7 +570,7 @@ mod tests {
     /// A block diagram's chunks are merged like a system model's.
     #[test]
     fn diagram_chunks_are_merged_in_order() {
-        let part = Diagram::Plant(Box::new(pair()));
+        let part = Diagram::SystemModel(Box::new(pair()));
         let diagram = Diagram::Of { needed: 1, blocks: vec![part.clone(), part] };
         let whole = DiagramStudy { diagram: &diagram, seed: 4, years: 25_000 }.run(1).unwrap();
         let mut scheduler = Scheduler::new(Task::Diagram { diagram: Box::new(diagram), seed: 4, years: 25_000 });
@@ -580,7 +585,7 @@ mod tests {
     #[test]
     fn invalid_jobs_and_results_are_rejected() {
         let impossible = SystemModel { nodes: 0, ..pair() };
-        let mut scheduler = Scheduler::new(Task::Years { plant: Box::new(impossible), seed: 1, years: 1_000 });
+        let mut scheduler = Scheduler::new(Task::Years { system_model: Box::new(impossible), seed: 1, years: 1_000 });
         let (number, job) = scheduler.hand_out().unwrap();
         let refused = scheduler.take(number, answer(&job)).unwrap_err();
         assert_eq!(refused.to_string(), "nodes: expected from 1 to 16");
@@ -612,15 +617,15 @@ mod tests {
         let scenario = Scenario::default();
         let whole = Comparison { sides: [scenario.clone(), scenario.clone()], seed: 3, runs: 3, until_us: 5_000_000 };
         let sides = [scenario.to_json(), scenario.to_json()];
-        let mut scheduler = Scheduler::new(Task::Worlds { sides, seed: 3, runs: 3, until_us: 5_000_000 });
+        let mut scheduler = Scheduler::new(Task::Seeds { sides, seed: 3, runs: 3, until_us: 5_000_000 });
         let jobs: Vec<_> = std::iter::from_fn(|| scheduler.hand_out()).collect();
         for index in [2, 0, 1] {
             scheduler.take(jobs[index].0, answer(&jobs[index].1)).unwrap();
         }
         assert!(scheduler.is_over());
-        assert_eq!(*scheduler.sum(), MergedResults::Worlds(whole.run(2)));
+        assert_eq!(*scheduler.sum(), MergedResults::Seeds(whole.run(2)));
         let mut refused =
-            Scheduler::new(Task::Worlds { sides: ["{}".into(), "{}".into()], seed: 1, runs: 1, until_us: 1 });
+            Scheduler::new(Task::Seeds { sides: ["{}".into(), "{}".into()], seed: 1, runs: 1, until_us: 1 });
         let (number, job) = refused.hand_out().unwrap();
         assert!(matches!(refused.take(number, answer(&job)), Err(RejectedResult::Refused(_))));
     }

@@ -13,7 +13,7 @@
 //!     "moment": { "scenario": "async-loss", "at": "0s" },
 //!     "challenge": { "goal": { "until": "60s", "lost_writes": 0 }, "free": ["system.master_standby.replication"] }
 //! }]}"#)?;
-//! let asynchronous = &lesson.steps[0].moment.session.scenario;
+//! let asynchronous = &lesson.steps[0].snapshot.session.scenario;
 //! let synchronous = parse(&asynchronous.to_json().replace(r#""mode": "async""#, r#""mode": "sync""#))?;
 //! for (solution, solves) in [(asynchronous, false), (&synchronous, true)] {
 //!     let submission = Submission::new(&lesson.steps[0], solution).expect("the solution fits the challenge");
@@ -127,7 +127,7 @@ impl Submission {
         {
             return Err(InvalidSolution::Machines { has: count, most });
         }
-        let until = goal.until.unwrap_or(step.moment.session.now);
+        let until = goal.until.unwrap_or(step.snapshot.session.now);
         Ok(Self { instants: instants([&scenario]), scenario, goal: goal.clone(), until })
     }
 
@@ -155,13 +155,13 @@ impl Submission {
     }
 
     /// Grades the first `runs` runs on `threads` threads, or fewer if cancelled.
-    pub fn worlds_watched(&self, runs: u64, threads: usize, progress: &Progress) -> Vec<GradedRun> {
+    pub fn seeds_watched(&self, runs: u64, threads: usize, progress: &Progress) -> Vec<GradedRun> {
         progress.expect(runs);
         parallel_map(runs, threads, progress, |run_index| self.world(run_index))
     }
 
     /// Returns a snapshot of the end of a run, from which you can rewind to see what happened.
-    pub fn moment(&self, run_index: u64) -> Snapshot {
+    pub fn snapshot(&self, run_index: u64) -> Snapshot {
         let scenario = self.scenario(run_index);
         let session =
             Session { seed: scenario.seed, scenario, actions: Vec::new(), undone: Vec::new(), now: self.until };
@@ -176,7 +176,7 @@ impl Submission {
 /// Fails if the step has no challenge, or the two scenarios are incompatible.
 pub fn graded_scenario(step: &Step, solution: &Scenario) -> Result<Scenario, InvalidSolution> {
     let challenge = step.challenge.as_ref().ok_or(InvalidSolution::NoChallenge)?;
-    let (mut document, mut edited) = (to_value(&step.moment.session.scenario), to_value(solution));
+    let (mut document, mut edited) = (to_value(&step.snapshot.session.scenario), to_value(solution));
     // A free option may be switched off, such as a circuit breaker.
     add_omitted_options(&mut edited);
     for path in &challenge.free {

@@ -137,14 +137,14 @@ impl Sink<Ha> for Stopwatch {
         match *note {
             _ if self.is_over => {}
             Note::Issued { id, kind: OpKind::Write, .. } if at > self.fault_at && id.own().is_none() => {
-                self.first_ordinals[usize::from(id.site)].get_or_insert(id.ordinal);
+                self.first_ordinals[usize::from(id.client_group)].get_or_insert(id.ordinal);
             }
             Note::Acknowledged { .. } if *lane == SHARD => {
                 self.has_recovered |= *machine != self.victim || self.has_failed;
             }
             Note::Finished { id, kind: OpKind::Write, key, outcome, .. }
                 if self.config.shard_of(key) == SHARD
-                    && self.first_ordinals[usize::from(id.site)].is_some_and(|first| id.ordinal >= first) =>
+                    && self.first_ordinals[usize::from(id.client_group)].is_some_and(|first| id.ordinal >= first) =>
             {
                 self.finished(at, outcome);
             }
@@ -178,7 +178,7 @@ fn inject(
     seed: u64,
 ) -> Result<FaultResult, ActionError> {
     let mut probed = without_faults(scenario);
-    probed.clients.canary_us = Some(probe.every_us);
+    probed.clients.probe_us = Some(probe.every_us);
     probed.clients.timeout_us = probe.timeout_us;
     // Passive health checks count only the users' requests, so a backend's fault needs the scenario's own traffic.
     if role != Victim::Backend {

@@ -200,7 +200,7 @@ impl Replay {
 }
 
 fn servers_in(scenario: &Scenario, zone: u8) -> impl Iterator<Item = Target> {
-    scenario.network.zones[usize::from(zone)].iter().copied().filter(|on| !matches!(on, Target::Site(_)))
+    scenario.network.zones[usize::from(zone)].iter().copied().filter(|on| !matches!(on, Target::ClientGroup(_)))
 }
 
 /// Builds a scenario that replays an outage.
@@ -490,7 +490,7 @@ mod tests {
             let measured = measured(&scenario);
             let model = system_model_of(&scenario, &measured, assumed(shape(&scenario).needed));
             for seed in 1..=2 {
-                let study = Study { plant: &model, seed, years: 1_000 };
+                let study = Study { system_model: &model, seed, years: 1_000 };
                 let longest = study.run(1).expect("a valid model").longest.expect("a thousand years are enough");
                 let history = study.history(longest).expect("a valid model");
                 let replay = replay_in_order(&scenario, &measured, &history);
@@ -545,7 +545,7 @@ mod tests {
             let measured = measured(&scenario);
             let model = system_model_of(&scenario, &measured, assumed(shape(&scenario).needed));
             for seed in 1..=5 {
-                let study = Study { plant: &model, seed, years: 1_000 };
+                let study = Study { system_model: &model, seed, years: 1_000 };
                 let tally = study.run(1).expect("a valid model");
                 let longest = tally.longest.expect("a thousand years are enough");
                 let history = study.history(longest).expect("a valid model");

@@ -102,7 +102,7 @@ mod vocabulary;
 mod tests;
 
 pub use calculator::years::YearsTexts;
-pub use edit::notice::{carried_over, moved_to_redo, no_moment, out_of_range, passed_over, redone, undone};
+pub use edit::notice::{carried_over, moved_to_redo, no_snapshot, out_of_range, passed_over, redone, undone};
 pub use export::share::{ShareTexts, no_code};
 pub use forms::action::{action, action_among, action_name, target, unable, unable_among};
 pub use forms::labels::{ClusterOptions, Label, MetricLabels, Options, PoolOptions, option};
@@ -125,7 +125,7 @@ pub use inspector::log::ensemble::{
 pub use inspector::log::event::machine_status;
 pub use inspector::log::event::{announcement, event};
 pub use inspector::log::fault::{Actions, action_label, choice, choice_among, fault};
-pub use inspector::log::invariant::breach;
+pub use inspector::log::invariant::violation;
 pub use inspector::log::message::{kind, message, message_between, timer, timer_among};
 pub use inspector::log::note::{note, refusal};
 pub use inspector::log::registry::node_name;
@@ -250,7 +250,7 @@ impl Lang {
     }
 
     /// Returns the labels of metrics.
-    pub fn figures(self) -> &'static MetricLabels {
+    pub fn metric_labels(self) -> &'static MetricLabels {
         match self {
             Self::En => &MetricLabels::EN,
             Self::Zh => &MetricLabels::ZH,

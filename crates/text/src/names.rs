@@ -53,7 +53,7 @@ pub struct Names {
     /// Whether a standby promotes itself without a vote or an order.
     pub decides_alone: bool,
     /// The system's terms for its roles and epochs.
-    pub dialect: Terminology,
+    pub terminology: Terminology,
     /// Whether the system stores no data, so that any node can serve any request.
     pub stateless: bool,
     /// Whether workers hold sessions, as in ZooKeeper, instead of leases.
@@ -116,7 +116,7 @@ impl Names {
         shared_storage: false,
         alone_is_recorded: false,
         decides_alone: false,
-        dialect: Terminology::Pair,
+        terminology: Terminology::Pair,
         stateless: false,
         sessions: false,
         shards: 1,
@@ -214,7 +214,7 @@ impl Names {
             shared_storage: layout.storage.is_some(),
             alone_is_recorded: false,
             decides_alone: false,
-            dialect: Terminology::Pair,
+            terminology: Terminology::Pair,
             stateless: layout.is_stateless(),
             sessions: false,
             shards: 1,
@@ -234,9 +234,10 @@ impl Names {
         let shape = config.shape();
         let ensemble = config.ensemble().map(|ensemble| terminology(&ensemble.protocol));
         let usual = if config.paper_raft().is_some() { Terminology::Raft } else { Terminology::Pair };
-        let dialect = ensemble.filter(|_| !shape.is_managed()).unwrap_or(usual);
-        let manager = ensemble.filter(|_| shape.is_managed()).map(|dialect| (dialect, config.layout.members.len()));
-        let sessions = manager.is_some_and(|(dialect, _)| dialect == Terminology::Zab);
+        let terminology = ensemble.filter(|_| !shape.is_managed()).unwrap_or(usual);
+        let manager =
+            ensemble.filter(|_| shape.is_managed()).map(|terminology| (terminology, config.layout.members.len()));
+        let sessions = manager.is_some_and(|(terminology, _)| terminology == Terminology::Zab);
         let decides_alone = shape.decider == Decider::Standby;
         let alone_is_recorded = config.keeps_degraded_writes();
         let shards = config.shards();
@@ -245,12 +246,12 @@ impl Names {
             next_node,
             alone_is_recorded,
             decides_alone,
-            dialect,
+            terminology,
             sessions,
             shards,
             has_owners: crate::stage::manager::has_owners(config),
             is_scripted: config.is_scripted(),
-            has_probes: config.clients.canary_us.is_some(),
+            has_probes: config.clients.probe_us.is_some(),
             races_for_lease: config.agent().is_some() || config.poll_us().is_some(),
             manager,
             ..Self::new(&config.layout)
@@ -260,7 +261,9 @@ impl Names {
     /// Returns the names with the terms of `machine`'s tier. A member of the manager uses those of its protocol.
     pub fn spoken_by(&self, machine: MachineId) -> Cow<'_, Self> {
         match (self.manager, self.part(machine)) {
-            (Some((dialect, voters)), Some(Part::Member(_))) => Cow::Owned(Self { voters, dialect, ..self.clone() }),
+            (Some((terminology, voters)), Some(Part::Member(_))) => {
+                Cow::Owned(Self { voters, terminology, ..self.clone() })
+            }
             _ => Cow::Borrowed(self),
         }
     }
@@ -327,9 +330,9 @@ impl Names {
         let own = self.own.iter().find(|own| own.target == wanted);
         match (own, wanted) {
             (Some(own), _) => own.in_text(),
-            (None, Target::Site(index)) => self.clients(lang, index),
+            (None, Target::ClientGroup(index)) => self.clients(lang, index),
             (None, Target::Ingress) => self.part_name(lang, Part::Ingress),
-            (None, Target::Master) if self.dialect != Terminology::Pair => say!(lang, "the leader", "领导者"),
+            (None, Target::Master) if self.terminology != Terminology::Pair => say!(lang, "the leader", "领导者"),
             (None, _) => target(lang, wanted),
         }
     }

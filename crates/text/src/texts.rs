@@ -290,7 +290,7 @@ texts! {
     // Log.
     log_heading: "Log", "日志";
     filter: "Filter", "筛选";
-    filter_story: "Major", "关键事件";
+    filter_key_events: "Major", "关键事件";
     filter_all: "All", "全部";
     filter_faults: "Faults", "故障";
     filter_roles: "Roles", "角色";
@@ -298,7 +298,7 @@ texts! {
     filter_requests: "Requests", "请求";
     filter_node: "Only the selected node", "仅所选节点";
     log_empty: "No events yet.", "暂无事件。";
-    go_to_moment: "Jump to this time", "跳到该时刻";
+    go_to_snapshot: "Jump to this time", "跳到该时刻";
 
     // Timeline.
     timeline: "Timeline", "时间轴";
@@ -321,11 +321,11 @@ texts! {
     back_to_now: "Jump to the latest time", "回到最新时刻";
     slowed_to: "slowed to", "已放慢到";
     slow_at_faults: "Slow down at faults", "故障时自动放慢";
-    ribbon_up: "up", "正常";
-    ribbon_partly: "degraded", "部分可用";
-    ribbon_reads_only: "read-only", "只读";
-    ribbon_writes_only: "write-only", "只写";
-    ribbon_down: "down", "中断";
+    timeline_up: "up", "正常";
+    timeline_partly: "degraded", "部分可用";
+    timeline_reads_only: "read-only", "只读";
+    timeline_writes_only: "write-only", "只写";
+    timeline_down: "down", "中断";
 
     // Help.
     help_title: "How to use the lab", "如何使用实验室";
@@ -335,7 +335,7 @@ texts! {
     keys: "Keys", "快捷键";
     key_play: "Play or pause", "播放或暂停";
     key_step: "Step back or forward by one event", "后退或前进一个事件";
-    key_story: "Previous or next key event", "跳到上一个或下一个关键事件";
+    key_next_event: "Previous or next key event", "跳到上一个或下一个关键事件";
     key_speed: "Slower or faster", "放慢或加快";
     key_ends: "Jump to the start or the latest time", "跳到开头或最新时刻";
     key_undo: "Undo or redo", "撤销或重做";
@@ -420,7 +420,7 @@ texts! {
     registry_revision: "Registry revision", "注册表修订号";
     talks_to: "Connected to", "连接的成员";
     claim_left: "Expires in", "剩余有效期";
-    claim_number: "Lease or session", "租约或会话";
+    lease_number: "Lease or session", "租约或会话";
     manager_waits: "Manager timeout in", "距管理器判定超时";
     open_requests: "Pending requests", "未完成的请求";
     shards: "Shards", "分片";

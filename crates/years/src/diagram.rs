@@ -44,7 +44,8 @@ use crate::progress::{Progress, parallel_sum};
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Diagram {
     /// A single system model.
-    Plant(Box<SystemModel>),
+    #[serde(rename = "plant")]
+    SystemModel(Box<SystemModel>),
     /// A group in which `needed` blocks must be up.
     Of {
         /// The number of blocks that must be up.
@@ -83,7 +84,7 @@ pub struct UnsupportedBlock {
 pub enum DiagramError {
     /// One of its system models is invalid.
     #[error("{0}")]
-    Plant(#[from] ModelError),
+    SystemModel(#[from] ModelError),
     /// Groups that need more blocks than they have, or none.
     #[error("needed: expected from 1 to the number of blocks")]
     Needed,
@@ -137,7 +138,8 @@ impl Diagram {
     /// Returns the block that can't be simulated, and why.
     pub fn of(block: &Block) -> Result<Self, UnsupportedBlock> {
         let refused = |why| UnsupportedBlock { spot: BlockPath::new(), why };
-        let single = |part: Single| checked_model(&Model::Single(part)).map(|system| Self::Plant(Box::new(system)));
+        let single =
+            |part: Single| checked_model(&Model::Single(part)).map(|system| Self::SystemModel(Box::new(system)));
         match &block.kind {
             Kind::Part(part) => single(part.clone()).map_err(refused),
             Kind::Known(KnownPart { mttr_hours, .. }) if *mttr_hours <= 0.0 => Err(refused(UnsupportedReason::Length)),
@@ -164,9 +166,9 @@ impl Diagram {
     /// Returns why the architecture can't be simulated.
     pub fn of_inputs(inputs: &Inputs) -> Result<Self, UnsupportedReason> {
         let (model, common) = inputs.in_series();
-        let nodes = Self::Plant(Box::new(checked_model(&model)?));
+        let nodes = Self::SystemModel(Box::new(checked_model(&model)?));
         let Some(common) = common else { return Ok(nodes) };
-        let common = Self::Plant(Box::new(checked_model(&Model::Single(common))?));
+        let common = Self::SystemModel(Box::new(checked_model(&Model::Single(common))?));
         Ok(Self::Of { needed: 2, blocks: vec![nodes, common] })
     }
 
@@ -180,7 +182,7 @@ impl Diagram {
             return Err(DiagramError::Blocks);
         }
         match self {
-            Self::Plant(system) => Ok(system.check()?),
+            Self::SystemModel(system) => Ok(system.check()?),
             Self::Of { needed, blocks } => {
                 if !(1..=blocks.len()).contains(&(*needed as usize)) {
                     return Err(DiagramError::Needed);
@@ -198,7 +200,7 @@ impl Diagram {
     /// Returns the child blocks. A leaf has none.
     pub fn blocks(&self) -> &[Self] {
         match self {
-            Self::Plant(_) => &[],
+            Self::SystemModel(_) => &[],
             Self::Of { blocks, .. } => blocks,
         }
     }

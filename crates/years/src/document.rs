@@ -23,7 +23,7 @@ use super::model::{FailoverConfig, ModelError, NODES, SHORTEST_US, Serving, Syst
 pub enum ReadError {
     /// The document isn't a system model, or the model can't be simulated.
     #[error("{0}")]
-    Plant(#[from] Problems),
+    SystemModel(#[from] Problems),
     /// The document is an invalid `theory` request.
     #[error("{}", .0.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n"))]
     Question(Vec<theory::Problem>),

@@ -22,7 +22,7 @@
 //! let exponential = |mean_us| Distribution::Exponential { mean_us };
 //! let failover = Serving::Leader(FailoverConfig::lasting(exponential(30_000_000)));
 //! let pair = SystemModel::of(2, 1, exponential(1_000 * hour_us), exponential(10 * hour_us), failover);
-//! let study = Study { plant: &pair, seed: 1, years: 20_000 };
+//! let study = Study { system_model: &pair, seed: 1, years: 20_000 };
 //! let tally = study.run(2).unwrap();
 //! assert_eq!(tally, study.run(1).unwrap(), "the same on one core and on two");
 //! assert!((8.5..9.0).contains(&(tally.outages as f64 / 20_000.0)), "outages per year");
@@ -76,7 +76,7 @@ pub const CHUNK_YEARS: u64 = 10_000;
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Study<'a> {
     /// The system model to simulate.
-    pub plant: &'a SystemModel,
+    pub system_model: &'a SystemModel,
     /// Seed of all chunks.
     pub seed: u64,
     /// The number of years, at most [`limits::YEARS`].
@@ -91,8 +91,8 @@ impl<'a> Study<'a> {
 
     /// Simulates one chunk.
     pub fn chunk(&self, number: u64) -> Result<Tally, ModelError> {
-        self.plant.check()?;
-        Ok(engine::simulate(self.plant, self.years_of(number), number, ChunkRng::new(self.seed, number)))
+        self.system_model.check()?;
+        Ok(engine::simulate(self.system_model, self.years_of(number), number, ChunkRng::new(self.seed, number)))
     }
 
     /// Returns the number of years in a chunk, or 0 if it doesn't exist.
@@ -109,8 +109,8 @@ impl<'a> Study<'a> {
 
     /// Returns the history of an outage, such as [`Tally::longest`], by rerunning its chunk.
     pub fn history(&self, outage: SimulatedOutage) -> Result<History, ModelError> {
-        self.plant.check()?;
-        let chunk = engine::Chunk::new(self.plant, outage.chunk, ChunkRng::new(self.seed, outage.chunk));
+        self.system_model.check()?;
+        let chunk = engine::Chunk::new(self.system_model, outage.chunk, ChunkRng::new(self.seed, outage.chunk));
         Ok(history::history(chunk, outage))
     }
 
@@ -120,17 +120,17 @@ impl<'a> Study<'a> {
     ///
     /// [`ModelError::Memory`] if not all times are exponential.
     pub fn rare_chunk(&self, number: u64) -> Result<RareTally, ModelError> {
-        self.plant.check()?;
-        if !self.plant.is_markovian() {
+        self.system_model.check()?;
+        if !self.system_model.is_markovian() {
             return Err(ModelError::Memory);
         }
-        Ok(rare::simulate(self.plant, self.years_of(number), ChunkRng::new(!self.seed, number)))
+        Ok(rare::simulate(self.system_model, self.years_of(number), ChunkRng::new(!self.seed, number)))
     }
 
     /// Whether importance sampling is both needed and possible. It is needed if the first chunk has fewer than 3
     /// effective outages, or too few to reach 30 in the whole study. The answer is the same for every shard.
     pub fn is_rare(&self) -> Result<bool, ModelError> {
-        if !self.plant.is_markovian() || self.years == 0 {
+        if !self.system_model.is_markovian() || self.years == 0 {
             return Ok(false);
         }
         Ok(self.is_rare_after(&self.chunk(0)?))
@@ -139,8 +139,8 @@ impl<'a> Study<'a> {
     /// Like [`Self::is_rare`], given the first chunk's tally.
     pub fn is_rare_after(&self, first: &Tally) -> bool {
         let wanted = estimate::MIN_OUTAGES * self.years_of(0) as f64 / self.years.max(1) as f64;
-        let effective = Estimate::of(self.plant, first).map_or(0.0, |estimate| estimate.effective_outages);
-        self.plant.is_markovian() && effective < wanted.max(3.0)
+        let effective = Estimate::of(self.system_model, first).map_or(0.0, |estimate| estimate.effective_outages);
+        self.system_model.is_markovian() && effective < wanted.max(3.0)
     }
 
     /// Simulates all chunks on `threads` threads.
@@ -155,7 +155,7 @@ impl<'a> Study<'a> {
 
     /// Like [`Self::run_shard`], with cancellation. Also returns the number of chunks completed, which form a prefix.
     pub fn run_watched(&self, shard: Shard, threads: usize, progress: &Progress) -> Result<(Tally, u64), ModelError> {
-        self.plant.check()?;
+        self.system_model.check()?;
         self.sum_chunks(shard, threads, progress, |number| self.chunk(number), |sum, more| sum.add(&more))
     }
 
@@ -172,7 +172,7 @@ impl<'a> Study<'a> {
         threads: usize,
         progress: &Progress,
     ) -> Result<(RareTally, u64), ModelError> {
-        self.plant.check()?;
+        self.system_model.check()?;
         self.sum_chunks(shard, threads, progress, |number| self.rare_chunk(number), |sum, more| sum.add(&more))
     }
 

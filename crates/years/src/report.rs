@@ -50,7 +50,7 @@ pub struct AnalyticalResults {
 impl AnalyticalResults {
     /// Solves the matching analytical model, if there is one.
     fn of(study: &Study) -> Option<Self> {
-        let mut model = model_of(study.plant)?;
+        let mut model = model_of(study.system_model)?;
         let outputs = model.solve().ok()?;
         let number = |name| match outputs.get(name) {
             Some(Value::Number(number)) => Some(*number),
@@ -67,7 +67,7 @@ impl AnalyticalResults {
 impl<'a> Report<'a> {
     /// Builds the report for a study's tally. Returns `None` if no years were simulated.
     pub fn of(study: Study<'a>, tally: Tally) -> Option<Self> {
-        let estimate = Estimate::of(study.plant, &tally)?;
+        let estimate = Estimate::of(study.system_model, &tally)?;
         let theory = AnalyticalResults::of(&study);
         Some(Self { study, tally, estimate, theory, rare: None, history: None })
     }
@@ -82,7 +82,7 @@ impl<'a> Report<'a> {
     /// Adds importance sampling totals, which replace the estimates if their effective sample is large enough.
     #[must_use]
     pub fn with_rare(self, rare: Option<RareTally>) -> Self {
-        let estimate = Estimate::of(self.study.plant, &self.tally).unwrap_or(self.estimate);
+        let estimate = Estimate::of(self.study.system_model, &self.tally).unwrap_or(self.estimate);
         let sampled = rare.as_ref().and_then(RareTally::estimate);
         let estimate = sampled.map_or(estimate, |sampled| Estimate {
             unavailability: sampled.unavailability,
@@ -116,7 +116,7 @@ impl<'a> Report<'a> {
 
     /// Returns the interval method, if there is enough data for one.
     fn method(&self, enough: bool) -> Option<&'static str> {
-        let by_cycles = self.study.plant.has_no_memory() && self.tally.cycles.count > 1;
+        let by_cycles = self.study.system_model.has_no_memory() && self.tally.cycles.count > 1;
         enough.then_some(match (self.is_rare(), by_cycles) {
             (true, _) => "importance_sampling",
             (_, true) => "regenerative_cycles",
@@ -165,8 +165,8 @@ impl<'a> Report<'a> {
             sort::into_tree(self.causes().into_iter().map(|(cause, share)| (cause.name().to_owned(), json!(share))));
         json!({
             "engine_version": env!("CARGO_PKG_VERSION"),
-            "plant": study.plant,
-            "plant_digest": study.plant.digest(),
+            "plant": study.system_model,
+            "plant_digest": study.system_model.digest(),
             "seed": study.seed,
             "years": tally.years,
             "availability": share.up,

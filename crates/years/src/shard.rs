@@ -51,9 +51,11 @@ pub struct ShardResult {
     /// Version of the engine that ran it.
     pub engine_version: String,
     /// The system model.
-    pub plant: SystemModel,
+    #[serde(rename = "plant")]
+    pub system_model: SystemModel,
     /// The system model's fingerprint.
-    pub plant_digest: String,
+    #[serde(rename = "plant_digest")]
+    pub model_digest: String,
     /// Seed of the study.
     pub seed: u64,
     /// Years of the whole study.
@@ -106,8 +108,8 @@ impl ShardResult {
         Ok(Some(Self {
             format: FORMAT,
             engine_version: env!("CARGO_PKG_VERSION").to_owned(),
-            plant: study.plant.clone(),
-            plant_digest: study.plant.digest(),
+            system_model: study.system_model.clone(),
+            model_digest: study.system_model.digest(),
             seed: study.seed,
             years: if done < chunks { done * CHUNK_YEARS } else { study.years },
             shard,
@@ -140,9 +142,9 @@ impl ShardResult {
         if part.engine_version != env!("CARGO_PKG_VERSION") {
             return differs("engine_version", &part.engine_version, &env!("CARGO_PKG_VERSION"));
         }
-        check(&part.plant)?;
-        if part.plant_digest != part.plant.digest() {
-            return differs("plant_digest", &part.plant_digest, &part.plant.digest());
+        check(&part.system_model)?;
+        if part.model_digest != part.system_model.digest() {
+            return differs("plant_digest", &part.model_digest, &part.system_model.digest());
         }
         if !(1..=limits::YEARS).contains(&part.years) {
             return differs("years", &part.years, &format!("from 1 to {}", limits::YEARS));
@@ -177,7 +179,7 @@ impl ShardResult {
 
     /// Returns the study that this part belongs to.
     pub fn study(&self) -> Study<'_> {
-        Study { plant: &self.plant, seed: self.seed, years: self.years }
+        Study { system_model: &self.system_model, seed: self.seed, years: self.years }
     }
 }
 
@@ -259,8 +261,8 @@ pub fn merge(parts: &[ShardResult]) -> Result<(Tally, Option<RareTally>), MergeE
         let other = |field, found: &dyn ToString, first: &dyn ToString| {
             Err(MergeError::Other { which, field, found: found.to_string(), first: first.to_string() })
         };
-        if part.plant != first.plant {
-            return other("plant_digest", &part.plant_digest, &first.plant_digest);
+        if part.system_model != first.system_model {
+            return other("plant_digest", &part.model_digest, &first.model_digest);
         }
         if part.seed != first.seed {
             return other("seed", &part.seed, &first.seed);

@@ -220,7 +220,7 @@ pub fn print(
     writeln!(out)?;
     for checked in &prediction.premises {
         let label = i18n::results::predict::assumption(lang(), checked.assumption);
-        let status = i18n::results::predict::breach(lang(), checked.broken);
+        let status = i18n::results::predict::violation(lang(), checked.broken);
         row(out, pick("assumed", "假设"), &tr!("{}: {status}", "{}：{status}", label.name))?;
     }
     Ok(())

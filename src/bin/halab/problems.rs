@@ -65,7 +65,7 @@ impl Localized for io::Error {
 impl Localized for ReadError {
     fn chinese(&self) -> String {
         match self {
-            Self::Plant(problems) => problems.chinese(),
+            Self::SystemModel(problems) => problems.chinese(),
             Self::Question(problems) => problems.iter().map(Localized::chinese).collect::<Vec<_>>().join("\n"),
         }
     }
@@ -100,7 +100,7 @@ impl Localized for ModelError {
 impl Localized for DiagramError {
     fn chinese(&self) -> String {
         match self {
-            Self::Plant(error) => error.chinese(),
+            Self::SystemModel(error) => error.chinese(),
             Self::Needed => "needed：应在 1 到部件数之间".to_owned(),
             Self::Blocks => "blocks：最多 300 个".to_owned(),
         }

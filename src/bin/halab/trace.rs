@@ -119,7 +119,7 @@ impl Fields {
     }
 
     fn brief(&mut self, brief: &Brief) {
-        self.put("message", brief.kind).put("canary", brief.canary).put("epoch", brief.epoch);
+        self.put("message", brief.kind).put("canary", brief.is_probe).put("epoch", brief.epoch);
         self.put("number", brief.number).put("count", brief.encoded_detail);
     }
 }

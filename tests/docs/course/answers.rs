@@ -16,11 +16,11 @@ fn fault(lesson: &Lesson, index: usize) -> Option<String> {
     let stop = playback.outcome_time().filter(|_| step.importance != Importance::Unlisted)?;
     let runs = last_runs(&lesson.steps, index, || false);
     // The stage of the paper's Raft always shows its last step, and says what that did.
-    if step.moment.session.scenario.paper_raft().is_some() {
+    if step.snapshot.session.scenario.paper_raft().is_some() {
         let last = runs[0]
-            .story()
+            .key_events()
             .last()
-            .filter(|last| last.at > step.moment.session.now && stop.since(last.at) <= MAX_DELAY_US);
+            .filter(|last| last.at > step.snapshot.session.now && stop.since(last.at) <= MAX_DELAY_US);
         return last.is_none().then(|| "no step is taken just before it stops".to_owned());
     }
     let mut marks = of_step(&runs[0], runs.get(1), step, Among::All);
@@ -30,8 +30,8 @@ fn fault(lesson: &Lesson, index: usize) -> Option<String> {
             marks.iter().map(|it| &it.label.en).collect::<Vec<_>>()
         ));
     }
-    marks.retain(|mark| mark.at > step.moment.session.now);
-    let (mut asked, now) = step.moment.session.clone().resume();
+    marks.retain(|mark| mark.at > step.snapshot.session.now);
+    let (mut asked, now) = step.snapshot.session.clone().resume();
     asked.seek(now);
     if of_step(&asked, None, step, Among::All).iter().any(|early| marks.iter().any(|mark| mark.label == early.label)) {
         return Some("it marks its answer before it asks".to_owned());

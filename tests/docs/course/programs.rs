@@ -68,7 +68,7 @@ fn run(step: &Step) -> (String, Metrics) {
         assert_eq!(answer, python.ask(report), "{report}\n{}", step.text.en);
         answer
     };
-    let (mut player, from) = step.moment.session.clone().resume();
+    let (mut player, from) = step.snapshot.session.clone().resume();
     for us in (from.us()..=END_US).step_by(EVERY_US as usize) {
         player.play(SimTime::from_us(us), || false);
         for action in decide(&report(&player)).actions(&player) {

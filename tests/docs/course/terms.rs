@@ -47,7 +47,7 @@ impl<'a> Reader<'a> {
 
     /// Reads texts that are on the screen together, and returns the terms in them that are still unknown.
     fn read(&mut self, texts: &[String], step: &Step) -> Vec<String> {
-        let scenario = &step.moment.session.scenario;
+        let scenario = &step.snapshot.session.scenario;
         for bold in texts.iter().flat_map(|text| text.split("**").skip(1).step_by(2)) {
             let taught = self.terms(bold, TermContext::of(scenario));
             self.known.extend(taught.into_iter().map(|(id, _)| id));
@@ -116,11 +116,11 @@ fn pictures(lesson: &Lesson, index: usize) -> [Vec<Text>; 2] {
     let step = &lesson.steps[index];
     if step.is_text_only
         || step.panels().contains(&Panel::Calculator)
-        || step.moment.session.scenario.paper_raft().is_some()
+        || step.snapshot.session.scenario.paper_raft().is_some()
     {
         return Default::default();
     }
-    let (mut first, now) = step.moment.session.clone().resume();
+    let (mut first, now) = step.snapshot.session.clone().resume();
     first.seek(now);
     [vec![first], last_runs(&lesson.steps, index, || false)].map(|runs| {
         let mut texts = Vec::new();

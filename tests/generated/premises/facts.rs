@@ -121,7 +121,7 @@ impl Facts {
                 Kind::Canvass | Kind::Notification => self.did(from, Deed::AsksForVotes),
                 Kind::ReadRequest | Kind::WriteRequest => {
                     self.did(from, Deed::SendsTo(to));
-                    if !self.requests.insert((from, brief.number, brief.canary)) {
+                    if !self.requests.insert((from, brief.number, brief.is_probe)) {
                         self.did(from, Deed::Retries);
                     }
                 }

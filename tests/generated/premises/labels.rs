@@ -34,11 +34,12 @@ pub fn check_sides(player: &Player, facts: &Facts, findings: &mut Findings) {
 pub fn check_marks(player: &Player, facts: &Facts, findings: &mut Findings) {
     let (names, layout) = (Names::of_player(player), player.run().layout());
     let writer = MarkWriter::new(Lang::En, &names, layout);
-    for mark in writer.marks(player.story().iter(), SimTime::ZERO, std::iter::empty()) {
+    for mark in writer.marks(player.key_events().iter(), SimTime::ZERO, std::iter::empty()) {
         let [label, _] = mark.labels(Lang::En);
         let is_named = |id: &MachineId| label.split([' ', ',']).any(|word| word == names.name(Lang::En, *id));
         let mut named = player.world().machines().map(|(id, _)| id).filter(is_named);
-        let event = player.story().iter().find(|record| Some(record.order) == mark.order).map(|record| record.event);
+        let event =
+            player.key_events().iter().find(|record| Some(record.order) == mark.order).map(|record| record.event);
         let holds = match event {
             Some(Event::Fault { fault, .. }) if fault.machine().is_some() => named.all(|machine| {
                 let is_same = |other: &Fault<Ha>| discriminant(other) == discriminant(&fault);

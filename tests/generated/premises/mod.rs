@@ -55,11 +55,11 @@ fn a_generated_check_notices_a_sentence_without_its_premise() {
     let (mut player, mut facts) = (Player::new(read("database: 3\nevents: [3s: kill A]").unwrap()), Facts::default());
     player.seek(SimTime::from_secs(4));
     let mut trace = Trace::default();
-    player.foretell(SimTime::ZERO, player.now(), &mut trace);
+    player.simulate_into(SimTime::ZERO, player.now(), &mut trace);
     facts.read(&mut trace, player.now());
     let (judge, [a, b, c]) = (Judge { facts: &facts, world: player.world() }, [0, 1, 2].map(MachineId::from_index));
     assert!(judge.situation(&Narration::of(&player).caption.situation).1);
-    let never_led = Belief::Follow { who: vec![c], whom: b, reality: ActualState::NotMaster, patience_us: None };
+    let never_led = Belief::Follow { who: vec![c], about: b, reality: ActualState::NotMaster, timeout_us: None };
     for wrong in [
         Situation::Mistaken(never_led),
         Situation::Campaign(vec![b]),
@@ -79,7 +79,7 @@ fn faults_of_different_kinds_at_one_time_have_a_mark_each() {
     player.seek(SimTime::from_us(3_500_000));
     let names = Names::of_player(&player);
     let writer = ha_lab_view::timeline::marks::MarkWriter::new(Lang::En, &names, player.run().layout());
-    let marks = writer.marks(player.story().iter(), SimTime::ZERO, std::iter::empty());
+    let marks = writer.marks(player.key_events().iter(), SimTime::ZERO, std::iter::empty());
     assert_eq!(marks.iter().map(|mark| mark.labels(Lang::En)[1].clone()).collect::<Vec<_>>(), ["A", "B", "C"]);
 }
 
@@ -87,7 +87,7 @@ fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
     let (mut player, mut facts) = (Player::new(scenario.clone()), Facts::default());
     let end_us = scenario.faults.scheduled.iter().filter_map(|it| it.at_us).max().unwrap_or(0) + 15 * SECOND;
     let mut trace = Trace::default();
-    player.foretell(SimTime::ZERO, SimTime::from_us(end_us), &mut trace);
+    player.simulate_into(SimTime::ZERO, SimTime::from_us(end_us), &mut trace);
     for at in (0..end_us).step_by(STEP_US).skip(1).map(SimTime::from_us) {
         if player.play(at, || false) < at {
             return;

@@ -172,9 +172,9 @@ impl Judge<'_> {
     fn belief(&self, belief: &Belief) -> Verdict {
         let facts = self.facts;
         match *belief {
-            Belief::Follow { ref who, whom, reality, .. } => (
+            Belief::Follow { ref who, about, reality, .. } => (
                 "they still believe that it is the master",
-                self.has_led(whom) && self.all_up(who) && self.is_as_said(who, whom, reality),
+                self.has_led(about) && self.all_up(who) && self.is_as_said(who, about, reality),
             ),
             Belief::Rule { who, over, frozen, .. } => {
                 let is_replaced = over.is_none_or(|(other, _)| self.has_led(other));
@@ -183,15 +183,15 @@ impl Judge<'_> {
                     self.has_led(who) && is_replaced && frozen == facts.has_fault(who, Defect::Frozen),
                 )
             }
-            Belief::Ask { ref who, whom, reality } => {
-                let is_sent = who.iter().any(|sender| facts.has(*sender, Deed::SendsTo(whom)));
-                ("they still send requests to it", is_sent && self.all_up(who) && self.is_as_said(who, whom, reality))
+            Belief::Ask { ref who, about, reality } => {
+                let is_sent = who.iter().any(|sender| facts.has(*sender, Deed::SendsTo(about)));
+                ("they still send requests to it", is_sent && self.all_up(who) && self.is_as_said(who, about, reality))
             }
-            Belief::Miss { ref who, whom, is_cut } => (
+            Belief::Miss { ref who, about, is_cut } => (
                 "they think that it is dead",
-                facts.is_up(whom) && who.iter().all(|it| self.is_cut(*it, whom) == is_cut),
+                facts.is_up(about) && who.iter().all(|it| self.is_cut(*it, about) == is_cut),
             ),
-            Belief::Claim { worker, reality, .. } => {
+            Belief::Lease { worker, reality, .. } => {
                 ("the manager takes it for alive", self.is_as_said(&[], worker, reality))
             }
             Belief::Healthy { who, .. } => {

@@ -126,7 +126,8 @@ fn is_repeated(trace: &Trace, arrow: &Arrow, times: usize, end: Option<u64>) -> 
     let (first, brief) = (arrow.first(), trace.brief(arrow.first().id));
     let events = &trace.events
         [first.sent.order as usize..end.map_or(trace.events.len(), |end| end as usize).max(first.sent.order as usize)];
-    let is_same = |other: Brief| (other.kind, other.number, other.canary) == (brief.kind, brief.number, brief.canary);
+    let is_same =
+        |other: Brief| (other.kind, other.number, other.is_probe) == (brief.kind, brief.number, brief.is_probe);
     let is_copy = |(_, event): &&(SimTime, Event<Ha>)| {
         // A path through hidden lanes may take another one each time.
         let is_route = |from, to| from == first.from && (to == first.to || arrow.hops.len() > 1);

@@ -113,7 +113,7 @@ pub enum Effect<C: Command> {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Outbox<C: Command> {
     effects: Vec<Effect<C>>,
-    /// The source locations of the key-event notes (`Note::is_story`), in order.
+    /// The source locations of the key-event notes (`Note::is_key_event`), in order.
     locations: Vec<SourceLocation>,
 }
 
@@ -191,7 +191,7 @@ impl<C: Command> Outbox<C> {
 
     #[track_caller]
     pub(super) fn note(&mut self, note: Note) {
-        if note.is_story() {
+        if note.is_key_event() {
             self.locations.push(Location::caller());
         }
         self.put(|| Effect::Note(note));

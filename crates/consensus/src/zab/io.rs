@@ -189,7 +189,7 @@ impl StableHash for Timer {
 pub struct Outbox<A: Service> {
     items: Vec<Effect<A>>,
     next_ticket: Ticket,
-    /// The source locations of the key-event notes (`Note::is_story`), in order.
+    /// The source locations of the key-event notes (`Note::is_key_event`), in order.
     locations: Vec<SourceLocation>,
 }
 
@@ -252,7 +252,7 @@ impl<A: Service> Outbox<A> {
 
     #[track_caller]
     pub(super) fn note(&mut self, note: Note) {
-        if note.is_story() {
+        if note.is_key_event() {
             self.locations.push(Location::caller());
         }
         self.push(Effect::Note(note));

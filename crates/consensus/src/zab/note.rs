@@ -165,7 +165,7 @@ pub enum Note {
 
 impl Note {
     /// Whether the note is a key event rather than low-level detail.
-    pub fn is_story(&self) -> bool {
+    pub fn is_key_event(&self) -> bool {
         !matches!(
             self,
             Self::Voted { .. } | Self::Delivered { .. } | Self::SnapshotTaken { .. } | Self::RequestDropped { .. }

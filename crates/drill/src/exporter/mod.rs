@@ -224,16 +224,16 @@ impl Exporter {
         }
         let sample = &mut self.samples[machine.index()];
         match *note {
-            Note::Issued { id, .. } if !id.canary => {
+            Note::Issued { id, .. } if !id.is_probe => {
                 sample.add(Metric::Requests, 1, 0);
-                self.issued.insert(key(id.site, id.ordinal), at.us());
+                self.issued.insert(key(id.client_group, id.ordinal), at.us());
             }
-            Note::Finished { id, outcome, .. } if !id.canary => {
+            Note::Finished { id, outcome, .. } if !id.is_probe => {
                 let failed = u32::from(outcome != Outcome::Done);
                 sample.add(Metric::Errors, 100 * failed, 1);
                 self.service.add(Metric::Errors, 100 * failed, 1);
                 self.monitoring.failed_requests += u64::from(failed);
-                if let Some(issued_us) = self.issued.remove(&key(id.site, id.ordinal)) {
+                if let Some(issued_us) = self.issued.remove(&key(id.client_group, id.ordinal)) {
                     let took_ms = ((at.us() - issued_us) / 1_000) as u32;
                     self.latencies.insert(self.latencies.partition_point(|other| *other < took_ms), took_ms);
                 }
@@ -266,10 +266,10 @@ impl Sink<Ha> for Exporter {
     fn event(&mut self, at: SimTime, _: u64, event: &Event<Ha>) {
         let is_request = |kind| matches!(kind, Kind::ReadRequest | Kind::WriteRequest);
         match event {
-            Event::Arrived { to, brief, .. } if !brief.canary && is_request(brief.kind) => {
+            Event::Arrived { to, brief, .. } if !brief.is_probe && is_request(brief.kind) => {
                 self.samples[to.index()].add(Metric::Requests, 1, 0);
             }
-            Event::Sent { from, to, brief, .. } if !brief.canary => match brief.kind {
+            Event::Sent { from, to, brief, .. } if !brief.is_probe => match brief.kind {
                 Kind::Failed if self.is_refusal(at, *from) => {}
                 Kind::Done | Kind::Failed => {
                     self.samples[from.index()].add(Metric::Errors, 100 * u32::from(brief.kind == Kind::Failed), 1);

@@ -160,7 +160,7 @@ impl Script {
                 });
                 return groups.len() > 1;
             }
-            resolved.row(ANY, ANY).whom.targets().into_iter().all(|target| exists(target))
+            resolved.row(ANY, ANY).targets.targets().into_iter().all(|target| exists(target))
         });
         kept
     }
@@ -193,7 +193,7 @@ async fn list_coming_repairs(player: &Player, actions: &mut Vec<AppliedAction>, 
 fn skipped_actions(run: &Run) -> Vec<AppliedAction> {
     let listed = |Skipped { at, action, .. }: &Skipped| {
         let mut resolved = action.clone();
-        let targets = resolved.row(ANY, ANY).whom.targets();
+        let targets = resolved.row(ANY, ANY).targets.targets();
         let machines = targets.into_iter().filter_map(|target| run.layout().machine(*target)).collect();
         AppliedAction { at: *at, origin: Origin::Schedule, action: action.clone(), resolved, machines }
     };
@@ -211,7 +211,7 @@ fn ends(later: &AppliedAction, fault: &AppliedAction) -> bool {
         (Action::Freeze { .. }, Action::Restart { .. })
         | (Action::Cut { .. }, Action::Mend { both_ways: true, .. }) => has_same_machines(),
         (Action::Set { option, .. }, Action::Set { option: other, .. }) => option == other,
-        (earlier, action) if earlier.clone().row(ANY, ANY).kind == Kind::Dial => {
+        (earlier, action) if earlier.clone().row(ANY, ANY).kind == Kind::Parameter => {
             discriminant(action) == discriminant(earlier) && has_same_machines()
         }
         (fault, action) => fault.undo().as_ref() == Some(action),

@@ -80,7 +80,7 @@ struct Outcomes {
 impl Sink<Ha> for Outcomes {
     fn event(&mut self, at: SimTime, _: u64, event: &Event<Ha>) {
         let Event::Note { note: Note::Finished { id, kind, outcome, .. }, .. } = event else { return };
-        if !id.canary && (*kind == OpKind::Write || self.reads && *kind == OpKind::Read) {
+        if !id.is_probe && (*kind == OpKind::Write || self.reads && *kind == OpKind::Read) {
             if self.ended.len() == MAX_UNMATCHED {
                 ha_lab_systems::ha::limits::drop_first(&mut self.ended);
             }
@@ -255,7 +255,7 @@ impl DivergenceSearch {
 
 /// Returns the tolerance: the probe's resolution plus the latency of two slow messages.
 fn tolerance_us(scenario: &Scenario) -> Micros {
-    2 * (scenario.clients.canary_us.unwrap_or_default() + scenario.network.between_nodes.hi_us) + 10_000
+    2 * (scenario.clients.probe_us.unwrap_or_default() + scenario.network.between_nodes.hi_us) + 10_000
 }
 
 /// Returns twice the longest a client waits across all attempts, which leaves time for an outage to be confirmed.

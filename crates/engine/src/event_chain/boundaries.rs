@@ -26,7 +26,7 @@ pub fn outage_ended(player: &Player, outage: &ProbeOutage) -> Option<u64> {
 /// none, a third node has started it, for example a standby that lets the old master acknowledge writes again.
 pub fn split_brain_began(player: &Player, split: &SplitBrain) -> Option<u64> {
     let concerns = |event: &Event<Ha>| event.machine().is_some_and(|machine| split.nodes.contains(&machine));
-    let key_events = player.story().iter().chain(player.story_ahead()).rev();
+    let key_events = player.key_events().iter().chain(player.key_events_ahead()).rev();
     let same_instant =
         key_events.skip_while(|record| record.at > split.from).take_while(|record| record.at == split.from);
     let record = same_instant.clone().find(|record| concerns(&record.event)).map(|record| record.order);
@@ -39,7 +39,7 @@ pub fn split_brain_began(player: &Player, split: &SplitBrain) -> Option<u64> {
 fn is_probe_result(config: &Config, event: &Event<Ha>, shard: u8, served: bool) -> bool {
     let Event::Note { note: Note::Finished { id, kind, key, outcome, .. }, .. } = *event else { return false };
     let reads_only = config.clients.read_permille >= 1000;
-    id.canary
+    id.is_probe
         && (kind == OpKind::Read) == reads_only
         && config.shard_of(key) == shard
         && (outcome == Outcome::Done) == served
@@ -54,7 +54,7 @@ fn first(
 ) -> Option<u64> {
     let config = player.world().config();
     let mut search = Search { from, predicate: |event: &Event<Ha>| predicate(config, event), found: None };
-    player.tell_until(from, (last, u64::MAX), &mut search, |search| search.found.is_some());
+    player.replay_until(from, (last, u64::MAX), &mut search, |search| search.found.is_some());
     search.found
 }
 

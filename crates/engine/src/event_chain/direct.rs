@@ -35,7 +35,7 @@ impl TimerKind {
             | Timer::Persist
             | Timer::Check(_)
             | Timer::Arrival
-            | Timer::Canary
+            | Timer::Probe
             | Timer::Ttl
             | Timer::Tally
             | Timer::Sentinel
@@ -127,7 +127,7 @@ impl Walk<'_> {
         let in_step = later_events
             .filter(|replayed| replayed.cause == Some(cause) && replayed.record.event.machine() == Some(machine));
         let emitted = in_step.filter(|replayed| matches!(replayed.record.event, Event::Note { .. }));
-        let emitted = emitted.filter(|replayed| replayed.record.event.tier() == Retention::Story).last();
+        let emitted = emitted.filter(|replayed| replayed.record.event.tier() == Retention::KeyEvent).last();
         emitted.map_or(cause, |emitted| emitted.record.order)
     }
 
@@ -145,7 +145,7 @@ impl Walk<'_> {
         {
             return Link::by(CauseKind::Machine, Some(cause));
         }
-        let mut earlier = self.story(record.order);
+        let mut earlier = self.key_events(record.order);
         let is_own = |event: &Event<Ha>| match event {
             Event::Fault { fault, .. } => fault.machine() == Some(machine) && !matches!(fault, Fault::Command(..)),
             Event::Machine { machine: subject, .. } => *subject == machine,
@@ -168,7 +168,7 @@ impl Walk<'_> {
     /// Returns the event in which a machine last came up.
     pub(super) fn up(&self, machine: MachineId, before: u64) -> Option<u64> {
         let is_up = |event: &Event<Ha>| matches!(event, Event::Machine { machine: subject, status: Status::Up, .. } if *subject == machine);
-        self.story(before).find(|record| is_up(&record.event)).map(|record| record.order)
+        self.key_events(before).find(|record| is_up(&record.event)).map(|record| record.order)
     }
 
     fn fired(&self, replayed: &Replayed, machine: MachineId, timer: Timer) -> Link {
@@ -203,7 +203,7 @@ impl Walk<'_> {
         let up = self.up(machine, before);
         let emitted = |event: &Event<Ha>| matches!(event, Event::Note { machine: by, note, .. } if *by == machine && is_role_change(note));
         let emitted =
-            self.story(before).take_while(|record| Some(record.order) > up).find(|record| emitted(&record.event));
+            self.key_events(before).take_while(|record| Some(record.order) > up).find(|record| emitted(&record.event));
         emitted.map(|record| record.order)
     }
 
@@ -224,7 +224,7 @@ impl Walk<'_> {
 
     /// Returns the fault that dropped a message between two machines, if that was the last fault on the network.
     fn dropped(&self, way: (MachineId, MachineId), before: u64) -> Option<u64> {
-        self.story(before).find_map(|record| match record.event {
+        self.key_events(before).find_map(|record| match record.event {
             Event::Fault { fault: Fault::DropMessage { from, to, .. }, .. } => {
                 ((from, to) == way).then_some(Some(record.order))
             }
@@ -237,7 +237,7 @@ impl Walk<'_> {
     pub(super) fn partitioned_by(&self, (from, to): (MachineId, MachineId), before: u64) -> Option<u64> {
         let pair = [(from, to), (to, from)];
         let group = |groups: u64, machine: MachineId| groups >> (2 * machine.index()) & 3;
-        for record in self.story(before) {
+        for record in self.key_events(before) {
             let Event::Fault { fault, .. } = record.event else { continue };
             match fault {
                 Fault::Cut(a, b) if pair.contains(&(a, b)) => return Some(record.order),
@@ -256,7 +256,7 @@ impl Walk<'_> {
     fn link_fault(&self, (from, to): (MachineId, MachineId), before: u64) -> Option<u64> {
         let pair = [(from, to), (to, from)];
         let is_on_link = |fault: &Fault<Ha>| matches!(*fault, Fault::Loss(a, b, _) | Fault::Delay(a, b, ..) if pair.contains(&(a, b)));
-        let faults = self.story(before).filter_map(|record| match record.event {
+        let faults = self.key_events(before).filter_map(|record| match record.event {
             Event::Fault { fault, .. } if is_on_link(&fault) => Some((record.order, fault)),
             _ => None,
         });

@@ -36,7 +36,7 @@ impl Walk<'_> {
 
     /// Returns the cause of a pod's change of status, if that is its kubelet or its node.
     pub(super) fn pod_status_cause(&self, pod: MachineId, status: Status, before: u64) -> Option<u64> {
-        let mut earlier = self.story(before);
+        let mut earlier = self.key_events(before);
         let cause = match status {
             Status::Starting => return self.last_about(pod, before, |note| matches!(note, Note::Started { .. })),
             Status::Down | Status::Frozen => earlier.find(|record| matches!(record.event, Event::Fault { .. })),
@@ -56,7 +56,7 @@ impl Walk<'_> {
     /// Returns the last matching note about a node or pod, or the command that deleted the pod.
     fn last_about(&self, object: MachineId, before: u64, matches: fn(Note) -> bool) -> Option<u64> {
         let deletion = Command::Kubernetes(ha::kubernetes::Command::DeletePod(object));
-        let found = self.story(before).find(|record| match record.event {
+        let found = self.key_events(before).find(|record| match record.event {
             Event::Note { note: note::Note::Kubernetes(note), .. } => note.object() == Some(object) && matches(note),
             Event::Fault { fault: ha_lab_sim::Fault::Command(_, command), .. } => command == deletion,
             _ => false,

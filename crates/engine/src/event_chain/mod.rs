@@ -17,7 +17,7 @@
 //! player.act(Action::MachineCrash { on: Target::Master }).unwrap();
 //! player.seek(SimTime::from_us(20_000_000));
 //! let promotion = player.metrics_recorder().failovers()[0].at;
-//! let promoted = player.story().iter().rfind(|record| record.at == promotion).unwrap();
+//! let promoted = player.key_events().iter().rfind(|record| record.at == promotion).unwrap();
 //! let chain = event_chain::chain(&player, promoted.order);
 //! assert!(chain.iter().any(|cause| matches!(cause.how, CauseKind::Missing { .. })), "the missed heartbeat");
 //! assert_eq!(chain.last().unwrap().how, CauseKind::ByHand);

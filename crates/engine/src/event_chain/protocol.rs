@@ -80,7 +80,7 @@ impl Walk<'_> {
             Note::Registry(registry::Note::Revoked { worker, lease }) => registry_note(
                 &|note| matches!(*note, registry::Note::Expired { worker: id, lease: expired, .. } if (id, expired) == (worker, lease)),
             ),
-            Note::Registry(registry::Note::ClaimLost { lease, told: true }) => registry_note(&|note| match *note {
+            Note::Registry(registry::Note::LeaseLost { lease, told: true }) => registry_note(&|note| match *note {
                 registry::Note::Expired { lease: noted, .. } | registry::Note::Revoked { lease: noted, .. } => {
                     noted == lease
                 }
@@ -150,7 +150,7 @@ impl Walk<'_> {
     /// Returns the last matching note before event `before`.
     fn last_note(&self, before: u64, predicate: impl Fn(MachineId, u8, &Note) -> bool) -> Option<u64> {
         let is_match = |event: &Event<Ha>| matches!(event, Event::Note { machine, lane, note } if predicate(*machine, *lane, note));
-        self.story(before).find(|record| is_match(&record.event)).map(|record| record.order)
+        self.key_events(before).find(|record| is_match(&record.event)).map(|record| record.order)
     }
 
     /// Returns the first matching message from each other machine since event `since`.

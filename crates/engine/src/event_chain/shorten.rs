@@ -28,7 +28,7 @@ fn noise(cause: &Cause) -> u8 {
             | Kind::MasterDown
             | Kind::Designate
             | Kind::FenceReply => 2,
-            Kind::Notification | Kind::Failed | Kind::NotMaster | Kind::ClaimGone => 3,
+            Kind::Notification | Kind::Failed | Kind::NotMaster | Kind::LeaseGone => 3,
             _ => MAX_NOISE,
         },
         Event::Lost { .. } | Event::Closed { .. } => 2,

@@ -23,7 +23,7 @@ fn a_promotion_traces_back_through_votes_and_a_timeout_to_the_crash() {
     player.act(Action::MachineCrash { on: Target::Master }).expect("there is a master");
     player.seek(SimTime::from_us(20_000_000));
     let promoted = player
-        .story()
+        .key_events()
         .iter()
         .rfind(|record| matches!(record.event, Event::Note { note: Note::BecameMaster { .. }, .. }));
     let chain = chain(&player, promoted.expect("a standby took over").order);
@@ -59,7 +59,7 @@ fn every_key_event_traces_back_to_a_root_cause() {
             failures.push(format!("{}: an outage or a split brain has no event: {events:?}", preset.name));
         }
         let mut kinds = Vec::new();
-        for record in player.story().iter().rev() {
+        for record in player.key_events().iter().rev() {
             let kind = match &record.event {
                 Event::Note { note, .. } => (discriminant(&record.event), Some(discriminant(note))),
                 event => (discriminant(event), None),
@@ -93,7 +93,7 @@ fn every_key_event_traces_back_to_a_root_cause() {
 fn batched_chains_equal_single_chains() {
     let mut player = Player::new(parse(preset("split-brain")).expect("a built-in scenario"));
     player.seek(SimTime::from_us(40_000_000));
-    let key_events = player.story();
+    let key_events = player.key_events();
     let events: Vec<u64> =
         key_events.iter().step_by(key_events.len().div_ceil(12)).map(|record| record.order).collect();
     let one_by_one: Vec<_> = events.iter().map(|order| chain(&player, *order)).collect();

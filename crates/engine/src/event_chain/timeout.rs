@@ -137,7 +137,7 @@ impl Walk<'_> {
             let mut calls = after.filter(|replayed| match replayed.record.event {
                 Event::Sent { from, brief: next, .. } => {
                     from == to
-                        && (replayed.cause == Some(delivery.record.order) || is_app && next.canary == brief.canary)
+                        && (replayed.cause == Some(delivery.record.order) || is_app && next.is_probe == brief.is_probe)
                         && is_request(next.kind)
                         && next.number == brief.number
                 }
@@ -188,12 +188,12 @@ impl Walk<'_> {
                     | Note::SwitchoverBegan { .. }
                     | Note::Suspected { .. }
                     | Note::Agent(AgentNote::Crashed | AgentNote::RestartOrdered { .. })
-                    | Note::Registry(registry::Note::ClaimLost { .. } | registry::Note::RenewalFailed { .. })
+                    | Note::Registry(registry::Note::LeaseLost { .. } | registry::Note::RenewalFailed { .. })
                     | Note::Raft(raft::Note::SteppedDown { .. })
                     | Note::Zab(zab::Note::Looking { .. })
             )
         };
-        let mut emitted = self.story(before);
+        let mut emitted = self.key_events(before);
         let emitted = emitted.find(|record| match record.event {
             Event::Note { machine: by, note, .. } => by == machine && prevents_serving(&note),
             Event::Machine { machine: subject, .. } => subject == machine,
@@ -206,7 +206,7 @@ impl Walk<'_> {
     pub(super) fn unrepaired_fault(&self, machines: &[MachineId], before: u64) -> Option<u64> {
         let mut repairs = Vec::new();
         let mut started = Vec::new();
-        for record in self.story(before) {
+        for record in self.key_events(before) {
             match record.event {
                 Event::Fault { fault, .. } if Impact::of(&fault) == Impact::Harm => {
                     let is_over = ha_lab_systems::ha::is_momentary(&fault)
@@ -258,7 +258,7 @@ fn is_request(kind: Kind) -> bool {
 
 /// Whether a message is client traffic, which says nothing about who is master.
 fn is_traffic(brief: &Brief) -> bool {
-    brief.canary
+    brief.is_probe
         || matches!(
             brief.kind,
             Kind::ReadRequest | Kind::WriteRequest | Kind::Done | Kind::NotMaster | Kind::Failed | Kind::Miss

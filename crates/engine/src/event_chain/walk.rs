@@ -82,10 +82,11 @@ impl<'a> Search<'a> {
 
 /// Returns the time of an event, or of the last key event before it if the exact time is unknown.
 fn time_of(player: &Player, order: u64) -> Option<SimTime> {
-    let in_ring = player.wire().rev().find(|record| record.order <= order).filter(|record| record.order == order);
-    let key_events = player.story().iter().chain(player.story_ahead());
-    let in_story = key_events.rev().find(|record| record.order <= order);
-    in_ring.or(in_story).map(|record| record.at)
+    let in_ring =
+        player.recent_events().rev().find(|record| record.order <= order).filter(|record| record.order == order);
+    let key_events = player.key_events().iter().chain(player.key_events_ahead());
+    let in_key_events = key_events.rev().find(|record| record.order <= order);
+    in_ring.or(in_key_events).map(|record| record.at)
 }
 
 impl Walk<'_> {
@@ -159,7 +160,7 @@ impl Walk<'_> {
             _ => false,
         };
         let restored = self
-            .story(note_order)
+            .key_events(note_order)
             .take_while(|record| record.at > SimTime::ZERO)
             .find(|record| restores_path(&record.event));
         restored.map(|record| record.order).max(self.unrepaired_fault(&path, note_order))
@@ -168,15 +169,15 @@ impl Walk<'_> {
     /// Finds an event in the window, or among the key events outside it.
     pub(super) fn find(&self, order: u64) -> Option<Replayed> {
         let from_key_events = || {
-            let record = self.story(order + 1).next().filter(|record| record.order == order)?;
+            let record = self.key_events(order + 1).next().filter(|record| record.order == order)?;
             Some(Replayed { record: *record, cause: None })
         };
         self.window.get(order).copied().or_else(from_key_events)
     }
 
     /// Returns the key events before number `order`, newest first.
-    pub(super) fn story(&self, order: u64) -> impl Iterator<Item = &RecordedEvent> {
-        let key_events = self.player.story().iter().chain(self.player.story_ahead());
+    pub(super) fn key_events(&self, order: u64) -> impl Iterator<Item = &RecordedEvent> {
+        let key_events = self.player.key_events().iter().chain(self.player.key_events_ahead());
         key_events.rev().skip_while(move |record| record.order >= order)
     }
 
@@ -184,7 +185,7 @@ impl Walk<'_> {
     /// `since`.
     pub(super) fn stopped(&self, machine: MachineId, since: SimTime, order: u64) -> Option<u64> {
         let mut first = None;
-        for record in self.story(order) {
+        for record in self.key_events(order) {
             let Event::Machine { machine: subject, status, .. } = record.event else { continue };
             match status {
                 _ if subject != machine => {}
@@ -199,7 +200,7 @@ impl Walk<'_> {
 
 /// Whether the event is a client's request timer, which has no cause but the passage of time.
 fn is_request_due(event: &Event<Ha>) -> bool {
-    matches!(event, Event::Fired { timer: Timer::Canary | Timer::Arrival, .. })
+    matches!(event, Event::Fired { timer: Timer::Probe | Timer::Arrival, .. })
 }
 
 fn cause(replayed: &Replayed, kind: CauseKind) -> Cause {

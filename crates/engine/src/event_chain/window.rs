@@ -31,7 +31,7 @@ impl Window {
     /// often slightly earlier.
     pub(super) fn of(player: &Player, from: SimTime, until: u64) -> Self {
         let mut window = Self { until, ..Self::default() };
-        player.tell_again(from, (SimTime::NEVER, until), &mut window);
+        player.replay_into(from, (SimTime::NEVER, until), &mut window);
         window
     }
 

@@ -70,11 +70,11 @@ pub enum Belief {
         /// The followers.
         who: Vec<MachineId>,
         /// The supposed master or leader.
-        whom: MachineId,
+        about: MachineId,
         /// The actual state of `whom`.
         reality: ActualState,
         /// The time until the first follower times out, or `None` if followers don't detect failures.
-        patience_us: Option<Micros>,
+        timeout_us: Option<Micros>,
     },
     /// A machine still believes that it is the master or leader.
     Rule {
@@ -97,7 +97,7 @@ pub enum Belief {
         /// The senders.
         who: Vec<MachineId>,
         /// The target.
-        whom: MachineId,
+        about: MachineId,
         /// The actual state of `whom`.
         reality: ActualState,
     },
@@ -106,12 +106,12 @@ pub enum Belief {
         /// The machines that suspect it.
         who: Vec<MachineId>,
         /// The master.
-        whom: MachineId,
+        about: MachineId,
         /// Whether the link to the master is cut.
         is_cut: bool,
     },
     /// The manager still considers a worker alive.
-    Claim {
+    Lease {
         /// The manager's leader, or `None` if there is none to revoke the lease.
         manager: Option<MachineId>,
         /// The worker that holds the lease.
@@ -135,7 +135,7 @@ impl Belief {
     fn rank(&self) -> u8 {
         match self {
             Self::Rule { over: Some(_), frozen: false, .. } => 0,
-            Self::Follow { .. } | Self::Claim { .. } => 1,
+            Self::Follow { .. } | Self::Lease { .. } => 1,
             Self::Rule { frozen: false, .. } | Self::Healthy { .. } => 2,
             Self::Miss { .. } => 3,
             Self::Ask { .. } => 4,
@@ -147,7 +147,7 @@ impl Belief {
     pub(super) fn fault(&self) -> Option<End> {
         let defect = match self {
             Self::Follow { who, reality, .. } | Self::Ask { who, reality, .. } => reality.defect(who[0])?,
-            Self::Claim { manager, worker, reality, .. } => reality.defect(manager.unwrap_or(*worker))?,
+            Self::Lease { manager, worker, reality, .. } => reality.defect(manager.unwrap_or(*worker))?,
             Self::Miss { who, is_cut, .. } => is_cut.then_some(Defect::Cut(who[0]))?,
             Self::Rule { frozen, .. } => frozen.then_some(Defect::Frozen)?,
             Self::Healthy { .. } => Defect::Gray,
@@ -158,9 +158,9 @@ impl Belief {
     /// Returns the machine that the belief is about.
     pub fn about(&self) -> MachineId {
         match self {
-            Self::Follow { whom, .. } | Self::Ask { whom, .. } | Self::Miss { whom, .. } => *whom,
+            Self::Follow { about, .. } | Self::Ask { about, .. } | Self::Miss { about, .. } => *about,
             Self::Rule { who, .. } | Self::Healthy { who, .. } => *who,
-            Self::Claim { worker, .. } => *worker,
+            Self::Lease { worker, .. } => *worker,
         }
     }
 }
@@ -250,9 +250,9 @@ fn stale_followers(world: &World<Ha>) -> Vec<Belief> {
         Some((*id, (master, actual_state(world, *id, master, true)?), time_left(*id)))
     });
     let belief = |(followers, (master, state)): (Vec<(MachineId, Option<Micros>)>, _)| Belief::Follow {
-        whom: master,
+        about: master,
         reality: state,
-        patience_us: followers.iter().filter_map(|(_, left)| *left).min(),
+        timeout_us: followers.iter().filter_map(|(_, left)| *left).min(),
         who: followers.into_iter().map(|(id, _)| id).collect(),
     };
     grouped(mistaken.collect()).into_iter().map(belief).collect()
@@ -329,7 +329,7 @@ fn stale_sessions(world: &World<Ha>) -> Vec<Belief> {
             other => other?,
         };
         let left_us = session_time_left(world, index);
-        Some(Belief::Claim { manager, worker, reality: state, left_us })
+        Some(Belief::Lease { manager, worker, reality: state, left_us })
     };
     registry.workers().filter_map(mistaken).collect()
 }
@@ -363,7 +363,7 @@ fn false_suspicions(world: &World<Ha>) -> Vec<Belief> {
     });
     let belief = |(observers, (suspect, is_cut)): (Vec<(MachineId, ())>, _)| Belief::Miss {
         who: observers.into_iter().map(|(id, ())| id).collect(),
-        whom: suspect,
+        about: suspect,
         is_cut,
     };
     grouped(mistaken.collect()).into_iter().map(belief).collect()
@@ -414,7 +414,7 @@ fn misrouted_requests(world: &World<Ha>) -> Vec<Belief> {
     }
     let belief = |(senders, (target, state)): (Vec<(MachineId, ())>, _)| Belief::Ask {
         who: senders.into_iter().map(|(id, ())| id).collect(),
-        whom: target,
+        about: target,
         reality: state,
     };
     grouped(mistaken).into_iter().map(belief).collect()

@@ -8,7 +8,7 @@ use crate::player::{Player, RecordedEvent};
 
 /// Returns the key events in a time range, up to the playhead.
 pub fn key_events(player: &Player, from: SimTime, until: SimTime) -> &[RecordedEvent] {
-    let events = &player.story()[player.story().partition_point(|record| record.at < from)..];
+    let events = &player.key_events()[player.key_events().partition_point(|record| record.at < from)..];
     &events[..events.partition_point(|record| record.at <= until)]
 }
 
@@ -28,7 +28,7 @@ pub(super) fn before(player: &Player, us: Micros) -> SimTime {
 
 /// Returns the key events after a time, newest first.
 pub(super) fn events_after(player: &Player, at: SimTime) -> impl Iterator<Item = &RecordedEvent> {
-    player.story().iter().rev().take_while(move |record| record.at > at)
+    player.key_events().iter().rev().take_while(move |record| record.at > at)
 }
 
 pub(super) fn is_harm(event: &Event<Ha>) -> bool {

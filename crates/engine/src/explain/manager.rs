@@ -102,7 +102,7 @@ pub fn awaits_old_lease(world: &World<Ha>, registry: &Registry, worker: u8) -> b
 
 /// Whether the system has a single master, which may keep serving after its lease has expired.
 pub(super) fn has_failsafe_mode(world: &World<Ha>) -> bool {
-    world.config().cluster().is_some_and(|cluster| cluster.workers.claim.failsafe)
+    world.config().cluster().is_some_and(|cluster| cluster.workers.lease.failsafe)
         && world.config().shards() == 1
         && world.config().agent().is_none_or(|agent| !agent.pause)
 }
@@ -112,7 +112,7 @@ pub(super) fn in_failsafe_mode(world: &World<Ha>) -> Option<(MachineId, Vec<Mach
     let serves_without_lease = |id: &MachineId| {
         running(world, *id).and_then(Node::holder).is_some_and(|worker| {
             let is_master = worker.node(0).and_then(DataNode::as_master).is_some_and(|it| it.switching_to.is_none());
-            is_master && worker.database() == Database::Running && worker.registrar().claim().is_none()
+            is_master && worker.database() == Database::Running && worker.registrar().lease_and_expiry().is_none()
         })
     };
     let data = || world.config().layout.data.iter().copied();

@@ -240,7 +240,7 @@ fn notice_us(world: &World<Ha>, leader: MachineId) -> Option<Micros> {
 }
 
 fn forecast(world: &World<Ha>, now: SimTime, outlook: &Outlook) -> Forecast {
-    let key_events = outlook.turns(now);
+    let key_events = outlook.key_events(now);
     // Ignore the manager's own elections, which don't choose a master for the data.
     let members = &world.config().layout.members;
     let is_promotion = |record: &&RecordedEvent| match record.event {

@@ -94,13 +94,13 @@ impl Outlook {
         while let Some(ahead) = &mut self.ahead {
             ahead.play(ahead.now().after(limits::STEP_US));
             self.until = ahead.now();
-            for record in &ahead.story()[self.processed..] {
+            for record in &ahead.key_events()[self.processed..] {
                 if self.key_events.len() < limits::KEY_EVENTS && is_key_event(&record.event) {
                     self.key_events.push(*record);
                 }
                 self.horizon = self.horizon.max(horizon_after(record, self.from));
             }
-            self.processed = ahead.story().len();
+            self.processed = ahead.key_events().len();
             let status = ahead.metrics_recorder().status(self.until);
             let serves = is_up_or_unknown(status);
             self.failed_at =
@@ -144,7 +144,7 @@ impl Outlook {
 
     /// Whether the forecast is still valid for the player.
     pub fn holds_for(&self, player: &Player) -> bool {
-        let after = player.story().iter().rev().take_while(|record| record.order >= self.order);
+        let after = player.key_events().iter().rev().take_while(|record| record.order >= self.order);
         let is_injected =
             |event: &Event<Ha>| matches!(event, Event::Fault { origin, .. } if *origin != Origin::Process);
         // A different run can have the same branch ID and time.
@@ -160,7 +160,7 @@ impl Outlook {
     }
 
     /// Returns the key events after `now`, in order.
-    pub fn turns(&self, now: SimTime) -> &[RecordedEvent] {
+    pub fn key_events(&self, now: SimTime) -> &[RecordedEvent] {
         &self.key_events[self.key_events.partition_point(|record| record.at <= now)..]
     }
 
@@ -265,7 +265,7 @@ pub(super) fn is_key_event(event: &Event<Ha>) -> bool {
                     | registry::Note::Vacant { .. }
                     | registry::Note::Spared { .. }
                     | registry::Note::HandedOver { .. }
-                    | registry::Note::ClaimLost { .. }
+                    | registry::Note::LeaseLost { .. }
                     | registry::Note::RenewalFailed { .. }
             ),
             Note::Sentinel(note) => !matches!(

@@ -44,7 +44,7 @@ fn for_each_sample(mut visit: impl FnMut(&str, &Player)) {
 /// Returns the time of the next user action, scheduled fault or random fault. A forecast holds only until then.
 fn disturbed_at(later: &Player, order: u64) -> SimTime {
     let is_injected = |event: &Event<Ha>| matches!(event, Event::Fault { origin, .. } if *origin != Origin::Process);
-    let found = later.story().iter().find(|record| record.order >= order && is_injected(&record.event));
+    let found = later.key_events().iter().find(|record| record.order >= order && is_injected(&record.event));
     found.map_or(SimTime::NEVER, |record| record.at)
 }
 
@@ -55,8 +55,11 @@ fn check_forecast(label: &str, player: &Player, outlook: &Outlook, forecast: For
     later.seek(outlook.until());
     let disturbed = disturbed_at(&later, order);
     let time_and_event = |record: &RecordedEvent| (record.at, record.event);
-    let happened =
-        later.story().iter().filter(|record| record.order >= order && is_key_event(&record.event)).map(time_and_event);
+    let happened = later
+        .key_events()
+        .iter()
+        .filter(|record| record.order >= order && is_key_event(&record.event))
+        .map(time_and_event);
     let happened: Vec<_> = happened.take(limits::KEY_EVENTS).take_while(|(at, _)| *at < disturbed).collect();
     let predicted: Vec<_> =
         outlook.key_events.iter().map(time_and_event).take_while(|(at, _)| *at < disturbed).collect();

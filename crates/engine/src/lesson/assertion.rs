@@ -354,7 +354,7 @@ impl Assertion {
     /// Like [`Self::judge`], for a run without a player. It has no [metrics of Raft](Metric::OF_RAFT).
     pub fn judge_run(&self, world: &World<Ha>, recorder: &MetricsRecorder, now: SimTime) -> Vec<Verdict> {
         let metrics = recorder.metrics(now);
-        let has_probe = world.config().clients.canary_us.is_some();
+        let has_probe = world.config().clients.probe_us.is_some();
         let judge = |condition: &Condition| {
             let (found, holds) = match *condition {
                 // Only the probe detects outages, so turning it off must not satisfy a goal.
@@ -379,13 +379,13 @@ impl Assertion {
 impl Step {
     /// Returns the time at which the step's assertion is checked, which defaults to the snapshot's time.
     pub fn until(&self) -> SimTime {
-        self.claim.as_ref().and_then(|assertion| assertion.until).unwrap_or(self.moment.session.now)
+        self.claim.as_ref().and_then(|assertion| assertion.until).unwrap_or(self.snapshot.session.now)
     }
 
     /// Simulates to the snapshot, then on until the assertion and the prediction can be checked. Returns `None` if
     /// `should_stop`, which is called every few hundred events, stops it early.
     pub fn play(&self, mut should_stop: impl FnMut() -> bool) -> Option<StepResult> {
-        let (mut player, now) = self.moment.session.clone().resume();
+        let (mut player, now) = self.snapshot.session.clone().resume();
         let mut run_to = |player: &mut Player, to: SimTime| {
             loop {
                 player.play(to, &mut should_stop);
@@ -399,7 +399,7 @@ impl Step {
             }
         };
         run_to(&mut player, now)?;
-        let is_same = self.moment.hash.map(|hash| hash == player.hash());
+        let is_same = self.snapshot.hash.map(|hash| hash == player.hash());
         let mut outcome = None;
         let (forecast, check_at) = (self.forecast(), self.until());
         if let Some(forecast) = forecast.filter(|forecast| forecast.until <= check_at) {

@@ -80,7 +80,7 @@ impl Step {
 
     /// Returns the number of data nodes, including those that are added before the step's prediction has its outcome.
     pub fn nodes(&self) -> usize {
-        super::nodes_at(&self.moment, self.forecast().map_or(self.moment.session.now, |forecast| forecast.until))
+        super::nodes_at(&self.snapshot, self.forecast().map_or(self.snapshot.session.now, |forecast| forecast.until))
     }
 
     /// Returns the number of options: the written choices, or the nodes and possibly "nobody". A drawing question has

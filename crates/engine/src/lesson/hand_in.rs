@@ -127,7 +127,7 @@ mod tests {
         let lesson = Lesson::parse(lesson).unwrap();
         let (step, task) = lesson.challenges(None).next().unwrap();
         assert_eq!((step, task.challenge, &*task.title.en), (1, 1, "Fix it"));
-        HandIn::new(Student::new("张 三/..", "００７"), task, Some(4), lesson.steps[step].moment.session.clone())
+        HandIn::new(Student::new("张 三/..", "００７"), task, Some(4), lesson.steps[step].snapshot.session.clone())
     }
 
     fn read(text: &str) -> Result<Option<HandIn>, SnapshotError> {

@@ -158,9 +158,9 @@ mod tests {
     #[test]
     fn the_first_visits_description_takes_no_room_in_a_link() {
         let (mut described, mut plain) = (lesson(), lesson());
-        described.steps[0].moment.session.scenario = crate::scenario::Scenario::default();
-        plain.steps[0].moment = described.steps[0].moment.clone();
-        plain.steps[0].moment.session.scenario.story = crate::scenario::Text::default();
+        described.steps[0].snapshot.session.scenario = crate::scenario::Scenario::default();
+        plain.steps[0].snapshot = described.steps[0].snapshot.clone();
+        plain.steps[0].snapshot.session.scenario.story = crate::scenario::Text::default();
         assert_eq!(Lesson::from_link(&described.to_link()).as_ref(), Ok(&described));
         assert!(described.to_link().len() < plain.to_link().len() + 20);
         assert!(plain.to_link().starts_with("#lesson=1."), "earlier releases open every other link");

@@ -430,7 +430,7 @@ promote("B")
         assert_eq!(question.choices[1].why.zh, "它分不清。");
         assert!(first.claim.is_some());
         assert_eq!(lesson.steps[1].text.en, "## Two masters\nEach has clients of its own:\n    promote(\"B\")");
-        assert_eq!(lesson.steps[1].moment.session.now.us(), 20_000_000);
+        assert_eq!(lesson.steps[1].snapshot.session.now.us(), 20_000_000);
     }
 
     #[test]

@@ -105,7 +105,7 @@ pub struct Lesson {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
     /// The snapshot to show.
-    pub moment: Snapshot,
+    pub snapshot: Snapshot,
     /// A scenario to run alongside, with the same seed and actions.
     pub beside: Option<Box<Scenario>>,
     /// The text for the audience.
@@ -262,8 +262,8 @@ impl Lesson {
         let mut source = self.steps.iter().position(|step| !step.is_text_only);
         for index in 0..self.steps.len() {
             if self.steps[index].is_text_only {
-                self.steps[index].moment =
-                    source.map_or_else(|| Step::text_only().moment, |source| self.steps[source].moment.clone());
+                self.steps[index].snapshot =
+                    source.map_or_else(|| Step::text_only().snapshot, |source| self.steps[source].snapshot.clone());
             } else {
                 source = Some(index);
             }
@@ -275,7 +275,7 @@ impl Step {
     /// Creates a step with only a snapshot.
     pub fn of(snapshot: Snapshot) -> Self {
         Self {
-            moment: snapshot,
+            snapshot: snapshot,
             beside: None,
             text: Text::default(),
             notes: Text::default(),
@@ -322,13 +322,13 @@ impl Step {
 
     /// Returns the machines that the step can select, with their names.
     pub fn machines(&self) -> Vec<(Target, String)> {
-        machines(&self.moment)
+        machines(&self.snapshot)
     }
 
     /// Whether playing on from `before` reaches this step, making it a pause point in the same run. User actions in
     /// between are replayed on the way.
     pub fn is_ahead_of(&self, before: &Self) -> bool {
-        let (later, earlier) = (&self.moment.session, &before.moment.session);
+        let (later, earlier) = (&self.snapshot.session, &before.snapshot.session);
         let (shared, added) = later.actions.split_at(earlier.actions.len().min(later.actions.len()));
         later.now > earlier.now
             && later.seed == earlier.seed

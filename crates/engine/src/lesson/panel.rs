@@ -105,7 +105,7 @@ impl Step {
         if self.is_text_only {
             return Vec::new();
         }
-        if self.moment.session.scenario.paper_raft().is_some() {
+        if self.snapshot.session.scenario.paper_raft().is_some() {
             let declared = self.show.iter().flatten().copied();
             return declared
                 .filter(|panel| *panel == Panel::Sequence || *panel == Panel::SequenceAlone && self.task.is_none())
@@ -124,7 +124,7 @@ impl Step {
         if self.beside.is_some() {
             return vec![Panel::Timeline];
         }
-        let view = &self.moment.shown;
+        let view = &self.snapshot.shown;
         let has_selection = self.select.or(view.select).is_some();
         let mut panels = vec![Panel::Status, Panel::Timeline, if has_selection { Panel::Node } else { Panel::Outage }];
         panels.extend((view.view.as_deref() == Some("spacetime")).then_some(Panel::Diagram));

@@ -47,7 +47,7 @@ impl Step {
         let Some(task) = &self.task else { return Vec::new() };
         let mut obstacles = Vec::from_iter((self.drawing.cards == Cards::Minimal).then_some(Obstacle::MinimalCards));
         // A click on one link cuts it for all machines behind it, so only actions on a single machine count.
-        let machine = |action: &Action| match action.clone().row(ANY, ANY).whom.targets()[..] {
+        let machine = |action: &Action| match action.clone().row(ANY, ANY).targets.targets()[..] {
             [&mut target] if !action.is_operation() => Some(target),
             _ => None,
         };

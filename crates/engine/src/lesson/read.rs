@@ -282,7 +282,7 @@ impl Reader {
         let marked = self.field_since(8, node, "mark").and_then(|_| Some(self.marked(node, snapshot.as_ref()?)));
         let answered_at = node.field("question").and_then(|question| self.answered_at(&question, snapshot.as_ref()?));
         let step = snapshot.clone().map(|snapshot| Step {
-            moment: snapshot,
+            snapshot: snapshot,
             beside: compared,
             text,
             notes,
@@ -353,7 +353,7 @@ impl Reader {
             Value::Object(fields) if fields.contains_key("moment") => Snapshot::from_value(node.value),
             Value::Object(_) => return self.snapshot_object(&node, previous),
             _ => {
-                self.advise(&node, Advice::Moment);
+                self.advise(&node, Advice::Snapshot);
                 return None;
             }
         };
@@ -486,8 +486,8 @@ impl Reader {
     fn default_forecast_times(&mut self, steps: &mut [Step]) {
         for index in 0..steps.len() {
             let next = steps[index + 1..].iter().find(|next| !next.is_text_only);
-            let next = next.filter(|next| next.is_ahead_of(&steps[index])).map(|next| next.moment.session.now);
-            let now = steps[index].moment.session.now;
+            let next = next.filter(|next| next.is_ahead_of(&steps[index])).map(|next| next.snapshot.session.now);
+            let now = steps[index].snapshot.session.now;
             let forecast = steps[index].question.as_mut().and_then(|question| question.forecast.as_mut());
             let Some(forecast) = forecast.filter(|forecast| forecast.until == now) else { continue };
             if let Some(next) = next.filter(|next| next.us() <= limits::HOURS * 3_600_000_000) {

@@ -90,7 +90,7 @@ impl Default for LessonTask {
 
 /// Returns the reader's actions up to the playhead, or `None` if this is not the step's run.
 fn own_actions<'a>(step: &Step, player: &'a Player) -> Option<&'a [(SimTime, Action)]> {
-    let start = &step.moment.session;
+    let start = &step.snapshot.session;
     let earlier = start.actions.partition_point(|(at, _)| *at <= start.now);
     let own = player.actions()[..player.actions_done()].strip_prefix(&start.actions[..earlier])?;
     (*player.scenario() == start.scenario).then_some(own)
@@ -98,7 +98,7 @@ fn own_actions<'a>(step: &Step, player: &'a Player) -> Option<&'a [(SimTime, Act
 
 /// Whether an action only makes room for the reader's steps in a run by hand.
 fn replaces_steps(step: &Step, action: &Action) -> bool {
-    step.moment.session.scenario.is_by_hand() && matches!(action, Action::CancelScheduled { .. })
+    step.snapshot.session.scenario.is_by_hand() && matches!(action, Action::CancelScheduled { .. })
 }
 
 impl LessonTask {
@@ -130,7 +130,7 @@ impl LessonTask {
 
     /// Returns the step's run, with the solution's actions still to come.
     pub fn solved_run(&self, step: &Step) -> Session {
-        let mut session = step.moment.session.clone();
+        let mut session = step.snapshot.session.clone();
         let now = session.now;
         session.actions.retain(|(at, _)| *at <= now);
         if session.scenario.is_by_hand() {
@@ -150,7 +150,7 @@ impl LessonTask {
     ///
     /// Fails, and changes nothing, if the lesson format can't hold them.
     pub fn record(&mut self, step: &Step, player: &Player) -> Result<(), RecordError> {
-        let (start, mut solution) = (&step.moment.session, Vec::new());
+        let (start, mut solution) = (&step.snapshot.session, Vec::new());
         for together in own_actions(step, player).unwrap_or_default().chunk_by(|one, next| one.0 == next.0) {
             let after_us = together[0].0.since(start.now);
             let mut rest: Vec<Action> = together.iter().map(|(_, action)| action.clone()).collect();
@@ -191,7 +191,7 @@ impl LessonTask {
 
     /// Whether the run meets the goal without any action, in the time that the solution gets.
     pub fn is_met_unaided(&self, step: &Step, should_stop: impl Fn() -> bool) -> bool {
-        self.first_time(step.moment.session.clone(), &|player| self.holds(player), &should_stop).is_some()
+        self.first_time(step.snapshot.session.clone(), &|player| self.holds(player), &should_stop).is_some()
     }
 
     fn first_time(

@@ -52,7 +52,7 @@ fn a_snapshot_is_a_link_or_json_or_a_scenario_with_a_time() {
            {{"moment": {{"scenario": "split-brain", "at": "14.5s", "seed": 3}}}},
            {{"moment": {{"scenario": {{"version": 1, "seed": 5}}}}}}"#
     ));
-    let snapshots: Vec<_> = lesson.steps.iter().map(|step| &step.moment).collect();
+    let snapshots: Vec<_> = lesson.steps.iter().map(|step| &step.snapshot).collect();
     assert!(snapshots[..3].iter().all(|parsed| **parsed == snapshot));
     assert_eq!((snapshots[3].session.now, &snapshots[3].session.actions), (at(65_000), &snapshot.session.actions));
     assert_eq!(snapshots[4], snapshots[3], "a step without a snapshot keeps the previous one");
@@ -161,10 +161,10 @@ fn invalid_prediction_questions_are_rejected() {
 fn a_step_checks_the_trace_hash_of_its_snapshot() {
     let mut step = read(&format!(r#"{{"moment": {}}}"#, session().to_text())).steps.remove(0);
     assert_eq!(step.play(|| false).unwrap().is_same, Some(true));
-    step.moment.hash = Some(7);
+    step.snapshot.hash = Some(7);
     assert_eq!(step.play(|| false).unwrap().is_same, Some(false));
     let start = Snapshot::of(&Player::new(crate::scenario::Scenario::default()));
-    assert_eq!(Step { moment: start, ..step }.play(|| false).unwrap().is_same, Some(true), "also at time zero");
+    assert_eq!(Step { snapshot: start, ..step }.play(|| false).unwrap().is_same, Some(true), "also at time zero");
 }
 
 #[test]
@@ -361,9 +361,9 @@ fn a_later_snapshot_of_the_same_run_is_a_pause_point() {
 fn actions_between_two_snapshots_are_replayed() {
     let later = Step::of(session());
     let mut earlier = later.clone();
-    (earlier.moment.session.now, earlier.moment.session.actions) = (at(3_000), Vec::new());
+    (earlier.snapshot.session.now, earlier.snapshot.session.actions) = (at(3_000), Vec::new());
     assert!(later.is_ahead_of(&earlier));
-    earlier.moment.session.now = at(5_000);
+    earlier.snapshot.session.now = at(5_000);
     assert!(!later.is_ahead_of(&earlier), "the earlier snapshot lacks an action from before its time");
 }
 

@@ -25,7 +25,7 @@ pub struct TurnOption {
     /// Its label, whether the author expects it to meet the goal, and the explanation of its result.
     pub choice: Choice,
     /// The run with the change, at the time from which the reader watches it.
-    pub moment: Snapshot,
+    pub snapshot: Snapshot,
 }
 
 impl Turn {
@@ -42,6 +42,6 @@ impl Turn {
 
     /// Simulates an option, and checks the goal. Returns `None` if `should_stop` stops it early.
     pub fn simulate(&self, option: &TurnOption, should_stop: impl FnMut() -> bool) -> Option<StepResult> {
-        Step { claim: Some(self.goal.clone()), ..Step::of(option.moment.clone()) }.play(should_stop)
+        Step { claim: Some(self.goal.clone()), ..Step::of(option.snapshot.clone()) }.play(should_stop)
     }
 }

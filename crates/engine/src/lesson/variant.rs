@@ -87,8 +87,8 @@ impl Step {
             ..original.clone()
         };
         let mut step = Self { text: reword(&self.text), challenge: Some(challenge), ..self.clone() };
-        step.moment.session.scenario = variant.scenario(&self.moment.session.scenario).ok()?;
-        step.moment.hash = None;
+        step.snapshot.session.scenario = variant.scenario(&self.snapshot.session.scenario).ok()?;
+        step.snapshot.hash = None;
         Some(step)
     }
 }
@@ -114,7 +114,7 @@ mod tests {
     fn a_variant_changes_the_scenario_the_goal_and_whole_numbers() {
         let step = &Lesson::parse(LESSON).unwrap().steps[0];
         let [first, second] = [1, 2].map(|number| step.in_variant(Some(number)));
-        assert_eq!(first.moment.session.scenario.faults.scheduled[0].at_us, Some(9_000_000));
+        assert_eq!(first.snapshot.session.scenario.faults.scheduled[0].at_us, Some(9_000_000));
         assert_eq!((&*first.text.en, &*first.text.zh), ("At 9s, not 2.5 or 500. Wait 13.", "第9秒"));
         assert_eq!(first.challenge.unwrap().solution.en, "Use 88.");
         assert_eq!(second.challenge.unwrap().goal.until.unwrap().us(), 40_000_000);

@@ -35,7 +35,8 @@ struct StepEntry<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     stage: Option<bool>,
     #[serde(skip_serializing_if = "Value::is_null")]
-    moment: Value,
+    #[serde(rename = "moment")]
+    snapshot: Value,
     #[serde(skip_serializing_if = "Value::is_null")]
     beside: Value,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -102,7 +103,7 @@ fn is_empty(text: &&Text) -> bool {
 
 pub(super) fn lesson(lesson: &Lesson) -> String {
     let previous =
-        |index: usize| lesson.steps[..index].iter().rfind(|step| !step.is_text_only).map(|step| &step.moment);
+        |index: usize| lesson.steps[..index].iter().rfind(|step| !step.is_text_only).map(|step| &step.snapshot);
     let steps = lesson.steps.iter().enumerate().map(|(index, step)| entry(step, previous(index))).collect();
     let version = if lesson.steps.iter().any(needs_version_2) { 2 } else { 1 };
     let (version, answers) = if lesson.without_answers { (3, Some(false)) } else { (version, None) };
@@ -148,8 +149,8 @@ fn needs_version_8(step: &Step) -> bool {
             || scenario.words.iter().any(|(term, _)| term >= Term::X)
     };
     let has_value = |action: &Action| action.written_value().is_some();
-    let options = step.turn.iter().flat_map(|turn| &turn.options).map(|option| &option.moment);
-    let mut sessions = options.chain([&step.moment]).map(|moment| &moment.session);
+    let options = step.turn.iter().flat_map(|turn| &turn.options).map(|option| &option.snapshot);
+    let mut sessions = options.chain([&step.snapshot]).map(|snapshot| &snapshot.session);
     sessions.any(|session| is_new(&session.scenario) || session.actions.iter().any(|(_, action)| has_value(action)))
         || step.beside.as_deref().is_some_and(is_new)
         || step.task.iter().flat_map(|task| &task.solution).flat_map(|event| &event.actions).any(has_value)
@@ -172,21 +173,21 @@ fn entry<'a>(step: &'a Step, previous: Option<&Snapshot>) -> StepEntry<'a> {
     let mark = |MarkedEvent { phrase, label }: &MarkedEvent| {
         if is_empty(&label) { phrase.as_str().into() } else { json!({ "event": phrase, "label": label }) }
     };
-    let scenario = &step.moment.session.scenario;
+    let scenario = &step.snapshot.session.scenario;
     StepEntry {
         hide: step.drawing.hide.iter().copied().filter_map(name).collect(),
         hide_parts: &step.drawing.hide_parts,
         cards: step.drawing.cards,
         figure: step.figure.as_ref().map(figure),
         stage: step.is_text_only.then_some(false),
-        moment: if step.is_text_only { Value::Null } else { snapshot(&step.moment, previous) },
+        snapshot: if step.is_text_only { Value::Null } else { snapshot(&step.snapshot, previous) },
         beside: step.beside.as_deref().map_or(Value::Null, to_value),
         show: step.show.as_ref().map(|panels| panels.iter().map(|panel| panel.name()).collect()),
         select: step.select.and_then(name),
         subject: step.subject.iter().filter_map(subject).collect(),
         mark: step.marked.iter().map(mark).collect(),
         importance: (step.importance != Importance::Core).then(|| step.importance.name()),
-        turn: step.turn.as_ref().map_or(Value::Null, |own| turn(own, &step.moment)),
+        turn: step.turn.as_ref().map_or(Value::Null, |own| turn(own, &step.snapshot)),
         task: step.task.as_ref().map_or(Value::Null, |own| task(own, scenario)),
         calculator: step.calculator.as_ref().map(|model| &model.0),
         text: &step.text,
@@ -198,10 +199,10 @@ fn entry<'a>(step: &'a Step, previous: Option<&Snapshot>) -> StepEntry<'a> {
 }
 
 fn turn(turn: &Turn, step: &Snapshot) -> Value {
-    let choice = |TurnOption { choice, moment }: &TurnOption| {
+    let choice = |TurnOption { choice, snapshot: changed }: &TurnOption| {
         let mut entry = to_value(&ChoiceEntry { text: &choice.text, right: choice.right, why: &choice.why });
-        if moment != step {
-            entry["moment"] = snapshot(moment, Some(step));
+        if changed != step {
+            entry["moment"] = snapshot(changed, Some(step));
         }
         entry
     };

@@ -68,7 +68,7 @@ impl Checkpoints {
 
     pub(super) fn push(&mut self, mut checkpoint: Checkpoint) {
         let earlier = self.list.last().and_then(|earlier| earlier.lists.as_ref());
-        checkpoint.lists = Some(checkpoint.instant.ledger.put_away(earlier));
+        checkpoint.lists = Some(checkpoint.instant.metrics_recorder.put_away(earlier));
         self.list.push(checkpoint);
         while self.list.len() >= self.limit || self.bytes() > limits::CHECKPOINT_BYTES {
             self.every_us *= 2;

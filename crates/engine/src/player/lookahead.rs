@@ -48,11 +48,11 @@ impl Lookahead {
 
     /// Returns the copy's metrics recorder.
     pub fn metrics_recorder(&self) -> &MetricsRecorder {
-        &self.recorder.instant.ledger
+        &self.recorder.instant.metrics_recorder
     }
 
     /// Returns the key events since the copy was made.
-    pub fn story(&self) -> &[RecordedEvent] {
-        self.recorder.memory.story(u64::MAX).0
+    pub fn key_events(&self) -> &[RecordedEvent] {
+        self.recorder.memory.key_events(u64::MAX).0
     }
 }

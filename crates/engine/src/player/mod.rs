@@ -194,7 +194,7 @@ impl Player {
 
     /// Returns the metrics recorder at the playhead.
     pub fn metrics_recorder(&self) -> &MetricsRecorder {
-        &self.recorder.instant.ledger
+        &self.recorder.instant.metrics_recorder
     }
 
     /// Returns where the latest requests failed.
@@ -204,12 +204,12 @@ impl Player {
 
     /// Returns the first invariant violation up to the playhead. The run stops there unless an action explains it.
     pub fn violation(&self) -> Option<Violation> {
-        self.recorder.instant.promises.violation()
+        self.recorder.instant.invariants.violation()
     }
 
     /// Returns the metrics recorder at the furthest time on this branch, for drawing the timeline beyond the playhead.
     pub fn explored_metrics_recorder(&self) -> &MetricsRecorder {
-        self.furthest.as_ref().map_or(self.metrics_recorder(), |furthest| &furthest.instant.ledger)
+        self.furthest.as_ref().map_or(self.metrics_recorder(), |furthest| &furthest.instant.metrics_recorder)
     }
 
     /// Returns the trace hash up to the playhead.
@@ -223,29 +223,29 @@ impl Player {
     }
 
     /// Returns the key events up to the playhead, oldest first; see [`limits::KEY_EVENTS`].
-    pub fn story(&self) -> &[RecordedEvent] {
-        let (key_events, now) = self.recorder.memory.story(self.world().events());
+    pub fn key_events(&self) -> &[RecordedEvent] {
+        let (key_events, now) = self.recorder.memory.key_events(self.world().events());
         &key_events[..now]
     }
 
     /// Returns the key events from the playhead to the furthest time on this branch.
-    pub fn story_ahead(&self) -> &[RecordedEvent] {
-        let (key_events, now) = self.recorder.memory.story(self.world().events());
+    pub fn key_events_ahead(&self) -> &[RecordedEvent] {
+        let (key_events, now) = self.recorder.memory.key_events(self.world().events());
         &key_events[now..]
     }
 
     /// Whether the oldest key events have been dropped.
-    pub fn story_is_cut(&self) -> bool {
-        self.recorder.memory.story_cut
+    pub fn key_events_are_cut(&self) -> bool {
+        self.recorder.memory.key_events_cut
     }
 
     /// Returns the most recent events of all kinds up to the playhead, oldest first; see [`limits::RING`].
-    pub fn wire(&self) -> impl DoubleEndedIterator<Item = &RecordedEvent> + ExactSizeIterator {
+    pub fn recent_events(&self) -> impl DoubleEndedIterator<Item = &RecordedEvent> + ExactSizeIterator {
         self.recorder.memory.ring(self.world().events())
     }
 
-    /// Like [`Self::wire`], but includes known events after the playhead. Event numbers are consecutive.
-    pub fn whole_wire(&self) -> impl DoubleEndedIterator<Item = &RecordedEvent> + ExactSizeIterator {
+    /// Like [`Self::recent_events`], but includes known events after the playhead. Event numbers are consecutive.
+    pub fn buffered_events(&self) -> impl DoubleEndedIterator<Item = &RecordedEvent> + ExactSizeIterator {
         self.recorder.memory.whole_ring()
     }
 

@@ -54,28 +54,28 @@ impl Player {
 
     /// Replays this branch from the last checkpoint before `from` up to time `last` or event number `until`, whichever
     /// comes first. The sink also receives each step's output ([`Sink::answer`]). The playhead doesn't move.
-    pub fn tell_again(&self, from: SimTime, (last, until): (SimTime, u64), sink: &mut impl Sink<Ha>) {
-        self.tell_until(from, (last, until), sink, |_| false);
+    pub fn replay_into(&self, from: SimTime, (last, until): (SimTime, u64), sink: &mut impl Sink<Ha>) {
+        self.replay_until(from, (last, until), sink, |_| false);
     }
 
-    /// Like [`Self::tell_again`], but also runs on beyond what has been simulated.
+    /// Like [`Self::replay_into`], but also runs on beyond what has been simulated.
     #[doc(hidden)]
-    pub fn foretell(&self, from: SimTime, last: SimTime, sink: &mut impl Sink<Ha>) {
-        self.tell(from, (last, u64::MAX), sink, |_| false);
+    pub fn simulate_into(&self, from: SimTime, last: SimTime, sink: &mut impl Sink<Ha>) {
+        self.feed(from, (last, u64::MAX), sink, |_| false);
     }
 
-    /// Like [`Self::tell_again`], but stops once `should_stop` returns true.
-    pub fn tell_until<L: Sink<Ha>>(
+    /// Like [`Self::replay_into`], but stops once `should_stop` returns true.
+    pub fn replay_until<L: Sink<Ha>>(
         &self,
         from: SimTime,
         (last, until): (SimTime, u64),
         sink: &mut L,
         should_stop: impl Fn(&L) -> bool,
     ) {
-        self.tell(from, (last.min(self.explored()), until), sink, should_stop);
+        self.feed(from, (last.min(self.explored()), until), sink, should_stop);
     }
 
-    fn tell<L: Sink<Ha>>(
+    fn feed<L: Sink<Ha>>(
         &self,
         from: SimTime,
         (last, until): (SimTime, u64),

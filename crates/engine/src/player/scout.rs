@@ -29,7 +29,7 @@ impl Player {
     fn scout_at(&self, start: Checkpoint) -> Self {
         let (mut instant, memory) = (start.instant.clone(), self.recorder.memory.summary_before(start.order()));
         if let Some(lists) = &start.lists {
-            instant.ledger.take_back(lists);
+            instant.metrics_recorder.take_back(lists);
         }
         Self {
             scenario: self.scenario.clone(),

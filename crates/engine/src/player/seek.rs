@@ -13,14 +13,14 @@ pub enum StepBy {
     /// To the next message, timer or key event. Probe traffic is skipped.
     Event,
     /// To the next key event: a fault, a role change, or a machine going up or down.
-    Story,
+    KeyEvent,
 }
 
 impl StepBy {
     fn is_reached(self, seen: SeenEvents) -> bool {
         match self {
             Self::Event => seen.event,
-            Self::Story => seen.story,
+            Self::KeyEvent => seen.key_events,
         }
     }
 }
@@ -81,9 +81,9 @@ impl Player {
         self.save_furthest();
         let mut from = playhead;
         loop {
-            if by == StepBy::Story {
+            if by == StepBy::KeyEvent {
                 // The recorded key events show which checkpoint interval to search.
-                let (key_events, before) = self.recorder.memory.story(from.1);
+                let (key_events, before) = self.recorder.memory.key_events(from.1);
                 if let Some(record) = before.checked_sub(1).map(|last| key_events[last]) {
                     from = from.min((record.at, record.order));
                 }
@@ -168,7 +168,7 @@ impl Player {
                 } else if events < limits::SLICE_EVENTS / 2 {
                     self.slice_us = (self.slice_us * 2).min(limits::SLICE_US);
                 }
-                self.recorder.instant.promises.audit(self.now(), self.run.world());
+                self.recorder.instant.invariants.audit(self.now(), self.run.world());
                 if self.unexplained_violation().is_some() {
                     break;
                 }
@@ -220,7 +220,7 @@ impl Player {
         let bytes = self.run.share_and_count_memory()
             + self.run.layout().machines() * limits::MACHINE_BYTES
             + (self.run.world().pending() + self.run.queued_requests()) * limits::PENDING_BYTES
-            + self.recorder.instant.ledger.traffic_bytes()
+            + self.recorder.instant.metrics_recorder.traffic_bytes()
             + self.run.cache_entries() * limits::CACHE_ENTRY_BYTES;
         Checkpoint {
             run: self.run.clone(),
@@ -254,7 +254,7 @@ impl Player {
         self.run = checkpoint.run;
         self.recorder.instant = checkpoint.instant;
         if let Some(lists) = &checkpoint.lists {
-            self.recorder.instant.ledger.take_back(lists);
+            self.recorder.instant.metrics_recorder.take_back(lists);
         }
         self.done = checkpoint.done;
     }

@@ -27,7 +27,7 @@ fn restart() -> Action {
 /// A scenario with little traffic, so that hours simulate quickly.
 fn low_traffic() -> Scenario {
     let mut scenario = Scenario::default();
-    scenario.clients.canary_us = Some(1_000_000);
+    scenario.clients.probe_us = Some(1_000_000);
     scenario.clients.mean_gap_us = Some(5_000_000);
     scenario
 }
@@ -35,7 +35,7 @@ fn low_traffic() -> Scenario {
 /// A scenario with scheduled and random faults.
 fn with_faults() -> Scenario {
     let mut scenario = Scenario::default();
-    scenario.clients.canary_us = Some(200_000);
+    scenario.clients.probe_us = Some(200_000);
     scenario.faults.scheduled = vec![
         Scheduled::at(12_000_000, Action::Freeze { on: Target::Master }),
         Scheduled::at(20_000_000, Action::Thaw { on: Target::OldMaster }),
@@ -53,7 +53,7 @@ fn state(player: &Player) -> (SimTime, u64, u64, Metrics, Vec<Flight>, Vec<Recor
         player.world().events(),
         player.metrics_recorder().metrics(player.now()),
         player.flights().copied().collect(),
-        player.story().to_vec(),
+        player.key_events().to_vec(),
     )
 }
 
@@ -151,7 +151,7 @@ fn acting_in_the_past_moves_later_actions_into_the_redo_branch() {
 fn a_new_branch_keeps_the_random_faults() {
     // Scheduled and random faults occur at the same times on every branch.
     let faults = |player: &Player| -> Vec<(SimTime, Fault<ha_lab_systems::ha::Ha>)> {
-        let record = player.story().iter();
+        let record = player.key_events().iter();
         record
             .filter_map(|record| match record.event {
                 Event::Fault { origin: Origin::Random, fault } => Some((record.at, fault)),
@@ -215,7 +215,7 @@ fn a_rejected_action_changes_nothing() {
 
 #[test]
 fn stepping_back_reverses_stepping_forward() {
-    for by in [StepBy::Event, StepBy::Story] {
+    for by in [StepBy::Event, StepBy::KeyEvent] {
         let mut player = Player::new(with_faults());
         player.seek(at(29_500)); // a checkpoint lies on the way
         let mut stops = vec![];
@@ -237,7 +237,7 @@ fn steps_back_end_at_the_start() {
     let mut player = Player::new(low_traffic());
     player.seek(at(70_000));
     let mut steps = 0;
-    while player.step_back(StepBy::Story) {
+    while player.step_back(StepBy::KeyEvent) {
         steps += 1;
         assert!(steps < 1_000, "stepping back never reaches the start");
     }
@@ -249,13 +249,13 @@ fn steps_back_end_at_the_start() {
 #[test]
 fn a_step_back_into_a_quiet_time_finds_the_event_before_it() {
     let mut scenario = low_traffic();
-    scenario.clients.canary_us = None;
+    scenario.clients.probe_us = None;
     scenario.clients.mean_gap_us = None;
     let mut player = Player::new(scenario);
     player.seek(at(10_000));
     player.act(crash()).unwrap();
     player.seek(at(300_000));
-    assert!(player.step_back(StepBy::Story));
+    assert!(player.step_back(StepBy::KeyEvent));
     assert!(player.now() > at(10_000) && player.now() < at(40_000), "the end of the failover, not {:?}", player.now());
 }
 
@@ -291,15 +291,15 @@ fn recorded_messages_in_flight_match_the_world() {
 fn recorded_events_are_split_at_the_playhead() {
     let mut player = Player::new(with_faults());
     player.seek(at(90_000));
-    let whole = player.story().to_vec();
+    let whole = player.key_events().to_vec();
     player.seek(at(45_000));
-    let (past, ahead) = (player.story(), player.story_ahead());
+    let (past, ahead) = (player.key_events(), player.key_events_ahead());
     assert!(past.iter().all(|record| record.at <= at(45_000)) && ahead.iter().all(|record| record.at > at(45_000)));
     assert_eq!([past, ahead].concat(), whole);
-    let wire: Vec<u64> = player.wire().map(|record| record.order).collect();
+    let wire: Vec<u64> = player.recent_events().map(|record| record.order).collect();
     assert_eq!(wire.last().map(|last| last + 1), Some(player.world().events()));
     assert!(wire.windows(2).all(|pair| pair[0] + 1 == pair[1]), "no gaps");
-    assert!(player.wire().next().unwrap().at <= at(40_000), "the look-back window is available");
+    assert!(player.recent_events().next().unwrap().at <= at(40_000), "the look-back window is available");
 }
 
 #[test]
@@ -312,7 +312,7 @@ fn memory_is_bounded_in_a_long_session() {
     let (checkpoints, every_us) = player.checkpoints.size();
     assert!(checkpoints <= limits::CHECKPOINTS, "{checkpoints} checkpoints");
     assert_eq!(every_us, 4 * limits::CHECKPOINT_US, "thinned twice in eighteen hours");
-    assert!(player.wire().len() == limits::RING && player.story().len() <= limits::KEY_EVENTS);
+    assert!(player.recent_events().len() == limits::RING && player.key_events().len() <= limits::KEY_EVENTS);
     assert!(player.flights().len() <= limits::FLIGHTS && player.losses().count() <= limits::LOSSES);
 }
 
@@ -322,7 +322,7 @@ fn memory_is_bounded_in_a_long_session() {
 fn checkpoints_stay_within_their_size_limit() {
     let mut scenario =
         crate::scenario::parse(presets().iter().find(|preset| preset.name == "worker-crash").unwrap().json).unwrap();
-    scenario.clients.canary_us = Some(1_000_000);
+    scenario.clients.probe_us = Some(1_000_000);
     scenario.faults.random = with_faults().faults.random;
     let mut player = Player::new(scenario);
     let mut max_bytes = 0;
@@ -435,7 +435,7 @@ fn playing_stops_when_the_frame_budget_is_spent() {
 fn playing_to_trouble_stops_at_the_first_fault() {
     let mut player = Player::new(with_faults());
     assert!(player.play_to_trouble(at(60_000), || false));
-    let first = player.story().iter().find(|record| matches!(record.event, Event::Fault { .. })).unwrap().at;
+    let first = player.key_events().iter().find(|record| matches!(record.event, Event::Fault { .. })).unwrap().at;
     assert!(player.now().since(first) < 1_000_000, "{first:?}, stopped at {:?}", player.now());
     let mut quiet = Player::new(low_traffic());
     quiet.seek(at(3_000));
@@ -529,7 +529,7 @@ fn any_sequence_of_operations_equals_a_replay() {
                 4 => format!("redo {}", player.redo()),
                 5 => format!("step {}", player.step_forward(StepBy::Event)),
                 6 => format!("step back {}", player.step_back(StepBy::Event)),
-                7 => format!("story back {}", player.step_back(StepBy::Story)),
+                7 => format!("story back {}", player.step_back(StepBy::KeyEvent)),
                 _ => {
                     let action = match rng.below(4) {
                         0 => Action::PowerLoss { on: node },
@@ -550,8 +550,8 @@ fn any_sequence_of_operations_equals_a_replay() {
              LAB_SEED={seed} cargo test --lib player -- --include-ignored\n{}",
             history.join("\n")
         );
-        let record: Vec<_> = player.wire().collect();
-        let direct: Vec<_> = replay.wire().collect();
+        let record: Vec<_> = player.recent_events().collect();
+        let direct: Vec<_> = replay.recent_events().collect();
         let common = record.len().min(direct.len());
         assert_eq!(record[record.len() - common..], direct[direct.len() - common..], "seed {seed}: the newest events");
     }
@@ -561,10 +561,10 @@ fn any_sequence_of_operations_equals_a_replay() {
 fn the_ring_holds_all_events_and_the_story_only_key_events() {
     let mut player = Player::new(with_faults());
     player.seek(at(30_000));
-    assert!(player.story().iter().all(|record| record.event.tier() == Retention::Story));
-    assert!(player.wire().any(|record| record.event.tier() == Retention::Wire));
+    assert!(player.key_events().iter().all(|record| record.event.tier() == Retention::KeyEvent));
+    assert!(player.recent_events().any(|record| record.event.tier() == Retention::Wire));
     let mut hash = TraceHash::new(player.seed());
-    for record in player.wire() {
+    for record in player.recent_events() {
         hash.event(record.at, record.order, &record.event);
     }
     assert_eq!(hash.value(), player.hash(), "while the ring is not full, it is the whole trace");
@@ -573,7 +573,7 @@ fn the_ring_holds_all_events_and_the_story_only_key_events() {
 #[test]
 fn user_actions_are_limited_and_undo_frees_one() {
     let mut player = Player::new(Scenario::default());
-    let clock_jump = Action::ClockJump { on: Target::Site(0), by_us: 1 };
+    let clock_jump = Action::ClockJump { on: Target::ClientGroup(0), by_us: 1 };
     for _ in 0..limits::ACTIONS {
         player.act(clock_jump.clone()).expect("below the limit");
     }

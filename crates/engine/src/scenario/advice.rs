@@ -16,7 +16,7 @@ pub enum Advice {
     /// A complete, unmodified link.
     WholeLink,
     /// A snapshot, as a link or an object.
-    Moment,
+    Snapshot,
     /// A time with a unit, up to `hours` hours.
     Time {
         /// The upper limit.
@@ -88,7 +88,7 @@ impl fmt::Display for Advice {
                 write!(f, "at most {reads}: a newer release of the lab has made this, and only a newer one can read it")
             }
             Self::WholeLink => write!(f, "a whole link, as it was copied: a part of this one is missing or changed"),
-            Self::Moment => write!(f, "a link, or an object such as {{\"scenario\": \"crash\", \"at\": \"12s\"}}"),
+            Self::Snapshot => write!(f, "a link, or an object such as {{\"scenario\": \"crash\", \"at\": \"12s\"}}"),
             Self::Time { hours } => {
                 write!(f, "a time with its unit, such as \"12s\" or \"1.5min\", up to {hours} hours")
             }

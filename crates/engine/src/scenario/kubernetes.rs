@@ -64,7 +64,7 @@ pub(super) fn broken_by(action: &Action, layout: &Layout) -> Option<KubernetesRu
             .then_some(KubernetesRule::NeedsKubernetes);
     }
     let is_pod = |target: &Target| matches!(target, Target::App(_));
-    match (action, action.clone().row(ANY, ANY).whom) {
+    match (action, action.clone().row(ANY, ANY).targets) {
         (Action::Cordon { on }, _) => (!matches!(on, Target::KubernetesNode(_))).then_some(KubernetesRule::Node),
         (Action::Drain { on } | Action::Ready { on }, _) => {
             matches!(on, Target::App(_) | Target::ControlPlane | Target::KubernetesService)

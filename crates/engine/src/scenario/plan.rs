@@ -254,7 +254,7 @@ mod tests {
         base.faults.random = vec![RandomFaults { on: Class::Data, ..RandomFaults::default() }];
         let mut other = base.clone();
         other.router = super::super::Router::Vip;
-        other.clients.sites = 4;
+        other.clients.client_groups = 4;
         other.faults.random[0].on = Class::All;
         other.faults.scheduled = vec![Scheduled::at(5, Action::Heal)];
         for machine in 0..3 {

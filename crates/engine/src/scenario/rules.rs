@@ -268,7 +268,7 @@ impl Checker<'_> {
         if let Some(rule) = violated {
             return self.refuse(rule, Actual::literal(name), &[at, "system"]);
         }
-        match action.clone().row(ANY, ANY).whom {
+        match action.clone().row(ANY, ANY).targets {
             TargetsMut::Machine(on) => _ = self.exists(*on, &field("on")),
             TargetsMut::Node(on) => self.data_node(*on, &field("on")),
             TargetsMut::Server(on) => self.server(*on, name, at),
@@ -315,7 +315,7 @@ impl Checker<'_> {
     }
 
     fn client_group(&mut self, from: Target, at: &str) {
-        if matches!(from, Target::Site(_)) {
+        if matches!(from, Target::ClientGroup(_)) {
             self.exists(from, at);
         } else {
             self.refuse(Rule::ClientGroup, name(from), &[at]);

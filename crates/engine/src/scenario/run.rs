@@ -273,7 +273,7 @@ impl Run {
 
     /// Replaces each role in the action with the machine that currently has it.
     fn resolve_roles(&self, action: &mut Action) -> Result<(), ActionError> {
-        for target in action.row(ANY, ANY).whom.targets() {
+        for target in action.row(ANY, ANY).targets.targets() {
             if !target.is_place() {
                 *target = Target::of(self.layout(), self.resolve(*target)?);
             }
@@ -386,13 +386,13 @@ impl Run {
             action,
             Action::Gray { .. } | Action::BadCanary { .. } | Action::CrashLoop { .. } | Action::Recover { .. }
         );
-        let pairs = match action.row(ANY, ANY).whom {
+        let pairs = match action.row(ANY, ANY).targets {
             TargetsMut::Groups(groups) => return Ok(vec![self.partition(groups)?]),
             TargetsMut::Node(on) if is_for_any_server => self.server(*on).map(|server| vec![(server, server)])?,
             targets => self.machine_pairs(targets)?,
         };
         let mut faults: Vec<_> = pairs.into_iter().filter_map(|(m, n)| action.row(m, n).fault).collect();
-        match action.row(ANY, ANY).whom {
+        match action.row(ANY, ANY).targets {
             TargetsMut::Machine(on) | TargetsMut::Node(on) => {
                 faults.iter().try_for_each(|fault| self.check_deliverable(*on, fault))?;
             }

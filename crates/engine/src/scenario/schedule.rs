@@ -164,7 +164,7 @@ fn change_of(action: &Action) -> Option<(&[u16], bool)> {
 /// Whether `later` undoes `earlier`. A role can mean any machine: "restart the old master" undoes "crash the master".
 fn undoes(later: &Action, is_repair: bool, earlier: &Action) -> bool {
     let names_role =
-        |action: &Action| action.clone().row(ANY, ANY).whom.targets().iter().any(|target| !target.is_place());
+        |action: &Action| action.clone().row(ANY, ANY).targets.targets().iter().any(|target| !target.is_place());
     match (earlier, later) {
         (Action::Cut { .. }, Action::Heal) | (Action::PoisonWrite, Action::RestoreBackup { .. }) => true,
         _ => earlier.undo().is_some_and(|undo| {

@@ -62,7 +62,7 @@ fn schema() -> Value {
     let pointers = [
         ("node", limits::SEATS),
         ("proxy", limits::PROXIES),
-        ("site", limits::SITES),
+        ("site", limits::CLIENT_GROUPS),
         ("balancer", limits::LOAD_BALANCERS),
     ];
     for (subschema, count) in pointers {

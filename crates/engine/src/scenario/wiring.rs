@@ -73,8 +73,8 @@ impl Scenario {
             Router::Dns(_) => (0, true),
             Router::Vip | Router::Discovery => (0, false),
         };
-        let sites = usize::from(self.clients.sites).min(limits::SITES);
-        let layout = self.system.options().layout(Surroundings { proxies, dns, sites });
+        let client_groups = usize::from(self.clients.client_groups).min(limits::CLIENT_GROUPS);
+        let layout = self.system.options().layout(Surroundings { proxies, dns, client_groups });
         let is_on_servers =
             self.ingress.as_ref().and_then(|ingress| ingress.vrrp()).is_some_and(|vrrp| vrrp.on_servers);
         if is_on_servers && layout.is_pool() {

@@ -92,7 +92,7 @@ impl<'a> Arranger<'a> {
         let (&[machine], stamp) = (lane, step.stamp()) else { return [LaneState::Up; 2] };
         // A fault's change of status follows it in the trace.
         let is_own_fault = step.is_fault() && step.affected().contains(&machine);
-        let story = self.player.story();
+        let story = self.player.key_events();
         let follows_its_event = matches!(step, Step::Note(note) if note.place > 0);
         let before = story.partition_point(|record| record.order < stamp.order + u64::from(follows_its_event));
         let after = if is_own_fault { story.partition_point(|record| record.at <= stamp.at) } else { before };

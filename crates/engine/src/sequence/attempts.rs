@@ -70,7 +70,7 @@ pub(super) fn before(player: &Player, excerpt: &Excerpt, walk: &Walk, start: Sta
         matches!(record.event, Event::Fault { .. })
             || matches!(failover::decision(record), Some((.., Decision::StepsDown { .. })))
     };
-    let turns: Vec<u64> = player.story().iter().filter(is_turn).map(|record| record.order).collect();
+    let turns: Vec<u64> = player.key_events().iter().filter(is_turn).map(|record| record.order).collect();
     let series = |it: &Decided| {
         (
             it.machine,

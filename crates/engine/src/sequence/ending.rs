@@ -16,7 +16,7 @@ pub(super) struct Ending<'a>(&'a RecordedEvent);
 impl<'a> Ending<'a> {
     /// Returns the first step-down of one of these machines from a time on, unless a promotion comes first.
     pub fn after(player: &'a Player, from: SimTime, shard: u8, masters: &[MachineId]) -> Option<Self> {
-        let later = player.story().iter().filter(|record| record.at >= from);
+        let later = player.key_events().iter().filter(|record| record.at >= from);
         let changes = later.filter_map(|record| Some((record, failover::decision(record)?)));
         let (record, (.., decision)) = changes.into_iter().find(|(record, (machine, lane, decision))| {
             let is_promotion = decision.role() == Role::TakesOver && record.at > from;

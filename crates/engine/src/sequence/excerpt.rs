@@ -335,7 +335,7 @@ impl<'a> Recorder<'a> {
 
     fn note(&mut self, record: RecordedEvent, note: &Note, trigger: Trigger) {
         let request = self.following.note(note);
-        if request.is_some() || note.is_story() {
+        if request.is_some() || note.is_key_event() {
             self.keep(trigger.message);
             push(&mut self.notes, Noted { record, trigger, request, since: None }, limits::KEPT);
         }

@@ -49,7 +49,7 @@ pub(super) struct Failover<'a> {
 impl<'a> Failover<'a> {
     pub fn of(player: &'a Player, promotion: Promotion) -> Self {
         let (earlier, later) =
-            player.story().split_at(player.story().partition_point(|it| it.order <= promotion.record.order));
+            player.key_events().split_at(player.key_events().partition_point(|it| it.order <= promotion.record.order));
         let is_promotion = |record: &&RecordedEvent| match decision(record) {
             Some((machine, lane, Decision::TakesOver { .. })) => {
                 promotion.epoch().is_some()
@@ -163,7 +163,7 @@ impl<'a> Failover<'a> {
             (self.start.order..record.order).contains(&it.order)
                 && matches!(it.event, Event::Fault { fault: Fault::Command(_, Command::Switchover(_)), .. })
         };
-        rows.extend(self.player.story().iter().rfind(is_order).filter(|_| is_planned).map(faults::step));
+        rows.extend(self.player.key_events().iter().rfind(is_order).filter(|_| is_planned).map(faults::step));
 
         let mut groups = vec![Group::new(Rank::Subject, rows)];
         if let (Some(start), Some(decided)) = (previous.map_or(Some(self.start), |_| walk.onset()), decided) {

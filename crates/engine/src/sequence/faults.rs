@@ -24,7 +24,7 @@ impl<'a> Faults<'a> {
             Event::Fault { fault, .. } => Some((record, fault, Impact::of(&fault))),
             _ => None,
         };
-        Self { story: player.story(), all: player.story().iter().filter_map(of_record).collect() }
+        Self { story: player.key_events(), all: player.key_events().iter().filter_map(of_record).collect() }
     }
 
     /// Returns the faults with which an action has hit these machines, or the network.

@@ -120,7 +120,7 @@ impl<'a> Stall<'a> {
 
     /// Returns the nodes that the fencing device has powered off, each with the order for that.
     fn fencing(&self, excerpt: &Excerpt) -> Vec<Group> {
-        let during = self.player.story().iter().filter(|it| (self.during.0..=self.during.1).contains(&it.at));
+        let during = self.player.key_events().iter().filter(|it| (self.during.0..=self.during.1).contains(&it.at));
         let of_power_cut = |record: &RecordedEvent| {
             let Event::Fault { fault, origin: Origin::Process } = record.event else { return None };
             let target = fault.machine().filter(|_| Impact::of(&fault) == Impact::Harm)?;

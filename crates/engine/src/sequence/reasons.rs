@@ -131,7 +131,7 @@ impl<'a> Walk<'a> {
                 },
                 Ground::Silent(peer, since) => self.add_faults(&[decided.machine, peer], since, decided.stamp),
                 Ground::Event(order) => {
-                    let story = self.player.story();
+                    let story = self.player.key_events();
                     let input = story.binary_search_by_key(&order, |record| record.order).map(|index| &story[index]);
                     let command =
                         input.ok().filter(|it| it.at > SimTime::ZERO && matches!(it.event, Event::Fault { .. }));

@@ -28,7 +28,7 @@ pub(super) struct Found {
 impl Found {
     /// Returns the event in which the node that acknowledged a write removes it from its log.
     pub fn removal<'a>(&self, player: &'a Player) -> Option<&'a RecordedEvent> {
-        player.story().iter().filter(|record| record.at > self.ended).find(|record| match record.event {
+        player.key_events().iter().filter(|record| record.at > self.ended).find(|record| match record.event {
             Event::Note { machine, lane, note: Note::Rewound { to, .. } } => {
                 (Some(machine), lane) == (self.node, self.shard) && to.index < self.pos.index
             }
@@ -38,7 +38,7 @@ impl Found {
 
     /// The user's own request shows a harm best, and a probe least.
     fn worth(&self) -> (bool, bool) {
-        (self.id.own().is_some(), !self.id.canary)
+        (self.id.own().is_some(), !self.id.is_probe)
     }
 }
 
@@ -75,7 +75,7 @@ impl<F: FnMut(Found) -> bool> Sink<Ha> for Search<F> {
 /// Replays a time range, until `found` returns true for a request.
 fn search(player: &Player, from: SimTime, until: SimTime, found: &mut dyn FnMut(Found) -> bool) {
     let mut search = Search { from, pending: BTreeMap::new(), found, is_done: false };
-    player.tell_until(earlier(from, 1), (until.min(player.now()), u64::MAX), &mut search, |search| search.is_done);
+    player.replay_until(earlier(from, 1), (until.min(player.now()), u64::MAX), &mut search, |search| search.is_done);
 }
 
 fn earlier(at: SimTime, us: u64) -> SimTime {
@@ -86,10 +86,10 @@ fn earlier(at: SimTime, us: u64) -> SimTime {
 pub(super) fn failed_request(player: &Player, settled: SimTime, until: SimTime) -> Option<Found> {
     let (mut best, timeout_us) = (None::<Found>, player.scenario().clients.timeout_us);
     let is_fault = |record: &&RecordedEvent| matches!(record.event, Event::Fault { .. });
-    let faults: Vec<SimTime> = player.story().iter().filter(is_fault).map(|record| record.at).collect();
+    let faults: Vec<SimTime> = player.key_events().iter().filter(is_fault).map(|record| record.at).collect();
     let rank = |it: &Found| {
         let is_undisturbed = faults.iter().all(|at| !(it.issued..=it.ended).contains(at));
-        (!it.id.canary, it.issued >= settled, is_undisturbed, it.ended <= until, it.is_write, it.issued)
+        (!it.id.is_probe, it.issued >= settled, is_undisturbed, it.ended <= until, it.is_write, it.issued)
     };
     search(player, earlier(until, limits::SEARCH_US + timeout_us), until.after(timeout_us), &mut |request| {
         let has_failed = !request.is_done && request.issued <= until && request.id.own().is_none();
@@ -120,7 +120,7 @@ pub(super) fn acknowledged_writes(player: &Player, split: &SplitBrain) -> Vec<Fo
         if let Some(side) = side.filter(|_| write.is_done && write.is_write && write.shard == split.shard) {
             best[side] = [Some(write), best[side]].into_iter().flatten().max_by_key(Found::worth);
         }
-        best.iter().all(|write| write.is_some_and(|write| !write.id.canary))
+        best.iter().all(|write| write.is_some_and(|write| !write.id.is_probe))
     };
     for node in split.nodes {
         let is_its = |it: &&Operation| {

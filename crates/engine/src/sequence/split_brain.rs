@@ -20,7 +20,7 @@ pub(super) fn candidates(player: &Player, split: &SplitBrain) -> Candidates {
     let promotion = |side: usize| {
         let (machine, epoch) = (split.nodes[side], split.epochs[side]);
         let is_its = Some((machine, shard, Decision::TakesOver { epoch }));
-        let record = *player.story().iter().rfind(|it| it.at <= split.from && failover::decision(it) == is_its)?;
+        let record = *player.key_events().iter().rfind(|it| it.at <= split.from && failover::decision(it) == is_its)?;
         let other = Promotion {
             record,
             machine,
@@ -60,7 +60,7 @@ pub(super) fn candidates(player: &Player, split: &SplitBrain) -> Candidates {
     }
 
     // It can also begin later than the promotion, for example when the old master comes back.
-    let fault = player.story().iter().rfind(|it| it.at == split.from && matches!(it.event, Event::Fault { .. }));
+    let fault = player.key_events().iter().rfind(|it| it.at == split.from && matches!(it.event, Event::Fault { .. }));
     let mut steps: Vec<Step> = fault.map(faults::step).into_iter().collect();
     let is_last_promoted =
         |node| failovers.iter().max_by_key(|it| it.at()).is_some_and(|it| it.promotion.machine == node);

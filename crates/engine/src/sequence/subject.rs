@@ -137,7 +137,7 @@ impl Promotion {
         let mut promotions = Self::of_virtual_ip(player);
         // The holder of each role, and the machines that have been elected to one.
         let (mut holders, mut elected) = (LiteMap::<_, _>::new(), Vec::new());
-        for record in player.story() {
+        for record in player.key_events() {
             let Event::Note { machine, lane: shard, note } = record.event else { continue };
             let is_manager = layout.members.contains(&machine);
             match note {
@@ -161,7 +161,7 @@ impl Promotion {
 
     /// Returns the last time up to `until` that a data node became master, even if it only restarted in that role.
     pub fn of_loss(player: &Player, until: SimTime) -> Option<Self> {
-        let (record, machine, shard) = player.story().iter().rev().find_map(|record| match record.event {
+        let (record, machine, shard) = player.key_events().iter().rev().find_map(|record| match record.event {
             Event::Note { machine, lane, note: Note::BecameMaster { .. } }
                 if record.at <= until && record.at > SimTime::ZERO =>
             {
@@ -177,7 +177,7 @@ impl Promotion {
         // The machines that hold it, and those that have come back since it last moved or a machine failed.
         let (mut holders, mut returned) = (Vec::new(), Vec::new());
         let (mut previous, mut promotions) = (None, Vec::new());
-        for record in player.story() {
+        for record in player.key_events() {
             match record.event {
                 Event::Note { machine, note, .. }
                     if let Some(decision @ (Decision::TakesVip(_) | Decision::LeavesVip)) = note.decision() =>

@@ -26,7 +26,7 @@ fn a_snapshot_of_a_built_in_scenario_is_short() {
 #[test]
 fn a_link_keeps_changed_settings_and_user_actions() {
     let mut scenario = parse(preset("crash").expect("a built-in scenario").json).expect("valid");
-    scenario.clients.sites = 3;
+    scenario.clients.client_groups = 3;
     let mut player = Player::with_seed(scenario, 99);
     for second in 1..=30_u32 {
         player.seek(at(u64::from(second) * 1_037));
@@ -34,7 +34,7 @@ fn a_link_keeps_changed_settings_and_user_actions() {
         let action = match second % 3 {
             0 => Action::Slow { on, permille: 2_000 + second },
             1 => Action::ClockRate { on, ppb: 10_000 * i64::from(second) },
-            _ => Action::Delay { between: (on, Target::Site(2)), latency_us: 1_000 * second, jitter_us: 0 },
+            _ => Action::Delay { between: (on, Target::ClientGroup(2)), latency_us: 1_000 * second, jitter_us: 0 },
         };
         player.act(action).expect("possible");
     }

@@ -289,7 +289,8 @@ fn connections_hang_though_the_address_has_moved() {
     let hanging = built_in_run("vip-hanging-connections");
     let back = hanging.outage().ended.expect("the outage is over");
     let late = hanging.notes().filter(|(at, _, note)| {
-        let hung = matches!(note, Note::Finished { id, outcome: Outcome::Unknown | Outcome::Failed, .. } if !id.canary);
+        let hung =
+            matches!(note, Note::Finished { id, outcome: Outcome::Unknown | Outcome::Failed, .. } if !id.is_probe);
         hung && *at > back.after(SECOND)
     });
     hanging.holds(late.count() > 0, "requests hang while new ones are served");

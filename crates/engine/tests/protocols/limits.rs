@@ -41,7 +41,7 @@ impl Sink<Ha> for Observed {
                 let issued = self.in_flight.remove(&id).expect("a request ends once");
                 let succeeded = outcome == Outcome::Done;
                 let request = Request { issued_us: issued.us(), took_us: at.since(issued), succeeded };
-                self.requests.extend((!id.canary).then_some(request));
+                self.requests.extend((!id.is_probe).then_some(request));
             }
             Note::Ejected { .. } => self.ejections += 1,
             Note::SteppedDown { .. } => self.step_downs += 1,
@@ -126,7 +126,7 @@ fn probes_find_an_outage_with_a_long_client_timeout() {
 
 #[test]
 fn a_run_that_reaches_a_limit_records_it() {
-    let waiting = "load: 1000/s\nrouter: discovery\nclients: {sites: 1, timeout: 60s, read: 0%}";
+    let waiting = "load: 1000/s\nrouter: discovery\nclients: {client_groups: 1, timeout: 60s, read: 0%}";
     let cases = [
         ("database: 1\nevents: [1s: hang A]", Limit::ClientRequests),
         ("database: 1\nevents: [1s: kill A]", Limit::ConnectionBuffer),

@@ -156,7 +156,7 @@ fn after_a_failed_failover_sentinels_wait_twice_the_failover_timeout() {
 
 /// The master and the clients are partitioned from all other machines for 30 s.
 fn cut_off(scenario: Scenario) -> Observed {
-    let side = [Target::Node(0), Target::Site(0)];
+    let side = [Target::Node(0), Target::ClientGroup(0)];
     run(scenario, 90, &[(10, isolate(&side)), (40, Action::Heal)])
 }
 
@@ -221,7 +221,7 @@ fn restarted_nodes_keep_their_roles() {
 /// Acknowledged writes, not counting probes, that this data node confirmed.
 fn acknowledged_by(observed: &Observed, node: usize) -> u64 {
     let machine = observed.run.layout().data[node];
-    let is_write = |note: &Note| matches!(note, Note::Acknowledged { id, .. } if !id.canary);
+    let is_write = |note: &Note| matches!(note, Note::Acknowledged { id, .. } if !id.is_probe);
     observed.notes.iter().filter(|(_, by, note)| *by == machine && is_write(note)).count() as u64
 }
 

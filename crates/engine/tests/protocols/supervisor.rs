@@ -11,7 +11,7 @@ const APP: Target = Target::App(0);
 fn run(supervisor: Supervisor, actions: &[(u64, Action)], seconds: u64) -> (Vec<(u64, Fault<Ha>)>, Status) {
     let mut scenario: Scenario = parse(preset("web-service").unwrap().json).unwrap();
     scenario.faults.scheduled.clear();
-    (scenario.clients.mean_gap_us, scenario.clients.canary_us) = (None, None);
+    (scenario.clients.mean_gap_us, scenario.clients.probe_us) = (None, None);
     (scenario.machines.supervisor, scenario.machines.start_us) = (Some(supervisor), 1_000_000);
     let (mut run, mut trace) = (Run::new(&scenario, 1), Vec::new());
     run.start(&mut trace);

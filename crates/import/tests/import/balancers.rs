@@ -30,7 +30,7 @@ fn imported(texts: &[String]) -> Import {
 fn times(texts: &[String], fault: &str, is_wanted: impl Fn(&Note) -> bool) -> Vec<f64> {
     let mut scenario = imported(texts).scenario;
     let clients = &mut scenario.clients;
-    (clients.attempts, clients.timeout_us, clients.read_permille, clients.canary_us) = (1, 90_000_000, 1_000, None);
+    (clients.attempts, clients.timeout_us, clients.read_permille, clients.probe_us) = (1, 90_000_000, 1_000, None);
     let (mut run, mut notes) = (Run::new(&scenario, 1), Notes::default());
     let mut sink: &mut dyn Sink<Ha> = &mut notes;
     run.start(&mut sink);

@@ -140,7 +140,7 @@ impl Sink<Ha> for Collector {
 /// Returns the calls in a period, each with whether it repeats the last one of its shape. The period may be ahead of the playhead.
 fn calls(player: &Player, from: SimTime, to: SimTime) -> Vec<(Step, bool)> {
     let mut collector = Collector::default();
-    observer::observe(|| player.foretell(earlier(from, MESSAGE_AGE_US), to, &mut collector));
+    observer::observe(|| player.simulate_into(earlier(from, MESSAGE_AGE_US), to, &mut collector));
     let mut last: BTreeMap<Shape, Step> = BTreeMap::new();
     let mut steps = Vec::new();
     for step in collector.steps.into_iter().filter(|step| step.at >= earlier(from, SECOND)) {

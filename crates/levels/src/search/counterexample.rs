@@ -58,7 +58,7 @@ impl Counterexample {
     pub(super) fn start(&self, source: &str) -> Trial {
         let mut scenario = Scenario { seed: self.run, ..system(source) };
         if !self.has_clients {
-            (scenario.clients.mean_gap_us, scenario.clients.canary_us) = (None, None);
+            (scenario.clients.mean_gap_us, scenario.clients.probe_us) = (None, None);
         }
         Trial::of(scenario, true)
     }

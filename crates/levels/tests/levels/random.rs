@@ -64,7 +64,7 @@ impl Sink<Ha> for Writes {
         if let Event::Note {
             note: Note::Finished { id, kind: OpKind::Write, outcome: Outcome::Done, version, .. }, ..
         } = *event
-            && !id.canary
+            && !id.is_probe
         {
             self.1.push((id, version));
         }

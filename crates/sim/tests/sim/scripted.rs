@@ -152,7 +152,7 @@ impl System for Scripted {
         if let Input::Command(Command(_, cost)) = input { *cost } else { 0 }
     }
 
-    fn is_story(_: &Note) -> bool {
+    fn is_key_event(_: &Note) -> bool {
         true
     }
 }

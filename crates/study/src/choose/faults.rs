@@ -84,7 +84,8 @@ impl InjectedFault {
             Self::Crash => (1..nodes).map(Target::Node).map(lag).chain([crash(AT_US, master), heal]).collect(),
             Self::Zone => vec![Scheduled::at(AT_US, Action::ZoneDown { zone: 0 })],
             Self::Split => {
-                let groups = vec![vec![Target::Site(1), Target::Site(2)], vec![master, Target::Site(0)]];
+                let groups =
+                    vec![vec![Target::ClientGroup(1), Target::ClientGroup(2)], vec![master, Target::ClientGroup(0)]];
                 vec![
                     Scheduled::at(AT_US, Action::Partition { groups }),
                     Scheduled::at(AT_US + PARTITION_US, Action::Heal),

@@ -120,7 +120,7 @@ pub struct Job {
     /// The design to simulate.
     pub design: &'static Design,
     /// The fault to inject.
-    pub blow: InjectedFault,
+    pub fault: InjectedFault,
     seed: u64,
 }
 
@@ -139,7 +139,7 @@ impl Job {
             for (_, injected) in
                 InjectedFault::ALL.into_iter().filter(|(_, fault)| fault.applies_to(design, requirements))
             {
-                jobs.extend((1..=SEEDS).map(|seed| Self { design, blow: injected, seed }));
+                jobs.extend((1..=SEEDS).map(|seed| Self { design, fault: injected, seed }));
             }
         }
         jobs
@@ -157,14 +157,14 @@ impl Job {
 
     /// Starts the run incrementally, so the caller can do other work in between.
     pub fn begin(&self, requirements: &Requirements) -> Trial {
-        let scenario = self.design.scenario(requirements, self.blow);
+        let scenario = self.design.scenario(requirements, self.fault);
         let run = Run::new(&scenario, self.seed);
         let mut trial = Trial {
             recorder: MetricsRecorder::new(run.world().config()),
             run,
             // A single node has no failover, so it is down until it is repaired.
             is_single_node: self.design.nodes == 1,
-            settled_us: self.blow.settled_us(),
+            settled_us: self.fault.settled_us(),
             until_us: scenario.until_us,
         };
         trial.run.start(&mut trial.recorder);
@@ -312,7 +312,7 @@ impl Recommendation {
         let mut all: Vec<_> = designs
             .map(|design| {
                 Verdict::of(requirements, design, |fault| {
-                    let runs = jobs.iter().zip(impact).filter(|(job, _)| job.design == design && job.blow == fault);
+                    let runs = jobs.iter().zip(impact).filter(|(job, _)| job.design == design && job.fault == fault);
                     runs.map(|(_, impact)| *impact).reduce(FaultImpact::worse)
                 })
             })

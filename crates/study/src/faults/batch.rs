@@ -184,7 +184,7 @@ impl Batch {
 
     /// Whether users write, and probes show whether they can, however rare their writes are.
     fn probes_writes(&self) -> bool {
-        self.scenario.clients.canary_us.is_some() && self.scenario.clients.read_permille < 1_000
+        self.scenario.clients.probe_us.is_some() && self.scenario.clients.read_permille < 1_000
     }
 
     /// Returns the time from the fault to the end of its incident. If too few requests failed for an incident, or if the baseline

@@ -289,7 +289,7 @@ pub fn single_failures(scenario: &Scenario) -> Vec<Action> {
         }
     }
     let zones = || (0_u8..).zip(&scenario.network.zones).filter(|(_, machines)| !machines.is_empty());
-    let has_servers = |machines: &[Target]| machines.iter().any(|machine| !matches!(machine, Target::Site(_)));
+    let has_servers = |machines: &[Target]| machines.iter().any(|machine| !matches!(machine, Target::ClientGroup(_)));
     faults.extend(zones().filter(|(_, machines)| has_servers(machines)).map(|(zone, _)| Action::ZoneDown { zone }));
     for (first, machines) in zones() {
         let others =

@@ -45,7 +45,11 @@ fn every_machine_zone_and_link_is_listed_except_clients_and_managed_ingress() {
     };
     let faults = with(json!({ "dns": {} }));
     let (machines, others) = faults.split_at(8);
-    assert!(machines.iter().all(|fault| !matches!(machine_of(fault), None | Some(Target::Ingress | Target::Site(_)))));
+    assert!(
+        machines
+            .iter()
+            .all(|fault| !matches!(machine_of(fault), None | Some(Target::Ingress | Target::ClientGroup(_))))
+    );
     let links = [(0, 1), (0, 3), (1, 3)].map(|between| Action::CutZones { between });
     assert_eq!(others, [&[0, 1].map(|zone| Action::ZoneDown { zone })[..], &links].concat());
     let beside_keepalived = with(json!({ "keepalived": {} })).into_iter().filter(|fault| !faults.contains(fault));
@@ -145,7 +149,8 @@ fn the_zone_with_the_majority_is_a_single_point_of_failure() {
 #[test]
 fn a_cut_link_that_causes_a_split_brain_is_reported_although_the_service_stays_up() {
     let mut scenario = built_in("split-brain");
-    scenario.network.zones = vec![vec![Target::Node(0), Target::Site(0)], vec![Target::Node(1), Target::Site(1)]];
+    scenario.network.zones =
+        vec![vec![Target::Node(0), Target::ClientGroup(0)], vec![Target::Node(1), Target::ClientGroup(1)]];
     let run = try_one(&scenario, Action::CutZones { between: (0, 1) });
     assert!(run.split_brain && !run.outcome.is_lasting(), "{run:?}");
 }

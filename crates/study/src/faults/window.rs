@@ -34,7 +34,7 @@ impl Window {
         let config = scenario.config(scenario.seed);
         let clients = &scenario.clients;
         let retries_us = u64::from(clients.attempts.max(2)) * clients.timeout_us + clients.backoff_us;
-        let quiet_us = retries_us.max(4 * clients.canary_us.unwrap_or(0)).clamp(QUIET_US.0, QUIET_US.1);
+        let quiet_us = retries_us.max(4 * clients.probe_us.unwrap_or(0)).clamp(QUIET_US.0, QUIET_US.1);
         let failover_us: f64 = Prediction::of(scenario, Rates::NEVER).failover.iter().map(Step::us).sum();
         let delay_us = longest_expiry_us(&config).max(failover_us as Micros);
         // The steps of a recovery can follow each other, and each may take longer than its mean.

@@ -77,11 +77,11 @@ impl Sink<Ha> for RequestLog {
     fn event(&mut self, at: SimTime, _: u64, event: &Event<Ha>) {
         let Event::Note { note, .. } = event else { return };
         match *note {
-            Note::Issued { id, .. } if id.canary => {
-                self.pending.insert((id.site, id.ordinal), at.us());
+            Note::Issued { id, .. } if id.is_probe => {
+                self.pending.insert((id.client_group, id.ordinal), at.us());
             }
-            Note::Finished { id, outcome, .. } if id.canary => {
-                if let Some(sent_us) = self.pending.remove(&(id.site, id.ordinal)) {
+            Note::Finished { id, outcome, .. } if id.is_probe => {
+                if let Some(sent_us) = self.pending.remove(&(id.client_group, id.ordinal)) {
                     self.finished(sent_us, at.us(), outcome == Outcome::Done);
                 }
             }

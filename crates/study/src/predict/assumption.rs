@@ -49,7 +49,7 @@ pub enum Assumption {
     NoLoss,
     /// All standbys have the same timeout. With phi accrual each learns its own, and one that requests votes before the
     /// others suspect the master is refused.
-    SamePatience,
+    SameTimeout,
     /// Requests succeed as soon as the new master serves: no breaker, read-only mode, passive health check or retry storm
     /// keeps them failing. A prediction lists it only where it is violated.
     NoLingeringRejection,
@@ -92,7 +92,7 @@ impl Assumption {
         Self::FineProbe,
         Self::NoFalseAlarm,
         Self::NoLoss,
-        Self::SamePatience,
+        Self::SameTimeout,
     ];
 }
 
@@ -186,7 +186,7 @@ fn is_violated(scenario: &Scenario, prediction: &Prediction, assumption: Assumpt
         }
         Assumption::Automatic => scenario.shape().decider == Decider::Operator,
         Assumption::FineProbe => {
-            let interval_us = scenario.clients.canary_us.unwrap_or(u64::MAX) as f64;
+            let interval_us = scenario.clients.probe_us.unwrap_or(u64::MAX) as f64;
             interval_us * MIN_PROBES_PER_OUTAGE > prediction.outage_us().unwrap_or(f64::INFINITY)
         }
         Assumption::NoFalseAlarm => scheduled()
@@ -197,7 +197,7 @@ fn is_violated(scenario: &Scenario, prediction: &Prediction, assumption: Assumpt
         }
         Assumption::AnswersInTime => Load::of(scenario).is_too_slow(),
         Assumption::NoLoss => scenario.network.loss_ppm > 0,
-        Assumption::SamePatience => match scenario.system.theory() {
+        Assumption::SameTimeout => match scenario.system.theory() {
             Theory::Failover(MasterStandby { decision: Decision::Majority, detection, standbys, .. }) => {
                 *standbys > 1 && matches!(detection.limit, SilenceLimit::Phi { .. })
             }
@@ -274,9 +274,9 @@ fn violated_by_action(action: &Action) -> Option<Assumption> {
     let mut action = action.clone();
     let Row { kind, fault, whom: targets, .. } = action.row(ANY, ANY);
     match (kind, targets) {
-        (Kind::Stroke, TargetsMut::Zone(_)) => Some(Assumption::Independent),
+        (Kind::OneOff, TargetsMut::Zone(_)) => Some(Assumption::Independent),
         // A slow machine may still be fast enough. Only an outage shows that it isn't.
-        (Kind::Dial, TargetsMut::Machine(_)) => None,
+        (Kind::Parameter, TargetsMut::Machine(_)) => None,
         _ => violated_by_fault(&fault?),
     }
 }

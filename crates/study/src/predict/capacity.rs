@@ -55,7 +55,7 @@ pub(super) struct Load<'a> {
 impl<'a> Load<'a> {
     pub(super) fn of(scenario: &'a Scenario) -> Self {
         let clients = &scenario.clients;
-        let per_us = clients.mean_gap_us.map_or(0.0, |gap_us| f64::from(clients.sites) / gap_us.max(1) as f64);
+        let per_us = clients.mean_gap_us.map_or(0.0, |gap_us| f64::from(clients.client_groups) / gap_us.max(1) as f64);
         let reads_per_us = per_us * f64::from(clients.read_permille.min(1_000)) / 1e3;
         let writes_per_us = (per_us - reads_per_us).max(0.0);
         let cache = scenario.service.as_ref().and_then(|service| service.cache);

@@ -86,7 +86,7 @@ impl Managed<'_> {
         let (node, client, sync_us) = (times.node_us, times.client_us, times.sync_us);
         // The manager may grant a different TTL than requested.
         let (ttl_us, keep_alive_us) = (registry::ttl_us(&scenario.config(scenario.seed)), self.lease.keep_alive_us);
-        let term = Term::Claim { ttl_us, keep_alive_us };
+        let term = Term::Lease { ttl_us, keep_alive_us };
         let mut expiry = vec![Part { term, us: ttl_us as f64 - keep_alive_us as f64 / 2.0 + node }];
         if let Manager::Zookeeper(zookeeper) = self.manager {
             let tick_us = zookeeper.tick_us;
@@ -168,7 +168,7 @@ fn first_poll_after_expiry(candidates: u32) -> f64 {
 /// Returns below how many nodes the loss of a standby stalls Patroni's writes, and the mean stall in seconds.
 fn patroni_stall(config: &Config, ttl_us: u64) -> Option<(u32, f64)> {
     let standbys = config.nodes.standbys;
-    let stall_seconds = (ttl_us + config.cluster()?.workers.claim.keep_alive_us / 2) as f64 / 1e6;
+    let stall_seconds = (ttl_us + config.cluster()?.workers.lease.keep_alive_us / 2) as f64 / 1e6;
     match config.nodes.replication.mode {
         ReplicationMode::SemiSync { standbys: count } => Some((1 + u32::from(count.min(standbys)), stall_seconds)),
         ReplicationMode::Sync => {
@@ -193,7 +193,7 @@ pub(super) fn leased_master(
     let managed = Managed {
         manager: &lease.ensemble,
         members: u32::from(lease.members.0.max(1)),
-        lease: &lease.claim,
+        lease: &lease.lease,
         nodes: u32::from(*standbys) + 1,
         recovery_us: *recovery_us,
         start_up_us: standby.start_up_us,
@@ -228,7 +228,7 @@ pub(super) fn shards(
     let managed = Managed {
         manager,
         members: u32::from((*members).max(1)),
-        lease: &workers.claim,
+        lease: &workers.lease,
         nodes: u32::from(workers.copies.clamp(1, workers.count.max(1))),
         recovery_us: workers.recovery_us,
         start_up_us: 0,

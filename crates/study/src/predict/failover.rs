@@ -31,11 +31,11 @@ pub(super) struct Latencies {
     /// The duration of a disk sync.
     pub(super) sync_us: Micros,
     /// The interval between probes.
-    pub(super) canary_us: f64,
+    pub(super) probe_us: f64,
     /// The clients' request timeout.
     pub(super) timeout_us: f64,
     /// The number of client groups.
-    pub(super) sites: u32,
+    pub(super) client_groups: u32,
     /// ZooKeeper's processing times.
     pub(super) jvm: Jvm,
 }
@@ -52,9 +52,9 @@ impl Latencies {
             node_range_us: (nodes.lo_us as f64 + distance_us, nodes.hi_us.max(nodes.lo_us) as f64 + distance_us),
             client_us: midpoint_us(clients.lo_us, clients.hi_us),
             sync_us: scenario.machines.sync_us,
-            canary_us: scenario.clients.canary_us.unwrap_or(0) as f64,
+            probe_us: scenario.clients.probe_us.unwrap_or(0) as f64,
             timeout_us: app.map_or(scenario.clients.timeout_us, |app| app.database.timeout_us) as f64,
-            sites: u32::from(scenario.clients.sites.max(1)),
+            client_groups: u32::from(scenario.clients.client_groups.max(1)),
             jvm: scenario.machines.jvm,
         }
     }
@@ -62,14 +62,14 @@ impl Latencies {
     /// Returns the mean time from a failure until the first probe that fails is sent. If a probe is in flight, it fails
     /// too, and the outage starts with the failure. `probe_latency_us` is how long a probe is in flight.
     pub(super) fn unseen_us(&self, probe_latency_us: f64) -> f64 {
-        let gap = (self.canary_us - probe_latency_us).max(0.0);
-        if self.canary_us > 0.0 { gap * gap / (2.0 * self.canary_us) } else { 0.0 }
+        let gap = (self.probe_us - probe_latency_us).max(0.0);
+        if self.probe_us > 0.0 { gap * gap / (2.0 * self.probe_us) } else { 0.0 }
     }
 
     /// Returns the mean wait for the next probe.
     pub(super) fn next_probe(&self) -> Part {
-        let us = self.canary_us / 2.0;
-        Part { term: Term::NextCanary { canary_us: self.canary_us as Micros }, us }
+        let us = self.probe_us / 2.0;
+        Part { term: Term::NextProbe { probe_us: self.probe_us as Micros }, us }
     }
 }
 
@@ -108,10 +108,12 @@ impl ClientPath {
             },
             Router::Dns(Dns { ttl_us }) => {
                 // Enough client groups must have resolved the name again that fewer than half are down.
-                let (sites, ttl) = (f64::from(times.sites), *ttl_us as f64);
-                let ttl_fraction = f64::from(times.sites / 2 + 1) / (sites + 1.0);
-                let caches =
-                    Part { term: Term::Caches { ttl_us: *ttl_us, sites: times.sites }, us: ttl * ttl_fraction };
+                let (client_groups, ttl) = (f64::from(times.client_groups), *ttl_us as f64);
+                let ttl_fraction = f64::from(times.client_groups / 2 + 1) / (client_groups + 1.0);
+                let caches = Part {
+                    term: Term::Caches { ttl_us: *ttl_us, client_groups: times.client_groups },
+                    us: ttl * ttl_fraction,
+                };
                 Self {
                     redirect: vec![trips(3, node), caches, trips(2, client)],
                     request: vec![times.next_probe(), trips(3, client)],

@@ -73,7 +73,7 @@ fn needed(scenario: &Scenario, pool: &Pool) -> u32 {
 /// Returns the number of workers that the load keeps busy.
 fn busy(scenario: &Scenario, pool: &Pool) -> f64 {
     let Some(gap_us) = scenario.clients.mean_gap_us.filter(|gap| *gap > 0) else { return 0.0 };
-    let demand_per_us = f64::from(scenario.clients.sites.max(1)) / gap_us as f64;
+    let demand_per_us = f64::from(scenario.clients.client_groups.max(1)) / gap_us as f64;
     super::capacity::busy(demand_per_us, &pool.worker_with_dependency())
 }
 

@@ -116,7 +116,7 @@ pub enum Term {
         hi_us: Micros,
     },
     /// The rest of a lease in the manager: its TTL less half a keep-alive interval.
-    Claim {
+    Lease {
         /// The lease's TTL.
         ttl_us: Micros,
         /// The keep-alive interval.
@@ -178,7 +178,7 @@ pub enum Term {
         /// The record's TTL.
         ttl_us: Micros,
         /// The number of client groups.
-        sites: u32,
+        client_groups: u32,
     },
     /// Clients trying one node after another.
     AskAround {
@@ -191,9 +191,9 @@ pub enum Term {
         timeout_us: Micros,
     },
     /// Half the interval between probes.
-    NextCanary {
+    NextProbe {
         /// The probe interval.
-        canary_us: Micros,
+        probe_us: Micros,
     },
     /// The wait for a standby to replicate from the new master, which needs it for writes.
     Followers,

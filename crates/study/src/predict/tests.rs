@@ -48,10 +48,10 @@ fn fencing_waits_only_for_the_rest_of_the_lease() {
 
 #[test]
 fn both_of_two_client_groups_must_resolve_the_name_again() {
-    let with_dns = |sites| {
+    let with_dns = |client_groups| {
         predict(|scenario, _| {
             scenario.router = Router::Dns(Dns { ttl_us: 60 * SECOND_US });
-            scenario.clients.sites = sites;
+            scenario.clients.client_groups = client_groups;
         })
     };
     let difference = seconds(&with_dns(2), PredictedPhase::Redirect) - seconds(&with_dns(1), PredictedPhase::Redirect);

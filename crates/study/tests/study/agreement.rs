@@ -56,8 +56,8 @@ fn scenario(system: Setup, router: Router) -> Scenario {
     let mut scenario = Scenario { system, router, ..Scenario::default() };
     // Only the probe runs. An interval of 0.5 s is short compared with outages of 5 s.
     scenario.clients.mean_gap_us = None;
-    scenario.clients.canary_us = Some(500_000);
-    scenario.clients.sites = 1;
+    scenario.clients.probe_us = Some(500_000);
+    scenario.clients.client_groups = 1;
     let random = RandomFaults { mttf_us: 300 * SECOND_US, mttr_us: 20 * SECOND_US, ..RandomFaults::default() };
     scenario.faults.random = vec![random];
     scenario
@@ -142,7 +142,7 @@ fn assert_agrees_once(scenario: &Scenario, prediction: &Prediction, seed: u64) -
 /// All timers start together, so intervals of 0.5 s or 1 s would stay in phase with the heartbeats. In a long run,
 /// failures break that up; short runs need odd intervals.
 fn with_unaligned_intervals(mut scenario: Scenario) -> Scenario {
-    scenario.clients.canary_us = scenario.clients.canary_us.map(|us| us.min(470_000));
+    scenario.clients.probe_us = scenario.clients.probe_us.map(|us| us.min(470_000));
     if let Router::Proxy(proxy) = &mut scenario.router {
         proxy.check_us = 830_000;
     }
@@ -232,7 +232,7 @@ fn synchronous(pair: &mut MasterStandby) {
 fn with_long_repairs(mut scenario: Scenario) -> Scenario {
     scenario.faults.random[0].mttf_us = 600 * SECOND_US;
     scenario.faults.random[0].mttr_us = LONG_REPAIR_US;
-    scenario.clients.canary_us = Some(SECOND_US);
+    scenario.clients.probe_us = Some(SECOND_US);
     scenario
 }
 
@@ -349,7 +349,7 @@ fn a_zab_election_takes_as_long_as_predicted() {
         let mut scenario = scenario(zab(members), Router::Vip);
         // Proposals also count as heartbeats, so the timeout starts at a probe. A coarse probe would stay in phase with
         // its end.
-        scenario.clients.canary_us = Some(100_000);
+        scenario.clients.probe_us = Some(100_000);
         assert_failover_time(&scenario, CRASHES);
     }
 }

@@ -46,7 +46,7 @@ fn challenges() -> Vec<(Step, Solved)> {
 /// The system of a challenge with some fields set.
 fn with_fields(step: &Step, fields: &BTreeMap<String, Value>) -> Scenario {
     let mut document: Value =
-        serde_json::from_str(&step.moment.session.scenario.to_json()).expect("a scenario is valid JSON");
+        serde_json::from_str(&step.snapshot.session.scenario.to_json()).expect("a scenario is valid JSON");
     for (path, value) in fields {
         let (parent, field) = path.rsplit_once('.').unwrap_or(("", path));
         let pointer = if parent.is_empty() { String::new() } else { format!("/{}", parent.replace('.', "/")) };
@@ -70,7 +70,7 @@ fn first_failure(submission: &Submission, runs: u64) -> Option<GradedRun> {
 #[ignore = "slow; ./dev ci runs it"]
 fn each_has_a_right_solution_and_a_tempting_one_that_fails() {
     for (step, Solved { challenge, right, tempting, .. }) in challenges() {
-        match Submission::new(&step, &step.moment.session.scenario) {
+        match Submission::new(&step, &step.snapshot.session.scenario) {
             Ok(submission) => assert!(first_failure(&submission, RUNS).is_some(), "{challenge}: it must fail as given"),
             Err(error) => assert!(matches!(error, InvalidSolution::Machines { .. }), "{challenge}: {error:?}"),
         }
@@ -120,7 +120,7 @@ fn solves(step: &Step, fields: &BTreeMap<String, Value>, runs: u64) -> bool {
 fn each_variant_fails_as_given_and_is_solved_only_by_its_own_solution() {
     for variants in variants() {
         for (number, (step, right)) in variants.iter().enumerate() {
-            let name = format!("variant {number} of {}", step.moment.session.scenario.title.en);
+            let name = format!("variant {number} of {}", step.snapshot.session.scenario.title.en);
             assert!(!solves(step, &BTreeMap::new(), RUNS), "{name} must fail as given");
             assert!(solves(step, right, runs()), "{name}: {right:?} meets the goal in every run");
             for (_, other) in variants.iter().filter(|(_, other)| other != right) {
@@ -157,7 +157,7 @@ fn no_timeout_solves_two_variants() {
 #[test]
 fn the_texts_of_a_variant_have_its_numbers() {
     for (step, right) in variants().into_iter().flatten() {
-        let faults = &step.moment.session.scenario.faults.scheduled;
+        let faults = &step.snapshot.session.scenario.faults.scheduled;
         let pause = (faults[1].at_us.unwrap() - faults[0].at_us.unwrap()) as f64 / 1e6;
         let setting = right.values().next().expect("a setting");
         let missed = setting.pointer("/limit/missed/heartbeats").and_then(Value::as_u64);

@@ -97,7 +97,7 @@ fn without_faults(scenario: Scenario) -> Scenario {
     let Scenario { system, router, service, ingress, mut clients, network, machines, .. } = scenario;
     // The prediction doesn't cover overload, so a service gets only probes.
     clients.mean_gap_us = clients.mean_gap_us.filter(|_| service.is_none());
-    clients.canary_us = clients.canary_us.or(Clients::default().canary_us);
+    clients.probe_us = clients.probe_us.or(Clients::default().probe_us);
     Scenario { system, router, service, ingress, clients, network, machines, ..Scenario::default() }
 }
 
@@ -188,7 +188,7 @@ fn allowance(assumption: Assumption, scenario: &Scenario) -> Option<(u64, Scenar
             proxy.node_grace_us.unwrap_or(u64::from(proxy.fall) * (proxy.check_us + proxy.check_timeout_us)) / 2
         }
         // A candidate that was refused campaigns again within three heartbeats.
-        (Assumption::SamePatience, _, Setup::MasterStandby(pair)) => {
+        (Assumption::SameTimeout, _, Setup::MasterStandby(pair)) => {
             pair.detection.limit = Detection::default().limit;
             3 * pair.detection.heartbeat_us
         }

@@ -48,7 +48,7 @@ fn predict_agrees_with_years_at_the_same_rates_when_only_the_nodes_fail() {
             &failovers,
             ReliabilityAssumptions { all_fail, ..ReliabilityAssumptions::usual(&scenario) },
         );
-        let study = Study { plant: &model, seed: 1, years: 20_000 };
+        let study = Study { system_model: &model, seed: 1, years: 20_000 };
         study.report([&study.run(2).unwrap()]).unwrap().mean_us() / 60e6
     };
     let predicted = Prediction::of(&scenario, RATES).availability.down * YEAR_MINUTES;

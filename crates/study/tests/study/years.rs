@@ -232,7 +232,9 @@ fn agrees(case: &Json) -> bool {
         _ => None,
     };
     let exact = exact_of("availability").unwrap();
-    let run = |seed, years| Study { plant: &model, seed, years }.run(1).unwrap_or_else(|error| panic!("{id}: {error}"));
+    let run = |seed, years| {
+        Study { system_model: &model, seed, years }.run(1).unwrap_or_else(|error| panic!("{id}: {error}"))
+    };
     // Simulate enough years for a fixed number of effective outages. A mix of many short and a few long outages is
     // skewed, and needs more.
     let pilot = run(SEEDS, 2_000);
@@ -282,7 +284,7 @@ fn pair(failover_mean_us: u64) -> SystemModel {
 #[ignore = "slow; ./dev ci runs it"]
 fn any_sharding_gives_the_same_bytes() {
     let model = pair(30_000_000);
-    let study = Study { plant: &model, seed: 5, years: 65_432 };
+    let study = Study { system_model: &model, seed: 5, years: 65_432 };
     let whole = study.run(1).unwrap();
     assert_eq!((study.chunks(), whole.years), (7, 65_432));
     for threads in [2, 3, 16] {
@@ -300,7 +302,7 @@ fn any_sharding_gives_the_same_bytes() {
 #[test]
 fn the_longest_outage_is_replayed_with_its_causes() {
     let model = pair(30_000_000);
-    let study = Study { plant: &model, seed: 9, years: 25_000 };
+    let study = Study { system_model: &model, seed: 9, years: 25_000 };
     let tallies: Vec<Tally> = (0..study.chunks()).map(|number| study.chunk(number).unwrap()).collect();
     let longest = study.report(&tallies).unwrap().tally.longest.unwrap();
     assert_eq!(longest, study.report(tallies.iter().rev()).unwrap().tally.longest.unwrap(), "in any order");
@@ -331,7 +333,7 @@ fn the_longest_outage_is_replayed_with_its_causes() {
     let times = Distribution::Constant { us: hundred_hours_us };
     let periodic =
         SystemModel { nodes: 1, crews: 1, up: times.clone(), repair: times, serving: Serving::Everybody, ..pair(1) };
-    let study = Study { plant: &periodic, seed: 1, years: 10_001 };
+    let study = Study { system_model: &periodic, seed: 1, years: 10_001 };
     let first = SimulatedOutage { length_us: hundred_hours_us, chunk: 0, from_us: hundred_hours_us };
     for threads in [1, 2] {
         assert_eq!(study.run(threads).unwrap().longest, Some(first));
@@ -342,7 +344,7 @@ fn the_longest_outage_is_replayed_with_its_causes() {
 #[test]
 fn a_tally_survives_a_json_round_trip() {
     let model = pair(30_000_000);
-    let study = Study { plant: &model, seed: 2, years: 1_000 };
+    let study = Study { system_model: &model, seed: 2, years: 1_000 };
     assert_eq!((study.chunks(), study.years_of(0), study.years_of(1)), (1, 1_000, 0));
     let tally = study.chunk(0).unwrap();
     assert_eq!(tally.years, 1_000);
@@ -368,7 +370,7 @@ fn nothing_is_counted_twice() {
     }
     model.common_cause = Some(exponential(5_000.0 * HOUR_US));
     for seed in 0..20 {
-        let tally = Study { plant: &model, seed, years: 50 }.run(1).unwrap();
+        let tally = Study { system_model: &model, seed, years: 50 }.run(1).unwrap();
         let down_us = |cause: Cause| tally.down_us[cause as usize];
         let by_cause = [Cause::Automatic, Cause::ByHand, Cause::InVain, Cause::Restart, Cause::TooFew, Cause::Failback]
             .map(down_us);
@@ -393,7 +395,7 @@ fn outages_that_last_for_years_are_spread_over_them() {
         Distribution::Constant { us: 2 * YEAR_US + YEAR_US / 2 },
         Serving::Everybody,
     );
-    let tally = Study { plant: &model, seed: 1, years: 10 }.run(1).unwrap();
+    let tally = Study { system_model: &model, seed: 1, years: 10 }.run(1).unwrap();
     let up_us = u128::from(10 * YEAR_US) - tally.down_in_all_us();
     assert_eq!(tally.years, 10);
     assert_eq!(tally.outages, 4, "the fourth is cut off");
@@ -406,7 +408,7 @@ fn a_common_cause_defeats_redundancy() {
     let without = pair(30_000_000);
     let with = SystemModel { common_cause: Some(exponential(10_000.0 * HOUR_US)), ..without.clone() };
     let down = |model: &SystemModel| {
-        let tally = Study { plant: model, seed: 1, years: 20_000 }.run(2).unwrap();
+        let tally = Study { system_model: model, seed: 1, years: 20_000 }.run(2).unwrap();
         Estimate::of(model, &tally).unwrap().unavailability
     };
     // Both nodes fail every 10,000 hours, and the first is repaired after 5.
@@ -425,7 +427,7 @@ fn the_availability_of_an_ageing_node_depends_only_on_its_means() {
         Serving::Everybody,
     );
     assert!(!model.has_no_memory());
-    let tally = Study { plant: &model, seed: 3, years: 20_000 }.run(2).unwrap();
+    let tally = Study { system_model: &model, seed: 3, years: 20_000 }.run(2).unwrap();
     let estimate = Estimate::of(&model, &tally).unwrap();
     let (low, high) = estimate.interval(3.2905).unwrap();
     let exact = model.repair.mean_us() / (model.repair.mean_us() + model.up.mean_us());
@@ -436,7 +438,7 @@ fn the_availability_of_an_ageing_node_depends_only_on_its_means() {
 #[test]
 fn too_few_outages_give_no_interval() {
     let model = pair(30_000_000);
-    let tally = Study { plant: &model, seed: 1, years: 2 }.run(1).unwrap();
+    let tally = Study { system_model: &model, seed: 1, years: 2 }.run(1).unwrap();
     assert!(tally.outages > 5 && tally.outages < 30);
     assert_eq!(Estimate::of(&model, &tally).unwrap().interval(1.96), None);
     let (low, high) = poisson_bounds(tally.outages, 0.025);
@@ -446,7 +448,7 @@ fn too_few_outages_give_no_interval() {
 #[test]
 fn invalid_models_are_refused() {
     let good = pair(30_000_000);
-    let refused = |model: SystemModel| Study { plant: &model, seed: 1, years: 1 }.run(1).unwrap_err();
+    let refused = |model: SystemModel| Study { system_model: &model, seed: 1, years: 1 }.run(1).unwrap_err();
     assert_eq!(refused(SystemModel { nodes: 17, ..good.clone() }), ModelError::Nodes);
     assert_eq!(refused(SystemModel { needed: 3, ..good.clone() }), ModelError::Needed);
     assert_eq!(refused(SystemModel { crews: 0, ..good.clone() }), ModelError::Crews);

@@ -32,7 +32,7 @@ fn failover() -> FailoverConfig {
 #[track_caller]
 fn assert_agrees(model: &SystemModel, unavailability: f64, outages_per_year: Option<f64>) {
     const SEED: u64 = 4;
-    let study = Study { plant: model, seed: SEED, years: 20_000 };
+    let study = Study { system_model: model, seed: SEED, years: 20_000 };
     let report = Report::of(study, study.run(2).unwrap()).unwrap();
     let Estimate { unavailability: observed, standard_error, outages_per_year: outages, outages_error, .. } =
         report.estimate;
@@ -269,7 +269,7 @@ fn a_zone_takes_its_nodes_with_it() {
     let two_of = |a: f64, b: f64, c: f64| a * b + a * c + b * c - 2.0 * a * b * c;
     // Without the zone of nodes 0 and 1, there are never two nodes.
     assert_agrees(&uneven, 1.0 - zone_up * two_of(node * zone_up, with, without), None);
-    let causes = Study { plant: &uneven, seed: 1, years: 100 }.run(1).unwrap();
+    let causes = Study { system_model: &uneven, seed: 1, years: 100 }.run(1).unwrap();
     assert!(causes.down_us.iter().filter(|us| **us > 0).count() == 2, "zones and too few: {:?}", causes.down_us);
 }
 
@@ -328,7 +328,7 @@ fn rolling_maintenance_costs_switchovers() {
     }
     // All nodes are needed, so each node's maintenance is a planned outage.
     let reliable = SystemModel { up: hours(1e6), maintenance: Some(maintenance), ..nodes(2, 2, Serving::Everybody) };
-    let study = Study { plant: &reliable, seed: 1, years: 1_000 };
+    let study = Study { system_model: &reliable, seed: 1, years: 1_000 };
     let causes = Report::of(study, study.run(1).unwrap()).unwrap().causes();
     assert!(causes.iter().any(|(cause, share)| cause.name() == "maintenance" && *share > 0.99), "{causes:?}");
     // 50 hours, then two hours for each of two nodes.
@@ -406,7 +406,7 @@ fn importance_sampling_estimates_rare_outages() {
         assert!(model_of(model).is_some());
         let (mut covered, mut outages_covered, mut all) = ([0_u64; 2], [0_u64; 2], RareTally::default());
         for seed in 0..SEEDS {
-            let tally = Study { plant: model, seed, years: 2_000 }.rare_chunk(0).unwrap();
+            let tally = Study { system_model: model, seed, years: 2_000 }.rare_chunk(0).unwrap();
             let estimate = tally.estimate().unwrap_or_else(|| panic!("{name}, seed {seed}: too few"));
             for (index, errors) in [1.96, 3.2905].into_iter().enumerate() {
                 let within =
@@ -444,7 +444,7 @@ fn importance_sampling_matches_the_chain_with_zones_and_maintenance() {
     let fails = vec![1e-4; 3];
     let rules = Rules { fails, zones, maintenance, dormancy: 0.5, failover_rate: 100.0, ..Rules::new(3) };
     let (down, outages) = rules.exact();
-    let study = Study { plant: &model, seed: 2, years: 20_000 };
+    let study = Study { system_model: &model, seed: 2, years: 20_000 };
     let estimate = study.run_rare_shard(ha_lab_study::years::Shard::WHOLE, 2).unwrap().estimate().unwrap();
     let z_score = (estimate.unavailability - down) / estimate.standard_error;
     println!("{down:.4e} exactly, {estimate:?}: {z_score:.2} standard errors off");
@@ -463,7 +463,7 @@ fn rare_chunks_have_the_same_sum_in_any_order() {
         &json!({"model": "k-of-n", "n": 3, "k": 2, "mttf_hours": 87_600, "mttr_hours": 24, "crews": 3}),
         "k_of_n",
     );
-    let study = Study { plant: &model, seed: 8, years: 45_000 };
+    let study = Study { system_model: &model, seed: 8, years: 45_000 };
     let sum = |numbers: &[u64]| {
         let mut sum = RareTally::default();
         for number in numbers {
@@ -486,14 +486,14 @@ fn rare_chunks_have_the_same_sum_in_any_order() {
 #[ignore = "slow; ./dev ci runs it"]
 fn importance_sampling_reports_unsupported_models() {
     let constant = SystemModel { repair: Distribution::Constant { us: 1 }, ..nodes(2, 1, Serving::Everybody) };
-    let study = Study { plant: &constant, seed: 1, years: 10_000 };
+    let study = Study { system_model: &constant, seed: 1, years: 10_000 };
     assert_eq!((study.rare_chunk(0), study.is_rare()), (Err(ModelError::Memory), Ok(false)));
     let often = nodes(2, 1, Serving::Everybody);
-    assert_eq!(Study { plant: &often, ..study }.is_rare(), Ok(false), "plain sampling sees enough");
+    assert_eq!(Study { system_model: &often, ..study }.is_rare(), Ok(false), "plain sampling sees enough");
     let seldom = SystemModel { up: hours(1e6), ..often };
-    assert_eq!(Study { plant: &seldom, ..study }.is_rare(), Ok(true));
+    assert_eq!(Study { system_model: &seldom, ..study }.is_rare(), Ok(true));
     // Sixteen nodes with very long repairs are practically never all up again.
     let never = SystemModel { up: hours(10.0), repair: hours(1e4), ..nodes(16, 1, Serving::Everybody) };
-    let tally = Study { plant: &never, seed: 1, years: 1 }.rare_chunk(0).unwrap();
+    let tally = Study { system_model: &never, seed: 1, years: 1 }.rare_chunk(0).unwrap();
     assert_eq!((tally.unfinished, tally.estimate()), (1, None));
 }

@@ -160,7 +160,7 @@ fn solve() -> (f64, f64) {
 }
 
 fn report(model: &SystemModel) -> Report<'_> {
-    let study = Study { plant: model, seed: SEED, years: 20_000 };
+    let study = Study { system_model: model, seed: SEED, years: 20_000 };
     Report::of(study, study.run(2).unwrap()).unwrap()
 }
 
@@ -240,21 +240,21 @@ fn a_common_cause_among_the_members_lowers_the_availability() {
 fn any_sharding_gives_the_same_bytes() {
     use ha_lab_study::years::ShardResult;
     let model = pair(vec![manager(), dependency(DependencyKind::Router, 2, 1)]);
-    let study = Study { plant: &model, seed: SEED, years: 21_000 };
+    let study = Study { system_model: &model, seed: SEED, years: 21_000 };
     let whole = study.run(1).unwrap();
     assert_eq!(whole, study.run(2).unwrap());
     let parts: Vec<_> =
         (1..=3).map(|number| ShardResult::run(&study, Shard::new(number, 3).unwrap(), 1, false).unwrap()).collect();
     let read: Vec<_> = parts.iter().rev().map(|part| ShardResult::read(&part.to_json()).unwrap()).collect();
     assert_eq!(merge(&read).unwrap().0, whole);
-    assert_eq!(read[0].study().plant, &model);
+    assert_eq!(read[0].study().system_model, &model);
 }
 
 #[test]
 fn the_longest_outage_names_the_failed_dependency() {
     let rare = Dependency { repair: hours(500.0), ..dependency(DependencyKind::Router, 1, 1) };
     let model = pair(vec![rare]);
-    let study = Study { plant: &model, seed: SEED, years: 100 };
+    let study = Study { system_model: &model, seed: SEED, years: 100 };
     let longest = study.run(1).unwrap().longest.unwrap();
     let history = serde_json::to_value(study.history(longest).unwrap()).unwrap();
     assert!(history.to_string().contains("support_away"), "{history}");

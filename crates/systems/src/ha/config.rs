@@ -52,7 +52,7 @@ pub struct Config {
     pub vote_round_trip_us: ha_lab_sim::Micros,
     /// The product whose own rules apply.
     #[doc(hidden)]
-    pub program: Option<ProductKind>,
+    pub product: Option<ProductKind>,
 }
 
 impl Config {
@@ -96,13 +96,13 @@ impl Config {
 
     /// Whether the replicas' leases keep a master serving without the manager. Patroni has its own failsafe mode.
     pub(in crate::ha) fn has_failsafe_leases(&self) -> bool {
-        self.agent().is_none() && self.cluster().is_some_and(|cluster| cluster.workers.claim.failsafe)
+        self.agent().is_none() && self.cluster().is_some_and(|cluster| cluster.workers.lease.failsafe)
     }
 
     /// Whether the data nodes run this product.
     #[doc(hidden)]
     pub fn runs(&self, product: ProductKind) -> bool {
-        self.program == Some(product)
+        self.product == Some(product)
     }
 
     /// Returns how many standbys a master needs in order to accept writes, if it needs any.
@@ -194,7 +194,7 @@ impl Layout {
         dns: bool,
         fencer: bool,
         operator: bool,
-        sites: usize,
+        client_groups: usize,
     ) -> Self {
         let mut next = 0;
         let mut take = |count: usize| -> Vec<MachineId> {
@@ -209,7 +209,7 @@ impl Layout {
             dns: take(usize::from(dns)).pop(),
             fencer: take(usize::from(fencer)).pop(),
             operator: take(usize::from(operator)).pop(),
-            clients: take(sites),
+            clients: take(client_groups),
             storage: None,
             balancers: Vec::new(),
             members: Vec::new(),

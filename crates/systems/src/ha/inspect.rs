@@ -290,10 +290,10 @@ impl Note {
     /// Whether the note marks a transition of its node's state machine that belongs in the run's summary.
     pub fn is_turn(&self) -> bool {
         match self {
-            Self::Raft(note) => note.is_story(),
+            Self::Raft(note) => note.is_key_event(),
             Self::PaperRaft(note) => note.is_key(),
-            Self::Zab(note) => note.is_story(),
-            Self::Service(note) => note.is_story(),
+            Self::Zab(note) => note.is_key_event(),
+            Self::Service(note) => note.is_key_event(),
             Self::Suspected { .. }
             | Self::Canvassing { .. }
             | Self::Decided { .. }

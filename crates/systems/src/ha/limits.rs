@@ -19,7 +19,7 @@ pub const SEATS: usize = POOL;
 /// Maximum number of proxies.
 pub const PROXIES: usize = 2;
 /// Maximum number of client groups.
-pub const SITES: usize = 4;
+pub const CLIENT_GROUPS: usize = 4;
 /// Keys that clients read and write.
 pub const KEYS: usize = 16;
 /// Log entries that a node keeps. A standby that is further behind gets a snapshot.
@@ -31,7 +31,7 @@ pub const BATCH: usize = 64;
 /// Requests that one client group can have in flight.
 pub const REQUESTS: usize = 8_192;
 /// Requests that one load balancer or proxy can have in flight.
-pub(crate) const FORWARDED: usize = REQUESTS * SITES;
+pub(crate) const FORWARDED: usize = REQUESTS * CLIENT_GROUPS;
 /// Heartbeat intervals remembered by the phi-accrual detector.
 pub const PHI_SAMPLES: usize = 32;
 /// Heartbeats whose sending time a lease holder remembers, however old they are.
@@ -91,7 +91,7 @@ pub const QUEUE: u16 = 1_000;
 /// The slots of a worker that probes and health checks can use. Requests can use one more for each server.
 pub const WORK_SLOTS: usize = CALLS;
 /// Probes and health checks that can wait at a worker.
-pub const CANARIES_WAITING: usize = 2_000;
+pub const PROBES_WAITING: usize = 2_000;
 /// Maximum multiplier of a worker's ejection time: from Envoy's base of 30 s up to its maximum of 300 s.
 pub const EJECTIONS: u8 = 10;
 
@@ -142,7 +142,7 @@ impl Limit {
             Self::ClientRequests => REQUESTS,
             Self::ForwardedRequests => FORWARDED,
             Self::Calls => CALLS,
-            Self::WaitingProbes => CANARIES_WAITING,
+            Self::WaitingProbes => PROBES_WAITING,
             Self::UnacknowledgedRequests => UNACKNOWLEDGED,
             Self::RememberedWrites => REMEMBERED,
             Self::Inbox => INBOX,
@@ -193,9 +193,9 @@ impl Limit {
 /// Whether a request may join those that wait for replication. If a user's request may not, the trace says so. A probe
 /// fails silently, because it would time out behind the others anyway.
 pub(super) fn may_wait(id: RequestId, waiting: impl ExactSizeIterator<Item = RequestId>, out: &mut Outbox<Ha>) -> bool {
-    let has_room =
-        waiting.len() < UNACKNOWLEDGED || waiting.filter(|other| other.canary == id.canary).count() < UNACKNOWLEDGED;
-    if !has_room && !id.canary {
+    let has_room = waiting.len() < UNACKNOWLEDGED
+        || waiting.filter(|other| other.is_probe == id.is_probe).count() < UNACKNOWLEDGED;
+    if !has_room && !id.is_probe {
         out.note(Note::LimitReached(Limit::UnacknowledgedRequests));
     }
     has_room
@@ -210,7 +210,7 @@ pub(super) fn excess_forwarded<V>(
         return None;
     }
     out.note(Note::LimitReached(Limit::ForwardedRequests));
-    forwarded.keys().find(|(id, _)| id.canary).or(forwarded.keys().next()).copied()
+    forwarded.keys().find(|(id, _)| id.is_probe).or(forwarded.keys().next()).copied()
 }
 
 /// Whether a lease holder that remembers this many heartbeats forgets the oldest.

@@ -100,11 +100,11 @@ impl Config {
 
     /// Whether a master holds a lease at the manager, and steps down by itself when it expires.
     pub fn checks_claims(&self) -> bool {
-        self.cluster().is_some_and(|cluster| cluster.workers.claim.checked)
+        self.cluster().is_some_and(|cluster| cluster.workers.lease.checked)
     }
 
     /// Returns how long a master tries to renew its lease before it steps down, if that is limited.
     pub(in crate::ha) fn retry_timeout_us(&self) -> Option<ha_lab_sim::Micros> {
-        self.cluster()?.workers.claim.retry_timeout_us
+        self.cluster()?.workers.lease.retry_timeout_us
     }
 }

@@ -168,7 +168,7 @@ impl System for Ha {
             Part::Dns => NodeKind::Dns(Dns::new(shared, durable)),
             Part::Fencer => NodeKind::Fencer(Fencer::new(shared, machine)),
             Part::Operator => NodeKind::Operator(Operator::new(shared, durable)),
-            Part::Client(site) => NodeKind::Client(Client::new(shared, machine, site)),
+            Part::Client(client_group) => NodeKind::Client(Client::new(shared, machine, client_group)),
             Part::Storage => NodeKind::Storage(Storage::new(shared, durable)),
             Part::Balancer(_) if config.cluster().is_some() => {
                 NodeKind::Gateway(Box::new(Gateway::new(shared, machine)))
@@ -265,7 +265,7 @@ impl System for Ha {
     }
 
     fn weighs(message: &Message) -> bool {
-        !matches!(message, Message::Request { id, .. } if id.canary)
+        !matches!(message, Message::Request { id, .. } if id.is_probe)
     }
 
     /// A health check opens a connection first. If nothing listens, it is refused and the check fails at once, as in
@@ -306,8 +306,8 @@ impl System for Ha {
         timeout_us.filter(|_| matches!(config.layout.part(machine), Part::Balancer(_) | Part::LoadBalancer(_)))
     }
 
-    fn is_story(note: &Note) -> bool {
-        note.is_story()
+    fn is_key_event(note: &Note) -> bool {
+        note.is_key_event()
     }
 
     fn is_by_hand(config: &Rc<Config>) -> bool {

@@ -177,7 +177,7 @@ impl FateRecorder {
     }
 
     fn slot(&mut self, id: RequestId) -> Option<&mut Option<Request>> {
-        self.groups.get_mut(usize::from(id.site))?.1[usize::from(id.canary)].slot(id.ordinal)
+        self.groups.get_mut(usize::from(id.client_group))?.1[usize::from(id.is_probe)].slot(id.ordinal)
     }
 
     fn issued(&mut self, now: SimTime, id: RequestId, kind: OpKind) {
@@ -185,9 +185,9 @@ impl FateRecorder {
         let is_read = kind == OpKind::Read;
         let is_used = self.read_permille != if is_read { 0 } else { 1_000 };
         let permille = u64::from(self.load_permille) * self.groups.len() as u64;
-        let counts = !id.canary || is_used && is_light_load(self.mean_gap_us, permille);
-        let (machine, streams) = &mut self.groups[usize::from(id.site)];
-        let stream = &mut streams[usize::from(id.canary)];
+        let counts = !id.is_probe || is_used && is_light_load(self.mean_gap_us, permille);
+        let (machine, streams) = &mut self.groups[usize::from(id.client_group)];
+        let stream = &mut streams[usize::from(id.is_probe)];
         if stream.requests.is_empty() {
             stream.first_ordinal = id.ordinal;
         }
@@ -217,7 +217,7 @@ impl FateRecorder {
     fn with_number(&mut self, brief: &Brief) -> impl Iterator<Item = &mut Request> {
         self.groups
             .iter_mut()
-            .filter_map(|(_, streams)| streams[usize::from(brief.canary)].slot(brief.number)?.as_mut())
+            .filter_map(|(_, streams)| streams[usize::from(brief.is_probe)].slot(brief.number)?.as_mut())
     }
 
     fn sent(&mut self, now: SimTime, from: MachineId, to: MachineId, brief: &Brief) {

@@ -75,11 +75,11 @@ impl Flights {
     pub fn event(&mut self, at: SimTime, event: &Event<Ha>) -> bool {
         match *event {
             Event::Sent { id, from, to, wire, arrives, mut brief } => {
-                brief.canary |= confirms_read(brief.kind) && self.serving_probes >> from.index() & 1 == 1;
+                brief.is_probe |= confirms_read(brief.kind) && self.serving_probes >> from.index() & 1 == 1;
                 if self.in_flight.len() < limits::FLIGHTS {
                     self.in_flight.push_back(Flight { id, from, to, wire, sent: at, arrives, held: false, brief });
                 }
-                brief.canary
+                brief.is_probe
             }
             Event::Held { id, .. } => self.change(id, |flight| {
                 flight.held = true;
@@ -92,7 +92,7 @@ impl Flights {
             }),
             Event::Arrived { id, to, brief, .. } => {
                 let flight = self.find(id).and_then(|index| self.in_flight.remove(index));
-                let is_probe = flight.map_or(brief, |flight| flight.brief).canary;
+                let is_probe = flight.map_or(brief, |flight| flight.brief).is_probe;
                 if matches!(
                     brief.kind,
                     Kind::ReadRequest | Kind::ReadIndex | Kind::SyncRequest | Kind::Heartbeat | Kind::VoteGranted
@@ -108,7 +108,7 @@ impl Flights {
             Event::Lost { id, why, .. } => {
                 let Some(flight) = self.find(id).and_then(|index| self.in_flight.remove(index)) else { return false };
                 self.record_loss(Lost { flight, at, why });
-                flight.brief.canary
+                flight.brief.is_probe
             }
             // This transmission is lost, although the message stays in flight.
             Event::Fault { fault: Fault::DropMessage { id, retransmits: true, .. }, .. } => {
@@ -131,6 +131,6 @@ impl Flights {
     fn change(&mut self, id: u64, change: impl FnOnce(&mut Flight)) -> bool {
         let Some(index) = self.find(id) else { return false };
         change(&mut self.in_flight[index]);
-        self.in_flight[index].brief.canary
+        self.in_flight[index].brief.is_probe
     }
 }

@@ -315,8 +315,8 @@ impl History {
     }
 
     /// Drops the requests of a client group whose machine has stopped, since they will never finish.
-    pub(super) fn drop_requests_of(&mut self, site: u8) {
-        self.pending.retain(|id, _| id.site != site);
+    pub(super) fn drop_requests_of(&mut self, client_group: u8) {
+        self.pending.retain(|id, _| id.client_group != client_group);
     }
 
     /// Records that a master sent a write's acknowledgement, and whether another node was also master or it no longer
@@ -425,7 +425,7 @@ mod tests {
         let mut history = History::default();
         history.promoted((A, 1), Pos::default(), None, true);
         for index in 1..=WRITES {
-            let id = RequestId { site: 0, ordinal: index, canary: false };
+            let id = RequestId { client_group: 0, ordinal: index, is_probe: false };
             assert!(!history.written(id, 0, Pos { epoch: 1, index }));
         }
         history.compact();
@@ -464,7 +464,7 @@ mod tests {
             let before = history.clone();
             let index = WRITES + epoch;
             history.promoted((A, epoch), Pos { epoch: epoch - 1, index: index - 1 }, Some(A), true);
-            history.written(RequestId { site: 0, ordinal: index, canary: false }, 0, Pos { epoch, index });
+            history.written(RequestId { client_group: 0, ordinal: index, is_probe: false }, 0, Pos { epoch, index });
             let mut pairs = before.branches.iter().zip(&history.branches);
             assert!(pairs.all(|(old, new)| Rc::ptr_eq(old, new)), "epoch {epoch}");
         }
@@ -474,7 +474,7 @@ mod tests {
     fn a_clone_shares_unchanged_pages() {
         let history = long_history();
         let mut clone = history.clone();
-        let id = RequestId { site: 0, ordinal: 0, canary: false };
+        let id = RequestId { client_group: 0, ordinal: 0, is_probe: false };
         clone.written(id, 0, Pos { epoch: 1, index: WRITES + 1 });
         let shared = |page: &&Rc<Page>| clone.branches[0].written.pages.iter().any(|other| Rc::ptr_eq(other, page));
         let pages = &history.branches[0].written.pages;

@@ -85,7 +85,7 @@ pub struct Violation {
     /// When the violation was found.
     pub at: SimTime,
     /// The violated invariant.
-    pub promise: Invariant,
+    pub invariant: Invariant,
     /// The assumption that an action broke earlier. `None` means a bug in the lab.
     pub because: Option<Assumption>,
 }
@@ -140,7 +140,11 @@ impl InvariantChecker {
                 self.loss_accepted |= 1 << shard;
             }
             Event::Note { machine, note: Note::Script(crate::ha::script::Note::Failed { .. }), .. } => {
-                self.violation.get_or_insert(Violation { at, promise: Invariant::ScriptRuns(machine), because: None });
+                self.violation.get_or_insert(Violation {
+                    at,
+                    invariant: Invariant::ScriptRuns(machine),
+                    because: None,
+                });
             }
             Event::Note { machine, lane, note: Note::BecameMaster { epoch, .. } } => {
                 let shard = match self.parts.get(machine.index()) {
@@ -155,7 +159,7 @@ impl InvariantChecker {
                     // Accepted data loss explains the violation, whatever happened before.
                     let loss_accepted = self.loss_accepted >> lane & 1 == 1;
                     let because = if loss_accepted { Some(Assumption::NothingGivenUp(lane)) } else { self.assumption };
-                    self.violation.get_or_insert(Violation { at, promise: invariant, because });
+                    self.violation.get_or_insert(Violation { at, invariant: invariant, because });
                 }
                 self.lost = lost;
             }
@@ -195,7 +199,7 @@ impl InvariantChecker {
     }
 
     fn record_violation(&mut self, at: SimTime, invariant: Invariant) {
-        self.violation.get_or_insert(Violation { at, promise: invariant, because: self.assumption });
+        self.violation.get_or_insert(Violation { at, invariant: invariant, because: self.assumption });
     }
 }
 

@@ -4,7 +4,7 @@
 use ha_lab_sim::Micros;
 
 /// Probes of one client group and kind that can await their result: as many as the group can have in flight.
-pub const CANARIES: usize = crate::ha::limits::REQUESTS;
+pub const PROBES: usize = crate::ha::limits::REQUESTS;
 /// State changes of client groups that can wait for those of the other groups.
 pub const TURNS: usize = 1_024;
 /// Incidents that are kept with all their details.
@@ -43,7 +43,7 @@ pub const PAGES: usize = 16_384;
 /// Acknowledgements remembered for one request in flight.
 pub const ACKNOWLEDGEMENTS: usize = 4;
 /// Requests in flight, over all client groups. Each may also have one that it is about to fail at its limit.
-pub const REQUESTS: usize = crate::ha::limits::SITES * (crate::ha::limits::REQUESTS + 1);
+pub const REQUESTS: usize = crate::ha::limits::CLIENT_GROUPS * (crate::ha::limits::REQUESTS + 1);
 /// How long an order to change the master can still be the cause of an outage.
 pub const ORDER_WINDOW_US: Micros = 10_000_000;
 /// Elections of one run that are kept.

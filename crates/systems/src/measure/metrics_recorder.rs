@@ -100,7 +100,7 @@ impl MetricsRecorder {
         let shards = config.shards();
         Self {
             shard_of: std::array::from_fn(|key| config.shard_of(key as u8)),
-            probes: config.clients.canary_us.is_some() && !config.layout.clients.is_empty(),
+            probes: config.clients.probe_us.is_some() && !config.layout.clients.is_empty(),
             primary_kind,
             now: SimTime::ZERO,
             nodes: vec![NodeTally::default(); parts.len()],
@@ -196,7 +196,7 @@ impl MetricsRecorder {
             }
             // The tiers in front of the data system serve all shards.
             (Part::Ingress | Part::LoadBalancer(_), _) | (_, Note::Service(_) | Note::Kubernetes(_))
-                if note.is_story() =>
+                if note.is_key_event() =>
             {
                 return self.shards.iter_mut().for_each(|recorder| recorder.note(at, machine, note, &mut self.records));
             }
@@ -470,7 +470,7 @@ impl MetricsRecorder {
             (self.sum(|recorder| totals(recorder).0), self.sum(|recorder| totals(recorder).1))
         });
         let [failover_us, planned_us, repair_us, rerouting_us] = ended_by.map(|(count, us)| mean(us, count));
-        let [write_response, read_response] = self.responses().map(|histogram| histogram.figures());
+        let [write_response, read_response] = self.responses().map(|histogram| histogram.percentiles());
         let stale_holders =
             self.shards.iter().filter_map(|recorder| recorder.ownership).map(|ownership| ownership.episodes());
         Metrics {

@@ -39,14 +39,14 @@
 //! #     },
 //! #     router: Router::Discovery,
 //! #     clients: ClientConfig {
-//! #         sites: 1,
+//! #         client_groups: 1,
 //! #         mean_gap_us: None,
 //! #         read_permille: 500,
 //! #         reads_anywhere: false,
 //! #         timeout_us: 1_000_000,
 //! #         attempts: 1,
 //! #         backoff_us: 0,
-//! #         canary_us: Some(50_000),
+//! #         probe_us: Some(50_000),
 //! #         ..ClientConfig::default()
 //! #     },
 //! #     cold_start: false,
@@ -59,7 +59,7 @@
 //! let client = config.layout.clients[0];
 //! let mut recorder = MetricsRecorder::new(&config);
 //! for n in 0..20 {
-//!     let id = RequestId { site: 0, ordinal: 2 * n, canary: true };
+//!     let id = RequestId { client_group: 0, ordinal: 2 * n, is_probe: true };
 //!     let outcome = if (2..6).contains(&n) { Outcome::Failed } else { Outcome::Done };
 //!     let issued = SimTime::from_us(50_000 * u64::from(n));
 //!     let note = Note::Issued { id, kind: OpKind::Write, key: 0 };

@@ -44,7 +44,7 @@ pub struct Operation {
     /// When it ended for the client.
     pub ended: Option<SimTime>,
     /// The client group's index.
-    pub site: u8,
+    pub client_group: u8,
     /// What was asked.
     pub request: OwnRequest,
     /// The number of the write, or of the write whose value a read returned. It is 0 for the initial value.
@@ -120,7 +120,7 @@ impl Operations {
         self.0.extend(id.own().map(|request| Operation {
             at,
             ended: None,
-            site: id.site,
+            client_group: id.client_group,
             request,
             value: (!request.is_read).then_some(request.number),
             node: request.node,
@@ -190,8 +190,10 @@ impl Operations {
     }
 
     /// Ends the operations of a client group whose machine has stopped.
-    pub(super) fn abandon(&mut self, at: SimTime, site: u8) {
-        for operation in self.0.iter_mut().filter(|operation| operation.site == site && operation.ended.is_none()) {
+    pub(super) fn abandon(&mut self, at: SimTime, client_group: u8) {
+        for operation in
+            self.0.iter_mut().filter(|operation| operation.client_group == client_group && operation.ended.is_none())
+        {
             operation.ended = Some(at);
             operation.state = if operation.request.is_read { OperationState::Failed } else { OperationState::Unknown };
         }

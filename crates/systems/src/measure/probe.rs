@@ -107,7 +107,7 @@ impl Detector {
     }
 
     pub(super) fn issued(&mut self, at: SimTime, ordinal: u32) {
-        if self.waiting.len() == limits::CANARIES {
+        if self.waiting.len() == limits::PROBES {
             self.waiting.pop_front();
         }
         self.waiting.push_back(Probe { ordinal, issued: at, by: None, result: None });

@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 use ha_lab_sim::{MachineId, SimTime};
 
 use super::limits;
-use crate::ha::limits::{BALANCERS, SEATS, SITES};
+use crate::ha::limits::{BALANCERS, CLIENT_GROUPS, SEATS};
 use crate::ha::note::FencedBy;
 
 /// The milestones that a data node has reached on its way to becoming master.
@@ -37,12 +37,12 @@ pub(super) struct Promotion {
     /// When the new master's machine last came up.
     pub(super) up: Option<SimTime>,
     /// Bit *i*: client group *i* is routed to the new master.
-    sites: u8,
+    client_groups: u8,
 }
 
 /// Whether a set of client groups is at least half of all.
-fn is_half(set: u8, sites: u32) -> bool {
-    set != 0 && 2 * set.count_ones() >= sites
+fn is_half(set: u8, client_groups: u32) -> bool {
+    set != 0 && 2 * set.count_ones() >= client_groups
 }
 
 /// Recent promotions, and those in progress.
@@ -53,7 +53,7 @@ pub(super) struct Promotions {
     suspicions: VecDeque<SimTime>,
     newest: Option<(MachineId, u32)>,
     /// Each client group's route.
-    routes: [Option<MachineId>; SITES],
+    routes: [Option<MachineId>; CLIENT_GROUPS],
     /// Each balancer's route.
     balancer_routes: [Option<MachineId>; BALANCERS],
     /// When the manager found this master's lease expired, and whether that was a false alarm.
@@ -164,7 +164,7 @@ impl Promotions {
         node: usize,
         to: MachineId,
         epoch: u32,
-        sites: u32,
+        client_groups: u32,
     ) -> Promotion {
         let attempt = self.attempts[node];
         self.reset_attempt(node);
@@ -174,9 +174,9 @@ impl Promotions {
         self.expired = None;
         let is_routed_to = self.balancer_routes.contains(&Some(to));
         // Clients that discover the master may have been sending to this node before its promotion.
-        let routed_groups = (0..SITES)
-            .filter(|site| self.routes[*site] == Some(to))
-            .fold(0, |routed_groups, site| routed_groups | 1 << site);
+        let routed_groups = (0..CLIENT_GROUPS)
+            .filter(|client_group| self.routes[*client_group] == Some(to))
+            .fold(0, |routed_groups, client_group| routed_groups | 1 << client_group);
         let promotion = Promotion {
             at,
             epoch,
@@ -186,10 +186,10 @@ impl Promotions {
             false_alarm: attempt.false_alarm,
             decided: attempt.decided,
             fenced: attempt.fenced,
-            routed: (is_routed_to || is_half(routed_groups, sites)).then_some(at),
+            routed: (is_routed_to || is_half(routed_groups, client_groups)).then_some(at),
             planned,
             up: attempt.up,
-            sites: routed_groups,
+            client_groups: routed_groups,
         };
         if self.newest.is_none_or(|(_, newest)| epoch >= newest) {
             self.newest = Some((to, epoch));
@@ -219,11 +219,11 @@ impl Promotions {
     }
 
     /// Records that a client group now routes to `to`. Redirection is complete once half of the groups do.
-    pub(super) fn routed_by_client(&mut self, at: SimTime, to: MachineId, site: u8, sites: u32) {
-        self.routes[usize::from(site)] = Some(to);
+    pub(super) fn routed_by_client(&mut self, at: SimTime, to: MachineId, client_group: u8, client_groups: u32) {
+        self.routes[usize::from(client_group)] = Some(to);
         if let Some(promotion) = self.latest_of(to) {
-            promotion.sites |= 1 << site;
-            if is_half(promotion.sites, sites) {
+            promotion.client_groups |= 1 << client_group;
+            if is_half(promotion.client_groups, client_groups) {
                 promotion.routed.get_or_insert(at);
             }
         }
@@ -281,7 +281,7 @@ impl Promotions {
             routed: None,
             planned: false,
             up: attempt.up,
-            sites: 0,
+            client_groups: 0,
         })
     }
 

@@ -27,9 +27,9 @@ pub struct RecordedEvent {
 #[derive(Clone, Debug)]
 pub struct RecorderState {
     /// The metrics recorder.
-    pub ledger: MetricsRecorder,
+    pub metrics_recorder: MetricsRecorder,
     /// The invariant checker.
-    pub promises: InvariantChecker,
+    pub invariants: InvariantChecker,
     /// The hash of the trace.
     pub hash: TraceHash,
     /// The messages in flight.
@@ -50,7 +50,7 @@ pub struct EventLog {
     key_events: Vec<RecordedEvent>,
     key_events_next: u64,
     /// Whether old summary events have been dropped.
-    pub story_cut: bool,
+    pub key_events_cut: bool,
 }
 
 /// The sink.
@@ -72,7 +72,7 @@ pub struct SeenEvents {
     /// Whether there was an event at which single-stepping stops.
     pub event: bool,
     /// Whether there was a summary event.
-    pub story: bool,
+    pub key_events: bool,
     /// Whether there was a fault that the user didn't inject, or a change of master. Playback slows down for these.
     pub trouble: bool,
 }
@@ -81,8 +81,8 @@ impl TraceRecorder {
     /// Creates the recorder before a run.
     pub fn new(config: &Config, seed: u64) -> Self {
         let instant = RecorderState {
-            ledger: MetricsRecorder::new(config),
-            promises: InvariantChecker::new(config),
+            metrics_recorder: MetricsRecorder::new(config),
+            invariants: InvariantChecker::new(config),
             hash: TraceHash::new(seed),
             flights: Flights::default(),
             fates: FateRecorder::new(config),
@@ -92,7 +92,7 @@ impl TraceRecorder {
             ring_next: 0,
             key_events: Vec::new(),
             key_events_next: 0,
-            story_cut: false,
+            key_events_cut: false,
         };
         Self { instant, memory, heard: SeenEvents::default(), skips_metrics: false }
     }
@@ -101,24 +101,24 @@ impl TraceRecorder {
 impl Sink<Ha> for TraceRecorder {
     fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
         if !self.skips_metrics {
-            self.instant.ledger.event(at, order, event);
+            self.instant.metrics_recorder.event(at, order, event);
             self.instant.fates.event(at, event);
-            self.instant.promises.event(at, event, &self.instant.ledger);
+            self.instant.invariants.event(at, event, &self.instant.metrics_recorder);
         }
         self.instant.hash.event(at, order, event);
         let is_probe = self.instant.flights.event(at, event);
-        let is_story = event.tier() == Retention::Story;
-        self.heard.story |= is_story;
-        self.heard.event |= is_story || !is_probe && is_step_boundary(event);
+        let is_key_event = event.tier() == Retention::KeyEvent;
+        self.heard.key_events |= is_key_event;
+        self.heard.event |= is_key_event || !is_probe && is_step_boundary(event);
         self.heard.trouble |= is_failure(event);
-        self.memory.record(RecordedEvent { at, order, event: *event }, is_story);
+        self.memory.record(RecordedEvent { at, order, event: *event }, is_key_event);
     }
 }
 
 /// Whether single-stepping stops at this event.
 fn is_step_boundary(event: &Event<Ha>) -> bool {
     match event {
-        Event::Fired { timer, .. } => !matches!(timer, Timer::Canary | Timer::Request(_)),
+        Event::Fired { timer, .. } => !matches!(timer, Timer::Probe | Timer::Request(_)),
         Event::Note { note, .. } => !is_probe_note(note),
         Event::Synced { .. } => false,
         _ => true,
@@ -126,7 +126,7 @@ fn is_step_boundary(event: &Event<Ha>) -> bool {
 }
 
 fn is_probe_note(note: &Note) -> bool {
-    matches!(note, Note::Issued { id, .. } | Note::Finished { id, .. } | Note::Acknowledged { id, .. } if id.canary)
+    matches!(note, Note::Issued { id, .. } | Note::Finished { id, .. } | Note::Acknowledged { id, .. } if id.is_probe)
 }
 
 fn is_failure(event: &Event<Ha>) -> bool {
@@ -140,7 +140,7 @@ fn is_failure(event: &Event<Ha>) -> bool {
 }
 
 impl EventLog {
-    fn record(&mut self, recorded: RecordedEvent, is_story: bool) {
+    fn record(&mut self, recorded: RecordedEvent, is_key_event: bool) {
         if recorded.order == self.ring_next {
             if self.ring.len() == limits::RING {
                 self.ring.pop_front();
@@ -150,10 +150,10 @@ impl EventLog {
         }
         if recorded.order >= self.key_events_next {
             self.key_events_next = recorded.order + 1;
-            if is_story {
+            if is_key_event {
                 if self.key_events.len() == limits::KEY_EVENTS {
                     self.key_events.drain(..limits::KEY_EVENTS / 4);
-                    self.story_cut = true;
+                    self.key_events_cut = true;
                 }
                 self.key_events.push(recorded);
             }
@@ -164,7 +164,7 @@ impl EventLog {
     #[doc(hidden)]
     #[must_use]
     pub fn summary_before(&self, order: u64) -> Self {
-        let key_events = self.key_events[..self.story(order).1].to_vec();
+        let key_events = self.key_events[..self.key_events(order).1].to_vec();
         Self { ring: VecDeque::new(), ring_next: u64::MAX, key_events, key_events_next: order, ..*self }
     }
 
@@ -205,7 +205,7 @@ impl EventLog {
     }
 
     /// Returns the summary events, and how many of them are before event number `order`.
-    pub fn story(&self, order: u64) -> (&[RecordedEvent], usize) {
+    pub fn key_events(&self, order: u64) -> (&[RecordedEvent], usize) {
         (&self.key_events, self.key_events.partition_point(|recorded| recorded.order < order))
     }
 }

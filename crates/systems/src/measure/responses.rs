@@ -64,7 +64,7 @@ impl Responses {
     }
 
     /// Returns the median and 99th percentile, or `None` without samples.
-    pub fn figures(&self) -> Option<Response> {
+    pub fn percentiles(&self) -> Option<Response> {
         let all: u64 = self.counts.iter().map(|(_, count)| u64::from(*count)).sum();
         let quantile = |percent: u64| {
             let rank = (all * percent).div_ceil(100);
@@ -99,13 +99,13 @@ mod tests {
     #[test]
     fn the_99th_percentile_shows_the_slow_tail() {
         let mut responses = Responses::default();
-        assert_eq!(responses.figures(), None);
+        assert_eq!(responses.percentiles(), None);
         (0..98).for_each(|_| responses.add(4_000));
         (0..2).for_each(|_| responses.add(3_000_000));
-        let metrics = responses.figures().expect("there are samples");
+        let metrics = responses.percentiles().expect("there are samples");
         assert!(metrics.median_us.abs_diff(4_000) < 20, "{metrics:?}");
         assert!(metrics.p99_us.abs_diff(3_000_000) < 15_000, "{metrics:?}");
         let both = responses.clone().plus(&responses);
-        assert_eq!(both.figures(), responses.figures());
+        assert_eq!(both.percentiles(), responses.percentiles());
     }
 }

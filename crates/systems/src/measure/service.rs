@@ -10,7 +10,7 @@ use super::faults::FaultRef;
 use super::limits;
 use super::probe::{Detector, Failure, Health, Success, Transition};
 use crate::ha::Config;
-use crate::ha::limits::SITES;
+use crate::ha::limits::CLIENT_GROUPS;
 
 /// The kind of probe, as an index into pairs.
 pub(super) const WRITES: usize = 0;
@@ -55,7 +55,7 @@ pub struct StateChange {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct GroupTransition {
     at: SimTime,
-    site: usize,
+    client_group: usize,
     kind: usize,
     direction: Direction,
 }
@@ -63,7 +63,7 @@ struct GroupTransition {
 impl GroupTransition {
     /// Returns the sort key. At the same instant, a group that comes up precedes one that goes down.
     fn order(&self) -> (SimTime, bool, usize) {
-        (self.at, matches!(self.direction, Direction::Down(_)), self.site)
+        (self.at, matches!(self.direction, Direction::Down(_)), self.client_group)
     }
 }
 
@@ -99,13 +99,13 @@ pub(super) struct Tally {
 }
 
 impl Tally {
-    fn is_down(self, sites: u32) -> bool {
-        self.groups_down > 0 && 2 * self.groups_down >= sites
+    fn is_down(self, client_groups: u32) -> bool {
+        self.groups_down > 0 && 2 * self.groups_down >= client_groups
     }
 
-    fn move_to(&mut self, at: SimTime, sites: u32) {
+    fn move_to(&mut self, at: SimTime, client_groups: u32) {
         let passed = at.since(self.since);
-        if self.is_down(sites) {
+        if self.is_down(client_groups) {
             self.down_us += passed;
         }
         self.since = self.since.max(at);
@@ -119,7 +119,7 @@ pub(super) struct ClientGroups {
     users: u8,
     detectors: Vec<[Detector; 2]>,
     /// Each detector's last state change, which keeps its changes in order.
-    last_transition: [[SimTime; 2]; SITES],
+    last_transition: [[SimTime; 2]; CLIENT_GROUPS],
     transitions: Vec<GroupTransition>,
     tallies: [Tally; 2],
     /// The kind of probe that decides whether the service is down.
@@ -130,22 +130,24 @@ impl ClientGroups {
     pub(super) fn new(config: &Config, shard: u8, primary_kind: usize) -> Self {
         let count = config.layout.clients.len();
         Self {
-            users: (0..count as u8).map(|site| u8::from(config.uses_shard(site, shard)) << site).sum(),
+            users: (0..count as u8)
+                .map(|client_group| u8::from(config.uses_shard(client_group, shard)) << client_group)
+                .sum(),
             detectors: vec![[Detector::new(false), Detector::new(config.clients.reads_anywhere)]; count],
-            last_transition: [[SimTime::ZERO; 2]; SITES],
+            last_transition: [[SimTime::ZERO; 2]; CLIENT_GROUPS],
             transitions: Vec::new(),
             tallies: [Tally::default(); 2],
             primary_kind,
         }
     }
 
-    pub(super) fn detector(&mut self, site: u8, kind: usize) -> &mut Detector {
-        &mut self.detectors[usize::from(site)][kind]
+    pub(super) fn detector(&mut self, client_group: u8, kind: usize) -> &mut Detector {
+        &mut self.detectors[usize::from(client_group)][kind]
     }
 
     /// Drops the pending probes of a client group whose machine has stopped.
-    pub(super) fn drop_pending(&mut self, site: u8) {
-        for detector in &mut self.detectors[usize::from(site)] {
+    pub(super) fn drop_pending(&mut self, client_group: u8) {
+        for detector in &mut self.detectors[usize::from(client_group)] {
             detector.drop_pending();
         }
     }
@@ -155,18 +157,18 @@ impl ClientGroups {
     }
 
     fn users(&self) -> impl Iterator<Item = usize> {
-        (0..self.detectors.len()).filter(|site| self.users >> site & 1 == 1)
+        (0..self.detectors.len()).filter(|client_group| self.users >> client_group & 1 == 1)
     }
 
     /// Returns the next state change that a detector has found.
-    pub(super) fn next_transition(&mut self, site: u8, kind: usize) -> Option<Transition> {
-        self.detector(site, kind).next_transition()
+    pub(super) fn next_transition(&mut self, client_group: u8, kind: usize) -> Option<Transition> {
+        self.detector(client_group, kind).next_transition()
     }
 
     /// Queues a state change, with the fault or order whose timing explains it.
     pub(super) fn add(
         &mut self,
-        site: u8,
+        client_group: u8,
         kind: usize,
         change: Transition,
         (trigger, ordered): (Option<FaultRef>, Option<SimTime>),
@@ -178,12 +180,14 @@ impl ClientGroups {
             }
             Transition::Up(Success { completed, by }) => (completed, Direction::Up(by)),
         };
-        let site = usize::from(site);
-        let last_at = &mut self.last_transition[site][kind];
+        let client_group = usize::from(client_group);
+        let last_at = &mut self.last_transition[client_group][kind];
         *last_at = at.max(*last_at);
-        let transition = GroupTransition { at: *last_at, site, kind, direction };
+        let transition = GroupTransition { at: *last_at, client_group, kind, direction };
         // Slow responses and fast rejections overtake each other, so drop a state that lasted no time.
-        let same = |queued: &GroupTransition| (queued.at, queued.site, queued.kind) == (transition.at, site, kind);
+        let same = |queued: &GroupTransition| {
+            (queued.at, queued.client_group, queued.kind) == (transition.at, client_group, kind)
+        };
         if let Some(before) = self.transitions.iter().rposition(same) {
             self.transitions.remove(before);
         } else {
@@ -216,15 +220,15 @@ impl ClientGroups {
     }
 
     fn apply(&mut self, transition: GroupTransition) -> Option<ServiceTransition> {
-        let sites = self.count();
+        let client_groups = self.count();
         let tally = &mut self.tallies[transition.kind];
-        tally.move_to(transition.at, sites);
-        let was_down = tally.is_down(sites);
+        tally.move_to(transition.at, client_groups);
+        let was_down = tally.is_down(client_groups);
         match transition.direction {
             Direction::Down(_) => tally.groups_down += 1,
             Direction::Up(_) => tally.groups_down -= 1,
         }
-        let is_down = tally.is_down(sites);
+        let is_down = tally.is_down(client_groups);
         match transition.direction {
             Direction::Down(onset) if transition.kind == self.primary_kind && is_down && !was_down => {
                 Some(ServiceTransition::WentDown(transition.at, onset))
@@ -251,21 +255,22 @@ impl ClientGroups {
 
     /// During a recorded outage: returns until when the service was certainly down, whatever is still to be finalized.
     pub(super) fn surely_down_until(&self, now: SimTime) -> SimTime {
-        let down_until = |site: usize| {
-            let detector = &self.detectors[site][self.primary_kind];
+        let down_until = |client_group: usize| {
+            let detector = &self.detectors[client_group][self.primary_kind];
             match self
                 .transitions
                 .iter()
-                .find(|transition| (transition.site, transition.kind) == (site, self.primary_kind))
+                .find(|transition| (transition.client_group, transition.kind) == (client_group, self.primary_kind))
             {
                 Some(GroupTransition { at, direction: Direction::Up(_), .. }) => *at,
                 None if detector.health(now) == Health::Down => detector.horizon(now),
                 _ => SimTime::ZERO,
             }
         };
-        let sites = || self.users().map(down_until);
-        let half_were_down = |at: &SimTime| 2 * sites().filter(|until| until >= at).count() >= self.count() as usize;
-        sites().filter(half_were_down).max().unwrap_or(now)
+        let client_groups = || self.users().map(down_until);
+        let half_were_down =
+            |at: &SimTime| 2 * client_groups().filter(|until| until >= at).count() >= self.count() as usize;
+        client_groups().filter(half_were_down).max().unwrap_or(now)
     }
 
     /// Whether any client group has a probe result from `from` or later.
@@ -282,11 +287,13 @@ impl ClientGroups {
     pub(super) fn health(&self, now: SimTime) -> Service {
         // Take the state of the median client group, with the worst sorted first.
         let health = |kind: usize| {
-            let mut sites: Vec<Health> = self.users().map(|site| self.detectors[site][kind].health(now)).collect();
-            sites.sort_unstable_by(|a, b| b.cmp(a));
-            let half = sites.get(sites.len().div_ceil(2).saturating_sub(1)).copied().unwrap_or(Health::Up);
+            let mut client_groups: Vec<Health> =
+                self.users().map(|client_group| self.detectors[client_group][kind].health(now)).collect();
+            client_groups.sort_unstable_by(|a, b| b.cmp(a));
+            let half =
+                client_groups.get(client_groups.len().div_ceil(2).saturating_sub(1)).copied().unwrap_or(Health::Up);
             // If fewer than half are down, the service is only partly down.
-            if sites.first() == Some(&Health::Down) && half != Health::Down { Health::PartlyDown } else { half }
+            if client_groups.first() == Some(&Health::Down) && half != Health::Down { Health::PartlyDown } else { half }
         };
         Service { writes: health(WRITES), reads: health(READS) }
     }

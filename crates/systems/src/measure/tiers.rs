@@ -205,7 +205,7 @@ impl TierRecorder {
     pub(super) fn record(&mut self, at: SimTime, event: &Event<Ha>) {
         match event {
             Event::Sent { from, to, brief, .. }
-                if matches!(brief.kind, Kind::ReadRequest | Kind::WriteRequest) && !brief.canary =>
+                if matches!(brief.kind, Kind::ReadRequest | Kind::WriteRequest) && !brief.is_probe =>
             {
                 if OwnRequest::of_ordinal(brief.number).is_some() {
                     self.own_calls.push_front((*from, *to, at));
@@ -214,7 +214,7 @@ impl TierRecorder {
                     self.counts_at(at).links.entry((*from, *to)).or_default().sent += 1;
                 }
             }
-            Event::Note { note: Note::Issued { id, .. }, .. } if !id.canary && id.own().is_none() => {
+            Event::Note { note: Note::Issued { id, .. }, .. } if !id.is_probe && id.own().is_none() => {
                 self.counts_at(at).requests += 1;
             }
             Event::Note { machine, note: Note::Service(note), .. } if !self.ends_own_call(at, *machine, *note) => {

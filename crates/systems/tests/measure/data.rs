@@ -22,7 +22,7 @@ fn reads(trace: &TraceBuilder) -> Reads {
 }
 
 fn request(ordinal: u32) -> RequestId {
-    RequestId { site: 0, ordinal, canary: false }
+    RequestId { client_group: 0, ordinal, is_probe: false }
 }
 
 #[test]

@@ -38,7 +38,7 @@ fn two_leaders_in_one_term_violate_election_safety() {
         "a leader may announce itself twice"
     );
     let invariant = Invariant::OneLeader { epoch: 1, first: member(0), second: member(2) };
-    let violation = Violation { at: SimTime::from_us(3 * MS), promise: invariant, because: None };
+    let violation = Violation { at: SimTime::from_us(3 * MS), invariant: invariant, because: None };
     assert_eq!(check(&[leads(0, 1), leads(1, 2), leads(2, 1)]), Some(violation));
 }
 
@@ -48,7 +48,7 @@ fn a_token_belongs_to_one_worker_and_one_shard() {
     assert_eq!(check(&[became_master(a, 0, 4), became_master(b, 1, 4)]), None, "tokens are per shard");
     let invariant = Invariant::OneOwner { shard: 1, token: 4, first: a, second: b };
     assert_eq!(
-        check(&[became_master(a, 1, 4), became_master(b, 1, 4)]).map(|violation| violation.promise),
+        check(&[became_master(a, 1, 4), became_master(b, 1, 4)]).map(|violation| violation.invariant),
         Some(invariant)
     );
 }

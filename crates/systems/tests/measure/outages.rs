@@ -148,10 +148,10 @@ fn an_ongoing_outage_counts_up_to_now() {
 fn losing_half_of_the_client_groups_is_an_outage_and_fewer_is_partial() {
     let mut trace = TraceBuilder::new(config(3));
     trace.served_except(1000, &[(200, 600)]);
-    for (site, from, to) in [(1, 400, 500), (2, 0, 0)] {
-        trace.probes(site, 0, from, Outcome::Done);
-        trace.probes(site, from, to, Outcome::Failed);
-        trace.probes(site, to, 1000, Outcome::Done);
+    for (client_group, from, to) in [(1, 400, 500), (2, 0, 0)] {
+        trace.probes(client_group, 0, from, Outcome::Done);
+        trace.probes(client_group, from, to, Outcome::Failed);
+        trace.probes(client_group, to, 1000, Outcome::Done);
     }
     let recorder = trace.recorder();
     let [outage] = recorder.outages() else { panic!("one outage") };
@@ -316,15 +316,15 @@ fn a_promotion_in_an_earlier_outage_does_not_end_a_later_one() {
 #[test]
 fn redirection_ends_when_half_of_the_client_groups_have_switched() {
     let mut trace = TraceBuilder::new(config(4));
-    for site in 0..4 {
-        trace.probes(site, 0, 1000, Outcome::Done);
-        trace.probes(site, 1000, 2000, Outcome::Failed);
-        trace.probes(site, 2000, 3000, Outcome::Done);
+    for client_group in 0..4 {
+        trace.probes(client_group, 0, 1000, Outcome::Done);
+        trace.probes(client_group, 1000, 2000, Outcome::Failed);
+        trace.probes(client_group, 2000, 3000, Outcome::Done);
     }
     trace.kill(1000, A);
     trace.promoted(1500, B, 2, pos(1, 0));
-    for (site, at) in [(3, 1600), (0, 1700), (1, 1800), (2, 1900)] {
-        trace.routed(at, site, B, 2);
+    for (client_group, at) in [(3, 1600), (0, 1700), (1, 1800), (2, 1900)] {
+        trace.routed(at, client_group, B, 2);
     }
     assert_eq!(trace.recorder().outages()[0].phases.redirect_us, 200_000);
 }
@@ -493,7 +493,7 @@ fn a_frozen_machine_counts_as_down() {
 #[test]
 fn time_availability_is_unknown_without_probes() {
     let mut config = config(1);
-    config.clients.canary_us = None;
+    config.clients.probe_us = None;
     let metrics = TraceBuilder::new(config).recorder().metrics(ms(1000));
     assert_eq!(metrics.availability.time, None);
     assert_eq!(metrics.nines(), None);

@@ -76,8 +76,8 @@ const LENGTH_US: u64 = 20_000_000;
 /// Generates a trace of arbitrary events on all machines, whether or not they make sense.
 fn random_trace(seed: u64, shards: u8) -> (Config, Events) {
     let mut rng = Rng::keyed(seed, Domain::Schedule, 1, u64::from(shards));
-    let sites = 1 + rng.below(3) as usize;
-    let mut config = if shards == 0 { config(sites) } else { cluster(sites, shards) };
+    let client_groups = 1 + rng.below(3) as usize;
+    let mut config = if shards == 0 { config(client_groups) } else { cluster(client_groups, shards) };
     config.clients.read_permille = if rng.below(5) == 0 { 1000 } else { 500 };
     config.nodes.fencing.epochs = rng.below(2) == 0;
     config.nodes.replication.mode =
@@ -88,7 +88,7 @@ fn random_trace(seed: u64, shards: u8) -> (Config, Events) {
     }
     if let SystemKind::Cluster(cluster) = &mut config.system {
         cluster.workers.copies = 2 + rng.below(2) as u8;
-        cluster.workers.claim.checked = rng.below(2) == 0;
+        cluster.workers.lease.checked = rng.below(2) == 0;
     }
     let mut events = TraceBuilder::new(config.clone()).events();
     add_probes(&mut rng, &config, &mut events);
@@ -106,8 +106,8 @@ fn random_trace(seed: u64, shards: u8) -> (Config, Events) {
 fn add_probes(rng: &mut Rng, config: &Config, events: &mut Events) {
     let shards = config.shards();
     let mut add = |at: u64, event: Event<Ha>| events.push((SimTime::from_us(at), event));
-    for site in 0..config.layout.clients.len() as u8 {
-        let machine = config.layout.clients[usize::from(site)];
+    for client_group in 0..config.layout.clients.len() as u8 {
+        let machine = config.layout.clients[usize::from(client_group)];
         let (mut bad, mut until) = (vec![false; shards.into()], vec![0; shards.into()]);
         let mut at = rng.below(50_000);
         let mut ordinal = 0;
@@ -119,7 +119,7 @@ fn add_probes(rng: &mut Rng, config: &Config, events: &mut Events) {
                     *until = at + rng.between(20_000, 1_500_000);
                 }
                 for kind in [OpKind::Write, OpKind::Read] {
-                    let id = RequestId { site, ordinal, canary: true };
+                    let id = RequestId { client_group, ordinal, is_probe: true };
                     ordinal += 1;
                     let good = *bad == (rng.below(8) == 0);
                     let outcome = if good { Outcome::Done } else { Outcome::Failed };
@@ -224,7 +224,7 @@ fn add_roles_and_requests(rng: &mut Rng, config: &Config, lane: u8, events: &mut
         let kind = if rng.below(3) == 0 { OpKind::Read } else { OpKind::Write };
         let outcome =
             [Outcome::Done, Outcome::Done, Outcome::Done, Outcome::Failed, Outcome::Unknown][rng.below(5) as usize];
-        let id = RequestId { site: 0, ordinal: ordinal * u32::from(shards) + u32::from(lane), canary: false };
+        let id = RequestId { client_group: 0, ordinal: ordinal * u32::from(shards) + u32::from(lane), is_probe: false };
         add(at, Event::Note { machine: client, lane: 0, note: Note::Issued { id, kind, key } });
         if kind == OpKind::Write && outcome == Outcome::Done {
             let note = Note::Acknowledged { id, pos: version, standbys: 0 };
@@ -254,8 +254,14 @@ fn add_manager(rng: &mut Rng, config: &Config, events: &mut Events) {
             3 => Note::BecameMaster { epoch: token + 100, base: Pos::default(), logs_read: 1 },
             4 => Note::SteppedDown { epoch: token, why: StepDown::NoQuorum },
             _ => {
-                let brief =
-                    Brief { kind: Kind::Heartbeat, canary: false, epoch: 1, number: 0, encoded_detail: 0, lane: shard };
+                let brief = Brief {
+                    kind: Kind::Heartbeat,
+                    is_probe: false,
+                    epoch: 1,
+                    number: 0,
+                    encoded_detail: 0,
+                    lane: shard,
+                };
                 let arrives = SimTime::from_us(at + 1);
                 add(at, Event::Sent { id: 0, from, to: config.layout.data[0], wire: Wire::Datagram, arrives, brief });
                 continue;
@@ -280,11 +286,11 @@ impl Sink<Ha> for EventCollector<'_> {
 /// Runs a real system with a fault injected every few seconds and repaired some time later.
 fn real_run(seed: u64, seconds: u64) -> (Config, Vec<(SimTime, Event<Ha>)>) {
     let mut rng = Rng::keyed(seed, Domain::Schedule, 2, 0);
-    let sites = 1 + rng.below(3) as usize;
+    let client_groups = 1 + rng.below(3) as usize;
     let proxies = rng.below(3) as usize;
-    let mut config = config(sites);
+    let mut config = config(client_groups);
     config.seed = seed;
-    config.layout = Layout::new(3, false, proxies, false, false, false, sites);
+    config.layout = Layout::new(3, false, proxies, false, false, false, client_groups);
     config.router = match proxies {
         0 if rng.below(2) == 0 => Router::Vip,
         0 => Router::Discovery,
@@ -300,7 +306,7 @@ fn real_run(seed: u64, seconds: u64) -> (Config, Vec<(SimTime, Event<Ha>)>) {
         }),
     };
     config.clients.mean_gap_us = Some(150_000);
-    config.clients.canary_us = Some(100_000);
+    config.clients.probe_us = Some(100_000);
     config.clients.attempts = 1 + rng.below(3) as u8;
     config.clients.backoff_us = 50_000;
     let nodes = &mut config.nodes;

@@ -98,8 +98,8 @@ impl<'a> Reference<'a> {
     // ---- outages -----------------------------------------------------------------------------------
 
     /// Returns the probes of one client group and kind, grouped by the periods in which its machine ran.
-    fn probes(&self, site: usize, write: bool) -> Vec<Vec<Probe>> {
-        let client = self.config.layout.clients[site];
+    fn probes(&self, client_group: usize, write: bool) -> Vec<Vec<Probe>> {
+        let client = self.config.layout.clients[client_group];
         let stops = self.statuses(client).filter(|(_, _, status)| *status != Status::Up).map(|(position, ..)| position);
         let mut from = 0;
         let mut uptimes = Vec::new();
@@ -110,12 +110,12 @@ impl<'a> Reference<'a> {
             {
                 match note {
                     Note::Issued { id, kind, .. }
-                        if machine == client && id.canary && (kind == OpKind::Write) == write =>
+                        if machine == client && id.is_probe && (kind == OpKind::Write) == write =>
                     {
                         uptime.push((id, Probe { issued: (position, at), finished: None }));
                     }
                     Note::Finished { id, kind, outcome, .. }
-                        if machine == client && id.canary && (kind == OpKind::Write) == write =>
+                        if machine == client && id.is_probe && (kind == OpKind::Write) == write =>
                     {
                         if let Some((_, probe)) = uptime.iter_mut().find(|(known, _)| *known == id) {
                             probe.finished = Some((position, at, outcome == Outcome::Done));
@@ -131,8 +131,8 @@ impl<'a> Reference<'a> {
     }
 
     /// Returns when one client group was down, and the time up to which that is final.
-    fn site_down(&self, site: usize, write: bool) -> (Vec<Span>, SimTime) {
-        let uptimes = self.probes(site, write);
+    fn site_down(&self, client_group: usize, write: bool) -> (Vec<Span>, SimTime) {
+        let uptimes = self.probes(client_group, write);
         let mut spans: Vec<Span> = Vec::new();
         let mut last_edge = SimTime::ZERO;
         let mut last_good = SimTime::ZERO;
@@ -262,15 +262,16 @@ impl<'a> Reference<'a> {
 
     /// Returns the time up to which all results are final.
     fn horizon(&self) -> SimTime {
-        let sites = 0..self.config.layout.clients.len();
-        let horizons = sites.flat_map(|site| [true, false].map(|write| self.site_down(site, write).1));
+        let client_groups = 0..self.config.layout.clients.len();
+        let horizons =
+            client_groups.flat_map(|client_group| [true, false].map(|write| self.site_down(client_group, write).1));
         horizons.min().unwrap()
     }
 
     /// Returns when single client groups were down, as far as that is final.
     fn sites_down(&self, write: bool, horizon: SimTime) -> Vec<Span> {
         (0..self.config.layout.clients.len())
-            .flat_map(|site| self.site_down(site, write).0)
+            .flat_map(|client_group| self.site_down(client_group, write).0)
             .filter(|(from, _)| *from < horizon)
             .map(|(from, to)| (from, to.filter(|to| *to < horizon)))
             .collect()
@@ -278,7 +279,7 @@ impl<'a> Reference<'a> {
 
     /// Returns the outages of the service.
     fn outages(&self, write: bool, horizon: SimTime) -> Vec<Span> {
-        let sites = self.config.layout.clients.len();
+        let client_groups = self.config.layout.clients.len();
         let spans = self.sites_down(write, horizon);
         let mut outages = Vec::<Span>::new();
         for pair in boundaries(&spans, self.now).windows(2) {
@@ -286,9 +287,9 @@ impl<'a> Reference<'a> {
             // An outage continues into the next interval only if enough client groups stay down in between.
             let stays = |(from, to): &&Span| *from < pair[0] && to.is_none_or(|to| to > pair[0]);
             let stay = spans.iter().filter(stays).count();
-            if down > 0 && 2 * down >= sites {
+            if down > 0 && 2 * down >= client_groups {
                 let last = outages.last_mut().filter(|(_, to)| *to == Some(pair[0]));
-                match last.filter(|_| 2 * stay >= sites) {
+                match last.filter(|_| 2 * stay >= client_groups) {
                     Some(last) => last.1 = Some(pair[1]),
                     None => outages.push((pair[0], Some(pair[1]))),
                 }
@@ -296,7 +297,7 @@ impl<'a> Reference<'a> {
         }
         // An outage that reaches the present is ongoing unless enough client groups have come up.
         let still_down = spans.iter().filter(|(_, to)| to.is_none()).count();
-        if still_down > 0 && 2 * still_down >= sites {
+        if still_down > 0 && 2 * still_down >= client_groups {
             match outages.last_mut().filter(|(_, to)| *to == Some(self.now)) {
                 Some(last) => last.1 = None,
                 None => outages.push((self.now, None)),
@@ -332,7 +333,7 @@ impl<'a> Reference<'a> {
     fn finished(&self) -> Vec<(usize, RequestId, OpKind, u8, Outcome, Pos)> {
         self.notes()
             .filter_map(|(position, _, _, note)| match note {
-                Note::Finished { id, kind, key, outcome, version } if !id.canary => {
+                Note::Finished { id, kind, key, outcome, version } if !id.is_probe => {
                     Some((position, id, kind, key, outcome, version))
                 }
                 _ => None,
@@ -342,7 +343,7 @@ impl<'a> Reference<'a> {
 
     /// Returns when a request was issued, unless its client group has stopped since.
     fn issued(&self, request: RequestId, position: usize) -> Option<usize> {
-        let client = self.config.layout.clients[usize::from(request.site)];
+        let client = self.config.layout.clients[usize::from(request.client_group)];
         let issued = self
             .notes()
             .filter(|(p, _, _, note)| *p < position && matches!(note, Note::Issued { id, .. } if *id == request))
@@ -354,7 +355,7 @@ impl<'a> Reference<'a> {
     /// Counts the acknowledgements of requests that the surviving log then had at an earlier position too.
     fn duplicates(&self) -> u64 {
         let acknowledged = self.notes().filter_map(|(position, _, _, note)| match note {
-            Note::Acknowledged { id, pos, .. } if !id.canary => Some((position, id, pos)),
+            Note::Acknowledged { id, pos, .. } if !id.is_probe => Some((position, id, pos)),
             _ => None,
         });
         let all: Vec<_> = acknowledged.collect();
@@ -545,7 +546,7 @@ impl<'a> Reference<'a> {
     fn split_brains(&self) -> (u32, u64) {
         let notes: Vec<_> = self
             .notes()
-            .filter(|(_, _, machine, note)| note.is_story() && self.config.layout.data_index(*machine).is_some())
+            .filter(|(_, _, machine, note)| note.is_key_event() && self.config.layout.data_index(*machine).is_some())
             .map(|(position, _, machine, note)| (position, machine, note))
             .collect();
         assert!(self.config.layout.data.len() <= SEATS);
@@ -556,7 +557,7 @@ impl<'a> Reference<'a> {
             })
         };
         let changes = self.events.iter().enumerate().filter(|(position, (_, event))| match event {
-            Event::Note { note, .. } if note.is_story() => true,
+            Event::Note { note, .. } if note.is_key_event() => true,
             Event::Machine { .. } => true,
             _ => is_first_act(position),
         });
@@ -604,7 +605,7 @@ impl<'a> Reference<'a> {
 }
 
 fn is_leased(config: &Config) -> bool {
-    config.nodes.fencing.lease.is_some() || config.cluster().is_some_and(|cluster| cluster.workers.claim.checked)
+    config.nodes.fencing.lease.is_some() || config.cluster().is_some_and(|cluster| cluster.workers.lease.checked)
 }
 
 /// Returns all instants at which a span begins or ends, and the present.

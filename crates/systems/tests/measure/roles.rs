@@ -104,7 +104,7 @@ fn with_a_lease_a_resumed_master_counts_only_once_it_acts() {
     trace.status(500, A, Status::Frozen);
     trace.status(2000, A, Status::Up);
     assert!(trace.recorder().split_brains().is_empty());
-    let id = RequestId { site: 0, ordinal: 1, canary: false };
+    let id = RequestId { client_group: 0, ordinal: 1, is_probe: false };
     trace.note(2300, A, Note::Acknowledged { id, pos: Pos::default(), standbys: 0 });
     trace.note(2400, A, Note::SteppedDown { epoch: 1, why: StepDown::LeaseLost });
     assert_eq!(split_us(&trace), 100_000);

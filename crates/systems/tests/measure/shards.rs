@@ -193,7 +193,7 @@ fn a_leader_change_in_the_manager_is_not_a_failover() {
     trace.on_shard(0).suspects(1200, member, A);
     trace.decided(1300, member, 900);
     trace.promoted(1400, member, 900, pos(0, 0));
-    let id = RequestId { site: 0, ordinal: 0, canary: false };
+    let id = RequestId { client_group: 0, ordinal: 0, is_probe: false };
     trace.note(1500, member, Note::Acknowledged { id, pos: pos(900, 1), standbys: 2 });
     assert_eq!(trace.recorder().metrics(ms(4000)), before);
 }
@@ -350,7 +350,7 @@ fn a_cluster_with_one_shard_has_the_metrics_of_a_master_with_standbys() {
         trace.request(
             2600,
             1000,
-            RequestId { site: 0, ordinal: 3, canary: false },
+            RequestId { client_group: 0, ordinal: 3, is_probe: false },
             OpKind::Read,
             5,
             Outcome::Unknown,

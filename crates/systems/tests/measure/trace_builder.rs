@@ -23,10 +23,10 @@ pub const C: MachineId = MachineId::from_index(2);
 pub const PROBE_MS: u64 = 50;
 
 /// Returns a configuration with three data nodes and some client groups.
-pub fn config(sites: usize) -> Config {
+pub fn config(client_groups: usize) -> Config {
     Config {
         seed: 1,
-        layout: Layout::new(3, false, 0, false, false, false, sites),
+        layout: Layout::new(3, false, 0, false, false, false, client_groups),
         system: SystemKind::MasterStandby,
         nodes: NodeConfig {
             replication: Replication {
@@ -45,14 +45,14 @@ pub fn config(sites: usize) -> Config {
         },
         router: Router::Discovery,
         clients: ClientConfig {
-            sites: 1,
+            client_groups: 1,
             mean_gap_us: Some(100_000),
             read_permille: 500,
             reads_anywhere: false,
             timeout_us: 1_000_000,
             attempts: 1,
             backoff_us: 0,
-            canary_us: Some(PROBE_MS * 1000),
+            probe_us: Some(PROBE_MS * 1000),
             ..ClientConfig::default()
         },
         cold_start: false,
@@ -65,8 +65,8 @@ pub fn config(sites: usize) -> Config {
 }
 
 /// Returns a cluster of three workers that all hold all shards, with one balancer and a manager of three members.
-pub fn cluster(sites: usize, shards: u8) -> Config {
-    let mut config = config(sites);
+pub fn cluster(client_groups: usize, shards: u8) -> Config {
+    let mut config = config(client_groups);
     config.layout = config.layout.with_balancers(1).with_members(3);
     config.router = Router::Balancer;
     config.nodes.decision = Decision::Manager(ManagerLease::default());
@@ -80,10 +80,10 @@ pub fn cluster(sites: usize, shards: u8) -> Config {
         session_us: 0,
         logs: Vec::new(),
     };
-    let claim = LeaseConfig { ttl_us: 1_000_000, keep_alive_us: 300_000, checked: true, ..LeaseConfig::default() };
+    let lease = LeaseConfig { ttl_us: 1_000_000, keep_alive_us: 300_000, checked: true, ..LeaseConfig::default() };
     config.system = SystemKind::Cluster(ClusterConfig {
         manager,
-        workers: Workers { shards, copies: 3, claim, ..Workers::default() },
+        workers: Workers { shards, copies: 3, lease, ..Workers::default() },
     });
     config
 }
@@ -128,8 +128,8 @@ impl TraceBuilder {
         self
     }
 
-    pub fn client(&self, site: u8) -> MachineId {
-        self.config.layout.clients[usize::from(site)]
+    pub fn client(&self, client_group: u8) -> MachineId {
+        self.config.layout.clients[usize::from(client_group)]
     }
 
     pub fn event(&mut self, at: u64, event: Event<Ha>) {
@@ -171,34 +171,34 @@ impl TraceBuilder {
         outcome: Outcome,
         version: Pos,
     ) {
-        let client = self.client(id.site);
+        let client = self.client(id.client_group);
         self.note(at, client, Note::Issued { id, kind, key });
         self.note(at + duration_ms, client, Note::Finished { id, kind, key, outcome, version });
     }
 
     /// Adds a write probe and a read probe.
-    pub fn probe(&mut self, site: u8, at: u64, duration_ms: u64, outcome: Outcome) {
-        self.probe_of(site, OpKind::Write, at, duration_ms, outcome);
-        self.probe_of(site, OpKind::Read, at, duration_ms, outcome);
+    pub fn probe(&mut self, client_group: u8, at: u64, duration_ms: u64, outcome: Outcome) {
+        self.probe_of(client_group, OpKind::Write, at, duration_ms, outcome);
+        self.probe_of(client_group, OpKind::Read, at, duration_ms, outcome);
     }
 
-    pub fn probe_of(&mut self, site: u8, kind: OpKind, at: u64, duration_ms: u64, outcome: Outcome) {
+    pub fn probe_of(&mut self, client_group: u8, kind: OpKind, at: u64, duration_ms: u64, outcome: Outcome) {
         let shards = u32::from(self.config.shards());
         let pair = (at / PROBE_MS) as u32 * shards + u32::from(self.shard);
-        let id = RequestId { site, ordinal: 2 * pair + u32::from(kind == OpKind::Read), canary: true };
+        let id = RequestId { client_group, ordinal: 2 * pair + u32::from(kind == OpKind::Read), is_probe: true };
         self.request(at, duration_ms, id, kind, self.shard, outcome, Pos::default());
     }
 
     /// Adds a client group's probes from `from` until just before `to`. Successes take 2 ms, failures 3 ms, and
     /// timeouts 1 s.
-    pub fn probes(&mut self, site: u8, from: u64, to: u64, outcome: Outcome) {
+    pub fn probes(&mut self, client_group: u8, from: u64, to: u64, outcome: Outcome) {
         let duration_ms = match outcome {
             Outcome::Done => 2,
             Outcome::Failed => 3,
             Outcome::Unknown => 1000,
         };
         for n in from.div_ceil(PROBE_MS)..to.div_ceil(PROBE_MS) {
-            self.probe(site, n * PROBE_MS, duration_ms, outcome);
+            self.probe(client_group, n * PROBE_MS, duration_ms, outcome);
         }
     }
 
@@ -223,7 +223,7 @@ impl TraceBuilder {
     /// Adds a heartbeat from the master.
     pub fn heartbeat(&mut self, at: u64, master: MachineId, epoch: u32) {
         let brief =
-            Brief { kind: Kind::Heartbeat, canary: false, epoch, number: 0, encoded_detail: 0, lane: self.shard };
+            Brief { kind: Kind::Heartbeat, is_probe: false, epoch, number: 0, encoded_detail: 0, lane: self.shard };
         let event = Event::Sent { id: 0, from: master, to: C, arrives: ms(at + 1), wire: sim::Wire::Datagram, brief };
         self.event(at, event);
     }
@@ -255,13 +255,13 @@ impl TraceBuilder {
         master: MachineId,
         version: Pos,
     ) {
-        let id = RequestId { site: 0, ordinal, canary: false };
+        let id = RequestId { client_group: 0, ordinal, is_probe: false };
         self.request(at, duration_ms, id, OpKind::Write, key, Outcome::Done, version);
         self.note(at + ack_delay_ms, master, Note::Acknowledged { id, pos: version, standbys: 0 });
     }
 
     pub fn read(&mut self, at: u64, duration_ms: u64, ordinal: u32, key: u8, version: Pos) {
-        let id = RequestId { site: 0, ordinal, canary: false };
+        let id = RequestId { client_group: 0, ordinal, is_probe: false };
         self.request(at, duration_ms, id, OpKind::Read, key, Outcome::Done, version);
     }
 
@@ -289,8 +289,8 @@ impl TraceBuilder {
         self.note(at, node, Note::Voted { candidate, epoch, why: Refusal::None });
     }
 
-    pub fn routed(&mut self, at: u64, site: u8, to: MachineId, epoch: u32) {
-        let client = self.client(site);
+    pub fn routed(&mut self, at: u64, client_group: u8, to: MachineId, epoch: u32) {
+        let client = self.client(client_group);
         self.note(at, client, Note::Routed { to, epoch });
     }
 

@@ -90,7 +90,7 @@ pub fn request(lang: Lang, request: OwnRequest, names: &Names) -> String {
 
 /// Returns "epoch 2" or "term 2".
 pub fn epoch(lang: Lang, epoch: u32, names: &Names) -> String {
-    match names.dialect {
+    match names.terminology {
         Terminology::Raft => say!(lang, "term {epoch}", "任期 {epoch}"),
         _ => say!(lang, "epoch {epoch}", "任期 {epoch}"),
     }

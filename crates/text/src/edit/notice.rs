@@ -66,7 +66,7 @@ pub fn redone(lang: Lang, action: &str) -> String {
 }
 
 /// Explains why a link's snapshot can't be opened.
-pub fn no_moment(lang: Lang, why: &SnapshotError) -> String {
+pub fn no_snapshot(lang: Lang, why: &SnapshotError) -> String {
     let reason = match why {
         SnapshotError::Newer(_) => {
             words!(lang, "it was made by a newer version of the lab", "它由更新版本的实验室生成")

@@ -28,7 +28,7 @@ texts! {
     embed_code: "Embed code", "嵌入代码";
     embed_copied: "Copied. Paste it into the HTML of your page.", "已复制，粘贴到网页的 HTML 中即可。";
     embed_by_hand: "The browser blocked access to the clipboard. Select the code and copy it manually.", "浏览器不允许写入剪贴板：请选中代码后手动复制。";
-    save_moment: "Save as a file", "保存为文件";
+    save_snapshot: "Save as a file", "保存为文件";
     opened: "Snapshot opened.", "快照已打开。";
     file_bad: "This file is not a valid snapshot:", "该文件不是有效的快照：";
     code_on_paper: "This QR code is too dense to scan from a screen. Print it instead.", "此链接的二维码太密，在屏幕上难以识别，请打印后扫码。";

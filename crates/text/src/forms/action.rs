@@ -48,10 +48,12 @@ pub fn action_among(lang: Lang, action: &Action, names: &Names) -> String {
     let mut copy = action.clone();
     let row = copy.row(ANY, ANY);
     if let Some(name) = end_of_slowdown(lang, action) {
-        return about(lang, name, &target_names(lang, row.whom, names));
+        return about(lang, name, &target_names(lang, row.targets, names));
     }
-    let details =
-        [row.fault.map_or_else(String::new, |fault| amount(lang, fault.detail())), target_names(lang, row.whom, names)];
+    let details = [
+        row.fault.map_or_else(String::new, |fault| amount(lang, fault.detail())),
+        target_names(lang, row.targets, names),
+    ];
     let details: Vec<String> = details.into_iter().rev().filter(|details| !details.is_empty()).collect();
     let operation = names.operation(lang, action);
     about(

@@ -173,7 +173,7 @@ pub fn turn_briefly(lang: Lang, event: &Event<Ha>, names: &Names) -> Option<Stri
         Event::Fault { fault, .. } => fault_briefly(lang, fault, names),
         Event::Machine { status: new_status, .. } => machine_status(lang, *new_status).to_lowercase(),
         Event::Note { machine, note: Note::BecameMaster { epoch, .. }, .. } => {
-            match names.spoken_by(*machine).dialect {
+            match names.spoken_by(*machine).terminology {
                 Terminology::Pair => say!(lang, "master, epoch {epoch}", "主节点，任期 {epoch}"),
                 Terminology::Raft => say!(lang, "leader, term {epoch}", "领导者，任期 {epoch}"),
                 Terminology::Zab => say!(lang, "leader, epoch {epoch}", "领导者，任期 {epoch}"),

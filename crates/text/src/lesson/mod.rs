@@ -37,7 +37,7 @@ pub fn panel_name(lang: Lang, panel: Panel) -> &'static str {
 
 /// Returns the short name of the metric that an assertion checks.
 pub fn figure(lang: Lang, figure: Metric) -> &'static str {
-    let f = lang.figures();
+    let f = lang.metric_labels();
     match figure {
         Metric::Outages => lang.cluster_texts().outages_word,
         Metric::LongestOutage => words!(lang, "Longest outage", "最长中断时间"),

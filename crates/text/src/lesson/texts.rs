@@ -168,16 +168,16 @@ texts! {
     up_next: "Next", "接下来";
     the_end: "This is the last step.", "这是最后一步。";
     no_notes: "No notes for this step.", "这一步没有备注。";
-    hall_same: "The audience window is in sync", "投影窗口已同步";
+    audience_same: "The audience window is in sync", "投影窗口已同步";
     sync_explain: "Each window runs its own simulation, and they check that they have the same events.", "两个窗口各自运行模拟，并核对双方的事件是否一致。";
-    hall_moves: "The audience window is playing", "投影窗口正在同步播放";
+    audience_moves: "The audience window is playing", "投影窗口正在同步播放";
     on_projector: "On the projector:", "投影显示：";
     blank: "Blank", "黑屏";
     blank_explain: "Blank the projector (B or .)", "投影黑屏（按 B 或 .）";
     is_blank: "The projector is blank. Press B to resume.", "投影已黑屏，按 B 恢复。";
     two_windows: "Keep this window on your laptop, and move the other one to the projector. Page Down goes to the next step.", "本窗口留在你的电脑上，把另一个窗口移到投影仪。按 Page Down 进入下一步。";
-    hall_gone: "The audience window is closed", "投影窗口已关闭";
-    hall_open: "Open it", "打开";
+    audience_gone: "The audience window is closed", "投影窗口已关闭";
+    audience_open: "Open it", "打开";
     mended: "The audience window was out of sync, and has been updated.", "投影窗口刚才不同步，现已重新同步。";
 
     // Printing.

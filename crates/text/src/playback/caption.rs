@@ -247,7 +247,7 @@ impl Caption {
 
 fn healthy(lang: Lang, master: MachineId, others: &[MachineId], names: &Names) -> String {
     let (name, word, rest) = (names.name(lang, master), master_word(lang, names, master), list(lang, names, others));
-    match (others.len(), names.dialect) {
+    match (others.len(), names.terminology) {
         (0, _) => say!(lang, "{name} is the {word}, with no standby.", "{name} 是{word}，没有备节点。"),
         (1, Terminology::Pair) => {
             say!(lang, "{name} is the {word}, and {rest} is its standby.", "{name} 是{word}，{rest} 是备节点。")

@@ -33,9 +33,9 @@ texts! {
     better: "better", "更好";
     worse: "worse", "更差";
     equal: "equal", "相同";
-    worlds: "Over 100 seeds", "用 100 个种子对比";
-    worlds_explain: "Each seed changes the requests and latencies, and shifts the faults by up to 2 s. Both runs use the same seeds.", "每个种子的请求和网络延迟都不同，故障最多提前或推迟 2 秒。两边使用相同的种子。";
-    play_worlds: "Run both 100 times", "各运行 100 次";
+    seeds: "Over 100 seeds", "用 100 个种子对比";
+    seeds_explain: "Each seed changes the requests and latencies, and shifts the faults by up to 2 s. Both runs use the same seeds.", "每个种子的请求和网络延迟都不同，故障最多提前或推迟 2 秒。两边使用相同的种子。";
+    run_seeds: "Run both 100 times", "各运行 100 次";
     stop: "Stop", "停止";
     only_there: "This machine exists only in the other run. Use the buttons on its card.", "只有另一边有这台机器，请使用它卡片上的按钮。";
     outage: "Longest incident", "最长故障时长";
@@ -305,7 +305,7 @@ pub fn tenths(lang: Lang, tenth: &str, ninth: &str) -> String {
 }
 
 /// Says for how many seeds the second run was better, and for how many it was worse.
-pub fn in_worlds(lang: Lang, better: usize, worse: usize, all: usize) -> String {
+pub fn over_seeds(lang: Lang, better: usize, worse: usize, all: usize) -> String {
     let first = run(lang, 0);
     let second = run(lang, 1);
     let same = all - better - worse;

@@ -6,7 +6,7 @@ use crate::{Label, Lang, clock};
 
 /// Returns the label of an outage's cause.
 pub fn cause(lang: Lang, cause: Cause) -> &'static Label {
-    let figures = lang.figures();
+    let figures = lang.metric_labels();
     match cause {
         Cause::Fault => &figures.cause_fault,
         Cause::Planned => &figures.cause_planned,
@@ -26,7 +26,7 @@ pub fn live(lang: Lang, live: Health) -> String {
             say!(lang, "unanswered since {since}", "{since} 起暂无响应")
         }
         Health::Failing => texts.failing.into(),
-        Health::PartlyDown => texts.ribbon_partly.into(),
+        Health::PartlyDown => texts.timeline_partly.into(),
         Health::Down => texts.down.into(),
     }
 }
@@ -49,11 +49,11 @@ pub fn service_turns(lang: Lang, service: Service) -> Option<String> {
 pub fn state(lang: Lang, state: State) -> &'static str {
     let texts = lang.texts();
     match state {
-        State::Up => texts.ribbon_up,
-        State::PartlyDown => texts.ribbon_partly,
-        State::ReadsOnly => texts.ribbon_reads_only,
-        State::WritesOnly => texts.ribbon_writes_only,
-        State::Down => texts.ribbon_down,
+        State::Up => texts.timeline_up,
+        State::PartlyDown => texts.timeline_partly,
+        State::ReadsOnly => texts.timeline_reads_only,
+        State::WritesOnly => texts.timeline_writes_only,
+        State::Down => texts.timeline_down,
         State::SplitBrain => texts.split_brain_now,
     }
 }

@@ -93,7 +93,7 @@ pub fn model(lang: Lang, model: &Model) -> String {
 
 /// Returns a failover phase's label.
 pub fn phase(lang: Lang, phase: PredictedPhase) -> &'static Label {
-    let figures = lang.figures();
+    let figures = lang.metric_labels();
     match phase {
         PredictedPhase::Detect => &figures.detect,
         PredictedPhase::Decide => &figures.decide,
@@ -197,7 +197,7 @@ pub fn part(lang: Lang, part: &Part) -> String {
             let (lo, hi) = (time(lo_us), time(hi_us));
             say!(lang, "the operator's response time, {lo} to {hi}", "值班人员的响应时间，{lo}到 {hi}")
         }
-        Term::Claim { ttl_us, keep_alive_us } => {
+        Term::Lease { ttl_us, keep_alive_us } => {
             let (ttl, pause) = (time(ttl_us), time(keep_alive_us));
             say!(lang, "lease expiry: {ttl}, minus half of {pause}", "租约 {ttl}到期，减去续约间隔 {pause}的一半")
         }
@@ -259,12 +259,12 @@ pub fn part(lang: Lang, part: &Part) -> String {
             )
         }
         Term::OldRoute => words!(lang, "until the proxy marks the old master as down", "直到代理摘除旧主节点").into(),
-        Term::Caches { ttl_us, sites } => {
+        Term::Caches { ttl_us, client_groups } => {
             let ttl = time(ttl_us);
             say!(
                 lang,
-                "until the DNS cache (TTL {ttl}) expires in more than half of the {sites} client groups",
-                "直到半数以上客户端组（共 {sites} 组）的 DNS 缓存过期（TTL {ttl}）"
+                "until the DNS cache (TTL {ttl}) expires in more than half of the {client_groups} client groups",
+                "直到半数以上客户端组（共 {client_groups} 组）的 DNS 缓存过期（TTL {ttl}）"
             )
         }
         Term::AskAround { nodes } => {
@@ -274,8 +274,8 @@ pub fn part(lang: Lang, part: &Part) -> String {
             let timeout = time(timeout_us);
             say!(lang, "clients' requests time out after {timeout}", "客户端请求 {timeout}后超时")
         }
-        Term::NextCanary { canary_us } => {
-            let pace = time(canary_us);
+        Term::NextProbe { probe_us } => {
+            let pace = time(probe_us);
             say!(lang, "the next probe: half of {pace}", "下一次探测：{pace}的一半")
         }
         Term::Followers => {
@@ -414,7 +414,7 @@ pub fn assumption(lang: Lang, assumption: Assumption) -> Label {
             "请求能在超时前得到响应",
             "在新连接上完成一次写入所需的时间超过了超时时间，因此即使所有机器都正常，请求也可能失败。"
         ),
-        Assumption::SamePatience => label!(
+        Assumption::SameTimeout => label!(
             "All standbys have the same timeout",
             "Each standby learns its own timeout. One that requests votes before the others suspect the master is refused, and has to retry.",
             "各备节点的超时阈值相同",
@@ -430,7 +430,7 @@ pub fn assumption(lang: Lang, assumption: Assumption) -> Label {
 }
 
 /// Says whether an assumption holds.
-pub fn breach(lang: Lang, broken: Option<Violation>) -> &'static str {
+pub fn violation(lang: Lang, broken: Option<Violation>) -> &'static str {
     let t = lang.predict();
     match broken {
         None => t.holds,

@@ -64,7 +64,7 @@ impl Wording<'_> {
             }
             (Kind::ReadRequest, _) if is_own => format!("{verb} {x}"),
             (Kind::WriteRequest, Some(assignment)) => format!("{verb} {assignment}"),
-            (Kind::ReadRequest | Kind::WriteRequest, _) if message.brief.canary => {
+            (Kind::ReadRequest | Kind::WriteRequest, _) if message.brief.is_probe => {
                 say!(lang, "{verb} (probe)", "{verb}（探测）")
             }
             (Kind::ReadRequest | Kind::WriteRequest, _) => verb,

@@ -45,7 +45,7 @@ impl Wording<'_> {
     /// Whether a machine was down when the run began, and has had only one start.
     fn has_never_run(&self, machine: MachineId) -> bool {
         let faults =
-            self.player.story().iter().filter(|it| it.at > SimTime::ZERO && it.event.machine() == Some(machine));
+            self.player.key_events().iter().filter(|it| it.at > SimTime::ZERO && it.event.machine() == Some(machine));
         faults.filter(|record| matches!(record.event, Event::Fault { .. })).count() == 1
     }
 

@@ -127,7 +127,7 @@ impl Wording<'_> {
     }
 
     fn confirmation(&self) -> String {
-        match self.config().program {
+        match self.config().product {
             Some(ProductKind::Kafka) => words!(self.lang, "Fetch from the next offset", "Fetch 下一个偏移量").into(),
             Some(ProductKind::MongoDb) => "replSetUpdatePosition".into(),
             _ => words!(self.lang, "ack", "确认").into(),
@@ -158,7 +158,7 @@ impl Wording<'_> {
     fn raft(&self, message: &Message, body: &raft::Message<Cmd>) -> String {
         use raft::Message as M;
         let (lang, from) = (self.lang, message.from);
-        let named = |raft: &'static str, kafka, mongodb| match self.config().program {
+        let named = |raft: &'static str, kafka, mongodb| match self.config().product {
             Some(ProductKind::Kafka) => kafka,
             Some(ProductKind::MongoDb) => mongodb,
             _ => raft,

@@ -195,13 +195,13 @@ impl Wording<'_> {
         }
     }
 
-    fn dialect(&self, machine: MachineId) -> Terminology {
-        self.names.spoken_by(machine).dialect
+    fn terminology(&self, machine: MachineId) -> Terminology {
+        self.names.spoken_by(machine).terminology
     }
 
     /// Returns what the winner of a machine's elections is called.
     fn role(&self, machine: MachineId) -> &'static str {
-        match self.dialect(machine) {
+        match self.terminology(machine) {
             Terminology::Pair if self.names.has_owners => words!(self.lang, "owner", "归属节点"),
             Terminology::Pair => words!(self.lang, "master", "主节点"),
             Terminology::Raft | Terminology::Zab => words!(self.lang, "leader", "领导者"),
@@ -336,7 +336,7 @@ impl Wording<'_> {
         match (promotion.epoch(), self.names.shard(promotion.shard, promotion.machine, promotion.machine)) {
             (None, _) => say!(lang, "{name} takes over the virtual IP", "{name} 接管虚拟 IP"),
             (_, Some(shard)) => say!(lang, "{name} takes over shard {shard}", "{name} 接管分片 {shard}"),
-            (Some(epoch), None) if self.dialect(promotion.machine) != Terminology::Pair => {
+            (Some(epoch), None) if self.terminology(promotion.machine) != Terminology::Pair => {
                 let epoch = self.epoch(promotion.machine, epoch);
                 say!(lang, "{name} is elected {role} for {epoch}", "{name} 当选为{role}（{epoch}）")
             }

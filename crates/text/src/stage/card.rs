@@ -181,11 +181,11 @@ pub fn doing(lang: Lang, doing: NodeActivity, names: &Names) -> String {
             let to = name(to);
             say!(lang, "switching over to {to}", "正在切换到 {to}")
         }
-        NodeActivity::Gone { master_in: Some(epoch), since_us } if names.dialect == Terminology::Raft => {
+        NodeActivity::Gone { master_in: Some(epoch), since_us } if names.terminology == Terminology::Raft => {
             let since = countdown(lang, since_us);
             say!(lang, "was leader of term {epoch} · down for {since}", "曾是任期 {epoch} 的领导者 · 已宕机 {since}")
         }
-        NodeActivity::Gone { master_in: Some(epoch), since_us } if names.dialect == Terminology::Zab => {
+        NodeActivity::Gone { master_in: Some(epoch), since_us } if names.terminology == Terminology::Zab => {
             let since = countdown(lang, since_us);
             say!(lang, "was leader of epoch {epoch} · down for {since}", "曾是任期 {epoch} 的领导者 · 已宕机 {since}")
         }

@@ -102,7 +102,7 @@ pub fn manager_waits(lang: Lang, left_us: Option<Micros>, claimed: bool, held: u
 
 /// Explains a member's term, commit index and last log index.
 pub fn member_numbers(lang: Lang, (term, committed, last): (u32, u32, u32), names: &Names) -> String {
-    match names.dialect {
+    match names.terminology {
         Terminology::Raft => say!(
             lang,
             "term {term}, {committed} of {last} entries committed",

@@ -84,7 +84,7 @@ pub fn voted(lang: Lang, candidate: MachineId, is_granted: bool, term: u32, name
     } else {
         say!(lang, "voted against {candidate}", "拒绝投票给 {candidate}")
     };
-    if names.dialect == Terminology::Pair { vote } else { format!("{word} {term} · {vote}") }
+    if names.terminology == Terminology::Pair { vote } else { format!("{word} {term} · {vote}") }
 }
 
 /// Returns the text of a candidate that has won its election.
@@ -219,7 +219,7 @@ pub fn failure(lang: Lang, failure: Failure, names: &Names) -> String {
         Failure::Refused => words!(lang, "connection refused", "连接被拒绝"),
         Failure::NotMaster if names.has_owners => words!(lang, "not the owner", "不是归属节点"),
         Failure::NoTarget if names.has_owners => words!(lang, "rejected: no owner", "拒绝：分片无归属"),
-        Failure::NotMaster if names.dialect == Terminology::Pair => words!(lang, "not the master", "不是主节点"),
+        Failure::NotMaster if names.terminology == Terminology::Pair => words!(lang, "not the master", "不是主节点"),
         Failure::NotMaster => words!(lang, "not the leader", "不是领导者"),
         Failure::NoTarget if names.stateless => words!(lang, "no server available", "没有可用节点"),
         Failure::NoTarget => words!(lang, "rejected: no master", "拒绝：没有主节点"),

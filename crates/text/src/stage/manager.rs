@@ -5,7 +5,7 @@ use ha_lab_sim::{MachineId, Micros};
 use ha_lab_systems::ha::Config;
 use ha_lab_systems::ha::product::ProductKind;
 
-use crate::inspector::log::registry::claim;
+use crate::inspector::log::registry::lease_term;
 use crate::playback::caption::Step;
 use crate::playback::explain::describe_state;
 use crate::stage::cluster::shards;
@@ -85,19 +85,19 @@ pub fn expires_in(lang: Lang, left_us: Micros) -> String {
 
 /// Like [`expires_in`], for a worker's card.
 pub fn lease_expires_in(lang: Lang, left_us: Micros, names: &Names) -> String {
-    let (lease, expires) = (claim(lang, names), expires_in(lang, left_us));
+    let (lease, expires) = (lease_term(lang, names), expires_in(lang, left_us));
     if lang == Lang::Zh && left_us == 0 { format!("{lease}{expires}") } else { format!("{lease} {expires}") }
 }
 
 /// Says that a worker has registered again, for its card.
 pub fn waits_for_old_lease(lang: Lang, names: &Names) -> String {
-    let lease = claim(lang, names);
+    let lease = lease_term(lang, names);
     say!(lang, "waits behind its old {lease}", "等待旧{lease}过期")
 }
 
 /// Names an owner whose lease is running out.
 pub fn until_expiry(lang: Lang, owner: &str, names: &Names) -> String {
-    let lease = claim(lang, names);
+    let lease = lease_term(lang, names);
     say!(lang, "{owner}, until its {lease} expires", "{owner}（等待{lease}过期）")
 }
 
@@ -163,7 +163,7 @@ pub fn missing_copy(lang: Lang, workers: &str, waits: bool, is_brief: bool) -> S
 
 /// Says that a worker that is down has lost its lease or session.
 pub fn lease_ended(lang: Lang, names: &Names) -> String {
-    let lease = claim(lang, names);
+    let lease = lease_term(lang, names);
     say!(lang, "{lease} has ended", "{lease}已过期")
 }
 
@@ -262,7 +262,7 @@ impl ShardNews {
 
     pub(crate) fn text(&self, lang: Lang, names: &Names) -> String {
         let (worker, owned) = self.subject();
-        let (name, owned, lease) = (names.name(lang, *worker), shards(lang, owned), claim(lang, names));
+        let (name, owned, lease) = (names.name(lang, *worker), shards(lang, owned), lease_term(lang, names));
         match self {
             Self::Held(_, ActualState::Queued, _) => say!(
                 lang,

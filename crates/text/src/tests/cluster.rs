@@ -25,7 +25,7 @@ fn log_messages_of_every_tier_are_well_formed() {
             }
         }
         for (from, to) in [(0, 1), (1, 0)].map(|(a, b)| (layout.data[a], layout.data[b])) {
-            let brief = Brief { kind: Kind::Append, canary: false, epoch: 3, number: 4, encoded_detail: 1, lane: 1 };
+            let brief = Brief { kind: Kind::Append, is_probe: false, epoch: 3, number: 4, encoded_detail: 1, lane: 1 };
             let logged = Event::Arrived { id: 1, from, to, brief };
             check_sentence("replication", |lang| event(lang, &logged, &names));
         }

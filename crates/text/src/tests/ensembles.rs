@@ -5,9 +5,9 @@ use ha_lab_systems::ha::manager::{raft, zab};
 use super::*;
 
 fn dialects() -> [Names; 2] {
-    [Terminology::Raft, Terminology::Zab].map(|dialect| {
+    [Terminology::Raft, Terminology::Zab].map(|terminology| {
         let mut names = names();
-        names.dialect = dialect;
+        names.terminology = terminology;
         names
     })
 }
@@ -126,7 +126,7 @@ fn zab_notes() -> Vec<zab::Note> {
 
 #[test]
 fn every_note_of_an_ensemble_is_a_sentence_in_both_languages() {
-    let id = RequestId { site: 1, ordinal: 12, canary: false };
+    let id = RequestId { client_group: 1, ordinal: 12, is_probe: false };
     let (first, pos) = (Pos { epoch: 1, index: 120 }, Pos { epoch: 2, index: 128 });
     let mut all = notes();
     all.extend([true, false].map(|twice| Note::Repeated { id, first, pos, twice }));
@@ -155,7 +155,7 @@ fn a_raft_ensemble_has_a_leader_and_terms() {
     assert_eq!(event(Lang::En, &leader, &zab), "B follows the leader A in epoch 3.");
     for note in notes().into_iter().chain(raft_notes().into_iter().map(Note::Raft)) {
         let shared = [Note::Health { node: m(0), up: true }, Note::Recovered];
-        if note.is_story() && !shared.contains(&note) && raft_only(&note) {
+        if note.is_key_event() && !shared.contains(&note) && raft_only(&note) {
             let text = event(Lang::En, &Event::Note { machine: m(1), lane: 0, note }, &raft);
             assert!(!text.contains("master") && !text.contains("epoch"), "{text}");
         }
@@ -219,8 +219,8 @@ fn every_message_and_timer_of_an_ensemble_is_a_sentence_in_both_languages() {
     let timers = timers.map(Timer::Raft).into_iter().chain(zab::Timer::ALL.map(Timer::Zab));
     let mut all: Vec<Event<Ha>> = timers.map(|timer| Event::Fired { machine: m(0), timer }).collect();
     for kind in KINDS.into_iter().chain(kinds) {
-        for (canary, number, count) in [(false, 3, 0), (true, 3, 1), (false, 0, 5)] {
-            let brief = Brief { kind, canary, epoch: 2, number, encoded_detail: count, lane: 0 };
+        for (is_probe, number, count) in [(false, 3, 0), (true, 3, 1), (false, 0, 5)] {
+            let brief = Brief { kind, is_probe, epoch: 2, number, encoded_detail: count, lane: 0 };
             all.push(Event::Arrived { id: 1, from: m(0), to: m(1), brief });
         }
     }

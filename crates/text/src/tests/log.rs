@@ -13,7 +13,7 @@ fn log_of(name: &str, lang: Lang) -> Vec<String> {
     run.start(&mut logged);
     run.run_until(SimTime::from_us(scenario.until_us), &mut logged);
     let names = Names::of(run.world().config());
-    logged.retain(|(_, record)| record.tier() == Retention::Story);
+    logged.retain(|(_, record)| record.tier() == Retention::KeyEvent);
     logged.iter().map(|(_, record)| event(lang, record, &names)).collect()
 }
 

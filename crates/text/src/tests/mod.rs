@@ -175,12 +175,12 @@ fn single_notes() -> Vec<Note> {
 
 /// Returns notes for each value of the enums that they contain.
 fn note_variations() -> Vec<Note> {
-    let id = RequestId { site: 1, ordinal: 12, canary: false };
-    let canary = RequestId { canary: true, ..id };
+    let id = RequestId { client_group: 1, ordinal: 12, is_probe: false };
+    let is_probe = RequestId { is_probe: true, ..id };
     let at = Pos { epoch: 2, index: 128 };
     let mut notes = Vec::new();
     for kind in [OpKind::Read, OpKind::Write, OpKind::Poison] {
-        for id in [id, canary] {
+        for id in [id, is_probe] {
             notes.push(Note::Issued { id, kind, key: 3 });
             notes.extend([Outcome::Done, Outcome::Failed, Outcome::Unknown].map(|outcome| Note::Finished {
                 id,
@@ -332,8 +332,8 @@ fn every_message_and_wire_event_is_a_sentence_in_both_languages() {
         assert!(Lang::ALL.map(|lang| crate::machine_status(lang, status)).iter().all(|word| !word.is_empty()));
     }
     for kind in KINDS {
-        for (canary, number, count) in [(false, 3, 0), (true, 3, 1), (false, 0, 5)] {
-            let brief = Brief { kind, canary, epoch: 2, number, encoded_detail: count, lane: 0 };
+        for (is_probe, number, count) in [(false, 3, 0), (true, 3, 1), (false, 0, 5)] {
+            let brief = Brief { kind, is_probe, epoch: 2, number, encoded_detail: count, lane: 0 };
             all.push(Event::Sent { id: 1, from, to, wire: Wire::Datagram, arrives: SimTime::ZERO, brief });
             all.push(Event::Arrived { id: 1, from, to, brief });
         }
@@ -410,7 +410,7 @@ const TIMERS: [Timer; 39] = [
     Timer::Check(1),
     Timer::CheckTimeout(1),
     Timer::Arrival,
-    Timer::Canary,
+    Timer::Probe,
     Timer::Request(7),
     Timer::Retry(7),
     Timer::Ttl,
@@ -451,7 +451,11 @@ fn log_messages_include_the_reason() {
     assert_eq!(
         rendered(
             11,
-            Note::Issued { id: RequestId { site: 0, ordinal: 12, canary: false }, kind: OpKind::Write, key: 3 }
+            Note::Issued {
+                id: RequestId { client_group: 0, ordinal: 12, is_probe: false },
+                kind: OpKind::Write,
+                key: 3
+            }
         ),
         ["Clients 1 issues request 12: write of key 3.", "客户端 1 发出请求 12：写入键 3。"]
     );
@@ -525,7 +529,7 @@ fn the_log_of_a_failover_lists_its_steps_in_order() {
     }
     // The key events appear in this order, each with its reason.
     let log = |lang| -> Vec<String> {
-        let key_events = logged.iter().filter(|(_, record)| record.tier() == Retention::Story);
+        let key_events = logged.iter().filter(|(_, record)| record.tier() == Retention::KeyEvent);
         key_events.map(|(_, record)| event(lang, record, &names)).collect()
     };
     let key_events = [
@@ -565,7 +569,7 @@ fn the_logs_of_all_built_in_scenarios_are_well_formed() {
         run.start(&mut logged);
         run.run_until(SimTime::from_us(40_000_000), &mut logged);
         for (index, (_, record)) in logged.iter().enumerate() {
-            if record.tier() == Retention::Story || index % 50 == 0 {
+            if record.tier() == Retention::KeyEvent || index % 50 == 0 {
                 check_sentence(&format!("{}: {record:?}", preset.name), |lang| event(lang, record, &names));
             }
         }
@@ -594,12 +598,12 @@ fn notices_and_service_announcements_are_in_both_languages() {
 #[test]
 fn actions_and_action_errors_are_well_formed() {
     let on = Target::Node(0);
-    let between = (Target::Master, Target::Site(1));
+    let between = (Target::Master, Target::ClientGroup(1));
     let actions = [
         Action::MachineCrash { on: Target::Standby },
         Action::Slow { on, permille: 10_000 },
         Action::DiskFull { on, full: false },
-        Action::Cut { from: on, to: Target::Site(0), both_ways: false },
+        Action::Cut { from: on, to: Target::ClientGroup(0), both_ways: false },
         Action::Partition { groups: vec![vec![on, Target::Witness], vec![Target::Proxy(1)]] },
         Action::Heal,
         Action::Loss { between, ppm: 200_000 },
@@ -639,7 +643,7 @@ fn actions_and_action_errors_are_well_formed() {
     for why in [
         ActionError::NoSuchMachine(Target::Dns),
         ActionError::NobodyIs(Target::OldMaster),
-        ActionError::NotADataNode(Target::Site(0)),
+        ActionError::NotADataNode(Target::ClientGroup(0)),
         ActionError::NotRunning(Target::Master),
         ActionError::NotRunning(Target::Node(1)),
         ActionError::TooMany(4_096),

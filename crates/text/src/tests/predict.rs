@@ -6,7 +6,7 @@ use ha_lab_study::predict::{Assumption, Prediction, Rates, Verdict, Violation};
 use super::typography_error;
 use crate::Lang;
 use crate::results::predict::{
-    PredictTexts, a_year, assumption, breach, conclusion, model, once_wrong, part, phase, reckoned, verdict,
+    PredictTexts, a_year, assumption, conclusion, model, once_wrong, part, phase, reckoned, verdict, violation,
 };
 
 /// Asserts that a text is well formed in both languages.
@@ -59,7 +59,7 @@ fn every_assumption_and_verdict_has_a_text() {
         check("assumption", |lang| assumption(lang, item).explain.into());
     }
     for broken in [None, Some(Violation::Configured), Some(Violation::Happened)] {
-        check("breach", |lang| breach(lang, broken).into());
+        check("breach", |lang| violation(lang, broken).into());
     }
     for case in [Verdict::ByHand, Verdict::TooFew, Verdict::Agrees, Verdict::Parts] {
         check("verdict", |lang| verdict(lang, case).into());

@@ -35,8 +35,8 @@ fn registry_notes() -> Vec<RegistryNote> {
         RegistryNote::WatchFired { revision: 9 },
         RegistryNote::SessionMoved { member: m(1) },
         RegistryNote::TooNew { client: m(0), seen: 9, mine: 8 },
-        RegistryNote::ClaimLost { lease: 7, told: true },
-        RegistryNote::ClaimLost { lease: 7, told: false },
+        RegistryNote::LeaseLost { lease: 7, told: true },
+        RegistryNote::LeaseLost { lease: 7, told: false },
         RegistryNote::RenewalFailed { lease: 7, tried_us: 10_000_000 },
         RegistryNote::RegistrationTimedOut { tried_us: 60_000_000 },
         RegistryNote::Znode { path: Path::ELECTION, change: Change::Created { owner: None } },
@@ -64,7 +64,7 @@ fn every_note_of_the_registry_is_a_sentence_in_both_languages() {
 
 #[test]
 fn messages_say_lease_or_session_to_match_the_manager() {
-    let lost = RegistryNote::ClaimLost { lease: 7, told: false };
+    let lost = RegistryNote::LeaseLost { lease: 7, told: false };
     let lost = Event::Note { machine: m(1), lane: 0, note: Note::Registry(lost) };
     let render = |lang, sessions| event(lang, &lost, &names_with(sessions));
     assert_eq!(render(Lang::Zh, false), "B 停止使用自己的租约 7：按本地时钟它已过期。");
@@ -82,7 +82,7 @@ fn every_message_and_timer_of_the_registry_is_a_sentence_in_both_languages() {
         Kind::WatchFired,
         Kind::KeepAlive,
         Kind::Kept,
-        Kind::ClaimGone,
+        Kind::LeaseGone,
         Kind::Order,
         Kind::Ordered,
         Kind::Unavailable,
@@ -93,7 +93,7 @@ fn every_message_and_timer_of_the_registry_is_a_sentence_in_both_languages() {
     ];
     let timers = [
         RegistryTimer::KeepAlive,
-        RegistryTimer::Claim,
+        RegistryTimer::OwnLease,
         RegistryTimer::Look,
         RegistryTimer::Registration,
         RegistryTimer::Lease(1),
@@ -103,7 +103,7 @@ fn every_message_and_timer_of_the_registry_is_a_sentence_in_both_languages() {
     let mut all: Vec<Event<Ha>> = timers.into();
     for kind in kinds {
         for count in 0..=10 {
-            let brief = Brief { kind, canary: false, epoch: 7, number: 1, encoded_detail: count, lane: 0 };
+            let brief = Brief { kind, is_probe: false, epoch: 7, number: 1, encoded_detail: count, lane: 0 };
             all.push(Event::Arrived { id: 1, from: m(0), to: m(1), brief });
         }
     }

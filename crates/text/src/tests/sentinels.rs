@@ -51,7 +51,7 @@ fn every_note_and_message_of_a_sentinel_is_a_sentence_in_both_languages() {
     let kinds = [Kind::Ping, Kind::Pong, Kind::Info, Kind::Report, Kind::ReplicaOf, Kind::IsMasterDown];
     for kind in kinds.into_iter().chain([Kind::MasterDown, Kind::Hello]) {
         for (number, count) in [(0, 0), (2, 0), (0, 1), (2, 1)] {
-            let brief = Brief { kind, canary: false, epoch: 1, number, encoded_detail: count, lane: 0 };
+            let brief = Brief { kind, is_probe: false, epoch: 1, number, encoded_detail: count, lane: 0 };
             let logged = Event::Arrived { id: 1, from: sentinel, to: m(0), brief };
             check_sentence(&format!("{logged:?}"), |lang| event(lang, &logged, &names));
         }

@@ -38,7 +38,7 @@ fn web_service() -> (Layout, Names) {
 #[test]
 fn every_note_of_the_tiers_is_a_sentence_in_both_languages() {
     let (layout, names) = web_service();
-    let (to, id) = (layout.service.caches[0], RequestId { site: 0, ordinal: 12, canary: false });
+    let (to, id) = (layout.service.caches[0], RequestId { client_group: 0, ordinal: 12, is_probe: false });
     let mut notes = vec![Note::UsesFront { to }, Note::CacheWarm { items: 20 }];
     let results = FAILURES.map(CallResult::Failed).into_iter().chain([CallResult::Served, CallResult::Miss]);
     notes.extend(results.map(|result| Note::Called { to, took_us: 2_500, result }));

@@ -225,7 +225,7 @@ impl AddressBar {
             self.mark_opened(encoded);
             match requested {
                 Ok(snapshot) => lab.open_shared(snapshot),
-                Err(why) => lab.notify(ha_lab_text::no_moment(lab.lang(), &why)),
+                Err(why) => lab.notify(ha_lab_text::no_snapshot(lab.lang(), &why)),
             }
         }
         false

@@ -66,7 +66,7 @@ fn lab_effect(key: &Key, lab: &Lab) -> Option<Effect> {
     let world = lab.player().world();
     let on = Target::of(&world.config().layout, lab.selected());
     let status = world.machine(lab.selected()).status();
-    let step = if key.shift { StepBy::Story } else { StepBy::Event };
+    let step = if key.shift { StepBy::KeyEvent } else { StepBy::Event };
     Some(match key.name.as_str() {
         " " | "p" => Effect::TogglePlay,
         "ArrowRight" => Effect::StepForward(step),

@@ -156,7 +156,7 @@ fn a_link_and_a_reload_show_what_was_shown() {
     let again = json!([[45_000_000, { "machine_crash": { "on": "master" } }]]);
     let snapshot = Snapshot::from_value(&json!({ "moment": 1, "of": "crash", "at": 60_000_000, "did": again }));
     page.apply(Effect::OpenSnapshot(Box::new(snapshot.unwrap()), None));
-    let promotion = page.lab().player().story().iter().rfind(|it| EventKind::of(&it.event).class() == "rise");
+    let promotion = page.lab().player().key_events().iter().rfind(|it| EventKind::of(&it.event).class() == "rise");
     page.apply(Effect::Highlight(Some(promotion.unwrap().order)));
     page.click("why");
     let because = page.text("because");

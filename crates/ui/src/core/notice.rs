@@ -82,7 +82,7 @@ impl Lab {
                 return;
             }
             self.notify(of_script.map_or_else(
-                || ha_lab_text::breach(self.lang, &violation, self.player.seed(), &self.names),
+                || ha_lab_text::violation(self.lang, &violation, self.player.seed(), &self.names),
                 |text| text.replace('`', ""),
             ));
             self.notices.until_ms = f64::INFINITY;

@@ -139,7 +139,7 @@ impl Lab {
         let out_of_time = || browser::now_ms() > deadline_ms;
         if let Some(to) = self.pending_seek.as_ref().map(|seek| seek.to) {
             // A violation that no fault explains is a bug in the lab, and stops the run before the target.
-            let is_stopped = |player: &Player| player.violation().is_some_and(|breach| breach.because.is_none());
+            let is_stopped = |player: &Player| player.violation().is_some_and(|violation| violation.because.is_none());
             if self.player.play(to, out_of_time) < to && !is_stopped(&self.player) {
                 return Advance::None;
             }

@@ -28,7 +28,7 @@ pub fn from_query() -> Option<Result<Snapshot, SnapshotError>> {
 /// Returns the snapshot for a link or a built-in scenario, or else for the default scenario. [`invalid_fields`] are ignored.
 pub fn from_fields(field: impl Fn(&str) -> Option<String>) -> Result<Snapshot, SnapshotError> {
     if let Some(encoded) = field("moment") {
-        return Snapshot::from_link(&encoded).map(|moment| with_overrides(moment, field));
+        return Snapshot::from_link(&encoded).map(|snapshot| with_overrides(snapshot, field));
     }
     let scenario = match field("scenario") {
         Some(name) => preset(name.trim()).ok_or(SnapshotError::Unknown(name))?.scenario(),
@@ -64,14 +64,14 @@ pub fn start_of(seed: u64, scenario: Scenario) -> Snapshot {
 }
 
 /// Applies the seed and the time from the fields. If either differs, the snapshot's hash and highlight no longer apply.
-pub fn with_overrides(mut moment: Snapshot, field: impl Fn(&str) -> Option<String>) -> Snapshot {
-    let session = &mut moment.session;
+pub fn with_overrides(mut snapshot: Snapshot, field: impl Fn(&str) -> Option<String>) -> Snapshot {
+    let session = &mut snapshot.session;
     let at = field("start").or_else(|| field("at")).and_then(|text| NumberInput::TIME.read(&text));
     let seed = field("seed").and_then(|text| NumberInput::SEED.read(&text));
     let requested = (at.map_or(session.now, SimTime::from_us), seed.unwrap_or(session.seed));
     if requested != (session.now, session.seed) {
         (session.now, session.seed) = requested;
-        (moment.hash, moment.shown.event, moment.shown.outage) = (None, None, None);
+        (snapshot.hash, snapshot.shown.event, snapshot.shown.outage) = (None, None, None);
     }
-    moment
+    snapshot
 }

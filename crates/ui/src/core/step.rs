@@ -14,9 +14,9 @@ const MAX_LISTED: usize = 2;
 fn is_shown(player: &Player, record: &RecordedEvent) -> bool {
     match record.event {
         Event::Sent { from, to, brief, .. } | Event::Arrived { from, to, brief, .. } => {
-            !brief.canary && !is_probe_message(player.world(), from, to, &brief)
+            !brief.is_probe && !is_probe_message(player.world(), from, to, &brief)
         }
-        ref event => event.tier() == Retention::Story,
+        ref event => event.tier() == Retention::KeyEvent,
     }
 }
 
@@ -27,7 +27,12 @@ pub(super) fn forward(player: &mut Player, by: StepBy) -> bool {
         if !player.step_forward(by) {
             return false;
         }
-        if player.wire().rev().take_while(|record| record.order >= first).any(|record| is_shown(player, record)) {
+        if player
+            .recent_events()
+            .rev()
+            .take_while(|record| record.order >= first)
+            .any(|record| is_shown(player, record))
+        {
             break;
         }
     }
@@ -36,7 +41,7 @@ pub(super) fn forward(player: &mut Player, by: StepBy) -> bool {
 
 /// Steps back to the time of the previous shown event.
 pub(super) fn back(player: &mut Player, by: StepBy) {
-    let previous = player.wire().rev().find(|record| record.at < player.now() && is_shown(player, record));
+    let previous = player.recent_events().rev().find(|record| record.at < player.now() && is_shown(player, record));
     match previous.map(|record| record.at).filter(|_| by == StepBy::Event) {
         Some(at) => player.seek(at),
         None => _ = player.step_back(by),
@@ -61,7 +66,7 @@ impl Lab {
     /// Says what has happened at the playhead.
     fn report_step(&mut self) {
         let player = &self.player;
-        let recent = player.wire().rev().take_while(|record| record.at == player.now());
+        let recent = player.recent_events().rev().take_while(|record| record.at == player.now());
         let shown: Vec<_> = recent.filter(|record| is_shown(player, record)).collect();
         let text = |record: &&RecordedEvent| ha_lab_text::event(self.lang, &record.event, &self.names);
         let texts: Vec<_> = shown.iter().rev().take(MAX_LISTED).map(text).collect();

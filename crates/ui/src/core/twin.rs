@@ -88,7 +88,8 @@ fn merged(shared: &[(SimTime, Action)], own: &[(SimTime, Action)]) -> Vec<(SimTi
 
 /// Returns a time that shows the result of the latest fault or action, or else of the next scheduled one.
 fn result_time(player: &Player) -> Option<SimTime> {
-    let last_fault = player.story().iter().rev().find(|record| matches!(record.event, ha_lab_sim::Event::Fault { .. }));
+    let last_fault =
+        player.key_events().iter().rev().find(|record| matches!(record.event, ha_lab_sim::Event::Fault { .. }));
     let last_action = player.actions()[..player.actions_done()].last().map(|(at, _)| *at);
     let next = player.run().schedule().upcoming().iter().find(|entry| !entry.is_cancelled).map(|entry| entry.at);
     let cause = last_fault.map(|record| record.at).max(last_action).or(next.filter(|at| at.us() < CATCH_UP_US))?;

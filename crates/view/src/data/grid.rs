@@ -277,7 +277,7 @@ fn with_entry(write: &Operation, replicas: &[Replica]) -> Operation {
 }
 
 fn is_probe(entry: &Entry) -> bool {
-    entry.request.is_some_and(|id| id.canary)
+    entry.request.is_some_and(|id| id.is_probe)
 }
 
 impl Logs<'_> {
@@ -299,7 +299,7 @@ impl Logs<'_> {
                     .newest_first()
                     .any(|(_, it)| it.request.is_some() && !is_probe(&it) && it.own_value().is_none())
             });
-        (hides_clients || clients.canary_us.is_some()).then_some(hides_clients)
+        (hides_clients || clients.probe_us.is_some()).then_some(hides_clients)
     }
 
     /// Returns the cells of all entries of a log that are shown, and of the user's writes that it had, in the order of their indexes.
@@ -416,7 +416,7 @@ impl Logs<'_> {
 
     fn was_truncated(&self, node: MachineId) -> bool {
         let mut recent =
-            self.player.story().iter().rev().take_while(|it| self.player.now().since(it.at) < TRUNCATION_NOTE_US);
+            self.player.key_events().iter().rev().take_while(|it| self.player.now().since(it.at) < TRUNCATION_NOTE_US);
         recent.any(
             |it| matches!(it.event, Event::Note { machine, lane: 0, note: Note::Rewound { .. } } if machine == node),
         )

@@ -25,13 +25,13 @@ pub struct HistoryLine {
 
 /// Describes operations, in their order.
 pub fn history(world: &World<Ha>, operations: &[Operation], labels: Labels, names: &Names) -> Vec<HistoryLine> {
-    let (lang, has_groups) = (labels.lang, operations.iter().any(|operation| operation.site > 0));
+    let (lang, has_groups) = (labels.lang, operations.iter().any(|operation| operation.client_group > 0));
     let line = |operation: &Operation| {
         let (only_copy, mut request) = (only_copy(world, operation), labels.request(operation.request, names));
         if has_groups {
             request = format!(
                 "{request} · {}",
-                names.heading(lang, world.config().layout.clients[usize::from(operation.site)])
+                names.heading(lang, world.config().layout.clients[usize::from(operation.client_group)])
             );
         }
         let ink = match operation.state {

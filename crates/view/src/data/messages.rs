@@ -35,10 +35,10 @@ pub(crate) enum OwnMessage {
 impl OwnMessage {
     pub(crate) fn of(player: &Player, flight: &Flight) -> Option<Self> {
         player.metrics_recorder().operations().first()?;
-        let Brief { kind, number, epoch, lane, canary, .. } = flight.brief;
+        let Brief { kind, number, epoch, lane, is_probe, .. } = flight.brief;
         let (request, log) = (OwnRequest::of_ordinal(number), || log_of(player.world().machine(flight.from)));
         match kind {
-            _ if canary || lane > 0 => None,
+            _ if is_probe || lane > 0 => None,
             Kind::ReadRequest | Kind::WriteRequest => request.map(Self::Request),
             Kind::Done => request.map(Self::Success),
             Kind::NotMaster | Kind::Failed => request.and(Some(Self::Failure)),

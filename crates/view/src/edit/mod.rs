@@ -125,7 +125,7 @@ fn last_fault(player: &Player) -> Option<SimTime> {
         Event::Fault { origin: Origin::Hand | Origin::Schedule, fault } => Impact::of(fault) == Impact::Harm,
         _ => false,
     };
-    player.story().iter().rfind(|recorded| is_fault(&recorded.event)).map(|recorded| recorded.at)
+    player.key_events().iter().rfind(|recorded| is_fault(&recorded.event)).map(|recorded| recorded.at)
 }
 
 /// Returns the duration of the incident that followed the fault at this time, if it has ended.

@@ -73,7 +73,7 @@ pub(super) fn renumber(session: &mut Session, new: Renumbering) {
             groups.retain(|group| !group.is_empty());
             return groups.len() > 1;
         }
-        let is_kept = action.row(ANY, ANY).whom.targets().into_iter().all(keep);
+        let is_kept = action.row(ANY, ANY).targets.targets().into_iter().all(keep);
         // A node outlives the one beside which it was added.
         if !is_kept && action.adds_node() {
             *action = Action::AddNode;

@@ -115,8 +115,8 @@ fn a_lease_is_renewed_in_proportion_and_stays_within_the_managers_bounds() {
     for (_, changed) in &quick_settings(&scenario, Lang::En)[0].choices {
         let Setup::MasterStandby(options) = &changed.system else { unreachable!() };
         let Decision::Manager(lease) = &options.decision else { unreachable!() };
-        assert!(lease.claim.keep_alive_us * 2 <= lease.claim.ttl_us);
-        assert_eq!(ha_lab_systems::ha::manager::registry::ttl_us(&changed.config(0)), lease.claim.ttl_us);
+        assert!(lease.lease.keep_alive_us * 2 <= lease.lease.ttl_us);
+        assert_eq!(ha_lab_systems::ha::manager::registry::ttl_us(&changed.config(0)), lease.lease.ttl_us);
     }
 }
 

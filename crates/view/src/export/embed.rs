@@ -103,7 +103,7 @@ pub fn end(player: &Player) -> SimTime {
 pub fn speed_permille(player: &Player, end: SimTime) -> u32 {
     let own = player.scenario().view.speed_permille;
     let reading_us = simulated_us(player.scenario(), READING_US);
-    let mut recent = player.story().iter().rev().take_while(|record| player.now().since(record.at) < reading_us);
+    let mut recent = player.key_events().iter().rev().take_while(|record| player.now().since(record.at) < reading_us);
     if recent.any(changes_caption) {
         return own;
     }

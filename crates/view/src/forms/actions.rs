@@ -119,7 +119,8 @@ fn buttons(
     (lang, names): (Lang, &Names),
     filter: impl Fn(&Action, TargetsMut<'_>) -> bool,
 ) -> Vec<ActionButton> {
-    let is_wanted = |action: &Action| is_offered(action, layout) && filter(action, action.clone().row(ANY, ANY).whom);
+    let is_wanted =
+        |action: &Action| is_offered(action, layout) && filter(action, action.clone().row(ANY, ANY).targets);
     let entries = Action::listed(menu).into_iter().map(|(_, amounts)| amounts);
     entries
         .filter(|amounts| amounts.first().is_some_and(is_wanted))
@@ -177,7 +178,7 @@ pub fn between(layout: &Layout, from: MachineId, to: MachineId, names: &Names, l
 pub fn on_system(layout: &Layout, zones: usize, names: &Names, lang: Lang) -> Vec<ActionButton> {
     let menu = Menu { zones: zones as u8, ..Menu::of(Target::Master) };
     let is_like_etcd =
-        [Some(names.dialect), names.manager.map(|(dialect, _)| dialect)].contains(&Some(Terminology::Raft));
+        [Some(names.terminology), names.manager.map(|(terminology, _)| terminology)].contains(&Some(Terminology::Raft));
     let mut buttons = buttons(menu, layout, (lang, names), |action, targets| {
         match action {
             Action::MoveTraffic { .. } => return zones > 0,

@@ -105,7 +105,7 @@ fn action(form: &mut Form, at: &str, targets: &Targets, is_allowed: impl Fn(&Act
         summary.push(within(lang, &name_of(&choices, form.value(&at))));
         form.add(&at, label, Control::Choice(choices), true);
     };
-    match template.as_mut().map(|action| action.row(ANY, ANY).whom) {
+    match template.as_mut().map(|action| action.row(ANY, ANY).targets) {
         Some(TargetsMut::Machine(_)) if tag == "service_crash" => target(form, "on", s.on, &targets.subjects_of(&tag)),
         Some(TargetsMut::Machine(_)) => target(form, "on", s.on, &targets.fallible()),
         Some(TargetsMut::Node(_)) => target(form, "on", s.on, &targets.subjects_of(&tag)),
@@ -119,7 +119,8 @@ fn action(form: &mut Form, at: &str, targets: &Targets, is_allowed: impl Fn(&Act
             target(form, "between/1", s.other_end, &targets.linked());
         }
         Some(TargetsMut::Request(..)) => {
-            let clients = targets.machines().into_iter().filter(|machine| matches!(machine, Target::Site(_))).collect();
+            let clients =
+                targets.machines().into_iter().filter(|machine| matches!(machine, Target::ClientGroup(_))).collect();
             for (field, label, candidates) in [("from", s.from, clients), ("on", s.on, targets.data())] {
                 if !form.value(&format!("{base}/{field}")).is_null() {
                     target(form, field, label, &candidates);
@@ -340,7 +341,7 @@ fn kinds(current: &Value, targets: &Targets, lang: Lang) -> Vec<(Action, Choice)
         let mut action = amounts.into_iter().next()?;
         let tag = variant(&to_value(&action)).to_owned();
         if let (TargetsMut::Node(on), _) | (TargetsMut::Machine(on), "service_crash") =
-            (action.row(ANY, ANY).whom, tag.as_str())
+            (action.row(ANY, ANY).targets, tag.as_str())
         {
             *on = keep(&targets.subjects_of(&tag));
         }

@@ -29,13 +29,13 @@ pub fn last_change(player: &Player, machine: MachineId, selected: Option<u64>) -
         Event::Note { machine: source, note, .. } => source == machine && note.is_turn(),
         _ => false,
     };
-    just_now(player, selected).filter(is_change).or_else(|| player.story().iter().rfind(is_change))
+    just_now(player, selected).filter(is_change).or_else(|| player.key_events().iter().rfind(is_change))
 }
 
 /// Returns the selected event, if it is a key event at the playhead.
 pub fn just_now(player: &Player, selected: Option<u64>) -> Option<&RecordedEvent> {
     player
-        .story()
+        .key_events()
         .iter()
         .rev()
         .take_while(|record| record.at == player.now())

@@ -23,7 +23,7 @@ pub struct StateMachine {
     pub here: Option<State>,
     /// The last transition, if the trace shows it.
     pub last: Option<(State, State)>,
-    dialect: Terminology,
+    terminology: Terminology,
 }
 
 impl StateMachine {
@@ -37,18 +37,18 @@ impl StateMachine {
             return guards
                 .find_map(|(hop, guard)| Some(Self::of_breaker(player, machine, hop, guard.breaker()?, width)));
         }
-        let dialect = names.spoken_by(machine).dialect;
-        let diagram = match dialect {
+        let terminology = names.spoken_by(machine).terminology;
+        let diagram = match terminology {
             Terminology::Pair => diagram(width),
             Terminology::Raft => raft_diagram(width),
             Terminology::Zab => zab_diagram(width),
         };
         let role_of = |process: &Node| only_node(process).map_or(process.role(), DataNode::role);
         let current = player.world().machine(machine).process().and_then(|process| State::of(role_of(process)));
-        let events = player.story().iter().rev().map(|record| &record.event);
+        let events = player.key_events().iter().rev().map(|record| &record.event);
         let events = events.filter(|event| event.machine() == Some(machine));
         let last = current.and_then(|current| diagram.last_step(current, events));
-        Some(Self { diagram, here: current, last, dialect })
+        Some(Self { diagram, here: current, last, terminology })
     }
 
     /// Lays out the circuit breaker of a machine's calls on a hop.
@@ -58,8 +58,12 @@ impl StateMachine {
             BreakerState::Open => State::Open,
             BreakerState::HalfOpen => State::HalfOpen,
         };
-        let own =
-            player.story().iter().rev().map(|record| record.event).filter(|event| event.machine() == Some(machine));
+        let own = player
+            .key_events()
+            .iter()
+            .rev()
+            .map(|record| record.event)
+            .filter(|event| event.machine() == Some(machine));
         let since_start =
             own.take_while(|event| !matches!(event, Event::Machine { status, .. } if !status.has_process()));
         let mut states = since_start.filter_map(|event| match event {
@@ -73,14 +77,14 @@ impl StateMachine {
             diagram: breaker_diagram(width),
             here: Some(state_of(breaker.state())),
             last,
-            dialect: Terminology::Pair,
+            terminology: Terminology::Pair,
         }
     }
 
     /// Returns the transition that `event` caused, if any. Later transitions may have the same timestamp.
     pub fn step_of(&self, player: &Player, event: &RecordedEvent) -> Option<(State, State)> {
-        let until = player.story().partition_point(|record| record.order <= event.order);
-        let events = player.story()[..until].iter().rev().map(|record| &record.event);
+        let until = player.key_events().partition_point(|record| record.order <= event.order);
+        let events = player.key_events()[..until].iter().rev().map(|record| &record.event);
         self.diagram.step_by(events.filter(|other| other.machine() == event.event.machine()))
     }
 
@@ -88,7 +92,7 @@ impl StateMachine {
     pub fn name(&self, lang: Lang, state: State) -> &'static str {
         let t = lang.texts();
         match state {
-            State::Candidate if self.dialect != Terminology::Pair => role(lang, Role::Candidate),
+            State::Candidate if self.terminology != Terminology::Pair => role(lang, Role::Candidate),
             State::Follower => role(lang, Role::Follower),
             State::PreCandidate => role(lang, Role::PreCandidate),
             State::Elected => role(lang, Role::Elected),

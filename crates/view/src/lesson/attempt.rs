@@ -31,7 +31,7 @@ pub struct Attempt {
 impl Attempt {
     /// Starts with the challenge's own system.
     pub fn new(step: &Step) -> Self {
-        Self::of(step.moment.session.scenario.clone(), 0)
+        Self::of(step.snapshot.session.scenario.clone(), 0)
     }
 
     fn of(scenario: Scenario, hints: usize) -> Self {
@@ -105,7 +105,7 @@ impl Attempt {
             scenario: self.scenario.clone(),
             actions: Vec::new(),
             undone: Vec::new(),
-            ..step.moment.session.clone()
+            ..step.snapshot.session.clone()
         }
     }
 }
@@ -169,10 +169,10 @@ mod tests {
         let step = &challenges()[2];
         let mut attempt = Attempt::new(step);
         attempt.set(step, "/seed", json!(99));
-        assert_eq!(*attempt.scenario(), step.moment.session.scenario);
+        assert_eq!(*attempt.scenario(), step.snapshot.session.scenario);
         attempt.set(step, "/router/proxy/proxies", json!(2));
         let changed = attempt.scenario().clone();
-        assert_ne!(changed, step.moment.session.scenario);
+        assert_ne!(changed, step.snapshot.session.scenario);
         attempt.set(step, "/router/proxy/proxies", json!("many"));
         assert!(!attempt.is_valid());
         attempt.hints = 1;
@@ -183,7 +183,7 @@ mod tests {
 
     #[test]
     fn a_failed_run_opens_while_the_service_is_down() {
-        let scenario = &challenges()[0].moment.session.scenario;
+        let scenario = &challenges()[0].snapshot.session.scenario;
         let at = failure_time(scenario, SimTime::from_us(60_000_000));
         let mut player = Player::new(scenario.clone());
         player.seek(at);

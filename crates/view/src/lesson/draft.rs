@@ -175,7 +175,7 @@ fn in_language(text: &mut Text, lang: Lang) -> &mut String {
 
 /// Moves a step to another time of its run.
 fn set_time(step: &mut Step, to: SimTime) {
-    let from = std::mem::replace(&mut step.moment.session.now, to);
+    let from = std::mem::replace(&mut step.snapshot.session.now, to);
     if from == to {
         return;
     }
@@ -183,7 +183,7 @@ fn set_time(step: &mut Step, to: SimTime) {
         forecast.until = to.after(forecast.until.since(from));
     }
     // These are about the former time.
-    (step.moment.hash, step.moment.shown.event, step.moment.shown.outage) = (None, None, None);
+    (step.snapshot.hash, step.snapshot.shown.event, step.snapshot.shown.outage) = (None, None, None);
     step.claim.take_if(|claim| claim.until.is_none_or(|until| until < to));
     step.answered_at.take_if(|at| *at <= to);
 }
@@ -233,7 +233,7 @@ impl Draft {
         session.undone.clear();
         // The new step draws what the stage showed.
         let before = self.open.and_then(|open| self.lesson.steps.get(open));
-        let before = before.filter(|before| before.moment.session.scenario == session.scenario);
+        let before = before.filter(|before| before.snapshot.session.scenario == session.scenario);
         let drawing = before.map(|before| before.drawing.clone()).unwrap_or_default();
         self.insert(Step { drawing, ..Step::of(Snapshot { session, hash: None, shown: ViewState::default() }) })
     }
@@ -385,7 +385,7 @@ impl Draft {
                 }
             }
             Edit::After(step_index, typed) => {
-                let now = self.lesson.steps.get(step_index).map_or(SimTime::ZERO, |step| step.moment.session.now);
+                let now = self.lesson.steps.get(step_index).map_or(SimTime::ZERO, |step| step.snapshot.session.now);
                 let forecast = self.question(step_index).and_then(|question| question.forecast.as_mut());
                 if let (Some(forecast), Some(us)) = (forecast, NumberInput::WAIT.read(&typed)) {
                     forecast.until = now.after(us);
@@ -474,7 +474,7 @@ impl Draft {
     pub fn warnings(&self, lang: Lang, of_file: &[ScenarioWarnings]) -> Vec<String> {
         let is_used = |found: &&ScenarioWarnings| {
             let is_in = |step: &Step| {
-                step.moment.session.scenario == found.scenario || step.beside.as_deref() == Some(&found.scenario)
+                step.snapshot.session.scenario == found.scenario || step.beside.as_deref() == Some(&found.scenario)
             };
             self.lesson.steps.iter().any(is_in)
         };

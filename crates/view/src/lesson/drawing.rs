@@ -76,7 +76,7 @@ fn round_width(us: Micros, max_count: u64) -> Micros {
 impl Grid {
     /// Returns the grid for a step's prediction question.
     pub fn of(step: &Step, forecast: &Forecast) -> Self {
-        Self::new(step.moment.session.now, forecast.until)
+        Self::new(step.snapshot.session.now, forecast.until)
     }
 
     fn new(from: SimTime, until: SimTime) -> Self {

@@ -25,7 +25,7 @@ pub fn uptime(player: &Player) -> Curve {
 
 /// Simulates a step's run, and returns [`uptime`] at its moment.
 pub fn uptime_at(step: &Step) -> Curve {
-    let (mut player, now) = step.moment.session.clone().resume();
+    let (mut player, now) = step.snapshot.session.clone().resume();
     player.seek(now);
     uptime(&player)
 }

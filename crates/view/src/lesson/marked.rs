@@ -105,12 +105,12 @@ fn edge(card: Rect, target: Point) -> Point {
 fn is_probe(player: &Player, record: &RecordedEvent) -> bool {
     match record.event {
         Event::Sent { from, to, brief, .. } | Event::Arrived { from, to, brief, .. } => {
-            brief.canary || is_probe_message(player.world(), from, to, &brief)
+            brief.is_probe || is_probe_message(player.world(), from, to, &brief)
         }
         Event::Note {
             note: Note::Issued { id, .. } | Note::Finished { id, .. } | Note::Acknowledged { id, .. },
             ..
-        } => id.canary,
+        } => id.is_probe,
         _ => false,
     }
 }
@@ -129,13 +129,13 @@ pub enum Among {
 ///
 /// If the step's question has a time for its answer, only the events after the question count.
 pub fn find(player: &Player, step: &Step, marked: &MarkedEvent, among: Among) -> Option<Mark> {
-    let asked_at = (step.answered_at.is_some() || step.forecast().is_some()).then_some(step.moment.session.now);
+    let asked_at = (step.answered_at.is_some() || step.forecast().is_some()).then_some(step.snapshot.session.now);
     let (names, phrase) = (Names::of_player(player), marked.phrase.to_lowercase());
     let is_recent = |record: &&RecordedEvent| among == Among::All && player.now().since(record.at) <= LOOK_BACK_US;
-    let recent = player.wire().rev().take_while(is_recent).filter(|it| !is_probe(player, it)).take(MAX_RECENT);
+    let recent = player.recent_events().rev().take_while(is_recent).filter(|it| !is_probe(player, it)).take(MAX_RECENT);
     let has_phrase =
         |record: &&RecordedEvent| ha_lab_text::event(Lang::En, &record.event, &names).to_lowercase().contains(&phrase);
-    let records = player.story().iter().rev().take(MAX_KEY_EVENTS).chain(recent);
+    let records = player.key_events().iter().rev().take(MAX_KEY_EVENTS).chain(recent);
     let record = records.filter(|record| asked_at.is_none_or(|at| record.at > at)).find(has_phrase)?;
     Some(Mark::of(record, &marked.label, &names))
 }
@@ -150,7 +150,7 @@ pub fn of_step(player: &Player, beside: Option<&Player>, step: &Step, among: Amo
     };
     let mut marks: Vec<Mark> = step.marked.iter().filter_map(in_either).collect();
     if step.marked.is_empty() && step.forecast().is_some_and(|forecast| forecast.of != ForecastKind::Availability) {
-        let mut since = player.story().iter().rev().take_while(|record| record.at > step.moment.session.now);
+        let mut since = player.key_events().iter().rev().take_while(|record| record.at > step.snapshot.session.now);
         let promotion =
             since.find(|record| matches!(record.event, Event::Note { note: Note::BecameMaster { .. }, .. }));
         marks.extend(promotion.map(|record| Mark::of(record, &Text::default(), &Names::of_player(player))));
@@ -165,13 +165,13 @@ pub fn last_runs(steps: &[Step], index: usize, should_stop: impl Fn() -> bool) -
     let step = &steps[index];
     let sessions = match &step.turn {
         Some(turn) => {
-            turn.options.iter().map(|option| Session { now: turn.until(), ..option.moment.session.clone() }).collect()
+            turn.options.iter().map(|option| Session { now: turn.until(), ..option.snapshot.session.clone() }).collect()
         }
         None if let Some(task) = &step.task => {
-            let now = task.solved_at(step, &should_stop).unwrap_or(step.moment.session.now);
+            let now = task.solved_at(step, &should_stop).unwrap_or(step.snapshot.session.now);
             vec![Session { now, ..task.solved_run(step) }]
         }
-        None => vec![answering_moment(steps, index).unwrap_or_else(|| step.moment.clone()).session],
+        None => vec![answering_moment(steps, index).unwrap_or_else(|| step.snapshot.clone()).session],
     };
     let play = |session: Session| {
         let (mut player, now) = session.resume();
@@ -189,6 +189,6 @@ pub fn last_runs(steps: &[Step], index: usize, should_stop: impl Fn() -> bool) -
 /// Returns the first key events after a time, for an author to choose from.
 pub fn since(player: &Player, time: SimTime, count: usize) -> Vec<Mark> {
     let names = Names::of_player(player);
-    let records = player.story().iter().filter(|record| record.at > time).take(count);
+    let records = player.key_events().iter().filter(|record| record.at > time).take(count);
     records.map(|record| Mark::of(record, &Text::default(), &names)).collect()
 }

@@ -33,7 +33,7 @@ impl MissingPart {
             if let Some(challenge) = &step.challenge {
                 missing.extend(challenge.goal.facts.is_empty().then_some(Self::Goal(step_index)));
                 missing.extend(challenge.free.is_empty().then_some(Self::Settings(step_index)));
-                let ends_early = challenge.goal.until.is_some_and(|until| until < step.moment.session.now);
+                let ends_early = challenge.goal.until.is_some_and(|until| until < step.snapshot.session.now);
                 missing.extend(ends_early.then_some(Self::Until(step_index)));
             }
             let Some(question) = &step.question else { continue };

@@ -25,7 +25,7 @@ pub fn subject(lang: Lang, lesson: &Lesson, index: usize) -> String {
     }
     let asked = step.question.iter().map(|question| &question.ask);
     let asked = asked.chain(step.turn.iter().map(|turn| &turn.ask)).chain(step.task.iter().map(|task| &task.ask));
-    let texts = asked.chain([&step.text, &step.moment.session.scenario.title]);
+    let texts = asked.chain([&step.text, &step.snapshot.session.scenario.title]);
     let mut lines = texts.flat_map(|text| blocks(either(lang, text), markup));
     lines
         .find_map(|line| if let Line::Words(spans) = line { Some(first_sentence(&spans)) } else { None })

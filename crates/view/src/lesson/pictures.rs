@@ -91,7 +91,7 @@ impl Pictures {
 
 /// Returns the runs that a step shows.
 fn runs(step: &Step) -> Vec<Session> {
-    let mut run = step.moment.session.clone();
+    let mut run = step.snapshot.session.clone();
     if let Some(beside) = &step.beside {
         let (player, now) = run.clone().resume();
         return vec![run, Session { now, ..player.carry_over((**beside).clone()).player.session() }];
@@ -124,7 +124,7 @@ mod tests {
         assert!(
             pictures.breakdown(0).is_none() && pictures.breakdown(4).unwrap().contains(Lang::En.texts().last_outage)
         );
-        let title = &lesson.steps[0].moment.session.scenario.title.en;
+        let title = &lesson.steps[0].snapshot.session.scenario.title.en;
         assert!(pictures.of(0)[0].contains("00:05.000") && !pictures.of(0)[0].contains(title));
         assert!(pictures.of(1)[0].contains("00:12.000") && pictures.of(2)[1].contains("00:12.000"));
         assert!(pictures.of(3)[0].contains(">Disk<") && pictures.of(3)[0].contains(">Tape<"));

@@ -146,10 +146,10 @@ impl Playback {
                 || self.progress.attempt.is_some()
             {
                 Move::Show(next)
-            } else if next_step.moment == current.moment && answered.is_none() {
+            } else if next_step.snapshot == current.snapshot && answered.is_none() {
                 Move::Stay(next)
             } else if next_step.is_ahead_of(current)
-                && answered.is_none_or(|until| until < next_step.moment.session.now)
+                && answered.is_none_or(|until| until < next_step.snapshot.session.now)
             {
                 Move::Play(next)
             } else {
@@ -166,7 +166,7 @@ impl Playback {
         }
         let before = (0..step).rfind(|index| self.is_on_path(*index))?;
         let previous = &self.lesson.steps[before];
-        let is_same = previous.moment == self.step().moment
+        let is_same = previous.snapshot == self.step().snapshot
             && !self.has_outcome()
             && self.step().task.is_none()
             && program::of(previous).is_none();
@@ -288,7 +288,7 @@ fn outcome_time(step: &Step, next: Option<&Step>) -> Option<SimTime> {
         return Some(forecast.until);
     }
     let has_program = |step| program::of(step).is_some();
-    let next_time = || Some(next.filter(|next| next.is_ahead_of(step) && !has_program(next))?.moment.session.now);
+    let next_time = || Some(next.filter(|next| next.is_ahead_of(step) && !has_program(next))?.snapshot.session.now);
     step.answered_at.or_else(next_time).filter(|_| !question.is_open() && !has_program(step))
 }
 
@@ -298,9 +298,9 @@ pub(super) fn answering_moment(steps: &[Step], index: usize) -> Option<Snapshot>
     let now = outcome_time(step, next)?;
     // The next step has the actions on the way to it.
     let run = next.filter(|next| step.forecast().is_none() && next.is_ahead_of(step)).unwrap_or(step);
-    let mut moment = Snapshot { hash: None, ..run.moment.clone() };
-    moment.session.now = now;
-    Some(moment)
+    let mut snapshot = Snapshot { hash: None, ..run.snapshot.clone() };
+    snapshot.session.now = now;
+    Some(snapshot)
 }
 
 #[cfg(test)]
@@ -386,7 +386,7 @@ mod tests {
         let answers = playback.answers().unwrap();
         (answers.chosen, answers.stands) = (Some(1), true);
         assert_eq!(playback.awaited(), Some(SimTime::from_us(13_000_000)));
-        assert_eq!(playback.answering_moment().map(|moment| moment.session.now), playback.awaited());
+        assert_eq!(playback.answering_moment().map(|snapshot| snapshot.session.now), playback.awaited());
         playback.answers().unwrap().revealed = true;
         assert_eq!(playback.next(), Some(Move::Play(2)));
         playback.lesson.steps.truncate(2);

@@ -62,7 +62,7 @@ pub struct SolutionSearch {
 impl SolutionSearch {
     /// Starts with the challenge's own settings.
     pub fn new(step: Step) -> Self {
-        let current = step.moment.session.scenario.clone();
+        let current = step.snapshot.session.scenario.clone();
         let mut search = Self { step, current, missed: Vec::new(), history: Vec::new(), status: Status::NotFound };
         if !search.submit() {
             search.advance();
@@ -76,7 +76,7 @@ impl SolutionSearch {
 
     /// Returns the challenge's own scenario.
     pub fn start(&self) -> &Scenario {
-        &self.step.moment.session.scenario
+        &self.step.snapshot.session.scenario
     }
 
     /// Returns the number of candidates that have missed the goal.

@@ -66,7 +66,8 @@ pub struct Speed {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SyncState {
     /// The serialized snapshot.
-    pub moment: String,
+    #[serde(rename = "moment")]
+    pub snapshot: String,
     /// The playback state.
     pub speed: Speed,
     /// The serialized lesson, and its name if it is built in.

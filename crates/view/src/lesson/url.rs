@@ -33,7 +33,7 @@ fn query(name: &str) -> String {
 pub fn address(playback: &Playback, step: usize) -> String {
     match (&playback.name, playback.lesson.steps.get(step)) {
         (Some(name), _) => format!("{}&step={}", query(name), step + 1),
-        (None, Some(step)) => short_query(&step.moment).unwrap_or_else(|| format!("#m={}", step.moment.to_link())),
+        (None, Some(step)) => short_query(&step.snapshot).unwrap_or_else(|| format!("#m={}", step.snapshot.to_link())),
         (None, None) => String::new(),
     }
 }
@@ -62,12 +62,12 @@ mod tests {
         );
         let mut playback = Playback::new(lesson.unwrap(), None).unwrap();
         assert_eq!(address(&playback, 0), "?scenario=crash&at=12s&seed=5");
-        let (mut player, to) = playback.lesson.steps[1].moment.session.clone().resume();
+        let (mut player, to) = playback.lesson.steps[1].snapshot.session.clone().resume();
         player.seek(to);
         player.act(Action::MachineCrash { on: Target::Master }).unwrap();
-        playback.lesson.steps[1].moment = Snapshot::of(&player);
+        playback.lesson.steps[1].snapshot = Snapshot::of(&player);
         let link = address(&playback, 1);
-        assert_eq!(Snapshot::from_link(&link).as_ref(), Ok(&playback.lesson.steps[1].moment));
+        assert_eq!(Snapshot::from_link(&link).as_ref(), Ok(&playback.lesson.steps[1].snapshot));
         playback.name = Some("first-lecture".to_owned());
         assert_eq!(address(&playback, 1), "?lesson=first-lecture&step=2");
         playback.name = Some("ha/周 1&2.json".to_owned());

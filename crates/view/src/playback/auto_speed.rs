@@ -98,7 +98,7 @@ impl CaptionPeriod {
 
     /// Whether the playhead can be assumed to be in this phase. A caption is too expensive to make for every frame.
     fn is_current(&self, player: &Player) -> bool {
-        let is_quiet = !self.has_end && player.story().last().is_none_or(|event| event.at <= self.checked_at);
+        let is_quiet = !self.has_end && player.key_events().last().is_none_or(|event| event.at <= self.checked_at);
         let until = if is_quiet { self.until.max(self.checked_at.after(QUIET_US)) } else { self.until };
         (self.checked_at..=until).contains(&player.now())
     }

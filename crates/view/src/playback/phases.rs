@@ -48,7 +48,7 @@ pub fn time_of(player: &Player, step: Step) -> Option<SimTime> {
 /// Returns a time within a step of the replacement of a failed node's pods.
 fn of_replacement(player: &Player, step: Step) -> Option<SimTime> {
     let notes = || {
-        player.story().iter().chain(player.story_ahead()).filter_map(|record| match record.event {
+        player.key_events().iter().chain(player.key_events_ahead()).filter_map(|record| match record.event {
             Event::Note { note: note::Note::Kubernetes(note), .. } => Some((record.at, note)),
             _ => None,
         })

@@ -43,7 +43,7 @@ fn times(player: &Player, trigger: Trigger) -> Vec<SimTime> {
             recorder.service_incidents(player.now()).iter().filter_map(|incident| incident.ended).collect()
         }
         _ => player
-            .story()
+            .key_events()
             .iter()
             .filter(|record| of_event(&record.event) == Some(trigger))
             .map(|record| record.at)
@@ -55,7 +55,7 @@ fn times(player: &Player, trigger: Trigger) -> Vec<SimTime> {
 fn re_elections(player: &Player) -> impl Iterator<Item = SimTime> {
     let nodes = &player.run().layout().data;
     let mut last_by_shard = vec![None; player.world().config().shards().into()];
-    player.story().iter().filter_map(move |record| {
+    player.key_events().iter().filter_map(move |record| {
         let Event::Note { machine, lane, note: Note::BecameMaster { epoch, .. } } = record.event else { return None };
         let last = last_by_shard.get_mut(usize::from(lane)).filter(|_| nodes.len() > 1 && nodes.contains(&machine))?;
         let (last_machine, last_epoch) = last.replace((machine, epoch))?;
@@ -94,7 +94,7 @@ events: [2s: kill A B, 20s: restart A B]";
         assert_eq!(times(&player, Trigger::Promotion), []);
         player.seek(SimTime::from_secs(40));
         let nodes = &player.run().layout().data;
-        let won = player.story().iter().filter(|record| record.at > SimTime::from_secs(1)).filter(|record| {
+        let won = player.key_events().iter().filter(|record| record.at > SimTime::from_secs(1)).filter(|record| {
             matches!(record.event, Event::Note { machine, note: Note::BecameMaster { .. }, .. } if nodes.contains(&machine))
         });
         let won: Vec<SimTime> = won.map(|record| record.at).collect();

@@ -139,7 +139,7 @@ fn failover_phase(wait: explain::WaitPhase) -> Option<explain::WaitPhase> {
 
 /// Returns the seven phases of a failover.
 pub(crate) fn failover_phases(lang: Lang, length_us: &dyn Fn(explain::WaitPhase) -> Micros) -> Vec<BreakdownPhase> {
-    let f = lang.figures();
+    let f = lang.metric_labels();
     let labels = [
         ("detect", f.detect),
         ("decide", f.decide),

@@ -25,7 +25,7 @@ impl UnluckyCrash {
         let [run] = runs.into_iter().filter(is_async).collect::<Vec<_>>()[..] else { return None };
         let recorder = run.metrics_recorder();
         let failover = recorder.failovers().last().filter(|_| recorder.losses().lost == 0)?;
-        let crash = run.story().iter().rfind(|record| match record.event {
+        let crash = run.key_events().iter().rfind(|record| match record.event {
             Event::Fault {
                 fault: Fault::MachineCrash(on) | Fault::ProcessCrash(on) | Fault::PowerLoss(on), ..
             } => Some(on) == failover.from && record.at <= failover.at && record.at.us() <= LATEST_CRASH_US,

@@ -114,8 +114,8 @@ mod tests {
         // B is elected at 15.8 s, and starts serving a little later.
         let is_elected =
             |record: &RecordedEvent| matches!(record.event, Event::Note { note: Note::Decided { .. }, .. });
-        while !player.story().iter().any(is_elected) {
-            assert!(player.step_forward(StepBy::Story), "a leader is elected");
+        while !player.key_events().iter().any(is_elected) {
+            assert!(player.step_forward(StepBy::KeyEvent), "a leader is elected");
         }
         player.seek(player.now().after(100_000));
         let outage = player.metrics_recorder().outages().last().unwrap().clone();

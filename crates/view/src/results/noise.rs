@@ -5,7 +5,7 @@
 
 use ha_lab_engine::compare::{Metric, MetricValue, Row};
 use ha_lab_text::Lang;
-use ha_lab_text::results::compare::in_worlds;
+use ha_lab_text::results::compare::over_seeds;
 
 /// In a single run, durations that differ by less than this fraction are noise.
 const SINGLE_RUN_SHARE: f64 = 0.1;
@@ -49,7 +49,7 @@ pub fn verdict(lang: Lang, pairs: &[(u64, u64)]) -> String {
     let is_consistent = better.abs_diff(worse) as f64 > Z_99 * ((better + worse) as f64).sqrt();
     let is_clear = is_consistent && (first - second).abs() > MEAN_SHARE * first.max(second);
     if is_clear || better + worse == 0 {
-        in_worlds(lang, better, worse, pairs.len())
+        over_seeds(lang, better, worse, pairs.len())
     } else {
         lang.compare().unclear.to_owned()
     }

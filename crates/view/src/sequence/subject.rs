@@ -47,7 +47,8 @@ fn of_outage(player: &Player, incident: &Incident, causes: Option<&Causes>) -> O
         needed.is_empty() || needed.iter().flat_map(|it| &it.applied.machines).any(|it| layout.members.contains(it));
     let of_nodes = promotions.iter().filter(|it| !layout.members.contains(&it.machine)).max_by_key(|it| !it.is_planned);
     let is_last_change = |promotion: &&Promotion| {
-        let mut later = player.story().iter().filter(|it| it.order > promotion.record.order && it.at <= incident.until);
+        let mut later =
+            player.key_events().iter().filter(|it| it.order > promotion.record.order && it.at <= incident.until);
         !later.any(|it| matches!(it.event, Event::Fault { fault, .. } if Impact::of(&fault) == Impact::Repair))
     };
     if let Some(promotion) = of_nodes.or(promotions.last().filter(|_| hits_manager)).filter(is_last_change) {

@@ -20,7 +20,7 @@ const SHOWN_US: Micros = 700_000;
 /// Returns the simulated time for which a failure stays on the stage at this playback speed.
 pub fn window_us(player: &Player, speed_permille: u32) -> Micros {
     // In slow motion, a label must last until the next probe fails.
-    let probe_us = player.world().config().clients.canary_us.unwrap_or(0);
+    let probe_us = player.world().config().clients.probe_us.unwrap_or(0);
     (SHOWN_US * u64::from(speed_permille.min(10_000)) / 1_000).max(2 * probe_us)
 }
 
@@ -33,7 +33,7 @@ pub fn failed_requests(player: &Player, window_us: Micros) -> Vec<(MachineId, Fa
         followed[machine.index()] <= MAX_FOLLOWED
     };
     let mut found: Vec<(MachineId, Failure)> = Vec::new();
-    let recent = player.wire().enumerate().rev().take(MAX_EVENTS);
+    let recent = player.recent_events().enumerate().rev().take(MAX_EVENTS);
     for (index, record) in recent.take_while(|(_, record)| player.now().since(record.at) <= window_us) {
         let failure = match record.event {
             Event::Sent { from, brief, .. } if is_error(&brief) => match layout.part(from) {
@@ -78,12 +78,12 @@ fn is_error(brief: &Brief) -> bool {
 }
 
 fn is_same_request(one: &Brief, other: &Brief) -> bool {
-    (one.number, one.canary) == (other.number, other.canary)
+    (one.number, one.is_probe) == (other.number, other.is_probe)
 }
 
 /// Returns the events before the one at `index` in the buffer, newest first.
 fn before(player: &Player, index: usize) -> impl Iterator<Item = (usize, &RecordedEvent)> {
-    player.wire().enumerate().take(index).rev().take(MAX_REQUEST_EVENTS)
+    player.recent_events().enumerate().take(index).rev().take(MAX_REQUEST_EVENTS)
 }
 
 /// Returns why a node answers with an error.
@@ -141,7 +141,7 @@ fn at_router(player: &Player, index: usize, router: MachineId, response: &Brief)
 
 /// If a request failed by timing out, explains that at the last machine that it was sent to.
 fn timed_out(player: &Player, index: usize, client: MachineId, failed: RequestId) -> Option<(MachineId, Failure)> {
-    let is_failed = |brief: &Brief| (brief.number, brief.canary) == (failed.ordinal, failed.canary);
+    let is_failed = |brief: &Brief| (brief.number, brief.is_probe) == (failed.ordinal, failed.is_probe);
     let (start, last) = before(player, index).find(|(_, record)| match record.event {
         Event::Sent { from, brief, .. } => from == client && is_request(&brief) && is_failed(&brief),
         Event::Arrived { to, brief, .. } => to == client && is_error(&brief) && is_failed(&brief),
@@ -150,7 +150,7 @@ fn timed_out(player: &Player, index: usize, client: MachineId, failed: RequestId
     let Event::Sent { mut id, from, to, brief: request, .. } = last.event else { return None };
     let mut hop = (from, to);
     let mut has_arrived = false;
-    for record in player.wire().take(index).skip(start) {
+    for record in player.recent_events().take(index).skip(start) {
         match record.event {
             Event::Arrived { id: arrived, .. } if arrived == id => has_arrived = true,
             Event::Sent { id: next, from, to, brief, .. }

@@ -124,7 +124,7 @@ fn an_outage_beyond_the_limit_gets_no_suggestion() {
 #[test]
 fn a_run_that_reaches_a_limit_of_the_simulator_verifies_nothing() {
     // 4,096 writes have piled up on the connection to the dead node after less than 5 s.
-    let text = "database: 1\nrouter: discovery\nload: 1000/s\nclients: {sites: 1, timeout: 5s, read: 0%}\nevents: [1s: kill A]";
+    let text = "database: 1\nrouter: discovery\nload: 1000/s\nclients: {client_groups: 1, timeout: 5s, read: 0%}\nevents: [1s: kill A]";
     let player = written(text, 8);
     let advice = advice(&player);
     assert!(advice.offers.is_empty() && advice.is_incomplete && advice.limit_reached.is_some(), "{:?}", names(&advice));
@@ -195,21 +195,24 @@ fn in_a_challenge_only_its_free_settings_are_offered() {
     for step in challenges() {
         let title = step.text.en.lines().next().unwrap_or_default();
         // A system with too many machines isn't tested, so it has no worst run.
-        let Ok(submission) = Submission::new(&step, &step.moment.session.scenario) else { continue };
-        let session = submission.moment(0).session;
+        let Ok(submission) = Submission::new(&step, &step.snapshot.session.scenario) else { continue };
+        let session = submission.snapshot(0).session;
         let player = played(session.scenario.clone(), failure_time(&session.scenario, session.now));
         let Some(diagnosis) = Diagnosis::of(&player, None) else { continue };
         let advice = AdviceSearch::new(&player, &diagnosis, Some(&step), Lang::En).finish();
         for (card, _) in Suggestions::in_challenge(&player, None, Some(&step), Lang::En).behind_outage {
             assert!(Submission::new(&step, &card.scenario).is_ok(), "{title}: {}", card.name);
-            assert_ne!(graded_scenario(&step, &card.scenario), Ok(step.moment.session.scenario.clone()), "{title}");
+            assert_ne!(graded_scenario(&step, &card.scenario), Ok(step.snapshot.session.scenario.clone()), "{title}");
         }
         for setting in advice.offers.iter().map(|offer| &offer.setting) {
             let free = &step.challenge.as_ref().expect(title).free;
             let path = setting.pointer[1..].replace('/', ".");
             assert!(free.iter().any(|free| path.starts_with(free)), "{title}: {path}");
             assert!(Submission::new(&step, &setting.alternative.scenario).is_ok(), "{title}: {path}");
-            assert_ne!(graded_scenario(&step, &setting.alternative.scenario), Ok(step.moment.session.scenario.clone()));
+            assert_ne!(
+                graded_scenario(&step, &setting.alternative.scenario),
+                Ok(step.snapshot.session.scenario.clone())
+            );
         }
         assert!(!title.contains("nginx keeps waiting") || !advice.offers.is_empty());
     }
@@ -271,7 +274,7 @@ fn what_if_lists_experiments_and_only_those_that_the_challenge_allows() {
     }]}"#;
     let step = Lesson::parse(lesson).expect("a lesson").steps.remove(0);
     let of = |player: &Player| Suggestions::in_challenge(player, None, Some(&step), Lang::En);
-    let allowed = of(&played(step.moment.session.scenario.clone(), at(28)));
+    let allowed = of(&played(step.snapshot.session.scenario.clone(), at(28)));
     assert!(cards(&allowed).contains(&"Replication: Synchronous"), "{:?}", cards(&allowed));
     for card in allowed.behind_outage.iter().map(|(alternative, _)| alternative).chain(&allowed.others) {
         assert_eq!(graded_scenario(&step, &card.scenario).as_ref(), Ok(&card.scenario), "{}", card.name);

@@ -75,7 +75,7 @@ fn agrees(situation: &Situation, wait: WaitPhase) -> bool {
             situation,
             Situation::Failsafe(..)
                 | Situation::FailsafeEnded(_)
-                | Situation::Mistaken(Belief::Rule { .. } | Belief::Claim { manager: None, .. })
+                | Situation::Mistaken(Belief::Rule { .. } | Belief::Lease { manager: None, .. })
         ),
         (_, WaitPhase::NoNode | WaitPhase::NoStorage) => {
             matches!(

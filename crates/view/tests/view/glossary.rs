@@ -21,7 +21,7 @@ fn lessons() -> Vec<(&'static str, Lesson)> {
 
 /// Returns the words of a step that get a link, in lowercase, each with its term.
 fn links(glossary: &Glossary, step: &Step, lang: Lang) -> Vec<(String, String)> {
-    let context = TermContext::of_lesson(&step.moment.session.scenario);
+    let context = TermContext::of_lesson(&step.snapshot.session.scenario);
     let challenge = step.challenge.iter().flat_map(|challenge| challenge.hints.iter().chain([&challenge.solution]));
     let spans =
         [&step.text, &step.notes].into_iter().chain(challenge).flat_map(|text| lines(either(lang, text))).flat_map(

@@ -36,7 +36,7 @@ fn generate(seed: u64) -> String {
 /// Returns the notes of each leader, until the next is elected. One that resumes after a pause may log old changes.
 fn notes(player: &Player) -> impl Iterator<Item = (SimTime, Note)> {
     let (members, mut terms) = (&player.world().config().layout.members, BTreeMap::new());
-    player.story().iter().filter_map(move |record| match record.event {
+    player.key_events().iter().filter_map(move |record| match record.event {
         Event::Note { machine, note: note::Note::Decided { epoch, .. }, .. } if members.contains(&machine) => {
             terms.insert(machine, epoch);
             None

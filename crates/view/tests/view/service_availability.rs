@@ -75,10 +75,10 @@ fn the_diagram_has_the_tiers_that_requests_need() {
         "half of the requests need a machine that is down 1 % of the time: {added}"
     );
 
-    let loaded = |sites: u8, has_deep_checks: bool| {
+    let loaded = |client_groups: u8, has_deep_checks: bool| {
         service(|document| {
             document["system"]["single_node"] = json!({ "read_us": 0 });
-            document["clients"] = json!({ "sites": sites, "mean_gap_us": 1_000, "read_permille": 1_000 });
+            document["clients"] = json!({ "sites": client_groups, "mean_gap_us": 1_000, "read_permille": 1_000 });
             document["service"]["load_balancers"]["check"] = json!({ "deep": has_deep_checks });
         })
     };
@@ -119,7 +119,7 @@ fn the_diagram_the_prediction_and_simulated_years_agree() {
 
         let measured = measure_all(&scenario, 1..3, 2);
         let model = system_model_of(&scenario, &measured, assumed);
-        let study = Study { plant: &model, seed: 1, years: 10_000 };
+        let study = Study { system_model: &model, seed: 1, years: 10_000 };
         let tally = study.run(1).expect("a valid model");
         let share = |us: u128| us as f64 / (10_000.0 * YEAR_US as f64);
         let simulated = share(tally.down_us.iter().sum());

@@ -85,7 +85,7 @@ fn assert_in_order(texts: &[String], parts: &[&str]) {
 fn marks(player: &Player) -> Vec<String> {
     let names = names(player);
     let marks = MarkWriter::new(Lang::En, &names, player.run().layout()).marks(
-        player.story().iter(),
+        player.key_events().iter(),
         SimTime::ZERO,
         std::iter::empty(),
     );
@@ -94,7 +94,8 @@ fn marks(player: &Player) -> Vec<String> {
 
 /// Whether the causes of the last matching note lead back to an action of the user.
 fn leads_to_the_action(player: &Player, matches: fn(&Note) -> bool) -> bool {
-    let last = player.story().iter().rfind(|record| matches!(&record.event, Event::Note { note, .. } if matches(note)));
+    let last =
+        player.key_events().iter().rfind(|record| matches!(&record.event, Event::Note { note, .. } if matches(note)));
     event_chain::chain(player, last.expect("the note").order).last().is_some_and(|cause| cause.how == CauseKind::ByHand)
 }
 
@@ -257,9 +258,9 @@ fn a_breaker_goes_through_its_states_and_gets_two_marks() {
     );
     assert_eq!(marks(&player), ["A crashed", "Breaker open", "B promoted", "Breaker closed"]);
 
-    let rows = fold(player.story().iter().rev(), None, usize::MAX);
-    assert!(rows.len() < player.story().len());
-    assert_eq!(rows.iter().map(|(_, more)| 1 + more).sum::<usize>(), player.story().len());
+    let rows = fold(player.key_events().iter().rev(), None, usize::MAX);
+    assert!(rows.len() < player.key_events().len());
+    assert_eq!(rows.iter().map(|(_, more)| 1 + more).sum::<usize>(), player.key_events().len());
 }
 
 #[test]

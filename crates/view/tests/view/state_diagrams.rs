@@ -33,7 +33,7 @@ impl Sink<Ha> for Recorder {
 /// A node that has a diagram.
 struct Node {
     id: MachineId,
-    dialect: Terminology,
+    terminology: Terminology,
     diagram: Diagram,
     state: Option<State>,
     /// The transitions that it has made since it started.
@@ -44,16 +44,16 @@ struct Node {
 
 type Transitions = BTreeMap<&'static str, BTreeSet<(State, State)>>;
 
-fn name(dialect: Terminology) -> &'static str {
-    match dialect {
+fn name(terminology: Terminology) -> &'static str {
+    match terminology {
         Terminology::Pair => "master and standby",
         Terminology::Raft => "Raft",
         Terminology::Zab => "Zab",
     }
 }
 
-fn drawn(dialect: Terminology) -> Diagram {
-    match dialect {
+fn drawn(terminology: Terminology) -> Diagram {
+    match terminology {
         Terminology::Pair => diagram(352.0),
         Terminology::Raft => raft_diagram(352.0),
         Terminology::Zab => zab_diagram(352.0),
@@ -78,8 +78,15 @@ fn transitions_of(seed: u64) -> Transitions {
         .iter()
         .filter(|(_, part)| has_diagram(part))
         .map(|(id, _)| {
-            let dialect = names.spoken_by(*id).dialect;
-            Node { id: *id, dialect, diagram: drawn(dialect), state: None, made: BTreeSet::new(), events: Vec::new() }
+            let terminology = names.spoken_by(*id).terminology;
+            Node {
+                id: *id,
+                terminology,
+                diagram: drawn(terminology),
+                state: None,
+                made: BTreeSet::new(),
+                events: Vec::new(),
+            }
         })
         .collect();
     let mut made = Transitions::new();
@@ -122,7 +129,7 @@ fn transitions_of(seed: u64) -> Transitions {
             {
                 let transitions = node.diagram.went(before, events.iter(), after);
                 node.made.extend(&transitions);
-                made.entry(name(node.dialect)).or_default().extend(transitions);
+                made.entry(name(node.terminology)).or_default().extend(transitions);
             }
             node.events.extend(events);
             // Skip a node that has just started, because it has no previous state.
@@ -153,7 +160,7 @@ fn the_diagrams_show_exactly_the_transitions_that_nodes_make() {
             for transition in &transitions {
                 let diagram = [Terminology::Pair, Terminology::Raft, Terminology::Zab]
                     .into_iter()
-                    .find(|dialect| name(*dialect) == kind);
+                    .find(|terminology| name(*terminology) == kind);
                 let arrows = diagram.map(drawn).expect("a kind that has a diagram").arrows;
                 let shown = arrows.iter().any(|arrow| (arrow.from, arrow.to) == *transition);
                 assert!(
@@ -169,9 +176,10 @@ fn the_diagrams_show_exactly_the_transitions_that_nodes_make() {
         return;
     }
     let all = all.into_inner().expect("the lock is not poisoned");
-    for dialect in [Terminology::Pair, Terminology::Raft, Terminology::Zab] {
-        let never: Vec<_> = drawn(dialect).arrows.into_iter().map(|arrow| (arrow.from, arrow.to)).collect();
-        let never: Vec<_> = never.into_iter().filter(|transition| !all[name(dialect)].contains(transition)).collect();
-        assert!(never.is_empty(), "{}: no node made the transitions {never:?}", name(dialect));
+    for terminology in [Terminology::Pair, Terminology::Raft, Terminology::Zab] {
+        let never: Vec<_> = drawn(terminology).arrows.into_iter().map(|arrow| (arrow.from, arrow.to)).collect();
+        let never: Vec<_> =
+            never.into_iter().filter(|transition| !all[name(terminology)].contains(transition)).collect();
+        assert!(never.is_empty(), "{}: no node made the transitions {never:?}", name(terminology));
     }
 }

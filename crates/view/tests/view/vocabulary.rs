@@ -44,7 +44,7 @@ fn texts(scenario: &Scenario) -> Vec<String> {
             }
         }
     }
-    let log = player.story().iter().chain(player.wire().rev().take(500));
+    let log = player.key_events().iter().chain(player.recent_events().rev().take(500));
     texts.extend(log.flat_map(|recorded| Lang::ALL.map(|lang| event(lang, &recorded.event, &names))));
     texts
 }

@@ -60,11 +60,11 @@ impl<'a> DiagramChunk<'a> {
     fn add_block(&mut self, diagram: &'a Diagram, parent: usize, seed: u64) {
         let block_index = self.blocks.len();
         let (needed, up) = match diagram {
-            Diagram::Plant(_) => (1, 1),
+            Diagram::SystemModel(_) => (1, 1),
             Diagram::Of { needed, blocks } => (*needed as usize, blocks.len()),
         };
         self.blocks.push(BlockState { parent, needed, up, is_up: true, is_critical: false });
-        if let Diagram::Plant(model) = diagram {
+        if let Diagram::SystemModel(model) = diagram {
             // An odd multiplier gives each model a different seed. The first keeps the original.
             let key = seed ^ (self.models.len() as u64).wrapping_mul(0xd134_2543_de82_ef95);
             self.leaves.push((block_index, None));

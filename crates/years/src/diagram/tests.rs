@@ -34,8 +34,8 @@ fn a_one_block_diagram_matches_its_system_model() {
     for architecture in ha_lab_theory::blocks::ARCHITECTURES {
         let block = built("", architecture, &[(Input::Mttf, 3.6e5), (Input::Mttr, 36_000.0)]);
         let diagram = Diagram::of(&Block::series("", vec![block])).unwrap();
-        let Diagram::Plant(model) = &diagram.blocks()[0] else { panic!("expected a system model") };
-        let alone = Study { plant: model, seed: 7, years: 12_000 }.run(1).unwrap();
+        let Diagram::SystemModel(model) = &diagram.blocks()[0] else { panic!("expected a system model") };
+        let alone = Study { system_model: model, seed: 7, years: 12_000 }.run(1).unwrap();
         let DiagramTally { whole, hung_us } = study(&diagram, 7, 12_000).run(1).unwrap();
         let mut whole = whole;
         assert_eq!(std::mem::replace(&mut whole.cycles, alone.cycles).count, 0, "a diagram counts no cycles");

@@ -162,7 +162,7 @@ impl<'a> Check<'a> {
                 let from_fields = checks.map(|check| check(results.len() + 1, step, progress));
                 let from_challenge = challenge::check(results.len() + 1, step, progress);
                 findings.extend(marked::check(&steps, results.len(), progress));
-                let Session { scenario, seed, actions, .. } = &step.moment.session;
+                let Session { scenario, seed, actions, .. } = &step.snapshot.session;
                 let replay = Replay { scenario, seed: *seed, actions, until: step.until() };
                 findings.extend(check_persistence(Some(results.len() + 1), replay, progress));
                 if progress.is_stopped() {
@@ -307,7 +307,7 @@ fn print_claims(number: usize, step: &Step, result: &StepResult, kind: Kind, out
         writeln!(out, "  {note}")?;
     }
     for verdict in &result.verdicts {
-        writeln!(out, "  {}  {}", outcome_label(verdict.holds), claim_text(verdict, &step.moment.session.scenario))?;
+        writeln!(out, "  {}  {}", outcome_label(verdict.holds), claim_text(verdict, &step.snapshot.session.scenario))?;
     }
     Ok(())
 }
@@ -337,7 +337,7 @@ fn print_answer(number: usize, step: &Step, result: &StepResult, out: &mut impl 
 }
 
 fn step_json(step: &Step, result: &StepResult) -> Json {
-    let scenario = &step.moment.session.scenario;
+    let scenario = &step.snapshot.session.scenario;
     let claims = result.verdicts.iter().map(|verdict| {
         let subject = match verdict.fact {
             Condition::Master(_) if scenario.paper_raft().is_some() => "leader",

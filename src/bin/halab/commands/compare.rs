@@ -278,6 +278,6 @@ fn cells(metric: Metric, extract: Extractor, results: &[SeedResult]) -> [String;
     });
     let (less, more) = less_and_more(results, extract);
     let measured = results.iter().filter(|result| result.sides.iter().all(|side| extract(side).is_some())).count();
-    let verdict = if measured > 0 { say::in_worlds(lang(), less, more, measured) } else { String::new() };
+    let verdict = if measured > 0 { say::over_seeds(lang(), less, more, measured) } else { String::new() };
     [say::measure(lang(), metric).to_owned(), a, around_a, b, around_b, verdict]
 }

@@ -99,7 +99,7 @@ fn probe(args: &Args, scenario: &Scenario) -> Probe {
         probe.timeout_us = scenario.clients.timeout_us;
     }
     if args.overrides.sets("clients.canary_us") {
-        probe.every_us = scenario.clients.canary_us.unwrap_or(probe.every_us);
+        probe.every_us = scenario.clients.probe_us.unwrap_or(probe.every_us);
     }
     probe
 }

@@ -132,7 +132,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         }
         (read_system_model(&text).map_err(|problems| invalid(problems.text()))?, PresetReport::default())
     };
-    let study = Study { plant: &model, seed: args.seed, years: args.years };
+    let study = Study { system_model: &model, seed: args.seed, years: args.years };
     if args.rare && !model.is_markovian() {
         return Err(Error::Usage(tr!("--rare: {name}: {}.", "--rare：{name}：{}。", ModelError::Memory.text())));
     }
@@ -282,12 +282,12 @@ fn summarize<'a>(report: &'a Report) -> Summary<'a> {
         _ => by_independent_years(tally.years),
     };
     Summary {
-        subject: tr!("plant {}", "系统模型 {}", study.plant.digest()),
+        subject: tr!("plant {}", "系统模型 {}", study.system_model.digest()),
         seed: study.seed,
         tally,
         estimate,
         interval: report.interval().map(|interval| (interval, method)),
-        hint: match (study.plant.is_markovian(), &report.rare) {
+        hint: match (study.system_model.is_markovian(), &report.rare) {
             (false, _) => pick(
                 "; no importance sampling, for not all times are exponential",
                 "；有的时间不服从指数分布，无法使用重要性采样",

@@ -62,7 +62,7 @@ impl Report<'_> {
     /// Returns the roles that an action was written with, or its machines if it names none.
     fn remark(&self, applied: &AppliedAction) -> String {
         let mut written = applied.action.clone();
-        let targets = written.row(ANY, ANY).whom.targets();
+        let targets = written.row(ANY, ANY).targets.targets();
         if targets.is_empty() {
             // The control plane only carries out a rollout or a scaling.
             let control_plane = self.run.layout().service.control_plane.filter(|_| applied.machines.len() == 1);

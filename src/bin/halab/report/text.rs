@@ -158,7 +158,7 @@ impl Report<'_> {
             )?;
         }
         for (at, note) in self.failed_switchovers {
-            let why = match self.names.dialect {
+            let why = match self.names.terminology {
                 i18n::Terminology::Zab => {
                     pick(" ZooKeeper can't transfer its leadership.", "ZooKeeper 不支持转移领导权。")
                 }

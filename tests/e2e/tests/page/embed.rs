@@ -302,8 +302,9 @@ fn an_element_plays_seeks_and_loads() {
     until(&browser, "the lab plays", "!inside('[data-testid=clock]').textContent.includes('00:30.0')");
     browser.eval("a.pause(); a.load({ scenario: 'crash', seed: 'seven' })");
     until(&browser, "the invalid seed is reported", "events.refused[1]?.why.includes('seven')");
-    let moment = json!({ "moment": 1, "of": "crash", "at": 12_000_000, "hash": "1", "shown": { "view": "spacetime" } });
-    browser.eval(&format!("a.load({{ moment: '{}' }})", super::links::packed(&browser, &moment)));
+    let snapshot =
+        json!({ "moment": 1, "of": "crash", "at": 12_000_000, "hash": "1", "shown": { "view": "spacetime" } });
+    browser.eval(&format!("a.load({{ moment: '{}' }})", super::links::packed(&browser, &snapshot)));
     wait_for_text(".notice", "another version");
     wait_for_text("[data-testid=clock]", "00:12.0");
     until(&browser, "the link's view is restored", "inside('[data-testid=spacetime]') !== null");

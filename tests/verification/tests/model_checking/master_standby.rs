@@ -80,14 +80,14 @@ impl Bounds {
             },
             router: Router::Discovery,
             clients: ClientConfig {
-                sites: 1,
+                client_groups: 1,
                 mean_gap_us: None,
                 read_permille: 0,
                 reads_anywhere: false,
                 timeout_us: TICK_US,
                 attempts: 1,
                 backoff_us: TICK_US,
-                canary_us: None,
+                probe_us: None,
                 ..ClientConfig::default()
             },
             cold_start: false,

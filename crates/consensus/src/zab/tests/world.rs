@@ -65,8 +65,8 @@ impl System for Ensemble {
         20
     }
 
-    fn is_story(note: &Note) -> bool {
-        note.is_story()
+    fn is_key_event(note: &Note) -> bool {
+        note.is_key_event()
     }
 }
 

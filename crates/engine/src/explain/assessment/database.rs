@@ -95,7 +95,7 @@ impl Facts<'_> {
     fn about_route(&self, chain: &Chain) -> Option<Situation> {
         let route = chain.route(self.world);
         self.belief(&|belief| {
-            matches!(belief, Belief::Ask { who, whom, .. } if route.windows(2).any(|hop| who.contains(&hop[0]) && *whom == hop[1]))
+            matches!(belief, Belief::Ask { who, about, .. } if route.windows(2).any(|hop| who.contains(&hop[0]) && *about == hop[1]))
         })
     }
 

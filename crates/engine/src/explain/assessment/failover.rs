@@ -173,7 +173,7 @@ pub(super) fn failsafe(player: &Player) -> Option<Situation> {
         return (current_master(world) == Some(master)).then_some(Situation::Failsafe(master, missing));
     }
     Quorum::of(world).filter(|quorum| has_failsafe_mode(world) && quorum.is_lost() && lacks_master(world))?;
-    let mut changes = player.story().iter().rev().filter_map(|record| match record.event {
+    let mut changes = player.key_events().iter().rev().filter_map(|record| match record.event {
         Event::Note {
             machine,
             note: note @ (Note::SteppedDown { .. } | Note::Failsafe { .. } | Note::BecameMaster { .. }),
@@ -200,6 +200,7 @@ fn is_promoted_by_hand(player: &Player, node: MachineId) -> bool {
         Event::Fault { fault: Fault::Command(machine, Command::Promote), .. } => machine == node,
         _ => false,
     };
-    let decision = player.story().iter().rfind(is_decision);
-    decision.is_some_and(|decision| player.story().iter().any(|record| record.at == decision.at && is_command(record)))
+    let decision = player.key_events().iter().rfind(is_decision);
+    decision
+        .is_some_and(|decision| player.key_events().iter().any(|record| record.at == decision.at && is_command(record)))
 }

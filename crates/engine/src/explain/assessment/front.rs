@@ -59,7 +59,7 @@ impl Facts<'_> {
             Some((_, Timeout::HealthCheck, _)) | None if has_dns => Condition::DnsUnaware(target),
             _ => {
                 let is_about_target = |belief: &Belief| match belief {
-                    Belief::Ask { who, whom, .. } => who.contains(&chain.caller) && *whom == target,
+                    Belief::Ask { who, about, .. } => who.contains(&chain.caller) && *about == target,
                     _ => belief.about() == target,
                 };
                 let vip = || self.condition(&|it| matches!(it, Condition::VipVacant(_) | Condition::VipStuck(_)));

@@ -163,8 +163,8 @@ impl<'a> Facts<'a> {
         beliefs.retain(|belief| !belief.fault().is_some_and(is_bystander));
         // A machine that no request reaches, such as a standby load balancer, sends none.
         beliefs.retain_mut(|belief| {
-            let Belief::Ask { who, whom, .. } = belief else { return true };
-            who.retain(|sender| chains.is_empty() || chains.iter().any(|chain| chain.sends(world, *sender, *whom)));
+            let Belief::Ask { who, about, .. } = belief else { return true };
+            who.retain(|sender| chains.is_empty() || chains.iter().any(|chain| chain.sends(world, *sender, *about)));
             !who.is_empty()
         });
         Self { player, world, conditions: conditions_at(player), beliefs, point, incident, is_bystander }

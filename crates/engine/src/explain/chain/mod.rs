@@ -143,7 +143,7 @@ impl Chain {
     /// Returns the chains of the callers that requests reach. A user's program can't say what it waits for, so it has none.
     pub fn all(run: &Run) -> Vec<Self> {
         let config = run.world().config();
-        if config.clients.mean_gap_us.or(config.clients.canary_us).is_none() {
+        if config.clients.mean_gap_us.or(config.clients.probe_us).is_none() {
             return Vec::new();
         }
         let only_reads = config.clients.read_permille == 1_000;

@@ -54,7 +54,7 @@ fn check_state(
 pub fn check(world: &World<Ha>, belief: &Belief) -> Result<(), String> {
     let process = |id: MachineId| world.machine(id).process();
     match belief {
-        Belief::Follow { who: believer, whom: subject, reality: state, .. } => {
+        Belief::Follow { who: believer, about: subject, reality: state, .. } => {
             if let Some(other) = believer.iter().find(|id| process(**id).and_then(master_of) != Some(*subject)) {
                 return Err(format!("{other:?} follows another machine"));
             }
@@ -71,7 +71,7 @@ pub fn check(world: &World<Ha>, belief: &Belief) -> Result<(), String> {
                 None => Err("the master has a quorum and no successor".into()),
             }
         }
-        Belief::Ask { who: believer, whom: subject, reality: state } => {
+        Belief::Ask { who: believer, about: subject, reality: state } => {
             let tiers = &world.config().layout.service;
             let calls_apps =
                 !tiers.apps.is_empty() && tiers.load_balancers.is_empty() && world.config().ingress.is_none();
@@ -90,7 +90,7 @@ pub fn check(world: &World<Ha>, belief: &Belief) -> Result<(), String> {
             }
             check_state(world, believer, *subject, *state)
         }
-        Belief::Miss { who: believer, whom: subject, .. } => {
+        Belief::Miss { who: believer, about: subject, .. } => {
             let watches_another = |id: &&MachineId| match process(**id).map(|process| &process.kind) {
                 Some(NodeKind::Sentinel(sentinel)) => sentinel.memory().master != *subject,
                 _ => false,
@@ -102,7 +102,7 @@ pub fn check(world: &World<Ha>, belief: &Belief) -> Result<(), String> {
             let is_up = machine.status() == Status::Up;
             if is_up { Ok(()) } else { Err(format!("the suspected master is {:?}", machine.status())) }
         }
-        Belief::Claim { worker, reality: state, .. } => {
+        Belief::Lease { worker, reality: state, .. } => {
             let is_up = |id: &MachineId| world.machine(*id).status() == Status::Up;
             let members: Vec<MachineId> = world.config().members().iter().copied().filter(is_up).collect();
             check_state(world, &members, *worker, *state)

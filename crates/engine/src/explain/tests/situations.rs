@@ -27,11 +27,11 @@ fn m(index: usize) -> MachineId {
 fn standbys_follow_a_dead_master_until_their_timeout() {
     let player = player_at("crash", 11_000);
     let explanation = Explanation::of(&player);
-    let Some(Belief::Follow { who, whom, reality: state, patience_us: Some(left_us) }) = explanation.beliefs.first()
+    let Some(Belief::Follow { who, about, reality: state, timeout_us: Some(left_us) }) = explanation.beliefs.first()
     else {
         panic!("{:?}", explanation.beliefs)
     };
-    assert_eq!((&who[..], *whom, *state), (&[m(1), m(2)][..], m(0), ActualState::Gone(StopReason::Down)));
+    assert_eq!((&who[..], *about, *state), (&[m(1), m(2)][..], m(0), ActualState::Gone(StopReason::Down)));
     let next = explanation.forecast.next.expect("a timeout expires");
     assert!(matches!(next.event, Event::Note { note: Note::Suspected { master, .. }, .. } if master == m(0)));
     assert_eq!(next.at, explanation.at.after(*left_us), "the next key event is the earliest timeout");
@@ -107,10 +107,10 @@ fn a_refused_vote_has_a_reason() {
         matches!(event, Event::Sent { from, to, brief, .. }
             if (from, to, brief.kind, brief.number) == (m(1), m(2), Kind::VoteRefused, Refusal::HearsMaster as u32))
     };
-    assert!(player.wire().any(|record| is_refusal(record.event)));
+    assert!(player.recent_events().any(|record| is_refusal(record.event)));
     let explanation = Explanation::of(&player);
     assert!(
-        explanation.beliefs.contains(&Belief::Miss { who: vec![m(2)], whom: m(0), is_cut: true }),
+        explanation.beliefs.contains(&Belief::Miss { who: vec![m(2)], about: m(0), is_cut: true }),
         "the standby suspects a live master: {:?}",
         explanation.beliefs
     );

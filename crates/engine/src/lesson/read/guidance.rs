@@ -51,9 +51,9 @@ impl Reader {
         let ask = self.required_text(node, "ask", limits::QUESTION);
         let choices = self.choices(node, &["text", "right", "why", "moment", "do"]);
         let options: Vec<TurnOption> = (choices.into_iter())
-            .filter_map(|(field, choice)| Some(TurnOption { choice, moment: self.changed_run(&field, snapshot)? }))
+            .filter_map(|(field, choice)| Some(TurnOption { choice, snapshot: self.changed_run(&field, snapshot)? }))
             .collect();
-        let latest = options.iter().map(|option| &option.moment).max_by_key(|moment| moment.session.now)?;
+        let latest = options.iter().map(|option| &option.snapshot).max_by_key(|snapshot| snapshot.session.now)?;
         let (goal, start) = (self.goal(node, Some(latest))?, latest.session.now);
         let field = node.field("goal")?;
         match field.field("until") {

@@ -12,10 +12,11 @@ use super::*;
 fn fire(player: &mut Player, on: Target) -> Vec<Note> {
     let before = player.world().events();
     player.act(Action::FireTimer { on }).expect("a timer is running");
-    let notes = player.wire().filter(|record| record.order >= before).filter_map(|record| match record.event {
-        Event::Note { note, .. } => Some(note),
-        _ => None,
-    });
+    let notes =
+        player.recent_events().filter(|record| record.order >= before).filter_map(|record| match record.event {
+            Event::Note { note, .. } => Some(note),
+            _ => None,
+        });
     notes.collect()
 }
 
@@ -34,7 +35,7 @@ fn a_standby_and_a_sentinel_suspect_the_master_until_it_answers() {
         player.seek(at(8_000));
         let is_trusted =
             |record: &RecordedEvent| matches!(record.event, Event::Note { note: Note::Trusted { .. }, .. });
-        assert!(player.story().iter().any(is_trusted), "{name}");
+        assert!(player.key_events().iter().any(is_trusted), "{name}");
         assert_eq!(player.run().resolve(Target::Master), Ok(MachineId::from_index(0)), "{name}");
     }
 }
@@ -69,13 +70,13 @@ fn a_follower_starts_an_election() {
 fn a_worker_gives_up_its_lease() {
     let mut player = built_in("manager-lease", 3_000);
     let notes = fire(&mut player, Target::Node(0));
-    assert!(notes.iter().any(|note| matches!(note, Note::Registry(RegistryNote::ClaimLost { .. }))), "{notes:?}");
+    assert!(notes.iter().any(|note| matches!(note, Note::Registry(RegistryNote::LeaseLost { .. }))), "{notes:?}");
 }
 
 #[test]
 fn only_a_running_timer_can_be_fired() {
     let mut player = built_in("crash", 3_000);
-    let [client, frozen] = [Target::Site(0), Target::Node(1)];
+    let [client, frozen] = [Target::ClientGroup(0), Target::Node(1)];
     player.act(Action::Freeze { on: frozen }).expect("it is up");
     for on in [client, frozen] {
         assert_eq!(player.can(&Action::FireTimer { on }), Err(ActionError::NoTimer(on)));
@@ -100,7 +101,8 @@ fn a_dropped_message_leaves_a_loss_and_replays() {
         player.act(Action::DropMessage { from, to, position }).expect("it is in flight");
         assert_eq!(player.losses().last().map(|lost| (lost.flight.id, lost.why)), Some((flight.id, Loss::Dropped)));
         player.seek(player.now().after(2_000_000));
-        let arrived = player.wire().any(|record| matches!(record.event, Event::Arrived { id, .. } if id == flight.id));
+        let arrived =
+            player.recent_events().any(|record| matches!(record.event, Event::Arrived { id, .. } if id == flight.id));
         assert_eq!(arrived, wire == Wire::Connection);
         assert_replays(&player);
     }

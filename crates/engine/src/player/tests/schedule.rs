@@ -25,7 +25,11 @@ fn pending(player: &Player) -> Vec<u64> {
 }
 
 fn scheduled_faults(player: &Player) -> usize {
-    player.story().iter().filter(|record| matches!(record.event, Event::Fault { origin: Origin::Schedule, .. })).count()
+    player
+        .key_events()
+        .iter()
+        .filter(|record| matches!(record.event, Event::Fault { origin: Origin::Schedule, .. }))
+        .count()
 }
 
 #[test]

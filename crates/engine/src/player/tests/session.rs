@@ -6,7 +6,7 @@ use super::*;
 fn a_saved_session_restores_the_state() {
     let mut player = Player::with_seed(with_faults(), 5);
     player.seek(at(8_000));
-    player.act(Action::Cut { from: Target::Node(0), to: Target::Site(1), both_ways: true }).unwrap();
+    player.act(Action::Cut { from: Target::Node(0), to: Target::ClientGroup(1), both_ways: true }).unwrap();
     player.seek(at(40_000));
     player.act(Action::Heal).unwrap();
     player.undo();
@@ -28,7 +28,7 @@ fn a_session_of_an_older_release_can_be_restored() {
     let session = Session::from_json(include_str!("../../../../../tests/data/session.json")).unwrap();
     assert_eq!((session.seed, session.now), (271_828, SimTime::from_us(31_234_567)));
     assert_eq!(session.scenario.faults.scheduled.len(), 5);
-    let cut = Action::Cut { from: Target::Node(1), to: Target::Site(0), both_ways: false };
+    let cut = Action::Cut { from: Target::Node(1), to: Target::ClientGroup(0), both_ways: false };
     assert_eq!(session.actions, [(at(9_000), Action::MachineCrash { on: Target::Master }), (at(15_500), cut)]);
     assert_eq!(session.undone, [(at(24_000), restart())]);
     let (mut player, now) = session.resume();

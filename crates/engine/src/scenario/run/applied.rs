@@ -43,7 +43,7 @@ impl Run {
         let mut resolved = action.clone();
         self.resolve_roles(&mut resolved).ok()?;
         let all = || (0..self.layout().machines()).map(MachineId::from_index);
-        let candidates: Vec<MachineId> = match (resolved.row(ANY, ANY).whom, &faults[..]) {
+        let candidates: Vec<MachineId> = match (resolved.row(ANY, ANY).targets, &faults[..]) {
             (TargetsMut::Groups(groups), [partition]) => {
                 let first = self.resolve(*groups.first()?.first()?).ok()?;
                 let others =
@@ -52,7 +52,7 @@ impl Run {
                 all().filter(|machine| partition.separates(first, *machine)).collect()
             }
             (TargetsMut::ZoneLink(first, second), _) => [self.zone(first).ok()?, self.zone(second).ok()?].concat(),
-            (whom, _) => match &whom.targets()[..] {
+            (targets, _) => match &targets.targets()[..] {
                 [] => faults.iter().flat_map(machines_of).collect(),
                 targets => targets.iter().filter_map(|target| self.resolve(**target).ok()).collect(),
             },

@@ -13,7 +13,7 @@ impl Run {
     pub(super) fn is_for_all_pods(&self, action: &Action) -> bool {
         (0..self.layout().service.apps.len() as u8).all(|index| {
             let mut sibling = action.clone();
-            if let TargetsMut::Machine(on) | TargetsMut::Node(on) = sibling.row(ANY, ANY).whom {
+            if let TargetsMut::Machine(on) | TargetsMut::Node(on) = sibling.row(ANY, ANY).targets {
                 *on = Target::App(index);
             }
             self.schedule().entries().iter().any(|entry| entry.action == sibling)
@@ -26,7 +26,7 @@ impl Run {
             return Err(ActionError::Kubernetes(rule));
         }
         let Some(cluster) = inspect::cluster(&self.world) else { return Ok(None) };
-        if let TargetsMut::Machine(on) | TargetsMut::Node(on) = action.clone().row(ANY, ANY).whom
+        if let TargetsMut::Machine(on) | TargetsMut::Node(on) = action.clone().row(ANY, ANY).targets
             && inspect::is_free_slot(&self.world, self.resolve(*on)?)
         {
             return Err(ActionError::NoSuchPod(*on));

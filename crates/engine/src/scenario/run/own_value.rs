@@ -40,9 +40,9 @@ impl Run {
         from: Option<Target>,
         on: Option<Target>,
     ) -> Result<Fault<Ha>, ActionError> {
-        let from = from.unwrap_or(Target::Site(0));
+        let from = from.unwrap_or(Target::ClientGroup(0));
         let request = self.next_request(action, on)?;
-        if !matches!(from, Target::Site(_)) {
+        if !matches!(from, Target::ClientGroup(_)) {
             return Err(ActionError::NotAClient(from));
         }
         Ok(Fault::Command(self.running(from, self.resolve(from)?)?, Command::Own(request)))

@@ -134,7 +134,7 @@ impl System for Cluster {
     fn manager(&self) -> Option<(&Manager, u8, &LeaseConfig)> {
         match &self.data {
             DataPath::ThroughTheLog => None,
-            DataPath::Workers(workers) => Some((&self.manager, self.members.max(1), &workers.claim)),
+            DataPath::Workers(workers) => Some((&self.manager, self.members.max(1), &workers.lease)),
         }
     }
 
@@ -175,7 +175,7 @@ fn check_workers(options: &Cluster, workers: &Workers, rules: &mut Checker<'_>) 
     if workers.election != Election::None && !matches!(options.manager, Manager::Zookeeper(_)) {
         rules.refuse(Rule::ElectionNeedsNodes, Actual::Election, &[&at("election"), "system.cluster.manager"]);
     }
-    check_lease_config(&workers.claim, &at("claim"), rules);
+    check_lease_config(&workers.lease, &at("claim"), rules);
 }
 
 /// Rejects inconsistent ensemble timings.
@@ -225,7 +225,7 @@ fn holder(cluster: &Cluster, workers: &Workers) -> NodeConfig {
     let lease = ManagerLease {
         ensemble: cluster.manager.clone(),
         members: Members(cluster.members),
-        claim: workers.claim,
+        lease: workers.lease,
         agent: None,
     };
     master_standby::nodes(NodeConfig {
@@ -262,6 +262,6 @@ pub(super) fn leased(lease: &ManagerLease, jvm: Jvm, layout: &Layout) -> Cluster
     let nodes = layout.data.len() as u8;
     ClusterConfig {
         manager: EnsembleConfig::of(&cluster, jvm, &layout.members),
-        workers: Workers { count: nodes, shards: 1, copies: nodes, claim: lease.claim, ..Workers::default() },
+        workers: Workers { count: nodes, shards: 1, copies: nodes, lease: lease.lease, ..Workers::default() },
     }
 }

@@ -141,7 +141,7 @@ impl System for MasterStandby {
 
     fn manager(&self) -> Option<(&Manager, u8, &LeaseConfig)> {
         match &self.decision {
-            Decision::Manager(lease) => Some((&lease.ensemble, lease.members.0.max(1), &lease.claim)),
+            Decision::Manager(lease) => Some((&lease.ensemble, lease.members.0.max(1), &lease.lease)),
             _ => None,
         }
     }
@@ -159,7 +159,7 @@ fn at(field: &str) -> String {
 fn check_lease(options: &MasterStandby, lease: &ManagerLease, rules: &mut Checker<'_>) {
     let decision = at("decision");
     cluster::check_ensemble(&lease.ensemble, &at("decision.manager.ensemble"), rules);
-    cluster::check_lease_config(&lease.claim, &at("decision.manager.claim"), rules);
+    cluster::check_lease_config(&lease.lease, &at("decision.manager.claim"), rules);
     check_external_decider(options, Rule::ManagerFences, &decision, rules);
 }
 
@@ -241,7 +241,7 @@ pub(super) fn nodes(options: MasterStandby) -> NodeConfig {
     }
     match &nodes.decision {
         Decision::Manager(lease) => {
-            nodes.fencing.lease = cluster::failsafe(&lease.claim).filter(|_| lease.agent.is_none());
+            nodes.fencing.lease = cluster::failsafe(&lease.lease).filter(|_| lease.agent.is_none());
         }
         Decision::Script(_) => {
             (nodes.fencing.epochs, nodes.replication.mode, nodes.recovery_us) = (false, ReplicationMode::Async, 0);

@@ -200,7 +200,7 @@ pub(crate) struct Surroundings {
     /// Whether clients use a DNS server.
     pub(super) dns: bool,
     /// The number of client groups.
-    pub(super) sites: usize,
+    pub(super) client_groups: usize,
 }
 
 impl Surroundings {
@@ -212,8 +212,8 @@ impl Surroundings {
     /// Returns a layout with `data` data nodes and the given failover helpers. Validation reports out-of-range counts;
     /// here they are only clamped.
     fn with_helpers(self, data: usize, witness: bool, fencer: bool, operator: bool) -> Layout {
-        let Self { proxies, dns, sites } = self;
-        Layout::new(data.clamp(1, limits::SEATS), witness, proxies, dns, fencer, operator, sites)
+        let Self { proxies, dns, client_groups } = self;
+        Layout::new(data.clamp(1, limits::SEATS), witness, proxies, dns, fencer, operator, client_groups)
     }
 }
 

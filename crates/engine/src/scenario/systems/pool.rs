@@ -45,7 +45,7 @@ impl System for Pool {
 
     fn redundancy(&self, clients: &Clients) -> Redundancy {
         // The arrival rate, and the service rate of one worker.
-        let arrival_rate = clients.mean_gap_us.map_or(0.0, |gap| f64::from(clients.sites) / gap.max(1) as f64);
+        let arrival_rate = clients.mean_gap_us.map_or(0.0, |gap| f64::from(clients.client_groups) / gap.max(1) as f64);
         let service_rate = f64::from(self.worker.servers) / self.worker_with_dependency().service_us.max(1) as f64;
         let limit = self.worker.rate_limit.map_or(f64::INFINITY, |limit| limit.in_a_minute() as f64 / 60e6);
         let needed = libm::ceil(arrival_rate / service_rate.min(limit)).clamp(1.0, f64::from(self.nodes.max(1))) as u8;

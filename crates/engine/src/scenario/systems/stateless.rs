@@ -26,7 +26,7 @@ impl System for Stateless {
     }
 
     fn layout(&self, surroundings: Surroundings) -> Layout {
-        Layout::new(0, false, 0, false, false, false, surroundings.sites)
+        Layout::new(0, false, 0, false, false, false, surroundings.client_groups)
     }
 
     fn process_config(&self, _: &Layout, _: Jvm) -> ProcessConfig {

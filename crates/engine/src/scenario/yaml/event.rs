@@ -140,7 +140,7 @@ pub(super) fn parse(text: &str, directory: &Directory) -> Result<Event, MistakeK
 }
 
 fn targets(actions: &mut [Action]) -> Vec<&mut Target> {
-    actions.iter_mut().flat_map(|action| action.row(ANY, ANY).whom.targets()).collect()
+    actions.iter_mut().flat_map(|action| action.row(ANY, ANY).targets.targets()).collect()
 }
 
 #[derive(Clone, Default)]

@@ -95,7 +95,7 @@ impl Compiler {
 
     /// Compiles a list of client groups.
     pub(super) fn client_groups(&mut self, Entry { line, key, value, .. }: &Entry) -> Option<()> {
-        let groups = self.check(*line, Nodes::read(key, value, Target::Site))?;
+        let groups = self.check(*line, Nodes::read(key, value, Target::ClientGroup))?;
         self.set_count(&Path::of("clients.sites"), &groups, 0)
     }
 

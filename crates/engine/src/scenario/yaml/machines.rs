@@ -141,8 +141,8 @@ impl Directory {
         match target {
             _ if self.custom_named(name).is_some() => None,
             Target::Master if self.is_kafka && word == "leader" => Some(WarningKind::PartitionLeader),
-            Target::Site(index) if word == short_s(index) => Some(WarningKind::Clients(index + 1)),
-            Target::Sentinel(index) if word == short_s(index) && self.has(Target::Site(index)) => {
+            Target::ClientGroup(index) if word == short_s(index) => Some(WarningKind::Clients(index + 1)),
+            Target::Sentinel(index) if word == short_s(index) && self.has(Target::ClientGroup(index)) => {
                 Some(WarningKind::Sentinel(index + 1))
             }
             _ => None,
@@ -226,7 +226,8 @@ impl Directory {
         let first =
             |names: &[(String, Target)]| names.iter().find(|(_, known)| *known == target).map(|(name, _)| name.clone());
         // "S1" would suggest a Sentinel or a server.
-        let clients = || if let Target::Site(index) = target { Some(format!("clients{}", index + 1)) } else { None };
+        let clients =
+            || if let Target::ClientGroup(index) = target { Some(format!("clients{}", index + 1)) } else { None };
         let sentinel =
             || if let Target::Sentinel(index) = target { Some(format!("sentinel{}", index + 1)) } else { None };
         let word = first(&self.custom).or_else(|| first(&self.words)).or_else(clients).or_else(sentinel);
@@ -434,7 +435,7 @@ fn groups(scenario: &Scenario, layout: &Layout) -> Vec<Group> {
     if matches!(scenario.router, Router::Proxy(proxy) if proxy.haproxy) {
         groups.push(group(&["haproxy"], &["haproxy"], all(Class::Proxies)));
     }
-    let clients = (0..layout.clients.len() as u8).map(Target::Site).collect();
+    let clients = (0..layout.clients.len() as u8).map(Target::ClientGroup).collect();
     groups.push(group(&["clients", "客户端"], &["clients", "client", "site", "客户端"], clients));
     if is_kafka(scenario) {
         let own = [

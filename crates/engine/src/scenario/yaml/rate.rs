@@ -79,35 +79,35 @@ fn seconds_in(unit: &str) -> Option<u64> {
 /// The requests that a scenario's clients usually send.
 #[derive(Clone, Copy)]
 pub(super) struct Workload {
-    sites: u64,
+    client_groups: u64,
     gap_us: Option<Micros>,
 }
 
 impl Workload {
     pub(super) fn of(scenario: &Scenario) -> Self {
-        Self { sites: scenario.clients.sites.max(1).into(), gap_us: scenario.clients.mean_gap_us }
+        Self { client_groups: scenario.clients.client_groups.max(1).into(), gap_us: scenario.clients.mean_gap_us }
     }
 
     pub(super) fn max_rate(self) -> Rate {
         let min_gap_us = range_of("clients.mean_gap_us").map_or(1, |range| range.min.unsigned_abs());
-        Rate(self.sites * RATE_TIMES_GAP / min_gap_us)
+        Rate(self.client_groups * RATE_TIMES_GAP / min_gap_us)
     }
 
     /// Returns each client group's interval between requests for this total rate, or `None` for no requests.
     pub(super) fn gap_us_for(self, rate: Rate) -> Option<Micros> {
-        (self.sites * RATE_TIMES_GAP + rate.0 / 2).checked_div(rate.0)
+        (self.client_groups * RATE_TIMES_GAP + rate.0 / 2).checked_div(rate.0)
     }
 
     /// Returns the roundest rate that gives exactly this workload.
     pub(super) fn rate(self) -> Option<Rate> {
-        let milli = (self.sites * RATE_TIMES_GAP).checked_div(self.gap_us?)?;
+        let milli = (self.client_groups * RATE_TIMES_GAP).checked_div(self.gap_us?)?;
         let rounded = [100_000, 10_000, 1_000, 100, 1].map(|step| Rate((milli + step / 2) / step * step));
         rounded.into_iter().find(|rate| self.gap_us_for(*rate) == self.gap_us)
     }
 
     /// Returns a rate in thousandths of the usual one, or `None` if the clients send no requests.
     pub(super) fn permille_for(self, rate: Rate) -> Option<u64> {
-        let usual = self.sites * RATE_TIMES_GAP / 1_000;
+        let usual = self.client_groups * RATE_TIMES_GAP / 1_000;
         Some(rate.0.saturating_mul(self.gap_us?).saturating_add(usual / 2) / usual)
     }
 }

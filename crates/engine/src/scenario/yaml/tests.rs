@@ -164,7 +164,7 @@ fn every_action_has_a_line() {
     let menu = Menu { other: Target::Node(1), zones: 2, shards: 2, ..Menu::of(Target::Node(0)) };
     let mut actions: Vec<Action> = Action::listed(menu).into_iter().flat_map(|(_, actions)| actions).collect();
     actions.push(Action::CancelScheduled { entries: vec![0, 4] });
-    actions.push(Action::DropMessage { from: Target::Site(1), to: Target::Proxy(0), position: 2 });
+    actions.push(Action::DropMessage { from: Target::ClientGroup(1), to: Target::Proxy(0), position: 2 });
     let mut scenario = Scenario::default();
     for action in actions {
         scenario.faults.scheduled = vec![Scheduled::at(0, action.clone())];
@@ -278,7 +278,7 @@ fn odd_names_and_titles_are_read_back() {
             changed
                 .faults
                 .scheduled
-                .push(Scheduled::at(9, Action::Cut { from: Target::Site(0), to: on, both_ways: true }));
+                .push(Scheduled::at(9, Action::Cut { from: Target::ClientGroup(0), to: on, both_ways: true }));
             if changed.validate().is_ok() {
                 (scenario, named) = (changed, named + 1);
             }

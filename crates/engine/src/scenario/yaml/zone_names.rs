@@ -72,7 +72,7 @@ impl ZoneNames {
     pub(super) fn machines(&self, name: &str) -> Option<Vec<Target>> {
         let zones = self.find(name, Scope::Name)?;
         let machines = zones.iter().flat_map(|zone| &self.0[usize::from(*zone)].1);
-        Some(machines.copied().filter(|machine| !matches!(machine, Target::Site(_))).collect())
+        Some(machines.copied().filter(|machine| !matches!(machine, Target::ClientGroup(_))).collect())
     }
 
     /// Returns a zone's name, or else its number.

@@ -172,7 +172,7 @@ impl<'a> Request<'a> {
         before: u64,
         read: impl Fn(&TraceNote) -> Option<T>,
     ) -> Option<(&'a RecordedEvent, T)> {
-        let story = self.player.story();
+        let story = self.player.key_events();
         story[..story.partition_point(|record| record.order < before)].iter().rev().find_map(|record| {
             match &record.event {
                 Event::Note { machine: by, note, .. } if *by == machine => Some((record, read(note)?)),
@@ -374,14 +374,14 @@ impl<'a> Request<'a> {
         let operation = self.operation.filter(|operation| operation.state == OperationState::Lost)?;
         let ((pos, node), answer) = (operation.entries.first()?, self.served_by()?);
         let removal = |node: MachineId| {
-            self.player.story().iter().filter(|record| record.order > answer.sent.order).find(|record| {
-                match record.event {
+            self.player.key_events().iter().filter(|record| record.order > answer.sent.order).find(
+                |record| match record.event {
                     Event::Note { machine, lane: 0, note: TraceNote::Rewound { to, .. } } => {
                         machine == node && to.index < pos.index
                     }
                     _ => false,
-                }
-            })
+                },
+            )
         };
         let standbys = self.messages().filter(|it| it.is_copy() && it.arrived().is_some()).map(|copy| copy.to);
         [*node].into_iter().chain(standbys).find_map(removal).and_then(Note::of).map(Step::Note)

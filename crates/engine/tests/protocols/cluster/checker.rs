@@ -69,8 +69,8 @@ impl Sink<Ha> for Record {
                     (self.config.shard_of(key), self.acknowledged_at.get(&(id, version)).copied());
                 // A retry can succeed for a write that an earlier owner hadn't acknowledged.
                 self.acked.push(Acked { id, shard, pos: version, confirmed_at: confirmed_at.unwrap_or(at) });
-                if id.canary {
-                    self.probes.push((id.site, at));
+                if id.is_probe {
+                    self.probes.push((id.client_group, at));
                 }
             }
             _ => {}
@@ -235,11 +235,13 @@ impl Record {
         if uneven && !lost && self.config.nodes.replication.mode == ha_lab_systems::ha::config::ReplicationMode::Sync {
             self.violations.push(format!("owners are uneven: {owned:?} {newest:?}"));
         }
-        for site in 0..scenario.clients.sites {
-            let successes = self.probes.iter().filter(|(group, at)| *group == site && end.since(*at) < 3 * S).count();
+        for client_group in 0..scenario.clients.client_groups {
+            let successes =
+                self.probes.iter().filter(|(group, at)| *group == client_group && end.since(*at) < 3 * S).count();
             if successes < 5 && !lost {
-                self.violations
-                    .push(format!("site {site} has {successes} of 20 successful probes in the last three seconds"));
+                self.violations.push(format!(
+                    "site {client_group} has {successes} of 20 successful probes in the last three seconds"
+                ));
             }
         }
     }

@@ -94,7 +94,7 @@ impl Observed {
         for (_, event) in &self.events {
             if let Event::Sent { to, brief, .. } = event
                 && brief.kind == Kind::ReadRequest
-                && !brief.canary
+                && !brief.is_probe
                 && let Some(count) = counts.get_mut(to.index())
             {
                 *count += 1;

@@ -34,12 +34,12 @@ fn without_a_manager_no_shard_moves_and_owners_serve_while_their_leases_last() {
     // Without failsafe mode, owners stop when their leases expire on their own clocks. That takes a while, because the
     // remaining leader renews leases until it notices that it has no quorum.
     let mut scenario = built_in("manager-down");
-    workers(&mut scenario).claim.failsafe = false;
+    workers(&mut scenario).lease.failsafe = false;
     let strict = simulate(&scenario);
     strict.assert_no_loss();
     strict.holds((0..3).all(|shard| strict.acknowledged(shard, 24, 35).is_empty()), "all owners stop");
     // If owners don't check their leases, they continue until they are told to stop.
-    workers(&mut scenario).claim.checked = false;
+    workers(&mut scenario).lease.checked = false;
     let unchecked = simulate(&scenario);
     unchecked.assert_no_loss();
     unchecked.holds(!unchecked.acknowledged(0, 24, 35).is_empty(), "owners that don't check their leases keep serving");
@@ -65,7 +65,7 @@ fn while_members_are_restarted_one_by_one_no_shard_moves() {
 fn a_leader_crash_revokes_no_lease() {
     for name in ["worker-crash", "worker-crash-zookeeper"] {
         let mut scenario = built_in(name);
-        workers(&mut scenario).claim.ttl_us = 15 * S;
+        workers(&mut scenario).lease.ttl_us = 15 * S;
         scenario.faults.scheduled = vec![Scheduled::at(10 * S, Action::MachineCrash { on: Target::Leader })];
         let observed = simulate(&scenario);
         observed.assert_no_loss();
@@ -140,7 +140,7 @@ fn a_master_that_loses_the_manager_demotes_itself_before_another_is_promoted() {
 fn failsafe(members: u8, faults: Vec<Scheduled>) -> Scenario {
     let mut scenario = built_in("failsafe");
     let lease = lease(&mut scenario);
-    (lease.claim, lease.members.0) = (LeaseConfig { failsafe: true, ..LeaseConfig::default() }, members);
+    (lease.lease, lease.members.0) = (LeaseConfig { failsafe: true, ..LeaseConfig::default() }, members);
     (scenario.until_us, scenario.faults.scheduled) = (120 * S, faults);
     scenario
 }
@@ -193,7 +193,7 @@ fn in_failsafe_mode_a_master_takes_its_own_lease_back_when_the_manager_returns()
 fn in_a_cluster_failsafe_mode_applies_per_shard() {
     // A loses the manager, but still reaches the other holder of its shard.
     let mut scenario = built_in("worker-crash");
-    workers(&mut scenario).claim.failsafe = true;
+    workers(&mut scenario).lease.failsafe = true;
     (scenario.until_us, scenario.faults.scheduled) = (60 * S, without_manager(0));
     let observed = simulate(&scenario);
     observed.assert_no_loss();
@@ -230,7 +230,7 @@ fn failsafe_mode_keeps_the_master_only_while_all_standbys_answer() {
     observed.holds(observed.acknowledged(0, 33, 35).is_empty(), "the master stops when a standby is unreachable");
     observed.holds(!observed.acknowledged(0, 50, 60).is_empty(), "writes succeed after the repair");
     let mut scenario = built_in("failsafe");
-    lease(&mut scenario).claim.failsafe = false;
+    lease(&mut scenario).lease.failsafe = false;
     let strict = simulate(&scenario);
     strict.assert_no_loss();
     strict.holds(strict.acknowledged(0, 18, 35).is_empty(), "without failsafe mode the master steps down");

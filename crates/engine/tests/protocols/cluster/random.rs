@@ -66,7 +66,7 @@ fn orderly_stops_agents_and_retry_timeouts_keep_the_cluster_safe_and_live() {
 /// A random schedule with orderly stops and database crashes, under the options of Patroni and Kafka.
 fn with_product_options(seed: u64) -> Scenario {
     let mut scenario = with_random_faults(seed, SAFE);
-    let claim = match &mut scenario.system {
+    let lease = match &mut scenario.system {
         Setup::MasterStandby(pair) => {
             let Decision::Manager(lease) = &mut pair.decision else { unreachable!("a manager decides") };
             let mut agent = Agent::default();
@@ -74,15 +74,15 @@ fn with_product_options(seed: u64) -> Scenario {
             agent.primary_start_timeout_us = [0, 300_000, 60_000_000][(seed % 3) as usize];
             agent.maximum_lag_on_failover = [0, 20][(seed / 3 % 2) as usize];
             lease.agent = Some(agent);
-            &mut lease.claim
+            &mut lease.lease
         }
         Setup::Cluster(cluster) => match &mut cluster.data {
-            DataPath::Workers(workers) => &mut workers.claim,
+            DataPath::Workers(workers) => &mut workers.lease,
             DataPath::ThroughTheLog => unreachable!("workers hold the data"),
         },
         _ => unreachable!("a manager decides"),
     };
-    claim.retry_timeout_us = Some(claim.ttl_us / 2);
+    lease.retry_timeout_us = Some(lease.ttl_us / 2);
     for fault in &mut scenario.faults.scheduled {
         fault.action = match fault.action {
             Action::MachineCrash { on: on @ (Target::Node(_) | Target::Master) } => Action::DatabaseCrash { on },

@@ -80,7 +80,7 @@ fn replication(draw: &mut Draw, safety: Safety) -> Replication {
     Replication { mode, durability, fallback }
 }
 
-fn claim(draw: &mut Draw, safety: Safety) -> LeaseConfig {
+fn lease(draw: &mut Draw, safety: Safety) -> LeaseConfig {
     let (ttl_us, keep_alive_us) = (draw.pick(&[800, 1_200, 1_600]) * MS, draw.pick(&[200, 300]) * MS);
     LeaseConfig {
         ttl_us,
@@ -109,7 +109,7 @@ fn workers(draw: &mut Draw, reads: &mut Draw, safety: Safety) -> Setup {
         replication,
         heartbeat_us: 100 * MS,
         recovery_us: draw.pick(&[0, 50 * MS]),
-        claim: claim(draw, safety),
+        lease: lease(draw, safety),
         tokens: safety.tokens,
         balancers: draw.pick(&[1, 2]),
         strategy: reads.pick(&[Strategy::RoundRobin, Strategy::LeastConnections, Strategy::TwoChoices]),
@@ -143,7 +143,7 @@ fn pair(draw: &mut Draw, safety: Safety) -> Setup {
             agent: None,
             ensemble: manager(draw),
             members: Members(draw.pick(&[1, 3, 3])),
-            claim: claim(draw, safety),
+            lease: lease(draw, safety),
         }),
         fencing: Fencing { stonith: None, lease: None, epochs: safety.tokens },
         recovery_us: draw.pick(&[0, 50 * MS]),
@@ -173,14 +173,14 @@ pub fn fault_free(seed: u64, safety: Safety) -> Scenario {
             false => Router::default(),
         },
         clients: Clients {
-            sites: 2,
+            client_groups: 2,
             mean_gap_us: Some(60 * MS),
             read_permille: 300,
             reads_anywhere: false,
             timeout_us: draw.pick(&[400 * MS, 1_500 * MS]),
             attempts: 3,
             backoff_us: 50 * MS,
-            canary_us: Some(150 * MS),
+            probe_us: Some(150 * MS),
             retry_budget: None,
             ..Clients::default()
         },
@@ -207,7 +207,7 @@ struct Topology {
     nodes: Vec<Target>,
     members: Vec<Target>,
     routers: Vec<Target>,
-    sites: [Target; 2],
+    client_groups: [Target; 2],
     is_pair: bool,
 }
 
@@ -226,11 +226,11 @@ impl Topology {
         };
         let nodes = (0..nodes).map(Target::Node).collect();
         let members = (0..members).map(Target::Member).collect();
-        Self { nodes, members, routers, sites: [Target::Site(0), Target::Site(1)], is_pair }
+        Self { nodes, members, routers, client_groups: [Target::ClientGroup(0), Target::ClientGroup(1)], is_pair }
     }
 
     fn all_machines(&self) -> Vec<Target> {
-        let targets = self.nodes.iter().chain(&self.members).chain(&self.routers).chain(&self.sites);
+        let targets = self.nodes.iter().chain(&self.members).chain(&self.routers).chain(&self.client_groups);
         targets.copied().collect()
     }
 

@@ -54,8 +54,8 @@ fn a_long_lease_lengthens_the_outage_and_a_short_one_causes_false_failovers() {
     short_lease.holds(!short_lease.recorder.failovers().is_empty(), "a short lease causes a false failover");
     let mut scenario = built_in("lease-too-short");
     // The keep-alive interval must also allow for a member that answers slowly.
-    workers(&mut scenario).claim.ttl_us = 30 * S;
-    workers(&mut scenario).claim.keep_alive_us = 6 * S;
+    workers(&mut scenario).lease.ttl_us = 30 * S;
+    workers(&mut scenario).lease.keep_alive_us = 6 * S;
     let long_lease = simulate(&scenario);
     long_lease.holds(long_lease.recorder.failovers().is_empty(), "a long lease causes no failover");
 }
@@ -79,7 +79,7 @@ fn without_tokens_an_expired_owner_acknowledges_writes_that_are_later_discarded(
         "the stale owner's writes are discarded",
     );
     let mut scenario = built_in("expired-lease-no-token");
-    workers(&mut scenario).claim.checked = true;
+    workers(&mut scenario).lease.checked = true;
     let observed = simulate(&scenario);
     observed.holds(observed.metrics().writes.by_stale_holders == 0, "an owner that checks its lease stops in time");
 }
@@ -193,7 +193,7 @@ fn with_accepted_loss(manager: &str, copies: u8) -> Scenario {
         // The other holder is down for a while, and is out of sync when it returns.
         plan.insert(0, (2, Action::MachineCrash { on: Target::Node(1) }));
         plan.push((14, Action::Restart { on: Target::Node(1) }));
-        workers(&mut scenario).claim.ttl_us = 4 * S;
+        workers(&mut scenario).lease.ttl_us = 4 * S;
     }
     plan.push((30, Action::AcceptLoss { shard: 0 }));
     scenario.faults.scheduled = plan.into_iter().map(|(at, action)| Scheduled::at(at * S, action)).collect();
@@ -230,7 +230,7 @@ fn accepting_a_loss_violates_the_durability_invariant() {
     assert_eq!(player.violation(), None, "a shard that is down has lost nothing yet");
     player.seek(SimTime::from_us(scenario.until_us));
     let violation = player.violation().expect("acknowledged writes are gone");
-    assert!(matches!(violation.promise, Invariant::NothingLost { writes: 1.. }), "{violation:?}");
+    assert!(matches!(violation.invariant, Invariant::NothingLost { writes: 1.. }), "{violation:?}");
     assert_eq!(
         violation.because,
         Some(Assumption::NothingGivenUp(0)),

@@ -332,7 +332,7 @@ fn the_leadership_is_handed_over_as_planned() {
 #[test]
 fn a_server_with_an_empty_disk_does_not_elect_an_outdated_member() {
     let (isolated, new) = (Target::Node(2), [3, 4].map(Target::Node));
-    let (pair, sites) = ([0, 1].map(Target::Node), [0, 1].map(Target::Site));
+    let (pair, client_groups) = ([0, 1].map(Target::Node), [0, 1].map(Target::ClientGroup));
     // With the check, etcd would add no member while C is unreachable.
     let etcd = Etcd { strict_reconfig_check: false, ..Etcd::default() };
     for manager in [Manager::Etcd(etcd), Manager::Zookeeper(Zookeeper::default())] {
@@ -342,13 +342,13 @@ fn a_server_with_an_empty_disk_does_not_elect_an_outdated_member() {
         let partition =
             |one: &[&[Target]], other: &[&[Target]]| Action::Partition { groups: vec![one.concat(), other.concat()] };
         let each = |at: u64, action: fn(Target) -> Action| new.map(|on| (at, action(on)));
-        let mut plan = vec![(9, partition(&[&pair, &new, &sites], &[&[isolated]]))];
+        let mut plan = vec![(9, partition(&[&pair, &new, &client_groups], &[&[isolated]]))];
         plan.extend([(3, Action::AddMember { on: new[0] }), (6, Action::AddMember { on: new[1] })]);
         plan.extend([(12, Action::RemoveMember { on: new[1] }), (15, Action::RemoveMember { on: new[0] })]);
         plan.extend(each(20, |on| Action::PowerLoss { on }));
         plan.extend(each(21, |on| Action::WipeDisk { on }));
         plan.extend(each(22, |on| Action::Restart { on }));
-        plan.push((25, partition(&[&pair, &sites[..1]], &[&[isolated], &new, &sites[1..]])));
+        plan.push((25, partition(&[&pair, &client_groups[..1]], &[&[isolated], &new, &client_groups[1..]])));
         plan.extend(each(26, |on| Action::AddMember { on }));
         scenario.faults.scheduled = plan.into_iter().map(|(at, action)| Scheduled::at(at * SECOND, action)).collect();
         let observed = simulate(&scenario);
@@ -485,9 +485,9 @@ fn random_faults(seed: u64, members: u8) -> Vec<Scheduled> {
             7 => Action::Freeze { on: Target::Master },
             8 | 9 => Action::Thaw { on },
             10 if on != other => Action::Cut { from: on, to: other, both_ways: rng.below(2) == 0 },
-            11 if on != other => {
-                Action::Partition { groups: vec![vec![Target::Site(1)], vec![on, other, Target::Site(0)]] }
-            }
+            11 if on != other => Action::Partition {
+                groups: vec![vec![Target::ClientGroup(1)], vec![on, other, Target::ClientGroup(0)]],
+            },
             12 => Action::DiskFull { on, full: true },
             13 => Action::DiskFull { on, full: false },
             14 if on != other => Action::Delay { between: (on, other), latency_us: 400_000, jitter_us: 400_000 },

@@ -12,7 +12,7 @@ use super::{SECOND, built_in, m, simulate, simulate_unchecked, with_actions};
 fn the_operator_recovers_from_a_lost_majority_with_a_new_cluster() {
     let [survivor, lost, also_lost] = [2, 0, 1].map(Target::Node);
     // Only the two lost members have the last writes.
-    let cut = Action::Partition { groups: vec![vec![lost, also_lost, Target::Site(0)], vec![survivor]] };
+    let cut = Action::Partition { groups: vec![vec![lost, also_lost, Target::ClientGroup(0)], vec![survivor]] };
     let wipes = [(20, Action::WipeDisk { on: lost }), (20, Action::WipeDisk { on: also_lost }), (21, Action::Heal)];
     let mut plan = vec![(15, cut)];
     plan.extend(wipes);
@@ -92,7 +92,7 @@ fn under_a_full_manager_leases_are_renewed_and_expire_unless_that_needs_a_write(
         let mut scenario = built_in("manager-lease");
         let Setup::MasterStandby(pair) = &mut scenario.system else { panic!("a pair") };
         let Decision::Manager(lease) = &mut pair.decision else { panic!("under a manager") };
-        lease.claim.poll_us = poll_us;
+        lease.lease.poll_us = poll_us;
         scenario.until_us = 60 * SECOND;
         let mut plan = vec![Scheduled::at(10 * SECOND, Action::ManagerFull { full: true })];
         if crash {

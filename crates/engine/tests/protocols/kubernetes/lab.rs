@@ -29,7 +29,7 @@ impl Sink<Ha> for Trace {
         let at_ms = at.us() / 1_000;
         match *event {
             Event::Note { note: note::Note::Kubernetes(note), .. } => self.notes.push((at_ms, note)),
-            Event::Note { note: note::Note::Finished { id, outcome, .. }, .. } if !id.canary => {
+            Event::Note { note: note::Note::Finished { id, outcome, .. }, .. } if !id.is_probe => {
                 self.requests.push((at_ms, outcome == Outcome::Done));
             }
             _ => {}
@@ -151,6 +151,6 @@ impl Lab {
 }
 
 pub fn without_clients(mut scenario: Scenario) -> Scenario {
-    (scenario.clients.mean_gap_us, scenario.clients.canary_us) = (None, None);
+    (scenario.clients.mean_gap_us, scenario.clients.probe_us) = (None, None);
     scenario
 }

@@ -68,8 +68,8 @@ impl Sink<Ha> for Record {
                                 .push(format!("{id:?} was done at {version:?}, but no master acknowledged it"));
                         }
                     }
-                    if id.canary {
-                        self.probes.push((id.site, at));
+                    if id.is_probe {
+                        self.probes.push((id.client_group, at));
                     }
                 }
             }
@@ -177,11 +177,13 @@ impl Record {
     /// Checks that the probes of every client group succeed at the end of the run.
     pub fn check_liveness(&mut self, scenario: &Scenario) {
         let end = SimTime::from_us(scenario.until_us);
-        for site in 0..scenario.clients.sites {
-            let successes = self.probes.iter().filter(|(group, at)| *group == site && end.since(*at) < 3 * S).count();
+        for client_group in 0..scenario.clients.client_groups {
+            let successes =
+                self.probes.iter().filter(|(group, at)| *group == client_group && end.since(*at) < 3 * S).count();
             if successes < 5 {
-                self.violations
-                    .push(format!("site {site} has {successes} of 20 successful probes in the last three seconds"));
+                self.violations.push(format!(
+                    "site {client_group} has {successes} of 20 successful probes in the last three seconds"
+                ));
             }
         }
     }

@@ -77,7 +77,7 @@ fn reads_from_a_standby_can_be_stale() {
 #[test]
 fn arrivals_depend_only_on_the_seed_and_the_client_group() {
     let arrivals = |observed: &Observed| -> Vec<(u64, MachineId, Note)> {
-        let arrival = |(_, _, note): &&(u64, MachineId, Note)| matches!(note, Note::Issued { id, .. } if !id.canary);
+        let arrival = |(_, _, note): &&(u64, MachineId, Note)| matches!(note, Note::Issued { id, .. } if !id.is_probe);
         observed.notes.iter().filter(arrival).copied().collect()
     };
     let fault_free = builder().run(6_000);
@@ -102,13 +102,13 @@ fn single_node(write_us: u64, read_us: u64) -> Builder {
 #[test]
 fn probes_use_no_server_capacity() {
     // The node can serve 50 requests per second, and the probes of two client groups send 80.
-    let outcomes = |canary_us| {
+    let outcomes = |probe_us| {
         let mut busy = single_node(20 * MS, 20 * MS);
-        busy.0.clients.canary_us = canary_us;
+        busy.0.clients.probe_us = probe_us;
         let observed = busy.run(10_000);
         let count_requests = |good: bool| {
             observed.count(|_, note| match note {
-                Note::Finished { id, outcome, .. } => !id.canary && (*outcome == Outcome::Done) == good,
+                Note::Finished { id, outcome, .. } => !id.is_probe && (*outcome == Outcome::Done) == good,
                 _ => false,
             })
         };

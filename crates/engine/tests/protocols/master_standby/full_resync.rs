@@ -39,7 +39,7 @@ fn a_wiped_standby_cannot_acknowledge_until_its_resync_ends() {
 fn diverged(builder: Builder) -> Builder {
     let asynchronous =
         builder.with(|system| system.replication.mode = ReplicationMode::Async).router(Router::Discovery);
-    asynchronous.at(2_000, isolate(&[Target::Node(0), Target::Site(0)])).at(5_000, Action::Heal)
+    asynchronous.at(2_000, isolate(&[Target::Node(0), Target::ClientGroup(0)])).at(5_000, Action::Heal)
 }
 
 #[test]

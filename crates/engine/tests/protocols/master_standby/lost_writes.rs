@@ -54,14 +54,15 @@ fn the_metrics_and_the_checker_agree_on_lost_writes() {
         let mut replay = Run::new(&builder.0, builder.0.seed);
         replay.start(&mut recorder);
         replay.run_until(until, &mut recorder);
-        let lost_by_clients = observed.record.lost().iter().filter(|ack| !ack.id.canary).count() as u64;
+        let lost_by_clients = observed.record.lost().iter().filter(|ack| !ack.id.is_probe).count() as u64;
         (recorder.metrics(until).writes, lost_by_clients)
     };
     let asynchronous =
         builder().with(|system| system.replication.mode = ReplicationMode::Async).router(Router::Discovery);
     // A failover after a crash, and one while the isolated master keeps serving and later returns.
     let crashed = asynchronous.clone().at(2_000, crash(Target::Node(0)));
-    let isolated = asynchronous.clone().at(2_000, isolate(&[Target::Node(0), Target::Site(0)])).at(5_000, Action::Heal);
+    let isolated =
+        asynchronous.clone().at(2_000, isolate(&[Target::Node(0), Target::ClientGroup(0)])).at(5_000, Action::Heal);
     for (name, builder) in [("crashed", crashed), ("isolated", isolated)] {
         let (writes, lost) = run(&builder, 9_000);
         assert_eq!(writes.lost, lost, "{name}: {writes:?}");
@@ -78,7 +79,7 @@ fn the_metrics_and_the_checker_agree_after_a_second_split_brain() {
     });
     let mut builder = split.router(Router::Discovery);
     for from in [2_000, 8_000] {
-        let partition = isolate(&[Target::Node(1), Target::Node(2), Target::Site(0)]);
+        let partition = isolate(&[Target::Node(1), Target::Node(2), Target::ClientGroup(0)]);
         builder = builder.at(from, partition).at(from + 3_000, Action::Heal);
     }
     let observed = builder.run(14_000);
@@ -88,7 +89,7 @@ fn the_metrics_and_the_checker_agree_after_a_second_split_brain() {
     let mut replay = Run::new(&builder.0, builder.0.seed);
     replay.start(&mut recorder);
     replay.run_until(until, &mut recorder);
-    let lost_by_clients = observed.record.lost().iter().filter(|ack| !ack.id.canary).count() as u64;
+    let lost_by_clients = observed.record.lost().iter().filter(|ack| !ack.id.is_probe).count() as u64;
     assert!(last == Some(A) || last == Some(B), "{:?}", observed.promotions());
     assert_eq!(recorder.metrics(until).writes.lost, lost_by_clients, "{:?}", observed.promotions());
 }

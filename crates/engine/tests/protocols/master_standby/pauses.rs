@@ -74,7 +74,7 @@ fn write_in_mid_step(route: Route) -> Observed {
         system.write_us = 20 * MS;
     });
     builder.0.clients.timeout_us = 5 * S;
-    (builder.0.clients.mean_gap_us, builder.0.clients.read_permille, builder.0.clients.canary_us) =
+    (builder.0.clients.mean_gap_us, builder.0.clients.read_permille, builder.0.clients.probe_us) =
         (Some(300 * MS), 0, None);
     if route == Route::Direct {
         builder = builder.router(Router::Vip);

@@ -157,7 +157,7 @@ fn a_master_with_too_few_standbys_rejects_writes() {
         let builder = builder().router(Router::Discovery).with(|system| {
             (system.replication.mode, system.min_replicas) = (ReplicationMode::Async, min);
         });
-        builder.at(2_000, isolate(&[Target::Node(0), Target::Site(0)])).at(8_000, Action::Heal).run(12_000)
+        builder.at(2_000, isolate(&[Target::Node(0), Target::ClientGroup(0)])).at(8_000, Action::Heal).run(12_000)
     };
     let min = MinReplicas { to_write: 1, max_lag_us: 300 * MS };
     let (unlimited, limited) = (alone(None), alone(Some(min)));

@@ -14,7 +14,7 @@ fn an_old_master_discards_its_unreplicated_entries() {
     let asynchronous =
         builder().with(|system| system.replication.mode = ReplicationMode::Async).router(Router::Discovery);
     let observed =
-        asynchronous.at(2_000, isolate(&[Target::Node(0), Target::Site(0)])).at(5_000, Action::Heal).run(9_000);
+        asynchronous.at(2_000, isolate(&[Target::Node(0), Target::ClientGroup(0)])).at(5_000, Action::Heal).run(9_000);
     let discarded = observed.notes.iter().find_map(|(_, machine, note)| match note {
         Note::Rewound { dropped, .. } if *machine == A => Some(*dropped),
         _ => None,

@@ -237,14 +237,14 @@ pub fn fault_free(cell: Cell, seed: u64) -> Scenario {
             },
         },
         clients: Clients {
-            sites: 2,
+            client_groups: 2,
             mean_gap_us: Some(80 * MS),
             read_permille: 300,
             reads_anywhere: false,
             timeout_us: draw.pick(&[400 * MS, 1_500 * MS]),
             attempts: 3,
             backoff_us: 50 * MS,
-            canary_us: Some(150 * MS),
+            probe_us: Some(150 * MS),
             retry_budget: None,
             ..Clients::default()
         },
@@ -294,8 +294,8 @@ pub fn with_random_faults(cell: Cell, seed: u64, allowed: Allowed) -> Scenario {
     if cell.writes == Writes::Shared {
         disks.push(Target::Storage);
     }
-    let sites = [Target::Site(0), Target::Site(1)];
-    let all_machines: Vec<Target> = nodes.iter().chain(&others).chain(&sites).copied().collect();
+    let client_groups = [Target::ClientGroup(0), Target::ClientGroup(1)];
+    let all_machines: Vec<Target> = nodes.iter().chain(&others).chain(&client_groups).copied().collect();
     let mut plan: Vec<(u64, Action)> = Vec::new();
     let fault_count = draw.between(1, 7);
     for _ in 0..fault_count {
@@ -334,9 +334,9 @@ pub fn with_random_faults(cell: Cell, seed: u64, allowed: Allowed) -> Scenario {
             }
             7 | 8 => {
                 // One side has the master, a client group and perhaps some other machines.
-                let site = draw.pick(&sites);
+                let client_group = draw.pick(&client_groups);
                 let (mut side, mut rest): (Vec<_>, Vec<_>) =
-                    all_machines.iter().partition(|target| **target == site || draw.one_in(4));
+                    all_machines.iter().partition(|target| **target == client_group || draw.one_in(4));
                 side.insert(0, Target::Master);
                 if rest.is_empty() {
                     rest.extend(side.pop());

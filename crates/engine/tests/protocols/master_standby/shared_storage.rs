@@ -94,7 +94,7 @@ fn two_masters(epochs: bool) -> Builder {
     builder.0.clients.mean_gap_us = Some(20 * MS);
     let cut = |from, to| Action::Cut { from, to, both_ways: true };
     let (a, b, c) = (Target::Node(0), Target::Node(1), Target::Node(2));
-    let builder = builder.at(3_000, cut(a, b)).at(3_000, cut(a, c)).at(3_000, cut(b, Target::Site(0)));
+    let builder = builder.at(3_000, cut(a, b)).at(3_000, cut(a, c)).at(3_000, cut(b, Target::ClientGroup(0)));
     let builder = builder.at(3_000, Action::Freeze { on: a }).at(4_000, Action::Thaw { on: a });
     builder.at(6_000, crash(a)).at(6_000, crash(b))
 }

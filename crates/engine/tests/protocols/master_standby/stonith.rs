@@ -76,7 +76,7 @@ fn promotion_waits_for_confirmed_fencing_and_escalates_to_the_operator() {
     let stonith = Stonith { delay_us: 100 * MS, success_ppm: 0, tries: 2, operator_us: 3 * S, ..Stonith::default() };
     let broken =
         builder().with(|system| system.fencing = Fencing { stonith: Some(stonith), lease: None, epochs: true });
-    let observed = broken.at(2_000, isolate(&[Target::Node(0), Target::Site(0)])).run(12_000);
+    let observed = broken.at(2_000, isolate(&[Target::Node(0), Target::ClientGroup(0)])).run(12_000);
     let failed = observed.count(|_, note| matches!(note, Note::FenceFailed { .. }));
     let called = observed.first(|_, note| matches!(note, Note::OperatorCalled { fencing: true, .. })).expect("called");
     let promoted_at = observed.promotions()[1].0;

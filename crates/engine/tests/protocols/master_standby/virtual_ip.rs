@@ -60,8 +60,8 @@ fn a_thawed_owner_does_not_announce_the_address() {
     let gratuitous = |sender| {
         sent(&observed, Kind::Announce, sender).iter().filter(|(_, brief)| brief.detail() != Detail::Asked).count()
     };
-    let sites = observed.run.layout().clients.len();
-    assert_eq!((gratuitous(A), gratuitous(B)), (0, 3 * sites), "only B has become its owner");
+    let client_groups = observed.run.layout().clients.len();
+    assert_eq!((gratuitous(A), gratuitous(B)), (0, 3 * client_groups), "only B has become its owner");
     // B has released the address, and A doesn't know that it ever lost it. Clients resolve it again only after a
     // timeout.
     let stepped_down = observed
@@ -83,8 +83,9 @@ fn repeated_announcements_bring_clients_back_before_they_time_out() {
     let frozen = frozen.with(|system| system.announce_again_us = Some(2 * system.detection.heartbeat_us));
     let frozen = frozen.at(2_000, Action::Freeze { on: Target::Node(0) });
     let observed = frozen.at(4_000, Action::Thaw { on: Target::Node(0) }).run(8_000);
-    let sites = observed.run.layout().clients.len();
-    let announced: Vec<u64> = sent(&observed, Kind::Announce, A).iter().map(|(at, _)| *at).step_by(sites).collect();
+    let client_groups = observed.run.layout().clients.len();
+    let announced: Vec<u64> =
+        sent(&observed, Kind::Announce, A).iter().map(|(at, _)| *at).step_by(client_groups).collect();
     let interval_us = 2 * observed.run.world().config().nodes.detection.heartbeat_us;
     let before: Vec<u64> = announced.into_iter().filter(|at| *at < 2 * S).collect();
     assert!(before.len() > 4 && before.windows(2).all(|pair| pair[1] - pair[0] >= interval_us), "{before:?}");

@@ -76,7 +76,7 @@ fn the_balancers_retries_stay_within_their_budget() {
         (pool.worker.service_us, pool.worker.service) = (20 * MS, Service::Exponential);
     });
     let observed = builder.at(2_000, crash(0)).at(2_000, crash(1)).run(12_000);
-    let requests = observed.count(|note| matches!(note, Note::Issued { id, .. } if !id.canary));
+    let requests = observed.count(|note| matches!(note, Note::Issued { id, .. } if !id.is_probe));
     let retries = observed.balancer(0).expect("the balancer is running").retries() as usize;
     assert!(retries > 20, "{retries}");
     assert!(retries <= usize::from(burst) + requests * share_permille as usize / 1_000, "{retries} for {requests}");

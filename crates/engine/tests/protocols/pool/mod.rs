@@ -38,7 +38,7 @@ impl Sink<Ha> for Observed {
         self.recorder.event(at, order, event);
         match *event {
             Event::Note { machine, note, .. } => self.notes.push((at.us(), machine, note)),
-            Event::Sent { to, brief, .. } if !brief.canary && self.run.layout().data_index(to).is_some() => {
+            Event::Sent { to, brief, .. } if !brief.is_probe && self.run.layout().data_index(to).is_some() => {
                 if matches!(brief.kind, Kind::ReadRequest | Kind::WriteRequest) {
                     self.sent.push((at.us(), to));
                 }
@@ -119,7 +119,7 @@ impl Observed {
     /// Counts the client requests that succeeded and that didn't, in a time range.
     pub fn ended(&self, from_ms: u64, to_ms: u64) -> (usize, usize) {
         let ended = self.notes.iter().filter_map(|(at, _, note)| match note {
-            Note::Finished { id, outcome, .. } if !id.canary && (from_ms * MS..to_ms * MS).contains(at) => {
+            Note::Finished { id, outcome, .. } if !id.is_probe && (from_ms * MS..to_ms * MS).contains(at) => {
                 Some(*outcome == Outcome::Done)
             }
             _ => None,
@@ -135,7 +135,7 @@ impl Observed {
     pub fn failed(&self, kind: OpKind) -> usize {
         self.count(|note| {
             matches!(note, Note::Finished { id, kind: finished_kind, outcome, .. }
-                if !id.canary && *finished_kind == kind && *outcome != Outcome::Done)
+                if !id.is_probe && *finished_kind == kind && *outcome != Outcome::Done)
         })
     }
 

@@ -125,8 +125,8 @@ fn probes_queue_like_requests_but_use_no_capacity() {
         (pool.nodes, pool.worker.servers, pool.worker.queue) = (1, 1, 0);
         pool.worker.service_us = 10 * MS;
     });
-    lone.0.clients.sites = 1;
-    lone.0.clients.canary_us = Some(5 * MS);
+    lone.0.clients.client_groups = 1;
+    lone.0.clients.probe_us = Some(5 * MS);
     lone.0.clients.mean_gap_us = None;
     let idle = lone.run(3_000);
     assert_eq!(idle.recorder.outages().len(), 0, "{:?}", idle.recorder.outages());

@@ -65,7 +65,7 @@ fn with_random_faults(seed: u64) -> Builder {
             node(draw(u64::from(nodes)) as u8)
         };
         let worker = node(draw(u64::from(nodes)) as u8);
-        let site = Target::Site(draw(2) as u8);
+        let client_group = Target::ClientGroup(draw(2) as u8);
         builder = builder.at(
             at,
             match draw(14) {
@@ -79,8 +79,8 @@ fn with_random_faults(seed: u64) -> Builder {
                 7 => Action::Recover { on: worker },
                 8 => Action::Drain { on: worker },
                 9 => Action::Ready { on: worker },
-                10 => Action::Cut { from: on, to: site, both_ways: draw(2) == 0 },
-                11 => Action::Partition { groups: vec![vec![site], vec![on]] },
+                10 => Action::Cut { from: on, to: client_group, both_ways: draw(2) == 0 },
+                11 => Action::Partition { groups: vec![vec![client_group], vec![on]] },
                 12 => Action::Load { permille: 500 * draw(12) as u32 },
                 _ => Action::BadRelease,
             },

@@ -171,7 +171,7 @@ fn the_last_in_sync_replica_leads_again_with_an_empty_disk() {
     ] {
         let run = database(settings, events).set("clients.mean_gap_us", 100_000).run(80, 1);
         let is_acknowledged = |note: &Note| match *note {
-            Note::Finished { id, kind: OpKind::Write, outcome: Outcome::Done, .. } => !id.canary,
+            Note::Finished { id, kind: OpKind::Write, outcome: Outcome::Done, .. } => !id.is_probe,
             _ => false,
         };
         let earlier = run.notes.iter().filter(|(at, _, note)| *at < 31.0 && is_acknowledged(note)).count();

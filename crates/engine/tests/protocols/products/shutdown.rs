@@ -91,9 +91,9 @@ fn a_new_pacemaker_master_does_not_wait_for_the_peer_it_has_fenced() {
 
 #[test]
 fn a_kafka_broker_moves_leadership_first() {
-    let claim = json!({ "ttl_us": 18_000_000, "keep_alive_us": 6_000_000 });
+    let lease = json!({ "ttl_us": 18_000_000, "keep_alive_us": 6_000_000 });
     for shards in [1, 3] {
-        let workers = json!({ "count": 3, "copies": 3, "shards": shards, "recovery_us": 0, "claim": claim });
+        let workers = json!({ "count": 3, "copies": 3, "shards": shards, "recovery_us": 0, "claim": lease });
         let setup = preset("zookeeper").set("system.cluster.data", json!({ "workers": workers }));
         let mut setup = setup.at(20.0, "stop", "master");
         setup.document.as_object_mut().unwrap().remove("router");

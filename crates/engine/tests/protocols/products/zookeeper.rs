@@ -12,12 +12,12 @@ fn first_step_back(run: &Outcome) -> Option<f64> {
     let (mut seen, mut required) = (BTreeMap::<_, Pos>::new(), BTreeMap::new());
     for (at, _, note) in &run.notes {
         match *note {
-            Note::Issued { id, key, .. } => _ = required.insert(id, seen.get(&(id.site, key)).copied()),
+            Note::Issued { id, key, .. } => _ = required.insert(id, seen.get(&(id.client_group, key)).copied()),
             Note::Finished { id, kind, key, outcome: note::Outcome::Done, version } => {
                 if kind == OpKind::Read && Some(version) < required[&id] {
                     return Some(*at);
                 }
-                let newest = seen.entry((id.site, key)).or_default();
+                let newest = seen.entry((id.client_group, key)).or_default();
                 *newest = version.max(*newest);
             }
             _ => {}

@@ -23,7 +23,7 @@ struct Protected {
 impl Protected {
     fn new(hop: Hop, policy: &Value) -> Self {
         let (changes, caller, servers) = match hop {
-            Hop::Service => (json!({"clients": policy}), Target::Site(0), vec![Target::App(0)]),
+            Hop::Service => (json!({"clients": policy}), Target::ClientGroup(0), vec![Target::App(0)]),
             Hop::Backends => (
                 json!({"service": {"load_balancers": as_balancer(policy), "app": {"nodes": 4}}}),
                 Target::LoadBalancer(0),

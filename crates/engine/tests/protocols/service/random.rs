@@ -181,7 +181,7 @@ impl Draw {
 
     /// Returns a fault or a repair. Client groups keep running, so that all their requests can end.
     fn action(&mut self, servers: &[Target]) -> Action {
-        let (on, other) = (self.one_of(servers), self.one_of(&[servers, &[Target::Site(0)]].concat()));
+        let (on, other) = (self.one_of(servers), self.one_of(&[servers, &[Target::ClientGroup(0)]].concat()));
         let actions = [
             Action::ProcessCrash { on },
             Action::MachineCrash { on },
@@ -225,7 +225,7 @@ impl Sink<Ha> for Outcomes {
             Note::Issued { id, .. } => self.repeated.extend(self.open.insert(id, at).map(|_| id)),
             Note::Finished { id, kind, outcome, .. } => {
                 self.repeated.extend(self.open.remove(&id).is_none().then_some(id));
-                self.served += u64::from(outcome == Outcome::Done && !id.canary);
+                self.served += u64::from(outcome == Outcome::Done && !id.is_probe);
                 self.failed_writes.extend((kind == OpKind::Write && outcome == Outcome::Failed).then_some(id));
             }
             Note::Acknowledged { id, .. } => _ = self.acknowledged.insert(id),

@@ -94,7 +94,7 @@ impl Trace {
         let (mut issued, mut requests) = (BTreeMap::new(), Vec::new());
         for (at, note) in self.notes() {
             match note {
-                Note::Issued { id, .. } if !id.canary => _ = issued.insert(id, at),
+                Note::Issued { id, .. } if !id.is_probe => _ = issued.insert(id, at),
                 Note::Finished { id, kind, outcome, version, .. } => {
                     requests.extend(issued.get(&id).map(|since| Request {
                         id,
@@ -116,7 +116,7 @@ impl Trace {
         for (at, event) in &self.0 {
             if let Event::Sent { to, brief, .. } = event
                 && matches!(brief.kind, Kind::ReadRequest | Kind::WriteRequest)
-                && !brief.canary
+                && !brief.is_probe
                 && servers.contains(to)
             {
                 attempts.entry(brief.number).or_default().push(*at);

@@ -101,7 +101,9 @@ fn home_shards_keep_requests_in_their_region() {
 fn every_shard_has_a_client_group_and_every_group_a_shard() {
     let users = |changes: Value| {
         let config = quiet("active-active", &changes).run.world().config().clone();
-        let users = |shard| (0..config.clients.sites).filter(|site| config.uses_shard(*site, shard)).collect();
+        let users = |shard| {
+            (0..config.clients.client_groups).filter(|client_group| config.uses_shard(*client_group, shard)).collect()
+        };
         (0..config.shards()).map(users).collect::<Vec<Vec<u8>>>()
     };
     let placed = |zones: Value| json!({"network": {"zones": zones}});

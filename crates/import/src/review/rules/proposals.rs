@@ -73,7 +73,7 @@ impl Rules<'_> {
         if topic.counts_lost_writes() {
             for clients in systems.iter_mut().map(|system| &mut system.clients) {
                 clients.read_permille = 500;
-                clients.mean_gap_us = Some(u64::from(clients.sites) * SECOND_US / (2 * WRITES_PER_SECOND));
+                clients.mean_gap_us = Some(u64::from(clients.client_groups) * SECOND_US / (2 * WRITES_PER_SECOND));
             }
         }
         if topic == Topic::Timeout("proxy_read_timeout") {

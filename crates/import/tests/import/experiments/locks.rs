@@ -41,7 +41,7 @@ pub fn run(experiment: &Experiment, scenario: &Scenario, seed: u64) -> Observed 
     if let Setup::Cluster(cluster) = &mut scenario.system {
         cluster.cold_start = true;
     }
-    scenario.clients.canary_us = None;
+    scenario.clients.probe_us = None;
     let start_ms = 15_000 + seed * 7_417 % 12_000;
     let time = |ms: u64| SimTime::from_us(1_000 * (start_ms + ms));
     let mut run = Run::new(&scenario, seed);

@@ -129,12 +129,12 @@ impl Experiment {
         };
         let Client { every_ms, timeout_ms, is_poisson, reads, .. } = self.client;
         let clients = &mut scenario.clients;
-        (clients.sites, clients.attempts, clients.timeout_us) = (1, 1, 1_000 * timeout_ms);
+        (clients.client_groups, clients.attempts, clients.timeout_us) = (1, 1, 1_000 * timeout_ms);
         clients.read_permille = if reads { 1_000 } else { 0 };
         // Probes don't count as replication lag, or as Redis's changes, so those limits need users who write at the same rate.
         let counts_writes = self.product == "patroni" || self.settings.contains_key("save");
         clients.mean_gap_us = (is_poisson || counts_writes).then_some(1_000 * every_ms);
-        clients.canary_us = (!is_poisson).then_some(1_000 * every_ms);
+        clients.probe_us = (!is_poisson).then_some(1_000 * every_ms);
         // A namespace doesn't boot, and the app servers do no work.
         scenario.machines.boot_us = 0;
         // No file says how long a crash recovery takes. This time is fitted to the logs of the harness's tiny database.

@@ -46,8 +46,8 @@ impl Sink<Ha> for Log {
         }
         let Event::Note { machine, note, .. } = event else { return };
         match *note {
-            Note::Issued { id, .. } | Note::Finished { id, .. } if id.canary != self.observes_probes => {}
-            Note::Issued { id, kind, .. } if !id.canary || kind == OpKind::Write => {
+            Note::Issued { id, .. } | Note::Finished { id, .. } if id.is_probe != self.observes_probes => {}
+            Note::Issued { id, kind, .. } if !id.is_probe || kind == OpKind::Write => {
                 self.sent.insert(id.ordinal, at.us() / 1_000);
             }
             Note::Issued { id, .. } => {

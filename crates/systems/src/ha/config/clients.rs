@@ -17,7 +17,8 @@ const PROBE_INTERVAL_US: Micros = 50_000;
 #[serde(default, deny_unknown_fields)]
 pub struct ClientConfig {
     /// The number of client groups. Each group is one machine in the simulation, and sends its own stream of requests.
-    pub sites: u8,
+    #[serde(rename = "sites")]
+    pub client_groups: u8,
     /// The mean time between two requests of one client group. Requests arrive at random, as a Poisson process. With
     /// `null`, clients send no requests.
     pub mean_gap_us: Option<Micros>,
@@ -37,7 +38,8 @@ pub struct ClientConfig {
     pub backoff_us: Micros,
     /// The interval between probes: synthetic reads and writes that each client group sends to measure when the service
     /// is up. With `null`, there are no probes, and time-based availability isn't measured.
-    pub canary_us: Option<Micros>,
+    #[serde(rename = "canary_us")]
+    pub probe_us: Option<Micros>,
     /// Limits each client group's retries to a share of its requests. With `null`, only `attempts` limits them.
     pub retry_budget: Option<RetryBudget>,
     /// Whether the delay before a retry is a random time between 0 and the backoff (full jitter). With `false`, it is a
@@ -81,7 +83,7 @@ impl ClientConfig {
 impl Default for ClientConfig {
     fn default() -> Self {
         Self {
-            sites: 2,
+            client_groups: 2,
             mean_gap_us: Some(MEAN_GAP_US),
             read_permille: 500,
             reads_anywhere: false,
@@ -89,7 +91,7 @@ impl Default for ClientConfig {
             timeout_us: 2_500_000,
             attempts: 2,
             backoff_us: 500_000,
-            canary_us: Some(PROBE_INTERVAL_US),
+            probe_us: Some(PROBE_INTERVAL_US),
             retry_budget: None,
             full_jitter: false,
             deadline_us: None,
@@ -102,7 +104,7 @@ impl Default for ClientConfig {
 
 impl HasOptions for ClientConfig {
     const OPTIONS: &'static [Field] = &[
-        up_to("sites", 1, limits::SITES),
+        up_to("sites", 1, limits::CLIENT_GROUPS),
         ms("mean_gap_us", MS, DAY).or_none(MEAN_GAP_US),
         number("read_permille", 0, 1_000, Unit::Permille),
         flag("reads_anywhere"),

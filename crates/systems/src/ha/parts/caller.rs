@@ -184,7 +184,7 @@ impl Caller {
     /// Starts a call.
     pub fn call(&mut self, now: LocalTime, call: Call, out: &mut Outbox<Ha>) {
         let Call { id, op, .. } = call;
-        self.guard.deposit(id.canary, out);
+        self.guard.deposit(id.is_probe, out);
         let slot = self.slots.free();
         let limit = if self.hop == Hop::Service { Limit::ClientRequests } else { Limit::Calls };
         if self.slots.count_like(id) == limit.value() {
@@ -247,7 +247,7 @@ impl Caller {
     /// Begins an attempt, which first has to pass the guard.
     fn attempt(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
         let Some(Pending { id, deadline, .. }) = self.slots.get(slot).copied() else { return };
-        if let Err(why) = self.guard.enter(now, slot as u16, id.canary, deadline, out) {
+        if let Err(why) = self.guard.enter(now, slot as u16, id.is_probe, deadline, out) {
             self.reject(slot, why, out);
         } else if let Some(wait_us) = self.guard.wait_us(now, deadline) {
             out.set_timer(Timer::Request(self.timer_number(slot)), wait_us, wait_us);
@@ -276,7 +276,7 @@ impl Caller {
         let link = target.map_or(Link::default(), |target| *self.links.entry(target).or_default());
         self.slots[slot] = Pending { target, link, started: Some(now), ..pending };
         if target.is_none() && self.hop == Hop::Cache {
-            self.guard.leave(now, pending.id.canary, false, out);
+            self.guard.leave(now, pending.id.is_probe, false, out);
             return self.reject(slot, Failure::NoBackend, out);
         }
         let timeout_us = self.guard.timeout_us(now, pending.deadline);
@@ -321,7 +321,7 @@ impl Caller {
     fn timed_out(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
         let Some(pending) = self.slots.get(slot).copied() else { return };
         if pending.started.is_none() {
-            self.guard.abandon(slot as u16, pending.id.canary);
+            self.guard.abandon(slot as u16, pending.id.is_probe);
             return self.reject(slot, Failure::BulkheadFull, out);
         }
         // An attempt that its deadline has cut short says nothing about the server, unless that has been silent for a whole timeout.
@@ -329,7 +329,7 @@ impl Caller {
         let is_suspect = |target: &MachineId| {
             !has_passed(pending.deadline, now) || self.silent_since.get(target).is_some_and(is_overdue)
         };
-        let is_ignored = self.ignores_write_probes && pending.id.canary && pending.op.kind != OpKind::Read;
+        let is_ignored = self.ignores_write_probes && pending.id.is_probe && pending.op.kind != OpKind::Read;
         if let Some(target) = pending.target.filter(|target| !is_ignored && is_suspect(target)) {
             self.silent_since.remove(&target);
             // If nothing has arrived on the connection since the request was sent, the peer may be dead, so later requests use a
@@ -367,7 +367,7 @@ impl Caller {
         if let (Some(target), Some(started)) = (pending.target.take(), pending.started.take()) {
             self.reporter.called(pending.id, target, now.since(started), result, out);
         }
-        self.guard.leave(now, pending.id.canary, !matches!(result, CallResult::Failed(_)), out);
+        self.guard.leave(now, pending.id.is_probe, !matches!(result, CallResult::Failed(_)), out);
     }
 
     /// Retries a failed attempt, or ends the call.
@@ -378,18 +378,18 @@ impl Caller {
         pending.unknown |= unknown && pending.op.kind != OpKind::Read;
         let Pending { id, call, .. } = *pending;
         // A client group doesn't retry probes. Further in, they are treated like any request.
-        let is_last = id.canary && self.hop == Hop::Service
+        let is_last = id.is_probe && self.hop == Hop::Service
             || id.direct_node().is_some()
             || pending.attempt + 1 >= self.guard.policy().attempts.min(pending.attempt_numbers);
         if is_last {
             return self.finish(slot, Answer::Failed, out);
         }
         pending.attempt += 1;
-        let request_key = (self.hop as u64) << 48 | u64::from(id.site) << 32 | u64::from(id.ordinal);
+        let request_key = (self.hop as u64) << 48 | u64::from(id.client_group) << 32 | u64::from(id.ordinal);
         let attempt_key = u64::from(call.attempt) << 8 | u64::from(pending.attempt);
         let mut rng = Rng::keyed(self.seed, Domain::Attempt, request_key, attempt_key);
         let delay_us = self.guard.backoff_us(pending.attempt, &mut rng);
-        if has_passed(pending.deadline, now.after(delay_us)) || !self.guard.grants_retry(id.canary, out) {
+        if has_passed(pending.deadline, now.after(delay_us)) || !self.guard.grants_retry(id.is_probe, out) {
             return self.finish(slot, Answer::Failed, out);
         }
         out.cancel_timer(Timer::Request(number));

@@ -15,8 +15,9 @@ pub fn timer_to_fire(machine: &Machine<Ha>) -> Option<Timer> {
     let process = machine.process().filter(|_| machine.status() == Status::Up)?;
     match &process.kind {
         NodeKind::Sentinel(sentinel) => (!sentinel.is_tilted() && !sentinel.finds_down().0).then_some(Timer::Silence),
-        NodeKind::Holder(worker) => (worker.config().checks_claims() && worker.registrar().claim().is_some())
-            .then_some(Timer::Registry(registry::Timer::Claim)),
+        NodeKind::Holder(worker) => (worker.config().checks_claims()
+            && worker.registrar().lease_and_expiry().is_some())
+        .then_some(Timer::Registry(registry::Timer::OwnLease)),
         // By hand, its timer is never set.
         NodeKind::PaperRaft(_) => process.countdown(),
         _ => process.countdown().filter(|timer| machine.timers().iter().any(|armed| armed.timer == *timer)),

@@ -62,7 +62,7 @@ impl RequestId {
     /// Returns the request, if it is about `x`.
     #[doc(hidden)]
     pub fn own(self) -> Option<OwnRequest> {
-        OwnRequest::of_ordinal(self.ordinal).filter(|_| !self.canary)
+        OwnRequest::of_ordinal(self.ordinal).filter(|_| !self.is_probe)
     }
 
     /// Returns the node to which the user has sent this request directly.

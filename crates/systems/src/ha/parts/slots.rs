@@ -20,7 +20,7 @@ pub(in crate::ha) struct Slots<T> {
 
 /// Returns a number that sorts by request, then by slot.
 fn key(id: RequestId, slot: usize) -> u64 {
-    u64::from(id.site) << 49 | u64::from(id.canary) << 48 | u64::from(id.ordinal) << 16 | slot as u64
+    u64::from(id.client_group) << 49 | u64::from(id.is_probe) << 48 | u64::from(id.ordinal) << 16 | slot as u64
 }
 
 impl<T> Slots<T> {
@@ -34,7 +34,7 @@ impl<T> Slots<T> {
 
     /// Returns the number of probes if `id` is a probe, and otherwise the number of requests.
     pub fn count_like(&self, id: RequestId) -> usize {
-        if id.canary { self.probes } else { self.keys.len() - self.probes }
+        if id.is_probe { self.probes } else { self.keys.len() - self.probes }
     }
 
     /// Returns a number above every slot that is taken.
@@ -55,14 +55,14 @@ impl<T> Slots<T> {
             self.taken.resize(slot / 64 + 1, 0);
         }
         self.items[slot] = Some((id, item));
-        self.probes += usize::from(id.canary);
+        self.probes += usize::from(id.is_probe);
         self.taken[slot / 64] |= 1 << (slot % 64);
         self.keys.insert(self.rank(key(id, slot)), key(id, slot));
     }
 
     pub fn remove(&mut self, slot: usize) -> Option<T> {
         let (id, item) = self.items.get_mut(slot)?.take()?;
-        self.probes -= usize::from(id.canary);
+        self.probes -= usize::from(id.is_probe);
         self.taken[slot / 64] &= !(1 << (slot % 64));
         self.keys.remove(self.rank(key(id, slot)));
         // Otherwise every checkpoint would copy the empty slots of the largest backlog so far.
@@ -121,7 +121,11 @@ mod tests {
         let mut rng = Rng::keyed(1, Domain::Request, 0, 0);
         let (mut slots, mut plain) = (Slots::new(), vec![None; 1_000]);
         for _ in 0..20_000 {
-            let id = RequestId { site: rng.below(2) as u8, ordinal: rng.below(40) as u32, canary: rng.below(2) == 0 };
+            let id = RequestId {
+                client_group: rng.below(2) as u8,
+                ordinal: rng.below(40) as u32,
+                is_probe: rng.below(2) == 0,
+            };
             let attempt = rng.below(3);
             let found = slots.find(id, |own| *own == attempt);
             assert_eq!(found, plain.iter().position(|item| *item == Some((id, attempt))));

@@ -31,7 +31,7 @@ const RENUMBER_US: Micros = 250;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     config: Rc<Config>,
-    site: u8,
+    client_group: u8,
     next_request: u32,
     next_probe: u32,
     load_permille: u32,
@@ -41,18 +41,18 @@ pub struct Client {
 }
 
 impl Client {
-    pub(in crate::ha) fn new(config: Rc<Config>, machine: MachineId, site: u8) -> Self {
+    pub(in crate::ha) fn new(config: Rc<Config>, machine: MachineId, client_group: u8) -> Self {
         let shared = Rc::clone(&config);
         let route = match (&config.ingress, config.layout.service.ingress) {
             (Some(Ingress::GlobalBalancer(_)), Some(balancer)) => Route::Fixed(balancer),
             (Some(Ingress::Keepalived(vrrp)), _) => Route::Arp(ArpRoute::new(shared, vrrp)),
             (None, _) if config.service.is_none() => {
-                Route::Data(DataRoute::new(shared, machine, site, config.clients.timeout_us))
+                Route::Data(DataRoute::new(shared, machine, client_group, config.clients.timeout_us))
             }
-            _ => Route::Front(FrontRoute::new(shared, machine, site)),
+            _ => Route::Front(FrontRoute::new(shared, machine, client_group)),
         };
         Self {
-            site,
+            client_group,
             next_request: 0,
             next_probe: 0,
             load_permille: 1000,
@@ -118,7 +118,7 @@ impl Client {
         match *input {
             Input::Start => self.start(now, first, out),
             Input::Timer(Timer::Arrival) => self.arrive(now, out),
-            Input::Timer(Timer::Canary) => self.send_probes(now, out),
+            Input::Timer(Timer::Probe) => self.send_probes(now, out),
             Input::Command(Command::Load(permille)) => {
                 self.load_permille = permille;
                 self.schedule_arrival(out);
@@ -126,7 +126,7 @@ impl Client {
             Input::Command(Command::Own(request)) => {
                 self.issue(
                     now,
-                    RequestId { site: self.site, ordinal: request.ordinal(), canary: false },
+                    RequestId { client_group: self.client_group, ordinal: request.ordinal(), is_probe: false },
                     request.op(),
                     out,
                 );
@@ -147,13 +147,13 @@ impl Client {
             (self.next_request, self.next_probe) = (unused, probes as u32);
         }
         self.schedule_arrival(out);
-        if self.config.clients.canary_us.is_some() {
+        if self.config.clients.probe_us.is_some() {
             self.send_probes(now, out);
         }
     }
 
     fn rng(&self, ordinal: u32) -> Rng {
-        Rng::keyed(self.config.seed, Domain::Request, self.site.into(), ordinal.into())
+        Rng::keyed(self.config.seed, Domain::Request, self.client_group.into(), ordinal.into())
     }
 
     fn schedule_arrival(&mut self, out: &mut Outbox<Ha>) {
@@ -165,14 +165,14 @@ impl Client {
     }
 
     fn arrive(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
-        let id = RequestId { site: self.site, ordinal: self.next_request, canary: false };
+        let id = RequestId { client_group: self.client_group, ordinal: self.next_request, is_probe: false };
         let mut rng = self.rng(id.ordinal);
         rng.word(); // the first draw was the arrival gap
         let read = rng.chance_ppm(self.config.clients.read_permille * 1000);
         let keys = self.config.first_probe_key();
         let key = match &self.popularity {
             Some(popularity) => self.config.key_of_item(popularity.item(id)),
-            None => self.config.item_of_group(self.site, rng.below(keys.into()) as u16, keys.into()) as u8,
+            None => self.config.item_of_group(self.client_group, rng.below(keys.into()) as u16, keys.into()) as u8,
         };
         let kind = if std::mem::take(&mut self.poison_next) {
             OpKind::Poison
@@ -189,17 +189,17 @@ impl Client {
     /// Sends one write probe and one read probe to every shard that the group uses.
     fn send_probes(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         for key in (self.config.first_probe_key()..KEYS as u8).rev() {
-            if !self.config.uses_shard(self.site, self.config.shard_of(key)) {
+            if !self.config.uses_shard(self.client_group, self.config.shard_of(key)) {
                 continue;
             }
             for kind in [OpKind::Write, OpKind::Read] {
-                let id = RequestId { site: self.site, ordinal: self.next_probe, canary: true };
+                let id = RequestId { client_group: self.client_group, ordinal: self.next_probe, is_probe: true };
                 self.next_probe += 1;
                 self.issue(now, id, Op { kind, key }, out);
             }
         }
-        if let Some(interval_us) = self.config.clients.canary_us {
-            out.set_timer(Timer::Canary, interval_us, interval_us);
+        if let Some(interval_us) = self.config.clients.probe_us {
+            out.set_timer(Timer::Probe, interval_us, interval_us);
         }
     }
 

@@ -4,8 +4,8 @@
 //! An [`Action`] selects machines by [`Target`]: a fixed machine ("data node 1") or a role ("the master"), which is
 //! resolved when the action happens.
 //!
-//! Most faults set a parameter (`Kind::Dial`), and end when it returns to its normal value. The others are one-off
-//! events (`Kind::Stroke`), such as a crash, which another action repairs. [`Action::row`] classifies an action,
+//! Most faults set a parameter (`Kind::Parameter`), and end when it returns to its normal value. The others are one-off
+//! events (`Kind::OneOff`), such as a crash, which another action repairs. [`Action::row`] classifies an action,
 //! [`Action::listed`] lists useful values, and [`AMOUNTS`] gives the parameters' ranges. Scenarios, metrics,
 //! predictions and the page all use these tables.
 
@@ -460,16 +460,16 @@ pub struct Row<'a> {
     /// The action that undoes this one on the same machines. `None` if it is irreversible or itself a repair.
     pub undo: Option<Action>,
     /// The action's targets.
-    pub whom: TargetsMut<'a>,
+    pub targets: TargetsMut<'a>,
 }
 
 /// The kind of an action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     /// Sets a parameter. Any value but the normal one is a fault.
-    Dial,
+    Parameter,
     /// A one-off fault.
-    Stroke,
+    OneOff,
     /// Repairs a one-off fault.
     Repair,
     /// An operator command.
@@ -539,19 +539,19 @@ impl<'a> TargetsMut<'a> {
 }
 
 fn adjustable(fault: Fault<Ha>, normal: Action, targets: TargetsMut<'_>) -> Row<'_> {
-    Row { kind: Kind::Dial, fault: Some(fault), undo: Some(normal), whom: targets }
+    Row { kind: Kind::Parameter, fault: Some(fault), undo: Some(normal), targets: targets }
 }
 
 fn one_shot(fault: Fault<Ha>, undo: impl Into<Option<Action>>, targets: TargetsMut<'_>) -> Row<'_> {
-    Row { kind: Kind::Stroke, fault: Some(fault), undo: undo.into(), whom: targets }
+    Row { kind: Kind::OneOff, fault: Some(fault), undo: undo.into(), targets: targets }
 }
 
 fn repair(fault: Fault<Ha>, targets: TargetsMut<'_>) -> Row<'_> {
-    Row { kind: Kind::Repair, fault: Some(fault), undo: None, whom: targets }
+    Row { kind: Kind::Repair, fault: Some(fault), undo: None, targets: targets }
 }
 
 fn operator_command(undo: impl Into<Option<Action>>, targets: TargetsMut<'_>) -> Row<'_> {
-    Row { kind: Kind::Order, fault: None, undo: undo.into(), whom: targets }
+    Row { kind: Kind::Order, fault: None, undo: undo.into(), targets: targets }
 }
 
 impl Action {
@@ -642,7 +642,7 @@ impl Action {
                 adjustable(inject(Command::Load(*permille)), Self::Load { permille: USUAL }, Clients)
             }
             Self::DropMessage { from, to, .. } => {
-                Row { kind: Kind::Stroke, fault: None, undo: None, whom: Way(from, to, false) }
+                Row { kind: Kind::OneOff, fault: None, undo: None, targets: Way(from, to, false) }
             }
             Self::Deliver { from, to, .. } | Self::Duplicate { from, to, .. } => {
                 operator_command(None, Way(from, to, false))
@@ -876,7 +876,7 @@ mod tests {
         assert_eq!(read(r#""heal""#), Action::Heal);
         assert_eq!(
             read(r#"{"cut": {"from": {"node": 0}, "to": {"site": 1}}}"#),
-            Action::Cut { from: Target::Node(0), to: Target::Site(1), both_ways: true },
+            Action::Cut { from: Target::Node(0), to: Target::ClientGroup(1), both_ways: true },
         );
         assert_eq!(read(r#"{"switchover": {}}"#), Action::Switchover { to: None });
     }

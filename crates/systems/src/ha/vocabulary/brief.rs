@@ -18,7 +18,8 @@ pub struct Brief {
     /// The kind of message.
     pub kind: Kind,
     /// Whether the message belongs to a probe.
-    pub canary: bool,
+    #[serde(rename = "canary")]
+    pub is_probe: bool,
     /// The message's epoch, or 0 if it has none.
     pub epoch: u32,
     /// The message's log index, round, or request ordinal.
@@ -97,7 +98,8 @@ pub enum Kind {
     WatchFired,
     KeepAlive,
     Kept,
-    ClaimGone,
+    #[serde(rename = "claim_gone")]
+    LeaseGone,
     Order,
     Ordered,
     Unavailable,
@@ -131,19 +133,27 @@ pub enum Kind {
 
 impl StableHash for Brief {
     fn words(&self, sink: &mut impl FnMut(u64)) {
-        sink(self.kind as u64 | u64::from(self.canary) << 8 | u64::from(self.lane) << 16 | u64::from(self.epoch) << 32);
+        sink(
+            self.kind as u64 | u64::from(self.is_probe) << 8 | u64::from(self.lane) << 16 | u64::from(self.epoch) << 32,
+        );
         sink(u64::from(self.number) << 32 | u64::from(self.encoded_detail));
     }
 }
 
 impl MessageBrief<Brief> for Message {
     fn brief(&self) -> Brief {
-        let summary =
-            |kind, epoch, number, encoded_detail| Brief { kind, canary: false, epoch, number, encoded_detail, lane: 0 };
+        let summary = |kind, epoch, number, encoded_detail| Brief {
+            kind,
+            is_probe: false,
+            epoch,
+            number,
+            encoded_detail,
+            lane: 0,
+        };
         match self {
             Self::Request { id, attempt, op, epoch, .. } => {
                 let kind = if op.kind == OpKind::Read { Kind::ReadRequest } else { Kind::WriteRequest };
-                Brief { canary: id.canary, ..summary(kind, *epoch, id.ordinal, u32::from(*attempt)) }
+                Brief { is_probe: id.is_probe, ..summary(kind, *epoch, id.ordinal, u32::from(*attempt)) }
             }
             Self::Response { id, attempt, answer, epoch } => {
                 let kind = match answer {
@@ -152,7 +162,7 @@ impl MessageBrief<Brief> for Message {
                     Answer::NotMaster(_) => Kind::NotMaster,
                     Answer::Failed | Answer::Unknown | Answer::Refused => Kind::Failed,
                 };
-                Brief { canary: id.canary, ..summary(kind, *epoch, id.ordinal, u32::from(*attempt)) }
+                Brief { is_probe: id.is_probe, ..summary(kind, *epoch, id.ordinal, u32::from(*attempt)) }
             }
             Self::Check { round, deep } => summary(Kind::Check, 0, *round, u32::from(*deep)),
             Self::CheckReply { round, epoch, well: healthy, .. } => {

@@ -21,17 +21,19 @@ pub struct Pos {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct RequestId {
     /// The client group's index.
-    pub site: u8,
+    #[serde(rename = "site")]
+    pub client_group: u8,
     /// The request's sequence number in its client group. Probes are numbered separately.
     pub ordinal: u32,
     /// Whether the request is a probe.
-    pub canary: bool,
+    #[serde(rename = "canary")]
+    pub is_probe: bool,
 }
 
 impl RequestId {
     /// Returns a random number generator that belongs to this request. `purpose` separates several in one domain.
     pub(in crate::ha) fn rng(self, seed: u64, domain: Domain, purpose: u8) -> Rng {
-        let owner = u64::from(self.site) | u64::from(self.canary) << 8 | u64::from(purpose) << 16;
+        let owner = u64::from(self.client_group) | u64::from(self.is_probe) << 8 | u64::from(purpose) << 16;
         Rng::keyed(seed, domain, owner, self.ordinal.into())
     }
 }
@@ -71,7 +73,7 @@ pub struct Entry {
 
 impl Entry {
     pub(in crate::ha) fn is_probe(&self) -> bool {
-        self.request.is_some_and(|id| id.canary)
+        self.request.is_some_and(|id| id.is_probe)
     }
 }
 

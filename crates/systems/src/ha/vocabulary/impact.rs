@@ -24,11 +24,11 @@ pub enum Impact {
 fn look_up(fault: &Fault<Ha>) -> Option<(Kind, Option<Fault<Ha>>)> {
     // The table has no entries for these, whose machines are only known at run time.
     match *fault {
-        Fault::CutBetween(first, second) => return Some((Kind::Stroke, Some(Fault::MendBetween(first, second)))),
+        Fault::CutBetween(first, second) => return Some((Kind::OneOff, Some(Fault::MendBetween(first, second)))),
         Fault::Command(on, Command::Kubernetes(kubernetes::Command::Rollout(release)))
             if release != Release::Working =>
         {
-            return Some((Kind::Stroke, Some(Fault::Command(on, Command::Kubernetes(kubernetes::Command::Undo)))));
+            return Some((Kind::OneOff, Some(Fault::Command(on, Command::Kubernetes(kubernetes::Command::Undo)))));
         }
         Fault::MendBetween(..)
         | Fault::Command(_, Command::ServiceStart | Command::Kubernetes(kubernetes::Command::Undo)) => {
@@ -70,8 +70,8 @@ impl Impact {
             (Fault::Command(_, Command::Load(permille)), _) if *permille < USUAL => Self::Order,
             (Fault::DropMessage { .. }, _) => Self::Harm,
             (Fault::Partition(0), _) | (_, Some((Kind::Repair, _))) => Self::Repair,
-            (_, Some((Kind::Dial, Some(normal)))) if normal.detail() == fault.detail() => Self::Repair,
-            (_, Some((Kind::Dial | Kind::Stroke, _))) => Self::Harm,
+            (_, Some((Kind::Parameter, Some(normal)))) if normal.detail() == fault.detail() => Self::Repair,
+            (_, Some((Kind::Parameter | Kind::OneOff, _))) => Self::Harm,
             (_, Some((Kind::Order, _)) | None) => Self::Order,
         }
     }
@@ -100,7 +100,7 @@ pub fn remedy(fault: &Fault<Ha>) -> Option<Fault<Ha>> {
     match (kind, undo) {
         (Kind::Repair, _) => Some(*fault),
         // Another jump doesn't repair a clock jump.
-        (Kind::Stroke, Some(undo)) if is_same_kind(&undo, fault) => None,
+        (Kind::OneOff, Some(undo)) if is_same_kind(&undo, fault) => None,
         (_, undo) => undo,
     }
 }

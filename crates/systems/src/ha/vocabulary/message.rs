@@ -353,7 +353,8 @@ pub enum Timer {
     /// The next request.
     Arrival,
     /// The next probe.
-    Canary,
+    #[serde(rename = "canary")]
+    Probe,
     /// The timeout of the request in this slot.
     Request(u16),
     /// The next retry of the request in this slot.
@@ -511,7 +512,7 @@ impl StableHash for Timer {
             Self::Check(node) => (17, u64::from(node)),
             Self::CheckTimeout(node) => (18, u64::from(node)),
             Self::Arrival => (19, 0),
-            Self::Canary => (20, 0),
+            Self::Probe => (20, 0),
             Self::Request(slot) => (21, u64::from(slot)),
             Self::Retry(slot) => (22, u64::from(slot)),
             Self::Ttl => (23, 0),

@@ -563,7 +563,7 @@ pub enum Note {
 
 impl Note {
     /// Whether the note belongs in the run's summary, rather than being a detail.
-    pub fn is_story(&self) -> bool {
+    pub fn is_key_event(&self) -> bool {
         match self {
             Self::Issued { .. }
             | Self::Finished { .. }
@@ -572,10 +572,10 @@ impl Note {
             | Self::Logged { .. }
             | Self::Tries { .. }
             | Self::LimitReached(_) => false,
-            Self::Raft(note) => note.is_story(),
+            Self::Raft(note) => note.is_key_event(),
             Self::PaperRaft(note) => note.is_key(),
-            Self::Zab(note) => note.is_story(),
-            Self::Service(note) => note.is_story(),
+            Self::Zab(note) => note.is_key_event(),
+            Self::Service(note) => note.is_key_event(),
             _ => true,
         }
     }
@@ -586,7 +586,8 @@ impl StableHash for Note {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         let id = |m: MachineId| u64::from(m.number());
         let at = |p: Pos| u64::from(p.epoch) << 32 | u64::from(p.index);
-        let request = |r: RequestId| u64::from(r.ordinal) << 32 | u64::from(r.site) << 8 | u64::from(r.canary);
+        let request =
+            |r: RequestId| u64::from(r.ordinal) << 32 | u64::from(r.client_group) << 8 | u64::from(r.is_probe);
         let pair = |a: u32, b: u64| u64::from(a) << 32 | b;
         let (tag, a, b): (u64, u64, u64) = match *self {
             Self::Issued { id, kind, key } => (1, request(id), kind as u64 | u64::from(key) << 8),

@@ -199,7 +199,7 @@ static CLIENT: MachineDescriptor = MachineDescriptor {
     role: "client",
     name: DefaultName::Numbered("S"),
     part: Part::Client,
-    target: Target::Site,
+    target: Target::ClientGroup,
     machines: |layout| &layout.clients,
     tier: Tier::Clients,
     function: Function::Client,

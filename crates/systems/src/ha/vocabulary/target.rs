@@ -29,7 +29,8 @@ pub enum Target {
     /// The on-call operator.
     Operator,
     /// A client group, by index.
-    Site(u8),
+    #[serde(rename = "site")]
+    ClientGroup(u8),
     /// The storage that all data nodes share.
     Storage,
     /// A load balancer that is part of a `pool` or a `cluster`, by index. For one in `service`, use `load_balancer`.
@@ -77,7 +78,7 @@ impl Target {
             Self::Dns => Part::Dns,
             Self::Fencer => Part::Fencer,
             Self::Operator => Part::Operator,
-            Self::Site(index) => Part::Client(index),
+            Self::ClientGroup(index) => Part::Client(index),
             Self::Storage => Part::Storage,
             Self::Balancer(index) => Part::Balancer(index),
             Self::Member(index) => Part::Member(index),

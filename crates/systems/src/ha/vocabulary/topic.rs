@@ -163,8 +163,8 @@ impl Message {
     /// Returns the number that a [`Reason`](crate::ha::decision::Reason) names: the epoch, or the lease that it renews.
     pub fn epoch_or_lease(&self) -> u32 {
         match self {
-            Self::Registry(message) if let registry::Message::KeepAlive { claim, .. } = **message => {
-                claim.map_or(0, |(_, lease)| lease)
+            Self::Registry(message) if let registry::Message::KeepAlive { lease, .. } = **message => {
+                lease.map_or(0, |(_, lease)| lease)
             }
             _ => self.brief().epoch,
         }

@@ -19,7 +19,7 @@ impl ShardRecorder {
         self.now = at;
         self.operations.note(at, machine, note);
         self.apply_note(at, machine, note, records);
-        self.update_losses(note.is_story());
+        self.update_losses(note.is_key_event());
         if let Note::Finished { key: own_value::KEY, .. } | Note::Produced { key: own_value::KEY, .. } = note {
             self.update_operations();
         }
@@ -33,10 +33,10 @@ impl ShardRecorder {
                     let (served, ended) = &mut self.own_requests[probe_index(kind)];
                     (*served, *ended) = (*served + u64::from(outcome == Outcome::Done), *ended + 1);
                 }
-                if id.canary {
+                if id.is_probe {
                     let kind = probe_index(kind);
-                    self.groups.detector(id.site, kind).finished(at, id.ordinal, outcome == Outcome::Done);
-                    self.collect_transitions(id.site, kind);
+                    self.groups.detector(id.client_group, kind).finished(at, id.ordinal, outcome == Outcome::Done);
+                    self.collect_transitions(id.client_group, kind);
                 } else if kind == OpKind::Read {
                     self.read_finished(id, outcome, version);
                 } else {
@@ -48,10 +48,10 @@ impl ShardRecorder {
                 self.lost_now +=
                     u64::from(version.is_none_or(|version| self.history.written(id, self.item(id, key), version)));
             }
-            Note::Acknowledged { id, .. } if id.canary => {
+            Note::Acknowledged { id, .. } if id.is_probe => {
                 self.acts_as_master(at, machine);
                 let by = self.data_index(machine).map_or(machine, |node| self.nodes.serves_for(node));
-                self.groups.detector(id.site, WRITES).acknowledged(id.ordinal, by);
+                self.groups.detector(id.client_group, WRITES).acknowledged(id.ordinal, by);
             }
             Note::Acknowledged { id, pos, .. } => {
                 let stale = self.acts_as_master(at, machine);
@@ -62,7 +62,9 @@ impl ShardRecorder {
             Note::Routed { to, .. } | Note::Tries { node: to } => match self.parts[machine.index()] {
                 Part::Proxy(_) | Part::App(_) => self.promotions.routed_by_proxy(at, to),
                 Part::Balancer(balancer) => self.promotions.routed_by_balancer(at, to, balancer),
-                Part::Client(site) => self.promotions.routed_by_client(at, to, site, self.groups.count()),
+                Part::Client(client_group) => {
+                    self.promotions.routed_by_client(at, to, client_group, self.groups.count())
+                }
                 _ => {}
             },
             Note::Kubernetes(kubernetes::Note::PodReady { on: false, .. }) => {
@@ -357,8 +359,8 @@ impl ShardRecorder {
     }
 
     fn issued(&mut self, at: SimTime, id: RequestId, kind: OpKind, key: u8) {
-        if id.canary {
-            self.groups.detector(id.site, probe_index(kind)).issued(at, id.ordinal);
+        if id.is_probe {
+            self.groups.detector(id.client_group, probe_index(kind)).issued(at, id.ordinal);
         } else if kind != OpKind::Poison {
             self.history.issued(at, id, self.item(id, key));
         }

@@ -51,11 +51,11 @@ impl ShardRecorder {
                 self.nodes.status(at, node, status);
                 self.choose_surviving_log();
             }
-            Part::Client(site) if status != Status::Up => {
-                self.groups.drop_pending(site);
+            Part::Client(client_group) if status != Status::Up => {
+                self.groups.drop_pending(client_group);
                 if !status.has_process() {
-                    self.history.drop_requests_of(site);
-                    self.operations.abandon(at, site);
+                    self.history.drop_requests_of(client_group);
+                    self.operations.abandon(at, client_group);
                 }
             }
             Part::Storage => self.nodes.storage_status(at, status),
@@ -155,8 +155,8 @@ impl ShardRecorder {
     }
 
     /// Collects the state changes that one client group's probes show.
-    pub(super) fn collect_transitions(&mut self, site: u8, kind: usize) {
-        while let Some(transition) = self.groups.next_transition(site, kind) {
+    pub(super) fn collect_transitions(&mut self, client_group: u8, kind: usize) {
+        while let Some(transition) = self.groups.next_transition(client_group, kind) {
             let cause = match transition {
                 Transition::Down(Failure { last_good, issued, completed }) => {
                     let trigger = self.faults.trigger(last_good, issued, completed);
@@ -164,7 +164,7 @@ impl ShardRecorder {
                 }
                 Transition::Up(_) => (None, None),
             };
-            self.groups.add(site, kind, transition, cause);
+            self.groups.add(client_group, kind, transition, cause);
         }
     }
 

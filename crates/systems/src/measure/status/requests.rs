@@ -10,7 +10,7 @@ use ha_lab_sim::{Event, Fault, MachineId, Micros, Origin, SimTime, Status};
 use super::count::{Count, UNIT};
 use super::slice::{Request, SLICE_US, Slice};
 use super::stream::{Guess, Stream, Trouble};
-use crate::ha::limits::{KEYS, SHARDS, SITES};
+use crate::ha::limits::{CLIENT_GROUPS, KEYS, SHARDS};
 use crate::ha::message::{Command, OpKind, RequestId};
 use crate::ha::note::{Note, Outcome};
 use crate::ha::{Config, FaultDescriptor, Ha, Impact, service};
@@ -22,7 +22,7 @@ const TROUBLE_US: Micros = 500_000;
 const OPEN: &str = "a slice with a request in flight is open";
 
 // A set of streams is a `u32`, with one byte for each client group and two bits for each shard.
-const _: () = assert!(SITES <= 4 && SHARDS <= 4);
+const _: () = assert!(CLIENT_GROUPS <= 4 && SHARDS <= 4);
 
 /// A client group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -112,7 +112,7 @@ impl Requests {
     }
 
     fn stream_of(&self, id: RequestId, kind: OpKind, key: u8) -> usize {
-        usize::from(8 * id.site + 2 * self.shard_of[usize::from(key)] + u8::from(kind == OpKind::Read))
+        usize::from(8 * id.client_group + 2 * self.shard_of[usize::from(key)] + u8::from(kind == OpKind::Read))
     }
 
     /// Returns the loads of the running client groups, in thousandths of the usual.
@@ -129,18 +129,18 @@ impl Requests {
         let permille: u64 = self.loads().sum();
         let is_sparse = is_light_load(self.mean_gap_us, permille);
         let gap_us = self.mean_gap_us.and_then(|gap_us| (gap_us * 1_000).checked_div(permille));
-        let count = match (id.canary, is_sparse) {
+        let count = match (id.is_probe, is_sparse) {
             (false, _) => Count::REQUEST,
             (true, true) => Count::probe(self.probe_weight(index)),
             (true, false) => Count::default(),
         };
         // A stream that users never use is not a part of the service.
-        let stream = u32::from(!id.canary || self.weights[index] > 0) << index;
+        let stream = u32::from(!id.is_probe || self.weights[index] > 0) << index;
         let overdue_at = now.after(self.streams[index].overdue_after_us().min(self.timeout_us));
         let (ordinal, injected_at) = (id.ordinal, self.injected_at);
         self.streams[index].push(id, Request { ordinal, stream, count, is_sparse, sent: now, overdue_at, injected_at });
-        if !id.canary {
-            self.groups[usize::from(id.site)].first_request.get_or_insert(ordinal);
+        if !id.is_probe {
+            self.groups[usize::from(id.client_group)].first_request.get_or_insert(ordinal);
         }
         self.has_traffic = true;
         let retries = self.retries.as_mut().map_or(0, std::mem::take);
@@ -148,7 +148,7 @@ impl Requests {
         slice.retries += retries;
         (slice.is_sparse, slice.gap_us) = (is_sparse, gap_us);
         slice.sent += count.all;
-        slice.requests += u32::from(!id.canary);
+        slice.requests += u32::from(!id.is_probe);
     }
 
     fn finished(&mut self, now: SimTime, index: usize, id: RequestId, outcome: Outcome) {
@@ -159,8 +159,9 @@ impl Requests {
             Some(request) => self.count_failure(now, index, &request),
             None => {}
         }
-        let is_counted = self.groups[usize::from(id.site)].first_request.is_some_and(|first| first <= id.ordinal);
-        self.late += u64::from(outcome == Outcome::Done && !id.canary && is_counted);
+        let is_counted =
+            self.groups[usize::from(id.client_group)].first_request.is_some_and(|first| first <= id.ordinal);
+        self.late += u64::from(outcome == Outcome::Done && !id.is_probe && is_counted);
     }
 
     fn count_success(&mut self, now: SimTime, index: usize, request: &Request) {
@@ -310,9 +311,10 @@ impl Requests {
 fn probe_weights(config: &Config) -> Vec<u64> {
     let keys = u16::from(config.first_probe_key());
     let weight = |stream: u8| {
-        let (site, shard, is_read) = (stream / 8, stream % 8 / 2, stream % 2 == 1);
-        let shards = (0..config.shards()).filter(|shard| config.uses_shard(site, *shard)).count() as u64;
-        let is_in_shard = |drawn: &u16| config.shard_of(config.item_of_group(site, *drawn, keys) as u8) == shard;
+        let (client_group, shard, is_read) = (stream / 8, stream % 8 / 2, stream % 2 == 1);
+        let shards = (0..config.shards()).filter(|shard| config.uses_shard(client_group, *shard)).count() as u64;
+        let is_in_shard =
+            |drawn: &u16| config.shard_of(config.item_of_group(client_group, *drawn, keys) as u8) == shard;
         let reads = u64::from(config.clients.read_permille);
         let of_kind = 2 * UNIT * if is_read { reads } else { 1_000 - reads } / 1_000;
         of_kind * shards * (0..keys).filter(is_in_shard).count() as u64 / u64::from(keys)

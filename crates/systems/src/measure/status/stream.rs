@@ -68,11 +68,11 @@ impl Stream {
     }
 
     pub(super) fn push(&mut self, id: RequestId, request: Request) {
-        self.in_flight[usize::from(id.canary)].push_back(request);
+        self.in_flight[usize::from(id.is_probe)].push_back(request);
     }
 
     pub(super) fn take(&mut self, id: RequestId) -> Option<Request> {
-        let list = &mut self.in_flight[usize::from(id.canary)];
+        let list = &mut self.in_flight[usize::from(id.is_probe)];
         list.remove(list.binary_search_by_key(&id.ordinal, |request| request.ordinal).ok()?)
     }
 

@@ -113,7 +113,7 @@ pub(super) struct Tracker {
 impl Tracker {
     pub(super) fn new(clients: &ClientConfig) -> Self {
         // The longest gap to expect between two requests.
-        let gap_us = clients.canary_us.or(clients.mean_gap_us.map(|mean_us| 2 * mean_us)).unwrap_or(0);
+        let gap_us = clients.probe_us.or(clients.mean_gap_us.map(|mean_us| 2 * mean_us)).unwrap_or(0);
         Self {
             stale_us: clients.timeout_us + WINDOW_US + 8 * gap_us,
             window: Window::default(),

@@ -62,14 +62,14 @@ impl<'a> System<'a> {
     fn any_and_partial_us(&self) -> (u64, u64) {
         let horizon = self.horizon();
         let shards = self.shards();
-        let sites: Vec<Span> =
+        let client_groups: Vec<Span> =
             shards.iter().flat_map(|reference| reference.sites_down(self.measures_writes(), horizon)).collect();
         let outages: Vec<Vec<Span>> =
             shards.iter().map(|reference| reference.outages(self.measures_writes(), horizon)).collect();
         let (mut any_us, mut partial_us) = (0, 0);
-        for pair in boundaries(sites.iter().chain(outages.iter().flatten()), self.now).windows(2) {
+        for pair in boundaries(client_groups.iter().chain(outages.iter().flatten()), self.now).windows(2) {
             let down = outages.iter().filter(|spans| spans.iter().any(|span| covers(span, pair))).count();
-            let is_degraded = sites.iter().any(|span| covers(span, pair));
+            let is_degraded = client_groups.iter().any(|span| covers(span, pair));
             let passed = pair[1].since(pair[0]);
             any_us += if down > 0 { passed } else { 0 };
             partial_us += if is_degraded && down < shards.len() { passed } else { 0 };

@@ -83,7 +83,7 @@ fn clause(lang: Lang, applied: &AppliedAction, names: &Names) -> String {
 fn done(lang: Lang, action: &Action, names: &Names) -> String {
     let on = match *action {
         Action::ZoneDown { zone } | Action::DrainZone { zone } => names.zone(lang, zone),
-        _ => target_names(lang, action.clone().row(ANY, ANY).whom, names),
+        _ => target_names(lang, action.clone().row(ANY, ANY).targets, names),
     };
     match action {
         _ if let Some(phrases) = Phrases::of_action(lang, action) => phrases.done.replace("{}", &on),
@@ -182,7 +182,7 @@ pub fn without(lang: Lang, action: &Action, names: &Names) -> String {
 }
 
 fn step(lang: Lang, action: &Action, names: &Names) -> String {
-    let on = target_names(lang, action.clone().row(ANY, ANY).whom, names);
+    let on = target_names(lang, action.clone().row(ANY, ANY).targets, names);
     match action {
         _ if let Some(Phrases { end: Some((_, repair)), .. }) = Phrases::of_action(lang, action) => {
             repair.replace("{}", &on)

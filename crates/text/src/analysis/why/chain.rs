@@ -79,7 +79,7 @@ pub fn sentences_of_timer(
 ) -> [String; 2] {
     let part = names.part(machine);
     // Each member has a random timeout, and the one on the chain need not be the first.
-    let is_election = timeout == Timeout::Detection && names.spoken_by(machine).dialect != Terminology::Pair;
+    let is_election = timeout == Timeout::Detection && names.spoken_by(machine).terminology != Terminology::Pair;
     let is_sentinel = timeout == Timeout::Detection && matches!(part, Some(Part::Sentinel(_)));
     let who = match timeout {
         _ if is_election && matches!(part, Some(Part::Member(_))) => {

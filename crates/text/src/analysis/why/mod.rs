@@ -80,7 +80,8 @@ pub fn link(lang: Lang, cause: &Cause, names: &Names) -> String {
     // Without this, the two times would seem to contradict each other.
     let others = match cause.event {
         Event::Note { machine, note: Note::Suspected { silent_us, .. }, .. }
-            if silent_us > cause.at.since(since) + SAME_US && names.spoken_by(machine).dialect == Terminology::Pair =>
+            if silent_us > cause.at.since(since) + SAME_US
+                && names.spoken_by(machine).terminology == Terminology::Pair =>
         {
             words!(lang, " Only heartbeats reset the timeout.", "判断存活只看心跳，其他消息不算。")
         }

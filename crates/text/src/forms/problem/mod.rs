@@ -165,7 +165,7 @@ fn chinese_advice(advice: Advice) -> String {
     match advice {
         Advice::Newer { reads } => format!("不超过 {reads}：它由更新版本的实验室生成，请用新版本打开"),
         Advice::WholeLink => "完整的链接：这个链接缺了一部分，或被改动过".into(),
-        Advice::Moment => "链接，或 {\"scenario\": \"crash\", \"at\": \"12s\"} 这样的对象".into(),
+        Advice::Snapshot => "链接，或 {\"scenario\": \"crash\", \"at\": \"12s\"} 这样的对象".into(),
         Advice::Time { hours } => format!("带单位的时间，如 \"12s\" 或 \"1.5min\"，最长 {hours} 小时"),
         Advice::Share => "从 \"0%\" 到 \"100%\" 的比例，如 \"99.9%\"，最多 4 位小数".into(),
         Advice::NotBefore { at_us } => format!("不早于该步骤所示时刻 \"{}\" 的时间", time_text(at_us)),

@@ -165,7 +165,7 @@ pub fn announcement(lang: Lang, candidate: &Event<Ha>, names: &Names) -> Option<
                 | Note::SwitchoverFailed { .. }
                 | Note::Registry(
                     registry::Note::Expired { .. }
-                        | registry::Note::ClaimLost { .. }
+                        | registry::Note::LeaseLost { .. }
                         | registry::Note::RenewalFailed { .. }
                         | registry::Note::RegistrationTimedOut { .. }
                         | registry::Note::Vacant { .. }

@@ -167,7 +167,7 @@ pub fn choice(lang: Lang, action: &Action) -> String {
 pub fn choice_among(lang: Lang, action: &Action, names: &Names) -> String {
     let mut copy = action.clone();
     let row = copy.row(ANY, ANY);
-    match (action, row.fault, row.whom) {
+    match (action, row.fault, row.targets) {
         (Action::DiskFull { full: true, .. }, ..) => words!(lang, "full", "写满").into(),
         (Action::ManagerFull { full: true }, ..) => words!(lang, "over quota", "超出配额").into(),
         (Action::ManagerFull { full: false } | Action::DiskFull { full: false, .. }, ..) => {

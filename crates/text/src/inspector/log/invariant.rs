@@ -5,9 +5,9 @@ use ha_lab_systems::measure::{Assumption, Invariant, Violation};
 use crate::{Lang, Names, clock};
 
 /// Explains in two or three sentences which invariant was violated, and why.
-pub fn breach(lang: Lang, violation: &Violation, seed: u64, names: &Names) -> String {
+pub fn violation(lang: Lang, violation: &Violation, seed: u64, names: &Names) -> String {
     let name = |machine| names.name(lang, machine);
-    let violated = match violation.promise {
+    let violated = match violation.invariant {
         Invariant::OneLeader { epoch, first, second } => {
             let (first, second) = (name(first), name(second));
             say!(
@@ -105,11 +105,11 @@ mod tests {
         let [a, b] = [0, 1].map(MachineId::from_index);
         let invariant = Invariant::OneLeader { epoch: 4, first: a, second: b };
         let because = Some(Assumption::DiskKeeps(a));
-        let violation = |because| Violation { at: SimTime::from_us(12_000_000), promise: invariant, because };
-        let explained = breach(Lang::En, &violation(because), 7, &names);
+        let violation = |because| Violation { at: SimTime::from_us(12_000_000), invariant: invariant, because };
+        let explained = violation(Lang::En, &violation(because), 7, &names);
         assert!(explained.starts_with("A and B were both leader in term 4. The protocol assumes"), "{explained}");
-        let report = breach(Lang::En, &violation(None), 7, &names);
+        let report = violation(Lang::En, &violation(None), 7, &names);
         assert!(report.contains("seed 7") && report.contains("00:12"), "{report}");
-        assert!(!breach(Lang::Zh, &violation(None), 7, &names).contains(". "), "full-width punctuation");
+        assert!(!violation(Lang::Zh, &violation(None), 7, &names).contains(". "), "full-width punctuation");
     }
 }

@@ -62,18 +62,18 @@ pub fn kind(lang: Lang, kind: Kind) -> &'static str {
 
 /// Describes a message with its key fields.
 pub fn message(lang: Lang, brief: &Brief, names: &Names) -> String {
-    if names.dialect != Terminology::Pair
+    if names.terminology != Terminology::Pair
         && let Some(rendered) = ensemble::message(lang, brief, names)
     {
         return rendered;
     }
     let name = kind(lang, brief.kind);
-    let Brief { epoch, number, canary, .. } = *brief;
+    let Brief { epoch, number, is_probe, .. } = *brief;
     let detail = brief.detail();
     let target = |number: u32| names.name(lang, MachineId::from_index(number as usize));
     let details = match brief.kind {
         Kind::ReadRequest | Kind::WriteRequest | Kind::Done | Kind::NotMaster | Kind::Failed | Kind::Miss => {
-            let no = if canary {
+            let no = if is_probe {
                 say!(lang, "probe {number}", "探测 {number}")
             } else if let Some(request) = ha_lab_systems::ha::own_value::OwnRequest::of_ordinal(number) {
                 crate::data::request(lang, request, names)
@@ -223,7 +223,7 @@ pub fn timer_among(lang: Lang, timer: Timer, names: &Names) -> String {
             say!(lang, "health check timeout for {node}", "{node} 的健康检查超时")
         }
         Timer::Arrival => words!(lang, "next request", "下一个请求").into(),
-        Timer::Canary => words!(lang, "next probe", "下一次探测").into(),
+        Timer::Probe => words!(lang, "next probe", "下一次探测").into(),
         Timer::Request(slot) => say!(lang, "timeout of the request in slot {slot}", "槽位 {slot} 的请求超时"),
         Timer::Retry(slot) => say!(lang, "retry of the request in slot {slot}", "重试槽位 {slot} 的请求"),
         Timer::Work(slot) => say!(lang, "completion of the request in slot {slot}", "槽位 {slot} 的请求处理完毕"),

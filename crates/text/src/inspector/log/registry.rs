@@ -9,7 +9,7 @@ use crate::{Lang, Names, duration};
 /// Returns the log message for a note of `actor`.
 #[expect(clippy::too_many_lines, reason = "one arm for each note")]
 pub fn note(lang: Lang, actor: &str, note: &Note, names: &Names) -> String {
-    let (worker, lease_word) = (|index| names.node(index), claim(lang, names));
+    let (worker, lease_word) = (|index| names.node(index), lease_term(lang, names));
     if names.has_lock
         && let Some(text) = lock(lang, actor, note, names)
     {
@@ -110,7 +110,7 @@ pub fn note(lang: Lang, actor: &str, note: &Note, names: &Names) -> String {
         Note::WatchFired { .. }
         | Note::SessionMoved { .. }
         | Note::TooNew { .. }
-        | Note::ClaimLost { .. }
+        | Note::LeaseLost { .. }
         | Note::RenewalFailed { .. }
         | Note::RegistrationTimedOut { .. } => session(lang, actor, note, names),
         Note::Znode { .. } | Note::Waits { .. } | Note::NodeFired { .. } | Note::Coordinates { .. } => {
@@ -229,7 +229,7 @@ fn owner(lang: Lang, actor: &str, note: &Note, names: &Names) -> String {
 
 /// Returns the log message for a change in a worker's or balancer's session.
 fn session(lang: Lang, actor: &str, note: &Note, names: &Names) -> String {
-    let lease_word = claim(lang, names);
+    let lease_word = lease_term(lang, names);
     match *note {
         Note::WatchFired { revision } => say!(
             lang,
@@ -252,7 +252,7 @@ fn session(lang: Lang, actor: &str, note: &Note, names: &Names) -> String {
                 "{actor} 拒绝 {client}：对方已见过修订号 {seen}，而本地只到 {mine}。"
             )
         }
-        Note::ClaimLost { lease, told: true } => say!(
+        Note::LeaseLost { lease, told: true } => say!(
             lang,
             "{actor} learns that its {lease_word} {lease} is revoked. It releases its shards and registers again.",
             "{actor} 得知自己的{lease_word} {lease} 已被撤销，释放所有分片并重新注册。"
@@ -273,7 +273,7 @@ fn session(lang: Lang, actor: &str, note: &Note, names: &Names) -> String {
                 "{actor} 退出：启动后 {tried}内未能完成注册（initial.broker.registration.timeout.ms）。"
             )
         }
-        Note::ClaimLost { lease, told: false } => say!(
+        Note::LeaseLost { lease, told: false } => say!(
             lang,
             "{actor} stops using its {lease_word} {lease}: by its local clock, it has expired.",
             "{actor} 停止使用自己的{lease_word} {lease}：按本地时钟它已过期。"
@@ -288,7 +288,7 @@ pub fn node_name(sequence: u32) -> String {
 }
 
 /// Returns "lease" or "session", whichever the system uses.
-pub(crate) fn claim(lang: Lang, names: &Names) -> &'static str {
+pub(crate) fn lease_term(lang: Lang, names: &Names) -> &'static str {
     if names.sessions || names.has_lock { words!(lang, "session", "会话") } else { words!(lang, "lease", "租约") }
 }
 
@@ -305,7 +305,7 @@ pub fn kind(lang: Lang, kind: Kind) -> &'static str {
         Kind::WatchFired => words!(lang, "watch event", "监听事件"),
         Kind::KeepAlive => words!(lang, "keep-alive", "保活"),
         Kind::Kept => words!(lang, "keep-alive response", "保活响应"),
-        Kind::ClaimGone => words!(lang, "lease or session expired", "租约或会话已过期"),
+        Kind::LeaseGone => words!(lang, "lease or session expired", "租约或会话已过期"),
         Kind::Order => words!(lang, "registry update", "注册表更新"),
         Kind::Ordered => words!(lang, "update result", "更新结果"),
         Kind::Look => words!(lang, "znode query", "znode 查询"),
@@ -320,7 +320,7 @@ pub fn kind(lang: Lang, kind: Kind) -> &'static str {
 pub fn message(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
     let Brief { kind: message_kind, epoch, number: argument, .. } = *brief;
     let detail = brief.detail();
-    let lease_word = claim(lang, names);
+    let lease_word = lease_term(lang, names);
     let details = match message_kind {
         Kind::Watch => say!(lang, "from revision {argument}", "从修订号 {argument} 起"),
         Kind::Map | Kind::WatchFired => say!(lang, "revision {argument}", "修订号 {argument}"),
@@ -329,7 +329,7 @@ pub fn message(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
         }
         Kind::KeepAlive => say!(lang, "no. {argument}, nothing to renew", "编号 {argument}，无需续期"),
         Kind::Kept => say!(lang, "no. {argument}", "编号 {argument}"),
-        Kind::ClaimGone => say!(lang, "{lease_word} {argument}", "{lease_word} {argument}"),
+        Kind::LeaseGone => say!(lang, "{lease_word} {argument}", "{lease_word} {argument}"),
         Kind::Order if let Detail::Command(command) = detail => {
             order(lang, (epoch, argument as u8, command), lease_word)
         }
@@ -378,11 +378,11 @@ fn order(lang: Lang, (token, argument, kind): (u32, u8, CommandKind), lease_word
 pub fn timer(lang: Lang, timer: Timer, names: &Names) -> String {
     match timer {
         Timer::KeepAlive => words!(lang, "next keep-alive", "发送下一次保活").into(),
-        Timer::Claim => words!(lang, "lease or session expiry", "本节点的租约或会话到期").into(),
+        Timer::OwnLease => words!(lang, "lease or session expiry", "本节点的租约或会话到期").into(),
         Timer::Look => words!(lang, "next lease poll", "下一次查询租约").into(),
         Timer::Lease(index) => {
             let worker = names.node(index);
-            let lease_word = if names.has_lock { claim(lang, names) } else { words!(lang, "lease", "租约") };
+            let lease_word = if names.has_lock { lease_term(lang, names) } else { words!(lang, "lease", "租约") };
             say!(lang, "expiry of {worker}'s {lease_word}", "{worker} 的{lease_word}到期")
         }
         Timer::Retry => words!(lang, "next lease renewal attempt", "下一次重试续约").into(),

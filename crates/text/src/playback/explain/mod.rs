@@ -105,7 +105,7 @@ struct Explainer<'a> {
 
 /// Returns "master", "owner" or "leader", whichever the tier of the machine `among` uses.
 pub(crate) fn master_word(lang: Lang, names: &Names, among: MachineId) -> &'static str {
-    match names.spoken_by(among).dialect {
+    match names.spoken_by(among).terminology {
         Terminology::Pair if names.has_owners => words!(lang, "owner", "归属节点"),
         Terminology::Pair => words!(lang, "master", "主节点"),
         Terminology::Raft | Terminology::Zab => words!(lang, "leader", "领导者"),
@@ -333,15 +333,15 @@ impl Explainer<'_> {
         let lang = self.lang;
         match belief {
             // One follower may be the side that is isolated.
-            Belief::Follow { who, whom, reality: ActualState::CutOff, .. } if let [one] = who[..] => {
-                let (word, one, master) = (self.master_word(*whom), self.name(one), self.name(*whom));
+            Belief::Follow { who, about, reality: ActualState::CutOff, .. } if let [one] = who[..] => {
+                let (word, one, master) = (self.master_word(*about), self.name(one), self.name(*about));
                 say!(
                     lang,
                     "{one} is cut off from {master}, but still believes {master} is the {word}.",
                     "{one} 与 {master} 之间的网络不通，但仍把它当作{word}。"
                 )
             }
-            Belief::Follow { who: subject, whom: target, reality, .. } => {
+            Belief::Follow { who: subject, about: target, reality, .. } => {
                 let (reality, is_one) = (self.reality(*target, *reality), subject.len() == 1);
                 let (master_word, subject, target) =
                     (self.master_word(*target), self.list(subject), self.name(*target));
@@ -363,7 +363,7 @@ impl Explainer<'_> {
             }
             // An elected leader may not be serving yet. The forecast reports when it does.
             Belief::Rule { who: subject, over: Some((by, _)), .. }
-                if self.names.spoken_by(*subject).dialect != Terminology::Pair =>
+                if self.names.spoken_by(*subject).terminology != Terminology::Pair =>
             {
                 let (subject, by) = (self.name(*subject), self.name(*by));
                 say!(
@@ -390,7 +390,7 @@ impl Explainer<'_> {
                     "{subject} 仍以为自己是{master_word}，却已联系不上多数派：至少要有 {needed} 个投票成员（含自己），现在只有 {reachable} 个。"
                 )
             }
-            Belief::Ask { who: subject, whom: target, reality } => {
+            Belief::Ask { who: subject, about: target, reality } => {
                 let (is_one, word) = (subject.len() == 1, self.master_word(*target));
                 let reality = match reality {
                     // A caller that is looking for the master also tries nodes that never were.
@@ -407,8 +407,8 @@ impl Explainer<'_> {
                     "{subject} 仍把请求发给 {target}，但{reality}。"
                 )
             }
-            Belief::Miss { who: subject, whom: target, is_cut } => self.false_suspicion(subject, *target, *is_cut),
-            Belief::Claim { manager: None, worker, reality, .. } => {
+            Belief::Miss { who: subject, about: target, is_cut } => self.false_suspicion(subject, *target, *is_cut),
+            Belief::Lease { manager: None, worker, reality, .. } => {
                 let reality = self.reality(*worker, *reality);
                 say!(
                     lang,
@@ -416,19 +416,19 @@ impl Explainer<'_> {
                     "{reality}，但集群管理器没有领导者，无法指定其他节点接管。"
                 )
             }
-            Belief::Claim { worker, reality: ActualState::CutOff, .. } => {
+            Belief::Lease { worker, reality: ActualState::CutOff, .. } => {
                 let reality = self.reality(*worker, ActualState::CutOff);
                 say!(lang, "{reality}, but the manager is still waiting for it.", "{reality}，但集群管理器仍在等待它。")
             }
-            Belief::Claim { worker, reality: ActualState::Queued, .. } => {
-                let (name, lease) = (self.name(*worker), crate::inspector::log::registry::claim(lang, self.names));
+            Belief::Lease { worker, reality: ActualState::Queued, .. } => {
+                let (name, lease) = (self.name(*worker), crate::inspector::log::registry::lease_term(lang, self.names));
                 say!(
                     lang,
                     "{name} is back, but nobody may take over until its old {lease} expires.",
                     "{name} 已恢复，但它的旧{lease}过期前，谁也不能接管。"
                 )
             }
-            Belief::Claim { worker, reality, .. } => {
+            Belief::Lease { worker, reality, .. } => {
                 let reality = self.reality(*worker, *reality);
                 say!(
                     lang,

@@ -238,7 +238,7 @@ fn steps_down(lang: Lang, actor: &str, master_word: &str, why: StepDown) -> Stri
 }
 
 fn registry(lang: Lang, actor: &str, note: &registry::Note, names: &Names) -> String {
-    let is_session = names.manager.is_some_and(|(dialect, _)| dialect == Terminology::Zab);
+    let is_session = names.manager.is_some_and(|(terminology, _)| terminology == Terminology::Zab);
     let lease_word = if is_session { words!(lang, "session", "会话") } else { words!(lang, "lease", "租约") };
     match *note {
         registry::Note::Expired { worker, silent_us, .. } => {

@@ -77,8 +77,13 @@ impl Announcer {
 
     /// Queues the sentences for new events.
     fn collect_events(&mut self, lab: &Lab) {
-        let new =
-            lab.player().story().iter().rev().take_while(|recorded| recorded.order >= self.next_event).take(MAX_EVENTS);
+        let new = lab
+            .player()
+            .key_events()
+            .iter()
+            .rev()
+            .take_while(|recorded| recorded.order >= self.next_event)
+            .take(MAX_EVENTS);
         let sentences: Vec<_> =
             new.filter_map(|recorded| announcement(lab.lang(), &recorded.event, lab.names())).collect();
         self.queue.extend(sentences.into_iter().rev());

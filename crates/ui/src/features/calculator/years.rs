@@ -24,8 +24,8 @@ fn subject_of(calculator: &Calculator) -> Result<Subject, UnsupportedBlock> {
     }
     let diagram =
         Diagram::of_inputs(&calculator.shown).map_err(|why| UnsupportedBlock { spot: BlockPath::new(), why })?;
-    if let Diagram::Plant(plant) = diagram {
-        return Ok(Subject::SystemModel(plant));
+    if let Diagram::SystemModel(system_model) = diagram {
+        return Ok(Subject::SystemModel(system_model));
     }
     let (answer, parts) = (&calculator.answer, &calculator.answer.parts);
     let down = answer.availability.down;

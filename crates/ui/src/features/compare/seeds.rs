@@ -45,7 +45,7 @@ impl SeedRuns {
         let sides = sides.map(|side| side.to_json());
         let callback = link.reform(Msg::Worker);
         self.results.clear();
-        match Pool::start(Task::Worlds { sides, seed: 1, runs: RUNS, until_us }, &callback) {
+        match Pool::start(Task::Seeds { sides, seed: 1, runs: RUNS, until_us }, &callback) {
             Ok(pool) => (self.pool, self.error) = (Some(pool), None),
             Err(error) => self.error = Some(error),
         }
@@ -60,7 +60,7 @@ impl SeedRuns {
     pub fn handle(&mut self, message: PoolMessage) {
         let Some(pool) = &mut self.pool else { return };
         let status = pool.handle(message);
-        if let MergedResults::Worlds(results) = pool.scheduler().sum() {
+        if let MergedResults::Seeds(results) = pool.scheduler().sum() {
             self.results.clone_from(results);
         }
         match status {
@@ -92,16 +92,16 @@ pub fn view(runs: &SeedRuns, lab: &Lab, link: &Link<Msg>) -> Html {
     let limits: Vec<_> = runs.results.iter().flat_map(|result| &result.sides).map(|side| side.limit_reached).collect();
     html! {
         <section class="w-worlds" data-testid="worlds">
-            <h2 title={t.worlds_explain}>{ t.worlds }</h2>
+            <h2 title={t.seeds_explain}>{ t.seeds }</h2>
             if runs.pool.is_some() {
                 <div class="w-progress">
                     { progress::bar(done, RUNS, i18n::played(lab.lang(), done, RUNS)) }
                     <button type="button" data-testid="worlds-stop" onclick={on(link, Msg::StopSeeds)}>{ t.stop }</button>
                 </div>
             } else if done < RUNS {
-                <p class="fine">{ terms(lab, t.worlds_explain) }</p>
+                <p class="fine">{ terms(lab, t.seeds_explain) }</p>
                 <button type="button" data-testid="worlds-start"
-                    onclick={on(link, Msg::StartSeeds)}>{ t.play_worlds }</button>
+                    onclick={on(link, Msg::StartSeeds)}>{ t.run_seeds }</button>
             }
             if let Some(error) = &runs.error { { progress::error(lab, error) } }
             if let Some(warning) = ha_lab_text::playback::limit::first_in_runs(lab.lang(), &limits) { <p class="fine">{ warning }</p> }

@@ -25,7 +25,7 @@ fn is_asynchronous(lab: &Lab) -> bool {
 /// Returns the messages that write and read from a client group.
 fn requests(lab: &Lab, client: MachineId, node: Option<MachineId>, value: &str) -> [Msg; 2] {
     let target = |machine| Target::of(lab.player().run().layout(), machine);
-    let (from, on) = (Some(target(client)).filter(|from| *from != Target::Site(0)), node.map(target));
+    let (from, on) = (Some(target(client)).filter(|from| *from != Target::ClientGroup(0)), node.map(target));
     let delayed = lab.delays_writes() && is_asynchronous(lab);
     let write = Action::Write { value: value.trim().to_owned(), from, on, delayed };
     [write, Action::Read { from, on }].map(Msg::Send)

@@ -213,7 +213,8 @@ mod tests {
     #[test]
     fn in_a_partition_a_node_joins_the_side_of_the_button() {
         let (mut editor, mut lab) = (Editor::default(), Lab::with_builtin("crash"));
-        let others = vec![Target::Node(1), Target::Node(2), Target::Proxy(0), Target::Site(0), Target::Site(1)];
+        let others =
+            vec![Target::Node(1), Target::Node(2), Target::Proxy(0), Target::ClientGroup(0), Target::ClientGroup(1)];
         lab.act(Action::Partition { groups: vec![vec![Target::Node(0)], others] });
         send(&mut editor, &mut lab, Msg::Add);
         let (network, data) = (lab.player().world().network(), &lab.player().run().layout().data);

@@ -4,7 +4,7 @@ use ha_lab_engine::scenario::{self, Scenario, Warning, closest, presets};
 use ha_lab_engine::snapshot::{Snapshot, SnapshotError};
 use ha_lab_sim::SimTime;
 use ha_lab_text::export::embed as say;
-use ha_lab_text::{Lang, no_moment, read_error, warning_with_line};
+use ha_lab_text::{Lang, no_snapshot, read_error, warning_with_line};
 use ha_lab_view::export::{control, embed};
 use serde_json::Value;
 
@@ -96,7 +96,7 @@ fn explain(lang: Lang, why: &SnapshotError) -> String {
         SnapshotError::Unknown(name) => closest(name, &presets().iter().map(|preset| preset.name).collect::<Vec<_>>()),
         _ => None,
     };
-    let message = no_moment(lang, why);
+    let message = no_snapshot(lang, why);
     suggestion.map_or_else(|| message.clone(), |name| format!("{message}\n{}", say::did_you_mean(lang, name)))
 }
 

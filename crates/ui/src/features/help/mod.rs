@@ -36,7 +36,7 @@ type Description = fn(&ha_lab_text::Texts) -> &'static str;
 const KEYS: [(&str, Description); 26] = [
     ("␣", |t| t.key_play),
     ("← →", |t| t.key_step),
-    ("⇧ ← →", |t| t.key_story),
+    ("⇧ ← →", |t| t.key_next_event),
     (", .", |t| t.key_speed),
     ("Home End", |t| t.key_ends),
     ("u U", |t| t.key_undo),

@@ -7,7 +7,7 @@ use ha_lab_systems::ha::manager::registry::{Registry, Shard};
 use ha_lab_systems::ha::shards::{Gateway, Worker};
 use ha_lab_text::node_name;
 use ha_lab_text::stage::cluster as i18n;
-use ha_lab_view::stage::card::cluster::{self, ShardView, claim, routes, session_time_left, workers};
+use ha_lab_view::stage::card::cluster::{self, ShardView, lease_left, routes, session_time_left, workers};
 use yew::{Callback, Html, html};
 
 use crate::core::{Effect, Lab};
@@ -34,9 +34,9 @@ pub fn facts(lab: &Lab, machine: MachineId) -> Vec<(&'static str, String)> {
         facts.push((w.open_requests, gateway.open_requests().to_string()));
     }
     if process.holder().is_some() {
-        let lease = registrar.claim();
-        facts.push((w.claim_number, lease.map_or_else(|| t.none.to_owned(), |(lease, _)| lease.to_string())));
-        if let Some((left, _)) = claim(world, world.machine(machine)) {
+        let lease = registrar.lease_and_expiry();
+        facts.push((w.lease_number, lease.map_or_else(|| t.none.to_owned(), |(lease, _)| lease.to_string())));
+        if let Some((left, _)) = lease_left(world, world.machine(machine)) {
             facts.push((w.claim_left, i18n::time_left(lab.lang(), left)));
         }
         let index = world.config().layout.data_index(machine).unwrap_or_default() as u8;
@@ -173,7 +173,7 @@ fn registry_tables(lab: &Lab, member: &Member) -> Html {
     html! {
         <>
             { table(lab, w.shards, &[w.shard, w.owner, w.token, w.holders, t.in_sync], shards) }
-            { table(lab, w.workers, &[w.worker, w.claim_number, w.lasts, ""], workers) }
+            { table(lab, w.workers, &[w.worker, w.lease_number, w.lasts, ""], workers) }
             if !nodes.is_empty() {
                 { table(lab, w.znodes, &[w.znode, w.znode_version, w.znode_owner, w.znode_watches], nodes.into_iter()) }
             }

@@ -22,7 +22,7 @@ use crate::widgets::styles::class_list;
 pub enum Filter {
     /// The main events of the run.
     #[default]
-    Story,
+    KeyEvent,
     /// Faults, and changes of a machine's status.
     Faults,
     /// Failure detection, elections and role changes.
@@ -66,14 +66,14 @@ fn is_noise(lab: &Lab, filter: Filter, recorded: &RecordedEvent) -> bool {
 impl Filter {
     fn accepts(self, event: &Event<Ha>) -> bool {
         let is_probe = match event {
-            Event::Sent { brief, .. } | Event::Arrived { brief, .. } => brief.canary,
+            Event::Sent { brief, .. } | Event::Arrived { brief, .. } => brief.is_probe,
             Event::Note { note, .. } => {
-                matches!(note, Note::Issued { id, .. } | Note::Finished { id, .. } | Note::Acknowledged { id, .. } if id.canary)
+                matches!(note, Note::Issued { id, .. } | Note::Finished { id, .. } | Note::Acknowledged { id, .. } if id.is_probe)
             }
             _ => false,
         };
         match self {
-            Self::Story => event.tier() == Retention::Story,
+            Self::KeyEvent => event.tier() == Retention::KeyEvent,
             Self::Faults => matches!(event, Event::Fault { .. } | Event::Machine { .. }),
             Self::Roles => matches!(event, Event::Note { note, .. } if is_role_change(note)),
             Self::Messages => {
@@ -106,8 +106,8 @@ impl Filter {
         }
     }
 
-    fn is_story(self) -> bool {
-        matches!(self, Self::Story | Self::Faults | Self::Roles)
+    fn is_key_event(self) -> bool {
+        matches!(self, Self::KeyEvent | Self::Faults | Self::Roles)
     }
 }
 
@@ -125,9 +125,9 @@ pub fn rows(lab: &Lab, filter: Filter, only_selected: bool) -> Rc<Vec<Row>> {
         is_highlighted: lab.highlight().event == Some(recorded.order),
         is_cause: lab.highlight().chain.iter().any(|cause| cause.order == recorded.order),
     };
-    let (story, selected) = (lab.player().story().iter().rev().filter(is_shown), lab.highlight().event);
-    let folded = if !filter.is_story() {
-        fold(lab.player().wire().rev().take(MAX_SCANNED).filter(is_shown), selected, MAX_ROWS)
+    let (story, selected) = (lab.player().key_events().iter().rev().filter(is_shown), lab.highlight().event);
+    let folded = if !filter.is_key_event() {
+        fold(lab.player().recent_events().rev().take(MAX_SCANNED).filter(is_shown), selected, MAX_ROWS)
     } else if lab.player().world().config().is_service() {
         fold(story, selected, MAX_ROWS)
     } else {

@@ -139,7 +139,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     if let Some(process) =
         machine.process().filter(|process| process.epoch() > 0 && !has_revision(process) && !lab.has_script())
     {
-        let raft = lab.names().spoken_by(lab.selected()).dialect == Terminology::Raft;
+        let raft = lab.names().spoken_by(lab.selected()).terminology == Terminology::Raft;
         let heading = if raft { term_heading(lab.lang()) } else { t.epoch_heading };
         facts.push((heading, process.epoch().to_string()));
     }
@@ -260,7 +260,7 @@ fn timers(lab: &Lab) -> Html {
 
 /// Whether a timer belongs to a probe or a request. These are hidden, because they change twenty times a second.
 fn is_probe_timer(timer: Timer) -> bool {
-    matches!(timer, Timer::Canary | Timer::Request(_))
+    matches!(timer, Timer::Probe | Timer::Request(_))
 }
 
 fn log_tail(lab: &Lab) -> Html {
@@ -270,17 +270,21 @@ fn log_tail(lab: &Lab) -> Html {
     let data = process.and_then(only_node).map(DataNode::committed);
     let log = log_of(machine);
     let committed = data.or(process.and_then(Node::member).map(Member::committed)).unwrap_or(log.base_index());
-    let is_write = |entry: &Entry| entry.request.is_none_or(|id| !id.canary);
+    let is_write = |entry: &Entry| entry.request.is_none_or(|id| !id.is_probe);
     let newest: Vec<_> = log.newest_first().filter(|(_, entry)| is_write(entry)).take(8).collect();
     let entries = newest.into_iter().rev().map(|(pos, entry)| {
         let content = match (entry.request, entry.op.kind) {
             (None, _) => t.entry_opens.to_owned(),
-            (Some(id), OpKind::Poison) => format!("{} ({} {})", t.poisoned, client_name(lab, id.site), id.ordinal),
+            (Some(id), OpKind::Poison) => {
+                format!("{} ({} {})", t.poisoned, client_name(lab, id.client_group), id.ordinal)
+            }
             _ if let Some(write) = entry.own_value() => lab.names().assignment(lab.lang(), write),
-            (Some(id), _) => format!("{} {} = {} {}", t.entry_key, entry.op.key, client_name(lab, id.site), id.ordinal),
+            (Some(id), _) => {
+                format!("{} {} = {} {}", t.entry_key, entry.op.key, client_name(lab, id.client_group), id.ordinal)
+            }
         };
         let state = if pos.index <= committed { t.acknowledged } else { t.unacknowledged };
-        let epoch_label = if lab.names().dialect == Terminology::Raft { term_heading(lab.lang()) } else { t.epoch };
+        let epoch_label = if lab.names().terminology == Terminology::Raft { term_heading(lab.lang()) } else { t.epoch };
         let epoch =
             format!("{epoch_label} {}", ha_lab_systems::ha::script::shown_epoch(lab.player().world(), pos.epoch));
         html! { <tr><td>{ epoch }</td><td>{ content }</td><td class="right">{ state }</td></tr> }
@@ -293,7 +297,7 @@ fn log_tail(lab: &Lab) -> Html {
     }
 }
 
-fn client_name(lab: &Lab, site: u8) -> String {
-    let sites = &lab.player().world().config().layout.clients;
-    sites.get(usize::from(site)).map_or_else(String::new, |id| lab.names().name(lab.lang(), *id))
+fn client_name(lab: &Lab, client_group: u8) -> String {
+    let client_groups = &lab.player().world().config().layout.clients;
+    client_groups.get(usize::from(client_group)).map_or_else(String::new, |id| lab.names().name(lab.lang(), *id))
 }

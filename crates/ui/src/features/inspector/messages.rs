@@ -51,7 +51,7 @@ pub fn view(lab: &Lab, link: &Link<Msg>) -> Html {
             </tr>
         }
     });
-    let recent = lab.player().wire().rev().take(8_000).filter(|recorded| match recorded.event {
+    let recent = lab.player().recent_events().rev().take(8_000).filter(|recorded| match recorded.event {
         Event::Arrived { from, to, brief, .. } => {
             is_involved(from, to) && !is_probe_message(lab.player().world(), from, to, &brief)
         }

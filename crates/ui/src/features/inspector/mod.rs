@@ -62,7 +62,7 @@ impl Feature for Inspector {
         match slot {
             Slot::Tab(Tab::Log) => Some(self.log_tab(lab, link, slots)),
             Slot::Tab(Tab::Machine) => Some(machine_tab(lab, &link.effects, slots)),
-            Slot::LessonPanel(Panel::Log) => Some(events(lab, Filter::Story, false, &link.effects)),
+            Slot::LessonPanel(Panel::Log) => Some(events(lab, Filter::KeyEvent, false, &link.effects)),
             Slot::LessonPanel(Panel::Node) => Some(machine::diagram(lab)),
             _ => None,
         }
@@ -105,7 +105,7 @@ impl Inspector {
     fn filters(&self, lab: &Lab, link: &Link<Msg>) -> Html {
         let t = lab.lang().texts();
         let mut filters = vec![
-            (Filter::Story, t.filter_story),
+            (Filter::KeyEvent, t.filter_key_events),
             (Filter::Faults, t.filter_faults),
             (Filter::Roles, t.filter_roles),
             (Filter::Messages, t.filter_messages),
@@ -137,7 +137,7 @@ impl Inspector {
 
 fn events(lab: &Lab, filter: Filter, only_selected: bool, effects: &Callback<Effect>) -> Html {
     let t = lab.lang().texts();
-    html! { <Log rows={rows(lab, filter, only_selected)} empty={t.log_empty} tooltip={t.go_to_moment} effects={effects.clone()} /> }
+    html! { <Log rows={rows(lab, filter, only_selected)} empty={t.log_empty} tooltip={t.go_to_snapshot} effects={effects.clone()} /> }
 }
 
 fn machine_tab(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {

@@ -7,7 +7,7 @@ use crate::headless::{Element, Headless};
 impl Headless {
     /// Returns the rows of the event log, which is a component and therefore not rendered.
     pub fn log(&self) -> String {
-        rows(self.lab(), Filter::Story, false).iter().map(|row| row.text.replace('\u{a0}', " ") + "\n").collect()
+        rows(self.lab(), Filter::KeyEvent, false).iter().map(|row| row.text.replace('\u{a0}', " ") + "\n").collect()
     }
 }
 
@@ -61,7 +61,7 @@ fn every_client_group_says_why_it_waits_and_a_step_names_its_condition() {
         [["en", "A is down", "suspects", "3 heartbeats missed"], ["zh", "已宕机", "怀疑", "丢失 3 次心跳"]]
     {
         let mut page = Headless::open(&format!("?scenario=crash&at=14s&lang={lang}"));
-        let log = rows(page.lab(), Filter::Story, false);
+        let log = rows(page.lab(), Filter::KeyEvent, false);
         page.apply(Effect::Highlight(Some(log.iter().rfind(|row| row.text.contains(suspects)).unwrap().order)));
         page.click("tab-node");
         page.assert_says("guard", missed);

@@ -28,7 +28,7 @@ pub fn view(lab: &Lab) -> Option<Html> {
         _ => return None,
     };
     let has_lag = peers.first()?.1.is_some();
-    let is_raft = lab.names().spoken_by(lab.selected()).dialect == Terminology::Raft;
+    let is_raft = lab.names().spoken_by(lab.selected()).terminology == Terminology::Raft;
     let lag_row = |(id, lag): &(MachineId, Option<String>)| {
         html! {
             <tr data-testid={format!("lag-{}", id.number())} aria-current={(*id == lab.selected()).then_some("true")}>

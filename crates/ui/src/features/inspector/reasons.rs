@@ -22,7 +22,7 @@ pub fn reasons(lab: &Lab, last: Option<&Note>, code: Option<sim::SourceLocation>
         last.and_then(|note| guard(lab.lang(), machine, note, world.config(), &lab.names().spoken_by(machine)));
     let why_not = wait_of_candidate(lab.lang(), lab.player().run(), machine, &lab.names().spoken_by(machine));
     let waits = wait_of_clients(lab.lang(), lab.player().run(), machine, lab.names());
-    let is_pair = lab.names().spoken_by(machine).dialect == Terminology::Pair;
+    let is_pair = lab.names().spoken_by(machine).terminology == Terminology::Pair;
     let question = if is_pair { t.why_not_master } else { t.why_not_leader };
     html! {
         <>

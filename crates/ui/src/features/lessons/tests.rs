@@ -25,7 +25,7 @@ fn a_lesson_shows_its_first_step_and_continues_after_a_reload() {
     let mut lessons = started(&lab);
     let effects = lessons.on_event(&Event::LessonChosen("first-ten-minutes", 0), &mut lab, &Link::noop());
     assert!(matches!(effects[..], [Effect::CloseDialog]));
-    assert_eq!(*lab.player().scenario(), lessons.player.playback().unwrap().step().moment.session.scenario);
+    assert_eq!(*lab.player().scenario(), lessons.player.playback().unwrap().step().snapshot.session.scenario);
 
     // The first "Next" may only start playing towards the next step. The second one then skips there.
     lessons.update(Msg::Player(player::Msg::Next), &mut lab, &Link::noop());
@@ -44,7 +44,7 @@ fn adding_a_step_opens_the_editor_and_stores_the_draft() {
     lessons.update(Msg::Editor(editor::Msg::Draft(DraftMsg::AddStep)), &mut lab, &Link::noop());
     assert!(lab.shows(Tab::Editor) && !lab.pace().playing);
     assert_eq!(stored_steps(), 1);
-    assert_eq!(lessons.editor.draft.lesson.steps[0].moment.shown.tab, None, "the teacher's tab is not the students'");
+    assert_eq!(lessons.editor.draft.lesson.steps[0].snapshot.shown.tab, None, "the teacher's tab is not the students'");
 }
 
 fn stored_steps() -> usize {
@@ -109,7 +109,7 @@ fn only_a_chapter_has_a_program() {
 #[test]
 fn a_step_with_another_program_resets_the_run() {
     let lesson = Lesson::from_prose(include_str!("../../../../../assets/course/5-code.en.md"), "").unwrap();
-    assert_eq!(lesson.steps[3].moment, lesson.steps[4].moment);
+    assert_eq!(lesson.steps[3].snapshot, lesson.steps[4].snapshot);
     let mut playback = Playback::new(lesson, None).unwrap();
     playback.make(Move::Show(3));
     assert_eq!(playback.next(), Some(Move::Show(4)));
@@ -213,7 +213,7 @@ fn details_is_closed_during_a_lesson_and_returns_after_it() {
 fn a_stored_step_that_names_a_tab_opens_details_and_shows_its_text() {
     let mut lab = Lab::with_builtin("crash");
     let mut step = ha_lab_engine::lesson::Step::of(lab.snapshot());
-    step.moment.shown.tab = Some("node".into());
+    step.snapshot.shown.tab = Some("node".into());
     let lesson = Lesson { steps: vec![step], ..Lesson::default() };
     started(&lab).on_event(&Event::LessonOpened(lesson.into()), &mut lab, &Link::noop());
     assert!(lab.details() && lab.shows(Tab::Lesson));

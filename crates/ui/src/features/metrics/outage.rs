@@ -94,7 +94,7 @@ fn incident_line(lab: &Lab, incident: Option<ServiceIncident>) -> Option<Html> {
 }
 
 fn card(lab: &Lab, outage: &Breakdown, [heading, pager, picture, footer]: [Html; 4], link: &Link<Msg>) -> Html {
-    let (notice, cause) = (lab.lang().figures().notice, outage.known_cause().map(|kind| cause(lab.lang(), kind)));
+    let (notice, cause) = (lab.lang().metric_labels().notice, outage.known_cause().map(|kind| cause(lab.lang(), kind)));
     let shown = parts(lab.lang(), &outage.lengths());
     // It has the same digits as the status and the caption.
     let format = if outage.is_ongoing { status::elapsed } else { duration };
@@ -168,7 +168,7 @@ fn comparison(state: &Metrics, lab: &Lab, last: ServiceIncident) -> Html {
 
 /// Renders the monthly error budget, and how much of it is used.
 fn budget(lab: &Lab) -> Html {
-    let f = lab.lang().figures();
+    let f = lab.lang().metric_labels();
     let text = objective(lab.lang(), lab.player());
     html! { <p class="fine" title={f.budget.explain}>{ terms(lab, &text) }</p> }
 }

@@ -15,7 +15,7 @@ use crate::widgets::terms::terms;
 
 /// Renders what the footer leaves out of the availability: its nines, the share of served requests, and its evidence.
 pub fn availability(lab: &Lab) -> Html {
-    let (f, s) = (lab.lang().figures(), status::texts(lab.lang()));
+    let (f, s) = (lab.lang().metric_labels(), status::texts(lab.lang()));
     let (recorder, now) = (lab.player().metrics_recorder(), lab.player().now());
     let degradation = recorder.status(now).and_then(|status| status.degradation);
     html! {
@@ -41,7 +41,7 @@ pub fn availability(lab: &Lab) -> Html {
 
 /// Renders the nines as boxes that fill up.
 fn nine_boxes(lab: &Lab, reached: Option<f64>) -> Html {
-    let label = lab.lang().figures().nines;
+    let label = lab.lang().metric_labels().nines;
     let boxes = metrics::nine_boxes(reached).map(|nine| {
         let fill = format!("--fill:{}%", whole(nine.fill * 100.0));
         html! { <i class={if nine.fill >= 1.0 { "nine on" } else { "nine" }} style={fill}>{ "9" }</i> }
@@ -51,7 +51,7 @@ fn nine_boxes(lab: &Lab, reached: Option<f64>) -> Html {
 }
 
 pub fn tiles(lab: &Lab, metrics: &Metrics) -> Html {
-    let f = lab.lang().figures();
+    let f = lab.lang().metric_labels();
     let named = |name: Html, label: Label, value: String, bad: bool| {
         html! { <div class={if bad { "bad" } else { "" }} title={label.explain}><dt>{ name }</dt><dd>{ value }</dd></div> }
     };
@@ -103,7 +103,7 @@ pub fn tiles(lab: &Lab, metrics: &Metrics) -> Html {
 
 /// Renders the response times, which show the cost of safer replication.
 pub fn responses(lab: &Lab, metrics: &Metrics) -> Html {
-    let f = lab.lang().figures();
+    let f = lab.lang().metric_labels();
     let shown = [(f.write_response, metrics.write_response), (f.read_response, metrics.read_response)];
     let shown = shown.into_iter().filter_map(|(label, response)| {
         let Response { median_us, p99_us } = response?;
@@ -117,7 +117,7 @@ pub fn responses(lab: &Lab, metrics: &Metrics) -> Html {
 
 /// Renders the consistency anomalies that have occurred, or that the configuration allows.
 pub fn hazards(lab: &Lab, metrics: &Metrics) -> Html {
-    let f = lab.lang().figures();
+    let f = lab.lang().metric_labels();
     let config = lab.player().world().config();
     let shape = config.shape();
     let anywhere = config.clients.reads_anywhere && shape.stores_data || !config.layout.service.caches.is_empty();

@@ -8,7 +8,7 @@ use crate::core::Lab;
 use crate::widgets::terms::terms;
 
 pub fn view(lab: &Lab, metrics: &Metrics) -> Html {
-    let (f, losses) = (lab.lang().figures(), lab.player().metrics_recorder().losses());
+    let (f, losses) = (lab.lang().metric_labels(), lab.player().metrics_recorder().losses());
     let at_risk = ha_lab_text::data::texts(lab.lang()).writes_at_risk;
     let acknowledged = ha_lab_text::lesson::figure(lab.lang(), ha_lab_engine::lesson::Metric::AcknowledgedWrites);
     let tile = |label: Label, value: u64, is_harm: bool| {

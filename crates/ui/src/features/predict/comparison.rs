@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use ha_lab_sim::Micros;
 use ha_lab_study::predict::{Assumption, CheckedAssumption, Observed, Prediction, Step, Verdict, Z_95};
-use ha_lab_text::results::predict::{a_year, assumption, breach, conclusion, few, part, phase, reckoned, verdict};
+use ha_lab_text::results::predict::{a_year, assumption, conclusion, few, part, phase, reckoned, verdict, violation};
 use ha_lab_text::results::series;
 use ha_lab_text::{duration, percent};
 use ha_lab_view::drawing::fixed::fixed;
@@ -241,7 +241,7 @@ fn assumption_list(lab: &Lab, assumptions: &[CheckedAssumption]) -> Html {
                             { terms(lab, label.name) }
                             if checked.broken.is_some() { <small>{ terms(lab, label.explain) }</small> }
                         </span>
-                        <em class={class}>{ breach(lab.lang(), checked.broken) }</em>
+                        <em class={class}>{ violation(lab.lang(), checked.broken) }</em>
                     </li>
                 }
             }) }

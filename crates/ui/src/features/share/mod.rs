@@ -232,7 +232,7 @@ fn link_field(state: &Share, lab: &Lab, url: &str, link: &Link<Msg>) -> Html {
                 { Button { test_id: "copy-embed".into(), text: s.copy_embed, ..Button::default() }.html(link, Msg::CopyEmbed) }
                 if let Ok(text) = unpack(url) {
                     <a class="button" data-testid="save-moment" download={name}
-                        href={browser::data_url("application/json", &text)}>{ s.save_moment }</a>
+                        href={browser::data_url("application/json", &text)}>{ s.save_snapshot }</a>
                 }
             </div>
             if url.len() > MAX_SAFE_URL { <p data-testid="moment-long">{ t.link_long }</p> }

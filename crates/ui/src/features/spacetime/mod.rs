@@ -315,7 +315,7 @@ impl State {
     fn tooltip_text(&self, lab: &Lab, hit: Hit) -> Option<String> {
         match hit {
             Hit::Event(order) => {
-                let recorded = self.model.tape.event(lab.player(), order)?;
+                let recorded = self.model.message_log.event(lab.player(), order)?;
                 let text = ha_lab_text::event(lab.lang(), &recorded.event, lab.names());
                 Some(format!("{} {text}", clock(recorded.at.us())))
             }

@@ -166,7 +166,7 @@ fn key_handler(state: &State, link: &Link<Msg>) -> impl Fn(KeyboardEvent) + 'sta
 
 /// Renders the selected event with its text from the log.
 fn selected_event(state: &State, lab: &Lab) -> Html {
-    let recorded = lab.highlight().event.and_then(|order| state.model.tape.event(lab.player(), order));
+    let recorded = lab.highlight().event.and_then(|order| state.model.message_log.event(lab.player(), order));
     html! {
         <p class="st-said" role="status" data-testid="st-said">
             if let Some(recorded) = recorded {
@@ -183,7 +183,7 @@ fn legend(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang().spacetime();
     let has = |category: Category| {
         state.model.folds.away[category as usize]
-            || state.model.tape.messages().any(|message| message.family == category)
+            || state.model.message_log.messages().any(|message| message.family == category)
     };
     let item = |category: Category| {
         let is_shown = !state.model.folds.away[category as usize];

@@ -30,7 +30,7 @@ fn warning(lab: &Lab, effects: &Callback<Effect>) -> Option<Html> {
     let (class, text) = if recorder.split_brains().last().is_some_and(|split| split.until.is_none()) {
         ("alarm split", text!(lab.lang(), split_brain_now))
     } else if recorder.dual_master() {
-        let is_pair = lab.names().dialect == Terminology::Pair;
+        let is_pair = lab.names().terminology == Terminology::Pair;
         ("alarm", if is_pair { text!(lab.lang(), dual_master) } else { text!(lab.lang(), two_leaders) })
     } else {
         return no_majority(lab);

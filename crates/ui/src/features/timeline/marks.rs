@@ -37,7 +37,7 @@ fn marks(lab: &Lab, scale: Scale) -> Vec<TimelineMark> {
     };
     let writer = MarkWriter::new(lab.lang(), lab.names(), player.furthest_layout());
     let mut marks = writer.marks(
-        player.story().iter().chain(player.story_ahead()),
+        player.key_events().iter().chain(player.key_events_ahead()),
         setup_ends,
         player.run().schedule().upcoming().iter().filter(is_ahead),
     );

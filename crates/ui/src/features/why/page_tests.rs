@@ -11,7 +11,7 @@ use crate::widgets::event_kind::EventKind;
 fn a_promotion_leads_back_to_the_crash_in_both_languages() {
     for (lang, silence) in [("en", "No message has arrived from A since"), ("zh", "没有再收到 A 的消息")] {
         let mut page = Headless::open(&format!("?lang={lang}&scenario=crash&at=30s"));
-        let promotion = page.lab().player().story().iter().rfind(|it| EventKind::of(&it.event).class() == "rise");
+        let promotion = page.lab().player().key_events().iter().rfind(|it| EventKind::of(&it.event).class() == "rise");
         page.apply(Effect::Highlight(Some(promotion.unwrap().order)));
         page.click("why");
         page.assert_says("because", silence);

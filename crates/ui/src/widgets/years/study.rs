@@ -48,7 +48,7 @@ impl Subject {
     /// Returns the task that simulates this subject.
     pub fn task(&self, seed: u64, years: u64) -> Task {
         match self {
-            Self::SystemModel(model) => Task::Years { plant: model.clone(), seed, years },
+            Self::SystemModel(model) => Task::Years { system_model: model.clone(), seed, years },
             Self::Diagram(diagram, ..) => Task::Diagram { diagram: Box::new(diagram.clone()), seed, years },
         }
     }
@@ -83,7 +83,7 @@ impl StudyResults {
         let (seed, years) = (self.seed, self.years);
         Some(match &self.subject {
             Subject::SystemModel(model) => {
-                let study = Study { plant: model, seed, years };
+                let study = Study { system_model: model, seed, years };
                 let report = Report::of(study, self.tally.clone())?.with_rare(self.rare.clone());
                 StudyReport::SystemModel(Box::new(Report { history: self.history.clone(), ..report }))
             }
@@ -98,7 +98,7 @@ impl StudyResults {
     pub fn finish(&mut self) {
         // Diagrams are skipped, because the page doesn't display an outage history for them.
         let Subject::SystemModel(model) = &self.subject else { return };
-        let study = Study { plant: model, seed: self.seed, years: self.years };
+        let study = Study { system_model: model, seed: self.seed, years: self.years };
         self.history = self.tally.longest.and_then(|longest| study.history(longest).ok());
     }
 
@@ -114,7 +114,7 @@ impl StudyResults {
                 &tally.whole
             }
             MergedResults::Failovers(_)
-            | MergedResults::Worlds(_)
+            | MergedResults::Seeds(_)
             | MergedResults::Judged(_)
             | MergedResults::Faults(_)
             | MergedResults::Batches(_) => return,

@@ -325,7 +325,8 @@ fn spares_machines(run: &Scenario, changed: &Scenario, until: SimTime) -> bool {
     };
     let is_hit = |part: &Part, span_us| {
         let mut together = faults().filter(|fault| fault.span_us() == span_us);
-        together.any(|fault| fault.action.clone().row(ANY, ANY).whom.targets().iter().any(|it| **it == part.target()))
+        together
+            .any(|fault| fault.action.clone().row(ANY, ANY).targets.targets().iter().any(|it| **it == part.target()))
     };
     let old = parts(run);
     parts(changed).iter().filter(|part| !old.contains(part)).any(|added| {

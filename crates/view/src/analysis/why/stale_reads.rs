@@ -28,7 +28,7 @@ impl Sink<Ha> for Counter {
         let before = self.recorder.stale_reads();
         self.recorder.event(at, order, event);
         match *event {
-            Event::Sent { from, brief, .. } if brief.kind == Kind::Done && !brief.canary => {
+            Event::Sent { from, brief, .. } if brief.kind == Kind::Done && !brief.is_probe => {
                 if let Some(store) = self.stores.iter().position(|(store, _)| *store == from) {
                     self.answers.truncate(MAX_ANSWERS - 1);
                     self.answers.push_front((brief.number, store));

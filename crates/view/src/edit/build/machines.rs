@@ -41,7 +41,7 @@ fn counter(scenario: &mut Scenario, kind: Target) -> Option<(&mut u8, usize)> {
     let tier = scenario.layout().tier(part);
     let Scenario { system, router, service, clients, .. } = scenario;
     match (part, router) {
-        (Part::Client(_), _) => Some((&mut clients.sites, limits::SITES)),
+        (Part::Client(_), _) => Some((&mut clients.client_groups, limits::CLIENT_GROUPS)),
         (Part::Proxy(_), Router::Proxy(proxy)) => Some((&mut proxy.proxies, limits::PROXIES)),
         _ => system.count_mut(kind).or_else(|| service.as_mut()?.count_mut(tier)),
     }
@@ -167,7 +167,7 @@ impl Builder {
             if is_same_kind(on, removed)
                 && on > removed
                 && !is_named
-                && !matches!(on, Target::Site(_) | Target::Sentinel(_))
+                && !matches!(on, Target::ClientGroup(_) | Target::Sentinel(_))
             {
                 set_name(self.scenario(), on, short_name(part));
             }

@@ -185,7 +185,7 @@ impl TierPanel {
         let (page, base) = options(scenario, subject);
         let counter = |kind: Target| {
             let name = match kind {
-                Target::Site(_) => t.client_groups,
+                Target::ClientGroup(_) => t.client_groups,
                 Target::Member(_) => t.manager_members,
                 Target::Sentinel(_) => t.sentinels,
                 Target::KubernetesNode(_) => lang.kubernetes_options().kubernetes_nodes.name,

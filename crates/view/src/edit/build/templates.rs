@@ -78,7 +78,7 @@ pub(in crate::edit) fn one_machine() -> Scenario {
         router: Router::Discovery,
         ..Scenario::default()
     };
-    (scenario.clients.sites, scenario.clients.read_permille) = (1, 800);
+    (scenario.clients.client_groups, scenario.clients.read_permille) = (1, 800);
     scenario.network.zones = vec![vec![Target::Node(0)]];
     scenario.network.geography = Some(Geography::default());
     use_real_timings(&mut scenario);

@@ -162,7 +162,7 @@ pub(super) fn use_real_timings(scenario: &mut Scenario) {
         scenario.network.between_nodes = Latency { lo_us: 200, hi_us: 500 };
         scenario.network.to_clients = Latency { lo_us: 5_000, hi_us: 10_000 };
     }
-    let gap_us = REQUEST_GAP_US * u64::from(scenario.clients.sites);
+    let gap_us = REQUEST_GAP_US * u64::from(scenario.clients.client_groups);
     scenario.clients.mean_gap_us = Some(scenario.clients.mean_gap_us.map_or(gap_us, |own| own.min(gap_us)));
 }
 
@@ -340,7 +340,7 @@ impl Builder {
         self.renumber(&|target| match target {
             Target::App(index) => Some(Target::Node(index)),
             Target::LoadBalancer(index) => Some(Target::Balancer(index)),
-            Target::Site(_) | Target::Ingress | Target::Dependency => Some(target),
+            Target::ClientGroup(_) | Target::Ingress | Target::Dependency => Some(target),
             _ => None,
         });
         Ok(())

@@ -13,7 +13,7 @@ use super::{Builder, Outcome};
 /// Whether a new machine goes into a zone. Clients, global DNS and people are outside them until you move them.
 pub(super) fn belongs_in_zone(scenario: &Scenario, target: Target) -> bool {
     is_physical(scenario, target)
-        && !matches!(target, Target::Site(_) | Target::Ingress | Target::Operator | Target::ControlPlane)
+        && !matches!(target, Target::ClientGroup(_) | Target::Ingress | Target::Operator | Target::ControlPlane)
 }
 
 /// Whether a machine can be put in a zone, unlike a pod or a Service.

@@ -21,7 +21,7 @@ const ROW: f64 = 46.0;
 
 /// Draws the metrics.
 pub fn numbers(player: &Player, options: &FigureOptions) -> String {
-    let (lang, t, f) = (options.lang, options.lang.texts(), options.lang.figures());
+    let (lang, t, f) = (options.lang, options.lang.texts(), options.lang.metric_labels());
     let (recorder, now) = (player.metrics_recorder(), player.now());
     let metrics = recorder.user_metrics(now);
     let rows = rows(player, &metrics, options);
@@ -71,7 +71,7 @@ pub fn numbers(player: &Player, options: &FigureOptions) -> String {
 
 /// Returns the metrics that apply to this system: label, value, and whether to highlight it as a problem.
 fn rows(player: &Player, metrics: &Metrics, options: &FigureOptions) -> Vec<(Label, String, bool)> {
-    let (lang, f) = (options.lang, options.lang.figures());
+    let (lang, f) = (options.lang, options.lang.metric_labels());
     let shape = player.world().config().shape();
     let (losses, reads, by) = (player.metrics_recorder().losses(), metrics.reads, metrics.mttr_by);
     let time = |label: Label, us: Option<Micros>| us.map(|us| (label, duration(lang, us), false));

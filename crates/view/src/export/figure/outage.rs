@@ -78,7 +78,7 @@ pub fn outage(player: &Player, options: &FigureOptions) -> String {
         y += ROW;
     }
     if let Some(us) = incident.notice_us {
-        let notice = lang.figures().notice;
+        let notice = lang.metric_labels().notice;
         let text = format!("{} {}", notice.name, duration(lang, us));
         svg.text(Point::new(BAR.x, y - 4.0), BAR.w, TextStyle::plain(13.0, "--muted"), &text);
     }

@@ -44,7 +44,7 @@ impl Timeline {
     pub(super) fn new(player: &Player, (from, to): (SimTime, SimTime), lang: Lang) -> Self {
         let config = player.world().config();
         let names = Names::of_player(player);
-        let events = player.story().iter().filter(|record| (from..=to).contains(&record.at));
+        let events = player.key_events().iter().filter(|record| (from..=to).contains(&record.at));
         let marks = MarkWriter::new(lang, &names, &config.layout).marks(events, SimTime::ZERO, std::iter::empty());
         let marks = marks.iter().map(|mark| {
             let colour = match mark.kind {

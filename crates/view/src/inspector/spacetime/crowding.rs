@@ -12,13 +12,13 @@ impl Spacetime {
         if self.focus.is_none() {
             return;
         }
-        let ((from, until), (first, last)) = (self.in_sight(), self.tape.span());
+        let ((from, until), (first, last)) = (self.in_sight(), self.message_log.span());
         let (from, until) = (from.max(first), until.min(last));
         let room = (self.y_at(until) - self.y_at(from)) / MIN_SPACING;
         for category in [Category::Request, Category::Replication, Category::Order] {
             let is_counted = |message: &&Message| message.family == category && (from..=until).contains(&message.left);
             self.folds.away[category as usize] |=
-                self.tape.messages().filter(is_counted).count() as f64 > room.max(0.0);
+                self.message_log.messages().filter(is_counted).count() as f64 > room.max(0.0);
         }
         self.fold_repeated_losses();
     }
@@ -26,7 +26,7 @@ impl Spacetime {
     /// Keeps only the first of each series of irregular messages from one machine to another.
     pub(super) fn fold_repeated_losses(&mut self) {
         let (mut failing, mut first) = (Vec::new(), Vec::new());
-        for message in self.tape.messages().filter(|message| message.family != Category::Probe) {
+        for message in self.message_log.messages().filter(|message| message.family != Category::Probe) {
             let route = (message.from, message.to);
             if !message.is_odd() {
                 failing.retain(|other| *other != route);

@@ -59,25 +59,27 @@ impl Spacetime {
         }
         let from = self.moment(0.0);
         let until = self.moment(self.axis.height).min(player.explored());
-        let Some((first, last)) = player.whole_wire().next().zip(player.whole_wire().next_back()) else { return false };
+        let Some((first, last)) = player.buffered_events().next().zip(player.buffered_events().next_back()) else {
+            return false;
+        };
         let is_at_end = last.order + 1 >= player.world().events() && player.now() >= until;
         if from >= until || (first.order == 0 || first.at <= from) && (until <= last.at || is_at_end) {
-            return self.tape.stop_replaying();
+            return self.message_log.stop_replaying();
         }
-        if self.tape.has_replayed(player, from, until) {
+        if self.message_log.has_replayed(player, from, until) {
             return false;
         }
-        let event_us = last.at.since(first.at) as f64 / player.whole_wire().len() as f64;
+        let event_us = last.at.since(first.at) as f64 / player.buffered_events().len() as f64;
         let (length_us, capacity_us) = (until.since(from), (event_us * MAX_REPLAYED as f64) as Micros);
         if length_us > capacity_us
             && self.focus.is_none_or(|focus| from.after(1) < focus.range.0 || from > focus.range.1)
         {
-            return self.tape.stop_replaying();
+            return self.message_log.stop_replaying();
         }
         // The margins let you scroll a little without another replay.
         let margin_us = (capacity_us.saturating_sub(length_us) / 2).min(length_us);
-        self.tape.replay(player, SimTime::from_us(from.us().saturating_sub(margin_us)), until.after(margin_us));
-        self.finds = if self.query.is_empty() { Vec::new() } else { self.query.all(player, &self.tape) };
+        self.message_log.replay(player, SimTime::from_us(from.us().saturating_sub(margin_us)), until.after(margin_us));
+        self.finds = if self.query.is_empty() { Vec::new() } else { self.query.all(player, &self.message_log) };
         self.filter(player);
         true
     }

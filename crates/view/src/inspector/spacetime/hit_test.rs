@@ -30,7 +30,7 @@ impl Spacetime {
             }
         };
         let (from, until) = self.in_sight();
-        for events in [player.story(), player.story_ahead()] {
+        for events in [player.key_events(), player.key_events_ahead()] {
             let first = events.partition_point(|record| record.at < from);
             for record in events[first..].iter().take_while(|record| record.at <= until) {
                 let Some(kind) = EventKind::of(record.at, &record.event) else { continue };
@@ -45,7 +45,7 @@ impl Spacetime {
                 take((at.distance(Point::new(x, y)) - bonus).max(0.0), record.order);
             }
         }
-        for message in self.tape.messages().filter(|message| self.shows(message)) {
+        for message in self.message_log.messages().filter(|message| self.shows(message)) {
             let Some((start, end)) = self.line(player, message) else { continue };
             if at.y < start.y.min(end.y) - HIT_RADIUS || at.y > start.y.max(end.y) + HIT_RADIUS {
                 continue;
@@ -98,17 +98,17 @@ impl Spacetime {
     /// Returns the shown event after or before `from`, which defaults to the playhead.
     pub fn step(&self, player: &Player, from: Option<u64>, forward: bool) -> Option<u64> {
         let from = from.unwrap_or_else(|| player.world().events());
-        let key_events = player.story().iter().chain(player.story_ahead());
+        let key_events = player.key_events().iter().chain(player.key_events_ahead());
         let key_events =
             key_events.filter(|record| EventKind::of(record.at, &record.event).is_some()).map(|record| record.order);
-        let shown = self.tape.ends().filter(|end| self.folds.shows(end.family, end.odd, end.order));
+        let shown = self.message_log.ends().filter(|end| self.folds.shows(end.family, end.odd, end.order));
         let all = key_events.chain(shown.map(|end| end.order));
         if forward { all.filter(|order| *order > from).min() } else { all.filter(|order| *order < from).max() }
     }
 
     /// Returns the event at the other end of a message: its arrival or loss if `forward` is set, or else its send.
     pub fn other_end(&self, player: &Player, order: u64, forward: bool) -> Option<u64> {
-        let message = self.tape.about(player, order)?;
+        let message = self.message_log.about(player, order)?;
         let end = if forward { message.ended } else { message.sent.map(|(_, order)| order) };
         end.filter(|end| *end != order)
     }
@@ -127,7 +127,7 @@ impl Spacetime {
 
     /// Scrolls to an event, if it is in memory.
     pub fn go_to(&mut self, player: &Player, order: u64) {
-        if let Some(record) = self.tape.event(player, order).copied() {
+        if let Some(record) = self.message_log.event(player, order).copied() {
             self.axis.show(self.unit(record.at, order));
             self.axis.follows = self.axis.sees(self.head(player));
         }

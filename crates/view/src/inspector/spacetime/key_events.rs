@@ -43,7 +43,7 @@ impl EventKind {
             Event::Machine { status: Status::Up, .. } if at == SimTime::ZERO => None,
             Event::Machine { status: Status::Up | Status::Starting | Status::Booting, .. } => Some(Self::Repair),
             Event::Machine { .. } => Some(Self::Fault),
-            Event::Note { note, .. } if note.is_story() => Some(Self::of_note(note)),
+            Event::Note { note, .. } if note.is_key_event() => Some(Self::of_note(note)),
             _ => None,
         }
     }

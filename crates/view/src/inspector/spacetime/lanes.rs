@@ -43,7 +43,7 @@ impl Lanes {
         let on_kubernetes = player.scenario().service.as_ref().filter(|_| layout.is_on_kubernetes());
         let Some(service) = on_kubernetes else { return Self::new(layout, available_width) };
         let mut unused: Vec<_> = layout.service.apps.iter().copied().skip(service.app.nodes.into()).collect();
-        for record in player.story() {
+        for record in player.key_events() {
             if let Event::Note { note: Note::Kubernetes(note), .. } = record.event {
                 unused.retain(|slot| note.object() != Some(*slot));
             }

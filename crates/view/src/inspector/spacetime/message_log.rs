@@ -176,8 +176,8 @@ impl MessageLog {
         if self.replayed.is_some() && self.branch == player.branch() {
             return self.extend_replayed(player);
         }
-        let Some(first) = player.whole_wire().next() else { return false };
-        let next = first.order + player.whole_wire().len() as u64;
+        let Some(first) = player.buffered_events().next() else { return false };
+        let next = first.order + player.buffered_events().len() as u64;
         let is_continuation = self.branch == player.branch() && (self.span.0..=self.span.1).contains(&first.order);
         let playhead = player.world().events();
         if !is_continuation
@@ -190,7 +190,7 @@ impl MessageLog {
         }
         let new = (self.span.1 - first.order) as usize;
         let is_new = next > self.span.1;
-        for record in player.whole_wire().skip(new) {
+        for record in player.buffered_events().skip(new) {
             self.apply(player.world(), record);
             self.until = record.at;
         }
@@ -227,12 +227,12 @@ impl MessageLog {
 
     /// Appends the player's events up to the playhead if they continue the replayed ones. Returns whether there were any.
     fn extend_replayed(&mut self, player: &Player) -> bool {
-        let Some(known) = player.wire().next().and_then(|first| self.span.1.checked_sub(first.order)) else {
+        let Some(known) = player.recent_events().next().and_then(|first| self.span.1.checked_sub(first.order)) else {
             return false;
         };
         let Some(mut replayed) = self.replayed.take() else { return false };
         let before = self.span.1;
-        for record in player.wire().skip(known as usize).take(MAX_REPLAYED - replayed.events.len()) {
+        for record in player.recent_events().skip(known as usize).take(MAX_REPLAYED - replayed.events.len()) {
             self.apply(player.world(), record);
             replayed.events.push(*record);
             (self.span.1, self.until) = (record.order + 1, self.until.max(record.at));
@@ -304,7 +304,7 @@ impl MessageLog {
                     (message.end, message.ended, message.fate) = (at, Some(order), Delivery::Arrived);
                 });
                 let (category, irregular) = category.unwrap_or_else(|| {
-                    let category = if brief.canary { Category::Probe } else { Category::of(&brief) };
+                    let category = if brief.is_probe { Category::Probe } else { Category::of(&brief) };
                     let orphan = Message {
                         id,
                         from,
@@ -400,11 +400,11 @@ impl MessageLog {
 
 /// Returns an event by its number, if it is in memory.
 pub fn find_event(player: &Player, order: u64) -> Option<&RecordedEvent> {
-    let first = player.whole_wire().next()?.order;
-    let in_ring = order.checked_sub(first).and_then(|index| player.whole_wire().nth(index as usize));
+    let first = player.buffered_events().next()?.order;
+    let in_ring = order.checked_sub(first).and_then(|index| player.buffered_events().nth(index as usize));
     in_ring.or_else(|| {
         let find = |events: &'_ [RecordedEvent]| events.binary_search_by_key(&order, |record| record.order).ok();
-        let (before, upcoming) = (player.story(), player.story_ahead());
+        let (before, upcoming) = (player.key_events(), player.key_events_ahead());
         find(before).map(|index| &before[index]).or_else(|| find(upcoming).map(|index| &upcoming[index]))
     })
 }

@@ -13,7 +13,7 @@
 //! player.seek(SimTime::from_us(5_000_000));
 //! let mut diagram = Spacetime::new(&player, 800.0, 500.0);
 //! diagram.follow(&player);
-//! let heartbeat = diagram.tape.messages().find(|message| message.family == Category::Pulse).expect("the master sends heartbeats");
+//! let heartbeat = diagram.message_log.messages().find(|message| message.family == Category::Pulse).expect("the master sends heartbeats");
 //! assert!(diagram.y(heartbeat.end, 0) > diagram.y(heartbeat.left, 0), "later times are further down");
 //! ```
 
@@ -93,7 +93,7 @@ impl Folds {
 #[derive(Clone, Debug)]
 pub struct Spacetime {
     /// The messages.
-    pub tape: MessageLog,
+    pub message_log: MessageLog,
     /// The machines' states over time.
     pub spells: StateHistory,
     /// The horizontal layout.
@@ -128,7 +128,7 @@ impl Spacetime {
             folds.away[Category::Replication as usize] = true;
         }
         Self {
-            tape: MessageLog::default(),
+            message_log: MessageLog::default(),
             spells: StateHistory::default(),
             lanes: Lanes::of(player, width),
             axis,
@@ -156,17 +156,17 @@ impl Spacetime {
         if self.lanes.machines.len() != layout.machines() {
             self.lanes = Lanes::of(player, self.available_width);
         }
-        let has_new = self.tape.follow(player);
+        let has_new = self.message_log.follow(player);
         self.spells.follow(player);
         self.explored = player.explored();
         if has_new {
             self.filter(player);
         }
         if has_new && !self.query.is_empty() {
-            self.finds = self.query.all(player, &self.tape);
+            self.finds = self.query.all(player, &self.message_log);
         }
         if self.axis.spacing == Spacing::Order {
-            self.rows.fill(player, &self.tape, &self.folds);
+            self.rows.fill(player, &self.message_log, &self.folds);
         }
         if self.axis.follows {
             self.return_to_focus(player);
@@ -232,7 +232,7 @@ impl Spacetime {
 
     /// Whether the visible range includes a period whose messages aren't in memory.
     pub fn has_gap(&self) -> bool {
-        let ((from, until), (first, last)) = (self.in_sight(), self.tape.span());
+        let ((from, until), (first, last)) = (self.in_sight(), self.message_log.span());
         from < until && (from < first || until > last)
     }
 
@@ -263,7 +263,7 @@ impl Spacetime {
         let old = self.head(player);
         if self.axis.spacing == Spacing::Time {
             self.time_per_px = self.axis.per_px;
-            self.rows.fill(player, &self.tape, &self.folds);
+            self.rows.fill(player, &self.message_log, &self.folds);
         }
         let before = std::mem::replace(&mut self.axis.spacing, spacing);
         let new = self.head(player);
@@ -275,7 +275,7 @@ impl Spacetime {
     /// Runs a search.
     pub fn ask(&mut self, player: &Player, query: Query) {
         self.query = query;
-        self.finds = query.all(player, &self.tape);
+        self.finds = query.all(player, &self.message_log);
     }
 
     /// Whether a message is shown: it isn't folded away, or it matches the search.

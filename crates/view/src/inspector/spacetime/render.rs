@@ -204,7 +204,7 @@ impl<'a> Renderer<'a> {
         if diagram.axis.spacing == Spacing::Order {
             return;
         }
-        let (first, last) = diagram.tape.span();
+        let (first, last) = diagram.message_log.span();
         let x = diagram.lanes.gutter;
         for (from, until) in [(SimTime::ZERO, first), (last, explored)] {
             let (top, bottom) = (diagram.y_at(from).max(0.0), diagram.y_at(until).min(diagram.axis.height));
@@ -239,7 +239,7 @@ impl<'a> Renderer<'a> {
         let mut lines = Vec::new();
         let (from, until) = diagram.in_sight();
         let is_searching = !diagram.query.is_empty();
-        for message in diagram.tape.messages() {
+        for message in diagram.message_log.messages() {
             let ends = if matches!(message.fate, Delivery::Held) { SimTime::NEVER } else { message.end };
             if ends < from {
                 continue;
@@ -392,7 +392,7 @@ impl<'a> Renderer<'a> {
         let diagram = self.it;
         let (from, until) = diagram.in_sight();
         let mut key_events: Vec<(EventKind, &RecordedEvent)> = Vec::new();
-        for events in [self.player.story(), self.player.story_ahead()] {
+        for events in [self.player.key_events(), self.player.key_events_ahead()] {
             let first = events.partition_point(|record| record.at < from);
             let in_sight = events[first..].iter().take_while(|record| record.at <= until);
             key_events.extend(in_sight.filter_map(|record| Some((EventKind::of(record.at, &record.event)?, record))));
@@ -489,11 +489,11 @@ impl<'a> Renderer<'a> {
     /// Returns an event's position.
     fn position(&self, order: u64) -> Option<Point> {
         let diagram = self.it;
-        let record = diagram.tape.event(self.player, order)?;
+        let record = diagram.message_log.event(self.player, order)?;
         let y = diagram.y(record.at, order);
         let x = match (&record.event, Location::of(&record.event)) {
             (Event::Lost { .. }, _) => {
-                let message = diagram.tape.about(self.player, order)?;
+                let message = diagram.message_log.about(self.player, order)?;
                 return diagram.line(self.player, message).map(|(_, end)| end);
             }
             (_, Location::Lane(machine)) => diagram.lanes.x(machine),
@@ -513,7 +513,7 @@ impl<'a> Renderer<'a> {
         sort::by_key(&mut positions, |(order, _)| *order);
         positions.dedup_by_key(|(order, _)| *order);
         chain.extend(positions.windows(2).map(|two| (two[0].1, two[1].1)));
-        let chosen = self.chosen.and_then(|order| diagram.tape.about(self.player, order));
+        let chosen = self.chosen.and_then(|order| diagram.message_log.about(self.player, order));
         chain.extend(
             chosen.filter(|message| message.sent.is_some()).and_then(|message| diagram.line(self.player, message)),
         );

@@ -34,7 +34,7 @@ impl Rows {
     /// Rebuilds the rows.
     pub fn fill(&mut self, player: &Player, log: &MessageLog, folds: &Folds) {
         self.0.clear();
-        let key_events = player.story().iter().chain(player.story_ahead());
+        let key_events = player.key_events().iter().chain(player.key_events_ahead());
         let mut key_events = key_events.filter(|record| EventKind::of(record.at, &record.event).is_some()).peekable();
         let first = log.first();
         if first > 0 {

@@ -136,7 +136,7 @@ impl Query {
 
     /// Whether anything matches.
     pub fn has_answer(&self, player: &Player, log: &MessageLog) -> bool {
-        player.story().iter().chain(player.story_ahead()).any(|record| self.finds_turn(record))
+        player.key_events().iter().chain(player.key_events_ahead()).any(|record| self.finds_turn(record))
             || log.messages().any(|message| self.finds(message))
     }
 
@@ -145,7 +145,8 @@ impl Query {
         if self.is_empty() {
             return Vec::new();
         }
-        let key_events = player.story().iter().chain(player.story_ahead()).filter(|record| self.finds_turn(record));
+        let key_events =
+            player.key_events().iter().chain(player.key_events_ahead()).filter(|record| self.finds_turn(record));
         let key_events = key_events.map(|record| record.order);
         let messages = log.messages().filter(|message| self.finds(message)).map(Message::order);
         let mut all: Vec<u64> = key_events.chain(messages).collect();
@@ -206,7 +207,7 @@ impl ExampleQuery {
     /// Returns the examples that apply to this run, most instructive first. Each kind uses only a machine's latest
     /// event.
     pub fn ready(player: &Player, log: &MessageLog) -> Vec<Self> {
-        let events = || player.story().iter().chain(player.story_ahead()).rev();
+        let events = || player.key_events().iter().chain(player.key_events_ahead()).rev();
         let about = |make: fn(MachineId, EventRef) -> Self, is_match: fn(&Event<Ha>) -> bool| {
             let mut found = Vec::new();
             events().filter(|record| is_match(&record.event)).for_each(|record| {
@@ -240,7 +241,7 @@ const MAX_TIME_BOUNDS: usize = 160;
 /// Returns every filter that applies to this run.
 pub fn pieces(player: &Player, log: &MessageLog, machines: &[MachineId]) -> Vec<Filter> {
     let kinds = sort::distinct(log.messages().map(|message| message.brief.kind));
-    let events = || player.story().iter().chain(player.story_ahead());
+    let events = || player.key_events().iter().chain(player.key_events_ahead());
     let key_events = events().filter_map(|record| EventKind::of(record.at, &record.event));
     let key_events = sort::distinct(key_events.filter(|kind| *kind != EventKind::Other));
     let mut all: Vec<Filter> = key_events.into_iter().map(|kind| Filter::What(Subject::Turn(kind))).collect();

@@ -92,14 +92,14 @@ pub struct StateHistory {
 impl StateHistory {
     /// Reads new key events from the player.
     pub fn follow(&mut self, player: &Player) {
-        let last_event = player.story_ahead().last().or(player.story().last());
+        let last_event = player.key_events_ahead().last().or(player.key_events().last());
         let newest = last_event.map_or(0, |record| record.order + 1);
         let is_other_system = self.lanes.len() != player.world().machines().count();
         if is_other_system || self.branch != player.branch() || newest < self.next {
             *self = Self::begin(player.world().config());
             self.branch = player.branch();
         }
-        for events in [player.story(), player.story_ahead()] {
+        for events in [player.key_events(), player.key_events_ahead()] {
             let new = events.partition_point(|record| record.order < self.next);
             for record in &events[new..] {
                 self.apply(record);

@@ -87,7 +87,7 @@ impl Spacetime {
     /// Returns suggestions for the typed text: example queries that have results, then parses into several filters,
     /// then single filters. For empty text, it offers one example of each kind.
     pub fn suggest(&self, typed: &str, player: &Player, lang: Lang, names: &Names) -> Vec<Suggestion> {
-        let log: &MessageLog = &self.tape;
+        let log: &MessageLog = &self.message_log;
         let is_typed = !typed.trim().is_empty();
         let mut examples = ExampleQuery::ready(player, log);
         if !is_typed {

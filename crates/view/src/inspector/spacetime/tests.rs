@@ -86,9 +86,9 @@ fn a_message_line_runs_from_its_send_to_its_arrival() {
     let player = failover();
     let diagram = open(&player);
     let mut arrived = 0;
-    for record in player.wire() {
+    for record in player.recent_events() {
         let Event::Arrived { id, from, to, .. } = record.event else { continue };
-        let message = diagram.tape.messages().find(|message| message.id == id).expect("every message is a line");
+        let message = diagram.message_log.messages().find(|message| message.id == id).expect("every message is a line");
         assert_eq!((message.from, message.to, message.end, message.fate), (from, to, record.at, Delivery::Arrived));
         let (start, end) = diagram.line(&player, message).unwrap();
         assert!((start.x - diagram.lanes.x(from)).abs() < 1e-9 && (end.x - diagram.lanes.x(to)).abs() < 1e-9);
@@ -104,7 +104,7 @@ fn delivered_heartbeats_are_folded_and_counted_and_lost_ones_are_shown() {
     let mut diagram = open(&player);
     let end = diagram.end();
     diagram.axis.fit(end);
-    let heartbeats = || diagram.tape.messages().filter(|message| message.family == Category::Pulse);
+    let heartbeats = || diagram.message_log.messages().filter(|message| message.family == Category::Pulse);
     let lost = heartbeats().filter(|message| matches!(message.fate, Delivery::Lost(_))).count();
     assert!(lost > 0, "heartbeats to the old master are lost");
     assert!(heartbeats().all(|message| diagram.shows(message) == message.is_odd()));
@@ -118,7 +118,7 @@ fn delivered_heartbeats_are_folded_and_counted_and_lost_ones_are_shown() {
 
 /// Returns all messages without their categories, which depend on the logs at the time they were read.
 fn lines(diagram: &Spacetime) -> Vec<Message> {
-    diagram.tape.messages().map(|message| Message { family: Category::Request, ..*message }).collect()
+    diagram.message_log.messages().map(|message| Message { family: Category::Request, ..*message }).collect()
 }
 
 #[test]
@@ -198,7 +198,7 @@ fn rows_follow_the_order_of_events_and_fold_what_is_not_shown() {
     let rows: Vec<Row> = diagram.rows.between(0.0, diagram.rows.len() as f64).map(|(_, row)| *row).collect();
     assert!(rows.windows(2).all(|pair| pair[0].last < pair[1].order), "in order");
     assert!(rows.windows(2).all(|pair| pair[0].folded == 0 || pair[1].folded == 0), "one fold, not two in a row");
-    let shown = diagram.tape.messages().filter(|message| diagram.shows(message));
+    let shown = diagram.message_log.messages().filter(|message| diagram.shows(message));
     for message in shown.filter(|message| message.fate == Delivery::Arrived) {
         let (start, end) = diagram.line(&player, message).unwrap();
         assert!(start.y < end.y, "a message arrives below its send");
@@ -220,7 +220,7 @@ fn pointing_at_a_message_or_mark_selects_it() {
     diagram.axis.follows = false;
     diagram.axis.per_px = 3_000.0;
     let promoted = player
-        .story()
+        .key_events()
         .iter()
         .rfind(|record| matches!(record.event, Event::Note { note: Note::BecameMaster { .. }, .. }));
     let promoted = promoted.expect("a standby took over");
@@ -233,7 +233,8 @@ fn pointing_at_a_message_or_mark_selects_it() {
     diagram.axis.per_px = 6_000.0;
     diagram.axis.top = promoted.at.us() as f64 - 600_000.0;
     let (from, until) = diagram.in_sight();
-    for message in diagram.tape.messages().filter(|message| diagram.shows(message) && message.fate == Delivery::Arrived)
+    for message in
+        diagram.message_log.messages().filter(|message| diagram.shows(message) && message.fate == Delivery::Arrived)
     {
         if message.left < from || message.end > until {
             continue;
@@ -241,7 +242,7 @@ fn pointing_at_a_message_or_mark_selects_it() {
         let (start, end) = diagram.line(&player, message).unwrap();
         let near_end = Point::new(start.x + 0.8 * (end.x - start.x), start.y + 0.8 * (end.y - start.y));
         let Some(Hit::Event(order)) = diagram.hit(&player, near_end) else { panic!("nothing at {near_end:?}") };
-        found += u32::from(diagram.tape.about(&player, order) == Some(message));
+        found += u32::from(diagram.message_log.about(&player, order) == Some(message));
     }
     assert!(found > 5, "only {found}");
 }
@@ -261,7 +262,7 @@ fn the_arrow_keys_reach_every_shown_event_once() {
         .filter(|order| *order > 0)
         .collect();
     assert!(back.iter().rev().eq(&all));
-    let sent = diagram.tape.messages().find(|message| message.fate == Delivery::Arrived).unwrap();
+    let sent = diagram.message_log.messages().find(|message| message.fate == Delivery::Arrived).unwrap();
     let (start, end) = (sent.sent.unwrap().1, sent.ended.unwrap());
     assert_eq!(
         (diagram.other_end(&player, start, true), diagram.other_end(&player, end, false)),
@@ -275,15 +276,15 @@ fn search_finds_every_vote_for_a_machine() {
     player.seek(at(20_000));
     let mut diagram = open(&player);
     let voted = diagram
-        .tape
+        .message_log
         .messages()
         .find(|message| message.brief.kind == Kind::VoteGranted)
         .expect("a leader is elected")
         .to;
     diagram.ask(&player, Query::default().with(Filter::What(Subject::VoteFor(voted))));
     let is_match = |message: &&Message| message.brief.kind == Kind::VoteGranted && message.to == voted;
-    assert_eq!(diagram.finds.len(), diagram.tape.messages().filter(is_match).count());
-    assert!(diagram.finds.iter().all(|order| is_match(&diagram.tape.about(&player, *order).unwrap())));
+    assert_eq!(diagram.finds.len(), diagram.message_log.messages().filter(is_match).count());
+    assert!(diagram.finds.iter().all(|order| is_match(&diagram.message_log.about(&player, *order).unwrap())));
     let first = diagram.next_find(None, true);
     assert_eq!(first, diagram.finds.first().copied());
     assert_eq!(diagram.next_find(first, false), diagram.finds.last().copied(), "the search wraps around");
@@ -297,14 +298,14 @@ fn search_finds_messages_to_a_master_after_its_lease_expired() {
     let player = presets_with_clients()
         .iter()
         .map(|preset| built_in(preset.name))
-        .find(|player| player.story().iter().any(|record| is_lost(&record.event)));
+        .find(|player| player.key_events().iter().any(|record| is_lost(&record.event)));
     let player = player.expect("a lease expires in some built-in scenario");
     let mut diagram = open(&player);
-    let example = ExampleQuery::ready(&player, &diagram.tape)[0];
+    let example = ExampleQuery::ready(&player, &diagram.message_log)[0];
     let ExampleQuery::AfterLease(machine, bound) = example else { panic!("{example:?}") };
     diagram.ask(&player, example.query());
     for order in &diagram.finds {
-        let message = diagram.tape.about(&player, *order).unwrap();
+        let message = diagram.message_log.about(&player, *order).unwrap();
         assert!(message.to == machine && message.ended.is_none_or(|ended| ended > bound.order));
     }
 }
@@ -346,14 +347,14 @@ fn a_period_without_messages_in_memory_is_marked() {
     assert!(!diagram.has_gap());
     let end = diagram.end();
     diagram.axis.fit(end);
-    let (first, _) = diagram.tape.span();
+    let (first, _) = diagram.message_log.span();
     assert!(first > SimTime::ZERO && diagram.has_gap());
     let (recorder, _) = drawn(&player, &diagram);
     assert!(recorder.texts.iter().any(|text| text == Lang::En.spacetime().forgotten));
     // Seeking there brings the messages back.
     player.seek(at(60_000));
     diagram.follow(&player);
-    assert!(diagram.tape.span().0 < at(56_000) && diagram.tape.span().1 >= at(59_900));
+    assert!(diagram.message_log.span().0 < at(56_000) && diagram.message_log.span().1 >= at(59_900));
 }
 
 #[test]
@@ -387,7 +388,7 @@ fn last_outage(name: &str, seconds: u64) -> (Player, Spacetime, Vec<Message>) {
     diagram.show_last_outage(&player);
     let (from, until) = diagram.in_sight();
     let is_shown = |message: &&Message| message.left >= from && message.end <= until && diagram.shows(message);
-    let shown = diagram.tape.messages().filter(is_shown).copied().collect();
+    let shown = diagram.message_log.messages().filter(is_shown).copied().collect();
     (player, diagram, shown)
 }
 
@@ -411,17 +412,20 @@ fn the_last_outage_shows_its_votes_and_few_other_messages() {
 fn an_old_outage_is_replayed_and_looks_as_it_did() {
     let ids = |messages: &[Message]| messages.iter().map(|message| message.id).collect::<Vec<_>>();
     let (player, mut diagram, shown) = last_outage("crash", 150);
-    assert!(player.whole_wire().next().expect("events").at > diagram.in_sight().1, "the outage has left the buffer");
+    assert!(
+        player.buffered_events().next().expect("events").at > diagram.in_sight().1,
+        "the outage has left the buffer"
+    );
     assert_eq!(ids(&shown), ids(&last_outage("crash", 25).2));
-    assert!(!diagram.has_gap() && diagram.tape.about(&player, shown[0].order()).is_some());
+    assert!(!diagram.has_gap() && diagram.message_log.about(&player, shown[0].order()).is_some());
 
     diagram.axis.follows = true;
     diagram.follow(&player);
     diagram.recall(&player);
     diagram.follow(&player);
     assert_eq!(
-        diagram.tape.first(),
-        player.whole_wire().next().expect("events").order,
+        diagram.message_log.first(),
+        player.buffered_events().next().expect("events").order,
         "the log returns to the buffer"
     );
 }
@@ -434,7 +438,11 @@ fn a_long_partition_opens_with_its_votes_and_few_other_messages() {
     let mut diagram = open(&player);
     diagram.show_last_outage(&player);
     let shown = |diagram: &Spacetime, is_vote: bool| {
-        diagram.tape.messages().filter(|it| (it.family == Category::Vote) == is_vote && diagram.shows(it)).count()
+        diagram
+            .message_log
+            .messages()
+            .filter(|it| (it.family == Category::Vote) == is_vote && diagram.shows(it))
+            .count()
     };
     let (votes, others) = (shown(&diagram, true), shown(&diagram, false));
     diagram.fold_crowded();
@@ -450,6 +458,6 @@ fn a_message_that_is_held_and_then_lost_stays_beside_its_sender() {
     diagram.show_last_outage(&player);
     let is_lost_late = |it: &&Message| matches!(it.fate, Delivery::Lost(_)) && it.end > it.left.after(2_000_000);
     let lines: Vec<_> =
-        diagram.tape.messages().filter(is_lost_late).filter_map(|it| diagram.line(&player, it)).collect();
+        diagram.message_log.messages().filter(is_lost_late).filter_map(|it| diagram.line(&player, it)).collect();
     assert!(!lines.is_empty() && lines.iter().all(|(start, end)| (start.x - end.x).abs() < 0.5));
 }

@@ -18,8 +18,8 @@ impl Draft {
 
     /// Returns the default end of a prediction: the time of the next step, or 30 seconds after this one.
     pub(super) fn default_prediction_end(&self, index: usize) -> SimTime {
-        let now = self.lesson.steps.get(index).map_or(SimTime::ZERO, |step| step.moment.session.now);
-        self.step_ahead(index).map_or(now.after(DEFAULT_SPAN_US), |next| next.moment.session.now)
+        let now = self.lesson.steps.get(index).map_or(SimTime::ZERO, |step| step.snapshot.session.now);
+        self.step_ahead(index).map_or(now.after(DEFAULT_SPAN_US), |next| next.snapshot.session.now)
     }
 
     /// Makes a change to the step with this index. If the prediction before it has its default end, it follows.
@@ -44,14 +44,14 @@ impl Draft {
     pub fn overshoots(&self, index: usize) -> bool {
         let answered_at =
             self.lesson.steps.get(index).and_then(|step| step.forecast().map(|it| it.until).or(step.answered_at));
-        answered_at.zip(self.step_ahead(index)).is_some_and(|(at, next)| at > next.moment.session.now)
+        answered_at.zip(self.step_ahead(index)).is_some_and(|(at, next)| at > next.snapshot.session.now)
     }
 
     /// Returns the run up to the last event that a step can mark, and the time after which those events begin.
     #[doc(hidden)]
     pub fn run_to_mark(&self, index: usize) -> Option<(Session, SimTime)> {
         let step = self.lesson.steps.get(index).filter(|step| !step.is_text_only)?;
-        let (session, now) = (&step.moment.session, step.moment.session.now);
+        let (session, now) = (&step.snapshot.session, step.snapshot.session.now);
         if session.scenario.paper_raft().is_some() || step.task.is_some() || step.challenge.is_some() {
             return None;
         }
@@ -59,7 +59,7 @@ impl Draft {
             (None, _) => (session.clone(), SimTime::from_us(now.us().saturating_sub(DEFAULT_SPAN_US))),
             (_, Some(forecast)) => (Session { now: forecast.until, ..session.clone() }, now),
             (_, None) => {
-                let run = self.step_ahead(index).map_or(session, |next| &next.moment.session);
+                let run = self.step_ahead(index).map_or(session, |next| &next.snapshot.session);
                 (Session { now: self.default_prediction_end(index), ..run.clone() }, now)
             }
         })
@@ -69,7 +69,7 @@ impl Draft {
 /// Makes a step mark only this event, given by its time and its line in the English log.
 pub(super) fn mark(step: &mut Step, event: Option<(SimTime, String)>) {
     let is_choice = step.question.is_some() && step.forecast().is_none();
-    step.answered_at = event.as_ref().map(|(at, _)| *at).filter(|at| is_choice && *at > step.moment.session.now);
+    step.answered_at = event.as_ref().map(|(at, _)| *at).filter(|at| is_choice && *at > step.snapshot.session.now);
     let marked = event.map(|(_, phrase)| {
         let mut marked = MarkedEvent::default();
         marked.phrase = phrase;

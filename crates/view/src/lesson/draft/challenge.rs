@@ -121,7 +121,7 @@ pub(super) fn apply(step: &mut Step, edit: ChallengeEdit) {
         return;
     };
     let goal_before = challenge.goal.clone();
-    let (session, goals) = (&step.moment.session, &mut challenge.goal.facts);
+    let (session, goals) = (&step.snapshot.session, &mut challenge.goal.facts);
     match edit {
         ChallengeEdit::Toggle => step.challenge = None,
         ChallengeEdit::AddGoal(metric) => {
@@ -169,11 +169,11 @@ pub(super) fn apply(step: &mut Step, edit: ChallengeEdit) {
 
 fn add(step: &mut Step) {
     // Grading runs the scenario alone, so the faults that the teacher injected by hand become part of its schedule.
-    let session = &mut step.moment.session;
+    let session = &mut step.snapshot.session;
     if !session.actions.is_empty()
         && let Ok(scenario) = parse(&session.clone().resume().0.as_scenario().to_json())
     {
-        (session.scenario, session.actions, step.moment.hash) = (scenario, Vec::new(), None);
+        (session.scenario, session.actions, step.snapshot.hash) = (scenario, Vec::new(), None);
     }
     let earliest_us = session.now.after(MIN_RUN_US).us().next_multiple_of(10_000_000);
     let until = SimTime::from_us(session.scenario.until_us.min(MAX_RUN_US).max(earliest_us));
@@ -212,7 +212,7 @@ pub struct Setting {
 /// Returns the settings of a step's system, in the order of the settings form.
 pub fn settings(step: &Step, lang: Lang) -> Vec<Setting> {
     let mut settings: Vec<Setting> = Vec::new();
-    for NamedField { page, field, name } in named_fields(&step.moment.session.scenario, lang) {
+    for NamedField { page, field, name } in named_fields(&step.snapshot.session.scenario, lang) {
         let parts: Vec<&str> = field.pointer.split('/').skip(1).collect();
         let is_in_list = parts.iter().any(|part| part.parse::<usize>().is_ok());
         let path = parts.join(".");

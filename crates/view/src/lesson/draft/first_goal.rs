@@ -18,7 +18,7 @@ const ROUND_US: Micros = 100_000;
 ///
 /// The step's challenge must have one goal, which is on the longest outage.
 pub(super) fn outage_limit_us(step: &Step) -> Option<Micros> {
-    let scenario = &step.moment.session.scenario;
+    let scenario = &step.snapshot.session.scenario;
     let start_us = longest_outage_us(step, scenario, RUNS).filter(|us| *us > 0)?;
     let settings = quick_settings(scenario, Lang::En);
     let extremes = settings.iter().flat_map(|setting| [setting.choices.first(), setting.choices.last()]).flatten();
@@ -32,7 +32,7 @@ pub(super) fn outage_limit_us(step: &Step) -> Option<Micros> {
 
 fn longest_outage_us(step: &Step, scenario: &Scenario, runs: u64) -> Option<Micros> {
     let mut step = step.clone();
-    step.moment.session.scenario = scenario.clone();
+    step.snapshot.session.scenario = scenario.clone();
     let submission = Submission::new(&step, scenario).ok()?;
     let outage_us = |run| match submission.world(run).verdicts.first()?.found {
         ObservedValue::Amount(us) => Some(us),
@@ -60,7 +60,7 @@ mod tests {
         player.seek(SimTime::from_us(5_000_000));
         player.act(Action::MachineCrash { on: Target::Master }).unwrap();
         let crash = Lesson::parse(r#"{"lesson": 1, "steps": [{"moment": {"scenario": "crash"}}]}"#).unwrap();
-        for snapshot in [Snapshot::of(&player), crash.steps[0].moment.clone()] {
+        for snapshot in [Snapshot::of(&player), crash.steps[0].snapshot.clone()] {
             let mut draft = Draft::default();
             draft.add(snapshot);
             for edit in [ChallengeEdit::Toggle, ChallengeEdit::ToggleSetting("system".into())] {
@@ -71,7 +71,7 @@ mod tests {
                 let submission = Submission::new(step, solution).unwrap();
                 (0..judge::RUNS).all(|run| submission.world(run).holds())
             };
-            let start = &step.moment.session.scenario;
+            let start = &step.snapshot.session.scenario;
             assert!(!solves(start));
             let timeouts = &quick_settings(start, Lang::En)[0].choices;
             assert!(timeouts.iter().any(|(_, solution)| solves(solution)), "{:?}", step.challenge);

@@ -108,7 +108,7 @@ impl Draft {
         };
         texts(&mut self.lesson).into_iter().for_each(&mut mask);
         for step in &mut self.lesson.steps {
-            for scenario in step.beside.as_deref_mut().into_iter().chain([&mut step.moment.session.scenario]) {
+            for scenario in step.beside.as_deref_mut().into_iter().chain([&mut step.snapshot.session.scenario]) {
                 mask(&mut scenario.title);
                 mask(&mut scenario.story);
             }

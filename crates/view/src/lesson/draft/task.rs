@@ -93,7 +93,7 @@ pub fn has_room(step: &Step) -> bool {
 
 /// Returns whom a goal or a prediction can name as the master. It is empty unless the system has a single master.
 pub fn masters(step: &Step) -> Vec<Master> {
-    let session = &step.moment.session;
+    let session = &step.snapshot.session;
     if session.scenario.config(session.seed).shape().masters != Masters::One {
         return Vec::new();
     }
@@ -103,7 +103,7 @@ pub fn masters(step: &Step) -> Vec<Master> {
 
 /// Returns a goal for everything that the step's system measures, and that its task has no goal for yet.
 pub fn unused_goals(step: &Step) -> Vec<Condition> {
-    let session = &step.moment.session;
+    let session = &step.snapshot.session;
     let has_tiers = session.scenario.config(session.seed).has_tiers();
     let metrics = Metric::of(&session.scenario)
         .into_iter()

@@ -130,7 +130,7 @@ fn edits_respect_the_format_limits() {
         draft.edit(Edit::DropChoice(1, 0));
     }
     assert_eq!(draft.lesson.steps[1].question.as_ref().map(|question| question.choices.len()), Some(2));
-    let snapshot = draft.lesson.steps[0].moment.clone();
+    let snapshot = draft.lesson.steps[0].snapshot.clone();
     while draft.add(snapshot.clone()) {}
     assert_eq!(draft.lesson.steps.len(), limits::STEPS);
 }
@@ -143,8 +143,8 @@ fn a_typed_time_moves_the_step_and_its_prediction() {
     for (typed, seconds) in [("12", 12), ("1 min 30 s", 90), ("soon", 90), ("2 分钟", 120), ("1000ms", 1)] {
         draft.edit(Edit::At(1, text(typed)));
         let step = &draft.lesson.steps[1];
-        assert_eq!(step.moment.session.now.us(), seconds * 1_000_000, "{typed}");
-        assert_eq!(step.forecast().unwrap().until.since(step.moment.session.now), 30_000_000);
+        assert_eq!(step.snapshot.session.now.us(), seconds * 1_000_000, "{typed}");
+        assert_eq!(step.forecast().unwrap().until.since(step.snapshot.session.now), 30_000_000);
         assert_eq!(Draft::from_text(&draft.to_text()).unwrap().lesson, draft.lesson);
     }
 }
@@ -180,7 +180,7 @@ fn a_challenge_is_graded_with_the_faults_that_were_injected_by_hand() {
     assert_eq!(challenge.free, ["router"]);
     let limits: Vec<_> = challenge.goal.facts.iter().map(|goal| GoalLimit::of(goal).unwrap().value).collect();
     assert_eq!(limits, ["1.5s", "90.5%"]);
-    assert!(!Submission::new(step, &step.moment.session.scenario).unwrap().world(0).holds(), "the master crashes");
+    assert!(!Submission::new(step, &step.snapshot.session.scenario).unwrap().world(0).holds(), "the master crashes");
 }
 
 #[test]
@@ -196,7 +196,7 @@ fn every_setting_on_offer_can_be_changed_and_graded() {
             let mut draft = draft.clone();
             draft.edit(Edit::Challenge(0, ChallengeEdit::ToggleSetting(path.clone())));
             let step = &draft.lesson.steps[0];
-            assert!(Submission::new(step, &step.moment.session.scenario).is_ok(), "{name}: {path}");
+            assert!(Submission::new(step, &step.snapshot.session.scenario).is_ok(), "{name}: {path}");
             assert!(!Attempt::new(step).fields(step, Lang::En).is_empty(), "{name}: {path}");
         }
     }
@@ -232,7 +232,7 @@ fn a_draft_of_an_earlier_release_loses_only_its_passwords() {
         draft.edit(Edit::Type(Field::Title, Lang::En, text("Password: who needs it?")));
         draft.edit(Edit::Type(Field::Text(0), Lang::Zh, configuration.clone()));
         draft.edit(Edit::Type(Field::Choice(1, 0), Lang::En, configuration.clone()));
-        draft.lesson.steps[0].moment.session.scenario.story.en = configuration;
+        draft.lesson.steps[0].snapshot.session.scenario.story.en = configuration;
         draft.to_text()
     };
     let earlier = |stored: String| stored.replace(r#","is_masked":true"#, "");
@@ -259,7 +259,7 @@ fn a_text_only_step_follows_its_neighbour_and_survives_a_link() {
     draft.insert(Step::text_only());
     for (at, neighbour) in [(2, 1), (1, 0), (0, 1)] {
         let steps = &draft.lesson.steps;
-        assert!(steps[at].is_text_only && steps[at].moment == steps[neighbour].moment, "{at}");
+        assert!(steps[at].is_text_only && steps[at].snapshot == steps[neighbour].snapshot, "{at}");
         assert_eq!(Lesson::from_link(&draft.lesson.to_link()).as_ref(), Ok(&draft.lesson));
         assert_eq!(Draft::from_text(&draft.to_text()).unwrap().lesson, draft.lesson);
         draft.edit(Edit::Move(at, false));

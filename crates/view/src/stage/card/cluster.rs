@@ -103,7 +103,7 @@ pub struct WorkerView {
     /// Those of its shards that have no owner, according to the manager.
     pub ownerless: Vec<u8>,
     /// The time left on its lease, by its own clock.
-    pub claim_left_us: Option<Micros>,
+    pub lease_left_us: Option<Micros>,
     /// The time until the manager's leader expires the lease. `None` if there is no leader or no lease.
     pub manager_left_us: Option<Micros>,
     /// Whether the manager still records a lease. Without a leader, the lease can't expire.
@@ -149,8 +149,8 @@ fn worker(world: &World<Ha>, registry: &Registry, index: u8, id: MachineId) -> W
         standing: match running {
             None => WorkerStatus::Gone,
             Some(running) if !running.registrar().has_joined() => WorkerStatus::Spare,
-            Some(running) if running.registrar().claim().is_none() => {
-                let failsafe = world.config().cluster().is_some_and(|cluster| cluster.workers.claim.failsafe);
+            Some(running) if running.registrar().lease_and_expiry().is_none() => {
+                let failsafe = world.config().cluster().is_some_and(|cluster| cluster.workers.lease.failsafe);
                 if failsafe && has_role(ShardRole::Owner) { WorkerStatus::Failsafe } else { WorkerStatus::Claiming }
             }
             Some(_)
@@ -165,7 +165,7 @@ fn worker(world: &World<Ha>, registry: &Registry, index: u8, id: MachineId) -> W
         leaving: registry.is_leaving(index),
         drained: registry.is_drained(index),
         shards,
-        claim_left_us: claim(world, machine).map(|(left, _)| left),
+        lease_left_us: lease_left(world, machine).map(|(left, _)| left),
         manager_left_us: session_time_left(world, index),
         claimed: registry.worker(index).is_some(),
         member: running.map(|running| running.registrar().member()),
@@ -207,8 +207,8 @@ fn shards_of_stopped(registry: &Registry, index: u8) -> Vec<ShardView> {
 }
 
 /// Returns the time left on a worker's lease, by its own clock, and the lease's full TTL.
-pub fn claim(world: &World<Ha>, machine: &Machine<Ha>) -> Option<(Micros, Micros)> {
-    let (_, until) = machine.process()?.holder()?.registrar().claim()?;
+pub fn lease_left(world: &World<Ha>, machine: &Machine<Ha>) -> Option<(Micros, Micros)> {
+    let (_, until) = machine.process()?.holder()?.registrar().lease_and_expiry()?;
     Some((until.since(machine.local(world.now())), ttl_us(world.config())))
 }
 
@@ -241,7 +241,7 @@ pub(crate) fn activity(world: &World<Ha>, machine: &Machine<Ha>, data: &DataNode
     let left_us = armed.map_or(0, |armed| armed.deadline.since(now));
     match doing(world, machine, data, left_us) {
         NodeActivity::Master { epoch, beat_us, .. } => {
-            NodeActivity::Master { epoch, beat_us, lease_us: claim(world, machine).map(|(left, _)| left) }
+            NodeActivity::Master { epoch, beat_us, lease_us: lease_left(world, machine).map(|(left, _)| left) }
         }
         other => other,
     }
@@ -272,7 +272,7 @@ pub fn member_view(player: &Player, id: MachineId) -> MemberView {
     let machine = world.machine(id);
     let member = member(machine);
     let health = Health::of(machine.status());
-    let (since_us, master_in) = since_status_change(world.now(), id, player.story());
+    let (since_us, master_in) = since_status_change(world.now(), id, player.key_events());
     let doing = match health {
         Health::Up => membership(player, machine),
         Health::Frozen => NodeActivity::Frozen { since_us },
@@ -341,7 +341,7 @@ mod tests {
             player.seek(at(10));
             assert_eq!(holds(&player, 0), [(0, ShardRole::LostOwner), (2, ShardRole::LostCopy)], "{manager}");
             let dead = workers(player.world()).swap_remove(0);
-            assert_eq!((dead.standing, dead.claim_left_us), (WorkerStatus::Gone, None));
+            assert_eq!((dead.standing, dead.lease_left_us), (WorkerStatus::Gone, None));
             let left = dead.manager_left_us.expect("the lease is still running");
             assert!((2_000_000..12_000_000).contains(&left), "{left}");
             player.seek(at(30));

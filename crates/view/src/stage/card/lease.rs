@@ -23,7 +23,7 @@ impl Lease {
         match node.doing {
             NodeActivity::Master { lease_us: Some(left), .. } => Some(Self::Left(left)),
             NodeActivity::Master { .. } if world.config().agent().is_some_and(|agent| agent.pause) => None,
-            NodeActivity::Master { .. } => cluster.workers.claim.failsafe.then_some(Self::Failsafe),
+            NodeActivity::Master { .. } => cluster.workers.lease.failsafe.then_some(Self::Failsafe),
             NodeActivity::Gone { master_in: Some(_), .. } => {
                 session_time_left(world, world.config().layout.data_index(node.machine)? as u8).map(Self::Left)
             }

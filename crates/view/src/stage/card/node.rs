@@ -144,27 +144,27 @@ pub fn leading_log(world: &World<Ha>) -> LogRef<'_> {
 pub fn is_probe_message(world: &World<Ha>, from: MachineId, to: MachineId, brief: &Brief) -> bool {
     let is_probe_write = |owner: MachineId, index: u32| {
         let entry = cluster::log_of_shard(world.machine(owner), brief.lane).get(index);
-        entry.is_some_and(|entry| entry.request.is_some_and(|id| id.canary))
+        entry.is_some_and(|entry| entry.request.is_some_and(|id| id.is_probe))
     };
-    let Brief { kind, canary, number, .. } = *brief;
+    let Brief { kind, is_probe, number, .. } = *brief;
     match kind {
         Kind::Append if !brief.appended().is_empty() => brief.appended().all(|index| is_probe_write(from, index)),
         // It only announces a commit.
         Kind::Append => is_probe_write(from, number),
         Kind::AppendReply => is_probe_write(to, number),
         Kind::Ack | Kind::Commit => is_zab_probe(world, if kind == Kind::Ack { to } else { from }, brief),
-        _ => canary,
+        _ => is_probe,
     }
 }
 
 /// Whether a Zab acknowledgement or commit refers to a probe write.
 fn is_zab_probe(world: &World<Ha>, leader: MachineId, brief: &Brief) -> bool {
     let entry = log_of(world.machine(leader)).transaction(brief.epoch, brief.number);
-    entry.is_some_and(|entry| entry.request.is_some_and(|id| id.canary))
+    entry.is_some_and(|entry| entry.request.is_some_and(|id| id.is_probe))
 }
 
 fn node(player: &Player, id: MachineId, master: Option<LogRef<'_>>) -> NodeView {
-    let (world, events) = (player.world(), player.story());
+    let (world, events) = (player.world(), player.key_events());
     let machine = world.machine(id);
     let data = machine.process().and_then(only_node);
     let log = log_of(machine);
@@ -213,14 +213,14 @@ pub fn only_node(process: &Node) -> Option<&DataNode> {
 /// Counts the client writes from index `from` on, excluding probe writes.
 pub(crate) fn client_writes(log: LogRef<'_>, from: u32) -> u32 {
     let newest = log.newest_first().take_while(|(pos, _)| pos.index >= from);
-    newest.filter(|(_, entry)| entry.request.is_some_and(|id| !id.canary)).count() as u32
+    newest.filter(|(_, entry)| entry.request.is_some_and(|id| !id.is_probe)).count() as u32
 }
 
 /// Counts the client writes that `leading` has and `log` lacks, as far as they aren't compacted.
 pub(crate) fn writes_behind(log: LogRef<'_>, leading: LogRef<'_>) -> u32 {
     let lacking =
         leading.newest_first().take_while(|(pos, _)| pos.index > log.base_index() && log.pos(pos.index) != Some(*pos));
-    lacking.filter(|(_, entry)| entry.request.is_some_and(|id| !id.canary)).count() as u32
+    lacking.filter(|(_, entry)| entry.request.is_some_and(|id| !id.is_probe)).count() as u32
 }
 
 /// Returns the index of the first entry in which `log` differs from `reference`.

@@ -19,7 +19,7 @@ pub(crate) fn voters_in_contact(
     };
     let mut silent: Vec<MachineId> = voters.voters().filter(|voter| *voter != leader).collect();
     let others = silent.len();
-    for record in player.wire().rev() {
+    for record in player.recent_events().rev() {
         if silent.is_empty() || player.now().since(record.at) > timeout_us {
             break;
         }

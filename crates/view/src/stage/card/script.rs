@@ -22,7 +22,8 @@ const SENT_US: Micros = 400_000;
 
 impl View<'_> {
     fn last_sent(&self, machine: MachineId) -> Option<String> {
-        let mut recent = self.player.wire().rev().take_while(|record| self.player.now().since(record.at) < SENT_US);
+        let mut recent =
+            self.player.recent_events().rev().take_while(|record| self.player.now().since(record.at) < SENT_US);
         recent.find_map(|record| match record.event {
             Event::Sent { from, brief, .. } if from == machine && brief.kind == Kind::Script => {
                 Some(script::label_of(&brief))

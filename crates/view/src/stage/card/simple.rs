@@ -220,7 +220,7 @@ fn special_role(world: &World<Ha>, node: &NodeView, lang: Lang) -> Option<&'stat
 pub fn timer_fill(world: &World<Ha>, id: MachineId) -> f64 {
     let machine = world.machine(id);
     if world.config().shape().is_managed() && world.config().layout.data.contains(&id) {
-        let lease = crate::stage::card::cluster::claim(world, machine);
+        let lease = crate::stage::card::cluster::lease_left(world, machine);
         return lease.map_or(0.0, |(left, length)| (left as f64 / length.max(1) as f64).min(1.0));
     }
     countdown(machine)
@@ -253,7 +253,7 @@ pub fn ballots(player: &Player, machine: MachineId, doing: NodeActivity) -> Opti
         NodeActivity::Fences { .. }
         | NodeActivity::Replays { .. }
         | NodeActivity::Member(MemberActivity::Takes { .. }) => {
-            player.story().iter().rev().take(ELECTION_EVENTS).find_map(|record| match record.event {
+            player.key_events().iter().rev().take(ELECTION_EVENTS).find_map(|record| match record.event {
                 Event::Note { machine: winner, note: Note::Decided { votes, needed, .. }, .. } if winner == machine => {
                     Some((votes.into(), needed.into()))
                 }
@@ -269,7 +269,7 @@ pub fn ballots(player: &Player, machine: MachineId, doing: NodeActivity) -> Opti
 /// Returns a voter's answer in the election that is in progress: the candidate, whether it got the vote, and the term.
 fn vote_of(player: &Player, voter: MachineId) -> Option<(MachineId, bool, u32)> {
     let mut refusal = None;
-    for record in player.story().iter().rev().take(ELECTION_EVENTS) {
+    for record in player.key_events().iter().rev().take(ELECTION_EVENTS) {
         match record.event {
             Event::Note { machine, note: Note::Voted { candidate, epoch, why }, .. } if machine == voter => {
                 if refusal.is_some_and(|(_, _, term)| term != epoch) {

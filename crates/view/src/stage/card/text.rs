@@ -200,7 +200,7 @@ impl CardFormatter<'_> {
                 badge(Icon::Cross, text!(lang, database_down), Tone::Warn)
             }
             _ if node.poisoned => badge(Icon::Alert, text!(lang, poisoned), Tone::Warn),
-            Some(role) if self.names.dialect != Terminology::Pair => self.member_role(role, node.doing),
+            Some(role) if self.names.terminology != Terminology::Pair => self.member_role(role, node.doing),
             Some(Role::Master) if is_only_server(self.world) => {
                 badge(Icon::Check, text!(lang, running_word), Tone::Standby)
             }

@@ -114,8 +114,9 @@ impl View<'_> {
         }
         let missing = worker.owns().filter_map(|shard| self.missing_copies(card, worker, shard, registry)).max();
         let missing = missing.filter(|_| self.shows(StagePart::Copies));
-        let has_stopped =
-            worker.registrar().claim().is_none() && worker.owns().next().is_none() && registry.owned_by(index) > 0;
+        let has_stopped = worker.registrar().lease_and_expiry().is_none()
+            && worker.owns().next().is_none()
+            && registry.owned_by(index) > 0;
         card.line = match (missing, worker.contender()) {
             _ if !lost.is_empty() && self.shows(StagePart::Shards) => say::believes_it_owns(self.lang, &lost),
             _ if card.health != Health::Up => return,
@@ -132,8 +133,8 @@ impl View<'_> {
 
     /// Whether a worker's lease has run out by its own clock since it last started.
     fn lost_lease_by_own_clock(&self, worker: MachineId) -> bool {
-        let last = self.player.story().iter().rev().find_map(|record| match record.event {
-            Event::Note { machine, note: Note::Registry(registry::Note::ClaimLost { told, .. }), .. }
+        let last = self.player.key_events().iter().rev().find_map(|record| match record.event {
+            Event::Note { machine, note: Note::Registry(registry::Note::LeaseLost { told, .. }), .. }
                 if machine == worker =>
             {
                 Some(!told)

@@ -91,7 +91,7 @@ fn failure(world: &World<Ha>, worker: MachineId, has_leader: bool) -> Option<Act
 
 /// Returns the notes that are still highlighted, the newest first.
 pub(super) fn recent_notes(player: &Player) -> impl Iterator<Item = (MachineId, Note)> {
-    let recent = player.story().iter().rev().take_while(|record| player.now().since(record.at) < RECENT_US);
+    let recent = player.key_events().iter().rev().take_while(|record| player.now().since(record.at) < RECENT_US);
     recent.filter_map(
         |record| if let Event::Note { machine, note, .. } = record.event { Some((machine, note)) } else { None },
     )

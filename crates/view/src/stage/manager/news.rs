@@ -36,7 +36,7 @@ pub(crate) fn of_shards(player: &Player, situation: &Situation) -> Option<ShardN
         })
     };
     match *situation {
-        Situation::Mistaken(Belief::Claim { worker, .. }) => held(worker),
+        Situation::Mistaken(Belief::Lease { worker, .. }) => held(worker),
         Situation::Vacant(_) if let Some(news) = layout.data.iter().copied().find_map(held) => Some(news),
         Situation::Vacant(_) => layout.data.iter().find_map(|&worker| {
             let known =

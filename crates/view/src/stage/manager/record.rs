@@ -158,7 +158,7 @@ impl<'a> Reader<'a> {
         // ZooKeeper rounds a session up to its next tick, and hears of keep-alives up to a tick late.
         let tick_us = if let Protocol::Zab(zab) = self.cluster.manager.protocol { zab.tick_us } else { 0 };
         let is_expiring = left_us == 0
-            || left_us + 2 * self.cluster.workers.claim.keep_alive_us + tick_us < ttl_us(self.config)
+            || left_us + 2 * self.cluster.workers.lease.keep_alive_us + tick_us < ttl_us(self.config)
             || failure(world, self.machine(worker), true).is_some();
         Row {
             bar: Some((left_us as f64 / (ttl_us(self.config) + tick_us) as f64).min(1.0)),
@@ -187,7 +187,7 @@ impl<'a> Reader<'a> {
                 ..lease
             });
         }
-        let mut ends = self.player.story().iter().rev().filter_map(|record| match record.event {
+        let mut ends = self.player.key_events().iter().rev().filter_map(|record| match record.event {
             Event::Note { note: note::Note::Registry(note), .. } => match note {
                 Note::Expired { worker: own, lease, .. } if own == worker => Some((lease, true)),
                 Note::Revoked { worker: own, lease } if own == worker => Some((lease, false)),
@@ -234,7 +234,7 @@ impl<'a> Reader<'a> {
     /// Returns the changes in the trace while there is no leader. The last one may have stopped before any other machine heard
     /// of its last commits.
     fn logged_changes(&self) -> impl Iterator<Item = Note> {
-        let records = self.player.story().iter().take(if self.state.has_leader { 0 } else { usize::MAX });
+        let records = self.player.key_events().iter().take(if self.state.has_leader { 0 } else { usize::MAX });
         records.filter_map(|record| match record.event {
             Event::Note { note: note::Note::Registry(note), .. } => Some(note),
             _ => None,

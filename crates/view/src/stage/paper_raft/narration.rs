@@ -31,10 +31,10 @@ impl Narration {
     pub fn of(player: &Player, names: &Names, lang: Lang) -> Self {
         let is_by_hand = player.scenario().is_by_hand();
         let mut records: Vec<&RecordedEvent> = if is_by_hand {
-            let last = player.wire().next_back().map(|record| record.at);
-            player.wire().rev().take_while(|record| Some(record.at) == last).collect()
+            let last = player.recent_events().next_back().map(|record| record.at);
+            player.recent_events().rev().take_while(|record| Some(record.at) == last).collect()
         } else {
-            player.story().iter().rev().filter(|record| weight(record).is_some()).take(RECENT_EVENTS).collect()
+            player.key_events().iter().rev().filter(|record| weight(record).is_some()).take(RECENT_EVENTS).collect()
         };
         records.reverse();
         let mut told: Vec<(u8, &RecordedEvent)> =
@@ -70,7 +70,11 @@ impl Narration {
                 || matches!(record.event, Event::Lost { .. })
         };
         let may_end_election = !is_by_hand
-            || player.wire().rev().take_while(|it| Some(it.at) == main.map(|main| main.1.at)).any(is_about_votes);
+            || player
+                .recent_events()
+                .rev()
+                .take_while(|it| Some(it.at) == main.map(|main| main.1.at))
+                .any(is_about_votes);
         let start = || match player.scenario().paper_raft().and_then(|raft| Some((raft.leader?, raft.first_term()))) {
             Some((leader, term)) => say::starts_as_leader(lang, &names.target(lang, leader), term),
             None if is_by_hand && player.next_step().is_some() => texts(lang).start_with_steps.to_owned(),
@@ -150,8 +154,11 @@ pub fn sentence(what: &Event<Ha>, names: &Names, lang: Lang) -> String {
 
 /// Describes a step of the scenario that couldn't be done, unless something has happened since.
 fn failed_step(player: &Player, names: &Names, lang: Lang) -> Option<String> {
-    let step =
-        player.run().skipped().last().filter(|step| player.wire().next_back().is_none_or(|it| it.at <= step.at))?;
+    let step = player
+        .run()
+        .skipped()
+        .last()
+        .filter(|step| player.recent_events().next_back().is_none_or(|it| it.at <= step.at))?;
     Some(say::failed_step(lang, &step_name(&step.action, names, lang), &unable_among(lang, &step.why, names)))
 }
 
@@ -167,7 +174,7 @@ fn stalemate(player: &Player, names: &Names, lang: Lang) -> Option<String> {
         _ => false,
     });
     let is_won = player
-        .story()
+        .key_events()
         .iter()
         .rev()
         .any(|it| matches!(note_of(&it.event), Some(Note::Wins { term, .. }) if term == newest));

@@ -89,7 +89,7 @@ fn single_and_one_way_cuts_are_no_partition() {
 #[test]
 fn clients_can_be_a_side_of_their_own() {
     let mut player = run("crash", 1);
-    let groups = vec![vec![Target::Node(0)], vec![Target::Site(0), Target::Proxy(0)]];
+    let groups = vec![vec![Target::Node(0)], vec![Target::ClientGroup(0), Target::Proxy(0)]];
     player.act(Action::Partition { groups }).unwrap();
     assert_eq!(sides(&player), ["ABC+1 3 of 3 votes: majority", "+2 0 of 3 votes: no majority"]);
 }

@@ -117,7 +117,9 @@ fn sample(player: &Player, service: &ServiceStage, travel_us: Micros) -> Vec<Fli
     let machines = (0..world.config().layout.machines()).map(MachineId::from_index);
     let ports: Vec<MachineId> = machines.map(|machine| service.router.first_of_bundle(machine)).collect();
     let mut first = LiteMap::<_, Flight>::new();
-    for record in player.wire().rev().take(MAX_EVENTS).take_while(|record| now.since(record.at) < 2 * travel_us) {
+    for record in
+        player.recent_events().rev().take(MAX_EVENTS).take_while(|record| now.since(record.at) < 2 * travel_us)
+    {
         let Event::Sent { id, from, to, wire, arrives, brief } = record.event else { continue };
         if is_routine(brief.kind) || arrives.since(record.at) >= travel_us || is_probe_message(world, from, to, &brief)
         {

@@ -359,7 +359,7 @@ mod tests {
         player.seek(SimTime::from_us(seconds * 1_000_000));
         let names = Names::of(player.world().config());
         let writer = MarkWriter::new(Lang::En, &names, player.run().layout());
-        let mut marks = writer.marks(player.story().iter(), SimTime::ZERO, std::iter::empty());
+        let mut marks = writer.marks(player.key_events().iter(), SimTime::ZERO, std::iter::empty());
         add_cache_expiry(&mut marks, &player);
         marks.iter().map(|mark| mark.labels(Lang::En)).collect()
     }

@@ -13,7 +13,7 @@ pub const KIND: &str = "challenge";
 
 /// Reports a challenge whose starting point already solves it, or that names a setting that its system lacks.
 pub fn check(number: usize, step: &Step, progress: &Progress) -> Option<Finding> {
-    let message = match Submission::new(step, &step.moment.session.scenario) {
+    let message = match Submission::new(step, &step.snapshot.session.scenario) {
         Ok(start) if (0..RUNS).all(|run| !progress.is_stopped() && start.world(run).holds()) => {
             lang().lesson().start_solves.to_owned()
         }

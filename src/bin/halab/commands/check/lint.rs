@@ -282,7 +282,7 @@ fn has_number(text: &str, number: &str) -> bool {
 /// Checks a `claims` block: hidden steps that follow this one and make claims about other times.
 fn check_claims(block: &str, step: &Step, progress: &Progress) -> Outcome {
     let mut steps: Vec<Json> = serde_json::from_str(block).map_err(|error| error.to_string())?;
-    steps.insert(0, json!({ "moment": step.moment.to_link() }));
+    steps.insert(0, json!({ "moment": step.snapshot.to_link() }));
     let lesson = Lesson::parse(&json!({ "lesson": VERSION, "steps": steps }).to_string());
     let mut results = Vec::new();
     for hidden_step in &lesson.map_err(|error| error.text())?.steps[1..] {
@@ -291,7 +291,7 @@ fn check_claims(block: &str, step: &Step, progress: &Progress) -> Outcome {
         results.extend(result.verdicts.iter().map(|verdict| {
             (
                 verdict.holds,
-                tr!("At {at}, {}", "在 {at}，{}", super::claim_text(verdict, &hidden_step.moment.session.scenario)),
+                tr!("At {at}, {}", "在 {at}，{}", super::claim_text(verdict, &hidden_step.snapshot.session.scenario)),
             )
         }));
     }
@@ -303,14 +303,14 @@ fn check_claims(block: &str, step: &Step, progress: &Progress) -> Outcome {
 /// The block is checked against the current or a released wording, whichever it matches better.
 fn check_log(block: &str, step: &Step, progress: &Progress) -> Outcome {
     let phrases: BTreeMap<String, Vec<u64>> = serde_json::from_str(block).map_err(|error| error.to_string())?;
-    let (mut player, _) = step.moment.session.clone().resume();
+    let (mut player, _) = step.snapshot.session.clone().resume();
     player.play(step.until(), || progress.is_stopped());
-    if player.story_is_cut() {
+    if player.key_events_are_cut() {
         return Err(pick("the run is longer than its log", "运行时间超出了日志的保留范围").to_owned());
     }
     let names = Names::of_player(&player);
     let check = |message: fn(&Event<Ha>, &Names) -> String| {
-        let log: Vec<_> = player.story().iter().map(|entry| (entry.at, message(&entry.event, &names))).collect();
+        let log: Vec<_> = player.key_events().iter().map(|entry| (entry.at, message(&entry.event, &names))).collect();
         let check_phrase = |(phrase, expected): (&String, &Vec<u64>)| {
             let entries = log.iter().filter(|(_, message)| message.contains(phrase));
             let seconds: Vec<u64> = entries.map(|(at, _)| at.us() / 1_000_000).collect();

@@ -46,7 +46,7 @@ pub fn check(number: usize, step: &Step, progress: &Progress) -> Vec<Finding> {
 
 /// Returns why a declared panel can't be shown, if it can't.
 fn defect(panel: Panel, step: &Step, progress: &Progress) -> Option<&'static str> {
-    let session = &step.moment.session;
+    let session = &step.snapshot.session;
     let player = || {
         let (mut player, now) = session.clone().resume();
         // The step is still shown while the run answers its question.

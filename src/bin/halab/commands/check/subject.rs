@@ -25,7 +25,7 @@ pub fn check(number: usize, step: &Step, progress: &Progress) -> Vec<Finding> {
         );
         return vec![finding((false, message))];
     }
-    let (mut player, now) = step.moment.session.clone().resume();
+    let (mut player, now) = step.snapshot.session.clone().resume();
     player.play(now, || progress.is_stopped());
     let machines: Vec<_> = step.subject.iter().map(|subject| player.run().resolve(subject.machine).ok()).collect();
     let all: Vec<_> = machines

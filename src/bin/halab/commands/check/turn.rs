@@ -26,7 +26,7 @@ pub fn check(number: usize, step: &Step, progress: &Progress) -> Vec<Finding> {
         let values = result
             .verdicts
             .iter()
-            .map(|verdict| claim_text(verdict, &step.moment.session.scenario))
+            .map(|verdict| claim_text(verdict, &step.snapshot.session.scenario))
             .collect::<Vec<_>>()
             .join(pick(". ", "。"));
         let holds = !is_marked || is_met == option.choice.right;

@@ -82,7 +82,7 @@ impl<'a> Grader<'a> {
     pub fn grade(&mut self, name: &str, work: &Work, student: &Student) -> Option<Grade> {
         let (variant, other_variant) = self.variant(work, student);
         let step = self.step.in_variant(variant);
-        let start = &step.moment.session.scenario;
+        let start = &step.snapshot.session.scenario;
         let graded = graded_scenario(&step, &work.scenario).ok();
         let runs = match Submission::new(&step, &work.scenario) {
             Ok(submission) => {
@@ -144,7 +144,7 @@ impl<'a> Grader<'a> {
         if work.drill.is_some() {
             return Some(tr!("It is the hand-in of a drill, not of this challenge.", "提交的是值班演练，不是本题。"));
         }
-        let (scenario, own) = (&work.scenario, &step.moment.session.scenario);
+        let (scenario, own) = (&work.scenario, &step.snapshot.session.scenario);
         let title = localized(&scenario.title);
         let mut variants = std::iter::once(None).chain((1..=variant_count(self.step)).map(Some));
         let has_system = !title.is_empty() && scenario.title == own.title
@@ -191,14 +191,14 @@ fn has_environment_of(step: &Step, solution: &Scenario) -> bool {
 
 fn simulate(name: &str, submission: &Submission, count: u64) -> Option<Runs> {
     let label = tr!("{count} runs of {name}", "{name} 的 {count} 次运行");
-    let runs = progress::track(&label, |progress| submission.worlds_watched(count, progress::cores(), progress));
+    let runs = progress::track(&label, |progress| submission.seeds_watched(count, progress::cores(), progress));
     if (runs.len() as u64) < count {
         return None;
     }
     let limits = LimitReport::of(runs.iter().map(|run| run.limit_reached));
     let failed: Vec<GradedRun> = runs.into_iter().filter(|run| !run.holds()).collect();
     let worst = failed.iter().max_by_key(|run| (run.miss(), std::cmp::Reverse(run.world))).map(|run| WorstRun {
-        link: submission.moment(run.world).to_link(),
+        link: submission.snapshot(run.world).to_link(),
         missed: run.verdicts.iter().filter(|verdict| !verdict.holds).copied().collect(),
     });
     Some(Runs { count, failed: failed.len() as u64, worst, limits })

@@ -114,7 +114,7 @@ impl Line<'_> {
                 None if !name.is_empty() => return Err(self.directory.unknown(&name)),
                 _ => return Err(usage),
             };
-            let field = if matches!(machine, Target::Site(_)) { &mut from } else { &mut on };
+            let field = if matches!(machine, Target::ClientGroup(_)) { &mut from } else { &mut on };
             if field.replace(machine).is_some() {
                 return Err(usage);
             }

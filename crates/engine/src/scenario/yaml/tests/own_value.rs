@@ -43,7 +43,7 @@ fn a_value_is_read_in_a_block_and_in_a_list_and_is_written_back() {
 fn a_value_goes_with_the_other_options_in_every_form() {
     let expected = [Action::Write {
         value: "1,5".to_owned(),
-        from: Some(Target::Site(0)),
+        from: Some(Target::ClientGroup(0)),
         on: Some(Target::Node(1)),
         delayed: true,
     }];

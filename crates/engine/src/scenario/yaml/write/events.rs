@@ -170,7 +170,7 @@ fn operands(actions: &[Action], directory: &Directory) -> String {
     // The machines in the first place of each action, and those in the second.
     let mut places = [Vec::new(), Vec::new()];
     for mut action in actions.iter().cloned() {
-        for (place, target) in places.iter_mut().zip(action.row(ANY, ANY).whom.targets()) {
+        for (place, target) in places.iter_mut().zip(action.row(ANY, ANY).targets.targets()) {
             place.extend(Some(*target).filter(|target| !place.contains(target)));
         }
     }

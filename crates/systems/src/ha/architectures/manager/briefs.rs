@@ -13,14 +13,14 @@ use crate::ha::message::Refusal;
 use crate::ha::vocabulary::brief::{Brief, CommandKind, Kind};
 
 fn is_probe(cmd: &Cmd) -> bool {
-    cmd.request().is_some_and(|id| id.canary)
+    cmd.request().is_some_and(|id| id.is_probe)
 }
 
 pub(in crate::ha) fn raft_brief(message: &raft::Message<Cmd>) -> Brief {
     use raft::Message as M;
     let summary = |kind, number, encoded_detail| Brief {
         kind,
-        canary: false,
+        is_probe: false,
         epoch: message.term(),
         number,
         encoded_detail,
@@ -35,8 +35,8 @@ pub(in crate::ha) fn raft_brief(message: &raft::Message<Cmd>) -> Brief {
                 raft::Payload::Command(cmd) => is_probe(cmd),
                 raft::Payload::Noop | raft::Payload::Members(_) => false,
             };
-            let canary = !entries.is_empty() && entries.iter().all(is_probe_entry);
-            Brief { canary, ..summary(Kind::Append, prev.index, entries.len() as u32) }
+            let is_probe = !entries.is_empty() && entries.iter().all(is_probe_entry);
+            Brief { is_probe, ..summary(Kind::Append, prev.index, entries.len() as u32) }
         }
         M::Appended { matched, .. } => summary(Kind::AppendReply, *matched, *matched),
         M::AppendRefused { hint, .. } => summary(Kind::AppendRefused, hint.index, hint.term),
@@ -46,7 +46,7 @@ pub(in crate::ha) fn raft_brief(message: &raft::Message<Cmd>) -> Brief {
         M::TimeoutNow { .. } => summary(Kind::Handover, 0, 0),
         M::ReadIndex { ctx, .. } => summary(Kind::ReadIndex, *ctx as u32, 0),
         M::Hello { answer, .. } => summary(if *answer { Kind::CheckReply } else { Kind::Check }, 0, 0),
-        M::Propose { command, .. } => Brief { canary: is_probe(command), ..summary(Kind::Forward, 0, 0) },
+        M::Propose { command, .. } => Brief { is_probe: is_probe(command), ..summary(Kind::Forward, 0, 0) },
         M::ReadIndexReply { index, .. } => {
             summary(Kind::ReadIndexReply, index.unwrap_or(0), u32::from(index.is_some()))
         }
@@ -58,7 +58,7 @@ pub(in crate::ha) fn zab_brief(message: &zab::Message<Ensemble>) -> Brief {
     let zab_summary = message.brief();
     let summary = |kind| Brief {
         kind,
-        canary: false,
+        is_probe: false,
         epoch: zab_summary.epoch,
         number: zab_summary.zxid.counter(),
         encoded_detail: 0,
@@ -67,7 +67,7 @@ pub(in crate::ha) fn zab_brief(message: &zab::Message<Ensemble>) -> Brief {
     match message {
         M::Notification(notification) => Brief {
             kind: Kind::Notification,
-            canary: false,
+            is_probe: false,
             epoch: notification.vote.peer_epoch,
             number: notification.vote.leader.number().into(),
             encoded_detail: notification.state as u32 | notification.vote.round << 8,
@@ -83,13 +83,13 @@ pub(in crate::ha) fn zab_brief(message: &zab::Message<Ensemble>) -> Brief {
         M::History(records) => Brief { encoded_detail: records.len() as u32, ..summary(Kind::History) },
         M::NewLeader { .. } => summary(Kind::NewLeader),
         M::UpToDate => summary(Kind::UpToDate),
-        M::Propose(record) => Brief { canary: is_probe(&record.txn), ..summary(Kind::Propose) },
+        M::Propose(record) => Brief { is_probe: is_probe(&record.txn), ..summary(Kind::Propose) },
         M::Ack(_) => summary(Kind::Ack),
         M::Commit(_) => summary(Kind::Commit),
         M::Designate(leader) => Brief { number: leader.number().into(), ..summary(Kind::Designate) },
         M::Ping => summary(Kind::Heartbeat),
         M::Pong(_) => summary(Kind::HeartbeatReply),
-        M::Request(cmd) => Brief { canary: is_probe(cmd), ..summary(Kind::Forward) },
+        M::Request(cmd) => Brief { is_probe: is_probe(cmd), ..summary(Kind::Forward) },
         M::SyncRequest(ctx) => Brief { number: *ctx as u32, ..summary(Kind::SyncRequest) },
         M::SyncReply(ctx) => Brief { number: *ctx as u32, ..summary(Kind::SyncReply) },
     }
@@ -98,16 +98,16 @@ pub(in crate::ha) fn zab_brief(message: &zab::Message<Ensemble>) -> Brief {
 pub(in crate::ha) fn registry_brief(message: &registry::Message) -> Brief {
     use registry::Message as M;
     let summary =
-        |kind, number, encoded_detail| Brief { kind, canary: false, epoch: 0, number, encoded_detail, lane: 0 };
+        |kind, number, encoded_detail| Brief { kind, is_probe: false, epoch: 0, number, encoded_detail, lane: 0 };
     match message {
         M::Watch { has, .. } => summary(Kind::Watch, *has, 0),
         M::Map(map) => summary(Kind::Map, map.revision(), 0),
         M::Fired { revision } => summary(Kind::WatchFired, *revision, 0),
-        M::KeepAlive { round, claim, .. } => summary(Kind::KeepAlive, *round, claim.map_or(0, |(_, lease)| lease)),
-        M::ForwardKeepAlive { round, claim, .. } => summary(Kind::KeepAlive, *round, claim.1),
+        M::KeepAlive { round, lease, .. } => summary(Kind::KeepAlive, *round, lease.map_or(0, |(_, lease)| lease)),
+        M::ForwardKeepAlive { round, lease, .. } => summary(Kind::KeepAlive, *round, lease.1),
         M::Kept { round } | M::ForwardKept { round, kept: true, .. } => summary(Kind::Kept, *round, 0),
-        M::ForwardKept { claim, kept: false, .. } => summary(Kind::ClaimGone, claim.1, 0),
-        M::Gone { lease } => summary(Kind::ClaimGone, *lease, 0),
+        M::ForwardKept { lease, kept: false, .. } => summary(Kind::LeaseGone, lease.1, 0),
+        M::Gone { lease } => summary(Kind::LeaseGone, *lease, 0),
         M::Order { order: command, .. } | M::ForwardOrder { order: command, .. } => command_brief(*command),
         M::Ordered { outcome: Outcome::Done(revision), .. } => summary(Kind::Ordered, *revision, 1),
         M::Ordered { outcome: Outcome::Refused, .. } => summary(Kind::Ordered, 0, 0),
@@ -146,5 +146,5 @@ fn command_brief(command: RegistryCommand) -> Brief {
         RegistryCommand::Tree { by: (worker, _), op: tree::Op::Set { .. } } => (0, worker, CommandKind::Set),
         RegistryCommand::Tree { by: (worker, _), op: tree::Op::Delete { .. } } => (0, worker, CommandKind::Delete),
     };
-    Brief { kind: Kind::Order, canary: false, epoch, number: number.into(), encoded_detail: kind as u32, lane: 0 }
+    Brief { kind: Kind::Order, is_probe: false, epoch, number: number.into(), encoded_detail: kind as u32, lane: 0 }
 }

@@ -14,7 +14,7 @@ use super::tree::{self, Session, Tree};
 use super::{raft, zab};
 use crate::ha::config::Config;
 use crate::ha::entry::{Op, OpKind, Pos, RequestId};
-use crate::ha::limits::{KEYS, REMEMBERED, SITES};
+use crate::ha::limits::{CLIENT_GROUPS, KEYS, REMEMBERED};
 use crate::ha::own_value;
 
 /// The command in a log entry.
@@ -82,7 +82,7 @@ pub struct State {
     /// Where the newest version of each key was written.
     versions: [Pos; KEYS],
     /// Where each client group's recent requests were first applied. Probes are never retried.
-    seen: [LiteMap<u32, Pos>; SITES],
+    seen: [LiteMap<u32, Pos>; CLIENT_GROUPS],
     /// Where each write of the user's own value was applied, oldest first. These are always idempotent.
     own_writes: Vec<(RequestId, Pos)>,
     /// Whether a poison write has been applied, which prevents the member from serving.
@@ -144,14 +144,14 @@ impl State {
             self.own_writes.extend(before.is_none().then_some((id, pos)));
             return Applied { version: before.unwrap_or(pos), before };
         }
-        let seen = self.seen.get(usize::from(id.site)).filter(|_| !id.canary);
-        let before = seen.and_then(|site| site.get(&id.ordinal)).copied();
+        let seen = self.seen.get(usize::from(id.client_group)).filter(|_| !id.is_probe);
+        let before = seen.and_then(|client_group| client_group.get(&id.ordinal)).copied();
         if let (Some(first), true) = (before, is_idempotent) {
             return Applied { version: first, before };
         }
         self.versions[usize::from(op.key)] = pos;
         self.poisoned |= op.kind == OpKind::Poison;
-        if before.is_none() && !id.canary {
+        if before.is_none() && !id.is_probe {
             self.remember(id, pos);
         }
         Applied { version: pos, before }
@@ -169,15 +169,18 @@ impl State {
 
     /// Whether a request is older than all that are remembered, so that it may have been applied before.
     pub(super) fn may_have_forgotten(&self, id: RequestId) -> bool {
-        let site = self.seen.get(usize::from(id.site)).filter(|site| !id.canary && site.len() == REMEMBERED);
-        site.and_then(|site| site.first()).is_some_and(|(oldest, _)| id.ordinal < *oldest)
+        let client_group = self
+            .seen
+            .get(usize::from(id.client_group))
+            .filter(|client_group| !id.is_probe && client_group.len() == REMEMBERED);
+        client_group.and_then(|client_group| client_group.first()).is_some_and(|(oldest, _)| id.ordinal < *oldest)
     }
 
     fn remember(&mut self, id: RequestId, pos: Pos) {
-        let Some(site) = self.seen.get_mut(usize::from(id.site)) else { return };
-        site.insert(id.ordinal, pos);
-        if site.len() > REMEMBERED {
-            crate::ha::limits::drop_first(site);
+        let Some(client_group) = self.seen.get_mut(usize::from(id.client_group)) else { return };
+        client_group.insert(id.ordinal, pos);
+        if client_group.len() > REMEMBERED {
+            crate::ha::limits::drop_first(client_group);
         }
     }
 }
@@ -187,7 +190,7 @@ mod tests {
     use super::*;
 
     fn write(state: &mut State, index: u32, (ordinal, key): (u32, u8), is_idempotent: bool) -> Applied {
-        let request = Some(RequestId { site: 0, ordinal, canary: false });
+        let request = Some(RequestId { client_group: 0, ordinal, is_probe: false });
         state.apply(at(index), request, Op { kind: OpKind::Write, key }, is_idempotent)
     }
 

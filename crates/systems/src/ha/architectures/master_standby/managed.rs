@@ -360,7 +360,8 @@ impl DataNode {
 
     /// Whether a user's write may be in the compacted part of the log, because the rest has only later writes of its client group.
     fn may_have_compacted(&self, id: RequestId) -> bool {
-        let is_numbered_alike = |other: &RequestId| other.site == id.site && !other.canary && other.own().is_none();
+        let is_numbered_alike =
+            |other: &RequestId| other.client_group == id.client_group && !other.is_probe && other.own().is_none();
         if self.log.base_index() == 0 || !is_numbered_alike(&id) {
             return false;
         }

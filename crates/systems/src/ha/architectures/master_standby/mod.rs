@@ -312,7 +312,7 @@ impl DataNode {
             | Timer::Check(_)
             | Timer::CheckTimeout(_)
             | Timer::Arrival
-            | Timer::Canary
+            | Timer::Probe
             | Timer::Request(_)
             | Timer::Retry(_)
             | Timer::Ttl

@@ -118,7 +118,7 @@ impl DataNode {
                 // With fewer reads, blocked writes close them anyway.
                 let mostly_reads = self.config.clients.read_permille > 500;
                 let skips_wait = has_agent || mostly_reads && master.round > LINK_ROUNDS;
-                if read.id.canary && skips_wait && !master.peers.iter().any(|peer| peer.linked) {
+                if read.id.is_probe && skips_wait && !master.peers.iter().any(|peer| peer.linked) {
                     return Some(Answer::Done(self.log.version(read.key, committed)));
                 }
                 if !may_wait(read.id, master.reads.iter().map(|read| read.id), out) {

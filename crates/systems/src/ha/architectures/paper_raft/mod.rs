@@ -166,5 +166,5 @@ pub(in crate::ha) fn brief(Message { term, rpc }: &Message) -> Brief {
         }
         Rpc::AppendEntriesReply { success: false, prev_log_index, .. } => (Kind::AppendRefused, prev_log_index, 0),
     };
-    Brief { kind, canary: false, epoch: *term, number, encoded_detail, lane: 0 }
+    Brief { kind, is_probe: false, epoch: *term, number, encoded_detail, lane: 0 }
 }

@@ -47,7 +47,7 @@ pub struct Picker {
 
 /// Returns the random number generator for one attempt of a request at a balancer.
 pub(in crate::ha) fn attempt_rng(seed: u64, id: RequestId, attempt: u8, tried: u32) -> Rng {
-    let request_key = u64::from(id.site) << 32 | u64::from(id.ordinal) | 1 << 40 | u64::from(id.canary) << 41;
+    let request_key = u64::from(id.client_group) << 32 | u64::from(id.ordinal) | 1 << 40 | u64::from(id.is_probe) << 41;
     Rng::keyed(seed, Domain::Attempt, request_key, u64::from(attempt) << 8 | u64::from(tried))
 }
 

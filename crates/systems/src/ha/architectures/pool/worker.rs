@@ -64,7 +64,7 @@ impl Job {
 
     /// Whether the job occupies no queue slot and no server.
     fn is_probe(self) -> bool {
-        self.request().is_none_or(|call| call.id.canary)
+        self.request().is_none_or(|call| call.id.is_probe)
     }
 
     fn answer(self, answer: Answer, out: &mut Outbox<Ha>) {
@@ -283,7 +283,7 @@ impl Worker {
             // The service time belongs to the request, whichever worker of the tier serves it and however often it is retried.
             (Service::Exponential, Some(Call { id, .. })) => {
                 let tier = if self.hop == Hop::Backends { 0 } else { self.hop as u64 };
-                let request_key = u64::from(id.site) | 1 << 16 | u64::from(id.canary) << 17 | tier << 18;
+                let request_key = u64::from(id.client_group) | 1 << 16 | u64::from(id.is_probe) << 17 | tier << 18;
                 Rng::keyed(self.seed, Domain::Request, request_key, id.ordinal.into()).exponential(service_us)
             }
             (Service::Fixed, _) | (_, None) => service_us,

@@ -63,7 +63,7 @@ impl Forwarded {
     fn answer(self, (id, attempt): (RequestId, u8), answer: Answer, epoch: u32, out: &mut Outbox<Ha>) {
         match self.unawaited_key {
             None => out.stream(self.client, Message::Response { id, attempt, answer, epoch }),
-            Some(_) if id.canary => {}
+            Some(_) if id.is_probe => {}
             Some(key) => {
                 let version = if let Answer::Done(version) = answer { Some(version) } else { None };
                 out.within(&ShardLane(self.shard), |out| out.note(Note::Produced { key, id, version }));
@@ -257,7 +257,7 @@ impl Gateway {
         self.forwarded
             .insert((id, attempt), Forwarded { client: from, worker, shard, spread: anywhere, unawaited_key });
         self.deadlines.push_back((self.now.after(self.timeout_us()), (id, attempt)));
-        self.readers.sent(self.index(worker), id.canary);
+        self.readers.sent(self.index(worker), id.is_probe);
         if let Some(key) = excess_forwarded(&self.forwarded, out) {
             self.remove_forwarded(key);
         }
@@ -279,13 +279,13 @@ impl Gateway {
     /// Removes a request from those in flight.
     fn remove_forwarded(&mut self, key: (RequestId, u8)) -> Option<Forwarded> {
         let forwarded = self.forwarded.remove(&key)?;
-        self.readers.ended(self.index(forwarded.worker), key.0.canary);
+        self.readers.ended(self.index(forwarded.worker), key.0.is_probe);
         Some(forwarded)
     }
 
     /// Reports a load-balanced read's result to outlier detection.
     fn record_result(&mut self, (id, forwarded): (RequestId, Forwarded), succeeded: bool, out: &mut Outbox<Ha>) {
-        if forwarded.spread && !id.canary {
+        if forwarded.spread && !id.is_probe {
             self.readers.record_result(&self.config, self.index(forwarded.worker), succeeded, out);
         }
     }

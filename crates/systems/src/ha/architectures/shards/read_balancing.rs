@@ -71,9 +71,9 @@ impl Readers {
         let mut usable = live_holders.iter().filter(|worker| all_ejected || is_available(worker)).copied().collect();
         config.keep_nearest(self.balancer, &mut usable);
         let candidates: Vec<_> = usable.iter().map(candidate).collect();
-        let key = if id.canary { u64::from(id.ordinal) % (KEYS as u64 - 1) } else { op.key.into() };
+        let key = if id.is_probe { u64::from(id.ordinal) % (KEYS as u64 - 1) } else { op.key.into() };
         let mut rng = attempt_rng(config.seed, id, attempt, 0);
-        self.pickers[usize::from(shard)][usize::from(id.canary)].pick(&candidates, key, &mut rng)
+        self.pickers[usize::from(shard)][usize::from(id.is_probe)].pick(&candidates, key, &mut rng)
     }
 
     /// Counts a request sent to a worker.

@@ -198,7 +198,7 @@ impl Worker {
             Input::Message { from, wire, body } => match body {
                 // Don't follow a master until the manager knows that the disk is lost, or the owner might count this
                 // replica.
-                Message::Shard(shard, _) if self.has_lost(shard) && self.registrar.claim().is_none() => {}
+                Message::Shard(shard, _) if self.has_lost(shard) && self.registrar.lease_and_expiry().is_none() => {}
                 Message::Shard(..) if self.broker.lacks_metadata(&self.registrar) => {}
                 Message::Shard(shard, body) => {
                     self.step_shard(shard, now, Input::Message { from, wire, body: *body }, out);
@@ -303,12 +303,12 @@ impl Worker {
         self.for_each_node(now, || Input::Start, out);
         self.poll(now, out);
         if first && !self.config.cold_start {
-            let claim = self.registrar.claim();
+            let lease = self.registrar.lease_and_expiry();
             let registry = Rc::clone(self.registrar.map());
             for (number, shard) in (0..).zip(registry.shards()) {
                 self.update_replica(number, shard.holders);
                 self.with_node(number, out, |node, out| {
-                    if let Some((_, until)) = claim {
+                    if let Some((_, until)) = lease {
                         node.renewed(now, until, out);
                     }
                     node.warm_start(now, shard, out);
@@ -343,11 +343,11 @@ impl Worker {
         // could name this worker as owner under a lost lease's token, or delete a replica that has since been
         // reassigned to it.
         let is_current = |(lease, _): &(u32, LocalTime)| *lease <= self.registrar.map().revision();
-        let claim = self.registrar.claim().filter(is_current);
+        let lease = self.registrar.lease_and_expiry().filter(is_current);
         // The shards of an older lease aren't this process's.
-        let waits = claim.is_some_and(|(lease, _)| !self.registrar.map().is_oldest_lease(self.index, lease));
-        let is_usable = claim.is_some() && !waits;
-        let until = claim.filter(|_| is_usable && (changes.renewed || changes.map)).map(|(_, until)| until);
+        let waits = lease.is_some_and(|(lease, _)| !self.registrar.map().is_oldest_lease(self.index, lease));
+        let is_usable = lease.is_some() && !waits;
+        let until = lease.filter(|_| is_usable && (changes.renewed || changes.map)).map(|(_, until)| until);
         if let Some(until) = until {
             for shard in 0..self.config.shards() {
                 self.with_node(shard, out, |node, out| node.renewed(now, until, out));
@@ -359,7 +359,7 @@ impl Worker {
             for (number, shard) in (0..).zip(registry.shards()) {
                 let handed_over = was_handed_over(&known, &registry, number);
                 let emptied = were_emptied(&known, &registry);
-                if claim.is_some() || self.node(number).is_some_and(|node| node.log_end().index == 0) {
+                if lease.is_some() || self.node(number).is_some_and(|node| node.log_end().index == 0) {
                     self.drop_if_unassigned(now, number, shard.holders, out);
                 }
                 let mut shard = self.visible_record(now, number, *shard, handed_over);
@@ -435,7 +435,7 @@ impl Worker {
             }
             Command::Stop => self.begin_stop(out),
             Command::Leave => {
-                let has_lease = self.registrar.claim().is_some();
+                let has_lease = self.registrar.lease_and_expiry().is_some();
                 self.registrar.leave(out);
                 for shard in (0..self.config.shards()).filter(|_| !has_lease) {
                     self.with_node(shard, out, |node, out| node.resign(now, out));
@@ -451,7 +451,7 @@ fn was_handed_over(before: &Registry, after: &Registry, shard: u8) -> bool {
     let record_of = |registry: &Registry| registry.shards().get(usize::from(shard)).copied().unwrap_or_default();
     let lease = |registry: &Registry, worker: u8| registry.worker(worker).map(|worker| worker.lease);
     let (old, new) = (record_of(before), record_of(after));
-    let keeps_lease = |owner: u8| lease(before, owner).is_some_and(|claim| lease(after, owner) == Some(claim));
+    let keeps_lease = |owner: u8| lease(before, owner).is_some_and(|old| lease(after, owner) == Some(old));
     let was_transferred = |owner: u8| new.owner != Some(owner) && keeps_lease(owner);
     new.token > old.token && old.owner.is_some_and(was_transferred)
 }

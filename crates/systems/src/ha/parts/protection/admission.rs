@@ -8,7 +8,7 @@ use ha_lab_sim::{LocalTime, Outbox};
 
 use super::config::RateLimit;
 use super::limiter::TokenBucket;
-use crate::ha::limits::{CANARIES_WAITING, Limit};
+use crate::ha::limits::{Limit, PROBES_WAITING};
 use crate::ha::note::Note;
 use crate::ha::service::Failure;
 use crate::ha::system::Ha;
@@ -75,7 +75,7 @@ impl<J> Admission<J> {
         if self.busy >= self.capacity && self.queued >= self.queue {
             return Err(Failure::QueueFull);
         }
-        if is_probe && self.waiting.len() - usize::from(self.queued) >= CANARIES_WAITING {
+        if is_probe && self.waiting.len() - usize::from(self.queued) >= PROBES_WAITING {
             out.note(Note::LimitReached(Limit::WaitingProbes));
             return Err(Failure::QueueFull);
         }

@@ -31,10 +31,10 @@ pub(in crate::ha) struct FrontRoute {
 
 impl FrontRoute {
     #[inline(never)]
-    pub fn new(config: Rc<Config>, machine: MachineId, site: u8) -> Self {
+    pub fn new(config: Rc<Config>, machine: MachineId, client_group: u8) -> Self {
         let fronts = config.layout.entry_points();
-        let nearest = || fronts[config.nearest(machine, fronts, site.into()) % fronts.len()];
-        Self { current: config.ingress.is_none().then(nearest), turns: [site.into(); 2], config }
+        let nearest = || fronts[config.nearest(machine, fronts, client_group.into()) % fronts.len()];
+        Self { current: config.ingress.is_none().then(nearest), turns: [client_group.into(); 2], config }
     }
 
     pub fn reconfigure(&mut self, config: Rc<Config>) {
@@ -103,7 +103,7 @@ impl Routing for FrontRoute {
         if !self.takes_turns() {
             return self.current;
         }
-        let (fronts, turn) = (self.config.layout.entry_points(), &mut self.turns[usize::from(id.canary)]);
+        let (fronts, turn) = (self.config.layout.entry_points(), &mut self.turns[usize::from(id.is_probe)]);
         *turn = (*turn + 1) % fronts.len();
         Some(fronts[*turn])
     }

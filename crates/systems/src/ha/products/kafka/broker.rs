@@ -34,7 +34,7 @@ impl Broker {
         if !runs(config) {
             return false;
         }
-        let needs_session = registrar.has_joined() && registrar.claim().is_none();
+        let needs_session = registrar.has_joined() && registrar.lease_and_expiry().is_none();
         match input {
             Input::Start if needs_session => {
                 self.is_starting = true;

@@ -88,7 +88,7 @@ pub fn settled_index(replica: &DataNode) -> u32 {
 pub fn readable_version(replica: &DataNode, id: RequestId, key: u8, out: &mut Outbox<Ha>) -> Pos {
     let index = readable_index(replica);
     let version = replica.log.version(key, index);
-    if version.index > index && !id.canary && replica.config.has_unawaited_isr() {
+    if version.index > index && !id.is_probe && replica.config.has_unawaited_isr() {
         out.note(Note::LimitReached(Limit::EntriesAboveHighWatermark));
     }
     version

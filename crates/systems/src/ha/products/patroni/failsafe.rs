@@ -35,7 +35,7 @@ impl Failsafe {
 impl Patroni<'_> {
     /// Returns `/failsafe`, if failsafe mode is on.
     pub(super) fn failsafe_members(&self) -> Option<u8> {
-        self.config.cluster()?.workers.claim.failsafe.then(|| self.keys().failsafe_key())
+        self.config.cluster()?.workers.lease.failsafe.then(|| self.keys().failsafe_key())
     }
 
     /// Drops the members whose keys have expired from `/failsafe`, and adds new ones.
@@ -58,7 +58,7 @@ impl Patroni<'_> {
         }
         let Some(members) = self.failsafe_members() else { return false };
         // Without a retry timeout, the loss of the lease leaves no time for a check.
-        let is_due = self.registrar.claim().is_none() || self.config.retry_timeout_us().is_none();
+        let is_due = self.registrar.lease_and_expiry().is_none() || self.config.retry_timeout_us().is_none();
         if is_due && !matches!(self.agent.awaited, Some(Awaited::Survey(Purpose::Failsafe { .. }))) {
             self.agent.failsafe.checked_at = self.now;
             self.begin_survey(Purpose::Failsafe { is_retry: false }, members);

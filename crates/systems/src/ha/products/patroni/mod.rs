@@ -291,7 +291,7 @@ impl Patroni<'_> {
 
     /// Whether the keys are no older than the agent's lease. After a restart, the watch replays old revisions.
     fn has_current_keys(&self) -> bool {
-        self.registrar.claim().is_some_and(|(lease, _)| lease <= self.keys().revision())
+        self.registrar.lease_and_expiry().is_some_and(|(lease, _)| lease <= self.keys().revision())
     }
 
     fn lock(&self) -> Shard {
@@ -303,6 +303,6 @@ impl Patroni<'_> {
     }
 
     fn loop_wait_us(&self) -> Micros {
-        self.config.cluster().map_or(0, |cluster| cluster.workers.claim.keep_alive_us)
+        self.config.cluster().map_or(0, |cluster| cluster.workers.lease.keep_alive_us)
     }
 }

@@ -113,7 +113,7 @@ pub fn read_before_promotion(database: &DataNode, id: RequestId, key: u8) -> Opt
     let newest = database.log.version(key, database.log.last_index());
     let version = match newest {
         _ if is_async || newest.index <= database.committed => newest,
-        _ if id.canary => database.log.version(key, database.committed),
+        _ if id.is_probe => database.log.version(key, database.committed),
         _ => return None,
     };
     (database.ownership.was_last_owner && database.is_healthy()).then_some((version, promotion.epoch))

@@ -168,7 +168,7 @@ pub enum Abort {
 /// Summarizes a message.
 pub(in crate::ha) fn brief(message: &Message) -> Brief {
     let summary =
-        |kind, epoch, number, encoded_detail| Brief { kind, canary: false, epoch, number, encoded_detail, lane: 0 };
+        |kind, epoch, number, encoded_detail| Brief { kind, is_probe: false, epoch, number, encoded_detail, lane: 0 };
     let id = |machine: MachineId| u32::from(machine.number());
     match *message {
         Message::Ping => summary(Kind::Ping, 0, 0, 0),

@@ -113,7 +113,7 @@ impl App {
             .flatten()
             .filter(|_| hop == Hop::Database)
             .filter_map(|slot| Some(self.worker.call(*slot)?.id));
-        calling.chain(sharing).filter(|id| !id.canary).count()
+        calling.chain(sharing).filter(|id| !id.is_probe).count()
     }
 
     /// Whether the app server is in read-only mode.
@@ -280,7 +280,7 @@ impl App {
             if let Some(waiting) = self.fetching.get_mut(&item) {
                 return waiting.push(call.owner);
             }
-            if !call.id.canary {
+            if !call.id.is_probe {
                 self.fetching.insert(item, Vec::new());
                 self.request_state(call.owner).fetches = Some(item);
             }
@@ -320,7 +320,7 @@ impl App {
             return self.succeed(now, call.owner, version, out);
         }
         if let Some(for_us) = options(&self.config).app.fallbacks.read_only_us
-            && !call.id.canary
+            && !call.id.is_probe
             && !self.is_read_only
         {
             self.set_read_only(true, out);
@@ -331,7 +331,7 @@ impl App {
 
     /// Stores or deletes a request's item in the cache, without waiting for a response.
     fn update_cache(&mut self, now: LocalTime, call: Call, version: Option<Pos>, out: &mut Outbox<Ha>) {
-        if let (Some(cache), Some(popularity), false) = (&mut self.cache, &self.popularity, call.id.canary)
+        if let (Some(cache), Some(popularity), false) = (&mut self.cache, &self.popularity, call.id.is_probe)
             && let Some(node) = cache.target(now, call, out)
         {
             out.stream(node, Message::CacheUpdate { item: popularity.item(call.id), version });

@@ -150,7 +150,7 @@ impl Cache {
     fn load_next(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         let Some(&item) = self.to_load.last() else { return };
         // Clients never reach these ordinals.
-        let id = RequestId { site: 0, ordinal: u32::MAX - u32::from(item), canary: false };
+        let id = RequestId { client_group: 0, ordinal: u32::MAX - u32::from(item), is_probe: false };
         let op = Op { kind: OpKind::Read, key: self.config.key_of_item(item) };
         self.database.call(now, Call::new(id, op), out);
     }

@@ -140,7 +140,7 @@ pub enum Note {
 
 impl Note {
     /// Whether the note belongs in the run's summary, rather than being about one request.
-    pub fn is_story(&self) -> bool {
+    pub fn is_key_event(&self) -> bool {
         !matches!(self, Self::Called { .. } | Self::Rejected { .. } | Self::FellBack { .. })
     }
 }
@@ -157,7 +157,7 @@ impl StableHash for Note {
                 };
                 (1, machine(to) | result << 8, took_us)
             }
-            Self::Rejected { id, why } => (2, why as u64 | u64::from(id.site) << 8, id.ordinal.into()),
+            Self::Rejected { id, why } => (2, why as u64 | u64::from(id.client_group) << 8, id.ordinal.into()),
             Self::FellBack { kind } => (3, kind as u64, 0),
             Self::Breaker { hop, state, failed, calls } => {
                 (4, hop as u64 | (state as u64) << 8, u64::from(failed) | u64::from(calls) << 8)
@@ -201,7 +201,7 @@ impl Reporter {
     }
 
     fn write(self, id: RequestId, note: Note, out: &mut Outbox<Ha>) {
-        if self.is_on && !id.canary {
+        if self.is_on && !id.is_probe {
             out.note(crate::ha::note::Note::Service(note));
         }
     }

@@ -64,19 +64,19 @@ impl Config {
 
     /// Whether a client group uses a shard. With `home_shards`, it uses those whose first owner is nearest to it, and those to which
     /// no other group is nearer. So every group has a shard, and every shard has a group.
-    pub fn uses_shard(&self, site: u8, shard: u8) -> bool {
+    pub fn uses_shard(&self, client_group: u8, shard: u8) -> bool {
         let (true, Some(cluster)) = (self.clients.home_shards, self.cluster()) else { return true };
         let first_owner = |shard: u8| self.layout.data[usize::from(shard % cluster.workers.count)];
         let distance = |client: &MachineId, shard| self.distance(*client, first_owner(shard));
-        let client = &self.layout.clients[usize::from(site)];
+        let client = &self.layout.clients[usize::from(client_group)];
         let own = distance(client, shard);
         (0..self.shards()).all(|other| own <= distance(client, other))
             || self.layout.clients.iter().all(|other| own <= distance(other, shard))
     }
 
     /// Returns the first of `count` items, counting cyclically from `drawn`, that is in a shard that a client group uses.
-    pub(crate) fn item_of_group(&self, site: u8, drawn: u16, count: u16) -> u16 {
-        let is_used = |item: &u16| self.uses_shard(site, self.shard_of(self.key_of_item(*item)));
+    pub(crate) fn item_of_group(&self, client_group: u8, drawn: u16, count: u16) -> u16 {
+        let is_used = |item: &u16| self.uses_shard(client_group, self.shard_of(self.key_of_item(*item)));
         (drawn..count).chain(0..drawn).find(is_used).unwrap_or(drawn)
     }
 }

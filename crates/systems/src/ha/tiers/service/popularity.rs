@@ -33,7 +33,8 @@ impl Popularity {
             Some(*sum)
         });
         let groups = if config.clients.home_shards { config.layout.clients.len() as u8 } else { 0 };
-        let of_group = |site| (0..cache.items).map(move |item| config.item_of_group(site, item, cache.items));
+        let of_group =
+            |client_group| (0..cache.items).map(move |item| config.item_of_group(client_group, item, cache.items));
         Some(Self { seed: config.seed, cumulative: sums.collect(), at_home: (0..groups).flat_map(of_group).collect() })
     }
 
@@ -45,6 +46,6 @@ impl Popularity {
         let total = self.cumulative.last().copied().unwrap_or(1);
         let drawn = id.rng(self.seed, Domain::Item, 0).below(total);
         let item = self.cumulative.partition_point(|sum| *sum <= drawn);
-        self.at_home.get(usize::from(id.site) * self.cumulative.len() + item).copied().unwrap_or(item as u16)
+        self.at_home.get(usize::from(id.client_group) * self.cumulative.len() + item).copied().unwrap_or(item as u16)
     }
 }

@@ -185,7 +185,7 @@ fn of_registry(note: registry::Note) -> Option<D> {
         | N::WatchFired { .. }
         | N::SessionMoved { .. }
         | N::TooNew { .. }
-        | N::ClaimLost { .. }
+        | N::LeaseLost { .. }
         | N::Znode { .. }
         | N::Waits { .. }
         | N::NodeFired { .. }

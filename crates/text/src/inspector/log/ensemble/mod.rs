@@ -28,7 +28,7 @@ pub enum Terminology {
 
 /// Returns "term" for Raft, and "epoch" otherwise.
 pub(crate) fn epoch_word(lang: Lang, names: &Names) -> &'static str {
-    match names.dialect {
+    match names.terminology {
         Terminology::Raft => words!(lang, "term", "任期"),
         Terminology::Pair | Terminology::Zab => words!(lang, "epoch", "任期"),
     }
@@ -98,7 +98,7 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Optio
             )
         }
         Note::Acknowledged { id, pos, standbys } => {
-            let (number, clients, at) = (id.ordinal, names.clients(lang, id.site), pos.index);
+            let (number, clients, at) = (id.ordinal, names.clients(lang, id.client_group), pos.index);
             let have = u32::from(standbys) + 1;
             say!(
                 lang,
@@ -124,7 +124,7 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Optio
                 "{actor} 把领导权移交给 {to}：不再接受写入。"
             )
         }
-        Note::SwitchoverFailed { to } if names.dialect == Terminology::Zab => {
+        Note::SwitchoverFailed { to } if names.terminology == Terminology::Zab => {
             let to = name(to);
             say!(
                 lang,
@@ -204,7 +204,7 @@ fn election_note(lang: Lang, actor: &str, note: &Note, names: &Names) -> Option<
                 "{actor} 在{epoch_word} {epoch} 拒绝投票给 {candidate}：{why}。"
             )
         }
-        Note::Decided { epoch, votes, .. } if names.dialect == Terminology::Zab => {
+        Note::Decided { epoch, votes, .. } if names.terminology == Terminology::Zab => {
             say!(
                 lang,
                 "{actor} has a quorum of followers ({votes} of {members} members), and proposes epoch {epoch}.",
@@ -236,7 +236,7 @@ pub fn own_note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> S
     let actor = names.name(lang, machine);
     match *note {
         Note::Repeated { id, first, pos, twice } => {
-            let (number, clients) = (id.ordinal, names.clients(lang, id.site));
+            let (number, clients) = (id.ordinal, names.clients(lang, id.client_group));
             let (first, again) = (first.index, pos.index);
             if twice {
                 say!(
@@ -267,7 +267,7 @@ pub fn own_note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> S
 
 fn step_down(lang: Lang, why: StepDown, names: &Names) -> &'static str {
     match why {
-        StepDown::NoQuorum if names.dialect == Terminology::Zab => {
+        StepDown::NoQuorum if names.terminology == Terminology::Zab => {
             words!(lang, "it has lost its quorum of followers", "跟随者已不足法定人数")
         }
         StepDown::NoQuorum => {
@@ -276,7 +276,7 @@ fn step_down(lang: Lang, why: StepDown, names: &Names) -> &'static str {
         StepDown::DiskFailed => words!(lang, "it can't write to its disk", "它的磁盘无法写入"),
         StepDown::Removed => words!(lang, "it has been removed from the cluster", "它已被移出集群"),
         StepDown::Handover => words!(lang, "this is a planned switchover", "计划切换"),
-        _ if names.dialect == Terminology::Raft => words!(lang, "it has seen a newer term", "发现了更新的任期"),
+        _ if names.terminology == Terminology::Raft => words!(lang, "it has seen a newer term", "发现了更新的任期"),
         _ => words!(lang, "it has seen a newer epoch", "发现了更新的任期"),
     }
 }
@@ -330,7 +330,7 @@ pub fn kind(lang: Lang, kind: Kind) -> &'static str {
         | Kind::WatchFired
         | Kind::KeepAlive
         | Kind::Kept
-        | Kind::ClaimGone
+        | Kind::LeaseGone
         | Kind::Order
         | Kind::Ordered
         | Kind::Unavailable
@@ -356,7 +356,7 @@ pub fn message(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
         Kind::VoteGranted | Kind::VoteRefused | Kind::Handover | Kind::ReadIndex => {
             say!(lang, "{epoch_word} {epoch}", "{epoch_word} {epoch}")
         }
-        Kind::Heartbeat | Kind::HeartbeatReply if names.dialect == Terminology::Zab => return Some(name.into()),
+        Kind::Heartbeat | Kind::HeartbeatReply if names.terminology == Terminology::Zab => return Some(name.into()),
         Kind::Heartbeat if let Detail::Index(index) = detail => {
             say!(lang, "{epoch_word} {epoch}, committed {index}", "{epoch_word} {epoch}，已提交 {index}")
         }

@@ -20,7 +20,7 @@ use crate::{Lang, Names, Terminology};
 
 /// Returns the log message for a note that `machine` wrote, in one or two sentences.
 pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> String {
-    if names.dialect != Terminology::Pair
+    if names.terminology != Terminology::Pair
         && let Some(message) = ensemble::note(lang, machine, note, names)
     {
         return message;

@@ -56,7 +56,7 @@ pub(super) fn finished(
 }
 
 pub(super) fn acknowledged(lang: Lang, actor: &str, id: RequestId, at: u32, standbys: u8, names: &Names) -> String {
-    let (subject, clients) = (request(lang, id, names), names.clients(lang, id.site));
+    let (subject, clients) = (request(lang, id, names), names.clients(lang, id.client_group));
     let have = match standbys {
         _ if names.shared_storage => words!(lang, "the shared storage has it", "已写入共享存储").into(),
         0 => words!(lang, "no standby has it yet", "还没有备节点收到").into(),
@@ -121,7 +121,7 @@ pub(super) fn turned_gray(lang: Lang, actor: &str, hang: bool) -> String {
 
 fn request(lang: Lang, id: RequestId, names: &Names) -> String {
     let number = id.ordinal;
-    if id.canary {
+    if id.is_probe {
         say!(lang, "probe {number}", "探测 {number}")
     } else if let Some(own) = id.own() {
         let request = crate::data::request(lang, own, names);

@@ -217,7 +217,7 @@ fn step_item(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<
     let (is_open, lang) = (draft.open == Some(index), editor.shown_languages(lab)[0]);
     let excerpt = [&step.text, &step.notes].map(|text| either(lang, text)).into_iter().find(|text| !text.is_empty());
     let question_text = draft.text(Field::Ask(index)).map(|ask| either(lang, ask));
-    let title = localized(lab.lang(), &step.moment.session.scenario.title);
+    let title = localized(lab.lang(), &step.snapshot.session.scenario.title);
     let excerpt = excerpt
         .or(question_text)
         .filter(|excerpt| !excerpt.is_empty())
@@ -228,7 +228,7 @@ fn step_item(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<
         .unwrap_or_default()
         .to_owned();
     let time =
-        if step.is_text_only { i18n::text_only(lab.lang()).to_owned() } else { rounded(step.moment.session.now) };
+        if step.is_text_only { i18n::text_only(lab.lang()).to_owned() } else { rounded(step.snapshot.session.now) };
     let plays_on = index.checked_sub(1).is_some_and(|before| step.is_ahead_of(&draft.lesson.steps[before]));
     let tool = |test_id: &str, icon, title, disabled, change| {
         Button {
@@ -299,7 +299,7 @@ fn part_buttons(lab: &Lab, index: usize, step: &Step, link: &Link<Msg>) -> Html 
 
 /// Whether a step's run has clients, which a challenge and a prediction need.
 fn has_service(step: &Step) -> bool {
-    step.moment.session.scenario.paper_raft().is_none()
+    step.snapshot.session.scenario.paper_raft().is_none()
 }
 
 /// Renders the fields of a step's question.
@@ -359,7 +359,7 @@ fn kind_selector(lab: &Lab, draft: &Draft, index: usize, question: &Question, li
     let offered = all.into_iter().filter(|(kind, _, fits)| *fits || *kind == of);
     let (kinds, names): (Vec<_>, Vec<_>) = offered.map(|(kind, name, _)| (kind, name)).unzip();
     let selected = kinds.iter().position(|kind| *kind == of).unwrap_or_default();
-    let now = draft.lesson.steps.get(index).map_or(SimTime::ZERO, |step| step.moment.session.now);
+    let now = draft.lesson.steps.get(index).map_or(SimTime::ZERO, |step| step.snapshot.session.now);
     let on_select = link.clone();
     let onchange = move |event: yew::Event| {
         let of = kinds.get(selected_index(&event)).copied().flatten();

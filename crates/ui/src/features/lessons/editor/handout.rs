@@ -139,7 +139,7 @@ fn card(handout: &Handout, lab: &Lab, lesson: &Lesson, index: usize, base: &str)
     let (w, edition, step) = (lab.lang().lesson(), handout.edition, &lesson.steps[index]);
     let heading = outline::position(lab.lang(), lesson, index);
     let outcome = handout.outcomes.get(index).and_then(Option::as_ref).filter(|_| edition == Edition::Lecturer);
-    let description = format!("{heading}, {}", clock(step.moment.session.now.us()));
+    let description = format!("{heading}, {}", clock(step.snapshot.session.now.us()));
     let codes = handout.links.codes(base);
     let label = if codes == Codes::Runs { w.open_run } else { w.link };
     html! {

@@ -25,7 +25,7 @@ impl Editor {
     /// Returns the selected step, if the stage has its system.
     pub fn step_on_stage(&self, lab: &Lab) -> Option<&Step> {
         let step = self.draft.lesson.steps.get(self.draft.open.filter(|_| lab.has_editor())?)?;
-        (!step.is_text_only && step.moment.session.scenario == *lab.player().scenario()).then_some(step)
+        (!step.is_text_only && step.snapshot.session.scenario == *lab.player().scenario()).then_some(step)
     }
 
     /// Closes the whole system when another step is opened, so that the author sees what its reader will.

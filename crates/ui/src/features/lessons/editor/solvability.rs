@@ -71,7 +71,7 @@ impl Entry {
 /// Returns the number of a challenge's variants, if it has goals, settings and an end.
 fn variants(step: &Step) -> Option<usize> {
     let challenge = step.challenge.as_ref()?;
-    let has_end = challenge.goal.until.is_none_or(|until| until >= step.moment.session.now);
+    let has_end = challenge.goal.until.is_none_or(|until| until >= step.snapshot.session.now);
     (has_end && !challenge.goal.facts.is_empty() && !challenge.free.is_empty()).then_some(challenge.variants.len())
 }
 
@@ -82,7 +82,7 @@ impl Solvability {
         for (index, step) in lesson.steps.iter().enumerate() {
             let Some((count, task)) = variants(step).zip(task_key(step)) else { continue };
             // A goal without an end is judged at the step's time.
-            let key = format!("{task} {}", step.moment.session.now.us());
+            let key = format!("{task} {}", step.snapshot.session.now.us());
             for variant in std::iter::once(None).chain((1..=count).map(Some)) {
                 let at = known.iter().position(|entry| entry.key == key && entry.variant == variant);
                 let (search, changes) = at.map(|at| known.swap_remove(at)).map_or_else(

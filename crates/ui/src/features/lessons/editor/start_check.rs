@@ -41,7 +41,7 @@ enum State {
 /// Returns the starting point of the expanded step's challenge as a submission, if the challenge has goals and an end.
 fn submission(draft: &Draft) -> Option<Result<Submission, InvalidSolution>> {
     let step: &Step = draft.lesson.steps.get(draft.open?)?;
-    let (goal, session) = (&step.challenge.as_ref()?.goal, &step.moment.session);
+    let (goal, session) = (&step.challenge.as_ref()?.goal, &step.snapshot.session);
     let is_complete = !goal.facts.is_empty() && goal.until.is_none_or(|until| until >= session.now);
     is_complete.then(|| Submission::new(step, &session.scenario))
 }

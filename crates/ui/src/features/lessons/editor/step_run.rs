@@ -56,7 +56,7 @@ impl StepRun {
     }
 
     fn outcome(&self, step: &Step) -> Option<ForecastOutcome> {
-        Some(step.forecast()?.came(step.moment.session.now, &self.finished.as_ref()?.0))
+        Some(step.forecast()?.came(step.snapshot.session.now, &self.finished.as_ref()?.0))
     }
 
     /// Renders the answer to a prediction, and the choice of the event to mark.

@@ -60,13 +60,13 @@ impl Editor {
     pub(super) fn show_step(&self, lab: &mut Lab) -> bool {
         let step = self.draft.open.and_then(|open| self.draft.lesson.steps.get(open));
         let Some(step) = step.filter(|step| !step.is_text_only && has_reader(lab)) else { return false };
-        let is_shown = Session { undone: Vec::new(), ..lab.session() } == step.moment.session
+        let is_shown = Session { undone: Vec::new(), ..lab.session() } == step.snapshot.session
             && lab.twin().map(|twin| twin.lab.player().scenario()) == step.beside.as_deref();
         lab.pause();
         if !is_shown {
-            lab.browse(step.moment.session.clone(), showing_step(lab.lang()));
+            lab.browse(step.snapshot.session.clone(), showing_step(lab.lang()));
             lab.set_twin(step.beside.clone().map(|scenario| ComparedRun { scenario: *scenario, only: Vec::new() }));
-            restore_view(lab, ViewState { lang: None, ..step.moment.shown.clone() });
+            restore_view(lab, ViewState { lang: None, ..step.snapshot.shown.clone() });
             lab.set_main_view(if step.panels().contains(&Panel::Diagram) {
                 MainView::Spacetime
             } else {

@@ -26,7 +26,7 @@ pub struct TaskChecks {
 fn checked_part(step: &Step) -> Option<Step> {
     let mut task = step.task.clone().filter(|task| !task.goal.facts.is_empty())?;
     (task.ask, task.label, task.why) = <(Text, Text, Text)>::default();
-    Some(Step { task: Some(task), ..Step::of(step.moment.clone()) })
+    Some(Step { task: Some(task), ..Step::of(step.snapshot.clone()) })
 }
 
 impl TaskChecks {
@@ -80,7 +80,7 @@ impl TaskChecks {
             None => t.checking.into(),
             Some(TaskCheck::MetUnaided) => t.met_unaided.into(),
             Some(TaskCheck::NoSolution) => t.no_solution.into(),
-            Some(TaskCheck::Solved(at)) => i18n::solved(lang, &duration(lang, at.since(step.moment.session.now))),
+            Some(TaskCheck::Solved(at)) => i18n::solved(lang, &duration(lang, at.since(step.snapshot.session.now))),
             Some(_) => t.missed.into(),
         }
     }

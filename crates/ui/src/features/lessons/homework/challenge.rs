@@ -123,7 +123,7 @@ impl OpenChallenge {
         if std::mem::replace(&mut self.variant, variant) == variant {
             return;
         }
-        let is_changed = *self.attempt.scenario() != self.step.moment.session.scenario;
+        let is_changed = *self.attempt.scenario() != self.step.snapshot.session.scenario;
         self.step = original.in_variant(variant);
         match Attempt::from_text(&self.step, &self.attempt.to_text()).filter(|_| is_changed) {
             Some(attempt) => self.attempt = attempt,
@@ -175,7 +175,7 @@ impl OpenChallenge {
         let Some(Ok(Grading { submission, worst, .. })) = &self.grading else { return };
         let seen = self.last_failure.filter(|_| worst.is_none());
         let index = worst.as_ref().map(|worst| worst.world).or(seen.map(|(index, _)| index)).unwrap_or(0);
-        let mut session = submission.moment(index).session;
+        let mut session = submission.snapshot(index).session;
         let end = session.now;
         session.now = seen.map_or_else(|| replay_start(&session.scenario, end), |(_, start)| start);
         if worst.is_some() {
@@ -353,7 +353,7 @@ pub fn on_worker_message(state: &mut Homework, player: &mut LessonPlayer, lab: &
 /// Shows the worst run at its outage, paused.
 fn show_worst(open: &mut OpenChallenge, lab: &mut Lab) {
     let Some(Ok(Grading { submission, worst: Some(worst), .. })) = &open.grading else { return };
-    let mut session = submission.moment(worst.world).session;
+    let mut session = submission.snapshot(worst.world).session;
     session.now = failure_time(&session.scenario, session.now);
     (open.graded_run, open.shows_settings) = (Some(session.scenario.clone()), false);
     lab.open_session(session);

@@ -80,11 +80,11 @@ fn workspace(state: &Homework, player: &LessonPlayer, lab: &Lab, playback: &Play
 fn settings(open: &OpenChallenge, lab: &Lab, link: &Callback<ChallengeMsg>) -> Html {
     let (w, step, draft) = (lab.lang().challenge(), &open.step, open.attempt.draft());
     let (groups, changes) = (open.attempt.fields(step, lab.lang()), link.reform(ChallengeMsg::Field));
-    let is_changed = !open.attempt.is_valid() || *open.attempt.scenario() != step.moment.session.scenario;
+    let is_changed = !open.attempt.is_valid() || *open.attempt.scenario() != step.snapshot.session.scenario;
     // The whole system has too many settings for one list.
     let is_broad = step.challenge.iter().flat_map(|challenge| &challenge.free).any(|path| path == "system");
     // Several tiers have options of the same name.
-    let names_groups = groups.len() > 1 && step.moment.session.scenario.service.is_some();
+    let names_groups = groups.len() > 1 && step.snapshot.session.scenario.service.is_some();
     let rows = groups.iter().map(|(page, shown)| {
         let rows = fields::view(lab, shown, (draft.fields(), &draft.problems), open.open_item.as_deref(), &changes);
         let name = page.name(lab.lang().texts());

@@ -119,7 +119,7 @@ pub fn view(lab: &Lab, step: &Step, answers: &Answers, mode: Mode, link: &Link<M
     let live = || grid.real(lab.player().metrics_recorder(), lab.player().now());
     let actual = match curve_of(answers.came.as_ref()) {
         Some(curve) => Some(curve.clone()),
-        None if answers.stands && *lab.player().scenario() == step.moment.session.scenario => Some(live()),
+        None if answers.stands && *lab.player().scenario() == step.snapshot.session.scenario => Some(live()),
         None => None,
     };
     let (left, top, width, height) = PLOT_AREA;

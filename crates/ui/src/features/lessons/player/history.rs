@@ -105,7 +105,7 @@ impl LessonPlayer {
         let Some(playback) = self.playback.as_ref().filter(|playback| !playback.progress.on_the_way) else { return };
         let (step, session) = (playback.step(), lab.session());
         let is_changed =
-            session.actions != step.moment.session.actions || session.scenario != step.moment.session.scenario;
+            session.actions != step.snapshot.session.actions || session.scenario != step.snapshot.session.scenario;
         if is_changed && step.turn.is_none() && step.challenge.is_none() {
             keep(&mut self.visited.runs, entry_of(playback), session);
         }

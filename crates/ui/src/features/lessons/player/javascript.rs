@@ -146,7 +146,7 @@ pub(super) fn edit(state: &mut LessonPlayer, text: String) {
 /// Restarts the run from the step's snapshot, with the program as the operator.
 pub(super) fn run(state: &mut LessonPlayer, lab: &mut Lab, link: &Link<Msg>) {
     let Some(playback) = &state.playback else { return };
-    let (step, snapshot) = (playback.progress.step, playback.step().moment.clone());
+    let (step, snapshot) = (playback.progress.step, playback.step().snapshot.clone());
     let source =
         state.javascript.take().filter(|javascript| javascript.step == step).map(|javascript| javascript.source);
     let Some(source) = source.or_else(|| original(playback)) else { return };

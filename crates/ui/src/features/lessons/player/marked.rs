@@ -38,10 +38,10 @@ impl Marks {
         let is_paused = !lab.pace().playing;
         let inputs = step.map(|step| Inputs {
             marked: step.marked.clone(),
-            step_at: step.moment.session.now,
+            step_at: step.snapshot.session.now,
             is_prediction: step.forecast().is_some() || step.answered_at.is_some(),
             branch: player.branch(),
-            key_events: player.story().len(),
+            key_events: player.key_events().len(),
             paused_at: is_paused.then(|| (player.now(), beside.map(ha_lab_engine::player::Player::now))),
         });
         if inputs == self.inputs {

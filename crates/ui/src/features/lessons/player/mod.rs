@@ -274,8 +274,8 @@ impl LessonPlayer {
     /// Returns the lesson's title while the run is the lesson's. The scenario's own title would give the answer away.
     pub fn title(&self, lab: &Lab) -> Option<&str> {
         let playback = self.playback.as_ref()?;
-        let is_lesson_run =
-            playback.progress.attempt.is_some() || playback.step().moment.session.scenario == *lab.player().scenario();
+        let is_lesson_run = playback.progress.attempt.is_some()
+            || playback.step().snapshot.session.scenario == *lab.player().scenario();
         Some(either(lab.lang(), &playback.lesson.title)).filter(|title| is_lesson_run && !title.is_empty())
     }
 }

@@ -9,7 +9,7 @@ use crate::core::Lab;
 
 /// Whether the caption takes the place of the step's text.
 pub fn replaces_text(lab: &Lab, playback: &Playback) -> bool {
-    let has_left = lab.destination() > playback.step().moment.session.now;
+    let has_left = lab.destination() > playback.step().snapshot.session.now;
     playback.is_playing_on()
         || has_left && playback.has_outcome()
         || playback.progress.attempt.is_some() && playback.step().turn.is_some()
@@ -19,7 +19,7 @@ pub fn replaces_text(lab: &Lab, playback: &Playback) -> bool {
 pub fn view(lab: &Lab, playback: &Playback) -> Option<Html> {
     let step = playback.step();
     let is_free_play =
-        lab.player().now() > step.moment.session.now && step.challenge.is_none() && !playback.is_asking();
+        lab.player().now() > step.snapshot.session.now && step.challenge.is_none() && !playback.is_asking();
     // With all controls, the stage has the caption.
     if !(replaces_text(lab, playback) || is_free_play) || lab.shows_all_controls() && !lab.env().mode.is_projected() {
         return None;

@@ -28,7 +28,7 @@ impl LessonPlayer {
             let step = playback.step();
             // The figure grows with the run that plays on.
             let later = if playback.progress.on_the_way {
-                playback.ahead().map(|next| next.moment.session.now)
+                playback.ahead().map(|next| next.snapshot.session.now)
             } else if playback.progress.attempt.is_some() {
                 step.turn.as_ref().map(Turn::until)
             } else {
@@ -108,7 +108,7 @@ fn step_data(lesson: &Lesson, step: &Step, later: Option<SimTime>) -> StepData {
         can_play: panels.contains(&Panel::Timeline),
         has_task: step.task.is_some(),
         has_choices: step.question.is_some() || step.turn.is_some(),
-        sequence: step.sequence().map(|place| (place, later.unwrap_or(step.moment.session.now))),
+        sequence: step.sequence().map(|place| (place, later.unwrap_or(step.snapshot.session.now))),
     }
 }
 

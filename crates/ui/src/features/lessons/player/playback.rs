@@ -199,12 +199,12 @@ impl LessonPlayer {
         };
         let Some(playback) = &mut self.playback else { return };
         // If the user has left the run, playback resumes from this time.
-        let before = playback.step().moment.session.now;
+        let before = playback.step().snapshot.session.now;
         playback.make(to);
         self.applied_step = None;
         self.changes.push(Change::Moved);
         let is_asking = playback.is_asking();
-        let (current, next) = (playback.step().moment.clone(), playback.ahead().map(|step| step.moment.clone()));
+        let (current, next) = (playback.step().snapshot.clone(), playback.ahead().map(|step| step.snapshot.clone()));
         self.pause_at = None;
         match (to, next) {
             (Move::Play(_), Some(next)) => self.play_to(lab, before, next),
@@ -241,7 +241,7 @@ impl LessonPlayer {
     /// Whether the run has already played past the next step, so that playing to it would repeat what the user has seen.
     fn has_passed_next_step(&self, lab: &Lab) -> bool {
         let next = self.playback.as_ref().and_then(Playback::ahead);
-        next.is_some_and(|step| lab.player().now() >= step.moment.session.now && is_current_run(lab, &step.moment))
+        next.is_some_and(|step| lab.player().now() >= step.snapshot.session.now && is_current_run(lab, &step.snapshot))
     }
 
     /// Plays to a later snapshot of the same run. If the user has left that run or passed the snapshot, it restarts at `before`.
@@ -294,7 +294,7 @@ fn pause_time(playback: &Playback) -> Option<SimTime> {
 }
 
 fn next_step_time(playback: &Playback) -> Option<SimTime> {
-    playback.ahead().filter(|_| playback.progress.on_the_way).map(|step| step.moment.session.now)
+    playback.ahead().filter(|_| playback.progress.on_the_way).map(|step| step.snapshot.session.now)
 }
 
 /// Removes the lesson and its progress from tab storage.

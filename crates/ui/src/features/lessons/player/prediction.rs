@@ -53,7 +53,7 @@ pub(super) fn draw(state: &mut LessonPlayer, lab: &Lab, pen: PenInput) {
 /// Submits the prediction, and plays from the step's snapshot until the outcome is known.
 pub(super) fn submit(state: &mut LessonPlayer, lab: &mut Lab) {
     let Some(playback) = state.playback.as_mut() else { return };
-    let (snapshot, next) = (playback.step().moment.clone(), playback.answering_moment());
+    let (snapshot, next) = (playback.step().snapshot.clone(), playback.answering_moment());
     playback.progress.on_the_way = false;
     let Some(answers) = playback.answers() else { return };
     (answers.stands, answers.came, answers.revealed) = (true, None, false);
@@ -74,7 +74,7 @@ pub(super) fn handle_next(state: &mut LessonPlayer, lab: &mut Lab) -> bool {
     let Some(playback) = state.playback.as_mut() else { return false };
     if let Some(until) = playback.awaited() {
         let next = playback.answering_moment();
-        let mut session = next.as_ref().unwrap_or(&playback.step().moment).session.clone();
+        let mut session = next.as_ref().unwrap_or(&playback.step().snapshot).session.clone();
         // Keep the actions that the user has taken since the question.
         if next.is_none() && *lab.player().scenario() == session.scenario {
             session = lab.player().session();
@@ -100,10 +100,10 @@ pub(super) fn record_outcome(state: &mut LessonPlayer, lab: &mut Lab) -> bool {
     let Some(until) = playback.awaited() else { return false };
     let step = playback.step();
     // The user has opened another scenario, whose run can't answer this question.
-    if *lab.player().scenario() != step.moment.session.scenario {
+    if *lab.player().scenario() != step.snapshot.session.scenario {
         return true;
     }
-    let (now, forecast) = (step.moment.session.now, step.forecast().cloned());
+    let (now, forecast) = (step.snapshot.session.now, step.forecast().cloned());
     if lab.player().now() > until {
         lab.seek_silently(until);
     }
@@ -117,7 +117,7 @@ pub(super) fn record_outcome(state: &mut LessonPlayer, lab: &mut Lab) -> bool {
 
 /// Returns the names of the step's machines, and how many of them can be master.
 fn names(step: &Step) -> (Names, usize) {
-    let session = &step.moment.session;
+    let session = &step.snapshot.session;
     let config = session.scenario.config(session.seed);
     (Names::in_scenario(&session.scenario, &config), step.nodes())
 }
@@ -237,7 +237,7 @@ pub fn stage_overlay(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html 
     let playback = state.playback.as_ref();
     let Some((playback, step)) = playback.map(|playback| (playback, playback.step())) else { return html! {} };
     let picks_machine = step.forecast().is_some_and(|forecast| forecast.of != ForecastKind::Availability);
-    if !picks_machine || playback.progress.on_the_way || *lab.player().scenario() != step.moment.session.scenario {
+    if !picks_machine || playback.progress.on_the_way || *lab.player().scenario() != step.snapshot.session.scenario {
         return html! {};
     }
     let answers = playback.progress.answers.get(&playback.progress.step);

@@ -23,7 +23,7 @@ pub(super) fn load() -> BTreeSet<String> {
 /// Returns the key under which a step's task is stored as solved. It depends on what is graded, and not on any text.
 pub fn task_key(step: &Step) -> Option<String> {
     let challenge = Challenge { hints: Vec::new(), solution: Text::default(), ..step.challenge.clone()? };
-    let session = &step.moment.session;
+    let session = &step.snapshot.session;
     let start = request::start_of(session.seed, session.scenario.clone());
     let task = Lesson { steps: vec![Step { challenge: Some(challenge), ..Step::of(start) }], ..Lesson::default() };
     Some(format!("task.{:016x}", task.fingerprint()))

@@ -12,10 +12,10 @@ use crate::widgets::styles::position_style;
 
 /// Outlines the subject. The rest is dimmed only at the step's moment, so that the reader sees everything that happens next.
 pub fn overlay(playback: &Playback, lab: &Lab) -> Html {
-    let (moment, attempt) = (&playback.step().moment.session, playback.progress.attempt.as_ref());
-    let is_at_moment = attempt.is_none() && !lab.pace().playing && lab.player().now() == moment.now;
-    let is_same_system = *lab.player().scenario() == moment.scenario;
-    if !(is_at_moment && is_same_system || attempt.is_some()) {
+    let (snapshot, attempt) = (&playback.step().snapshot.session, playback.progress.attempt.as_ref());
+    let is_at_snapshot = attempt.is_none() && !lab.pace().playing && lab.player().now() == snapshot.now;
+    let is_same_system = *lab.player().scenario() == snapshot.scenario;
+    if !(is_at_snapshot && is_same_system || attempt.is_some()) {
         return html! {};
     }
     let rects = spotlight::outlines(lab.plan(), &lab.subject());
@@ -26,7 +26,7 @@ pub fn overlay(playback: &Playback, lab: &Lab) -> Html {
     let outline = |rect| html! { <div class="l-subject" data-testid="subject" style={position_style(rect)}></div> };
     html! {
         <div class="l-spotlight" aria-hidden="true">
-            if is_at_moment { <svg data-testid="dimmed"><path d={veil} /></svg> }
+            if is_at_snapshot { <svg data-testid="dimmed"><path d={veil} /></svg> }
             { for rects.into_iter().map(outline) }
         </div>
     }

@@ -54,7 +54,7 @@ pub(super) fn show_solution(state: &mut LessonPlayer, lab: &mut Lab) {
     let Some(step) = state.playback.as_ref().map(Playback::step) else { return };
     let Some(task) = &step.task else { return };
     lab.open_session(task.solved_run(step));
-    if !step.moment.session.scenario.is_by_hand() {
+    if !step.snapshot.session.scenario.is_by_hand() {
         lab.play();
     }
     state.changes.push(Change::Replaced);

@@ -31,9 +31,9 @@ pub(super) fn on_event(state: &mut LessonPlayer, event: &Event, lab: &mut Lab) {
 
 /// Returns the index of the option that only adds this action to the step's run.
 fn option_with(step: &Step, action: &Action) -> Option<usize> {
-    let start = &step.moment.session;
+    let start = &step.snapshot.session;
     let earlier = start.actions.partition_point(|(at, _)| *at <= start.now);
-    step.turn.as_ref()?.options.iter().map(|option| &option.moment.session).position(|run| {
+    step.turn.as_ref()?.options.iter().map(|option| &option.snapshot.session).position(|run| {
         run.scenario == start.scenario && matches!(run.actions.get(earlier..), Some([(_, own)]) if own == action)
     })
 }
@@ -42,11 +42,11 @@ fn option_with(step: &Step, action: &Action) -> Option<usize> {
 pub(super) fn attempt(state: &mut LessonPlayer, lab: &mut Lab, option: usize) {
     let Some(playback) = state.playback.as_mut() else { return };
     let Some(turn) = &playback.step().turn else { return };
-    let Some(moment) = turn.options.get(option).map(|option| option.moment.clone()) else { return };
+    let Some(snapshot) = turn.options.get(option).map(|option| option.snapshot.clone()) else { return };
     let until = turn.until();
     playback.progress.on_the_way = false;
     playback.progress.attempt = Some(TurnAttempt::of(option));
-    state.play_from(lab, moment, until);
+    state.play_from(lab, snapshot, until);
     state.store_progress();
     state.changes.push(Change::Replaced);
 }
@@ -54,7 +54,7 @@ pub(super) fn attempt(state: &mut LessonPlayer, lab: &mut Lab, option: usize) {
 /// Jumps to the result of the running attempt. Returns false if there is none.
 pub(super) fn skip_ahead(state: &mut LessonPlayer, lab: &mut Lab) -> bool {
     let Some((turn, option)) = state.playback.as_ref().and_then(Playback::running_option) else { return false };
-    let mut session = option.moment.session.clone();
+    let mut session = option.snapshot.session.clone();
     session.now = turn.until();
     state.pause_at = Some(session.now);
     lab.resume(session);
@@ -67,7 +67,7 @@ pub(super) fn skip_ahead(state: &mut LessonPlayer, lab: &mut Lab) -> bool {
 pub(super) fn record_result(state: &mut LessonPlayer, lab: &Lab) -> bool {
     let Some(playback) = state.playback.as_mut() else { return false };
     let Some((turn, option)) = playback.running_option() else { return false };
-    let (ran, wanted) = (lab.player(), &option.moment.session);
+    let (ran, wanted) = (lab.player(), &option.snapshot.session);
     // After Undo or a fault of the reader's own, the option's explanation would describe another run.
     let is_same_run =
         *ran.scenario() == wanted.scenario && ran.seed() == wanted.seed && ran.actions() == wanted.actions;

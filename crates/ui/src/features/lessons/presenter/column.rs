@@ -185,17 +185,17 @@ fn audience_status(state: &Presenter, lab: &Lab, link: &Link<Msg>) -> Html {
     let hash = sync::trace_hash(lab);
     let is_in_sync = audience.is_some_and(|audience| hash.as_ref() == Some(&audience.hash));
     let status = match audience {
-        None => w.hall_gone,
+        None => w.audience_gone,
         Some(_) if state.projector.is_blank => w.is_blank,
-        Some(_) if is_in_sync => w.hall_same,
-        Some(_) => w.hall_moves,
+        Some(_) if is_in_sync => w.audience_same,
+        Some(_) => w.audience_moves,
     };
     html! {
         <div class={class_list(&[("l-hall", true), ("gone", audience.is_none())])} data-testid="hall-state"
             data-same={is_in_sync.to_string()}>
             <span role="status" title={w.sync_explain} data-testid="hash" data-hash={hash}>{ status }</span>
             if audience.is_none() {
-                { Button { test_id: "hall-open".into(), text: w.hall_open, ..Button::default() }
+                { Button { test_id: "hall-open".into(), text: w.audience_open, ..Button::default() }
                     .html(link, Msg::ReopenAudience) }
             }
             { audience::end_button(lab, link) }

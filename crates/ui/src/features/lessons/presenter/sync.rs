@@ -231,9 +231,9 @@ impl Presenter {
         let lesson = playback.map(|playback| (playback.lesson.to_json(), playback.name.clone()));
         let (beside, actions) = compared_run(lab).map(|run| (run.scenario.to_json(), run.only)).unzip();
         let beside_actions = actions.into_iter().flatten().map(|(at, action)| (at.us(), action)).collect();
-        let (moment, progress) = (snapshot.to_text(), player.progress());
+        let (snapshot, progress) = (snapshot.to_text(), player.progress());
         self.send(&SyncMessage::Whole(Box::new(SyncState {
-            moment,
+            snapshot,
             speed: speed(lab),
             lesson,
             progress,
@@ -272,7 +272,7 @@ impl Presenter {
             return self.send_state(player, lab);
         }
         let operation = match kind {
-            EffectKind::Step(by, forward) => Operation::Step { story: by == StepBy::Story, forward },
+            EffectKind::Step(by, forward) => Operation::Step { story: by == StepBy::KeyEvent, forward },
             EffectKind::Undo => Operation::Undo,
             EffectKind::Redo => Operation::Redo,
             EffectKind::Restart => Operation::Restart(lab.player().seed()),
@@ -326,7 +326,7 @@ impl Presenter {
     }
 
     fn apply_state(&mut self, player: &mut LessonPlayer, lab: &mut Lab, state: SyncState) {
-        let Ok(snapshot) = Snapshot::from_text(&state.moment) else { return };
+        let Ok(snapshot) = Snapshot::from_text(&state.snapshot) else { return };
         if let Some(peer) = self.peer.as_mut() {
             peer.awaits_state = false;
         }
@@ -348,7 +348,7 @@ impl Presenter {
         let change = match operation {
             Operation::Go(to) => Replay::Seek(SimTime::from_us(to)),
             Operation::Step { story, forward } => {
-                let by = if story { StepBy::Story } else { StepBy::Event };
+                let by = if story { StepBy::KeyEvent } else { StepBy::Event };
                 if forward { Replay::StepForward(by) } else { Replay::StepBack(by) }
             }
             Operation::Act(actions) => Replay::Act(actions),

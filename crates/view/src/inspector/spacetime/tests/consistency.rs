@@ -46,7 +46,7 @@ impl Views {
         let mut diagram = open(full_run);
         let end = diagram.end();
         diagram.axis.fit(end);
-        let lit: Vec<u64> = full_run.story().iter().map(|record| record.order).collect();
+        let lit: Vec<u64> = full_run.key_events().iter().map(|record| record.order).collect();
         let mut drawn = Recorder::default();
         Renderer { it: &diagram, player: full_run, names: &names, lang: Lang::En, chosen: None, lit: &lit }
             .draw(&mut drawn);
@@ -148,7 +148,7 @@ fn the_four_views_agree_on_every_key_event_of_every_built_in_scenario() {
         let mut full_run = Player::new(parse(preset.json).expect("valid"));
         full_run.seek(SimTime::from_us(full_run.scenario().until_us));
         let mut views = Views::of(&full_run);
-        for record in full_run.story() {
+        for record in full_run.key_events() {
             let Some(kind) = EventKind::of(record.at, &record.event) else { continue };
             views.player.seek(record.at);
             let state = record.event.machine().map_or(Ok(()), |machine| views.state(machine));

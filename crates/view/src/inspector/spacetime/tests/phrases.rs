@@ -15,7 +15,8 @@ fn after_the_crash() -> (Player, Spacetime, Names) {
 fn a_phrase_is_parsed_into_filters_in_both_languages() {
     let (player, diagram, names) = after_the_crash();
     let [a, b] = [0, 1].map(ha_lab_sim::MachineId::from_index);
-    let down = player.story().iter().find(|record| matches!(record.event, Event::Machine { status: Status::Down, .. }));
+    let down =
+        player.key_events().iter().find(|record| matches!(record.event, Event::Machine { status: Status::Down, .. }));
     let down = down.map(|record| EventRef { at: record.at, order: record.order }).expect("A went down");
     let heartbeats = Filter::What(Subject::Kind(Kind::Heartbeat));
     for (english, chinese, expected) in [
@@ -39,7 +40,7 @@ fn a_phrase_is_parsed_into_filters_in_both_languages() {
 #[test]
 fn lost_combines_with_other_filters() {
     let (player, diagram, names) = after_the_crash();
-    let finds = |typed| diagram.suggest(typed, &player, Lang::En, &names)[0].query.all(&player, &diagram.tape);
+    let finds = |typed| diagram.suggest(typed, &player, Lang::En, &names)[0].query.all(&player, &diagram.message_log);
     let (to_a, lost_to_a) = (finds("to A"), finds("lost to A"));
     assert!(!lost_to_a.is_empty() && lost_to_a.len() < to_a.len(), "{} of {}", lost_to_a.len(), to_a.len());
     assert!(lost_to_a.iter().all(|order| to_a.contains(order)));

@@ -20,8 +20,11 @@ impl Source<'_> {
         // For each machine: why it last rejected a call, why a call to it last failed, and whether a call from it has failed.
         let (mut rejected, mut failed, mut has_excuse) =
             (vec![None; machines], vec![None; machines], vec![false; machines]);
-        let recent =
-            player.wire().rev().take(MAX_EVENTS).take_while(|record| player.now().since(record.at) <= window_us);
+        let recent = player
+            .recent_events()
+            .rev()
+            .take(MAX_EVENTS)
+            .take_while(|record| player.now().since(record.at) <= window_us);
         for record in recent {
             match record.event {
                 Event::Note { machine, note: Note::Service(service::Note::Rejected { why, .. }), .. } => {

@@ -147,7 +147,11 @@ fn moving_marks_are_a_steady_sample_of_the_trace() {
             .all(|shape| before.iter().any(|message| message.mark.shape == *shape))
     );
     for message in &before {
-        assert!(player.wire().any(|record| matches!(record.event, Event::Sent { id, .. } if id == message.flight.id)));
+        assert!(
+            player
+                .recent_events()
+                .any(|record| matches!(record.event, Event::Sent { id, .. } if id == message.flight.id))
+        );
     }
     assert!(moving(&player, &stage, 1_000, true).iter().all(|message| message.mark.shape != Shape::Dot));
     wait(&mut player, 50);

@@ -34,7 +34,8 @@ pub struct Workers {
     /// Time to replay the log before a new owner starts serving.
     pub recovery_us: Micros,
     /// The lease or session by which workers show that they are alive.
-    pub claim: LeaseConfig,
+    #[serde(rename = "claim")]
+    pub lease: LeaseConfig,
     /// Whether fencing tokens are checked. Each new owner of a shard gets a higher token, and the other replicas and
     /// the load balancer reject messages with an older one.
     pub tokens: bool,
@@ -90,7 +91,7 @@ impl Default for Workers {
             },
             heartbeat_us: 1_000_000,
             recovery_us: 500_000,
-            claim: LeaseConfig::default(),
+            lease: LeaseConfig::default(),
             tokens: true,
             balancers: 1,
             strategy: Strategy::RoundRobin,
@@ -188,7 +189,8 @@ pub struct ManagerLease {
     /// The number of servers (members) in the manager's ensemble.
     pub members: Members,
     /// The lease that the master holds in the manager: its TTL, and how it is renewed.
-    pub claim: LeaseConfig,
+    #[serde(rename = "claim")]
+    pub lease: LeaseConfig,
     /// An agent such as Patroni, which holds the lease and runs the database as a separate process. With `null`, the
     /// database process holds the lease itself.
     #[serde(skip_serializing_if = "is_off")]

@@ -218,7 +218,7 @@ impl Member {
         let mut locations = effects.take_places().into_iter();
         for effect in effects.drain() {
             if let Effect::Note(note) = &effect {
-                out.speak_for(if note.is_story() { locations.next() } else { None });
+                out.speak_for(if note.is_key_event() { locations.next() } else { None });
             }
             self.raft_effect(now, effect, &before, request, out);
             out.speak_for(None);

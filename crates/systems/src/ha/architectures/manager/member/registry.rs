@@ -175,7 +175,7 @@ impl Member {
         match *body {
             Message::Watch { has, seen } => self.watch(from, has, seen, out),
             // A client that has seen a newer revision was already rejected when it connected.
-            Message::KeepAlive { round, claim: worker_lease, seen, ref logs } if !self.is_behind(seen) => {
+            Message::KeepAlive { round, lease: worker_lease, seen, ref logs } if !self.is_behind(seen) => {
                 self.on_keep_alive(now, from, round, worker_lease.map(|worker_lease| (worker_lease, logs)), out);
                 if !self.is_zab() {
                     self.release_unconfirmed_shards(now, out); // ZooKeeper's leader checks on every tick
@@ -192,13 +192,13 @@ impl Member {
                     self.propose(now, Some(command_id), command, out);
                 }
             }
-            Message::ForwardKeepAlive { client, round, claim: worker_lease, ref logs } => {
+            Message::ForwardKeepAlive { client, round, lease: worker_lease, ref logs } => {
                 if let Some(renewed) = self.renew(now, worker_lease, logs, out) {
-                    self.relay(from, Message::ForwardKept { client, round, claim: worker_lease, kept: renewed }, out);
+                    self.relay(from, Message::ForwardKept { client, round, lease: worker_lease, kept: renewed }, out);
                 }
                 self.release_unconfirmed_shards(now, out);
             }
-            Message::ForwardKept { client, round, claim: (_, lease), kept: renewed }
+            Message::ForwardKept { client, round, lease: (_, lease), kept: renewed }
                 if self.registry_server.clients.contains_key(&client) =>
             {
                 if renewed && self.is_zab() {
@@ -214,7 +214,7 @@ impl Member {
         match timer {
             Timer::Lease(worker) => self.expire(now, worker, out),
             Timer::Tick => self.tick(now, out),
-            Timer::KeepAlive | Timer::Claim | Timer::Look | Timer::Retry | Timer::Registration => {}
+            Timer::KeepAlive | Timer::OwnLease | Timer::Look | Timer::Retry | Timer::Registration => {}
         }
     }
 
@@ -338,7 +338,7 @@ impl Member {
         let chooses_owner = self.config.agent().is_none() && self.config.poll_us().is_none();
         let Some(cluster) = self.config.cluster().filter(|_| chooses_owner) else { return false };
         let tick_us = if let Protocol::Zab(zab) = cluster.manager.protocol { zab.tick_us } else { 0 };
-        let limit_us = 2 * cluster.workers.claim.keep_alive_us + tick_us;
+        let limit_us = 2 * cluster.workers.lease.keep_alive_us + tick_us;
         let live_lease = |other: u8| self.registry_server.leases.get(&other).filter(|lease_timer| !lease_timer.expired);
         let registry = &self.state.registry;
         registry.shards().iter().filter(|shard| shard.owner == Some(worker) && !registry.is_queued(worker)).any(
@@ -523,7 +523,7 @@ impl Member {
                 let logs = Rc::clone(logs);
                 return self.relay(
                     leader,
-                    Message::ForwardKeepAlive { client: from, round, claim: worker_lease, logs },
+                    Message::ForwardKeepAlive { client: from, round, lease: worker_lease, logs },
                     out,
                 );
             }
@@ -685,7 +685,7 @@ impl Member {
             self.explain_expiry(worker, lease, now.since(heard_at), out);
         }
         if self.waits_for_successors(now, worker) {
-            let pause_us = self.config.cluster().map_or(0, |cluster| cluster.workers.claim.keep_alive_us);
+            let pause_us = self.config.cluster().map_or(0, |cluster| cluster.workers.lease.keep_alive_us);
             if let Some(lease_timer) = self.registry_server.leases.get_mut(&worker) {
                 (lease_timer.deferred, lease_timer.ticks) = (true, 1);
             }

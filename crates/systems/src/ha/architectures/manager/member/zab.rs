@@ -72,7 +72,7 @@ impl Member {
             for effect in effects.into_parts().0 {
                 let note = if let Effect::Note(note) = effect { Some(note) } else { None };
                 if let Some(note) = note {
-                    out.speak_for(if note.is_story() { locations.next() } else { None });
+                    out.speak_for(if note.is_key_event() { locations.next() } else { None });
                 } else if before.is_some() && matches!(effect, Effect::SetTimer(ZabTimer::Finalize, ..)) {
                     self.explain_support(true, out);
                 }

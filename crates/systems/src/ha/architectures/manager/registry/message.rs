@@ -44,7 +44,7 @@ pub enum Message {
         /// The keep-alive's sequence number.
         round: u32,
         /// The worker and the lease to renew.
-        claim: Option<(u8, Revision)>,
+        lease: Option<(u8, Revision)>,
         /// The newest revision that the client has seen.
         seen: Revision,
         /// The worker's log positions, which tell the manager which replica is most up to date.
@@ -122,7 +122,7 @@ pub enum Message {
         /// The keep-alive's sequence number.
         round: u32,
         /// The worker and the lease to renew.
-        claim: (u8, Revision),
+        lease: (u8, Revision),
         /// The worker's log positions.
         logs: ShardReports,
     },
@@ -133,7 +133,7 @@ pub enum Message {
         /// The keep-alive's sequence number.
         round: u32,
         /// The worker and its lease.
-        claim: (u8, Revision),
+        lease: (u8, Revision),
         /// Whether the lease was renewed. If not, it no longer exists.
         kept: bool,
     },
@@ -146,7 +146,8 @@ pub enum Timer {
     /// A client's next keep-alive.
     KeepAlive,
     /// A worker's lease expires by its own clock.
-    Claim,
+    #[serde(rename = "claim")]
+    OwnLease,
     /// A worker polls whether it may take over.
     Look,
     /// On the etcd leader: this worker's lease expires.
@@ -164,7 +165,7 @@ impl StableHash for Timer {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         sink(match *self {
             Self::KeepAlive => 1,
-            Self::Claim => 2,
+            Self::OwnLease => 2,
             Self::Look => 5,
             Self::Lease(worker) => 3 | u64::from(worker) << 8,
             Self::Tick => 4,

@@ -147,7 +147,8 @@ pub enum Note {
         mine: Revision,
     },
     /// A worker has lost its lease.
-    ClaimLost {
+    #[serde(rename = "claim_lost")]
+    LeaseLost {
         /// The lease or session.
         lease: Revision,
         /// Whether the manager reported the loss. Otherwise the lease expired by the worker's own clock.
@@ -227,7 +228,7 @@ impl StableHash for Note {
             Self::WatchFired { revision } => (13, revision.into(), 0),
             Self::SessionMoved { member } => (14, id(member), 0),
             Self::TooNew { client, seen, mine } => (15, id(client), u64::from(seen) << 32 | u64::from(mine)),
-            Self::ClaimLost { lease, told: reported } => (16, lease.into(), reported.into()),
+            Self::LeaseLost { lease, told: reported } => (16, lease.into(), reported.into()),
             Self::Emptied { worker } => (17, worker.into(), 0),
             Self::Lost { shard } => (18, shard.into(), 0),
             Self::LossAccepted { shard, worker } => (19, shard.into(), worker.into()),

@@ -22,7 +22,7 @@ impl Config {
     /// Returns the shortest interval between a candidate's polls, if candidates poll for the lease. Patroni's agents don't.
     #[doc(hidden)]
     pub fn poll_us(&self) -> Option<Micros> {
-        self.cluster()?.workers.claim.poll_us.filter(|_| self.agent().is_none())
+        self.cluster()?.workers.lease.poll_us.filter(|_| self.agent().is_none())
     }
 
     /// Whether the end of a lease is all that a takeover needs.

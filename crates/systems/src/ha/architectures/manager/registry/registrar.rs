@@ -129,7 +129,7 @@ struct Session {
 pub struct RegistrarUpdate {
     /// A newer registry arrived.
     pub map: bool,
-    /// The lease was renewed, which extends [`Registrar::claim`].
+    /// The lease was renewed, which extends [`Registrar::lease`].
     pub renewed: bool,
     /// The lease is lost: it expired by the local clock (if that is checked), or the manager reported it gone.
     pub lost: bool,
@@ -179,7 +179,7 @@ impl Registrar {
             Input::Timer(message::Timer::Registry(Timer::KeepAlive)) => self.on_keep_alive_timer(out),
             Input::Timer(message::Timer::Registry(Timer::Retry)) => self.retry(&mut update, out),
             Input::Command(message::Command::FireTimer(_)) => {
-                if let (Some((lease, _)), Some(worker)) = (self.claim(), self.worker) {
+                if let (Some((lease, _)), Some(worker)) = (self.lease_and_expiry(), self.worker) {
                     if self.config.queues_leases() {
                         self.ask(RegistryCommand::Revoke { worker, lease }, out);
                     }
@@ -247,7 +247,7 @@ impl Registrar {
         if let LeaseState::Held { lease, .. } | LeaseState::Granted(lease) =
             std::mem::replace(&mut self.lease_state, LeaseState::Left)
         {
-            out.cancel_timer(message::Timer::Registry(Timer::Claim));
+            out.cancel_timer(message::Timer::Registry(Timer::OwnLease));
             self.ask(RegistryCommand::Revoke { worker, lease }, out);
         }
     }
@@ -256,7 +256,7 @@ impl Registrar {
     pub(in crate::ha) fn disconnect(&mut self, out: &mut Outbox<Ha>) {
         (self.lease_state, self.renewing_since) = (LeaseState::Left, None);
         self.session = Session { silent: 0, failed: 0, unwatched: true, ..self.session };
-        for timer in [Timer::Claim, Timer::Retry] {
+        for timer in [Timer::OwnLease, Timer::Retry] {
             out.cancel_timer(message::Timer::Registry(timer));
         }
         out.close(self.member());
@@ -274,7 +274,7 @@ impl Registrar {
     }
 
     /// Returns the worker's lease and its expiry time by the local clock.
-    pub fn claim(&self) -> Option<(Revision, LocalTime)> {
+    pub fn lease_and_expiry(&self) -> Option<(Revision, LocalTime)> {
         match self.lease_state {
             LeaseState::Held { lease, until } => Some((lease, until)),
             LeaseState::Outside | LeaseState::Left | LeaseState::Registering(_) | LeaseState::Granted(_) => None,
@@ -325,7 +325,7 @@ impl Registrar {
 
     /// Returns for how long the worker uses its lease if no renewal succeeds.
     pub(in crate::ha) fn usable_us(&self, query: Query<'_>) -> Option<u64> {
-        let (_, until) = self.claim()?;
+        let (_, until) = self.lease_and_expiry()?;
         let next_renewal = query.now.after(query.left_us(message::Timer::Registry(Timer::KeepAlive)));
         let gives_up = self.config.retry_timeout_us().map(|us| self.renewing_since.unwrap_or(next_renewal).after(us));
         Some(gives_up.unwrap_or(until).min(until).since(query.now))
@@ -364,7 +364,7 @@ impl Registrar {
     }
 
     fn keep_alive_us(&self) -> u64 {
-        self.config.cluster().map_or(0, |cluster| cluster.workers.claim.keep_alive_us)
+        self.config.cluster().map_or(0, |cluster| cluster.workers.lease.keep_alive_us)
     }
 
     /// Whether this client starts outside the cluster: a spare, or a client that only watches.
@@ -411,16 +411,19 @@ impl Registrar {
     }
 
     fn keep_alive(&mut self, out: &mut Outbox<Ha>) {
-        let claim = self.worker.zip(self.lease());
+        let lease = self.worker.zip(self.lease());
         let round = self.next_round;
         self.next_round = round.wrapping_add(1);
-        self.rounds.push_back((round, claim.map(|(_, lease)| lease), self.now));
+        self.rounds.push_back((round, lease.map(|(_, lease)| lease), self.now));
         if forgets_lease_round(self.rounds.len(), self.now.since(self.rounds[0].2) >= ttl_us(&self.config)) {
             self.rounds.pop_front();
         }
         self.session.silent = self.session.silent.saturating_add(1);
-        self.send(Message::KeepAlive { round, claim, seen: self.seen, logs: Rc::clone(&self.reports) }, out);
-        if self.claim().is_some() && self.config.retry_timeout_us().is_some() && self.renewing_since.is_none() {
+        self.send(Message::KeepAlive { round, lease, seen: self.seen, logs: Rc::clone(&self.reports) }, out);
+        if self.lease_and_expiry().is_some()
+            && self.config.retry_timeout_us().is_some()
+            && self.renewing_since.is_none()
+        {
             self.renewing_since = Some(self.now);
             self.schedule_retry(out);
         }
@@ -440,7 +443,9 @@ impl Registrar {
     }
 
     fn retry(&mut self, update: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
-        let (Some((lease, _)), Some((left_us, tried_us))) = (self.claim(), self.retry_budget_us()) else { return };
+        let (Some((lease, _)), Some((left_us, tried_us))) = (self.lease_and_expiry(), self.retry_budget_us()) else {
+            return;
+        };
         if left_us > 0 {
             self.session.failed = 0;
             self.next_member(out);
@@ -584,15 +589,15 @@ impl Registrar {
 
     /// Returns the lease if it has expired by the local clock and leases are enforced.
     fn expired_lease(&self) -> Option<Revision> {
-        let (lease, until) = self.claim()?;
+        let (lease, until) = self.lease_and_expiry()?;
         (self.config.checks_claims() && self.now >= until).then_some(lease)
     }
 
     /// Sets the timer for the lease's expiry.
     fn arm_expiry(&self, out: &mut Outbox<Ha>) {
-        if let (Some((_, until)), true) = (self.claim(), self.config.checks_claims()) {
+        if let (Some((_, until)), true) = (self.lease_and_expiry(), self.config.checks_claims()) {
             let left_us = until.since(self.now);
-            out.set_timer(message::Timer::Registry(Timer::Claim), left_us, left_us);
+            out.set_timer(message::Timer::Registry(Timer::OwnLease), left_us, left_us);
         }
     }
 
@@ -631,11 +636,11 @@ impl Registrar {
 
     fn on_keep_alive_reply(&mut self, round: u32, update: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
         let answered = self.rounds.iter().find(|(sent, ..)| *sent == round).copied();
-        let (Some(lease), Some((_, claim, sent))) = (self.lease(), answered) else { return };
-        let until = self.claim().map_or(sent, |(_, until)| until);
+        let (Some(lease), Some((_, renewed, sent))) = (self.lease(), answered) else { return };
+        let until = self.lease_and_expiry().map_or(sent, |(_, until)| until);
         let until = until.max(sent.after(ttl_us(&self.config)));
         let is_too_late = until <= self.now && self.config.checks_claims() && self.config.queues_leases();
-        if claim == Some(lease) && !is_too_late {
+        if renewed == Some(lease) && !is_too_late {
             self.lease_state = LeaseState::Held { lease, until };
             update.renewed = true;
             self.arm_expiry(out);
@@ -647,13 +652,13 @@ impl Registrar {
 
     /// Stops using the lease, because it has expired by the local clock or the manager has `reported` it gone.
     fn lose_lease(&mut self, lease: Revision, reported: bool, update: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
-        Self::note(Note::ClaimLost { lease, told: reported }, out);
+        Self::note(Note::LeaseLost { lease, told: reported }, out);
         self.drop_lease(!reported, update, out);
     }
 
     fn drop_lease(&mut self, may_exist: bool, update: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
         self.renewing_since = None;
-        out.cancel_timer(message::Timer::Registry(Timer::Claim));
+        out.cancel_timer(message::Timer::Registry(Timer::OwnLease));
         update.lost = true;
         self.lease_state = match self.lease() {
             Some(lease) if may_exist && self.config.resumes_leases() => LeaseState::Granted(lease),

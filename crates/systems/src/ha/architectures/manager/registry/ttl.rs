@@ -12,7 +12,7 @@ use crate::ha::manager::{Protocol, raft};
 /// - *ZooKeeper-like*: 2 to 20 ticks (`minSessionTimeout`, `maxSessionTimeout`).
 pub fn ttl_us(config: &Config) -> Micros {
     let Some(cluster) = config.cluster() else { return 0 };
-    let requested_us = cluster.workers.claim.ttl_us;
+    let requested_us = cluster.workers.lease.ttl_us;
     match cluster.manager.protocol {
         Protocol::Raft(raft) => {
             let min_us = 3 * raft.timing.base_us() / 2;

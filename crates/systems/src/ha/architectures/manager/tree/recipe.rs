@@ -105,7 +105,7 @@ impl Contender {
         registrar: &mut Registrar,
         out: &mut Outbox<Ha>,
     ) {
-        let connection = registrar.claim().map(|(lease, _)| ((self.worker, lease), registrar.member()));
+        let connection = registrar.lease_and_expiry().map(|(lease, _)| ((self.worker, lease), registrar.member()));
         let session = |connection: Option<(Session, MachineId)>| connection.map(|(session, _)| session);
         if update.lost || session(connection) != session(self.session) {
             self.withdraw(out);

@@ -16,12 +16,12 @@ impl Balancer {
         let Call { id, op, attempt, .. } = forwarded.call;
         let candidates = self.candidates(now, forwarded.client, forwarded.tried);
         // Probes cycle through all keys, whereas a user request has its own.
-        let key = if id.canary { u64::from(id.ordinal) % (KEYS as u64 - 1) } else { op.key.into() };
+        let key = if id.is_probe { u64::from(id.ordinal) % (KEYS as u64 - 1) } else { op.key.into() };
         let mut rng = attempt_rng(self.config.seed, id, attempt, forwarded.tries.into());
         if self.is_haproxy() && self.options.strategy == Strategy::TwoChoices {
             return haproxy::pick_at_random(&candidates, &mut rng);
         }
-        self.pickers[usize::from(id.canary)].pick(&candidates, key, &mut rng)
+        self.pickers[usize::from(id.is_probe)].pick(&candidates, key, &mut rng)
     }
 
     /// Picks the machine with which a client group's DNS query is answered.

@@ -60,7 +60,7 @@ impl Forwarded {
 
 impl Balancer {
     pub(super) fn request(&mut self, now: LocalTime, client: MachineId, call: Call, out: &mut Outbox<Ha>) {
-        self.guard.deposit(call.id.canary, out);
+        self.guard.deposit(call.id.is_probe, out);
         let link = Link::default();
         // A request has no connection of its own here, so the client's timeout stands in for its closing.
         let is_nginx = self.options.product == Some(BalancerProduct::Nginx);
@@ -84,7 +84,7 @@ impl Balancer {
             out.note(Note::LimitReached(Limit::ForwardedRequests));
             return self.reject(&forwarded, Failure::QueueFull, out);
         }
-        if let Err(why) = self.guard.enter(now, slot as u16, call.id.canary, call.deadline, out) {
+        if let Err(why) = self.guard.enter(now, slot as u16, call.id.is_probe, call.deadline, out) {
             return self.reject(&forwarded, why, out);
         }
         self.slots.insert(slot, call.id, forwarded);
@@ -163,9 +163,9 @@ impl Balancer {
         let connect_us = connect_us.or(self.has_longer_connect_timeout(now, &forwarded).then_some(timeout_us));
         forwarded.is_connecting = connect_us.is_some();
         self.slots[slot] = forwarded;
-        self.backends[index].active[usize::from(id.canary)] += 1;
-        self.sending += u32::from(!id.canary);
-        if !id.canary {
+        self.backends[index].active[usize::from(id.is_probe)] += 1;
+        self.sending += u32::from(!id.is_probe);
+        if !id.is_probe {
             self.begin_trial(now, index, out);
         }
         let (attempt, timer_us) = (self.sent_attempt(&forwarded), connect_us.unwrap_or(timeout_us));
@@ -219,7 +219,7 @@ impl Balancer {
         }
         if forwarded.tries == 0 {
             self.slots.remove(slot);
-            self.guard.abandon(slot as u16, forwarded.call.id.canary);
+            self.guard.abandon(slot as u16, forwarded.call.id.is_probe);
             return self.reject(&forwarded, Failure::BulkheadFull, out);
         }
         let index = usize::from(forwarded.at);
@@ -264,18 +264,18 @@ impl Balancer {
         let Some(forwarded) = self.slots.remove(slot) else { return };
         let (id, index) = (forwarded.call.id, usize::from(forwarded.at));
         self.release_worker(now, &forwarded, CallResult::Failed(Failure::TimedOut), out);
-        if !id.canary {
+        if !id.is_probe {
             self.count_fail(now, index, false, out);
         }
         self.check_drained(index, out);
-        self.guard.leave(now, id.canary, false, out);
+        self.guard.leave(now, id.is_probe, false, out);
     }
 
     /// Reports the end of an attempt, which is then no longer in flight at its worker.
     fn release_worker(&mut self, now: LocalTime, forwarded: &Forwarded, result: CallResult, out: &mut Outbox<Ha>) {
         let (id, index) = (forwarded.call.id, usize::from(forwarded.at));
         self.reporter.called(id, self.nodes[index], forwarded.sent.map_or(0, |sent| now.since(sent)), result, out);
-        let active = &mut self.backends[index].active[usize::from(id.canary)];
+        let active = &mut self.backends[index].active[usize::from(id.is_probe)];
         *active = active.saturating_sub(1);
     }
 
@@ -317,7 +317,7 @@ impl Balancer {
         let index = usize::from(forwarded.at);
         self.release_worker(now, &forwarded, result, out);
         let may_retry = !answer.is_success() && self.may_retry(now, &forwarded, answer, result);
-        if !id.canary {
+        if !id.is_probe {
             self.record_result(index, answer.is_success(), out);
             // nginx counts an error response only if it goes on to another worker.
             let has_next = may_retry && (forwarded.tried.count_ones() as usize) < self.nodes.len();
@@ -401,7 +401,7 @@ impl Balancer {
         } else {
             self.pick(now, forwarded)?
         };
-        let is_probe = forwarded.call.id.canary;
+        let is_probe = forwarded.call.id.is_probe;
         self.guard.grants_retry(is_probe, out).then(|| {
             self.retries += u32::from(!is_probe);
             to
@@ -410,7 +410,7 @@ impl Balancer {
 
     fn answer(&mut self, now: LocalTime, slot: usize, answer: Answer, out: &mut Outbox<Ha>) {
         let Some(forwarded) = self.slots.remove(slot) else { return };
-        self.guard.leave(now, forwarded.call.id.canary, answer.is_success(), out);
+        self.guard.leave(now, forwarded.call.id.is_probe, answer.is_success(), out);
         let answer = match answer {
             _ if answer.is_success() => answer,
             _ if forwarded.unknown => Answer::Unknown,

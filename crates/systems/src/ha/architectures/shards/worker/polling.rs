@@ -71,14 +71,14 @@ impl Worker {
     pub(super) fn poll(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         let (Some(pause_us), Some(cluster)) = (self.config.poll_us(), self.config.cluster()) else { return };
         out.set_timer(Timer::Registry(registry::Timer::Look), pause_us, pause_us * 22 / 10);
-        let ttl_us = cluster.workers.claim.ttl_us;
+        let ttl_us = cluster.workers.lease.ttl_us;
         self.polling.polls.retain(|polled_at| polled_at.after(2 * ttl_us) >= now);
         self.polling.polls.push_back(now);
         let registry = Rc::clone(&self.known);
         for (number, shard) in (0..).zip(registry.shards()) {
             let position = usize::from(number);
             match self.polling.shards[position] {
-                Lease::Ended { token, since, .. } if self.registrar.claim().is_some() => {
+                Lease::Ended { token, since, .. } if self.registrar.lease_and_expiry().is_some() => {
                     // A lease that never existed, or that its holder has released, has nothing to wait for.
                     let is_free = token == 0 || self.node(number).is_some_and(|node| node.voter().master_has_stopped());
                     let renewal_seen = self.polling.polls.iter().find(|polled_at| polled_at.after(ttl_us) >= since);

@@ -72,7 +72,7 @@ impl Worker {
         for shard in 0..self.config.shards() {
             self.with_node(shard, out, |node, out| node.announce_stop(now, StepDown::Stopped, out));
         }
-        let Some((lease, _)) = self.registrar.claim() else { return out.exit() };
+        let Some((lease, _)) = self.registrar.lease_and_expiry() else { return out.exit() };
         self.registrar.leave(out);
         self.shutdown = Some(Shutdown::Leaving { lease, member: self.registrar.member() });
         self.limit_wait(out);

@@ -22,8 +22,8 @@ impl Worker {
             Goal::Serve if self.has_left() => Wait::NEVER,
             Goal::Serve if node.epoch_as_master().is_some() || serves_as_replica => {
                 let is_promoting = node.epoch_as_master().is_some() && node.as_master().is_none();
-                let blocks_others =
-                    Wait::Rule(Rule::KeepsLease).possible_if(is_promoting && self.registrar.claim().is_some());
+                let blocks_others = Wait::Rule(Rule::KeepsLease)
+                    .possible_if(is_promoting && self.registrar.lease_and_expiry().is_some());
                 Wait::each([database, Wait::any([node.wait(query), blocks_others])])
             }
             Goal::Serve => Wait::each([database, self.registrar.wait_for_lease(), self.wait_for_shard(node, query)]),
@@ -36,7 +36,7 @@ impl Worker {
 
     /// Returns the time for which this worker serves its shards without another renewal.
     fn wait_for_expiry(&self, query: Query<'_>) -> Wait {
-        let is_failsafe = self.config.cluster().is_some_and(|cluster| cluster.workers.claim.failsafe);
+        let is_failsafe = self.config.cluster().is_some_and(|cluster| cluster.workers.lease.failsafe);
         let is_paused = self.config.agent().is_some_and(|agent| agent.pause);
         let stops = self.config.checks_claims() && !is_failsafe && !is_paused && self.owns().next().is_some();
         self.registrar

@@ -33,7 +33,7 @@ impl App {
                 let op = Op { kind: OpKind::Read, key: self.config.first_probe_key() };
                 database.call(
                     now,
-                    Call { owner: NO_WORKER, ..Call::new(RequestId { site: 0, ordinal, canary: true }, op) },
+                    Call { owner: NO_WORKER, ..Call::new(RequestId { client_group: 0, ordinal, is_probe: true }, op) },
                     out,
                 );
             }

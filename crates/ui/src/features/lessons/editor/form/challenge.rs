@@ -17,7 +17,7 @@ pub fn view(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<M
     let Some(challenge) = &step.challenge else { return html! {} };
     let w = lab.lang().lesson();
     let change = link.reform(move |change| edit(Edit::Challenge(index, change)));
-    let until = rounded(challenge.goal.until.unwrap_or(step.moment.session.now));
+    let until = rounded(challenge.goal.until.unwrap_or(step.snapshot.session.now));
     html! {
         <div class="m-asks" data-testid={format!("maker-challenge-fields-{index}")}>
             <fieldset class="m-field m-list">

@@ -23,7 +23,7 @@ pub fn view(lab: &Lab, draft: &Draft, index: usize, step: &Step, link: &Link<Msg
             <p class="m-row m-add">
                 <label>{ w.step_time }
                     <NumberField id={format!("maker-at-{index}")} label={w.step_time} lang={lab.lang()} input={NumberInput::LESSON_TIME}
-                        value={rounded(step.moment.session.now)} on_input={link.reform(move |text| edit(Edit::At(index, text)))} />
+                        value={rounded(step.snapshot.session.now)} on_input={link.reform(move |text| edit(Edit::At(index, text)))} />
                 </label>
             </p>
             <fieldset class="m-field m-panels">

@@ -51,7 +51,9 @@ pub fn view(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<M
 
 fn name(lab: &Lab, step: &Step, goal: &Condition) -> &'static str {
     match goal {
-        Condition::Master(_) if step.moment.session.scenario.paper_raft().is_some() => board::texts(lab.lang()).leader,
+        Condition::Master(_) if step.snapshot.session.scenario.paper_raft().is_some() => {
+            board::texts(lab.lang()).leader
+        }
         Condition::Master(_) => lab.lang().texts().master,
         Condition::Within(metric, _) => figure(lab.lang(), *metric),
     }
@@ -59,7 +61,7 @@ fn name(lab: &Lab, step: &Step, goal: &Condition) -> &'static str {
 
 fn goal_row(lab: &Lab, step: &Step, row: usize, goal: &Condition, change: &Callback<TaskEdit>) -> Html {
     let (lang, w, t) = (lab.lang(), lab.lang().lesson(), i18n::texts(lab.lang()));
-    let claimed = |goal: &Condition| claimed_in(lang, goal, &step.moment.session.scenario);
+    let claimed = |goal: &Condition| claimed_in(lang, goal, &step.snapshot.session.scenario);
     let content = match (TaskGoal::of(goal), goal) {
         (Some(own), _) => {
             let all =
@@ -106,7 +108,7 @@ fn solution(lab: &Lab, editor: &Editor, index: usize, step: &Step, task: &Lesson
     let (result, rejected) = (checks.result(step), checks.rejected.as_ref().filter(|(other, _)| *other == index));
     let is_wrong = rejected.is_some() || matches!(result, Some(TaskCheck::MetUnaided | TaskCheck::Missed));
     let event = |event: &TaskEvent| {
-        html! { <li><small>{ rounded(step.moment.session.now.after(event.after_us)) }</small><code>{ &event.line }</code></li> }
+        html! { <li><small>{ rounded(step.snapshot.session.now.after(event.after_us)) }</small><code>{ &event.line }</code></li> }
     };
     let record = Button {
         test_id: "maker-record".into(),

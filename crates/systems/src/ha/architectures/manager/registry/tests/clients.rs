@@ -18,7 +18,7 @@ fn a_healthy_cluster_renews_its_leases_and_changes_nothing() {
         for worker in 0..3 {
             let client = harness.client(harness.worker(worker)).expect("the process is running");
             assert!((18..=22).contains(&client.renewed), "{flavor:?}: {}", client.renewed);
-            let (lease, until) = client.registrar.claim().expect("the worker has a lease");
+            let (lease, until) = client.registrar.lease_and_expiry().expect("the worker has a lease");
             assert!(lease == 1 && until.us() > 21 * S);
         }
         let leader = harness.leader().and_then(|leader| harness.member(leader)).expect("the process is running");
@@ -69,7 +69,7 @@ fn a_restarted_worker_gets_new_tokens_when_its_old_lease_has_expired() {
         harness.run(100 * MS);
         harness.apply(Fault::Restart(harness.worker(0)));
         harness.until("the worker has registered again", |harness| {
-            harness.client(harness.worker(0)).is_some_and(|c| c.registrar.claim().is_some())
+            harness.client(harness.worker(0)).is_some_and(|c| c.registrar.lease_and_expiry().is_some())
         });
         harness.run(S);
         let registry = harness.registry();

@@ -57,7 +57,7 @@ fn without_a_majority_nothing_is_revoked_and_nothing_assigned() {
         // The live workers stop by their own clocks, and keep their last registry.
         for worker in [1, 2] {
             let client = harness.client(harness.worker(worker)).expect("the process is running");
-            assert_eq!((client.lost, client.registrar.claim()), (1, None), "{flavor:?}");
+            assert_eq!((client.lost, client.registrar.lease_and_expiry()), (1, None), "{flavor:?}");
         }
         let map = harness.client(harness.balancer()).expect("the process is running").registrar.map();
         assert_eq!(map.shard(1).and_then(|shard| shard.owner), Some(1), "{flavor:?}: routes stay as they are");
@@ -80,7 +80,7 @@ fn a_leader_in_the_minority_revokes_nothing() {
         harness.run(20 * S);
         let minority = harness.member(leader).expect("the process is running").registry();
         assert_eq!(minority.revision(), 1, "{flavor:?}");
-        let abandoned = harness.when(|note| matches!(note, Note::ClaimLost { told: false, .. }));
+        let abandoned = harness.when(|note| matches!(note, Note::LeaseLost { told: false, .. }));
         assert!(
             harness.when(revoked).is_none_or(|at| abandoned.is_some_and(|abandoned| abandoned < at)),
             "{flavor:?}: only a lease that its worker has abandoned expires\n{}",
@@ -103,7 +103,7 @@ fn a_client_switches_member_after_a_machine_or_process_crash() {
             let client = harness.client(worker).expect("the process is running");
             assert_ne!(client.registrar.member(), member, "{flavor:?}");
             assert!(
-                client.registrar.claim().is_some(),
+                client.registrar.lease_and_expiry().is_some(),
                 "{flavor:?}, process crash: {process_only}\n{}",
                 harness.format_events()
             );
@@ -124,14 +124,14 @@ fn a_partitioned_worker_learns_that_its_lease_is_gone_and_registers_again() {
         harness.until("the lease is revoked", |harness| harness.registry().worker(0).is_none());
         let client = harness.client(worker).expect("the process is running");
         assert_eq!(
-            (client.lost, client.registrar.claim()),
+            (client.lost, client.registrar.lease_and_expiry()),
             (1, None),
             "{flavor:?}: the lease expires on the worker's clock first"
         );
         harness.run(3 * S);
         harness.apply(Fault::Heal);
         harness.until("the worker has registered again", |harness| {
-            harness.client(harness.worker(0)).is_some_and(|c| c.registrar.claim().is_some())
+            harness.client(harness.worker(0)).is_some_and(|c| c.registrar.lease_and_expiry().is_some())
         });
         assert_eq!(
             harness.client(worker).map(|client| client.lost),
@@ -146,7 +146,7 @@ fn a_worker_that_does_not_check_its_lease_continues_until_notified() {
     for flavor in BOTH {
         let mut unchecked = config(flavor, 3, 0, 3);
         if let crate::ha::config::SystemKind::Cluster(cluster) = &mut unchecked.system {
-            cluster.workers.claim.checked = false;
+            cluster.workers.lease.checked = false;
         }
         let mut harness = Harness::of(unchecked, 16, (MS, 5 * MS));
         harness.run(5 * S);
@@ -156,11 +156,11 @@ fn a_worker_that_does_not_check_its_lease_continues_until_notified() {
             harness.registry().shard(0).is_some_and(|shard| shard.token > 1)
         });
         let client = harness.client(worker).expect("the process is running");
-        assert!(client.registrar.claim().is_some(), "{flavor:?}: two workers act as owner");
+        assert!(client.registrar.lease_and_expiry().is_some(), "{flavor:?}: two workers act as owner");
         harness.apply(Fault::Heal);
         harness.run(15 * S);
         assert_eq!(harness.client(worker).map(|client| client.lost), Some(1), "{flavor:?}");
-        assert!(harness.when(|note| matches!(note, Note::ClaimLost { told: true, .. })).is_some());
+        assert!(harness.when(|note| matches!(note, Note::LeaseLost { told: true, .. })).is_some());
     }
 }
 
@@ -214,7 +214,7 @@ fn with_etcd_a_holder_stops_before_its_lease_is_revoked() {
                 for worker in 0..3 {
                     let Some(client) = harness.client(harness.worker(worker.into())) else { continue };
                     // All local clocks equal simulated time.
-                    let Some((lease, until)) = client.registrar.claim() else { continue };
+                    let Some((lease, until)) = client.registrar.lease_and_expiry() else { continue };
                     let is_valid = until.us() > now_us;
                     assert!(
                         !is_valid || registry.has_lease(worker, lease),
@@ -258,7 +258,7 @@ fn with_zookeeper_a_session_can_expire_while_its_member_still_answers() {
         if let crate::ha::manager::Protocol::Zab(zab) = &mut cluster.manager.protocol {
             zab.sync_limit = 40; // 8 s timeout between members, 3 s for a session
         }
-        cluster.workers.claim.keep_alive_us = 500 * MS;
+        cluster.workers.lease.keep_alive_us = 500 * MS;
     }
     let mut harness = Harness::of(slow, 18, (MS, 5 * MS));
     harness.run(2 * S);
@@ -272,7 +272,7 @@ fn with_zookeeper_a_session_can_expire_while_its_member_still_answers() {
     harness.apply(Fault::Cut(leader, member));
     harness.apply(Fault::Cut(member, leader));
     harness.until("the session expires", |harness| harness.registry().worker(worker as u8).is_none());
-    let lease = harness.client(harness.worker(worker)).expect("the process is running").registrar.claim();
+    let lease = harness.client(harness.worker(worker)).expect("the process is running").registrar.lease_and_expiry();
     assert!(
         lease.is_some_and(|(_, until)| until.us() > harness.world.now().us()),
         "the worker still considers its session valid"
@@ -287,7 +287,7 @@ fn a_member_without_a_leader_does_not_renew_a_moved_session() {
         if let crate::ha::manager::Protocol::Zab(zab) = &mut cluster.manager.protocol {
             zab.sync_limit = 40; // 8 s timeout between members
         }
-        cluster.workers.claim.keep_alive_us = 500 * MS;
+        cluster.workers.lease.keep_alive_us = 500 * MS;
     }
     let mut harness = Harness::of(slow, 18, (MS, 5 * MS));
     harness.run(2 * S);
@@ -297,8 +297,9 @@ fn a_member_without_a_leader_does_not_renew_a_moved_session() {
     let member = |harness: &Harness, worker| {
         harness.client(harness.worker(worker)).expect("the process is running").registrar.member()
     };
-    let until =
-        |harness: &Harness, worker| harness.client(harness.worker(worker)).and_then(|client| client.registrar.claim());
+    let until = |harness: &Harness, worker| {
+        harness.client(harness.worker(worker)).and_then(|client| client.registrar.lease_and_expiry())
+    };
     let worker = (0..3).find(|worker| member(&harness, *worker) == crashed).expect("each member has a worker");
     harness.apply(Fault::Cut(leader, partitioned));
     harness.apply(Fault::Cut(partitioned, leader));

@@ -92,7 +92,7 @@ impl System for TestSystem {
         0
     }
 
-    fn is_story(_: &note::Note) -> bool {
+    fn is_key_event(_: &note::Note) -> bool {
         true
     }
 }
@@ -201,9 +201,9 @@ pub fn config(flavor: Flavor, workers: usize, spares: u8, members: usize) -> Con
         session_us: 0,
         logs: Vec::new(),
     };
-    let claim = LeaseConfig { ttl_us: 3 * S, keep_alive_us: S, checked: true, ..LeaseConfig::default() };
+    let lease = LeaseConfig { ttl_us: 3 * S, keep_alive_us: S, checked: true, ..LeaseConfig::default() };
     let cluster =
-        ClusterConfig { manager, workers: Workers { shards: 3, copies: 2, spares, claim, ..Workers::default() } };
+        ClusterConfig { manager, workers: Workers { shards: 3, copies: 2, spares, lease, ..Workers::default() } };
     let replication =
         Replication { mode: ReplicationMode::Sync, durability: Durability::Synced, fallback: Fallback::Strict };
     Config {
@@ -223,14 +223,14 @@ pub fn config(flavor: Flavor, workers: usize, spares: u8, members: usize) -> Con
         },
         router: Router::Balancer,
         clients: ClientConfig {
-            sites: 1,
+            client_groups: 1,
             mean_gap_us: None,
             read_permille: 0,
             reads_anywhere: false,
             timeout_us: S,
             attempts: 1,
             backoff_us: S,
-            canary_us: None,
+            probe_us: None,
             ..ClientConfig::default()
         },
         cold_start: false,
