@@ -8,7 +8,6 @@
 //! The module `paper` has Raft once more, without etcd's additions, to be read beside the paper.
 
 pub mod chunks;
-#[doc(hidden)]
 pub mod paper;
 pub mod raft;
 pub mod zab;

@@ -53,7 +53,6 @@ pub struct Signature(Vec<(Group, Vec<Clue>)>);
 
 /// The clue that keeps a signature from fitting an outage.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Contradiction {
     pub group: Group,
     /// How many machines would have to show the same.

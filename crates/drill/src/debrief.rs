@@ -22,7 +22,6 @@ pub struct Outcome {
     pub lost_by_second: Vec<u32>,
     pub leftovers: Vec<Leftover>,
     /// The senders and receivers behind [`Leftover::Network`].
-    #[doc(hidden)]
     pub cut_links: Vec<(MachineId, MachineId)>,
     /// The dangerous orders, by their index in the journal.
     pub hazards: Vec<(usize, Hazard)>,

@@ -17,7 +17,6 @@ pub enum Progress {
 
 /// Why an order has failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Refusal {
     NoAnswer,
     NotRunning,

@@ -8,7 +8,6 @@ use crate::{Check, Group, Machine, Metric, Monitoring};
 
 /// A defect of the system. The strings are places.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Leftover {
     TwoMasters,
     NoMaster,

@@ -117,7 +117,6 @@ pub struct Change {
 
 /// The status of a pod.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum PodPhase {
     Pending,
     NotReady,
@@ -127,7 +126,6 @@ pub enum PodPhase {
 
 /// What the control plane reports about a pod.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Pod {
     pub phase: PodPhase,
     pub node: Option<String>,
@@ -137,7 +135,6 @@ pub struct Pod {
 
 /// What the player sees of a teacher's [own action](crate::OwnAction).
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct OwnButton {
     pub name: String,
     pub label: Text,

@@ -12,7 +12,6 @@ const MAX_TAKES_S: u32 = 60;
 
 /// An entry under `actions`. With the name of a built-in action, it is only a label.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct OwnAction {
     pub name: String,
     pub label: Text,

@@ -12,7 +12,6 @@ const NOISE_PERCENT: u64 = 2;
 
 /// The effect of one action.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Verdict {
     Helped,
     /// It helped, but other actions would have made up for it.
@@ -29,7 +28,6 @@ pub enum Verdict {
 
 /// The failed requests and the lost writes of a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Cost {
     pub failed_requests: u64,
     pub lost_writes: u64,
@@ -37,7 +35,6 @@ pub struct Cost {
 
 /// An action's verdict, with the run without it.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Effect {
     pub verdict: Verdict,
     pub without: Cost,
@@ -47,7 +44,6 @@ pub struct Effect {
 
 /// Something that costs points for safety.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Risk {
     /// This order interrupted a healthy machine, and the outage would have ended as well without it.
     Needless(Order),
@@ -60,7 +56,6 @@ pub enum Risk {
 }
 
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Review {
     /// The effect of each entry of the journal, up to [`MAX_REVIEWED`].
     pub effects: Vec<Effect>,

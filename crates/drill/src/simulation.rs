@@ -18,7 +18,6 @@ const HANDOVER_S: u32 = 30;
 
 /// What was dangerous about an order, whether or not monitoring could show it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Hazard {
     /// It stopped a healthy process, or deposed a healthy master.
     Interrupts,

@@ -9,7 +9,6 @@
 //!           compare → player
 //! ```
 
-#[doc(hidden)]
 pub mod causes;
 pub mod compare;
 pub mod event_chain;
@@ -17,6 +16,5 @@ pub mod explain;
 pub mod lesson;
 pub mod player;
 pub mod scenario;
-#[doc(hidden)]
 pub mod sequence;
 pub mod snapshot;

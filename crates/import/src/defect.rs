@@ -7,7 +7,6 @@ use crate::report::Place;
 
 /// Something that the real program would refuse, ignore or turn into an outage.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Defect {
     /// What is broken.
     pub kind: DefectKind,

@@ -10,7 +10,6 @@ use crate::report::Place;
 
 /// Why files can't be imported, and where. It never quotes a file, because a line may contain a password.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct ImportError {
     /// The line, if the problem has one.
     pub place: Option<Place>,
@@ -64,16 +63,12 @@ pub enum Problem {
     /// The containers of this file are past [`MAX_EXPANDED_BYTES`](crate::limits::MAX_EXPANDED_BYTES).
     ExpandsTooFar(String),
     /// This file is of a kind that can't be imported.
-    #[doc(hidden)]
     Foreign(String, crate::Foreign),
     /// A Kubernetes Deployment can't be imported.
-    #[doc(hidden)]
     Deployment(crate::DeploymentProblem),
     /// The files are past this limit.
-    #[doc(hidden)]
     Limit(Limit),
     /// There is nothing to simulate without the file that a container mounts from this path.
-    #[doc(hidden)]
     MissingFile(String),
 }
 

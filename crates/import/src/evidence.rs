@@ -9,7 +9,6 @@ use crate::source::Source;
 
 /// A setting that is in the files, but that the lab can't follow to the process.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Unconfirmed {
     /// The setting's product.
     pub product: &'static Product,
@@ -69,7 +68,6 @@ impl Doubt {
 
 /// Something that a recovery needs, and that the files neither show nor rule out. The review assumes it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Unseen {
     /// What is needed.
     pub need: Need,

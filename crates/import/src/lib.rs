@@ -27,7 +27,6 @@ mod diff;
 mod document;
 mod error;
 mod evidence;
-#[doc(hidden)]
 pub mod folder;
 mod foreign;
 mod inventory;
@@ -37,7 +36,6 @@ mod names;
 mod part;
 mod patch;
 mod paths;
-#[doc(hidden)]
 pub mod properties;
 mod read;
 mod report;
@@ -50,24 +48,17 @@ mod transcript;
 
 use std::sync::Arc;
 
-#[doc(hidden)]
 pub use apps::import_reached_app;
-#[doc(hidden)]
 pub use defect::{Defect, DefectKind};
-#[doc(hidden)]
 pub use deployment::{DeploymentNote, DeploymentProblem, Violation};
-#[doc(hidden)]
 pub use error::Limit;
 pub use error::{ImportError, Problem};
-#[doc(hidden)]
 pub use evidence::{Doubt, Need, Unconfirmed, Unseen};
-#[doc(hidden)]
 pub use foreign::Foreign;
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_engine::scenario::products::Product;
 pub use read::{BalancerNote, DatabaseNote};
 pub use report::{Assumed, Choice, CountSource, NodeCount, Note, Place, Reason, Unmodelled, Used};
-#[doc(hidden)]
 pub use report::{ScopeNote, Startup};
 
 use self::inventory::{Inventory, Remarks};
@@ -76,14 +67,12 @@ use self::source::Source;
 
 /// A configuration file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct File {
     /// Its name in the report, and the path by which other files refer to it. The product is recognized without it.
     pub name: String,
     /// Its content.
     pub text: String,
     /// Whether [`folder::select`] has taken it from a folder. If so, containers use it only if they refer to it.
-    #[doc(hidden)]
     pub is_in_folder: bool,
 }
 
@@ -96,7 +85,6 @@ impl File {
 
 /// The user's answers to what the files leave open.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Options {
     /// The number of data nodes or Kubernetes nodes, or else of backends. It overrides the files.
     pub nodes: Option<usize>,
@@ -111,7 +99,6 @@ pub struct Options {
     /// The names of the machines on each host that has several.
     pub same_host: Vec<Vec<String>>,
     /// The start-up time of a Deployment's app.
-    #[doc(hidden)]
     pub startup_us: Option<ha_lab_sim::Micros>,
     /// Whether keepalived has a program beside it even if it tracks none, so that the review can crash that program.
     has_daemon: bool,
@@ -121,7 +108,6 @@ pub struct Options {
 
 /// A scenario, and where each of its settings came from.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Import {
     /// The system, without faults.
     pub scenario: Scenario,
@@ -144,16 +130,12 @@ pub struct Import {
     /// The number of members of the DCS, if the system is Patroni.
     pub dcs_members: Option<NodeCount>,
     /// What is broken without any fault, worst first.
-    #[doc(hidden)]
     pub defects: Vec<Defect>,
     /// The name of the app that users seem to reach, if nothing is picked and the default is something else.
-    #[doc(hidden)]
     pub reached_app: Option<String>,
     /// The settings in the files that the lab can't follow to their process.
-    #[doc(hidden)]
     pub unconfirmed: Vec<Unconfirmed>,
     /// What a recovery needs, and the files don't show.
-    #[doc(hidden)]
     pub unseen: Vec<Unseen>,
     parts: Vec<Part>,
     workload: Option<deployment::Workload>,
@@ -203,7 +185,6 @@ impl Import {
     }
 
     /// Returns the app's start-up time, if the system is a Deployment.
-    #[doc(hidden)]
     pub fn startup(&self) -> Option<Startup> {
         Some(Startup {
             us: self.scenario.kubernetes()?.deployment.startup_us?,
@@ -212,7 +193,6 @@ impl Import {
     }
 
     /// Whether the result depends on a check script that wasn't given, or on the user's answer about it.
-    #[doc(hidden)]
     pub fn asks_about_script(&self) -> bool {
         let has_weight = |part: &Part| part.get("weight").is_some_and(|weight| weight.value.text() != Some("0"));
         self.parts.iter().any(|part| {
@@ -222,7 +202,6 @@ impl Import {
     }
 
     /// Whether a reference leads nowhere or to a stand-in, or a value in the files is not understood.
-    #[doc(hidden)]
     pub fn has_gaps(&self) -> bool {
         let is_gap = |note: &Note| match note {
             Note::Scope(note) => matches!(
@@ -241,19 +220,16 @@ impl Import {
     }
 
     /// Whether a defect keeps the system from serving or from failing over, while the scenario runs as if it were fixed.
-    #[doc(hidden)]
     pub fn prevents_recovery(&self, defect: &Defect) -> bool {
         defect.kind.prevents_recovery() && self.parts.iter().any(|part| part.product == defect.product)
     }
 
     /// Whether the system has what a recovery needs, as far as the files show. Otherwise the review simulates nothing.
-    #[doc(hidden)]
     pub fn can_recover(&self) -> bool {
         !self.defects.iter().any(|defect| self.prevents_recovery(defect))
     }
 
     /// Whether the scenario relies on something that the files don't prove.
-    #[doc(hidden)]
     pub fn lacks_evidence(&self) -> bool {
         !self.unseen.is_empty() || self.unconfirmed.iter().any(|row| row.is_simulated || !row.doubt.is_certain())
     }
@@ -295,7 +271,6 @@ pub fn recognize(text: &str) -> Option<&'static Product> {
 }
 
 /// Whether a text is for [`import`], which either reads it or says what to bring instead.
-#[doc(hidden)]
 pub fn is_configuration(text: &str) -> bool {
     let source = Source::new("", text);
     !read::is_lab_file(&source) && foreign::recognize(&source).is_some()

@@ -13,11 +13,8 @@ pub const MAX_FOLDER_BYTES: usize = 16 << 20;
 /// The maximum number of containers, and of configurations in all files together.
 pub const MAX_CONFIGURATIONS: usize = 128;
 /// The maximum size of the files and variables of all containers, counted once for each copy.
-#[doc(hidden)]
 pub const MAX_EXPANDED_BYTES: usize = 32 << 20;
 /// The maximum number of Kubernetes resources.
-#[doc(hidden)]
 pub const MAX_RESOURCES: usize = 1_000;
 /// The maximum number of included files, counted each time that one is included.
-#[doc(hidden)]
 pub const MAX_INCLUDES: usize = 256;

@@ -10,7 +10,6 @@ use crate::read::{BalancerNote, DatabaseNote};
 
 /// A line of a file. It is displayed as `patroni.yml:12`.
 #[derive(Clone, Debug, Eq)]
-#[non_exhaustive]
 pub struct Place {
     /// The file's name.
     pub file: String,
@@ -56,7 +55,6 @@ impl fmt::Display for Place {
 
 /// A setting that a file states, and that the lab can follow to the process.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Used {
     /// The product of the file.
     pub product: &'static Product,
@@ -70,7 +68,6 @@ pub struct Used {
 
 /// A setting whose value didn't come from the files.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Assumed {
     /// The setting's product.
     pub product: &'static Product,
@@ -101,7 +98,6 @@ pub enum Reason {
     /// The lab can't simulate what this line says, and uses a value of its own.
     Simplified(Place),
     /// This line states it, but the process doesn't get that value, so the setting has its default.
-    #[doc(hidden)]
     Unconfirmed(Place),
 }
 
@@ -112,7 +108,6 @@ impl Reason {
     }
 
     /// Whether the setting has its default, because the process gets no value for it.
-    #[doc(hidden)]
     pub fn is_unset(&self) -> bool {
         matches!(self, Self::NotSet | Self::Unconfirmed(_))
     }
@@ -132,7 +127,6 @@ impl Reason {
 
 /// A setting that affects failover in the real product, but not in the lab. Its value is left out, since it may be an address.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Unmodelled {
     /// The product of the file.
     pub product: &'static Product,
@@ -144,7 +138,6 @@ pub struct Unmodelled {
 
 /// The number of data nodes, or of backends if there is no database.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct NodeCount {
     /// The product that has the nodes.
     pub product: &'static Product,
@@ -158,7 +151,6 @@ pub struct NodeCount {
 
 /// The time from a container's start until its app accepts connections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Startup {
     /// The time.
     pub us: ha_lab_sim::Micros,
@@ -181,7 +173,6 @@ pub enum CountSource {
 
 /// Several upstreams, backends, VRRP instances or monitored masters, of which one was imported.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Choice {
     /// The product of the file.
     pub product: &'static Product,
@@ -235,10 +226,8 @@ pub enum Note {
     /// A remark on the files of a load balancer or keepalived.
     Balancer(BalancerNote),
     /// A remark on which files, containers and sections were read.
-    #[doc(hidden)]
     Scope(ScopeNote),
     /// A remark on a Kubernetes Deployment.
-    #[doc(hidden)]
     Deployment(crate::DeploymentNote),
 }
 

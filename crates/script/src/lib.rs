@@ -15,14 +15,11 @@ mod library;
 mod limits;
 mod meter;
 mod mistakes;
-#[doc(hidden)]
 pub mod observer;
 mod program;
-#[doc(hidden)]
 pub mod tokens;
 mod values;
 
-#[doc(hidden)]
 pub use {
     meter::total_operations,
     program::{check_syntax, handler_name},

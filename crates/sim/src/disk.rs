@@ -66,7 +66,6 @@ impl<S: System> Disk<S> {
     }
 
     /// Returns the time of one sync, including the slowdown.
-    #[doc(hidden)]
     pub fn sync_us(&self) -> Micros {
         self.sync_us.saturating_mul(u64::from(self.slow_permille)) / 1000
     }

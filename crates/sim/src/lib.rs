@@ -50,10 +50,8 @@ pub use connection::CloseReason;
 pub use disk::{Disk, Ticket};
 pub use machine::{ArmedTimer, Machine, MachineSpec, Status};
 pub use network::{Link, LinkSpec, Network};
-#[doc(hidden)]
 pub use report::Report;
 pub use rng::{Domain, Rng};
-#[doc(hidden)]
 pub use system::GuestOrder;
 pub use system::{Input, Lane, MessageBrief, Outbox, Output, Process, SourceLocation, StableHash, System, Wire};
 pub use time::{LocalTime, Micros, SimTime};

@@ -16,9 +16,7 @@ pub const RETRANSMIT_FIRST_US: u64 = 200_000;
 pub const RETRANSMIT_MAX_US: u64 = 8_000_000;
 
 /// A buffer of the simulator that can overflow. See [`System::overflow`](crate::System::overflow).
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Buffer {
     /// A machine's inbox, of [`INBOX`] inputs.
     Inbox,

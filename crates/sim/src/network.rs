@@ -82,7 +82,6 @@ impl Network {
     }
 
     /// Returns the machine on which a guest runs, or last ran.
-    #[doc(hidden)]
     pub fn host(&self, guest: MachineId) -> Option<MachineId> {
         Some(self.hosts[guest.index()]).filter(|host| *host != guest)
     }

@@ -53,7 +53,6 @@ pub trait System: Copy + Eq + Hash + Debug + 'static {
     /// Returns the state left after a disk loss: only what is stored elsewhere, such as a backup.
     fn wipe(durable: &Self::Durable) -> Self::Durable;
     /// Drops what was only in the operating system's page cache, because the machine has gone down.
-    #[doc(hidden)]
     fn lose_page_cache(_: &mut Self::Durable) {}
     /// Carries out one synced write.
     fn write(durable: &mut Self::Durable, write: Self::Write);
@@ -74,12 +73,10 @@ pub trait System: Copy + Eq + Hash + Debug + 'static {
         None
     }
     /// Returns the operating system's reply to a datagram from this machine for a process that exists, and may be frozen.
-    #[doc(hidden)]
     fn acceptance(_: &Self::Config, _: MachineId, _: &Self::Message, _is_frozen: bool) -> Option<Self::Message> {
         None
     }
     /// Returns the note that records the overflow of one of the simulator's buffers, which a real machine may not have had.
-    #[doc(hidden)]
     fn overflow(_: Buffer) -> Option<Self::Note> {
         None
     }
@@ -96,19 +93,16 @@ pub trait System: Copy + Eq + Hash + Debug + 'static {
     }
 
     /// Whether datagrams are held until the user delivers them.
-    #[doc(hidden)]
     fn is_by_hand(_: &Self::Config) -> bool {
         false
     }
 
     /// Returns the machine on which a machine runs at the start, if it is a guest.
-    #[doc(hidden)]
     fn host(_: &Self::Durable) -> Option<MachineId> {
         None
     }
 
     /// Returns the message that a host's process gets when the process of one of its guests has ended.
-    #[doc(hidden)]
     fn exit_notice() -> Option<Self::Message> {
         None
     }
@@ -203,7 +197,6 @@ pub enum Output<S: System> {
     /// reset, so they can tell that unanswered requests were not executed.
     ExitIdle,
     /// Make another machine a guest of this one, and start or stop its process.
-    #[doc(hidden)]
     Guest(MachineId, Box<GuestOrder<S>>),
 }
 
@@ -369,7 +362,6 @@ impl<S: System> Outbox<S> {
     }
 
     /// Starts or stops the process of a machine that runs on this one.
-    #[doc(hidden)]
     pub fn order_guest(&mut self, guest: MachineId, order: GuestOrder<S>) {
         self.put(|| Output::Guest(guest, Box::new(order)));
     }
@@ -385,13 +377,11 @@ impl<S: System> Outbox<S> {
     }
 
     /// Whether an observer collects this step's reports.
-    #[doc(hidden)]
     pub fn wants_reports(&self) -> bool {
         self.reports.0.is_some()
     }
 
     /// Tells that observer something that isn't part of the trace.
-    #[doc(hidden)]
     pub fn report(&mut self, content: impl Any + Send + Sync + RefUnwindSafe) {
         if let Some(reports) = &mut self.reports.0 {
             reports.push(Report { position: self.items.len(), lane: 0, content: Arc::new(content) });

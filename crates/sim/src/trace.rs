@@ -254,14 +254,12 @@ pub trait Sink<S: System> {
     fn answer(&mut self, _machine: MachineId, _cause: u64, _effects: &[Output<S>]) {}
 
     /// Whether processes are to make reports.
-    #[doc(hidden)]
     #[inline(always)]
     fn wants_reports(&self) -> bool {
         false
     }
 
     /// Receives the reports of each step, before its [effects](Self::answer). Those never follow if the machine crashes first.
-    #[doc(hidden)]
     fn reports(&mut self, _at: SimTime, _machine: MachineId, _reports: Vec<Report>) {}
 }
 

@@ -56,19 +56,15 @@ pub struct SideResult {
     /// The duration of the longest outage, or 0 if there was none.
     pub longest_outage_us: Micros,
     /// The downtime of the users' requests. The two fields above are measured by probes.
-    #[doc(hidden)]
     #[serde(default)]
     pub unavailable_us: Micros,
     /// The downtime of the worst incident.
-    #[doc(hidden)]
     #[serde(default)]
     pub worst_incident_us: Micros,
     /// The duration of the longest incident.
-    #[doc(hidden)]
     #[serde(default)]
     pub longest_incident_us: Micros,
     /// The users' requests that weren't served within the client timeout.
-    #[doc(hidden)]
     #[serde(default)]
     pub failed_requests: u64,
     /// Whether the service was down at the end.

@@ -100,7 +100,6 @@ pub fn shape(scenario: &Scenario) -> Shape {
 
 /// Returns the witness, if it fails and its vote can stand in for a node's. The service then needs a majority of the nodes and
 /// the witness. It can't stand in for a copy that a write needs.
-#[doc(hidden)]
 pub fn voting_witness(scenario: &Scenario, assumptions: &ReliabilityAssumptions) -> Option<MachineId> {
     let layout = scenario.layout();
     let counts_votes = usize::from(shape(scenario).nodes) == layout.data.len()

@@ -14,7 +14,6 @@ const MAX_LISTED: usize = 10_000;
 
 /// A change of the machine that took the virtual IP last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Move {
     /// When it happened.
     pub at: SimTime,
@@ -26,7 +25,6 @@ pub struct Move {
 
 /// A period in which several running machines held the virtual IP.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SplitBrain {
     /// When it began.
     pub from: SimTime,

@@ -2,7 +2,6 @@
 //!
 //! A simulation spends its time in this crate and the two below it.
 
-#[doc(hidden)]
 pub mod event_loop;
 pub mod ha;
 pub mod measure;

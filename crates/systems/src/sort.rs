@@ -38,7 +38,6 @@ pub fn distinct<T: Ord>(items: impl IntoIterator<Item = T>) -> Vec<T> {
 }
 
 /// Collects items into a `BTreeMap`, a `BTreeSet` or a JSON object. `collect` would compile a sort for each kind of iterator.
-#[doc(hidden)]
 pub fn into_tree<T, C: Default + Extend<T>>(items: impl IntoIterator<Item = T>) -> C {
     let mut tree = C::default();
     tree.extend(items);

@@ -68,31 +68,21 @@ macro_rules! text {
     };
 }
 
-#[doc(hidden)]
 pub mod analysis;
 pub mod calculator;
-#[doc(hidden)]
 pub mod data;
 pub mod edit;
-#[doc(hidden)]
 pub mod export;
-#[doc(hidden)]
 pub mod forms;
 pub mod guide;
-#[doc(hidden)]
 pub mod inspector;
 pub mod lesson;
-#[doc(hidden)]
 pub mod loading;
 mod names;
 mod number;
-#[doc(hidden)]
 pub mod playback;
-#[doc(hidden)]
 pub mod results;
-#[doc(hidden)]
 pub mod sequence;
-#[doc(hidden)]
 pub mod stage;
 mod texts;
 mod timeline;
@@ -107,7 +97,6 @@ pub use export::share::{ShareTexts, no_code};
 pub use forms::action::{action, action_among, action_name, target, unable, unable_among};
 pub use forms::labels::{ClusterOptions, Label, MetricLabels, Options, PoolOptions, option};
 pub use forms::mistake::{mistake, mistake_with_line, read_error};
-#[doc(hidden)]
 pub use forms::problem::expected_of_field;
 pub use forms::problem::{expected, found, location, no_text};
 pub use forms::schedule::{
@@ -115,13 +104,11 @@ pub use forms::schedule::{
     short_choice, should_be, with_own_name, within, zone_choice,
 };
 pub use forms::service_labels::ServiceOptions;
-#[doc(hidden)]
 pub use forms::warning::{lesson_warnings, warning, warning_with_line};
 pub use guide::topic::topic;
 pub use inspector::log::ensemble::{
     MemberActivity, Terminology, progress, role, role_briefly, term_heading, variables,
 };
-#[doc(hidden)]
 pub use inspector::log::event::machine_status;
 pub use inspector::log::event::{announcement, event};
 pub use inspector::log::fault::{Actions, action_label, choice, choice_among, fault};
@@ -135,7 +122,6 @@ pub use inspector::transition::Trigger;
 pub use lesson::texts::{
     LessonTexts, error_at_line, no_lesson, read_of, solved_of, start_misses, step_of, steps, unknown_node, up_next,
 };
-#[doc(hidden)]
 pub use lesson::texts::{chapter_time, core_path, optional_steps, running_for};
 pub use names::Names;
 pub use number::{

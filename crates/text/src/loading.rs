@@ -5,7 +5,6 @@ use crate::texts::texts;
 
 texts! {
     /// The fixed texts about loading.
-    #[non_exhaustive]
     LoadingTexts;
 
     waiting: "Loading more of the lab…", "正在加载其余内容…";
@@ -15,7 +14,6 @@ texts! {
 
 impl Lang {
     /// Returns the fixed texts about loading.
-    #[doc(hidden)]
     pub fn loading(self) -> &'static LoadingTexts {
         match self {
             Self::En => &LoadingTexts::EN,

@@ -61,7 +61,6 @@ pub struct Names {
     /// The number of shards.
     pub shards: u8,
     /// Whether the data nodes are workers that own shards, and not a master with standbys.
-    #[doc(hidden)]
     pub has_owners: bool,
     /// Whether the user's program chooses the master.
     pub(super) is_scripted: bool,
@@ -183,7 +182,6 @@ impl Names {
     }
 
     /// Keeps the last word of a text from being reworded, such as an app server's "workers".
-    #[doc(hidden)]
     pub fn literal(&self, lang: Lang, mut text: String) -> String {
         let is_term = self.reword_early(lang, &text) != text;
         text.extend(is_term.then_some(LITERAL));
@@ -191,7 +189,6 @@ impl Names {
     }
 
     /// Keeps every word of a user's text from being reworded.
-    #[doc(hidden)]
     pub fn verbatim(&self, text: &str) -> String {
         self.vocabulary.as_ref().map_or_else(|| text.to_owned(), |vocabulary| vocabulary.protect(text))
     }
@@ -281,7 +278,6 @@ impl Names {
     }
 
     /// Returns the machines without the pods, which share the network of their nodes.
-    #[doc(hidden)]
     pub fn hosts(&self) -> impl Iterator<Item = MachineId> {
         let has_pods = self.parts.contains(&Part::ControlPlane);
         self.machines().filter(move |machine| !(has_pods && matches!(self.part(*machine), Some(Part::App(_)))))
@@ -296,7 +292,6 @@ impl Names {
     }
 
     /// Appends the next app server to the [machines](Self::machines).
-    #[doc(hidden)]
     pub fn add_app(&mut self) {
         self.parts.push(Part::App(self.parts.iter().filter(|part| matches!(part, Part::App(_))).count() as u8));
     }
@@ -349,7 +344,6 @@ impl Names {
     }
 
     /// Returns the name that the scenario gives a zone.
-    #[doc(hidden)]
     pub fn own_zone(&self, zone: usize) -> Option<&str> {
         self.zones.get(zone).map(String::as_str).filter(|name| !name.is_empty())
     }

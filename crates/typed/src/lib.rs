@@ -8,17 +8,14 @@ pub mod json;
 mod number;
 mod path;
 mod problem;
-#[doc(hidden)]
 pub mod secrets;
 mod width;
 pub mod yaml;
 
 pub use file::{Found, NoText, table_text_of, text_of};
 pub use json::diagnose::{Cause, Diagnosis, column_of, diagnose};
-#[doc(hidden)]
 pub use number::{AmountError, Bare, Stored};
 pub use number::{Decimal, NumberError, Quantity, is_clearly, read};
 pub use path::{Path, Step};
 pub use problem::Problem;
-#[doc(hidden)]
 pub use width::half_width;

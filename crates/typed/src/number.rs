@@ -18,7 +18,6 @@
 
 mod stored;
 
-#[doc(hidden)]
 pub use stored::{AmountError, Bare, Stored};
 
 use crate::half_width;

@@ -22,7 +22,6 @@ pub use repair::repair;
 
 /// A value and its place in the text. Aliases and merge keys (`<<`) are expanded.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Node {
     /// The line on which the value starts, from 1.
     pub line: usize,
@@ -47,7 +46,6 @@ pub enum Content {
 
 /// A key of a mapping, and its value.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Entry {
     /// The line of the key, from 1.
     pub line: usize,

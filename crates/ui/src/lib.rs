@@ -21,11 +21,8 @@ mod widgets;
 
 #[cfg(test)]
 use app::headless;
-#[doc(hidden)]
 pub use browser::worker::run as work_without_scripts;
-#[doc(hidden)]
 pub use features::{Features, Group};
-#[doc(hidden)]
 pub use ha_lab_script::install as install_interpreter;
 
 /// Starts the application in the element `#app`.
@@ -49,7 +46,6 @@ pub fn work() {
 }
 
 /// Like [`run`], for a program that is split. `fetch` returns a group, and `fetch_work` returns [`work`].
-#[doc(hidden)]
 pub fn run_split(fetch: app::Fetch, fetch_work: impl Future<Output = Option<fn()>> + 'static) {
     if web_sys::window().is_some() {
         return mount(fetch);

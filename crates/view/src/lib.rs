@@ -14,31 +14,20 @@
 //! assert!(stage.places.iter().all(|place| place.rect.right() <= width));
 //! ```
 
-#[doc(hidden)]
 pub mod analysis;
 pub mod calculator;
-#[doc(hidden)]
 pub mod data;
-#[doc(hidden)]
 pub mod drawing;
 pub mod edit;
-#[doc(hidden)]
 pub mod export;
-#[doc(hidden)]
 pub mod forms;
 pub mod guide;
-#[doc(hidden)]
 pub mod inspector;
 pub mod lesson;
-#[doc(hidden)]
 pub mod playback;
-#[doc(hidden)]
 pub mod results;
-#[doc(hidden)]
 pub mod sequence;
-#[doc(hidden)]
 pub mod stage;
-#[doc(hidden)]
 pub mod timeline;
 
 pub use results::weak_spots;

@@ -37,10 +37,8 @@ mod estimate;
 mod exact_sum;
 mod from_theory;
 mod history;
-#[doc(hidden)]
 pub mod limits;
 mod model;
-#[doc(hidden)]
 pub mod progress;
 mod rare;
 mod report;

@@ -14,7 +14,6 @@ const PACKAGED: &str = "crates/serve/site/commit.txt";
 
 /// Expands to a string such as ` (4c5baaf7)`, which is empty if the commit is unknown. With uncommitted changes, it is
 /// ` (4c5baaf7-dirty)`.
-#[doc(hidden)]
 #[proc_macro]
 pub fn version_suffix(_: TokenStream) -> TokenStream {
     let root = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default());

@@ -152,7 +152,6 @@ impl Timing {
 }
 
 impl Config {
-    #[doc(hidden)]
     pub fn is_arbiter(&self, machine: ha_lab_sim::MachineId) -> bool {
         self.arbiters >> machine.index() & 1 == 1
     }

@@ -51,7 +51,6 @@ pub enum Input<C: Command> {
     /// Campaign now, without waiting for the timer.
     Campaign,
     /// Step down, because the embedder's own failure detector no longer sees a majority.
-    #[doc(hidden)]
     QuorumLost,
     /// Compact the log up to `index`, given the state after that entry (§5.1).
     Compact {

@@ -26,7 +26,6 @@ const SHARE_REQUESTS: u64 = 50;
 
 /// What a run or a replay has of a harm.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Outcome {
     /// The amount in the harm's period, in [its unit](Harm::unit).
     pub amount: u64,

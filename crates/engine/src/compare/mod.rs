@@ -25,7 +25,6 @@ mod divergence;
 mod rows;
 
 pub use divergence::{Divergence, DivergenceSearch, KeyEvent};
-#[doc(hidden)]
 pub use rows::rows_of;
 pub use rows::{Metric, MetricValue, Row, side_by_side};
 

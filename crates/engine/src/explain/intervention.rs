@@ -17,7 +17,6 @@ use crate::scenario::{Action, Target};
 
 /// A command without which the service stays down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Intervention {
     /// A replication group has lost its majority. This node has restarted, and has to start a new group.
     Bootstrap(MachineId),

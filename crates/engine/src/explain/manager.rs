@@ -42,7 +42,6 @@ fn newest_copy(world: &World<Ha>) -> Option<Rc<Registry>> {
 }
 
 /// What a manager has committed.
-#[doc(hidden)]
 pub struct Committed<'a> {
     pub registry: Rc<Registry>,
     /// The member that has applied the most, unless all are down.
@@ -88,7 +87,6 @@ pub fn session_time_left(world: &World<Ha>, worker: u8) -> Option<Micros> {
 }
 
 /// Whether a running worker has to wait for the expiry of a lease that it no longer renews.
-#[doc(hidden)]
 pub fn awaits_old_lease(world: &World<Ha>, registry: &Registry, worker: u8) -> bool {
     // Until the new lease is recorded, the old one shows by having been renewed before the worker asked.
     let machine = world.machine(world.config().layout.data[usize::from(worker)]);

@@ -30,7 +30,6 @@
 
 mod assessment;
 mod belief;
-#[doc(hidden)]
 pub mod chain;
 mod code;
 mod defects;
@@ -48,7 +47,6 @@ mod roles;
 mod tests;
 mod tiers;
 
-#[doc(hidden)]
 pub use assessment::{Assessment, Reason, Removal, Shortage, Situation, Strain};
 pub use belief::{ActualState, Belief, StopReason, beliefs};
 pub use code::{Code, code_at};
@@ -63,22 +61,15 @@ use ha_lab_systems::ha::pool::inspect::Load;
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_systems::measure::{self, Degradation, Level, SplitBrain};
-#[doc(hidden)]
 pub use history::{faults, key_events};
-#[doc(hidden)]
 pub use incident::{Incident, Period, WaitPhase, WaitSamples, main_incident, totals};
-#[doc(hidden)]
 pub use intervention::Intervention;
-#[doc(hidden)]
 pub use kubernetes::{ClusterState, Silence, cluster_state, pod_serves};
-#[doc(hidden)]
 pub use manager::{Committed, awaits_old_lease};
 pub use manager::{manager, member, registry, session_time_left};
 pub use outlook::Outlook;
-#[doc(hidden)]
 pub use place::{FailurePoint, Place};
 pub use quorum::{Quorum, can_communicate, can_vote, configuration, voters};
-#[doc(hidden)]
 pub use quorum::{lacks_majority, voters_for};
 pub use tiers::{Condition, ConditionKind, conditions};
 
@@ -127,13 +118,10 @@ pub struct Explanation {
     /// What will happen next.
     pub forecast: Forecast,
     /// What blocks the service, or else what the system is doing. The caption says the same.
-    #[doc(hidden)]
     pub situation: Situation,
     /// The faults that are in effect, each with its machines.
-    #[doc(hidden)]
     pub defects: Vec<(chain::Defect, Vec<MachineId>)>,
     /// A pool's load, if that is above its capacity.
-    #[doc(hidden)]
     pub pool_overload: Option<Load>,
 }
 
@@ -167,13 +155,11 @@ impl Explanation {
     }
 
     /// Whether the service is up, or isn't measured.
-    #[doc(hidden)]
     pub fn is_up(&self) -> bool {
         is_up_or_unknown(self.status)
     }
 
     /// Whether some writes succeed, and others fail.
-    #[doc(hidden)]
     pub fn is_partly_up(&self) -> bool {
         serves_some_writes(self.status)
     }

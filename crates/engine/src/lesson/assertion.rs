@@ -177,12 +177,10 @@ impl Metric {
     ];
 
     /// The metrics of the paper's Raft, which has no others.
-    #[doc(hidden)]
     pub const OF_RAFT: [Self; 5] =
         [Self::Term, Self::CommitIndex, Self::MatchingLogs, Self::OverwrittenEntries, Self::Violations];
 
     /// Returns the metrics that a scenario has, in serialization order.
-    #[doc(hidden)]
     pub fn of(scenario: &Scenario) -> Vec<Self> {
         if scenario.paper_raft().is_some() { Self::OF_RAFT.into() } else { Self::OF_SERVICE.into() }
     }

@@ -5,7 +5,6 @@ use crate::scenario::Text;
 
 /// How much of a lesson its readers get.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Edition {
     /// Everything.
     Teacher,

@@ -16,7 +16,6 @@ const FORMAT: u64 = 1;
 
 /// A solution, with its author and its task.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct HandIn {
     /// Who hands it in.
     pub student: Student,
@@ -30,7 +29,6 @@ pub struct HandIn {
 
 /// The name of a challenge.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct TaskName {
     /// The name of the lesson, if it is built in.
     pub lesson: Option<String>,

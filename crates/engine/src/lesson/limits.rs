@@ -31,13 +31,11 @@ pub const VARIANT_CHANGES: usize = 16;
 /// The maximum length of a student's name or number, and of a replacement in a variant.
 pub const NAME: usize = 60;
 /// The maximum number of machines in a step's subject.
-#[doc(hidden)]
 pub const SUBJECTS: usize = 12;
 /// The maximum number of events that a step marks.
 pub(super) const MARKED_EVENTS: usize = 3;
 
 /// The maximum number of actions that a task allows, and of events in its solution.
-#[doc(hidden)]
 pub const TASK_ACTIONS: u8 = 16;
 /// The maximum time in a task, in hours.
 pub(super) const TASK_HOURS: u64 = 1;

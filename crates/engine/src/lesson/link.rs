@@ -35,7 +35,6 @@ const COMPRESSION_LEVEL: u8 = 10;
 
 /// Why a lesson's link can't be opened.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum LinkError {
     /// A part of the link is missing or was changed.
     Incomplete,

@@ -40,7 +40,6 @@ mod hand_in;
 pub mod limits;
 mod link;
 mod markdown;
-#[doc(hidden)]
 pub mod markup;
 mod panel;
 mod reach;
@@ -58,7 +57,6 @@ pub use calculator::CalculatorModel;
 pub use challenge::Challenge;
 pub use curve::{Curve, Difference, FULL_PERMILLE, OutageSummary};
 pub use edition::Edition;
-#[doc(hidden)]
 pub use figure::StepFigure;
 pub use forecast::{Forecast, ForecastKind, ForecastOutcome};
 use ha_lab_sim::SimTime;
@@ -68,15 +66,11 @@ use ha_lab_systems::sort;
 pub use hand_in::{HandIn, TaskName};
 pub use link::{LINK_PREFIX, LinkError, is_link};
 pub use panel::Panel;
-#[doc(hidden)]
 pub use reach::Obstacle;
 pub use student::Student;
-#[doc(hidden)]
 pub use task::{LessonTask, RecordError, TaskCheck, TaskEvent, TaskState};
-#[doc(hidden)]
 pub use turn::{Turn, TurnOption};
 pub use variant::Variant;
-#[doc(hidden)]
 pub use warning::ScenarioWarnings;
 
 use crate::scenario::{Drawing, Problems, Scenario, Target, Text};
@@ -97,7 +91,6 @@ pub struct Lesson {
     /// Whether the answers have been removed, so that a question may have no correct choice.
     pub without_answers: bool,
     /// Whether the texts have signs that version 5 would read as markup, but that are plain text in this older lesson.
-    #[doc(hidden)]
     pub has_literal_marks: bool,
 }
 
@@ -125,38 +118,27 @@ pub struct Step {
     /// The model that [`Panel::Calculator`] shows.
     pub calculator: Option<CalculatorModel>,
     /// The machines that the stage highlights.
-    #[doc(hidden)]
     pub subject: Vec<Subject>,
     /// Whether "Next" leads to this step.
-    #[doc(hidden)]
     pub importance: Importance,
     /// The change that the reader tries.
-    #[doc(hidden)]
     pub turn: Option<Turn>,
     /// The goal that the reader reaches on the stage.
-    #[doc(hidden)]
     pub task: Option<LessonTask>,
     /// Whether the text takes the place of the stage. The step then has its neighbour's snapshot.
-    #[doc(hidden)]
     pub is_text_only: bool,
     /// What the stage draws of the system.
-    #[doc(hidden)]
     pub drawing: Drawing,
     /// The figure below the stage.
-    #[doc(hidden)]
     pub figure: Option<StepFigure>,
     /// The events that stay in the picture once they have happened.
-    #[doc(hidden)]
     pub marked: Vec<MarkedEvent>,
     /// The time at which the run stops on the answer to a multiple-choice question. By default, it plays to the next step.
-    #[doc(hidden)]
     pub answered_at: Option<SimTime>,
 }
 
 /// A machine that a step is about.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Subject {
     /// The machine.
     pub machine: Target,
@@ -165,9 +147,7 @@ pub struct Subject {
 }
 
 /// An event that a step keeps in the picture.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct MarkedEvent {
     /// Words of its line in the English event log.
     pub phrase: String,
@@ -176,9 +156,7 @@ pub struct MarkedEvent {
 }
 
 /// A step's place in its lesson. "Next" and "Back" skip the steps that are less important than the current one.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Importance {
     /// Every reader gets it.
     #[default]
@@ -249,7 +227,6 @@ impl Lesson {
     }
 
     /// Whether a text may have italics, a formula or a code fence.
-    #[doc(hidden)]
     pub fn has_marks(&self) -> bool {
         let mut texts = self.steps.iter().flat_map(Step::texts).chain([&self.notes]);
         texts.any(|text| markup::has_marks(&text.en) || markup::has_marks(&text.zh))
@@ -257,7 +234,6 @@ impl Lesson {
 
     /// Gives each text-only step the snapshot of the step before it, so that it doesn't interrupt a run. Those at the
     /// start get the lesson's first snapshot.
-    #[doc(hidden)]
     pub fn align_text_steps(&mut self) {
         let mut source = self.steps.iter().position(|step| !step.is_text_only);
         for index in 0..self.steps.len() {
@@ -298,7 +274,6 @@ impl Step {
     }
 
     /// Creates an empty text-only step.
-    #[doc(hidden)]
     pub fn text_only() -> Self {
         let session = read::start(Scenario::default());
         Self { is_text_only: true, ..Self::of(Snapshot { session, hash: None, shown: ViewState::default() }) }

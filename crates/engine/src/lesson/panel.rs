@@ -91,7 +91,6 @@ impl Panel {
 
 impl Step {
     /// Returns where the step shows the sequence figure, if it does.
-    #[doc(hidden)]
     pub fn sequence(&self) -> Option<SequencePlace> {
         let panels = self.panels();
         let shows = |panel| panels.contains(&panel);

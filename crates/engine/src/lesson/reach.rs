@@ -42,7 +42,6 @@ impl LessonTask {
 
 impl Step {
     /// Returns what stands between the reader and the step's task.
-    #[doc(hidden)]
     pub fn obstacles(&self) -> Vec<Obstacle> {
         let Some(task) = &self.task else { return Vec::new() };
         let mut obstacles = Vec::from_iter((self.drawing.cards == Cards::Minimal).then_some(Obstacle::MinimalCards));
@@ -63,7 +62,6 @@ impl Step {
     }
 
     /// Returns what the stage draws: the author's choice, with the buttons and the machines that the task needs.
-    #[doc(hidden)]
     pub fn drawn(&self) -> Drawing {
         let mut drawing = self.drawing.clone();
         for obstacle in self.obstacles() {

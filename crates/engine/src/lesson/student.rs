@@ -7,7 +7,6 @@ use super::limits;
 
 /// The student who hands in a solution. Either field may be empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Student {
     /// The name, with single spaces between its words.
     pub name: String,
@@ -25,7 +24,6 @@ impl Student {
     }
 
     /// Returns the name of the student's hand-in for a task.
-    #[doc(hidden)]
     pub fn file_name(&self, task: &str) -> String {
         let name = format!("{} {} {task}", self.number, self.name);
         let words: Vec<&str> = name.split(|ch: char| !ch.is_alphanumeric()).filter(|word| !word.is_empty()).collect();

@@ -14,7 +14,6 @@ const CHECK_US: Micros = 100_000;
 
 /// A goal to reach by acting on the stage.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct LessonTask {
     /// What the reader is to do.
     pub ask: Text,
@@ -34,7 +33,6 @@ pub struct LessonTask {
 
 /// An event of a task's solution.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct TaskEvent {
     /// Its time after the step's moment.
     pub after_us: Micros,
@@ -45,7 +43,6 @@ pub struct TaskEvent {
 
 /// How far an attempt at a task has got.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum TaskState {
     /// The reader hasn't acted yet.
     Waiting,
@@ -59,7 +56,6 @@ pub enum TaskState {
 
 /// Whether a task is fit for readers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum TaskCheck {
     /// The goal is met without any action.
     MetUnaided,
@@ -73,7 +69,6 @@ pub enum TaskCheck {
 
 /// Why a run can't be a task's solution.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum RecordError {
     /// It has more events, or takes longer, than a solution may.
     TooLong,

@@ -8,7 +8,6 @@ use crate::snapshot::Snapshot;
 
 /// One control and a goal.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Turn {
     /// What the reader is to do.
     pub ask: Text,
@@ -20,7 +19,6 @@ pub struct Turn {
 
 /// A change that the reader can try.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct TurnOption {
     /// Its label, whether the author expects it to meet the goal, and the explanation of its result.
     pub choice: Choice,

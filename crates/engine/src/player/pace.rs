@@ -29,7 +29,6 @@ pub struct Pace {
     /// The scenario's recommended speed.
     pub calm_permille: u32,
     /// The current speed, if the page chooses it for each frame: the speed Auto.
-    #[doc(hidden)]
     pub auto_permille: Option<u32>,
     /// The time at which slow motion ends.
     slow_until: SimTime,
@@ -123,7 +122,6 @@ impl Pace {
     }
 
     /// Switches to Auto, if the speed is the default one.
-    #[doc(hidden)]
     #[must_use]
     pub fn or_auto(self) -> Self {
         Self { auto_permille: Some(self.speed_permille).filter(|speed| *speed == 1_000), ..self }

@@ -5,7 +5,6 @@ use ha_lab_sim::{Micros, SimTime};
 use super::{ActionOutcome, Player, changes_schedule};
 use crate::scenario::{Action, ActionError, STEP_US};
 
-#[doc(hidden)]
 impl Player {
     /// Applies an action in the next slot. It replaces the steps after the playhead, also those of the scenario.
     ///

@@ -11,7 +11,6 @@ use super::write::to_value;
 
 /// A field whose value was replaced.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Change {
     /// The field, such as `system.master_standby.replication.mode`. It is `system` if the kind of system changed.
     pub path: String,

@@ -16,7 +16,6 @@ const MAX_VALUES: usize = 12;
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct EventButton {
     /// The label that the reader sees.
     pub label: Text,
@@ -29,7 +28,6 @@ pub struct EventButton {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct SettingControl {
     /// The label that the reader sees.
     pub label: Text,

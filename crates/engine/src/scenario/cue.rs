@@ -15,7 +15,6 @@ pub(super) const MAX_CUES: usize = 64;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Trigger {
     /// A machine or a process crashes.
     Crash,
@@ -45,7 +44,6 @@ pub enum Trigger {
 
 impl Trigger {
     /// Returns its key in YAML, such as `on split brain`.
-    #[doc(hidden)]
     pub fn key(self) -> String {
         format!("on {}", super::to_value(&self).as_str().unwrap_or_default().replace('_', " "))
     }
@@ -55,7 +53,6 @@ impl Trigger {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Cue {
     /// The time at which the caption or highlight appears. If `on` is set, it appears at that event instead, and events
     /// before this time are ignored.
@@ -93,7 +90,6 @@ impl Cue {
     }
 
     /// Returns the time up to which a run has to go on for it to be seen.
-    #[doc(hidden)]
     pub fn needed_until_us(&self) -> Micros {
         const SHOWN_US: Micros = 1_000_000;
         self.at_us.saturating_add(self.for_us.unwrap_or(SHOWN_US))

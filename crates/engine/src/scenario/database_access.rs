@@ -3,7 +3,6 @@
 use super::products::product;
 use super::{Proxy, Router, Scenario, Setup, parse_lenient, to_value};
 
-#[doc(hidden)]
 impl Router {
     /// Returns this many proxies with HAProxy's defaults. Their checks ask a node for its role, as with `option httpchk`.
     pub fn haproxy(proxies: u8) -> Self {
@@ -14,7 +13,6 @@ impl Router {
     }
 }
 
-#[doc(hidden)]
 impl Scenario {
     /// Whether reads are spread over the master and its standbys.
     pub fn has_read_replicas(&self) -> bool {

@@ -113,7 +113,6 @@ pub struct Faults {
     /// Actions, such as a network partition or a slowdown, that are repeatedly applied and undone at random times.
     pub recurring: Vec<Recurring>,
     /// The YAML events that `scheduled` was read from.
-    #[doc(hidden)]
     #[serde(skip)]
     pub written: WrittenEvents,
 }
@@ -347,7 +346,6 @@ pub struct View {
 
 impl View {
     /// Returns what embedded labs, figures and clips draw.
-    #[doc(hidden)]
     pub fn drawing(&self) -> Drawing {
         Drawing {
             hide: self.hide.clone(),
@@ -358,13 +356,11 @@ impl View {
     }
 
     /// Whether the scenario has the plain look.
-    #[doc(hidden)]
     pub fn is_plain(&self) -> bool {
         self.plain || self.is_minimal()
     }
 
     /// Whether the cards show only the name and the role.
-    #[doc(hidden)]
     pub fn is_minimal(&self) -> bool {
         self.cards == Cards::Minimal
     }

@@ -8,7 +8,6 @@ use super::Target;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Cards {
     /// Each card shows the machine's name, role and state, and one detail, such as a running timer or a candidate's votes.
     #[default]
@@ -22,7 +21,6 @@ pub enum Cards {
 
 impl Cards {
     /// All kinds.
-    #[doc(hidden)]
     pub const ALL: [Self; 3] = [Self::Full, Self::Minimal, Self::Lock];
 
     #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
@@ -35,7 +33,6 @@ impl Cards {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum SequencePlace {
     /// Beside the picture of the system, or below it on a narrow screen.
     Beside,
@@ -47,7 +44,6 @@ pub enum SequencePlace {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum StagePart {
     /// The manager's servers. The table of what the manager stores is still drawn.
     ManagerServers,
@@ -67,15 +63,12 @@ pub enum StagePart {
 
 impl StagePart {
     /// All parts.
-    #[doc(hidden)]
     pub const ALL: [Self; 7] =
         [Self::ManagerServers, Self::Leases, Self::Owners, Self::Queue, Self::Shards, Self::Copies, Self::Tokens];
 }
 
 /// An author's choice of what is drawn. The default is the whole system.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Drawing {
     /// The machines that are left out.
     pub hide: Vec<Target>,

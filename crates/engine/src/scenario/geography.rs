@@ -13,7 +13,6 @@ use super::options::Network;
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Geography {
     /// The name and region of each zone, in the order of `network.zones`. Zones that aren't listed have no name, and
     /// all belong to one unnamed region.
@@ -47,7 +46,6 @@ impl HasOptions for Geography {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Zone {
     /// The zone's name. If it is empty, the lab shows the zone's number.
     pub name: String,
@@ -63,7 +61,6 @@ impl HasOptions for Zone {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct ZoneLink {
     /// The zones' indexes in `network.zones`.
     pub between: (u8, u8),

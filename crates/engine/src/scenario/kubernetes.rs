@@ -10,7 +10,6 @@ use super::{Action, Actual, Rule, Scenario, Target};
 
 /// What a scenario or an action on Kubernetes needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum KubernetesRule {
     /// The app servers must be pods.
     #[error("a service on Kubernetes: add kubernetes: {{nodes: 3}}")]

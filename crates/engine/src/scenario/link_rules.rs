@@ -13,7 +13,6 @@ pub(super) const MAX_LINK_RULES: usize = 32;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum LinkTraffic {
     /// Requests of any kind.
     Requests,
@@ -43,7 +42,6 @@ pub enum LinkTraffic {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct LinkRule {
     /// Selects links by the traffic that they carry. With `null`, any traffic matches.
     #[serde(skip_serializing_if = "Option::is_none")]

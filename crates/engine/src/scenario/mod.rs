@@ -52,7 +52,6 @@ pub use document::{
     Class, Distribution, Faults, Objective, RandomFaults, RandomKind, Recurring, Scenario, Scheduled, Text, VERSION,
     View,
 };
-#[doc(hidden)]
 pub use drawing::Drawing;
 pub use drawing::{Cards, SequencePlace, StagePart};
 pub use geography::{Geography, Zone, ZoneLink};
@@ -84,23 +83,19 @@ pub use problem::{Actual, Expected, Mismatch, Rule};
 pub use problems::{Problem, Problems};
 pub(crate) use ranges::MAX_SAFE_INTEGER;
 pub use ranges::{LENGTHS, Length, RANGES, Range, Table, range_of};
-#[doc(hidden)]
 pub use run::AppliedAction;
 pub(crate) use run::has_no_agent;
 pub use run::{Run, Skipped, StepError, trace_hash};
-#[doc(hidden)]
 pub use schedule::STEP_US;
 pub use schedule::{Schedule, ScheduleEntry};
 pub use spelling::closest;
 pub(crate) use spelling::edit_distance;
 pub use supervisor::{LivenessProbe, StartLimit, Supervisor};
 pub use systems::paper_raft::RaftRule;
-#[doc(hidden)]
 pub use systems::paper_raft::read_log;
 pub use systems::{Redundancy, Setup, SingleNode, Stateless, Theory};
 pub use words::{Term, Word, Words};
 pub use write::{to_text, to_value};
-#[doc(hidden)]
 pub use yaml::read_machines;
 pub(crate) use yaml::write_event;
 pub use yaml::{
@@ -108,7 +103,6 @@ pub use yaml::{
     to_yaml,
 };
 
-#[doc(hidden)]
 pub use yaml::{
     SetError, Unsupported, Warning, WarningKind, WrittenEvents, assignments, field_path, is_top_level_key,
     read_with_warnings, regroup, set_key, unquoted,

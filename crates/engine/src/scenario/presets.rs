@@ -15,7 +15,6 @@ pub struct Preset {
 
 impl Preset {
     /// Returns the parsed scenario.
-    #[doc(hidden)]
     pub fn scenario(self) -> Scenario {
         parse_built_in(self.json)
     }
@@ -210,7 +209,6 @@ pub fn presets() -> &'static [Preset] {
 }
 
 /// Returns the built-in scenarios that have clients, and so a status and metrics. Those of the paper's Raft have none.
-#[doc(hidden)]
 pub fn presets_with_clients() -> &'static [Preset] {
     static SOME: std::sync::OnceLock<Vec<Preset>> = std::sync::OnceLock::new();
     SOME.get_or_init(|| presets().iter().copied().filter(|preset| !preset.name.starts_with("raft-")).collect())

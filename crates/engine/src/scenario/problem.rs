@@ -325,7 +325,6 @@ pub enum Rule {
     /// A script replaces this option.
     ScriptDecides,
     /// A value of `x` is short, and has no surrounding whitespace or invisible characters.
-    #[doc(hidden)]
     WrittenValue,
     /// A requirement of the paper's Raft.
     Raft(super::RaftRule),

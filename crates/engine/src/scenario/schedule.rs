@@ -17,7 +17,6 @@ pub const STEP_US: ha_lab_sim::Micros = 1_000_000;
 
 /// A scheduled action in a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ScheduleEntry {
     /// Its index in the scenario's `faults.scheduled`.
     pub index: u16,

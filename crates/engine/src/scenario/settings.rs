@@ -50,7 +50,6 @@ fn value_in(setting: Setting, document: &Value) -> Option<SettingValue> {
     Some(from_json(setting, &parent[setting.field().name]))
 }
 
-#[doc(hidden)]
 impl Scenario {
     /// Returns the settings of the scenario's tiers with their values. Those of a feature that is off have their defaults.
     pub fn settings(&self) -> Vec<(Setting, SettingValue)> {

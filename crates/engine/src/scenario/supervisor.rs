@@ -13,7 +13,6 @@ pub(super) const POLL_US: Micros = 100_000;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Supervisor {
     /// The delay before a restart (systemd: `RestartSec`).
     pub restart_delay_us: Micros,
@@ -70,7 +69,6 @@ impl HasOptions for Supervisor {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct StartLimit {
     /// The maximum number of restarts in the period `within_us` (systemd: `StartLimitBurst`).
     pub starts: u8,
@@ -96,7 +94,6 @@ impl HasOptions for StartLimit {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct LivenessProbe {
     /// The interval between two probes (`periodSeconds`).
     pub period_us: Micros,

@@ -20,7 +20,6 @@ pub(super) const MAX_WORD_CHARS: usize = 24;
 /// A term of the lab that can be replaced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize)]
 #[serde(field_identifier, rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Term {
     /// The node that accepts writes.
     Master,
@@ -197,7 +196,6 @@ impl Term {
 /// A word in both languages. An empty language keeps the word that it would otherwise have.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(remote = "Self", default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Word {
     /// The English singular. It may start with "a" or "an" if the spelling doesn't show which one it takes.
     #[serde(skip_serializing_if = "String::is_empty")]

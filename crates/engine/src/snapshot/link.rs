@@ -36,7 +36,6 @@ impl Snapshot {
 }
 
 /// Compresses and encodes a snapshot's JSON.
-#[doc(hidden)]
 pub fn pack(text: &str) -> String {
     format!("{ENCODING_PREFIX}{}", URL_SAFE_NO_PAD.encode(compress_to_vec(text.as_bytes(), COMPRESSION_LEVEL)))
 }

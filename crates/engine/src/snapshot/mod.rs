@@ -33,7 +33,6 @@ mod validation;
 
 pub use comparison::ComparedRun;
 use ha_lab_typed::json::shorten;
-#[doc(hidden)]
 pub use link::pack;
 pub use link::unpack;
 use serde::{Deserialize, Serialize};

@@ -74,7 +74,6 @@ impl Import {
     }
 
     /// Returns the names of the machines that [`Options::same_host`](crate::Options::same_host) can list.
-    #[doc(hidden)]
     pub fn machine_names(&self) -> Vec<String> {
         servers(&self.scenario).into_iter().map(|(_, name)| name).collect()
     }

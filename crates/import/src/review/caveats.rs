@@ -13,7 +13,6 @@ const KINDS: [&str; 5] = ["ScaledObject/", "VerticalPodAutoscaler/", "ResourceQu
 
 impl Import {
     /// Returns the assumptions under which the results hold, in spite of what isn't simulated.
-    #[doc(hidden)]
     pub fn caveats(&self) -> Vec<Assumption> {
         let fields = self.unmodelled.iter().filter(|_| self.workload.is_some()).map(|row| row.setting.as_str());
         let mut names: Vec<&str> =

@@ -56,7 +56,6 @@ pub enum Topic {
     /// A Redis master that restarts before the failover has only its last snapshot, and its replicas copy that.
     NoAppendOnly,
     /// A setting of a Kubernetes Deployment.
-    #[doc(hidden)]
     Deployment(DeploymentTopic),
 }
 
@@ -86,7 +85,6 @@ pub enum Edit {
 
 /// A proposed change, and the fault that should show its effect.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Experiment {
     /// What is wrong.
     pub topic: Topic,
@@ -106,13 +104,11 @@ pub struct Experiment {
     /// The command that makes the changes in the running system, if editing the files doesn't.
     pub command: Option<String>,
     /// What the files don't show, and the result depends on.
-    #[doc(hidden)]
     pub assumptions: Vec<super::Assumption>,
 }
 
 /// An experiment in which the change helped.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Finding {
     /// The experiment.
     pub experiment: Experiment,
@@ -186,7 +182,6 @@ impl Finding {
     }
 
     /// Whether it holds only for some values of what the files leave open.
-    #[doc(hidden)]
     pub fn is_conditional(&self) -> bool {
         !self.experiment.assumptions.is_empty()
     }

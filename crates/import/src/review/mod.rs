@@ -20,9 +20,7 @@ mod unknowns;
 use std::cmp::Reverse;
 use std::ops::Range;
 
-#[doc(hidden)]
 pub use assumptions::Assumption;
-#[doc(hidden)]
 pub use deployment::DeploymentTopic;
 pub use finding::{Edit, Experiment, Finding, LAG_S, Topic, WRITES_PER_SECOND};
 use ha_lab_engine::scenario::{Action, Scenario};
@@ -37,24 +35,19 @@ const MAX_FINDINGS: usize = 6;
 
 /// The results of a review.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Review {
     /// Every single failure, worst first.
     pub rows: Vec<Row>,
     /// The findings, worst first.
     pub findings: Vec<Finding>,
     /// For a Deployment, the worst run of a node failure, of a drain and of a rollout.
-    #[doc(hidden)]
     pub disruptions: Vec<FaultRun>,
     /// What the files leave open, and the findings depend on.
-    #[doc(hidden)]
     pub questions: Vec<Question>,
 }
 
 /// Something that the files don't show, and that decides whether a finding holds.
 #[derive(Clone, Debug, PartialEq)]
-#[doc(hidden)]
-#[non_exhaustive]
 pub struct Question {
     /// The assumed value and then the extremes, each with the findings that hold for it but not for all.
     pub cases: Vec<(Assumption, Vec<Finding>)>,

@@ -19,7 +19,6 @@ pub(super) struct Held<S: System> {
 
 impl<S: System> World<S> {
     /// Returns each datagram in flight with its ID, sender and receiver. In a run by hand, the oldest is first.
-    #[doc(hidden)]
     pub fn datagrams(&self) -> impl Iterator<Item = (u64, MachineId, MachineId, &S::Message)> {
         self.held_and_queued().filter_map(|scheduled| match scheduled {
             Scheduled::Datagram { id, from, to, body } => Some((*id, *from, *to, body)),
@@ -28,7 +27,6 @@ impl<S: System> World<S> {
     }
 
     /// Discards all future events.
-    #[doc(hidden)]
     pub fn halt(&mut self) {
         self.queue = Queue::new();
     }

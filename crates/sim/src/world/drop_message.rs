@@ -17,7 +17,6 @@ impl<S: System> World<S> {
     }
 
     /// Returns the datagram with this ID, while it is in flight.
-    #[doc(hidden)]
     pub fn datagram(&self, wanted: u64) -> Option<&S::Message> {
         self.datagrams().find_map(|(id, .., body)| (id == wanted).then_some(body))
     }

@@ -25,7 +25,6 @@ impl<S: System> World<S> {
     }
 
     /// Returns the time until the process of a machine that is booting or starting runs.
-    #[doc(hidden)]
     pub fn start_left_us(&self, id: MachineId) -> crate::Micros {
         let own = &self.machines[id.index()];
         let next = self.queue.iter().find(|(_, event)| {

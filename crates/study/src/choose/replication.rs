@@ -5,7 +5,6 @@ use ha_lab_sim::Micros;
 
 /// Which nodes have a write when it is acknowledged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Mode {
     /// The only copy.
     None,
@@ -34,7 +33,6 @@ impl Mode {
 
 /// The replication mode of a design, and its fallback.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Replication {
     /// The mode while all nodes are up.
     pub mode: Mode,

@@ -6,7 +6,6 @@ use super::column::is_in;
 
 /// The unit of a duration that is written as a bare number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Unit {
     /// Milliseconds.
     Milliseconds,

@@ -121,7 +121,6 @@ pub struct Remark {
 
 /// How the cells of a list were interpreted, beyond what they say themselves.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Assumptions {
     /// The unit applied to durations that are bare numbers, if any were used.
     pub unit: Option<Unit>,
@@ -158,7 +157,6 @@ pub struct Assumptions {
     /// The index of a status column that was not used, because nothing says what its codes mean.
     pub unused_status: Option<usize>,
     /// The index of an unused column whose few values may mark different kinds of rows.
-    #[doc(hidden)]
     pub unused_kinds: Option<usize>,
     /// Whether the rows were read as Uptime Kuma's heartbeats.
     pub is_uptime_kuma: bool,
@@ -167,13 +165,10 @@ pub struct Assumptions {
     /// The number of incidents without a time of day that were placed after another one on the same date.
     pub same_day_rows: usize,
     /// The worksheets, arrays and objects that have dates but were not read, each with the number of such rows.
-    #[doc(hidden)]
     pub unread_sheets: Vec<(String, usize)>,
     /// The phrases in the state column that were read as Up.
-    #[doc(hidden)]
     pub up_phrases: Vec<String>,
     /// The seconds of the period in which a monitor's log has no checks. They count as neither up nor down.
-    #[doc(hidden)]
     pub unchecked_s: i64,
 }
 

@@ -12,7 +12,6 @@ use crate::limits;
 
 /// The columns of a list, and which of them are used for what.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Layout {
     /// The name of the worksheet or JSON array. Empty if the file is a single table.
     pub sheet: String,

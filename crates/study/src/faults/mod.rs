@@ -50,7 +50,6 @@ const FAULTS_PER_JOB: usize = 8;
 /// What a fault does to the service, from best to worst, or that the run can't tell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Outcome {
     /// No more requests fail than without the fault.
     Unaffected,
@@ -73,7 +72,6 @@ impl Outcome {
     }
 
     /// Whether the service is up at the end, without a repair.
-    #[doc(hidden)]
     pub fn ends_up(self) -> bool {
         self <= Self::Recovers
     }
@@ -87,7 +85,6 @@ impl Outcome {
 /// The result of one fault with one seed. The baseline's downtime, failed requests and lost writes are subtracted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct FaultRun {
     /// The fault.
     pub fault: Action,
@@ -129,16 +126,13 @@ pub struct FaultRun {
     #[serde(default)]
     pub limit_reached: Option<ha_lab_systems::ha::limits::Limit>,
     /// Whether it finished, if the fault is a drain or a rollout on Kubernetes.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub completion: Option<Completion>,
 }
 
 /// How a drain or a rollout ended, from best to worst.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Completion {
     /// It took this long, rounded up to a second.
     FinishedAfterUs(Micros),
@@ -149,7 +143,6 @@ pub enum Completion {
 /// An action that follows a fault, such as a second fault or the repair.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct FollowUp {
     /// The seconds since the fault.
     pub after_s: u16,
@@ -183,7 +176,6 @@ impl FaultRun {
     }
 
     /// Whether the fault is a drain or a rollout that didn't finish.
-    #[doc(hidden)]
     pub fn is_unfinished(&self) -> bool {
         self.completion == Some(Completion::Unfinished)
     }
@@ -229,7 +221,6 @@ pub fn rows(runs: &[FaultRun]) -> Vec<Row> {
 }
 
 /// Like [`rows`], but identical app servers share a row if their outcomes differ, which is only chance.
-#[doc(hidden)]
 pub fn merged_rows(scenario: &Scenario, runs: &[FaultRun]) -> Vec<Row> {
     let balancer = scenario.service.as_ref().and_then(|service| service.load_balancers.as_ref());
     let is_even = balancer.is_some_and(|balancer| balancer.weights.is_empty());
@@ -254,7 +245,6 @@ pub fn merged_rows(scenario: &Scenario, runs: &[FaultRun]) -> Vec<Row> {
 }
 
 /// Whether the rows allow a verdict on the whole system, which they don't if any of them is inconclusive.
-#[doc(hidden)]
 pub fn has_verdict(rows: &[Row]) -> bool {
     rows.iter().all(|row| row.worst().outcome != Outcome::Inconclusive)
 }

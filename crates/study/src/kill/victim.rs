@@ -6,7 +6,6 @@ use crate::failover;
 
 /// The role of the machine that gets the fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Victim {
     /// The master or leader.
     Master,
@@ -33,7 +32,6 @@ impl Victim {
     }
 
     /// Returns the machine that gets a fault. On Kubernetes, a backend's process is its pod's, and its machine is the node.
-    #[doc(hidden)]
     pub fn target_of(self, fault: &str, scenario: &Scenario) -> Option<Target> {
         let hits_node = |node| {
             !matches!(fault, "process_crash" | "stop" | "crash_loop")

@@ -23,7 +23,6 @@ use super::{Series, midpoint_us};
 
 /// The load on a tier, as a share of its capacity.
 #[derive(Clone, Copy, Debug, PartialEq, serde::Serialize)]
-#[non_exhaustive]
 pub struct Utilization {
     /// The tier.
     pub part: Series,

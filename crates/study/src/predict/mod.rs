@@ -40,7 +40,6 @@ mod tiers;
 mod zones;
 
 pub use assumption::{Assumption, CheckedAssumption, Violation};
-#[doc(hidden)]
 pub use capacity::{Utilization, overloaded, utilization};
 pub use cluster::election_us;
 use ha_lab_engine::scenario::{Action, Class, Decision, Scenario, Target, Theory};
@@ -206,7 +205,6 @@ impl Prediction {
     }
 
     /// Predicts a scenario with the rates and the failing machines that the calculator and simulated years have by default.
-    #[doc(hidden)]
     pub fn usual(scenario: &Scenario) -> Self {
         let usual = ReliabilityAssumptions::usual(scenario);
         Self::assuming(scenario, usual.rates(), usual.all_fail)
@@ -214,7 +212,6 @@ impl Prediction {
 
     /// Predicts a scenario. If it has no random faults, its nodes get the `assumed` rates, and with `all_fail` so do the routers,
     /// the storage, the witness, the manager and a service's tiers, and its zones fail too.
-    #[doc(hidden)]
     pub fn assuming(scenario: &Scenario, assumed: Rates, all_fail: bool) -> Self {
         let random = Rates::of(scenario, Class::Data);
         let by_hand = random.is_none() && scenario.faults.random.is_empty();

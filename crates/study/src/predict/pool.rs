@@ -81,7 +81,6 @@ impl Prediction {
     /// Returns a pool's availability if a shortage of workers counts by the share of the load that they can't carry.
     ///
     /// Returns `None` for other systems, if one worker is enough or all are too few, or if overload may cost more than the excess.
-    #[doc(hidden)]
     pub fn served_share(&self, scenario: &Scenario) -> Option<Share> {
         let (Theory::KOfN(pool), &Model::KOfN { nodes, needed }) = (scenario.system.theory(), &self.model) else {
             return None;

@@ -94,7 +94,6 @@ pub enum Term {
     /// The time from the first election timeout until a majority has timed out and a campaign succeeds (hashicorp/raft).
     MajorityTimeout,
     /// MongoDB's wait for a silent primary: by an arbiter, the new primary's catch-up phase, and the secondaries.
-    #[doc(hidden)]
     MarkedDown,
     /// Processing time other than for requests.
     Work {

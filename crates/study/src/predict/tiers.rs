@@ -45,7 +45,6 @@ pub enum Series {
 
 /// A tier that the service needs.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct TierModel {
     /// Which tier it is.
     pub part: Series,
@@ -82,7 +81,6 @@ impl TierModel {
     }
 
     /// Returns the rates of a single part whose downtime equals the tier's rejected requests, if there are any.
-    #[doc(hidden)]
     pub fn shortage_rates(&self, machine: Rates) -> Option<Rates> {
         machine.with_unavailability(self.shortage(self.machines.len() as u32, machine.share()))
     }

@@ -18,7 +18,6 @@ pub const ZONE_MTTF_FACTOR: u64 = 10;
 
 /// What the failure of one zone does to a service.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct ZoneModel {
     /// The zone's index.
     pub zone: u8,

@@ -51,7 +51,6 @@ pub struct Config {
     /// The longest time that a vote takes without a fault: the round trip between two voters, and the voter's disk write.
     pub vote_round_trip_us: ha_lab_sim::Micros,
     /// The product whose own rules apply.
-    #[doc(hidden)]
     pub product: Option<ProductKind>,
 }
 
@@ -100,7 +99,6 @@ impl Config {
     }
 
     /// Whether the data nodes run this product.
-    #[doc(hidden)]
     pub fn runs(&self, product: ProductKind) -> bool {
         self.product == Some(product)
     }
@@ -179,7 +177,6 @@ pub struct Layout {
     /// The machines in front of the data system.
     pub service: ServiceLayout,
     /// Whether the data nodes are a pool whose servers hold the virtual IP themselves, without load balancers.
-    #[doc(hidden)]
     pub is_direct_pool: bool,
 }
 

@@ -101,13 +101,11 @@ impl DataNode {
     }
 
     /// Returns the number of the users' writes that are in none of a Redis server's snapshots yet.
-    #[doc(hidden)]
     pub fn unsaved_writes(&self) -> u32 {
         redis::persistence::unsaved_writes(self)
     }
 
     /// Whether this is a group's primary, and the members that it does not suspect are not a majority.
-    #[doc(hidden)]
     pub fn lacks_group_majority(&self, now: LocalTime) -> bool {
         group_replication::lacks_group_majority(self, now)
     }

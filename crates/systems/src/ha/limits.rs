@@ -57,7 +57,6 @@ pub const LOAD_BALANCERS: usize = 6;
 /// Maximum number of app servers.
 pub const APPS: usize = 12;
 /// Maximum number of nodes in a Kubernetes cluster.
-#[doc(hidden)]
 pub const KUBERNETES_NODES: usize = 6;
 /// Maximum number of cache nodes.
 pub const CACHES: usize = 6;
@@ -76,7 +75,6 @@ pub const ORDERS: usize = 64;
 /// The leases that one worker can have queued behind its oldest. The manager refuses a further one until there is room.
 pub(crate) const QUEUED_LEASES: usize = 8;
 /// The save points of a Redis node.
-#[doc(hidden)]
 pub const SAVE_POINTS: usize = 6;
 /// Registry revisions that a member keeps. A watch from further back skips the older ones.
 pub const WATCH_HISTORY: usize = 64;
@@ -98,7 +96,6 @@ pub const EJECTIONS: u8 = 10;
 /// A limit of the simulator that a run can reach. A real system doesn't have it, so the results may differ from then on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Limit {
     /// The requests in flight at a client group. Further ones fail.
     ClientRequests,
@@ -121,7 +118,6 @@ pub enum Limit {
     /// The pods of a Deployment, including pending and terminating ones. A further one is created only when one is gone.
     Pods,
     /// An error has stopped the user's program on a node, which does nothing from then on.
-    #[doc(hidden)]
     ScriptError,
     /// The entries after Kafka's high watermark. Reads see the older ones too early.
     EntriesAboveHighWatermark,
@@ -159,7 +155,6 @@ impl Limit {
     }
 
     /// Whether users' requests fail or are lost beyond the limit.
-    #[doc(hidden)]
     pub fn fails_requests(self) -> bool {
         match self {
             Self::ClientRequests

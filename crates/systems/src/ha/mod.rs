@@ -30,18 +30,14 @@ pub mod options;
 pub mod shape;
 mod system;
 
-#[doc(hidden)]
 pub use architectures::paper_raft;
 pub use architectures::{manager, master_standby, pool, shards};
 pub use parts::{fencing, protection, storage};
-#[doc(hidden)]
 pub use parts::{own_value, script};
 pub use products::sentinel;
-#[doc(hidden)]
 pub use products::{patroni, product};
 pub use tiers::{client, ingress, kubernetes, router, service};
 pub use vocabulary::{action, entry, message, note, roles};
-#[doc(hidden)]
 pub use vocabulary::{decision, topic, wait};
 
 pub use config::{Config, Layout, Part};
@@ -55,9 +51,7 @@ pub use parts::witness::Witness;
 pub use parts::write_quorum::{Confirmations, ReplicationTimeout, WriteQuorum};
 pub use shape::Shape;
 pub use system::{Ha, Node, NodeKind};
-#[doc(hidden)]
 pub use vocabulary::fault::FaultDescriptor;
 pub use vocabulary::impact::{Impact, about, is_momentary, remedy};
 pub use vocabulary::node_set::NodeSet;
-#[doc(hidden)]
 pub use vocabulary::part::{DefaultName, Function, MACHINE_KINDS, MachineDescriptor};

@@ -48,7 +48,6 @@ pub enum SystemKind {
     /// No data system: a service's app servers answer by themselves.
     Stateless,
     /// The Raft of the paper, without clients. [`Config::nodes`] doesn't apply.
-    #[doc(hidden)]
     PaperRaft(std::sync::Arc<paper_raft::PaperRaft>),
 }
 
@@ -118,13 +117,10 @@ pub enum NodeKind {
     /// A cache node.
     Cache(Box<Cache>),
     /// The kubelet of a Kubernetes node.
-    #[doc(hidden)]
     Kubelet(Box<Kubelet>),
     /// The Kubernetes control plane.
-    #[doc(hidden)]
     ControlPlane(Box<ControlPlane>),
     /// A server of the paper's Raft.
-    #[doc(hidden)]
     PaperRaft(Box<paper_raft::Process>),
 }
 

@@ -62,7 +62,6 @@ pub enum Invariant {
         index: u32,
     },
     /// The user's program has stopped with an error on this node.
-    #[doc(hidden)]
     ScriptRuns(MachineId),
 }
 

@@ -20,7 +20,6 @@ pub const SPLIT_BRAINS: usize = 2_048;
 /// Change points of the timeline that are kept.
 pub const TIMELINE: usize = 8_192;
 /// Buckets of the traffic series.
-#[doc(hidden)]
 pub const TRAFFIC_BUCKETS: usize = 320;
 /// Seconds over which a tier's rates are averaged.
 pub(super) const STEADY_SECONDS: usize = 20;

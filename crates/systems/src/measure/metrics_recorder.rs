@@ -81,7 +81,6 @@ impl MetricsRecorder {
     }
 
     /// Returns the approximate size of the traffic counts that checkpoints can't share.
-    #[doc(hidden)]
     pub fn traffic_bytes(&self) -> usize {
         self.status.series_bytes() + self.tiers.as_ref().map_or(0, |tiers| tiers.bytes())
     }
@@ -121,7 +120,6 @@ impl MetricsRecorder {
     }
 
     /// Returns the lost writes as people read them. While two masters disagree, [`Self::lost`] assumes that the newer one wins.
-    #[doc(hidden)]
     pub fn losses(&self) -> Losses {
         Losses {
             lost: self.sum(|recorder| recorder.losses().lost),
@@ -131,14 +129,12 @@ impl MetricsRecorder {
     }
 
     /// Returns the last loss of acknowledged writes, unless a later master has brought them back.
-    #[doc(hidden)]
     pub fn last_loss(&self) -> Option<DataLoss> {
         let loss = self.shards.iter().filter_map(|recorder| recorder.last_loss).reduce(DataLoss::latest)?;
         Some(DataLoss { writes: loss.writes.min(self.losses().lost), ..loss }).filter(|loss| loss.writes > 0)
     }
 
     /// Returns the number of stale reads and the time of the last one, if there were any.
-    #[doc(hidden)]
     pub fn stale_reads(&self) -> Option<(u64, SimTime)> {
         Some((
             self.sum(|recorder| recorder.reads.stale),
@@ -147,13 +143,11 @@ impl MetricsRecorder {
     }
 
     /// Returns the user's writes and reads of their own value, oldest first.
-    #[doc(hidden)]
     pub fn operations(&self) -> &[Operation] {
         &self.shards[0].operations.0
     }
 
     /// Returns the user's own value in one of its versions.
-    #[doc(hidden)]
     pub fn own_value(&self, version: Pos) -> u8 {
         self.shards[0].operations.value_at(version)
     }
@@ -302,7 +296,6 @@ impl MetricsRecorder {
     }
 
     /// Returns the latest levels of the status, oldest first, each with its start.
-    #[doc(hidden)]
     pub fn levels(&self, now: SimTime) -> Vec<(SimTime, Level)> {
         self.status.levels(now)
     }
@@ -331,13 +324,11 @@ impl MetricsRecorder {
 
     /// Like [`traffic`](Self::traffic), but with the status's guess for pending requests, and without the latest ones,
     /// for which it is too early to guess. Use it for shares, since timeouts are known later than other outcomes.
-    #[doc(hidden)]
     pub fn expected_traffic(&self, now: SimTime) -> Vec<TrafficBucket> {
         self.status.expected_traffic(now)
     }
 
     /// Returns how many of the users' requests succeeded only after the client timeout. They count as failed.
-    #[doc(hidden)]
     pub fn late_requests(&self) -> u64 {
         self.status.late_requests()
     }
@@ -348,7 +339,6 @@ impl MetricsRecorder {
     }
 
     /// Like [`Self::tiers`], and also for a pool, whose machines don't report how their calls end.
-    #[doc(hidden)]
     pub fn sent_calls(&self) -> Option<&TierRecorder> {
         self.tiers.as_deref()
     }
@@ -369,7 +359,6 @@ impl MetricsRecorder {
     }
 
     /// Returns the limits of the simulator that the run has reached, earliest first.
-    #[doc(hidden)]
     pub fn reached_limits(&self) -> &[ReachedLimit] {
         &self.reached_limits
     }

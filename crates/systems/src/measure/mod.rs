@@ -110,7 +110,6 @@ mod user_metrics;
 
 pub use budget::Budget;
 pub use elections::{Election, Elections};
-#[doc(hidden)]
 pub use fates::{Ending, FailedRequest, Fate, FateRecorder};
 pub use faults::FaultRef;
 pub use flights::{Flight, Flights, Lost};
@@ -119,17 +118,14 @@ pub use metrics::{Availability, MeansByRemedy, Metrics, Reads, Share, Writes};
 pub use metrics_recorder::{ArchivedLists, MetricsRecorder};
 pub use nodes::NodeMetrics;
 pub use objective::{Attainment, Attainments};
-#[doc(hidden)]
 pub use operations::{Operation, OperationState};
 pub use outage::{Cause, ProbeOutage, Remedy};
 pub use phases::Phases;
 pub use probe::Health;
-#[doc(hidden)]
 pub use reached_limits::ReachedLimit;
 pub use records::Failover;
 pub use responses::{Response, Responses};
 pub use service::{Service, State, StateChange};
-#[doc(hidden)]
 pub use shard::{DataLoss, Losses};
 pub use split_brain::SplitBrain;
 pub use status::{Degradation, Level, ServiceIncident, ServiceStatus, TrafficBucket};

@@ -7,7 +7,6 @@ use super::{Losses, MetricsRecorder};
 
 /// The result of a run for one objective.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum Attainment {
     /// Everything that was measured meets the objective.
     Kept,
@@ -19,7 +18,6 @@ pub enum Attainment {
 
 /// The results of a run for its three objectives.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct Attainments {
     /// The availability of the run.
     pub availability: Attainment,

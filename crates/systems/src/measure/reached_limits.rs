@@ -6,7 +6,6 @@ use crate::ha::limits::Limit;
 
 /// A limit of the simulator that a run has reached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ReachedLimit {
     /// The limit.
     pub limit: Limit,
@@ -17,7 +16,6 @@ pub struct ReachedLimit {
     /// How often any machine has run into it.
     pub count: u64,
     /// The machine that ran into it last, and when.
-    #[doc(hidden)]
     pub latest: (MachineId, SimTime),
 }
 

@@ -35,7 +35,6 @@ pub struct RecorderState {
     /// The messages in flight.
     pub flights: Flights,
     /// Where the latest requests failed.
-    #[doc(hidden)]
     pub fates: FateRecorder,
 }
 
@@ -161,7 +160,6 @@ impl EventLog {
     }
 
     /// Returns a copy that has only the summary events before number `order`, and records only summary events.
-    #[doc(hidden)]
     #[must_use]
     pub fn summary_before(&self, order: u64) -> Self {
         let key_events = self.key_events[..self.key_events(order).1].to_vec();

@@ -42,7 +42,6 @@ fn midpoint(bucket: u16) -> Micros {
 
 impl Responses {
     /// Counts one response time.
-    #[doc(hidden)]
     pub fn add(&mut self, us: Micros) {
         let bucket = bucket_of(us);
         match self.counts.binary_search_by_key(&bucket, |(bucket, _)| *bucket) {

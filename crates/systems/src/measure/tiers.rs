@@ -24,7 +24,6 @@ const CLOCK_ERROR_US: Micros = 500;
 
 /// The calls on one link, or to some machines.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Calls {
     /// Calls that were sent. The other counts are of calls that have ended; a proxy doesn't report those.
     pub sent: u64,
@@ -171,7 +170,6 @@ impl TierRecorder {
     ///
     /// Requests arrive at random, so one second of a load of 150/s can have 174. The period ends at a change of the load,
     /// and at a second whose calls or failures differ by more than three standard deviations, so changes show at once.
-    #[doc(hidden)]
     pub fn steady_calls(&self, now: SimTime, select: &dyn Fn(&TierCounts) -> Calls) -> (u64, Calls) {
         let calls = |age: u64| self.second_before(now, age).map(select).unwrap_or_default();
         let longest = (now.us() / SECOND_US).saturating_sub(self.steady_from).min(limits::STEADY_SECONDS as u64);

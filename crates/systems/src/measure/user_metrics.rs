@@ -8,7 +8,6 @@ use super::{Availability, Losses, MeansByRemedy, Metrics, MetricsRecorder, Remed
 impl MetricsRecorder {
     /// Like [`metrics`](Self::metrics), but the availability, the downtime, the longest outage, MTTF and MTTR are those of the
     /// users' incidents, and not those of the probes' outages. Writes that are only at risk don't count as lost.
-    #[doc(hidden)]
     pub fn user_metrics(&self, now: SimTime) -> Metrics {
         let (metrics, time, incidents) = (self.metrics(now), self.run_availability(now), self.service_incidents(now));
         let (mut total_us, mut counts) = ([0; Remedy::ALL.len()], [0; Remedy::ALL.len()]);
@@ -33,13 +32,11 @@ impl MetricsRecorder {
     }
 
     /// Returns how many of the users' requests weren't served within the client timeout.
-    #[doc(hidden)]
     pub fn failed_requests(&self, now: SimTime) -> u64 {
         self.expected_traffic(now).iter().map(|bucket| bucket.failed_requests).sum()
     }
 
     /// Returns what ended an incident. Any other remedy says more than a repair.
-    #[doc(hidden)]
     pub fn remedy_of(&self, incident: &ServiceIncident) -> Remedy {
         let (outages, failovers) = (self.outages(), self.failovers());
         let begun = &outages[..outages.partition_point(|outage| Some(outage.started) < incident.ended)];

@@ -7,7 +7,6 @@ use crate::{Lang, count, duration, length};
 
 /// What the changes that aren't shown did.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Effect {
     /// None reduced the harm.
     None,
@@ -59,7 +58,6 @@ pub fn limit_reached(lang: Lang, events: u64) -> String {
 }
 
 /// Says that no change is suggested, because a run has reached a limit of the simulator.
-#[doc(hidden)]
 pub fn none_verified(lang: Lang, limit: Limit) -> String {
     let allowed = crate::playback::limit::allowed(lang, limit);
     say!(
@@ -156,7 +154,6 @@ pub fn fresh_read(lang: Lang, is_served: bool) -> &'static str {
 
 /// What a change makes worse, or leaves as it was.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Cost {
     /// The user's own write is still lost.
     OwnWrite,
@@ -215,7 +212,6 @@ pub fn both(lang: Lang, first: &str, second: &str) -> String {
 }
 
 /// Returns the name of the number of a manager's members, for use outside its form.
-#[doc(hidden)]
 pub fn manager_servers(lang: Lang) -> &'static str {
     words!(lang, "Servers of the manager", "集群管理器的成员数")
 }

@@ -1,6 +1,5 @@
 //! Texts of the explanations and advice that come from further simulations: "Why?" and the review of an import.
 
-#[doc(hidden)]
 pub mod advice;
 pub mod review;
 pub mod why;

@@ -66,7 +66,6 @@ impl<'a> Labels<'a> {
     }
 
     /// Says which entries a grid leaves out: those of the other clients too, or only the probes'.
-    #[doc(hidden)]
     pub fn hidden_entries(self, hides_clients: bool) -> String {
         let t = texts(self.lang);
         self.own(Term::HiddenEntries).unwrap_or(if hides_clients { t.hides_others } else { t.hides_probes }).to_owned()

@@ -108,7 +108,6 @@ pub fn survivor_mark(lang: Lang, name: &str) -> String {
 }
 
 /// What a Redis node's disk has.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OnDisk {
     Nothing,

@@ -59,13 +59,11 @@ fn width(text: &str) -> usize {
 
 impl Names {
     /// Like [`in_scenario`](Self::in_scenario), with the values of the player's writes.
-    #[doc(hidden)]
     pub fn of_player(player: &Player) -> Self {
         Self::in_scenario(player.scenario(), player.world().config()).with_values(player.written_values())
     }
 
     /// Adds the values of a run's writes.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_values(mut self, values: &[String]) -> Self {
         self.variable.starts_unset |= values.iter().any(|value| !value.is_empty() && rules_out_zero(value));
@@ -74,25 +72,21 @@ impl Names {
     }
 
     /// Returns the values that [`with_values`](Self::with_values) has added.
-    #[doc(hidden)]
     pub fn values(&self) -> &[String] {
         &self.variable.values
     }
 
     /// Returns "x", or the author's name for it.
-    #[doc(hidden)]
     pub fn variable(&self, lang: Lang) -> String {
         self.verbatim(in_language(&self.variable.name, lang, "x"))
     }
 
     /// Returns the value that write number `write` sets, such as "Ann" or "2". For 0, it is the initial value.
-    #[doc(hidden)]
     pub fn value(&self, lang: Lang, write: u8) -> String {
         self.verbatim(&self.label(lang, write))
     }
 
     /// Like [`value`](Self::value), but shortened to the width of `letters` Latin letters.
-    #[doc(hidden)]
     pub fn short_value(&self, lang: Lang, write: u8, letters: usize) -> String {
         let mut label = self.label(lang, write);
         if width(&label) > letters {
@@ -103,32 +97,27 @@ impl Names {
     }
 
     /// Returns "x = 2" or "name = Ann" for write number `write`.
-    #[doc(hidden)]
     pub fn assignment(&self, lang: Lang, write: u8) -> String {
         format!("{} = {}", self.variable(lang), self.value(lang, write))
     }
 
     /// Like [`assignment`](Self::assignment), but only the value if both don't fit on a card.
-    #[doc(hidden)]
     pub fn short_assignment(&self, lang: Lang, write: u8) -> String {
         let both = self.assignment(lang, write);
         if width(&both) <= STAGE_WIDTH { both } else { self.short_value(lang, write, STAGE_WIDTH) }
     }
 
     /// Returns what precedes a value in the grid of logs: "x=", if there is room for it.
-    #[doc(hidden)]
     pub fn grid_prefix(&self, lang: Lang) -> &'static str {
         if self.variable(lang) == "x" && widest(self.values()) <= 2 { "x=" } else { "" }
     }
 
     /// Puts the author's name for `x` into one of the lab's texts, in which that letter is nothing else.
-    #[doc(hidden)]
     pub fn with_variable(&self, lang: Lang, text: &str) -> String {
         text.replace('x', &self.variable(lang))
     }
 
     /// Names an action that writes or reads `x`: "Write x", "Write x = Ann" or "Read x".
-    #[doc(hidden)]
     pub fn operation(&self, lang: Lang, action: &Action) -> Option<String> {
         let name = action.is_operation().then(|| self.with_variable(lang, crate::action_label(lang, action).name))?;
         Some(match action.written_value() {

@@ -5,7 +5,6 @@ use crate::texts::texts;
 
 texts! {
     /// The fixed texts for building a service.
-    #[non_exhaustive]
     BuildTexts;
 
     build: "Build", "自己搭建";
@@ -116,7 +115,6 @@ pub fn added(lang: Lang, names: &str) -> String {
 }
 
 /// Explains a witness that was added.
-#[doc(hidden)]
 pub fn witness(lang: Lang, name: &str) -> String {
     say!(
         lang,

@@ -2,7 +2,6 @@
 
 pub mod build;
 pub(crate) mod notice;
-#[doc(hidden)]
 pub mod own_systems;
 
 use ha_lab_sim::Micros;
@@ -51,7 +50,6 @@ impl Lang {
 
 /// How a node that was added to a running system comes to count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Joins {
     /// As a standby that votes.
     Voter,

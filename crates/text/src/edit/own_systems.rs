@@ -5,7 +5,6 @@ use crate::texts::texts;
 
 texts! {
     /// The fixed texts about the user's own systems.
-    #[non_exhaustive]
     OwnSystemTexts;
 
     title: "Your systems", "我的系统";
@@ -24,7 +23,6 @@ texts! {
 
 impl Lang {
     /// Returns the fixed texts about the user's own systems.
-    #[doc(hidden)]
     pub fn own_systems(self) -> &'static OwnSystemTexts {
         match self {
             Self::En => &OwnSystemTexts::EN,

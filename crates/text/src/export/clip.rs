@@ -9,7 +9,6 @@ use crate::{Lang, count, length, times};
 
 texts! {
     /// The fixed texts for clips.
-    #[non_exhaustive]
     ClipTexts;
 
     animation: "Animated GIF", "GIF 动图";

@@ -55,7 +55,6 @@ pub fn unread(lang: Lang, src: &str, reason: Option<&str>) -> String {
 }
 
 /// Says that a control's value can't be set.
-#[doc(hidden)]
 pub fn bad_control(lang: Lang, setting: &str, value: &str, why: &str) -> String {
     say!(
         lang,
@@ -65,7 +64,6 @@ pub fn bad_control(lang: Lang, setting: &str, value: &str, why: &str) -> String 
 }
 
 /// Says what a control's lists need.
-#[doc(hidden)]
 pub fn control_lists(lang: Lang) -> &'static str {
     words!(
         lang,
@@ -75,13 +73,11 @@ pub fn control_lists(lang: Lang) -> &'static str {
 }
 
 /// Returns the badge of a machine that is starting, on a minimal card.
-#[doc(hidden)]
 pub fn starting(lang: Lang) -> &'static str {
     words!(lang, "Starting", "启动中")
 }
 
 /// Says that a value is no amount.
-#[doc(hidden)]
 pub fn needs_amount(lang: Lang) -> &'static str {
     words!(lang, "It needs a number with its unit.", "这里需要带单位的数值。")
 }

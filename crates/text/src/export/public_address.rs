@@ -5,7 +5,6 @@ use crate::texts::texts;
 
 /// Who can open a URL.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Reach {
     /// It names a file on this computer.
     File,
@@ -19,7 +18,6 @@ pub enum Reach {
 
 /// Why a public address was refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum AddressError {
     /// It is not an `http` or `https` URL.
     NotAnAddress,

@@ -29,7 +29,6 @@ pub fn action(lang: Lang, action: &Action) -> String {
 }
 
 /// Returns an action's name without its details. Unlike its label, it calls the end of a slowdown a repair.
-#[doc(hidden)]
 pub fn action_name(lang: Lang, action: &Action) -> &'static str {
     end_of_slowdown(lang, action).unwrap_or_else(|| action_label(lang, action).name)
 }

@@ -9,6 +9,5 @@ pub mod products;
 pub mod scenario_text;
 pub(crate) mod schedule;
 pub(crate) mod service_labels;
-#[doc(hidden)]
 pub mod setting;
 pub(crate) mod warning;

@@ -5,7 +5,6 @@ use crate::forms::labels::{Label, labels};
 
 labels! {
     /// The labels of a service's options and their values.
-    #[non_exhaustive]
     ServiceOptions;
 
     // Tiers.

@@ -15,7 +15,6 @@ pub fn label(lang: Lang, evidence: Evidence) -> &'static str {
 }
 
 /// Returns one sentence on each of a scenario's products, and on its Kubernetes cluster.
-#[doc(hidden)]
 pub fn summaries(lang: Lang, scenario: &Scenario) -> Vec<String> {
     let cluster = scenario.kubernetes().map(|_| kubernetes_summary(lang).to_owned());
     let products = overviews_of(scenario).into_iter().map(|product| sentence(lang, &product.title, product.coverage));
@@ -23,7 +22,6 @@ pub fn summaries(lang: Lang, scenario: &Scenario) -> Vec<String> {
 }
 
 /// Returns a few words on the model of Kubernetes.
-#[doc(hidden)]
 pub fn kubernetes_label(lang: Lang) -> &'static str {
     words!(
         lang,

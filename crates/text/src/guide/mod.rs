@@ -1,10 +1,7 @@
 //! Texts for the glossary, the scenario search and the suggestions.
 
-#[doc(hidden)]
 pub mod about;
-#[doc(hidden)]
 pub mod evidence;
-#[doc(hidden)]
 pub mod site_search;
 pub(crate) mod topic;
 

@@ -1,7 +1,6 @@
 //! Texts of the side panel and its views: the log, the space-time diagram, state machines and the facts about a tier.
 
 pub mod log;
-#[doc(hidden)]
 pub mod panel;
 pub mod spacetime;
 pub mod tier_facts;

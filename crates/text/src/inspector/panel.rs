@@ -7,7 +7,6 @@ use crate::{Lang, Names, duration};
 
 texts! {
     /// The fixed texts of the side panel.
-    #[non_exhaustive]
     PanelTexts;
 
     panel: "Side panel", "侧边栏";

@@ -242,7 +242,6 @@ fn note_briefly(lang: Lang, note: &Note, names: &Names) -> Option<String> {
 }
 
 /// Returns the name on a message's line. The two rounds of an election have different names.
-#[doc(hidden)]
 pub fn message_name(lang: Lang, brief: &ha_lab_systems::ha::message::Brief) -> &'static str {
     use ha_lab_systems::ha::message::Kind;
     match (brief.kind, brief.is_pre_vote()) {

@@ -12,7 +12,6 @@ use crate::{Lang, count};
 
 texts! {
     /// The fixed texts about a service's machines and tiers.
-    #[non_exhaustive]
     TierTexts;
     tiers: "Tiers, right now", "各层的当前状况";
     tiers_help: "As the callers see it. Each retry counts as a call, and probes don't count.", "从调用方看到的数据。每次重试都算一次调用，不含探测。";

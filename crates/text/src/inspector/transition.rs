@@ -4,7 +4,6 @@ use crate::Lang;
 
 /// What makes a node change its state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 #[expect(missing_docs, reason = "the labels below describe the variants")]
 pub enum Trigger {
     HeartbeatTimeout,

@@ -27,7 +27,6 @@ pub fn task_or_challenge(lang: Lang) -> &'static str {
 }
 
 /// Returns the label of the list of events. A multiple-choice question also stops on the chosen one.
-#[doc(hidden)]
 pub fn event_to_mark(lang: Lang, stops: bool) -> &'static str {
     if stops {
         words!(lang, "Stop on this event, and mark it", "停在这个事件上并标出它")
@@ -36,12 +35,10 @@ pub fn event_to_mark(lang: Lang, stops: bool) -> &'static str {
     }
 }
 
-#[doc(hidden)]
 pub fn run_answers(lang: Lang) -> &'static str {
     words!(lang, "The run's answer", "运行给出的答案")
 }
 
-#[doc(hidden)]
 pub fn overshoots(lang: Lang) -> &'static str {
     words!(
         lang,

@@ -1,15 +1,12 @@
 //! Texts for a lesson's panels, its assertions about a run, and their results.
 
 pub mod challenge;
-#[doc(hidden)]
 pub mod editor;
 pub mod forecast;
 pub mod gap;
 pub mod homework;
 pub mod link;
-#[doc(hidden)]
 pub mod task;
-#[doc(hidden)]
 pub mod task_editor;
 pub(crate) mod texts;
 
@@ -70,7 +67,6 @@ pub fn claimed(lang: Lang, condition: &Condition) -> String {
 }
 
 /// Like [`claimed`], but names a leader of the paper's Raft as its scenario does.
-#[doc(hidden)]
 pub fn claimed_in(lang: Lang, condition: &Condition, scenario: &Scenario) -> String {
     match *condition {
         Condition::Master(node) if scenario.paper_raft().is_some() => {
@@ -82,7 +78,6 @@ pub fn claimed_in(lang: Lang, condition: &Condition, scenario: &Scenario) -> Str
 }
 
 /// Like [`found`], but names a leader of the paper's Raft as its scenario does.
-#[doc(hidden)]
 pub fn found_in(lang: Lang, verdict: &Verdict, scenario: &Scenario) -> String {
     match verdict.found {
         ObservedValue::Master(node) if scenario.paper_raft().is_some() => leader(lang, node, scenario),

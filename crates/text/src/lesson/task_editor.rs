@@ -7,7 +7,6 @@ use crate::texts::texts;
 
 texts! {
     /// The fixed texts.
-    #[non_exhaustive]
     TaskEditorTexts;
 
     add: "Add a task", "添加任务";

@@ -269,26 +269,22 @@ pub fn error_at_line(lang: Lang, line: u32, error: &str) -> String {
 }
 
 /// Returns the heading of the course's core path, with its time.
-#[doc(hidden)]
 pub fn core_path(lang: Lang, minutes: usize) -> String {
     say!(lang, "Core path, about {minutes} minutes", "核心路线，约 {minutes} 分钟")
 }
 
 /// Returns a chapter's time: "8 min".
-#[doc(hidden)]
 pub fn chapter_time(lang: Lang, minutes: usize) -> String {
     say!(lang, "{minutes} min", "{minutes} 分钟")
 }
 
 /// Offers the optional steps that begin with this heading.
-#[doc(hidden)]
 pub fn optional_steps(lang: Lang, heading: &str, count: usize) -> String {
     let count = steps(lang, count);
     say!(lang, "Optional: {heading} ({count})", "选学：{heading}（{count}）")
 }
 
 /// Says how much simulated time is left until a turn's goal is checked.
-#[doc(hidden)]
 pub fn running_for(lang: Lang, left_us: u64) -> String {
     let seconds = left_us.div_ceil(1_000_000);
     say!(lang, "Watch the system. The goal is checked in {seconds} s.", "请观察系统，{seconds} 秒后检查目标。")

@@ -16,7 +16,6 @@ use crate::{Lang, Names, Terminology, count, duration};
 
 /// The facts that a caption reports.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Caption {
     /// What the system is doing.
     pub situation: Situation,
@@ -27,37 +26,27 @@ pub struct Caption {
     /// In a service: the failed zone behind the situation, or what the situation does to the tiers.
     pub also: Option<Condition>,
     /// Whether some of the lost writes were lost before the incident that the caption describes.
-    #[doc(hidden)]
     pub has_earlier_loss: bool,
     /// What it says about the data, in place of the number of lost writes.
-    #[doc(hidden)]
     pub data: Option<DataNews>,
     /// What a partition has to do with the change of master.
-    #[doc(hidden)]
     pub partition: Option<PartitionNews>,
     /// What the situation means for the shards of a cluster.
-    #[doc(hidden)]
     pub shards: Option<ShardNews>,
     /// The other shards whose writes wait.
-    #[doc(hidden)]
     pub other_shards: Vec<u8>,
     /// The operator's command without which the service stays down.
-    #[doc(hidden)]
     pub intervention: Option<Intervention>,
     /// The faults that also block requests, at another hop or shard.
-    #[doc(hidden)]
     pub other_faults: Vec<End>,
     /// What an overload or a slow machine does to the requests.
-    #[doc(hidden)]
     pub strain: Option<Strain>,
     /// Whether the affected requests are only overdue, and none has failed yet.
-    #[doc(hidden)]
     pub is_provisional: bool,
 }
 
 /// How clients are affected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Impact {
     /// It isn't measured, or it is too early to tell.
     Unknown,
@@ -73,7 +62,6 @@ pub enum Impact {
 
 /// A step of a failover.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Step {
     /// The master fails. It takes no time, so the lab doesn't list it.
     Failure,
@@ -103,7 +91,6 @@ pub enum Step {
 
 impl Step {
     /// Like [`Self::name`], in a system's own words.
-    #[doc(hidden)]
     pub fn name_with(self, lang: Lang, names: &Names) -> &'static str {
         step_of_shard(lang, self).filter(|_| names.has_owners).map_or(self.name(lang), |[name, _]| name)
     }

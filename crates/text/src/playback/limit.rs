@@ -84,7 +84,6 @@ pub fn in_some_runs(lang: Lang, limit: Limit) -> String {
 }
 
 /// Says how many of the runs behind a result have reached a limit.
-#[doc(hidden)]
 pub fn in_runs(lang: Lang, limit: Limit, reached: u64, runs: u64) -> String {
     let (allowed, reached, runs) = (allowed(lang, limit), count(reached), count(runs));
     say!(
@@ -95,7 +94,6 @@ pub fn in_runs(lang: Lang, limit: Limit, reached: u64, runs: u64) -> String {
 }
 
 /// Like [`in_runs`], for the first limit that any run has reached. `limits` has one entry for each run.
-#[doc(hidden)]
 pub fn first_in_runs(lang: Lang, limits: &[Option<Limit>]) -> Option<String> {
     let first = *limits.iter().flatten().next()?;
     let reached = limits.iter().filter(|limit| **limit == Some(first)).count();

@@ -4,5 +4,4 @@ pub mod caption;
 pub(crate) mod condition;
 pub mod explain;
 pub(crate) mod intervention;
-#[doc(hidden)]
 pub mod limit;

@@ -54,7 +54,6 @@ texts! {
 }
 
 /// Says that asynchronous replication has lost nothing by luck, and labels the button that replays the crash without luck.
-#[doc(hidden)]
 pub fn lucky_crash(lang: Lang) -> [&'static str; 2] {
     [
         words!(
@@ -78,7 +77,6 @@ impl Lang {
 }
 
 /// Says that the listed changes are not advice, and whether a challenge limits them.
-#[doc(hidden)]
 pub fn experiments(lang: Lang, is_restricted: bool) -> String {
     let note = words!(
         lang,
@@ -332,7 +330,6 @@ pub fn over_seeds(lang: Lang, better: usize, worse: usize, all: usize) -> String
 }
 
 /// Says how a run can have downtime without a failed request.
-#[doc(hidden)]
 pub fn only_probes_failed(lang: Lang) -> &'static str {
     words!(
         lang,

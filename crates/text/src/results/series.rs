@@ -48,20 +48,17 @@ pub fn takeover(lang: Lang, ingress: Option<&Ingress>) -> &'static str {
 }
 
 /// Names the block for the requests that too few app servers reject.
-#[doc(hidden)]
 pub fn shortage(lang: Lang) -> &'static str {
     words!(lang, "Too few app servers", "应用服务器容量不足")
 }
 
 /// Formats a tier's utilization in whole percent.
-#[doc(hidden)]
 pub fn utilization(lang: Lang, tier: Utilization) -> String {
     let percent = count((tier.share * 100.0).round() as u64);
     say!(lang, "{percent} %", "{percent}%")
 }
 
 /// Names the tier that is overloaded while all machines are up, if there is one.
-#[doc(hidden)]
 pub fn overload(lang: Lang, scenario: &Scenario) -> Option<String> {
     let tier = overloaded(scenario)?;
     let (name, share) = (name_in(lang, tier.part, scenario), utilization(lang, tier));
@@ -73,7 +70,6 @@ pub fn overload(lang: Lang, scenario: &Scenario) -> Option<String> {
 }
 
 /// Warns that the formulas don't apply to a system that is overloaded without any failure.
-#[doc(hidden)]
 pub fn overload_warning(lang: Lang, scenario: &Scenario) -> Option<String> {
     let overload = overload(lang, scenario)?;
     Some(say!(

@@ -34,7 +34,6 @@ pub fn label(lang: Lang, status: Option<ServiceStatus>, now: SimTime) -> String 
 }
 
 /// Like [`label`], but always with the incident's duration, which may include time at another level.
-#[doc(hidden)]
 pub fn label_of(lang: Lang, recorder: &MetricsRecorder, now: SimTime) -> String {
     let status = recorder.status(now);
     let down = status.filter(|status| status.level == Level::Down);
@@ -142,7 +141,6 @@ pub fn incident(lang: Lang, incident: &ServiceIncident) -> String {
 }
 
 /// Says why the downtime is shorter than the incidents.
-#[doc(hidden)]
 pub fn degraded_time(lang: Lang, degraded_us: Micros) -> String {
     let time = duration(lang, degraded_us);
     say!(
@@ -159,7 +157,6 @@ pub fn numbered_incident(lang: Lang, which: &ServiceIncident) -> String {
 }
 
 /// Says how many requests succeeded only after the client timeout: "12 answered late".
-#[doc(hidden)]
 pub fn late(lang: Lang, requests: u64) -> String {
     let number = count(requests);
     say!(lang, "{number} answered late", "{number} 个请求超时后才成功")
@@ -177,7 +174,6 @@ pub fn lost_writes(lang: Lang, lost: u64, conflicting: u64) -> String {
 
 texts! {
     /// The fixed texts of the status and the timeline's chart.
-    #[non_exhaustive]
     StatusTexts;
 
     availability_help: "The share of requests that succeeded within the client timeout, averaged over the time of this run.",

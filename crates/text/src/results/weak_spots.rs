@@ -118,7 +118,6 @@ pub fn in_some_seeds(lang: Lang, outcome: &str, some: usize, all: usize) -> Stri
 }
 
 /// Adds the identical machines that share a failure's row, if there are any.
-#[doc(hidden)]
 pub fn or_identical(lang: Lang, failure: String, others: &[String]) -> String {
     let list = others.join(words!(lang, ", ", "、"));
     if others.is_empty() { failure } else { say!(lang, "{failure} (or {list})", "{failure}（{list} 同理）") }
@@ -137,7 +136,6 @@ pub fn single_points(lang: Lang, subjects: &[String], is_complete: bool) -> Stri
 }
 
 /// Says that the system survives every single failure only if the assumed machines exist.
-#[doc(hidden)]
 pub fn conditional_verdict(lang: Lang, assumed: &[String]) -> String {
     let list = assumed.join(words!(lang, ", ", "、"));
     say!(
@@ -162,7 +160,6 @@ pub fn degrading(lang: Lang, subjects: &[String]) -> String {
 }
 
 /// Says that there is no verdict, because the service is down without a fault.
-#[doc(hidden)]
 pub fn no_verdict(lang: Lang, failing_ppm: u32) -> String {
     let share = ppm(lang, failing_ppm.next_multiple_of(1_000));
     say!(

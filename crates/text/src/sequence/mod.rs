@@ -85,7 +85,6 @@ pub fn repeated(lang: Lang, label: &str, times: usize) -> String {
 }
 
 /// Returns the name of a single machine's lane. The only client of a figure has no number.
-#[doc(hidden)]
 pub fn lane_of(lang: Lang, names: &Names, machine: MachineId, has_one_client: bool) -> String {
     let name = names.heading(lang, machine);
     match names.part(machine).filter(|_| names.own(machine).is_none()) {

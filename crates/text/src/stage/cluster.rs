@@ -189,5 +189,4 @@ pub fn cut(lang: Lang, shards: u8, copies: u8) -> String {
     say!(lang, "{shards} × {copies} replicas", "{shards} × {copies} 副本")
 }
 
-#[doc(hidden)]
 pub use MajorityDecides as Deciding;

@@ -7,7 +7,6 @@ use crate::texts::texts;
 
 texts! {
     /// The fixed texts.
-    #[non_exhaustive]
     DrawingTexts;
 
     whole_system: "Whole system", "查看全图";

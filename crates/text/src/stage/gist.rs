@@ -35,7 +35,6 @@ pub fn lease(lang: Lang, left_us: Micros) -> String {
 }
 
 /// Labels the machine whose timer the requests wait for.
-#[doc(hidden)]
 pub fn waits_up_to(lang: Lang, left_us: Micros) -> String {
     let seconds = left_us.div_ceil(1_000_000);
     say!(lang, "waits ≤ {seconds} s", "还需 ≤ {seconds} 秒")
@@ -103,7 +102,6 @@ pub fn replaced(lang: Lang) -> &'static str {
 }
 
 /// Like [`replaced`], but a leader keeps its term.
-#[doc(hidden)]
 pub fn replaced_in(lang: Lang, activity: NodeActivity, names: &Names) -> String {
     let NodeActivity::Member(MemberActivity::Leads { term: own, .. }) = activity else { return replaced(lang).into() };
     let term = term(lang, own, names);
@@ -111,44 +109,37 @@ pub fn replaced_in(lang: Lang, activity: NodeActivity, names: &Names) -> String 
 }
 
 /// Returns the text of a master that is cut off from all clients.
-#[doc(hidden)]
 pub fn unreachable(lang: Lang) -> &'static str {
     words!(lang, "no client can reach it", "客户端都连不上它")
 }
 
 /// Returns the line of a node whose disk is full, or else slow.
-#[doc(hidden)]
 pub fn disk_fault(lang: Lang, is_full: bool) -> &'static str {
     if is_full { blocked_writes(lang).disk_full } else { words!(lang, "slow disk", "磁盘变慢") }
 }
 
 /// Returns the label of a full disk.
-#[doc(hidden)]
 pub fn disk_full(lang: Lang) -> &'static str {
     words!(lang, "disk full", "磁盘已满")
 }
 
 /// Returns the label of a slow machine.
-#[doc(hidden)]
 pub fn slowed(lang: Lang) -> &'static str {
     words!(lang, "slowed", "运行缓慢")
 }
 
 /// Returns the line of a master with a gray failure.
-#[doc(hidden)]
 pub fn gray_master(lang: Lang) -> &'static str {
     words!(lang, "runs, but requests fail", "仍在运行，但请求失败")
 }
 
 /// Returns the text of a master that is cut off from the standbys that have to confirm its writes.
-#[doc(hidden)]
 pub fn cannot_confirm(lang: Lang) -> &'static str {
     words!(lang, "cut off: can't confirm writes", "与备节点失联，无法确认写入")
 }
 
 crate::texts::texts! {
     /// The texts of a master while writes fail.
-    #[doc(hidden)]
     BlockedWrites;
     disk_full: "can't write: disk full", "磁盘已满，无法写入";
     needs_standby: "writes wait for a standby", "写入在等备节点确认";
@@ -157,7 +148,6 @@ crate::texts::texts! {
 }
 
 /// Returns the texts of a master while writes fail.
-#[doc(hidden)]
 pub fn blocked_writes(lang: Lang) -> &'static BlockedWrites {
     match lang {
         Lang::En => &BlockedWrites::EN,
@@ -166,7 +156,6 @@ pub fn blocked_writes(lang: Lang) -> &'static BlockedWrites {
 }
 
 /// Returns the text of a spare that the leader refuses while a member is down.
-#[doc(hidden)]
 pub fn cannot_join(lang: Lang, member: MachineId, names: &Names) -> String {
     let member = names.name(lang, member);
     say!(lang, "can't join until {member} is back or removed", "{member} 恢复或被移除后才能加入")
@@ -184,7 +173,6 @@ pub fn vote_label(lang: Lang, kind: Kind) -> Option<&'static str> {
 
 /// Why a request failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Failure {
     /// No response arrived in time.
     TimedOut,

@@ -5,7 +5,6 @@ use crate::texts::texts;
 
 texts! {
     /// The fixed entries of the legend.
-    #[non_exhaustive]
     LegendTexts;
 
     busy: "Busy worker", "工作线程：处理中";

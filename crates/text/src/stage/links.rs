@@ -5,7 +5,6 @@ use crate::texts::texts;
 
 texts! {
     /// The fixed texts.
-    #[non_exhaustive]
     LinkTexts;
 
     reads_and_writes: "writes and reads", "读写";

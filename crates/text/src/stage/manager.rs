@@ -14,7 +14,6 @@ use crate::{Lang, Names};
 
 texts! {
     /// The fixed texts.
-    #[non_exhaustive]
     ManagerTexts;
 
     title: "Cluster manager", "集群管理器";
@@ -121,7 +120,6 @@ pub fn watches(lang: Lang, node: &str) -> String {
 }
 
 /// Says who holds a lock, who wrongly believes so, how many workers it has just woken, and whether a write was lost.
-#[doc(hidden)]
 pub fn lock_caption(
     lang: Lang,
     holder: Option<String>,
@@ -215,7 +213,6 @@ pub fn step_of_shard(lang: Lang, step: Step) -> Option<[&'static str; 2]> {
 
 /// How far shards have got on their way to a new owner.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ShardNews {
     /// This worker has failed, but still owns them.
     Held(MachineId, ActualState, Vec<u8>),

@@ -10,7 +10,6 @@ use crate::{Lang, Names};
 
 texts! {
     /// The fixed texts of the editor.
-    #[non_exhaustive]
     EditorTexts;
 
     program: "The nodes' program", "节点运行的程序";

@@ -113,7 +113,6 @@ pub fn errors(lang: Lang, failed: u64, all: u64) -> String {
 }
 
 /// Formats the share of requests that succeed: "47 % succeed".
-#[doc(hidden)]
 pub fn succeed(lang: Lang, percent: u64) -> String {
     say!(lang, "{percent} % succeed", "{percent}% 成功")
 }
@@ -147,13 +146,11 @@ pub fn backends(lang: Lang, used: usize, all: usize) -> String {
 }
 
 /// Names the card that sums up several machines: "3 servers".
-#[doc(hidden)]
 pub fn servers(lang: Lang, servers: usize) -> String {
     say!(lang, "{servers} servers", "{servers} 台服务器")
 }
 
 /// Says how many of the machines behind such a card have a problem: "1/3 degraded".
-#[doc(hidden)]
 pub fn degraded(lang: Lang, degraded: usize, all: usize) -> String {
     say!(lang, "{degraded}/{all} degraded", "{degraded}/{all} 异常")
 }

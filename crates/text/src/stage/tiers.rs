@@ -30,7 +30,6 @@ pub fn tier(lang: Lang, tier: Tier) -> &'static str {
 }
 
 /// Like [`tier`], but calls the ingress of a service what it is: DNS or a global load balancer.
-#[doc(hidden)]
 pub fn heading(lang: Lang, which: Tier, config: &Config) -> &'static str {
     match (which, &config.ingress) {
         (Tier::Apps, _) if config.layout.is_on_kubernetes() => words!(lang, "Nodes and pods", "节点与 Pod"),

@@ -13,7 +13,6 @@ pub fn promotion_mark(lang: Lang, name: &str) -> String {
 }
 
 /// Returns the label of the only server's recovery: "A is back".
-#[doc(hidden)]
 pub fn recovery_mark(lang: Lang, name: &str) -> String {
     say!(lang, "{name} is back", "{name} 恢复服务")
 }
@@ -29,7 +28,6 @@ pub fn breaker_mark(lang: Lang, is_open: bool) -> &'static str {
 }
 
 /// Returns the label of the expiry of a cache's preloaded entries, and its short form.
-#[doc(hidden)]
 pub fn expiry_mark(lang: Lang) -> [&'static str; 2] {
     [words!(lang, "Cache expired", "缓存过期"), words!(lang, "expired", "过期")]
 }
@@ -98,7 +96,6 @@ pub fn fault_mark(lang: Lang, origin: Origin, fault: &Fault<Ha>, name: &str) -> 
 }
 
 /// Returns one word for a fault, repair or command that concerns no particular machine.
-#[doc(hidden)]
 pub fn short_fault_mark(lang: Lang, fault: &Fault<Ha>) -> &'static str {
     match (fault, Impact::of(fault)) {
         (Fault::Command(_, Command::Load(_)), _) => words!(lang, "load", "负载"),

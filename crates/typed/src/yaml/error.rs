@@ -4,7 +4,6 @@ use granit_parser::{ErrorKind as ScanErrorKind, ScanError};
 
 /// Why a text can't be read as YAML, and where.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Error {
     /// The line, from 1.
     pub line: usize,

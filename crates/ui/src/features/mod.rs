@@ -60,7 +60,6 @@ pub enum Group {
     /// The interpreter of the user's programs, their editor and the levels, and the stage of the paper's Raft.
     Code,
     /// The sequence figure of an embedded lab.
-    #[doc(hidden)]
     Sequence,
 }
 
@@ -78,7 +77,6 @@ impl Features {
     /// The code of [`Group::Code`].
     pub const CODE: Self = Self(register::<CODE>);
     /// The code of [`Group::Sequence`].
-    #[doc(hidden)]
     pub const SEQUENCE: Self = Self(register::<SEQUENCE>);
 
     pub(crate) fn register(self, features: &mut Registry, lab: &Lab) {

@@ -18,7 +18,6 @@ pub enum DateField {
 
 /// The user's corrections to how a list is read.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Overrides {
     /// The column index for a role, or `None` to use no column.
     pub columns: Vec<(Column, Option<usize>)>,

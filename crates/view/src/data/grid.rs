@@ -67,10 +67,8 @@ pub struct Cell {
     /// The write's number, if the cell stands for the user's write.
     pub value: Option<u8>,
     /// The entry's log index, if the cell stands for one entry.
-    #[doc(hidden)]
     pub index: Option<u32>,
     /// Whether no client has asked for the entry, as with the no-op that opens a Raft leader's term.
-    #[doc(hidden)]
     pub is_no_op: bool,
 }
 
@@ -142,10 +140,8 @@ pub struct LogGrid {
     /// The logs.
     pub rows: Vec<Row>,
     /// Whether each cell shows its entry's term, as in Raft and Zab.
-    #[doc(hidden)]
     pub shows_terms: bool,
     /// Which entries have no cell, if any.
-    #[doc(hidden)]
     pub remark: Option<String>,
 }
 
@@ -194,7 +190,6 @@ impl LogGrid {
     }
 
     /// Returns a cell's text, and the term that follows it in small print. A value is shortened to `letters` Latin letters.
-    #[doc(hidden)]
     pub fn texts(&self, cell: Cell, labels: Labels, names: &Names, letters: usize) -> (String, Option<u32>) {
         let term = cell.epoch.filter(|_| self.shows_terms);
         match term {
@@ -221,7 +216,6 @@ impl LogGrid {
     }
 
     /// Returns the lines of the legend that have no sample.
-    #[doc(hidden)]
     pub fn remarks(&self, labels: Labels) -> Vec<String> {
         let has_mark =
             self.capacity == MAX_COLUMNS && self.rows.iter().flat_map(|row| &row.cells).any(|it| it.is_no_op);

@@ -4,7 +4,6 @@
 //! scenario, which is always valid.
 
 pub mod build;
-#[doc(hidden)]
 pub mod manager;
 mod names;
 mod nodes;
@@ -29,7 +28,6 @@ const LEAD_US: Micros = 1_000_000;
 
 /// A change to the scenario.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Edit {
     /// The new state.
     pub change: Change,
@@ -38,7 +36,6 @@ pub struct Edit {
     /// The notice to show; may be empty.
     pub notice: String,
     /// Whether the edit starts another system, instead of changing the current one.
-    #[doc(hidden)]
     pub starts_over: bool,
 }
 
@@ -70,7 +67,6 @@ impl Edit {
     }
 
     /// Returns an edit that runs the scenario with other settings and the same actions.
-    #[doc(hidden)]
     pub fn of_settings(player: &Player, scenario: Scenario, lang: Lang) -> Self {
         Self::replay(player, player, scenario, lang, lang.own_systems().changing_settings.to_owned(), "")
     }

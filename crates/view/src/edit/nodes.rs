@@ -49,7 +49,6 @@ pub fn add_label(config: &Config, lang: Lang) -> &'static str {
 
 /// Returns the action of the button that adds a node. The button is beside the last data node, so in a partition the new node
 /// joins that node's side.
-#[doc(hidden)]
 pub fn add_action(player: &Player) -> Action {
     let config = player.world().config();
     let is_partitioned = !Cuts::of(player.world()).sides(config).is_empty();

@@ -17,7 +17,6 @@ const SPAN: u64 = 5;
 
 /// A setting with the values on offer. Each gives a valid scenario that behaves differently.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct QuickSetting {
     /// The label.
     pub name: &'static str,

@@ -132,7 +132,6 @@ pub fn stage_height(player: &Player, names: &Names, width: f64) -> f64 {
 }
 
 /// Returns the height of the stage with the sequence figure, if the scenario has one. Without its height, that is estimated.
-#[doc(hidden)]
 pub fn scene_height(player: &Player, names: &Names, width: f64, figure: Option<f64>) -> f64 {
     // These match `embed.css` and `sequence-scene.css`.
     const SIDE_BY_SIDE_WIDTH: f64 = 680.0;
@@ -151,7 +150,6 @@ pub fn scene_height(player: &Player, names: &Names, width: f64, figure: Option<f
 }
 
 /// Returns the height of a lab whose scene would like to be `scene` high, with `around` above and below it.
-#[doc(hidden)]
 pub fn total_height(scenario: &Scenario, scene: f64, around: f64) -> f64 {
     let can_scroll = scenario.view.sequence.is_some() && scenario.paper_raft().is_none();
     let most = if can_scroll { (SCREEN_HEIGHT - around).max(LEAST_SCENE_HEIGHT) } else { scene };
@@ -191,7 +189,6 @@ fn raft_height(servers: u8, sequence: Option<SequencePlace>, width: f64) -> f64 
 }
 
 /// Estimates the height of a whole lab of this width, so that its poster can reserve that before the lab has loaded.
-#[doc(hidden)]
 pub fn frame_height(player: &Player, width: f64, has_controls: bool) -> f64 {
     let (scenario, is_phone) = (player.scenario(), width <= PHONE_WIDTH);
     let is_full = has_controls && !scenario.view.is_plain();

@@ -33,7 +33,6 @@ impl NumberInput {
     /// A challenge's limit on the number of machines.
     pub const MACHINES: Self = Self { quantity: Quantity::Count, min: 1, max: limits::MACHINES };
     /// A task's limit on the number of actions.
-    #[doc(hidden)]
     pub const TASK_ACTIONS: Self = Self { quantity: Quantity::Count, min: 1, max: limits::TASK_ACTIONS as u64 };
     /// A count in a challenge's goal.
     pub(crate) const GOAL_COUNT: Self = Self { quantity: Quantity::Count, min: 0, max: limits::COUNT };

@@ -44,7 +44,6 @@ pub fn questions() -> &'static [Question] {
 }
 
 /// Returns all questions, without their scenarios' keywords. Only the search needs those, and it isn't in the page's first load.
-#[doc(hidden)]
 pub fn outline() -> &'static [Question] {
     static QUESTIONS: OnceLock<Vec<Question>> = OnceLock::new();
     QUESTIONS.get_or_init(|| read(include_str!(concat!(env!("OUT_DIR"), "/outline.json"))))

@@ -73,7 +73,6 @@ pub struct Term {
 }
 
 /// What the meaning of a word depends on: the scenario on the stage, and the kind of text.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct TermContext {
     has_vrrp: bool,
@@ -139,7 +138,6 @@ impl Glossary {
     }
 
     /// Like [`Self::marks`], with the meanings that the words have in a context.
-    #[doc(hidden)]
     pub fn marks_in(&self, lang: Lang, text: &str, context: TermContext) -> Rc<[TermMatch]> {
         let key = (lang == Lang::Zh, context, text.to_owned());
         if let Some(cached) = self.marked.borrow().get(&key) {

@@ -4,14 +4,11 @@ mod catalog;
 mod demos;
 mod glossary;
 mod index;
-#[doc(hidden)]
 pub mod site_search;
-#[doc(hidden)]
 pub mod thumbnail;
 
 pub use catalog::{CatalogEntry, Question, catalog_entry, minutes, next, outline, questions};
 pub use demos::{Demo, DemoResult, Demos, observe};
-#[doc(hidden)]
 pub use glossary::TermContext;
 pub use glossary::{Glossary, PictureCell, SYSTEMS, Term, TermMatch, signs};
 pub use index::Index;

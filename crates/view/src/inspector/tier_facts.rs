@@ -18,7 +18,6 @@ pub type Fact = (&'static str, String);
 
 /// The state of a machine in a service.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct MachineFacts {
     /// The machine's own variables.
     pub own: Vec<Fact>,
@@ -125,7 +124,6 @@ const MIN_PENDING: u64 = 4;
 
 /// One tier's current load, errors and latency, as its callers see them.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct TierRow {
     /// The tier's name, for a cache with its hit rate.
     pub name: String,

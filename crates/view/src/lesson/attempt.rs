@@ -123,7 +123,6 @@ pub fn failure_time(scenario: &Scenario, end: SimTime) -> SimTime {
 
 /// Returns the time from which a graded run is played: shortly before the last fault before its split brain or its longest outage, or else
 /// before its first fault.
-#[doc(hidden)]
 pub fn replay_start(scenario: &Scenario, end: SimTime) -> SimTime {
     let mut player = Player::new(scenario.clone());
     let first = player.run().schedule().upcoming().first().map(|entry| entry.at);

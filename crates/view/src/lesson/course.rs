@@ -17,13 +17,10 @@ pub struct Chapter {
     /// The index of each step that is a challenge, with its heading in English and in Chinese.
     pub challenges: &'static [(usize, [&'static str; 2])],
     /// The indexes of the steps that are neither optional nor unlisted.
-    #[doc(hidden)]
     pub core_steps: &'static [usize],
     /// An estimate of the time that those steps take.
-    #[doc(hidden)]
     pub minutes: usize,
     /// The steps that aren't unlisted.
-    #[doc(hidden)]
     pub headings: &'static [Heading],
 }
 
@@ -55,7 +52,6 @@ const CORE_PATH: [&str; 8] = [
 
 impl Chapter {
     /// Whether it is on the core path.
-    #[doc(hidden)]
     pub fn is_core(&self) -> bool {
         CORE_PATH.contains(&self.name)
     }

@@ -81,7 +81,6 @@ impl CourseProgress {
     }
 
     /// Like [`Self::resume_at`], for a lesson whose core steps have these indexes.
-    #[doc(hidden)]
     pub fn resume_among(&self, name: &str, core: &[usize]) -> usize {
         let last = self.lessons.get(name).map(|lesson| lesson.last).filter(|last| Some(last) < core.last());
         last.or_else(|| core.iter().copied().find(|step| !self.is_done(name, *step)))

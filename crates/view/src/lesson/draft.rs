@@ -59,7 +59,6 @@ pub enum Field {
     /// The solution of a step's challenge.
     Solution(usize),
     /// The goal of a step's task, in words.
-    #[doc(hidden)]
     Goal(usize),
 }
 
@@ -97,13 +96,11 @@ pub enum Edit {
     /// Sets the only language, or with `None`, shows both.
     Language(Option<Lang>),
     /// Reads the `*` and `$` of an older lesson as markup.
-    #[doc(hidden)]
     UseFullMarkup,
 }
 
 /// A change to what a step shows.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Declaration {
     /// Shows or hides a panel.
     Toggle(Panel),
@@ -118,16 +115,12 @@ pub enum Declaration {
     /// Removes a hint from the challenge.
     DropHint(usize),
     /// Leaves these machines out of the picture, or brings them back if all are left out.
-    #[doc(hidden)]
     ToggleMachines(Vec<Target>),
     /// Leaves a part out of the picture, or brings it back.
-    #[doc(hidden)]
     TogglePart(StagePart),
     /// Sets the kind of cards.
-    #[doc(hidden)]
     Cards(Cards),
     /// Marks the event with this time and this line in the English log, or none.
-    #[doc(hidden)]
     Mark(Option<(SimTime, String)>),
 }
 
@@ -208,7 +201,6 @@ impl Draft {
     }
 
     /// Returns the languages in which the draft has a text.
-    #[doc(hidden)]
     pub fn used_languages(&mut self) -> Vec<Lang> {
         let has = |lang: &Lang| texts(&mut self.lesson).into_iter().any(|text| !in_language(text, *lang).is_empty());
         Lang::ALL.into_iter().filter(has).collect()
@@ -239,7 +231,6 @@ impl Draft {
     }
 
     /// Like [`Self::add`], for any step.
-    #[doc(hidden)]
     pub fn insert(&mut self, step: Step) -> bool {
         if self.lesson.steps.len() >= limits::STEPS {
             return false;
@@ -470,7 +461,6 @@ impl Draft {
     }
 
     /// Returns the messages about those of a file's scenarios that the draft uses.
-    #[doc(hidden)]
     pub fn warnings(&self, lang: Lang, of_file: &[ScenarioWarnings]) -> Vec<String> {
         let is_used = |found: &&ScenarioWarnings| {
             let is_in = |step: &Step| {

@@ -10,7 +10,6 @@ const MAX_BESIDE_STEP: usize = 1_200;
 
 /// Where a handout has its QR codes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Codes {
     /// Each step has a code that opens the lesson there.
     Steps,

@@ -26,7 +26,6 @@ pub enum Line<'a> {
 
 /// An item of a list.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ListItem<'a> {
     /// The marker as it was typed, such as `- ` or `2. `.
     pub marker: &'a str,
@@ -62,7 +61,6 @@ pub enum Span<'a> {
 
 /// The markup that a text may use.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Markup {
     /// That of lessons up to version 4.
     Basic,

@@ -29,7 +29,6 @@ const LEAST_LENGTH: f64 = 18.0;
 
 /// A marked event that has happened.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Mark {
     pub at: SimTime,
     /// The author's label, or else the line of the event log.
@@ -117,7 +116,6 @@ fn is_probe(player: &Player, record: &RecordedEvent) -> bool {
 
 /// Which events are searched.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Among {
     /// Only the key events, which is fast enough while a run plays.
     KeyEvents,

@@ -6,56 +6,42 @@ mod course;
 mod course_progress;
 mod draft;
 mod drawing;
-#[doc(hidden)]
 pub mod figure;
 mod handout_links;
 mod markdown;
-#[doc(hidden)]
 pub mod marked;
 mod missing;
-#[doc(hidden)]
 pub mod outline;
-#[doc(hidden)]
 pub mod picker;
 mod pictures;
 mod playback;
 pub mod program;
 mod projection;
 mod scorm;
-#[doc(hidden)]
 pub mod setting_names;
-#[doc(hidden)]
 pub mod solution_search;
 mod source;
-#[doc(hidden)]
 pub mod subject;
 mod sync;
-#[doc(hidden)]
 pub mod tex;
 mod url;
 
 pub use answers::{Advice, Answers, MOST_HANDS};
-#[doc(hidden)]
 pub use attempt::replay_start;
 pub use attempt::{Attempt, failure_time};
 pub use course::{CHALLENGES, Chapter, challenge_key, chapters, is_own_heading};
-#[doc(hidden)]
 pub use course::{Heading, SUMMARY, Topic, topics};
 pub use course_progress::CourseProgress;
-#[doc(hidden)]
 pub use draft::task as task_editor;
 pub use draft::{ChallengeEdit, Declaration, Draft, Edit, Field, GoalLimit, Setting, settings, unused_metrics};
 pub use drawing::{Drawing, Grid, PenInput, curve_of};
 use ha_lab_engine::scenario::Text;
 use ha_lab_text::Lang;
-#[doc(hidden)]
 pub use handout_links::{Codes, HandoutLinks};
 pub use markdown::{Line, ListItem, Span, lines};
-#[doc(hidden)]
 pub use markdown::{Markup, blocks, formulas};
 pub use missing::MissingPart;
 pub use pictures::Pictures;
-#[doc(hidden)]
 pub use playback::TurnAttempt;
 pub use playback::{Move, Playback, Progress};
 pub use projection::{Mirror, MirrorKind, MirrorToken, Projection};

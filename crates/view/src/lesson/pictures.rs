@@ -83,7 +83,6 @@ impl Pictures {
     }
 
     /// Returns the outage breakdown of a step that shows one, once it has been drawn.
-    #[doc(hidden)]
     pub fn breakdown(&self, step: usize) -> Option<&str> {
         self.breakdowns.get(step)?.as_deref()
     }

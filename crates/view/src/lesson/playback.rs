@@ -35,14 +35,12 @@ pub struct Progress {
     /// The answers, by step.
     pub answers: BTreeMap<usize, Answers>,
     /// The last attempt at the current step's turn. At a task, the attempt that has met the goal.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attempt: Option<TurnAttempt>,
 }
 
 /// An option of a turn that the reader has picked.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct TurnAttempt {
     /// The option's index.
     pub option: usize,
@@ -110,7 +108,6 @@ impl Playback {
     }
 
     /// Returns the index of the next step.
-    #[doc(hidden)]
     pub fn next_index(&self) -> Option<usize> {
         (self.progress.step + 1..self.lesson.steps.len()).find(|index| self.is_on_path(*index))
     }
@@ -120,14 +117,12 @@ impl Playback {
     }
 
     /// Returns the indexes of the optional steps that "Next" would skip.
-    #[doc(hidden)]
     pub fn skipped(&self) -> Vec<usize> {
         let between = self.progress.step + 1..self.next_index().unwrap_or(self.lesson.steps.len());
         between.filter(|index| self.lesson.steps[*index].importance == Importance::Optional).collect()
     }
 
     /// Returns the indexes of the steps that every reader gets.
-    #[doc(hidden)]
     pub fn core_steps(&self) -> Vec<usize> {
         (0..self.lesson.steps.len()).filter(|index| self.lesson.steps[*index].importance == Importance::Core).collect()
     }
@@ -220,14 +215,12 @@ impl Playback {
     }
 
     /// Whether the current step has a turn or a task whose goal hasn't been met.
-    #[doc(hidden)]
     pub fn has_open_turn(&self) -> bool {
         (self.step().turn.is_some() || self.step().task.is_some())
             && !self.progress.attempt.as_ref().is_some_and(TurnAttempt::is_met)
     }
 
     /// Returns the option that the reader has picked, and its turn, until it has its result.
-    #[doc(hidden)]
     pub fn running_option(&self) -> Option<(&Turn, &TurnOption)> {
         let attempt = self.progress.attempt.as_ref().filter(|attempt| attempt.verdicts.is_none())?;
         let turn = self.step().turn.as_ref()?;
@@ -240,25 +233,21 @@ impl Playback {
     }
 
     /// Whether the current step has a multiple-choice question that is marked only once the run has shown the answer.
-    #[doc(hidden)]
     pub fn is_choice_watched(&self) -> bool {
         self.step().forecast().is_none() && self.outcome_time().is_some()
     }
 
     /// Returns the run that answers such a question, at the time at which it does.
-    #[doc(hidden)]
     pub fn answering_moment(&self) -> Option<Snapshot> {
         answering_moment(&self.lesson.steps, self.progress.step).filter(|_| self.is_choice_watched())
     }
 
     /// Returns the time at which the run answers the current step's question, if it does.
-    #[doc(hidden)]
     pub fn outcome_time(&self) -> Option<SimTime> {
         outcome_time(self.step(), self.ahead())
     }
 
     /// Whether the run has answered the current step's question.
-    #[doc(hidden)]
     pub fn has_outcome(&self) -> bool {
         let is_watched = |answers: &Answers| answers.stands && answers.revealed && self.is_choice_watched();
         self.answered().is_some_and(|answers| answers.came.is_some() || is_watched(answers))
@@ -271,7 +260,6 @@ impl Playback {
     }
 
     /// Whether the run is on its way to the next step, to an answer, or to the result of an attempt.
-    #[doc(hidden)]
     pub fn is_playing_on(&self) -> bool {
         self.progress.on_the_way || self.awaited().is_some() || self.running_option().is_some()
     }

@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 
 /// The views of the run that the audience window renders from its own simulation.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Projection {
     /// The lesson step that this applies to.
     pub step: usize,
@@ -51,7 +50,6 @@ impl Projection {
 
 /// A read-only copy of a part of the presenter's page, whose state is not in the simulation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Mirror {
     /// What was copied.
     pub kind: MirrorKind,
@@ -68,7 +66,6 @@ impl Mirror {
 
 /// The parts of a page that are mirrored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum MirrorKind {
     /// A dialog or a glossary card.
     Dialog,
@@ -77,13 +74,11 @@ pub enum MirrorKind {
     /// The calculator in a lesson's step.
     Model,
     /// A tab of the side panel.
-    #[doc(hidden)]
     Tab,
 }
 
 /// A piece of a [`Mirror`]. It is not HTML, so text can never turn into markup.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum MirrorToken {
     /// Starts an element with this tag and these attributes.
     Open(String, Vec<(String, String)>),

@@ -8,7 +8,6 @@ use ha_lab_typed::NoText;
 
 /// Why the lesson in the page's address can't be opened.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum OpenError {
     /// The link is unusable.
     Link(LinkError),

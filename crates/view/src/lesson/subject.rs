@@ -16,7 +16,6 @@ use crate::stage::{Card, View};
 pub const STAGE_SIZES: [(f64, f64); 2] = [(900.0, 500.0), (375.0, 280.0)];
 
 /// Returns [`drawn_texts_about`] for a step that has no drawing options.
-#[doc(hidden)]
 pub fn texts_about(player: &Player, focus: &[(MachineId, String)], size: (f64, f64)) -> Vec<Vec<String>> {
     drawn_texts_about(player, focus, size, &Drawing::default())
 }
@@ -24,7 +23,6 @@ pub fn texts_about(player: &Player, focus: &[(MachineId, String)], size: (f64, f
 /// Returns the English texts on the cards of a step's subject, for a stage of this size. A machine without a card has none.
 ///
 /// Each machine comes with the words that its card has to show. They choose its mechanism.
-#[doc(hidden)]
 pub fn drawn_texts_about(
     player: &Player,
     focus: &[(MachineId, String)],
@@ -55,7 +53,6 @@ pub fn drawn_texts_about(
 
 /// Returns the machines that a text names, and then a database's clients if it mentions them. A name counts only if every
 /// translation has it, because "A" is also an English word.
-#[doc(hidden)]
 pub fn named_machines(text: &Text, names: &Names, config: &Config) -> Vec<MachineId> {
     let is_in = |text: &str, name: &str| {
         let is_boundary =
@@ -79,7 +76,6 @@ pub fn named_machines(text: &Text, names: &Names, config: &Config) -> Vec<Machin
 ///
 /// The window takes in each machine that still fits: the subject, the manager's record, those that don't run, the data nodes,
 /// and then the others from the bottom up.
-#[doc(hidden)]
 pub fn scroll_target(player: &Player, stage: &StageLayout, subject: &[MachineId], height: f64) -> Option<f64> {
     // A card has labels on its upper and lower edge.
     const MARGINS: (f64, f64) = (14.0, 6.0);

@@ -16,7 +16,6 @@ use crate::stage::manager::news::of_shards;
 
 /// The caption and the failover's progress.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Narration {
     /// The caption.
     pub caption: Caption,
@@ -26,7 +25,6 @@ pub struct Narration {
 
 /// How far a failover has come.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Progress {
     /// The steps of a failover in this system.
     pub steps: Vec<Step>,

@@ -18,7 +18,6 @@ fn is_of_replacement(player: &Player, step: Step) -> bool {
 }
 
 /// Whether the run has got as far as a step, if `current` is the one at the playhead. Unlike [`time_of`], this replays nothing.
-#[doc(hidden)]
 pub fn is_reached(player: &Player, step: Step, current: Option<Step>) -> bool {
     if is_of_replacement(player, step) {
         return of_replacement(player, step).is_some();

@@ -56,7 +56,6 @@ pub struct Breakdown {
 
 impl Breakdown {
     /// Returns what the service waited for in an incident, in the order in which each wait first occurred.
-    #[doc(hidden)]
     pub fn of(player: &Player, outage: &Incident, samples: &mut WaitSamples, lang: Lang) -> Self {
         let waits = totals(&outage.periods(player, samples));
         // Kubernetes has steps of its own with the same short names.
@@ -91,7 +90,6 @@ impl Breakdown {
     }
 
     /// Returns the lengths of a failover's phases, and last that of all other waits, so that incidents can be aligned.
-    #[doc(hidden)]
     pub fn columns(&self, lang: Lang) -> [BreakdownPhase; FAILOVER.len() + 1] {
         let named = failover_phases(lang, &|_| 0);
         let others = || self.phases.iter().filter(|phase| phase.id == "other");
@@ -116,7 +114,6 @@ impl Breakdown {
     }
 
     /// Returns the cause, unless it is unknown.
-    #[doc(hidden)]
     pub fn known_cause(&self) -> Option<Cause> {
         Some(self.cause).filter(|cause| *cause != Cause::Unknown)
     }

@@ -79,7 +79,6 @@ const MAX_BEHIND_OUTAGE: usize = 3;
 
 /// The changes that "What if" offers for a run. They are experiments, which haven't been simulated and may not help.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Suggestions {
     /// Changes of the settings that caused most of the outage. Each comes with a text that says how much.
     pub behind_outage: Vec<(Alternative, String)>,
@@ -96,7 +95,6 @@ impl Suggestions {
     }
 
     /// Like [`Self::of`], but if the run is an attempt at the `challenge`, only the changes that it allows.
-    #[doc(hidden)]
     pub fn in_challenge(player: &Player, outage: Option<usize>, challenge: Option<&Step>, lang: Lang) -> Self {
         let scenario = player.scenario();
         let challenge = challenge.filter(|step| allowed::is_attempt(step, scenario));
@@ -117,7 +115,6 @@ impl Suggestions {
     }
 
     /// Returns the text above the changes, which says that they aren't advice.
-    #[doc(hidden)]
     pub fn note(&self, lang: Lang) -> String {
         experiments(lang, self.is_restricted)
     }

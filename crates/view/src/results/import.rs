@@ -6,7 +6,6 @@ use ha_lab_text::results::import::{self as i18n, evidence};
 
 /// A titled table.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct List {
     /// The title.
     pub title: &'static str,
@@ -36,7 +35,6 @@ pub fn lists(lang: Lang, import: &Import) -> [List; 3] {
 }
 
 /// Returns the [`lists`], with that of the unconfirmed settings after the used ones if there are any.
-#[doc(hidden)]
 pub fn all_lists(lang: Lang, import: &Import) -> Vec<List> {
     let (t, own) = (lang.import(), evidence::fixed(lang));
     let rows = import.unconfirmed.iter().map(|row| {
@@ -52,7 +50,6 @@ pub fn all_lists(lang: Lang, import: &Import) -> Vec<List> {
 }
 
 /// Returns a sentence for each thing that a recovery needs, and that the files don't show.
-#[doc(hidden)]
 pub fn unseen(lang: Lang, import: &Import) -> Vec<String> {
     import.unseen.iter().map(|unseen| evidence::unseen(lang, unseen)).collect()
 }
@@ -63,7 +60,6 @@ pub fn notes(lang: Lang, import: &Import) -> Vec<String> {
 }
 
 /// Returns a sentence for each thing that is broken without any fault, worst first.
-#[doc(hidden)]
 pub fn problems(lang: Lang, import: &Import) -> Vec<String> {
     let defect = |defect| {
         let (title, text) = (i18n::defects::title(lang, defect), i18n::defects::explanation(lang, defect));
@@ -73,7 +69,6 @@ pub fn problems(lang: Lang, import: &Import) -> Vec<String> {
 }
 
 /// Returns the [`notes`] without what is broken or unseen, for a review, which shows those first.
-#[doc(hidden)]
 pub fn other_notes(lang: Lang, import: &Import) -> Vec<String> {
     let has_note = |file: &String| {
         import.notes.iter().any(|note| matches!(note, Note::Scope(ScopeNote::Unused(files)) if files.contains(file)))

@@ -3,7 +3,6 @@
 pub mod breakdown;
 pub mod compare;
 pub mod import;
-#[doc(hidden)]
 pub mod luck;
 pub mod metrics;
 pub mod noise;

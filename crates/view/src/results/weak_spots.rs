@@ -57,7 +57,6 @@ pub fn cells(lang: Lang, row: &Row, scenario: &Scenario, names: &Names) -> Cells
 
 /// A machine, zone or link without which requests keep failing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct WeakSpot<'a> {
     /// Its worst run.
     pub run: &'a FaultRun,
@@ -133,7 +132,6 @@ pub fn summary(lang: Lang, rows: &[Row], scenario: &Scenario, names: &Names) -> 
 }
 
 /// Returns the JSON name of what the summary rests on: `simulated`, or `none` if the service is down without a fault.
-#[doc(hidden)]
 pub fn verdict_name(rows: &[Row]) -> &'static str {
     if has_verdict(rows) { "simulated" } else { "none" }
 }

@@ -57,7 +57,6 @@ impl Figure {
     }
 
     /// Like [`layout`](Self::layout), but moves the rows closer together, as far as they can, to stay within a height.
-    #[doc(hidden)]
     pub fn layout_within(&self, width: f64, height: f64, shown: usize) -> Drawing {
         let mut canvas = Canvas::new(self, width, height);
         let shown = shown.min(self.rows.len());

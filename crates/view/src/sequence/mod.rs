@@ -126,7 +126,6 @@ impl Figure {
     }
 
     /// Returns the figure of a run in which nothing has happened yet: the lanes of a client and of the data nodes.
-    #[doc(hidden)]
     pub fn empty(player: &Player, options: &Options, lang: Lang) -> Self {
         let (names, layout) = (Names::of_player(player), player.run().layout());
         let machines =
@@ -141,7 +140,6 @@ impl Figure {
     }
 
     /// Returns a run's figure with its author's words. `choose` finds the rows, unless the system is the paper's Raft.
-    #[doc(hidden)]
     pub fn of_run(
         player: &Player,
         options: &Options,
@@ -156,7 +154,6 @@ impl Figure {
     }
 
     /// Says why a run has no figure.
-    #[doc(hidden)]
     pub fn missing(player: &Player, options: &Options, lang: Lang) -> &'static str {
         match player.scenario().paper_raft() {
             Some(_) => ha_lab_text::stage::paper_raft::board::texts(lang).no_sequence,

@@ -172,7 +172,6 @@ fn lane_state(status: Status) -> LaneState {
 
 impl Figure {
     /// Returns the figure of a run of the paper's Raft up to its playhead, or `None` if nothing has happened.
-    #[doc(hidden)]
     pub fn of_paper_raft(player: &Player, options: &Options, lang: Lang) -> Option<Self> {
         let start =
             player.now().us().saturating_sub(if player.scenario().is_by_hand() { u64::MAX } else { HISTORY_US });

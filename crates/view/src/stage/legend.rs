@@ -25,7 +25,6 @@ const BAR: &str = "M-7 -2.5h14v5h-14z";
 
 /// An entry of the legend.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Key {
     /// The symbol, as path data in a square of 14 around the origin.
     pub d: &'static str,

@@ -12,12 +12,10 @@ pub mod failed_requests;
 pub mod layout;
 pub mod legend;
 mod links;
-#[doc(hidden)]
 pub mod lock;
 pub mod manager;
 pub mod marks;
 pub mod messages;
-#[doc(hidden)]
 pub mod paper_raft;
 pub mod partition;
 mod picture;
@@ -32,10 +30,8 @@ mod wire;
 
 pub use self::card::{Card, Control, Form, Gauge, Meter, Parts, Tag, TextBox};
 pub use self::database::{LinkState, is_cut_at_far_end, router_name};
-#[doc(hidden)]
 pub use self::links::WireLabel;
 pub use self::picture::{FailureLabel, HubLabel, Picture, View};
-#[doc(hidden)]
 pub use self::subset::Subset;
 pub use self::traffic::{Paths, Traffic};
 pub use self::wire::{Wire, WireState};

@@ -34,7 +34,6 @@ pub struct View<'a> {
     /// The playback speed, which decides how long a failure stays labelled.
     pub speed_permille: u32,
     /// Whether a lesson shows it. Its cards then leave the replication mode to the step's text.
-    #[doc(hidden)]
     pub is_in_lesson: bool,
 }
 

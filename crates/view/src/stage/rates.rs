@@ -135,7 +135,6 @@ pub(crate) fn with_retries(player: &Player) -> Option<f64> {
 
 /// What a label on the chart describes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Series {
     /// The users' requests with their retries.
     Retries,
@@ -158,7 +157,6 @@ impl Series {
 
 /// A label on the chart.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct RateLabel {
     /// What it describes.
     pub series: Series,

@@ -9,7 +9,6 @@ use crate::drawing::geometry::Point;
 
 /// What a link shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum WireState {
     /// It carries no requests.
     Idle,
@@ -45,7 +44,6 @@ pub enum WireState {
 
 impl WireState {
     /// Returns the color of its arrowheads.
-    #[doc(hidden)]
     pub fn head_colour(self) -> &'static str {
         if self == Self::Used { "--accent" } else { self.style().1 }
     }
@@ -81,7 +79,6 @@ pub(super) fn replication_state(world: &World<Ha>, (a, b): (MachineId, MachineId
 
 /// A link as it is drawn.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Wire {
     /// Its index in [`StageLayout::links`](crate::stage::layout::StageLayout::links).
     pub link: usize,
@@ -94,9 +91,7 @@ pub struct Wire {
     /// The position of the button that repairs it, if it is broken by itself and not by a partition.
     pub handle: Option<Point>,
     /// The path data of its arrowheads, which may be empty.
-    #[doc(hidden)]
     pub heads: String,
     /// What it carries.
-    #[doc(hidden)]
     pub label: Option<super::WireLabel>,
 }

@@ -13,7 +13,6 @@ const SECOND: Micros = 1_000_000;
 
 /// What the timeline's chart shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ChartKind {
     /// The users' requests per second, split into served, failed and pending.
     #[default]
@@ -114,7 +113,6 @@ impl TimelineChart {
 
     /// Creates the chart of a run up to `now`. Failures are where the status has them, although the requests that a fault
     /// breaks were sent a little before it.
-    #[doc(hidden)]
     pub fn of(kind: ChartKind, recorder: &MetricsRecorder, now: SimTime) -> Self {
         let mut chart = Self::new(kind, &recorder.traffic(now));
         if kind == ChartKind::Requests {
@@ -141,14 +139,12 @@ impl TimelineChart {
     }
 
     /// Returns the area of the requests without an outcome, which lies on top of the failed ones. `None` if there are none.
-    #[doc(hidden)]
     pub fn pending_area(&self, scale: Scale) -> Option<String> {
         let has_pending = self.columns.iter().any(|column| column.pending > 0.0);
         has_pending.then(|| self.polygon(scale, |column| column.value + column.failed, Column::sent))
     }
 
     /// Returns the area of the load that retries add to the users' requests. `None` if there were none.
-    #[doc(hidden)]
     pub fn retry_area(&self, scale: Scale) -> Option<String> {
         self.columns
             .iter()
@@ -181,7 +177,6 @@ impl TimelineChart {
     }
 
     /// Returns the height of a value, as a share of the chart's.
-    #[doc(hidden)]
     pub fn level(&self, value: f64) -> f64 {
         ((value - self.range.0) / (self.range.1 - self.range.0)).clamp(0.0, 1.0)
     }
@@ -302,7 +297,6 @@ fn round_up(value: f64) -> f64 {
 
 /// Where the label of a mark goes.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct MarkLabel {
     /// Whether the label ends at the mark, instead of starting there.
     pub is_before: bool,

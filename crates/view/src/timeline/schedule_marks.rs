@@ -7,7 +7,6 @@ use ha_lab_systems::ha::Impact;
 
 /// A mark for one or more scheduled actions that are too close together to be told apart.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct ScheduleMark<'a> {
     /// The left edge, as a fraction of the timeline's width.
     pub share: f64,
@@ -31,7 +30,6 @@ impl<'a> ScheduleMark<'a> {
 }
 
 /// Returns the least width of a mark, as a fraction of the timeline's width.
-#[doc(hidden)]
 pub fn min_mark_width(is_narrow: bool) -> f64 {
     if is_narrow { 0.12 } else { 0.045 }
 }

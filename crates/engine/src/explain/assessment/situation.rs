@@ -9,7 +9,6 @@ use crate::explain::{Belief, Condition, Reason};
 
 /// What the system is doing.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Situation {
     /// Nothing is wrong. This node is the master, and those are its standbys.
     Healthy(MachineId, Vec<MachineId>),
@@ -31,10 +30,8 @@ pub enum Situation {
     /// There is no master, and no candidate yet. This is who has to choose one.
     Vacant(Decider),
     /// No node is primary, and Patroni's agents have to take the leader lock.
-    #[doc(hidden)]
     LeaderRace,
     /// There is no master, and the real program's rules exclude this node and the others.
-    #[doc(hidden)]
     Held(MachineId, ha_lab_systems::ha::product::Hold),
     /// These nodes are requesting votes.
     Campaign(Vec<MachineId>),
@@ -61,12 +58,9 @@ pub enum Situation {
     /// Enough voters are up, but no side of a partition has a majority of them.
     NoSideHasMajority,
     /// Requests fail for this reason.
-    #[doc(hidden)]
     Failing(Reason),
     /// These machines have this fault.
-    #[doc(hidden)]
     Faulty(Defect, Vec<MachineId>),
     /// A pool's load is above its capacity.
-    #[doc(hidden)]
     PoolOverloaded(Load),
 }

@@ -114,7 +114,6 @@ pub enum Defect {
     /// It has applied a poison write. A chain has the rule by which it refuses instead.
     BadData,
     /// Its agent is down, while its database runs.
-    #[doc(hidden)]
     AgentDown,
 }
 

@@ -88,7 +88,6 @@ pub enum Condition {
         is_minority: bool,
     },
     /// The state of the Kubernetes cluster, and whether it makes requests fail.
-    #[doc(hidden)]
     Kubernetes(ClusterState, bool),
 }
 

@@ -13,7 +13,6 @@ use super::{Product, Setting, Unit, combined, fields, is_same_name, letters, vrr
 
 /// A document with settings applied.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Applied {
     /// The changed document. Only the settings have been validated.
     pub document: Value,
@@ -23,7 +22,6 @@ pub struct Applied {
 
 /// The value of a setting in a document.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Reading<'a> {
     /// The setting.
     pub setting: &'a Setting,
@@ -37,7 +35,6 @@ pub struct Reading<'a> {
 
 /// A setting that was rejected.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SettingError {
     /// The setting's position in the given list.
     pub index: usize,

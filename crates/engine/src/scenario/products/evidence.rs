@@ -38,20 +38,17 @@ pub fn tables_of(scenario: &Scenario) -> Vec<&'static Product> {
 }
 
 impl Product {
-    #[doc(hidden)]
     pub fn coverage(&self) -> Coverage {
         let compared = self.settings.iter().filter(|setting| self.evidence_for(setting) == Evidence::Compared).count();
         Coverage { evidence: self.evidence(), settings: self.settings.len(), compared }
     }
 
-    #[doc(hidden)]
     pub fn evidence(&self) -> Evidence {
         let best = self.settings.iter().map(|setting| self.evidence_for(setting)).max();
         best.filter(|_| self.complete || self.own_rules).unwrap_or(Evidence::TimingsOnly)
     }
 
     /// A product that has another model as a tier is compared only as that.
-    #[doc(hidden)]
     pub fn evidence_for(&self, setting: &Setting) -> Evidence {
         if self.service_settings.is_empty() && self.compared.contains(&setting.name) {
             Evidence::Compared

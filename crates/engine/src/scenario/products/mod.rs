@@ -54,10 +54,8 @@ use std::ops::RangeInclusive;
 use std::sync::LazyLock;
 
 pub use apply::{Applied, Reading, SettingError, SettingProblem};
-#[doc(hidden)]
 pub use evidence::{Coverage, Evidence, tables_of};
 pub(super) use overview::overviews;
-#[doc(hidden)]
 pub use overview::{Overview, overview, overviews_of};
 use serde::Deserialize;
 use serde_json::Value;
@@ -95,7 +93,6 @@ const TABLES: &[&str] = &tables![
 /// The table of one real system.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Product {
     /// The name in scenarios and on the command line, such as `redis-sentinel`.
     pub name: String,
@@ -243,7 +240,6 @@ fn letters(name: &str) -> impl Iterator<Item = char> {
 }
 
 /// Whether a name means Redis Cluster, which must not be taken for a misspelling of Redis Sentinel.
-#[doc(hidden)]
 pub fn is_redis_cluster(name: &str) -> bool {
     ["redis-cluster", "valkey-cluster", "redis集群"].iter().any(|known| is_same_name(name, known))
 }

@@ -18,7 +18,6 @@ use super::{SettingProblem, is_same_name};
 /// A setting under the product's own name.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Setting {
     /// The name in the product's configuration, such as `loop_wait`.
     pub name: String,
@@ -53,7 +52,6 @@ pub struct Setting {
     #[serde(default)]
     synonyms: BTreeMap<String, String>,
     /// Whether the nodes may have different values, which are written as a list in brackets.
-    #[doc(hidden)]
     #[serde(default)]
     pub per_node: bool,
     /// What the setting does in the simulation.
@@ -73,7 +71,6 @@ fn verified() -> Status {
 /// The kind of value that a setting takes.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Unit {
     /// A time; a bare number is in milliseconds.
     Milliseconds,

@@ -8,7 +8,6 @@ use super::{Action, Run, Target};
 
 /// An action that was applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct AppliedAction {
     /// When it was applied.
     pub at: SimTime,
@@ -24,7 +23,6 @@ pub struct AppliedAction {
 
 impl Run {
     /// Like [`Self::run_until`], but also lists the scheduled actions that are applied.
-    #[doc(hidden)]
     pub fn run_and_list(&mut self, until: SimTime, sink: &mut impl Sink<Ha>, applied: &mut Vec<AppliedAction>) {
         while let Some(at) = self.plan.next_at().filter(|at| *at <= until) {
             self.run_world_until(at, sink);
@@ -37,7 +35,6 @@ impl Run {
     }
 
     /// Returns what an action would hit now, or `None` if it can't be applied.
-    #[doc(hidden)]
     pub fn would_hit(&self, origin: Origin, action: &Action) -> Option<AppliedAction> {
         let faults = self.faults_that_change(origin, action).ok()?;
         let mut resolved = action.clone();

@@ -19,7 +19,6 @@ impl Scenario {
 impl Run {
     /// Returns the values that the user has given the writes so far, from write number 1 to the last that has one. The others
     /// have an empty string.
-    #[doc(hidden)]
     pub fn written_values(&self) -> &[String] {
         &self.written_values
     }

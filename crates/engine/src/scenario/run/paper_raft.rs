@@ -13,7 +13,6 @@ use crate::scenario::systems::paper_raft::broken_by;
 
 /// Why a step of the paper's Raft can't be done.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum StepError {
     /// The system has no such step.
     #[error("expected {0}")]

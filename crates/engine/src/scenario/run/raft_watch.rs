@@ -38,7 +38,6 @@ impl RaftWatch {
     }
 }
 
-#[doc(hidden)]
 impl Run {
     /// Returns the property of the paper's Raft whose violation has ended the run.
     pub fn raft_violation(&self) -> Option<Violation> {

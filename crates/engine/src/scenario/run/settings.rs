@@ -35,7 +35,6 @@ impl Run {
     }
 
     /// Returns the number of app servers up to the last one that isn't drained.
-    #[doc(hidden)]
     pub fn apps_in_use(&self) -> u8 {
         if let Some(cluster) = cluster(&self.world) {
             return cluster.replicas;

@@ -169,7 +169,6 @@ impl Setup {
     }
 
     /// Returns the option that counts the machines of a kind, and the most machines of that kind, spares included.
-    #[doc(hidden)]
     pub fn count_mut(&mut self, kind: Target) -> Option<(&mut u8, usize)> {
         self.options_mut().count_mut(kind)
     }

@@ -14,7 +14,6 @@ use crate::scenario::{Action, Actual, Clients, Jvm, Machines, Network, Rule, Sce
 
 /// A requirement of the paper's Raft. Its message is what was expected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum RaftRule {
     /// The terms in a log never fall.
     TermsRise,
@@ -194,7 +193,6 @@ fn check_logs(raft: &PaperRaft, rules: &mut Checker<'_>) {
 }
 
 /// Reads the terms of a log, such as `1 1 2` or `1, 1, 2`. A dash stands for an empty log. Returns the first word that is no term.
-#[doc(hidden)]
 pub fn read_log(text: &str) -> Result<Vec<u32>, &str> {
     let text = text.trim().trim_start_matches('[').trim_end_matches(']');
     let words = text.split(|ch: char| ch.is_whitespace() || ",，、".contains(ch));

@@ -13,7 +13,6 @@ use crate::scenario::{Actual, Clients, Jvm, KubernetesRule, Router, Target};
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Stateless {}
 
 impl HasOptions for Stateless {

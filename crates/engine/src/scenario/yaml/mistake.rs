@@ -15,7 +15,6 @@ use crate::scenario::{Actual, Expected, Mismatch, Problem, Problems, closest};
 /// Why a text is not a scenario.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the scenario has a mistake on line {}", self.line())]
-#[non_exhaustive]
 pub struct ReadError {
     /// At least one mistake, in the order of the text.
     pub mistakes: Vec<Mistake>,
@@ -23,7 +22,6 @@ pub struct ReadError {
 
 /// One mistake in a text.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Mistake {
     /// The line, from 1.
     pub line: usize,
@@ -125,15 +123,12 @@ pub enum MistakeKind {
     /// The line is an ordinary one, but the lab can't run it.
     Unsupported(Unsupported),
     /// The line has the first action past this limit.
-    #[doc(hidden)]
     TooManyActions(usize),
     /// The line has the first caption or highlight past this limit.
-    #[doc(hidden)]
     TooManyCaptions(usize),
 }
 
 /// Why the lab can't run an ordinary line.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Unsupported {
     /// The machine doesn't run this daemon as a process of its own.
@@ -257,7 +252,6 @@ pub enum Wanted {
     /// Two different zones.
     TwoZones,
     /// A value of `x`.
-    #[doc(hidden)]
     WrittenValue,
 }
 

@@ -133,7 +133,6 @@ pub fn read_machine(text: &str, scenario: &Scenario) -> Result<Target, ReadError
 }
 
 /// Returns the machines that a name stands for. It may also be that of a group or a zone.
-#[doc(hidden)]
 pub fn read_machines(text: &str, scenario: &Scenario) -> Option<Vec<Target>> {
     Directory::of(scenario).find(text)
 }

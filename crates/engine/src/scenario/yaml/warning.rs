@@ -2,7 +2,6 @@
 
 /// A line that was read in one of two ways.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Warning {
     /// The line, from 1.
     pub line: usize,
@@ -66,12 +65,9 @@ pub enum WarningKind {
         is_session: bool,
     },
     /// Kubernetes rejects the Deployment, because its progress deadline isn't longer than `minReadySeconds`.
-    #[doc(hidden)]
     DeadlineBeforeReady { deadline_us: u64, min_ready_us: u64 },
     /// Several machines have keepalived's highest priority, and this one starts with the virtual IP.
-    #[doc(hidden)]
     PriorityTie(String),
     /// keepalived's `state MASTER` cancels this setting.
-    #[doc(hidden)]
     CancelledByState(String),
 }

@@ -108,7 +108,6 @@ impl MasterStandby {
     }
 
     /// Returns the number of standbys that are never promoted automatically, for any reason.
-    #[doc(hidden)]
     pub fn excluded_standbys(&self) -> u8 {
         let is_paused = self.agent().is_some_and(|agent| agent.pause);
         let is_never_synchronous = |index| {
@@ -119,7 +118,6 @@ impl MasterStandby {
             - others.filter(|index| !is_paused && !self.excludes(*index) && !is_never_synchronous(*index)).count() as u8
     }
 
-    #[doc(hidden)]
     pub fn agent(&self) -> Option<crate::ha::manager::Agent> {
         if let Decision::Manager(lease) = &self.decision { lease.agent } else { None }
     }
@@ -293,7 +291,6 @@ impl HasOptions for Decision {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Monitor {
     /// How long automatic failover is blocked after a failover (MHA: `last_failover_minute`, orchestrator:
     /// `RecoveryPeriodBlockSeconds`).

@@ -78,7 +78,6 @@ pub struct Pending {
 
 impl Pending {
     /// Whether it has failed, and waits for its next attempt.
-    #[doc(hidden)]
     pub fn is_backing_off(&self) -> bool {
         self.attempt > 0 && self.started.is_none()
     }

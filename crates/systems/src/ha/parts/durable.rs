@@ -47,23 +47,17 @@ pub struct Durable {
     /// For a data node: until when automatic failover is blocked, by its own clock.
     pub cooldown_until: LocalTime,
     /// Whether a monitor has replaced this master, and the operator has not rejoined it.
-    #[doc(hidden)]
     pub replaced: bool,
     /// The objects of the Kubernetes control plane. They have a backup, so they outlast a lost disk.
-    #[doc(hidden)]
     pub cluster: Option<Rc<Cluster>>,
     /// The pod that an app machine runs, and its node.
-    #[doc(hidden)]
     pub pod: Option<(PodSpec, MachineId)>,
     /// What the user's program has saved.
-    #[doc(hidden)]
     pub script: Option<Rc<crate::ha::script::Disk>>,
     /// For a node that doesn't sync every write: the last log index that it has synced. Later entries are in the page cache, so
     /// they survive only a crash of the process.
-    #[doc(hidden)]
     pub flushed: Option<u32>,
     /// What a server of the paper's Raft has saved since the start.
-    #[doc(hidden)]
     pub paper_raft: Option<Rc<crate::ha::paper_raft::Persistent>>,
 }
 
@@ -120,22 +114,16 @@ pub enum Write {
     /// Until when automatic failover is blocked.
     Cooldown(LocalTime),
     /// Sets [`Durable::replaced`].
-    #[doc(hidden)]
     Replaced(bool),
     /// Replaces the objects of the Kubernetes control plane.
-    #[doc(hidden)]
     Cluster(Rc<Cluster>),
     /// Installs a pod on this node, unless the machine has it already.
-    #[doc(hidden)]
     Pod(PodSpec, MachineId),
     /// Replaces [`Durable::script`].
-    #[doc(hidden)]
     Script(Rc<crate::ha::script::Disk>),
     /// Sets [`Durable::flushed`] to the end of the log.
-    #[doc(hidden)]
     Flush,
     /// The whole state of a server of the paper's Raft.
-    #[doc(hidden)]
     PaperRaft(Rc<crate::ha::paper_raft::Persistent>),
 }
 

@@ -18,11 +18,9 @@ pub(super) mod growth;
 pub(super) mod lease;
 pub(super) mod link;
 pub(super) mod log;
-#[doc(hidden)]
 pub mod own_value;
 pub mod protection;
 pub(super) mod route;
-#[doc(hidden)]
 pub mod script;
 pub(super) mod shutdown;
 pub(super) mod slots;

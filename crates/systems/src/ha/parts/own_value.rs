@@ -60,7 +60,6 @@ impl OwnRequest {
 
 impl RequestId {
     /// Returns the request, if it is about `x`.
-    #[doc(hidden)]
     pub fn own(self) -> Option<OwnRequest> {
         OwnRequest::of_ordinal(self.ordinal).filter(|_| !self.is_probe)
     }
@@ -73,7 +72,6 @@ impl RequestId {
 
 impl Entry {
     /// Returns the value that the entry gives `x`, if it writes `x`.
-    #[doc(hidden)]
     pub fn own_value(&self) -> Option<u8> {
         Some(self.request.filter(|_| self.op.key == KEY)?.own()?.number)
     }

@@ -21,7 +21,6 @@ pub(in crate::ha) struct Shutdown {
 
 impl Node {
     /// Whether the process has been told to stop, and hasn't exited yet.
-    #[doc(hidden)]
     pub fn is_stopping(&self) -> bool {
         match &self.kind {
             NodeKind::Data(node) => node.is_stopping(),

@@ -60,7 +60,6 @@ pub(in crate::ha) struct QuorumState {
 
 /// The confirmations that a master currently needs for each write.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct Confirmations {
     /// The standbys whose confirmations count.
     pub from: u8,
@@ -77,7 +76,6 @@ impl WriteQuorum {
     }
 
     /// Returns the quorum of a master with these options.
-    #[doc(hidden)]
     pub fn of(nodes: &crate::ha::config::NodeConfig) -> Self {
         Self { lowers_count: nodes.agent().is_some(), ..Self::new(nodes.replication, nodes.standbys) }
     }

@@ -16,7 +16,6 @@ const TURNAROUND_US: Micros = 1_000_000;
 
 impl Config {
     /// Whether the database's proxies run HAProxy.
-    #[doc(hidden)]
     pub fn has_haproxy_router(&self) -> bool {
         matches!(self.router, Router::Proxy(proxy) if proxy.haproxy || self.agent().is_some())
     }

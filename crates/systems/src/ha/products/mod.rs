@@ -20,9 +20,7 @@ mod mha;
 pub(super) mod mongodb;
 pub(super) mod mysql;
 pub(super) mod orchestrator;
-#[doc(hidden)]
 pub mod patroni;
-#[doc(hidden)]
 pub mod product;
 pub(super) mod redis;
 pub mod sentinel;

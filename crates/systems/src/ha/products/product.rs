@@ -15,7 +15,6 @@ pub enum ProductKind {
     Mha,
     Redis,
     ZooKeeper,
-    #[doc(hidden)]
     MongoDb,
     Orchestrator,
 }

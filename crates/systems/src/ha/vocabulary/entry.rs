@@ -87,10 +87,8 @@ pub struct Snapshot {
     /// Whether the snapshot includes a poison write.
     pub poisoned: bool,
     /// How many of the entries were probes, which don't count as replication lag.
-    #[doc(hidden)]
     pub probes: u32,
     /// The newest version of the user's own value.
-    #[doc(hidden)]
     pub own_version: Pos,
 }
 

@@ -8,7 +8,6 @@ use crate::ha::message::Command;
 
 /// The properties of a fault. Most faults have none of them.
 #[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 pub struct FaultDescriptor {
     /// Menus offer it only for a machine with a disk.
     pub needs_disk: bool,

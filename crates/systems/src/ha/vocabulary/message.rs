@@ -296,19 +296,14 @@ pub enum Message {
         version: Option<Pos>,
     },
     /// A call between two Patroni agents.
-    #[doc(hidden)]
     Patroni(crate::ha::patroni::Call),
     /// The operating system has accepted the connection of a health check.
-    #[doc(hidden)]
     Accepted { round: u32 },
     /// A message of Kubernetes.
-    #[doc(hidden)]
     Kubernetes(crate::ha::kubernetes::Message),
     /// Between nodes that run the user's program.
-    #[doc(hidden)]
     Script(Box<crate::ha::script::Message>),
     /// A message of the paper's Raft.
-    #[doc(hidden)]
     PaperRaft(crate::ha::paper_raft::Message),
 }
 
@@ -392,25 +387,18 @@ pub enum Timer {
     /// An app server leaves read-only mode.
     ReadOnly,
     /// A wait of Patroni's agent ends.
-    #[doc(hidden)]
     Agent,
     /// MongoDB: a new primary stops waiting for silent members.
-    #[doc(hidden)]
     PrimaryCatchUp,
     /// A master replicates the user's delayed write.
-    #[doc(hidden)]
     DelayedWrite,
     /// A Redis node checks its save points, or its append-only file is synced.
-    #[doc(hidden)]
     Persist,
     /// A timer of Kubernetes.
-    #[doc(hidden)]
     Kubernetes(crate::ha::kubernetes::Timer),
     /// The next tick of the user's program.
-    #[doc(hidden)]
     Script,
     /// A PostgreSQL replica's next attempt to connect to its primary.
-    #[doc(hidden)]
     WalReceiver,
 }
 
@@ -482,10 +470,8 @@ pub enum Command {
     /// An app server has been added.
     AddApp(MachineId),
     /// A client group writes or reads the user's own value.
-    #[doc(hidden)]
     Own(crate::ha::own_value::OwnRequest),
     /// A command to the control plane of Kubernetes.
-    #[doc(hidden)]
     Kubernetes(crate::ha::kubernetes::Command),
     /// The agent stops its database, and starts it again.
     DatabaseRestart,

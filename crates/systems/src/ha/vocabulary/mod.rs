@@ -10,7 +10,6 @@
 
 pub mod action;
 pub(super) mod brief;
-#[doc(hidden)]
 pub mod decision;
 pub mod entry;
 pub(super) mod fault;
@@ -23,7 +22,5 @@ pub(super) mod part;
 pub mod roles;
 pub(super) mod setting;
 pub(super) mod target;
-#[doc(hidden)]
 pub mod topic;
-#[doc(hidden)]
 pub mod wait;

@@ -6,12 +6,10 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(from = "Vec<u8>", into = "Vec<u8>")]
-#[non_exhaustive]
 pub struct NodeSet(pub(in crate::ha) u8);
 
 impl NodeSet {
     /// Returns the set after a node has been removed from the system, which renumbers those after it.
-    #[doc(hidden)]
     #[must_use]
     pub fn without(self, node: u8) -> Self {
         Self(bits(indexes(self.0).filter(|index| *index != node).map(|index| index - u8::from(index > node))))

@@ -83,7 +83,6 @@ pub enum FencedBy {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 #[repr(u8)]
-#[non_exhaustive]
 pub enum Deferral {
     /// The last failover was too recent.
     Cooldown = 1,
@@ -94,7 +93,6 @@ pub enum Deferral {
 /// What an agent reports about the database that it supervises.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum AgentNote {
     /// The database process died.
     Crashed,
@@ -115,13 +113,10 @@ pub enum AgentNote {
         limit: u32,
     },
     /// The agent restarts the database on the operator's command, which takes at most this long.
-    #[doc(hidden)]
     RestartOrdered { takes_us: Micros },
     /// The agent exits, and leaves the database running.
-    #[doc(hidden)]
     Exited,
     /// The agent has started again, beside a database that is running.
-    #[doc(hidden)]
     Resumed,
 }
 
@@ -538,10 +533,8 @@ pub enum Note {
     /// What an agent reports.
     Agent(AgentNote),
     /// A product's own rules keep this node from becoming master.
-    #[doc(hidden)]
     Held(crate::ha::product::Hold),
     /// The fate of a write that was sent to Kafka with `acks=0`. It has no version if it never reached the log.
-    #[doc(hidden)]
     Produced { key: u8, id: RequestId, version: Option<Pos> },
     /// A pool worker, balancer or proxy refuses new requests, and will exit once those in progress are finished.
     ShuttingDown,
@@ -550,10 +543,8 @@ pub enum Note {
     /// The machine has run into a limit of the simulator. There is a note for each request, message or write that it affects.
     LimitReached(Limit),
     /// A write of the user's own value is at this position of the node's log.
-    #[doc(hidden)]
     Logged { id: RequestId, pos: Pos },
     /// An event of Kubernetes.
-    #[doc(hidden)]
     Kubernetes(crate::ha::kubernetes::Note),
     /// A decision of a server of the paper's Raft.
     PaperRaft(ha_lab_consensus::paper::Note),

@@ -413,26 +413,22 @@ impl Part {
     }
 
     /// Returns the descriptor of the machine's kind.
-    #[doc(hidden)]
     pub fn descriptor(self) -> &'static MachineDescriptor {
         self.split().0
     }
 
     /// Returns the machine's index among those of its kind.
-    #[doc(hidden)]
     pub fn index(self) -> u8 {
         self.split().1
     }
 
     /// Returns the fixed target for the machine.
-    #[doc(hidden)]
     pub fn target(self) -> Target {
         let (kind, index) = self.split();
         (kind.target)(index)
     }
 
     /// Whether the machine serves requests in a service's tiers, so that it can have a gray failure.
-    #[doc(hidden)]
     pub fn is_tier_server(self) -> bool {
         matches!(self.descriptor().function, Function::App | Function::SideServer)
     }
@@ -455,7 +451,6 @@ impl DefaultName {
 
 impl Layout {
     /// Returns the machine that `target` names, or `None` if it is a role or doesn't exist.
-    #[doc(hidden)]
     pub fn machine(&self, target: Target) -> Option<MachineId> {
         let (kind, index) = target.part()?.split();
         (kind.machines)(self).get(usize::from(index)).copied()

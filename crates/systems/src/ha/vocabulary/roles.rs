@@ -22,7 +22,6 @@ pub struct Roles {
     /// The machines on which keepalived was last seen as master, as a bit set.
     vrrp_masters: u32,
     /// The machine that holds keepalived's virtual IP, or held it last.
-    #[doc(hidden)]
     pub vip_holder: Option<MachineId>,
 }
 

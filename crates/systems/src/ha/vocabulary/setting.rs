@@ -95,7 +95,6 @@ pub struct Setting(u16);
 
 impl Setting {
     /// `clients.attempts`, which every system has.
-    #[doc(hidden)]
     pub const ATTEMPTS: Self = Self(0);
 
     /// Returns every setting. An optional feature comes before its own options.
@@ -118,25 +117,21 @@ impl Setting {
     }
 
     /// Returns the path of the object that a scenario needs in order to have this setting.
-    #[doc(hidden)]
     pub fn object(self) -> &'static str {
         self.entry().object
     }
 
     /// Returns the optional feature whose option this is.
-    #[doc(hidden)]
     pub fn parent(self) -> Option<Self> {
         Self::at(self.path().rsplit_once('.')?.0)
     }
 
     /// Returns the tier whose machines apply it.
-    #[doc(hidden)]
     pub fn tier(self) -> Tier {
         self.entry().tier
     }
 
     /// Returns its type, range and unit.
-    #[doc(hidden)]
     pub fn field(self) -> Field {
         self.entry().field
     }
@@ -183,7 +178,6 @@ impl schemars::JsonSchema for Setting {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(untagged)]
-#[non_exhaustive]
 pub enum SettingValue {
     /// Whether a flag or an optional feature is on. A feature that is switched on has its default options.
     Switch(bool),

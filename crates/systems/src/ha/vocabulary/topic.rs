@@ -104,7 +104,6 @@ fn vote(is_pre_vote: bool) -> Topic {
     if is_pre_vote { Topic::PreVote } else { Topic::Vote }
 }
 
-#[doc(hidden)]
 impl Message {
     /// Returns the message's topic, and whether it is an answer.
     pub fn topic(&self) -> (Topic, bool) {

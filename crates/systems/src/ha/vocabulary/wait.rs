@@ -318,7 +318,6 @@ impl Query<'_> {
 
 impl Config {
     /// Returns what a machine would still have to wait for after a repair or a start, whatever its state is then.
-    #[doc(hidden)]
     pub fn wait_after_repair(&self, machine: MachineId, query: Query<'_>) -> Wait {
         let needs_role =
             matches!(query.goal, Goal::Serve | Goal::Lead(_)) && !(query.is_read && self.clients.reads_anywhere);
@@ -334,7 +333,6 @@ impl Config {
 
 impl Node {
     /// Returns what this process has to wait for. A process that has no part in the goal waits for nothing.
-    #[doc(hidden)]
     pub fn wait(&self, query: Query<'_>) -> Wait {
         let takes_request =
             matches!(query.goal, Goal::Serve | Goal::Accept | Goal::Respond | Goal::Check { .. } | Goal::Probe(_));
@@ -363,7 +361,6 @@ impl Node {
     }
 
     /// Returns the hops on which this process passes requests on, each with the machines that get them now.
-    #[doc(hidden)]
     pub fn callees(&self) -> Vec<(Hop, Vec<MachineId>)> {
         match &self.kind {
             NodeKind::Client(client) => vec![client.callees()],

@@ -60,7 +60,6 @@ impl Level {
 
 /// Which requests fail while the service is degraded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum Degradation {
     /// Only those of some client groups, given as a bit set.
     ClientGroups(u8),
@@ -80,7 +79,6 @@ pub enum Degradation {
 
 /// The status of the service at one instant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ServiceStatus {
     /// Up, degraded or down.
     pub level: Level,
@@ -96,7 +94,6 @@ pub struct ServiceStatus {
 
 /// One fault and its aftermath: a period in which the service was not up, including short recoveries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ServiceIncident {
     /// The incident's number in the run, starting at 1.
     pub number: u64,

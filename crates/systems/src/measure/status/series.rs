@@ -14,7 +14,6 @@ const PAGE: usize = 16;
 
 /// The requests that were first sent in one period. While users send fewer than 40 a second, probes count as requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct TrafficBucket {
     /// The start of the period.
     pub from: SimTime,
@@ -31,19 +30,14 @@ pub struct TrafficBucket {
     /// How many the users sent, without any probes.
     pub requests: u64,
     /// How many of the users' own requests succeeded within the client timeout.
-    #[doc(hidden)]
     pub served_requests: u64,
     /// How many of the users' own requests failed.
-    #[doc(hidden)]
     pub failed_requests: u64,
     /// The mean share of successes that the status has counted in the period, if it has counted any.
-    #[doc(hidden)]
     pub share: Option<Share>,
     /// How many retries a service's clients sent in the period, also of earlier requests.
-    #[doc(hidden)]
     pub retries: u64,
     /// Whether the users' request rate was changed in the period.
-    #[doc(hidden)]
     pub changes_load: bool,
     /// How many of those served were answered by a fallback.
     pub fallbacks: u64,

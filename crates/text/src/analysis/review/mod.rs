@@ -1,8 +1,6 @@
 //! Texts for the review of an imported configuration.
 
-#[doc(hidden)]
 pub mod deployment;
-#[doc(hidden)]
 pub mod questions;
 
 use ha_lab_engine::scenario::Action;

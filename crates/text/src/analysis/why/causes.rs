@@ -14,7 +14,6 @@ use crate::{Lang, Names, action_among, count, on_axis, times};
 
 texts! {
     /// The fixed texts of the answer.
-    #[non_exhaustive]
     AnswerTexts;
 
     replay: "Replay", "重放";

@@ -13,22 +13,16 @@ use crate::playback::explain::master_word;
 use crate::texts::texts;
 use crate::{Lang, Names, Terminology, clock, duration, event, on_axis};
 
-#[doc(hidden)]
 pub mod account;
-#[doc(hidden)]
 pub mod amount;
-#[doc(hidden)]
 pub mod causes;
-#[doc(hidden)]
 pub mod chain;
 pub(crate) mod phase;
 
-#[doc(hidden)]
 pub use phase::wait_label;
 
 texts! {
     /// The fixed texts of the dialog that explains an outage.
-    #[non_exhaustive]
     WhyTexts;
 
     title: "Why this outage?", "这次中断的原因";
@@ -107,7 +101,6 @@ pub fn fault_at(lang: Lang, at: SimTime, fault: &Fault<Ha>, names: &Names) -> St
 }
 
 /// Says how a split brain came about, and how long it lasts. `took_over` is when the older master had replaced the newer one.
-#[doc(hidden)]
 pub fn split_brain(
     lang: Lang,
     split: &measure::SplitBrain,
@@ -158,7 +151,6 @@ pub fn raised(lang: Lang, asked: &str, granted_us: Micros) -> String {
 }
 
 /// Formats a failure timeout with the settings behind it: "3 s (3 heartbeats, 1 s apart)".
-#[doc(hidden)]
 pub fn failure_timeout(lang: Lang, heartbeats: u64, interval_us: ha_lab_sim::Micros) -> String {
     let [timeout, interval] = [heartbeats.saturating_mul(interval_us), interval_us].map(|us| crate::length(lang, us));
     if heartbeats == 1 {

@@ -18,7 +18,6 @@ pub fn expected(lang: Lang, expected: &Expected) -> String {
 }
 
 /// Like [`expected`], for a problem that didn't come from YAML. It keeps the YAML reader's messages out of the first load.
-#[doc(hidden)]
 pub fn expected_of_field(lang: Lang, expected: &Expected) -> String {
     match lang {
         Lang::En => expected.to_string(),

@@ -8,7 +8,6 @@ pub(crate) mod fault_phrases;
 pub(crate) mod invariant;
 pub(crate) mod message;
 pub(crate) mod note;
-#[doc(hidden)]
 pub mod product_rules;
 pub(crate) mod registry;
 #[cfg(not(target_arch = "wasm32"))]

@@ -16,7 +16,6 @@ use ha_lab_engine::explain::chain::Defect;
 use ha_lab_engine::explain::{ActualState, Belief, Condition, ConditionKind, Explanation, Situation, StopReason};
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_systems::measure::Level;
-#[doc(hidden)]
 pub use machine::{wait_of_candidate, wait_of_clients};
 
 use crate::analysis::why::chain::fault;

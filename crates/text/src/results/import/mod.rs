@@ -2,11 +2,8 @@
 
 mod balancers;
 mod databases;
-#[doc(hidden)]
 pub mod defects;
-#[doc(hidden)]
 pub mod deployment;
-#[doc(hidden)]
 pub mod evidence;
 mod scope;
 
@@ -240,14 +237,12 @@ pub fn sentinel_count(lang: Lang, sentinels: &NodeCount) -> String {
 }
 
 /// Says how many members Patroni's DCS has, and where the number came from.
-#[doc(hidden)]
 pub fn member_count(lang: Lang, members: &NodeCount) -> String {
     let count = members.count;
     with_source(lang, &say!(lang, "DCS members: {count}", "DCS 成员数量：{count}"), &members.source)
 }
 
 /// Lists the files that were skipped.
-#[doc(hidden)]
 pub fn all_skipped(lang: Lang, files: &[&str]) -> String {
     let files = files.join(words!(lang, ", ", "、"));
     say!(lang, "These files were skipped: {files}.", "已跳过以下文件：{files}。")

@@ -5,7 +5,6 @@ use crate::forms::labels::{Label, labels};
 
 labels! {
     /// The labels of the options and commands of Kubernetes.
-    #[non_exhaustive]
     KubernetesOptions;
     kubernetes: "Run on Kubernetes", "The app servers are the pods of a Deployment, behind a Service. The database stays outside.";
         "运行在 Kubernetes 上", "应用服务器是 Service 后面某个 Deployment 的 Pod，数据库在集群之外。";
@@ -123,7 +122,6 @@ labels! {
 
 impl Lang {
     /// Returns the labels of the options and commands of Kubernetes.
-    #[doc(hidden)]
     pub fn kubernetes_options(self) -> &'static KubernetesOptions {
         match self {
             Self::En => &KubernetesOptions::EN,

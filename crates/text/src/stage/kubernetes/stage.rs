@@ -40,7 +40,6 @@ texts! {
 
 impl Lang {
     /// Returns the fixed texts about Kubernetes.
-    #[doc(hidden)]
     pub fn kubernetes(self) -> &'static KubernetesTexts {
         match self {
             Self::En => &KubernetesTexts::EN,
@@ -103,7 +102,6 @@ pub fn roll_out(lang: Lang, version: u32) -> String {
 }
 
 /// Names the change to a number of replicas.
-#[doc(hidden)]
 pub fn scale_to(lang: Lang, replicas: u8) -> String {
     say!(lang, "Scale to {replicas}", "副本数改为 {replicas}")
 }

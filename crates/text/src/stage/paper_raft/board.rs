@@ -8,7 +8,6 @@ use crate::{Lang, Names};
 
 texts! {
     /// The fixed texts of the stage.
-    #[non_exhaustive]
     BoardTexts;
 
     title: "The logs of Raft's servers", "Raft 各服务器的日志";

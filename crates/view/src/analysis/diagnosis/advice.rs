@@ -23,7 +23,6 @@ const NOISE_US: Micros = 500_000;
 
 /// The changes that were simulated.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Advice {
     /// The changes that help most, the best first. Each changes another setting.
     pub offers: Vec<Offer>,
@@ -41,7 +40,6 @@ pub struct Advice {
 
 /// A change, with its result.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Offer {
     /// The setting, with the changed scenario.
     pub setting: Setting,
@@ -71,7 +69,6 @@ pub(super) enum Scope {
 
 /// The metrics of a run, from its start to [`Advice::until`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RunResult {
     /// The availability, as the status shows it.
     pub availability: Option<Share>,

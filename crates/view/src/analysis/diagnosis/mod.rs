@@ -37,11 +37,9 @@ use ha_lab_systems::measure::Cause;
 use ha_lab_text::Lang;
 use ha_lab_text::analysis::why::{self, WaitPhase};
 
-#[doc(hidden)]
 pub use self::advice::{Advice, Offer, RunResult};
 use self::form::Form;
 use self::in_force::InForce;
-#[doc(hidden)]
 pub use self::search::AdviceSearch;
 use self::settings::MAX_SETTINGS;
 pub use self::settings::Setting;

@@ -21,7 +21,6 @@ pub(super) const MAX_SETTINGS: usize = 2;
 
 /// A setting that an outage depends on.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Setting {
     /// The setting's name.
     pub name: &'static str,

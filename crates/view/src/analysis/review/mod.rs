@@ -15,7 +15,6 @@ use crate::results::weak_spots::{self, LEAD_US};
 
 /// A finding as plain text.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Card {
     /// What is wrong.
     pub title: String,
@@ -28,13 +27,11 @@ pub struct Card {
     /// The drawback of the change.
     pub price: Option<String>,
     /// The change as a diff and as a command, where it has them, each after a sentence that may be empty.
-    #[doc(hidden)]
     pub listings: Vec<(&'static str, String)>,
 }
 
 /// The result of one of a finding's runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Outcome {
     /// Which run it is.
     pub label: &'static str,
@@ -47,7 +44,6 @@ fn names(scenario: &Scenario) -> Names {
 }
 
 /// Says why a finished review has no findings that hold for every answer.
-#[doc(hidden)]
 pub fn no_findings(lang: Lang, imported: &Import, review: &Review) -> &'static str {
     let t = lang.review();
     if !has_verdict(&review.rows) {
@@ -76,20 +72,17 @@ pub fn card(lang: Lang, finding: &Finding) -> Card {
 }
 
 /// Returns a question, and a sentence for each answer that was tried.
-#[doc(hidden)]
 pub fn question(lang: Lang, question: &Question) -> (String, Vec<String>) {
     let cases = question.cases.iter().map(|(answer, findings)| i18n::questions::case(lang, answer, findings));
     (i18n::questions::ask(lang, &question.cases[0].0), cases.collect())
 }
 
 /// Returns the name and the cost of one of a Deployment's disruptions.
-#[doc(hidden)]
 pub fn disruption(lang: Lang, run: &FaultRun) -> Outcome {
     Outcome { label: i18n::deployment::disruption(lang, &run.fault), text: i18n::deployment::cost(lang, run) }
 }
 
 /// Says what the costs of a Deployment's disruptions assume, and how they were measured.
-#[doc(hidden)]
 pub fn disruptions_method(lang: Lang, imported: &Import) -> String {
     let method = lang.review().disruptions_method;
     i18n::questions::caveat(lang, &imported.caveats())
@@ -97,7 +90,6 @@ pub fn disruptions_method(lang: Lang, imported: &Import) -> String {
 }
 
 /// Returns the scenario that replays one of a Deployment's disruptions, and the time at which to open it.
-#[doc(hidden)]
 pub fn disruption_replay(run: &FaultRun, imported: &Import) -> (Scenario, SimTime) {
     let [en, zh] = Lang::ALL.map(|lang| disruption(lang, run));
     let (title, story) = (Text { en: en.label.into(), zh: zh.label.into() }, Text { en: en.text, zh: zh.text });
@@ -141,7 +133,6 @@ fn has_worse_answer(review: &Review) -> bool {
 }
 
 /// Returns the JSON name of what the verdict rests on: `simulated`, `conditional` or `none`.
-#[doc(hidden)]
 pub fn verdict_name(imported: &Import, review: &Review) -> &'static str {
     if !imported.can_recover() {
         return "none";
@@ -158,7 +149,6 @@ pub fn verdict_name(imported: &Import, review: &Review) -> &'static str {
 }
 
 /// Returns the summary of the table of failures. It clears no system that has other problems.
-#[doc(hidden)]
 pub fn summary(lang: Lang, imported: &Import, review: &Review, names: &Names) -> Vec<String> {
     let mut lines = weak_spots::summary(lang, &review.rows, &imported.scenario, names);
     let is_all_clear = |line: &&mut String| {

@@ -29,24 +29,20 @@ use super::diagnosis::{Advice, AdviceSearch, Diagnosis};
 
 /// What is known about a harm so far.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Answer {
     /// The harm.
     pub harm: Harm,
     /// The question.
     pub title: &'static str,
     /// The question, with the harm's amount.
-    #[doc(hidden)]
     pub heading: String,
     /// The duration of an outage.
     pub duration: Option<String>,
     /// The first line: how it happened. Until the causes are known, it says only what was measured.
     pub account: String,
     /// The sentences of the first line, and a note on what the harm's amount includes.
-    #[doc(hidden)]
     pub parts: (Vec<String>, String),
     /// The ends of the chain of waits that the first line names.
-    #[doc(hidden)]
     pub waits: Vec<End>,
     /// The causes, if replays have established them.
     pub causes: Option<Causes>,
@@ -74,13 +70,11 @@ impl Answer {
     }
 
     /// Returns the actions that the replays have left out.
-    #[doc(hidden)]
     pub fn others(&self) -> &[CausalAction] {
         self.causes.as_ref().map_or(&[], |causes| &causes.others)
     }
 
     /// Says who did what, and when. If that made another node master, which a later cause then hit, it says so.
-    #[doc(hidden)]
     pub fn describe(&self, action: &CausalAction, player: &Player, names: &Names, lang: Lang) -> String {
         let mut failovers = player.metrics_recorder().failovers().iter();
         let failover = failovers.find(|it| it.at > action.applied.at).filter(|failover| {
@@ -95,7 +89,6 @@ impl Answer {
     }
 
     /// Says what the replay without an action has of the harm, once that is known.
-    #[doc(hidden)]
     pub fn evidence(&self, action: &CausalAction, player: &Player, lang: Lang) -> Option<String> {
         Some(amount::without(lang, &self.harm, self.causes.as_ref()?, action.without?, player))
     }

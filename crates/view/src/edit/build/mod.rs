@@ -24,7 +24,6 @@ use ha_lab_systems::ha::service::Tier;
 use ha_lab_text::Lang;
 use ha_lab_text::edit::build as text;
 pub use offers::{Counter, Offer, Picker, TierPanel, machine_to_add, moves, tiers_to_add};
-#[doc(hidden)]
 pub use panel_area::{changed_cards, panel_area};
 pub use templates::Template;
 pub use tiers::{Database, Entry};
@@ -35,7 +34,6 @@ use super::{Change, Edit, last_fault, problem_text};
 
 /// One change to a service.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum Step {
     /// Adds the app servers, the cache, the dependency or the database.
     AddTier(Tier),

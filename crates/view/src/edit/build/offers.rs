@@ -17,7 +17,6 @@ use crate::forms::settings::{self, Field, Page};
 
 /// A step with the text of its button.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Offer {
     /// A name that is the same in every language, such as `nginx-keepalived`.
     pub id: String,
@@ -115,7 +114,6 @@ pub fn moves(scenario: &Scenario, names: &Names, target: Target, lang: Lang) -> 
 
 /// One of several steps, such as the choice of a product.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Picker {
     /// A name that is the same in every language.
     pub id: &'static str,
@@ -149,7 +147,6 @@ impl Picker {
 
 /// The number of machines of one kind.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Counter {
     /// The label.
     pub name: &'static str,
@@ -163,7 +160,6 @@ pub struct Counter {
 
 /// The few settings of a tier that matter most.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct TierPanel {
     /// The choices that replace a part of the tier.
     pub pickers: Vec<Picker>,
@@ -205,7 +201,6 @@ impl TierPanel {
     }
 
     /// Returns those of the [`fields`](Self::fields) that can change while the system runs.
-    #[doc(hidden)]
     pub fn live_fields(&self, document: &Value, lang: Lang) -> Vec<Field> {
         let mut fields = self.fields(document, lang);
         fields.retain(|field| Setting::at(&field.pointer[1..].replace('/', ".")).is_some());

@@ -12,7 +12,6 @@ use crate::edit::{Change, Edit};
 
 /// A system to start from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Template {
     /// One machine in one zone, with one client group.
     OneMachine,

@@ -57,7 +57,6 @@ fn move_app_out(system: &mut Setup) {
 
 /// A data system that you can choose.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
 pub enum Database {
     /// None: the app servers answer by themselves.
     None,
@@ -103,7 +102,6 @@ impl Database {
 
 /// How clients reach the first tier.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Entry {
     /// By a list of its addresses.
     Direct,

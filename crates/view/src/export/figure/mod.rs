@@ -45,9 +45,7 @@ use ha_lab_text::{Lang, clock};
 pub use metrics::numbers;
 pub use outage::outage;
 pub use palette::Palette;
-#[doc(hidden)]
 pub use plain::plain;
-#[doc(hidden)]
 pub use sequence::{of_run as sequence_of_run, sequence};
 pub use spacetime::{spacetime, spacetime_as};
 pub use stage::stage;

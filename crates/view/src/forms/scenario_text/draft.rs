@@ -34,7 +34,6 @@ fn of_scenario(text: &str) -> Option<String> {
 
 impl ScenarioText {
     /// Returns what may be stored of the text, if anything.
-    #[doc(hidden)]
     pub fn draft(&mut self) -> Option<String> {
         let valid = of_scenario(&self.text);
         self.has_paste &= valid.is_none();
@@ -42,14 +41,12 @@ impl ScenarioText {
     }
 
     /// Returns what may stay of a stored draft. Earlier releases stored every text as it was.
-    #[doc(hidden)]
     pub fn purged(stored: &str) -> Option<String> {
         of_scenario(stored).or_else(|| (!contains_secret(stored)).then(|| stored.to_owned()))
     }
 
     /// Returns the text with the secrets of a pasted configuration masked, if it has any. They could otherwise end up in the
     /// scenario's description, and so in links.
-    #[doc(hidden)]
     pub fn without_pasted_secrets(before: &str, after: &str) -> Option<String> {
         let masked = pasted::masked(before, after)?;
         let is_scenario = read(after).is_ok() && (read(&masked).is_err() || !is_inside_text(before, after));

@@ -84,7 +84,6 @@ impl ScenarioText {
     }
 
     /// Returns the lines that have a second meaning, unless the text has mistakes.
-    #[doc(hidden)]
     pub fn warnings(&self) -> &[Warning] {
         if self.error().is_some() { &[] } else { &self.warnings }
     }

@@ -27,7 +27,6 @@ use ha_lab_systems::sort;
 use ha_lab_text::{self as i18n, Label, Lang, Options, Texts};
 use ha_lab_typed::json::deserialize;
 pub use lists::{change_list, field_of, toggled};
-#[doc(hidden)]
 pub use main_fields::main_fields;
 pub(crate) use options::{ALL, Which};
 pub use product::ProductField;

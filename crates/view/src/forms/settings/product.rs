@@ -7,7 +7,6 @@ use serde_json::Value;
 
 /// One setting of the product, ready to be shown.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct ProductField {
     /// The setting.
     pub setting: &'static Setting,

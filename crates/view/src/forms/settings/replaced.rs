@@ -9,7 +9,6 @@ use crate::results::compare::value_text;
 
 /// One setting that a preset replaced.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Replaced {
     /// Its path in the scenario file.
     pub path: String,

@@ -7,7 +7,6 @@ const MIN_SPACING: f64 = 8.0;
 
 impl Spacetime {
     /// Folds the categories that are too dense in the visible range of an outage, except votes, and all repeated losses.
-    #[doc(hidden)]
     pub fn fold_crowded(&mut self) {
         if self.focus.is_none() {
             return;

@@ -17,7 +17,6 @@ pub(super) struct Focus {
 
 impl Spacetime {
     /// Scrolls to the last outage. Does nothing if there has been none.
-    #[doc(hidden)]
     pub fn show_last_outage(&mut self, player: &Player) {
         let Some(outage) = Incident::last_explored(player) else { return };
         self.space(player, Spacing::Time);

@@ -96,7 +96,6 @@ pub struct Arrow {
 
 /// The label of a transition.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct ArrowLabel {
     /// What causes the transition.
     pub trigger: Trigger,

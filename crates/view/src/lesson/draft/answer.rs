@@ -40,7 +40,6 @@ impl Draft {
     }
 
     /// Whether a step's answer comes after the next step, so that the run has to jump back.
-    #[doc(hidden)]
     pub fn overshoots(&self, index: usize) -> bool {
         let answered_at =
             self.lesson.steps.get(index).and_then(|step| step.forecast().map(|it| it.until).or(step.answered_at));
@@ -48,7 +47,6 @@ impl Draft {
     }
 
     /// Returns the run up to the last event that a step can mark, and the time after which those events begin.
-    #[doc(hidden)]
     pub fn run_to_mark(&self, index: usize) -> Option<(Session, SimTime)> {
         let step = self.lesson.steps.get(index).filter(|step| !step.is_text_only)?;
         let (session, now) = (&step.snapshot.session, step.snapshot.session.now);

@@ -20,7 +20,6 @@ const EDITABLE: [&str; 7] = ["system", "router", "service", "ingress", "clients"
 
 /// A change to a step's challenge.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ChallengeEdit {
     /// Adds the challenge, or removes it.
     Toggle,
@@ -42,7 +41,6 @@ pub enum ChallengeEdit {
 
 /// The limit of a goal, as the editor shows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct GoalLimit {
     /// The metric that is limited.
     pub metric: Metric,
@@ -197,7 +195,6 @@ fn contains(outer: &str, inner: &str) -> bool {
 
 /// A setting that a challenge can let students change.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Setting {
     /// The path in the scenario, as in [`Challenge::free`].
     pub path: String,
@@ -227,7 +224,6 @@ pub fn settings(step: &Step, lang: Lang) -> Vec<Setting> {
 
 impl Setting {
     /// Returns the name of an entry of [`Challenge::free`]. A group has no label, so its settings are listed.
-    #[doc(hidden)]
     pub fn name_of(path: &str, all: &[Self]) -> String {
         let inside = || all.iter().filter(|setting| contains(path, &setting.path));
         let is_outermost = |setting: &&Self| inside().filter(|outer| contains(&outer.path, &setting.path)).count() == 1;

@@ -92,7 +92,6 @@ impl Draft {
     }
 
     /// Returns what replaces a stored draft, if an earlier release has stored it with secrets.
-    #[doc(hidden)]
     pub fn purged(text: &str) -> Option<String> {
         let mut draft = Self::from_stored(read_back(text).ok().filter(|stored: &StoredDraft| !stored.is_masked)?)?;
         draft.mask_secrets().then(|| draft.to_text())

@@ -12,7 +12,6 @@ use crate::forms::number_input::NumberInput;
 
 /// A change to a step's task. An index is that of a goal.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum TaskEdit {
     /// Adds the task, or removes it.
     Toggle,
@@ -30,7 +29,6 @@ pub enum TaskEdit {
 
 /// How a goal compares its metric with its amount.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Comparison {
     /// The amount is a minimum.
     AtLeast,
@@ -42,7 +40,6 @@ pub enum Comparison {
 
 /// A goal about a metric, as the editor shows it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct TaskGoal {
     /// The metric.
     pub metric: Metric,

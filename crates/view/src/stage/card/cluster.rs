@@ -4,7 +4,6 @@
 //! owns its shards until its lease expires. "Lease" here also covers a ZooKeeper session.
 
 pub(crate) use ha_lab_engine::explain::member;
-#[doc(hidden)]
 pub use ha_lab_engine::explain::session_time_left as manager_waits;
 pub use ha_lab_engine::explain::{manager, registry, session_time_left};
 use ha_lab_engine::player::Player;
@@ -72,7 +71,6 @@ pub struct ShardView {
 }
 
 /// Labels the shards on a card of this width: in words if they fit, and otherwise by their numbers.
-#[doc(hidden)]
 pub fn shard_labels(shards: &[ShardView], card_width: f64, lang: Lang) -> Vec<String> {
     const WORDS_WIDTH: f64 = 67.0;
     let label = |&ShardView { shard, hold, .. }: &ShardView| match hold {

@@ -34,7 +34,6 @@ pub enum Marks {
 
 /// A filled path.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Area {
     /// The SVG path data.
     pub d: String,

@@ -61,7 +61,6 @@ pub struct Card {
     /// The label on its lower edge.
     pub tag: Option<Tag>,
     /// The value of `x`. A compact card has it in its `line` too.
-    #[doc(hidden)]
     pub value: Option<Tag>,
     /// The labels on the upper edge of a large card.
     pub flags: [Option<Flag>; 2],
@@ -134,10 +133,8 @@ pub enum Gauge {
     /// A cluster worker's shards.
     Shards(Vec<ShardView>),
     /// The variables of the user's program, as lines.
-    #[doc(hidden)]
     Variables(Vec<String>),
     /// What is left of the timer that the requests wait for.
-    #[doc(hidden)]
     Waiting(f64),
 }
 

@@ -27,7 +27,6 @@ const ELECTION_EVENTS: usize = 200;
 
 /// The votes in an election.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Ballots {
     /// The votes received, including the candidate's own.
     pub votes: u32,
@@ -228,7 +227,6 @@ pub fn timer_fill(world: &World<Ha>, id: MachineId) -> f64 {
 }
 
 /// Returns the filled share of a card's bar. A timeout or a lease drains, and work such as a promotion fills up.
-#[doc(hidden)]
 pub fn timer_bar(world: &World<Ha>, id: MachineId) -> f64 {
     let (machine, config) = (world.machine(id), world.config());
     let is_lease = config.shape().is_managed() && config.layout.data.contains(&id);

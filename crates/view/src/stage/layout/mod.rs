@@ -92,7 +92,6 @@ pub struct Link {
 
 /// The box of a virtual IP, a DNS name or service discovery.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Hub {
     /// Its bounds.
     pub rect: Rect,
@@ -102,7 +101,6 @@ pub struct Hub {
 
 impl Hub {
     /// Whether it is a plain dot, without a label.
-    #[doc(hidden)]
     pub fn is_junction(&self) -> bool {
         self.rect.w <= bands::JUNCTION
     }
@@ -124,7 +122,6 @@ pub enum AreaKind {
 
 /// A box around a group of machines. Its top is kept free for a label.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Area {
     /// What it stands for.
     pub kind: AreaKind,
@@ -160,13 +157,10 @@ pub struct StageLayout {
     /// The tiers and zones of a service, which has no hubs, network or areas.
     pub service: Option<Box<ServiceStage>>,
     /// Present if the machines are placed in plain rows. The stage then has no hubs or `service`.
-    #[doc(hidden)]
     pub reduced: Option<Box<super::reduced::Reduced>>,
     /// What is drawn of the system.
-    #[doc(hidden)]
     pub subset: Subset,
     /// The manager's box.
-    #[doc(hidden)]
     pub manager: Option<Box<super::manager::Frame>>,
 }
 
@@ -229,13 +223,11 @@ impl StageLayout {
     }
 
     /// Whether a machine has a card.
-    #[doc(hidden)]
     pub fn has(&self, machine: MachineId) -> bool {
         self.places.iter().any(|place| place.machine == machine)
     }
 
     /// Whether the stage has no words but names and roles.
-    #[doc(hidden)]
     pub fn is_minimal(&self) -> bool {
         self.subset.cards == ha_lab_engine::scenario::Cards::Minimal
     }

@@ -72,14 +72,12 @@ impl StageOptions {
     }
 
     /// Leaves out what the scenario's author has hidden, for an embedded lab, a figure or a clip.
-    #[doc(hidden)]
     #[must_use]
     pub fn as_authored(self, player: &Player, names: &Names) -> Self {
         self.with_drawing(player, names, &player.scenario().view.drawing())
     }
 
     /// Draws only what an author has chosen.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_drawing(self, player: &Player, names: &Names, drawing: &Drawing) -> Self {
         if drawing.is_whole() {
@@ -100,7 +98,6 @@ impl StageOptions {
     }
 
     /// Gives these machines of a service a card of their own, even if their tier is collapsed.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_open(mut self, machines: &[MachineId]) -> Self {
         if let Some(plan) = &mut self.service {
@@ -110,7 +107,6 @@ impl StageOptions {
     }
 
     /// Sets whether a database's cards have their row of buttons.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_buttons(mut self, has_buttons: bool) -> Self {
         self.without_buttons = !has_buttons;
@@ -118,7 +114,6 @@ impl StageOptions {
     }
 
     /// Makes a database's boxes only as high as their content. A lesson's text needs the room, or else the picture is enlarged.
-    #[doc(hidden)]
     #[must_use]
     pub fn for_lesson(mut self) -> Self {
         self.is_lesson = true;
@@ -129,7 +124,6 @@ impl StageOptions {
     }
 
     /// Leaves no room for the buttons that add to a service.
-    #[doc(hidden)]
     #[must_use]
     pub fn read_only(mut self) -> Self {
         if let Some(plan) = &mut self.service {

@@ -30,10 +30,8 @@ impl Zoom {
     /// Also larger, for a projector, until the smallest text is as large as a normal heading.
     pub const FILL: Self = Self { most: 2.4, ..Self::FIT };
     /// Larger if there is room, but never smaller, for a service. Its cells collapse or it scrolls instead.
-    #[doc(hidden)]
     pub const ENLARGE: Self = Self { least: 1.0, most: 1.5 };
     /// Larger if there is room, but never smaller, for a database in a lesson.
-    #[doc(hidden)]
     pub const LESSON: Self = Self { least: 1.0, most: 1.7 };
 }
 

@@ -18,9 +18,7 @@ const MAX_REPEATS: usize = 2;
 const AREA_HEADING: (f64, f64) = (70.0, 22.0);
 
 /// The label of a link.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct WireLabel {
     /// Its bounds.
     pub rect: Rect,

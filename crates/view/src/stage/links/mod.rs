@@ -54,7 +54,6 @@ impl<'a> View<'a> {
     }
 
     /// Returns the indexes of the author's rules that apply to a link of this stage.
-    #[doc(hidden)]
     pub fn applied_link_rules(self) -> Vec<usize> {
         let (roles, rules) = (Roles::of(self.player), self.rules());
         let is_applied =

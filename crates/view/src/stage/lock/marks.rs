@@ -18,7 +18,6 @@ const HEAD: f64 = 6.0;
 
 /// What is drawn around a lock's cards.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct LockMarks {
     /// The padlock's top left corner, if the holder has a card.
     pub padlock: Option<Point>,
@@ -28,7 +27,6 @@ pub struct LockMarks {
 
 /// An arrow from a contender to what it watches.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Arrow {
     /// The SVG path to stroke, with its head.
     pub d: String,
@@ -42,7 +40,6 @@ fn arrow(path: &Path, label: Option<(Point, &'static str)>) -> Arrow {
 
 impl View<'_> {
     /// Returns the padlock and the arrows, if the picture is of a lock.
-    #[doc(hidden)]
     pub fn lock_marks(&self) -> Option<LockMarks> {
         let (stage, word) = (self.stage, drawing::texts(self.lang).watches);
         let lock = (stage.subset.cards == Cards::Lock).then(|| Lock::of(self.player))??;

@@ -70,7 +70,6 @@ pub fn exists(config: &Config) -> bool {
 }
 
 /// Returns who holds the lock at the playhead, and who only believes so, if the stage draws a lock.
-#[doc(hidden)]
 pub fn caption(player: &Player, stage: &StageLayout, lang: Lang, names: &Names) -> Option<String> {
     let lock = Lock::of(player).filter(|_| stage.subset.cards == Cards::Lock)?;
     let name = |contender: &Contender| names.name(lang, contender.machine);

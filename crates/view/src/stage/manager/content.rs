@@ -21,14 +21,12 @@ const SWITCH_WIDTH: f64 = 126.0;
 
 /// The content of the manager's box.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ManagerBox {
     /// The colors of the record's background and border, as CSS custom properties.
     pub record_colours: [&'static str; 2],
     /// Its texts and bars, with their bounds on the stage.
     pub insets: Vec<(Rect, Inset)>,
     /// The bounds of each group of rows.
-    #[doc(hidden)]
     pub sections: Vec<(StagePart, Rect)>,
 }
 

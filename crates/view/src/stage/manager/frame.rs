@@ -138,7 +138,6 @@ pub(crate) struct Shape {
 
 /// The parts of the box on the stage.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Frame {
     /// Its bounds.

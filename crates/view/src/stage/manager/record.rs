@@ -16,7 +16,6 @@ use super::{failure, recent_notes};
 
 /// The state of a row. Where only some rows fit, later states come first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Status {
     /// Nothing is wrong.
     #[default]
@@ -33,7 +32,6 @@ pub enum Status {
 
 /// An entry of the record, or a heading.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Row {
     /// The entry's path, or the heading.
     pub key: String,
@@ -57,7 +55,6 @@ pub struct Row {
 
 /// What the box shows.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Record {
     /// The headings and entries.
     pub rows: Vec<Row>,

@@ -126,7 +126,6 @@ impl Cuts {
 
 /// The heading of a side or a zone.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Heading {
     /// The text.
     pub text: String,
@@ -146,7 +145,6 @@ impl Heading {
     }
 
     /// Like [`Self::of`], but also right for a stage whose areas lack hidden machines.
-    #[doc(hidden)]
     pub fn on_stage(world: &World<Ha>, stage: &crate::stage::layout::StageLayout, area: &Area, lang: Lang) -> Self {
         let whole = match area.kind {
             AreaKind::Side(index) if !stage.subset.is_whole() => {
@@ -168,7 +166,6 @@ impl Heading {
     }
 
     /// Gives a zone's heading the zone's own name, if it has one.
-    #[doc(hidden)]
     #[must_use]
     pub fn named(self, area: &Area, names: &Names, lang: Lang) -> Self {
         let AreaKind::Zone(index) = area.kind else { return self };

@@ -30,7 +30,6 @@ const MAX_MESSAGES: usize = 240;
 
 /// A message on the stage.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Moving {
     /// The message, with its real times.
     pub flight: Flight,

@@ -21,19 +21,16 @@ use ha_lab_systems::ha::service::Tier;
 
 pub(crate) use self::fit::fit;
 pub use self::flow::{Moving, moving};
-#[doc(hidden)]
 pub use self::gauge_choice::GaugeChoice;
 pub(super) use self::picture::picture;
 pub use self::picture::{Heading, Label, Load, Tiers, Zone, ZoneLink};
 pub(crate) use self::plan::Plan;
-#[doc(hidden)]
 pub use self::plan::{Condition, conditions};
 use self::wires::Router;
 use crate::drawing::geometry::{Path, Rect};
 
 /// The boxes of a service's stage, besides those of its machines.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct ServiceStage {
     /// Whether tiers are rows from top to bottom, instead of columns from left to right.
     pub is_upright: bool,
@@ -60,7 +57,6 @@ pub struct ServiceStage {
 
 /// A tier on the stage.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Column {
     /// The tier.
     pub tier: Tier,
@@ -75,7 +71,6 @@ pub struct Column {
 
 /// A zone on the stage.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct ZoneBox {
     /// Its index in `network.zones`.
     pub zone: u8,
@@ -89,7 +84,6 @@ pub struct ZoneBox {
 
 /// The link between two zones.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct ZoneLinkBox {
     /// The zones' indexes, the lower one first.
     pub between: (u8, u8),
@@ -101,7 +95,6 @@ pub struct ZoneLinkBox {
 
 /// The part of a column that lies in one zone, or in none.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Cell {
     /// The column's tier.
     pub tier: Tier,

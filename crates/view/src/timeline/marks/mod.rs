@@ -27,7 +27,6 @@ const MAX_MARKS: usize = 160;
 
 /// What a mark stands for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum MarkKind {
     /// A repair.
     Repair,
@@ -164,7 +163,6 @@ impl TimelineMark {
 /// Adds the mark at which a preloaded cache expires all at once, if the run got there without a fault of the cache.
 ///
 /// An entry expires without an event, so the time comes from the TTL.
-#[doc(hidden)]
 pub fn add_cache_expiry(marks: &mut Vec<TimelineMark>, player: &Player) {
     let Some(cache) = player.scenario().service.as_ref().and_then(|service| service.cache) else { return };
     let at = SimTime::from_us(cache.ttl_us);

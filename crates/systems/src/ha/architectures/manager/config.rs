@@ -71,13 +71,11 @@ impl Default for Cluster {
 
 impl Cluster {
     /// Whether `arbiters` and `acknowledge_early` apply.
-    #[doc(hidden)]
     pub fn is_replica_set(&self) -> bool {
         matches!((&self.manager, &self.data), (Manager::Etcd(_), DataPath::ThroughTheLog))
     }
 
     /// Returns the number of members that aren't arbiters.
-    #[doc(hidden)]
     pub fn data_members(&self) -> u8 {
         if self.is_replica_set() { self.members.saturating_sub(self.arbiters).max(1) } else { self.members }
     }
@@ -237,7 +235,6 @@ pub enum Reads {
 
 impl Reads {
     /// Whether a member answers without asking another.
-    #[doc(hidden)]
     pub fn is_local(self) -> bool {
         self != Self::Linearizable
     }

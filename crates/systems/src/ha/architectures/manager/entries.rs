@@ -84,7 +84,6 @@ impl<'a> LogRef<'a> {
     }
 
     /// Returns the version of the user's own value in the snapshot that precedes the entries.
-    #[doc(hidden)]
     pub fn compacted_own_version(self) -> Pos {
         match self {
             Self::Data(log) => log.version(own_value::KEY, 0),

@@ -58,7 +58,6 @@ use crate::ha::products::{mongodb, zookeeper};
 use crate::ha::system::Ha;
 
 /// MongoDB's timing, for predictions.
-#[doc(hidden)]
 pub mod mongodb_heartbeats {
     pub use crate::ha::products::mongodb::heartbeats::{HEARTBEAT_TIMEOUT_US, catch_up_us, sync_source_timeout_us};
 }
@@ -190,7 +189,6 @@ impl Member {
     }
 
     /// Whether a member votes, but has no data.
-    #[doc(hidden)]
     pub fn is_arbiter(&self, member: MachineId) -> bool {
         matches!(&self.core, Core::Raft(core) if core.raft.config().is_arbiter(member))
     }

@@ -76,13 +76,11 @@ pub(in crate::ha) fn data_nodes_of(config: &Config, machines: u32) -> u8 {
 
 impl DataNode {
     /// Returns the number of votes that an election needs.
-    #[doc(hidden)]
     pub fn majority(&self) -> usize {
         hooks::electorate(self).map_or_else(|| self.config.layout.majority(), |(_, needed)| needed)
     }
 
     /// Whether this node counts a voter's vote.
-    #[doc(hidden)]
     pub fn is_voter(&self, machine: MachineId) -> bool {
         self.count_voters(1 << machine.index()) == 1
     }

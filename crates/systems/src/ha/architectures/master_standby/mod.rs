@@ -56,7 +56,6 @@ use managed::Ownership;
 pub use master::{Master, Peer};
 pub use promotion::{Fencing, Promotion, Stage};
 pub use resync::Rebuild;
-#[doc(hidden)]
 pub use scripted::Scripted;
 pub use shared_storage::Stored;
 use shutdown::Shutdown;
@@ -72,7 +71,6 @@ pub use crate::ha::parts::gray::GrayFailure;
 use crate::ha::parts::log::Log;
 use crate::ha::parts::voter::{AfterSync, VoteRequest, Voter};
 use crate::ha::product::Hold;
-#[doc(hidden)]
 pub use crate::ha::products::hooks::expel_detection;
 use crate::ha::products::hooks::{self, ProductStates};
 use crate::ha::shape::{Decider, Masters, Shape};
@@ -428,7 +426,6 @@ impl DataNode {
     }
 
     /// Returns why the product's own rules keep this node from starting an election.
-    #[doc(hidden)]
     pub fn hold(&self) -> Option<Hold> {
         self.election.hold
     }

@@ -102,7 +102,6 @@ impl DataNode {
     }
 
     /// Whether this master hasn't sent the user's delayed write to its standbys yet.
-    #[doc(hidden)]
     pub fn delays_replication(&self) -> bool {
         self.delayed_write.is_some() && self.as_master().is_some()
     }
@@ -356,7 +355,6 @@ impl DataNode {
     }
 
     /// Returns the last index that may have been acknowledged. A new master doesn't know which inherited entries were.
-    #[doc(hidden)]
     pub fn acknowledged(&self) -> u32 {
         self.committed.max(self.as_master().map_or(0, |master| master.base))
     }

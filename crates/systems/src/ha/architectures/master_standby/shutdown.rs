@@ -62,7 +62,6 @@ impl DataNode {
     }
 
     /// Whether this node is shutting down, and has ended its clients' sessions. The others serve reads until they exit.
-    #[doc(hidden)]
     pub fn refuses_clients(&self) -> bool {
         self.shutdown.stopping && hooks::stop_ends_sessions(self)
     }

@@ -36,7 +36,6 @@ const HEARTBEAT: Timer = Timer::Raft(raft::Timer::Heartbeat);
 
 impl Config {
     /// Returns the options of the paper's Raft, if that is the system.
-    #[doc(hidden)]
     pub fn paper_raft(&self) -> Option<&Arc<PaperRaft>> {
         if let SystemKind::PaperRaft(options) = &self.system { Some(options) } else { None }
     }
@@ -129,7 +128,6 @@ impl Process {
 
 impl Node {
     /// Returns the server of the paper's Raft that this process is.
-    #[doc(hidden)]
     pub fn paper_server(&self) -> Option<&Server> {
         if let NodeKind::PaperRaft(process) = &self.kind { Some(&process.server) } else { None }
     }

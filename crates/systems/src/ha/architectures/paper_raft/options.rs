@@ -16,7 +16,6 @@ pub const MAX_GIVEN_TERM: u32 = 999;
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct PaperRaft {
     /// The number of servers.
     pub servers: u8,
@@ -91,13 +90,11 @@ impl HasOptions for PaperRaft {
 
 impl PaperRaft {
     /// Returns the highest term in the logs at the start.
-    #[doc(hidden)]
     pub fn highest_log_term(&self) -> u32 {
         self.logs.iter().flatten().copied().max().unwrap_or(0)
     }
 
     /// Returns the term in which all servers start. Term 0 has no leader.
-    #[doc(hidden)]
     pub fn first_term(&self) -> u32 {
         self.term.unwrap_or_else(|| self.highest_log_term()).max(self.leader.is_some().into())
     }

@@ -50,7 +50,6 @@ impl HasOptions for PoolConfig {
 
 impl PoolConfig {
     /// Returns the workers' options with a service time that includes the dependency's, as a mean over all requests.
-    #[doc(hidden)]
     pub fn worker_with_dependency(&self) -> WorkerConfig {
         let call_us =
             |dependency: DependencyConfig| dependency.worker.service_us * u64::from(dependency.share_permille) / 1_000;
@@ -202,7 +201,6 @@ impl HasOptions for BalancerConfig {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum BalancerProduct {
     /// nginx.
     Nginx,
@@ -309,7 +307,6 @@ impl HasOptions for Ejection {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct PassiveCheck {
     /// Failed requests before a worker is ejected. The count starts again after `fail_timeout_us` without a failure.
     pub max_fails: u8,

@@ -120,19 +120,16 @@ impl Worker {
     }
 
     /// Returns the rate limit's tokens, and how many its bucket can hold.
-    #[doc(hidden)]
     pub fn bucket(&self, now: LocalTime) -> Option<(u32, u32)> {
         self.admission.bucket(now)
     }
 
     /// Returns the number of user requests that have been queued for longer than this.
-    #[doc(hidden)]
     pub fn queued_for(&self, now: LocalTime, wait_us: Micros) -> usize {
         self.admission.jobs().take_while(|job| now.since(job.arrived) > wait_us).count()
     }
 
     /// Returns whether each queued request is a retry, starting with the oldest.
-    #[doc(hidden)]
     pub fn queued_retries(&self) -> impl Iterator<Item = bool> {
         self.admission.jobs().map(|job| matches!(job.kind, JobKind::Request(call) if call.attempt > 0))
     }

@@ -14,7 +14,6 @@ pub(in crate::ha) const DEADLINE_US: Micros = 3_000_000;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct CallPolicy {
     /// How long the caller waits for the response to one attempt.
     pub timeout_us: Micros,
@@ -76,7 +75,6 @@ impl HasOptions for CallPolicy {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct CircuitBreaker {
     /// The failure rate at which the breaker opens, in thousandths of the calls in `window` (`failureRateThreshold`).
     pub failure_permille: u32,
@@ -111,7 +109,6 @@ impl HasOptions for CircuitBreaker {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Bulkhead {
     /// The maximum number of concurrent calls.
     pub calls: u16,
@@ -133,7 +130,6 @@ impl HasOptions for Bulkhead {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct RateLimit {
     /// How many requests each machine allows per second.
     pub per_second: u32,
@@ -146,7 +142,6 @@ pub struct RateLimit {
 
 impl RateLimit {
     /// Returns the requests that are allowed in a minute.
-    #[doc(hidden)]
     pub fn in_a_minute(self) -> u64 {
         if self.per_minute > 0 { self.per_minute.into() } else { 60 * u64::from(self.per_second.max(1)) }
     }

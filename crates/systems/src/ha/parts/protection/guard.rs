@@ -76,7 +76,6 @@ impl Guard {
     }
 
     /// Returns the rate limit's tokens, and how many its bucket can hold.
-    #[doc(hidden)]
     pub fn bucket(&self, now: LocalTime) -> Option<(u32, u32)> {
         self.admission.bucket(now)
     }

@@ -138,7 +138,6 @@ pub struct Disk {
 
 impl Decision {
     /// Returns the source of the user's program, if one decides.
-    #[doc(hidden)]
     pub fn script(&self) -> Option<&str> {
         if let Self::Script(source) = self { Some(source) } else { None }
     }
@@ -146,7 +145,6 @@ impl Decision {
 
 impl Config {
     /// Whether the user's program decides who is master.
-    #[doc(hidden)]
     pub fn is_scripted(&self) -> bool {
         self.nodes.decision.script().is_some()
     }

@@ -45,7 +45,6 @@ impl ProductStates {
 
 impl Config {
     /// Whether the real product has messages on this topic. If it doesn't, ours stand in for a step that it takes in another way.
-    #[doc(hidden)]
     pub fn has_messages_on(&self, topic: Topic) -> bool {
         // Patroni's agents and client-go read the manager's state.
         let polls = self.poll_us().is_some();
@@ -62,7 +61,6 @@ impl Config {
     }
 
     /// Whether a standby answers a read that is sent to it directly. The replicas of Redis and MySQL always do.
-    #[doc(hidden)]
     pub fn serves_direct_reads(&self) -> bool {
         self.nodes.standby.serves_reads
             || redis::runs(self)

@@ -33,7 +33,6 @@ pub fn lacks_messages_on(config: &Config, topic: Topic) -> bool {
 
 impl Config {
     /// Whether the load balancers stand in for the clients' own metadata.
-    #[doc(hidden)]
     pub fn has_stand_in_routers(&self) -> bool {
         runs(self)
     }

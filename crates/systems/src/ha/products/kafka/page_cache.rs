@@ -21,7 +21,6 @@ pub(super) struct LastSync {
 
 impl Config {
     /// Returns after how many writes a worker syncs its log, unless it syncs each.
-    #[doc(hidden)]
     pub fn sync_interval_writes(&self) -> Option<u32> {
         self.cluster().map(|cluster| cluster.workers.sync_interval_writes).filter(|writes| *writes > 1)
     }

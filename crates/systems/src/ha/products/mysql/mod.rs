@@ -35,7 +35,6 @@ impl Server {
 
 impl Config {
     /// Whether the standbys' votes stand in for MHA's manager or for orchestrator.
-    #[doc(hidden)]
     pub fn has_external_monitor(&self) -> bool {
         self.runs(ProductKind::Mha) || self.runs(ProductKind::Orchestrator)
     }

@@ -14,7 +14,6 @@ use crate::ha::system::Ha;
 
 impl Config {
     /// Whether a master that was replaced needs the operator to become a standby.
-    #[doc(hidden)]
     pub fn rejoins_by_hand(&self) -> bool {
         self.has_external_monitor() && self.layout.storage.is_none()
     }

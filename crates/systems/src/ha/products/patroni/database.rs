@@ -13,7 +13,6 @@ use crate::ha::system::Ha;
 
 /// The state of a database process under an agent.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum Database {
     /// The process is running.
     #[default]

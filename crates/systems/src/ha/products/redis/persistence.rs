@@ -36,7 +36,6 @@ pub(super) struct LastSave {
 
 impl Config {
     /// Returns the data nodes' persistence, unless they sync every write.
-    #[doc(hidden)]
     pub fn persistence(&self) -> Option<Persistence> {
         let Decision::Sentinels(sentinels) = &self.nodes.decision else { return None };
         sentinels.persistence.filter(|options| !options.appendonly || options.appendfsync != Fsync::Always)

@@ -148,7 +148,6 @@ pub enum Note {
         index: u32,
     },
     /// A data node keeps running after a stop, because it couldn't save its snapshot.
-    #[doc(hidden)]
     StopCancelled,
 }
 

@@ -10,7 +10,6 @@ use crate::ha::options::{DAY, Field, HasOptions, SECOND, count, flag, length, pa
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Persistence {
     /// Whether every write is logged to an append-only file (AOF). A node with such a file loads it when it starts, and
     /// ignores its snapshots.
@@ -30,7 +29,6 @@ impl HasOptions for Persistence {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Fsync {
     /// After every write.
     Always,
@@ -45,7 +43,6 @@ pub enum Fsync {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct SavePoint {
     /// The minimum time since the last snapshot, or since the node started.
     pub after_us: Micros,
@@ -61,7 +58,6 @@ impl HasOptions for SavePoint {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(from = "Vec<SavePoint>", into = "Vec<SavePoint>")]
-#[non_exhaustive]
 pub struct SavePoints([Option<SavePoint>; SAVE_POINTS + 1]);
 
 impl SavePoints {

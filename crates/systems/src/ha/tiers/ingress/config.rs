@@ -51,7 +51,6 @@ impl Ingress {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Vrrp {
     /// The interval between the master's advertisements (`advert_int`).
     pub advert_us: Micros,
@@ -95,7 +94,6 @@ pub struct Vrrp {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct VrrpInstance {
     /// The interval between this machine's advertisements. In VRRP version 2, a machine drops advertisements whose
     /// interval differs from its own.
@@ -162,7 +160,6 @@ impl HasOptions for Vrrp {
 
 impl Vrrp {
     /// Returns the settings of the machine at this position.
-    #[doc(hidden)]
     pub fn instance(&self, position: usize) -> VrrpInstance {
         let Self { advert_us, preempt, preempt_delay_us, .. } = *self;
         let shared = VrrpInstance { advert_us, preempt, preempt_delay_us, tracks_script: true, password: 0 };
@@ -170,14 +167,12 @@ impl Vrrp {
     }
 
     /// Whether two machines accept each other's advertisements (`vrrp_check_packet`).
-    #[doc(hidden)]
     pub fn are_compatible(&self, first: usize, second: usize) -> bool {
         let [first, second] = [first, second].map(|position| self.instance(position));
         self.is_version_3() || (first.advert_us, first.password) == (second.advert_us, second.password)
     }
 
     /// Returns the skew time of a backup with this priority, whose master advertises at this interval.
-    #[doc(hidden)]
     pub fn skew_us(&self, priority: u8, advert_us: Micros) -> Micros {
         (256 - u64::from(priority)) * if self.is_version_3() { advert_us } else { SECOND.unsigned_abs() } / 256
     }
@@ -201,7 +196,6 @@ impl Vrrp {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct TrackScript {
     /// The interval between two runs of the script.
     pub interval_us: Micros,
@@ -231,7 +225,6 @@ impl HasOptions for TrackScript {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct TrafficManager {
     /// Which of the healthy machines gets a client's requests.
     pub steering: Steering,
@@ -263,7 +256,6 @@ impl TrafficManager {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Steering {
     /// Requests go to the healthy machines with the lowest latency from the client (active-active).
     Nearest,

@@ -12,7 +12,6 @@ use crate::ha::options::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Kubernetes"))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct KubernetesConfig {
     /// The number of Kubernetes nodes.
     pub nodes: u8,
@@ -69,7 +68,6 @@ impl HasOptions for KubernetesConfig {
 
 impl KubernetesConfig {
     /// Returns the interval at which a kubelet renews its Lease.
-    #[doc(hidden)]
     pub fn lease_renewal_us(&self) -> Micros {
         self.node_lease_duration_us / 4
     }
@@ -79,7 +77,6 @@ impl KubernetesConfig {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Deployment {
     /// The time from a container's start until the app accepts connections. With `null`, `machines.start_us` applies.
     pub startup_us: Option<Micros>,
@@ -168,13 +165,11 @@ impl HasOptions for Deployment {
 
 impl Deployment {
     /// Returns the progress deadline in effect.
-    #[doc(hidden)]
     pub fn deadline_us(&self) -> Micros {
         self.progress_deadline_us.unwrap_or(PROGRESS_DEADLINE_US)
     }
 
     /// Returns how many pods a rollout may add to the replicas.
-    #[doc(hidden)]
     pub fn surge(&self, replicas: u8) -> u8 {
         match self.strategy {
             Strategy::RollingUpdate => self.max_surge.rounded_up(replicas),
@@ -192,7 +187,6 @@ impl Deployment {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "DeploymentStrategy"))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Strategy {
     /// Pods are replaced a few at a time, within the limits of `max_surge` and `max_unavailable`.
     RollingUpdate,
@@ -204,7 +198,6 @@ pub enum Strategy {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum PodCount {
     /// A number of pods.
     Pods(u8),
@@ -225,7 +218,6 @@ impl PodCount {
     }
 
     /// Whether it is 0 or 0%.
-    #[doc(hidden)]
     pub fn is_zero(self) -> bool {
         self.thousandths(1) == 0
     }
@@ -243,7 +235,6 @@ impl PodCount {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Probe {
     /// How long the kubelet waits after each start of the container before it begins to probe.
     pub initial_delay_us: Micros,
@@ -261,7 +252,6 @@ pub struct Probe {
 
 impl Probe {
     /// The defaults, which the supervisor's liveness probe shares.
-    #[doc(hidden)]
     pub const DEFAULT: Self = Self {
         initial_delay_us: 0,
         period_us: 10_000_000,
@@ -292,7 +282,6 @@ impl HasOptions for Probe {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum ProbeTarget {
     /// The port is open, as with `tcpSocket`. A frozen app passes.
     Port,
@@ -308,7 +297,6 @@ pub enum ProbeTarget {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Topology {
     /// Pods are counted per node.
     Node,
@@ -320,7 +308,6 @@ pub enum Topology {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct TopologySpread {
     /// Whether the pods are spread over nodes or over zones.
     pub topology: Topology,
@@ -345,7 +332,6 @@ impl HasOptions for TopologySpread {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct DisruptionBudget {
     /// How many pods must still be ready after an eviction. A percentage is rounded up.
     pub min_available: Option<PodCount>,
@@ -362,7 +348,6 @@ impl HasOptions for DisruptionBudget {
 
 impl DisruptionBudget {
     /// Returns how many pods must stay ready.
-    #[doc(hidden)]
     pub fn desired_healthy(self, replicas: u8) -> u8 {
         match self.min_available {
             Some(count) => count.rounded_up(replicas),
@@ -375,7 +360,6 @@ impl DisruptionBudget {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Release {
     /// The new version works.
     #[default]

@@ -14,7 +14,6 @@ mod config;
 mod control_plane;
 mod deployment;
 mod drain;
-#[doc(hidden)]
 pub mod inspect;
 mod kubelet;
 mod message;
@@ -24,25 +23,18 @@ mod probe;
 mod progress;
 mod proxy;
 mod replica_set;
-#[doc(hidden)]
 pub mod restart;
 mod scheduler;
 
-#[doc(hidden)]
 pub use cluster::{Cluster, ClusterNode, Endpoint, Pod, PodSpec, ReplicaSet};
 pub use config::{
     Deployment, DisruptionBudget, KubernetesConfig, PodCount, Probe, ProbeTarget, Release, Strategy, Topology,
     TopologySpread,
 };
-#[doc(hidden)]
 pub use control_plane::ControlPlane;
-#[doc(hidden)]
 pub use kubelet::{Container, ContainerState, Kubelet};
-#[doc(hidden)]
 pub use message::{Command, Message, Timer};
-#[doc(hidden)]
 pub use note::{Note, Unschedulable};
-#[doc(hidden)]
 pub use probe::ProbeKind;
 pub(in crate::ha) use proxy::{EndpointWatch, kube_proxy};
 
@@ -55,7 +47,6 @@ const RECONNECT_US: Micros = 1_000_000;
 
 impl Config {
     /// Returns the options of the Kubernetes cluster, if the app servers are pods.
-    #[doc(hidden)]
     pub fn kubernetes(&self) -> Option<&KubernetesConfig> {
         self.service.as_ref()?.kubernetes.as_ref()
     }

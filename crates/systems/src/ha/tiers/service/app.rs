@@ -104,7 +104,6 @@ impl App {
     }
 
     /// Returns the number of workers that wait for a call on a hop, including those that share another one's read.
-    #[doc(hidden)]
     pub fn workers_waiting_on(&self, hop: Hop) -> usize {
         let calling = self.caller(hop).into_iter().flat_map(Caller::slots).map(|(_, pending)| pending.id);
         let sharing = self

@@ -70,13 +70,11 @@ impl Cache {
     }
 
     /// Returns the time until each stored entry expires, the most popular item first.
-    #[doc(hidden)]
     pub fn times_to_live(&self, now: LocalTime) -> impl Iterator<Item = ha_lab_sim::Micros> {
         self.entries.iter().flatten().map(move |entry| entry.expires.since(now))
     }
 
     /// Returns the cached version of the user's own value, unless it has expired.
-    #[doc(hidden)]
     pub fn own_version(&self, now: LocalTime) -> Option<Pos> {
         self.entries.last()?.filter(|entry| entry.expires > now).map(|entry| entry.version)
     }

@@ -14,7 +14,6 @@ use crate::ha::protection::{Bulkhead, CallPolicy, RateLimit};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Tiers"))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct ServiceConfig {
     /// The load balancers in front of the app servers. With `null`, clients call the app servers directly, in turn.
     pub load_balancers: Option<BalancerConfig>,
@@ -55,7 +54,6 @@ impl ServiceConfig {
     }
 
     /// Returns the option that counts a tier's machines, and its limit.
-    #[doc(hidden)]
     pub fn count_mut(&mut self, tier: Tier) -> Option<(&mut u8, usize)> {
         match tier {
             Tier::LoadBalancers => Some((&mut self.load_balancers.as_mut()?.balancers, limits::LOAD_BALANCERS)),
@@ -67,7 +65,6 @@ impl ServiceConfig {
     }
 
     /// Returns how the app servers call a tier, if they do.
-    #[doc(hidden)]
     pub fn call_policy(&self, tier: Tier) -> Option<CallPolicy> {
         match tier {
             Tier::Dependency => Some(self.dependency?.call),
@@ -82,7 +79,6 @@ impl ServiceConfig {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "App"))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct AppConfig {
     /// The number of app servers.
     pub nodes: u8,
@@ -132,7 +128,6 @@ impl AppConfig {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Fallbacks {
     /// Whether the app server answers with an expired cache entry when a read from the data system fails.
     pub stale_cache: bool,
@@ -152,7 +147,6 @@ impl HasOptions for Fallbacks {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Cache"))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct CacheConfig {
     /// The number of cache nodes.
     pub nodes: u8,
@@ -235,7 +229,6 @@ impl CacheConfig {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Hashing {
     /// An item goes to the node given by its number modulo the number of available nodes. Losing a node moves most items.
     Modulo,
@@ -247,7 +240,6 @@ pub enum Hashing {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum CacheStart {
     /// Every item is cached, and the entries have random ages.
     Steady,
@@ -261,7 +253,6 @@ pub enum CacheStart {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Dependency"))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct DependencyConfig {
     /// The share of requests that call the dependency, in thousandths.
     pub share_permille: u32,

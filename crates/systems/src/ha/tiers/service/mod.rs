@@ -28,6 +28,5 @@ pub(in crate::ha) use note::Reporter;
 pub use note::{CallResult, Failure, FallbackKind, Note};
 pub use placement::Placement;
 pub(crate) use popularity::Popularity;
-#[doc(hidden)]
 pub use tier::TierDescriptor;
 pub use tier::{Hop, ServiceLayout, Tier};

@@ -59,7 +59,6 @@ pub struct TierDescriptor {
 
 impl Tier {
     /// All tiers that requests pass, in order.
-    #[doc(hidden)]
     pub const ALL: &[Self] = &[
         Self::Clients,
         Self::Ingress,
@@ -72,7 +71,6 @@ impl Tier {
     ];
 
     /// Returns the tier's general properties.
-    #[doc(hidden)]
     pub fn descriptor(self) -> TierDescriptor {
         let (id, side_hop) = match self {
             Self::Clients => ("clients", None),
@@ -89,13 +87,11 @@ impl Tier {
     }
 
     /// Whether the app servers call the tier besides the data system.
-    #[doc(hidden)]
     pub fn is_side(self) -> bool {
         self.descriptor().side_hop.is_some()
     }
 
     /// Returns the side tiers, in order.
-    #[doc(hidden)]
     pub fn sides() -> impl Iterator<Item = Self> {
         Self::ALL.iter().copied().filter(|tier| tier.is_side())
     }
@@ -103,13 +99,11 @@ impl Tier {
 
 impl Hop {
     /// All hops.
-    #[doc(hidden)]
     pub const ALL: &[Self] = &[Self::Service, Self::Backends, Self::Database, Self::Cache, Self::Dependency];
 }
 
 /// The machines in front of the data system.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct ServiceLayout {
     /// The load balancers in front of the app servers.
     pub load_balancers: Vec<MachineId>,
@@ -151,7 +145,6 @@ impl ServiceLayout {
     }
 
     /// Returns how many machines the options ask for, even if a world can't hold them.
-    #[doc(hidden)]
     pub fn wanted(service: Option<&ServiceConfig>, ingress: Option<&Ingress>) -> usize {
         let mut wanted = 0;
         Self::new(service, ingress, |count| {
@@ -180,7 +173,6 @@ impl Layout {
     }
 
     /// Appends a pool's dependency, and the machine of its ingress.
-    #[doc(hidden)]
     #[must_use]
     #[inline(never)]
     pub fn with_dependency(self, dependency: &DependencyConfig, ingress: Option<&Ingress>) -> Self {
@@ -190,31 +182,26 @@ impl Layout {
     }
 
     /// Whether the app servers are pods.
-    #[doc(hidden)]
     pub fn is_on_kubernetes(&self) -> bool {
         self.service.control_plane.is_some()
     }
 
     /// Whether a machine is one of those that pods use.
-    #[doc(hidden)]
     pub fn is_pod(&self, machine: MachineId) -> bool {
         self.is_on_kubernetes() && self.service.apps.contains(&machine)
     }
 
     /// Whether a machine has a power supply and a place of its own, unlike a pod or a Service.
-    #[doc(hidden)]
     pub fn is_physical(&self, machine: MachineId) -> bool {
         !self.is_pod(machine) && self.service.kubernetes_service != Some(machine)
     }
 
     /// Whether no machine stores the clients' data.
-    #[doc(hidden)]
     pub fn is_stateless(&self) -> bool {
         self.is_pool() || self.data.is_empty()
     }
 
     /// Returns the machine that is selected at first: the first Kubernetes node, or else the first data node.
-    #[doc(hidden)]
     pub fn first_node(&self) -> MachineId {
         self.service.kubernetes_nodes.first().map_or_else(|| self.data[0], |node| *node)
     }
@@ -257,13 +244,11 @@ impl Config {
     }
 
     /// Whether the system is a service or a pool, which are drawn as tiers.
-    #[doc(hidden)]
     pub fn has_tiers(&self) -> bool {
         self.is_service() || self.layout.is_pool()
     }
 
     /// Returns the options of the dependency of a service or a pool.
-    #[doc(hidden)]
     pub fn dependency(&self) -> Option<&DependencyConfig> {
         match &self.system {
             SystemKind::Pool(pool) => pool.dependency.as_ref(),
@@ -272,7 +257,6 @@ impl Config {
     }
 
     /// Whether a request continues without the dependency if the call to it fails.
-    #[doc(hidden)]
     pub fn skips_dependency(&self) -> bool {
         match &self.system {
             SystemKind::Pool(pool) => pool.skip_dependency,

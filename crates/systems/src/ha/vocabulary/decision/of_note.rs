@@ -11,7 +11,6 @@ use crate::ha::{sentinel, service};
 
 impl Note {
     /// Returns the decision that the note records, unless that is none, or takes a report from its process.
-    #[doc(hidden)]
     pub fn decision(&self) -> Option<D> {
         Some(match *self {
             Self::BecameMaster { epoch, .. } => D::TakesOver { epoch },

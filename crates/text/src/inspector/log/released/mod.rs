@@ -17,7 +17,6 @@ use crate::{Lang, Names, length};
 const EN: Lang = Lang::En;
 
 /// Returns a key event's current English log message, but with the number of discarded entries even if probes are among them.
-#[doc(hidden)]
 pub fn with_counts(event: &Event<Ha>, names: &Names) -> String {
     crate::event(EN, event, &without_probes(names))
 }

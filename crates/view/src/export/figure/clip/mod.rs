@@ -51,7 +51,6 @@ const LONGEST_US: Micros = 60_000_000;
 
 /// What a clip shows, and how.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ClipOptions {
     /// The language.
     pub lang: Lang,
@@ -79,7 +78,6 @@ impl ClipOptions {
 
 /// Why a stretch can't become a clip.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ClipError {
     /// The end isn't after the start.
     Empty,
@@ -108,7 +106,6 @@ impl ClipError {
 
 /// One frame of a clip.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Frame {
     /// The time in the run.
     pub at: SimTime,

@@ -20,7 +20,6 @@ use crate::stage::{Card, manager};
 
 /// The heading of a column.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Heading {
     /// The tier's name in files and tests, or `failover`.
     pub id: &'static str,
@@ -40,7 +39,6 @@ pub struct Heading {
 
 impl Heading {
     /// Whether its texts are side by side, instead of one below the other.
-    #[doc(hidden)]
     pub fn is_row(&self) -> bool {
         self.rect.h <= BUTTON
     }

@@ -11,7 +11,6 @@ const STEPS: [u32; 11] = [0, 250, 500, 750, 1_000, 1_500, 2_000, 3_000, 4_000, 6
 
 /// The load slider.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Load {
     /// Its bounds.
     pub rect: Rect,

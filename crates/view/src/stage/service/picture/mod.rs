@@ -54,7 +54,6 @@ pub struct Tiers {
 
 /// One line of text, in the words of the scenario's product.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Label {
     /// The text, which may be empty.
     pub text: String,

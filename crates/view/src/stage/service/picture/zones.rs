@@ -17,7 +17,6 @@ use crate::stage::service::{ZoneBox, ZoneLinkBox};
 
 /// A zone.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Zone {
     /// Its index in `network.zones`.
     pub index: u8,
@@ -41,13 +40,11 @@ pub struct Zone {
 
 impl Zone {
     /// Whether its name, note and buttons are side by side, instead of one below the other.
-    #[doc(hidden)]
     pub fn is_row(&self) -> bool {
         self.label.h <= BUTTON
     }
 
     /// Whether its name shares a row with a small button, above its note.
-    #[doc(hidden)]
     pub fn is_dense(&self) -> bool {
         is_dense(self.label)
     }
@@ -59,7 +56,6 @@ fn is_dense(label: Rect) -> bool {
 
 /// The link between two zones.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ZoneLink {
     /// Where it is.
     pub place: ZoneLinkBox,

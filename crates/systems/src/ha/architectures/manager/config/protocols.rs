@@ -187,7 +187,6 @@ impl HasOptions for Continuous {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Hashicorp {
     /// How long the leader may be silent before a follower starts an election (`HeartbeatTimeout`). The follower checks
     /// this at random intervals of 1 to 2 times this value. The leader sends heartbeats at intervals of 0.1 to 0.2

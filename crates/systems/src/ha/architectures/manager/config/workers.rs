@@ -211,7 +211,6 @@ impl HasOptions for ManagerLease {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Agent {
     /// How long the master's database may take to restart after a crash, before the agent releases the leader lock.
     /// With 0, the agent starts a failover at once.
@@ -223,7 +222,6 @@ pub struct Agent {
     pub maximum_lag_on_failover: u32,
     /// Whether a standby can be promoted only if it has every write up to the master's last recorded position (Patroni:
     /// `maximum_lag_on_failover: 0`).
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "is_off")]
     pub zero_lag_only: bool,
     /// With `sync` replication: how many standbys are synchronous. `null` means one.

@@ -101,13 +101,11 @@ impl Member {
     }
 
     /// On the leader: whether a worker's lease has expired, but isn't revoked yet.
-    #[doc(hidden)]
     pub fn has_expired(&self, worker: u8) -> bool {
         self.registry_server.leases.get(&worker).is_some_and(|lease_timer| lease_timer.expired)
     }
 
     /// On the leader: returns the time until a worker's lease expires without a keep-alive.
-    #[doc(hidden)]
     pub fn lease_left_us(&self, worker: u8, left_us: impl Fn(message::Timer) -> Micros) -> Option<Micros> {
         let lease_timer = self.registry_server.leases.get(&worker)?;
         Some(match self.options().protocol {
@@ -457,7 +455,6 @@ impl Member {
     }
 
     /// Returns the znodes that a client watches at this member.
-    #[doc(hidden)]
     pub fn watches_of(&self, client: MachineId) -> impl Iterator<Item = Path> {
         self.registry_server.watches.of(client)
     }

@@ -157,7 +157,6 @@ pub enum Timer {
     /// A worker's keep-alive is still unanswered: it tries another member, or gives up.
     Retry,
     /// A Kafka broker that has started gives up registering.
-    #[doc(hidden)]
     Registration,
 }
 

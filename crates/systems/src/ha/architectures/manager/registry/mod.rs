@@ -43,7 +43,6 @@ mod apply;
 mod changes;
 mod message;
 mod note;
-#[doc(hidden)]
 pub mod patroni;
 mod placement;
 mod queue;
@@ -270,14 +269,11 @@ pub enum RegistryCommand {
         /// The log index.
         index: u32,
         /// How many entries up to that index aren't probes.
-        #[doc(hidden)]
         writes: u32,
     },
     /// A Patroni agent writes a key.
-    #[doc(hidden)]
     Patroni { token: Revision, write: patroni::KeyWrite },
     /// A candidate that polls takes a shard without an owner, unless another has since its last owner's `token`.
-    #[doc(hidden)]
     Acquire { shard: u8, token: Revision, worker: u8 },
 }
 

@@ -195,7 +195,6 @@ pub enum Note {
         behind: Revision,
     },
     /// A Kafka broker exits, because it couldn't register in time after its start.
-    #[doc(hidden)]
     RegistrationTimedOut {
         /// How long the broker tried to register.
         tried_us: Micros,

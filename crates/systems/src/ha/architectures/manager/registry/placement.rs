@@ -135,7 +135,6 @@ impl Registry {
     }
 
     /// Whether a shard has no owner only because no candidate's poll has found it free yet.
-    #[doc(hidden)]
     pub fn awaits_poll(&self, shard: u8) -> bool {
         self.is_polled && self.best_candidate(shard.into(), UNHEARD).is_some()
     }

@@ -20,7 +20,6 @@ impl Config {
     }
 
     /// Returns the shortest interval between a candidate's polls, if candidates poll for the lease. Patroni's agents don't.
-    #[doc(hidden)]
     pub fn poll_us(&self) -> Option<Micros> {
         self.cluster()?.workers.lease.poll_us.filter(|_| self.agent().is_none())
     }
@@ -57,13 +56,11 @@ impl Config {
 
 impl Registry {
     /// Returns the registrations that wait behind a worker's oldest one, oldest first.
-    #[doc(hidden)]
     pub fn queued(&self, worker: u8) -> impl DoubleEndedIterator<Item = &Registration> {
         self.queued.iter().filter(move |(own, _)| *own == worker).map(|(_, registration)| registration)
     }
 
     /// Whether a worker has registered again, and waits for its old lease to end.
-    #[doc(hidden)]
     pub fn is_queued(&self, worker: u8) -> bool {
         self.queued(worker).next().is_some()
     }

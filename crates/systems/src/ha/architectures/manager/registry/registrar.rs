@@ -290,7 +290,6 @@ impl Registrar {
     }
 
     /// Returns when the worker asked for the lease that it is waiting for, if that will queue behind an earlier one.
-    #[doc(hidden)]
     pub fn registering_since(&self) -> Option<LocalTime> {
         let LeaseState::Registering(pending) = self.lease_state else { return None };
         pending.map(|pending| pending.sent).filter(|_| self.config.queues_leases())
@@ -302,7 +301,6 @@ impl Registrar {
     }
 
     /// Whether the worker can't register until the lease of its earlier process has expired.
-    #[doc(hidden)]
     pub fn is_kept_out(&self) -> bool {
         let is_kept_out = |worker| self.config.is_kept_out(&self.map, worker);
         self.is_stranger && self.map.revision() > 0 && self.worker.is_some_and(is_kept_out)

@@ -74,13 +74,11 @@ type Outcome<T = ()> = Result<T, script::Error>;
 
 impl DataNode {
     /// Returns the state of the user's program, if one runs.
-    #[doc(hidden)]
     pub fn scripted(&self) -> Option<&Scripted> {
         self.script.as_deref()
     }
 
     /// Returns what `last_entry()` returns on a node with a program: the program's epoch and the index.
-    #[doc(hidden)]
     pub fn last_entry(&self) -> Option<(u32, u32)> {
         let last = self.log.last();
         Some((self.scripted()?.label(last.epoch), last.index))

@@ -14,7 +14,6 @@ impl Worker {
     }
 
     /// Whether the agent has exited, and has left the database running.
-    #[doc(hidden)]
     pub fn has_agent_exited(&self) -> bool {
         self.agent.as_ref().is_some_and(|agent| agent.has_exited())
     }
@@ -26,19 +25,16 @@ impl Worker {
     }
 
     /// Returns why the agent didn't take the leader lock, while that is free.
-    #[doc(hidden)]
     pub fn ineligible(&self) -> Option<Ineligible> {
         self.agent.as_ref()?.ineligible
     }
 
     /// Returns the members that the agent has to reach in failsafe mode, as a bit set.
-    #[doc(hidden)]
     pub fn failsafe_members(&self) -> Option<u8> {
         self.agent.as_ref().map(|_| self.registrar.map().failsafe_key())
     }
 
     /// Whether the agent rejects the operator's request for another primary.
-    #[doc(hidden)]
     pub fn rejects(&self, candidate: Option<u8>, is_forced: bool) -> bool {
         let request = FailoverKey { candidate, is_forced };
         self.agent.is_some() && candidates(&self.config, self.registrar.map(), Some(request)) == 0
