@@ -7,7 +7,6 @@
 //! the scenario or the world, so a view that has only those can't name the cause.
 //!
 //! Only the page and the command line use this crate. It is not part of the library API.
-#![doc(hidden)]
 
 /// Formats the English or Chinese template, which can name the variables in scope.
 macro_rules! say {

@@ -2,7 +2,6 @@
 //!
 //! `search` looks for a run that breaks a program, and `debugger` lists a run's handler calls.
 //! The page and `halab judge code` run the same check, with fixed seeds, so their verdicts agree.
-#![doc(hidden)]
 
 mod cases;
 mod check;

@@ -57,7 +57,7 @@ impl TimerKind {
             | Timer::Vrrp(VrrpTimer::MasterDown)
             | Timer::Raft(R::Election | R::Lease | R::Quorum | R::Transfer)
             | Timer::Zab(Z::Silence | Z::Stage)
-            | Timer::Registry(G::Claim | G::Lease(_) | G::Retry) => Self::Timeout,
+            | Timer::Registry(G::OwnLease | G::Lease(_) | G::Retry) => Self::Timeout,
             _ => Self::Delay,
         }
     }

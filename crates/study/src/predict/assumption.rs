@@ -272,7 +272,7 @@ impl Prediction {
 /// Returns the assumption that a planned action violates, other than [`Assumption::Chance`].
 fn violated_by_action(action: &Action) -> Option<Assumption> {
     let mut action = action.clone();
-    let Row { kind, fault, whom: targets, .. } = action.row(ANY, ANY);
+    let Row { kind, fault, targets, .. } = action.row(ANY, ANY);
     match (kind, targets) {
         (Kind::OneOff, TargetsMut::Zone(_)) => Some(Assumption::Independent),
         // A slow machine may still be fast enough. Only an outage shows that it isn't.

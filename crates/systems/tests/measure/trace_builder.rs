@@ -59,7 +59,7 @@ pub fn config(client_groups: usize) -> Config {
         service: None,
         ingress: None,
         placement: None,
-        program: None,
+        product: None,
         vote_round_trip_us: 0,
     }
 }

@@ -242,7 +242,6 @@ pub fn unit(lang: Lang, unit: Unit) -> &'static str {
         Unit::Minutes => words!(lang, "minutes", "分钟"),
         Unit::Hours => words!(lang, "hours", "小时"),
         Unit::Days => words!(lang, "days", "天"),
-        other => other.symbol(),
     }
 }
 

@@ -29,7 +29,6 @@ pub(crate) fn describe(lang: Lang, intervention: Intervention, names: &Names) ->
                 "需要运维人员调大探针的 initialDelaySeconds 或 failureThreshold（kubectl edit）。"
             );
         }
-        _ => return String::new(),
     };
     match real {
         Some(real) => say!(lang, "An operator has to run “{event}” ({real}).", "需要运维人员执行“{event}”（{real}）。"),

@@ -113,7 +113,9 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
 
 /// Returns the latency of writes and of reads, over all runs.
 fn responses(runs: &[RunResult]) -> [Option<Response>; 2] {
-    [0, 1].map(|kind| runs.iter().map(|run| &run.responses[kind]).fold(Responses::default(), Responses::plus).figures())
+    [0, 1].map(|kind| {
+        runs.iter().map(|run| &run.responses[kind]).fold(Responses::default(), Responses::plus).percentiles()
+    })
 }
 
 fn limits(runs: &[RunResult]) -> LimitReport {

@@ -94,7 +94,7 @@ impl Bounds {
             service: None,
             ingress: None,
             placement: None,
-            program: None,
+            product: None,
             vote_round_trip_us: 0,
         }
     }

@@ -62,7 +62,7 @@ fn a_zone_link_can_be_cut_and_mended() {
     let changes = json!({"service": null, "ingress": null, "system": {"cluster": {"data": "through_the_log"}}, "network": network});
     let mut lab = Lab::start(&web_service(&changes), 1);
     assert!(
-        lab.wait(10).recorder.responses()[0].figures().unwrap().median_us > 50_000,
+        lab.wait(10).recorder.responses()[0].percentiles().unwrap().median_us > 50_000,
         "a write crosses the link twice"
     );
     lab.act(&Action::CutZones { between: (1, 0) }).wait(20);

@@ -13,7 +13,7 @@ use ha_lab_systems::measure::{Availability, MeansByRemedy, Metrics, Reads, Respo
 fn bucket_of(us: u64) -> u64 {
     let mut histogram = Responses::default();
     histogram.add(us);
-    histogram.figures().expect("the histogram has a sample").median_us
+    histogram.percentiles().expect("the histogram has a sample").median_us
 }
 
 /// The events of each shard, from which the system's metrics are computed.

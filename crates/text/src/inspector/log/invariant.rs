@@ -105,11 +105,11 @@ mod tests {
         let [a, b] = [0, 1].map(MachineId::from_index);
         let invariant = Invariant::OneLeader { epoch: 4, first: a, second: b };
         let because = Some(Assumption::DiskKeeps(a));
-        let violation = |because| Violation { at: SimTime::from_us(12_000_000), invariant: invariant, because };
-        let explained = violation(Lang::En, &violation(because), 7, &names);
+        let broken = |because| Violation { at: SimTime::from_us(12_000_000), invariant: invariant, because };
+        let explained = violation(Lang::En, &broken(because), 7, &names);
         assert!(explained.starts_with("A and B were both leader in term 4. The protocol assumes"), "{explained}");
-        let report = violation(Lang::En, &violation(None), 7, &names);
+        let report = violation(Lang::En, &broken(None), 7, &names);
         assert!(report.contains("seed 7") && report.contains("00:12"), "{report}");
-        assert!(!violation(Lang::Zh, &violation(None), 7, &names).contains(". "), "full-width punctuation");
+        assert!(!violation(Lang::Zh, &broken(None), 7, &names).contains(". "), "full-width punctuation");
     }
 }

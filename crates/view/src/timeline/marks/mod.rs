@@ -334,8 +334,8 @@ impl<'a> MarkWriter<'a> {
 
     fn for_entry(self, entry: &ScheduleEntry) -> TimelineMark {
         let mut action = entry.action.clone();
-        let Row { fault, whom, .. } = action.row(ANY, ANY);
-        let names = whom.targets().into_iter().map(|target| self.names.target(self.lang, *target)).collect();
+        let Row { fault, targets, .. } = action.row(ANY, ANY);
+        let names = targets.targets().into_iter().map(|target| self.names.target(self.lang, *target)).collect();
         let what = match fault {
             None if let ha_lab_engine::scenario::Action::Set { option, to } = entry.action => {
                 What::Fault(Origin::Schedule, Fault::Command(ANY, Command::Set(option, to)))

@@ -237,7 +237,7 @@ pub fn config(flavor: Flavor, workers: usize, spares: u8, members: usize) -> Con
         service: None,
         ingress: None,
         placement: None,
-        program: None,
+        product: None,
         vote_round_trip_us: 0,
     }
 }
