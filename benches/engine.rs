@@ -1,4 +1,4 @@
-//! Measures the engine's speed for `docs/performance.md`. No test asserts the results.
+//! Measures the engine's speed for `docs/contributing/performance.md`. No test asserts the results.
 //!
 //! `./dev bench engine` runs this natively and in Chromium. `./dev bench years` runs only the component-level
 //! simulation, and compares it with `SimPy` (`benches/simpy`).

@@ -1,4 +1,4 @@
-//! Generates `docs/fidelity-tables.md` from the recordings and the results in `tests/measured`.
+//! Generates `docs/contributing/fidelity-tables.md` from the recordings and the results in `tests/measured`.
 
 use serde::Deserialize;
 
@@ -108,5 +108,6 @@ fn the_tables_are_current() {
         FILES_ALONE,
         &table("system | fault | measured | from the files alone | error", files_alone),
     ];
-    assert_current("fidelity-tables", "Fidelity tables", "tests/measured", &format!("{}\n", blocks.join("\n\n")));
+    let body = format!("{}\n", blocks.join("\n\n"));
+    assert_current("contributing/fidelity-tables", "Fidelity tables", "tests/measured", &body);
 }

@@ -1,4 +1,4 @@
-//! Imports the configuration files that the real programs ran with, and checks the predictions in `docs/fidelity-tables.md`.
+//! Imports the configuration files that the real programs ran with, and checks the predictions in `docs/contributing/fidelity-tables.md`.
 //!
 //! `./dev fidelity --record` writes the files in `tests/measured/imported`.
 
@@ -132,7 +132,7 @@ fn the_readme_counts_what_the_files_alone_predict() {
     );
     rows.extend(without_load());
     let (met, all) = (rows.iter().filter(|row| row.meets_goal()).count(), rows.len());
-    assert!(include_str!("../../docs/fidelity.md").contains(&format!("alone), {met} of the {all} rows")));
+    assert!(include_str!("../../docs/contributing/fidelity.md").contains(&format!("alone), {met} of the {all} rows")));
     for measured in measurements.values_mut() {
         measured.options = format!("--every {}ms", measured.every_ms);
     }

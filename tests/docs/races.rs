@@ -1,4 +1,4 @@
-//! Runs each product's symmetric races, checks who can win them, and generates `docs/races.md`.
+//! Runs each product's symmetric races, checks who can win them, and generates `docs/contributing/races.md`.
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;
@@ -23,7 +23,7 @@ lists who wins such a race in the lab, beside what the product's source says. If
 before you conclude anything from who won.
 
 Each race ran with the seeds 1 to 100, without traffic, so that all logs are equal. Unless the row says otherwise, there are three \
-nodes, and A is the master. *Stopped* means an [orderly stop](systems.md#orderly-stops). To try a race, save a scenario like this one, \
+nodes, and A is the master. *Stopped* means an [orderly stop](../systems.md#orderly-stops). To try a race, save a scenario like this one, \
 and run `halab run race.yaml --seed 2` with different seeds:
 
 ```yaml
@@ -37,7 +37,7 @@ const OWN_RULES: &str = "\
 
 - In a master-standby system without a product, the standbys start their elections in the order of their names, half a heartbeat \
 apart. The operator also prefers the first of two equal standbys.
-- A cluster's manager has [its own rules](systems.md#workers) for choosing a shard's owner.
+- A cluster's manager has [its own rules](../systems.md#workers) for choosing a shard's owner.
 - A `switchover` that names no node goes to the most up-to-date one, and among equals to the first. Patroni and Redis Sentinel \
 leave that tie to chance.
 - With the default seed, 1, the order of the machines breaks the ties of etcd's stop, of Patroni's switchover and synchronous \
@@ -367,5 +367,5 @@ fn each_race_has_the_winners_that_the_source_allows() {
     let header =
         "| product | race | runs won in the lab, of 100 | winner in the real product |\n| --- | --- | --- | --- |\n";
     let body = format!("{INTRODUCTION}\n\n{header}{}\n{OWN_RULES}", rows.concat());
-    assert_current("races", "Who wins a race", "tests/docs/races.rs", &body);
+    assert_current("contributing/races", "Who wins a race", "tests/docs/races.rs", &body);
 }

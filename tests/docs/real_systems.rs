@@ -2,7 +2,7 @@
 //!
 //! Each file in `tests/measured` holds the write outages of a real system, and the `halab` arguments that simulate the same
 //! experiment. A comparison is *fitted* if a parameter of the simulation was taken from those very runs, and *predicted* if none
-//! was. `docs/fidelity.md` describes the measurements.
+//! was. `docs/contributing/fidelity.md` describes the measurements.
 
 use std::fs;
 use std::path::Path;
@@ -114,7 +114,7 @@ impl Row {
     }
 }
 
-/// Simulates the files whose names have this prefix, and prints the rows of `docs/fidelity.md`. Takes only the first
+/// Simulates the files whose names have this prefix, and prints the rows of `docs/contributing/fidelity.md`. Takes only the first
 /// file unless tests run at full size.
 fn compare(prefix: &str, kind: Kind) -> Vec<Row> {
     compare_with_seeds(prefix, kind, |_| 1)
@@ -257,7 +257,7 @@ fn consul_is_predicted() {
 #[ignore = "needs all four files: ./dev prove runs it"]
 fn prove_only_zookeeper_is_predicted_too_short() {
     let error = pooled(compare("zookeeper-", Kind::Predicted)).median_error_percent();
-    assert!((error + ZOOKEEPER_SHORT_BY).abs() < 1.0, "the median is off by {error:+.1} %: correct docs/fidelity.md");
+    assert!((error + ZOOKEEPER_SHORT_BY).abs() < 1.0, "the median is off by {error:+.1} %: correct docs/contributing/fidelity.md");
 }
 
 /// The simulation is given the mean time of six steps, from the logs of the same runs.
@@ -286,7 +286,7 @@ fn the_zookeeper_preset_is_fitted() {
 
 #[test]
 fn the_readmes_repeat_the_manuals_blind_result() {
-    let manual = include_str!("../../docs/fidelity.md");
+    let manual = include_str!("../../docs/contributing/fidelity.md");
     let table = manual.lines().skip_while(|line| !line.starts_with("| seed | experiments |")).skip(2);
     let rows: Vec<Vec<&str>> =
         table.take_while(|line| line.starts_with('|')).map(|line| line.split('|').map(str::trim).collect()).collect();

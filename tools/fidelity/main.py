@@ -1,7 +1,7 @@
 """Times failovers of the real programs, and prints them next to the predictions for the same configuration files.
 
 The programs run from tests/measured/configs, in namespaces that have no connection to this machine's network.
-docs/fidelity.md describes the method. For generated experiments, see ./dev fidelity record --help.
+docs/contributing/fidelity.md describes the method. For generated experiments, see ./dev fidelity record --help.
 """
 
 import argparse

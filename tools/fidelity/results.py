@@ -59,7 +59,7 @@ def median_interval(times: list[int]) -> tuple[int, int] | None:
 
 
 def row(experiment: Experiment, fault: str, times: list[int]) -> str:
-    """Returns a row of the table in docs/fidelity-tables.md."""
+    """Returns a row of the table in docs/contributing/fidelity-tables.md."""
     measured, predicted, interval = statistics.median(times), predict_ms(experiment, fault), median_interval(times)
     # The client can't resolve times near its own interval, so a ratio would mean nothing.
     is_resolved = measured >= 10 * experiment.every_ms

@@ -1,4 +1,4 @@
-//! `bench`: measures what `docs/performance.md` reports.
+//! `bench`: measures what `docs/contributing/performance.md` reports.
 
 use anyhow::{Context as _, Result, bail};
 

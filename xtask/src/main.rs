@@ -60,7 +60,7 @@ const USAGE: &str = "\
 ./dev lint               formatting, clippy, type checks for Windows and macOS, JavaScript, Python, licences, code style
 ./dev fmt                format the code
 ./dev bench [engine|core|years|size|page [QUERY]]
-                         measure what docs/performance.md reports
+                         measure what docs/contributing/performance.md reports
 ./dev prove [PART...]    the other checks: packages, sites, browsers, large samples ('./dev prove --list' lists them)
 ./dev prove --long       soak tests and the largest searches, which take hours
 ./dev prove FILTER       the native tests whose names contain FILTER, with 40 times as many seeds

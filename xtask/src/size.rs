@@ -110,7 +110,7 @@ fn check_for_local_paths() -> Result<()> {
 
 /// Returns a directory with the files of the first load, in which the module is optimized with wasm-opt.
 ///
-/// The page ships without wasm-opt; `docs/performance.md` says why.
+/// The page ships without wasm-opt; `docs/contributing/performance.md` says why.
 fn first_load_with_wasm_opt() -> Result<PathBuf> {
     let (dist, site) = (Path::new(DIST), paths::target().join("wasm-opt"));
     let (modules, others): (Vec<_>, Vec<_>) = files::names(dist)?

@@ -1,4 +1,4 @@
-//! Compares the messages per second of the simulator's core with those of the `simcore` crate, for `docs/performance.md`.
+//! Compares the messages per second of the simulator's core with those of the `simcore` crate, for `docs/contributing/performance.md`.
 //!
 //! Both run the same model: five nodes, each of which sends a heartbeat to all others every 50 ms, with delays of 0.5 to 5 ms.
 //! The lab also hashes its trace, which `simcore` doesn't have. The runs alternate, so that both see the same machine.

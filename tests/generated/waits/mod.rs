@@ -86,7 +86,7 @@ fn generated_chains_predict_what_requests_wait_for_in_a_service() {
     check_shares(&min_percent, &seeds, service_with_faults, check, rules);
 }
 
-/// Returns a rule's threshold. A chain can name a fault whose repair wouldn't help, as `docs/fidelity.md` says.
+/// Returns a rule's threshold. A chain can name a fault whose repair wouldn't help, as `docs/contributing/fidelity.md` says.
 fn min_percent(rule: &str) -> usize {
     if rule == MATTERS { 80 } else { MIN_PERCENT }
 }

@@ -1,7 +1,7 @@
 """Generates experiments, runs them on the real programs, and adds the outcomes to tests/measured/experiments.
 
 Runs that are already recorded are skipped, so you can stop this and start it again. The programs' logs are kept in
-target/fidelity. See docs/fidelity.md.
+target/fidelity. See docs/contributing/fidelity.md.
 """
 
 import argparse
