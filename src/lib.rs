@@ -60,3 +60,6 @@ pub fn built_in_scenario(name: &str) -> Option<Scenario> {
 pub fn built_in_names() -> impl Iterator<Item = &'static str> {
     presets().iter().map(|preset| preset.name)
 }
+
+#[cfg(doctest)]
+mod manual;

@@ -1,4 +1,4 @@
-# Runs ./dev prove every Monday, and before a release. See docs/hosting.md.
+# Runs ./dev prove every Monday, and before a release. See docs/contributing/build.md.
 name: Prove
 
 on:

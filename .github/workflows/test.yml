@@ -1,4 +1,4 @@
-# Runs ./dev ci for every push and pull request, and before a release. See docs/hosting.md.
+# Runs ./dev ci for every push and pull request, and before a release. See docs/contributing/build.md.
 name: Test
 
 on:

@@ -1,10 +1,11 @@
-//! Runs the code blocks of `docs/guide` and `docs/concepts` as a reader would, and checks the labels that it names.
+//! Runs the code blocks of the manual's guides as a reader would, and checks the labels that they name.
 //!
-//! Each page gets a folder with the example files that it links to.
+//! Each page gets a folder with the files of the repository that it links to.
 //!
 //! | block | check |
 //! | --- | --- |
 //! | `yaml`, `ha-lab`, and YAML inside `md` or `html` | it runs without a warning. A first line `# NAME` saves it |
+//! | other `html`, and `js` | it embeds a lab, or sends one a message. It isn't run |
 //! | `css` | it gives `<ha-lab>` colours, through custom properties that the element reads |
 //! | `sh` | every command succeeds, unless a comment says `exit 1`. With damaged files, it fails |
 //! | `text`, `diff` | the commands before it have printed each line |
@@ -16,8 +17,13 @@ use std::{env, fs};
 use ha_lab_test_support::sampling::on_all_cores;
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
 
+/// The guides outside `docs/guide` and `docs/concepts`, which also hold their subject's reference.
+const SUBJECTS: [&str; 8] = ["data", "embedding", "importing", "kubernetes", "metrics", "raft", "scripts", "services"];
+
 fn pages() -> Vec<PathBuf> {
-    ["docs/guide", "docs/concepts"].iter().flat_map(|folder| files_below(folder.as_ref())).collect()
+    let subjects = SUBJECTS.iter().flat_map(|name| [format!("docs/{name}.md"), format!("docs/{name}.zh-CN.md")]);
+    let folders = ["docs/guide", "docs/concepts"].iter().flat_map(|folder| files_below(folder.as_ref()));
+    folders.chain(subjects.map(PathBuf::from)).collect()
 }
 
 /// The tour of the page, which has labels too, but whose blocks aren't commands.
@@ -104,10 +110,11 @@ fn run_blocks(folder: &Path, markdown: &str) {
         match language.as_str() {
             "yaml" | "ha-lab" => run_scenario(folder, &code),
             "md" => run_blocks(folder, &code),
-            "html" => {
-                let (_, script) = code.split_once("<script type=\"text/yaml\">").expect("a scenario");
-                run_scenario(folder, script.split("</script>").next().unwrap());
-            }
+            "html" => match code.split_once("<script type=\"text/yaml\">") {
+                Some((_, script)) => run_scenario(folder, script.split("</script>").next().unwrap()),
+                None => assert!(code.contains("<ha-lab") || code.contains("?embed"), "{code}"),
+            },
+            "js" => assert!(code.contains("postMessage({ 'ha-lab': 1,"), "{code}"),
             "css" => check_style(&code),
             "sh" => {
                 printed = shell(folder, &code).concat();
@@ -132,9 +139,12 @@ fn every_block_of_the_guide_runs() {
         let markdown = read(&page);
         for event in Parser::new(&markdown) {
             if let Event::Start(Tag::Link { dest_url, .. }) = event
-                && let Some(file) = dest_url.strip_prefix("../../").map(Path::new)
+                && dest_url.starts_with("../")
+                && !dest_url.contains(".md")
+                && let file = page.with_file_name(&*dest_url)
+                && !file.is_dir()
             {
-                fs::copy(file, folder.join(file.file_name().unwrap())).unwrap();
+                fs::copy(&file, folder.join(file.file_name().unwrap())).unwrap();
             }
         }
         run_blocks(&folder, &markdown);

@@ -13,8 +13,8 @@ the core chapters in order. Each step shows a simulation, and many ask you to pr
 clients, servers and a database work together; the course introduces the terms of high availability.
 
 - Your progress is saved in your browser. There are no accounts, so it doesn't move with you to another computer.
-- If you are stuck on a challenge, ask for its hints, one at a time. They don't lower a [homework](homework.md) score. The \
-explanation of the solution appears once you have solved it.
+- If you are stuck on a challenge, ask for its hints, one at a time. They don't lower a [homework](guide/teach.md#grade-homework) \
+score. The explanation of the solution appears once you have solved it.
 - Times are estimates, and leave out the optional steps.
 ";
 

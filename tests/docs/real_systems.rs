@@ -298,13 +298,14 @@ fn the_readmes_repeat_the_manuals_blind_result() {
         assert_eq!(total[column], format!("{} of {}", sums[0], sums[1]));
         sums
     });
-    for page in [manual, include_str!("../../README.md")] {
+    for page in [manual, include_str!("../../README.md"), include_str!("../../docs/trust.md")] {
         assert!(
             page.contains(&format!("**{same} of {all}**")) && page.contains(&format!("**{same_single} of {single}**"))
         );
     }
-    let chinese = include_str!("../../README.zh-CN.md");
     let parts =
         [format!("在 {all} 个"), format!("**{same} 个**"), format!("有 {single} 个"), format!("**{same_single} 个**")];
-    assert!(parts.iter().all(|part| chinese.contains(part)), "{parts:?}");
+    for page in [include_str!("../../README.zh-CN.md"), include_str!("../../docs/trust.zh-CN.md")] {
+        assert!(parts.iter().all(|part| page.contains(part)), "{parts:?}");
+    }
 }

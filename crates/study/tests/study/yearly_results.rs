@@ -1,4 +1,4 @@
-//! The calculator, the adviser, `predict` and `years` differ only for the reasons that `docs/predictions.md` gives.
+//! The calculator, the adviser, `predict` and `years` differ only for the reasons that `docs/years.md` gives.
 
 use ha_lab_engine::scenario::{parse, preset};
 use ha_lab_study::choose::{Design, Requirements, demo_scenario};

@@ -16,7 +16,7 @@ const AFTER_HELP: &str = "\
 Examples:
   halab drill 4821 --level 2 --generator 2
   halab drill 7 --kind my-kind.yaml
-To play the drill, add the printed link to the lab's address. See docs/drills.md.";
+To play the drill, add the printed link to the lab's address. See docs/guide/on-call.md.";
 
 /// Print the answer to an on-call drill
 ///

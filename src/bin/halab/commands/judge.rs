@@ -61,7 +61,7 @@ Only the settings that the challenge leaves open are taken from a solution. The 
 challenge's, in the variant that the student number selects. --timings and --set change each solution before that.
 
 The score is the percentage of the runs that meet the goal. It is 0 for an unchanged system, and for work on another task. If a \
-student has several solutions, the best counts. See docs/homework.md, docs/drills.md for drills, and docs/scripts.md for programs.
+student has several solutions, the best counts. See docs/guide/teach.md, and docs/scripts.md for programs.
 
 Exit status: 0 if every solution meets the goal (with --csv, if every student has solved the challenge) \
 and nobody on the roster is missing, and 1 otherwise.";

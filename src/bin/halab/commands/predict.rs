@@ -20,7 +20,7 @@ use crate::values;
 /// Predict a scenario's results from theory, without simulating it
 ///
 /// Prints the availability, the outages per year, the expected duration of each phase of a failover, and the assumptions that the
-/// scenario violates. docs/predictions.md has the method.
+/// scenario violates. docs/years.md has the method.
 #[derive(clap::Args)]
 pub struct Args {
     #[arg(help = SCENARIO_HELP)]

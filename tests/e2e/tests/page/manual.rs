@@ -51,10 +51,10 @@ fn the_search_finds_english_and_chinese() {
     for (query, page) in [
         ("postmortem", "guide/on-call.html"),
         ("脑裂", "guide/first-failover.zh-CN.html"),
-        ("nginx冻结", "guide/build-a-service.zh-CN.html"),
+        ("nginx冻结", "services.zh-CN.html"),
         ("作业批改名单", "guide/teach.zh-CN.html"),
         ("机房", "zones.html"),
-        ("机房", "guide/build-a-service.zh-CN.html"),
+        ("机房", "services.zh-CN.html"),
     ] {
         browser.goto(&format!("{home}manual/using.html?search={query}"));
         until(&browser, query, &format!("Boolean(document.querySelector('#mdbook-searchresults [href^=\"{page}\"]'))"));
@@ -65,15 +65,18 @@ fn the_search_finds_english_and_chinese() {
 fn the_guide_runs_its_labs_on_a_phone() {
     let (browser, _server, home) = open(PHONE);
     let files = repository().join("docs/guide").read_dir().expect("the guide").flatten();
-    let mut pages: Vec<_> = files.map(|file| file.file_name().to_string_lossy().replace(".md", ".html")).collect();
+    let guides = files.map(|file| format!("guide/{}", file.file_name().to_string_lossy().replace(".md", ".html")));
+    let subjects = ["data", "embedding", "importing", "kubernetes", "scripts", "services"];
+    let subjects = subjects.iter().flat_map(|name| [format!("{name}.html"), format!("{name}.zh-CN.html")]);
+    let mut pages: Vec<_> = guides.chain(subjects).collect();
     pages.sort();
     for page in sample_every(7, pages) {
-        browser.goto(&format!("{home}manual/guide/{page}"));
+        browser.goto(&format!("{home}manual/{page}"));
         browser.eval(&format!("{LAB}.scrollIntoView({{ block: 'center', behavior: 'instant' }})"));
         let text = format!("{LAB}.shadowRoot?.querySelector('iframe')?.contentDocument?.body?.innerText");
         let clients = if page.contains("zh-CN") { "客户端" } else { "Clients" };
         // The first recipe hides its clients.
-        let word = if page.starts_with("recipes") { "pg1" } else { clients };
+        let word = if page.starts_with("guide/recipes") { "pg1" } else { clients };
         until(&browser, &format!("{page} shows its lab"), &format!("{text}?.includes('{word}')"));
         let overflow = "const main = document.querySelector('main');
             return main.getBoundingClientRect().left + main.scrollWidth > innerWidth";

@@ -1,4 +1,5 @@
-//! keepalived in front of two load balancers: the rules of VRRP, and the comparison with real keepalived in `docs/fidelity.md`.
+//! keepalived in front of two load balancers: the rules of VRRP, and the comparison with real keepalived in
+//! `docs/contributing/fidelity.md`.
 
 use ha_lab_engine::scenario::products::product;
 use ha_lab_engine::scenario::{Action, Target, parse};

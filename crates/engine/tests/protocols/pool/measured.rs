@@ -1,4 +1,4 @@
-//! The pool compared with real HAProxy and nginx. `docs/fidelity.md` describes the measurements.
+//! The pool compared with real HAProxy and nginx. `docs/contributing/fidelity.md` describes the measurements.
 
 use ha_lab_engine::scenario::{Action, parse, timings};
 use ha_lab_systems::ha::note::{Note, Outcome};

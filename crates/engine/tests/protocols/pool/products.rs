@@ -51,7 +51,7 @@ impl Observed {
     }
 }
 
-/// `docs/fidelity.md` describes the measurement.
+/// `docs/contributing/fidelity.md` describes the measurement.
 #[test]
 fn a_frozen_server_delays_as_many_requests_for_as_long_as_measured() {
     let all: Value = serde_json::from_str(include_str!("../../../../../tests/measured/slow-requests.json")).unwrap();

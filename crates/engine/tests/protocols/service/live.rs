@@ -146,7 +146,8 @@ fn a_drained_zone_gets_no_requests_and_none_fail() {
 #[test]
 fn servers_that_crash_from_overload_stay_down_after_the_spike_until_their_load_is_limited() {
     let manual = include_str!("../../../../../docs/services.md");
-    let text = manual.split("```yaml\n").nth(1).unwrap().split("```").next().unwrap();
+    let mut blocks = manual.split("```yaml\n").skip(1).filter_map(|rest| rest.split("```").next());
+    let text = blocks.find(|block| block.contains("crash_after")).unwrap();
     for seed in 1..=3 {
         let mut lab = Lab::start(&scenario(text), seed);
         let phases = [lab.failures_in(5), lab.wait(35).failures_in(20), lab.wait(40).failures_in(10)];

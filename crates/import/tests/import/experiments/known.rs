@@ -1,4 +1,4 @@
-//! The table of known differences in `docs/fidelity-tables.md`, which is generated from `differences.json`.
+//! The table of known differences in `docs/contributing/fidelity-tables.md`, which is generated from `differences.json`.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! Compares the lab with the recorded experiments on the real programs. `docs/fidelity.md` has the method.
+//! Compares the lab with the recorded experiments on the real programs. `docs/contributing/fidelity.md` has the method.
 
 mod comparison;
 mod known;
@@ -29,7 +29,7 @@ fn compare(experiments: &[Experiment], all_seeds: bool) -> Vec<Comparison<'_>> {
 
 /// Returns the manual's section on the known differences.
 fn manual() -> String {
-    let page = std::fs::read_to_string(root().join("docs/fidelity-tables.md")).unwrap();
+    let page = std::fs::read_to_string(root().join("docs/contributing/fidelity-tables.md")).unwrap();
     page[page.find("## Known differences").unwrap()..page.find("## Imported").unwrap()].to_owned()
 }
 

@@ -1,4 +1,4 @@
-//! Compares the lab with the experiments recorded on a real control plane. `docs/fidelity.md` has the method.
+//! Compares the lab with the experiments recorded on a real control plane. `docs/contributing/fidelity.md` has the method.
 
 mod outcome;
 
