@@ -257,7 +257,10 @@ fn consul_is_predicted() {
 #[ignore = "needs all four files: ./dev prove runs it"]
 fn prove_only_zookeeper_is_predicted_too_short() {
     let error = pooled(compare("zookeeper-", Kind::Predicted)).median_error_percent();
-    assert!((error + ZOOKEEPER_SHORT_BY).abs() < 1.0, "the median is off by {error:+.1} %: correct docs/contributing/fidelity.md");
+    assert!(
+        (error + ZOOKEEPER_SHORT_BY).abs() < 1.0,
+        "the median is off by {error:+.1} %: correct docs/contributing/fidelity.md"
+    );
 }
 
 /// The simulation is given the mean time of six steps, from the logs of the same runs.

@@ -1,4 +1,4 @@
-//! On-call drills: generated outages with a hidden cause. `docs/drills.md` describes them.
+//! On-call drills: generated outages with a hidden cause. `docs/guide/on-call.md` describes them.
 //!
 //! A [`Ticket`] determines a drill. The player works on a [`Shift`], which shows only its [`Monitoring`], and ends it with a
 //! [`Debrief`], which shows everything.

@@ -4,7 +4,7 @@
 //! The failover time is the sum of the configured times in each phase ([`Step`]): detection, decision, fencing,
 //! promotion, and clients reaching the new master. Together with the failure and repair rates, that gives a Markov
 //! chain ([`Succession`], or `k` of `n`), with the router, a service's [`tiers()`] and its [`zones()`] in series.
-//! `docs/predictions.md` gives an overview.
+//! `docs/years.md` gives an overview.
 //!
 //! Nothing is simulated here, so a run is an independent check. [`Observed`] gives the run's confidence interval. If
 //! the prediction is outside it, a [`CheckedAssumption`] should be violated, either by the scenario or by an event

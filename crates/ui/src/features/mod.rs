@@ -48,7 +48,7 @@ pub use self::lessons::{
 };
 use crate::core::{Lab, Registry};
 
-/// Features that are fetched together, after the main module. `docs/build.md` explains the choice.
+/// Features that are fetched together, after the main module. `docs/contributing/build.md` explains the choice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Group {
     /// The frame and the API of an embedded lab.

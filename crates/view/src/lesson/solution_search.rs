@@ -239,6 +239,6 @@ mod tests {
                 solved += 1;
             }
         }
-        assert!(solved >= 20, "docs/teaching.md says 20, but it is {solved}");
+        assert!(solved >= 20, "docs/guide/teach.md says 20, but it is {solved}");
     }
 }
