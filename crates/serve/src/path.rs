@@ -2,7 +2,7 @@
 
 /// Returns the file that a request's target names: decoded, without the query and the leading slash, and with
 /// `index.html` for a directory.
-pub fn requested_path(target: &str) -> String {
+pub(crate) fn requested_path(target: &str) -> String {
     let path = percent_decode(target.split(['?', '#']).next().unwrap_or_default().trim_start_matches('/'));
     if path.is_empty() || path.ends_with('/') { path + "index.html" } else { path }
 }
@@ -22,7 +22,7 @@ fn percent_decode(path: &str) -> String {
 }
 
 /// Returns the `Content-Type` of a file.
-pub fn content_type(path: &str) -> &'static str {
+pub(crate) fn content_type(path: &str) -> &'static str {
     let name = path.rsplit('/').next().unwrap_or(path);
     match name.rsplit_once('.').map(|(_, end)| end) {
         // A path without an extension, such as "/lab", means the page at "/lab/".
@@ -40,7 +40,7 @@ pub fn content_type(path: &str) -> &'static str {
 }
 
 /// Returns the `Cache-Control` of a file. A name with a content hash, such as `app-0123456789abcdef_bg.wasm`, is cached forever.
-pub fn cache_control(path: &str) -> &'static str {
+pub(crate) fn cache_control(path: &str) -> &'static str {
     let checksum = path.split_once('-').map_or("", |(_, rest)| rest);
     let has_checksum = checksum.chars().take_while(char::is_ascii_hexdigit).count() >= 15;
     if has_checksum { "max-age=31536000, immutable" } else { "no-cache" }

@@ -2,7 +2,6 @@
 //!
 //! A packaged `halab` has the page embedded at compile time: see `crates/serve/site`.
 
-mod http;
 mod site;
 
 use std::io::{ErrorKind, Write};
@@ -13,7 +12,7 @@ use std::sync::atomic::Ordering;
 use std::thread;
 use std::time::Duration;
 
-use ha_lab_serve::{SITE, bind_anywhere};
+use ha_lab_serve::{Limits, SITE, Server, bind_anywhere};
 
 use self::site::{LESSONS, Site};
 use crate::error::Error;
@@ -60,7 +59,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let site = open_site(args)?;
     let listener = listen(args.host, args.port)?;
     let port = listener.local_addr()?.port();
-    http::spawn(listener, site.into(), http::LIMITS)
+    let _server = Server::with_listener(listener, Limits::NETWORK, move |request| site.get(request))
         .map_err(|error| Error::Serve(format!("Cannot serve: {error}.")))?;
 
     let hosts = reachable_at(args.host, machine_addresses);

@@ -13,8 +13,7 @@ use std::time::SystemTime;
 use flate2::Compression;
 use flate2::read::GzDecoder;
 use flate2::write::GzEncoder;
-use ha_lab_serve::SITE;
-use hyper::body::Bytes;
+use ha_lab_serve::{Body, Bytes, Request, SITE};
 
 /// The largest file that is served.
 const MAX_FILE_BYTES: u64 = 64 << 20;
@@ -41,9 +40,9 @@ struct Cached {
 
 /// The content of a file.
 #[derive(Clone)]
-pub struct Content {
-    pub plain: Bytes,
-    pub gzip: Option<Bytes>,
+struct Content {
+    plain: Bytes,
+    gzip: Option<Bytes>,
 }
 
 impl Site {
@@ -53,12 +52,14 @@ impl Site {
     }
 
     /// Returns the content of a file. Blocks while the file is read and compressed.
-    pub fn get(&self, path: &str) -> Option<Content> {
-        match (self.lessons.as_ref().zip(path.strip_prefix(LESSONS)), &self.page) {
+    pub fn get(&self, Request { path, accepts_gzip }: Request) -> Option<Body> {
+        let content = match (self.lessons.as_ref().zip(path.strip_prefix(LESSONS)), &self.page) {
             (Some((folder, name)), _) => self.read(folder, name),
             (None, Some(folder)) => self.read(folder, path),
             (None, None) => self.embedded(path),
-        }
+        }?;
+        let gzip = content.gzip.filter(|_| accepts_gzip);
+        Some(Body { is_gzip: gzip.is_some(), bytes: gzip.unwrap_or(content.plain) })
     }
 
     fn read(&self, folder: &Path, path: &str) -> Option<Content> {
@@ -88,7 +89,7 @@ impl Site {
     }
 
     /// Returns a file from the cache, or from `load` if it is missing or outdated.
-    pub(super) fn cached(
+    fn cached(
         &self,
         file: &Path,
         modified: Option<SystemTime>,
@@ -113,5 +114,41 @@ impl Site {
         let cached = Arc::new(Cached { modified, content: OnceLock::new() });
         cache.insert(file.to_owned(), Arc::clone(&cached));
         cached
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::TcpStream;
+    use std::time::Duration;
+
+    use ha_lab_serve::Server;
+
+    use super::*;
+
+    fn request(server: &Server, name: &str) -> io::Result<TcpStream> {
+        let mut stream = TcpStream::connect(server.url().trim_start_matches("http://").trim_end_matches('/'))?;
+        stream.set_read_timeout(Some(Duration::from_mins(1)))?;
+        write!(stream, "GET /{name} HTTP/1.1\r\nAccept-Encoding: gzip\r\nConnection: close\r\n\r\n")?;
+        Ok(stream)
+    }
+
+    #[test]
+    fn a_file_that_is_being_loaded_holds_up_only_its_own_requests() {
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR"));
+        let site = Arc::new(Site::new(Some(folder), None).unwrap());
+        let shared = Arc::clone(&site);
+        let server = Server::start(0, move |request| shared.get(request)).unwrap();
+        let file = folder.join("Cargo.toml").canonicalize().unwrap();
+        let mut waiting = None;
+        site.cached(&file, file.metadata().unwrap().modified().ok(), || {
+            waiting = Some(request(&server, "Cargo.toml")?);
+            let mut other = Vec::new();
+            request(&server, "Trunk.toml")?.read_to_end(&mut other)?;
+            assert!(other.starts_with(b"HTTP/1.1 200 OK"));
+            Ok(Content { plain: "loaded once".into(), gzip: None })
+        });
+        let response = io::read_to_string(waiting.unwrap()).unwrap();
+        assert!(response.ends_with("loaded once") && !response.contains("content-encoding"), "{response}");
     }
 }
