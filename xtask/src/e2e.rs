@@ -57,7 +57,7 @@ pub fn tests(browser: Browser, args: &[&str]) -> Result<Command> {
     tests.args(args);
     if matches!(browser, Browser::Firefox) || var("HALAB_BROWSER").is_some_and(|name| name == "firefox") {
         system::require_firefox()?;
-        tests.env("HALAB_BROWSER", "firefox");
+        tests.env("HALAB_BROWSER", "firefox").env("GECKODRIVER", tools::rust_program("geckodriver")?);
     } else if matches!(browser, Browser::WebKit) {
         system::require("WebKitWebDriver", "webkit2gtk-driver")?;
         system::require("Xvfb", "xvfb")?;

@@ -11,7 +11,7 @@ use ha_lab_browser::Browser;
 ///
 /// If axe-core is missing. `./dev e2e` installs it and sets `HALAB_AXE` to its path.
 pub fn violations(browser: &Browser) -> String {
-    let path = ha_lab_browser::variable("HALAB_AXE").expect("HALAB_AXE names axe.min.js: run ./dev e2e");
+    let path = std::env::var("HALAB_AXE").expect("HALAB_AXE names axe.min.js: run ./dev e2e");
     let axe = fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
     if browser.eval("return !window.axe") == true {
         browser.eval(&format!("{{ {axe} }}"));

@@ -460,7 +460,7 @@ pub fn repository() -> PathBuf {
 
 /// Returns the directory of the built page: `dist/`, or `HALAB_DIST` if it is set.
 pub fn page_folder() -> PathBuf {
-    ha_lab_browser::variable("HALAB_DIST").map_or_else(|| repository().join("dist"), PathBuf::from)
+    std::env::var_os("HALAB_DIST").map_or_else(|| repository().join("dist"), PathBuf::from)
 }
 
 #[cfg(test)]

@@ -1,13 +1,14 @@
-//! A WebDriver session: over HTTP through a driver for Chromium and WebKit, and over Marionette for Firefox.
+//! A WebDriver session with chromedriver, geckodriver or WebKit's driver.
 
 use std::env;
-use std::io::{BufRead, BufReader, Read, Write};
-use std::net::{Ipv4Addr, TcpStream};
+use std::error::Error;
+use std::io::Read as _;
 use std::time::Duration;
 
 use serde_json::{Value, json};
+use ureq::Agent;
+use ureq::http::Request;
 
-use crate::marionette::Marionette;
 use crate::process::Process;
 use crate::{chromium, firefox, webkit};
 
@@ -35,16 +36,10 @@ pub enum Kind {
 /// A browser with its own profile, and its driver process. Both end when the value is dropped.
 pub(crate) struct Driver {
     pub(crate) kind: Kind,
-    transport: Transport,
+    agent: Agent,
+    /// The URL of the session.
+    session: String,
     _process: Process,
-}
-
-/// How commands reach the browser.
-enum Transport {
-    /// Through a driver process.
-    Http { port: u16, session: String },
-    /// Directly, without a driver process.
-    Firefox(Marionette),
 }
 
 impl Driver {
@@ -54,23 +49,20 @@ impl Driver {
     ///
     /// If the browser does not start, or the name is unknown.
     pub(crate) fn start() -> Self {
-        match crate::variable("HALAB_BROWSER").as_deref() {
+        match env::var("HALAB_BROWSER").ok().as_deref() {
             None | Some("chromium") => {
                 let program = env::var("CHROMEDRIVER").unwrap_or_else(|_| "chromedriver".into());
                 let driver = Process::listening(&program, &["--port=0"], chromium::port).expect(NO_BROWSER);
-                Self::over_http(Kind::Chromium, driver, &chromium::capabilities())
+                Self::connect(Kind::Chromium, driver, &chromium::capabilities())
             }
             Some("webkit") => {
                 let driver = Process::listening("sh", &["-c", webkit::START, "WebKitWebDriver"], webkit::port);
-                Self::over_http(Kind::WebKit, driver.expect(NO_BROWSER), &webkit::capabilities())
+                Self::connect(Kind::WebKit, driver.expect(NO_BROWSER), &webkit::capabilities())
             }
             Some("firefox") => {
-                let program = env::var("FIREFOX").unwrap_or_else(|_| "firefox".into());
-                let start = ["-c", firefox::START, &program, &firefox::settings()];
-                let (process, port) = Process::listening("sh", &start, firefox::port).expect(NO_BROWSER);
-                let stream = TcpStream::connect((Ipv4Addr::LOCALHOST, port)).expect("Firefox listens");
-                let marionette = Marionette::new(stream).expect("Firefox responds");
-                let driver = Self { kind: Kind::Firefox, transport: Transport::Firefox(marionette), _process: process };
+                let program = env::var("GECKODRIVER").unwrap_or_else(|_| "geckodriver".into());
+                let driver = Process::listening("sh", &["-c", firefox::START, &program], firefox::port);
+                let driver = Self::connect(Kind::Firefox, driver.expect(NO_BROWSER), &firefox::capabilities());
                 firefox::prepare(&driver).expect("Firefox can be driven");
                 driver
             }
@@ -78,11 +70,23 @@ impl Driver {
         }
     }
 
-    fn over_http(kind: Kind, (process, port): (Process, u16), capabilities: &Value) -> Self {
+    fn connect(kind: Kind, (process, port): (Process, u16), capabilities: &Value) -> Self {
+        let agent = Agent::config_builder()
+            .proxy(None)
+            .http_status_as_error(false)
+            .timeout_per_read(Some(TIMEOUT))
+            // A command isn't retried, so it must not meet a connection that the driver is just closing.
+            .max_idle_connections(0)
+            // Unoptimized, clearing the default buffers of 128 KiB takes almost as long as a command.
+            .input_buffer_size(4096)
+            .output_buffer_size(4096)
+            .build()
+            .new_agent();
+        let url = format!("http://127.0.0.1:{port}/session");
         let request = json!({ "capabilities": { "alwaysMatch": capabilities } });
-        let response = call(port, "POST", "/session", &request).expect("the browser starts");
-        let session = response["sessionId"].as_str().expect("a session").to_owned();
-        Self { kind, transport: Transport::Http { port, session }, _process: process }
+        let response = call(&agent, "POST", &url, &request).expect("the browser starts");
+        let session = format!("{url}/{}", response["sessionId"].as_str().expect("a session"));
+        Self { kind, agent, session, _process: process }
     }
 
     /// Sends a WebDriver command. `path` is relative to `/session/{id}`.
@@ -91,10 +95,7 @@ impl Driver {
     ///
     /// The error message of the browser or its driver.
     pub(crate) fn command(&self, method: &str, path: &str, body: &Value) -> Result<Value, String> {
-        match &self.transport {
-            Transport::Http { port, session } => call(*port, method, &format!("/session/{session}{path}"), body),
-            Transport::Firefox(marionette) => marionette.command(method, path, body),
-        }
+        call(&self.agent, method, &format!("{}{path}", self.session), body)
     }
 
     /// Replaces all tabs with a new one. Per-tab settings, such as the viewport size, are lost.
@@ -122,9 +123,9 @@ impl Driver {
     }
 }
 
-fn call(port: u16, method: &str, path: &str, body: &Value) -> Result<Value, String> {
-    let response = http(port, method, path, body).map_err(|error| format!("the driver, {method} {path}: {error}"))?;
-    let mut response: Value = serde_json::from_str(&response).map_err(|error| format!("{error} in {response}"))?;
+fn call(agent: &Agent, method: &str, url: &str, body: &Value) -> Result<Value, String> {
+    let mut response =
+        send(agent, method, url, body).map_err(|error| format!("the driver, {method} {url}: {error}"))?;
     let value = response["value"].take();
     match value["error"].as_str() {
         None => Ok(value),
@@ -134,36 +135,11 @@ fn call(port: u16, method: &str, path: &str, body: &Value) -> Result<Value, Stri
     }
 }
 
-/// Sends one request on a new connection.
-fn http(port: u16, method: &str, path: &str, body: &Value) -> std::io::Result<String> {
-    let mut stream = TcpStream::connect((Ipv4Addr::LOCALHOST, port))?;
-    stream.set_read_timeout(Some(TIMEOUT))?;
-    let body = if body.is_null() { String::new() } else { body.to_string() };
-    write!(
-        stream,
-        "{method} {path} HTTP/1.1\r\nHost: 127.0.0.1:{port}\r\nContent-Type: application/json\r\nContent-Length: {}\r\n\
-         Connection: close\r\n\r\n{body}",
-        body.len()
-    )?;
-    let mut reader = BufReader::new(stream);
-    let mut length = None;
-    loop {
-        let mut line = String::new();
-        reader.read_line(&mut line)?;
-        let line = line.trim();
-        if line.is_empty() {
-            break;
-        }
-        if let Some((name, value)) = line.split_once(':')
-            && name.eq_ignore_ascii_case("content-length")
-        {
-            length = value.trim().parse().ok();
-        }
-    }
-    let mut response = Vec::new();
-    match length {
-        Some(length) => reader.take(length).read_to_end(&mut response)?,
-        None => reader.read_to_end(&mut response)?,
-    };
-    Ok(String::from_utf8_lossy(&response).into_owned())
+fn send(agent: &Agent, method: &str, url: &str, body: &Value) -> Result<Value, Box<dyn Error>> {
+    let request = Request::builder().method(method).uri(url).header("Content-Type", "application/json");
+    let response =
+        if body.is_null() { agent.run(request.body(())?) } else { agent.run(request.body(body.to_string())?) };
+    let mut bytes = Vec::new();
+    response?.into_body().into_reader().read_to_end(&mut bytes)?;
+    Ok(serde_json::from_str(&String::from_utf8_lossy(&bytes))?)
 }

@@ -1,19 +1,16 @@
 //! Firefox's options, and what W3C WebDriver lacks, implemented as scripts in the privileged browser window.
 
-use std::fmt::Write;
-use std::thread;
 use std::time::{Duration, Instant};
+use std::{env, thread};
 
 use serde_json::{Value, json};
 
-use crate::driver::Driver;
+use crate::driver::{Driver, timeouts};
 use crate::process::Process;
 
-/// The shell script that starts Firefox. `$0` is the program and `$1` its preferences. The window fits the largest
-/// viewport.
-pub(crate) const START: &str = r#"printf %s "$1" >"$TMPDIR/user.js"
-export HOME="$TMPDIR" MOZ_HEADLESS_WIDTH=2000 MOZ_HEADLESS_HEIGHT=1300 MOZ_CRASHREPORTER_DISABLE=1
-exec "$0" --headless --marionette --remote-allow-system-access --no-remote --profile "$TMPDIR" about:blank"#;
+/// The shell script that starts geckodriver, which is `$0`. The window fits the largest viewport.
+pub(crate) const START: &str = r#"export HOME="$TMPDIR" MOZ_HEADLESS_WIDTH=2000 MOZ_HEADLESS_HEIGHT=1300
+exec "$0" --port=0 --allow-system-access"#;
 
 /// Collects script errors, policy violations, `console.error` calls and failed requests. Errors of Firefox's own
 /// scripts, such as one about an empty icon, are ignored.
@@ -39,15 +36,14 @@ const LISTEN: &str = r"
       }, Services.scriptSecurityManager.getSystemPrincipal());
     `), true);";
 
-/// Returns the port that Firefox has written to its profile, if any.
+/// Returns the port that geckodriver has printed, if any.
 pub(crate) fn port(process: &Process) -> Option<u16> {
-    process.file("MarionetteActivePort")?.trim().parse().ok()
+    process.output().split_once("Listening on 127.0.0.1:")?.1.split_once('\n')?.0.parse().ok()
 }
 
-/// Returns the profile's `user.js`.
-pub(crate) fn settings() -> String {
-    let settings = json!({
-        "marionette.port": 0,
+/// Returns the capabilities of a new session.
+pub(crate) fn capabilities() -> Value {
+    let prefs = json!({
         "intl.accept_languages": "en",
         // Scrollbars that take up space, as most users with a mouse have them.
         "ui.useOverlayScrollbars": 0,
@@ -67,10 +63,11 @@ pub(crate) fn settings() -> String {
         "network.connectivity-service.enabled": false,
         "services.settings.server": "data:,",
     });
-    settings.as_object().into_iter().flatten().fold(String::new(), |mut file, (name, value)| {
-        let _ = writeln!(file, "user_pref(\"{name}\", {value});");
-        file
-    })
+    let mut options = json!({ "args": ["--headless"], "prefs": prefs });
+    if let Ok(binary) = env::var("FIREFOX") {
+        options["binary"] = binary.into();
+    }
+    json!({ "moz:firefoxOptions": options, "timeouts": timeouts() })
 }
 
 /// Starts collecting errors. Call it once, before the first page.
@@ -86,9 +83,9 @@ pub(crate) fn reset(driver: &Driver) -> Result<(), String> {
 
 /// Runs a script in the privileged browser window instead of the page.
 fn in_window(driver: &Driver, code: &str) -> Result<Value, String> {
-    driver.command("POST", "/moz/context", &json!({ "value": "chrome" }))?;
+    driver.command("POST", "/moz/context", &json!({ "context": "chrome" }))?;
     let result = driver.command("POST", "/execute/sync", &json!({ "script": code, "args": [] }));
-    driver.command("POST", "/moz/context", &json!({ "value": "content" }))?;
+    driver.command("POST", "/moz/context", &json!({ "context": "content" }))?;
     result
 }
 

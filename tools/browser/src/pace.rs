@@ -3,8 +3,8 @@
 //! Without a GPU, a running page keeps a core busy. `HALAB_FRAME_MS` delays each frame by that many milliseconds, and
 //! makes the page's clock skip ahead while a test waits. `HALAB_LAG_MS` makes the delays random, to provoke races.
 
-use std::thread;
 use std::time::{Duration, Instant};
+use std::{env, thread};
 
 use serde_json::json;
 
@@ -26,7 +26,7 @@ pub fn script() -> Option<String> {
 
 /// Returns the value of an environment variable, unless it is unset or 0.
 fn milliseconds(name: &str) -> Option<u32> {
-    let value = crate::variable(name)?.parse().unwrap_or_else(|_| panic!("{name} is a number of milliseconds"));
+    let value = env::var(name).ok()?.parse().unwrap_or_else(|_| panic!("{name} is a number of milliseconds"));
     (value > 0).then_some(value)
 }
 

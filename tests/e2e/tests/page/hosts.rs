@@ -16,7 +16,7 @@ const HOST_POLICY: &str = "default-src 'none'; script-src 'self' 'nonce-host'; s
 
 /// Returns the folder of a built site.
 pub fn built_site(name: &str) -> PathBuf {
-    let hosts = ha_lab_browser::variable("HALAB_HOSTS").expect("./dev e2e builds the hosts and says where they are");
+    let hosts = std::env::var("HALAB_HOSTS").expect("./dev e2e builds the hosts and says where they are");
     let site = PathBuf::from(hosts).join(name);
     assert!(site.exists(), "{name} is not built");
     site

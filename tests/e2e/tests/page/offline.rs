@@ -326,8 +326,7 @@ fn the_lab_can_be_installed() {
 
 /// Opens the single-file page from a disk, without a network. `before` runs before the page's scripts.
 fn from_a_disk(before: &str) -> (Lab, Folder) {
-    let file = ha_lab_browser::variable("HALAB_SINGLE")
-        .expect("HALAB_SINGLE is the path of the single-file page: run ./dev e2e");
+    let file = env::var_os("HALAB_SINGLE").expect("HALAB_SINGLE is the path of the single-file page: run ./dev e2e");
     let (lab, folder) = (Lab::start(DESKTOP), Folder::new("stick"));
     let page = fs::read_to_string(file).expect("the file can be read");
     let copy = folder.0.join("ha-lab.html");

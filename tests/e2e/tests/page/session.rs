@@ -1,6 +1,7 @@
 //! The session: reloads, separate tabs, storage failures and long runs.
 
-use ha_lab_browser::variable;
+use std::env;
+
 use ha_lab_e2e::{DESKTOP, Lab};
 use ha_lab_test_support::sampling::sample_or;
 use serde_json::{Value, json};
@@ -115,8 +116,8 @@ fn a_long_run_keeps_elements_and_memory_bounded() {
     );
     lab.visit("?lang=en");
     let hours: f64 =
-        variable("HALAB_HOURS").map_or(sample_or(0.25, 1.0), |hours| hours.parse().expect("a number of hours"));
-    let scenario = variable("HALAB_SCENARIO").unwrap_or_else(|| "random-failures".to_owned());
+        env::var("HALAB_HOURS").map_or(sample_or(0.25, 1.0), |hours| hours.parse().expect("a number of hours"));
+    let scenario = env::var("HALAB_SCENARIO").unwrap_or_else(|_| "random-failures".to_owned());
     lab.get("scenario-open").click();
     let file = ha_lab_e2e::lab::repository().join(&scenario);
     if file.is_file() {
