@@ -25,11 +25,11 @@ fn the_documented_example_is_valid_and_its_claims_hold() {
 #[test]
 fn every_documented_form_of_the_moment_field_parses() {
     let forms: Vec<&str> = DOCS.lines().filter_map(|line| line.strip_prefix("| `")?.split("` |").next()).collect();
-    let moments: Vec<_> = forms.iter().filter(|form| form.starts_with(['{', '"'])).collect();
-    assert!(moments.len() >= 5, "{forms:?}");
-    for snapshot in moments {
+    let snapshots: Vec<_> = forms.iter().filter(|form| form.starts_with(['{', '"'])).collect();
+    assert!(snapshots.len() >= 5, "{forms:?}");
+    for snapshot in snapshots {
         let before = r#"{"moment": {"scenario": "crash"}}"#;
-        let lesson = format!(r#"{{"lesson": 1, "steps": [{before}, {{"moment": {moment}}}]}}"#);
+        let lesson = format!(r#"{{"lesson": 1, "steps": [{before}, {{"moment": {snapshot}}}]}}"#);
         assert!(Lesson::parse(&lesson).is_ok(), "{snapshot}: {:?}", Lesson::parse(&lesson));
     }
 }

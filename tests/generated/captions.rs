@@ -53,7 +53,7 @@ fn check_caption(player: &Player, findings: &mut Findings) {
         Impact::Up => level == Some(Level::Up),
         Impact::Down => level == Some(Level::Down),
         Impact::Degraded | Impact::ReadsOnly => level == Some(Level::Degraded),
-        _ => level.is_none_or(|level| level == Level::Up),
+        Impact::Unknown => level.is_none_or(|level| level == Level::Up),
     };
     findings.require(IMPACT, agrees, || format!("at {} µs the status is {level:?}: {text}", now.us()));
 

@@ -73,7 +73,7 @@ fn check_row(row: &FaultRun, replay: &Scenario, excess_us: f64, findings: &mut F
         Outcome::Down => share <= 0.1,
         Outcome::WritesFail => writes.good == 0 && share > 0.0,
         Outcome::Degraded => share > 0.0 && log.count(end_us.saturating_sub(30 * SECOND)..end_us).bad > 0,
-        _ => usual.bad > 0,
+        Outcome::Inconclusive => usual.bad > 0,
     };
     findings.require(OUTCOME, agrees, || format!("{row:?} ends with {last:?}, and has {usual:?} without the fault"));
     // Otherwise the row's numbers are differences from the baseline.

@@ -22,7 +22,7 @@ impl Runs<'_> {
     }
 
     /// Returns a lower bound of a run's points. It takes a replay to justify an interruption, so only `candidates` are tried.
-    pub fn least_points(&self, run: &Outcome, candidates: &[&Order]) -> i64 {
+    pub(crate) fn least_points(&self, run: &Outcome, candidates: &[&Order]) -> i64 {
         let has_helped = |index: usize| {
             candidates.contains(&&run.journal[index].order)
                 && is_worse(&Runs { player: run, ..*self }.without(&[index]), run)

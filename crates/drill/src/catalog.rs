@@ -38,9 +38,9 @@ pub const SYSTEMS: [(&str, &str); 3] = [
     ("two-zones", include_str!("../../../assets/drills/systems/two-zones.yaml")),
     ("kubernetes", include_str!("../../../assets/drills/systems/kubernetes.yaml")),
 ];
-pub const DESIGN_CHANGES: &str = include_str!("../../../assets/drills/design-changes.yaml");
-pub const DISTRACTIONS: &str = include_str!("../../../assets/drills/distractions.yaml");
-pub const KUBERNETES_DISTRACTIONS: &str = include_str!("../../../assets/drills/distractions-kubernetes.yaml");
+pub(crate) const DESIGN_CHANGES: &str = include_str!("../../../assets/drills/design-changes.yaml");
+pub(crate) const DISTRACTIONS: &str = include_str!("../../../assets/drills/distractions.yaml");
+pub(crate) const KUBERNETES_DISTRACTIONS: &str = include_str!("../../../assets/drills/distractions-kubernetes.yaml");
 
 fn read(files: &[&str]) -> Vec<Kind> {
     files.iter().map(|source| Kind::read(source).expect("the built-in kinds are valid")).collect()
@@ -67,7 +67,7 @@ pub fn kinds(generator: u32) -> &'static [Kind] {
 }
 
 /// Whether a system has the parts that the built-in kind of this name is about.
-pub fn can_occur(kind: &str, scenario: &Scenario, monitoring: &Monitoring) -> bool {
+pub(crate) fn can_occur(kind: &str, scenario: &Scenario, monitoring: &Monitoring) -> bool {
     let has = |group| monitoring.group(group).next().is_some();
     match kind {
         "dead-node" | "bad-rollout" | "unreachable-node" | "forgotten-cordon" => has(Group::Node),

@@ -49,7 +49,7 @@ impl Clue {
 }
 
 /// A kind's clues without the names of the machines, so that they can be tried on any system: for each machine, its function and clues.
-pub struct Signature(Vec<(Group, Vec<Clue>)>);
+pub(crate) struct Signature(Vec<(Group, Vec<Clue>)>);
 
 /// The clue that keeps a signature from fitting an outage.
 #[derive(Clone, Debug)]

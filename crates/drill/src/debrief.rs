@@ -9,7 +9,7 @@ use crate::simulation::{Hazard, Simulation};
 use crate::{Attempt, Choice, Contradiction, Drill, Entry, LENGTH_S, Leftover, Monitoring, Order, Review, Risk};
 
 /// A lost write counts as this many failed requests, because its client was told that it had succeeded.
-pub const LOST_WRITE_WEIGHT: u64 = 20;
+pub(crate) const LOST_WRITE_WEIGHT: u64 = 20;
 /// How long after the alert the reference response begins. It is short, because players can pause to think.
 pub const REACTION_S: u32 = 5;
 

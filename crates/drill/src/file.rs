@@ -35,7 +35,7 @@ pub fn parse(source: &str) -> Result<Node, Error> {
 }
 
 /// Checks that a node is a mapping with no other keys than these.
-pub fn check_keys(node: &Node, known: &[&str]) -> Result<(), Error> {
+pub(crate) fn check_keys(node: &Node, known: &[&str]) -> Result<(), Error> {
     let list = known.join(", ");
     let entries =
         node.entries().ok_or_else(|| error!(node.line, "Expected these keys: {list}.", "这里应有这些键：{list}。"))?;
@@ -50,7 +50,7 @@ pub fn required<'a>(node: &'a Node, key: &str) -> Result<&'a Node, Error> {
         .ok_or_else(|| error!(node.line, "“{key}” is missing.", "缺少“{key}”。"))
 }
 
-pub fn scalar(node: &Node) -> Result<&str, Error> {
+pub(crate) fn scalar(node: &Node) -> Result<&str, Error> {
     node.text().ok_or_else(|| error!(node.line, "Expected a single value.", "这里应是单个值。"))
 }
 
@@ -91,7 +91,7 @@ pub fn machine(node: &Node, scenario: &Scenario) -> Result<String, Error> {
 }
 
 /// Reads `-15s: VALUE`, and returns the seconds and the value.
-pub fn timed(node: &Node) -> Result<(i32, &Node), Error> {
+pub(crate) fn timed(node: &Node) -> Result<(i32, &Node), Error> {
     let seconds = |key: &str| key.strip_suffix('s')?.parse().ok().filter(|seconds| (-20..=300).contains(seconds));
     let entry = if let Some([entry]) = node.entries() { seconds(&entry.key).zip(Some(&entry.value)) } else { None };
     entry.ok_or_else(|| {
@@ -107,7 +107,7 @@ pub fn pick<'a, T>(rng: &mut Rng, among: &'a [T]) -> &'a T {
     &among[rng.below(among.len() as u64) as usize]
 }
 
-pub fn shuffle<T>(items: &mut [T], rng: &mut Rng) {
+pub(crate) fn shuffle<T>(items: &mut [T], rng: &mut Rng) {
     for last in (1..items.len()).rev() {
         items.swap(last, rng.below(last as u64 + 1) as usize);
     }

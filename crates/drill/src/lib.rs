@@ -7,6 +7,7 @@
 //! the scenario or the world, so a view that has only those can't name the cause.
 //!
 //! Only the page and the command line use this crate. It is not part of the library API.
+#![expect(missing_docs, reason = "an item has a comment only if its name doesn't say enough")]
 
 /// Formats the English or Chinese template, which can name the variables in scope.
 macro_rules! say {
@@ -59,7 +60,8 @@ mod ticket;
 mod verify;
 
 pub use clue::{Clue, Contradiction};
-pub use debrief::{Debrief, LOST_WRITE_WEIGHT, Outcome, REACTION_S, Score};
+pub(crate) use debrief::LOST_WRITE_WEIGHT;
+pub use debrief::{Debrief, Outcome, REACTION_S, Score};
 pub use file::Error;
 pub use generator::{Choice, Drill};
 pub use hand_in::{Attempt, Diagnosis, HandIn};

@@ -245,7 +245,7 @@ impl Monitoring {
     }
 
     /// Returns the teacher's button or label for an order.
-    pub fn own_button(&self, order: &Order) -> Option<&OwnButton> {
+    pub(crate) fn own_button(&self, order: &Order) -> Option<&OwnButton> {
         let name = if order.verb == Verb::Own { &order.own } else { order.verb.name() };
         self.own_buttons.iter().find(|button| button.name == name)
     }

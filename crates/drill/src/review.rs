@@ -5,7 +5,7 @@ use crate::simulation::{Hazard, Simulation};
 use crate::{Drill, Leftover, Order, Outcome, Progress, Verb};
 
 /// The most actions that are replayed, which bounds the time for a debrief.
-pub const MAX_REVIEWED: usize = 20;
+pub(crate) const MAX_REVIEWED: usize = 20;
 /// A difference in harm counts if it exceeds both of these. Any action changes the timing of a few requests.
 const NOISE_REQUESTS: u64 = 10;
 const NOISE_PERCENT: u64 = 2;
@@ -82,7 +82,7 @@ impl Cost {
     }
 }
 
-pub fn is_worse(run: &Outcome, other: &Outcome) -> bool {
+pub(crate) fn is_worse(run: &Outcome, other: &Outcome) -> bool {
     run.harm() > other.harm() + NOISE_REQUESTS.max(run.harm() * NOISE_PERCENT / 100)
 }
 

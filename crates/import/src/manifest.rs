@@ -52,7 +52,7 @@ impl Manifest {
     }
 
     /// Returns a copy of a node with the texts that it has in the file.
-    pub fn as_written(&self, node: &Node) -> Node {
+    pub(crate) fn as_written(&self, node: &Node) -> Node {
         fn restore(node: &mut Node, document: &Document) {
             match (document.text(node), &mut node.content) {
                 (Some(written), Content::Plain(text) | Content::Quoted(text)) => *text = written,
@@ -74,7 +74,7 @@ impl Manifest {
         self.filled(&self.document.text(node).unwrap_or_default())
     }
 
-    pub fn text_at(&self, node: &Node, path: &str) -> Option<String> {
+    pub(crate) fn text_at(&self, node: &Node, path: &str) -> Option<String> {
         at(node, path).filter(|node| node.text().is_some()).map(|node| self.text(node))
     }
 

@@ -114,7 +114,7 @@ impl Machines {
     }
 
     /// Returns the containers that have these configurations, if there are any.
-    pub fn of_containers<'a>(sources: impl IntoIterator<Item = &'a Source>) -> Option<Self> {
+    pub(crate) fn of_containers<'a>(sources: impl IntoIterator<Item = &'a Source>) -> Option<Self> {
         let mut members: Vec<_> = sources.into_iter().filter_map(|source| source.member.as_ref()).collect();
         members.dedup_by_key(|member| &member.name);
         let counted =
@@ -209,7 +209,7 @@ impl Part {
     }
 
     /// Records a defect if fewer than `needed` of the machines with these addresses survive the loss of one host.
-    pub fn check_hosts(&mut self, hosts: &[String], needed: usize, place: Place) {
+    pub(crate) fn check_hosts(&mut self, hosts: &[String], needed: usize, place: Place) {
         let mut known: Vec<&str> =
             hosts.iter().map(|host| if host == "localhost" { "127.0.0.1" } else { host }).collect();
         known.retain(|host| {
@@ -235,7 +235,7 @@ impl Part {
     }
 
     /// Whether an operator overwrites changes to the running system.
-    pub fn has_operator(&self) -> bool {
+    pub(crate) fn has_operator(&self) -> bool {
         self.platform == Some(Platform::Operator)
     }
 
@@ -261,7 +261,7 @@ impl Part {
     }
 
     /// Records a setting from the parts of single nodes, as a list if they differ. A node that lacks it has `default`.
-    pub fn set_per_node(&mut self, name: &'static str, nodes: &[Self], default: &str) {
+    pub(crate) fn set_per_node(&mut self, name: &'static str, nodes: &[Self], default: &str) {
         let Some(first) = nodes.iter().find_map(|node| node.get(name)) else { return };
         let texts: Vec<&str> =
             nodes.iter().map(|node| node.get(name).and_then(|given| given.value.text()).unwrap_or(default)).collect();
@@ -284,7 +284,7 @@ impl Part {
     }
 
     /// Records a setting that affects failover but isn't modelled. Only its first line is kept.
-    pub fn leave_out(&mut self, setting: &str, place: Place) {
+    pub(crate) fn leave_out(&mut self, setting: &str, place: Place) {
         if place.line > 0 && self.unmodelled.iter().all(|known| known.setting != setting) {
             self.unmodelled.push(Unmodelled { product: self.product, setting: setting.to_owned(), place });
         }

@@ -57,12 +57,12 @@ impl Resource {
         format!("{}/{}", self.kind, self.name())
     }
 
-    pub fn is_workload(&self) -> bool {
+    pub(crate) fn is_workload(&self) -> bool {
         WORKLOADS.contains(&self.kind.as_str())
     }
 
     /// Whether the controller of another workload has made this one.
-    pub fn is_owned_by(&self, other: &Self) -> bool {
+    pub(crate) fn is_owned_by(&self, other: &Self) -> bool {
         let is_owner = |owner: &Field| {
             let (kind, name) = (owner.text("kind"), owner.text("name"));
             // A list may have a Deployment and its pods, but not the ReplicaSet between them.
@@ -76,7 +76,7 @@ impl Resource {
     }
 
     /// Whether a controller has made it from a workload, as `kubectl get all` shows.
-    pub fn is_generated(&self) -> bool {
+    pub(crate) fn is_generated(&self) -> bool {
         matches!(self.kind.as_str(), "Pod" | "ReplicaSet") && self.root().stated("metadata.ownerReferences").is_some()
     }
 }

@@ -40,18 +40,18 @@ impl Source {
     }
 
     /// Returns the source with every line marked as secret.
-    pub fn into_secret(mut self) -> Self {
+    pub(crate) fn into_secret(mut self) -> Self {
         self.origins.iter_mut().for_each(|origin| origin.is_secret = true);
         self
     }
 
     /// Returns the source with a doubt on every line.
-    pub fn doubted(&self, doubt: Option<Doubt>) -> Self {
+    pub(crate) fn doubted(&self, doubt: Option<Doubt>) -> Self {
         self.doubted_where(|_| doubt)
     }
 
     /// Returns the source with the doubt that each line's text gives.
-    pub fn doubted_where(&self, mut doubt: impl FnMut(&str) -> Option<Doubt>) -> Self {
+    pub(crate) fn doubted_where(&self, mut doubt: impl FnMut(&str) -> Option<Doubt>) -> Self {
         Self {
             origins: self.lines().map(|(line, text)| self.place(line).doubted(doubt(text))).collect(),
             ..self.clone()
@@ -64,7 +64,7 @@ impl Source {
     }
 
     /// Returns the lines that the process may get, and those that it certainly doesn't.
-    pub fn split_ignored(&self) -> [Self; 2] {
+    pub(crate) fn split_ignored(&self) -> [Self; 2] {
         let mut halves = [(); 2].map(|()| Self { text: String::new(), origins: Vec::new(), ..self.clone() });
         for (line, text) in self.lines() {
             let place = self.place(line);
@@ -106,7 +106,7 @@ impl Source {
     }
 
     /// Returns the line that is at a place, if this source has it.
-    pub fn line_at(&self, place: &Place) -> Option<usize> {
+    pub(crate) fn line_at(&self, place: &Place) -> Option<usize> {
         let position = self.origins.iter().position(|origin| origin.line == place.line && origin.file == place.file);
         (place.source == self.id).then(|| position.map_or(place.line, |index| index + 1))
     }

@@ -20,7 +20,7 @@ pub struct Case {
     pub zh: &'static str,
 }
 
-pub static CASES: [Case; 12] = [
+pub(crate) static CASES: [Case; 12] = [
     Case {
         level: 1,
         run: |trial| Box::pin(orderly_stop(trial)),

@@ -2,6 +2,7 @@
 //!
 //! `search` looks for a run that breaks a program, and `debugger` lists a run's handler calls.
 //! The page and `halab judge code` run the same check, with fixed seeds, so their verdicts agree.
+#![expect(missing_docs, reason = "an item has a comment only if its name doesn't say enough")]
 
 mod cases;
 mod check;

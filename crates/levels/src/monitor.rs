@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ha_lab_sim::{Event, MachineId, Micros, SimTime, Sink, Status};
 use ha_lab_systems::ha::message::{Kind, OpKind, Pos};
-use ha_lab_systems::ha::note::{AgentNote, Note, Outcome};
+use ha_lab_systems::ha::note::{Note, Outcome};
 use ha_lab_systems::ha::script::{self, RoleChange, TICK_US};
 use ha_lab_systems::ha::{Config, Ha};
 use ha_lab_systems::measure::MetricsRecorder;
@@ -181,7 +181,7 @@ impl Monitor {
     }
 
     /// Returns the running master that was promoted last.
-    pub fn newest_master(&self) -> Option<Node> {
+    pub(crate) fn newest_master(&self) -> Option<Node> {
         let masters = (0..3).filter(|node| self.node(*node).is_running && self.node(*node).is_master);
         masters.max_by_key(|node| self.node(*node).promotion)
     }
@@ -231,7 +231,7 @@ impl Monitor {
     }
 
     /// Checks the goals that time alone can miss.
-    pub fn check_durations(&mut self, now: SimTime) {
+    pub(crate) fn check_durations(&mut self, now: SimTime) {
         // An idle master is asked whether it serves only at its next tick.
         if self.overlap_since.is_some_and(|since| now.since(since) > self.goals().overlap_us + TICK_US) {
             self.report_two_masters(now);

@@ -13,11 +13,11 @@ use crate::monitor::{Harm, Monitor, Node};
 pub const MS: Micros = 1_000;
 pub const SECOND: Micros = 1_000 * MS;
 /// The longest outage that a failover may cause. It leaves time for a few split votes.
-pub const FAILOVER_US: Micros = 15 * SECOND;
+pub(crate) const FAILOVER_US: Micros = 15 * SECOND;
 /// How often a case looks at the run. It is less than a message takes.
 const STEP_US: Micros = 20 * MS;
 /// The operations after which a run of the search ends early. It is many times what the last level's solution needs.
-pub const SEARCH_OPERATIONS: u64 = 2_000_000;
+pub(crate) const SEARCH_OPERATIONS: u64 = 2_000_000;
 
 /// Returns the system of all levels, with this program and without faults.
 pub fn system(source: &str) -> Scenario {
@@ -97,7 +97,7 @@ impl Trial {
     }
 
     /// Like [`Self::act`], but skips an action that doesn't apply. Returns whether it has applied.
-    pub fn try_act(&mut self, action: Action) -> bool {
+    pub(crate) fn try_act(&mut self, action: Action) -> bool {
         let applies = self.run.can(&action).is_ok();
         if applies {
             self.act(action);
@@ -126,7 +126,7 @@ impl Trial {
     }
 
     /// Cuts a node and the first client group off from the rest.
-    pub fn isolate(&mut self, node: Node) {
+    pub(crate) fn isolate(&mut self, node: Node) {
         let [one, other] = others(node).map(Target::Node);
         self.act(Action::Partition {
             groups: vec![vec![Target::Node(node), Target::ClientGroup(0)], vec![one, other, Target::ClientGroup(1)]],
@@ -134,7 +134,7 @@ impl Trial {
     }
 
     /// Sets the longest outage from now on.
-    pub fn allow_outage(&mut self, limit_us: Option<Micros>) {
+    pub(crate) fn allow_outage(&mut self, limit_us: Option<Micros>) {
         (self.monitor.goals.outage_us, self.monitor.served_at) = (limit_us, self.now());
     }
 
@@ -189,7 +189,7 @@ impl Trial {
     }
 
     /// Runs without faults. The time depends on the seed, so that a program can't act at fixed times.
-    pub async fn warm_up(&mut self) -> Outcome {
+    pub(crate) async fn warm_up(&mut self) -> Outcome {
         self.allow_outage(Some(FAILOVER_US));
         self.monitor.goals.keeps_master = true;
         self.master_among(&[0]).await?;
@@ -200,14 +200,14 @@ impl Trial {
     }
 
     /// Waits until one of these nodes acknowledges a write, and returns it.
-    pub async fn master_among(&mut self, nodes: &[Node]) -> Outcome<Node> {
+    pub(crate) async fn master_among(&mut self, nodes: &[Node]) -> Outcome<Node> {
         let since = self.now();
         let find = |trial: &Self| nodes.iter().copied().find(|node| trial.monitor.node(*node).acknowledged_at > since);
         self.until(FAILOVER_US, find).await?.map_or_else(|| self.fail(self.monitor.outage(FAILOVER_US)), Ok)
     }
 
     /// Waits until one of two nodes is master and the other follows it, and returns them in that order.
-    pub async fn failover_to(&mut self, pair: [Node; 2]) -> Outcome<[Node; 2]> {
+    pub(crate) async fn failover_to(&mut self, pair: [Node; 2]) -> Outcome<[Node; 2]> {
         let first = self.master_among(&pair).await?;
         let standby = pair[usize::from(pair[0] == first)];
         let find = |trial: &Self| {
@@ -233,7 +233,7 @@ impl Trial {
     }
 
     /// Checks that the only master has every acknowledged write. If not, it reports the call that has lost them.
-    pub fn check_writes(&mut self, master: Node) -> Outcome {
+    pub(crate) fn check_writes(&mut self, master: Node) -> Outcome {
         let (count, loss) = (self.monitor.recorder.losses().lost, self.monitor.recorder.last_loss());
         let Some(loss) = loss.filter(|_| count > 0) else { return Ok(()) };
         let written = self.first_missing_write(master).unwrap_or(loss.until);

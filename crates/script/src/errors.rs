@@ -10,7 +10,7 @@ use crate::limits::{CALL_DEPTH, OPERATIONS_PER_CALL, OUTPUT_COLUMNS, STATE_BYTES
 use crate::mistakes::{foreign_word, on_line};
 use crate::tokens::{Kind, code};
 
-pub fn of_syntax(ParseError(kind, position): &ParseError, source: &str) -> Error {
+pub(crate) fn of_syntax(ParseError(kind, position): &ParseError, source: &str) -> Error {
     let mut line = position.line().map(|line| line.min(source.lines().count().max(1)) as u16);
     let error = line.and_then(|line| on_line(source, line)).unwrap_or_else(|| match &**kind {
         ParseErrorType::VariableUndefined(name) => unknown_variable(name),
@@ -44,7 +44,7 @@ pub fn of_syntax(ParseError(kind, position): &ParseError, source: &str) -> Error
     Error { line, ..error }
 }
 
-pub fn of_call(outer: &EvalAltResult, source: &str) -> Error {
+pub(crate) fn of_call(outer: &EvalAltResult, source: &str) -> Error {
     let error = match outer {
         EvalAltResult::ErrorInFunctionCall(name, _, inner, _)
             if matches!(**inner, EvalAltResult::ErrorUnboundThis(_)) =>

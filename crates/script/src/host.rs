@@ -11,7 +11,7 @@ use crate::limits::{EFFECTS_PER_CALL, MESSAGE_BYTES, OUTPUT_COLUMNS, OUTPUT_LINE
 use crate::values::{to_dynamic, to_fields, to_map, to_value};
 
 /// How each function is called.
-pub const SIGNATURES: [&str; 13] = [
+pub(crate) const SIGNATURES: [&str; 13] = [
     "now()",
     "random(low, high)",
     "send(to, message)",
@@ -149,7 +149,7 @@ impl Host {
     }
 }
 
-pub fn only_answers() -> Error {
+pub(crate) fn only_answers() -> Error {
     error!(
         "This handler only answers true or false. Make changes in `on_tick` or `on_message`.",
         "这个函数只能回答 true 或 false。修改状态请放在 `on_tick` 或 `on_message` 中。"

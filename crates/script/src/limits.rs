@@ -2,26 +2,26 @@
 
 use ha_lab_systems::ha::script::{Error, Usage};
 
-pub const OPERATIONS_PER_CALL: u64 = 10_000;
-pub const EFFECTS_PER_CALL: usize = 64;
-pub const CALL_DEPTH: usize = 8;
-pub const EXPRESSION_DEPTH: usize = 64;
+pub(crate) const OPERATIONS_PER_CALL: u64 = 10_000;
+pub(crate) const EFFECTS_PER_CALL: usize = 64;
+pub(crate) const CALL_DEPTH: usize = 8;
+pub(crate) const EXPRESSION_DEPTH: usize = 64;
 pub const FUNCTIONS: usize = 64;
-pub const VARIABLES: usize = 128;
+pub(crate) const VARIABLES: usize = 128;
 /// The items of any value, including nested ones. It lets `this` reach its size.
-pub const VALUE_ITEMS: usize = STATE_BYTES / ITEM_BYTES;
+pub(crate) const VALUE_ITEMS: usize = STATE_BYTES / ITEM_BYTES;
 /// Each use of a value costs one operation for this many of its items.
-pub const ITEMS_PER_OPERATION: usize = 8;
+pub(crate) const ITEMS_PER_OPERATION: usize = 8;
 /// What a method such as `contains` pays for each item, besides another use of its arguments.
-pub const OPERATIONS_PER_CALLBACK: u64 = 4;
-pub const VALUE_DEPTH: usize = 8;
+pub(crate) const OPERATIONS_PER_CALLBACK: u64 = 4;
+pub(crate) const VALUE_DEPTH: usize = 8;
 /// What each value adds to the sizes below, besides its text.
-pub const ITEM_BYTES: usize = 16;
+pub(crate) const ITEM_BYTES: usize = 16;
 /// The size of `this`, of all that is saved, and of the text in any value.
-pub const STATE_BYTES: usize = 8_192;
-pub const MESSAGE_BYTES: usize = 1_024;
-pub const OUTPUT_LINES: usize = 20;
-pub const OUTPUT_COLUMNS: usize = 200;
+pub(crate) const STATE_BYTES: usize = 8_192;
+pub(crate) const MESSAGE_BYTES: usize = 1_024;
+pub(crate) const OUTPUT_LINES: usize = 20;
+pub(crate) const OUTPUT_COLUMNS: usize = 200;
 
 const OPERATIONS_PER_SECOND: u64 = 100_000;
 const EFFECTS_PER_SECOND: u64 = 1_000;
@@ -29,7 +29,7 @@ const EFFECTS_PER_SECOND: u64 = 1_000;
 const BURST_SECONDS: u64 = 20;
 
 /// Charges a call to its node's budgets, which bound the work of a whole run by its length.
-pub fn charge(usage: &mut Usage, now_ms: u64, operations: u64, effects: usize) -> Result<(), Error> {
+pub(crate) fn charge(usage: &mut Usage, now_ms: u64, operations: u64, effects: usize) -> Result<(), Error> {
     let passed_ms = now_ms.saturating_sub(std::mem::replace(&mut usage.at_ms, now_ms));
     let exceeds = |used: &mut u64, added: u64, per_second: u64| {
         *used = used.saturating_sub(passed_ms.saturating_mul(per_second / 1_000)) + added;

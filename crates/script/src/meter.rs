@@ -65,7 +65,7 @@ fn charge_items(items: usize) {
 }
 
 /// Charges one use of a value.
-pub fn charge(value: &Dynamic) {
+pub(crate) fn charge(value: &Dynamic) {
     charge_items(items(value));
 }
 

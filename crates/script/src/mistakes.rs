@@ -39,12 +39,12 @@ fn instead(found: &str, wanted: &str) -> Error {
     error!("This is Rhai: write `{wanted}` instead of `{found}`.", "这里用的是 Rhai：请把 `{found}` 写成 `{wanted}`。")
 }
 
-pub fn foreign_word(word: &str) -> Option<Error> {
+pub(crate) fn foreign_word(word: &str) -> Option<Error> {
     FOREIGN.iter().find(|(foreign, _)| *foreign == word).map(|(found, wanted)| instead(found, wanted))
 }
 
 /// Returns a hint about the line at which Rhai has found a syntax error.
-pub fn on_line(source: &str, line: u16) -> Option<Error> {
+pub(crate) fn on_line(source: &str, line: u16) -> Option<Error> {
     let texts: Vec<&str> = code(source).filter(|token| token.line == line).map(|token| token.text).collect();
     (0..texts.len()).find_map(|start| {
         Some(match texts[start..] {
@@ -94,7 +94,7 @@ fn full_width(found: char) -> Option<Error> {
 }
 
 /// Refuses what is valid in Rhai, but would silently do nothing here.
-pub fn check_outline(source: &str, ast: &AST) -> Result<(), Error> {
+pub(crate) fn check_outline(source: &str, ast: &AST) -> Result<(), Error> {
     let tokens: Vec<Token> = code(source).collect();
     let at = |token: &Token, error| Err(Error { line: Some(token.line), ..error });
     let (mut depth, mut item) = (0, None);

@@ -1,4 +1,5 @@
 //! Records handler calls for the debugger, while a run is replayed. A run is the same with and without it.
+#![expect(missing_docs, reason = "an item has a comment only if its name doesn't say enough")]
 
 use std::cell::RefCell;
 

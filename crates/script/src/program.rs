@@ -11,7 +11,7 @@ use crate::values::{to_dynamic, to_fields, to_map};
 use crate::{errors, library, limits, meter, mistakes};
 
 /// The name and the parameters of each handler.
-pub const HANDLERS: [(&str, &[&str]); 6] = [
+pub(crate) const HANDLERS: [(&str, &[&str]); 6] = [
     ("on_start", &[]),
     ("on_tick", &[]),
     ("on_message", &["sender", "message"]),

@@ -1,4 +1,5 @@
 //! Splits any text into tokens, for colours and for hints about code that Rhai can't parse.
+#![expect(missing_docs, reason = "an item has a comment only if its name doesn't say enough")]
 
 const KEYWORDS: [&str; 17] = [
     "fn", "let", "const", "if", "else", "for", "in", "while", "loop", "switch", "break", "continue", "return", "throw",

@@ -5,13 +5,13 @@ use rhai::{Dynamic, Map};
 
 use crate::limits::{ITEM_BYTES, STATE_BYTES, VALUE_DEPTH};
 
-pub fn to_map(fields: &Fields) -> Map {
+pub(crate) fn to_map(fields: &Fields) -> Map {
     let mut map = Map::new();
     map.extend(fields.iter().map(|(name, value)| ((**name).into(), to_dynamic(value))));
     map
 }
 
-pub fn to_dynamic(value: &Value) -> Dynamic {
+pub(crate) fn to_dynamic(value: &Value) -> Dynamic {
     match value {
         Value::Nothing => Dynamic::UNIT,
         Value::Flag(flag) => (*flag).into(),
@@ -23,7 +23,7 @@ pub fn to_dynamic(value: &Value) -> Dynamic {
     }
 }
 
-pub fn to_fields(state: &Dynamic) -> Result<Fields, Error> {
+pub(crate) fn to_fields(state: &Dynamic) -> Result<Fields, Error> {
     match to_value(state, STATE_BYTES)? {
         Value::Map(fields) => Ok(fields),
         _ => Err(error!(

@@ -9,7 +9,7 @@ pub const LANE: usize = 4_096;
 /// Maximum writes queued for a sync on one disk. Further writes fail.
 pub const DISK_QUEUE: usize = 65_536;
 /// Steps at one instant that count as a livelock. No correct protocol comes close.
-pub const STEPS_PER_INSTANT: u32 = 1_000_000;
+pub(crate) const STEPS_PER_INSTANT: u32 = 1_000_000;
 /// First retransmission after a loss on a connection (RFC 6298 lets Linux go down to 200 ms).
 pub const RETRANSMIT_FIRST_US: u64 = 200_000;
 /// Maximum backoff between two retransmissions.

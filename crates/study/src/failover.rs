@@ -31,7 +31,7 @@ use super::runs::parallel_map;
 pub const CRASH_BETWEEN_US: (Micros, Micros) = (10_000_000, 20_000_000);
 
 /// How long to wait for recovery. An hour allows for a slow operator.
-pub const RECOVERY_TIMEOUT_US: Micros = 3_600_000_000;
+pub(crate) const RECOVERY_TIMEOUT_US: Micros = 3_600_000_000;
 
 /// The simulated time between checks for recovery.
 const CHECK_EVERY_US: Micros = 1_000_000;
@@ -61,7 +61,7 @@ pub fn victim(scenario: &Scenario) -> Option<Target> {
 }
 
 /// The shard whose outage is measured, where there are several: the one whose owner is [`Target::Master`].
-pub const SHARD: u8 = 0;
+pub(crate) const SHARD: u8 = 0;
 
 /// Returns the crash time for this seed.
 pub(super) fn crash_at_us(seed: u64) -> Micros {

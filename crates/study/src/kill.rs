@@ -54,7 +54,7 @@ impl Default for Probe {
 }
 
 /// How long to wait for recovery: ten minutes.
-pub const RECOVERY_TIMEOUT_US: Micros = 600_000_000;
+pub(crate) const RECOVERY_TIMEOUT_US: Micros = 600_000_000;
 
 /// The simulated time between checks for a successful write.
 const CHECK_EVERY_US: Micros = 100_000;

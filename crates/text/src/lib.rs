@@ -93,17 +93,18 @@ mod tests;
 
 pub use calculator::years::YearsTexts;
 pub use edit::notice::{carried_over, moved_to_redo, no_snapshot, out_of_range, passed_over, redone, undone};
-pub use export::share::{ShareTexts, no_code};
+pub use export::share::no_code;
 pub use forms::action::{action, action_among, action_name, target, unable, unable_among};
 pub use forms::labels::{ClusterOptions, Label, MetricLabels, Options, PoolOptions, option};
 pub use forms::mistake::{mistake, mistake_with_line, read_error};
 pub use forms::problem::expected_of_field;
 pub use forms::problem::{expected, found, location, no_text};
+pub(crate) use forms::schedule::{ScheduleOptions, ScheduleTexts};
 pub use forms::schedule::{
-    ScheduleOptions, ScheduleTexts, SystemRoles, about, machine_choice, missing_choice, number_between, role_label,
-    short_choice, should_be, with_own_name, within, zone_choice,
+    SystemRoles, about, machine_choice, missing_choice, number_between, role_label, short_choice, should_be,
+    with_own_name, within, zone_choice,
 };
-pub use forms::service_labels::ServiceOptions;
+pub(crate) use forms::service_labels::ServiceOptions;
 pub use forms::warning::{lesson_warnings, warning, warning_with_line};
 pub use guide::topic::topic;
 pub use inspector::log::ensemble::{
@@ -117,18 +118,16 @@ pub use inspector::log::message::{kind, message, message_between, timer, timer_a
 pub use inspector::log::note::{note, refusal};
 pub use inspector::log::registry::node_name;
 pub use inspector::log::sentinel::{sentinel_believes, sentinel_facts};
-pub use inspector::spacetime::SpacetimeTexts;
 pub use inspector::transition::Trigger;
-pub use lesson::texts::{
-    LessonTexts, error_at_line, no_lesson, read_of, solved_of, start_misses, step_of, steps, unknown_node, up_next,
-};
 pub use lesson::texts::{chapter_time, core_path, optional_steps, running_for};
-pub use names::Names;
-pub use number::{
-    clock, clock_fine, count, duration, length, nines, on_axis, parts, percent, percent_number, ppm, times, unbroken,
+pub use lesson::texts::{
+    error_at_line, no_lesson, read_of, solved_of, start_misses, step_of, steps, unknown_node, up_next,
 };
+pub use names::Names;
+pub(crate) use number::percent_number;
+pub use number::{clock, clock_fine, count, duration, length, nines, on_axis, parts, percent, ppm, times, unbroken};
 pub use playback::condition::condition;
-pub use results::outage::{cause, live, service_turns, state};
+pub use results::outage::{cause, live, state};
 pub use stage::card::{
     NodeActivity, budget, cost, cuts_power, doing, doing_briefly, holds, objective_not_measured, only, slowest,
     was_called,

@@ -159,7 +159,7 @@ pub fn clock_fine(us: Micros) -> String {
 ///
 /// The distance to 100 gets two significant digits, or fewer if the sample is small. The result is truncated, so it
 /// never shows a nine that wasn't reached, and shows 100 only if `good == all`. An empty sample gives "–".
-pub fn percent_number(good: u64, all: u64) -> String {
+pub(crate) fn percent_number(good: u64, all: u64) -> String {
     if all == 0 {
         return "–".into();
     }

@@ -122,7 +122,7 @@ impl Chain {
 
     /// Returns the chain up to its first failure: all down states merge into one absorbing state, the last.
     #[must_use]
-    pub fn until_failure(&self) -> Self {
+    pub(crate) fn until_failure(&self) -> Self {
         let mut chain = Self::new();
         let mut index = vec![0; self.len()];
         for state in (0..self.len()).filter(|state| self.is_up(*state)) {
@@ -147,7 +147,7 @@ pub struct Matrix {
 
 impl Matrix {
     /// Returns the zero matrix.
-    pub fn zero(size: usize) -> Self {
+    pub(crate) fn zero(size: usize) -> Self {
         Self { rows: vec![vec![0.0; size]; size] }
     }
 
@@ -175,13 +175,13 @@ impl Matrix {
     }
 
     /// This matrix times a column.
-    pub fn times_column(&self, column: &[f64]) -> Vec<f64> {
+    pub(crate) fn times_column(&self, column: &[f64]) -> Vec<f64> {
         self.rows.iter().map(|row| row.iter().zip(column).map(|(a, b)| a * b).sum()).collect()
     }
 
     /// Normalises each row to sum to 1, so that rounding errors do not accumulate probability.
     #[must_use]
-    pub fn with_rows_of_one(mut self) -> Self {
+    pub(crate) fn with_rows_of_one(mut self) -> Self {
         for row in &mut self.rows {
             let sum: f64 = row.iter().sum();
             divide(row, sum);

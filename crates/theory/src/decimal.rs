@@ -10,7 +10,7 @@ pub fn complement(share: f64) -> f64 {
 }
 
 /// Returns 1 − a decimal from 0 to 1, such as `0.9995`, exactly. `None` if the text is not such a number.
-pub fn complement_of(text: &str) -> Option<String> {
+pub(crate) fn complement_of(text: &str) -> Option<String> {
     let (integer, fraction) = text.split_once('.').unwrap_or((text, ""));
     if integer.is_empty() || !integer.bytes().chain(fraction.bytes()).all(|digit| digit.is_ascii_digit()) {
         return None;
@@ -35,7 +35,7 @@ pub fn number(value: f64) -> String {
 }
 
 /// x − 1 + e^−x, divided by x: the mean of 1 − e^−v for v from 0 to x. For x > 0.
-pub fn mean_decayed(x: f64) -> f64 {
+pub(crate) fn mean_decayed(x: f64) -> f64 {
     if x > 0.5 {
         return 1.0 + libm::expm1(-x) / x;
     }

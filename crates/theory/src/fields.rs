@@ -91,7 +91,7 @@ impl<'a> Fields<'a> {
     }
 
     /// Whether a document is being read, rather than current values validated.
-    pub fn is_reading(&self) -> bool {
+    pub(crate) fn is_reading(&self) -> bool {
         self.document.is_some()
     }
 
@@ -141,7 +141,7 @@ impl<'a> Fields<'a> {
     }
 
     /// A number that may be left out.
-    pub fn optional_number(&mut self, name: &'static str, value: &mut Option<f64>, range: Range) {
+    pub(crate) fn optional_number(&mut self, name: &'static str, value: &mut Option<f64>, range: Range) {
         if self.document.is_some() && self.has(name) {
             *value = Some(0.0);
         }
@@ -173,7 +173,7 @@ impl<'a> Fields<'a> {
     }
 
     /// A whole number that may be left out.
-    pub fn optional_count(&mut self, name: &'static str, value: &mut Option<u32>, range: (u32, u32)) {
+    pub(crate) fn optional_count(&mut self, name: &'static str, value: &mut Option<u32>, range: (u32, u32)) {
         if self.document.is_some() && self.has(name) {
             *value = Some(range.0);
         }
@@ -184,7 +184,7 @@ impl<'a> Fields<'a> {
     }
 
     /// An optional string of at most `most` characters.
-    pub fn optional_text(&mut self, name: &'static str, value: &mut String, most: usize) {
+    pub(crate) fn optional_text(&mut self, name: &'static str, value: &mut String, most: usize) {
         if let Some(json) = self.optional(name, false) {
             match json.as_str() {
                 Some(text) => text.clone_into(value),
@@ -283,14 +283,14 @@ impl<'a> Fields<'a> {
     }
 
     /// Requires a field not to exceed another.
-    pub fn not_above(&mut self, name: &'static str, found: f64, other: &'static str, limit: f64) {
+    pub(crate) fn not_above(&mut self, name: &'static str, found: f64, other: &'static str, limit: f64) {
         if found > limit && self.problems.is_empty() {
             self.wrong(name, ValidationError::Order { found, other, limit, or_equal: true });
         }
     }
 
     /// Records an error for the current object as a whole.
-    pub fn wrong_here(&mut self, kind: ValidationError) {
+    pub(crate) fn wrong_here(&mut self, kind: ValidationError) {
         self.problems.push(Problem { path: self.path.clone(), kind });
     }
 

@@ -22,11 +22,6 @@ impl<'a> SteadyState<'a> {
         self.probabilities[state]
     }
 
-    /// Returns the probabilities of all states, in state order.
-    pub fn probabilities(&self) -> &[f64] {
-        &self.probabilities
-    }
-
     /// Returns the availability and the unavailability, each summed separately.
     pub fn availability(&self) -> Share {
         let sum =
@@ -42,12 +37,12 @@ impl<'a> SteadyState<'a> {
     }
 
     /// Mean time from the end of an outage to the next: the MTTF of the service.
-    pub fn mean_up_hours(&self) -> f64 {
+    pub(crate) fn mean_up_hours(&self) -> f64 {
         self.availability().up / self.outages_per_hour()
     }
 
     /// Mean length of an outage: the MTTR of the service.
-    pub fn mean_down_hours(&self) -> f64 {
+    pub(crate) fn mean_down_hours(&self) -> f64 {
         self.availability().down / self.outages_per_hour()
     }
 }

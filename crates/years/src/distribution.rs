@@ -96,7 +96,7 @@ impl Distribution {
 
 /// The random number generator of one chunk.
 #[derive(Debug)]
-pub struct ChunkRng {
+pub(crate) struct ChunkRng {
     bits: Xoshiro256PlusPlus,
     ziggurat: Ziggurat,
 }

@@ -6,7 +6,7 @@ use super::model::SystemModel;
 use super::tally::{Cycles, Tally, YEAR_US};
 
 /// The minimum effective number of outages for a confidence interval on downtime.
-pub const MIN_OUTAGES: f64 = 30.0;
+pub(crate) const MIN_OUTAGES: f64 = 30.0;
 
 /// Long-run estimates from simulated years.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -36,7 +36,7 @@ impl Estimate {
     }
 
     /// Like [`Self::of`], but always treats years as independent.
-    pub fn of_years(tally: &Tally) -> Option<Self> {
+    pub(crate) fn of_years(tally: &Tally) -> Option<Self> {
         Self::compute(false, tally)
     }
 

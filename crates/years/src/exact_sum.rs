@@ -38,7 +38,7 @@ impl ExactSum {
     }
 
     /// Adds another sum.
-    pub fn add_sum(&mut self, other: &Self) {
+    pub(crate) fn add_sum(&mut self, other: &Self) {
         for (index, limb) in other.limbs.iter().enumerate() {
             self.carry(index, *limb);
         }

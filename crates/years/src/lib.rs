@@ -50,9 +50,10 @@ pub use dependency::{Dependency, DependencyKind};
 pub use diagram::{
     Diagram, DiagramError, DiagramReport, DiagramStudy, DiagramTally, ExactResults, UnsupportedBlock, UnsupportedReason,
 };
-pub use distribution::{ChunkRng, Distribution};
+pub(crate) use distribution::ChunkRng;
+pub use distribution::Distribution;
 pub use document::{ReadError, read_diagram, read_system_model};
-pub use estimate::{Estimate, MIN_OUTAGES, poisson_bounds};
+pub use estimate::{Estimate, poisson_bounds};
 pub use exact_sum::ExactSum;
 pub use from_theory::system_model_of;
 pub use history::{Event, EventKind, History};
@@ -62,13 +63,13 @@ pub use model::{
 pub use rare::{RareEstimate, RareTally};
 pub use report::{AnalyticalResults, Report};
 pub use shard::{MergeError, Shard, ShardResult, merge};
-pub use tally::{ALL_CAUSES, CAUSES, Cause, Cycles, SimulatedOutage, Tally, YEAR_US};
+pub use tally::{CAUSES, Cause, Cycles, SimulatedOutage, Tally, YEAR_US};
 pub use to_theory::model_of;
 
 use self::progress::{Progress, parallel_sum};
 
 /// The number of years in a chunk. The last chunk may be shorter.
-pub const CHUNK_YEARS: u64 = 10_000;
+pub(crate) const CHUNK_YEARS: u64 = 10_000;
 
 /// A long-term study of a system model.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -147,7 +148,7 @@ impl<'a> Study<'a> {
     }
 
     /// Simulates one shard's chunks on `threads` threads.
-    pub fn run_shard(&self, shard: Shard, threads: usize) -> Result<Tally, ModelError> {
+    pub(crate) fn run_shard(&self, shard: Shard, threads: usize) -> Result<Tally, ModelError> {
         Ok(self.run_watched(shard, threads, &Progress::default())?.0)
     }
 
@@ -164,7 +165,7 @@ impl<'a> Study<'a> {
 
     /// Like [`Self::run_rare_shard`], with cancellation. Also returns the number of chunks completed, which form a
     /// prefix.
-    pub fn run_rare_watched(
+    pub(crate) fn run_rare_watched(
         &self,
         shard: Shard,
         threads: usize,

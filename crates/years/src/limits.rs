@@ -13,17 +13,17 @@ pub const SHARDS: u64 = 100_000;
 /// The maximum number of samples in an empirical distribution.
 pub const TIMES: usize = 10_000;
 /// The number of events kept in a history up to and including the start of the outage.
-pub const HISTORY_BEFORE: usize = 8;
+pub(crate) const HISTORY_BEFORE: usize = 8;
 /// The number of events kept in a history during the outage.
-pub const HISTORY_DURING: usize = 8;
+pub(crate) const HISTORY_DURING: usize = 8;
 /// The maximum number of additional failure modes of a node.
-pub const OTHER_CAUSES: usize = 8;
+pub(crate) const OTHER_CAUSES: usize = 8;
 /// The maximum number of dependencies in a system model.
-pub const DEPENDENCIES: usize = 6;
+pub(crate) const DEPENDENCIES: usize = 6;
 /// The maximum number of zones in a system model.
 pub const ZONES: usize = 16;
 /// The maximum number of blocks in a diagram, including those added for common-cause failures.
 pub const BLOCKS: usize = 300;
 /// The maximum number of events in an importance sampling chunk. A system that needs more is almost never fully
 /// healthy.
-pub const RARE_EVENTS: u64 = 10_000_000;
+pub(crate) const RARE_EVENTS: u64 = 10_000_000;

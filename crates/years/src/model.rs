@@ -10,7 +10,7 @@ use super::limits;
 pub const NODES: u8 = 16;
 
 /// The minimum mean time between failures, which bounds the work of simulating ten thousand years.
-pub const SHORTEST_US: f64 = 60e6;
+pub(crate) const SHORTEST_US: f64 = 60e6;
 
 /// A system model: an architecture with its failure and repair distributions.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

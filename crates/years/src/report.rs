@@ -142,7 +142,7 @@ impl<'a> Report<'a> {
     }
 
     /// Returns a quantile of the yearly downtime, overestimated by at most one eighth.
-    pub fn quantile_us(&self, permille: u64) -> Micros {
+    pub(crate) fn quantile_us(&self, permille: u64) -> Micros {
         self.tally.year_quantile_us(permille).unwrap_or_default()
     }
 

@@ -64,7 +64,7 @@ impl Cause {
 pub const CAUSES: usize = 12;
 
 /// All causes, in the order of [`Tally::down_us`].
-pub const ALL_CAUSES: [Cause; CAUSES] = [
+pub(crate) const ALL_CAUSES: [Cause; CAUSES] = [
     Cause::Automatic,
     Cause::ByHand,
     Cause::InVain,
@@ -386,7 +386,7 @@ mod digits {
     use serde::de::Error;
     use serde::{Deserialize, Deserializer, Serializer};
 
-    pub fn serialize<S: Serializer>(sum: &u128, serializer: S) -> Result<S::Ok, S::Error> {
+    pub(crate) fn serialize<S: Serializer>(sum: &u128, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_str(sum)
     }
 
@@ -405,7 +405,7 @@ pub(super) mod digits_of_list {
 
     use super::digits;
 
-    pub fn serialize<S: Serializer>(sums: &[u128], serializer: S) -> Result<S::Ok, S::Error> {
+    pub(crate) fn serialize<S: Serializer>(sums: &[u128], serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_seq(sums.iter().map(u128::to_string))
     }
 
@@ -423,7 +423,7 @@ mod digits_of_each {
 
     use super::{ALL_CAUSES, CAUSES, digits};
 
-    pub fn serialize<S: Serializer>(sums: &[u128; CAUSES], serializer: S) -> Result<S::Ok, S::Error> {
+    pub(crate) fn serialize<S: Serializer>(sums: &[u128; CAUSES], serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_map(ALL_CAUSES.iter().zip(sums).map(|(cause, sum)| (cause.name(), sum.to_string())))
     }
 
@@ -445,7 +445,7 @@ mod buckets {
 
     use super::BUCKETS;
 
-    pub fn serialize<S: Serializer>(years: &[u64], serializer: S) -> Result<S::Ok, S::Error> {
+    pub(crate) fn serialize<S: Serializer>(years: &[u64], serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_seq(
             years.iter().enumerate().filter(|(_, count)| **count > 0).map(|(bucket, count)| [bucket as u64, *count]),
         )

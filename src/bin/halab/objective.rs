@@ -19,7 +19,7 @@ fn results(attainments: Attainments) -> [&'static str; 3] {
     [attainments.availability, attainments.recovery, attainments.data_loss].map(|attainment| match attainment {
         Attainment::Kept => RESULTS[0],
         Attainment::Missed => RESULTS[1],
-        _ => RESULTS[2],
+        Attainment::NotMeasured => RESULTS[2],
     })
 }
 

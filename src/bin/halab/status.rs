@@ -21,7 +21,7 @@ pub fn status_json(status: Option<ServiceStatus>) -> Value {
         Degradation::WritesOnly => "writes_only",
         Degradation::Overload => "overload",
         Degradation::Limited => "limited",
-        _ => "scattered",
+        Degradation::Scattered => "scattered",
     });
     json!({
         "level": status.level.name(),

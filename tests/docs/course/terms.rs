@@ -72,7 +72,7 @@ impl<'a> Reader<'a> {
                     &mut *self
                 }
                 Importance::Optional => on_detour.get_or_insert_with(|| self.clone()),
-                _ => continue,
+                Importance::Unlisted => continue,
             };
             let lang = reader.lang;
             for (texts, picture) in texts(step).iter().zip(&pictures[index]) {

@@ -152,6 +152,7 @@ impl Timing {
 }
 
 impl Config {
+    /// Whether this member only votes, and stores no data.
     pub fn is_arbiter(&self, machine: ha_lab_sim::MachineId) -> bool {
         self.arbiters >> machine.index() & 1 == 1
     }

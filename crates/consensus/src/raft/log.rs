@@ -142,7 +142,7 @@ impl<C: Command> Log<C> {
 
     /// Returns the last index up to `index` whose term is at most `term`: the last point at which this log can match one that has
     /// `term` at `index` (§3.5). The search stops before the snapshot, where terms are unknown.
-    pub fn last_up_to(&self, index: u32, term: u32) -> u32 {
+    pub(crate) fn last_up_to(&self, index: u32, term: u32) -> u32 {
         let mut index = index.min(self.last_index());
         while self.pos(index).is_some_and(|pos| pos.term > term) {
             index -= 1;
@@ -156,7 +156,7 @@ impl<C: Command> Log<C> {
     }
 
     /// The configuration before the latest one, if the log has one.
-    pub fn members_before(&self) -> Option<Members> {
+    pub(crate) fn members_before(&self) -> Option<Members> {
         let before = self.changes.len().checked_sub(1)?;
         Some(before.checked_sub(1).map_or(self.snapshot.members, |before| self.changes[before].1))
     }

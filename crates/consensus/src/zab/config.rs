@@ -76,7 +76,7 @@ impl Config {
     }
 
     /// Returns the timeout for one stage of discovery or synchronisation.
-    pub const fn init_us(&self) -> Micros {
+    pub(crate) const fn init_us(&self) -> Micros {
         self.tick_us.saturating_mul(self.init_limit as u64)
     }
 

@@ -107,7 +107,7 @@ impl<A: Service> TxnLog<A> {
     }
 
     /// Returns the configuration at `zxid`, which must not be before the snapshot.
-    pub fn configuration_at(&self, zxid: Zxid) -> Option<Configuration> {
+    pub(crate) fn configuration_at(&self, zxid: Zxid) -> Option<Configuration> {
         self.changes.iter().rfind(|change| change.version <= zxid).copied().or(self.snapshot.configuration)
     }
 

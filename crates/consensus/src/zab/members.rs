@@ -102,7 +102,7 @@ pub struct Voters {
 
 impl Voters {
     /// Whether `set` contains a majority of both the committed and any pending configuration.
-    pub fn have_quorum(self, set: Members) -> bool {
+    pub(crate) fn have_quorum(self, set: Members) -> bool {
         self.now.members.has_quorum(set) && self.next.is_none_or(|next| next.members.has_quorum(set))
     }
 

@@ -10,12 +10,12 @@ use crate::simulation::SECOND_US;
 use crate::{Group, LogLine, Machine, Message};
 
 /// A message that repeats within this time is counted instead of logged.
-pub const REPEAT_S: u32 = 10;
+pub(crate) const REPEAT_S: u32 = 10;
 const MAX_LOG_LINES: usize = 200;
 
 /// What determines the status code of a server's next error.
 #[derive(Clone, Copy, Default)]
-pub struct LastError {
+pub(crate) struct LastError {
     /// The time of its last failed call or rejection, and the status code that follows from it.
     cause: Option<(SimTime, u16)>,
     /// The status code of its last error, which a load balancer passes on.

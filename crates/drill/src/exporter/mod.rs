@@ -30,7 +30,7 @@ const FORWARDED_US: u64 = 60 * SECOND_US;
 const RECENT_S: u32 = 90;
 
 #[derive(Clone)]
-pub struct Exporter {
+pub(crate) struct Exporter {
     pub monitoring: Monitoring,
     changes: Vec<Change>,
     own_lines: Vec<Change>,

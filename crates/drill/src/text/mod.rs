@@ -11,7 +11,7 @@ use ha_lab_engine::scenario::Text;
 use ha_lab_text::stage::tiers;
 use ha_lab_text::{Lang, count};
 
-pub use self::orders::{action, action_description, order, order_description, progress};
+pub use self::orders::{action, action_description, order, progress};
 pub use self::page::{PageTexts, page};
 pub use self::postmortem::{postmortem, still_broken};
 use crate::monitoring::DEPLOYMENT;
@@ -143,11 +143,6 @@ pub fn value(lang: Lang, metric: Metric, value: Option<u32>) -> String {
         Metric::Latency | Metric::LatencyP99 => ha_lab_text::length(lang, u64::from(value / 100) * 100_000),
         _ => value.to_string(),
     }
-}
-
-/// Describes a chart for a screen reader.
-pub fn trend(lang: Lang, first: &str) -> String {
-    say!(lang, "Earlier: {first}", "之前：{first}")
 }
 
 pub fn name(lang: Lang, monitoring: &Monitoring, machine: &Machine) -> String {

@@ -89,7 +89,7 @@ pub fn order(lang: Lang, order: &Order) -> String {
     format!("{}{} {}", verb(lang, order.verb).0, order.own, order.on).trim_end().to_owned()
 }
 
-pub fn order_description(lang: Lang, order: &Order) -> &'static str {
+pub(crate) fn order_description(lang: Lang, order: &Order) -> &'static str {
     verb(lang, order.verb).1
 }
 

@@ -156,7 +156,7 @@ pub(super) fn leftover_of(lang: Lang, run: &Outcome, left: &Leftover) -> String 
 }
 
 #[rustfmt::skip]
-pub fn leftover(lang: Lang, leftover: &Leftover) -> String {
+pub(crate) fn leftover(lang: Lang, leftover: &Leftover) -> String {
     match leftover {
         Leftover::TwoMasters => say!(lang, "Two nodes are master, and one's writes will be discarded.", "有两个主节点，其中一个的写入将被丢弃。"),
         Leftover::NoMaster => say!(lang, "The database has no master, so it takes no writes.", "数据库没有主节点，无法写入。"),

@@ -1,26 +1,10 @@
-//! Finds the events that start and end outages and split brains, which have no trace entries of their own.
+//! Finds the event that starts a split brain, which has no trace entry of its own.
 
 use ha_lab_sim::{Event, SimTime, Sink};
-use ha_lab_systems::ha::message::OpKind;
-use ha_lab_systems::ha::note::{Note, Outcome};
 use ha_lab_systems::ha::{Config, Ha};
-use ha_lab_systems::measure::{ProbeOutage, SplitBrain};
+use ha_lab_systems::measure::SplitBrain;
 
-use super::limits;
 use crate::player::Player;
-
-/// Returns the event number of an outage's first failed probe.
-pub fn outage_began(player: &Player, outage: &ProbeOutage) -> Option<u64> {
-    // A hanging probe may fail only after others have succeeded again.
-    let last = outage.started.after(limits::NOTICE_US);
-    first(player, outage.started, last, |config, event| is_probe_result(config, event, outage.shard, false))
-}
-
-/// Returns the event number of the successful probe that ended an outage.
-pub fn outage_ended(player: &Player, outage: &ProbeOutage) -> Option<u64> {
-    let ended = outage.ended?;
-    first(player, ended, ended, |config, event| is_probe_result(config, event, outage.shard, true))
-}
 
 /// Returns the number of the event that started a split brain: the last one involving either node at that instant. If there is
 /// none, a third node has started it, for example a standby that lets the old master acknowledge writes again.
@@ -34,15 +18,6 @@ pub fn split_brain_began(player: &Player, split: &SplitBrain) -> Option<u64> {
         .or_else(|| first(player, split.from, split.from, |_, event| concerns(event)))
         .or_else(|| same_instant.map(|record| record.order).next())
         .or_else(|| first(player, split.from, split.from, |_, _| true))
-}
-
-fn is_probe_result(config: &Config, event: &Event<Ha>, shard: u8, served: bool) -> bool {
-    let Event::Note { note: Note::Finished { id, kind, key, outcome, .. }, .. } = *event else { return false };
-    let reads_only = config.clients.read_permille >= 1000;
-    id.is_probe
-        && (kind == OpKind::Read) == reads_only
-        && config.shard_of(key) == shard
-        && (outcome == Outcome::Done) == served
 }
 
 /// Returns the first matching event in a time range.

@@ -3,18 +3,16 @@
 use ha_lab_sim::Micros;
 
 /// The maximum number of events kept in a replay window.
-pub const WINDOW_EVENTS: usize = 1 << 17;
+pub(crate) const WINDOW_EVENTS: usize = 1 << 17;
 /// The replay window lengths, tried in order until the cause is found.
-pub const WINDOWS_US: [Micros; 4] = [15_000_000, 60_000_000, 300_000_000, 3_600_000_000];
+pub(crate) const WINDOWS_US: [Micros; 4] = [15_000_000, 60_000_000, 300_000_000, 3_600_000_000];
 /// The maximum number of links in a chain.
 pub const LINKS: usize = 12;
 /// The maximum number of events visited for a chain, before it is shortened.
 pub const STEPS: usize = 256;
 /// How long before a connection closes its peer may have stopped.
-pub const CONNECTION_US: Micros = 30_000_000;
+pub(crate) const CONNECTION_US: Micros = 30_000_000;
 /// The longest that a message is assumed to be in flight after its sender stops.
-pub const IN_FLIGHT_US: Micros = 1_000_000;
+pub(crate) const IN_FLIGHT_US: Micros = 1_000_000;
 /// The maximum number of hops through which a request is followed.
 pub const HOPS: usize = 8;
-/// How long after an outage starts to search for its first failed probe, which may have hung.
-pub const NOTICE_US: Micros = 60_000_000;

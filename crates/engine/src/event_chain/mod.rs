@@ -37,7 +37,7 @@ mod window;
 #[cfg(test)]
 mod tests;
 
-pub use boundaries::{outage_began, outage_ended, split_brain_began};
+pub use boundaries::split_brain_began;
 pub(crate) use direct::TimerKind;
 use ha_lab_sim::{Event, MachineId, SimTime};
 use ha_lab_systems::ha::Ha;
@@ -105,17 +105,4 @@ pub enum CauseKind {
 /// empty if this branch has no such event.
 pub fn chain(player: &Player, order: u64) -> Vec<Cause> {
     walk::Search::new(player).back(order)
-}
-
-/// Returns the chains of several events, in the order given. Much faster than calling [`chain`] for each.
-pub fn chains(player: &Player, orders: &[u64]) -> Vec<Vec<Cause>> {
-    let mut search = walk::Search::new(player);
-    let mut indexes: Vec<usize> = (0..orders.len()).collect();
-    // Go latest first, since that event's replay window also covers earlier ones.
-    sort::by_key(&mut indexes, |index| std::cmp::Reverse(orders[*index]));
-    let mut chains = vec![Vec::new(); orders.len()];
-    for index in indexes {
-        chains[index] = search.back(orders[index]);
-    }
-    chains
 }

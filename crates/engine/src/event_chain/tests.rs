@@ -51,12 +51,10 @@ fn every_key_event_traces_back_to_a_root_cause() {
         let mut player = Player::new(parse(preset.json).expect("a built-in scenario"));
         player.seek(SimTime::from_us(60_000_000));
         let recorder = player.metrics_recorder();
-        let outages = recorder.outages().iter().take(if is_thorough { 10 } else { 1 });
-        let ends = outages.clone().filter(|outage| !outage.open()).map(|outage| outage_ended(&player, outage));
-        let mut events: Vec<Option<u64>> = outages.map(|outage| outage_began(&player, outage)).chain(ends).collect();
-        events.extend(recorder.split_brains().iter().take(3).map(|split| split_brain_began(&player, split)));
+        let mut events: Vec<Option<u64>> =
+            recorder.split_brains().iter().take(3).map(|split| split_brain_began(&player, split)).collect();
         if events.contains(&None) {
-            failures.push(format!("{}: an outage or a split brain has no event: {events:?}", preset.name));
+            failures.push(format!("{}: a split brain has no event: {events:?}", preset.name));
         }
         let mut kinds = Vec::new();
         for record in player.key_events().iter().rev() {
@@ -69,8 +67,10 @@ fn every_key_event_traces_back_to_a_root_cause() {
                 events.push(Some(record.order));
             }
         }
-        let events: Vec<u64> = events.into_iter().flatten().collect();
-        for (order, chain) in events.iter().zip(chains(&player, &events)) {
+        // One search for all of them, because a later event's replay also covers earlier ones.
+        let mut search = super::walk::Search::new(&player);
+        for order in events.iter().flatten() {
+            let chain = search.back(*order);
             let is_end = |link: &Cause| {
                 matches!(link.how, CauseKind::Fault | CauseKind::ByHand | CauseKind::Request | CauseKind::Start)
             };
@@ -88,24 +88,15 @@ fn every_key_event_traces_back_to_a_root_cause() {
     );
 }
 
-/// Computing chains in a batch gives the same results as computing them one by one.
-#[test]
-fn batched_chains_equal_single_chains() {
-    let mut player = Player::new(parse(preset("split-brain")).expect("a built-in scenario"));
-    player.seek(SimTime::from_us(40_000_000));
-    let key_events = player.key_events();
-    let events: Vec<u64> =
-        key_events.iter().step_by(key_events.len().div_ceil(12)).map(|record| record.order).collect();
-    let one_by_one: Vec<_> = events.iter().map(|order| chain(&player, *order)).collect();
-    assert_eq!(chains(&player, &events), one_by_one);
-}
-
 #[test]
 fn the_end_of_an_outage_traces_back_to_the_promotion() {
     let mut player = Player::new(parse(preset("crash")).expect("a built-in scenario"));
     player.seek(SimTime::from_us(30_000_000));
-    let order = outage_ended(&player, &player.metrics_recorder().outages()[0]).expect("the outage has ended");
-    let chain = chain(&player, order);
+    let ended = player.metrics_recorder().outages()[0].ended.expect("the outage has ended");
+    player.seek(ended.after(1));
+    let is_served = |event: &Event<_>| matches!(event, Event::Note { note: Note::Finished { .. }, .. });
+    let served = player.recent_events().find(|record| record.at == ended && is_served(&record.event));
+    let chain = chain(&player, served.expect("a probe ends it").order);
     let took_over = |link: &Cause| matches!(link.event, Event::Note { note: Note::BecameMaster { epoch: 2, .. }, .. });
     assert!(chain.iter().any(took_over), "{chain:#?}");
     assert_eq!(chain.last().map(|link| link.how), Some(CauseKind::Fault), "the root cause is the crash");

@@ -43,11 +43,13 @@ fn newest_copy(world: &World<Ha>) -> Option<Rc<Registry>> {
 
 /// What a manager has committed.
 pub struct Committed<'a> {
+    /// The leases and the owners of the shards.
     pub registry: Rc<Registry>,
     /// The member that has applied the most, unless all are down.
     pub member: Option<&'a Member>,
     /// Whether a leader is timing the leases, and can commit.
     pub has_leader: bool,
+    /// Whether a majority of the members is up.
     pub has_majority: bool,
 }
 

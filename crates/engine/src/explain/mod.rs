@@ -69,8 +69,9 @@ pub use manager::{Committed, awaits_old_lease};
 pub use manager::{manager, member, registry, session_time_left};
 pub use outlook::Outlook;
 pub use place::{FailurePoint, Place};
+pub(crate) use quorum::lacks_majority;
+pub use quorum::voters_for;
 pub use quorum::{Quorum, can_communicate, can_vote, configuration, voters};
-pub use quorum::{lacks_majority, voters_for};
 pub use tiers::{Condition, ConditionKind, conditions};
 
 use crate::player::{Player, RecordedEvent};

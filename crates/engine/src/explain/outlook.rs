@@ -165,18 +165,18 @@ impl Outlook {
     }
 
     /// Returns when writes resume for the rest of the forecast, if that is after `now`.
-    pub fn served_again(&self, now: SimTime) -> Option<SimTime> {
+    pub(crate) fn served_again(&self, now: SimTime) -> Option<SimTime> {
         let (since, serves) = self.service.last().copied()?;
         (serves && since > now).then_some(since)
     }
 
     /// Returns when a partial outage begins that lasts for the rest of the forecast, if that is after `now`.
-    pub fn partly_served(&self, now: SimTime) -> Option<SimTime> {
+    pub(crate) fn partly_served(&self, now: SimTime) -> Option<SimTime> {
         self.partly_since.filter(|since| *since > now && matches!(self.service[..], [.., (_, false)]))
     }
 
     /// Whether a write is forecast to fail after `now`.
-    pub fn sees_failures(&self, now: SimTime) -> bool {
+    pub(crate) fn sees_failures(&self, now: SimTime) -> bool {
         self.failed_at.is_some_and(|at| at > now)
     }
 
@@ -186,7 +186,7 @@ impl Outlook {
     }
 
     /// Returns when writes stop being served, if they are served at `now`.
-    pub fn stops_serving(&self, now: SimTime) -> Option<SimTime> {
+    pub(crate) fn stops_serving(&self, now: SimTime) -> Option<SimTime> {
         let index = self.service.partition_point(|(since, _)| *since <= now);
         let (_, serves) = self.service[index.checked_sub(1)?];
         self.service.get(index).filter(|_| serves).map(|(since, _)| *since)

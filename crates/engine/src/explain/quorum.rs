@@ -73,7 +73,7 @@ pub fn can_vote(world: &World<Ha>, id: MachineId) -> bool {
 
 /// Whether the system votes, and no voter can reach a majority. MHA needs every replica instead, and orchestrator
 /// those that its proxy reaches.
-pub fn lacks_majority(world: &World<Ha>) -> bool {
+pub(crate) fn lacks_majority(world: &World<Ha>) -> bool {
     let config = world.config();
     !(config.runs(ProductKind::Mha) || config.runs(ProductKind::Orchestrator) && !config.layout.proxies.is_empty())
         && voters(world).is_some_and(|voters| !voters.iter().any(|one| reaches_majority(world, *one, &voters)))

@@ -177,7 +177,7 @@ impl Metric {
     ];
 
     /// The metrics of the paper's Raft, which has no others.
-    pub const OF_RAFT: [Self; 5] =
+    pub(crate) const OF_RAFT: [Self; 5] =
         [Self::Term, Self::CommitIndex, Self::MatchingLogs, Self::OverwrittenEntries, Self::Violations];
 
     /// Returns the metrics that a scenario has, in serialization order.

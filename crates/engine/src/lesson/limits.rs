@@ -21,13 +21,13 @@ pub const HOURS: u64 = 1_000;
 /// The maximum count in an assertion.
 pub const COUNT: u64 = 1_000_000_000;
 /// The maximum number of points in a curve.
-pub const CURVE_POINTS: usize = 1_000;
+pub(crate) const CURVE_POINTS: usize = 1_000;
 /// The highest machine limit that a challenge can set.
 pub const MACHINES: u64 = 64;
 /// The maximum number of variants of a challenge.
-pub const VARIANTS: usize = 4;
+pub(crate) const VARIANTS: usize = 4;
 /// The maximum number of fields that a variant sets, and of phrases that it replaces.
-pub const VARIANT_CHANGES: usize = 16;
+pub(crate) const VARIANT_CHANGES: usize = 16;
 /// The maximum length of a student's name or number, and of a replacement in a variant.
 pub const NAME: usize = 60;
 /// The maximum number of machines in a step's subject.

@@ -251,7 +251,7 @@ impl Step {
     /// Creates a step with only a snapshot.
     pub fn of(snapshot: Snapshot) -> Self {
         Self {
-            snapshot: snapshot,
+            snapshot,
             beside: None,
             text: Text::default(),
             notes: Text::default(),

@@ -282,7 +282,7 @@ impl Reader {
         let marked = self.field_since(8, node, "mark").and_then(|_| Some(self.marked(node, snapshot.as_ref()?)));
         let answered_at = node.field("question").and_then(|question| self.answered_at(&question, snapshot.as_ref()?));
         let step = snapshot.clone().map(|snapshot| Step {
-            snapshot: snapshot,
+            snapshot,
             beside: compared,
             text,
             notes,

@@ -185,7 +185,7 @@ impl LessonTask {
     }
 
     /// Whether the run meets the goal without any action, in the time that the solution gets.
-    pub fn is_met_unaided(&self, step: &Step, should_stop: impl Fn() -> bool) -> bool {
+    pub(crate) fn is_met_unaided(&self, step: &Step, should_stop: impl Fn() -> bool) -> bool {
         self.first_time(step.snapshot.session.clone(), &|player| self.holds(player), &should_stop).is_some()
     }
 

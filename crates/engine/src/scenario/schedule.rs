@@ -90,7 +90,7 @@ impl Schedule {
 
     /// Returns the action that cancels the remaining faults, their repairs, and the commands that follow the first of them. Returns
     /// `None` if no fault remains.
-    pub fn cancel_faults(&self) -> Option<Action> {
+    pub(crate) fn cancel_faults(&self) -> Option<Action> {
         let repaired = self.repaired();
         let remaining =
             (self.done..self.entries.len()).filter(|at| !self.entries[*at].is_cancelled && repaired[*at].is_empty());

@@ -104,7 +104,7 @@ impl Scenario {
         let placement = self.network.placement(&layout);
         Config {
             seed,
-            product: product,
+            product,
             system,
             nodes,
             router: if self.shape().has_balancers { config::Router::Balancer } else { router(&self.router) },

@@ -158,7 +158,7 @@ impl Excerpt {
     }
 
     /// Returns the time from which everything up to `at` was replayed.
-    pub fn start_before(&self, at: SimTime) -> SimTime {
+    pub(crate) fn start_before(&self, at: SimTime) -> SimTime {
         self.stretches.iter().find(|(_, end)| at <= *end).map_or(at, |(start, _)| *start)
     }
 
@@ -167,26 +167,26 @@ impl Excerpt {
     }
 
     /// Returns the decisions of the step that has sent a message, or has started the delay or the disk write before it.
-    pub fn decisions_behind(&self, message: &Message) -> impl Iterator<Item = &Decided> + use<'_> {
+    pub(crate) fn decisions_behind(&self, message: &Message) -> impl Iterator<Item = &Decided> + use<'_> {
         let Message { from, trigger, .. } = *message;
         let all = self.decisions.iter().map(|(_, decided)| decided);
         all.filter(move |it| it.machine == from && [trigger.input, trigger.origin].contains(&Some(it.step)))
     }
 
     /// Returns the decision in which a message's receiver has refused or ignored it.
-    pub fn refusal_of(&self, message: &Message) -> Option<&Decided> {
+    pub(crate) fn refusal_of(&self, message: &Message) -> Option<&Decided> {
         let (step, mut all) = (message.arrived()?.order, self.decisions.iter().map(|(_, decided)| decided));
         all.find(|it| it.step == step && it.decision.role() == Role::Refuses)
     }
 
     /// Returns the message that has triggered the note with this event number.
-    pub fn trigger_of(&self, order: u64) -> Option<&Message> {
+    pub(crate) fn trigger_of(&self, order: u64) -> Option<&Message> {
         let index = self.notes.binary_search_by_key(&order, |noted| noted.record.order).ok()?;
         self.message(self.notes[index].trigger.message)
     }
 
     /// Returns the message that another one answers.
-    pub fn request_of(&self, answer: &Message) -> Option<&Message> {
+    pub(crate) fn request_of(&self, answer: &Message) -> Option<&Message> {
         self.message(answer.trigger.message).filter(|request| request.from == answer.to && answer.trigger.is_direct)
     }
 

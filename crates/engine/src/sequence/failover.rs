@@ -193,7 +193,7 @@ impl<'a> Failover<'a> {
     }
 
     /// Returns the message from which a machine has learned of the promotion, or else its change of route.
-    pub fn news_for(&self, excerpt: &Excerpt, machine: MachineId) -> Vec<Step> {
+    pub(crate) fn news_for(&self, excerpt: &Excerpt, machine: MachineId) -> Vec<Step> {
         let record = self.routes.iter().find(|record| record.event.machine() == Some(machine));
         record.map(|record| self.route(excerpt, record, false)).unwrap_or_default()
     }

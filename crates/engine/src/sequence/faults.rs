@@ -61,7 +61,7 @@ impl<'a> Faults<'a> {
     }
 
     /// Returns the first repair of each of these faults, up to a time.
-    pub fn repairs_of(&self, harms: &[Step], until: Stamp) -> Vec<Step> {
+    pub(crate) fn repairs_of(&self, harms: &[Step], until: Stamp) -> Vec<Step> {
         let repair = |harm: &Step| {
             let mut later = self.all.iter().skip_while(|(record, ..)| record.order < harm.stamp().order);
             let (_, harm, _) = later.next()?;

@@ -9,13 +9,13 @@ pub const MAX_ROWS: usize = 60;
 /// The usual number of lanes, which fit into 360 px.
 pub const LANES: usize = 5;
 /// The number of lanes of a figure with more than the usual rows.
-pub const MAX_LANES: usize = 8;
+pub(crate) const MAX_LANES: usize = 8;
 /// How many rows too many the subject and its causes may have before some are folded. Folding one or two would save nothing.
-pub const SPARE_ROWS: usize = 2;
+pub(crate) const SPARE_ROWS: usize = 2;
 /// The rows that the user's operations may take, with the faults and promotions between them.
 pub const OPERATION_ROWS: usize = 22;
 /// How many lanes too many the subject itself may need before some are hidden.
-pub const SPARE_LANES: usize = 1;
+pub(crate) const SPARE_LANES: usize = 1;
 /// The most operations that are replayed.
 pub(super) const OPERATIONS: usize = 12;
 /// The most promotions between operations that are traced back. Each takes a replay.

@@ -44,13 +44,13 @@ impl<'a> Walk<'a> {
     }
 
     /// Returns the last fault before the first decision, or else that decision.
-    pub fn onset(&self) -> Option<Stamp> {
+    pub(crate) fn onset(&self) -> Option<Stamp> {
         let start = self.start()?;
         self.faults().filter(|fault| *fault < start).max().or(Some(start))
     }
 
     /// Whether a machine has a row so far.
-    pub fn involves(&self, machine: MachineId) -> bool {
+    pub(crate) fn involves(&self, machine: MachineId) -> bool {
         self.groups
             .iter()
             .flat_map(|group| &group.steps)
@@ -157,7 +157,7 @@ impl<'a> Walk<'a> {
     }
 
     /// Adds the start of each of these machines that wasn't up when the run began.
-    pub fn add_starts(&mut self, machines: &[MachineId], until: Stamp) {
+    pub(crate) fn add_starts(&mut self, machines: &[MachineId], until: Stamp) {
         let starts = machines.iter().filter_map(|machine| self.faults.start_of(*machine, SimTime::ZERO, until));
         self.add(Rank::Cause, starts.collect());
     }

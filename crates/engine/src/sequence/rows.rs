@@ -1,4 +1,5 @@
 //! The rows of a sequence: arrows and notes.
+#![expect(missing_docs, reason = "an item has a comment only if its name doesn't say enough")]
 
 use ha_lab_sim::{CloseReason, Event, Loss, MachineId, Scope, SimTime};
 use ha_lab_systems::ha::Ha;

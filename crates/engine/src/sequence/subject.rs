@@ -1,4 +1,5 @@
 //! What a sequence is about.
+#![expect(missing_docs, reason = "an item has a comment only if its name doesn't say enough")]
 
 use ha_lab_sim::{Event, MachineId, SimTime, Status};
 use ha_lab_systems::ha::decision::Decision;

@@ -122,7 +122,7 @@ impl Container {
 
     /// Fills the variables into the files and the command, as an image's entrypoint commonly does with envsubst or sed.
     /// A configuration's line gets a doubt if nothing seems to do that. Returns `None` once they have more than `budget` bytes.
-    pub fn fill_in_variables(&mut self, mut budget: usize) -> Option<()> {
+    pub(crate) fn fill_in_variables(&mut self, mut budget: usize) -> Option<()> {
         let values = self.values();
         let constants: Variables =
             sort::into_tree(self.scripts().flat_map(|script| script.text.lines().filter_map(constant)));
@@ -189,7 +189,7 @@ impl Container {
 
     /// Adds the file, or the files of the folder, at the path `from`, which starts in `folder`. A single file goes into
     /// `to` if that ends with a slash.
-    pub fn mount_path(&mut self, (folder, from): (&str, &str), to: &str, files: &[Source], place: Place) {
+    pub(crate) fn mount_path(&mut self, (folder, from): (&str, &str), to: &str, files: &[Source], place: Place) {
         let mut found = paths::referenced(files, folder, from);
         if found.is_empty() && paths::may_configure(to) {
             found = paths::by_tail(files, folder, from);
@@ -230,7 +230,7 @@ impl Container {
     }
 
     /// Adds the value of a variable as a file, if it is a whole configuration.
-    pub fn mount_variable(&mut self, name: &str, value: impl FnOnce() -> Source) {
+    pub(crate) fn mount_variable(&mut self, name: &str, value: impl FnOnce() -> Source) {
         if images::PATRONI_CONFIGURATIONS.contains(&name) {
             self.files.retain(|(path, _)| path != name);
             self.mount(name, &value());
@@ -250,7 +250,7 @@ impl Container {
 
     /// Returns the configurations that the command names or writes, or else those under the daemon's `usual` file name, or
     /// else all.
-    pub fn configurations(&self, usual: Option<&str>, is_wanted: impl Fn(&Source) -> bool) -> Vec<Source> {
+    pub(crate) fn configurations(&self, usual: Option<&str>, is_wanted: impl Fn(&Source) -> bool) -> Vec<Source> {
         let found = |file: &Source| configurations(file).into_iter().filter(&is_wanted).collect::<Vec<_>>();
         let among = |is_named: &dyn Fn(&str) -> bool| -> Vec<Source> {
             self.files

@@ -215,7 +215,7 @@ impl Daemon {
     }
 
     /// Whether the container needs a configuration file that it doesn't have.
-    pub fn lacks_file(self, container: &Container) -> bool {
+    pub(crate) fn lacks_file(self, container: &Container) -> bool {
         let command = &container.command.text;
         let needs_file = match self {
             Self::Patroni => !container.image.contains("spilo"),
@@ -233,7 +233,7 @@ impl Daemon {
     }
 
     /// Whether the container has no configuration file, but its image or a script that the lab can't see may bring one.
-    pub fn may_hide_file(self, container: &Container) -> bool {
+    pub(crate) fn may_hide_file(self, container: &Container) -> bool {
         let is_public = has_known_publisher(&container.image) && named(&container.image).is_some();
         let is_unseen = |word: &str| {
             paths::extension(word) == "sh" && mounts::at(&container.files, word, &container.working_dir).is_empty()
@@ -245,7 +245,7 @@ impl Daemon {
     ///
     /// A daemon that is of no use without its configuration keeps even the lines that it doesn't get, so that the rest of
     /// the system can be imported.
-    pub fn configurations(self, container: &Container) -> (Vec<Source>, Source) {
+    pub(crate) fn configurations(self, container: &Container) -> (Vec<Source>, Source) {
         let (mut all, mut left_out) = (self.all_lines(container), Source::empty(&container.manifest));
         for source in all.iter_mut().filter(|source| source.lines().any(|(line, _)| source.place(line).is_ignored())) {
             let [kept, ignored] = source.split_ignored();

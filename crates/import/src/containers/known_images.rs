@@ -74,7 +74,7 @@ impl Image {
     }
 
     /// Returns the program that the entrypoint puts before a command with this first word.
-    pub fn implied_program(self, first: &str) -> Option<&'static str> {
+    pub(crate) fn implied_program(self, first: &str) -> Option<&'static str> {
         match self {
             Self::Redis if first.starts_with('-') || crate::paths::extension(first) == "conf" => Some("redis-server"),
             Self::Haproxy if first.starts_with('-') => Some("haproxy"),
@@ -87,12 +87,12 @@ impl Image {
     }
 
     /// Whether a path is that of the image's script that starts the program.
-    pub fn is_start_script(self, path: &str) -> bool {
+    pub(crate) fn is_start_script(self, path: &str) -> bool {
         self.command().starts_with('/') && (path == self.command() || self.is_bitnami() && path == "/run.sh")
     }
 
     /// Whether a path is that of the image's entrypoint, or of the script that it calls to write the configuration.
-    pub fn is_setup_script(self, path: &str) -> bool {
+    pub(crate) fn is_setup_script(self, path: &str) -> bool {
         let name = crate::paths::base_name(path);
         match self {
             Self::Redis | Self::Zookeeper | Self::Haproxy | Self::Nginx | Self::Plain => name == "docker-entrypoint.sh",

@@ -152,13 +152,13 @@ impl Launch {
     }
 
     /// Returns the path that the statement on this line writes to.
-    pub fn destination_at(&self, place: &Place) -> Option<&str> {
+    pub(crate) fn destination_at(&self, place: &Place) -> Option<&str> {
         let mut own = self.statements.iter().filter(|statement| statement.iter().any(|word| word.place == *place));
         own.find_map(|statement| shell::destination(statement))
     }
 
     /// Returns the path that the statement with this text writes to. The text starts on this line.
-    pub fn destination_of(&self, place: &Place, text: &str) -> Option<&str> {
+    pub(crate) fn destination_of(&self, place: &Place, text: &str) -> Option<&str> {
         let first = text.split_whitespace().next()?;
         let has_text = |word: &Word| word.place == *place && word.text.ends_with(first);
         let mut own = self.statements.iter().filter(|statement| statement.iter().any(has_text));
@@ -166,7 +166,7 @@ impl Launch {
     }
 
     /// Whether a script changes the text of a file, for example to replace its variables.
-    pub fn edits_files(&self) -> bool {
+    pub(crate) fn edits_files(&self) -> bool {
         self.statements.iter().any(|statement| is_edit(statement))
     }
 
@@ -276,13 +276,13 @@ impl Launch {
     }
 
     /// Whether the entrypoint of nginx's image fills in the files under `/etc/nginx/templates`.
-    pub fn renders_templates(&self, container: &Container) -> bool {
+    pub(crate) fn renders_templates(&self, container: &Container) -> bool {
         let is_plain = container.command.text.split_whitespace().next().is_none_or(|first| first.starts_with("nginx"));
         self.image == Image::Nginx && self.runs_entrypoint && (is_plain || container.has_own_entrypoint)
     }
 
     /// Returns why a variable may have no effect. With `is_read`, this image's start script has the code that reads it.
-    pub fn doubt_about_variable(&self, name: &str, is_read: bool, is_running: bool) -> Option<Doubt> {
+    pub(crate) fn doubt_about_variable(&self, name: &str, is_read: bool, is_running: bool) -> Option<Doubt> {
         if is_read && is_running {
             return None;
         }
@@ -292,7 +292,7 @@ impl Launch {
 }
 
 impl Paths {
-    pub fn lead_to(&self, path: &str, container: &Container) -> bool {
+    pub(crate) fn lead_to(&self, path: &str, container: &Container) -> bool {
         let is_in_folder = |folder: &String| {
             extension(folder).len() < 2 && paths::components(paths::folder(path)) == paths::components(folder)
         };
@@ -300,7 +300,7 @@ impl Paths {
     }
 
     /// Returns why the daemon may not load the file at a path.
-    pub fn doubt_about_file(&self, path: &str, container: &Container) -> Option<Doubt> {
+    pub(crate) fn doubt_about_file(&self, path: &str, container: &Container) -> Option<Doubt> {
         if self.lead_to(path, container) {
             return None;
         }
@@ -316,12 +316,12 @@ impl Paths {
     }
 
     /// Returns why the daemon may not get a flag that is on this line.
-    pub fn doubt_about_flag(&self, place: &Place) -> Option<Doubt> {
+    pub(crate) fn doubt_about_flag(&self, place: &Place) -> Option<Doubt> {
         (!self.arguments.contains(place)).then(|| self.gap.unwrap_or(Doubt::Untraced))
     }
 
     /// Whether the files or the scripts provide what the command line names.
-    pub fn are_provided(&self, container: &Container) -> bool {
+    pub(crate) fn are_provided(&self, container: &Container) -> bool {
         let is_written = container.launch.statements.iter().any(|statement| {
             let is_text = shell::unwrapped(statement).first().is_some_and(|word| !is_in("cp mv ln sed", &word.text));
             is_text && shell::destination(statement).is_some_and(|to| self.lead_to(to, container))

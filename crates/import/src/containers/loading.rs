@@ -11,7 +11,7 @@ use crate::{Doubt, transcript};
 
 impl Daemon {
     /// Returns the daemon that a program is.
-    pub fn started_by(program: &str) -> Option<Self> {
+    pub(crate) fn started_by(program: &str) -> Option<Self> {
         Some(match base_name(program) {
             "redis-server" | "valkey-server" | "keydb-server" => Self::Redis,
             "redis-sentinel" | "valkey-sentinel" | "keydb-sentinel" => Self::Sentinel,
@@ -26,7 +26,7 @@ impl Daemon {
     }
 
     /// Returns the arguments that are paths of configuration files.
-    pub fn named_paths<'a>(self, arguments: &[&'a str]) -> Vec<&'a str> {
+    pub(crate) fn named_paths<'a>(self, arguments: &[&'a str]) -> Vec<&'a str> {
         let flags: &[&str] = match self {
             Self::Redis | Self::Sentinel => &["--include"],
             Self::Etcd => &["--config-file", "-config-file"],
@@ -52,7 +52,7 @@ impl Daemon {
     }
 
     /// Returns the paths that the daemon reads if its command line names none.
-    pub fn default_paths(self, image: Image, container: &Container) -> Vec<String> {
+    pub(crate) fn default_paths(self, image: Image, container: &Container) -> Vec<String> {
         let value = |name: &str| container.variable(name).map(|variable| variable.value.clone());
         let path = match self {
             Self::Etcd => value("ETCD_CONFIG_FILE"),

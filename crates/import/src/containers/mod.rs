@@ -70,7 +70,7 @@ pub(crate) struct Member {
 
 impl Member {
     /// Returns the files at a path in the container, which may have wildcards. A relative one starts in `folder`.
-    pub fn files_at(&self, path: &str, folder: &str) -> Vec<&Source> {
+    pub(crate) fn files_at(&self, path: &str, folder: &str) -> Vec<&Source> {
         mounts::at(&self.files, path, folder)
     }
 }
@@ -100,7 +100,7 @@ pub(crate) struct Deployment {
 
 impl Deployment {
     /// Whether a text must not be read as a configuration of its own.
-    pub fn accounts_for(&self, text: &Source) -> bool {
+    pub(crate) fn accounts_for(&self, text: &Source) -> bool {
         self.files.iter().any(|(name, _)| *name == text.name)
     }
 

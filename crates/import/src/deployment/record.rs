@@ -35,7 +35,7 @@ impl Record {
         self.used.push(Used { product: product(), setting: setting.into(), value: value.into(), place: field.place() });
     }
 
-    pub fn assume(&mut self, setting: &str, value: &str, reason: Reason) {
+    pub(crate) fn assume(&mut self, setting: &str, value: &str, reason: Reason) {
         self.assumed.push(Assumed { product: product(), setting: setting.into(), value: value.into(), reason });
     }
 

@@ -31,7 +31,7 @@ fn is_of_other_environment(resource: &Resource, deployment: &Resource, twins: &[
 }
 
 impl Record {
-    pub fn related<'a>(&mut self, deployment: &Resource, all: &'a [Resource]) -> Related<'a> {
+    pub(crate) fn related<'a>(&mut self, deployment: &Resource, all: &'a [Resource]) -> Related<'a> {
         let (mut related, mut unmatched, mut others) = (Related::default(), Vec::new(), Vec::new());
         let is_neighbour =
             |other: &&Resource| other.root().get("spec.template").is_some() && other.title() != deployment.title();

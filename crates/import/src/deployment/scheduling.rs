@@ -62,7 +62,7 @@ impl Record {
         }
     }
 
-    pub fn anti_affinity(&mut self, deployment: &Resource, pod: Field) -> Result<Option<Topology>, ImportError> {
+    pub(crate) fn anti_affinity(&mut self, deployment: &Resource, pod: Field) -> Result<Option<Topology>, ImportError> {
         const NAME: &str = "podAntiAffinity";
         self.check("affinity", pod.get("affinity"), &fields::AFFINITY)?;
         self.check(NAME, pod.get("affinity.podAntiAffinity"), &fields::ANTI_AFFINITY)?;
@@ -89,7 +89,7 @@ impl Record {
     }
 
     /// Returns the anti-affinity that a port of the node amounts to. With `hostNetwork`, every declared port is one.
-    pub fn host_port(&mut self, pod: Field) -> Option<Topology> {
+    pub(crate) fn host_port(&mut self, pod: Field) -> Option<Topology> {
         let key = if pod.text("hostNetwork") == "true" { "containerPort" } else { "hostPort" };
         let ports = pod.items("containers").into_iter().flat_map(|container| container.items("ports"));
         let port = ports.filter_map(|port| port.stated(key)).find(|port| port.value() != "0")?;

@@ -157,7 +157,9 @@ impl<'a> Reviewer<'a> {
         let has_surge = self.options.surge(self.replicas) > 0;
         let stops_all = match self.options.max_unavailable {
             PodCount::Pods(pods) => pods >= self.replicas,
-            share => share == PodCount::SharePermille(1_000) || self.replicas == 1 && !has_surge,
+            share @ PodCount::SharePermille(_) => {
+                share == PodCount::SharePermille(1_000) || self.replicas == 1 && !has_surge
+            }
         };
         let mut changes = if self.options.strategy == Strategy::Recreate {
             vec![self.set("strategy.type", "RollingUpdate".into())]

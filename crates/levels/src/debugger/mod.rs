@@ -57,11 +57,11 @@ impl Step {
         self.observed.call.me
     }
 
-    pub fn changed_variables(&self) -> Vec<Change<'_>> {
+    pub(crate) fn changed_variables(&self) -> Vec<Change<'_>> {
         changes(&self.observed.before.variables, &self.observed.after.variables)
     }
 
-    pub fn changed_saves(&self) -> Vec<Change<'_>> {
+    pub(crate) fn changed_saves(&self) -> Vec<Change<'_>> {
         changes(&self.observed.before.saved, &self.observed.after.saved)
     }
 

@@ -172,7 +172,7 @@ impl Search {
     }
 
     /// Returns how many of them have ended early, because the program computes so much.
-    pub fn cut_short(&self) -> u64 {
+    pub(crate) fn cut_short(&self) -> u64 {
         self.cut_short
     }
 

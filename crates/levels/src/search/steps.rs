@@ -8,7 +8,7 @@ use super::Counterexample;
 use crate::text::{say, seconds};
 
 /// Returns the index of the next action that undoes exactly the fault with this index.
-pub fn repair_of(faults: &[(Micros, Action)], index: usize) -> Option<usize> {
+pub(crate) fn repair_of(faults: &[(Micros, Action)], index: usize) -> Option<usize> {
     let repair = match faults.get(index)?.1 {
         Action::PowerLoss { on } | Action::Stop { on } => Action::Restart { on },
         Action::Freeze { on } => Action::Thaw { on },

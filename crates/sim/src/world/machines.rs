@@ -67,7 +67,7 @@ impl<S: System> World<S> {
 
     /// Whether a restart reboots the machine. A manual or scheduled restart reboots a frozen machine; a random repair or a
     /// fencing device that restores power only starts a stopped one.
-    pub fn reboots(&self, origin: Origin, id: MachineId) -> bool {
+    pub(crate) fn reboots(&self, origin: Origin, id: MachineId) -> bool {
         self.machines[id.index()].status == Status::Frozen && matches!(origin, Origin::Hand | Origin::Schedule)
     }
 

@@ -46,7 +46,7 @@ impl Alert {
     /// Returns the seconds from the start of outage `index` until the alert fires, or `None` if the outage ends first.
     ///
     /// The downtime in a sliding window never decreases during an outage, so bisection finds the time.
-    pub fn fires(&self, outages: &OutageIntervals, index: usize) -> Option<i64> {
+    pub(crate) fn fires(&self, outages: &OutageIntervals, index: usize) -> Option<i64> {
         // The threshold, as the fraction of a window that must be downtime.
         let share = self.after_s? as f64 / self.long_s as f64;
         let (from, to) = outages.0[index];
@@ -69,7 +69,7 @@ impl Alert {
 
 /// The start and end times of outages, sorted and disjoint.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct OutageIntervals(pub Vec<(i64, i64)>);
+pub(crate) struct OutageIntervals(pub Vec<(i64, i64)>);
 
 impl OutageIntervals {
     /// Returns the seconds of downtime between two times.

@@ -26,7 +26,7 @@ pub struct Time {
 
 /// How to complete a timestamp that has no date or no year.
 #[derive(Clone, Copy)]
-pub enum Near {
+pub(crate) enum Near {
     /// There is no reference time.
     Nothing,
     /// The first such time at or after this one.
@@ -86,7 +86,7 @@ impl<'a> Record<'a> {
 }
 
 /// The conventions that the timestamps of a list follow.
-pub struct Calendar<'a> {
+pub(crate) struct Calendar<'a> {
     table: &'a Table<'a>,
     /// The rows of the table.
     pub records: Vec<Record<'a>>,

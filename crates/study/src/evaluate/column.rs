@@ -284,29 +284,29 @@ impl Name {
     }
 
     /// Whether the name fits a start, an end or a duration.
-    pub fn is_about_time(&self) -> bool {
+    pub(crate) fn is_about_time(&self) -> bool {
         [Column::Start, Column::End, Column::Length].iter().any(|role| self.rank(*role).is_some())
     }
 
     /// Whether the name marks a target, an estimate or bookkeeping, as "Due date" and "Updated at" do.
-    pub fn is_not_actual(&self) -> bool {
+    pub(crate) fn is_not_actual(&self) -> bool {
         self.has(NOT_ACTUAL)
     }
 
     /// Whether a cell such as `1:20` is a duration in this column, and not a time of day.
-    pub fn is_duration(&self) -> bool {
+    pub(crate) fn is_duration(&self) -> bool {
         self.has("uptime") || self.rank(Column::Length).is_some_and(|rank| rank.tier == 0)
     }
 
     /// Whether the column may have the hour of the day, as "Hour" and "Start hour" do. "Hours" is a duration.
-    pub fn is_clock_hour(header: &str) -> bool {
+    pub(crate) fn is_clock_hour(header: &str) -> bool {
         let name = Self::new(&header.replace("小时", " hour "));
         let known = ["hour hr 时 点", START, END, TIME, FILLER];
         name.has(known[0]) && name.words.iter().all(|word| known.iter().any(|list| is_in(list, word)))
     }
 
     /// Whether the column may have the minute of the hour in the column before it.
-    pub fn is_clock_minute(header: &str) -> bool {
+    pub(crate) fn is_clock_minute(header: &str) -> bool {
         let name = Self::new(&header.replace("分钟", "分").replace('分', " minute "));
         let known = ["minute min", START, END, FILLER];
         name.has(known[0]) && name.words.iter().all(|word| known.iter().any(|list| is_in(list, word)))
@@ -318,13 +318,13 @@ impl Name {
     }
 
     /// Whether the column may hold something that a check has measured.
-    pub fn is_measurement(&self) -> bool {
+    pub(crate) fn is_measurement(&self) -> bool {
         self.has("time latency duration ping rtt speed load size bytes http status result response")
             || self.unit().is_some()
     }
 
     /// Whether the column may hold the result of a check.
-    pub fn is_result(&self) -> bool {
+    pub(crate) fn is_result(&self) -> bool {
         self.has("status state result code http response statuscode connected") && !self.has(TIME) || self.is_success()
     }
 
@@ -335,12 +335,12 @@ impl Name {
     }
 
     /// Whether the column says what was checked.
-    pub fn is_address(&self) -> bool {
+    pub(crate) fn is_address(&self) -> bool {
         self.has("url uri endpoint target domain address destination name node instance")
     }
 
     /// Whether a duration in this column is certainly that of an outage.
-    pub fn is_downtime(&self) -> bool {
+    pub(crate) fn is_downtime(&self) -> bool {
         self.has(IMPACT) || self.has("down")
     }
 
@@ -350,7 +350,7 @@ impl Name {
     }
 
     /// Whether the column classifies incidents, as "Type" and "Impact" do.
-    pub fn is_category(&self) -> bool {
+    pub(crate) fn is_category(&self) -> bool {
         self.has(CATEGORY)
     }
 

@@ -13,7 +13,7 @@ pub const DAY_S: i64 = 86_400;
 /// The supported years.
 pub const YEARS: std::ops::RangeInclusive<u32> = 1970..=2199;
 /// The number that spreadsheets store for 1970-01-01.
-pub const SPREADSHEET_1970: i64 = 25_569;
+pub(crate) const SPREADSHEET_1970: i64 = 25_569;
 /// The maximum length of a timestamp, in characters.
 const MAX_CHARS: usize = 64;
 
@@ -71,7 +71,7 @@ pub struct Timestamp {
 
 impl Timestamp {
     /// Whether both can be the same time, given that one may be more precise.
-    pub fn agrees_with(&self, other: &Self) -> bool {
+    pub(crate) fn agrees_with(&self, other: &Self) -> bool {
         let utc = |timestamp: &Self| match (timestamp.day?, timestamp.zone.as_ref()?.offset_s(false)?) {
             (Day::Known(day), offset_s) => Some(day * DAY_S + timestamp.second? - offset_s),
             _ => None,
@@ -84,7 +84,7 @@ impl Timestamp {
 }
 
 /// Returns a date as days since 1970, if it exists.
-pub fn day_of(year: u32, month: u32, day: u32) -> Option<i64> {
+pub(crate) fn day_of(year: u32, month: u32, day: u32) -> Option<i64> {
     if !YEARS.contains(&year) {
         return None;
     }
@@ -99,7 +99,7 @@ pub fn civil(day: i64) -> (i64, i64, i64) {
 }
 
 /// Returns the first day of the month that contains `day`, or of the next month.
-pub fn month_of(day: i64, next: bool) -> i64 {
+pub(crate) fn month_of(day: i64, next: bool) -> i64 {
     let date = i32::try_from(day).ok().and_then(|day| UnixEpochDay::new(day).ok()).map(UnixEpochDay::to_date);
     date.map_or(day, |date| {
         let (date, more) = if next { (date.last_of_month(), 1) } else { (date.first_of_month(), 0) };
@@ -437,7 +437,7 @@ impl Reader {
 
 /// The reason the date order of a file can't be determined.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum DateOrderError {
+pub(crate) enum DateOrderError {
     /// Several orders are possible. Holds the index of the first ambiguous date, and the day it means in each order.
     Open(usize, Vec<(DateOrder, i64)>),
     /// No order fits all dates.
@@ -449,7 +449,7 @@ const MAX_SPAN_DAYS: i64 = 3 * 365;
 
 /// Determines the date order of a file. A single date with a day above 12 decides for all. A two-digit year is taken to
 /// be the number that varies least.
-pub fn order_of(dates: &[[u32; 3]]) -> Result<DateOrder, DateOrderError> {
+pub(crate) fn order_of(dates: &[[u32; 3]]) -> Result<DateOrder, DateOrderError> {
     let days = |order: DateOrder| dates.iter().map(|date| order.day(*date)).collect::<Option<Vec<_>>>();
     let span = |days: &[i64]| days.iter().max().unwrap_or(&0) - days.iter().min().unwrap_or(&0);
     let has_long_years = dates.iter().any(|date| date[2] > 99);

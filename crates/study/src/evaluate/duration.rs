@@ -55,7 +55,7 @@ pub fn is_bare(text: &str) -> bool {
 }
 
 /// The thousands separator of a column of numbers: a point if all clear decimal marks are commas, as in `20,5`, and vice versa.
-pub fn thousands_separator<'a>(cells: impl Iterator<Item = &'a str>) -> Option<char> {
+pub(crate) fn thousands_separator<'a>(cells: impl Iterator<Item = &'a str>) -> Option<char> {
     let (mut has_point, mut has_comma) = (false, false);
     for cell in cells {
         // A separator before exactly three digits can be either.
@@ -72,12 +72,12 @@ pub fn thousands_separator<'a>(cells: impl Iterator<Item = &'a str>) -> Option<c
 }
 
 /// Whether a duration has the form `1:20`, which can mean hours or minutes.
-pub fn has_two_parts(text: &str) -> bool {
+pub(crate) fn has_two_parts(text: &str) -> bool {
     text.matches([':', '：']).count() == 1 && !text.contains(char::is_alphabetic)
 }
 
 /// Whether `1:20` means 1 min 20 s in a column with this unit. Otherwise it means 1 h 20 min, as in a spreadsheet.
-pub fn is_minutes_and_seconds(unit: Option<Unit>) -> bool {
+pub(crate) fn is_minutes_and_seconds(unit: Option<Unit>) -> bool {
     matches!(unit, Some(Unit::Minutes | Unit::Seconds))
 }
 

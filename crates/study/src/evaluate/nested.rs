@@ -121,7 +121,7 @@ fn scalars(node: &Node) -> impl Iterator<Item = (&str, &str)> {
 }
 
 /// Whether a node is an object with a date in one of its own fields.
-pub fn has_date(node: &Node) -> bool {
+pub(crate) fn has_date(node: &Node) -> bool {
     scalars(node).any(|(_, text)| text.len() != 5 && is_date(text))
 }
 

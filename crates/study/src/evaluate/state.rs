@@ -42,7 +42,7 @@ impl State {
     }
 
     /// The state that a phrase such as "Site is up" or "host not reachable" names, unless it names both or one in between.
-    pub fn of_phrase(text: &str) -> Option<Self> {
+    pub(crate) fn of_phrase(text: &str) -> Option<Self> {
         let mut states = Vec::new();
         let mut is_negated = false;
         for word in values::words(&with_english_states(text)) {
@@ -64,7 +64,7 @@ impl State {
     }
 
     /// The state that an HTTP status stands for, as in `503` or `200 OK`. curl writes `000` if there was no response.
-    pub fn of_http(text: &str) -> Option<Self> {
+    pub(crate) fn of_http(text: &str) -> Option<Self> {
         match text.split(' ').next().filter(|code| code.len() == 3)?.parse::<u16>().ok()? {
             200..400 => Some(Self::Up),
             0 | 400..600 => Some(Self::Down),
@@ -73,12 +73,12 @@ impl State {
     }
 
     /// The state in a cell of the state column. Monitors that log a number write 1 for up and 0 for down.
-    pub fn of_cell(text: &str) -> Option<Self> {
+    pub(crate) fn of_cell(text: &str) -> Option<Self> {
         Self::of_word(text).or_else(|| Self::of_phrase(text)).or_else(|| Self::of_flag(text))
     }
 
     /// The same, if the cell needs no interpretation as a phrase.
-    pub fn of_word(text: &str) -> Option<Self> {
+    pub(crate) fn of_word(text: &str) -> Option<Self> {
         if values::is_blank(text) {
             return Some(Self::Unknown);
         }
@@ -93,7 +93,7 @@ impl State {
 
     /// The state in Uptime Kuma's `status`. Kuma counts 2, a failed check that is being retried, as down (`flatStatus` in
     /// `server/uptime-calculator.js`).
-    pub fn of_kuma(text: &str) -> Option<Self> {
+    pub(crate) fn of_kuma(text: &str) -> Option<Self> {
         match text.to_lowercase().as_str() {
             "0" | "2" | "pending" => Some(Self::Down),
             "1" => Some(Self::Up),
@@ -139,7 +139,7 @@ impl Reading {
 }
 
 /// The index of `status`, if these are the columns of Uptime Kuma's heartbeats.
-pub fn kuma_status(headers: &[String]) -> Option<usize> {
+pub(crate) fn kuma_status(headers: &[String]) -> Option<usize> {
     let find = |names: &str| headers.iter().position(|header| is_in(names, &header.to_lowercase()));
     find("ping important").and(find("msg monitor_id monitorid")).and(find("status"))
 }

@@ -142,7 +142,7 @@ impl<'a> Table<'a> {
     }
 
     /// The seconds since midnight, if the cell with this role is a bare hour. The next column may have the minute.
-    pub fn hour_s(&self, row: &Row, role: Column) -> Option<i64> {
+    pub(crate) fn hour_s(&self, row: &Row, role: Column) -> Option<i64> {
         let Layout { headers, columns, .. } = &self.layout;
         let index = self.layout.index(role)?;
         let hour =
@@ -160,7 +160,7 @@ impl<'a> Table<'a> {
 }
 
 /// Whether a row has a date. Five digits could be a spreadsheet date, but also a sum.
-pub fn has_date(row: &Row) -> bool {
+pub(crate) fn has_date(row: &Row) -> bool {
     row.cells().any(|cell| cell.len() != 5 && datetime::start_of(cell).is_some_and(|timestamp| timestamp.day.is_some()))
 }
 

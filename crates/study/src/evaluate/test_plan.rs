@@ -111,10 +111,10 @@ const KEYWORDS: [(&str, &[&str]); 23] = [
 ];
 
 /// The scenarios that are always recommended, because these tests are most often forgotten.
-pub const ALWAYS_SUGGESTED: [&str; 3] = ["crash", "failback", "gray-failure"];
+pub(crate) const ALWAYS_SUGGESTED: [&str; 3] = ["crash", "failback", "gray-failure"];
 
 /// Returns the built-in scenario that resembles a cause.
-pub fn scenario_for(cause: &str) -> Option<&'static str> {
+pub(crate) fn scenario_for(cause: &str) -> Option<&'static str> {
     let cause = values::service_key(cause);
     let is_unplanned = UNPLANNED.iter().any(|keyword| mentions(&cause, keyword));
     let mut candidates = KEYWORDS.iter().filter(|(name, _)| !is_unplanned || *name != "planned-switchover");

@@ -11,7 +11,7 @@ pub fn is_blank(text: &str) -> bool {
 }
 
 /// Whether a cell is the label of a summary row, such as "Total downtime".
-pub fn is_summary(text: &str) -> bool {
+pub(crate) fn is_summary(text: &str) -> bool {
     words(text)
         .first()
         .is_some_and(|word| is_in("total totals subtotal grand sum summe average 合计 总计 小计 平均", word))
@@ -24,7 +24,7 @@ pub fn words(text: &str) -> Vec<String> {
 }
 
 /// The value of a yes/no cell. A comment may follow, as in "Yes (upgrade)".
-pub fn boolean(text: &str) -> Option<bool> {
+pub(crate) fn boolean(text: &str) -> Option<bool> {
     let words = words(text);
     let first = words.first()?;
     if is_in("yes y true t 1 x ✓ ✔ 是 ja wahr", first) {
@@ -35,7 +35,7 @@ pub fn boolean(text: &str) -> Option<bool> {
 }
 
 /// Whether a cell says "planned" or "maintenance" and nothing else of substance. "Maintenance error" doesn't.
-pub fn is_maintenance(text: &str) -> bool {
+pub(crate) fn is_maintenance(text: &str) -> bool {
     let words = words(text);
     let is_keyword = |word: &String| {
         is_in("planned scheduled maintenance 计划 维护", word)
@@ -46,12 +46,12 @@ pub fn is_maintenance(text: &str) -> bool {
 }
 
 /// Whether a cell says that maintenance was planned. "Maintenance" alone could also be a cause or a team.
-pub fn is_explicitly_planned(text: &str) -> bool {
+pub(crate) fn is_explicitly_planned(text: &str) -> bool {
     is_maintenance(text) && !is_in("maintenance 维护", &text.to_lowercase())
 }
 
 /// Whether a cell says that users noticed first (true) or that monitoring did (false).
-pub fn is_by_users(text: &str) -> Option<bool> {
+pub(crate) fn is_by_users(text: &str) -> Option<bool> {
     let lower = text.to_lowercase();
     let has = |parts: &str| parts.split(' ').any(|part| lower.contains(part));
     if has("user customer client complain support 用户 客户 投诉 反馈 客服") {
@@ -69,7 +69,7 @@ pub fn services(text: &str) -> impl Iterator<Item = &str> {
 }
 
 /// Returns what the spellings of a name share, whatever their case, spacing and Unicode form.
-pub fn service_key(name: &str) -> String {
+pub(crate) fn service_key(name: &str) -> String {
     let name: String =
         name.chars().filter(|ch| !matches!(ch, '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{feff}')).nfkc().collect();
     name.split_whitespace().collect::<Vec<_>>().join(" ").to_lowercase()

@@ -61,7 +61,7 @@ impl Zone {
     }
 
     /// Whether this is a zone of the contiguous United States, other than the ambiguous CST.
-    pub fn is_us(&self) -> bool {
+    pub(crate) fn is_us(&self) -> bool {
         matches!(self, Self::Name(name) if super::column::is_in("pst pdt mst mdt cdt est edt", name))
     }
 }

@@ -20,7 +20,7 @@ use super::step::{Part, PredictedPhase, Step, Term, steps, sum_us, syncs, trips}
 use super::{HOUR_US, InSeries, Model, Rates, Series, SystemPrediction, agrees_in_sync, solve_steady_state};
 
 /// Returns the mean leader election time of a manager with `members` members that holds leases with these settings.
-pub fn election_us(scenario: &Scenario, manager: &Manager, members: u8, lease: &LeaseConfig) -> f64 {
+pub(crate) fn election_us(scenario: &Scenario, manager: &Manager, members: u8, lease: &LeaseConfig) -> f64 {
     let traffic = LeaderTraffic::heartbeats_only(lease.keep_alive_us.max(1) as f64);
     let members = u32::from(members.max(1));
     let counts = (members, members.saturating_sub(1));

@@ -41,7 +41,7 @@ mod zones;
 
 pub use assumption::{Assumption, CheckedAssumption, Violation};
 pub use capacity::{Utilization, overloaded, utilization};
-pub use cluster::election_us;
+pub(crate) use cluster::election_us;
 use ha_lab_engine::scenario::{Action, Class, Decision, Scenario, Target, Theory};
 use ha_lab_sim::Micros;
 use ha_lab_systems::ha::shape::Decider;
@@ -87,7 +87,7 @@ pub enum Model {
 
 impl Model {
     /// Returns the model of the leader and its successors, if the system has a leader.
-    pub fn succession(&self) -> Option<&Succession> {
+    pub(crate) fn succession(&self) -> Option<&Succession> {
         match self {
             Self::Single(succession)
             | Self::Failover(succession)

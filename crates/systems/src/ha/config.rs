@@ -316,7 +316,7 @@ impl Layout {
 
     /// Returns the smallest epoch after `newest` that belongs to data node `index`. Epochs are assigned round-robin, so
     /// no two nodes are ever master in the same epoch, however they were chosen.
-    pub fn epoch_after(&self, newest: u32, index: usize) -> u32 {
+    pub(crate) fn epoch_after(&self, newest: u32, index: usize) -> u32 {
         (newest + 1..=u32::MAX)
             .find(|epoch| self.owner_of(*epoch) == index % self.data.len())
             .expect("each node owns one of every N epochs")

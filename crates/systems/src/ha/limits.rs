@@ -3,7 +3,8 @@
 //! Validation enforces those on a scenario. One that a run can reach, and that changes its result, is a [`Limit`].
 //! Probes take no request's place, except on a connection or a disk.
 
-pub use ha_lab_consensus::zab::limits::{ENSEMBLE, FOLD_TRANSACTIONS, HISTORY_BATCH, OUTSTANDING, WAITING_SYNCS};
+pub use ha_lab_consensus::zab::limits::ENSEMBLE;
+pub(crate) use ha_lab_consensus::zab::limits::OUTSTANDING;
 use ha_lab_sim::Outbox;
 use ha_lab_sim::limits::{Buffer, DISK_QUEUE, INBOX, LANE};
 use serde::{Deserialize, Serialize};
@@ -23,31 +24,31 @@ pub const CLIENT_GROUPS: usize = 4;
 /// Keys that clients read and write.
 pub const KEYS: usize = 16;
 /// Log entries that a node keeps. A standby that is further behind gets a snapshot.
-pub const LOG_TAIL: usize = 4_096;
+pub(crate) const LOG_TAIL: usize = 4_096;
 /// Log entries after Kafka's high watermark that a broker keeps. Their batches fit in a connection's buffer.
 pub(crate) const ABOVE_HIGH_WATERMARK: usize = 65_536;
 /// Entries in one replication message.
 pub const BATCH: usize = 64;
 /// Requests that one client group can have in flight.
-pub const REQUESTS: usize = 8_192;
+pub(crate) const REQUESTS: usize = 8_192;
 /// Requests that one load balancer or proxy can have in flight.
 pub(crate) const FORWARDED: usize = REQUESTS * CLIENT_GROUPS;
 /// Heartbeat intervals remembered by the phi-accrual detector.
-pub const PHI_SAMPLES: usize = 32;
+pub(crate) const PHI_SAMPLES: usize = 32;
 /// Heartbeats whose sending time a lease holder remembers, however old they are.
-pub const LEASE_ROUNDS: usize = 16;
+pub(crate) const LEASE_ROUNDS: usize = 16;
 /// Heartbeats whose sending time a lease holder remembers while a reply could still renew the lease.
 const LIVE_LEASE_ROUNDS: usize = 1_024;
 /// Client requests that wait at a master for their acknowledgement.
-pub const UNACKNOWLEDGED: usize = 4_096;
+pub(crate) const UNACKNOWLEDGED: usize = 4_096;
 /// Messages that wait at one machine for its disk sync.
 pub(crate) const HELD_MESSAGES: usize = 1_024;
 /// Recent requests of each client group that a member remembers having applied.
-pub const REMEMBERED: usize = 128;
+pub(crate) const REMEMBERED: usize = 128;
 /// Entries that a member commits between two snapshots, at which it compacts its log.
-pub const FOLD_EVERY: u32 = 2_048;
+pub(crate) const FOLD_EVERY: u32 = 2_048;
 /// Entries that a scenario may put into a member's log before the start.
-pub const SEED_ENTRIES: usize = 1_000;
+pub(crate) const SEED_ENTRIES: usize = 1_000;
 /// Maximum number of workers in a pool.
 pub const POOL: usize = 8;
 /// Maximum number of balancers of a cluster.
@@ -59,39 +60,39 @@ pub const APPS: usize = 12;
 /// Maximum number of nodes in a Kubernetes cluster.
 pub const KUBERNETES_NODES: usize = 6;
 /// Maximum number of cache nodes.
-pub const CACHES: usize = 6;
+pub(crate) const CACHES: usize = 6;
 /// Maximum number of items in a service with a cache.
-pub const ITEMS: usize = 2_000;
+pub(crate) const ITEMS: usize = 2_000;
 /// Calls that one app server or cache node can have in flight on one hop.
 pub const CALLS: usize = 2_048;
 /// Maximum number of attempts that the tiers of a service can make together for one request.
 pub const ATTEMPTS: usize = 256;
 /// Maximum number of calls in a circuit breaker's window.
-pub const BREAKER_WINDOW: usize = 128;
+pub(crate) const BREAKER_WINDOW: usize = 128;
 /// Maximum number of shards in a cluster.
 pub const SHARDS: u8 = 4;
 /// Commands from workers and balancers that can wait at one member to be applied.
-pub const ORDERS: usize = 64;
+pub(crate) const ORDERS: usize = 64;
 /// The leases that one worker can have queued behind its oldest. The manager refuses a further one until there is room.
 pub(crate) const QUEUED_LEASES: usize = 8;
 /// The save points of a Redis node.
 pub const SAVE_POINTS: usize = 6;
 /// Registry revisions that a member keeps. A watch from further back skips the older ones.
-pub const WATCH_HISTORY: usize = 64;
+pub(crate) const WATCH_HISTORY: usize = 64;
 /// Nodes that a ZooKeeper-like manager keeps in its tree, the root included.
-pub const ZNODES: usize = 64;
+pub(crate) const ZNODES: usize = 64;
 /// Components in a znode's path.
-pub const ZNODE_DEPTH: usize = 3;
+pub(crate) const ZNODE_DEPTH: usize = 3;
 /// Maximum number of requests that a worker serves concurrently.
-pub const SERVERS: u8 = 200;
+pub(crate) const SERVERS: u8 = 200;
 /// Maximum length of a worker's queue.
-pub const QUEUE: u16 = 1_000;
+pub(crate) const QUEUE: u16 = 1_000;
 /// The slots of a worker that probes and health checks can use. Requests can use one more for each server.
-pub const WORK_SLOTS: usize = CALLS;
+pub(crate) const WORK_SLOTS: usize = CALLS;
 /// Probes and health checks that can wait at a worker.
-pub const PROBES_WAITING: usize = 2_000;
+pub(crate) const PROBES_WAITING: usize = 2_000;
 /// Maximum multiplier of a worker's ejection time: from Envoy's base of 30 s up to its maximum of 300 s.
-pub const EJECTIONS: u8 = 10;
+pub(crate) const EJECTIONS: u8 = 10;
 
 /// A limit of the simulator that a run can reach. A real system doesn't have it, so the results may differ from then on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -180,7 +181,7 @@ impl Limit {
         match buffer {
             Buffer::Connection => Self::ConnectionBuffer,
             Buffer::Disk => Self::DiskQueue,
-            _ => Self::Inbox,
+            Buffer::Inbox => Self::Inbox,
         }
     }
 }

@@ -158,7 +158,7 @@ impl InvariantChecker {
                     // Accepted data loss explains the violation, whatever happened before.
                     let loss_accepted = self.loss_accepted >> lane & 1 == 1;
                     let because = if loss_accepted { Some(Assumption::NothingGivenUp(lane)) } else { self.assumption };
-                    self.violation.get_or_insert(Violation { at, invariant: invariant, because });
+                    self.violation.get_or_insert(Violation { at, invariant, because });
                 }
                 self.lost = lost;
             }
@@ -198,7 +198,7 @@ impl InvariantChecker {
     }
 
     fn record_violation(&mut self, at: SimTime, invariant: Invariant) {
-        self.violation.get_or_insert(Violation { at, invariant: invariant, because: self.assumption });
+        self.violation.get_or_insert(Violation { at, invariant, because: self.assumption });
     }
 }
 

@@ -12,13 +12,13 @@ pub const INCIDENTS: usize = 4_096;
 /// Outages that are kept with all their details.
 pub const OUTAGES: usize = 4_096;
 /// Faults listed with one outage.
-pub const OUTAGE_FAULTS: usize = 8;
+pub(crate) const OUTAGE_FAULTS: usize = 8;
 /// Failovers that are kept.
 pub const FAILOVERS: usize = 2_048;
 /// Split brains that are kept.
-pub const SPLIT_BRAINS: usize = 2_048;
+pub(crate) const SPLIT_BRAINS: usize = 2_048;
 /// Change points of the timeline that are kept.
-pub const TIMELINE: usize = 8_192;
+pub(crate) const TIMELINE: usize = 8_192;
 /// Buckets of the traffic series.
 pub const TRAFFIC_BUCKETS: usize = 320;
 /// Seconds over which a tier's rates are averaged.
@@ -26,33 +26,33 @@ pub(super) const STEADY_SECONDS: usize = 20;
 /// Promotions whose milestones are remembered until an outage ends.
 pub const PROMOTIONS: usize = 32;
 /// Suspicions that are remembered until an outage ends.
-pub const SUSPICIONS: usize = 32;
+pub(crate) const SUSPICIONS: usize = 32;
 /// Orders to change the master that are remembered until an outage ends.
-pub const ORDERS: usize = 64;
+pub(crate) const ORDERS: usize = 64;
 /// Active or recent faults that are searched for the cause of an outage.
 pub const FAULTS: usize = 64;
 /// How long after its end a fault can still be the cause of an outage.
-pub const CAUSE_WINDOW_US: Micros = 60_000_000;
+pub(crate) const CAUSE_WINDOW_US: Micros = 60_000_000;
 /// Promoted logs (one for each promotion) whose writes are remembered.
-pub const BRANCHES: usize = 1_024;
+pub(crate) const BRANCHES: usize = 1_024;
 /// Log indexes in one page of acknowledged writes.
-pub const PAGE_PLACES: u32 = 8_192;
+pub(crate) const PAGE_PLACES: u32 = 8_192;
 /// Pages of acknowledged writes that are kept in full. Older ones keep only their count.
 pub const PAGES: usize = 16_384;
 /// Acknowledgements remembered for one request in flight.
-pub const ACKNOWLEDGEMENTS: usize = 4;
+pub(crate) const ACKNOWLEDGEMENTS: usize = 4;
 /// Requests in flight, over all client groups. Each may also have one that it is about to fail at its limit.
-pub const REQUESTS: usize = crate::ha::limits::CLIENT_GROUPS * (crate::ha::limits::REQUESTS + 1);
+pub(crate) const REQUESTS: usize = crate::ha::limits::CLIENT_GROUPS * (crate::ha::limits::REQUESTS + 1);
 /// How long an order to change the master can still be the cause of an outage.
-pub const ORDER_WINDOW_US: Micros = 10_000_000;
+pub(crate) const ORDER_WINDOW_US: Micros = 10_000_000;
 /// Elections of one run that are kept.
-pub const ELECTIONS: usize = 65_536;
+pub(crate) const ELECTIONS: usize = 65_536;
 /// Distinct terms counted in one election.
 pub const TERMS: usize = 1_024;
 /// Recent leaderships that are checked for a second leader in the same term.
-pub const REIGNS: usize = 64;
+pub(crate) const REIGNS: usize = 64;
 /// Newest entries that two members have both applied and that are compared.
-pub const AUDITED: u32 = 16;
+pub(crate) const AUDITED: u32 = 16;
 /// Newest events of all kinds that are kept.
 pub const RING: usize = 65_536;
 /// Summary events that are kept. A quarter is dropped at a time.

@@ -38,7 +38,7 @@ fn two_leaders_in_one_term_violate_election_safety() {
         "a leader may announce itself twice"
     );
     let invariant = Invariant::OneLeader { epoch: 1, first: member(0), second: member(2) };
-    let violation = Violation { at: SimTime::from_us(3 * MS), invariant: invariant, because: None };
+    let violation = Violation { at: SimTime::from_us(3 * MS), invariant, because: None };
     assert_eq!(check(&[leads(0, 1), leads(1, 2), leads(2, 1)]), Some(violation));
 }
 

@@ -178,7 +178,7 @@ fn mode(lang: Lang, mode: Mode) -> &'static str {
         Mode::SemiSync => words!(lang, "semi-synchronous", "半同步"),
         Mode::Sync => words!(lang, "synchronous", "同步"),
         Mode::Majority => words!(lang, "majority commit", "多数派提交"),
-        _ => words!(lang, "none", "无"),
+        Mode::None => words!(lang, "none", "无"),
     }
 }
 

@@ -145,11 +145,6 @@ fn scientific(value: f64) -> String {
     format!("{number} × 10{}", superscript(power))
 }
 
-/// Formats a number compactly for an axis tick: "1000", "10⁶".
-pub fn axis_number(value: f64) -> String {
-    tick_number(value, 0)
-}
-
 /// Like [`axis_number`], but with `more` additional digits, for ticks that would otherwise look the same.
 pub fn tick_number(value: f64, more: usize) -> String {
     if value != 0.0 && !(1e-3..1e5).contains(&value.abs()) {
@@ -365,7 +360,6 @@ mod tests {
         assert_eq!(format(86_400.0 * 3.5), "3.5 days");
         assert_eq!(format(3_600_000.0), "41.7 days");
         assert_eq!(format(2.5e-8), "0.025 µs");
-        assert_eq!([0.01, 0.5, 1e4, 1e6, 2e7].map(axis_number), ["0.01", "0.5", "10000", "10⁶", "2·10⁷"]);
         assert_eq!([1e5, 1.5e5, 2e5].map(|value| tick_number(value, 1)), ["10⁵", "1.5·10⁵", "2·10⁵"]);
     }
 

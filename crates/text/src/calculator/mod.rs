@@ -9,9 +9,7 @@ mod texts;
 pub mod years;
 
 pub use blocks::{alive_after, block, needed, refused, unused, weakest_is};
-pub use format::{
-    axis_number, axis_percent, digits, nines, not_read, percent, share, tick_number, time, verdict, wrong,
-};
+pub use format::{axis_percent, digits, nines, not_read, percent, share, tick_number, time, verdict, wrong};
 pub use labels::{architecture, as_fraction, bracketed, cause, downtime_in, in_seconds, input, rule, symbol, unit};
 pub use texts::CalculatorTexts;
 

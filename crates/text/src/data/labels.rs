@@ -28,11 +28,13 @@ const OUTCOMES: [Term; 9] = [
 /// A scenario's texts about the data, in one language.
 #[derive(Clone, Copy, Debug)]
 pub struct Labels<'a> {
+    /// The language.
     pub lang: Lang,
     words: &'a Words,
 }
 
 impl<'a> Labels<'a> {
+    /// Returns the scenario's texts.
     pub fn of(scenario: &'a Scenario, lang: Lang) -> Self {
         Self { lang, words: &scenario.words }
     }

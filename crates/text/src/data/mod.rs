@@ -110,12 +110,15 @@ pub fn survivor_mark(lang: Lang, name: &str) -> String {
 /// What a Redis node's disk has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OnDisk {
+    /// No data.
     Nothing,
     /// A snapshot with this value of the user's `x`.
     Value(u8),
     /// A snapshot that lacks this many writes.
     Behind(u32),
+    /// An RDB snapshot.
     Snapshot,
+    /// An append-only file.
     AppendOnlyFile,
 }
 

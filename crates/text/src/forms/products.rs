@@ -205,6 +205,6 @@ fn expected(lang: Lang, unit: &Unit) -> String {
             let choices = choices.join(words!(lang, ", ", "、"));
             say!(lang, "one of: {choices}", "其中之一：{choices}")
         }
-        _ => words!(lang, "a whole number", "整数").into(),
+        Unit::Count => words!(lang, "a whole number", "整数").into(),
     }
 }

@@ -1,4 +1,5 @@
 //! Texts of the search, and of the featured scenarios.
+#![expect(missing_docs, reason = "an item has a comment only if its name doesn't say enough")]
 
 use crate::Lang;
 use crate::texts::texts;

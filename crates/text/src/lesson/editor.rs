@@ -1,4 +1,5 @@
 //! Texts of the lesson editor: text-only steps, languages, and whether a challenge can be solved.
+#![expect(missing_docs, reason = "an item has a comment only if its name doesn't say enough")]
 
 use crate::Lang;
 

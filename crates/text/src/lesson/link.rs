@@ -31,7 +31,7 @@ pub fn link_error(lang: Lang, error: &LinkError) -> String {
             words!(lang, "The link was made by a newer version of the lab.", "此链接由更新版本的实验室生成。").into()
         }
         LinkError::Invalid(_) => words!(lang, "The lesson in this link is not valid:", "链接中的课程无效：").into(),
-        _ => words!(
+        LinkError::Incomplete => words!(
             lang,
             "The link is incomplete. Chat apps cut off long links: copy all of it, or ask for the lesson as a file.",
             "链接不完整。聊天软件可能会截断长链接，请复制完整的链接，或向老师索取课程文件。"

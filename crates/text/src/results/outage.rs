@@ -31,20 +31,6 @@ pub fn live(lang: Lang, live: Health) -> String {
     }
 }
 
-/// Returns the text that a screen reader announces when the service enters this state. Returns `None` if a key event
-/// already announces it.
-pub fn service_turns(lang: Lang, service: Service) -> Option<String> {
-    match service.writes {
-        Health::Unanswered { since } => {
-            let since = clock(since.us());
-            Some(say!(lang, "Writes have not been answered since {since}.", "写请求自 {since} 起暂无响应。"))
-        }
-        Health::PartlyDown => Some(words!(lang, "Some writes are not served any more.", "部分写服务已中断。").into()),
-        Health::Down => Some(words!(lang, "Writes are not served any more.", "写服务已中断。").into()),
-        Health::Up | Health::Failing => None,
-    }
-}
-
 /// Returns the name of a state on the timeline.
 pub fn state(lang: Lang, state: State) -> &'static str {
     let texts = lang.texts();

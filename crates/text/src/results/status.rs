@@ -78,7 +78,7 @@ pub fn degradation(lang: Lang, degradation: Degradation) -> String {
         Degradation::WritesOnly => words!(lang, "only writes succeed", "只能写，不能读").into(),
         Degradation::Overload => words!(lang, "the nodes are overloaded", "节点过载").into(),
         Degradation::Limited => words!(lang, "excess requests are rejected", "超出容量的请求被拒绝").into(),
-        _ => words!(lang, "some requests fail", "部分请求失败").into(),
+        Degradation::Scattered => words!(lang, "some requests fail", "部分请求失败").into(),
     }
 }
 

@@ -92,7 +92,7 @@ pub fn outcome(lang: Lang, run: &FaultRun) -> String {
         Outcome::Inconclusive => {
             words!(lang, "No verdict: fails without it too", "无法判断：没有该故障时也不可用").into()
         }
-        _ => words!(lang, "Stays down", "持续不可用").into(),
+        Outcome::Down => words!(lang, "Stays down", "持续不可用").into(),
     };
     match (run.master_split_brain, run.vip_split_brain) {
         (false, true) => say!(

@@ -1,4 +1,5 @@
 //! The texts of the sequence figure. A label has to fit on an arrow at 360 px, so it is a few words, and its lane is its subject.
+#![expect(missing_docs, reason = "an item has a comment only if its name doesn't say enough")]
 
 mod arrows;
 mod decisions;

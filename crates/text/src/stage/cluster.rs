@@ -116,14 +116,6 @@ pub fn member_numbers(lang: Lang, (term, committed, last): (u32, u32, u32), name
     }
 }
 
-/// Like [`survives`], but short enough for a heading.
-pub fn survives_briefly(lang: Lang, members: usize, losses: usize) -> String {
-    match losses {
-        0 => say!(lang, "{members} · tolerates none", "{members} · 不能容错"),
-        _ => say!(lang, "{members} · tolerates {losses}", "{members} · 可容忍 {losses} 个故障"),
-    }
-}
-
 /// Says how many failures an ensemble tolerates. An even size tolerates no more than the odd size below it.
 pub fn survives(lang: Lang, members: usize, losses: usize, even: bool) -> String {
     let less = members.saturating_sub(1);

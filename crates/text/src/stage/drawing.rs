@@ -56,7 +56,7 @@ pub fn part(lang: Lang, part: StagePart) -> &'static str {
         StagePart::Queue => words!(lang, "Lock queue", "锁等待队列"),
         StagePart::Shards => words!(lang, "Shards", "分片"),
         StagePart::Copies => words!(lang, "Copies", "副本"),
-        _ => words!(lang, "Fencing tokens", "隔离令牌"),
+        StagePart::Tokens => words!(lang, "Fencing tokens", "隔离令牌"),
     }
 }
 
@@ -65,7 +65,7 @@ pub fn cards(lang: Lang, cards: Cards) -> &'static str {
     match cards {
         Cards::Minimal => words!(lang, "Names and roles only", "只有名称和角色"),
         Cards::Lock => words!(lang, "Contenders for the lock", "锁的竞争者"),
-        _ => words!(lang, "Full", "完整"),
+        Cards::Full => words!(lang, "Full", "完整"),
     }
 }
 

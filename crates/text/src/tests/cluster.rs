@@ -79,7 +79,6 @@ fn card_texts_are_in_both_languages() {
             texts.push(cluster::no_majority(lang, decisions, 1, 2));
         }
         for (members, losses, even) in [(1, 0, false), (2, 0, true), (3, 1, false), (4, 1, true)] {
-            texts.push(cluster::survives_briefly(lang, members, losses));
             check_sentence("survives", |lang| cluster::survives(lang, members, losses, even));
         }
         for text in texts {

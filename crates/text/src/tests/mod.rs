@@ -587,10 +587,6 @@ fn notices_and_service_announcements_are_in_both_languages() {
         check_sentence("carried over", |lang| carried_over(lang, kept, &all[..dropped]));
     }
     let since = SimTime::from_us(10_050_000);
-    for writes in [Health::Unanswered { since }, Health::PartlyDown, Health::Down] {
-        let service = Service { writes, reads: Health::Up };
-        check_sentence("the service", |lang| service_turns(lang, service).expect("the change has a message"));
-    }
     assert_eq!(live(Lang::En, Health::Unanswered { since }), "unanswered since 00:10.050");
     assert_eq!(live(Lang::Zh, Health::Unanswered { since }), "00:10.050 起暂无响应");
 }

@@ -4,7 +4,7 @@
 const LOWER_CASE: [&str; 5] = ["etcd", "keepalived", "nginx", "orchestrator", "systemd"];
 
 /// Returns the regular plural.
-pub fn plural(word: &str) -> String {
+pub(crate) fn plural(word: &str) -> String {
     // "Standbys" is the lab's only exception.
     let has_consonant_y = |stem: &&str| !stem.ends_with(['a', 'e', 'i', 'o', 'u']) && !word.ends_with("tandby");
     match word.strip_suffix('y').filter(has_consonant_y) {
@@ -15,7 +15,7 @@ pub fn plural(word: &str) -> String {
 }
 
 /// Returns the word as it starts a sentence. Names such as `etcd` and `vCenter` keep their spelling.
-pub fn capitalized(word: &str) -> String {
+pub(crate) fn capitalized(word: &str) -> String {
     let first = word.split(' ').next().unwrap_or_default();
     let mut letters = word.chars();
     match letters.next() {
@@ -27,7 +27,7 @@ pub fn capitalized(word: &str) -> String {
 }
 
 /// Returns the article that a word takes, and the word without it. An article that isn't given follows from the spelling.
-pub fn split_article(word: &str) -> (&'static str, &str) {
+pub(crate) fn split_article(word: &str) -> (&'static str, &str) {
     let given =
         ["a", "an"].into_iter().find_map(|article| Some((article, word.strip_prefix(article)?.strip_prefix(' ')?)));
     given.unwrap_or((if starts_with_vowel_sound(word) { "an" } else { "a" }, word))
@@ -44,7 +44,7 @@ fn starts_with_vowel_sound(word: &str) -> bool {
 }
 
 /// Replaces the indefinite article at the end of a text, if it has one.
-pub fn correct_article(text: &mut String, article: &str) {
+pub(crate) fn correct_article(text: &mut String, article: &str) {
     let Some(words) = text.strip_suffix(' ') else { return };
     let before = words.trim_end_matches(joins_identifier);
     let article = match &words[before.len()..] {
@@ -57,12 +57,12 @@ pub fn correct_article(text: &mut String, article: &str) {
 }
 
 /// Whether a term next to this character is part of a longer word, an identifier, a path or a JSON string.
-pub fn joins_identifier(letter: char) -> bool {
+pub(crate) fn joins_identifier(letter: char) -> bool {
     letter.is_ascii_alphanumeric() || "-_./=`\"".contains(letter)
 }
 
 /// Whether the text that follows a term makes it part of an identifier. A full stop doesn't.
-pub fn continues_identifier(after: &str) -> bool {
+pub(crate) fn continues_identifier(after: &str) -> bool {
     match after.strip_prefix('.') {
         Some(rest) => rest.starts_with(|letter: char| letter.is_ascii_alphanumeric()),
         None => after.starts_with(joins_identifier),

@@ -70,12 +70,12 @@ impl Answer {
     }
 
     /// Mean time from the end of an outage to the next, in hours.
-    pub fn mean_up_hours(&self) -> f64 {
+    pub(crate) fn mean_up_hours(&self) -> f64 {
         self.availability.up / self.per_hour
     }
 
     /// Mean length of an outage, in hours.
-    pub fn mean_down_hours(&self) -> f64 {
+    pub(crate) fn mean_down_hours(&self) -> f64 {
         self.availability.down / self.per_hour
     }
 

@@ -65,22 +65,22 @@ impl Rect {
     }
 
     /// Middle of the top edge.
-    pub fn top_middle(self) -> Point {
+    pub(crate) fn top_middle(self) -> Point {
         Point::new(self.x + self.w / 2.0, self.y)
     }
 
     /// Middle of the bottom edge.
-    pub fn bottom_middle(self) -> Point {
+    pub(crate) fn bottom_middle(self) -> Point {
         Point::new(self.x + self.w / 2.0, self.bottom())
     }
 
     /// Middle of the left edge.
-    pub fn left_middle(self) -> Point {
+    pub(crate) fn left_middle(self) -> Point {
         Point::new(self.x, self.y + self.h / 2.0)
     }
 
     /// Middle of the right edge.
-    pub fn right_middle(self) -> Point {
+    pub(crate) fn right_middle(self) -> Point {
         Point::new(self.right(), self.y + self.h / 2.0)
     }
 
@@ -139,7 +139,7 @@ impl Path {
     }
 
     /// A polyline.
-    pub fn through(corners: &[Point]) -> Self {
+    pub(crate) fn through(corners: &[Point]) -> Self {
         let mut path = Self::start(corners.first().copied().unwrap_or_default());
         for corner in corners.iter().skip(1) {
             let _ = write!(path.d, "L{} {}", tenths(corner.x), tenths(corner.y));
@@ -149,7 +149,7 @@ impl Path {
     }
 
     /// A cubic Bézier curve.
-    pub fn cubic(from: Point, a: Point, b: Point, to: Point) -> Self {
+    pub(crate) fn cubic(from: Point, a: Point, b: Point, to: Point) -> Self {
         let mut path = Self::start(from);
         path.d.push('C');
         for value in [a.x, a.y, b.x, b.y, to.x, to.y] {
@@ -173,7 +173,7 @@ impl Path {
     }
 
     /// An arc that hangs `depth` below its lower end.
-    pub fn bow(from: Point, to: Point, depth: f64) -> Self {
+    pub(crate) fn bow(from: Point, to: Point, depth: f64) -> Self {
         // A cubic reaches three quarters of the way to its control points.
         let low = from.y.max(to.y) + depth / 0.75;
         Self::cubic(from, Point::new(from.x, low), Point::new(to.x, low), to)

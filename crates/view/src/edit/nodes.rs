@@ -43,7 +43,7 @@ pub fn add_label(config: &Config, lang: Lang) -> &'static str {
         Joins::Voter | Joins::Standby => t.add_standby,
         Joins::Member => t.add_member,
         Joins::Worker => t.add_worker,
-        _ => t.add_node,
+        Joins::Pool => t.add_node,
     }
 }
 

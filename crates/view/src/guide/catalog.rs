@@ -53,16 +53,6 @@ fn read(text: &str) -> Vec<Question> {
     ha_lab_engine::scenario::read_back::<File>(text).expect("assets/questions.json is well formed").questions
 }
 
-/// Returns all entries in catalog order.
-fn entries() -> impl Iterator<Item = &'static CatalogEntry> {
-    questions().iter().flat_map(|question| &question.scenarios)
-}
-
-/// Returns a scenario's catalog entry.
-pub fn catalog_entry(name: &str) -> Option<&'static CatalogEntry> {
-    entries().find(|entry| entry.name == name)
-}
-
 /// Returns the scenario to watch next, or `None` after the last one.
 pub fn next(name: &str) -> Option<&'static str> {
     let entries = outline().iter().flat_map(|question| &question.scenarios);

@@ -46,7 +46,7 @@ const MIN_RELATIVE_SCORE: f64 = 0.3;
 
 /// An inverted index from tokens to the texts that contain them, with weights.
 #[derive(Clone, Debug, Default)]
-pub struct Index {
+pub(crate) struct Index {
     postings: BTreeMap<String, LiteMap<usize, f64>>,
     texts: usize,
 }

@@ -7,8 +7,8 @@ mod index;
 pub mod site_search;
 pub mod thumbnail;
 
-pub use catalog::{CatalogEntry, Question, catalog_entry, minutes, next, outline, questions};
+pub use catalog::{CatalogEntry, Question, minutes, next, outline, questions};
 pub use demos::{Demo, DemoResult, Demos, observe};
 pub use glossary::TermContext;
 pub use glossary::{Glossary, PictureCell, SYSTEMS, Term, TermMatch, signs};
-pub use index::Index;
+pub(crate) use index::Index;

@@ -9,7 +9,7 @@ use super::Drawing;
 use crate::forms::number_input::NumberInput;
 
 /// Maximum number of votes for one choice.
-pub const MOST_HANDS: u32 = 9_999;
+pub(crate) const MOST_HANDS: u32 = 9_999;
 /// The number of polling rounds: before and after peer discussion.
 const MAX_ROUNDS: usize = 2;
 /// The range of correct answers, in percent, in which peer discussion works better than an explanation. Below it, too
@@ -63,7 +63,7 @@ impl Answers {
     }
 
     /// Withdraws the prediction and its outcome. A drawn line is kept for further editing.
-    pub fn take_back(&mut self) {
+    pub(crate) fn take_back(&mut self) {
         (self.chosen, self.stands, self.came, self.revealed) = (None, false, None, false);
     }
 

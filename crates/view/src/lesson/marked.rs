@@ -30,6 +30,7 @@ const LEAST_LENGTH: f64 = 18.0;
 /// A marked event that has happened.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mark {
+    /// When it happened.
     pub at: SimTime,
     /// The author's label, or else the line of the event log.
     pub label: Text,

@@ -26,7 +26,8 @@ mod sync;
 pub mod tex;
 mod url;
 
-pub use answers::{Advice, Answers, MOST_HANDS};
+pub(crate) use answers::MOST_HANDS;
+pub use answers::{Advice, Answers};
 pub use attempt::replay_start;
 pub use attempt::{Attempt, failure_time};
 pub use course::{CHALLENGES, Chapter, challenge_key, chapters, is_own_heading};

@@ -28,6 +28,7 @@ pub enum Status {
     NothingToSolve,
     /// This scenario met the goal in every run.
     Solved(Box<Scenario>),
+    /// No scenario that was tried met the goal.
     NotFound,
 }
 
@@ -50,6 +51,7 @@ struct Candidate {
     changes: Option<Vec<Change>>,
 }
 
+/// A search for settings that solve a challenge.
 pub struct SolutionSearch {
     step: Step,
     current: Scenario,
@@ -70,6 +72,7 @@ impl SolutionSearch {
         search
     }
 
+    /// Returns how far the search has come.
     pub fn status(&self) -> &Status {
         &self.status
     }

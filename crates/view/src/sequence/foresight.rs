@@ -44,10 +44,12 @@ impl Foresight {
         true
     }
 
+    /// Returns the run that has been simulated ahead.
     pub fn player(&self) -> &Player {
         &self.player
     }
 
+    /// Returns what the figure will be about.
     pub fn subject(&self) -> Option<Subject> {
         Subject::last(&self.player, None, SimTime::ZERO)
     }

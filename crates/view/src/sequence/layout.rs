@@ -1,4 +1,5 @@
 //! Places a figure's lanes and rows. The page and the SVG file paint the same shapes.
+#![expect(missing_docs, reason = "an item has a comment only if its name doesn't say enough")]
 
 use ha_lab_engine::sequence::LaneState;
 use ha_lab_text::Lang;

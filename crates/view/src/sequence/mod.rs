@@ -2,6 +2,7 @@
 //!
 //! The engine's [`Sequence`] chooses the rows. A [`Figure`] has their words and colours, and is all that the three painters read:
 //! the page and the SVG file through its [`layout`](Figure::layout), and [Mermaid](Figure::mermaid) directly.
+#![expect(missing_docs, reason = "an item has a comment only if its name doesn't say enough")]
 
 mod foresight;
 mod layout;
@@ -163,7 +164,7 @@ impl Figure {
 
     /// Adds the author's captions that appear during the figure, and makes an author's title its heading.
     #[must_use]
-    pub fn with_authors_words(mut self, player: &Player) -> Self {
+    pub(crate) fn with_authors_words(mut self, player: &Player) -> Self {
         let title = crate::lesson::either(self.lang, &player.scenario().title);
         let is_built_in = |preset: &Preset| preset.json.contains(&format!("\"{title}\""));
         if !title.is_empty() && (!player.scenario().has_built_in_story() || !presets().iter().any(is_built_in)) {

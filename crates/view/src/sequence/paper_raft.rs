@@ -8,7 +8,6 @@ use ha_lab_engine::player::Player;
 use ha_lab_engine::sequence::{LaneState, Options, Stamp};
 use ha_lab_sim::{Event, Fault, MachineId, Output, SimTime, Sink, Status};
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::paper_raft::{Message, Note, Rpc, note_of};
 use ha_lab_text::stage::paper_raft::board::{self as say, texts};
 use ha_lab_text::{Lang, Names};

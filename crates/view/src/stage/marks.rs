@@ -216,7 +216,7 @@ pub fn progress(now: SimTime, sent: SimTime, arrives: SimTime) -> f64 {
 /// Whether a link carries more than 30 messages per second of real time, at which point single dots only flicker.
 ///
 /// `under_way` messages are in flight at once, each for `flight_us`. The playback speed is `speed_permille`.
-pub fn is_crowded(under_way: usize, flight_us: u64, speed_permille: u64) -> bool {
+pub(crate) fn is_crowded(under_way: usize, flight_us: u64, speed_permille: u64) -> bool {
     let screen_us = flight_us.max(1) as f64 * 1000.0 / speed_permille.max(1) as f64;
     under_way as f64 * 1_000_000.0 / screen_us > 30.0
 }

@@ -12,7 +12,7 @@ use crate::stage::marks::{is_crowded, progress};
 use crate::stage::service;
 
 /// The distance between a link and the messages that travel along it.
-pub const LANE_OFFSET: f64 = 4.0;
+pub(crate) const LANE_OFFSET: f64 = 4.0;
 /// The most messages on one route that are always drawn singly while the run is paused, when they can't flicker.
 const MAX_SINGLE_PAUSED: usize = 24;
 
@@ -24,7 +24,7 @@ pub fn position(route: &(Path, bool), flight: &Flight, now: SimTime, reduced_mot
 }
 
 /// Returns the messages per second of real time, if the messages that move along one route are too many to draw singly.
-pub fn stream_rate(moving: &[&Flight], pace: &Pace, now: SimTime) -> Option<f64> {
+pub(crate) fn stream_rate(moving: &[&Flight], pace: &Pace, now: SimTime) -> Option<f64> {
     if !pace.playing && moving.len() <= MAX_SINGLE_PAUSED {
         return None;
     }
@@ -78,12 +78,12 @@ pub fn drop_action(player: &Player, id: u64) -> Option<Action> {
 }
 
 /// Returns the width of the line for a stream of messages, which grows with their rate.
-pub fn stream_width(messages_per_s: f64) -> f64 {
+pub(crate) fn stream_width(messages_per_s: f64) -> f64 {
     (messages_per_s.sqrt() / 3.0).clamp(2.5, 7.0)
 }
 
 /// Returns the position of a held message. Held messages queue up in their lane, in front of the cut.
-pub fn held_position((path, reversed): &(Path, bool), cut: Option<Point>, place: usize) -> Point {
+pub(crate) fn held_position((path, reversed): &(Path, bool), cut: Option<Point>, place: usize) -> Point {
     let barrier = cut.map_or(0.5, |at| path.nearest(at));
     let barrier = if *reversed { 1.0 - barrier } else { barrier };
     let back = (14.0 + 12.0 * place as f64) / path.length().max(1.0);
@@ -91,7 +91,7 @@ pub fn held_position((path, reversed): &(Path, bool), cut: Option<Point>, place:
 }
 
 /// Whether the stage draws the messages that wait for a machine. Once nothing is routed to a dead one, they would only distract.
-pub fn shows_held(world: &World<Ha>, to: MachineId) -> bool {
+pub(crate) fn shows_held(world: &World<Ha>, to: MachineId) -> bool {
     world.machine(to).status().has_process() || current_routes(world).iter().any(|(_, target)| *target == Some(to))
 }
 

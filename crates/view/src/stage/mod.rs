@@ -29,7 +29,7 @@ mod waiting;
 mod wire;
 
 pub use self::card::{Card, Control, Form, Gauge, Meter, Parts, Tag, TextBox};
-pub use self::database::{LinkState, is_cut_at_far_end, router_name};
+pub use self::database::{LinkState, is_cut_at_far_end};
 pub use self::links::WireLabel;
 pub use self::picture::{FailureLabel, HubLabel, Picture, View};
 pub use self::subset::Subset;

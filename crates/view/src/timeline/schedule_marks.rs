@@ -50,7 +50,7 @@ pub fn schedule_marks(upcoming: &[ScheduleEntry], scale: Scale, min_width: f64) 
 }
 
 /// Lists the machines of a mark. Three or more names that differ only in consecutive last digits become a range: "etcd1–3".
-pub fn list_names(names: &[String]) -> String {
+pub(crate) fn list_names(names: &[String]) -> String {
     let follows = |pair: &[String]| match (pair[0].as_bytes().split_last(), pair[1].as_bytes().split_last()) {
         (Some((digit @ b'0'..=b'8', stem)), Some((next, next_stem))) => stem == next_stem && *next == digit + 1,
         _ => false,

@@ -5,7 +5,6 @@ use ha_lab_engine::scenario::{Router, Scenario, read, to_yaml};
 use ha_lab_sim::SimTime;
 use ha_lab_study::predict::{Series, tiers};
 use ha_lab_systems::measure::Level;
-use ha_lab_text::Lang;
 
 /// Reads a scenario, and checks that it is written in a form that reads back the same.
 fn scenario(yaml: &str) -> Scenario {

@@ -183,7 +183,7 @@ fn headings(victim: Victim, fault: &str, count: usize, scenario: &Scenario) -> (
             tr!("{count} runs with {fault} on one backend", "对一台后端注入 {fault} 故障 {count} 次"),
             pick("affected for", "请求受影响时长"),
         ),
-        _ => {
+        Victim::Master => {
             let what = match fault {
                 KILL => tr!("{count} kills of the master's process", "杀死主节点进程 {count} 次"),
                 other => tr!("{count} runs with {other} on the master", "对主节点注入 {other} 故障 {count} 次"),

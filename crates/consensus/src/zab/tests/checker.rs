@@ -53,12 +53,12 @@ impl Checker {
         self.established.len()
     }
 
-    pub fn on_broadcast(&mut self, value: u32) {
+    pub(crate) fn on_broadcast(&mut self, value: u32) {
         let new = self.broadcast.insert(value);
         self.check(new, || format!("the test broadcasts {value} twice"));
     }
 
-    pub fn on_proposed(&mut self, zxid: Zxid, value: u32) {
+    pub(crate) fn on_proposed(&mut self, zxid: Zxid, value: u32) {
         let proposals = self.proposals.entry(zxid.epoch()).or_default();
         proposals.push(value);
         let holds = proposals.len() == zxid.counter() as usize;
@@ -66,7 +66,7 @@ impl Checker {
     }
 
     /// Checks a delivery by `node`, which had delivered `before` transactions.
-    pub fn on_delivered(&mut self, node: usize, before: usize, applied: Applied, disks: &[&Durable<Lab>]) {
+    pub(crate) fn on_delivered(&mut self, node: usize, before: usize, applied: Applied, disks: &[&Durable<Lab>]) {
         if let Some(known) = self.history.get(before).copied() {
             return self.check(known == applied, || {
                 format!("order: member {node} delivers {applied:?} where another delivered {known:?}")
@@ -94,13 +94,13 @@ impl Checker {
         self.history.push(applied);
     }
 
-    pub fn on_installed(&mut self, node: usize, state: &[Applied]) {
+    pub(crate) fn on_installed(&mut self, node: usize, state: &[Applied]) {
         let holds = self.history.get(..state.len()) == Some(state);
         self.check(holds, || format!("prefix: member {node} installs a state that is not a prefix of the history"));
     }
 
     /// Checks the establishment of `node` as leader of `epoch`, after it delivered `upto` transactions.
-    pub fn on_established(&mut self, node: usize, epoch: u32, upto: usize, disks: &[&Durable<Lab>]) {
+    pub(crate) fn on_established(&mut self, node: usize, epoch: u32, upto: usize, disks: &[&Durable<Lab>]) {
         let other = self.established.insert(epoch, (node, upto));
         self.check(other.is_none(), || format!("one leader: {node} and {other:?} are established in epoch {epoch}"));
         let missed = self.history.get(upto..).and_then(|rest| rest.iter().find(|(zxid, _)| zxid.epoch() < epoch));

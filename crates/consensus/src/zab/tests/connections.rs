@@ -30,7 +30,7 @@ impl Net {
         (self.connections.entry((me.min(peer), me.max(peer))).or_default(), usize::from(me > peer))
     }
 
-    pub fn is_passable(&self, from: usize, to: usize) -> bool {
+    pub(crate) fn is_passable(&self, from: usize, to: usize) -> bool {
         !self.cut.contains(&(from, to))
     }
 
@@ -59,7 +59,7 @@ impl Net {
     }
 
     /// Delivers the first message of a direction, unless the link is blocked.
-    pub fn pump(&mut self, from: usize, to: usize) {
+    pub(crate) fn pump(&mut self, from: usize, to: usize) {
         let (now, passes, up) = (self.now, self.is_passable(from, to), self.is_machine_up(to));
         let timeout_us = self.connection_timeout_us;
         let (connection, side) = self.connection(from, to);
@@ -129,7 +129,7 @@ impl Net {
         self.schedule(duration_us.max(last), Scheduled::Hangup { from, to, id, reason });
     }
 
-    pub fn discard_end(&mut self, me: usize, peer: usize) {
+    pub(crate) fn discard_end(&mut self, me: usize, peer: usize) {
         let (connection, side) = self.connection(me, peer);
         connection.ends[side] = None;
     }

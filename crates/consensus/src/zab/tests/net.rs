@@ -102,7 +102,7 @@ impl Net {
     }
 
     /// All members, plus this many spare servers that may be added.
-    pub fn with_spares(config: Config, spares: usize, seed: u64) -> Self {
+    pub(crate) fn with_spares(config: Config, spares: usize, seed: u64) -> Self {
         let node = Node {
             zab: None,
             disk: Durable::default(),
@@ -305,7 +305,7 @@ impl Net {
 
     // ---- faults ---------------------------------------------------------------------------------------------
 
-    pub fn is_machine_up(&self, node: usize) -> bool {
+    pub(crate) fn is_machine_up(&self, node: usize) -> bool {
         // A machine that is down is cut off from itself.
         self.is_passable(node, node)
     }
@@ -318,7 +318,7 @@ impl Net {
         }
     }
 
-    pub fn start_all(&mut self) {
+    pub(crate) fn start_all(&mut self) {
         for node in 0..self.nodes.len() {
             self.start(node);
         }
@@ -334,7 +334,7 @@ impl Net {
     }
 
     /// The process dies: its connections are closed, its writes reach the disk.
-    pub fn crash_process(&mut self, node: usize) {
+    pub(crate) fn crash_process(&mut self, node: usize) {
         if self.nodes[node].zab.is_none() {
             return;
         }
@@ -350,7 +350,7 @@ impl Net {
     }
 
     /// The machine dies, silently: all but the first `kept` unsynced writes are lost.
-    pub fn crash_machine(&mut self, node: usize, kept: usize) {
+    pub(crate) fn crash_machine(&mut self, node: usize, kept: usize) {
         self.clear_process(node);
         self.cut.insert((node, node));
         for peer in (0..self.nodes.len()).filter(|peer| *peer != node) {
@@ -446,7 +446,7 @@ impl Net {
     }
 
     /// Returns all notes, for a failure message.
-    pub fn format_notes(&self) -> String {
+    pub(crate) fn format_notes(&self) -> String {
         let mut lines: Vec<_> = Vec::new();
         for (index, node) in self.nodes.iter().enumerate() {
             lines.extend(node.notes.iter().map(|(at, note)| (*at, index, format!("{note:?}"))));
@@ -469,7 +469,7 @@ impl Node {
     }
 
     /// Returns the time of the member's first note since `since` that matches `predicate`.
-    pub fn first_note(&self, since: u64, predicate: impl Fn(&Note) -> bool) -> Option<u64> {
+    pub(crate) fn first_note(&self, since: u64, predicate: impl Fn(&Note) -> bool) -> Option<u64> {
         self.notes.iter().find(|(at, note)| *at >= since && predicate(note)).map(|(at, _)| *at)
     }
 }

@@ -66,7 +66,7 @@ impl Chain {
     }
 
     /// Returns the wait of the calls to the data system, wherever requests fail.
-    pub fn of_database(chains: &[Self]) -> Option<Self> {
+    pub(crate) fn of_database(chains: &[Self]) -> Option<Self> {
         furthest(chains, &|chain| chain.hop == Hop::Database)
     }
 

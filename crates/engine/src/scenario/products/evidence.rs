@@ -38,11 +38,13 @@ pub fn tables_of(scenario: &Scenario) -> Vec<&'static Product> {
 }
 
 impl Product {
+    /// Returns how many of the settings have been compared with the real program.
     pub fn coverage(&self) -> Coverage {
         let compared = self.settings.iter().filter(|setting| self.evidence_for(setting) == Evidence::Compared).count();
         Coverage { evidence: self.evidence(), settings: self.settings.len(), compared }
     }
 
+    /// Returns how far the model has been checked against the real program.
     pub fn evidence(&self) -> Evidence {
         let best = self.settings.iter().map(|setting| self.evidence_for(setting)).max();
         best.filter(|_| self.complete || self.own_rules).unwrap_or(Evidence::TimingsOnly)

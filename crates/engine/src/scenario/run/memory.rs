@@ -9,11 +9,6 @@ use ha_lab_systems::sort;
 use super::Run;
 
 impl Run {
-    /// Makes equal logs share memory, without changing behavior. Call this before storing a copy of the run.
-    pub fn share_memory(&mut self) {
-        self.share_and_count_memory();
-    }
-
     /// Returns the number of requests that wait in the queues of a service's tiers. They have no timer or message of their own.
     pub(crate) fn queued_requests(&self) -> usize {
         let workers = self.world.machines().filter_map(|(_, machine)| machine.process()?.worker());
@@ -26,7 +21,8 @@ impl Run {
         cache.map_or(0, |cache| usize::from(cache.nodes) * usize::from(cache.items))
     }
 
-    /// Like [`Self::share_memory`], but also returns the total size of the logs in bytes.
+    /// Makes equal logs share memory, without changing behavior, and returns their total size in bytes. Call this before
+    /// storing a copy of the run.
     pub(crate) fn share_and_count_memory(&mut self) -> usize {
         let mut known: Vec<Log> = Vec::new();
         let mut disks: Vec<MemberDisk> = Vec::new();

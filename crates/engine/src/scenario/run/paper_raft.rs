@@ -3,7 +3,6 @@
 use ha_lab_sim::{Fault, MachineId, SimTime, Sink};
 use ha_lab_systems::event_loop;
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::action::ANY;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::paper_raft::{MAX_ENTRIES, MAX_MESSAGES, Role};
 

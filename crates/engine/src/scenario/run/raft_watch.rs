@@ -45,7 +45,7 @@ impl Run {
     }
 
     /// Returns the number of entries that were on a majority, until a majority had another entry in their place.
-    pub fn overwritten_entries(&self) -> u64 {
+    pub(crate) fn overwritten_entries(&self) -> u64 {
         self.raft.as_ref().map_or(0, |watch| watch.overwritten)
     }
 }

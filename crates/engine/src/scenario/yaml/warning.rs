@@ -65,7 +65,12 @@ pub enum WarningKind {
         is_session: bool,
     },
     /// Kubernetes rejects the Deployment, because its progress deadline isn't longer than `minReadySeconds`.
-    DeadlineBeforeReady { deadline_us: u64, min_ready_us: u64 },
+    DeadlineBeforeReady {
+        /// `progressDeadlineSeconds`.
+        deadline_us: u64,
+        /// `minReadySeconds`.
+        min_ready_us: u64,
+    },
     /// Several machines have keepalived's highest priority, and this one starts with the virtual IP.
     PriorityTie(String),
     /// keepalived's `state MASTER` cancels this setting.

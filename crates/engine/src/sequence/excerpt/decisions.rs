@@ -154,7 +154,7 @@ impl<'a> Collector<'a> {
     }
 
     /// Records a message that its receiver's step has taken as its input.
-    pub fn handled(&mut self, message: &Message) {
+    pub(crate) fn handled(&mut self, message: &Message) {
         if message.topic.serves_clients() || message.topic == Topic::Routine {
             return;
         }
@@ -182,7 +182,7 @@ impl<'a> Collector<'a> {
     }
 
     /// Returns the last signs of life that have been handled.
-    pub fn signs_of_life(&self) -> Vec<u64> {
+    pub(crate) fn signs_of_life(&self) -> Vec<u64> {
         let exchanges = self.exchanges.iter().filter(|((.., topic), _)| topic.is_sign_of_life());
         exchanges.filter_map(|(_, exchange)| Some(exchange.handled.last()?.id)).collect()
     }
@@ -196,7 +196,7 @@ impl<'a> Collector<'a> {
     }
 
     /// Records that the current step has sent a message or made a note.
-    pub fn emitted(&mut self, stamp: Stamp) {
+    pub(crate) fn emitted(&mut self, stamp: Stamp) {
         for (number, events) in &mut self.unstamped {
             *events -= 1;
             if let Some(index) = number.checked_sub(self.decisions.first) {

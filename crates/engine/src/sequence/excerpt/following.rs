@@ -52,7 +52,7 @@ impl<'a> Following<'a> {
         *self = Self::new(self.player, std::mem::take(&mut self.others));
     }
 
-    pub fn has_undelivered(&self) -> bool {
+    pub(crate) fn has_undelivered(&self) -> bool {
         !self.undelivered.is_empty()
     }
 

@@ -35,7 +35,7 @@ impl<'a> Request<'a> {
         Some(Self { player, excerpt, id, issued, operation })
     }
 
-    pub fn of_operation(player: &'a Player, excerpt: &'a Excerpt, operation: &Operation) -> Option<Self> {
+    pub(crate) fn of_operation(player: &'a Player, excerpt: &'a Excerpt, operation: &Operation) -> Option<Self> {
         let id =
             excerpt.notes.iter().filter_map(|noted| noted.request).find(|id| id.own() == Some(operation.request))?;
         Self::of(player, excerpt, id)
@@ -61,7 +61,7 @@ impl<'a> Request<'a> {
     }
 
     /// Returns the answer of the data node or cache node that has served it.
-    pub fn served_by(&self) -> Option<&'a Message> {
+    pub(crate) fn served_by(&self) -> Option<&'a Message> {
         let layout = self.player.run().layout();
         let stores = |machine| layout.data.contains(machine) || layout.service.caches.contains(machine);
         self.messages().rfind(|message| message.brief.kind == Kind::Done && stores(&message.from))
@@ -161,7 +161,7 @@ impl<'a> Request<'a> {
     }
 
     /// Returns the machines that have discarded its answers.
-    pub fn discarders(&self) -> impl Iterator<Item = MachineId> {
+    pub(crate) fn discarders(&self) -> impl Iterator<Item = MachineId> {
         self.discards().map(|(answer, _)| answer.to)
     }
 

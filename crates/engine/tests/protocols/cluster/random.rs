@@ -69,11 +69,12 @@ fn with_product_options(seed: u64) -> Scenario {
     let lease = match &mut scenario.system {
         Setup::MasterStandby(pair) => {
             let Decision::Manager(lease) = &mut pair.decision else { unreachable!("a manager decides") };
-            let mut agent = Agent::default();
-            agent.restart_us = 600_000;
-            agent.primary_start_timeout_us = [0, 300_000, 60_000_000][(seed % 3) as usize];
-            agent.maximum_lag_on_failover = [0, 20][(seed / 3 % 2) as usize];
-            lease.agent = Some(agent);
+            lease.agent = Some(Agent {
+                restart_us: 600_000,
+                primary_start_timeout_us: [0, 300_000, 60_000_000][(seed % 3) as usize],
+                maximum_lag_on_failover: [0, 20][(seed / 3 % 2) as usize],
+                ..Agent::default()
+            });
             &mut lease.lease
         }
         Setup::Cluster(cluster) => match &mut cluster.data {

@@ -21,7 +21,7 @@ impl Environment {
     }
 
     /// Whether values were left out, because they are past the limit.
-    pub fn is_exhausted(&self) -> bool {
+    pub(crate) fn is_exhausted(&self) -> bool {
         self.substituted.get() > MAX_EXPANDED_BYTES
     }
 
@@ -65,7 +65,7 @@ impl Environment {
     }
 
     /// Interpolates a text. A variable without a value or a default stays as `${NAME}`, so that the report can name it.
-    pub fn interpolate(&self, text: &str) -> String {
+    pub(crate) fn interpolate(&self, text: &str) -> String {
         self.expand(text, &Variables::new(), 0)
     }
 

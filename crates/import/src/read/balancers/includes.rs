@@ -23,7 +23,7 @@ impl<'a> Includes<'a> {
         Self { texts, member: file.member.as_ref(), count: 0, bytes: 0 }
     }
 
-    pub fn expand(
+    pub(crate) fn expand(
         &mut self,
         block: Vec<Statement<'a>>,
         depth: usize,

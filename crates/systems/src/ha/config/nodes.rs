@@ -118,6 +118,7 @@ impl MasterStandby {
             - others.filter(|index| !is_paused && !self.excludes(*index) && !is_never_synchronous(*index)).count() as u8
     }
 
+    /// Returns the agent that supervises each node's database, if there is one.
     pub fn agent(&self) -> Option<crate::ha::manager::Agent> {
         if let Decision::Manager(lease) = &self.decision { lease.agent } else { None }
     }

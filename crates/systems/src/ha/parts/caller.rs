@@ -147,7 +147,7 @@ impl Caller {
     }
 
     /// Returns the oldest call that has ended. A client group has none, because its calls end with a note in the trace.
-    pub fn take_ended(&mut self) -> Option<Ended> {
+    pub(crate) fn take_ended(&mut self) -> Option<Ended> {
         self.ended.pop_front()
     }
 
@@ -173,7 +173,7 @@ impl Caller {
     }
 
     /// Applies a policy to new attempts. The next step sends the calls that it admits.
-    pub fn set_policy(&mut self, now: LocalTime, policy: CallPolicy, out: &mut Outbox<Ha>) {
+    pub(crate) fn set_policy(&mut self, now: LocalTime, policy: CallPolicy, out: &mut Outbox<Ha>) {
         self.guard.set_policy(now, policy, self.hop, out);
         if let Route::Data(route) = &mut self.route {
             route.set_timeout(policy.timeout_us);

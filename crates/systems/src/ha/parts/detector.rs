@@ -54,12 +54,6 @@ impl Detector {
         }
     }
 
-    /// Returns the time since the last heartbeat, in thousandths of the timeout.
-    pub fn suspicion_permille(&self, now: LocalTime, detection: &Detection) -> u32 {
-        let limit = self.limit_us(detection).max(1);
-        u32::try_from(now.since(self.heard_at) * 1000 / limit).unwrap_or(u32::MAX)
-    }
-
     /// Returns the mean and standard deviation of the intervals, or an estimate until there are enough samples.
     fn mean_and_deviation(&self, period_us: Micros) -> (u64, u64) {
         // Akka's first estimate: the period, with a quarter of it as deviation; never below a twentieth.

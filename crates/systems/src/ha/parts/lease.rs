@@ -14,7 +14,7 @@ impl Voter {
     /// Grants or renews the lease of the master of `epoch`, from now by the local clock plus the drift bound. Refuses
     /// while another master's lease may still be valid, so that two leases never overlap, however the masters were
     /// chosen.
-    pub fn grant_lease(&mut self, config: &Config, now: LocalTime, epoch: u32) -> bool {
+    pub(crate) fn grant_lease(&mut self, config: &Config, now: LocalTime, epoch: u32) -> bool {
         let Some(lease) = config.nodes.fencing.lease else { return true };
         if self.granted_epoch != epoch && self.lease_left_us(now) > 0 {
             return false;
@@ -25,7 +25,7 @@ impl Voter {
     }
 
     /// Assumes that a lease has just been granted, because a restarted voter doesn't know what it granted before.
-    pub fn forget_grant(&mut self, config: &Config, now: LocalTime) {
+    pub(crate) fn forget_grant(&mut self, config: &Config, now: LocalTime) {
         if let Some(lease) = config.nodes.fencing.lease {
             self.granted_until = now.after(lease.granted_us());
         }
@@ -39,7 +39,7 @@ impl Lease {
     }
 
     /// Extends a duration measured on another clock by the drift bound and the rounding error of microsecond clocks.
-    pub fn stretched_us(self, us: Micros) -> Micros {
+    pub(crate) fn stretched_us(self, us: Micros) -> Micros {
         us + (us * u64::from(self.drift_ppm)).div_ceil(1_000_000) + 2
     }
 }

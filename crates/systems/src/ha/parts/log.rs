@@ -28,7 +28,7 @@ impl Default for Log {
 
 impl Log {
     /// Creates a log that starts after a snapshot.
-    pub fn from_snapshot(base: Snapshot) -> Self {
+    pub(crate) fn from_snapshot(base: Snapshot) -> Self {
         let entries = Chunks::behind(base.pos.index);
         Self { base, entries }
     }
@@ -67,7 +67,7 @@ impl Log {
     }
 
     /// Returns up to [`limits::BATCH`] entries after `index`, or `None` if some of them are compacted.
-    pub fn batch_after(&self, index: u32) -> Option<Vec<Entry>> {
+    pub(crate) fn batch_after(&self, index: u32) -> Option<Vec<Entry>> {
         let kept = self.base.pos.index..=self.last_index();
         let upto = self.last_index().min(index.saturating_add(limits::BATCH as u32));
         kept.contains(&index).then(|| (index + 1..=upto).filter_map(|index| self.get(index).copied()).collect())

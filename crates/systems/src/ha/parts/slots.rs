@@ -33,7 +33,7 @@ impl<T> Slots<T> {
     }
 
     /// Returns the number of probes if `id` is a probe, and otherwise the number of requests.
-    pub fn count_like(&self, id: RequestId) -> usize {
+    pub(crate) fn count_like(&self, id: RequestId) -> usize {
         if id.is_probe { self.probes } else { self.keys.len() - self.probes }
     }
 

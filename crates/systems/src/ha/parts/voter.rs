@@ -71,7 +71,13 @@ impl Voter {
     }
 
     /// Decides whether to grant a candidate's vote request.
-    pub fn consider(&self, config: &Config, candidate: MachineId, request: VoteRequest, me: Respondent) -> Refusal {
+    pub(crate) fn consider(
+        &self,
+        config: &Config,
+        candidate: MachineId,
+        request: VoteRequest,
+        me: Respondent,
+    ) -> Refusal {
         let member = config.layout.data_index(candidate).is_some_and(|index| self.in_sync.has(index));
         // The current master has returned as a candidate, or has handed over to this candidate.
         let gave_up =
@@ -177,7 +183,7 @@ impl Config {
 
     /// Whether heartbeats must be answered: to renew a lease, or so that a master notices that it is alone and can
     /// fence its peers or reject writes.
-    pub fn answers_heartbeats(&self) -> bool {
+    pub(crate) fn answers_heartbeats(&self) -> bool {
         self.nodes.fencing.lease.is_some()
             || self.duels()
             || self.min_replicas().is_some()
@@ -185,7 +191,7 @@ impl Config {
     }
 
     /// Whether nodes decide alone and have STONITH, so that each fences the other when it goes silent.
-    pub fn duels(&self) -> bool {
+    pub(crate) fn duels(&self) -> bool {
         self.nodes.fencing.stonith.is_some() && matches!(self.nodes.decision, Decision::Alone { .. })
     }
 }
@@ -221,7 +227,7 @@ impl PendingWrites {
     }
 
     /// Schedules `then` for when the last write is durable. Returns it for immediate use if no write is in flight.
-    pub fn after_last(&mut self, then: AfterSync) -> Option<AfterSync> {
+    pub(crate) fn after_last(&mut self, then: AfterSync) -> Option<AfterSync> {
         match self.0.back() {
             Some(&(ticket, _)) => {
                 self.0.push_back((ticket, then));
@@ -242,7 +248,7 @@ impl PendingWrites {
     }
 
     /// Limits the writes in flight to `index`, after the log was truncated or a write failed.
-    pub fn truncate_log(&mut self, index: u32) {
+    pub(crate) fn truncate_log(&mut self, index: u32) {
         for (_, then) in &mut self.0 {
             if let AfterSync::Log(upto) | AfterSync::Recovered(upto) = then {
                 *upto = (*upto).min(index);
@@ -315,12 +321,12 @@ impl Voter {
     }
 
     /// Whether the last master that it followed has announced an orderly stop.
-    pub fn master_has_stopped(&self) -> bool {
+    pub(crate) fn master_has_stopped(&self) -> bool {
         self.stopped_epoch != 0 && self.stopped_epoch == self.master_epoch
     }
 
     /// Waits one failure detection timeout for `chosen` to become master.
-    pub fn give_time(&mut self, config: &Config, chosen: MachineId, out: &mut Outbox<Ha>) {
+    pub(crate) fn give_time(&mut self, config: &Config, chosen: MachineId, out: &mut Outbox<Ha>) {
         self.chosen = Some(chosen);
         // A node that decides alone first waits out its election window. Campaigning before that ends would raise the epoch
         // and depose it, again and again.
@@ -429,7 +435,7 @@ impl Voter {
     /// Whether a voter whose disk was wiped may vote again once it has the data. It must also know the in-sync set,
     /// because it may be the only surviving voter that recorded it. Otherwise a majority could elect a node without
     /// knowing that the master had continued alone.
-    pub fn may_remember(&self, config: &Config) -> bool {
+    pub(crate) fn may_remember(&self, config: &Config) -> bool {
         !config.agrees_in_sync() || self.in_sync.epoch > 0
     }
 }

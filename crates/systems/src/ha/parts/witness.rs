@@ -33,7 +33,7 @@ impl Witness {
     }
 
     /// Returns how the witness would answer a vote request now, for inspection.
-    pub fn would_say(&self, candidate: MachineId, request: VoteRequest) -> Refusal {
+    pub(crate) fn would_say(&self, candidate: MachineId, request: VoteRequest) -> Refusal {
         self.voter.consider(&self.config, candidate, request, Respondent { last: None, busy: false, yields: false })
     }
 

@@ -44,7 +44,7 @@ pub fn runs(config: &Config) -> bool {
 }
 
 /// Whether this is a group, and the messages on a topic only stand in for its agreement on a new view.
-pub fn lacks_messages_on(config: &Config, topic: Topic) -> bool {
+pub(crate) fn lacks_messages_on(config: &Config, topic: Topic) -> bool {
     runs(config) && matches!(topic, Topic::PreVote | Topic::Vote | Topic::Handover)
 }
 
@@ -56,19 +56,19 @@ pub fn electorate(server: &DataNode) -> Option<(u8, usize)> {
 
 /// Returns how long a member waits before an election. When the primary leaves, all get the new view first, so none is refused
 /// for asking too early.
-pub fn view_change_us(server: &DataNode) -> Micros {
+pub(crate) fn view_change_us(server: &DataNode) -> Micros {
     if runs(&server.config) && server.voter.master_has_stopped() { server.config.vote_round_trip_us } else { 0 }
 }
 
 /// Whether a majority of a group agrees to a change: the machines that have recorded it, and the nodes that are leaving.
-pub fn is_agreed(config: &Config, primary: &Master, recorded_by: u32) -> Option<bool> {
+pub(crate) fn is_agreed(config: &Config, primary: &Master, recorded_by: u32) -> Option<bool> {
     let members = primary.in_sync.members;
     let agreeing = (data_nodes_of(config, recorded_by) | primary.shot as u8) & members;
     runs(config).then(|| agreeing.count_ones() as usize >= majority_of(members))
 }
 
 /// Returns the confirmations that make a majority together with the primary.
-pub fn group_majority(server: &DataNode, master: &Master) -> Option<Confirmations> {
+pub(crate) fn group_majority(server: &DataNode, master: &Master) -> Option<Confirmations> {
     let members = master.in_sync.members;
     let (from, needed) = (members & !(1 << server.index), majority_of(members) as u8 - 1);
     runs(&server.config).then_some(Confirmations { from, needed, is_blocked: false })
@@ -89,7 +89,7 @@ pub fn lacks_group_majority(server: &DataNode, now: LocalTime) -> bool {
 }
 
 /// With each heartbeat: updates the membership, and lets the nodes outside it join.
-pub fn check_group(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
+pub(crate) fn check_group(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
     let Some(master) = server.as_master().filter(|_| runs(&server.config) && !lacks_group_majority(server, now)) else {
         return;
     };
@@ -103,7 +103,7 @@ pub fn check_group(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) 
 }
 
 /// Proposes to remove or add one member, so that the old and the new majority overlap.
-pub fn update_group(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
+pub(crate) fn update_group(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
     let Some(master) = server.as_master().filter(|master| master.proposed.is_none()) else { return };
     let (members, present) =
         (master.in_sync.members, heard(server, master, now, server.silence_limit_us()) & !server.shutdown.absent);
@@ -115,18 +115,18 @@ pub fn update_group(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>)
 }
 
 /// Whether a member that is stopping has no transaction that waits for the majority.
-pub fn may_leave_group(server: &DataNode) -> bool {
+pub(crate) fn may_leave_group(server: &DataNode) -> bool {
     server.as_master().is_none_or(|master| master.waiting.is_empty())
 }
 
 /// Marks a silent primary, so that this node expels it if it is elected.
-pub fn expel_master(server: &mut DataNode) {
+pub(crate) fn expel_master(server: &mut DataNode) {
     let master = server.voter.master.filter(|_| runs(&server.config));
     server.shutdown.absent |= bits(master.and_then(|master| Some(server.config.layout.data_index(master)? as u8)));
 }
 
 /// Removes a primary that has announced its stop.
-pub fn master_leaves_group(server: &mut DataNode, master: usize) {
+pub(crate) fn master_leaves_group(server: &mut DataNode, master: usize) {
     if runs(&server.config) {
         server.voter.in_sync.members &= !(1 << master);
         server.voter.in_sync.version += 1;
@@ -134,7 +134,7 @@ pub fn master_leaves_group(server: &mut DataNode, master: usize) {
 }
 
 /// Starts outside the group, after a restart.
-pub fn leave_group(server: &mut DataNode, out: &mut Outbox<Ha>) {
+pub(crate) fn leave_group(server: &mut DataNode, out: &mut Outbox<Ha>) {
     if runs(&server.config) {
         server.election.hold = Some(Hold::OutsideGroup);
         out.note(Note::Held(Hold::OutsideGroup));
@@ -142,7 +142,7 @@ pub fn leave_group(server: &mut DataNode, out: &mut Outbox<Ha>) {
 }
 
 /// Whether this node ignores a message of the group. It joins when it learns that its previous incarnation is gone.
-pub fn is_outside_group(server: &mut DataNode, body: &Message) -> bool {
+pub(crate) fn is_outside_group(server: &mut DataNode, body: &Message) -> bool {
     match body {
         _ if server.election.hold != Some(Hold::OutsideGroup) => false,
         Message::Request { .. } | Message::Check { .. } => false,
@@ -156,7 +156,7 @@ pub fn is_outside_group(server: &mut DataNode, body: &Message) -> bool {
 
 /// Makes this node a group of its own, on the operator's command. On a primary that has lost its majority, that is
 /// `group_replication_force_members`.
-pub fn bootstrap_group(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
+pub(crate) fn bootstrap_group(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
     let (me, is_member, is_blocked) = (1 << server.index, runs(&server.config), lacks_group_majority(server, now));
     match &mut server.state {
         State::Standby | State::Candidate(_) if is_member => server.voter.in_sync.members = me,

@@ -12,7 +12,7 @@ use crate::ha::product::{Hold, ProductKind};
 use crate::ha::system::Ha;
 
 /// Returns a replica that hasn't answered the check.
-pub fn dead_replica(server: &DataNode, candidate: &Candidate) -> Option<MachineId> {
+pub(crate) fn dead_replica(server: &DataNode, candidate: &Candidate) -> Option<MachineId> {
     let master = server.voter.master.filter(|_| server.config.runs(ProductKind::Mha) && candidate.pre)?;
     let mut nodes = server.config.layout.data.iter().copied().enumerate();
     let is_awaited = |node| node != master && !server.config.layout.is_learner(node);
@@ -20,7 +20,7 @@ pub fn dead_replica(server: &DataNode, candidate: &Candidate) -> Option<MachineI
 }
 
 /// Aborts the failover if the check has ended without a replica, and returns whether it did.
-pub fn aborts_failover(server: &mut DataNode, candidate: &Candidate, out: &mut Outbox<Ha>) -> bool {
+pub(crate) fn aborts_failover(server: &mut DataNode, candidate: &Candidate, out: &mut Outbox<Ha>) -> bool {
     server.election.hold = dead_replica(server, candidate).map(Hold::DeadReplica);
     let Some(hold) = server.election.hold else { return false };
     out.note(Note::Held(hold));

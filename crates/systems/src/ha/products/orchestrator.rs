@@ -23,13 +23,13 @@ impl Report {
         self.0.map(|(nodes, _)| nodes)
     }
 
-    pub fn expire(&mut self, now: LocalTime) {
+    pub(crate) fn expire(&mut self, now: LocalTime) {
         self.0.take_if(|(_, until)| *until < now);
     }
 }
 
 /// Tells a data node which nodes are `up`, if a majority would keep them from replacing the master.
-pub fn report_reachable(config: &Config, node: usize, up: u8, out: &mut Outbox<Ha>) {
+pub(crate) fn report_reachable(config: &Config, node: usize, up: u8, out: &mut Outbox<Ha>) {
     let votes = up.count_ones() as usize + usize::from(config.layout.witness.is_some());
     if config.runs(ProductKind::Orchestrator) && up >> node & 1 == 1 && votes < config.layout.majority() {
         let set = InSync { members: up, ..InSync::default() };
@@ -38,7 +38,7 @@ pub fn report_reachable(config: &Config, node: usize, up: u8, out: &mut Outbox<H
 }
 
 /// Stores a message if it is such a report, and returns whether it was.
-pub fn takes_report(server: &mut DataNode, now: LocalTime, from: MachineId, body: &Message) -> bool {
+pub(crate) fn takes_report(server: &mut DataNode, now: LocalTime, from: MachineId, body: &Message) -> bool {
     server.products.orchestrator.expire(now);
     let (Message::SetInSync { set, .. }, Router::Proxy(proxy)) = (body, &server.config.router) else { return false };
     let is_report =
@@ -51,7 +51,7 @@ pub fn takes_report(server: &mut DataNode, now: LocalTime, from: MachineId, body
 }
 
 /// Returns the wait for a report, which replaces the votes of a majority.
-pub fn wait_for_report(server: &DataNode) -> Wait {
+pub(crate) fn wait_for_report(server: &DataNode) -> Wait {
     let layout = &server.config.layout;
     let is_awaited =
         server.config.runs(ProductKind::Orchestrator) && server.products.orchestrator.reachable().is_none();

@@ -10,12 +10,19 @@ use crate::ha::patroni::Ineligible;
 /// The product that the data nodes run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ProductKind {
+    /// MySQL Group Replication.
     GroupReplication,
+    /// Apache Kafka.
     Kafka,
+    /// MySQL with MHA.
     Mha,
+    /// Redis with Sentinel.
     Redis,
+    /// Apache ZooKeeper.
     ZooKeeper,
+    /// A MongoDB replica set.
     MongoDb,
+    /// MySQL with orchestrator.
     Orchestrator,
 }
 
@@ -23,6 +30,7 @@ pub enum ProductKind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Hold {
+    /// One of Patroni's rules.
     Patroni(Ineligible),
     /// MHA has aborted the failover, because this replica doesn't answer.
     DeadReplica(MachineId),

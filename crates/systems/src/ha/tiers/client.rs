@@ -31,7 +31,7 @@ const RENUMBER_US: Micros = 250;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     config: Rc<Config>,
-    client_group: u8,
+    group: u8,
     next_request: u32,
     next_probe: u32,
     load_permille: u32,
@@ -52,7 +52,7 @@ impl Client {
             _ => Route::Front(FrontRoute::new(shared, machine, client_group)),
         };
         Self {
-            client_group,
+            group: client_group,
             next_request: 0,
             next_probe: 0,
             load_permille: 1000,
@@ -126,7 +126,7 @@ impl Client {
             Input::Command(Command::Own(request)) => {
                 self.issue(
                     now,
-                    RequestId { client_group: self.client_group, ordinal: request.ordinal(), is_probe: false },
+                    RequestId { client_group: self.group, ordinal: request.ordinal(), is_probe: false },
                     request.op(),
                     out,
                 );
@@ -153,7 +153,7 @@ impl Client {
     }
 
     fn rng(&self, ordinal: u32) -> Rng {
-        Rng::keyed(self.config.seed, Domain::Request, self.client_group.into(), ordinal.into())
+        Rng::keyed(self.config.seed, Domain::Request, self.group.into(), ordinal.into())
     }
 
     fn schedule_arrival(&mut self, out: &mut Outbox<Ha>) {
@@ -165,14 +165,14 @@ impl Client {
     }
 
     fn arrive(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
-        let id = RequestId { client_group: self.client_group, ordinal: self.next_request, is_probe: false };
+        let id = RequestId { client_group: self.group, ordinal: self.next_request, is_probe: false };
         let mut rng = self.rng(id.ordinal);
         rng.word(); // the first draw was the arrival gap
         let read = rng.chance_ppm(self.config.clients.read_permille * 1000);
         let keys = self.config.first_probe_key();
         let key = match &self.popularity {
             Some(popularity) => self.config.key_of_item(popularity.item(id)),
-            None => self.config.item_of_group(self.client_group, rng.below(keys.into()) as u16, keys.into()) as u8,
+            None => self.config.item_of_group(self.group, rng.below(keys.into()) as u16, keys.into()) as u8,
         };
         let kind = if std::mem::take(&mut self.poison_next) {
             OpKind::Poison
@@ -189,11 +189,11 @@ impl Client {
     /// Sends one write probe and one read probe to every shard that the group uses.
     fn send_probes(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         for key in (self.config.first_probe_key()..KEYS as u8).rev() {
-            if !self.config.uses_shard(self.client_group, self.config.shard_of(key)) {
+            if !self.config.uses_shard(self.group, self.config.shard_of(key)) {
                 continue;
             }
             for kind in [OpKind::Write, OpKind::Read] {
-                let id = RequestId { client_group: self.client_group, ordinal: self.next_probe, is_probe: true };
+                let id = RequestId { client_group: self.group, ordinal: self.next_probe, is_probe: true };
                 self.next_probe += 1;
                 self.issue(now, id, Op { kind, key }, out);
             }

@@ -90,7 +90,7 @@ impl Proxy {
     }
 
     /// Returns the newest epoch that the proxy has seen.
-    pub fn newest_epoch(&self) -> u32 {
+    pub(crate) fn newest_epoch(&self) -> u32 {
         self.newest_epoch
     }
 

@@ -539,19 +539,19 @@ impl<'a> TargetsMut<'a> {
 }
 
 fn adjustable(fault: Fault<Ha>, normal: Action, targets: TargetsMut<'_>) -> Row<'_> {
-    Row { kind: Kind::Parameter, fault: Some(fault), undo: Some(normal), targets: targets }
+    Row { kind: Kind::Parameter, fault: Some(fault), undo: Some(normal), targets }
 }
 
 fn one_shot(fault: Fault<Ha>, undo: impl Into<Option<Action>>, targets: TargetsMut<'_>) -> Row<'_> {
-    Row { kind: Kind::OneOff, fault: Some(fault), undo: undo.into(), targets: targets }
+    Row { kind: Kind::OneOff, fault: Some(fault), undo: undo.into(), targets }
 }
 
 fn repair(fault: Fault<Ha>, targets: TargetsMut<'_>) -> Row<'_> {
-    Row { kind: Kind::Repair, fault: Some(fault), undo: None, targets: targets }
+    Row { kind: Kind::Repair, fault: Some(fault), undo: None, targets }
 }
 
 fn operator_command(undo: impl Into<Option<Action>>, targets: TargetsMut<'_>) -> Row<'_> {
-    Row { kind: Kind::Order, fault: None, undo: undo.into(), targets: targets }
+    Row { kind: Kind::Order, fault: None, undo: undo.into(), targets }
 }
 
 impl Action {

@@ -2,6 +2,7 @@
 //!
 //! They are not part of the trace: a process [reports](Explain) them, and only a replay for a figure collects them. A note that
 //! says it all needs no report, because [`Note::decision`](crate::ha::note::Note::decision) converts it.
+#![expect(missing_docs, reason = "an item has a comment only if its name doesn't say enough")]
 
 mod of_note;
 

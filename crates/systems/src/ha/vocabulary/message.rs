@@ -298,7 +298,10 @@ pub enum Message {
     /// A call between two Patroni agents.
     Patroni(crate::ha::patroni::Call),
     /// The operating system has accepted the connection of a health check.
-    Accepted { round: u32 },
+    Accepted {
+        /// The health check's round.
+        round: u32,
+    },
     /// A message of Kubernetes.
     Kubernetes(crate::ha::kubernetes::Message),
     /// Between nodes that run the user's program.

@@ -113,7 +113,10 @@ pub enum AgentNote {
         limit: u32,
     },
     /// The agent restarts the database on the operator's command, which takes at most this long.
-    RestartOrdered { takes_us: Micros },
+    RestartOrdered {
+        /// The longest time that the restart takes.
+        takes_us: Micros,
+    },
     /// The agent exits, and leaves the database running.
     Exited,
     /// The agent has started again, beside a database that is running.
@@ -535,7 +538,14 @@ pub enum Note {
     /// A product's own rules keep this node from becoming master.
     Held(crate::ha::product::Hold),
     /// The fate of a write that was sent to Kafka with `acks=0`. It has no version if it never reached the log.
-    Produced { key: u8, id: RequestId, version: Option<Pos> },
+    Produced {
+        /// The key.
+        key: u8,
+        /// The request.
+        id: RequestId,
+        /// Its position in the log.
+        version: Option<Pos>,
+    },
     /// A pool worker, balancer or proxy refuses new requests, and will exit once those in progress are finished.
     ShuttingDown,
     /// An event in a service's tiers.
@@ -543,7 +553,12 @@ pub enum Note {
     /// The machine has run into a limit of the simulator. There is a note for each request, message or write that it affects.
     LimitReached(Limit),
     /// A write of the user's own value is at this position of the node's log.
-    Logged { id: RequestId, pos: Pos },
+    Logged {
+        /// The request.
+        id: RequestId,
+        /// Its position.
+        pos: Pos,
+    },
     /// An event of Kubernetes.
     Kubernetes(crate::ha::kubernetes::Note),
     /// A decision of a server of the paper's Raft.

@@ -19,6 +19,7 @@ pub enum Topic {
     Forward,
     /// Log entries, and their confirmation.
     Copy,
+    /// An item that an app server stores in the cache, or deletes.
     CacheUpdate,
     /// What else a request may wait for, such as a commit or a read index.
     Serving,
@@ -27,19 +28,24 @@ pub enum Topic {
     KeepAlive,
     /// A Sentinel's check.
     Ping,
+    /// A VRRP advertisement.
     Advert,
     /// The heartbeat of an ensemble's leader.
     LeaderHeartbeat,
     /// A master's heartbeat.
     Heartbeat,
+    /// A health check of a proxy or a load balancer.
     HealthCheck,
     /// Anything else that a healthy system sends all the time.
     Routine,
 
+    /// A pre-vote.
     PreVote,
+    /// A vote.
     Vote,
     /// A question about a node's state, before a decision.
     Survey,
+    /// An order to power a node off.
     Fence,
     /// A command to the manager.
     Order,
@@ -49,8 +55,11 @@ pub enum Topic {
     WatchEvent,
     /// The steps in which a follower joins a new leader: it connects, accepts the epoch, gets the log, and confirms that.
     Join,
+    /// The second step of joining.
     NewEpoch,
+    /// The third step of joining.
     Catchup,
+    /// The last step of joining.
     NewLeader,
     /// The refusal of a leader's message.
     Rejection,

@@ -25,7 +25,10 @@ pub enum Goal {
     /// Accept a connection, which the operating system does even for a frozen process.
     Connect,
     /// Pass a load balancer's health check, which may be deep.
-    Check { deep: bool },
+    Check {
+        /// Whether the check is deep.
+        deep: bool,
+    },
     /// Pass a kubelet's probe.
     Probe(ProbeTarget),
     /// Hold the virtual IP.
@@ -234,7 +237,7 @@ pub enum Rule {
 
 impl Wait {
     /// The goal is reached.
-    pub const NOTHING: Self = Self::Each(Vec::new());
+    pub(crate) const NOTHING: Self = Self::Each(Vec::new());
     /// This process won't reach the goal, and nothing is wrong with it.
     pub const NEVER: Self = Self::Quorum(1, Vec::new());
 

@@ -63,7 +63,7 @@ impl ShardRecorder {
                 Part::Proxy(_) | Part::App(_) => self.promotions.routed_by_proxy(at, to),
                 Part::Balancer(balancer) => self.promotions.routed_by_balancer(at, to, balancer),
                 Part::Client(client_group) => {
-                    self.promotions.routed_by_client(at, to, client_group, self.groups.count())
+                    self.promotions.routed_by_client(at, to, client_group, self.groups.count());
                 }
                 _ => {}
             },

@@ -25,7 +25,7 @@ pub fn cost(lang: Lang, run: &FaultRun) -> String {
             let time = length(lang, us);
             say!(lang, "Finishes within {time}.", "{time}内完成。")
         }
-        _ => say!(lang, "Still not finished after {watched}.", "{watched}后仍未完成。"),
+        Completion::Unfinished => say!(lang, "Still not finished after {watched}.", "{watched}后仍未完成。"),
     });
     let state = match run.outcome {
         Outcome::Unaffected => Some(say!(lang, "No requests fail.", "没有请求失败。")),

@@ -48,7 +48,7 @@ pub(crate) fn note(lang: Lang, actor: &str, note: AgentNote) -> String {
             "{actor} 的数据库没能在启动超时内恢复，于是释放主节点锁。"
         ),
         AgentNote::Lagging { behind, .. } => lagging(lang, actor, behind),
-        _ => say!(lang, "the database on {actor} is running again.", "{actor} 的数据库已恢复运行。"),
+        AgentNote::Started => say!(lang, "the database on {actor} is running again.", "{actor} 的数据库已恢复运行。"),
     }
 }
 

@@ -21,7 +21,7 @@ pub(crate) struct Phrases {
 }
 
 impl Phrases {
-    pub fn of_action(lang: Lang, action: &Action) -> Option<Self> {
+    pub(crate) fn of_action(lang: Lang, action: &Action) -> Option<Self> {
         Self::of(lang, &action.clone().row(ANY, ANY).fault?)
     }
 

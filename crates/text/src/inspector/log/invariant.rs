@@ -105,7 +105,7 @@ mod tests {
         let [a, b] = [0, 1].map(MachineId::from_index);
         let invariant = Invariant::OneLeader { epoch: 4, first: a, second: b };
         let because = Some(Assumption::DiskKeeps(a));
-        let broken = |because| Violation { at: SimTime::from_us(12_000_000), invariant: invariant, because };
+        let broken = |because| Violation { at: SimTime::from_us(12_000_000), invariant, because };
         let explained = violation(Lang::En, &broken(because), 7, &names);
         assert!(explained.starts_with("A and B were both leader in term 4. The protocol assumes"), "{explained}");
         let report = violation(Lang::En, &broken(None), 7, &names);

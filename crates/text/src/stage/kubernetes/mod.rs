@@ -10,7 +10,7 @@ use ha_lab_systems::ha::kubernetes::{ProbeKind, Unschedulable};
 use ha_lab_systems::ha::limits::APPS;
 
 pub(crate) use self::caption::caption;
-pub use self::labels::KubernetesOptions;
+pub(crate) use self::labels::KubernetesOptions;
 pub(crate) use self::log::{command, command_mark, timer};
 pub use self::log::{mark, note};
 pub use self::stage::*;
@@ -47,7 +47,7 @@ pub(crate) fn rule(lang: Lang, rule: KubernetesRule) -> String {
         KubernetesRule::Node => "一个 Kubernetes 节点，例如 node-1".into(),
         KubernetesRule::Pod => "一个 Pod，例如 app-1".into(),
         KubernetesRule::Physical => "其他机器，例如 node-1：Pod 的可用区和网络跟随所在节点，Service 运行在每个节点上".into(),
-        _ => "运行在 Kubernetes 上的服务：请添加 kubernetes: {nodes: 3}".into(),
+        KubernetesRule::NeedsKubernetes => "运行在 Kubernetes 上的服务：请添加 kubernetes: {nodes: 3}".into(),
     }
 }
 

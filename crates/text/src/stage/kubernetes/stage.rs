@@ -53,7 +53,7 @@ pub fn release(lang: Lang, release: Release) -> &'static str {
     match release {
         Release::Crashing => words!(lang, "crashes", "会崩溃"),
         Release::Failing => words!(lang, "fails requests", "请求失败"),
-        _ => words!(lang, "works", "正常"),
+        Release::Working => words!(lang, "works", "正常"),
     }
 }
 

@@ -179,6 +179,6 @@ pub(crate) fn step_error(lang: Lang, error: StepError, names: &Names) -> String 
         StepError::LogFull(most) => say!(lang, "A log can have at most {most} entries.", "一份日志最多 {most} 个条目。"),
         StepError::TooManyMessages(most) => say!(lang, "{most} messages are in flight. Deliver or drop some first.", "已有 {most} 条消息在途，请先投递或丢弃一些。"),
         StepError::Ended => words!(lang, "The run has ended with a violation. Undo a step to go on.", "安全性已被破坏，运行结束。撤销一步才能继续。").into(),
-        _ => words!(lang, "The Raft of the paper has no such step.", "论文版 Raft 没有这个步骤。").into(),
+        StepError::Unsupported(_) => words!(lang, "The Raft of the paper has no such step.", "论文版 Raft 没有这个步骤。").into(),
     }
 }

@@ -30,7 +30,7 @@ pub fn heading(kind: ChartKind, lab: &Lab, link: &Link<Msg>) -> Html {
         ChartKind::Requests if has_only_probes => (s.probes, s.requests_help),
         ChartKind::Requests => (s.requests, s.requests_help),
         ChartKind::Latency => (s.latency, s.latency_help),
-        _ => (s.availability, s.availability_help),
+        ChartKind::Availability => (s.availability, s.availability_help),
     };
     let index = ChartKind::ALL.iter().position(|other| *other == kind).unwrap_or(0);
     let on_choice = link.clone();

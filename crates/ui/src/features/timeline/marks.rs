@@ -55,7 +55,7 @@ fn look(kind: MarkKind) -> (&'static str, Icon) {
         MarkKind::Freeze => ("fault", Icon::Snowflake),
         MarkKind::Breaker => ("", Icon::Bolt),
         MarkKind::Cut => ("fault", Icon::Scissors),
-        _ => ("fault", Icon::Cross),
+        MarkKind::Fault => ("fault", Icon::Cross),
     }
 }
 

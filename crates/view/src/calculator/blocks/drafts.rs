@@ -7,10 +7,10 @@ use crate::calculator::FieldState;
 
 /// The fields of each block that has invalid input. A block appears at most once.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Drafts(Vec<(BlockPath, Vec<FieldState>)>);
+pub(crate) struct Drafts(Vec<(BlockPath, Vec<FieldState>)>);
 
 /// Whether any of the fields is invalid.
-pub fn has_error(entries: &[FieldState]) -> bool {
+pub(crate) fn has_error(entries: &[FieldState]) -> bool {
     entries.iter().any(|entry| entry.wrong.is_some())
 }
 

@@ -190,7 +190,7 @@ impl DiagramLayout {
     }
 
     /// Returns the block that an arrow key selects.
-    pub fn towards(&self, from: &[usize], direction: Direction) -> Option<BlockPath> {
+    pub(crate) fn towards(&self, from: &[usize], direction: Direction) -> Option<BlockPath> {
         let Some(current) = self.shape(from) else { return self.shapes.first().map(|shape| shape.spot.clone()) };
         let inside = |outer: &[usize], inner: &[usize]| inner.len() > outer.len() && inner.starts_with(outer);
         if direction == Direction::Down && current.is_frame {

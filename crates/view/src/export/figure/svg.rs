@@ -57,7 +57,7 @@ impl TextStyle {
 
     /// Right-aligns the text, so that it ends at its position.
     #[must_use]
-    pub const fn to_the_left(self) -> Self {
+    pub(crate) const fn to_the_left(self) -> Self {
         Self { anchor: "end", ..self }
     }
 }

@@ -147,7 +147,7 @@ pub fn ticks(axis: &Axis, apart: f64) -> (Vec<SimTime>, Micros) {
 }
 
 /// Formats a tick's time, with the precision that the interval needs.
-pub fn tick_name(at: SimTime, interval: Micros) -> String {
+pub(crate) fn tick_name(at: SimTime, interval: Micros) -> String {
     let us = at.us();
     let (h, m, s) = (us / 3_600_000_000, us / 60_000_000 % 60, us / 1_000_000 % 60);
     let clock = if h > 0 { format!("{h}:{m:02}:{s:02}") } else { format!("{m:02}:{s:02}") };

@@ -8,7 +8,7 @@ use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::sort;
 
 /// The width of the column of time labels.
-pub const GUTTER: f64 = 79.0;
+pub(crate) const GUTTER: f64 = 79.0;
 /// The same on a narrow screen.
 const NARROW_GUTTER: f64 = 70.0;
 /// The minimum lane width.

@@ -96,7 +96,7 @@ pub struct Message {
 
 impl Message {
     /// Whether the message was lost, held or retransmitted. Such messages are shown even if their category is folded.
-    pub fn is_odd(&self) -> bool {
+    pub(crate) fn is_odd(&self) -> bool {
         matches!(self.fate, Delivery::Held | Delivery::Lost(_)) || self.sent.is_some_and(|(at, _)| at != self.left)
     }
 
@@ -399,7 +399,7 @@ impl MessageLog {
 }
 
 /// Returns an event by its number, if it is in memory.
-pub fn find_event(player: &Player, order: u64) -> Option<&RecordedEvent> {
+pub(crate) fn find_event(player: &Player, order: u64) -> Option<&RecordedEvent> {
     let first = player.buffered_events().next()?.order;
     let in_ring = order.checked_sub(first).and_then(|index| player.buffered_events().nth(index as usize));
     in_ring.or_else(|| {

@@ -36,16 +36,17 @@ mod suggestions;
 #[cfg(test)]
 mod tests;
 
-pub use axis::{Axis, Spacing, tick_name, ticks};
+pub(crate) use axis::tick_name;
+pub use axis::{Axis, Spacing, ticks};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Micros, SimTime};
 pub use hit_test::Hit;
 pub use key_events::{EventKind, Location};
 pub use lanes::Lanes;
-pub use message_log::{Category, Delivery, Message, MessageEnd, MessageLog, find_event};
+pub use message_log::{Category, Delivery, Message, MessageEnd, MessageLog};
 pub use painter::{Painter, Stroke};
 pub use render::{RenderStats, Renderer, colour};
-pub use rows::{FORGOTTEN, Row, Rows};
+pub use rows::{Row, Rows};
 pub use search::{EventRef, ExampleQuery, Filter, Query, Subject, pieces};
 pub use state_history::{LaneState, StateHistory, StateSpan};
 pub use suggestions::{Suggestion, family, piece};
@@ -187,7 +188,7 @@ impl Spacetime {
     }
 
     /// Returns the y coordinate of a time, below all events up to that time.
-    pub fn y_at(&self, at: SimTime) -> f64 {
+    pub(crate) fn y_at(&self, at: SimTime) -> f64 {
         self.axis.y(self.unit_at(at))
     }
 
@@ -236,7 +237,7 @@ impl Spacetime {
     }
 
     /// Shows the last outage with some time around it, or the latest events if there was no outage.
-    pub fn show_last(&mut self, player: &Player) {
+    pub(crate) fn show_last(&mut self, player: &Player) {
         let now = player.now().us();
         let usual = (self.axis.per_px * self.axis.height) as Micros;
         let (from, until) =

@@ -31,7 +31,7 @@ impl Stroke {
 
     /// Sets the opacity.
     #[must_use]
-    pub const fn pale(self, strength: f64) -> Self {
+    pub(crate) const fn pale(self, strength: f64) -> Self {
         Self { strength, ..self }
     }
 }

@@ -67,14 +67,14 @@ fn is_prefix(typed: &str, word: &str) -> bool {
 
 /// Whether `text` has all typed words, in any order. If only one word was typed, even a single letter matches as a
 /// prefix.
-pub fn matches_words(typed: &str, text: &str) -> bool {
+pub(crate) fn matches_words(typed: &str, text: &str) -> bool {
     let (typed, text) = (query_words(typed), words(text));
     let is_in = |typed: &String| text.iter().any(|word| is_prefix(typed, word));
     matches!(&typed[..], [only] if text.iter().any(|word| word.starts_with(only))) || typed.iter().all(is_in)
 }
 
 /// Returns the parses of a phrase into two or more filters, best first. Each parse is a list of indexes into `parts`.
-pub fn parses(typed: &str, parts: &[(Filter, String)]) -> Vec<Vec<usize>> {
+pub(crate) fn parses(typed: &str, parts: &[(Filter, String)]) -> Vec<Vec<usize>> {
     let typed = query_words(typed);
     if typed.len() > MAX_WORDS {
         return Vec::new();

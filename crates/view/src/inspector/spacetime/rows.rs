@@ -21,7 +21,7 @@ pub struct Row {
 }
 
 /// The value of [`Row::folded`] for an unknown number of events that aren't in memory.
-pub const FORGOTTEN: u32 = u32::MAX;
+pub(crate) const FORGOTTEN: u32 = u32::MAX;
 
 /// The shortest run of folded events that has a row. Routine messages lie between nearly all shown ones, and the legend counts them.
 const MIN_FOLD_US: Micros = 500_000;

@@ -125,7 +125,7 @@ impl Query {
     }
 
     /// Whether a key event matches. Key events match only if the query asks for their kind.
-    pub fn finds_turn(&self, record: &RecordedEvent) -> bool {
+    pub(crate) fn finds_turn(&self, record: &RecordedEvent) -> bool {
         let (Some(Subject::Turn(kind)), false) = (self.subject, self.lost) else { return false };
         let location = Location::of(&record.event);
         EventKind::of(record.at, &record.event) == Some(kind)

@@ -68,10 +68,6 @@ impl Draft {
 pub(super) fn mark(step: &mut Step, event: Option<(SimTime, String)>) {
     let is_choice = step.question.is_some() && step.forecast().is_none();
     step.answered_at = event.as_ref().map(|(at, _)| *at).filter(|at| is_choice && *at > step.snapshot.session.now);
-    let marked = event.map(|(_, phrase)| {
-        let mut marked = MarkedEvent::default();
-        marked.phrase = phrase;
-        marked
-    });
+    let marked = event.map(|(_, phrase)| MarkedEvent { phrase, ..MarkedEvent::default() });
     step.marked = marked.into_iter().collect();
 }

@@ -289,7 +289,7 @@ pub fn member_view(player: &Player, id: MachineId) -> MemberView {
 }
 
 /// Returns the distinct pairs of a balancer and a shard owner that it routes to.
-pub fn active_routes(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
+pub(crate) fn active_routes(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
     let all = world.config().layout.balancers.iter().flat_map(|id| routes(world, *id));
     sort::distinct(all.filter(|(_, to)| to.is_some()))
 }

@@ -153,7 +153,7 @@ pub(super) mod tests {
     use crate::stage::layout::{RouterKind, StageLayout};
 
     /// Returns the data nodes' cards.
-    pub fn data_cards(player: &Player) -> Vec<Card> {
+    pub(crate) fn data_cards(player: &Player) -> Vec<Card> {
         let config = player.world().config();
         let stage = StageLayout::new(&config.layout, RouterKind::from(&config.router), 900.0, 500.0);
         View::new(player, &stage, &Names::of(config), Lang::En).data_cards()

@@ -85,7 +85,7 @@ impl NodeView {
     }
 
     /// Returns the role's name for tests, or `none` if there is no process.
-    pub fn role_word(&self) -> &'static str {
+    pub(crate) fn role_word(&self) -> &'static str {
         match self.role {
             Some(Role::Master) => "master",
             Some(Role::SteppingDown) => "stepping-down",
@@ -117,7 +117,7 @@ fn member_role_name(role: Role) -> &'static str {
 }
 
 /// Returns the running timer that a card shows as a bar.
-pub fn countdown(machine: &Machine<Ha>) -> Option<ArmedTimer<Timer>> {
+pub(crate) fn countdown(machine: &Machine<Ha>) -> Option<ArmedTimer<Timer>> {
     let wanted = machine.process()?.countdown()?;
     machine.timers().iter().find(|armed| armed.timer == wanted).copied()
 }
@@ -132,7 +132,7 @@ pub fn nodes(player: &Player) -> Vec<NodeView> {
 }
 
 /// Returns the log that the others are compared with: the master's, or else the most advanced one.
-pub fn leading_log(world: &World<Ha>) -> LogRef<'_> {
+pub(crate) fn leading_log(world: &World<Ha>) -> LogRef<'_> {
     let master = ha_lab_systems::ha::inspect::current_master(world);
     let layout = &world.config().layout;
     let logs = layout.data.iter().chain(&layout.storage).map(|id| log_of(world.machine(*id)));
@@ -317,7 +317,7 @@ pub(crate) fn since_status_change(now: SimTime, id: MachineId, events: &[Recorde
 }
 
 /// Returns where requests are currently routed, as pairs of a balancer, proxy or client group and its target.
-pub fn current_routes(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
+pub(crate) fn current_routes(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
     use ha_lab_systems::ha::NodeKind;
     let (layout, shape) = (&world.config().layout, world.config().shape());
     if !shape.has_roles() {

@@ -61,7 +61,7 @@ pub fn workers(world: &World<Ha>) -> Vec<WorkerView> {
 }
 
 /// Returns every pair of a balancer and a worker that it sends requests to.
-pub fn active_routes(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
+pub(crate) fn active_routes(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
     let data = &world.config().layout.data;
     let routes_of = |(id, balancer): (MachineId, &Balancer)| {
         let targets = balancer.backends().iter().zip(data).filter(|(backend, _)| balancer.sends_to(backend));

@@ -216,7 +216,7 @@ fn special_role(world: &World<Ha>, node: &NodeView, lang: Lang) -> Option<&'stat
 }
 
 /// Returns the elapsed share of a machine's timer, or what is left of the lease of a manager's worker.
-pub fn timer_fill(world: &World<Ha>, id: MachineId) -> f64 {
+pub(crate) fn timer_fill(world: &World<Ha>, id: MachineId) -> f64 {
     let machine = world.machine(id);
     if world.config().shape().is_managed() && world.config().layout.data.contains(&id) {
         let lease = crate::stage::card::cluster::lease_left(world, machine);

@@ -139,7 +139,7 @@ pub struct Flag {
 
 /// Produces the text of the cards on one stage.
 #[derive(Clone, Copy)]
-pub struct CardFormatter<'a> {
+pub(crate) struct CardFormatter<'a> {
     /// The simulator's state.
     pub world: &'a World<Ha>,
     /// The machine names.
@@ -307,4 +307,4 @@ impl CardFormatter<'_> {
 }
 
 /// Below this width, a member's box uses shorter text.
-pub const SLIM: f64 = 140.0;
+pub(crate) const SLIM: f64 = 140.0;

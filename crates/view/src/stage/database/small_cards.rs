@@ -19,7 +19,7 @@ use crate::stage::{Card, Form, HubLabel};
 const NARROW_BALANCER: f64 = 200.0;
 
 /// Returns a short name for how clients find the master.
-pub fn router_name(lang: Lang, router: Router) -> &'static str {
+pub(crate) fn router_name(lang: Lang, router: Router) -> &'static str {
     match router {
         Router::Proxy { .. } => option_name!(lang, proxy),
         Router::Vip => "VIP",

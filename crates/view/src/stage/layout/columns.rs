@@ -57,7 +57,7 @@ const LABEL_WIDTH: (f64, f64) = (104.0, 250.0);
 
 impl Column {
     /// Returns the columns for a stage of this width. The result is wider if they don't fit.
-    pub fn arrange(items: Vec<Item>, width: f64, sizes: &Sizes, home: Home) -> Self {
+    pub(crate) fn arrange(items: Vec<Item>, width: f64, sizes: &Sizes, home: Home) -> Self {
         let mut stage = Self { padding: sizes.margin, own: items.clone(), items, ..Self::default() };
         if stage.items.iter().any(|item| item.side.is_some() || item.zone.is_some()) {
             stage.padding = if sizes.narrow { 4.0 } else { 12.0 };

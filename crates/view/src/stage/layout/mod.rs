@@ -101,7 +101,7 @@ pub struct Hub {
 
 impl Hub {
     /// Whether it is a plain dot, without a label.
-    pub fn is_junction(&self) -> bool {
+    pub(crate) fn is_junction(&self) -> bool {
         self.rect.w <= bands::JUNCTION
     }
 
@@ -174,7 +174,7 @@ impl StageLayout {
     }
 
     /// Like [`new`](Self::new), but also considers names, zones and a partition.
-    pub fn with_options(layout: &Layout, router: RouterKind, size: (f64, f64), options: &StageOptions) -> Self {
+    pub(crate) fn with_options(layout: &Layout, router: RouterKind, size: (f64, f64), options: &StageOptions) -> Self {
         match &options.service {
             Some(plan) => service::fit(layout, plan, size, (1.0, 1.0)).0,
             None => Self::build(layout, router, size, options, false),
@@ -261,7 +261,7 @@ impl StageLayout {
     }
 
     /// Whether two machines are on different sides of a partition.
-    pub fn are_apart(&self, a: MachineId, b: MachineId) -> bool {
+    pub(crate) fn are_apart(&self, a: MachineId, b: MachineId) -> bool {
         matches!((self.side_of(a), self.side_of(b)), (Some(a), Some(b)) if a != b)
     }
 
@@ -335,7 +335,7 @@ impl StageLayout {
 
     /// Returns where traffic between two machines is stopped: in the gap of a partition, or else at the handle of a link
     /// that carries it, preferring a cut link.
-    pub fn cut_point(&self, from: MachineId, to: MachineId, is_cut: impl Fn(&Link) -> bool) -> Option<Point> {
+    pub(crate) fn cut_point(&self, from: MachineId, to: MachineId, is_cut: impl Fn(&Link) -> bool) -> Option<Point> {
         if self.are_apart(from, to) {
             return Some(self.path_to_gap(from, to).at(1.0).0);
         }

@@ -133,8 +133,7 @@ fn a_queue_runs_down_the_stage_if_that_makes_it_larger() {
     let mut player = start(preset("herd-effect").unwrap().json);
     player.seek(SimTime::from_us(5_000_000));
     let names = Names::in_scenario(player.scenario(), player.world().config());
-    let mut drawing = Drawing::default();
-    drawing.cards = Cards::Lock;
+    let drawing = Drawing { cards: Cards::Lock, ..Drawing::default() };
     let is_row = |size| {
         let (stage, _) = fit_lesson(&player, size, options(&player).with_drawing(&player, &names, &drawing));
         stage.places[0].rect.is_level_with(stage.places[1].rect)

@@ -30,7 +30,7 @@ impl WireLabel {
     /// The font size.
     pub const SIZE: f64 = 12.0;
     /// The height of a line.
-    pub const LINE: f64 = 14.0;
+    pub(crate) const LINE: f64 = 14.0;
 }
 
 /// A label that has yet to be placed.

@@ -71,7 +71,7 @@ impl Payload {
             LinkTraffic::Heartbeats => self == Self::Heartbeats,
             LinkTraffic::Monitoring => self == Self::Monitoring,
             LinkTraffic::Watch => self == Self::Watch,
-            _ => matches!(self, Self::CacheLookups | Self::NameLookups),
+            LinkTraffic::Lookups => matches!(self, Self::CacheLookups | Self::NameLookups),
         }
     }
 }
@@ -130,7 +130,7 @@ impl<'a> Roles<'a> {
     }
 
     /// Returns what `from` sends to `to`, or would if `to` were running.
-    pub fn flow(&self, from: MachineId, to: MachineId) -> Option<Flow> {
+    pub(crate) fn flow(&self, from: MachineId, to: MachineId) -> Option<Flow> {
         let config = self.world.config();
         let payload = match (self.part(from), self.part(to)) {
             (Part::Data(_), Part::Data(_)) => self.replication(from, to)?,
@@ -225,7 +225,7 @@ impl<'a> Roles<'a> {
     }
 
     /// Whether a link between two machines is drawn even if it carries nothing, because it may at any moment.
-    pub fn is_on_standby(&self, a: MachineId, b: MachineId) -> bool {
+    pub(crate) fn is_on_standby(&self, a: MachineId, b: MachineId) -> bool {
         let (config, layout) = (self.world.config(), &self.world.config().layout);
         let lacks_master = |machine: MachineId, peers: &[MachineId]| {
             self.runs(machine)

@@ -64,7 +64,7 @@ impl Plan {
             Cards::Lock => vec![1],
             // A heading is words, which minimal cards don't have.
             Cards::Minimal => rows.map(|rows| rows - 1).collect(),
-            _ => rows.collect(),
+            Cards::Full => rows.collect(),
         };
         Some(Self {
             may_be_panel: subset.cards == Cards::Full
@@ -79,7 +79,7 @@ impl Plan {
     }
 
     /// Whether it has any rows.
-    pub fn has_rows(&self) -> bool {
+    pub(crate) fn has_rows(&self) -> bool {
         !self.rows.is_empty()
     }
 
@@ -90,7 +90,7 @@ impl Plan {
     }
 
     /// Returns the widths that a panel may have on a stage, the best first.
-    pub fn panel_widths(stage_width: f64) -> impl Iterator<Item = f64> {
+    pub(crate) fn panel_widths(stage_width: f64) -> impl Iterator<Item = f64> {
         let is_balanced = move |width: f64| width <= (0.39 * stage_width).max(PANEL_WIDTHS[2]);
         PANEL_WIDTHS.into_iter().filter(move |width| is_balanced(*width) && width + BESIDE_PANEL <= stage_width)
     }
@@ -186,7 +186,7 @@ impl Frame {
     }
 
     /// Whether it is a strip, which has only the rows that matter.
-    pub fn is_collapsed(&self) -> bool {
+    pub(crate) fn is_collapsed(&self) -> bool {
         !self.is_panel
     }
 
@@ -198,7 +198,7 @@ impl Frame {
 
 impl Shape {
     /// The least and the most width of a strip.
-    pub const STRIP_WIDTHS: (f64, f64) = (174.0, 660.0);
+    pub(crate) const STRIP_WIDTHS: (f64, f64) = (174.0, 660.0);
 
     /// Returns a strip without members, for a stage of this width.
     pub fn strip(stage_width: f64) -> Self {
@@ -214,7 +214,7 @@ impl Shape {
     }
 
     /// Returns how much lower than usual a strip starts, so that its link to the network can be seen.
-    pub fn clearance(&self) -> f64 {
+    pub(crate) fn clearance(&self) -> f64 {
         if self.has_servers { 0.0 } else { BOX_TAP - 3.0 }
     }
 

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use ha_lab_sim::{Event, Fault, MachineId, Output};
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::message::{Command, Message as AnyMessage};
+use ha_lab_systems::ha::message::Message as AnyMessage;
 use ha_lab_systems::ha::paper_raft::Message;
 
 /// The messages in flight. A sink passes its calls on to this.

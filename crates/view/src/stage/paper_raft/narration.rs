@@ -4,7 +4,7 @@ use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::{Event, Fault, MachineId};
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::message::{Command, Message as AnyMessage};
+use ha_lab_systems::ha::message::Message as AnyMessage;
 use ha_lab_systems::ha::paper_raft::{Message, Note, Role, Rpc, note_of};
 use ha_lab_text::stage::paper_raft::board::{self as say, texts};
 use ha_lab_text::stage::paper_raft::violation;
@@ -124,7 +124,6 @@ fn weight(record: &RecordedEvent) -> Option<u8> {
         },
         Event::Lost { .. } => 1,
         Event::Fault { fault: Fault::DeliverAll, .. } => 0,
-        Event::Fault { fault: Fault::Duplicate { .. }, .. } => 3,
         // The events that follow say more.
         Event::Fault {
             fault: Fault::Command(..) | Fault::Deliver { .. } | Fault::DropMessage { .. } | Fault::Restart(_),

@@ -55,7 +55,7 @@ impl ClusterPlan {
     }
 
     /// Returns a node's least and wanted length in the direction of the requests.
-    pub fn node_lengths(&self, is_upright: bool) -> (f64, f64) {
+    pub(crate) fn node_lengths(&self, is_upright: bool) -> (f64, f64) {
         let most = self.nodes.iter().map(|node| self.pods_on(*node).len()).fold(2, usize::max) as f64;
         if is_upright {
             return (HEIGHTS[2] + most * (HEIGHTS[0] + GAP), HEIGHTS[3] + most * (HEIGHTS[2] + GAP));
@@ -69,12 +69,12 @@ impl ClusterPlan {
         if self.is_beside { (PANEL_WIDTH, 0.0) } else { (0.0, STRIP_HEIGHT) }
     }
 
-    pub fn panel_height(&self) -> f64 {
+    pub(crate) fn panel_height(&self) -> f64 {
         HEIGHTS[3] + (self.nodes.len() + 1) as f64 * ROW_HEIGHT + 16.0
     }
 
     /// Adds the seats of the pods and the control plane to those of a grid of this size. A machine without a pod has an empty card.
-    pub fn add_seats(&self, seats: &mut Vec<Seat>, (width, height): (f64, f64), is_upright: bool) {
+    pub(crate) fn add_seats(&self, seats: &mut Vec<Seat>, (width, height): (f64, f64), is_upright: bool) {
         let Some(first) = seats.iter().find(|seat| seat.machine == self.nodes[0]).copied() else { return };
         for node in seats.clone().into_iter().filter(|seat| self.nodes.contains(&seat.machine)) {
             let pods = self.pods_on(node.machine);

@@ -43,7 +43,7 @@ pub struct Moving {
 
 /// Returns the messages to draw at this playback speed. With `reduced_motion`, requests are left out, and other messages make
 /// three stops instead of gliding.
-pub fn moving(player: &Player, stage: &StageLayout, speed_permille: u32, reduced_motion: bool) -> Vec<Moving> {
+pub(crate) fn moving(player: &Player, stage: &StageLayout, speed_permille: u32, reduced_motion: bool) -> Vec<Moving> {
     let Some(service) = stage.service.as_deref().filter(|_| speed_permille <= MAX_SPEED_PERMILLE) else {
         return Vec::new();
     };

@@ -111,12 +111,12 @@ impl<'a> Grid<'a> {
     }
 
     /// Whether one card stands for several machines of this cell.
-    pub fn is_collapsed(&self, column: usize, band: usize) -> bool {
+    pub(crate) fn is_collapsed(&self, column: usize, band: usize) -> bool {
         self.cards[column][band] == 1 && self.machines(column, band).len() > 1
     }
 
     /// Whether any cards are behind each other.
-    pub fn is_deep(&self) -> bool {
+    pub(crate) fn is_deep(&self) -> bool {
         (0..self.plan.columns.len()).any(|column| self.depth(column) > 1)
     }
 
@@ -126,7 +126,7 @@ impl<'a> Grid<'a> {
     }
 
     /// Returns the number of boxes in a column outside the zones, and how many of them are side by side. The slider is one of them.
-    pub fn outside_boxes(&self, column: usize) -> (usize, usize) {
+    pub(crate) fn outside_boxes(&self, column: usize) -> (usize, usize) {
         let count = self.plan.columns[column].machines.len() + usize::from(column == 0);
         (count, if self.measures.is_upright { count.min(self.max_rows).min(3) } else { count })
     }
@@ -142,7 +142,7 @@ impl<'a> Grid<'a> {
     }
 
     /// Returns the distance between two cards that are behind each other. The database's have links between them.
-    pub fn depth_gap(&self, column: usize) -> f64 {
+    pub(crate) fn depth_gap(&self, column: usize) -> f64 {
         if self.measures.is_dense() {
             return self.measures.column_gap.0;
         }
@@ -153,7 +153,7 @@ impl<'a> Grid<'a> {
         self.plan.columns[column].machines.iter().any(|machine| self.plan.open.contains(machine))
     }
 
-    pub fn least_card(&self, column: usize) -> f64 {
+    pub(crate) fn least_card(&self, column: usize) -> f64 {
         let plan = &self.plan.columns[column];
         match (self.measures.is_upright, plan.is_failover) {
             _ if let Some((least, _)) = self.node_lengths(column) => least,
@@ -170,7 +170,7 @@ impl<'a> Grid<'a> {
     }
 
     /// Returns the space above a band's cards for the name of its zone.
-    pub fn label_row(&self, band: usize) -> f64 {
+    pub(crate) fn label_row(&self, band: usize) -> f64 {
         if band < self.plan.zones.len() { self.measures.label_row } else { 0.0 }
     }
 
@@ -181,7 +181,7 @@ impl<'a> Grid<'a> {
     }
 
     /// Whether the buttons that add a tier or a zone are in the top right corner, instead of below the stage.
-    pub fn adds_in_corner(&self) -> bool {
+    pub(crate) fn adds_in_corner(&self) -> bool {
         !self.measures.is_upright && self.measures.label > 0.0
     }
 
@@ -195,12 +195,12 @@ impl<'a> Grid<'a> {
     }
 
     /// Returns the number of rows of zone links below the stage. Only an upright stage has them there.
-    pub fn link_rows(&self) -> usize {
+    pub(crate) fn link_rows(&self) -> usize {
         let zones = self.plan.zones.len();
         if self.measures.is_upright { (zones * zones.saturating_sub(1) / 2).div_ceil(self.links_per_row()) } else { 0 }
     }
 
-    pub fn links_per_row(&self) -> usize {
+    pub(crate) fn links_per_row(&self) -> usize {
         if self.measures.is_dense() && self.plan.zones.len() > 2 { 3 } else { 2 }
     }
 
@@ -244,7 +244,7 @@ impl<'a> Grid<'a> {
         before + self.bands_length(card).max(self.clients_length(card)) + after
     }
 
-    pub fn least_size(&self) -> (f64, f64) {
+    pub(crate) fn least_size(&self) -> (f64, f64) {
         let (along, across) = (self.least_along(), self.least_across());
         let (width, height) = if self.measures.is_upright { (across, along) } else { (along, across) };
         let panel =
@@ -284,7 +284,7 @@ impl<'a> Grid<'a> {
     }
 
     /// Returns the size at which the cards show all their mechanisms.
-    pub fn size_with_mechanisms(&self) -> (f64, f64) {
+    pub(crate) fn size_with_mechanisms(&self) -> (f64, f64) {
         let along: f64 =
             (0..self.plan.columns.len()).map(|column| self.depth(column) as f64 * self.wanted_growth(column)).sum();
         let across: f64 = (0..self.rows.len()).map(|band| self.wanted_band_growth(band)).sum();
@@ -293,7 +293,7 @@ impl<'a> Grid<'a> {
     }
 
     /// Returns the height that the stage takes if it may have any.
-    pub fn roomy_height(&self) -> f64 {
+    pub(crate) fn roomy_height(&self) -> f64 {
         self.size_with_mechanisms().1 + if self.measures.is_upright { 0.0 } else { 48.0 }
     }
 

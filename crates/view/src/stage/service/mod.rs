@@ -20,7 +20,8 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::service::Tier;
 
 pub(crate) use self::fit::fit;
-pub use self::flow::{Moving, moving};
+pub use self::flow::Moving;
+pub(crate) use self::flow::moving;
 pub use self::gauge_choice::GaugeChoice;
 pub(super) use self::picture::picture;
 pub use self::picture::{Heading, Label, Load, Tiers, Zone, ZoneLink};

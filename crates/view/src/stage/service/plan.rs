@@ -92,12 +92,12 @@ pub(super) struct ColumnPlan {
 
 impl ColumnPlan {
     /// Whether its machines are Kubernetes nodes.
-    pub fn has_pods(&self) -> bool {
+    pub(crate) fn has_pods(&self) -> bool {
         matches!(self.part, Part::KubernetesNode(_))
     }
 
     /// Returns the height at which its cards show everything.
-    pub fn card_height(&self) -> f64 {
+    pub(crate) fn card_height(&self) -> f64 {
         if self.has_pods() {
             NODE_HEIGHT
         } else if self.part == Part::KubernetesService || self.mechanisms.iter().any(|mechanism| mechanism.has_marks())

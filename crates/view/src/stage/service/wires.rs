@@ -65,7 +65,7 @@ impl Router {
     }
 
     /// Returns the first machine of a machine's bundle, or else the machine.
-    pub fn first_of_bundle(&self, machine: MachineId) -> MachineId {
+    pub(crate) fn first_of_bundle(&self, machine: MachineId) -> MachineId {
         let port = self.seat(machine).map(|seat| seat.port);
         self.seats.iter().find(|seat| Some(seat.port) == port && !seat.is_pod).map_or(machine, |seat| seat.machine)
     }

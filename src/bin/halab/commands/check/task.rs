@@ -23,7 +23,7 @@ pub fn check(number: usize, step: &Step, progress: &Progress) -> Vec<Finding> {
         TaskCheck::Solved(at) => {
             (true, tr!("The task's solution meets the goal at {}.", "任务的解法在 {} 达到目标。", clock(at.us())))
         }
-        _ => (
+        TaskCheck::Missed => (
             false,
             tr!(
                 "The task's solution misses the goal, or takes too many actions.",

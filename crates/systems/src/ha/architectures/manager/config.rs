@@ -184,7 +184,7 @@ impl EnsembleConfig {
     }
 
     /// Whether a watch is a stream that shows every change (etcd), or fires once and has to be set again (ZooKeeper).
-    pub fn watches_stream(&self) -> bool {
+    pub(crate) fn watches_stream(&self) -> bool {
         self.is_like_etcd()
     }
 }

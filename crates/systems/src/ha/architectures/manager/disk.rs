@@ -67,7 +67,7 @@ impl MemberDisk {
     ///
     /// The server's previous disk may have held votes and acknowledgements that this one lacks. It therefore starts
     /// from the ensemble's current state: it follows no older leader, and votes for no candidate with a shorter log.
-    pub fn to_be_added(config: &Config, server: MachineId, status: EnsembleStatus) -> Self {
+    pub(crate) fn to_be_added(config: &Config, server: MachineId, status: EnsembleStatus) -> Self {
         let state = Rc::new(State::provision(config));
         if let Some(Protocol::Zab(options)) = config.ensemble().map(|ensemble| ensemble.protocol) {
             let bits = if status.members == 0 { options.members.bits() } else { status.members };

@@ -109,7 +109,7 @@ impl State {
     }
 
     /// Applies the registry command at `pos`.
-    pub fn carry_out(&mut self, pos: Pos, logged: LoggedCommand) -> Outcome {
+    pub(crate) fn carry_out(&mut self, pos: Pos, logged: LoggedCommand) -> Outcome {
         self.applied = pos.index;
         if let RegistryCommand::Tree { by: session, op } = logged.order {
             return self.change_tree(pos, session, op);

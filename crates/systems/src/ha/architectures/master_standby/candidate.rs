@@ -236,7 +236,7 @@ impl DataNode {
     }
 
     /// Returns how this node would answer a vote request now, for inspection.
-    pub fn would_say(&self, candidate: MachineId, request: VoteRequest) -> Refusal {
+    pub(crate) fn would_say(&self, candidate: MachineId, request: VoteRequest) -> Refusal {
         self.voter.consider(&self.config, candidate, request, self.respondent())
     }
 

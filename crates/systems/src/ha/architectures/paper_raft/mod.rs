@@ -15,7 +15,7 @@ pub use ha_lab_consensus::paper::{
 use ha_lab_consensus::paper::{Effect, Input as ServerInput};
 use ha_lab_sim::{Event, Input, MachineId, Outbox, World};
 
-pub use self::options::{MAX_GIVEN_ENTRIES, MAX_GIVEN_TERM, PaperRaft, SafetyRule};
+pub use self::options::{PaperRaft, SafetyRule};
 use crate::ha::config::SystemKind;
 use crate::ha::manager::raft;
 use crate::ha::message::{Brief, Command, Kind, Timer};

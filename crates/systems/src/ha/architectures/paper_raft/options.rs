@@ -8,9 +8,9 @@ use crate::ha::action::Target;
 use crate::ha::options::{Field, HOUR, HasOptions, MS, count, flag, length, ms, up_to};
 
 /// The most entries in a log at the start.
-pub const MAX_GIVEN_ENTRIES: usize = 32;
+pub(crate) const MAX_GIVEN_ENTRIES: usize = 32;
 /// The highest term at the start.
-pub const MAX_GIVEN_TERM: u32 = 999;
+pub(crate) const MAX_GIVEN_TERM: u32 = 999;
 
 /// Raft as in figure 2 of its paper, without clients, probes or any of etcd's additions.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

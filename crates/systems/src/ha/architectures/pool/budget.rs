@@ -57,7 +57,7 @@ impl RetryTokens {
     }
 
     /// Deposits a request's share. Returns true if retries were stopped and now resume.
-    pub fn deposit(&mut self) -> bool {
+    pub(crate) fn deposit(&mut self) -> bool {
         let max_milli = u32::from(self.budget.burst) * 1_000;
         self.milli = self.milli.saturating_add(self.budget.share_permille).min(max_milli);
         let resumes = self.exhausted && self.milli > 0 && self.milli * 2 >= max_milli;
@@ -66,7 +66,7 @@ impl RetryTokens {
     }
 
     /// Asks for a retry.
-    pub fn withdraw(&mut self) -> Grant {
+    pub(crate) fn withdraw(&mut self) -> Grant {
         if self.has_one() {
             self.milli -= 1_000;
             return Grant::Given;
@@ -75,7 +75,7 @@ impl RetryTokens {
     }
 
     /// Whether a retry could be made now.
-    pub fn has_one(self) -> bool {
+    pub(crate) fn has_one(self) -> bool {
         self.milli >= 1_000
     }
 

@@ -57,7 +57,7 @@ impl PoolConfig {
     }
 
     /// Returns how many requests `workers` workers can serve in `in_us`, in thousandths.
-    pub fn capacity_milli(&self, workers: usize, in_us: Micros) -> u64 {
+    pub(crate) fn capacity_milli(&self, workers: usize, in_us: Micros) -> u64 {
         let servers = workers as u64 * u64::from(self.worker.servers);
         servers * 1_000 * in_us / self.worker.service_us.max(1)
     }

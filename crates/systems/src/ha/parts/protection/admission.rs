@@ -33,7 +33,7 @@ impl<J> Admission<J> {
     }
 
     /// Changes the limits. Jobs that exceed the new ones stay, and a bucket with another rate starts full.
-    pub fn set_limits(&mut self, capacity: u16, queue: u16, rate_limit: Option<RateLimit>) {
+    pub(crate) fn set_limits(&mut self, capacity: u16, queue: u16, rate_limit: Option<RateLimit>) {
         (self.capacity, self.queue) = (capacity, queue);
         if self.limiter.as_ref().map(TokenBucket::limit) != rate_limit {
             self.limiter = rate_limit.map(TokenBucket::new);

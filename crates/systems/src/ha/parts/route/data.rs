@@ -124,7 +124,7 @@ impl DataRoute {
         }))
     }
 
-    pub fn set_timeout(&mut self, timeout_us: Micros) {
+    pub(crate) fn set_timeout(&mut self, timeout_us: Micros) {
         self.timeout_us = timeout_us;
     }
 

@@ -29,7 +29,7 @@ impl Nearby {
         self.failed |= 1 << machine.index();
     }
 
-    pub fn passed_check(&mut self, machine: MachineId) {
+    pub(crate) fn passed_check(&mut self, machine: MachineId) {
         self.failed &= !(1 << machine.index());
     }
 

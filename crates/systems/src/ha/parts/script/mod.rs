@@ -2,6 +2,7 @@
 //!
 //! The host [installs](install) an interpreter, so that this crate doesn't contain one. A call is a pure function of the source, the
 //! [`Call`] and the [`Memory`]. `master_standby/scripted` carries out its [`Effect`]s.
+#![expect(missing_docs, reason = "an item has a comment only if its name doesn't say enough")]
 
 mod message;
 mod note;

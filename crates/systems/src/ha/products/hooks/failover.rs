@@ -4,14 +4,15 @@ use ha_lab_sim::{LocalTime, Micros, Outbox};
 
 use crate::ha::master_standby::{Candidate, DataNode, Master};
 pub use crate::ha::products::group_replication::expel_detection;
-pub use crate::ha::products::mysql::monitor::{deferral, defers};
+pub use crate::ha::products::mysql::monitor::deferral;
+pub(crate) use crate::ha::products::mysql::monitor::defers;
 use crate::ha::products::patroni::postgresql;
 use crate::ha::products::{group_replication, kafka, mha, mysql, orchestrator};
 use crate::ha::system::Ha;
 use crate::ha::wait::Wait;
 
 /// Called on a standby whose failure detector has timed out.
-pub fn master_timed_out(node: &mut DataNode) {
+pub(crate) fn master_timed_out(node: &mut DataNode) {
     group_replication::expel_master(node);
 }
 
@@ -21,12 +22,12 @@ pub fn master_stopped(node: &mut DataNode, master: usize) {
 }
 
 /// Returns how much longer than usual a standby waits before its election.
-pub fn election_delay_us(node: &DataNode) -> Micros {
+pub(crate) fn election_delay_us(node: &DataNode) -> Micros {
     group_replication::view_change_us(node)
 }
 
 /// Called before each round of an election.
-pub fn round_begins(node: &mut DataNode, now: LocalTime) {
+pub(crate) fn round_begins(node: &mut DataNode, now: LocalTime) {
     node.products.orchestrator.expire(now);
 }
 
@@ -37,22 +38,22 @@ pub fn electorate(node: &DataNode) -> Option<(u8, usize)> {
 }
 
 /// Whether a witness takes no part.
-pub fn ignores_witness(node: &DataNode) -> bool {
+pub(crate) fn ignores_witness(node: &DataNode) -> bool {
     group_replication::runs(&node.config)
 }
 
 /// Whether a round goes on although it has a majority.
-pub fn needs_more_votes(node: &DataNode, candidate: &Candidate) -> bool {
+pub(crate) fn needs_more_votes(node: &DataNode, candidate: &Candidate) -> bool {
     mha::dead_replica(node, candidate).is_some()
 }
 
 /// Called when a round has failed. Returns whether no other follows.
-pub fn aborts_failover(node: &mut DataNode, candidate: &Candidate, out: &mut Outbox<Ha>) -> bool {
+pub(crate) fn aborts_failover(node: &mut DataNode, candidate: &Candidate, out: &mut Outbox<Ha>) -> bool {
     mha::aborts_failover(node, candidate, out)
 }
 
 /// Returns what a candidate can wait for instead of the votes of a majority.
-pub fn wait_without_majority(node: &DataNode) -> Wait {
+pub(crate) fn wait_without_majority(node: &DataNode) -> Wait {
     orchestrator::wait_for_report(node)
 }
 
@@ -62,7 +63,7 @@ pub fn elected(node: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
 }
 
 /// Called when a manager has made the node the owner. Returns whether it needs no promotion.
-pub fn resumes_as_master(node: &mut DataNode) -> bool {
+pub(crate) fn resumes_as_master(node: &mut DataNode) -> bool {
     postgresql::resumes_as_primary(node)
 }
 
@@ -75,7 +76,7 @@ pub fn became_master(node: &mut DataNode, out: &mut Outbox<Ha>) {
 }
 
 /// Whether the target of a switchover is ready.
-pub fn may_hand_over(node: &DataNode, master: &Master, to: usize) -> Option<bool> {
+pub(crate) fn may_hand_over(node: &DataNode, master: &Master, to: usize) -> Option<bool> {
     kafka::isr::may_hand_over(node, master, to)
 }
 

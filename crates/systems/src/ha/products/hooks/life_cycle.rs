@@ -24,7 +24,7 @@ pub fn start(node: &mut DataNode, now: LocalTime, first: bool, out: &mut Outbox<
 }
 
 /// Called before the node handles an input. Returns whether a product has handled it instead.
-pub fn takes_input(node: &mut DataNode, now: LocalTime, input: &Input<Ha>, out: &mut Outbox<Ha>) -> bool {
+pub(crate) fn takes_input(node: &mut DataNode, now: LocalTime, input: &Input<Ha>, out: &mut Outbox<Ha>) -> bool {
     match input {
         Input::Message { from, body, .. } => return takes_message(node, now, *from, body, out),
         Input::Opened { peer } => redis::shutdown::connection_opened(node, *peer),
@@ -64,12 +64,12 @@ fn takes_message(node: &mut DataNode, now: LocalTime, from: MachineId, body: &Me
 }
 
 /// Whether the node fails health checks although it works.
-pub fn fails_checks(node: &DataNode) -> bool {
+pub(crate) fn fails_checks(node: &DataNode) -> bool {
     mysql::topology::is_replaced(node)
 }
 
 /// Called when an orderly stop begins. Returns whether the product has set the stop's timer.
-pub fn begins_stop(node: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) -> bool {
+pub(crate) fn begins_stop(node: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) -> bool {
     if redis::shutdown::awaits_offsets(node) {
         redis::shutdown::await_offsets(node, now, out);
     } else if mysql::shutdown::has_dump_threads(node) {
@@ -81,17 +81,17 @@ pub fn begins_stop(node: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) ->
 }
 
 /// Called when the stop's timer fires. Returns whether the product has set it again.
-pub fn extends_stop(node: &DataNode, now: LocalTime, out: &mut Outbox<Ha>) -> bool {
+pub(crate) fn extends_stop(node: &DataNode, now: LocalTime, out: &mut Outbox<Ha>) -> bool {
     redis::shutdown::awaits_offsets_again(node, now, out)
 }
 
 /// Whether a stop ends the clients' sessions at once.
-pub fn stop_ends_sessions(node: &DataNode) -> bool {
+pub(crate) fn stop_ends_sessions(node: &DataNode) -> bool {
     node.config.has_external_monitor() || group_replication::runs(&node.config) || node.config.agent().is_some()
 }
 
 /// Whether a stop has nothing left to wait for.
-pub fn may_exit(node: &DataNode) -> Option<bool> {
+pub(crate) fn may_exit(node: &DataNode) -> Option<bool> {
     if node.config.has_external_monitor() {
         Some(!mysql::shutdown::has_dump_threads(node))
     } else if group_replication::runs(&node.config) {
@@ -102,11 +102,11 @@ pub fn may_exit(node: &DataNode) -> Option<bool> {
 }
 
 /// Called when the node is about to exit. Returns whether it has to wait for its disk first.
-pub fn delays_exit(node: &mut DataNode, is_timer: bool, out: &mut Outbox<Ha>) -> bool {
+pub(crate) fn delays_exit(node: &mut DataNode, is_timer: bool, out: &mut Outbox<Ha>) -> bool {
     !redis::persistence::persist_at_exit(node, is_timer, out)
 }
 
 /// Whether the others get no announcement of a stop. Sentinels and external monitors only see their checks fail.
-pub fn stops_unannounced(node: &DataNode, now: LocalTime) -> bool {
+pub(crate) fn stops_unannounced(node: &DataNode, now: LocalTime) -> bool {
     node.has_sentinels() || node.config.monitor().is_some() || group_replication::lacks_group_majority(node, now)
 }

@@ -23,7 +23,7 @@ use crate::ha::topic::Topic;
 
 /// The state that each product keeps in a data node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct ProductStates {
+pub(crate) struct ProductStates {
     pub(super) kafka: kafka::Replica,
     pub(super) mysql: mysql::Server,
     pub(super) orchestrator: orchestrator::Report,

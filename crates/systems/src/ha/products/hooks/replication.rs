@@ -7,7 +7,7 @@ use crate::ha::master_standby::{DataNode, Master};
 use crate::ha::message::{Entry, Pos, RequestId};
 use crate::ha::parts::voter::AfterSync;
 use crate::ha::parts::write_quorum::Confirmations;
-pub use crate::ha::products::kafka::isr::{announced_commit, settled_index};
+pub(crate) use crate::ha::products::kafka::isr::{announced_commit, settled_index};
 use crate::ha::products::patroni::postgresql;
 use crate::ha::products::{group_replication, kafka, mysql, redis};
 use crate::ha::system::Ha;
@@ -23,13 +23,13 @@ pub fn connects(node: &mut DataNode) {
 }
 
 /// Called on the master when a standby connects.
-pub fn standby_connected(node: &DataNode, now: LocalTime, standby: usize, out: &mut Outbox<Ha>) {
+pub(crate) fn standby_connected(node: &DataNode, now: LocalTime, standby: usize, out: &mut Outbox<Ha>) {
     mysql::monitor::share_cooldown(node, now, node.config.layout.data[standby], out);
     redis::psync::refuse_partial_resync(node, standby, out);
 }
 
 /// Called on a standby whose connection to the master has closed.
-pub fn disconnected(node: &mut DataNode, now: LocalTime, reason: CloseReason, out: &mut Outbox<Ha>) {
+pub(crate) fn disconnected(node: &mut DataNode, now: LocalTime, reason: CloseReason, out: &mut Outbox<Ha>) {
     if node.has_sentinels() {
         redis::role::link_lost(node, now);
     } else if reason != CloseReason::TimedOut {
@@ -40,7 +40,7 @@ pub fn disconnected(node: &mut DataNode, now: LocalTime, reason: CloseReason, ou
 // ---- the log -----------------------------------------------------------------------------------------
 
 /// Called on a standby that accepts the master's entries, or its snapshot.
-pub fn accepts_data(node: &mut DataNode, is_snapshot: bool) {
+pub(crate) fn accepts_data(node: &mut DataNode, is_snapshot: bool) {
     redis::psync::adopt_id(node);
     if is_snapshot {
         redis::persistence::snapshot_received(node);
@@ -48,7 +48,7 @@ pub fn accepts_data(node: &mut DataNode, is_snapshot: bool) {
 }
 
 /// Called when entries have been added to the log, or have `replaced` others. Returns whether they stay off the disk.
-pub fn keeps_in_memory(node: &mut DataNode, entries: &[Entry], replaced: bool, out: &mut Outbox<Ha>) -> bool {
+pub(crate) fn keeps_in_memory(node: &mut DataNode, entries: &[Entry], replaced: bool, out: &mut Outbox<Ha>) -> bool {
     let has_only_snapshots = redis::persistence::has_only_snapshots(node);
     if has_only_snapshots {
         redis::persistence::keep_in_memory(node, entries, replaced, out);
@@ -57,7 +57,7 @@ pub fn keeps_in_memory(node: &mut DataNode, entries: &[Entry], replaced: bool, o
 }
 
 /// Called to write the data again after the disk has failed. Returns whether the product has done that.
-pub fn rewrites_data(node: &mut DataNode, out: &mut Outbox<Ha>) -> bool {
+pub(crate) fn rewrites_data(node: &mut DataNode, out: &mut Outbox<Ha>) -> bool {
     let has_only_snapshots = redis::persistence::has_only_snapshots(node);
     if has_only_snapshots {
         redis::persistence::write_snapshot(node, AfterSync::Recovered(node.log.last_index()), out);
@@ -82,46 +82,46 @@ pub fn confirmations(node: &DataNode, master: &Master) -> Option<Confirmations> 
 }
 
 /// Called on the master when a standby has confirmed entries.
-pub fn standby_confirmed(node: &mut DataNode, standby: usize) {
+pub(crate) fn standby_confirmed(node: &mut DataNode, standby: usize) {
     redis::psync::replica_synced(node, standby);
     kafka::isr::advance_high_watermark(node);
 }
 
 /// Returns how much longer the master waits for a standby, if the replication timeout ends at this time.
-pub fn extra_timeout_us(node: &DataNode, at: LocalTime) -> Option<Micros> {
+pub(crate) fn extra_timeout_us(node: &DataNode, at: LocalTime) -> Option<Micros> {
     kafka::isr::until_lag_check_us(node, at)
 }
 
 // ---- the in-sync set ---------------------------------------------------------------------------------
 
 /// Whether the master needs replies to its heartbeats, to know which nodes are up.
-pub fn tracks_members(config: &Config) -> bool {
+pub(crate) fn tracks_members(config: &Config) -> bool {
     group_replication::runs(config) || config.has_unawaited_isr()
 }
 
 /// Whether the master no longer sends heartbeats.
-pub fn skips_heartbeat(node: &DataNode, now: LocalTime) -> bool {
+pub(crate) fn skips_heartbeat(node: &DataNode, now: LocalTime) -> bool {
     mysql::shutdown::fails_monitor_checks(node, now)
 }
 
 /// Called on the master in each heartbeat interval.
-pub fn check_members(node: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
+pub(crate) fn check_members(node: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
     group_replication::check_group(node, now, out);
     kafka::isr::check_isr(node, now, out);
 }
 
 /// Whether an agent chooses the synchronous standbys, so that the node changes no in-sync set.
-pub fn agent_sets_standbys(node: &DataNode) -> bool {
+pub(crate) fn agent_sets_standbys(node: &DataNode) -> bool {
     postgresql::confirmations(node).is_some()
 }
 
 /// Whether the product maintains the in-sync set, so that there is no replication timeout.
-pub fn owns_in_sync_set(node: &DataNode) -> bool {
+pub(crate) fn owns_in_sync_set(node: &DataNode) -> bool {
     agent_sets_standbys(node) || group_replication::runs(&node.config)
 }
 
 /// Called on the master when a standby has made progress or is gone. Returns whether the product maintains the in-sync set.
-pub fn updates_in_sync_set(node: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) -> bool {
+pub(crate) fn updates_in_sync_set(node: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) -> bool {
     if group_replication::runs(&node.config) && !agent_sets_standbys(node) {
         group_replication::update_group(node, now, out);
     }

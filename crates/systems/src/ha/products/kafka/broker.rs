@@ -24,7 +24,7 @@ const CONTROLLED_SHUTDOWN_US: Micros = 300_000_000;
 
 /// The state that a worker has as a broker.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Broker {
+pub(crate) struct Broker {
     is_starting: bool,
 }
 
@@ -76,6 +76,6 @@ impl Broker {
 
 /// Returns the time limit of a controlled shutdown, if the workers are brokers. A broker waits for no follower: it serves
 /// until the controller answers, which moves its partitions at once (`handleBrokerInControlledShutdown`).
-pub fn controlled_shutdown_us(config: &Config) -> Option<Micros> {
+pub(crate) fn controlled_shutdown_us(config: &Config) -> Option<Micros> {
     runs(config).then_some(CONTROLLED_SHUTDOWN_US)
 }

@@ -9,7 +9,7 @@ use crate::ha::entry::InSync;
 
 /// The state that the registry has as Kafka's metadata.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Controller {
+pub(crate) struct Controller {
     /// The number of brokers over which the partitions' replicas were first assigned.
     brokers: u8,
 }
@@ -31,12 +31,12 @@ impl Controller {
 }
 
 /// Whether a broker that has lost its disk stays in an ISR. The last member does.
-pub fn stays_in_isr(isr: InSync, broker: u8) -> bool {
+pub(crate) fn stays_in_isr(isr: InSync, broker: u8) -> bool {
     isr.members == 1 << broker
 }
 
 /// Whether this is Kafka, whose controller refuses a second process with a live broker's ID
 /// (`ClusterControlManager.registerBroker`).
-pub fn refuses_duplicate_ids(config: &Config) -> bool {
+pub(crate) fn refuses_duplicate_ids(config: &Config) -> bool {
     runs(config)
 }

@@ -31,7 +31,7 @@ fn max_lag_us(replica: &DataNode) -> Micros {
 
 /// Returns the time until a Kafka leader next looks for followers that lag, or `None` if it does in this heartbeat interval.
 /// The `isr-expiration` task runs every half `replica.lag.time.max.ms`.
-pub fn until_lag_check_us(replica: &DataNode, now: LocalTime) -> Option<Micros> {
+pub(crate) fn until_lag_check_us(replica: &DataNode, now: LocalTime) -> Option<Micros> {
     let period_us = max_lag_us(replica) / 2;
     let since_us = now.us().checked_rem(period_us).filter(|_| runs(&replica.config))?;
     (since_us >= replica.config.nodes.detection.heartbeat_us).then_some(period_us - since_us)
@@ -39,12 +39,12 @@ pub fn until_lag_check_us(replica: &DataNode, now: LocalTime) -> Option<Micros> 
 
 /// Whether a Kafka leader may hand over to a follower now. The controller elects any member of the ISR, whatever it still lacks
 /// (`PartitionChangeBuilder`).
-pub fn may_hand_over(replica: &DataNode, leader: &Master, to: usize) -> Option<bool> {
+pub(crate) fn may_hand_over(replica: &DataNode, leader: &Master, to: usize) -> Option<bool> {
     runs(&replica.config).then(|| leader.in_sync.has(to))
 }
 
 /// Starts a new leader's high watermark at what it was told as a follower.
-pub fn inherit_high_watermark(replica: &mut DataNode) {
+pub(crate) fn inherit_high_watermark(replica: &mut DataNode) {
     replica.products.kafka.high_watermark = replica.committed;
 }
 
@@ -59,12 +59,12 @@ fn readable_index(replica: &DataNode) -> u32 {
 }
 
 /// Returns the commit index that the standbys are told. Kafka's followers get the high watermark.
-pub fn announced_commit(replica: &DataNode) -> u32 {
+pub(crate) fn announced_commit(replica: &DataNode) -> u32 {
     if replica.config.has_unawaited_isr() { replica.products.kafka.high_watermark } else { replica.committed }
 }
 
 /// Raises the high watermark to what the whole ISR has, unless the ISR is smaller than `min.insync.replicas`.
-pub fn advance_high_watermark(replica: &mut DataNode) {
+pub(crate) fn advance_high_watermark(replica: &mut DataNode) {
     let Some(master) = replica.as_master().filter(|_| replica.config.has_unawaited_isr()) else { return };
     let minimum = replica.config.cluster().map_or(0, |cluster| cluster.workers.min_in_sync);
     if master.in_sync.members.count_ones() < minimum.into() {
@@ -77,7 +77,7 @@ pub fn advance_high_watermark(replica: &mut DataNode) {
 
 /// Returns the last index that may be compacted, as far as commits go. Reads need the data as of the high watermark, so a broker
 /// keeps the entries after it, up to a limit.
-pub fn settled_index(replica: &DataNode) -> u32 {
+pub(crate) fn settled_index(replica: &DataNode) -> u32 {
     if !replica.config.has_unawaited_isr() {
         return replica.committed;
     }
@@ -85,7 +85,7 @@ pub fn settled_index(replica: &DataNode) -> u32 {
 }
 
 /// Returns the version of a key that a read gets. It is too new if the log has been compacted past the high watermark.
-pub fn readable_version(replica: &DataNode, id: RequestId, key: u8, out: &mut Outbox<Ha>) -> Pos {
+pub(crate) fn readable_version(replica: &DataNode, id: RequestId, key: u8, out: &mut Outbox<Ha>) -> Pos {
     let index = readable_index(replica);
     let version = replica.log.version(key, index);
     if version.index > index && !id.is_probe && replica.config.has_unawaited_isr() {
@@ -95,7 +95,7 @@ pub fn readable_version(replica: &DataNode, id: RequestId, key: u8, out: &mut Ou
 }
 
 /// Removes the followers that have lagged for `replica.lag.time.max.ms`, and adds those that have caught up.
-pub fn check_isr(replica: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
+pub(crate) fn check_isr(replica: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
     let Some(master) =
         replica.as_master().filter(|master| replica.config.has_unawaited_isr() && master.proposed.is_none())
     else {

@@ -6,9 +6,9 @@
 //! - `controller`: how the controller elects leaders and treats a lost disk.
 
 pub mod broker;
-pub mod controller;
-pub mod isr;
-pub mod page_cache;
+pub(crate) mod controller;
+pub(crate) mod isr;
+pub(crate) mod page_cache;
 
 use crate::ha::config::Config;
 use crate::ha::product::ProductKind;
@@ -27,7 +27,7 @@ fn runs(config: &Config) -> bool {
 }
 
 /// Whether this is Kafka, and it has no messages on a topic. Followers and controllers fetch from their leader instead.
-pub fn lacks_messages_on(config: &Config, topic: Topic) -> bool {
+pub(crate) fn lacks_messages_on(config: &Config, topic: Topic) -> bool {
     runs(config) && matches!(topic, Topic::Heartbeat | Topic::LeaderHeartbeat)
 }
 

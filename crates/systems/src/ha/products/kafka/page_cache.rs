@@ -27,7 +27,7 @@ impl Config {
 }
 
 /// Syncs the log after enough writes or time, and when the broker stops.
-pub fn sync_log_if_due(replica: &mut DataNode, now: LocalTime, is_stopping: bool, out: &mut Outbox<Ha>) {
+pub(crate) fn sync_log_if_due(replica: &mut DataNode, now: LocalTime, is_stopping: bool, out: &mut Outbox<Ha>) {
     let Some(interval) = replica.config.sync_interval_writes() else { return };
     let end = replica.log.last();
     let is_due = |last: LastSync| {

@@ -55,12 +55,12 @@ pub(super) struct Heartbeats {
 }
 
 /// Whether this is a new primary that doesn't serve yet.
-pub fn is_catching_up(server: &Member) -> bool {
+pub(crate) fn is_catching_up(server: &Member) -> bool {
     server.mongodb.heartbeats.awaited.is_some()
 }
 
 /// Runs one step of the core, with MongoDB's rules around it.
-pub fn step_replica_set(server: &mut Member, now: LocalTime, input: Input<Cmd>, out: &mut Outbox<Ha>) {
+pub(crate) fn step_replica_set(server: &mut Member, now: LocalTime, input: Input<Cmd>, out: &mut Outbox<Ha>) {
     if let Input::Message { from, body } = &input {
         server.mongodb.heartbeats.heard_at.insert(*from, now);
         stop_awaiting(server, *from);
@@ -98,7 +98,13 @@ fn awaits_sync_source(server: &Member, now: LocalTime) -> bool {
 }
 
 /// Marks a member down if its process is gone, because heartbeats to it then fail without a timeout.
-pub fn member_closed(server: &mut Member, now: LocalTime, peer: MachineId, reason: CloseReason, out: &mut Outbox<Ha>) {
+pub(crate) fn member_closed(
+    server: &mut Member,
+    now: LocalTime,
+    peer: MachineId,
+    reason: CloseReason,
+    out: &mut Outbox<Ha>,
+) {
     if super::is_mongodb(server) && reason != CloseReason::TimedOut {
         release_arbiter(server, now, peer, out);
         server.mongodb.heartbeats.sync_source.take_if(|source| *source == peer);
@@ -108,7 +114,7 @@ pub fn member_closed(server: &mut Member, now: LocalTime, peer: MachineId, reaso
 }
 
 /// Returns how long this member refuses votes after a heartbeat, if it is a MongoDB arbiter: until the next one times out.
-pub fn arbiter_lease_us(server: &Member) -> Option<Micros> {
+pub(crate) fn arbiter_lease_us(server: &Member) -> Option<Micros> {
     (super::is_mongodb(server) && server.is_arbiter(server.me))
         .then(|| server.raft_config().timing.heartbeat_us() + HEARTBEAT_TIMEOUT_US)
 }
@@ -140,7 +146,7 @@ fn check_liveness(server: &mut Member, now: LocalTime, out: &mut Outbox<Ha>) {
 }
 
 /// Starts the catch-up phase of a member that has just won an election.
-pub fn begin_catch_up(server: &mut Member, now: LocalTime) {
+pub(crate) fn begin_catch_up(server: &mut Member, now: LocalTime) {
     let Core::Raft(core) = &server.core else { return };
     let timing = core.raft.config().timing;
     let interval_us = timing.heartbeat_us().max(1);
@@ -165,7 +171,7 @@ fn stop_awaiting(server: &mut Member, member: MachineId) {
 }
 
 /// Starts serving if the catch-up phase is over, and otherwise sets its timer.
-pub fn continue_catch_up(server: &mut Member, now: LocalTime, out: &mut Outbox<Ha>) {
+pub(crate) fn continue_catch_up(server: &mut Member, now: LocalTime, out: &mut Outbox<Ha>) {
     let Some(awaited) = &server.mongodb.heartbeats.awaited else { return };
     if let Some(end) = awaited.values().max().filter(|end| **end > now) {
         return out.set_timer(Timer::PrimaryCatchUp, end.since(now), end.since(now));
@@ -179,7 +185,7 @@ pub fn continue_catch_up(server: &mut Member, now: LocalTime, out: &mut Outbox<H
 }
 
 /// Ends the catch-up phase, if the member is in it.
-pub fn end_catch_up(server: &mut Member, out: &mut Outbox<Ha>) {
+pub(crate) fn end_catch_up(server: &mut Member, out: &mut Outbox<Ha>) {
     if server.mongodb.heartbeats.awaited.take().is_some() {
         out.cancel_timer(Timer::PrimaryCatchUp);
     }

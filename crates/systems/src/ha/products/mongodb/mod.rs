@@ -37,22 +37,22 @@ pub fn runs(config: &Config) -> bool {
 }
 
 /// Whether the clients use MongoDB's driver, which finds the primary by asking the members.
-pub fn has_driver(config: &Config) -> bool {
+pub(crate) fn has_driver(config: &Config) -> bool {
     runs(config) && config.router == Router::Discovery
 }
 
 /// Whether this is a member of a replica set.
-pub fn is_mongodb(server: &Member) -> bool {
+pub(crate) fn is_mongodb(server: &Member) -> bool {
     runs(&server.config) && matches!(server.core, Core::Raft(_))
 }
 
 /// Whether the write concern is `w: 1`.
-pub fn acknowledges_early(server: &Member) -> bool {
+pub(crate) fn acknowledges_early(server: &Member) -> bool {
     server.config.cluster().is_none() && server.config.nodes.replication.mode == ReplicationMode::Async
 }
 
 /// Handles a read according to the read concern. Returns false if this is not a replica set.
-pub fn read_from_replica_set(
+pub(crate) fn read_from_replica_set(
     server: &mut Member,
     now: LocalTime,
     request: ClientRequest,
@@ -93,7 +93,7 @@ fn uncommitted_version(server: &Member, key: u8) -> Option<Pos> {
 }
 
 /// Pauses replication if this is the user's delayed write, and the primary doesn't wait for a majority.
-pub fn begin_delay(server: &mut Member, id: RequestId, out: &mut Outbox<Ha>) {
+pub(crate) fn begin_delay(server: &mut Member, id: RequestId, out: &mut Outbox<Ha>) {
     let is_delayed = id.own().is_some_and(|request| request.is_delayed);
     if is_delayed && acknowledges_early(server) && server.leadership.is_some() && server.mongodb.delayed.is_none() {
         server.mongodb.delayed = Some(Vec::new());
@@ -111,7 +111,7 @@ pub fn delays(server: &mut Member, to: MachineId, message: &Message<Cmd>) -> boo
 }
 
 /// Sends the entries that were held back.
-pub fn end_delay(server: &mut Member, now: LocalTime, out: &mut Outbox<Ha>) {
+pub(crate) fn end_delay(server: &mut Member, now: LocalTime, out: &mut Outbox<Ha>) {
     for (to, message) in server.mongodb.delayed.take().unwrap_or_default() {
         server.send_raft(now, to, message, out);
     }

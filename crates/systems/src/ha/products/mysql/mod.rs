@@ -41,6 +41,6 @@ impl Config {
 }
 
 /// Whether there is an external monitor, and the messages on a topic only stand in for its checks and orders.
-pub fn lacks_messages_on(config: &Config, topic: Topic) -> bool {
+pub(crate) fn lacks_messages_on(config: &Config, topic: Topic) -> bool {
     config.has_external_monitor() && matches!(topic, Topic::PreVote | Topic::Vote | Topic::Handover | Topic::Heartbeat)
 }

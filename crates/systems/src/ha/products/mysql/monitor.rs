@@ -27,7 +27,7 @@ pub fn deferral(server: &DataNode, now: LocalTime) -> Option<(Deferral, Micros)>
 }
 
 /// Returns true if the failover is held back. `timer` then fires when it no longer is.
-pub fn defers(server: &DataNode, now: LocalTime, rule: Deferral, timer: Timer, out: &mut Outbox<Ha>) -> bool {
+pub(crate) fn defers(server: &DataNode, now: LocalTime, rule: Deferral, timer: Timer, out: &mut Outbox<Ha>) -> bool {
     let Some((why, left_us)) = deferral(server, now).filter(|(why, _)| *why == rule) else { return false };
     out.note(Note::FailoverDeferred { why, left_us });
     let suspicion = (why == Deferral::Cooldown).then_some(Reason::Own(Role::Suspects));
@@ -37,7 +37,7 @@ pub fn defers(server: &DataNode, now: LocalTime, rule: Deferral, timer: Timer, o
 }
 
 /// The master's machine has closed the replication connection, which confirms its failure.
-pub fn confirm_failure(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
+pub(crate) fn confirm_failure(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
     if matches!(deferral(server, now), Some((Deferral::StillConnected, _))) {
         out.set_timer(Timer::Silence, 0, 0);
     }
@@ -50,7 +50,7 @@ pub fn reconnect(server: &mut DataNode) {
 }
 
 /// Starts the cooldown after this node wins an automatic failover.
-pub fn start_cooldown(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
+pub(crate) fn start_cooldown(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
     let cooldown_us = server.config.monitor().map_or(0, |monitor| monitor.cooldown_us);
     if cooldown_us > 0 && log_has_master(server) && !was_last_master(server) {
         block_failover(server, now.after(cooldown_us), out);
@@ -58,13 +58,13 @@ pub fn start_cooldown(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha
 }
 
 /// Blocks automatic failovers until this time, also across restarts.
-pub fn block_failover(server: &mut DataNode, until: LocalTime, out: &mut Outbox<Ha>) {
+pub(crate) fn block_failover(server: &mut DataNode, until: LocalTime, out: &mut Outbox<Ha>) {
     server.products.mysql.cooldown_until = until;
     server.disk.pending.persist(Write::Cooldown(until), AfterSync::Log(0), out);
 }
 
 /// Tells a standby that has just connected about the cooldown.
-pub fn share_cooldown(server: &DataNode, now: LocalTime, standby: MachineId, out: &mut Outbox<Ha>) {
+pub(crate) fn share_cooldown(server: &DataNode, now: LocalTime, standby: MachineId, out: &mut Outbox<Ha>) {
     let left_us = server.products.mysql.cooldown_until.since(now);
     if left_us > 0 {
         out.stream(standby, Message::Cooldown { left_us });

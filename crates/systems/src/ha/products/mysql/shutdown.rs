@@ -13,21 +13,21 @@ use crate::ha::system::Ha;
 const DUMP_THREADS_US: Micros = 8_000_000;
 
 /// Whether this is a source to which a replica is connected.
-pub fn has_dump_threads(server: &DataNode) -> bool {
+pub(crate) fn has_dump_threads(server: &DataNode) -> bool {
     server.config.has_external_monitor()
         && server.storage().is_none()
         && server.as_master().is_some_and(|master| master.peers.iter().any(|peer| peer.linked))
 }
 
 /// Starts the time for which the dump threads go on.
-pub fn await_dump_threads(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
+pub(crate) fn await_dump_threads(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
     server.shutdown.deadline = now.after(DUMP_THREADS_US);
     out.set_timer(Timer::Shutdown, DUMP_THREADS_US, DUMP_THREADS_US);
 }
 
 /// Whether the heartbeats, which stand in for the monitor's checks, have ended because of a shutdown. They also feed the
 /// replicas' own timeout, which must not expire while the dump threads are running.
-pub fn fails_monitor_checks(server: &DataNode, now: LocalTime) -> bool {
+pub(crate) fn fails_monitor_checks(server: &DataNode, now: LocalTime) -> bool {
     let replica_timeout_us = server.config.monitor().map_or(0, |monitor| monitor.replica_timeout_us);
     server.shutdown.stopping
         && server.config.has_external_monitor()

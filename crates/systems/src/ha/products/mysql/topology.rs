@@ -25,7 +25,7 @@ pub fn is_replaced(server: &DataNode) -> bool {
 }
 
 /// Whether this node ignores a message, because it is outside the topology or the message shows that it has been replaced.
-pub fn ignores_message(server: &mut DataNode, now: LocalTime, body: &Message, out: &mut Outbox<Ha>) -> bool {
+pub(crate) fn ignores_message(server: &mut DataNode, now: LocalTime, body: &Message, out: &mut Outbox<Ha>) -> bool {
     match body {
         _ if !server.config.rejoins_by_hand() => return false,
         Message::Request { .. } | Message::Check { .. } => return false,
@@ -63,6 +63,6 @@ pub fn rejoin(server: &mut DataNode, out: &mut Outbox<Ha>) {
 }
 
 /// Sets whether this node follows the next master by itself, as it does after a switchover.
-pub fn set_may_follow(server: &mut DataNode, may_follow: bool) {
+pub(crate) fn set_may_follow(server: &mut DataNode, may_follow: bool) {
     server.products.mysql.may_follow = may_follow;
 }

@@ -27,7 +27,7 @@ pub(super) struct Failsafe {
 }
 
 impl Failsafe {
-    pub fn keeps_role(self, now: LocalTime) -> bool {
+    pub(crate) fn keeps_role(self, now: LocalTime) -> bool {
         now < self.leads_until
     }
 }

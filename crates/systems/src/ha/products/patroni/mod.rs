@@ -128,7 +128,7 @@ impl Agent {
     }
 
     /// Returns the record that the database acts on: it is primary exactly if the record names it.
-    pub fn visible_record(&self, shard: Shard, node: &DataNode, now: LocalTime) -> Shard {
+    pub(crate) fn visible_record(&self, shard: Shard, node: &DataNode, now: LocalTime) -> Shard {
         let keeps_role = shard.owner.is_none() && (self.options.pause || self.failsafe.keeps_role(now));
         let may_lead =
             self.is_serving() && self.released != Some(shard.token) && (!self.is_stopping || self.is_flushing());
@@ -180,7 +180,7 @@ impl Patroni<'_> {
     }
 
     /// Reacts to the DCS, and returns what the database should learn of it.
-    pub fn on_update(&mut self, update: RegistrarUpdate, is_keep_alive: bool) -> RegistrarUpdate {
+    pub(crate) fn on_update(&mut self, update: RegistrarUpdate, is_keep_alive: bool) -> RegistrarUpdate {
         if !self.agent.is_running() {
             return update;
         }

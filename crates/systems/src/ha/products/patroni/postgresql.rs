@@ -25,24 +25,24 @@ pub fn confirmations(database: &DataNode) -> Option<Confirmations> {
 }
 
 /// Returns whether PostgreSQL starts as the primary, and forgets the restart.
-pub fn resumes_as_primary(database: &mut DataNode) -> bool {
+pub(crate) fn resumes_as_primary(database: &mut DataNode) -> bool {
     std::mem::take(&mut database.products.postgresql.restarted_as_primary) && database.ownership.was_last_owner
 }
 
 /// Returns `synchronous_standby_names`.
-pub fn standby_names(database: &DataNode) -> Confirmations {
+pub(crate) fn standby_names(database: &DataNode) -> Confirmations {
     database.products.postgresql.standby_names.unwrap_or_default()
 }
 
 /// Sets `synchronous_standby_names`, which releases the writes that no longer have to wait.
-pub fn set_standby_names(database: &mut DataNode, now: LocalTime, names: Confirmations, out: &mut Outbox<Ha>) {
+pub(crate) fn set_standby_names(database: &mut DataNode, now: LocalTime, names: Confirmations, out: &mut Outbox<Ha>) {
     database.products.postgresql.standby_names = Some(names);
     note_standby_names(database, out);
     database.commit(now, out);
 }
 
 /// Shows `synchronous_standby_names` as the master's in-sync set.
-pub fn note_standby_names(database: &mut DataNode, out: &mut Outbox<Ha>) {
+pub(crate) fn note_standby_names(database: &mut DataNode, out: &mut Outbox<Ha>) {
     let names = database
         .products
         .postgresql
@@ -61,25 +61,25 @@ pub fn note_standby_names(database: &mut DataNode, out: &mut Outbox<Ha>) {
 }
 
 /// Sets whether PostgreSQL is in a fast shutdown, which ends all sessions at once.
-pub fn set_shutting_down(database: &mut DataNode, is_on: bool) {
+pub(crate) fn set_shutting_down(database: &mut DataNode, is_on: bool) {
     database.shutdown.stopping = is_on;
 }
 
 /// Returns the replicas that are connected, as a bit set.
-pub fn connected_replicas(database: &DataNode) -> u8 {
+pub(crate) fn connected_replicas(database: &DataNode) -> u8 {
     let peers = database.as_master().into_iter().flat_map(|master| (0..).zip(&master.peers));
     bits(peers.filter(|(_, peer)| peer.linked).map(|(node, _)| node))
 }
 
 /// Returns the replicas that haven't confirmed the whole WAL, as a bit set.
-pub fn lagging_replicas(database: &DataNode) -> u8 {
+pub(crate) fn lagging_replicas(database: &DataNode) -> u8 {
     let peers = database.as_master().into_iter().flat_map(|master| (0..).zip(&master.peers));
     bits(peers.filter(|(_, peer)| peer.has < database.log.last_index()).map(|(node, _)| node))
 }
 
 /// Sends the unconfirmed WAL again to those of these replicas (a bit set) whose connections have timed out. A WAL sender's
 /// connection lasts until `wal_sender_timeout`, which is longer than the simulator's connection timeout.
-pub fn resend_wal(database: &mut DataNode, replicas: u8, out: &mut Outbox<Ha>) {
+pub(crate) fn resend_wal(database: &mut DataNode, replicas: u8, out: &mut Outbox<Ha>) {
     for node in indexes(replicas & !connected_replicas(database)).map(usize::from) {
         let State::Master(master) = &mut database.state else { return };
         let peer = &mut master.peers[node];
@@ -89,17 +89,17 @@ pub fn resend_wal(database: &mut DataNode, replicas: u8, out: &mut Outbox<Ha>) {
 }
 
 /// Whether no other node has been the primary since this one was.
-pub fn was_last_primary(database: &DataNode) -> bool {
+pub(crate) fn was_last_primary(database: &DataNode) -> bool {
     database.ownership.was_last_owner
 }
 
 /// Whether PostgreSQL was started without `standby.signal`, and is about to be the primary again.
-pub fn starts_as_primary(database: &DataNode) -> bool {
+pub(crate) fn starts_as_primary(database: &DataNode) -> bool {
     database.products.postgresql.restarted_as_primary && database.ownership.was_last_owner
 }
 
 /// Ends the database process for a restart that doesn't change its role. One that `has_crashed` has the role of before.
-pub fn restart_in_same_role(database: &mut DataNode, now: LocalTime, has_crashed: bool, out: &mut Outbox<Ha>) {
+pub(crate) fn restart_in_same_role(database: &mut DataNode, now: LocalTime, has_crashed: bool, out: &mut Outbox<Ha>) {
     let is_primary = database.as_master().is_some() || has_crashed && database.ownership.was_last_owner;
     halt(database, now, StepDown::Stopped, out);
     database.products.postgresql.restarted_as_primary = is_primary;
@@ -107,7 +107,7 @@ pub fn restart_in_same_role(database: &mut DataNode, now: LocalTime, has_crashed
 
 /// Returns the version and the epoch with which a restarted primary answers a read while it is being promoted again.
 /// As on a master, a user's read of a write that the synchronous standbys may lack has to wait.
-pub fn read_before_promotion(database: &DataNode, id: RequestId, key: u8) -> Option<(Pos, u32)> {
+pub(crate) fn read_before_promotion(database: &DataNode, id: RequestId, key: u8) -> Option<(Pos, u32)> {
     let State::Promoting(promotion) = &database.state else { return None };
     let is_async = database.config.nodes.replication.mode == ReplicationMode::Async;
     let newest = database.log.version(key, database.log.last_index());

@@ -21,9 +21,13 @@ use crate::ha::vocabulary::node_set::{bits, indexes};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Ineligible {
+    /// The cluster is in maintenance mode.
     Paused,
+    /// The node isn't a synchronous standby.
     NotSynchronous,
+    /// The node isn't listed in `/failsafe`.
     NotInFailsafeKey,
+    /// The node is more than `maximum_lag_on_failover` behind.
     Lagging,
     /// Another node is still primary.
     PrimaryAlive,
@@ -35,7 +39,7 @@ pub enum Ineligible {
 
 impl Agent {
     /// Returns how many writes a position in `log` is behind the primary's last recorded one, if that exceeds the limit.
-    pub fn excess_lag(&self, log: &Log, position: u32, keys: &Registry) -> Option<u32> {
+    pub(crate) fn excess_lag(&self, log: &Log, position: u32, keys: &Registry) -> Option<u32> {
         let limit = self.options.lag_limit()?;
         let behind = keys.writes().saturating_sub(log.writes_until(position));
         (behind > limit).then_some(behind)

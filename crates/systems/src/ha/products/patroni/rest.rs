@@ -14,15 +14,27 @@ pub const STATUS_TIMEOUT_US: Micros = 2 * SECOND_US;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Call {
     /// `GET /patroni`, or `POST /failsafe`.
-    Request { round: u32, is_failsafe: bool },
+    Request {
+        /// The number of the agent's round of requests.
+        round: u32,
+        /// Whether it is `POST /failsafe`.
+        is_failsafe: bool,
+    },
     /// It has no status if the connection was refused.
-    Response { round: u32, status: Option<Status> },
+    Response {
+        /// The request's round.
+        round: u32,
+        /// The state of the node's PostgreSQL, if the response has one.
+        status: Option<Status>,
+    },
 }
 
 /// The state of a node's PostgreSQL.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Status {
+    /// It isn't running.
     Down,
+    /// It is the primary.
     Primary,
     /// A replica whose log ends at this index.
     Replica(u32),

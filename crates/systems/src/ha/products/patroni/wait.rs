@@ -13,12 +13,12 @@ use crate::ha::wait::{Goal, Query, Rule, Task, Timeout, Wait};
 
 impl Agent {
     /// Returns the wait for the REST API, which answers a proxy's health checks.
-    pub fn wait_for_api(&self, query: Query<'_>) -> Wait {
+    pub(crate) fn wait_for_api(&self, query: Query<'_>) -> Wait {
         query.timer(Timeout::Start, Timer::Agent).needed_if(self.process == Process::Starting)
     }
 
     /// Returns the wait for a PostgreSQL that is down or shutting down, or that hasn't reconnected to its primary.
-    pub fn wait_for_database(&self, config: &Config, query: Query<'_>) -> Wait {
+    pub(crate) fn wait_for_database(&self, config: &Config, query: Query<'_>) -> Wait {
         let next_loop_us = query.left_us(Timer::Registry(registry::Timer::KeepAlive)) + query.left_us(Timer::Agent);
         match (self.database, self.awaited) {
             (_, Some(Awaited::Flush(_))) => Wait::Timer(Timeout::Handover, WAL_SENDER_TIMEOUT_US),
@@ -37,7 +37,7 @@ impl Agent {
     }
 
     /// Returns what keeps this node from taking a free leader lock.
-    pub fn wait_for_race(&self, node: &DataNode, keys: &Registry) -> Wait {
+    pub(crate) fn wait_for_race(&self, node: &DataNode, keys: &Registry) -> Wait {
         let (config, me) = (node.config(), usize::from(self.me));
         let others = config.layout.data.iter().enumerate().filter(|(index, _)| *index != me);
         let voters = keys.sync_key().filter(|key| key.leader != self.me).map_or(Wait::NOTHING, |key| {

@@ -6,7 +6,7 @@
 //! - `shutdown`: what a master waits for when it stops.
 
 pub mod persistence;
-pub mod psync;
+pub(crate) mod psync;
 pub mod role;
 pub mod shutdown;
 
@@ -33,7 +33,7 @@ pub fn runs(config: &Config) -> bool {
 }
 
 /// Returns `repl-timeout`, after which a Redis master disconnects a replica and no longer counts it (`replicationCron`).
-pub fn repl_timeout_us(config: &Config) -> Option<Micros> {
+pub(crate) fn repl_timeout_us(config: &Config) -> Option<Micros> {
     let detection = config.nodes.detection;
     let SilenceLimit::Missed { heartbeats } = detection.limit else { return None };
     runs(config).then(|| u64::from(heartbeats) * detection.heartbeat_us)

@@ -47,7 +47,7 @@ fn period_us(options: Persistence) -> Micros {
 }
 
 /// Whether writes reach the disk only in snapshots.
-pub fn has_only_snapshots(server: &DataNode) -> bool {
+pub(crate) fn has_only_snapshots(server: &DataNode) -> bool {
     server.config.persistence().is_some_and(|options| !options.appendonly)
 }
 
@@ -57,7 +57,7 @@ pub fn unsaved_writes(server: &DataNode) -> u32 {
 }
 
 /// Loads the data, and starts the timer of the syncs and snapshots.
-pub fn start_persistence(server: &mut DataNode, now: LocalTime, first: bool, out: &mut Outbox<Ha>) {
+pub(crate) fn start_persistence(server: &mut DataNode, now: LocalTime, first: bool, out: &mut Outbox<Ha>) {
     let Some(options) = server.config.persistence() else { return };
     server.products.redis.last_save.at = now;
     if options.appendonly {
@@ -74,7 +74,7 @@ pub fn start_persistence(server: &mut DataNode, now: LocalTime, first: bool, out
 }
 
 /// Syncs the append-only file, or saves a snapshot if one is due.
-pub fn persist_timer(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
+pub(crate) fn persist_timer(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
     let Some(options) = server.config.persistence() else { return };
     out.set_timer(Timer::Persist, period_us(options), period_us(options));
     let LastSave { at, changes, .. } = server.products.redis.last_save;
@@ -88,7 +88,7 @@ pub fn persist_timer(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>
 
 /// Makes the data durable before an orderly exit, and returns whether the process may exit now. With a save point it first
 /// waits for the next [`Timer::Shutdown`], by which a full disk has refused the write.
-pub fn persist_at_exit(server: &mut DataNode, is_timer: bool, out: &mut Outbox<Ha>) -> bool {
+pub(crate) fn persist_at_exit(server: &mut DataNode, is_timer: bool, out: &mut Outbox<Ha>) -> bool {
     let Some(options) = server.config.persistence() else { return true };
     if is_saving_for_exit(server) {
         return is_timer;
@@ -107,12 +107,12 @@ pub fn persist_at_exit(server: &mut DataNode, is_timer: bool, out: &mut Outbox<H
 }
 
 /// Whether a stop waits for its last snapshot.
-pub fn is_saving_for_exit(server: &DataNode) -> bool {
+pub(crate) fn is_saving_for_exit(server: &DataNode) -> bool {
     server.products.redis.last_save.changes_at_exit.is_some()
 }
 
 /// Goes on serving, because the last snapshot couldn't be written.
-pub fn cancel_stop(server: &mut DataNode, ticket: Ticket, out: &mut Outbox<Ha>) {
+pub(crate) fn cancel_stop(server: &mut DataNode, ticket: Ticket, out: &mut Outbox<Ha>) {
     server.disk.pending.failed(ticket);
     server.products.redis.last_save.changes = server.products.redis.last_save.changes_at_exit.take().unwrap_or(0);
     server.shutdown.stopping = false;
@@ -122,7 +122,7 @@ pub fn cancel_stop(server: &mut DataNode, ticket: Ticket, out: &mut Outbox<Ha>) 
 
 /// Counts entries that were added only in memory. A replica whose data were `replaced` has received a snapshot, which
 /// overwrites its own.
-pub fn keep_in_memory(server: &mut DataNode, entries: &[Entry], replaced: bool, out: &mut Outbox<Ha>) {
+pub(crate) fn keep_in_memory(server: &mut DataNode, entries: &[Entry], replaced: bool, out: &mut Outbox<Ha>) {
     let writes = entries.iter().filter(|entry| entry.request.is_some() && !entry.is_probe()).count();
     server.products.redis.last_save.changes = server.products.redis.last_save.changes.saturating_add(writes as u32);
     server.disk.synced = server.log.last_index();
@@ -144,6 +144,6 @@ pub fn write_snapshot(server: &mut DataNode, then: AfterSync, out: &mut Outbox<H
 }
 
 /// Records that a full copy from the master has replaced the data on disk too.
-pub fn snapshot_received(server: &mut DataNode) {
+pub(crate) fn snapshot_received(server: &mut DataNode) {
     server.products.redis.last_save.changes = 0;
 }

@@ -14,7 +14,7 @@ use crate::ha::system::Ha;
 const ALL: u8 = u8::MAX;
 
 /// Gives a restarted node a new replication ID, if it has loaded an append-only file.
-pub fn forget_offset(server: &mut DataNode) {
+pub(crate) fn forget_offset(server: &mut DataNode) {
     let Decision::Sentinels(sentinels) = &server.config.nodes.decision else { return };
     // Without the option, Redis has `appendfsync always`.
     if sentinels.persistence.map_or(super::runs(&server.config), |options| options.appendonly) {
@@ -23,35 +23,35 @@ pub fn forget_offset(server: &mut DataNode) {
 }
 
 /// Whether no other node has this one's replication ID.
-pub fn lacks_offset(server: &DataNode) -> bool {
+pub(crate) fn lacks_offset(server: &DataNode) -> bool {
     server.products.redis.strangers == ALL
 }
 
 /// Returns `slave_repl_offset`, by which the Sentinels rank the replicas. Without an offset, Redis reports 1.
-pub fn replication_offset(server: &DataNode) -> u32 {
+pub(crate) fn replication_offset(server: &DataNode) -> u32 {
     server.log.last_index().min(if lacks_offset(server) { 1 } else { u32::MAX })
 }
 
 /// Tells a replica that asks to continue that it can't, if it doesn't know this master's ID.
-pub fn refuse_partial_resync(server: &DataNode, index: usize, out: &mut Outbox<Ha>) {
+pub(crate) fn refuse_partial_resync(server: &DataNode, index: usize, out: &mut Outbox<Ha>) {
     if server.products.redis.strangers >> index & 1 == 1 && server.config.nodes.copy_us > 0 {
         out.stream(server.config.layout.data[index], Message::Sentinel(sentinel::Message::FullResync));
     }
 }
 
 /// Makes the master's next entries start a full resync.
-pub fn need_full_resync(server: &mut DataNode) {
+pub(crate) fn need_full_resync(server: &mut DataNode) {
     if server.standby.rebuild == Rebuild::None && server.config.nodes.copy_us > 0 {
         server.standby.rebuild = Rebuild::Needed;
     }
 }
 
 /// Records that a replica has confirmed this master's entries, and so knows its ID.
-pub fn replica_synced(server: &mut DataNode, index: usize) {
+pub(crate) fn replica_synced(server: &mut DataNode, index: usize) {
     server.products.redis.strangers &= !(1 << index);
 }
 
 /// Takes over the master's replication ID, with its entries or its snapshot.
-pub fn adopt_id(server: &mut DataNode) {
+pub(crate) fn adopt_id(server: &mut DataNode) {
     server.products.redis.strangers = 0;
 }

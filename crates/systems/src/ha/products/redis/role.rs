@@ -19,7 +19,7 @@ const FIRST_SYNC_US: Micros = 5_000_000;
 const SECOND_US: Micros = 1_000_000;
 
 /// Starts the node for the first time, or in its previous role.
-pub fn start_under_sentinels(server: &mut DataNode, now: LocalTime, first: bool, out: &mut Outbox<Ha>) {
+pub(crate) fn start_under_sentinels(server: &mut DataNode, now: LocalTime, first: bool, out: &mut Outbox<Ha>) {
     if first && server.index == 0 {
         server.become_master(now, 1, 0, out);
     } else if first {
@@ -34,14 +34,14 @@ pub fn start_under_sentinels(server: &mut DataNode, now: LocalTime, first: bool,
 }
 
 /// Whether to ignore a message because it comes from a master that this node doesn't follow.
-pub fn ignores_message(server: &DataNode, from: MachineId, body: &Message) -> bool {
+pub(crate) fn ignores_message(server: &DataNode, from: MachineId, body: &Message) -> bool {
     server.has_sentinels()
         && server.voter.master != Some(from)
         && matches!(body, Message::Heartbeat { .. } | Message::Append { .. } | Message::Copy { .. })
 }
 
 /// Handles a Sentinel's query or command.
-pub fn on_sentinel_message(
+pub(crate) fn on_sentinel_message(
     server: &mut DataNode,
     now: LocalTime,
     from: MachineId,
@@ -109,7 +109,7 @@ fn replicate(server: &mut DataNode, now: LocalTime, master: MachineId, epoch: u3
 }
 
 /// Handles a replication link that closed or timed out (`repl-timeout`), or starts the first sync.
-pub fn link_lost(server: &mut DataNode, now: LocalTime) {
+pub(crate) fn link_lost(server: &mut DataNode, now: LocalTime) {
     if std::mem::take(&mut server.standby.linked) {
         server.products.redis.link_lost_at = Some(now);
     } else if server.voter.master.is_none() && server.state == State::Standby {

@@ -16,14 +16,14 @@ const ACK_US: Micros = 1_000_000;
 const SHUTDOWN_TIMEOUT_US: Micros = 10_000_000;
 
 /// Whether this is a Redis master that has replicas to wait for.
-pub fn awaits_offsets(server: &DataNode) -> bool {
+pub(crate) fn awaits_offsets(server: &DataNode) -> bool {
     super::runs(&server.config) && server.as_master().is_some_and(|master| master.peers.iter().any(|peer| peer.linked))
 }
 
 /// Whether a Sentinel's connection is blocked. Its hello message is a `PUBLISH`, which the pause holds up like a write, and
 /// its pings wait behind that. The Sentinels can therefore fail over while the master is still waiting. A new
 /// connection starts with a ping, which is answered.
-pub fn blocks_sentinel(server: &mut DataNode, now: LocalTime, sentinel: MachineId) -> bool {
+pub(crate) fn blocks_sentinel(server: &mut DataNode, now: LocalTime, sentinel: MachineId) -> bool {
     let is_new = server
         .products
         .redis
@@ -41,7 +41,7 @@ pub fn blocks_sentinel(server: &mut DataNode, now: LocalTime, sentinel: MachineI
 }
 
 /// Records a Sentinel that reconnects during a stop.
-pub fn connection_opened(server: &mut DataNode, peer: MachineId) {
+pub(crate) fn connection_opened(server: &mut DataNode, peer: MachineId) {
     if server.shutdown.stopping
         && server.config.layout.sentinels.contains(&peer)
         && !server.products.redis.new_connections.contains(&peer)
@@ -51,7 +51,7 @@ pub fn connection_opened(server: &mut DataNode, peer: MachineId) {
 }
 
 /// Schedules another check if a replica still lags and there is time left. Returns whether it did.
-pub fn awaits_offsets_again(server: &DataNode, now: LocalTime, out: &mut Outbox<Ha>) -> bool {
+pub(crate) fn awaits_offsets_again(server: &DataNode, now: LocalTime, out: &mut Outbox<Ha>) -> bool {
     let waits = now < server.shutdown.deadline && !server.is_flushed();
     if waits {
         out.set_timer(Timer::Shutdown, CRON_US, CRON_US);
@@ -60,7 +60,7 @@ pub fn awaits_offsets_again(server: &DataNode, now: LocalTime, out: &mut Outbox<
 }
 
 /// Starts the wait for the replicas.
-pub fn await_offsets(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
+pub(crate) fn await_offsets(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
     server.shutdown.deadline = now.after(SHUTDOWN_TIMEOUT_US);
     out.set_timer(Timer::Shutdown, CRON_US, CRON_US + ACK_US);
 }

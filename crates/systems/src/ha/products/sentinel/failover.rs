@@ -219,7 +219,7 @@ impl Sentinel {
                 self.enter(now, FailoverPhase::WaitPromotion(node));
             }
             FailoverPhase::Promote(_) | FailoverPhase::WaitPromotion(_) if timed_out => {
-                self.abort(now, Abort::ReplicaTimeout, out)
+                self.abort(now, Abort::ReplicaTimeout, out);
             }
             FailoverPhase::Move(node) => self.reconfigure_replicas(now, node, timed_out, out),
             FailoverPhase::Promote(_) | FailoverPhase::WaitPromotion(_) | FailoverPhase::Update(_) => {}

@@ -19,7 +19,7 @@ const RECONNECT_US: Micros = 15_000_000;
 
 /// The progress of reconfiguring a replica for its new master.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub enum ReconfigState {
+pub(crate) enum ReconfigState {
     /// No command has been sent.
     #[default]
     None,
@@ -33,7 +33,7 @@ pub enum ReconfigState {
 
 /// A node or another Sentinel (`sentinelRedisInstance`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Instance {
+pub(crate) struct Instance {
     /// The monitored machine.
     pub machine: MachineId,
     /// Whether a connection is open or being opened.

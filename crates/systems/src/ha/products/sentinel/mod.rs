@@ -35,7 +35,7 @@ use std::rc::Rc;
 
 pub use failover::{Failover, FailoverPhase};
 use ha_lab_sim::{Input, LocalTime, MachineId, Micros, Outbox, Rng, Ticket};
-pub use instance::{Instance, ReconfigState};
+pub(crate) use instance::Instance;
 pub(in crate::ha) use message::brief;
 pub use message::{Abort, Message, Note, Report};
 pub use options::{MinReplicas, Sentinels};

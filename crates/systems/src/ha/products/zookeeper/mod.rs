@@ -21,7 +21,7 @@ pub fn runs(config: &Config) -> bool {
 }
 
 /// Whether the JVM is exiting, and so takes this input away from the server.
-pub fn is_jvm_exiting(server: &mut Member, input: &Input<Ha>, out: &mut Outbox<Ha>) -> bool {
+pub(crate) fn is_jvm_exiting(server: &mut Member, input: &Input<Ha>, out: &mut Outbox<Ha>) -> bool {
     match input {
         _ if !runs(&server.config) => return false,
         Input::Command(Command::Stop) if !server.stopping => {

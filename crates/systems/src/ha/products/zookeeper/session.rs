@@ -16,7 +16,7 @@ type QueuedRequest = (RequestId, u8, Op);
 
 /// The clients with an open or pending session on a member.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Sessions(LiteMap<MachineId, Session>);
+pub(crate) struct Sessions(LiteMap<MachineId, Session>);
 
 /// The session of one client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -30,7 +30,12 @@ enum Session {
 }
 
 /// Whether a request has to wait for its client's session.
-pub fn awaits_session(server: &mut Member, from: MachineId, request: QueuedRequest, out: &mut Outbox<Ha>) -> bool {
+pub(crate) fn awaits_session(
+    server: &mut Member,
+    from: MachineId,
+    request: QueuedRequest,
+    out: &mut Outbox<Ha>,
+) -> bool {
     let setup_us = server.options().session_us;
     if setup_us == 0 || !matches!(&server.core, Core::Zab(core) if core.zab.serves()) {
         return false;
@@ -47,7 +52,7 @@ pub fn awaits_session(server: &mut Member, from: MachineId, request: QueuedReque
 }
 
 /// Handles the requests that have waited for a session.
-pub fn session_opened(server: &mut Member, now: LocalTime, client: MachineId, out: &mut Outbox<Ha>) {
+pub(crate) fn session_opened(server: &mut Member, now: LocalTime, client: MachineId, out: &mut Outbox<Ha>) {
     let Some(session) = server.sessions.0.get_mut(&client) else { return };
     if let Session::Opening(waiting) = std::mem::replace(session, Session::Open) {
         for (id, attempt, op) in waiting {
@@ -59,7 +64,7 @@ pub fn session_opened(server: &mut Member, now: LocalTime, client: MachineId, ou
 /// Whether a local read has to wait for the leader, which a follower asks about each new client
 /// (`Learner.validateSession`). A `sync` takes the same round trip. The user's direct reads are those of a client
 /// that is already connected.
-pub fn awaits_validation(server: &Member, request: ClientRequest) -> bool {
+pub(crate) fn awaits_validation(server: &Member, request: ClientRequest) -> bool {
     super::runs(&server.config)
         && server.leadership.is_none()
         && request.id.direct_node().is_none()
@@ -69,7 +74,7 @@ pub fn awaits_validation(server: &Member, request: ClientRequest) -> bool {
 /// Whether the client has seen a newer zxid than this member's, so that it has to try another one
 /// (`ZooKeeperServer.processConnectRequest`). Comparing epochs is enough: within one, a follower has caught up once it has
 /// validated the session. Direct reads, and those that go to any member, have a session of their own at each.
-pub fn is_behind_client(server: &Member, id: RequestId, seen_epoch: u32) -> bool {
+pub(crate) fn is_behind_client(server: &Member, id: RequestId, seen_epoch: u32) -> bool {
     super::runs(&server.config)
         && seen_epoch > server.epoch
         && id.direct_node().is_none()
@@ -79,14 +84,14 @@ pub fn is_behind_client(server: &Member, id: RequestId, seen_epoch: u32) -> bool
 }
 
 /// Records that the leader has confirmed a session.
-pub fn session_validated(server: &mut Member, client: MachineId) {
+pub(crate) fn session_validated(server: &mut Member, client: MachineId) {
     if let Some(session @ Session::Open) = server.sessions.0.get_mut(&client) {
         *session = Session::Validated;
     }
 }
 
 /// Closes the session of a client whose connection has closed.
-pub fn close_session(server: &mut Member, client: MachineId) {
+pub(crate) fn close_session(server: &mut Member, client: MachineId) {
     server.sessions.0.remove(&client);
 }
 

@@ -167,7 +167,7 @@ impl Vrrp {
     }
 
     /// Whether two machines accept each other's advertisements (`vrrp_check_packet`).
-    pub fn are_compatible(&self, first: usize, second: usize) -> bool {
+    pub(crate) fn are_compatible(&self, first: usize, second: usize) -> bool {
         let [first, second] = [first, second].map(|position| self.instance(position));
         self.is_version_3() || (first.advert_us, first.password) == (second.advert_us, second.password)
     }

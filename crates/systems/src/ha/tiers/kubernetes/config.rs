@@ -68,7 +68,7 @@ impl HasOptions for KubernetesConfig {
 
 impl KubernetesConfig {
     /// Returns the interval at which a kubelet renews its Lease.
-    pub fn lease_renewal_us(&self) -> Micros {
+    pub(crate) fn lease_renewal_us(&self) -> Micros {
         self.node_lease_duration_us / 4
     }
 }

@@ -47,7 +47,7 @@ impl NodeLifecycle {
     }
 
     /// Records that a node has renewed its Lease and posted its status.
-    pub fn renewed(&mut self, cluster: &mut Cluster, machine: MachineId, out: &mut Outbox<Ha>) {
+    pub(crate) fn renewed(&mut self, cluster: &mut Cluster, machine: MachineId, out: &mut Outbox<Ha>) {
         for (node, seen) in cluster.nodes.iter_mut().zip(&mut self.seen).filter(|(node, _)| node.machine == machine) {
             *seen = None;
             if !std::mem::replace(&mut node.is_ready, true) {
@@ -93,7 +93,13 @@ impl NodeLifecycle {
     }
 
     /// Taints the next node of each zone whose rate limit allows it.
-    pub fn taint(&mut self, now: LocalTime, cluster: &mut Cluster, options: &KubernetesConfig, out: &mut Outbox<Ha>) {
+    pub(crate) fn taint(
+        &mut self,
+        now: LocalTime,
+        cluster: &mut Cluster,
+        options: &KubernetesConfig,
+        out: &mut Outbox<Ha>,
+    ) {
         for zone in &mut self.zones {
             zone.taint_next(now, cluster, options, out);
         }

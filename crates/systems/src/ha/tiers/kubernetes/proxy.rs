@@ -37,7 +37,7 @@ impl EndpointWatch {
     }
 
     /// Returns what has to happen before a pod that fails is no longer an endpoint, or works again.
-    pub fn wait_for_removal(&self, pod: MachineId, config: &Config, query: Query<'_>) -> Wait {
+    pub(crate) fn wait_for_removal(&self, pod: MachineId, config: &Config, query: Query<'_>) -> Wait {
         let is_removed = |endpoints: &[Endpoint]| endpoints.iter().all(|endpoint| endpoint.pod != pod);
         let restarted = self.node_of(pod).map_or(Wait::NEVER, |node| {
             Wait::each([Wait::Answer(node, Goal::Reply), Wait::Progress(node, Goal::Restart(pod))])
@@ -46,7 +46,7 @@ impl EndpointWatch {
     }
 
     /// Returns what has to happen before there is a new endpoint.
-    pub fn wait_for_any(&self, config: &Config, query: Query<'_>) -> Wait {
+    pub(crate) fn wait_for_any(&self, config: &Config, query: Query<'_>) -> Wait {
         let is_new = |endpoints: &[Endpoint]| endpoints.iter().any(|endpoint| self.node_of(endpoint.pod).is_none());
         self.wait_for_update(is_new, Goal::List, config, query)
     }

@@ -196,7 +196,7 @@ impl Reporter {
         Self { is_on }.write(id, Note::Rejected { id, why }, out);
     }
 
-    pub fn fell_back(self, id: RequestId, kind: FallbackKind, out: &mut Outbox<Ha>) {
+    pub(crate) fn fell_back(self, id: RequestId, kind: FallbackKind, out: &mut Outbox<Ha>) {
         self.write(id, Note::FellBack { kind }, out);
     }
 

@@ -31,14 +31,13 @@ impl Note {
             Self::Finished { outcome, .. } => D::EndsRequest(outcome),
             Self::Agent(note) => return of_agent(note),
             Self::Raft(note) => return of_raft(note),
-            // No figure follows their reasons.
-            Self::PaperRaft(_) | Self::Script(_) => return None,
             Self::Zab(note) => return of_zab(note),
             Self::Registry(note) => return of_registry(note),
             Self::Sentinel(note) => return of_sentinel(note),
             Self::Service(note) => return of_service(note),
-            // Their processes report these, because the note is the same for different decisions, or lacks the reasons.
-            Self::Suspected { .. }
+            // No figure follows the reasons of the first two.
+            // The processes report the others, because the note is the same for different decisions, or lacks the reasons.
+            Self::PaperRaft(_) | Self::Script(_) |             Self::Suspected { .. }
             | Self::NoMaster { .. }
             | Self::MasterStopped { .. }
             | Self::Canvassing { .. }

@@ -232,7 +232,7 @@ fn election_note(lang: Lang, actor: &str, note: &Note, names: &Names) -> Option<
 }
 
 /// Returns the log message for a note that only ensembles produce.
-pub fn own_note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> String {
+pub(crate) fn own_note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> String {
     let actor = names.name(lang, machine);
     match *note {
         Note::Repeated { id, first, pos, twice } => {

@@ -98,7 +98,7 @@ impl TaskChecks {
         };
         let reason = |error| match error {
             RecordError::NoEvent(action) => i18n::no_event(lab.lang(), &action_among(lab.lang(), &action, lab.names())),
-            _ => i18n::too_long(lab.lang()),
+            RecordError::TooLong => i18n::too_long(lab.lang()),
         };
         let result = steps[index].task.as_mut().map(|task| task.record(&played.steps[0], lab.player()));
         self.rejected = result.and_then(Result::err).map(|error| (index, reason(error)));

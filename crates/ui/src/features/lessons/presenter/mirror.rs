@@ -105,7 +105,7 @@ pub fn view(mirror: &Mirror) -> Html {
         MirrorKind::Page => "h-mirror h-page",
         MirrorKind::Model => "h-mirror h-model",
         MirrorKind::Tab => "h-mirror h-tab",
-        _ => "h-mirror h-dialog",
+        MirrorKind::Dialog => "h-mirror h-dialog",
     };
     let mut open = vec![VTag::new("div")];
     for token in &mirror.tokens {
@@ -116,7 +116,7 @@ pub fn view(mirror: &Mirror) -> Html {
             }
             MirrorToken::Text(text) => Html::from(text.clone()),
             _ if open.len() > 1 => open.pop().map(Html::from).unwrap_or_default(),
-            _ => continue,
+            MirrorToken::Close => continue,
         };
         if let Some(parent) = open.last_mut() {
             parent.add_child(child);

@@ -39,7 +39,7 @@ pub use planner::ClipPlanner;
 use super::Palette;
 
 /// The most frames in a clip. `WeChat` articles allow no more than 300.
-pub const MAX_FRAMES: usize = 299;
+pub(crate) const MAX_FRAMES: usize = 299;
 /// The widths that a clip can have, in pixels.
 pub const WIDTHS: RangeInclusive<u16> = 320..=1920;
 /// The most captions in a clip. Each still gets a few frames.

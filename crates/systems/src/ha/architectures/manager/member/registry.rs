@@ -95,11 +95,6 @@ impl Member {
         self.registry_server.leases.iter().map(|(worker, lease_timer)| (*worker, lease_timer.lease))
     }
 
-    /// On a ZooKeeper leader: returns the ticks until this worker's session expires without a keep-alive.
-    pub fn ticks_left(&self, worker: u8) -> Option<u32> {
-        self.registry_server.leases.get(&worker).filter(|_| self.is_zab()).map(|lease_timer| lease_timer.ticks)
-    }
-
     /// On the leader: whether a worker's lease has expired, but isn't revoked yet.
     pub fn has_expired(&self, worker: u8) -> bool {
         self.registry_server.leases.get(&worker).is_some_and(|lease_timer| lease_timer.expired)
@@ -138,11 +133,6 @@ impl Member {
             _ => Wait::Timer(Timeout::Election, ttl_us(&self.config) + REVOKE_RETRY_US),
         };
         Wait::any([is_kept.clone().possible_if(owner == worker), Wait::each([is_kept.fails(), is_eligible, expiry])])
-    }
-
-    /// Returns the workers and balancers connected to this member.
-    pub fn registry_clients(&self) -> impl Iterator<Item = MachineId> {
-        self.registry_server.clients.keys().copied()
     }
 
     /// Whether this member has a leader, and so can serve clients.

@@ -24,7 +24,7 @@ impl Registry {
     }
 
     /// Like `apply`, given the most up-to-date replicas of each shard.
-    pub fn apply_knowing(&mut self, command: RegistryCommand, up_to_date: MostUpToDate) -> Outcome {
+    pub(crate) fn apply_knowing(&mut self, command: RegistryCommand, up_to_date: MostUpToDate) -> Outcome {
         let mut next = self.clone();
         next.revision = self.revision.checked_add(1).expect("the revision fits in a u32");
         if next.execute(command, up_to_date).is_none() {
@@ -41,7 +41,7 @@ impl Registry {
 
     /// Like `apply_knowing`, for a command that may be duplicated or delayed. A worker that retries a successful grant
     /// keeps its lease, and a delayed grant doesn't replace a newer lease.
-    pub fn apply_asked(
+    pub(crate) fn apply_asked(
         &mut self,
         command_id: Option<CommandId>,
         command: RegistryCommand,

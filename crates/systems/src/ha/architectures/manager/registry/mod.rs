@@ -272,9 +272,21 @@ pub enum RegistryCommand {
         writes: u32,
     },
     /// A Patroni agent writes a key.
-    Patroni { token: Revision, write: patroni::KeyWrite },
+    Patroni {
+        /// The leader's token that the agent has read.
+        token: Revision,
+        /// The write.
+        write: patroni::KeyWrite,
+    },
     /// A candidate that polls takes a shard without an owner, unless another has since its last owner's `token`.
-    Acquire { shard: u8, token: Revision, worker: u8 },
+    Acquire {
+        /// The shard.
+        shard: u8,
+        /// The last owner's token.
+        token: Revision,
+        /// The candidate.
+        worker: u8,
+    },
 }
 
 impl Registry {
@@ -323,7 +335,7 @@ impl Registry {
 
     /// Enables sequential nodes, for a ZooKeeper-like manager. No worker may have registered yet.
     #[must_use]
-    pub fn with_sequences(self) -> Self {
+    pub(crate) fn with_sequences(self) -> Self {
         Self { next_sequence: Some(0), ..self }
     }
 
@@ -433,12 +445,12 @@ impl Registry {
     }
 
     /// Returns how many replicas are assigned to a worker.
-    pub fn held_by(&self, worker: u8) -> usize {
+    pub(crate) fn held_by(&self, worker: u8) -> usize {
         self.shards.iter().filter(|shard| shard.is_held_by(worker)).count()
     }
 
     /// Returns the revision at which a worker last registered after losing data on its disk, or 0 if it never did.
-    pub fn emptied(&self, worker: u8) -> Revision {
+    pub(crate) fn emptied(&self, worker: u8) -> Revision {
         self.emptied.get(usize::from(worker)).copied().unwrap_or(0)
     }
 

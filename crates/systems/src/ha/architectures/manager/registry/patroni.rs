@@ -20,6 +20,7 @@ pub(super) struct Keys {
 /// `/sync`: which nodes are known to have the acknowledged writes. It has no TTL.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct SyncKey {
+    /// The primary that wrote the key.
     pub leader: u8,
     /// The synchronous standbys, as a bit set.
     pub voters: u8,
@@ -41,6 +42,7 @@ impl SyncKey {
 /// `/failover`: the operator's request for another primary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct FailoverKey {
+    /// The node that is to take over, if the operator has named one.
     pub candidate: Option<u8>,
     /// Whether the candidate may be an asynchronous replica, as with `patronictl failover`.
     pub is_forced: bool,
@@ -51,18 +53,23 @@ pub struct FailoverKey {
 pub enum KeyWrite {
     /// Creates `/leader`. A primary that has never stepped down keeps its token.
     Acquire {
+        /// The node that takes the lock.
         worker: u8,
+        /// Whether its PostgreSQL is already a primary.
         is_primary: bool,
     },
     /// Deletes `/leader`.
     Release,
     /// Replaces this version of `/sync`.
     Sync {
+        /// The version that the agent has read.
         version: u32,
+        /// The new value.
         key: SyncKey,
     },
     /// Sets the members that a primary in failsafe mode has to reach.
     Failsafe(u8),
+    /// Sets or deletes `/failover`.
     Failover(Option<FailoverKey>),
 }
 

@@ -218,13 +218,13 @@ impl Registrar {
     }
 
     /// Sets the shards (a bit set) that the worker's disk has lost, to be reported with the next registration.
-    pub fn has_lost(&mut self, shards: u8) {
+    pub(crate) fn has_lost(&mut self, shards: u8) {
         self.lost = shards;
     }
 
     /// Sets the shards (a bit set) of which the worker is master through failsafe leases. The next registration reports
     /// them, so that the worker keeps them.
-    pub fn reigns(&mut self, shards: u8) {
+    pub(crate) fn reigns(&mut self, shards: u8) {
         self.master_of = shards;
     }
 

@@ -42,7 +42,8 @@ use std::rc::Rc;
 pub use path::{Path, PathComponent};
 pub use recipe::{Contender, Recipe};
 use serde::Serialize;
-pub use watches::{Event, Watches};
+pub use watches::Event;
+pub(crate) use watches::Watches;
 
 use super::registry::{Registry, Revision};
 use crate::ha::config::Config;
@@ -214,7 +215,7 @@ impl Mode {
 impl Znode {
     /// Returns the child version reported to clients. ZooKeeper counts only creations, and derives the rest
     /// (`DataNode.copyStat`).
-    pub fn child_version(&self) -> u32 {
+    pub(crate) fn child_version(&self) -> u32 {
         2 * self.ever - self.children
     }
 }
@@ -333,7 +334,7 @@ impl Tree {
     }
 
     /// Returns the changes since an earlier tree.
-    pub fn changes_since(&self, before: &Self) -> Vec<(Path, Change)> {
+    pub(crate) fn changes_since(&self, before: &Self) -> Vec<(Path, Change)> {
         let deleted =
             before.nodes().filter(|(path, node)| self.get(*path).is_none_or(|current| current.created != node.created));
         let mut changes: Vec<_> = deleted.map(|(path, _)| (path, Change::Deleted)).collect();

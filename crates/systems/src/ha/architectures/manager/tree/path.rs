@@ -26,7 +26,7 @@ pub struct Path {
 
 impl Path {
     /// `/`.
-    pub const ROOT: Self = Self { components: [None; ZNODE_DEPTH], number: None };
+    pub(crate) const ROOT: Self = Self { components: [None; ZNODE_DEPTH], number: None };
     /// `/election`.
     pub const ELECTION: Self = Self::ROOT.under(PathComponent::Election);
     /// `/election/n_`, to which the parent adds a number.

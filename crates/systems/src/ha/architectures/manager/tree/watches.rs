@@ -25,7 +25,7 @@ pub enum Event {
 
 /// The watches set at one member.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Watches {
+pub(crate) struct Watches {
     /// Set by `exists`: fire when the node is created, changed or deleted.
     nodes: BTreeSet<(Path, MachineId)>,
     /// Set by `getChildren`: fire when a child is created or deleted.

@@ -74,7 +74,7 @@ type Outcome<T = ()> = Result<T, script::Error>;
 
 impl DataNode {
     /// Returns the state of the user's program, if one runs.
-    pub fn scripted(&self) -> Option<&Scripted> {
+    pub(crate) fn scripted(&self) -> Option<&Scripted> {
         self.script.as_deref()
     }
 

@@ -18,12 +18,6 @@ impl Worker {
         self.agent.as_ref().is_some_and(|agent| agent.has_exited())
     }
 
-    /// Returns how many writes the database is behind, if that keeps it from being promoted.
-    pub fn excess_lag(&self) -> Option<u32> {
-        let node = self.node(0).filter(|node| node.epoch_as_master().is_none())?;
-        self.agent.as_ref()?.excess_lag(node.log(), node.log_end().index, self.registrar.map())
-    }
-
     /// Returns why the agent didn't take the leader lock, while that is free.
     pub fn ineligible(&self) -> Option<Ineligible> {
         self.agent.as_ref()?.ineligible

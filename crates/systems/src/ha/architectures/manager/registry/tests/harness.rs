@@ -25,10 +25,10 @@ pub const MS: Micros = 1_000;
 pub const S: Micros = 1_000 * MS;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct TestSystem;
+pub(crate) struct TestSystem;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Actor {
+pub(crate) struct Actor {
     kind: Kind,
     first: bool,
 }
@@ -173,7 +173,7 @@ pub enum Flavor {
 }
 
 /// A running test harness.
-pub struct Harness {
+pub(crate) struct Harness {
     pub world: World<TestSystem>,
     pub events: Vec<(SimTime, Event<TestSystem>)>,
     pub workers: usize,
