@@ -425,7 +425,7 @@ fn a_file_is_read_in_the_encoding_in_which_it_was_saved() {
 #[test]
 fn a_binary_or_empty_file_is_rejected_with_the_reason() {
     let bytes: [(&str, &[u8], &str); 4] = [
-        ("latin-1", b"{\"version\": 1, \"title\": {\"en\": \"caf\xe9\"}}", "Byte 35 is not UTF-8"),
+        ("damaged", b"\xef\xbb\xbf{\"version\": 1, \"title\": {\"en\": \"caf\xe9\"}}", "Byte 35 is not UTF-8"),
         ("picture", b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR", "This file is an image."),
         ("empty", b"", "This file is empty"),
         ("sheet", b"PK\x03\x04\x14\0\x06\0", "This file is an office document, a PDF or an archive."),

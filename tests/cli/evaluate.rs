@@ -1,6 +1,6 @@
 //! `halab evaluate` with incident lists in the formats that spreadsheets save, and `halab advise`.
 
-use ha_lab_test_support::cli::{prints, refuses};
+use ha_lab_test_support::cli::{halab, prints, refuses};
 use serde_json::Value;
 
 fn json(arguments: &[&str]) -> Value {
@@ -46,6 +46,14 @@ fn a_list_opens_in_the_encoding_in_which_it_was_saved() {
     assert!(excel.contains("“3/4/2024 9:12 AM” could be 2024-04-03 or 2024-03-04"), "{excel}");
     assert!(excel.contains("--dates dmy, mdy or ymd"), "{excel}");
     assert_eq!(json(&["evaluate", "tests/data/incidents-utf16.tsv", "--dates", "mdy", "--json"])["down_s"], 91 * 60);
+}
+
+#[test]
+fn a_detected_encoding_is_named() {
+    let output = halab(&["evaluate", "tests/data/incidents-shift-jis.csv"]);
+    let [report, notes] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).expect("UTF-8"));
+    assert!(report.contains("ディスク満杯") && report.contains("データベース障害"), "{report}");
+    assert!(notes.contains("it was read as Shift_JIS"), "{notes}");
 }
 
 #[test]

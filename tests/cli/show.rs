@@ -66,6 +66,12 @@ fn a_file_from_a_chinese_editor_is_read() {
 }
 
 #[test]
+fn a_file_from_a_western_editor_is_read() {
+    let shown = with_input(&["show", "-"], b"# Gr\xf6\xdfe\ntitle: K\xfchlung\n").stdout;
+    assert!(String::from_utf8(shown).expect("UTF-8").contains("title: Kühlung\n"));
+}
+
+#[test]
 fn a_lesson_may_have_its_scenario_in_yaml() {
     let lesson = |scenario: &str| {
         let claim = r#"{"moment": {"at": "20s"}, "claim": {"master": "B"}}"#;

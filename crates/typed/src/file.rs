@@ -1,23 +1,24 @@
 //! Decodes a text file in whichever encoding an editor saved it.
 //!
-//! UTF-8 and UTF-16 are decoded here, with or without a byte order mark. The caller decodes GB 18030 (which includes GBK and GB
-//! 2312): the browser has a decoder, and the command line uses a library.
+//! The libraries' tables are too large for the page's first load, so only the groups that load later may call this module.
 //!
 //! ```
-//! use ha_lab_typed::{Found, NoText, text_of};
+//! use ha_lab_typed::{NoText, text_of};
 //!
-//! let never = |_: &[u8]| None;
-//! assert_eq!(text_of(b"\xff\xfe{\0}\0", never).unwrap().text, "{}");
-//! assert_eq!(text_of(b"\x89PNG\r\n\x1a\n", never), Err(NoText::Picture));
+//! assert_eq!(text_of(b"\xff\xfe{\0}\0").unwrap().text, "{}");
+//! assert_eq!(text_of(b"\x89PNG\r\n\x1a\n"), Err(NoText::Picture));
 //! ```
+
+use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
+use encoding_rs::{BIG5, Encoding, SHIFT_JIS, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 
 /// The decoded contents of a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Found {
     /// The text.
     pub text: String,
-    /// Whether GB 18030 was assumed because the file is not valid Unicode.
-    pub is_guessed: bool,
+    /// The name of the encoding that was detected, if the file is not Unicode.
+    pub guessed: Option<&'static str>,
 }
 
 /// Why a file cannot be read as text.
@@ -31,73 +32,54 @@ pub enum NoText {
     Picture,
     /// The file is an office document, a PDF or an archive.
     Packed,
-    /// The file is neither Unicode nor GB 18030.
+    /// The file is binary, or is invalid in the encoding that it declares.
     Unknown {
         /// The offset of the first invalid byte.
         byte: usize,
     },
 }
 
-/// Decodes a file's bytes. `gb18030` decodes that encoding, or returns `None` for invalid input.
+/// Decodes a file's bytes.
 ///
 /// # Errors
 ///
 /// If the file is not text in a supported encoding.
-pub fn text_of(bytes: &[u8], gb18030: impl FnOnce(&[u8]) -> Option<String>) -> Result<Found, NoText> {
-    let unicode = |text: String| Ok(Found { text, is_guessed: false });
-    if bytes.iter().all(u8::is_ascii_whitespace) {
-        return Err(NoText::Empty);
-    }
+pub fn text_of(bytes: &[u8]) -> Result<Found, NoText> {
     if let Some(format) = detect_binary_format(bytes) {
         return Err(format);
     }
-    let (text, is_little_endian) = match bytes {
-        [0xff, 0xfe, text @ ..] => (text, Some(true)),
-        [0xfe, 0xff, text @ ..] => (text, Some(false)),
-        // JSON starts with an ASCII character, whose other byte is 0 in UTF-16.
-        [1..=0x7f, 0, ..] => (bytes, Some(true)),
-        [0, 1..=0x7f, ..] => (bytes, Some(false)),
-        [0xef, 0xbb, 0xbf, text @ ..] => (text, None),
-        _ => (bytes, None),
+    let (encoding, body) = match (Encoding::for_bom(bytes), bytes) {
+        (Some((encoding, mark)), _) => (encoding, &bytes[mark..]),
+        // The detector knows neither UTF-16, where the other byte of an ASCII character is 0, nor binary files.
+        (None, [1..=0x7f, 0, ..]) => (UTF_16LE, bytes),
+        (None, [0, 1..=0x7f, ..]) => (UTF_16BE, bytes),
+        (None, _) if bytes.contains(&0) => (UTF_8, bytes),
+        (None, _) => (encoding_of(bytes), bytes),
     };
-    if let Some(is_little_endian) = is_little_endian {
-        return utf_16(text, is_little_endian).map_or(Err(NoText::Unknown { byte: 0 }), unicode);
+    let text = encoding.decode_without_bom_handling_and_without_replacement(body);
+    let text = text.ok_or_else(|| NoText::Unknown { byte: Encoding::utf8_valid_up_to(body) })?;
+    if text.trim().is_empty() {
+        return Err(NoText::Empty);
     }
-    let error = match std::str::from_utf8(text) {
-        Ok(text) if text.trim().is_empty() => return Err(NoText::Empty),
-        Ok(text) => return unicode(text.to_owned()),
-        Err(error) => error,
-    };
-    let byte = error.valid_up_to();
-    let other = if may_be_chinese(text) { gb18030(text) } else { None };
-    other.map(|text| Found { text, is_guessed: true }).ok_or(NoText::Unknown { byte })
+    let is_unicode = [UTF_8, UTF_16LE, UTF_16BE].contains(&encoding);
+    Ok(Found { text: text.into_owned(), guessed: (!is_unicode).then(|| encoding.name()) })
 }
 
-/// Like [`text_of`], for tables, where numbers and dates matter more than single letters. Falls back to Windows-1252 (which
-/// includes Latin-1), the Western encoding that spreadsheets use.
-///
-/// # Errors
-///
-/// If the file is not text in a supported encoding.
-pub fn table_text_of(bytes: &[u8], gb18030: impl FnOnce(&[u8]) -> Option<String>) -> Result<Found, NoText> {
-    match text_of(bytes, gb18030) {
-        // A file with NUL bytes is not single-byte text.
-        Err(NoText::Unknown { .. }) if !bytes.contains(&0) => {
-            Ok(Found { text: bytes.iter().map(|byte| decode_windows_1252(*byte)).collect(), is_guessed: false })
-        }
-        other => other,
+/// Detects the encoding of a text that doesn't declare one.
+pub fn encoding_of(bytes: &[u8]) -> &'static Encoding {
+    // The detector would say the same, but is far slower.
+    if str::from_utf8(bytes).is_ok() {
+        return UTF_8;
     }
-}
-
-/// Decodes a Windows-1252 byte. Of its additions to Latin-1, only commonly typed characters are mapped.
-fn decode_windows_1252(byte: u8) -> char {
-    match byte {
-        0x80 => '€',
-        0x91 | 0x92 => '’',
-        0x93 | 0x94 => '"',
-        0x96 | 0x97 => '–',
-        0xa0 => ' ',
-        other => char::from(other),
+    let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
+    detector.feed(bytes, true);
+    // The hint is a top-level domain, and no single one will do. Without "cn", one short GBK file in ten is taken for Korean
+    // or Japanese. With it, all that is valid GBK is taken for GBK, including Big5, Shift JIS and most Western text.
+    let western = detector.guess(Some(b"de"), Utf8Detection::Deny);
+    if [WINDOWS_1252, BIG5, SHIFT_JIS].contains(&western) {
+        western
+    } else {
+        detector.guess(Some(b"cn"), Utf8Detection::Deny)
     }
 }
 
@@ -111,37 +93,6 @@ fn detect_binary_format(bytes: &[u8]) -> Option<NoText> {
         || (bytes.starts_with(b"RIFF") && is_container(&[b"WEBP"], 8))
         || (is_container(&[b"ftyp"], 4) && is_container(&[b"heic", b"heix", b"mif1", b"avif"], 8));
     if is_picture { Some(NoText::Picture) } else { starts_with_any(&PACKED).then_some(NoText::Packed) }
-}
-
-fn utf_16(bytes: &[u8], is_little_endian: bool) -> Option<String> {
-    let pairs = bytes.chunks_exact(2);
-    if !pairs.remainder().is_empty() {
-        return None;
-    }
-    let units = pairs.map(|pair| [pair[0], pair[1]]);
-    let units = units.map(|pair| if is_little_endian { u16::from_le_bytes(pair) } else { u16::from_be_bytes(pair) });
-    char::decode_utf16(units).collect::<Result<String, _>>().ok()
-}
-
-/// Whether the non-ASCII bytes look like Chinese rather than Western text, where they occur singly between letters. The decoder
-/// would accept both, and turn Western text into nonsense.
-fn may_be_chinese(bytes: &[u8]) -> bool {
-    let (mut pairs, mut others, mut at) = (0, 0, 0);
-    while let Some(&first) = bytes.get(at) {
-        if first < 0x80 {
-            at += 1;
-            continue;
-        }
-        // GB 2312 characters, which make up nearly all Chinese text, are two bytes above 0xa0.
-        let second = bytes.get(at + 1).copied().unwrap_or_default();
-        if first > 0xa0 && second > 0xa0 {
-            pairs += 1;
-        } else {
-            others += 1;
-        }
-        at += 2;
-    }
-    pairs > others
 }
 
 #[cfg(test)]
@@ -165,30 +116,31 @@ mod tests {
             utf_16_of(&marked, u16::to_le_bytes),
             utf_16_of(&marked, u16::to_be_bytes),
         ] {
-            let found = text_of(&bytes, |_| panic!("Unicode must not be decoded as GB 18030"));
-            assert_eq!(found, Ok(Found { text: TEXT.into(), is_guessed: false }), "{bytes:x?}");
+            assert_eq!(text_of(&bytes), Ok(Found { text: TEXT.into(), guessed: None }), "{bytes:x?}");
         }
     }
 
     #[test]
-    fn gb_18030_is_reported_as_a_guess() {
-        let chinese = b"{\"title\": \"\xb2\xe2\xca\xd4\"}";
-        let found = text_of(chinese, |bytes| Some(format!("{} bytes", bytes.len())));
-        assert_eq!(found, Ok(Found { text: "17 bytes".into(), is_guessed: true }));
-        let french = b"{\"title\": \"caf\xe9s\"}";
-        assert_eq!(
-            text_of(french, |_| panic!("French must not be decoded as GB 18030")),
-            Err(NoText::Unknown { byte: 14 })
-        );
-        assert_eq!(text_of(chinese, |_| None), Err(NoText::Unknown { byte: 11 }));
+    fn another_encoding_is_reported_as_a_guess() {
+        for (name, text) in [
+            ("GBK", "{\"title\": \"测试\"}"),
+            ("GBK", "1,张三\r\n2,李四\r\n3,王五\r\n"),
+            ("GBK", "cause\n发布\n断电\n"),
+            ("Big5", "1,陳怡君\r\n2,林志豪\r\n3,黃淑芬\r\n"),
+            ("Shift_JIS", "cause\nディスク満杯\nデータベース障害\n"),
+            ("windows-1252", "{\"title\": \"cafés\"}"),
+            ("windows-1252", "Ausfälle;Ende\n1;2"),
+            ("windows-1252", "# Größe\nnodes: 3\n"),
+        ] {
+            let (bytes, ..) = Encoding::for_label(name.as_bytes()).unwrap().encode(text);
+            assert_eq!(text_of(&bytes), Ok(Found { text: text.into(), guessed: Some(name) }));
+        }
     }
 
     #[test]
-    fn a_table_may_be_saved_by_a_western_spreadsheet() {
-        let found = table_text_of(b"Ausf\xe4lle;Ende\n1;2", |_| panic!("German must not be decoded as GB 18030"));
-        assert_eq!(found.unwrap().text, "Ausfälle;Ende\n1;2");
-        assert_eq!(table_text_of(b"PK\x03\x04\x14\0", |_| None), Err(NoText::Packed));
-        assert!(table_text_of(b"a\xff\0b", |_| None).is_err());
+    fn damaged_unicode_is_not_read_in_another_encoding() {
+        assert_eq!(text_of(b"\xef\xbb\xbfcaf\xe9s"), Err(NoText::Unknown { byte: 3 }));
+        assert!(text_of(b"\xff\xfea\0b").is_err());
     }
 
     #[test]
@@ -202,8 +154,9 @@ mod tests {
             (b"RIFF\0\0\0\0WEBPVP8 ", NoText::Picture),
             (b"PK\x03\x04\x14\0", NoText::Packed),
             (b"%PDF-1.7", NoText::Packed),
+            (b"a\xff\0b", NoText::Unknown { byte: 1 }),
         ] {
-            assert_eq!(text_of(bytes, |_| None), Err(why), "{bytes:x?}");
+            assert_eq!(text_of(bytes), Err(why), "{bytes:x?}");
         }
     }
 }

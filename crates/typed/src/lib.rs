@@ -16,7 +16,7 @@ pub mod yaml;
 
 #[doc(hidden)]
 pub use compat::*;
-pub use file::{Found, NoText, table_text_of, text_of};
+pub use file::{Found, NoText, encoding_of, text_of};
 pub use json::diagnose::{Cause, Diagnosis, column_of, diagnose};
 #[doc(hidden)]
 pub use number::{AmountError, Bare, Stored};

@@ -1,14 +1,13 @@
 //! Reads files, built-in scenarios and standard input, and detects their text encoding as the page does.
 
-use std::borrow::Cow;
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 
 use ha_lab_engine::scenario;
 use ha_lab_text::calculator::evaluate::no_table;
-use ha_lab_text::no_text;
-use ha_lab_typed::{Found, table_text_of, text_of};
+use ha_lab_text::{Lang, no_text};
+use ha_lab_typed::{NoText, text_of};
 
 use crate::error::Error;
 use crate::language::{lang, pick, tr};
@@ -18,7 +17,7 @@ use crate::language::{lang, pick, tr};
 /// Reading stops past `limit`, so a huge file can't exhaust memory. The caller's parser must reject a text that is too long.
 pub fn read(path: &str, limit: usize) -> Result<(String, String), Error> {
     let (bytes, name) = read_bytes(path, 2 * limit + 1)?;
-    let text = decode(&bytes, &name, limit, |bytes| text_of(bytes, gb18030).map_err(|error| no_text(lang(), error)))?;
+    let text = decode(&bytes, &name, limit, no_text)?;
     Ok((text, name))
 }
 
@@ -33,9 +32,9 @@ pub fn read_bytes(path: &str, limit: usize) -> Result<(Vec<u8>, String), Error> 
     Ok((bytes, name.to_owned()))
 }
 
-/// Decodes a table in any of the encodings that spreadsheets write.
+/// Decodes a table. An error names the formats that a table can have.
 pub fn table_text(bytes: &[u8], name: &str, limit: usize) -> Result<String, Error> {
-    decode(bytes, name, limit, |bytes| table_text_of(bytes, gb18030).map_err(|error| no_table(lang(), error)))
+    decode(bytes, name, limit, no_table)
 }
 
 /// Like [`read`], but also accepts the name of a built-in scenario. A file with that name takes precedence.
@@ -57,12 +56,7 @@ pub fn read_or_built_in(path: &str, limit: usize) -> Result<(String, String), Er
     }
 }
 
-fn decode(
-    bytes: &[u8],
-    name: &str,
-    limit: usize,
-    decoder: impl Fn(&[u8]) -> Result<Found, String>,
-) -> Result<String, Error> {
+fn decode(bytes: &[u8], name: &str, limit: usize, explain: fn(Lang, NoText) -> String) -> Result<String, Error> {
     // UTF-16 takes two bytes per character.
     if bytes.len() > 2 * limit {
         // The input was truncated, possibly inside a character. The parser should report its length, not an encoding error.
@@ -70,17 +64,15 @@ fn decode(
     }
     let invalid =
         |message: String| io::Error::new(io::ErrorKind::InvalidData, message.trim_end_matches('.').to_owned());
-    let decoded = decoder(bytes).map_err(|message| Error::File(name.to_owned(), invalid(message)))?;
-    if decoded.is_guessed {
+    let decoded = text_of(bytes).map_err(|why| Error::File(name.to_owned(), invalid(explain(lang(), why))))?;
+    if let Some(encoding) = decoded.guessed {
         eprintln!(
             "halab: {}",
-            tr!("{name} is not Unicode text; it was read as GB 18030", "{name} 不是 Unicode 文本，已按 GB 18030 读取")
+            tr!(
+                "{name} is not Unicode text; it was read as {encoding}",
+                "{name} 不是 Unicode 文本，已按 {encoding} 读取"
+            )
         );
     }
     Ok(decoded.text)
-}
-
-/// Decodes GB 18030, which includes GBK.
-pub fn gb18030(bytes: &[u8]) -> Option<String> {
-    encoding_rs::GB18030.decode_without_bom_handling_and_without_replacement(bytes).map(Cow::into_owned)
 }

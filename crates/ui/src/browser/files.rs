@@ -1,10 +1,10 @@
 //! Opening and saving files, the clipboard, and printing.
 
-use ha_lab_typed::{Found, NoText, table_text_of, text_of};
+use ha_lab_typed::{NoText, text_of};
 use js_sys::Uint8Array;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast as _, JsValue};
-use web_sys::{FileList, FileReader, HtmlElement, HtmlInputElement, TextDecoder, TextDecoderOptions};
+use web_sys::{FileList, FileReader, HtmlElement, HtmlInputElement};
 
 use super::{document, window};
 
@@ -29,20 +29,11 @@ pub fn read_text(file: &web_sys::File, max_bytes: usize, callback: impl FnOnce(R
 
 /// Decodes a text file. `bytes` are its first `max_bytes`, at most.
 pub fn file_text(bytes: &[u8], max_bytes: usize) -> Result<String, NoText> {
-    decode(bytes, max_bytes, |bytes| text_of(bytes, gb18030))
-}
-
-/// Decodes a table in one of the encodings that spreadsheets use. `bytes` are the first `max_bytes` of the file, at most.
-pub fn table_text(bytes: &[u8], max_bytes: usize) -> Result<String, NoText> {
-    decode(bytes, max_bytes, |bytes| table_text_of(bytes, gb18030))
-}
-
-fn decode(bytes: &[u8], max_bytes: usize, decoder: fn(&[u8]) -> Result<Found, NoText>) -> Result<String, NoText> {
     // A truncated file can end in the middle of a character. It is rejected later for its length.
     if bytes.len() >= max_bytes {
         Ok(String::from_utf8_lossy(bytes).into_owned())
     } else {
-        decoder(bytes).map(|found| found.text)
+        text_of(bytes).map(|found| found.text)
     }
 }
 
@@ -57,14 +48,6 @@ pub fn read_bytes(file: &web_sys::File, max_bytes: usize, callback: impl FnOnce(
     });
     reader.set_onloadend(Some(on_load_end.unchecked_ref()));
     let _ = reader.read_as_array_buffer(&part);
-}
-
-/// Decodes GB 18030 with the browser's decoder, which keeps a large table out of the binary.
-fn gb18030(bytes: &[u8]) -> Option<String> {
-    let options = TextDecoderOptions::new();
-    options.set_fatal(true);
-    let decoder = TextDecoder::new_with_label_and_options("gb18030", &options).ok()?;
-    decoder.decode_with_u8_array(bytes).ok()
 }
 
 /// Downloads a URL as a file with this name.

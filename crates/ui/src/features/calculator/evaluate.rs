@@ -133,7 +133,7 @@ fn inputs(calculator: &Calculator, form: &Form, lab: &Lab, link: &Link<Msg>) -> 
             browser::read_bytes(&file, max_bytes, move |bytes| {
                 open.emit(Msg::Evaluate(match bytes {
                     Ok(bytes) if IncidentFile::is_xlsx(&bytes) => EvaluateMsg::OpenWorkbook(bytes),
-                    bytes => EvaluateMsg::OpenText(bytes.and_then(|bytes| browser::table_text(&bytes, max_bytes))),
+                    bytes => EvaluateMsg::OpenText(bytes.and_then(|bytes| browser::file_text(&bytes, max_bytes))),
                 }));
             });
         }

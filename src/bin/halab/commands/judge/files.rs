@@ -8,13 +8,13 @@ use std::fs::{self, File};
 use std::io::{self, BufReader, Cursor, Read, Seek};
 use std::path::{Path, PathBuf};
 
+use encoding_rs::UTF_8;
 use ha_lab_typed::{NoText, text_of};
 use zip::ZipArchive;
 
 use super::links::{has_link, markup_text};
 use super::name_encoding;
 use crate::error::Error;
-use crate::input::gb18030;
 use crate::language::{pick, tr};
 
 /// The maximum number of files and folders in all, and in one archive.
@@ -260,18 +260,19 @@ fn entries(archive: &ZipArchive<impl Read + Seek>) -> Vec<(String, usize)> {
         Some((entry.name_raw().to_vec(), entry.flags().as_u16() & UTF_8_FLAG != 0, index))
     };
     let raw: Vec<_> = (0..archive.len()).filter_map(raw).collect();
-    let is_gbk = name_encoding::are_gbk(raw.iter().filter(|(_, is_utf_8, _)| !is_utf_8).map(|(name, ..)| &name[..]));
+    let encoding = name_encoding::of_names(raw.iter().filter(|(_, is_utf_8, _)| !is_utf_8).map(|(name, ..)| &name[..]));
     // Some tools write backslashes.
-    let decode = |name, is_utf_8: bool| name_encoding::decode(name, is_gbk && !is_utf_8).replace('\\', "/");
+    let decode =
+        |name, is_utf_8: bool| name_encoding::decode(name, if is_utf_8 { UTF_8 } else { encoding }).replace('\\', "/");
     let mut entries: Vec<_> = raw.iter().map(|(name, is_utf_8, index)| (decode(name, *is_utf_8), *index)).collect();
     entries.sort_unstable();
     entries
 }
 
 fn decode(bytes: &[u8]) -> Result<String, Unreadable> {
-    let text = match text_of(bytes, gb18030) {
+    let text = match text_of(bytes) {
         Ok(found) => found.text,
-        // A link is ASCII, so it survives any other encoding of the text around it.
+        // A link is ASCII, so it can be found even in a binary file.
         Err(NoText::Unknown { .. }) if has_link(&String::from_utf8_lossy(bytes)) => {
             String::from_utf8_lossy(bytes).into_owned()
         }
