@@ -1,7 +1,7 @@
 //! The panels that a step shows beside the stage and its text.
 
 use super::Step;
-use crate::scenario::{SequencePlace, edit_distance};
+use crate::scenario::SequencePlace;
 
 /// A part of the page that a step can ask for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -83,7 +83,7 @@ impl Panel {
             let known = panel.name();
             name.contains(known)
                 || name.len() > 2 && known.starts_with(&name)
-                || edit_distance(&name, known) <= known.len() / 3
+                || strsim::levenshtein(&name, known) <= known.len() / 3
         };
         synonym.or_else(|| Self::ALL.iter().copied().find(is_close))
     }

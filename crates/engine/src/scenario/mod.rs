@@ -92,7 +92,6 @@ pub use run::{Run, Skipped, StepError, trace_hash};
 pub use schedule::STEP_US;
 pub use schedule::{Schedule, ScheduleEntry};
 pub use spelling::closest;
-pub(crate) use spelling::edit_distance;
 pub use supervisor::{LivenessProbe, StartLimit, Supervisor};
 pub use systems::paper_raft::RaftRule;
 #[doc(hidden)]

@@ -6,7 +6,6 @@ use ha_lab_typed::json::shorten;
 use serde_json::Value;
 
 use super::super::document::Text;
-use super::super::spelling::edit_distance;
 use super::setting::flag;
 use super::values::{Values, mentions};
 use super::{Product, Setting, Unit, combined, fields, is_same_name, letters, vrrp_state};
@@ -209,7 +208,7 @@ impl Product {
         let typed: String = letters(name).take(64).collect();
         let distances = known.iter().filter_map(|name| {
             let known: String = letters(name).collect();
-            let distance = edit_distance(&typed, &known);
+            let distance = strsim::levenshtein(&typed, &known);
             (distance <= known.len().div_ceil(4) || typed.len() > 3 && known.contains(&typed))
                 .then_some((distance, name))
         });

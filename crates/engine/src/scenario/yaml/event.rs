@@ -19,7 +19,7 @@ use super::machines::Directory;
 use super::mistake::{MistakeKind, Noun, Wanted};
 use super::schema::{Names, names_in};
 use super::units::{Unit, without_unit};
-use crate::scenario::{Action, Expected, Target, edit_distance, ranges, to_value};
+use crate::scenario::{Action, Expected, Target, ranges, to_value};
 
 /// A verb, its action, and a flag of the action that it sets.
 pub(super) type Verb = (&'static str, &'static str, Option<(&'static str, bool)>);
@@ -210,7 +210,7 @@ fn unknown_verb(found: &str) -> MistakeKind {
     // Only a slip of the fingers is corrected. `failback` and `fill` are close to `fail` and `kill`, but mean less harm.
     let typed = shorten(found).to_lowercase();
     let is_slip = |verb: &&str| {
-        let distance = edit_distance(&typed, verb);
+        let distance = strsim::levenshtein(&typed, verb);
         let is_swap = distance == 2 && verb.chars().all(|ch| typed.matches(ch).count() == verb.matches(ch).count());
         typed.chars().next() == verb.chars().next() && (distance <= (verb.len() / 4).max(1) || is_swap)
     };
