@@ -244,13 +244,28 @@ impl<T: Into<String>> From<T> for Cell {
 /// Formats a table as CSV (RFC 4180). The file starts with a byte order mark, without which Excel garbles Chinese. Text
 /// that a spreadsheet would evaluate, such as `=1+1`, is escaped.
 pub fn csv(headers: &[String], rows: &[Vec<String>]) -> String {
-    let field = |text: &String| {
-        let is_formula = text.starts_with(['=', '+', '-', '@', '\t', '\r']) && text.parse::<f64>().is_err();
-        let text = if is_formula { &format!("'{text}") } else { text };
-        if text.contains([',', '"', '\n', '\r']) { format!("\"{}\"", text.replace('"', "\"\"")) } else { text.clone() }
-    };
-    let row = |fields: &[String]| fields.iter().map(field).collect::<Vec<_>>().join(",") + "\r\n";
-    std::iter::once("\u{feff}".to_owned()).chain([row(headers)]).chain(rows.iter().map(|fields| row(fields))).collect()
+    let field = |text: &String| if text.parse::<f64>().is_ok() { text.clone() } else { escape_formulas(text) };
+    let mut writer =
+        csv::WriterBuilder::new().terminator(csv::Terminator::CRLF).flexible(true).from_writer(Vec::from("\u{feff}"));
+    for row in std::iter::once(headers).chain(rows.iter().map(Vec::as_slice)) {
+        writer.write_record(row.iter().map(field)).expect("writing to memory succeeds");
+    }
+    String::from_utf8_lossy(&writer.into_inner().expect("writing to memory succeeds")).into_owned()
+}
+
+/// Returns the text of a CSV field with an apostrophe wherever a spreadsheet would start a formula.
+pub fn escape_formulas(text: &str) -> String {
+    let mut escaped = String::new();
+    // In many regions, Excel starts a new cell at a semicolon, even inside the quotes of a later field.
+    let mut is_start = true;
+    for ch in text.chars() {
+        if is_start && "=+-@＝＋－＠".contains(ch) {
+            escaped.push('\'');
+        }
+        is_start = ch == ';' || is_start && (ch.is_whitespace() || ch == '"');
+        escaped.push(ch);
+    }
+    escaped
 }
 
 #[cfg(test)]
@@ -352,7 +367,9 @@ mod tests {
     #[test]
     fn csv_escapes_spreadsheet_formulas() {
         let rows = vec![vec!["=1+1".to_owned(), "-5".to_owned()]];
-        assert_eq!(csv(&[], &rows), "\u{feff}\r\n'=1+1,-5\r\n");
-        assert_eq!(csv(&[], &[vec!["a\r=1+1".to_owned()]]), "\u{feff}\r\n\"a\r=1+1\"\r\n");
+        let headers = ["name".to_owned()];
+        assert_eq!(csv(&headers, &rows), "\u{feff}name\r\n'=1+1,-5\r\n");
+        assert_eq!(csv(&headers, &[vec!["a\r=1+1".to_owned()]]), "\u{feff}name\r\n\"a\r=1+1\"\r\n");
+        assert_eq!(csv(&headers, &[vec!["\t=1;＝2".to_owned()]]), "\u{feff}name\r\n\t'=1;'＝2\r\n");
     }
 }

@@ -3,6 +3,7 @@
 use std::io::{self, Write};
 use std::path::Path;
 
+use ha_lab_view::drawing::chart::escape_formulas;
 use rust_xlsxwriter::{Format, Workbook, XlsxError};
 
 /// Excel shows a longer number in scientific notation, and loses the digits after the fifteenth.
@@ -63,16 +64,8 @@ pub fn write(out: &mut impl Write, rows: &[impl AsRef<[String]>]) -> io::Result<
 }
 
 fn cell(text: &str) -> String {
-    let mut cell = String::new();
-    // In many regions, Excel starts a new cell at a semicolon, even inside the quotes of a later field.
-    let mut is_start = true;
-    for ch in text.trim().chars().take(MAX_CELL_CHARS).map(|ch| if ch.is_control() { ' ' } else { ch }) {
-        if is_start && "=+-@＝＋－＠".contains(ch) {
-            cell.push('\'');
-        }
-        is_start = ch == ';' || is_start && (ch.is_whitespace() || ch == '"');
-        cell.push(ch);
-    }
+    let text: String = text.trim().chars().take(MAX_CELL_CHARS).collect();
+    let mut cell = escape_formulas(&text.replace(char::is_control, " "));
     // A tab at the end makes Excel keep the cell as text, and isn't visible.
     if would_be_converted(&cell) {
         cell.push('\t');
