@@ -76,7 +76,10 @@ pub fn encoding_of(bytes: &[u8]) -> &'static Encoding {
     // The hint is a top-level domain, and no single one will do. Without "cn", one short GBK file in ten is taken for Korean
     // or Japanese. With it, all that is valid GBK is taken for GBK, including Big5, Shift JIS and most Western text.
     let western = detector.guess(Some(b"de"), Utf8Detection::Deny);
-    if [WINDOWS_1252, BIG5, SHIFT_JIS].contains(&western) {
+    // Windows-1252 is also the answer for too little evidence, such as `30秒` or `是` in a file that is otherwise ASCII.
+    // Common Chinese characters are two bytes above 0xa0. Accents come singly, or in lowercase pairs as in "ção".
+    let is_western = |run: &[u8]| run.len() % 2 == 1 || matches!(run.iter().min(), Some(..=0xa0 | 0xdf..));
+    if western == WINDOWS_1252 && bytes.split(u8::is_ascii).any(is_western) || [BIG5, SHIFT_JIS].contains(&western) {
         western
     } else {
         detector.guess(Some(b"cn"), Utf8Detection::Deny)
@@ -126,6 +129,8 @@ mod tests {
             ("GBK", "{\"title\": \"测试\"}"),
             ("GBK", "1,张三\r\n2,李四\r\n3,王五\r\n"),
             ("GBK", "cause\n发布\n断电\n"),
+            ("GBK", "events:\n  - 30秒: kill A\n"),
+            ("GBK", "start，planned\n2024-03-05 10：00，是\n"),
             ("Big5", "1,陳怡君\r\n2,林志豪\r\n3,黃淑芬\r\n"),
             ("Shift_JIS", "cause\nディスク満杯\nデータベース障害\n"),
             ("windows-1252", "{\"title\": \"cafés\"}"),
