@@ -12,7 +12,7 @@ pub mod secrets;
 mod width;
 pub mod yaml;
 
-pub use file::{Found, NoText, table_text_of, text_of};
+pub use file::{Found, NoText, encoding_of, text_of};
 pub use json::diagnose::{Cause, Diagnosis, column_of, diagnose};
 pub use number::{AmountError, Bare, Stored};
 pub use number::{Decimal, NumberError, Quantity, is_clearly, read};
