@@ -3,8 +3,6 @@
 //! They are converted to the JSON that [`read`](super::read) parses, so there is one format and one validator.
 //!
 //! Data that the two files share goes in one of them, in a ```` ```lab ```` block with fields such as `moment`.
-//! The parser is custom because lessons need only a dozen Markdown constructs, and a full parser would be larger
-//! than all the lessons together.
 
 use std::fmt::Display;
 
@@ -12,6 +10,7 @@ use ha_lab_typed::json::shorten;
 use ha_lab_typed::{Path, Problem};
 use serde_json::{Map, Value, json};
 
+use super::markdown_parts::{MarkdownPart, markdown_parts};
 use super::markup::{is_table_rule, list_item};
 use crate::scenario::{Actual, Advice, Expected, Mismatch, Problems, parse_object};
 
@@ -250,54 +249,61 @@ fn language_mismatch(path: &str, en: &dyn Display, zh: &dyn Display) -> Problems
 impl MarkdownLesson {
     fn read(text: &str) -> Self {
         let mut lesson = Self::default();
-        let mut lines = text.trim_start_matches('\u{feff}').lines();
         // A paragraph continues until a blank line.
         let mut starts_paragraph = true;
-        while let Some(line) = lines.next() {
-            let (trimmed, is_indented) = (line.trim(), line.starts_with([' ', '\t']));
-            if let Some(title) = line.strip_prefix("# ") {
-                title.trim().clone_into(&mut lesson.title);
-            } else if line.starts_with("## ") {
-                lesson.steps.push(Section { text: vec![line.trim().to_owned()], ..Section::default() });
-                starts_paragraph = true;
-                continue;
-            } else if let Some(section) = lesson.steps.last_mut().filter(|_| Heading::of(line).is_some()) {
-                section.text.push(trimmed.to_owned());
-                starts_paragraph = true;
-                continue;
-            } else if let Some(kind) = line.strip_prefix("```") {
-                let block: Vec<&str> = lines.by_ref().take_while(|line| !line.starts_with("```")).collect();
-                let Some(section) = lesson.steps.last_mut() else {
-                    let fields = lab("lesson", &block.join("\n")).ok().filter(|_| kind.trim() == "lab");
-                    lesson.version = fields.and_then(|mut fields| fields.remove("lesson")).or(lesson.version);
-                    continue;
-                };
-                match kind.trim() {
-                    "lab" => section.lab = Some(block.join("\n")),
-                    "ha-lab" => section.scenario = Some(block.join("\n")),
-                    // These blocks are for `halab check`, which verifies the numbers in the text. See
-                    // docs/lesson-format.md.
-                    "theory" | "claims" | "log" => {}
-                    _ => section.text.extend(block.iter().map(|line| format!("    {line}"))),
+        for part in markdown_parts(text) {
+            let is_break = !matches!(part, MarkdownPart::Line(line) if !matches!(line.trim(), "" | ">"));
+            match (part, lesson.steps.last_mut()) {
+                (MarkdownPart::Heading(1, title), _) => title.clone_into(&mut lesson.title),
+                (MarkdownPart::Heading(2, title), _) => {
+                    lesson.steps.push(Section { text: vec![format!("## {title}")], ..Section::default() });
                 }
-                starts_paragraph = true;
-                continue;
-            } else if !trimmed.is_empty() {
-                let Some(section) = lesson.steps.last_mut() else {
-                    add_to_introduction(&mut lesson.notes, trimmed.trim_start_matches('>').trim(), starts_paragraph);
-                    starts_paragraph = false;
-                    continue;
-                };
-                section.line(line, trimmed, is_indented, starts_paragraph);
+                (MarkdownPart::Heading(level, title), Some(section)) => {
+                    section.text.push(format!("{} {title}", "#".repeat(level)));
+                }
+                (MarkdownPart::Heading(level, title), None) => {
+                    add_to_introduction(&mut lesson.notes, &format!("{} {title}", "#".repeat(level)), true);
+                }
+                (MarkdownPart::Code { language, lines, is_indented }, Some(section)) => {
+                    section.add_code(&language, &lines, is_indented);
+                }
+                (MarkdownPart::Code { language, lines, .. }, None) => {
+                    let fields = lab("lesson", &lines.join("\n")).ok().filter(|_| language == "lab");
+                    lesson.version = fields.and_then(|mut fields| fields.remove("lesson")).or(lesson.version);
+                }
+                (MarkdownPart::Line(line), _) if line.trim().is_empty() => {}
+                (MarkdownPart::Line(line), Some(section)) => section.add_line(line, starts_paragraph),
+                (MarkdownPart::Line(line), None) => {
+                    let line = line.trim().trim_start_matches('>').trim();
+                    add_to_introduction(&mut lesson.notes, line, starts_paragraph);
+                }
             }
-            starts_paragraph = trimmed.is_empty() || trimmed == ">";
+            starts_paragraph = is_break;
         }
         lesson
     }
 }
 
 impl Section {
-    fn line(&mut self, line: &str, trimmed: &str, is_indented: bool, starts_paragraph: bool) {
+    fn add_code(&mut self, language: &str, lines: &[String], is_indented: bool) {
+        let code = lines.iter().map(|line| format!("    {line}"));
+        match language {
+            "lab" => self.lab = Some(lines.join("\n")),
+            "ha-lab" => self.scenario = Some(lines.join("\n")),
+            // These blocks are for `halab check`, which verifies the numbers in the text. See docs/lesson-format.md.
+            "theory" | "claims" | "log" => {}
+            _ if is_indented && let Some(why) = self.explanation() => why.extend(code),
+            _ => self.text.extend(code),
+        }
+    }
+
+    /// Returns the explanation that indented text belongs to: that of the last choice, or of the prediction.
+    fn explanation(&mut self) -> Option<&mut Vec<String>> {
+        self.choices.last_mut().map(|choice| &mut choice.why).or(self.why.as_mut())
+    }
+
+    fn add_line(&mut self, line: &str, starts_paragraph: bool) {
+        let (trimmed, is_indented) = (line.trim(), line.starts_with([' ', '\t']));
         let choice = CHOICES.iter().find_map(|(mark, right)| Some((line.strip_prefix(mark)?, *right)));
         if let Some((text, right)) = choice {
             if self.choices.is_empty() {
@@ -309,9 +315,7 @@ impl Section {
             self.why = Some(Some(why.trim().to_owned()).filter(|why| !why.is_empty()).into_iter().collect());
         } else if let Some(note) = trimmed.strip_prefix('>') {
             self.notes.push(note.trim().to_owned());
-        } else if let Some(why) =
-            self.choices.last_mut().map(|choice| &mut choice.why).or(self.why.as_mut()).filter(|_| is_indented)
-        {
+        } else if is_indented && let Some(why) = self.explanation() {
             why.push(trimmed.to_owned());
         } else {
             self.add_text(trimmed, is_indented, starts_paragraph);
@@ -372,7 +376,7 @@ fn append_line(paragraph: &mut String, line: &str) {
 
 #[cfg(test)]
 mod tests {
-    use super::super::Lesson;
+    use super::super::{Lesson, Step};
 
     const EN: &str = r#"# Who may write?
 
@@ -492,6 +496,42 @@ promote("B")
         assert_eq!(problems.0[0].path, "steps[0].moment.scenario");
         let problems = Lesson::from_prose(&EN.replace("\"at\": \"20s\" }", "\"at\": \"20s\""), ZH).unwrap_err();
         assert_eq!(problems.0[0].path, "steps[1]");
+    }
+
+    #[test]
+    fn a_file_from_windows_makes_the_same_lesson() {
+        let from_windows = |file: &str| format!("\u{feff}{}", file.replace('\n', "\r\n"));
+        assert_eq!(Lesson::from_prose(&from_windows(EN), &from_windows(ZH)), Lesson::from_prose(EN, ZH));
+    }
+
+    #[test]
+    fn fences_may_be_tildes_longer_or_in_a_list() {
+        assert_eq!(Lesson::from_prose(&EN.replace("```", "~~~"), ZH), Lesson::from_prose(EN, ZH));
+        for (typed, text) in [
+            ("~~~sh\n# a comment\n## no step\n~~~", "    # a comment\n    ## no step"),
+            ("````md\n```\n## no step\n```\n````", "    ```\n    ## no step\n    ```"),
+            ("1. Run:\n   ```sh\n   halab list\n   ```\n2. Look.", "1. Run:\n    halab list\n2. Look."),
+        ] {
+            assert_eq!(last_step(typed).text.en, format!("## Last\n{text}"));
+        }
+    }
+
+    #[test]
+    fn code_stays_in_its_explanation_or_note() {
+        let step = last_step("Which?\n- [x] This\n  ```sh\n  ls\n  ```\n- [ ] That\n\n> ```\n> pwd\n> ```");
+        assert_eq!((&*step.text.en, &*step.notes.en), ("## Last", "```\npwd\n```"));
+        assert_eq!(step.question.unwrap().choices[0].why.en, "    ls");
+    }
+
+    #[test]
+    fn html_and_underlines_are_text_and_hide_no_step() {
+        assert_eq!(Lesson::from_prose(&EN.replace("## Two", "<!--\n<div>\n## Two"), "").unwrap().steps.len(), 2);
+        assert_eq!(last_step("<div>\n```html\n<b>\n```").text.en, "## Last\n<div>\n    <b>");
+        assert_eq!(last_step("#1 in total\n---").text.en, "## Last\n#1 in total ---");
+    }
+
+    fn last_step(text: &str) -> Step {
+        Lesson::from_prose(&format!("{EN}## Last\n{text}"), "").unwrap().steps.pop().unwrap()
     }
 
     #[test]

@@ -40,6 +40,7 @@ mod hand_in;
 pub mod limits;
 mod link;
 mod markdown;
+pub mod markdown_parts;
 #[doc(hidden)]
 pub mod markup;
 mod panel;
