@@ -1,5 +1,6 @@
 //! Collects the entries of the search.
 
+use ha_lab_engine::lesson::markdown_parts::{MarkdownPart, markdown_steps};
 use ha_lab_engine::lesson::markup::is_table_rule;
 use ha_lab_engine::lesson::{Importance, Lesson, built_in_lessons};
 use ha_lab_engine::scenario::products::{Product, products};
@@ -152,10 +153,10 @@ fn of_term(term: &Term) -> Option<Entry> {
 
 /// Returns a chapter's steps. It doesn't parse the chapter, because that would compile all of its scenarios.
 fn of_chapter(chapter: &'static Chapter, files: [&str; 2]) -> Vec<Entry> {
-    let sections = files.map(|file| file.split("\n## ").skip(1).collect::<Vec<_>>());
+    let sections = files.map(markdown_steps);
     let step = |heading @ (index, title): &(usize, [&'static str; 2])| {
         let kind = if chapter.challenges.contains(heading) { ResultKind::Challenge } else { ResultKind::Step };
-        let text = both(|lang| plain(&true_statements(sections[lang as usize].get(*index).unwrap_or(&""))));
+        let text = both(|lang| plain(&true_statements(sections[lang as usize].get(*index).map_or(&[], Vec::as_slice))));
         let entry = Entry::new(
             kind,
             both(|lang| title[lang as usize].to_owned()),
@@ -171,10 +172,11 @@ fn of_chapter(chapter: &'static Chapter, files: [&str; 2]) -> Vec<Entry> {
 }
 
 /// Returns a step's Markdown without its heading, blocks, notes and wrong answers, and without a challenge's hints.
-fn true_statements(section: &str) -> String {
-    let text: String = section.split("\n### ").next().unwrap_or_default().split("```").step_by(2).collect();
+fn true_statements(section: &[MarkdownPart]) -> String {
+    let parts = section.iter().take_while(|part| !matches!(part, MarkdownPart::Heading(3, _)));
+    let text = parts.filter_map(|part| if let MarkdownPart::Line(line) = part { Some(*line) } else { None });
     let (mut lines, mut is_wrong) = (Vec::new(), false);
-    for line in text.lines().skip(1).filter(|line| !line.starts_with('>') && !is_table_rule(line)) {
+    for line in text.filter(|line| !line.starts_with('>') && !is_table_rule(line)) {
         is_wrong = line.starts_with("- [ ]") || is_wrong && line.starts_with(' ');
         let right = line.strip_prefix("- [x]").map(|answer| format!("{answer}:"));
         lines.extend((!is_wrong).then(|| right.unwrap_or_else(|| line.trim_start_matches("- [?]").to_owned())));

@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ha_lab_engine::lesson::markdown_parts::{MarkdownPart, markdown_steps};
 use ha_lab_engine::lesson::{LINK_PREFIX, Lesson, Step, VERSION, built_in_lessons};
 use ha_lab_engine::scenario::{Text, preset};
 use ha_lab_engine::snapshot::Snapshot;
@@ -198,8 +199,10 @@ fn step_count(name: &str) -> Option<usize> {
 /// Checks the blocks of the step with this number, in each of the lesson's files.
 pub fn check_blocks(number: usize, step: &Step, files: &[String], progress: &Progress) -> Vec<Finding> {
     let mut findings = Vec::new();
-    for (tag, block) in files.iter().flat_map(|file| blocks(file, number)) {
-        let (kind, outcome) = match tag {
+    for part in files.iter().filter_map(|file| markdown_steps(file).into_iter().nth(number - 1)).flatten() {
+        let MarkdownPart::Code { language, lines, .. } = part else { continue };
+        let block = lines.join("\n");
+        let (kind, outcome) = match language.as_str() {
             "theory" => ("theory", check_theory(&block, step)),
             "claims" => ("claims", check_claims(&block, step, progress)),
             "log" => ("log", check_log(&block, step, progress)),
@@ -216,19 +219,6 @@ pub fn check_blocks(number: usize, step: &Step, files: &[String], progress: &Pro
         }));
     }
     findings
-}
-
-/// Returns the fenced blocks of a step, each with its kind.
-fn blocks(file: &str, number: usize) -> Vec<(&str, String)> {
-    let (mut lines, mut step, mut blocks) = (file.trim_start_matches('\u{feff}').lines(), 0, Vec::new());
-    while let Some(line) = lines.next() {
-        step += usize::from(line.starts_with("## "));
-        if let Some(kind) = line.strip_prefix("```") {
-            let block: Vec<&str> = lines.by_ref().take_while(|line| !line.starts_with("```")).collect();
-            blocks.extend((step == number).then(|| (kind.trim(), block.join("\n"))));
-        }
-    }
-    blocks
 }
 
 /// A `theory` block: a request for `halab theory`, and its outputs as the lesson quotes them.
