@@ -1,6 +1,7 @@
 //! Converts the subset of TeX in `docs/lesson-format.md` to `MathML`.
 //!
 //! The result is a tree with fixed tags, not markup, so nothing that an author writes can become HTML.
+//! The workspace's `Cargo.toml` says why no library does this.
 
 /// The deepest nesting.
 const MAX_DEPTH: usize = 24;
