@@ -241,10 +241,10 @@ fn a_markdown_lesson_keeps_its_lists_tables_and_text_only_steps() {
 }
 
 #[test]
-fn the_check_reads_a_steps_blocks_between_any_fences() {
-    let text = "## One\n~~~lab\n{\"moment\": {\"scenario\": \"crash\"}}\n~~~\n~~~sh\n## no step\n~~~\n\
-        ~~~claims\n[{\"moment\": {\"at\": \"30s\"}, \"claim\": {\"failovers\": 1}}]\n~~~\n";
-    let status = |text: &str| halab(&["check", &file("tildes.en.md", text)]).status.code();
+fn the_check_reads_a_steps_blocks_between_longer_fences() {
+    let text = "## One\n````lab\n{\"moment\": {\"scenario\": \"crash\"}}\n````\n````sh\n## no step\n````\n\
+        ````claims\n[{\"moment\": {\"at\": \"30s\"}, \"claim\": {\"failovers\": 1}}]\n````\n";
+    let status = |text: &str| halab(&["check", &file("fences.en.md", text)]).status.code();
     assert_eq!([status(text), status(&text.replace(": 1}", ": 2}"))], [Some(0), Some(1)]);
 }
 

@@ -23,9 +23,9 @@ pub enum MarkdownPart<'a> {
 /// Returns the parts of a file, in order.
 pub fn markdown_parts(file: &str) -> Vec<MarkdownPart<'_>> {
     let file = file.trim_start_matches('\u{feff}');
-    // HTML is plain text in a lesson, and the parser has no option for that. The offsets stay the same.
-    let without_html = file.replace('<', "x");
-    let mut events = Parser::new(&without_html).into_offset_iter();
+    // HTML and a line of tildes are plain text in a lesson, and the parser has no option for that. The offsets stay the same.
+    let plain = file.replace(['<', '~'], "x");
+    let mut events = Parser::new(&plain).into_offset_iter();
     let (mut parts, mut done) = (Vec::new(), 0);
     while let Some((event, range)) = events.next() {
         let Event::Start(tag @ (Tag::Heading { .. } | Tag::CodeBlock(_))) = event else { continue };
