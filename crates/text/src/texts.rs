@@ -131,7 +131,6 @@ texts! {
 
     // Stage.
     story: "Scenario description", "场景说明";
-    read_on: "Read more", "展开全文";
     read_story: "Description", "场景说明";
     stage: "Stage", "系统图";
     clients: "Clients", "客户端";
@@ -180,7 +179,6 @@ texts! {
     dns: "Name server", "域名服务器";
     fencer: "Fencing device", "隔离设备";
     operator: "Operator", "值班人员";
-    client_site: "Clients", "客户端";
     storage: "Shared storage", "共享存储";
     gray: "Gray failure", "灰色故障";
     assumed: "assumed", "假定";
@@ -270,7 +268,6 @@ texts! {
     status: "Status", "状态";
     epoch_heading: "Epoch", "任期";
     entry_opens: "starts the epoch", "新任期的首条日志";
-    entry_canary: "probe from", "探测，来自";
     entry_key: "key", "键";
     arrives_in: "in", "还需";
     arrived_last: "Last received", "最近收到";
@@ -374,7 +371,6 @@ texts! {
     later: "Later", "以后再说";
 
     // Internal errors.
-    panic_title: "The simulator has stopped", "模拟器已停止";
 
     // Screen reader announcements.
     live: "Live events", "实时播报";

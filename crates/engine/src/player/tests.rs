@@ -374,33 +374,6 @@ fn checkpoint_sizes_include_a_services_traffic_counts() {
 }
 
 #[test]
-#[ignore = "slow; ./dev ci runs it"]
-fn the_downtime_counter_never_decreases() {
-    let mut overshoots = 0;
-    for preset in presets() {
-        let mut player = Player::new(crate::scenario::parse(preset.json).unwrap());
-        let mut before = Vec::new();
-        for ms in (0..60_000).step_by(70) {
-            player.seek(at(ms));
-            let (recorder, now) = (player.metrics_recorder(), player.now());
-            let mut counted = vec![recorder.counted_downtime_us(now)];
-            counted
-                .extend(recorder.outages().iter().map(|outage| outage.outage_us(recorder.counted_until(outage, now))));
-            let label = format!("halab link {} --at {ms}ms", preset.name);
-            assert!(
-                before.iter().zip(&counted).all(|(previous, current)| previous <= current),
-                "{before:?}, then {counted:?}: {label}"
-            );
-            let behind_us = recorder.metrics(now).downtime_us - counted[0];
-            assert!(behind_us <= 2 * player.scenario().clients.timeout_us, "the counter lags too far: {label}");
-            overshoots += u32::from(behind_us > 0);
-            before = counted;
-        }
-    }
-    assert!(overshoots > 0, "the counter never lagged, so the test checked nothing");
-}
-
-#[test]
 fn seeking_anywhere_in_an_hour_runs_no_more_than_one_interval() {
     let mut player = Player::new(low_traffic());
     player.seek(at(3_600_000));

@@ -98,8 +98,7 @@ pub use write::{to_text, to_value};
 pub use yaml::read_machines;
 pub(crate) use yaml::write_event;
 pub use yaml::{
-    Mistake, MistakeKind, Noun, ReadError, Wanted, is_json, is_yaml, read, read_event, read_machine, set_service_key,
-    to_yaml,
+    Mistake, MistakeKind, Noun, ReadError, Wanted, is_json, is_yaml, read, read_event, read_machine, to_yaml,
 };
 
 pub use yaml::{

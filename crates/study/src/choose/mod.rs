@@ -416,10 +416,5 @@ impl Verdict {
     }
 }
 
-/// Returns the scenario in which a design's master crashes, for opening in the lab.
-pub fn demo_scenario(design: &Design, requirements: &Requirements) -> Scenario {
-    design.scenario(requirements, InjectedFault::Crash)
-}
-
 #[cfg(test)]
 mod tests;

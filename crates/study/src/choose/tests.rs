@@ -103,7 +103,7 @@ fn an_existing_coordination_service_holds_the_leader_lock_but_no_data() {
         let requirements = Requirements { has: Some(existing), ..Requirements::default() };
         let recommendation = simulate_design("patroni-sync", &requirements);
         assert_eq!(recommendation.fits.first().map(|fit| fit.machines), Some(3), "{recommendation:?}");
-        let scenario = demo_scenario(recommendation.fits[0].design, &requirements);
+        let scenario = recommendation.fits[0].design.scenario(&requirements, InjectedFault::Crash);
         let is_zookeeper = matches!(scenario.system.manager(), Some((Manager::Zookeeper(_), ..)));
         assert_eq!(is_zookeeper, existing == Product::ZooKeeper);
     }

@@ -1,7 +1,7 @@
 //! The calculator, the adviser, `predict` and `years` differ only for the reasons that `docs/years.md` gives.
 
 use ha_lab_engine::scenario::{parse, preset};
-use ha_lab_study::choose::{Design, Requirements, demo_scenario};
+use ha_lab_study::choose::{Design, InjectedFault, Requirements};
 use ha_lab_study::failover::measure_all;
 use ha_lab_study::predict::{Prediction, Rates};
 use ha_lab_study::projection::{ReliabilityAssumptions, system_model_of};
@@ -18,7 +18,7 @@ fn assert_near(minutes: f64, expected: f64, tolerance: f64) {
 }
 
 fn adviser(design: &str) -> f64 {
-    let scenario = demo_scenario(Design::named(design).unwrap(), &Requirements::default());
+    let scenario = Design::named(design).unwrap().scenario(&Requirements::default(), InjectedFault::Crash);
     Prediction::of(&scenario, RATES).availability.down * YEAR_MINUTES
 }
 

@@ -393,19 +393,6 @@ impl MetricsRecorder {
         self.probes && self.shards.iter().any(ShardRecorder::awaits_probe)
     }
 
-    /// Returns the time up to which a live display should count an outage at `now`. An outage's end is recorded with a
-    /// delay, so a counter that ran up to `now` would have to go backwards.
-    pub fn counted_until(&self, outage: &ProbeOutage, now: SimTime) -> SimTime {
-        let groups = &self.shards[usize::from(outage.shard)].groups;
-        outage.ended.unwrap_or_else(|| groups.surely_down_until(now).max(outage.started))
-    }
-
-    /// Returns the downtime, counted in the same way.
-    pub fn counted_downtime_us(&self, now: SimTime) -> Micros {
-        self.sum(|recorder| recorder.groups.down_us(self.primary_kind, recorder.groups.surely_down_until(now)))
-            / u64::from(self.shards())
-    }
-
     /// Returns the timeline of the service's state, as far as it is final.
     pub fn timeline(&self) -> &[StateChange] {
         self.overall.timeline()

@@ -253,26 +253,6 @@ impl ClientGroups {
         tally.down_us
     }
 
-    /// During a recorded outage: returns until when the service was certainly down, whatever is still to be finalized.
-    pub(super) fn surely_down_until(&self, now: SimTime) -> SimTime {
-        let down_until = |client_group: usize| {
-            let detector = &self.detectors[client_group][self.primary_kind];
-            match self
-                .transitions
-                .iter()
-                .find(|transition| (transition.client_group, transition.kind) == (client_group, self.primary_kind))
-            {
-                Some(GroupTransition { at, direction: Direction::Up(_), .. }) => *at,
-                None if detector.health(now) == Health::Down => detector.horizon(now),
-                _ => SimTime::ZERO,
-            }
-        };
-        let client_groups = || self.users().map(down_until);
-        let half_were_down =
-            |at: &SimTime| 2 * client_groups().filter(|until| until >= at).count() >= self.count() as usize;
-        client_groups().filter(half_were_down).max().unwrap_or(now)
-    }
-
     /// Whether any client group has a probe result from `from` or later.
     pub(super) fn has_result_since(&self, from: SimTime) -> bool {
         self.detectors.iter().any(|pair| pair[self.primary_kind].has_result_since(from))

@@ -23,7 +23,6 @@ texts! {
     observed: "Observed availability", "观测到的可用性";
     interval: "95 % confidence interval", "95% 置信区间";
     too_few: "There are too few outages to estimate the downtime.", "中断次数太少，无法估计停机时间。";
-    too_few_short: "too few to tell", "太少，无法判断";
     exactly: "Exact value from the model", "模型精确解";
     no_model: "No exact model covers every detail of this system, so it is simulated.", "没有哪个解析模型能涵盖该系统的全部细节，所以用模拟来估计。";
     inside: "The exact value is within the interval.", "精确值在区间之内。";

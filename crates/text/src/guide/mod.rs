@@ -29,8 +29,6 @@ texts! {
     loading: "Loading…", "正在加载…";
 
     // The scenario search.
-    find_scenario: "Find a scenario: two masters, lost writes, Redis…", "查找场景：双主、丢数据、Redis……";
-    no_scenario: "No matching scenarios. Try a symptom or a product name.", "没有匹配的场景。可以试试故障现象或系统名称。";
     found: "Results", "查找结果";
     level_1: "beginner", "入门";
     level_2: "intermediate", "进阶";

@@ -47,9 +47,6 @@ texts! {
     orders: "Commands and routing", "命令与路由";
     heartbeats: "Heartbeats", "心跳";
     probe: "Probe", "探测";
-    key_messages: "Key messages", "关键消息";
-    key_messages_explain: "Key messages of the last outage: the last heartbeats, the votes and the route changes", "上次中断的关键消息：最后的心跳、投票和路由变更";
-    all_messages: "All messages", "全部消息";
     legend: "Messages to show", "要显示的消息";
     fold_explain: "Show or hide these messages. The first lost message of a series is always shown.", "显示或隐藏这类消息。连续丢失的消息中，第一条始终显示。";
     lost: "lost messages", "丢失的消息";

@@ -26,7 +26,6 @@ texts! {
     file_bad: "This file is not a valid lesson:", "这个文件不是有效的课程：";
     right: "Correct", "正确";
     wrong: "Not quite", "不太对";
-    choose_first: "Pick an answer to see the explanation.", "选择一个答案，查看解释。";
 
     answer_withheld: "Your teacher has the answer. Note your choice for the class.", "答案由老师公布，请记下你的选择。";
 
@@ -52,7 +51,6 @@ texts! {
     for_teachers: "For teachers", "教师工具";
     teaching_explain: "Each lesson has buttons to present, send, print and edit it, and to count votes.", "每门课程中都会显示演示、发送、打印、编辑和统计投票的按钮。";
     next_chapter: "Next chapter", "下一章";
-    not_fetched: "This chapter couldn't be loaded. Are you offline?", "这一章加载失败，请检查网络连接。";
 
     // Programs that act as the operator.
     program: "This program decides when to fail over. Edit it and run it.", "这段程序决定何时故障转移。你可以修改后再运行。";
@@ -157,7 +155,6 @@ texts! {
 
     // Presenting.
     present: "Present", "演示";
-    present_explain: "This window is for the audience. A second window has your notes and the controls.", "此窗口用于投影，另一个窗口显示备注和控制按钮。";
     blocked: "The browser blocked the second window. Allow pop-ups for this page, and click Present again.", "浏览器拦截了第二个窗口。请允许此页面弹出窗口，然后再次点击“演示”。";
     no_channel: "This browser doesn't support communication between two windows.", "当前浏览器不支持窗口间通信。";
     end_present: "End the presentation", "结束演示";

@@ -11,14 +11,11 @@ texts! {
 
     failover: "Failover", "故障转移";
     no_retries: "no retries", "不重试";
-    no_backoff: "no backoff", "无退避";
     backoff: "backoff", "退避";
     jitter: "jitter", "抖动";
     retry_budget: "retry budget", "重试预算";
     breaker: "circuit breaker", "熔断器";
-    no_breaker: "no circuit breaker", "无熔断器";
     bulkhead: "bulkhead", "舱壁隔离";
-    no_bulkhead: "no bulkhead", "无舱壁隔离";
     rate_limit: "rate limit", "限流";
     shedding: "load shedding", "过载丢弃";
     coalescing: "coalescing", "请求合并";
@@ -48,7 +45,6 @@ texts! {
     requests_fail: "requests fail", "请求失败";
     all_fail: "all fail", "全部失败";
     overloaded: "overloaded", "过载";
-    no_response: "no response", "无响应";
     idle: "idle", "空闲";
     probes_only: "probes only", "仅探测";
 

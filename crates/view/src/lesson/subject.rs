@@ -15,15 +15,10 @@ use crate::stage::{Card, View};
 /// The space for the stage on a lesson's page: in a window of 1366×768, and on a phone.
 pub const STAGE_SIZES: [(f64, f64); 2] = [(900.0, 500.0), (375.0, 280.0)];
 
-/// Returns [`drawn_texts_about`] for a step that has no drawing options.
-pub fn texts_about(player: &Player, focus: &[(MachineId, String)], size: (f64, f64)) -> Vec<Vec<String>> {
-    drawn_texts_about(player, focus, size, &Drawing::default())
-}
-
 /// Returns the English texts on the cards of a step's subject, for a stage of this size. A machine without a card has none.
 ///
 /// Each machine comes with the words that its card has to show. They choose its mechanism.
-pub fn drawn_texts_about(
+pub fn texts_about(
     player: &Player,
     focus: &[(MachineId, String)],
     size: (f64, f64),

@@ -251,7 +251,10 @@ fn a_single_shard_has_an_owner_too() {
 fn a_stored_lesson_still_finds_a_route_by_its_arrow() {
     let player = Scene::new("scenario: worker-crash", 2_000, LAPTOP).player;
     let subject = [(player.world().config().layout.balancers[0], "1 → A".to_owned())];
-    assert!(ha_lab_view::lesson::subject::texts_about(&player, &subject, LAPTOP)[0].concat().contains("1 → A"));
+    let drawing = ha_lab_engine::scenario::Drawing::default();
+    assert!(
+        ha_lab_view::lesson::subject::texts_about(&player, &subject, LAPTOP, &drawing)[0].concat().contains("1 → A")
+    );
 }
 
 #[test]

@@ -99,20 +99,6 @@ pub fn is_yaml(text: &str) -> bool {
     !is_json(text) && keys.any(|key| compile::top_level_name(key).is_some())
 }
 
-/// Returns a JSON document with one of a service's keys set as in YAML, such as `app.workers` to `4` or `load` to `200/s`.
-/// Returns `None` if the path starts with no such key. The result isn't validated.
-///
-/// ```
-/// use ha_lab_engine::scenario::{read, set_service_key, to_value};
-///
-/// let document = to_value(&read("app: 3\ndatabase: 2").unwrap());
-/// let changed = set_service_key(&document, "app.rate_limit", "100/s").unwrap().unwrap();
-/// assert_eq!(changed["service"]["app"]["worker"]["rate_limit"]["per_second"], 100);
-/// ```
-pub fn set_service_key(document: &Value, path: &str, value: &str) -> Option<Result<Value, ReadError>> {
-    compile::is_service_path(path).then(|| Ok(assignment::set_own_key(document, path, value)?.document))
-}
-
 /// Reads one event without its time, such as `kill etcd` or `cut A B`. A group of machines gives one action for each.
 ///
 /// # Errors

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::lesson::{Panel, Step, Subject};
 use ha_lab_study::Progress;
-use ha_lab_view::lesson::subject::{STAGE_SIZES, drawn_texts_about};
+use ha_lab_view::lesson::subject::{STAGE_SIZES, texts_about};
 
 use super::lint::Finding;
 use crate::language::{pick, tr};
@@ -33,7 +33,7 @@ pub fn check(number: usize, step: &Step, progress: &Progress) -> Vec<Finding> {
         .zip(&step.subject)
         .filter_map(|(machine, subject)| Some(((*machine)?, subject.shows.clone())))
         .collect();
-    let [wide, narrow] = STAGE_SIZES.map(|size| drawn_texts_about(&player, &all, size, &step.drawn()));
+    let [wide, narrow] = STAGE_SIZES.map(|size| texts_about(&player, &all, size, &step.drawn()));
     let names = step.machines();
     let check_one = |(subject, machine): (&Subject, &Option<_>)| {
         let name = names.iter().find(|(target, _)| *target == subject.machine).map_or("", |(_, name)| name);

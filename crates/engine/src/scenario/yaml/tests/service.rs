@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{assert_round_trip, valid};
-use crate::scenario::{Scenario, Setup, read_event, set_service_key, to_value};
+use crate::scenario::{Scenario, Setup, read_event, to_value};
 
 const ZONES: &str = "\
 global_balancer: on
@@ -103,9 +103,6 @@ fn keys_change_a_built_in_service_and_keep_the_rest() {
     expected.service.as_mut().unwrap().app.nodes = 5;
     let changed = valid("scenario: retry-storm\napp: 5");
     assert_eq!(Scenario { title: expected.title.clone(), story: expected.story.clone(), ..changed }, expected);
-    let document = to_value(&valid("scenario: retry-storm"));
-    assert_eq!(set_service_key(&document, "app.nodes", "5"), Some(Ok(to_value(&expected))));
-    assert_eq!(set_service_key(&document, "clients.sites", "2"), None);
 }
 
 #[test]
