@@ -10,7 +10,7 @@ use ha_lab_sim::{Micros, SimTime};
 use super::startup::{Restored, Start};
 use super::{App, address};
 use crate::browser::{self, Storage};
-use crate::core::Lab;
+use crate::core::{Lab, migrations};
 use crate::features::LESSON_KEYS;
 
 // The storage keys.
@@ -128,13 +128,7 @@ pub fn load() -> Option<Start> {
     if let Some(text) = Storage::Tab.get(SESSION) {
         return parse(&text);
     }
-    // The first release kept one session for all tabs. The first tab that finds it takes it over.
-    let text = Storage::Local.get(SESSION)?;
-    let start = parse(&text)?;
-    if Storage::Tab.set(SESSION, &text) {
-        Storage::Local.remove(SESSION);
-    }
-    Some(start)
+    migrations::take_shared_session(SESSION, parse)
 }
 
 fn parse(text: &str) -> Option<Start> {
@@ -167,13 +161,12 @@ fn parse(text: &str) -> Option<Start> {
     Some(Start { player, to, hash, pace, suspended, restored })
 }
 
-/// Returns the hash that the trace had when the session was saved. Earlier releases kept it only in the address.
+/// Returns the hash that the trace had when the session was saved.
 fn saved_hash(session: &Session) -> Option<u64> {
     if let Some(trace) = Storage::Tab.get(TRACE) {
         return trace.strip_prefix(&format!("{} ", session.now.us()))?.parse().ok();
     }
-    let Snapshot { session: linked, hash, .. } = address::last_snapshot()?;
-    hash.filter(|_| linked.now == session.now && linked.seed == session.seed && linked.actions == session.actions)
+    migrations::hash_in_address(session, address::last_snapshot()?)
 }
 
 fn stored(key: &str) -> Option<Session> {

@@ -14,6 +14,7 @@ mod lab;
 mod layout;
 mod links;
 mod loading;
+pub mod migrations;
 mod navigation;
 mod notice;
 mod panel;

@@ -33,7 +33,7 @@ use self::homework::{Homework, hand_in};
 use self::player::{Change, LessonPlayer, card, chapter, course_map, javascript, page, prediction, subject};
 pub use self::player::{query_after_move, record_request};
 use self::presenter::{Presenter, audience, column};
-use crate::core::{Dialog, Effect, Event, Feature, Key, Lab, Link, Mode, Page, Shortcut, Slot, Slots, Tab};
+use crate::core::{Dialog, Effect, Event, Feature, Key, Lab, Link, Mode, Page, Shortcut, Slot, Slots, Tab, migrations};
 
 /// The fields of the query that open a lesson or a presentation.
 pub const QUERY_FIELDS: [&str; 4] = ["lesson", "scorm", "speaker", "hall"];
@@ -66,7 +66,7 @@ impl Feature for Lessons {
     fn start(&mut self, lab: &Lab, _: &Link<Msg>) {
         (self.player, self.homework) = (LessonPlayer::load(lab), Homework::load());
         if !lab.is_embedded() {
-            Editor::purge_storage();
+            migrations::mask_lesson_draft(editor::DRAFT_KEY);
         }
     }
 

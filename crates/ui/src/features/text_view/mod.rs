@@ -12,7 +12,7 @@ use web_sys::HtmlTextAreaElement;
 use yew::Html;
 
 use crate::browser::{self, Storage, Timeout};
-use crate::core::{Effect, Event, Feature, Lab, Link, Section, Slot, Slots};
+use crate::core::{Effect, Event, Feature, Lab, Link, Section, Slot, Slots, migrations};
 use crate::widgets::button::Button;
 
 /// The pause in typing after which the text is read.
@@ -50,15 +50,7 @@ impl Feature for TextView {
 
     fn start(&mut self, lab: &Lab, _: &Link<Msg>) {
         let Some(stored) = Storage::Tab.get(TYPED).filter(|_| !lab.is_embedded()) else { return };
-        let draft = ScenarioText::purged(&stored);
-        if draft.as_ref() != Some(&stored) {
-            // If the storage is full, the old text must still go.
-            Storage::Tab.remove(TYPED);
-            if let Some(draft) = &draft {
-                Storage::Tab.set(TYPED, draft);
-            }
-        }
-        self.editor = ScenarioText::remembering(draft);
+        self.editor = ScenarioText::remembering(migrations::purge_scenario_text(TYPED, &stored));
     }
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {

@@ -112,13 +112,6 @@ pub enum DraftMsg {
 }
 
 impl Editor {
-    /// Masks the secrets in a draft that an earlier release has stored.
-    pub fn purge_storage() {
-        if let Some(masked) = Storage::Local.get(DRAFT_KEY).as_deref().and_then(Draft::purged) {
-            Storage::Local.set(DRAFT_KEY, &masked);
-        }
-    }
-
     pub fn read_warnings(&mut self, json: &str) {
         self.warnings = ScenarioWarnings::in_json(json);
     }

@@ -17,7 +17,7 @@ use super::session::StudentSession;
 use super::{Homework, Msg};
 use crate::browser::pool::{Pool, PoolError, PoolMessage, PoolStatus};
 use crate::browser::{self, Storage};
-use crate::core::{Dialog, Effect, Event, Lab, Link, Section, Tab};
+use crate::core::{Dialog, Effect, Event, Lab, Link, Section, Tab, migrations};
 use crate::features::lessons::player::solved::task_key;
 use crate::features::lessons::player::{LessonPlayer, has_reader};
 use crate::widgets::fields;
@@ -392,13 +392,7 @@ pub fn is_solved(state: &Homework, player: &LessonPlayer, playback: &Playback) -
         return player.solved().contains(&name(playback));
     }
     let variant = state.challenge.as_ref().and_then(|open| open.variant);
-    // Earlier releases had no variants, so a challenge that is solved without any is the original.
-    let prefix = format!("{}#", name(playback));
-    let is_original = variant.is_none() && !player.solved().iter().any(|key| key.starts_with(&prefix));
-    // Earlier releases stored the challenges of a file by their headings.
-    let released = Some(heading(playback))
-        .filter(|heading| playback.name.is_none() && variant.is_none() && is_own_heading(heading));
+    let heading = Some(heading(playback)).filter(|heading| playback.name.is_none() && is_own_heading(heading));
     player.solved().contains(&variant_name(playback, variant))
-        || is_original && player.solved().contains(&name(playback))
-        || released.is_some_and(|heading| player.solved().contains(heading))
+        || variant.is_none() && migrations::is_solved_without_variant(player.solved(), &name(playback), heading)
 }

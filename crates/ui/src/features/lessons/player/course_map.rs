@@ -8,7 +8,7 @@ use yew::{Html, html};
 
 use super::{LessonPlayer, Msg, builtin, chapter, course_index};
 use crate::browser::Storage;
-use crate::core::{Dialog, Effect, Lab, Link, Slot, Slots, Tab, drill_attempts};
+use crate::core::{Dialog, Effect, Lab, Link, Slot, Slots, Tab, drill_attempts, migrations};
 use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::{Styles, class_list};
@@ -17,8 +17,6 @@ use crate::widgets::{dialog, search_field};
 const MAP_STYLE: &str = include_str!("../../../../../../assets/styles/course-map.css");
 /// The local storage key of the progress.
 const PROGRESS_KEY: &str = "course-progress";
-/// The local storage key of version 1 of the progress, which is only read.
-const VERSION_1_KEY: &str = "course";
 /// The built-in lesson that comes before the first chapter.
 const INTRODUCTION: &str = "first-ten-minutes";
 const INTRODUCTION_MINUTES: usize = 10;
@@ -27,8 +25,7 @@ const DRILL_MINUTES: usize = 5;
 const OUTAGE_PREFIX: &str = "outage-";
 
 pub fn load_progress() -> CourseProgress {
-    let [current, version_1] = [PROGRESS_KEY, VERSION_1_KEY].map(|key| Storage::Local.get(key));
-    CourseProgress::read(current.as_deref(), version_1.as_deref())
+    CourseProgress::read(Storage::Local.get(PROGRESS_KEY).as_deref(), migrations::course_progress_1().as_deref())
 }
 
 /// Records the current step, and returns the progress. It is read again first, because another tab may have added to it.

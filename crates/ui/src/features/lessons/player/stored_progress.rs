@@ -1,52 +1,11 @@
-//! A lesson's step and answers, as the tab stores them, and the migration of those without a version.
-//!
-//! Answers are the indexes of choices. The built-in lessons have been rewritten since the release at commit bf3ef34, which
-//! stored no version, so each of its answers moves to the choice that now says the same.
+//! A lesson's step and answers, as the tab stores them. Answers are the indexes of choices.
 
-use ha_lab_view::lesson::{Answers, Progress};
+use ha_lab_view::lesson::Progress;
+
+use crate::core::migrations;
 
 /// The version of the stored progress. It must change, with a migration, when a built-in lesson's choices are reordered.
 const VERSION: u64 = 2;
-
-/// A question without written choices, whose answers stay as they are.
-const PREDICTION: &str = "";
-
-/// The questions that each lesson still asks, by step. For each of today's choices, a digit is its index in the release, and
-/// a dash marks a new one.
-const RELEASED: &[(&str, &[(usize, &str)])] = &[
-    ("1-availability", &[(0, PREDICTION), (2, "012"), (4, "012"), (5, "1--"), (6, "-12"), (8, "012")]),
-    ("2-master-and-standbys", &[(0, "01-"), (4, PREDICTION), (5, "10-"), (7, "01-"), (9, "--1"), (11, PREDICTION)]),
-    (
-        "3-clusters",
-        &[(0, PREDICTION), (2, "01-"), (4, "10-"), (6, "0-1"), (8, PREDICTION), (10, PREDICTION), (12, "-01")],
-    ),
-    ("4-numbers", &[(0, "1-0"), (2, "021"), (5, "0-1"), (7, "01-"), (9, "0-1")]),
-    ("5-code", &[(0, "10-"), (1, "01-"), (3, "0-1"), (5, "01-")]),
-    ("6-where-it-goes", &[(0, "-01"), (2, "021"), (4, "1--"), (8, "0-1"), (11, "1-2"), (14, "0-1")]),
-    ("7-choosing", &[(0, "012"), (1, "01-"), (3, "--1"), (4, "01-"), (6, "012")]),
-    ("outage-cloudflare", &[(0, "01-"), (2, "0-1")]),
-    ("outage-github", &[(0, "-1-"), (2, "021")]),
-    ("outage-gitlab", &[(0, "0-1"), (2, "1--")]),
-    ("outage-redis", &[(0, "01-"), (2, "0-1")]),
-    ("outage-stripe", &[(0, "--1")]),
-    ("first-lecture-exercises", &[(0, "012"), (1, "0-2"), (2, "012"), (3, "021"), (4, "012"), (5, "012"), (7, "01-")]),
-    (
-        "first-lecture",
-        &[
-            (1, "0123"),
-            (3, "01-"),
-            (5, "-12"),
-            (7, "102"),
-            (8, "021"),
-            (10, "0213"),
-            (12, "201"),
-            (14, "102"),
-            (16, "-012"),
-        ],
-    ),
-    ("first-ten-minutes", &[(0, "01-"), (3, "01-"), (4, "0-1"), (6, "012"), (8, "10-"), (10, "0-1")]),
-    ("who-may-write", &[(1, "01-")]),
-];
 
 /// Returns the progress as it is stored.
 pub fn write(progress: &Progress) -> String {
@@ -60,44 +19,12 @@ pub fn write(progress: &Progress) -> String {
 pub fn read(stored: &str, name: Option<&str>) -> Option<(Progress, usize)> {
     let document: serde_json::Value = serde_json::from_str(stored).ok()?;
     let mut progress: Progress = serde_json::from_str(stored).ok()?;
-    let released = RELEASED.iter().find(|(lesson, _)| Some(*lesson) == name);
-    let mut dropped = 0;
-    match (document["version"].as_u64(), released) {
-        (None, Some((_, questions))) => progress.answers.retain(|step, answers| {
-            let choices = questions.iter().find(|(other, _)| other == step);
-            let migrated = choices.and_then(|(_, choices)| migrated(answers, choices));
-            dropped += usize::from(migrated.is_none() && is_answered(answers));
-            migrated.map(|migrated| *answers = migrated).is_some()
-        }),
-        (Some(version), _) if version != VERSION && name.is_some() => {
-            dropped = std::mem::take(&mut progress.answers).values().filter(|answers| is_answered(answers)).count();
-        }
-        _ => {}
-    }
+    let dropped = match (document["version"].as_u64(), name) {
+        (None, Some(name)) => migrations::step_progress::from_version_1(&mut progress, name),
+        (Some(version), Some(_)) if version != VERSION => migrations::step_progress::drop_answers(&mut progress),
+        _ => 0,
+    };
     Some((progress, dropped))
-}
-
-fn is_answered(answers: &Answers) -> bool {
-    answers.chosen.is_some() || answers.has_hands(0)
-}
-
-/// Returns the answers for today's choices, or `None` if that would lose the reader's choice or a vote.
-fn migrated(answers: &Answers, choices: &str) -> Option<Answers> {
-    if choices == PREDICTION {
-        return Some(answers.clone());
-    }
-    let released = || choices.chars().map(|index| index.to_digit(10).map(|index| index as usize));
-    let chosen = match answers.chosen {
-        Some(chosen) => Some(released().position(|index| index == Some(chosen))?),
-        None => None,
-    };
-    let round = |old: &Vec<u32>| {
-        let new: Vec<u32> =
-            released().map(|index| index.and_then(|index| old.get(index)).map_or(0, |votes| *votes)).collect();
-        let with_votes = |round: &[u32]| round.iter().filter(|votes| **votes > 0).count();
-        (with_votes(&new) == with_votes(old)).then_some(new)
-    };
-    Some(Answers { chosen, votes: answers.votes.iter().map(round).collect::<Option<_>>()?, ..answers.clone() })
 }
 
 #[cfg(test)]
