@@ -13,8 +13,8 @@ mod mistake;
 mod ordinary_lines;
 mod predict;
 mod problem;
+mod quoted_log;
 mod registry;
-mod released_log;
 mod sentinels;
 mod service;
 

@@ -9,8 +9,8 @@ pub(crate) mod invariant;
 pub(crate) mod message;
 pub(crate) mod note;
 pub mod product_rules;
-pub(crate) mod registry;
 #[cfg(not(target_arch = "wasm32"))]
-pub mod released;
+pub mod quoted;
+pub(crate) mod registry;
 pub(crate) mod sentinel;
 pub(crate) mod znodes;

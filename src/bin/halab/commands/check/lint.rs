@@ -11,7 +11,7 @@ use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_sim::Event;
 use ha_lab_study::Progress;
 use ha_lab_systems::ha::Ha;
-use ha_lab_text::inspector::log::released;
+use ha_lab_text::inspector::log::quoted;
 use ha_lab_text::{self as i18n, Lang, Names};
 use ha_lab_theory as theory;
 use ha_lab_typed::{Quantity, read};
@@ -316,6 +316,6 @@ fn check_log(block: &str, step: &Step, progress: &Progress) -> Outcome {
     };
     let current = check(|event, names| i18n::event(Lang::En, event, names));
     let failures = |results: &[(bool, String)]| results.iter().filter(|(holds, _)| !holds).count();
-    let earlier = [released::with_counts, released::event].map(check);
+    let earlier = [quoted::with_counts, quoted::event].map(check);
     Ok(earlier.into_iter().fold(current, |best, other| if failures(&other) < failures(&best) { other } else { best }))
 }

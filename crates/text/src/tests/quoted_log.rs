@@ -11,7 +11,7 @@ use ha_lab_systems::ha::Ha;
 use ha_lab_test_support::sampling::sample_every;
 
 use crate::Names;
-use crate::inspector::log::released;
+use crate::inspector::log::quoted;
 
 const HASHES: &str = include_str!("../../../../tests/data/released-log-hashes.json");
 
@@ -31,7 +31,7 @@ struct LogHash {
 impl Sink<Ha> for LogHash {
     fn event(&mut self, _: SimTime, _: u64, event: &Event<Ha>) {
         if event.tier() == Retention::KeyEvent {
-            for byte in released::event(event, &self.names).bytes().chain([b'\n']) {
+            for byte in quoted::event(event, &self.names).bytes().chain([b'\n']) {
                 self.hash = (self.hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
             }
         }
@@ -53,5 +53,5 @@ fn built_in_scenarios_keep_their_released_log() {
         (hash != expected[name]).then_some((name, hash))
     };
     let changed: Vec<_> = sample_every(6, expected.keys().copied()).chain(ALWAYS).filter_map(new_hash).collect();
-    assert!(changed.is_empty(), "a reworded message is missing from released_log/templates.rs: {changed:?}");
+    assert!(changed.is_empty(), "a reworded message is missing from log/quoted/templates.rs: {changed:?}");
 }
