@@ -77,7 +77,7 @@ impl Signature {
     }
 
     /// Returns `None` if all clues hold for some choice of different machines.
-    pub fn contradiction(&self, seen: &Monitoring, at_s: u32) -> Option<Contradiction> {
+    pub(crate) fn contradiction(&self, seen: &Monitoring, at_s: u32) -> Option<Contradiction> {
         self.best_after(&[], seen, at_s).1
     }
 

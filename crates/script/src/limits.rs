@@ -6,7 +6,7 @@ pub(crate) const OPERATIONS_PER_CALL: u64 = 10_000;
 pub(crate) const EFFECTS_PER_CALL: usize = 64;
 pub(crate) const CALL_DEPTH: usize = 8;
 pub(crate) const EXPRESSION_DEPTH: usize = 64;
-pub const FUNCTIONS: usize = 64;
+pub(crate) const FUNCTIONS: usize = 64;
 pub(crate) const VARIABLES: usize = 128;
 /// The items of any value, including nested ones. It lets `this` reach its size.
 pub(crate) const VALUE_ITEMS: usize = STATE_BYTES / ITEM_BYTES;

@@ -13,7 +13,7 @@ mod width;
 pub mod yaml;
 
 pub use file::{Found, NoText, encoding_of, text_of};
-pub use json::diagnose::{Cause, Diagnosis, column_of, diagnose};
+pub use json::diagnose::{Cause, Diagnosis, diagnose};
 pub use number::{AmountError, Bare, Stored};
 pub use number::{Decimal, NumberError, Quantity, is_clearly, read};
 pub use path::{Path, Step};

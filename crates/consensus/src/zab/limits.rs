@@ -5,10 +5,10 @@ pub const ENSEMBLE: usize = 7;
 /// Maximum outstanding proposals of a leader (`zookeeper.globalOutstandingLimit`). Further proposals are refused.
 pub const OUTSTANDING: u32 = 1_000;
 /// Maximum transactions in one synchronisation message.
-pub const HISTORY_BATCH: usize = 64;
+pub(crate) const HISTORY_BATCH: usize = 64;
 /// Maximum pending `sync` operations at one member. A leader also has those of its followers, so this is well above what each
 /// accepts.
-pub const WAITING_SYNCS: usize = 32_768;
+pub(crate) const WAITING_SYNCS: usize = 32_768;
 /// Delivered transactions after which a member compacts its log between snapshots. Not in ZooKeeper; it bounds the simulator's
 /// memory.
-pub const FOLD_TRANSACTIONS: u32 = 1_000;
+pub(crate) const FOLD_TRANSACTIONS: u32 = 1_000;

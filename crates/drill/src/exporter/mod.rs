@@ -127,7 +127,7 @@ impl Exporter {
     }
 
     /// Ends a second.
-    pub fn scrape(&mut self, scenario: &Scenario, world: &World<Ha>) {
+    pub(crate) fn scrape(&mut self, scenario: &Scenario, world: &World<Ha>) {
         self.discover(scenario, world);
         let now_s = self.monitoring.now_s() + 1;
         let is_due = |change: &&Change| change.at_s.max(1) == now_s;

@@ -41,7 +41,6 @@ pub use boundaries::split_brain_began;
 pub(crate) use direct::TimerKind;
 use ha_lab_sim::{Event, MachineId, SimTime};
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::sort;
 pub(crate) use triggers::Triggers;
 
 use crate::player::Player;

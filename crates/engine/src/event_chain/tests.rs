@@ -6,7 +6,7 @@ use ha_lab_sim::{Event, SimTime};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_test_support::sampling::{is_full_size, sample_every};
 
-use super::{Cause, CauseKind, chain, chains, outage_began, outage_ended, split_brain_began};
+use super::{Cause, CauseKind, chain, split_brain_began};
 use crate::player::Player;
 use crate::scenario::{Action, Scenario, Target, parse, presets};
 

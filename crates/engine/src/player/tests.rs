@@ -312,8 +312,13 @@ fn memory_is_bounded_in_a_long_session() {
     let (checkpoints, every_us) = player.checkpoints.size();
     assert!(checkpoints <= limits::CHECKPOINTS, "{checkpoints} checkpoints");
     assert_eq!(every_us, 4 * limits::CHECKPOINT_US, "thinned twice in eighteen hours");
-    assert!(player.recent_events().len() == limits::RING && player.key_events().len() <= limits::KEY_EVENTS);
-    assert!(player.flights().len() <= limits::FLIGHTS && player.losses().count() <= limits::LOSSES);
+    assert!(
+        player.recent_events().len() == limits::RING
+            && player.key_events().len() <= ha_lab_systems::measure::limits::KEY_EVENTS
+    );
+    assert!(
+        player.flights().len() <= ha_lab_systems::measure::limits::FLIGHTS && player.losses().count() <= limits::LOSSES
+    );
 }
 
 /// Many logs make checkpoints large, so fewer are kept and their total size stays within the limit.

@@ -67,8 +67,8 @@ pub use ha_lab_systems::ha::manager::{
 };
 pub use ha_lab_systems::ha::paper_raft::{PaperRaft, SafetyRule};
 pub use ha_lab_systems::ha::pool::{
-    BalancerConfig as Balancer, BalancerProduct, Check, Ejection, PassiveCheck, PoolConfig as Pool, Retries,
-    RetryBudget, Service, Strategy, WarmUp, WorkerConfig as Worker,
+    BalancerConfig as Balancer, Check, Ejection, PassiveCheck, PoolConfig as Pool, Retries, RetryBudget, Service,
+    Strategy, WarmUp, WorkerConfig as Worker,
 };
 pub use kubernetes::KubernetesRule;
 pub use link_rules::{LinkRule, LinkTraffic};

@@ -147,7 +147,7 @@ impl Launch {
     }
 
     /// Whether a statement has a word that contains this text.
-    pub fn mentions(&self, text: &str) -> bool {
+    pub(crate) fn mentions(&self, text: &str) -> bool {
         self.statements.iter().flatten().any(|word| word.text.contains(text))
     }
 

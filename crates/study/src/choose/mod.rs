@@ -22,7 +22,7 @@ use std::thread;
 
 pub use design::{DESIGNS, Design, Product};
 pub use faults::InjectedFault;
-use ha_lab_engine::scenario::{Run, Scenario};
+use ha_lab_engine::scenario::Run;
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::MetricsRecorder;
 use ha_lab_systems::sort;

@@ -1,6 +1,6 @@
 //! Short texts about the state of the service and its outages.
 
-use ha_lab_systems::measure::{Cause, Health, Service, State};
+use ha_lab_systems::measure::{Cause, Health, State};
 
 use crate::{Label, Lang, clock};
 

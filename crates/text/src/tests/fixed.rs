@@ -30,18 +30,18 @@ fn fixed_texts_are_well_formed() {
         products::ProductTexts::ALL,
         by_hand::ByHandTexts::ALL,
         YearsTexts::ALL,
-        SpacetimeTexts::ALL,
+        crate::inspector::spacetime::SpacetimeTexts::ALL,
         challenge::ChallengeTexts::ALL,
         homework::HomeworkTexts::ALL,
     ];
     let all = [
         most.concat(),
         [
-            ShareTexts::ALL,
+            crate::export::share::ShareTexts::ALL,
             crate::sequence::SequenceTexts::ALL,
             crate::export::public_address::AddressTexts::ALL,
             crate::export::clip::ClipTexts::ALL,
-            LessonTexts::ALL,
+            crate::lesson::texts::LessonTexts::ALL,
             task::TaskTexts::ALL,
             task_editor::TaskEditorTexts::ALL,
             site_search::SearchTexts::ALL,

@@ -24,7 +24,7 @@ use ha_lab_systems::ha::ingress::VrrpTimer;
 use ha_lab_systems::ha::message::{Brief, Command, InSync, Kind, OpKind, Pos, Refusal, RequestId, Timer};
 use ha_lab_systems::ha::note::{AgentNote, Deferral, FencedBy, Note, Outcome, Stale, StepDown};
 use ha_lab_systems::ha::{Ha, Layout};
-use ha_lab_systems::measure::{Health, Service};
+use ha_lab_systems::measure::Health;
 
 use super::*;
 

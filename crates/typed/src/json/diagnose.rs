@@ -124,7 +124,7 @@ pub fn diagnose(text: &str) -> Option<Diagnosis> {
 }
 
 /// Converts the parser's byte column to a character column. Lines and columns start at 1.
-pub fn column_of(text: &str, line: usize, bytes: usize) -> usize {
+pub(crate) fn column_of(text: &str, line: usize, bytes: usize) -> usize {
     let line = text.lines().nth(line.saturating_sub(1)).unwrap_or_default();
     line.char_indices().take_while(|(index, _)| *index < bytes).count().max(1)
 }

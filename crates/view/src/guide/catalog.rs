@@ -71,6 +71,10 @@ mod tests {
 
     use super::*;
 
+    fn entries() -> impl Iterator<Item = &'static CatalogEntry> {
+        questions().iter().flat_map(|question| &question.scenarios)
+    }
+
     #[test]
     fn every_built_in_scenario_is_in_the_catalog_once() {
         let mut listed: Vec<&str> = entries().map(|entry| &*entry.name).collect();

@@ -36,7 +36,6 @@ pub use assignment::{SetError, field_path, is_top_level_key, set_key, unquoted};
 pub use groups::{WrittenEvents, regroup};
 use ha_lab_typed::yaml::{self, ErrorKind};
 pub use mistake::{Mistake, MistakeKind, Noun, ReadError, Unsupported, Wanted};
-use serde_json::Value;
 pub use warning::{Warning, WarningKind};
 pub(crate) use write::write_event;
 pub use write::{assignments, to_yaml};

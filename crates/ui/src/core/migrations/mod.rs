@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use ha_lab_engine::player::Session;
 use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_view::forms::scenario_text::ScenarioText;
-use ha_lab_view::lesson::draft::Draft;
+use ha_lab_view::lesson::Draft;
 
 use crate::browser::Storage;
 

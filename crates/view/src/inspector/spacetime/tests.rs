@@ -228,7 +228,12 @@ fn pointing_at_a_message_or_mark_selects_it() {
     let x = diagram.lanes.x(promoted.event.machine().unwrap());
     let point = Point::new(x, diagram.y(promoted.at, promoted.order));
     let hit = diagram.hit(&player, point);
-    assert_eq!(hit, Some(Hit::Event(promoted.order)), "{:?}", hit.map(|_| find_event(&player, promoted.order)));
+    assert_eq!(
+        hit,
+        Some(Hit::Event(promoted.order)),
+        "{:?}",
+        hit.map(|_| message_log::find_event(&player, promoted.order))
+    );
     let mut found = 0;
     diagram.axis.per_px = 6_000.0;
     diagram.axis.top = promoted.at.us() as f64 - 600_000.0;

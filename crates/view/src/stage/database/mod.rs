@@ -11,7 +11,6 @@ use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::Ha;
 use ha_lab_text::{Lang, Names};
 
-pub(crate) use self::small_cards::router_name;
 pub(super) use self::wires::is_cut;
 pub use self::wires::{LinkState, is_cut_at_far_end};
 use super::{Picture, View, Wire};

@@ -63,12 +63,12 @@ impl Broker {
     }
 
     /// Whether this is a broker that no controller has answered since it started.
-    pub fn lacks_metadata(self, registrar: &Registrar) -> bool {
+    pub(crate) fn lacks_metadata(self, registrar: &Registrar) -> bool {
         self.is_starting && registrar.map().revision() == 0
     }
 
     /// Returns what a broker waits for before it starts its replicas.
-    pub fn wait_for_metadata(self, config: &Config, registrar: &Registrar) -> Wait {
+    pub(crate) fn wait_for_metadata(self, config: &Config, registrar: &Registrar) -> Wait {
         let reconnection = Wait::Timer(Timeout::Reconnection, registrar.round_us());
         Wait::each([config.manager_wait(Task::Renew), reconnection]).needed_if(self.lacks_metadata(registrar))
     }

@@ -288,7 +288,7 @@ impl Harness {
         MachineId::from_index(self.workers)
     }
 
-    pub fn member_id(&self, index: usize) -> MachineId {
+    pub(crate) fn member_id(&self, index: usize) -> MachineId {
         MachineId::from_index(self.workers + 1 + index)
     }
 
@@ -337,7 +337,7 @@ impl Harness {
     }
 
     /// Formats all events except messages, for a test failure.
-    pub fn format_events(&self) -> String {
+    pub(crate) fn format_events(&self) -> String {
         let notes = self.events.iter().filter(|(_, event)| matches!(event, Event::Note { .. } | Event::Machine { .. }));
         notes.map(|(at, event)| format!("{:>9} {event:?}", at.us())).collect::<Vec<_>>().join("\n")
     }
