@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use crate::file;
 
 /// 4,096 writes have piled up on the connection to the dead node after less than 5 s.
-const PILING_UP: &str = "database: 1\nrouter: discovery\nload: 1000/s\nclients: {client_groups: 1, timeout: 5s, read: 0%}\nevents: [1s: kill A]";
+const PILING_UP: &str = "database: 1\nrouter: discovery\nload: 1000/s\nclients: {sites: 1, timeout: 5s, read: 0%}\nevents: [1s: kill A]";
 const WARNING: &str = "1 of 1 runs reached the simulator's limit of 4,096 unsent messages";
 
 /// Returns the standard output, whatever the exit status.
@@ -38,7 +38,7 @@ fn a_study_counts_the_runs_that_reach_a_limit() {
 #[test]
 fn a_failover_time_that_a_limit_has_cut_short_says_so() {
     // The full connection is reset, so the client looks for the new master long before its timeout.
-    let path = file("long-timeout.yaml", "database: 3\nrouter: discovery\nclients: {client_groups: 1}");
+    let path = file("long-timeout.yaml", "database: 3\nrouter: discovery\nclients: {sites: 1}");
     let failover = ["failover", path.as_str(), "--runs", "1", "--fault", "machine"];
     let options = ["--every", "1ms", "--timeout", "60s"];
     let reached = report(&failover, &options);

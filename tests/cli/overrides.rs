@@ -221,7 +221,7 @@ fn set_reads_keys_and_units_as_yaml_does() {
         (r#"faults.scheduled[0].do={"stop": {"on": "leader"}}"#, BASE.replace("load 2x", "stop etcd leader")),
         ("clients.timeout=500ms", with("clients: {timeout: 500ms}")),
         ("clients={retries: 3, read: 5%}", with("clients: {attempts: 4, read: 5%}")),
-        ("clients.canary_us=off", with("clients: {is_probe: off}")),
+        ("clients.canary_us=off", with("clients: {canary: off}")),
         ("until=30s", with("until: 30s")),
         ("router=dns", with("router: dns")),
         ("title=A: b # c", with("title: 'A: b # c'")),

@@ -33,7 +33,7 @@ fn a_lost_write_is_acknowledged_and_then_missing() {
 
 #[test]
 fn an_old_token_is_rejected_after_a_lease_has_expired() {
-    let yaml = "scenario: manager-lease\nclients: {client_groups: 1, timeout: 30s, mean_gap: off, canary: off}\nuntil: 25s\n\
+    let yaml = "scenario: manager-lease\nclients: {sites: 1, timeout: 30s, mean_gap: off, canary: off}\nuntil: 25s\n\
         database: {replication: {mode: async, durability: received}, fencing: {epochs: true}, \
         decision: {manager: {claim: {checked: false}}}}\n\
         events: [3s: freeze A, 4s: write x, 20s: thaw A]";

@@ -76,7 +76,7 @@ fn crash(scenario: &Scenario, seed: u64, limit_us: Micros) -> Option<Micros> {
 fn a_generated_outage_that_nginx_prolongs_breaks_a_premise() {
     let scenario = |max_fails: u32| {
         let database =
-            "database: {decision: {manager: {lease: {ttl: 4s}}}}\nrouter: {proxy: {shutdown_sessions: true}}";
+            "database: {decision: {manager: {claim: {ttl: 4s}}}}\nrouter: {proxy: {shutdown_sessions: true}}";
         read(&format!("{database}\nload_balancers: {{product: nginx, proxy_read_timeout: 1s, max_fails: {max_fails}}}"))
             .unwrap()
     };

@@ -81,7 +81,7 @@ fn a_fault_that_is_called_overload_is_caught() {
 #[test]
 fn a_wrong_chain_of_the_caption_is_caught_although_the_longest_is_right() {
     // The longest chain is that of the clients that are cut off. The caption is about the others, who wait for the failover.
-    let yaml = "database: 3\nclients: {client_groups: 2}\nevents: [3s: isolate clients1, 3s: kill A]";
+    let yaml = "database: 3\nclients: {sites: 2}\nevents: [3s: isolate clients1, 3s: kill A]";
     assert_caught(STUCK, yaml, |chain| {
         Some(if chain.waits() { Chain { progress: Progress::Stuck, ..chain } } else { chain })
     });

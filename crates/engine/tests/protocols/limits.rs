@@ -126,7 +126,7 @@ fn probes_find_an_outage_with_a_long_client_timeout() {
 
 #[test]
 fn a_run_that_reaches_a_limit_records_it() {
-    let waiting = "load: 1000/s\nrouter: discovery\nclients: {client_groups: 1, timeout: 60s, read: 0%}";
+    let waiting = "load: 1000/s\nrouter: discovery\nclients: {sites: 1, timeout: 60s, read: 0%}";
     let cases = [
         ("database: 1\nevents: [1s: hang A]", Limit::ClientRequests),
         ("database: 1\nevents: [1s: kill A]", Limit::ConnectionBuffer),

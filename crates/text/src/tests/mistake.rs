@@ -103,7 +103,7 @@ const CASES: &[(&str, &str)] = &[
     ("app: 2/load: fast", "Line 2: “fast” is not valid here. “load” needs a rate such as 200/s."),
     ("app: 2/load: 5k qps", "Line 2: “5k qps” is not valid here. “load” needs a value from 0/s to 1000/s."),
     (
-        "database: 5/lb: 6/app: 12/cache: 6/dependency: on/dns: on/clients: {client_groups: 3}/events: [1s: kill dependency]",
+        "database: 5/lb: 6/app: 12/cache: 6/dependency: on/dns: on/clients: {sites: 3}/events: [1s: kill dependency]",
         "Line 3: The scenario has 34 machines, counting client groups, but the limit is 32. Lower “nodes” by 2 in total.",
     ),
     (

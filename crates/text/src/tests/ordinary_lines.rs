@@ -122,7 +122,7 @@ fn an_ordinary_key_is_the_same_as_the_labs_own() {
         ),
         (
             "clients: [C1, C2, C3]".into(),
-            "clients: {client_groups: 3}\nnames: {clients1: C1, clients2: C2, clients3: C3}".into(),
+            "clients: {sites: 3}\nnames: {clients1: C1, clients2: C2, clients3: C3}".into(),
         ),
         ("clients: {retries: 3, jitter: true}".into(), "clients: {attempts: 4, full_jitter: true}".into()),
         ("database: 2\ncache: {retries: 1}".into(), "database: 2\ncache: {attempts: 2}".into()),

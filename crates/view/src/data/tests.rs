@@ -84,7 +84,7 @@ fn the_value_outlasts_the_compaction_of_its_entry() {
 fn conflicting_entries_share_a_column_and_raft_shows_its_no_ops() {
     let yaml = "database: {type: cluster, data: through_the_log, nodes: 3, manager: {etcd: {pre_vote: false, check_quorum: false}}}
 router: discovery
-clients: {client_groups: 2, mean_gap: off, canary: off, attempts: 1}
+clients: {sites: 2, mean_gap: off, canary: off, attempts: 1}
 events: [2s: write x, 4s: partition A clients1 | B C clients2, 4.5s: write x, 5s: write x, 6s: fire_timer B,
   9s: write x on B from clients2]";
     let player = at(yaml, 13_000);
@@ -310,7 +310,7 @@ fn equal_values_are_still_different_writes() {
 fn a_read_that_goes_back_in_time_is_marked_although_it_is_not_stale() {
     let yaml = "database: {type: cluster, data: through_the_log, nodes: [A, B, C], reads: local}
 router: discovery
-clients: {client_groups: 3, mean_gap: off, canary: off, timeout: 10s}
+clients: {sites: 3, mean_gap: off, canary: off, timeout: 10s}
 events: [1s: [delay A C 2s, delay A clients1 1500ms], 1.1s: write x, 6.4s: read x on A from clients2, 7.1s: read x on C from clients3]";
     let player = at(yaml, 9_000);
     let read = &player.metrics_recorder().operations()[2];

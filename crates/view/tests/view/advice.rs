@@ -124,7 +124,7 @@ fn an_outage_beyond_the_limit_gets_no_suggestion() {
 #[test]
 fn a_run_that_reaches_a_limit_of_the_simulator_verifies_nothing() {
     // 4,096 writes have piled up on the connection to the dead node after less than 5 s.
-    let text = "database: 1\nrouter: discovery\nload: 1000/s\nclients: {client_groups: 1, timeout: 5s, read: 0%}\nevents: [1s: kill A]";
+    let text = "database: 1\nrouter: discovery\nload: 1000/s\nclients: {sites: 1, timeout: 5s, read: 0%}\nevents: [1s: kill A]";
     let player = written(text, 8);
     let advice = advice(&player);
     assert!(advice.offers.is_empty() && advice.is_incomplete && advice.limit_reached.is_some(), "{:?}", names(&advice));

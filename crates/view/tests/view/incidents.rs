@@ -83,7 +83,7 @@ database:
   quorum: 2
   down-after-milliseconds: 5000
   failover-timeout: 60000
-clients: {client_groups: 2}
+clients: {sites: 2}
 names: {sentinel1: S1, sentinel2: S2, sentinel3: S3, clients1: C1, clients2: C2}
 zones:
   box 1: [M1, S1, C1]

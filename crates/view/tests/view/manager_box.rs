@@ -131,7 +131,7 @@ fn the_record_stays_with_the_majority_and_freezes_without_one() {
 
 #[test]
 fn the_managers_own_messages_appear_when_it_is_selected_or_has_no_leader() {
-    let mut scene = Scene::new("scenario: worker-crash\nclients: {is_probe: off}\nevents: [4s: kill M1]", 0, LAPTOP);
+    let mut scene = Scene::new("scenario: worker-crash\nclients: {canary: off}\nevents: [4s: kill M1]", 0, LAPTOP);
     let mut drawn = |span_ms: std::ops::Range<u64>, is_selected| {
         scene.stage.manager.as_mut().unwrap().is_selected = is_selected;
         let mut count = 0;
@@ -203,7 +203,7 @@ fn copies_are_placed_as_workers_join_and_outlive_the_first_worker() {
 fn two_workers_that_join_take_one_shard_each() {
     for at_ms in [2_000, 3_200, 4_000, 4_500, 5_500, 7_000] {
         let system =
-            "scenario: worker-crash\nclients: {client_groups: 1}\ndatabase: {data: {workers: {count: 1, spares: 2}}}";
+            "scenario: worker-crash\nclients: {sites: 1}\ndatabase: {data: {workers: {count: 1, spares: 2}}}";
         let scene = Scene::new(&format!("{system}\nevents: [2s: join B, {at_ms}ms: join C]"), 16_000, LAPTOP);
         assert_eq!(scene.player.metrics_recorder().failovers().len(), 2, "{at_ms} ms: {}", scene.text());
     }

@@ -42,7 +42,7 @@ fn a_caption_starts_with_the_furthest_hop_and_adds_the_other_faults() {
         (FULL_DISK, 36_000, "No worker can take over a shard: A is frozen", "C has a full disk"),
         (SLOW_DISK, 22_000, "B has a slow disk", "fail"),
         (
-            ("database: mha\ncache: 1\nclients: {client_groups: 2}", "6s: partition B | app-2 clients2"),
+            ("database: mha\ncache: 1\nclients: {sites: 2}", "6s: partition B | app-2 clients2"),
             9_000,
             "A is the master, but",
             "Also, ",

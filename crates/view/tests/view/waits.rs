@@ -101,7 +101,7 @@ fn a_caption_names_a_second_shard_and_remembers_the_incident_beside_a_frozen_con
     };
     let shards = caption("database: {type: cluster}", "10s: kill B", 12);
     assert!(shards.contains("take shard 2") && shards.contains("Shard 1 waits too."), "{shards}");
-    let kafka = "database: {product: kafka, nodes: 3, acks: 1}\nclients: {client_groups: 1, read: 100%}";
+    let kafka = "database: {product: kafka, nodes: 3, acks: 1}\nclients: {sites: 1, read: 100%}";
     let over = caption(kafka, "3.97183s: kill B, 4.985915s: freeze M1, 7.943661s: kill A", 45);
     assert!(over.contains("C took over. Requests failed for 7.95 s."), "{over}");
 }
@@ -251,7 +251,7 @@ fn the_fastest_repair_and_the_textbook_cure_come_first() {
     assert_eq!(offers(&answer(&player, HarmKind::Outage))[0], "ttl_us");
 
     let partition = "10s: partition A clients1 S1 | B C S2 S3 clients2, 65s: heal";
-    let (player, _) = run("database: redis\nclients: {client_groups: 2}", partition, 100);
+    let (player, _) = run("database: redis\nclients: {sites: 2}", partition, 100);
     assert_eq!(offers(&answer(&player, HarmKind::LostWrites))[0], "min_replicas");
 }
 

@@ -21,8 +21,8 @@ pub struct Connection {
 #[derive(Clone, Debug, Default)]
 pub struct Direction {
     pub waiting: VecDeque<(u64, u64, Message<Lab>)>,
-    pub pumping: bool,
-    pub stalled_since: Option<u64>,
+    pub(crate) pumping: bool,
+    pub(crate) stalled_since: Option<u64>,
 }
 
 impl Net {

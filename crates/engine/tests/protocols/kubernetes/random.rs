@@ -59,7 +59,7 @@ fn scenario(seed: u64) -> String {
         format!("kubernetes: {{nodes: {nodes}, node-monitor-grace-period: 10s, nodeLeaseDurationSeconds: 12}}"),
         format!("app: {{replicas: {replicas}, {}}}", settings.join(", ")),
         pick(rng, &["", "zones: 2", "load_balancers: {nodes: 1}"]).to_owned(),
-        "load: 1/s\nclients: {is_probe: null}\nmachines: {boot: 1s, start: 1s}\nevents:".to_owned(),
+        "load: 1/s\nclients: {canary: null}\nmachines: {boot: 1s, start: 1s}\nevents:".to_owned(),
     ];
     let mut at_ms = 0;
     for _ in 0..25 {

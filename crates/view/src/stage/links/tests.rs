@@ -11,7 +11,7 @@ use crate::stage::{Picture, View};
 
 const REPLICAS: &str = "database: {product: redis, nodes: [a, b, c], read_replicas: true}
 router: discovery
-clients: {client_groups: 1}
+clients: {sites: 1}
 load: 6/s
 names: {clients1: app}
 ";

@@ -44,9 +44,9 @@ enum Kind {
 pub struct Client {
     pub registrar: Registrar,
     /// The revisions received, in order.
-    pub revisions: Vec<Revision>,
+    pub(crate) revisions: Vec<Revision>,
     pub lost: u32,
-    pub renewed: u32,
+    pub(crate) renewed: u32,
 }
 
 impl System for TestSystem {
