@@ -6,7 +6,8 @@ use serde_json::{Value, json};
 use crate::file;
 
 /// 4,096 writes have piled up on the connection to the dead node after less than 5 s.
-const PILING_UP: &str = "database: 1\nrouter: discovery\nload: 1000/s\nclients: {sites: 1, timeout: 5s, read: 0%}\nevents: [1s: kill A]";
+const PILING_UP: &str =
+    "database: 1\nrouter: discovery\nload: 1000/s\nclients: {sites: 1, timeout: 5s, read: 0%}\nevents: [1s: kill A]";
 const WARNING: &str = "1 of 1 runs reached the simulator's limit of 4,096 unsent messages";
 
 /// Returns the standard output, whatever the exit status.

@@ -79,8 +79,7 @@ fn the_other_commands_take_a_service() {
 
 #[test]
 fn a_run_names_the_limit_of_the_simulator_that_it_has_reached() {
-    let yaml =
-        "database: 1\nrouter: discovery\nload: 1000/s\nclients: {sites: 1, timeout: 60s}\nevents: [1s: hang A]";
+    let yaml = "database: 1\nrouter: discovery\nload: 1000/s\nclients: {sites: 1, timeout: 60s}\nevents: [1s: hang A]";
     let waiting = file("waiting.yaml", yaml);
     let reached = &run(&[&waiting, "--until", "10s"])["limits_reached"][0];
     assert_eq!((&reached["limit"], &reached["value"]), (&json!("client_requests"), &json!(8_192)));

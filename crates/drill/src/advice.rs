@@ -9,7 +9,7 @@ pub struct Advice {
     /// The journal's indexes of the actions without which the score is lower, whatever their verdicts.
     pub needed: Vec<usize>,
     /// The masters to fence before the promotion that replaced them.
-    pub fence_first: Vec<String>,
+    pub(crate) fence_first: Vec<String>,
     /// The journal's index of a switchover that the master's disk stopped, and the order to give in its place.
     pub instead: Option<(usize, Order)>,
 }

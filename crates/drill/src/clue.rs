@@ -53,7 +53,7 @@ pub(crate) struct Signature(Vec<(Group, Vec<Clue>)>);
 
 /// The clue that keeps a signature from fitting an outage.
 #[derive(Clone, Debug)]
-pub struct Contradiction {
+pub(crate) struct Contradiction {
     pub group: Group,
     /// How many machines would have to show the same.
     pub count: usize,

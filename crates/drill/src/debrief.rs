@@ -98,7 +98,7 @@ pub struct Debrief {
     pub prevented: Option<(Choice, Outcome)>,
     pub review: Review,
     /// What rules out the cause that the player named, if that is wrong and its clues don't fit.
-    pub contradiction: Option<Contradiction>,
+    pub(crate) contradiction: Option<Contradiction>,
 }
 
 impl Debrief {

@@ -40,7 +40,7 @@ pub struct Drill {
     pub logs: Vec<Change>,
     pub actions: Vec<OwnAction>,
     /// The machine whose network path the monitoring shares. Without one, it reaches every machine.
-    pub monitored_from: Option<String>,
+    pub(crate) monitored_from: Option<String>,
     /// The causes to choose from.
     pub causes: Vec<Choice>,
     /// The changes to the design to choose from, each with the scenario that it gives.

@@ -135,7 +135,7 @@ pub struct Pod {
 
 /// What the player sees of a teacher's [own action](crate::OwnAction).
 #[derive(Clone, Debug)]
-pub struct OwnButton {
+pub(crate) struct OwnButton {
     pub name: String,
     pub label: Text,
     pub takes_s: u32,
@@ -192,8 +192,8 @@ pub struct Monitoring {
     pub changes: Vec<Change>,
     pub failed_requests: u64,
     /// The texts of the teacher's own log lines so far.
-    pub own_lines: Vec<Text>,
-    pub own_buttons: Vec<OwnButton>,
+    pub(crate) own_lines: Vec<Text>,
+    pub(crate) own_buttons: Vec<OwnButton>,
 }
 
 impl Monitoring {

@@ -89,7 +89,7 @@ pub(crate) fn is_worse(run: &Outcome, other: &Outcome) -> bool {
 /// The runs of a drill that a review compares.
 pub struct Runs<'a> {
     pub drill: &'a Drill,
-    pub at_alert: &'a Simulation,
+    pub(crate) at_alert: &'a Simulation,
     pub player: &'a Outcome,
     pub nothing: &'a Outcome,
     pub reference: &'a Outcome,

@@ -29,7 +29,7 @@ pub enum Moment {
 
 /// Such an event on `node`. `peer` gets its message, or else is the same node.
 #[derive(Clone, Copy, Debug)]
-pub struct Signal {
+pub(crate) struct Signal {
     pub moment: Moment,
     pub node: Node,
     pub peer: Node,
@@ -114,9 +114,9 @@ pub struct Goals {
     /// The longest time without an acknowledged write. `None` while the faults leave no majority.
     pub outage_us: Option<Micros>,
     /// How long two masters may both serve.
-    pub overlap_us: Micros,
-    pub keeps_master: bool,
-    pub has_unique_epochs: bool,
+    pub(crate) overlap_us: Micros,
+    pub(crate) keeps_master: bool,
+    pub(crate) has_unique_epochs: bool,
     /// A master that nobody may follow, until it is promoted again.
     pub replaced: Option<Node>,
 }
@@ -131,27 +131,27 @@ pub struct NodeState {
     /// The time, the line and the argument of its last `follow`.
     follow: Option<(SimTime, u16, Node)>,
     /// The same for the last one that has made it drop entries.
-    pub discard: Option<(SimTime, u16, Node)>,
+    pub(crate) discard: Option<(SimTime, u16, Node)>,
     pub sent_at: SimTime,
-    pub acknowledged_at: SimTime,
+    pub(crate) acknowledged_at: SimTime,
 }
 
 pub struct Monitor {
     pub recorder: MetricsRecorder,
     pub goals: Goals,
     /// Whether it ignores the goals, and reports every [violation](Harm::violation) and nothing else.
-    pub judges_safety: bool,
+    pub(crate) judges_safety: bool,
     pub nodes: [NodeState; 3],
     /// The users' acknowledged writes, oldest first.
     pub writes: Vec<(SimTime, Pos)>,
     /// The moments at which a search may inject a fault, since they were last cleared.
-    pub signals: Vec<Signal>,
+    pub(crate) signals: Vec<Signal>,
     /// When each node last got a message of the program from each other one.
     heard_at: [[Option<SimTime>; 3]; 3],
     /// When the time for an outage starts to count.
-    pub served_at: SimTime,
+    pub(crate) served_at: SimTime,
     /// When a user last learned that a write had succeeded.
-    pub confirmed_at: SimTime,
+    pub(crate) confirmed_at: SimTime,
     overlap_since: Option<SimTime>,
     epochs: BTreeMap<u32, Node>,
     /// The first harm, with its time and the line that acted.

@@ -17,7 +17,7 @@ pub struct Lines {
     /// The last one in any function.
     pub last: Option<u16>,
     /// The last one in the handler itself.
-    pub last_own: Option<u16>,
+    pub(crate) last_own: Option<u16>,
     own_level: Option<usize>,
 }
 

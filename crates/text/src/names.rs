@@ -49,13 +49,13 @@ pub struct Names {
     pub shared_storage: bool,
     /// Whether a master that loses its standbys first records that none of them may be promoted, and acknowledges only
     /// writes that are on its disk.
-    pub alone_is_recorded: bool,
+    pub(crate) alone_is_recorded: bool,
     /// Whether a standby promotes itself without a vote or an order.
-    pub decides_alone: bool,
+    pub(crate) decides_alone: bool,
     /// The system's terms for its roles and epochs.
     pub terminology: Terminology,
     /// Whether the system stores no data, so that any node can serve any request.
-    pub stateless: bool,
+    pub(crate) stateless: bool,
     /// Whether workers hold sessions, as in ZooKeeper, instead of leases.
     pub sessions: bool,
     /// The number of shards.

@@ -10,7 +10,7 @@ use crate::error::Error;
 use crate::language::{lang, pick, tr};
 
 /// Returns the document with a preset applied. A product that it names is replaced, unless the preset covers only a part of the
-/// system. A document without one gets none, because its links and shards must stay as released.
+/// system. A document without one gets none, because its links and shards must still open.
 pub fn with_preset(document: &Json, preset: &Timing) -> Json {
     let mut changed = preset.over(document);
     if document.get("product").is_some() && product(&preset.name).is_some_and(|product| product.describes(&changed)) {

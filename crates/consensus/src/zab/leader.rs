@@ -68,7 +68,7 @@ pub struct Learner {
     /// The last zxid that the follower has on disk.
     pub acked: Zxid,
     /// Half ticks since the follower's last message.
-    pub silent_half_ticks: u32,
+    pub(crate) silent_half_ticks: u32,
     /// The proposal whose acknowledgement is being timed: the newest one when timing began.
     pub(super) awaited_ack: Zxid,
     /// Half ticks for which `awaited_ack` has been unacknowledged.

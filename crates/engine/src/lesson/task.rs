@@ -24,7 +24,7 @@ pub struct LessonTask {
     /// The most actions that the reader may take, not counting writes and reads.
     pub actions: Option<usize>,
     /// How long the run has to meet the goal after the last allowed action.
-    pub within_us: Micros,
+    pub(crate) within_us: Micros,
     /// One way to meet the goal. It is empty in a lesson without answers.
     pub solution: Vec<TaskEvent>,
     /// The explanation, which is shown once the goal is met.

@@ -27,7 +27,7 @@ pub struct Pace {
     /// Whether to switch to slow motion after a fault.
     pub slow_at_faults: bool,
     /// The scenario's recommended speed.
-    pub calm_permille: u32,
+    pub(crate) calm_permille: u32,
     /// The current speed, if the page chooses it for each frame: the speed Auto.
     pub auto_permille: Option<u32>,
     /// The time at which slow motion ends.

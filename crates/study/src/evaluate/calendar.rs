@@ -21,7 +21,7 @@ pub struct Time {
     /// Seconds since 1970.
     pub at: i64,
     /// Whether the cell has no time of day, so that `at` is midnight.
-    pub is_date_only: bool,
+    pub(crate) is_date_only: bool,
 }
 
 /// How to complete a timestamp that has no date or no year.

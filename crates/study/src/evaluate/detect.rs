@@ -35,7 +35,7 @@ pub struct Roles {
     /// The first role that the user has to assign, and the candidates.
     pub ambiguous: Option<(Column, Vec<usize>)>,
     /// Whether the state column has the codes of Uptime Kuma.
-    pub is_kuma: bool,
+    pub(crate) is_kuma: bool,
     /// A status column that is not used, because nothing says what its codes mean.
     pub unused_status: Option<usize>,
     /// An unused column whose few values may mark different kinds of rows.

@@ -24,7 +24,7 @@ pub struct ListedIncident {
     /// The end time.
     pub to: i64,
     /// Whether only the date of the start is known.
-    pub is_day_only: bool,
+    pub(crate) is_day_only: bool,
     /// The cause as written, or empty.
     pub cause: String,
     /// The affected service, or empty.
@@ -182,11 +182,11 @@ pub struct List {
     /// The date order, if any date was ambiguous.
     pub order: Option<DateOrder>,
     /// Whether durations without a unit were assumed to be minutes.
-    pub in_minutes: bool,
+    pub(crate) in_minutes: bool,
     /// Whether only some times have a time zone. The others count as UTC.
     pub mixes_zones: bool,
     /// The seconds from each check of a log to the next one of its series, with the key of its service.
-    pub intervals: Vec<(String, i64)>,
+    pub(crate) intervals: Vec<(String, i64)>,
     /// The columns that were used.
     pub layout: Layout,
     /// How the cells were interpreted.

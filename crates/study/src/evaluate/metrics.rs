@@ -147,7 +147,7 @@ pub struct Evaluation {
     /// The date order, if any date was ambiguous.
     pub order: Option<DateOrder>,
     /// Whether durations without a unit were assumed to be minutes.
-    pub in_minutes: bool,
+    pub(crate) in_minutes: bool,
     /// Whether only some times have a time zone. The others count as UTC.
     pub mixes_zones: bool,
     /// The columns that were used.

@@ -43,7 +43,7 @@ pub struct Table<'a> {
     /// The year in the title or the sheet name, if there is exactly one.
     pub year: Option<u32>,
     /// Whether the rows are Uptime Kuma's heartbeats.
-    pub is_kuma: bool,
+    pub(crate) is_kuma: bool,
     /// The index of a status column that is not used, because nothing says what its codes mean.
     pub unused_status: Option<usize>,
     /// The index of an unused column whose few values may mark different kinds of rows.

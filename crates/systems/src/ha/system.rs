@@ -33,7 +33,7 @@ use super::storage::Storage;
 
 /// The kind of system: what runs on the machines of [`Part::Data`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[expect(clippy::large_enum_variant, reason = "a run has one, and the variants are released")]
+#[expect(clippy::large_enum_variant, reason = "a run has only one")]
 pub enum SystemKind {
     /// A master and its standbys, or a master alone.
     MasterStandby,

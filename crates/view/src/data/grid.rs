@@ -140,7 +140,7 @@ pub struct LogGrid {
     /// The logs.
     pub rows: Vec<Row>,
     /// Whether each cell shows its entry's term, as in Raft and Zab.
-    pub shows_terms: bool,
+    pub(crate) shows_terms: bool,
     /// Which entries have no cell, if any.
     pub remark: Option<String>,
 }

@@ -186,8 +186,7 @@ mod tests {
     #[test]
     #[ignore = "slow; ./dev ci runs it"]
     fn a_row_whose_run_reached_a_limit_of_the_simulator_is_marked() {
-        let yaml =
-            "database: 1\nrouter: discovery\nload: 1000/s\nclients: {client_groups: 1, timeout: 6s, attempts: 1}";
+        let yaml = "database: 1\nrouter: discovery\nload: 1000/s\nclients: {sites: 1, timeout: 6s, attempts: 1}";
         let scenario = ha_lab_engine::scenario::read(yaml).expect("valid");
         let names = Names::in_scenario(&scenario, &scenario.config(1));
         let crash = vec![Action::MachineCrash { on: Target::Node(0) }];

@@ -202,8 +202,7 @@ fn copies_are_placed_as_workers_join_and_outlive_the_first_worker() {
 #[test]
 fn two_workers_that_join_take_one_shard_each() {
     for at_ms in [2_000, 3_200, 4_000, 4_500, 5_500, 7_000] {
-        let system =
-            "scenario: worker-crash\nclients: {sites: 1}\ndatabase: {data: {workers: {count: 1, spares: 2}}}";
+        let system = "scenario: worker-crash\nclients: {sites: 1}\ndatabase: {data: {workers: {count: 1, spares: 2}}}";
         let scene = Scene::new(&format!("{system}\nevents: [2s: join B, {at_ms}ms: join C]"), 16_000, LAPTOP);
         assert_eq!(scene.player.metrics_recorder().failovers().len(), 2, "{at_ms} ms: {}", scene.text());
     }

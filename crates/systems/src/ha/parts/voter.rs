@@ -30,7 +30,7 @@ pub struct Voter {
     /// The current or most recent master.
     pub master: Option<MachineId>,
     /// That master's epoch.
-    pub master_epoch: u32,
+    pub(crate) master_epoch: u32,
     /// The failure detector for the master's heartbeats.
     pub detector: Detector,
     /// Whether the voter suspects that the master is down, or has never heard from one.
@@ -39,15 +39,15 @@ pub struct Voter {
     /// candidates elected in succession would fence each other.
     pub chosen: Option<MachineId>,
     /// When the last lease that this voter granted expires, by its own clock.
-    pub granted_until: LocalTime,
+    pub(crate) granted_until: LocalTime,
     /// The epoch of the master that got that lease, or 0 if it is unknown.
-    pub granted_epoch: u32,
+    pub(crate) granted_epoch: u32,
     /// Bit *i*: data node *i* may be master, because the voter has heard from it as master or voted for it since.
-    pub may_be_master: u8,
+    pub(crate) may_be_master: u8,
     /// False after the disk was wiped. The voter must not vote then, because it may have forgotten an earlier vote.
-    pub remembers: bool,
+    pub(crate) remembers: bool,
     /// The newest epoch whose master has announced an orderly stop.
-    pub stopped_epoch: u32,
+    pub(crate) stopped_epoch: u32,
 }
 
 impl Voter {

@@ -1,7 +1,7 @@
 //! A client group: sends requests and probes, through a `Caller` that times them out and retries them.
 //!
 //! Requests arrive as an open-loop Poisson process, so a slow service doesn't slow its users down. At a fixed interval,
-//! the group sends one write probe and one read probe (`canary`) to every shard, over the real route and without
+//! the group sends one write probe and one read probe to every shard, over the real route and without
 //! retries.
 //!
 //! A request's arrival time and operation depend only on the seed, the client group, and the request's ordinal.

@@ -48,7 +48,7 @@ pub struct Backend {
     /// Consecutive checks that contradicted `up`.
     pub against: u8,
     /// Consecutive checks that contradicted `master`.
-    pub role_against: u8,
+    pub(crate) role_against: u8,
     /// The number of the current check.
     pub round: u32,
     /// Whether that check has been answered or has timed out.

@@ -14,7 +14,7 @@ pub struct FaultDescriptor {
     /// Menus offer it only in a system whose databases have agents, as Patroni's do.
     pub needs_agent: bool,
     /// It makes requests slower, but doesn't make them hang.
-    pub only_slows: bool,
+    pub(crate) only_slows: bool,
     /// It stops a program beside the machine's main process, so the trace shows no start when it ends.
     pub spares_main_process: bool,
     /// The node reports it, so a failover doesn't wait for a timeout.

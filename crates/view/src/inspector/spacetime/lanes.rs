@@ -24,7 +24,7 @@ pub struct Lanes {
     /// The distance between lanes.
     pub pitch: f64,
     /// The left edge of the first lane.
-    pub gutter: f64,
+    pub(crate) gutter: f64,
     /// The total width.
     pub width: f64,
     /// The center of each lane, by machine index.

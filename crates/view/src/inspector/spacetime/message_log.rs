@@ -117,7 +117,7 @@ pub struct MessageEnd {
     /// The message's category.
     pub family: Category,
     /// See [`Message::is_odd`].
-    pub odd: bool,
+    pub(crate) odd: bool,
 }
 
 /// The messages in the player's buffer.

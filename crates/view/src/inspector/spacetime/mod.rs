@@ -66,7 +66,7 @@ pub struct Folds {
     /// The ranges of event numbers that the user has expanded.
     pub open: Vec<(u64, u64)>,
     /// If set, the sorted events of the only irregular messages that are shown although their category is folded.
-    pub first_irregular: Option<Vec<u64>>,
+    pub(crate) first_irregular: Option<Vec<u64>>,
 }
 
 impl Default for Folds {

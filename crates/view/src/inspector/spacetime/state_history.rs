@@ -60,7 +60,7 @@ pub struct StateSpan {
     /// The number of the event that started it.
     pub order: u64,
     /// The state.
-    pub being: LaneState,
+    pub(crate) being: LaneState,
 }
 
 /// The history and current state of one machine.

@@ -93,17 +93,17 @@ pub struct WorkerView {
     /// Its status in the cluster.
     pub standing: WorkerStatus,
     /// Whether it has been told to drain.
-    pub leaving: bool,
+    pub(crate) leaving: bool,
     /// Whether it has finished draining.
-    pub drained: bool,
+    pub(crate) drained: bool,
     /// Its shards.
     pub shards: Vec<ShardView>,
     /// Those of its shards that have no owner, according to the manager.
     pub ownerless: Vec<u8>,
     /// The time left on its lease, by its own clock.
-    pub lease_left_us: Option<Micros>,
+    pub(crate) lease_left_us: Option<Micros>,
     /// The time until the manager's leader expires the lease. `None` if there is no leader or no lease.
-    pub manager_left_us: Option<Micros>,
+    pub(crate) manager_left_us: Option<Micros>,
     /// Whether the manager still records a lease. Without a leader, the lease can't expire.
     pub claimed: bool,
     /// The manager member that it is connected to.
@@ -113,7 +113,7 @@ pub struct WorkerView {
     /// Whether it believes that it is the workers' coordinator.
     pub coordinates: bool,
     /// Whether it has a gray failure: it looks healthy, but requests fail or hang.
-    pub gray: bool,
+    pub(crate) gray: bool,
     /// Whether corrupt data keeps it from serving.
     pub poisoned: bool,
 }

@@ -8,7 +8,7 @@ pub struct LogView {
     /// The index of the last entry that the node knows to be committed.
     pub committed: u32,
     /// The index of the first entry that differs from the master's log.
-    pub diverged: Option<u32>,
+    pub(crate) diverged: Option<u32>,
     /// The number of client writes from `diverged` on.
     pub strays: u32,
 }

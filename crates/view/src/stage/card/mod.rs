@@ -114,7 +114,7 @@ pub struct Meter {
     /// The text's color, as a CSS custom property.
     pub ink: &'static str,
     /// Whether a lesson is about it, so that the card's other texts give way.
-    pub is_subject: bool,
+    pub(crate) is_subject: bool,
     /// Its shapes.
     pub marks: Marks,
 }

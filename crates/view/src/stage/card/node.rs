@@ -70,7 +70,7 @@ pub struct NodeView {
     /// Whether it has no data of its own, because it is a standby and the data is on shared storage.
     pub dataless: bool,
     /// Whether it has a gray failure: it looks healthy, but requests fail or hang.
-    pub gray: bool,
+    pub(crate) gray: bool,
     /// Whether corrupt data keeps it from serving.
     pub poisoned: bool,
     /// Whether it is a master that keeps accepting writes with too few standbys.

@@ -26,9 +26,9 @@ pub struct WorkerView {
     /// Whether it is rejecting further requests.
     pub overflows: bool,
     /// Whether it has a gray failure: it passes shallow health checks, but requests fail or hang.
-    pub gray: bool,
+    pub(crate) gray: bool,
     /// Its service time in thousandths of the normal one. Above 1000, it is still warming up.
-    pub cold_permille: u32,
+    pub(crate) cold_permille: u32,
     /// Its status at the balancer.
     pub standing: BackendStatus,
     /// Whether it has been told to drain.

@@ -54,11 +54,11 @@ pub struct Master {
     /// The target of a switchover in progress. The master rejects writes meanwhile.
     pub switching_to: Option<MachineId>,
     /// Remaining announcements of the virtual IP.
-    pub announcements: u8,
+    pub(crate) announcements: u8,
     /// Bit *i*: data node *i* was powered off on this master's request.
     pub shot: u32,
     /// Whether the preferred master has caught up and the failback timer is running.
-    pub failback_armed: bool,
+    pub(crate) failback_armed: bool,
     /// Whether writes are rejected because too few standbys are connected.
     pub short_of_standbys: bool,
 }
@@ -79,7 +79,7 @@ pub struct Peer {
     /// A recent end of the master's log and its time, used to measure replication lag.
     pub mark: (u32, LocalTime),
     /// Replication lag: how long the standby took to reach the last mark. `None` if it is not known to be keeping up.
-    pub behind_us: Option<Micros>,
+    pub(crate) behind_us: Option<Micros>,
     /// The heartbeat round and preceding index of a multi-batch send of which the standby has accepted nothing yet.
     pub probed: Option<(u32, u32)>,
 }

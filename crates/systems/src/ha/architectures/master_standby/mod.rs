@@ -487,7 +487,7 @@ pub struct Decided {
     /// Whether the operator has confirmed that the old master is off.
     pub fenced: bool,
     /// For a promotion ordered by the operator, bit *i*: the operator cannot rule out that data node *i* is master.
-    pub may_be_master: Option<u8>,
+    pub(crate) may_be_master: Option<u8>,
     /// The number of standbys whose logs were compared, including this node.
     pub logs_read: u8,
     /// The longest time for which an old master's lease may still be valid.

@@ -52,7 +52,7 @@ pub struct PodSpec {
     /// Its app machine.
     pub machine: MachineId,
     /// The number that tells it from the machine's other pods.
-    pub uid: u32,
+    pub(crate) uid: u32,
     /// The version of the app, from 1.
     pub version: u32,
     /// How that version behaves.

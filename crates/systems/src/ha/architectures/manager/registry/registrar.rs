@@ -130,7 +130,7 @@ pub struct RegistrarUpdate {
     /// A newer registry arrived.
     pub map: bool,
     /// The lease was renewed, which extends [`Registrar::lease`].
-    pub renewed: bool,
+    pub(crate) renewed: bool,
     /// The lease is lost: it expired by the local clock (if that is checked), or the manager reported it gone.
     pub lost: bool,
     /// The lease is lost because the retry timeout has passed.

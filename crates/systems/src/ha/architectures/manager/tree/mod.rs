@@ -65,7 +65,7 @@ pub struct Znode {
     /// The node's data.
     pub data: u32,
     /// Where in the log it was created (`czxid`).
-    pub created: Pos,
+    pub(crate) created: Pos,
     /// Where in the log its data was last set (`mzxid`).
     pub modified: Pos,
     /// How many times its data was set (`dataVersion`).
@@ -73,7 +73,7 @@ pub struct Znode {
     /// How many children it has (`numChildren`).
     pub children: u32,
     /// How many children it has ever had, which is the next sequence number.
-    pub ever: u32,
+    pub(crate) ever: u32,
     /// The session that owns it, if it is ephemeral (`ephemeralOwner`).
     pub owner: Option<Session>,
 }
