@@ -17,7 +17,6 @@ use yew::Html;
 pub use self::handout::Edition;
 use self::handout::Handout;
 use self::send::Sending;
-#[cfg(test)]
 pub use self::state::DRAFT_KEY;
 pub use self::state::{DraftMsg, Editor};
 pub use self::tab::EDITOR_KEY;
