@@ -219,3 +219,8 @@ fn predict_and_years_agree_with_the_flags_that_they_name() {
     let simulated = report(&[&["years", "crash", "--years", "2e3"], &flags[..]].concat());
     assert_near(number(&predicted["unavailability"]), number(&simulated["unavailability"]), 0.06);
 }
+
+#[test]
+fn an_assumption_keeps_its_name_in_json() {
+    assert!(prints(&["predict", "crash", "--json"]).contains(r#""assumption": "SamePatience""#));
+}

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::Micros;
 use ha_lab_study::predict::{
-    CheckedAssumption, Model, Observed, Prediction, Rates, Step, Verdict, Violation, Z_95, utilization,
+    Assumption, CheckedAssumption, Model, Observed, Prediction, Rates, Step, Verdict, Violation, Z_95, utilization,
 };
 use ha_lab_study::projection::ReliabilityAssumptions;
 use ha_lab_study::years::YEAR_US;
@@ -122,7 +122,11 @@ fn assumptions_json(assumptions: &[CheckedAssumption]) -> Value {
             Some(Violation::Configured) => json!("by_the_scenario"),
             Some(Violation::Happened) => json!("in_the_run"),
         };
-        json!({ "assumption": format!("{:?}", checked.assumption), "broken": broken })
+        let name = match checked.assumption {
+            Assumption::SameTimeout => "SamePatience".to_owned(),
+            other => format!("{other:?}"),
+        };
+        json!({ "assumption": name, "broken": broken })
     });
     entries.collect()
 }
