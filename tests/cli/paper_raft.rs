@@ -143,3 +143,14 @@ fn a_mistake_is_refused_with_its_reason() {
     }
     assert!(refuses(&["study", &file("raft-study.yaml", "database: raft")]).contains("no service to measure"));
 }
+
+/// No built-in scenario duplicates a message, so the golden hashes don't cover this.
+#[test]
+fn steps_by_hand_keep_the_hash_that_stored_links_carry() {
+    let yaml = "database: {product: raft, nodes: 3, by_hand: true}\nevents: [1s: timeout A, 2s: duplicate A -> C, \
+        3s: deliver A -> C, 4s: duplicate C -> A, 5s: deliver all, 6s: write x = 7 on A, 7s: write on A, 8s: deliver all]";
+    let path = file("duplicates.yaml", yaml);
+    assert!(prints(&["run", &path, "--until", "10s"]).contains("trace 7b6722d144b8d3d6"));
+    let trace = prints(&["run", &path, "--until", "10s", "--trace", "-"]);
+    assert!(trace.contains(r#""fault":{"duplicate":{"from":"S1","position":0,"to":"S3"}}"#), "{trace}");
+}
