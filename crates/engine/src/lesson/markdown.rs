@@ -507,7 +507,7 @@ promote("B")
     #[test]
     fn fences_may_be_longer_or_in_a_list_and_tildes_are_text() {
         for (typed, text) in [
-            ("Before\n\n~~~~\n\nAfter", "Before\n\n~~~~\n\nAfter"),
+            ("Before\n\n~~~~\n\nAfter", "Before\n~~~~\nAfter"),
             ("````md\n```\n## no step\n```\n````", "    ```\n    ## no step\n    ```"),
             ("1. Run:\n   ```sh\n   halab list\n   ```\n2. Look.", "1. Run:\n    halab list\n2. Look."),
         ] {

@@ -96,10 +96,10 @@ fn each_keepalived_host_has_its_own_local_backends() {
 #[test]
 fn a_machine_that_shares_a_load_balancers_host_joins_its_backends() {
     let (east, west) = (keepalived("east", 110), keepalived("west", 100));
-    let client_group = "server { location / { proxy_pass http://localhost:3000; } }";
+    let site = "server { location / { proxy_pass http://localhost:3000; } }";
     let mut options = Options::default();
     options.same_host = vec![vec!["west".into(), "pg1".into()]];
-    let files = files(&[("1", &east), ("2", &west), ("lb", client_group), ("p", "ttl: 30\nloop_wait: 10\n")]);
+    let files = files(&[("1", &east), ("2", &west), ("lb", site), ("p", "ttl: 30\nloop_wait: 10\n")]);
     assert_eq!(hosts(&import(&files, &options).unwrap()), ["east east-app", "west west-app pg1"]);
 }
 

@@ -99,10 +99,10 @@ fn a_data_folder_in_memory_keeps_nothing() {
 
 #[test]
 fn a_mounted_folder_replaces_what_was_at_its_target() {
-    let client_group = |servers: &str| {
+    let site = |servers: &str| {
         format!("upstream app {{\n{servers}\n}}\nserver {{\nlocation / {{\nproxy_pass http://app;\n}}\n}}\n")
     };
-    let (base, live) = (client_group("server old1;\nserver old2;"), client_group("server new1;\nserver new2;"));
+    let (base, live) = (site("server old1;\nserver old2;"), site("server new1;\nserver new2;"));
     for (service, volume) in [
         ("image: nginx\n    volumes: [./base:/etc/nginx/conf.d/]", "./live:/etc/nginx/conf.d"),
         ("image: nginx", "{type: bind, source: live, target: /etc/nginx/conf.d}"),

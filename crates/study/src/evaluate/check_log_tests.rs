@@ -153,11 +153,7 @@ fn the_usual_interval_is_the_median_of_each_series() {
 
 #[test]
 fn bursts_of_checks_leave_no_gaps() {
-    let round = |at: u32| {
-        [0, 1, 2]
-            .map(|client_group| format!("2025-03-04 {:02}:00:0{client_group},s{client_group},up\n", 2 * at))
-            .concat()
-    };
+    let round = |at: u32| [0, 1, 2].map(|site| format!("2025-03-04 {:02}:00:0{site},s{site},up\n", 2 * at)).concat();
     let text: String = ["time,site,result\n".into()].into_iter().chain((0..12).map(round)).collect();
     assert_eq!(evaluate(&text, &Query::default()).unwrap().assumptions.unchecked_s, 0);
 }

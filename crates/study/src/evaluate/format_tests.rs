@@ -58,15 +58,15 @@ fn downtime_in_a_nested_array_is_counted_for_each_system() {
 
 #[test]
 fn upptimes_minutes_by_day_are_counted_and_its_response_times_are_not() {
-    let client_group = |name, days| {
+    let site = |name, days| {
         format!(r#"{{"name": "{name}", "status": "up", "time": 120, "timeDay": 90, "dailyMinutesDown": {{{days}}}}}"#)
     };
-    let (shop, blog) = (client_group("Shop", r#""2025-02-03": 16, "2025-02-19": 28"#), client_group("Blog", ""));
+    let (shop, blog) = (site("Shop", r#""2025-02-03": 16, "2025-02-19": 28"#), site("Blog", ""));
     let summary = format!("[{blog}, {shop}]");
     assert_eq!((of_service(&summary, None).outages.len(), of_service(&summary, None).down_s), (2, 44 * 60));
     assert_eq!(of_service(&summary, Some("Blog")).down_s, 0);
     assert_eq!(evaluate(&format!("[{blog}]"), &Query::default()), Err(EvaluationError::Empty));
-    let summary = format!("[{}, {shop}]", client_group("Mail", r#""2025-02-03": 4, "2025-02-19": 1440"#));
+    let summary = format!("[{}, {shop}]", site("Mail", r#""2025-02-03": 4, "2025-02-19": 1440"#));
     let all = of_service(&summary, None);
     assert_eq!((all.down_s, all.assumptions.same_day_rows), ((16 + 4 + 1_440) * 60, 2), "a day has at most 24 hours");
     assert_eq!(of_service(&summary, Some("Shop")).outages[1].from, parse_timestamp("2025-02-19", false).unwrap());

@@ -53,7 +53,7 @@
 //! #     service: None,
 //! #     ingress: None,
 //! #     placement: None,
-//! #     program: None, vote_round_trip_us: 0,
+//! #     product: None, vote_round_trip_us: 0,
 //! # };
 //! // One data node and one client, which sends a write probe every 50 ms. The 3rd to the 6th fail.
 //! let client = config.layout.clients[0];

@@ -115,8 +115,8 @@ fn haproxy_reports_what_it_approximates() {
 fn nginx_inherits_across_files() {
     let main = "http {\nproxy_connect_timeout 2;\nproxy_read_timeout 9;\nupstream idle { server a; }\n\
                 upstream app {\nserver a weight=3 max_fails=2;\nserver b;\nserver c down;\n}\n}";
-    let client_group = "server {\nlocation / {\ncontent_by_lua_block { x = \"}\" -- }\n}\nproxy_pass http://app/;\nproxy_read_timeout 1m30s;\n}\n}";
-    let part = read(&[main, client_group]);
+    let site = "server {\nlocation / {\ncontent_by_lua_block { x = \"}\" -- }\n}\nproxy_pass http://app/;\nproxy_read_timeout 1m30s;\n}\n}";
+    let part = read(&[main, site]);
     assert_eq!(
         [value(&part, "proxy_connect_timeout"), value(&part, "proxy_read_timeout")],
         [("2.000000s", 2), ("90.000000s", 6)]

@@ -125,7 +125,8 @@ fn picture(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
                     data-from={from.us().to_string()} data-until={until.us().to_string()}
                     onpointerdown={pointer(link, PointerPhase::Down)} onpointermove={pointer(link, PointerPhase::Move)}
                     onpointerup={pointer(link, PointerPhase::Up)} onpointercancel={pointer(link, PointerPhase::Cancel)}
-                    onpointerleave={pointer(link, PointerPhase::Cancel)} onwheel={wheel(link)} onkeydown={key_handler(state, link)}></canvas>
+                    onpointerleave={pointer(link, PointerPhase::Cancel)}
+                    onwheel={wheel(link)} onkeydown={key_handler(state, link)}></canvas>
                 <div id="st-tip" class="st-tip" hidden=true aria-hidden="true"></div>
             </div>
             <p class="sr" id="st-how">{ t.how }</p>

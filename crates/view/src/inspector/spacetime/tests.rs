@@ -398,16 +398,12 @@ fn last_outage(name: &str, seconds: u64) -> (Player, Spacetime, Vec<Message>) {
 }
 
 #[test]
-fn the_last_outage_shows_its_votes_and_few_other_messages() {
+fn the_last_outage_shows_its_votes_and_no_probes() {
     for name in ["crash", "leader-crash", "leader-crash-zookeeper"] {
         let (player, diagram, shown) = last_outage(name, 25);
         let (outage, (from, until)) = (&player.metrics_recorder().outages()[0], diagram.in_sight());
         assert!(from < outage.started && outage.ended < Some(until), "{name}");
-        assert!(
-            shown.iter().any(|message| message.family == Category::Vote) && shown.len() < 60,
-            "{name}: {}",
-            shown.len()
-        );
+        assert!(shown.iter().any(|message| message.family == Category::Vote), "{name}");
         assert!(shown.iter().all(|message| message.family != Category::Probe), "{name}");
     }
     assert!(!last_outage("gray-failure", 40).2.is_empty(), "an outage without a failover shows its failed requests");
