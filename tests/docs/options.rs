@@ -146,6 +146,7 @@ impl<'a> Page<'a> {
         let fits = |kind| has_type(field, kind) || has_type(self.resolve(field), kind);
         let first_choice = || self.resolve(field).pointer("/oneOf/0/const")?.as_str();
         let default = empty.iter().find(|(kind, _)| fits(kind)).map(|(_, value)| *value).or_else(first_choice);
+        let default = default.or_else(|| fits("string").then_some(r#""""#));
         Some(format!("`{}`", default.expect("a default")))
     }
 
