@@ -384,7 +384,7 @@ impl<S: System> World<S> {
     /// `from`'s operating system sends `to` a close notification, if the network allows.
     pub(super) fn send_close(&mut self, connection: u64, from: MachineId, to: MachineId, reason: CloseReason) {
         if !self.network.passes(from, to) || !self.machines[from.index()].status.has_os() {
-            return;
+            return self.close_is_lost(connection, from, to, reason);
         }
         let Delivery::Arrives(duration_us) = self.network.draw(from, to) else {
             let retry_at = self.now.after(limits::RETRANSMIT_FIRST_US);
@@ -403,6 +403,16 @@ impl<S: System> World<S> {
         self.queue.push(at, Scheduled::Close { connection, peer: from, to, reason });
     }
 
+    /// Repeats a handshake whose refusal doesn't arrive. Nothing else would end that attempt.
+    #[cold]
+    fn close_is_lost(&mut self, id: u64, from: MachineId, to: MachineId, reason: CloseReason) {
+        let pair = Pair::new(from, to);
+        let is_opening = |state: &Connection<S>| state.id == id && state.ends[pair.side(to)] == EndState::Opening;
+        if reason == CloseReason::Refused && self.connections.get(pair).is_some_and(is_opening) {
+            self.schedule_retransmit(pair, pair.side(to));
+        }
+    }
+
     /// Closes `to`'s end of its connection with `peer`, after a notification or a timeout.
     #[cold]
     pub(super) fn close_end(
@@ -417,7 +427,7 @@ impl<S: System> World<S> {
         let side = pair.side(to);
         let Some(connection) = self.connections.get_mut(pair).filter(|connection| connection.id == id) else { return };
         if reason != CloseReason::TimedOut && !self.network.passes(peer, to) {
-            return;
+            return self.close_is_lost(id, peer, to, reason);
         }
         if std::mem::take(&mut connection.stale[side]) {
             return self.notify_closed(to, peer, reason, sink);

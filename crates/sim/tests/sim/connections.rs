@@ -94,6 +94,17 @@ fn connecting_to_a_dead_process_is_refused_at_once() {
 }
 
 #[test]
+fn a_handshake_whose_refusal_is_lost_is_repeated() {
+    // The link is cut before the refusal is sent, or while it is under way.
+    for cut_ms in [5, 15] {
+        let mut harness = Harness::new(1, 2, 10, 10);
+        harness.fault(Fault::ProcessCrash(B)).command(A, Op::Stream { to: B, number: 1 }).until(cut_ms);
+        harness.fault(Fault::Cut(B, A)).until(60_000);
+        assert!(matches!(harness.closed(A)[..], [(_, CloseReason::TimedOut)]), "{cut_ms}");
+    }
+}
+
+#[test]
 fn messages_sent_before_a_crash_arrive_before_the_reset() {
     for fault in [Fault::ProcessCrash(A), Fault::MachineCrash(A)] {
         let mut harness = connected(1);
