@@ -173,13 +173,17 @@ impl Record {
         }
     }
 
-    /// Checks that tokens never decrease, and that each new owner gets a new token.
+    /// Checks that tokens never decrease, and that another owner gets a new token. A Patroni primary that has never stepped
+    /// down takes the free lock again under its old one.
     fn check_tokens(&mut self) {
         let mut violations = Vec::new();
         let known: Vec<_> = self.registries.values().filter(|known| known.revision() > 0).collect();
+        let mut last_owners = BTreeMap::new();
         for pair in known.windows(2) {
             for (shard, (previous, current)) in pair[0].shards().iter().zip(pair[1].shards()).enumerate() {
-                let is_reassigned = current.owner.is_some() && current.owner != previous.owner;
+                last_owners.extend(previous.owner.map(|owner| (shard, owner)));
+                let resumes = self.config.agent().is_some() && current.owner == last_owners.get(&shard).copied();
+                let is_reassigned = current.owner.is_some() && current.owner != previous.owner && !resumes;
                 if current.token < previous.token || is_reassigned && current.token == previous.token {
                     violations.push(format!("shard {shard}: {previous:?}, then {current:?}"));
                 }
