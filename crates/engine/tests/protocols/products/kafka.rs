@@ -263,3 +263,14 @@ fn too_many_entries_above_the_high_watermark_are_a_limit_and_fail_no_read() {
     assert_eq!(run.reads(false).next(), None);
     assert!(run.notes.iter().any(|(at, _, note)| *at > 86.0 && matches!(note, Note::InSyncSet { set } if set.has(1))));
 }
+
+#[test]
+fn a_stopping_broker_leads_until_the_controller_has_moved_its_partition() {
+    let delays = "9.9s: [delay A M1 1s, delay A M2 1s, delay A M3 1s]";
+    for run in database("kafka", &format!("{delays}, 10s: stop A")).runs(30) {
+        let moved = run.first(|note| matches!(note, Note::Decided { .. })).unwrap();
+        let stepped_down = run.first(|note| matches!(note, Note::SteppedDown { .. })).unwrap();
+        assert!(moved > 11.0 && stepped_down > 11.0, "{moved} {stepped_down}");
+        assert_eq!(run.metrics().writes.lost, 0);
+    }
+}

@@ -185,8 +185,8 @@ impl Worker {
         if let Some(contender) = &mut self.contender {
             contender.step(&input, changes, &mut self.registrar, out);
         }
-        if self.has_left() {
-            return self.finish_stop(&input, out);
+        if self.finish_stop(now, &input, out) {
+            return;
         }
         if self.broker.exits(&self.config, &self.registrar, &input, out) {
             return out.exit();
@@ -240,7 +240,7 @@ impl Worker {
 
         self.send_updates(changes.renewed, out);
         self.sync_logs(now, self.shutdown.is_some(), out);
-        self.continue_stop(now, stop_timed_out, changes.renewed, out);
+        self.continue_stop(now, stop_timed_out, out);
     }
 
     fn sync_logs(&mut self, now: LocalTime, is_stopping: bool, out: &mut Outbox<Ha>) {
@@ -358,7 +358,7 @@ impl Worker {
             let known = std::mem::replace(&mut self.known, Rc::clone(&registry));
             for (number, shard) in (0..).zip(registry.shards()) {
                 let handed_over = was_handed_over(&known, &registry, number);
-                let emptied = were_emptied(&known, &registry);
+                let emptied = were_emptied(&known, &registry, number);
                 if lease.is_some() || self.node(number).is_some_and(|node| node.log_end().index == 0) {
                     self.drop_if_unassigned(now, number, shard.holders, out);
                 }
@@ -456,8 +456,8 @@ fn was_handed_over(before: &Registry, after: &Registry, shard: u8) -> bool {
     new.token > old.token && old.owner.is_some_and(was_transferred)
 }
 
-/// Bit *i*: worker *i* registered with a lost disk between the two revisions.
-fn were_emptied(before: &Registry, after: &Registry) -> u8 {
-    let emptied = |worker: &u8| after.emptied(*worker) > before.emptied(*worker);
+/// Bit *i*: worker *i* lost its replica of a shard between the two revisions.
+fn were_emptied(before: &Registry, after: &Registry, shard: u8) -> u8 {
+    let emptied = |worker: &u8| after.lost_replica(shard, *worker) > before.lost_replica(shard, *worker);
     (0..u8::BITS as u8).filter(emptied).fold(0, |bits, worker| bits | 1 << worker)
 }

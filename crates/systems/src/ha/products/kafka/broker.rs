@@ -75,7 +75,7 @@ impl Broker {
 }
 
 /// Returns the time limit of a controlled shutdown, if the workers are brokers. A broker waits for no follower: it serves
-/// until the controller answers, which moves its partitions at once (`handleBrokerInControlledShutdown`).
+/// until the controller has moved its partitions, which that does at once (`handleBrokerInControlledShutdown`).
 pub(crate) fn controlled_shutdown_us(config: &Config) -> Option<Micros> {
     runs(config).then_some(CONTROLLED_SHUTDOWN_US)
 }

@@ -4,13 +4,14 @@
 //! reassigns its shards at once. Each of the two waits is limited to the failure detection timeout. If the manager can't be
 //! reached in that time, the lease expires as after a crash.
 //!
-//! A Kafka broker doesn't wait for its standbys. It keeps serving until the manager answers, and then revokes its lease.
+//! A Kafka broker doesn't wait for its standbys. It asks the manager first, and keeps serving until it learns that its
+//! partitions have moved.
 
 use ha_lab_sim::{Input, LocalTime, MachineId, Outbox};
 
 use super::Worker;
 use crate::ha::config::Router;
-use crate::ha::manager::registry::{RegistryCommand, Revision};
+use crate::ha::manager::registry::{self, RegistryCommand, Revision};
 use crate::ha::message::{Answer, Message, Timer};
 use crate::ha::note::StepDown;
 use crate::ha::products::kafka::broker::controlled_shutdown_us;
@@ -21,10 +22,8 @@ use crate::ha::system::Ha;
 pub(super) enum Shutdown {
     /// Waiting for the standbys to catch up.
     Flushing,
-    /// Under Kafka: serving, and waiting for the manager to answer a keep-alive.
-    Requesting,
-    /// Waiting for the registry to show that `member` has revoked `lease`.
-    Leaving { lease: Revision, member: MachineId },
+    /// Waiting for the registry to show that `member` has revoked `lease`. Only a broker `is_serving` meanwhile.
+    Leaving { lease: Revision, member: MachineId, is_serving: bool },
 }
 
 impl Worker {
@@ -32,9 +31,11 @@ impl Worker {
         if self.shutdown.is_some() {
             return;
         }
-        if let Some(limit_us) = controlled_shutdown_us(&self.config).filter(|_| self.registrar.has_joined()) {
-            self.shutdown = Some(Shutdown::Requesting);
-            self.registrar.renew_now(0, out);
+        if let Some((limit_us, (lease, _))) =
+            controlled_shutdown_us(&self.config).zip(self.registrar.lease_and_expiry())
+        {
+            self.registrar.leave(out);
+            self.shutdown = Some(Shutdown::Leaving { lease, member: self.registrar.member(), is_serving: true });
             return out.set_timer(Timer::Shutdown, limit_us, limit_us);
         }
         self.shutdown = Some(Shutdown::Flushing);
@@ -59,43 +60,52 @@ impl Worker {
         self.shutdown.is_some() && matches!(self.config.router, Router::Proxy(proxy) if proxy.node_grace_us.is_some())
     }
 
-    /// Steps down and revokes the lease, once the first wait is over. `is_renewed`: the manager has just answered.
-    pub(super) fn continue_stop(&mut self, now: LocalTime, timed_out: bool, is_renewed: bool, out: &mut Outbox<Ha>) {
-        let is_over = match self.shutdown {
-            Some(Shutdown::Flushing) => timed_out || self.nodes.iter().flatten().all(|node| node.is_flushed()),
-            Some(Shutdown::Requesting) => timed_out || is_renewed,
-            Some(Shutdown::Leaving { .. }) | None => false,
-        };
-        if !is_over {
+    /// Steps down and revokes the lease, once the standbys have caught up or the wait for them has `timed_out`.
+    pub(super) fn continue_stop(&mut self, now: LocalTime, timed_out: bool, out: &mut Outbox<Ha>) {
+        let is_flushed = || self.nodes.iter().flatten().all(|node| node.is_flushed());
+        if self.shutdown != Some(Shutdown::Flushing) || !(timed_out || is_flushed()) {
             return;
         }
+        self.stop_nodes(now, out);
+        let Some((lease, _)) = self.registrar.lease_and_expiry() else { return out.exit() };
+        self.registrar.leave(out);
+        self.shutdown = Some(Shutdown::Leaving { lease, member: self.registrar.member(), is_serving: false });
+        self.limit_wait(out);
+    }
+
+    fn stop_nodes(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         for shard in 0..self.config.shards() {
             self.with_node(shard, out, |node, out| node.announce_stop(now, StepDown::Stopped, out));
         }
-        let Some((lease, _)) = self.registrar.lease_and_expiry() else { return out.exit() };
-        self.registrar.leave(out);
-        self.shutdown = Some(Shutdown::Leaving { lease, member: self.registrar.member() });
-        self.limit_wait(out);
+    }
+
+    /// Exits when the lease is gone, or the wait for that has timed out. Returns whether the data nodes no longer run.
+    pub(super) fn finish_stop(&mut self, now: LocalTime, input: &Input<Ha>, out: &mut Outbox<Ha>) -> bool {
+        let Some(Shutdown::Leaving { lease, member, is_serving }) = self.shutdown else { return false };
+        let map = self.registrar.map();
+        let is_over = map.revision() >= lease && !map.has_lease(self.index, lease)
+            || matches!(input, Input::Timer(Timer::Shutdown));
+        let has_stopped = is_over || !is_serving;
+        if has_stopped && let Input::Message { from, body: Message::Request { id, attempt, .. }, .. } = *input {
+            out.stream(from, Message::Response { id, attempt, answer: Answer::NotMaster(None), epoch: 0 });
+        }
+        // A broker repeats its request with each heartbeat.
+        let is_repeated = is_serving && matches!(input, Input::Timer(Timer::Registry(registry::Timer::KeepAlive)));
+        if is_over {
+            if is_serving {
+                self.stop_nodes(now, out);
+            }
+            out.exit();
+        } else if is_repeated || member != self.registrar.member() {
+            self.shutdown = Some(Shutdown::Leaving { lease, member: self.registrar.member(), is_serving });
+            self.registrar.ask(RegistryCommand::Revoke { worker: self.index, lease }, out);
+        }
+        has_stopped
     }
 
     /// Whether only the manager's confirmation is missing. The data nodes no longer run.
     pub(super) fn has_left(&self) -> bool {
-        matches!(self.shutdown, Some(Shutdown::Leaving { .. }))
-    }
-
-    /// Exits when the lease is gone, or the wait has timed out.
-    pub(super) fn finish_stop(&mut self, input: &Input<Ha>, out: &mut Outbox<Ha>) {
-        let Some(Shutdown::Leaving { lease, member }) = &mut self.shutdown else { return };
-        if let Input::Message { from, body: Message::Request { id, attempt, .. }, .. } = *input {
-            out.stream(from, Message::Response { id, attempt, answer: Answer::NotMaster(None), epoch: 0 });
-        }
-        let map = self.registrar.map();
-        let is_revoked = map.revision() >= *lease && !map.has_lease(self.index, *lease);
-        if is_revoked || matches!(input, Input::Timer(Timer::Shutdown)) {
-            out.exit();
-        } else if std::mem::replace(member, self.registrar.member()) != *member {
-            self.registrar.ask(RegistryCommand::Revoke { worker: self.index, lease: *lease }, out);
-        }
+        matches!(self.shutdown, Some(Shutdown::Leaving { is_serving: false, .. }))
     }
 
     fn limit_wait(&self, out: &mut Outbox<Ha>) {
