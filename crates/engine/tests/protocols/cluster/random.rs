@@ -9,9 +9,11 @@ use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds};
 use super::checker::{observe, observe_healing};
 use super::schedules::{HEALED_US, SAFE, Safety, report, with_membership_changes, with_random_faults};
 
-/// Regression seeds: a wiped holder that forgot its data loss, and a retried write that a new master confirmed before
-/// it was replicated.
-const REGRESSION_SEEDS: [u64; 2] = [4_921, 8_006];
+/// Regression seeds: a wiped holder that forgot its data loss, a retried write that a new master confirmed before
+/// it was replicated, and a handshake whose refusal a partition swallowed.
+const REGRESSION_SEEDS: [u64; 3] = [4_921, 8_006, 2_781];
+/// With the products' options: a primary that takes the lock again in failsafe mode, and one that is drained.
+const PRODUCT_REGRESSION_SEEDS: [u64; 2] = [327, 349];
 
 /// Returns the violations in a run that has all safeguards on.
 fn find_violations(scenario: &Scenario) -> Vec<String> {
@@ -98,6 +100,9 @@ fn with_product_options(seed: u64) -> Scenario {
 fn regression_seeds_pass() {
     for seed in REGRESSION_SEEDS {
         assert_safe_and_live(&with_random_faults(seed, SAFE));
+    }
+    for seed in PRODUCT_REGRESSION_SEEDS {
+        assert_safe_and_live(&with_product_options(seed));
     }
 }
 

@@ -101,8 +101,21 @@ fn maintenance_mode_leaves_everything_to_the_operator() {
 fn a_lag_limit_below_one_write_excludes_every_replica_that_is_behind() {
     for (limit, has_failover) in [("0", false), ("1000", false), ("1MB", true)] {
         let settings = format!("patroni, maximum_lag_on_failover: {limit}");
-        let run = super::database(&settings, "5s: [cut A B, cut A C], 30s: power off A").run(120, 1);
+        let run = database(&settings, "5s: [cut A B, cut A C], 30s: power off A").run(120, 1);
         assert_eq!(run.is_down(), !has_failover, "{limit}");
     }
-    assert!(!super::database("patroni, maximum_lag_on_failover: 0", "20s: power off A").run(120, 1).is_down());
+    assert!(!database("patroni, maximum_lag_on_failover: 0", "20s: power off A").run(120, 1).is_down());
+}
+
+/// As in the recording `patroni/31-01`.
+#[test]
+fn strict_quorum_mode_blocks_writes_only_once_it_has_had_a_synchronous_standby() {
+    let is_down = |settings: &str| {
+        database(&format!("patroni, synchronous_mode_strict: true, nodes: 2, {settings}"), "10s: cut A B")
+            .run(120, 1)
+            .is_down()
+    };
+    assert!(!is_down("synchronous_mode: quorum, nosync: 1"));
+    assert!(is_down("synchronous_mode: quorum"));
+    assert!(is_down("synchronous_mode: true, nosync: 1"));
 }

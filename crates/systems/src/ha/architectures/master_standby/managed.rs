@@ -89,7 +89,7 @@ impl DataNode {
     }
 
     /// Applies the shard's current registry record. `handed_over` means that the previous owner is alive and handed the
-    /// shard over. Bit *i* of `emptied` means that data node *i* has lost its disk since the last call.
+    /// shard over. Bit *i* of `emptied` means that data node *i* has lost a replica since the last call.
     pub(in crate::ha) fn apply_shard_record(
         &mut self,
         now: LocalTime,
@@ -158,7 +158,7 @@ impl DataNode {
         }
     }
 
-    /// Handles replicas (a bit set) that lost their disks and registered again. Their earlier progress no longer
+    /// Handles replicas (a bit set) that were lost with their disks, or deleted. Their earlier progress no longer
     /// counts, and the registry has removed them from the in-sync set. They rejoin it like new replicas.
     fn on_replicas_wiped(&mut self, now: LocalTime, others: u8, out: &mut Outbox<Ha>) {
         let others = others & !(1 << self.index);

@@ -273,11 +273,7 @@ impl DataNode {
         }
         let acknowledged = self.acknowledged();
         let replication = self.config.nodes.replication;
-        let layout = &self.config.layout;
-        let is_added_standby = index >= layout.initial_nodes()
-            && self.is_managed()
-            && layout.balancers.is_empty()
-            && !self.config.agrees_in_sync();
+        let lists_replicas = self.is_managed() && !self.config.agrees_in_sync() && !hooks::tracks_members(&self.config);
         let State::Master(master) = &mut self.state else { return };
         let has_caught_up = master.peers[index].keeps_up(u64::MAX);
         match (replication.mode, replication.fallback) {
@@ -301,7 +297,7 @@ impl DataNode {
                 }
             }
             // A manager promotes only the replicas that are known to have had the data.
-            _ if is_added_standby && has_caught_up && master.proposed.is_none() && !master.in_sync.has(index) => {
+            _ if lists_replicas && has_caught_up && master.proposed.is_none() && !master.in_sync.has(index) => {
                 let members = master.in_sync.members | 1 << index | 1 << self.index;
                 self.propose_in_sync(now, members, out);
             }

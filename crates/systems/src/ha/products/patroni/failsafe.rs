@@ -85,6 +85,14 @@ impl Patroni<'_> {
         }
     }
 
+    /// Keeps a primary's role after a freeze or a clock jump in maintenance mode, in which nothing demotes it.
+    pub(super) fn keep_paused_role(&mut self) {
+        let until = self.node.as_master().and_then(|master| master.lease_until);
+        if self.agent.options.pause && until.is_some_and(|until| until <= self.now) {
+            self.extend_role(self.now);
+        }
+    }
+
     /// Lets the primary take writes for one TTL from `since`.
     pub(super) fn extend_role(&mut self, since: LocalTime) {
         let until = since.after(ttl_us(self.config));

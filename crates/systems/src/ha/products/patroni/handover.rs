@@ -9,7 +9,7 @@ use super::sync::WAL_SENDER_TIMEOUT_US;
 use super::{Awaited, Patroni, SECOND_US, members, postgresql};
 use crate::ha::config::Config;
 use crate::ha::manager::registry::patroni::{FailoverKey, KeyWrite};
-use crate::ha::manager::registry::{self, Registry, RegistryCommand};
+use crate::ha::manager::registry::{Registry, RegistryCommand};
 use crate::ha::message::Timer;
 use crate::ha::note::{Note, StepDown};
 use crate::ha::parts::tie::Tie;
@@ -53,7 +53,9 @@ impl Patroni<'_> {
     /// Surveys the candidates if the operator wants another primary. Returns whether it does.
     pub(super) fn considers_handover(&mut self) -> bool {
         let Some(request) = self.request() else { return false };
-        self.begin_survey(Purpose::Handover, candidates(self.config, self.keys(), Some(request)));
+        let is_wanted = |node: &u8| request.candidate.is_some() || self.keys().is_active(*node);
+        let candidates = indexes(candidates(self.config, self.keys(), Some(request))).filter(is_wanted);
+        self.begin_survey(Purpose::Handover, bits(candidates));
         true
     }
 
@@ -111,7 +113,7 @@ impl Patroni<'_> {
             self.with_node(|node, _, out| postgresql::resend_wal(node, streaming, out));
             if self.agent.is_stopping {
                 // The loop has ended, so the lock can expire before the wait does.
-                self.out.cancel_timer(Timer::Registry(registry::Timer::KeepAlive));
+                self.registrar.let_lease_expire(self.out);
             }
             return self.wait(Awaited::Flush(flush), FLUSH_POLL_US);
         }

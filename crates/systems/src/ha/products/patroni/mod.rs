@@ -148,6 +148,7 @@ impl Patroni<'_> {
     /// Takes an input. Returns whether the database must not get it.
     pub fn handles(&mut self, input: &Input<Ha>, first: bool) -> bool {
         self.track_standbys(input);
+        self.keep_paused_role();
         if self.delays_reconnection(input) {
             return true;
         }

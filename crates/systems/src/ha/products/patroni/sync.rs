@@ -10,7 +10,7 @@ use std::cmp::Reverse;
 
 use ha_lab_sim::{CloseReason, Input, Micros};
 
-use super::{Awaited, Patroni, SECOND_US, members, postgresql};
+use super::{Awaited, Patroni, SECOND_US, postgresql};
 use crate::ha::config::{Config, Fallback, ReplicationMode};
 use crate::ha::manager::registry::patroni::{KeyWrite, SyncKey};
 use crate::ha::parts::tie::Tie;
@@ -76,9 +76,13 @@ impl Patroni<'_> {
     }
 
     /// Returns the `synchronous_standby_names` that enforce a key. Strict mode uses `*` if there is no standby.
+    /// In quorum mode it does so only in place of other names, because only a change of the standbys sets any
+    /// (`_process_quorum_replication`).
     fn names_for(&self, key: SyncKey) -> Confirmations {
+        let replication = self.config.nodes.replication;
+        let sets_names = replication.mode == ReplicationMode::Sync || postgresql::standby_names(self.node).needed > 0;
         let (from, needed) = match key.copies() {
-            0 if self.config.nodes.replication.fallback == Fallback::Strict => (!(1 << self.agent.me), 1),
+            0 if replication.fallback == Fallback::Strict && sets_names => (!(1 << self.agent.me), 1),
             copies => (key.voters, copies),
         };
         Confirmations { from, needed, is_blocked: false }
@@ -96,8 +100,8 @@ impl Patroni<'_> {
     pub(super) fn choose_standbys(&mut self) {
         let (Some(key), Some(master)) = (self.keys().sync_key(), self.node.as_master()) else { return };
         let Standbys { streaming, is_settled, .. } = self.agent.standbys;
-        let running =
-            indexes(streaming & members(self.keys()) & self.lock().holders).filter(|node| self.keys().is_fit(*node));
+        let running = indexes(streaming & self.lock().holders)
+            .filter(|node| self.keys().is_active(*node) && self.keys().is_fit(*node));
         let rank = |node: u8| {
             let place = Tie::Connection.rank(self.config.seed, master.epoch, node.into());
             (master.in_sync.has(node.into()), master.peers[usize::from(node)].has, Reverse(place))

@@ -236,9 +236,9 @@ impl Registry {
     }
 
     /// Records an in-sync set. Versions only increase, so a delayed set can't bring back a removed member. A set with a
-    /// member that lost its disk after `seen` is rejected too.
+    /// member that lost a replica after `seen` is rejected too.
     fn record(&mut self, shard: u8, token: Revision, set: InSync, seen: Revision) -> Option<()> {
-        let emptied = |worker: usize| set.has(worker) && self.emptied[worker] > seen;
+        let emptied = |worker: usize| set.has(worker) && self.lost_replica(shard, worker as u8) > seen;
         if (0..self.workers.len()).any(emptied) {
             return None;
         }

@@ -55,6 +55,7 @@ use std::rc::Rc;
 
 pub use apply::Outcome;
 pub use changes::changes;
+use litemap::LiteMap;
 pub use message::{CommandId, Message, Timer};
 pub use note::Note;
 pub use registrar::{Registrar, RegistrarUpdate};
@@ -118,6 +119,8 @@ pub struct Registry {
     granted: Vec<Option<CommandId>>,
     /// The revision at which each worker last registered after losing data on its disk, or 0 if it never did.
     emptied: Vec<Revision>,
+    /// The revision at which a surplus replica was last removed, by shard and worker.
+    trimmed: LiteMap<(u8, u8), Revision>,
     /// ZooKeeper: the number of the next sequential node. Every registration takes one, and none is reused.
     next_sequence: Option<u32>,
     /// Patroni's keys. With them, the agents choose the owner, and the registry doesn't.
@@ -223,7 +226,7 @@ pub enum RegistryCommand {
         token: Revision,
         /// The new in-sync set.
         set: InSync,
-        /// The newest revision that the owner knew. A set with a member that has since lost its disk is rejected.
+        /// The newest revision that the owner knew. A set with a member that has since lost a replica is rejected.
         seen: Revision,
     },
     /// Transfers a shard from an owner that has stepped down.
@@ -368,6 +371,7 @@ impl Registry {
             no_failover: 0,
             granted,
             emptied,
+            trimmed: LiteMap::new(),
             next_sequence,
             patroni: None,
             unfit: 0,
@@ -454,6 +458,11 @@ impl Registry {
         self.emptied.get(usize::from(worker)).copied().unwrap_or(0)
     }
 
+    /// Returns the revision at which a worker last lost its replica of a shard, with its disk or because it was surplus.
+    pub(crate) fn lost_replica(&self, shard: u8, worker: u8) -> Revision {
+        self.emptied(worker).max(self.trimmed.get(&(shard, worker)).copied().unwrap_or(0))
+    }
+
     /// Whether a worker is being drained, registered or not.
     pub fn is_leaving(&self, worker: u8) -> bool {
         self.leaving & bit(worker) != 0
@@ -474,9 +483,10 @@ impl Registry {
         self.writes
     }
 
-    /// Whether a draining worker holds no more replicas, and can be removed safely.
+    /// Whether a draining worker can be removed safely: it holds no more replicas, or under Patroni has a successor.
     pub fn is_drained(&self, worker: u8) -> bool {
-        self.is_leaving(worker) && self.held_by(worker) == 0
+        let is_replaced = self.patroni.is_some() && self.shards[0].owner.is_some_and(|owner| owner != worker);
+        self.is_leaving(worker) && (is_replaced || self.held_by(worker) == 0)
     }
 }
 

@@ -11,7 +11,7 @@
 //!    replicas that once had the data, and the new owner may lack the latest writes. The most up-to-date replica,
 //!    according to the keep-alives, is then preferred. Kafka instead goes by the order of the assignment.
 //!    Candidates that poll aren't chosen: the first in-sync one to ask gets the shard ([`RegistryCommand::Acquire`]).
-//!    A new replica that may be empty still becomes owner only through a handover. In failsafe mode, an
+//!    A new replica becomes owner only through a handover, or once the owner has recorded that it has caught up. In failsafe mode, an
 //!    owner whose lease has expired keeps the shards whose other replicas all hear it ([`RegistryCommand::Lapse`]).
 //! 2. **Replicas are added** to shards that would have too few without the draining workers. A dead worker keeps its
 //!    replicas, so that an outage doesn't copy all data across the network. A worker that is gone for good must be
@@ -22,7 +22,7 @@
 //! 4. **New replicas rebalance the cluster**, one at a time: when ownership is uneven and no in-sync replica could take
 //!    over, and when a worker has joined and holds nothing.
 //! 5. **Surplus replicas are removed**, first from draining workers and then from the workers that hold the most, but
-//!    only when enough other replicas are in sync.
+//!    only when enough other replicas are in sync. A Patroni member keeps its replica.
 
 #[cfg(doc)]
 use super::RegistryCommand;
@@ -53,7 +53,7 @@ impl Registry {
     }
 
     /// Whether a worker is registered and not draining.
-    pub(super) fn is_active(&self, worker: u8) -> bool {
+    pub(in crate::ha) fn is_active(&self, worker: u8) -> bool {
         self.worker(worker).is_some_and(|registration| !registration.draining)
     }
 
@@ -285,6 +285,8 @@ impl Registry {
                 // Shrinking the set is always safe: the remaining members still have every write.
                 shard.in_sync.members &= !bit(worker);
                 shard.eligible &= !bit(worker);
+                // The worker deletes its copy, which an owner's pending in-sync set may still count on.
+                self.trimmed.insert((index as u8, worker), self.revision);
                 return true;
             }
         }
@@ -292,7 +294,7 @@ impl Registry {
     }
 
     fn surplus_replica(&self, shard: &Shard) -> Option<u8> {
-        shard.owner?;
+        shard.owner.filter(|_| self.patroni.is_none())?;
         let is_removable =
             |worker: &u8| shard.is_held_by(*worker) && shard.owner != Some(*worker) && shard.successor != Some(*worker);
         let complete_replicas =

@@ -54,6 +54,8 @@ pub struct Registrar {
     lease_state: LeaseState,
     /// Whether this process has restarted with a new identity, and has had no lease yet.
     is_stranger: bool,
+    /// Whether the process is exiting, so that it doesn't replace a lost lease.
+    is_exiting: bool,
     /// Bit *s*: the worker's disk has lost shard *s*.
     lost: u8,
     /// Bit *s*: the worker is master of shard *s*, with or without a lease (failsafe mode).
@@ -148,6 +150,7 @@ impl Registrar {
             seen: 0,
             lease_state: LeaseState::Outside,
             is_stranger: false,
+            is_exiting: false,
             lost: 0,
             master_of: 0,
             reports: Rc::new([]),
@@ -250,6 +253,12 @@ impl Registrar {
             out.cancel_timer(message::Timer::Registry(Timer::OwnLease));
             self.ask(RegistryCommand::Revoke { worker, lease }, out);
         }
+    }
+
+    /// Stops renewing the lease, which stays usable until it expires.
+    pub(in crate::ha) fn let_lease_expire(&mut self, out: &mut Outbox<Ha>) {
+        self.is_exiting = true;
+        out.cancel_timer(message::Timer::Registry(Timer::KeepAlive));
     }
 
     /// Closes the connection and lets the lease expire, as a process does that exits. It gets no input until it reconnects.
@@ -659,6 +668,7 @@ impl Registrar {
         out.cancel_timer(message::Timer::Registry(Timer::OwnLease));
         update.lost = true;
         self.lease_state = match self.lease() {
+            _ if self.is_exiting => LeaseState::Left,
             Some(lease) if may_exist && self.config.resumes_leases() => LeaseState::Granted(lease),
             _ => LeaseState::Registering(None),
         };
