@@ -52,7 +52,7 @@ pub(crate) fn connection_opened(server: &mut DataNode, peer: MachineId) {
 
 /// Schedules another check if a replica still lags and there is time left. Returns whether it did.
 pub(crate) fn awaits_offsets_again(server: &DataNode, now: LocalTime, out: &mut Outbox<Ha>) -> bool {
-    let waits = now < server.shutdown.deadline && !server.is_flushed();
+    let waits = super::runs(&server.config) && now < server.shutdown.deadline && !server.is_flushed();
     if waits {
         out.set_timer(Timer::Shutdown, CRON_US, CRON_US);
     }
