@@ -84,3 +84,14 @@ fn only_majority_writes_survive_a_partition() {
 fn two_letters_are_two_nodes_even_if_they_spell_a_group() {
     assert_eq!(database("mongodb, nodes: 5", "10s: kill D B").faults.len(), 2);
 }
+
+/// MongoDB 8 took 6.1 to 8.2 s with an arbiter.
+#[test]
+fn a_stopping_primary_hands_over_only_if_the_other_secondaries_are_a_majority() {
+    let stop = |settings: &str| {
+        database(&format!("mongodb, w: 1, electionTimeoutMillis: 5000, {settings}"), "10s: stop A").run(60, 1)
+    };
+    assert!(stop("nodes: 3").downtime() < 1.0);
+    assert!((4.5..8.0).contains(&stop("nodes: 3, arbiters: 1").downtime()));
+    assert!(stop("nodes: 5, arbiters: 1").downtime() < 1.0);
+}

@@ -210,7 +210,8 @@ impl Member {
 
     pub(in crate::ha) fn step(&mut self, now: LocalTime, input: Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
         match input {
-            _ if zookeeper::is_jvm_exiting(self, &input, out) => {}
+            _ if zookeeper::is_jvm_exiting(self, &input, out)
+                || mongodb::shutdown::takes_input(self, now, &input, out) => {}
             Input::Start => self.start(now, first, out),
             Input::Message { from, body: Message::Raft(body), .. } if mongodb::is_mongodb(self) && !self.outside => {
                 mongodb::heartbeats::step_replica_set(self, now, super::raft::Input::Message { from, body }, out);
@@ -429,9 +430,13 @@ impl Member {
         } else {
             None
         };
-        let Some(to) = successor else { return out.exit() };
-        self.stopping = true;
-        self.step_raft(now, super::raft::Input::Transfer(to), None, out);
+        let quiesces = mongodb::shutdown::begin_quiesce(self, out);
+        if let Some(to) = successor {
+            self.stopping = true;
+            self.step_raft(now, super::raft::Input::Transfer(to), None, out);
+        } else if !quiesces {
+            out.exit();
+        }
     }
 
     pub(in crate::ha) fn is_stopping(&self) -> bool {
@@ -440,7 +445,7 @@ impl Member {
 
     /// Exits once another member leads.
     fn exit_when_replaced(&mut self, out: &mut Outbox<Ha>) {
-        if self.stopping && self.hint().is_some() {
+        if self.stopping && self.hint().is_some() && !mongodb::shutdown::is_quiescing(self) {
             out.exit();
         }
     }
@@ -462,7 +467,8 @@ impl Member {
             GrayFailure::Fails => return self.answer(request, Answer::Failed, out),
             GrayFailure::None => {}
         }
-        if self.outside || self.config.cluster().is_some() || mongodb::heartbeats::is_catching_up(self) {
+        let is_closed = mongodb::heartbeats::is_catching_up(self) || mongodb::shutdown::refuses(self, op.kind);
+        if self.outside || self.config.cluster().is_some() || is_closed {
             // A cluster's data is on its workers.
             self.answer(request, Answer::NotMaster(None), out);
         } else if self.state.poisoned {

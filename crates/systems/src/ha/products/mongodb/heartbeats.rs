@@ -65,6 +65,15 @@ pub(crate) fn step_replica_set(server: &mut Member, now: LocalTime, input: Input
         server.mongodb.heartbeats.heard_at.insert(*from, now);
         stop_awaiting(server, *from);
         match *body {
+            RaftMessage::RequestVote { term, last, pre, transfer: true } if server.is_arbiter(server.me) => {
+                // It doesn't know of the handover before its next heartbeat to the primary.
+                let body = RaftMessage::RequestVote { term, last, pre, transfer: false };
+                server.step_raft(now, Input::Message { from: *from, body }, None, out);
+                if let Some(primary) = server.leader() {
+                    release_arbiter(server, now, primary, out);
+                }
+                return;
+            }
             RaftMessage::RequestVote { .. } => release_arbiter(server, now, *from, out),
             RaftMessage::Append { term, .. } | RaftMessage::InstallSnapshot { term, .. } if term >= server.term() => {
                 if awaits_sync_source(server, now) {

@@ -3,9 +3,10 @@
 //! With the default read concern, `local`, a member answers reads from its own log, whatever the write concern. With
 //! `majority`, it answers from what is committed. A `linearizable` read waits for a no-op write to reach a majority. With
 //! `w: 1`, a write that no secondary has received is rolled back after a failover. The core keeps arbiters out of
-//! elections and commits. `heartbeats` has the rules for failure detection.
+//! elections and commits. `heartbeats` has the rules for failure detection, and `shutdown` those for a stop.
 
 pub mod heartbeats;
+pub mod shutdown;
 
 use ha_lab_sim::{LocalTime, MachineId, Outbox};
 

@@ -459,7 +459,7 @@ impl Member {
                 out.note(Note::SwitchoverBegan { to });
             }
             RaftNote::TransferFailed { to } => {
-                if self.stopping {
+                if self.stopping && !mongodb::shutdown::is_quiescing(self) {
                     out.exit();
                 }
                 if let Some(leadership) = &mut self.leadership {

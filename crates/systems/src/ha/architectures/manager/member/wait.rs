@@ -6,6 +6,7 @@ use super::{DNS_UPDATE_US, Member};
 use crate::ha::GrayFailure;
 use crate::ha::inspect::Role;
 use crate::ha::manager::{Protocol, Reads};
+use crate::ha::message::OpKind;
 use crate::ha::products::mongodb;
 use crate::ha::wait::{Goal, Query, Rule, Task, Timeout, Wait};
 
@@ -18,6 +19,14 @@ impl Member {
             Goal::Reject => Wait::NOTHING.possible_if(self.gray.trouble == GrayFailure::Fails),
             _ if self.outside => Wait::Rule(Rule::NoData),
             _ if self.role() == Role::Halted => Wait::each([Wait::Disk, query.timer(Timeout::Start, self.countdown())]),
+            Goal::Serve
+                if mongodb::shutdown::refuses(self, if query.is_read { OpKind::Read } else { OpKind::Write }) =>
+            {
+                Wait::NEVER
+            }
+            Goal::Lead(_) | Goal::Vote(..) if mongodb::shutdown::is_quiescing(self) && self.leadership.is_none() => {
+                Wait::NEVER
+            }
             Goal::Serve if self.state.poisoned => Wait::Rule(Rule::BadData),
             Goal::Serve if query.is_read && self.reads_locally() => Wait::NOTHING,
             Goal::Serve if self.forwards_writes() => self.wait_for_leader(task),
