@@ -135,6 +135,7 @@ impl Scenario {
             ("mha", Decider::Majority) if !is_sync => ProductKind::Mha,
             ("mysql-group-replication", Decider::Majority) if is_sync => ProductKind::GroupReplication,
             ("orchestrator", Decider::Majority) if !is_sync => ProductKind::Orchestrator,
+            ("pacemaker-corosync", Decider::Standby) => ProductKind::Pacemaker,
             ("redis-sentinel", Decider::Sentinels) => ProductKind::Redis,
             ("mongodb", Decider::Members) => ProductKind::MongoDb,
             ("zookeeper", Decider::Members) => ProductKind::ZooKeeper,

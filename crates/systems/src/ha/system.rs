@@ -400,7 +400,7 @@ impl Process<Ha> for Node {
             NodeKind::Witness(witness) => witness.step(now, input, first, out),
             NodeKind::Proxy(proxy) => proxy.step(now, input, first, out),
             NodeKind::Dns(dns) => dns.step(&input, out),
-            NodeKind::Fencer(fencer) => fencer.step(&input, out),
+            NodeKind::Fencer(fencer) => fencer.step(now, &input, out),
             NodeKind::Operator(operator) => operator.step(&input, out),
             NodeKind::Client(client) => client.step(now, &input, first, out),
             NodeKind::Storage(storage) => storage.step(input, out),

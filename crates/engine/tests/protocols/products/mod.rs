@@ -9,10 +9,12 @@ mod kafka;
 mod kubernetes;
 mod mongodb;
 mod monitors;
+mod pacemaker;
 mod patroni;
 mod patroni_modes;
 mod patroni_restarts;
 mod probes;
+mod recovery;
 mod redis;
 mod shutdown;
 mod split_votes;
@@ -46,8 +48,11 @@ fn system(system: &Value) -> Setup {
 
 /// Returns a database with these settings, and with events in the YAML form.
 fn database(settings: &str, events: &str) -> Setup {
-    let scenario =
-        ha_lab_engine::scenario::read(&format!("database: {{product: {settings}}}\nevents: [{events}]\nuntil: 300s"));
+    yaml(&format!("database: {{product: {settings}}}\nevents: [{events}]"))
+}
+
+fn yaml(text: &str) -> Setup {
+    let scenario = ha_lab_engine::scenario::read(&format!("{text}\nuntil: 300s"));
     let document = ha_lab_engine::scenario::to_value(&scenario.unwrap());
     Setup { faults: document["faults"]["scheduled"].as_array().unwrap().clone(), document }
 }

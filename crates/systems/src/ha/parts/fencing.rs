@@ -6,7 +6,7 @@
 
 use std::rc::Rc;
 
-use ha_lab_sim::{Domain, Input, MachineId, Micros, Outbox, Rng};
+use ha_lab_sim::{Domain, Input, LocalTime, MachineId, Micros, Outbox, Rng};
 
 use crate::ha::config::{Config, Decision};
 use crate::ha::decision::{self, Explain as _, Reason, Role};
@@ -14,18 +14,22 @@ use crate::ha::message::{InSync, Message, Pos, Timer};
 use crate::ha::note::Note;
 use crate::ha::parts::durable::{Durable, Write};
 use crate::ha::parts::voter::{AfterSync, PendingWrites};
+use crate::ha::products::hooks;
 use crate::ha::system::Ha;
 use crate::ha::wait::{Goal, Query, Timeout, Wait};
 
 /// A device that can cut a node's power (STONITH).
 ///
 /// A request that has arrived is carried out even if its sender dies, which is why two nodes can fence each other.
+/// Under Pacemaker, it usually dies with its sender.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Fencer {
     config: Rc<Config>,
     me: MachineId,
     /// Pending requests for each data node: the requester, its epoch, and the request number.
     orders: Vec<Vec<(MachineId, u32, u32)>>,
+    /// When the power of each data node is cut, if a request is pending.
+    due_at: Vec<LocalTime>,
     /// The number of fencing attempts so far, which keys the random number generator.
     attempts: u32,
 }
@@ -33,7 +37,7 @@ pub struct Fencer {
 impl Fencer {
     pub(in crate::ha) fn new(config: Rc<Config>, me: MachineId) -> Self {
         let orders = vec![Vec::new(); config.layout.data.len()];
-        Self { config, me, orders, attempts: 0 }
+        Self { due_at: vec![LocalTime::default(); orders.len()], config, me, orders, attempts: 0 }
     }
 
     /// Whether the power of data node `index` is about to be cut.
@@ -43,10 +47,11 @@ impl Fencer {
 
     pub(in crate::ha) fn reconfigure(&mut self, config: Rc<Config>) {
         self.orders.resize(config.layout.data.len(), Vec::new());
+        self.due_at.resize(config.layout.data.len(), LocalTime::default());
         self.config = config;
     }
 
-    pub(in crate::ha) fn step(&mut self, input: &Input<Ha>, out: &mut Outbox<Ha>) {
+    pub(in crate::ha) fn step(&mut self, now: LocalTime, input: &Input<Ha>, out: &mut Outbox<Ha>) {
         let Some(stonith) = self.config.nodes.fencing.stonith else { return };
         match *input {
             Input::Message { from, body: Message::Fence { target, epoch, order }, .. } => {
@@ -54,6 +59,7 @@ impl Fencer {
                 self.orders[index].push((from, epoch, order));
                 out.decides(|| (decision::Decision::AcceptsFencing { target }, vec![Reason::Input]));
                 if self.orders[index].len() == 1 {
+                    self.due_at[index] = now.after(stonith.delay_us);
                     out.set_timer(Timer::FenceDone(index as u8), stonith.delay_us, stonith.delay_us);
                 }
             }
@@ -65,6 +71,7 @@ impl Fencer {
                 let confirmed = rng.chance_ppm(stonith.success_ppm);
                 if confirmed {
                     out.power_off(target);
+                    self.cancel_requests_of(target, now, out);
                     if stonith.reboot {
                         out.power_on(target);
                     }
@@ -76,6 +83,18 @@ impl Fencer {
                 }
             }
             _ => {}
+        }
+    }
+
+    /// Drops the requests that end with the node that has made them.
+    fn cancel_requests_of(&mut self, node: MachineId, now: LocalTime, out: &mut Outbox<Ha>) {
+        for (index, orders) in self.orders.iter_mut().enumerate() {
+            if hooks::dies_with_requester(&self.config, self.due_at[index].since(now)) {
+                orders.retain(|(from, ..)| *from != node);
+                if orders.is_empty() {
+                    out.cancel_timer(Timer::FenceDone(index as u8));
+                }
+            }
         }
     }
 }

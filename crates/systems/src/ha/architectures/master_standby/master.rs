@@ -587,7 +587,8 @@ impl DataNode {
         let silent = self.silent_standbys(master, now, limit);
         if silent != 0 {
             let pause = stagger * self.index as u64;
-            out.set_timer(Timer::Fence, pause, pause);
+            let (least_us, most_us) = hooks::until_fencing_us(self, now, pause).unwrap_or((pause, pause));
+            out.set_timer(Timer::Fence, least_us, most_us);
         }
     }
 
