@@ -1,10 +1,12 @@
 //! Checks that a service under a light load recovers once all faults are undone, or else that the lab names the operator's command.
+//! A node that never rejoined shows only at the next failure, so the master then crashes once more.
 
 use ha_lab_engine::explain::Intervention;
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, Run, Scenario, Target, read};
 use ha_lab_sim::{Domain, Micros, Rng, SimTime, Sink, Status};
 use ha_lab_systems::ha::kubernetes::Release;
+use ha_lab_systems::ha::manager::Member;
 use ha_lab_systems::ha::{Ha, Part};
 use ha_lab_systems::measure::Level;
 use ha_lab_text::{Lang, Names};
@@ -16,6 +18,7 @@ use crate::naive::{Log, SECOND};
 use crate::search::{Findings, check_seeds, search_seeds};
 
 const RECOVERS: &str = "at a light load, the service recovers once all faults are undone";
+const SURVIVES: &str = "a repaired service survives a crash of its master, if it does so without the earlier faults";
 const NEEDED: &str = "a command is named only if the service stays down without it";
 const ENOUGH: &str = "the named commands bring the service back";
 
@@ -23,6 +26,8 @@ const ENOUGH: &str = "the named commands bring the service back";
 const REPAIR_S: u64 = 70;
 /// The time that a recovery may take. It covers Kubernetes' longest back-off of five minutes.
 const RECOVERY_US: Micros = 400 * SECOND;
+/// The time that the standbys of a repaired service get to rejoin.
+const REJOIN_US: Micros = 100 * SECOND;
 const STEP_US: Micros = 10 * SECOND;
 /// The service has recovered when this many of the users' requests in a row have succeeded.
 const SUCCESSES: usize = 40;
@@ -33,7 +38,7 @@ const MAX_COMMANDS: usize = 4;
 #[ignore = "slow; ./dev ci runs it"]
 fn generated_services_recover_once_their_faults_are_undone() {
     // In a smaller sample, no scenario needs a command.
-    search_seeds(52, with_outage, check, &[RECOVERS, NEEDED, ENOUGH]);
+    search_seeds(52, with_outage, check, &[RECOVERS, SURVIVES, NEEDED, ENOUGH]);
 }
 
 /// In these seeds, a leader's only update of DNS is lost, a probe kills every pod while it starts, and the Pacemaker node with
@@ -42,6 +47,16 @@ fn generated_services_recover_once_their_faults_are_undone() {
 #[ignore = "slow; ./dev ci runs it"]
 fn generated_services_that_once_stayed_down_recover_or_name_a_command() {
     check_seeds(&[143, 1_000_003, 1_000_046], with_outage, check, &[RECOVERS, NEEDED]);
+}
+
+#[test]
+fn a_standby_that_stays_away_fails_the_second_crash() {
+    let survives = |events: &str| {
+        let scenario = read(&format!("database: patroni\nload: 4/s\nuntil: 20s\nevents: [{events}]")).unwrap();
+        Trial::at_end_of(&scenario).0.survives_a_crash() == Some(true)
+    };
+    assert!(survives("5s: kill B"));
+    assert!(!survives("5s: kill B C"));
 }
 
 #[test]
@@ -85,7 +100,7 @@ fn with_outage(seed: u64) -> Description {
     description.set("clients/read", "50%");
     description.set("until", format!("{REPAIR_S}s"));
     let mut rng = Rng::keyed(seed, Domain::Schedule, u64::MAX, 1);
-    for (part, name) in machines {
+    for (part, name) in &machines {
         let percent = match part {
             Part::Data(_) => 70,
             Part::Member(_) | Part::Sentinel(_) | Part::Witness | Part::KubernetesNode(_) => 30,
@@ -99,8 +114,29 @@ fn with_outage(seed: u64) -> Description {
             description.set(EVENT, format!("{at_ms}ms: {fault} {name} for {length_ms}ms"));
         }
     }
+    let nodes = machines.iter().filter(|(part, _)| matches!(part, Part::Data(_)));
+    add_commands(&mut description, &nodes.map(|(_, name)| name.as_str()).collect::<Vec<_>>(), &mut rng);
     assert!(description.scenario().is_ok(), "{description}");
     description
+}
+
+/// Adds commands within a few seconds, so that they interrupt each other. It leaves out those that the system doesn't have.
+fn add_commands(description: &mut Description, nodes: &[&str], rng: &mut Rng) {
+    let first_ms = rng.between(2_000, 30_000);
+    for _ in 0..if nodes.is_empty() { 0 } else { rng.below(6) } {
+        let node = nodes[rng.below(nodes.len() as u64) as usize];
+        let length_ms = [200, 1_000, 3_000, 20_000][rng.below(4) as usize];
+        let command = match rng.below(5) {
+            0 => "switchover".to_owned(),
+            1 => format!("switchover to {node}"),
+            2 => format!("stop {node} for {length_ms}ms"),
+            _ => format!("drain {node} for {length_ms}ms"),
+        };
+        description.set(EVENT, format!("{}ms: {command}", first_ms + rng.below(5_000)));
+        if description.scenario().is_err() {
+            description.settings.pop();
+        }
+    }
 }
 
 fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
@@ -112,6 +148,12 @@ fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
         healthy.faults.scheduled.clear();
         if has_recovered || Trial::repaired(&healthy).wait().0 {
             findings.require(RECOVERS, has_recovered, || trial.failures());
+        }
+        if has_recovered
+            && let Some(survives) = trial.survives_a_crash()
+            && (survives || Trial::repaired(&healthy).survives_a_crash() == Some(true))
+        {
+            findings.require(SURVIVES, survives, || trial.failures());
         }
         return;
     };
@@ -139,20 +181,40 @@ struct Trial {
 }
 
 impl Trial {
-    /// Runs a scenario to its end, and undoes its faults.
-    fn repaired(scenario: &Scenario) -> Self {
+    /// Runs a scenario to its end, and returns the actions that undo its faults.
+    fn at_end_of(scenario: &Scenario) -> (Self, Vec<Action>) {
         let mut trial = Self { run: Run::new(scenario, scenario.seed), log: Log::new(scenario) };
         let mut sink: &mut dyn Sink<Ha> = &mut trial.log;
         let mut applied = Vec::new();
         trial.run.start(&mut sink);
         trial.run.run_and_list(SimTime::from_us(scenario.until_us), &mut sink, &mut applied);
-        for undo in applied.iter().rev().filter_map(|applied| applied.resolved.undo()) {
+        (trial, applied.iter().rev().filter_map(|applied| applied.resolved.undo()).collect())
+    }
+
+    fn repaired(scenario: &Scenario) -> Self {
+        let (mut trial, repairs) = Self::at_end_of(scenario);
+        for undo in repairs {
             // Kubernetes undoes only the last rollout, and the one before it may be broken too.
             let is_rollout = undo == Action::RollBack && scenario.kubernetes().is_some();
             trial.try_action(&if is_rollout { Action::Rollout { release: Release::Working } } else { undo });
         }
         trial.start_machines();
         trial
+    }
+
+    /// Crashes the master's machine for good, and returns whether the service recovers. It returns `None` where an operator is
+    /// needed: MHA and orchestrator refuse a second failover, a wiped member has to be added again, or a command is named.
+    fn survives_a_crash(&mut self) -> Option<bool> {
+        let world = self.run.world();
+        let is_wiped = world.machines().filter_map(|(_, machine)| machine.process()?.member()).any(Member::is_outside);
+        if world.config().has_external_monitor() || is_wiped {
+            return None;
+        }
+        let mut sink: &mut dyn Sink<Ha> = &mut self.log;
+        self.run.run_until(self.run.now().after(REJOIN_US), &mut sink);
+        self.run.act(&Action::MachineCrash { on: Target::Master }, &mut sink).ok()?;
+        let (has_recovered, named) = self.wait_with(|_| ());
+        (has_recovered || named.is_none()).then_some(has_recovered)
     }
 
     /// Applies an action, unless it would change nothing.
@@ -173,11 +235,15 @@ impl Trial {
 
     /// Waits for the service. Returns whether it has recovered, and the command that the lab named last.
     fn wait(&mut self) -> (bool, Option<Intervention>) {
+        self.wait_with(Self::start_machines)
+    }
+
+    fn wait_with(&mut self, after_first_step: impl Fn(&mut Self)) -> (bool, Option<Intervention>) {
         let (from_us, mut named) = (self.run.now().us(), None);
         while self.run.now().us() < from_us + RECOVERY_US {
             self.run.run_until(self.run.now().after(STEP_US), &mut (&mut self.log as &mut dyn Sink<Ha>));
             if self.run.now().us() == from_us + STEP_US {
-                self.start_machines();
+                after_first_step(self);
             }
             named = Intervention::needed(self.run.world()).or(named);
             let settled = self.log.sent_in(from_us + STEP_US..self.run.now().us().saturating_sub(self.log.timeout_us));
