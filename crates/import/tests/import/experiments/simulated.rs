@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use ha_lab_engine::scenario::{Action, Run, Scenario, read_event};
-use ha_lab_sim::{Event, MachineId, SimTime, Sink};
+use ha_lab_sim::{Domain, Event, MachineId, Rng, SimTime, Sink};
 use ha_lab_systems::ha::ingress::VrrpState;
 use ha_lab_systems::ha::message::{Kind, OpKind, Pos};
 use ha_lab_systems::ha::note::{Note, Outcome};
@@ -12,6 +12,9 @@ use ha_lab_systems::ha::{Ha, Node};
 use ha_lab_systems::measure::MetricsRecorder;
 
 use super::recorded::{Experiment, Observed, Requests, real_position};
+
+/// The time within which the harness has cut a link.
+const CUT_MS: u64 = 30;
 
 /// An experiment that is ready to run.
 pub struct Simulation<'a> {
@@ -124,8 +127,8 @@ impl<'a> Simulation<'a> {
         let mut log = Log { nodes: run.layout().data.clone(), observes_probes: !client.is_poisson, ..Log::default() };
         let mut sink: &mut dyn Sink<Ha> = &mut log;
         run.start(&mut sink);
-        for (at_ms, action) in &self.actions {
-            run.run_until(time(*at_ms), &mut sink);
+        for (at_ms, action) in self.actions_as_applied(seed) {
+            run.run_until(time(at_ms), &mut sink);
             // The real program refuses some events too, such as a switchover without a primary.
             let _ = run.act(action, &mut sink);
         }
@@ -144,6 +147,16 @@ impl<'a> Simulation<'a> {
             reads: client.has_reader.then_some(reads),
             holders: None,
         }
+    }
+
+    /// Returns the actions in the order of one run. The harness cuts each link with commands of its own, in parallel.
+    fn actions_as_applied(&self, seed: u64) -> Vec<(u64, &Action)> {
+        let mut rng = Rng::keyed(seed, Domain::Schedule, 0, 0);
+        let mut delay_ms = |action: &Action| if matches!(action, Action::Cut { .. }) { rng.below(CUT_MS) } else { 0 };
+        let mut actions: Vec<_> =
+            self.actions.iter().map(|(at_ms, action)| (at_ms + delay_ms(action), action)).collect();
+        actions.sort_by_key(|(at_ms, _)| *at_ms);
+        actions
     }
 
     /// Returns the value of each write and read of `x`, unless it failed.
