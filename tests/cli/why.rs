@@ -141,7 +141,7 @@ fn a_master_that_waits_for_its_group_is_not_called_slow() {
     let events = "3s: kill B, 4s: kill C, 6s: slow A 3x, 15s: restart B, 17s: restart C";
     assert_says(
         &why("group", "database: mysql-group-replication", events, "35s")[0],
-        "B can't take over: it has restarted, and has to join a working group",
+        "B can't take over: it has restarted or was expelled, and has to join a working group",
     );
 }
 

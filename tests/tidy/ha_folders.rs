@@ -13,9 +13,11 @@ const ALLOWED: &[(&str, &[&str])] = &[
     // Its enums hold the messages, notes and options of these modules.
     ("vocabulary/", &["log", "own_value", "protection", "script", "voter"]),
     ("vocabulary/", &["manager", "paper_raft", "pool", "ingress", "kubernetes", "service", "patroni", "sentinel"]),
+    ("vocabulary/", &["group_replication"]),
     // A disk holds the durable state of any process.
     ("parts/durable", &["manager", "paper_raft", "kubernetes", "sentinel"]),
     ("parts/early_timer", &["manager"]),
+    ("parts/fencing", &["hooks"]),
     ("parts/script", &["master_standby"]),
     ("parts/voter", &["hooks"]),
     ("parts/caller", &["service"]),
@@ -31,7 +33,17 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("tiers/router", &["haproxy", "orchestrator"]),
     (
         "products/hooks",
-        &["master_standby", "group_replication", "kafka", "mha", "mysql", "orchestrator", "patroni", "redis"],
+        &[
+            "master_standby",
+            "group_replication",
+            "kafka",
+            "mha",
+            "mysql",
+            "orchestrator",
+            "pacemaker",
+            "patroni",
+            "redis",
+        ],
     ),
     ("products/product", &["patroni"]),
     ("products/group_replication", &["master_standby"]),
@@ -41,6 +53,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("products/mongodb", &["manager"]),
     ("products/mysql", &["master_standby"]),
     ("products/orchestrator", &["master_standby", "mysql"]),
+    ("products/pacemaker", &["master_standby"]),
     ("products/patroni", &["master_standby", "manager", "shards"]),
     ("products/redis", &["master_standby", "sentinel"]),
     ("products/zookeeper", &["manager"]),

@@ -35,7 +35,7 @@ pub use architectures::{manager, master_standby, pool, shards};
 pub use parts::{fencing, protection, storage};
 pub use parts::{own_value, script};
 pub use products::sentinel;
-pub use products::{patroni, product};
+pub use products::{group_replication, patroni, product};
 pub use tiers::{client, ingress, kubernetes, router, service};
 pub use vocabulary::{action, entry, message, note, roles};
 pub use vocabulary::{decision, topic, wait};

@@ -287,7 +287,7 @@ impl Wording<'_> {
                 return self.because(steps_down, &format!("{} > {epoch}", self.epoch(machine, newer)));
             }
             (StepDown::Outranked, _) => words!(lang, "the other master has priority", "另一个主节点的优先级更高"),
-            (StepDown::NewerEpoch, _) if self.runs(ProductKind::GroupReplication) => {
+            (StepDown::NewerEpoch | StepDown::Removed, _) if self.runs(ProductKind::GroupReplication) => {
                 words!(lang, "expelled", "已被逐出")
             }
             (StepDown::NewerEpoch | StepDown::Replaced, _) if !self.config().members().contains(&machine) => {

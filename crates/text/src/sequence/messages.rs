@@ -98,6 +98,7 @@ impl Wording<'_> {
             | Body::Decline { .. }
             | Body::Stopping { .. }
             | Body::Cooldown { .. }
+            | Body::Group(_)
             | Body::Kubernetes(_)
             | Body::PaperRaft(_)
             | Body::Shard(..) => plain(),

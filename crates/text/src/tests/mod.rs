@@ -115,6 +115,12 @@ fn single_notes() -> Vec<Note> {
         Note::Agent(AgentNote::Exited),
         Note::Agent(AgentNote::Resumed),
         Note::Held(ha_lab_systems::ha::product::Hold::OutsideGroup),
+        Note::Group(ha_lab_systems::ha::group_replication::Note::Unreachable {
+            member: ha_lab_sim::MachineId::from_index(1),
+        }),
+        Note::Group(ha_lab_systems::ha::group_replication::Note::JoinBlocked {
+            node: ha_lab_sim::MachineId::from_index(1),
+        }),
         Note::Agent(AgentNote::ReleasesLock),
         Note::Agent(AgentNote::Lagging { behind: 200, limit: 128 }),
         Note::Trusted { master: m(0) },
@@ -424,6 +430,9 @@ const TIMERS: [Timer; 39] = [
     Timer::Agent,
     Timer::WalReceiver,
     Timer::PrimaryCatchUp,
+    Timer::Group(ha_lab_systems::ha::group_replication::Timer::Tick),
+    Timer::Group(ha_lab_systems::ha::group_replication::Timer::Expulsion),
+    Timer::Group(ha_lab_systems::ha::group_replication::Timer::Exchange),
     Timer::Session(3),
 ];
 

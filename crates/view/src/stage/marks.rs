@@ -154,12 +154,12 @@ pub fn mark(kind: Kind) -> Mark {
         | Kind::Endpoints
         | Kind::Exited
         | Kind::HeartbeatReply => new_mark(Shape::Ringlet, Tint::Heartbeat, 2.6),
-        Kind::Heartbeat => new_mark(Shape::Speck, Tint::Heartbeat, 3.2),
+        Kind::Heartbeat | Kind::Alive => new_mark(Shape::Speck, Tint::Heartbeat, 3.2),
         Kind::WhoHas | Kind::Announce | Kind::DnsUpdate | Kind::DnsQuery | Kind::DnsAnswer => {
             new_mark(Shape::Flag, Tint::Accent, 6.0)
         }
         Kind::Append => new_mark(Shape::Square, Tint::Replication, 5.5),
-        Kind::Copy | Kind::Mounted => new_mark(Shape::Square, Tint::Replication, 8.0),
+        Kind::Copy | Kind::Mounted | Kind::GroupLog => new_mark(Shape::Square, Tint::Replication, 8.0),
         Kind::AppendReply => new_mark(Shape::Frame, Tint::Replication, 4.5),
         Kind::AppendRefused => new_mark(Shape::Frame, Tint::Down, 4.5),
         Kind::Follow | Kind::Mount | Kind::ReplicationStart => new_mark(Shape::Frame, Tint::Replication, 6.0),

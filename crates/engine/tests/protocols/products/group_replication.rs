@@ -44,3 +44,53 @@ fn promote_makes_a_primary_without_a_majority_a_group_of_its_own() {
     let forced = run(", 30s: promote A");
     assert!(!forced.is_down() && forced.metrics().writes.lost == 0, "{:?}", forced.outages());
 }
+
+fn promoted_in_any_run(settings: &str, events: &str) -> Vec<Vec<usize>> {
+    let setup = database(settings, events);
+    let mut all: Vec<_> = (1..=12).map(|seed| setup.run(90, seed).promoted_nodes()).collect();
+    all.sort();
+    all.dedup();
+    all
+}
+
+/// MySQL 9.6 elected B in all three cases.
+#[test]
+fn the_first_member_is_elected_even_if_it_was_cut_off_from_the_primary() {
+    for (nodes, events) in [
+        (3, "10s: cut A B, 12s: kill A"),
+        (3, "10s: cut A B, 20s: kill A"),
+        (4, "10s: cut A B, 10s: cut A C, 12s: kill A"),
+    ] {
+        let setup = database(&format!("mgr, nodes: {nodes}"), events);
+        for run in setup.runs(90) {
+            assert_eq!(
+                (run.promoted_nodes(), run.is_down(), run.metrics().writes.lost),
+                (vec![1], false, 0),
+                "{events}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_cut_between_the_two_oldest_members_can_expel_either() {
+    assert_eq!(promoted_in_any_run("mgr", "10s: cut A B"), [vec![], vec![1]]);
+    assert_eq!(promoted_in_any_run("mgr", "10s: cut A C"), [[0; 0]]);
+    assert_eq!(promoted_in_any_run("mgr", "10s: cut B C"), [[0; 0]]);
+}
+
+#[test]
+fn a_member_expels_itself_although_the_primary_has_crashed_since() {
+    assert!(database("mgr", "10s: cut A C, 28s: kill A").runs(120).all(|run| run.is_down()));
+    assert!(database("mgr", "10s: cut A C, 18s: kill A").runs(120).all(|run| !run.is_down()));
+    assert!(database("mgr, nodes: 4", "10s: cut A C, 28s: kill A").runs(120).all(|run| !run.is_down()));
+}
+
+/// MySQL 9.6 blocked writes for all of the 120 s that followed, and resumed when the link was repaired.
+#[test]
+fn a_member_that_joins_across_a_cut_link_blocks_writes() {
+    let events = "2s: kill A, 32s: cut A C, 35s: restart A";
+    assert!(group(5, events).is_down());
+    assert!(!group(5, &format!("{events}, 55s: heal")).is_down());
+    assert!(!group(5, &format!("{events}, 55s: kill A")).is_down());
+}

@@ -5,6 +5,7 @@
 //! | `redis`, `sentinel` | Redis and its Sentinels | a data node, and a process of its own |
 //! | `mysql`, with `mha` or `orchestrator` | MySQL under an external monitor | a data node |
 //! | `group_replication` | MySQL Group Replication | a data node |
+//! | `pacemaker` | Pacemaker's fencing | a data node, and the fencing device |
 //! | `patroni` | Patroni and PostgreSQL | an agent in a worker, and its data node |
 //! | `kafka` | Kafka | a worker, its data nodes, and the registry |
 //! | `zookeeper`, `mongodb` | ZooKeeper and a MongoDB replica set | a member of an ensemble |
@@ -12,7 +13,7 @@
 //!
 //! The fields of a product's state are private to its module. A data node reaches the products only through `hooks`.
 
-pub(super) mod group_replication;
+pub mod group_replication;
 pub(super) mod haproxy;
 pub(super) mod hooks;
 pub(super) mod kafka;
@@ -20,6 +21,7 @@ mod mha;
 pub(super) mod mongodb;
 pub(super) mod mysql;
 pub(super) mod orchestrator;
+pub(super) mod pacemaker;
 pub mod patroni;
 pub mod product;
 pub(super) mod redis;

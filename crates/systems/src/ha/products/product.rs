@@ -24,6 +24,8 @@ pub enum ProductKind {
     MongoDb,
     /// MySQL with orchestrator.
     Orchestrator,
+    /// Pacemaker with Corosync.
+    Pacemaker,
 }
 
 /// Why a product's own rules keep a node from becoming master.
@@ -34,7 +36,7 @@ pub enum Hold {
     Patroni(Ineligible),
     /// MHA has aborted the failover, because this replica doesn't answer.
     DeadReplica(MachineId),
-    /// A Group Replication member has restarted, and no group has admitted it yet.
+    /// A Group Replication member has restarted or was expelled, and no group has admitted it yet.
     OutsideGroup,
     /// A MongoDB arbiter has no data.
     Arbiter,

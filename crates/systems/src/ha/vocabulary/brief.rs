@@ -6,6 +6,7 @@ pub use detail::{CommandKind, Detail};
 use ha_lab_sim::{MessageBrief, StableHash};
 use serde::Serialize;
 
+use crate::ha::group_replication;
 use crate::ha::patroni::Call;
 
 use crate::ha::manager::briefs;
@@ -129,6 +130,8 @@ pub enum Kind {
     Exited,
     Script,
     ReplicationStart,
+    Alive,
+    GroupLog,
 }
 
 impl StableHash for Brief {
@@ -216,6 +219,11 @@ impl MessageBrief<Brief> for Message {
             Self::Page { epoch, last, .. } => summary(Kind::Page, *epoch, last.index, last.epoch),
             Self::Decline { order } => summary(Kind::Decline, 0, *order, 0),
             Self::Stopping { epoch } => summary(Kind::Stopping, *epoch, 0, 0),
+            Self::Group(message) => match &**message {
+                group_replication::Message::Alive(_) => summary(Kind::Alive, 0, 0, 0),
+                group_replication::Message::Left => summary(Kind::Stopping, 0, 0, 0),
+                group_replication::Message::Log(log) => summary(Kind::GroupLog, log.last().epoch, log.last().index, 0),
+            },
             Self::Cooldown { left_us } => summary(Kind::Cooldown, 0, (left_us / 1_000) as u32, 0),
             Self::Advert { priority } => summary(Kind::Advert, 0, (*priority).into(), 0),
             Self::CacheUpdate { item, version } => {

@@ -308,6 +308,8 @@ pub enum Message {
     Script(Box<crate::ha::script::Message>),
     /// A message of the paper's Raft.
     PaperRaft(crate::ha::paper_raft::Message),
+    /// Between the members of MySQL Group Replication.
+    Group(Box<crate::ha::group_replication::Message>),
 }
 
 /// A timer of a process.
@@ -403,6 +405,8 @@ pub enum Timer {
     Script,
     /// A PostgreSQL replica's next attempt to connect to its primary.
     WalReceiver,
+    /// A timer of MySQL Group Replication.
+    Group(crate::ha::group_replication::Timer),
 }
 
 /// An operator command, or a fault injected inside a process.
@@ -529,6 +533,7 @@ impl StableHash for Timer {
             Self::DelayedWrite => (80, 0),
             Self::Script => (81, 0),
             Self::Persist => (82, 0),
+            Self::Group(timer) => (83, timer as u64),
             Self::Kubernetes(timer) => (90, timer.code()),
         };
         sink(tag << 32 | detail);

@@ -7,6 +7,7 @@
 use ha_lab_sim::{MachineId, Micros, StableHash};
 use serde::Serialize;
 
+use crate::ha::group_replication;
 use crate::ha::limits::Limit;
 use crate::ha::manager::{raft, registry, zab};
 use crate::ha::message::{InSync, OpKind, Pos, Refusal, RequestId};
@@ -565,6 +566,8 @@ pub enum Note {
     PaperRaft(ha_lab_consensus::paper::Note),
     /// An event of the user's program.
     Script(crate::ha::script::Note),
+    /// A change of the view in MySQL Group Replication.
+    Group(group_replication::Note),
 }
 
 impl Note {
@@ -688,6 +691,8 @@ impl StableHash for Note {
                 sink(123 << 56);
                 return note.words(sink);
             }
+            Self::Group(group_replication::Note::Unreachable { member }) => (140, member.number().into(), 0),
+            Self::Group(group_replication::Note::JoinBlocked { node }) => (141, node.number().into(), 0),
             Self::ShortOfStandbys { on } => (47, on.into(), 0),
             Self::Ejected { node, failures, for_us } => (60, id(node) | u64::from(failures) << 8, for_us),
             Self::Reinstated { node } => (61, id(node), 0),

@@ -149,7 +149,7 @@ impl Message {
             | Self::Decline { .. }
             | Self::Promote { .. }
             | Self::Stopping { .. } => says(T::News),
-            Self::Cooldown { .. } => says(T::Internal),
+            Self::Cooldown { .. } | Self::Group(_) => says(T::Internal),
             Self::Script(message) => match **message {
                 script::Message::Own { .. } => says(T::News),
                 script::Message::Labels { .. } => says(T::Internal),

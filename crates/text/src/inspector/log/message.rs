@@ -2,6 +2,7 @@
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Part;
+use ha_lab_systems::ha::group_replication;
 use ha_lab_systems::ha::message::{Brief, Detail, Kind, Refusal, Timer};
 
 use crate::inspector::log::{ensemble, registry, sentinel};
@@ -50,6 +51,8 @@ pub fn kind(lang: Lang, kind: Kind) -> &'static str {
         Kind::Pods => words!(lang, "assigned pods", "分配的 Pod"),
         Kind::Endpoints => words!(lang, "endpoints", "端点列表"),
         Kind::Script => words!(lang, "program's message", "程序的消息"),
+        Kind::Alive => words!(lang, "keep-alive between members", "成员间保活消息"),
+        Kind::GroupLog => words!(lang, "missing transactions", "缺失的事务"),
         Kind::ReplicationStart => words!(lang, "start of replication", "开始复制"),
         Kind::Exited => words!(lang, "container exited", "容器已退出"),
         Kind::Accepted => words!(lang, "connection accepted", "连接已建立"),
@@ -87,7 +90,7 @@ pub fn message(lang: Lang, brief: &Brief, names: &Names) -> String {
             }
         }
         Kind::Script => ha_lab_systems::ha::script::label_of(brief),
-        Kind::ReplicationStart => return name.into(),
+        Kind::ReplicationStart | Kind::Alive | Kind::GroupLog => return name.into(),
         Kind::Check if detail == Detail::Deep => words!(lang, "deep", "深度").into(),
         Kind::Check => words!(lang, "shallow", "浅层").into(),
         Kind::CheckReply if detail == Detail::Healthy => say!(lang, "healthy, epoch {epoch}", "正常，任期 {epoch}"),
@@ -236,6 +239,11 @@ pub fn timer_among(lang: Lang, timer: Timer, names: &Names) -> String {
         }
         Timer::Passed => words!(lang, "timeout of the oldest forwarded write", "最早转发的写请求超时").into(),
         Timer::Shutdown => words!(lang, "shutdown timeout", "停止超时").into(),
+        Timer::Group(group_replication::Timer::Tick) => words!(lang, "check of the members", "成员检查").into(),
+        Timer::Group(group_replication::Timer::Expulsion) => words!(lang, "expel timeout", "驱逐超时").into(),
+        Timer::Group(group_replication::Timer::Exchange) => {
+            words!(lang, "end of the state exchange", "状态交换结束").into()
+        }
         Timer::PrimaryCatchUp => words!(lang, "end of the catch-up phase", "追赶阶段结束").into(),
         Timer::Agent => words!(lang, "end of the agent's wait", "守护进程等待结束").into(),
         Timer::WalReceiver => words!(lang, "next attempt to reconnect to the master", "下一次重连主节点").into(),

@@ -1,5 +1,6 @@
 //! The texts for the products' own rules.
 
+use ha_lab_systems::ha::group_replication;
 use ha_lab_systems::ha::patroni::Ineligible;
 use ha_lab_systems::ha::product::Hold;
 
@@ -9,6 +10,24 @@ use crate::{Lang, Names};
 pub fn hold(lang: Lang, node: &str, hold: Hold, names: &Names) -> String {
     let reason = hold_reason(lang, hold, names);
     say!(lang, "{node} can't take over: {reason}.", "{node} 不能接管：{reason}。")
+}
+
+/// Returns the sentence for a change of a group's view.
+pub(crate) fn group(lang: Lang, leader: &str, note: group_replication::Note, names: &Names) -> String {
+    match note {
+        group_replication::Note::Unreachable { member } => {
+            let member = names.name(lang, member);
+            say!(lang, "{leader} tells the group that {member} is unreachable.", "{leader} 通知全组：{member} 不可达。")
+        }
+        group_replication::Note::JoinBlocked { node } => {
+            let node = names.name(lang, node);
+            say!(
+                lang,
+                "{node} is joining the group, but can't reach every member. Writes wait until it can.",
+                "{node} 正在加入组，但连不上部分成员。在连通之前，写入会一直等待。"
+            )
+        }
+    }
 }
 
 /// Says why a node can't take over.
@@ -38,8 +57,8 @@ pub(crate) fn hold_reason(lang: Lang, hold: Hold, names: &Names) -> String {
         Hold::OutsideGroup => {
             say!(
                 lang,
-                "it has restarted, and has to join a working group or bootstrap a new one (promote)",
-                "它重启过，必须加入正常运行的组，或由运维人员引导（bootstrap）新组"
+                "it has restarted or was expelled, and has to join a working group or bootstrap a new one (promote)",
+                "它重启过或已被驱逐，必须加入正常运行的组，或由运维人员引导（bootstrap）新组"
             )
         }
         Hold::NoGoodReplica => {

@@ -275,6 +275,7 @@ impl DataNode {
             | Message::Advert { .. }
             | Message::CacheUpdate { .. }
             | Message::Cooldown { .. }
+            | Message::Group(_)
             | Message::Sentinel(_)
             | Message::Kubernetes(_)
             | Message::Patroni(_)
@@ -330,6 +331,7 @@ impl DataNode {
             | Timer::Agent
             | Timer::WalReceiver
             | Timer::PrimaryCatchUp
+            | Timer::Group(_)
             | Timer::Vrrp(_)
             | Timer::ReadOnly
             | Timer::Kubernetes(_)

@@ -188,7 +188,7 @@ impl DataNode {
     }
 
     /// Pages the operator or schedules an election, because the master is considered down.
-    pub(super) fn start_failover(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+    pub(in crate::ha) fn start_failover(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         if !self.voter.remembers || self.is_outdated() {
             return; // an empty disk must not become master
         }
@@ -333,7 +333,16 @@ impl DataNode {
         }
         self.end_resync(out);
         hooks::accepts_data(self, true);
-        self.log = Log::from_snapshot((**snapshot).clone());
+        self.install(Rc::clone(snapshot), committed, out);
+        let upto = self.log.last_index();
+        let reply = AfterSync::Stream(from, Message::AppendReply { epoch, received: upto, synced: upto });
+        if let Some(AfterSync::Stream(to, message)) = self.disk.pending.after_last(reply) {
+            self.reply_after_sync(to, message, out);
+        }
+    }
+
+    fn install(&mut self, snapshot: Rc<Snapshot>, committed: u32, out: &mut Outbox<Ha>) {
+        self.log = Log::from_snapshot((*snapshot).clone());
         let upto = self.log.last_index();
         self.disk.synced = 0;
         self.disk.pending.truncate_log(0);
@@ -341,11 +350,20 @@ impl DataNode {
         self.committed = committed.min(upto);
         self.poisoned = snapshot.poisoned;
         out.note(Note::Copied { pos: self.log.last() });
-        self.disk.pending.persist(Write::Replace(Rc::clone(snapshot)), AfterSync::Log(upto), out);
-        let reply = AfterSync::Stream(from, Message::AppendReply { epoch, received: upto, synced: upto });
-        if let Some(AfterSync::Stream(to, message)) = self.disk.pending.after_last(reply) {
-            self.reply_after_sync(to, message, out);
+        self.disk.pending.persist(Write::Replace(snapshot), AfterSync::Log(upto), out);
+    }
+
+    /// Makes this log equal to another standby's longer one.
+    pub(in crate::ha) fn replace_log(&mut self, log: &Log, out: &mut Outbox<Ha>) {
+        if log.pos(self.log.last_index()) != Some(self.log.last()) {
+            self.install(Rc::new(log.snapshot(log.base_index())), log.base_index(), out);
         }
+        let after = self.log.last_index();
+        self.write_log(
+            after,
+            log.entries().filter(|(pos, _)| pos.index > after).map(|(_, entry)| *entry).collect(),
+            out,
+        );
     }
 
     /// Resolves a conflict between two masters.

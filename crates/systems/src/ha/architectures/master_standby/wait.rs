@@ -32,12 +32,16 @@ impl DataNode {
             (Goal::Serve, _) => self.wait_for_promotion(query).unwrap_or_else(|| self.wait_for_decision(query)),
             (Goal::Copy | Goal::Vote(..), Some(hold)) if is_outside => Wait::Rule(Rule::Product(hold)),
             (Goal::Copy, _) if self.is_copying() => query.timer(Timeout::Restore, Timer::Restore),
-            (Goal::Copy, _) => self.wait_for_disk(),
+            (Goal::Copy, _) => Wait::each([self.wait_for_disk(), hooks::wait_for_newcomers(self)]),
             (Goal::Vote(..), _) if self.epoch_as_master().is_some() => self.wait_for_step_down(query),
             (Goal::Vote(candidate, last), _) => Wait::each([
                 self.wait_for_suspicion(query)
                     .needed_if(matches!(self.deferral(query.now), Some((Deferral::StillConnected, _)))),
-                self.voter.wait_for_vote(self.would_say(candidate, VoteRequest::of_newest_epoch(last)), query),
+                self.voter.wait_for_vote(
+                    self.would_say(candidate, VoteRequest::of_newest_epoch(hooks::learned_end(self, last))),
+                    query,
+                ),
+                hooks::wait_for_no_preferred_member(self, query.now, candidate),
                 self.wait_for_stored_vote(),
             ]),
             (Goal::Outrank(last), _) => {
@@ -85,7 +89,7 @@ impl DataNode {
             self.wait_for_grants().needed_if(!self.holds_lease(query.now)),
             self.wait_for_disk(),
             self.storage().map_or(Wait::NOTHING, |storage| Wait::Answer(storage, Goal::Copy)),
-            self.wait_for_minimum(master),
+            hooks::wait_for_exchange(self, query).unwrap_or_else(|| self.wait_for_minimum(master)),
             Wait::any([copies, degraded]),
         ])
     }

@@ -3,9 +3,11 @@
 use ha_lab_sim::{LocalTime, Micros, Outbox};
 
 use crate::ha::master_standby::{Candidate, DataNode, Master};
+pub(crate) use crate::ha::products::group_replication::election::{learned_end, wait_for_no_preferred_member};
 pub use crate::ha::products::group_replication::expel_detection;
 pub use crate::ha::products::mysql::monitor::deferral;
 pub(crate) use crate::ha::products::mysql::monitor::defers;
+pub(crate) use crate::ha::products::pacemaker::{dies_with_requester, until_fencing_us};
 use crate::ha::products::patroni::postgresql;
 use crate::ha::products::{group_replication, kafka, mha, mysql, orchestrator};
 use crate::ha::system::Ha;
@@ -69,6 +71,7 @@ pub(crate) fn resumes_as_master(node: &mut DataNode) -> bool {
 
 /// Called when the node has become master.
 pub fn became_master(node: &mut DataNode, out: &mut Outbox<Ha>) {
+    group_replication::inherit_departure(node);
     kafka::isr::inherit_high_watermark(node);
     mysql::topology::set_may_follow(node, false);
     node.products.orchestrator = orchestrator::Report::default();

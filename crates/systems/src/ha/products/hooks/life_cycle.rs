@@ -17,15 +17,14 @@ pub fn start(node: &mut DataNode, now: LocalTime, first: bool, out: &mut Outbox<
         redis::role::start_under_sentinels(node, now, first, out);
         return true;
     }
-    if !first && !node.is_managed() {
-        group_replication::leave_group(node, out);
-    }
+    group_replication::start(node, now, first, out);
     false
 }
 
 /// Called before the node handles an input. Returns whether a product has handled it instead.
 pub(crate) fn takes_input(node: &mut DataNode, now: LocalTime, input: &Input<Ha>, out: &mut Outbox<Ha>) -> bool {
     match input {
+        _ if group_replication::takes_input(node, now, input, out) => {}
         Input::Message { from, body, .. } => return takes_message(node, now, *from, body, out),
         Input::Opened { peer } => redis::shutdown::connection_opened(node, *peer),
         Input::Timer(Timer::Persist) => redis::persistence::persist_timer(node, now, out),
@@ -49,7 +48,6 @@ pub(crate) fn takes_input(node: &mut DataNode, now: LocalTime, input: &Input<Ha>
 
 fn takes_message(node: &mut DataNode, now: LocalTime, from: MachineId, body: &Message, out: &mut Outbox<Ha>) -> bool {
     if redis::role::ignores_message(node, from, body)
-        || group_replication::is_outside_group(node, body)
         || orchestrator::takes_report(node, now, from, body)
         || mysql::topology::ignores_message(node, now, body, out)
     {

@@ -24,6 +24,7 @@ use crate::ha::topic::Topic;
 /// The state that each product keeps in a data node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct ProductStates {
+    pub(super) group: group_replication::Member,
     pub(super) kafka: kafka::Replica,
     pub(super) mysql: mysql::Server,
     pub(super) orchestrator: orchestrator::Report,
@@ -34,6 +35,7 @@ pub(crate) struct ProductStates {
 impl ProductStates {
     pub fn new(durable: &Durable) -> Self {
         Self {
+            group: group_replication::Member::default(),
             kafka: kafka::Replica::default(),
             mysql: mysql::Server::new(durable),
             orchestrator: orchestrator::Report::default(),

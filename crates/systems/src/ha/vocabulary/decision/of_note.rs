@@ -59,6 +59,7 @@ impl Note {
             | Self::InSyncSet { .. }
             | Self::Degraded { on: false, .. }
             | Self::ShortOfStandbys { on: false }
+            | Self::Group(_)
             | Self::Copying { .. }
             | Self::Copied { .. }
             | Self::CaughtUp { .. }

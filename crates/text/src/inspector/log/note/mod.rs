@@ -101,6 +101,7 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Strin
         Note::FailoverDeferred { why, left_us } => agent::deferred(lang, actor, why, left_us),
         Note::LimitReached(limit) => crate::playback::limit::note(lang, actor, limit),
         Note::Held(hold) => crate::inspector::log::product_rules::hold(lang, actor, hold, names),
+        Note::Group(note) => crate::inspector::log::product_rules::group(lang, actor, note, names),
         Note::Logged { id, pos } => requests::logged(lang, actor, id, pos.index, names),
         Note::Produced { version, .. } => crate::inspector::log::product_rules::produced(lang, version.is_some()),
         Note::Agent(note) => agent::note(lang, actor, note),

@@ -419,4 +419,6 @@ pub(super) const TEMPLATES: &[(&str, &str)] = &[
      "{actor} is overloaded: its queue is full with {waiting} requests, and it refuses what comes on top."),
     ("{actor} is no longer overloaded: {waiting} requests are queued.",
      "{actor} can breathe again: {waiting} requests wait."),
+    ("it has restarted or was expelled, and has to join a working group or bootstrap a new one (promote)",
+     "it has restarted, and has to join a working group or bootstrap a new one (promote)"),
 ];

@@ -4,13 +4,22 @@
 //! - A silent member is expelled. One that stops leaves without waiting for a member that lags, and the majority shrinks with it.
 //! - A member that has restarted has no vote until a working group admits it. Restarts therefore don't bring back a lost
 //!   majority; the operator has to bootstrap a new group, or to force a smaller membership. `promote` does both.
+//!
+//! `view` decides who is expelled, `election` who becomes the primary, and `join` how a new member delays writes.
 
-use ha_lab_sim::{LocalTime, Micros, Outbox};
+pub(super) mod election;
+pub(super) mod join;
+mod view;
+mod vocabulary;
+
+use ha_lab_sim::{Input, LocalTime, MachineId, Micros, Outbox};
+pub use vocabulary::{Alive, Message, Note, Timer};
 
 use crate::ha::config::{Config, Detection, SilenceLimit};
 use crate::ha::master_standby::{DataNode, Master, State, data_nodes_of};
-use crate::ha::message::Message;
-use crate::ha::note::Note;
+use crate::ha::message::{Message as NodeMessage, Timer as NodeTimer};
+use crate::ha::note;
+use crate::ha::parts::voter::VoteRequest;
 use crate::ha::parts::write_quorum::Confirmations;
 use crate::ha::product::{Hold, ProductKind};
 use crate::ha::system::Ha;
@@ -21,6 +30,127 @@ use crate::ha::vocabulary::node_set::{bits, indexes};
 const SUSPICION_US: Micros = 5_000_000;
 /// A suspicion is processed when it begins, and then at this interval (`SUSPICION_PROCESSING_THREAD_PERIOD`).
 const PROCESSING_US: Micros = 15_000_000;
+
+/// The state of a member.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Member {
+    view: view::View,
+    /// What it knows of each data node.
+    peers: Vec<Peer>,
+    /// The member that has expelled itself since the last recorded membership, as a bit set. Only one counts, so that the old
+    /// and the new majority overlap.
+    left: u8,
+    has_restarted: bool,
+    /// Whether it restarted before the group had expelled it.
+    was_still_member: bool,
+    /// Whether it is a primary that is admitting a member.
+    is_exchanging: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+struct Peer {
+    heard_at: Option<LocalTime>,
+    said: Alive,
+    /// Since when the view has lacked it.
+    suspected_at: Option<LocalTime>,
+    /// Whether it closed its connections when it last failed.
+    has_closed: bool,
+}
+
+impl Member {
+    fn peer(&mut self, node: usize) -> &mut Peer {
+        self.peers.resize(self.peers.len().max(node + 1), Peer::default());
+        &mut self.peers[node]
+    }
+}
+
+fn send(to: MachineId, message: Message, out: &mut Outbox<Ha>) {
+    out.datagram(to, NodeMessage::Group(Box::new(message)));
+}
+
+fn set_timer(timer: Timer, after_us: Micros, out: &mut Outbox<Ha>) {
+    out.set_timer(NodeTimer::Group(timer), after_us, after_us);
+}
+
+/// Returns the members, as this node knows them.
+fn members(server: &DataNode) -> u8 {
+    server.as_master().map_or(server.voter.in_sync, |master| master.in_sync).members
+}
+
+/// Starts the failure detector. After a restart, the node is outside the group.
+pub(crate) fn start(server: &mut DataNode, now: LocalTime, first: bool, out: &mut Outbox<Ha>) {
+    if !runs(&server.config) {
+        return;
+    }
+    out.set_timer(NodeTimer::Group(Timer::Tick), view::TICK_US, 2 * view::TICK_US);
+    if first {
+        for node in indexes(members(server)) {
+            server.products.group.peer(node.into()).heard_at = Some(now);
+        }
+    } else {
+        server.products.group.has_restarted = true;
+        leave_group(server, out);
+    }
+}
+
+/// Handles the group's own inputs, and returns whether the data node must not get this one.
+pub(crate) fn takes_input(server: &mut DataNode, now: LocalTime, input: &Input<Ha>, out: &mut Outbox<Ha>) -> bool {
+    match *input {
+        _ if !runs(&server.config) => return false,
+        Input::Timer(NodeTimer::Group(Timer::Tick)) => view::tick(server, now, out),
+        Input::Timer(NodeTimer::Group(Timer::Expulsion)) => view::on_expulsion(server, now, out),
+        Input::Timer(NodeTimer::Group(Timer::Exchange)) => join::end_exchange(server, now, out),
+        Input::Message { from, ref body, .. } => return takes_message(server, now, from, body, out),
+        Input::Closed { peer, reason } if let Some(peer) = server.config.layout.data_index(peer) => {
+            join::on_closed(server, now, peer, reason);
+            return false;
+        }
+        _ => return false,
+    }
+    true
+}
+
+fn takes_message(
+    server: &mut DataNode,
+    now: LocalTime,
+    from: MachineId,
+    body: &NodeMessage,
+    out: &mut Outbox<Ha>,
+) -> bool {
+    match *body {
+        NodeMessage::Group(ref message) if let Some(sender) = server.config.layout.data_index(from) => {
+            match &**message {
+                Message::Alive(alive) => view::on_alive(server, now, sender, *alive, out),
+                Message::Left if server.products.group.left & members(server) == 0 => {
+                    server.products.group.left = 1 << sender;
+                }
+                Message::Left => {}
+                Message::Log(log) => election::learn(server, log, out),
+            }
+            true
+        }
+        _ if is_outside_group(server, body) => true,
+        NodeMessage::Canvass { epoch, last, handover, pre } => {
+            election::ignores_candidate(server, now, from, VoteRequest { epoch, last, handover, pre }, out)
+        }
+        // The primary has been expelled, although this node still hears it.
+        NodeMessage::Heartbeat { epoch, .. }
+        | NodeMessage::Append { epoch, .. }
+        | NodeMessage::SetInSync { epoch, .. } => {
+            epoch == server.voter.master_epoch && server.voter.suspects && view::suspects_primary(server)
+        }
+        _ => false,
+    }
+}
+
+/// Lets a new primary remove a member that has expelled itself, which counts as agreeing.
+pub(crate) fn inherit_departure(server: &mut DataNode) {
+    if let State::Master(master) = &mut server.state {
+        let left = std::mem::take(&mut server.products.group.left) & master.in_sync.members;
+        master.shot |= u32::from(left);
+        server.shutdown.absent |= left;
+    }
+}
 
 /// Returns the detection that is in effect, given one whose timeout is the time to suspect plus the expel timeout.
 pub fn expel_detection(mut detection: Detection) -> Detection {
@@ -50,7 +180,7 @@ pub(crate) fn lacks_messages_on(config: &Config, topic: Topic) -> bool {
 
 /// Returns the group's members as a bit set, and how many of them are a majority.
 pub fn electorate(server: &DataNode) -> Option<(u8, usize)> {
-    let members = server.voter.in_sync.members;
+    let members = server.voter.in_sync.members & !server.products.group.left;
     runs(&server.config).then(|| (members, majority_of(members)))
 }
 
@@ -71,12 +201,12 @@ pub(crate) fn is_agreed(config: &Config, primary: &Master, recorded_by: u32) -> 
 pub(crate) fn group_majority(server: &DataNode, master: &Master) -> Option<Confirmations> {
     let members = master.in_sync.members;
     let (from, needed) = (members & !(1 << server.index), majority_of(members) as u8 - 1);
-    runs(&server.config).then_some(Confirmations { from, needed, is_blocked: false })
+    runs(&server.config).then(|| Confirmations { from, needed, is_blocked: join::blocks_writes(server) })
 }
 
-/// Returns the nodes that the primary has heard within this time, and itself.
-fn heard(server: &DataNode, master: &Master, now: LocalTime, within_us: Micros) -> u8 {
-    let nodes = (0..).zip(&master.peers).filter(|(_, peer)| now.since(peer.heard_at) <= within_us);
+/// Returns the primary, and the nodes that answer it.
+fn heard(server: &DataNode, master: &Master, now: LocalTime) -> u8 {
+    let nodes = (0..).zip(&master.peers).filter(|(_, peer)| now.since(peer.heard_at) <= SUSPICION_US);
     bits(nodes.map(|(node, _)| node)) | 1 << server.index
 }
 
@@ -84,7 +214,7 @@ fn heard(server: &DataNode, master: &Master, now: LocalTime, within_us: Micros) 
 pub fn lacks_group_majority(server: &DataNode, now: LocalTime) -> bool {
     server.as_master().filter(|_| runs(&server.config)).is_some_and(|master| {
         let members = master.in_sync.members;
-        ((heard(server, master, now, SUSPICION_US) & members).count_ones() as usize) < majority_of(members)
+        ((heard(server, master, now) & members).count_ones() as usize) < majority_of(members)
     })
 }
 
@@ -96,7 +226,7 @@ pub(crate) fn check_group(server: &mut DataNode, now: LocalTime, out: &mut Outbo
     for node in indexes(server.holders & !master.in_sync.members) {
         out.datagram(
             server.config.layout.data[usize::from(node)],
-            Message::SetInSync { epoch: master.epoch, set: master.in_sync },
+            NodeMessage::SetInSync { epoch: master.epoch, set: master.in_sync },
         );
     }
     update_group(server, now, out);
@@ -105,11 +235,14 @@ pub(crate) fn check_group(server: &mut DataNode, now: LocalTime, out: &mut Outbo
 /// Proposes to remove or add one member, so that the old and the new majority overlap.
 pub(crate) fn update_group(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
     let Some(master) = server.as_master().filter(|master| master.proposed.is_none()) else { return };
-    let (members, present) =
-        (master.in_sync.members, heard(server, master, now, server.silence_limit_us()) & !server.shutdown.absent);
+    let (members, gone) = (master.in_sync.members, view::expelled(server, now) | server.shutdown.absent);
+    let newcomers = view::current(server).map_or(0, |view| view.alive) & heard(server, master, now) & !members & !gone;
     let has_joined = |node: &u8| master.peers[usize::from(*node)].keeps_up(SUSPICION_US);
-    let changed = indexes(members & !present).chain(indexes(present & !members).filter(has_joined)).next();
+    let changed = indexes(members & gone & !(1 << server.index)).chain(indexes(newcomers).filter(has_joined)).next();
     if let Some(node) = changed.filter(|_| !lacks_group_majority(server, now)) {
+        if members >> node & 1 == 0 {
+            join::begin_exchange(server, now, node, out);
+        }
         server.propose_in_sync(now, members ^ 1 << node, out);
     }
 }
@@ -133,20 +266,17 @@ pub(crate) fn master_leaves_group(server: &mut DataNode, master: usize) {
     }
 }
 
-/// Starts outside the group, after a restart.
-pub(crate) fn leave_group(server: &mut DataNode, out: &mut Outbox<Ha>) {
-    if runs(&server.config) {
-        server.election.hold = Some(Hold::OutsideGroup);
-        out.note(Note::Held(Hold::OutsideGroup));
-    }
+fn leave_group(server: &mut DataNode, out: &mut Outbox<Ha>) {
+    server.election.hold = Some(Hold::OutsideGroup);
+    out.note(note::Note::Held(Hold::OutsideGroup));
 }
 
 /// Whether this node ignores a message of the group. It joins when it learns that its previous incarnation is gone.
-pub(crate) fn is_outside_group(server: &mut DataNode, body: &Message) -> bool {
+fn is_outside_group(server: &mut DataNode, body: &NodeMessage) -> bool {
     match body {
         _ if server.election.hold != Some(Hold::OutsideGroup) => false,
-        Message::Request { .. } | Message::Check { .. } => false,
-        Message::SetInSync { set, .. } if !set.has(server.index) => {
+        NodeMessage::Request { .. } | NodeMessage::Check { .. } => false,
+        NodeMessage::SetInSync { set, .. } if !set.has(server.index) => {
             server.election.hold = None;
             false
         }

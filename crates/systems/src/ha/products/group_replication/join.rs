@@ -1,0 +1,73 @@
+//! The state exchange with a node that joins (`gcs_xcom_state_exchange.cc`). No transaction commits until every member has the
+//! newcomer's state.
+//!
+//! A newcomer that the leader hears, but another member doesn't, therefore blocks all writes.
+
+use ha_lab_sim::{CloseReason, Domain, LocalTime, MachineId, Micros, Outbox, Rng};
+
+use super::view::{self, TICK_US};
+use super::{Timer, members};
+use crate::ha::master_standby::DataNode;
+use crate::ha::message::Timer as NodeTimer;
+use crate::ha::system::Ha;
+use crate::ha::vocabulary::node_set::{bits, indexes};
+use crate::ha::wait::{Goal, Query, Timeout, Wait};
+
+/// The longest measured pause of a join over working connections.
+const EXCHANGE_US: Micros = 450_000;
+/// XCom replaces a connection at the third ping that shows it to be broken (`pre_process_incoming_ping`).
+const RECONNECTION_US: Micros = 2 * TICK_US;
+
+/// Returns the newcomers that don't hear all of these members.
+pub(super) fn incomplete(server: &DataNode, newcomers: u8, members: u8) -> u8 {
+    bits(indexes(newcomers).filter(|node| members & !server.products.group.peers[usize::from(*node)].said.hears != 0))
+}
+
+/// Whether writes wait for a state exchange.
+pub(super) fn blocks_writes(server: &DataNode) -> bool {
+    server.products.group.is_exchanging || blockers(server) != 0
+}
+
+fn blockers(server: &DataNode) -> u8 {
+    view::current(server).map_or(0, |view| view.joining & !members(server))
+}
+
+/// Notes a peer that has closed its connections as it went silent. A machine that has crashed leaves them open.
+pub(super) fn on_closed(server: &mut DataNode, now: LocalTime, peer: usize, reason: CloseReason) {
+    let peer = server.products.group.peer(peer);
+    peer.has_closed |= reason == CloseReason::Reset && peer.heard_at.is_some_and(|at| now.since(at) <= TICK_US);
+}
+
+/// Begins the exchange with a node that the primary admits. After a quick reboot, XCom still has its old connection in about
+/// half of the recorded runs.
+pub(super) fn begin_exchange(server: &mut DataNode, now: LocalTime, node: u8, out: &mut Outbox<Ha>) {
+    let mut rng = Rng::keyed(server.config.seed, Domain::Tick, server.me.number().into(), now.us());
+    let peer = server.products.group.peer(node.into());
+    let is_broken = !std::mem::take(&mut peer.has_closed) && peer.said.was_still_member && rng.below(2) == 0;
+    let (least_us, most_us) = if is_broken { (RECONNECTION_US, RECONNECTION_US + TICK_US) } else { (0, EXCHANGE_US) };
+    server.products.group.is_exchanging = true;
+    out.set_timer(NodeTimer::Group(Timer::Exchange), least_us, most_us);
+}
+
+pub(super) fn end_exchange(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
+    server.products.group.is_exchanging = false;
+    server.commit(now, out);
+}
+
+/// Returns what a member waits for before it takes part in a commit: the state of every newcomer.
+pub(crate) fn wait_for_newcomers(server: &DataNode) -> Wait {
+    Wait::each(machines(server, blockers(server)).map(|node| Wait::Answer(node, Goal::Reply)))
+}
+
+/// Returns what a primary waits for, if a state exchange blocks its writes.
+pub(crate) fn wait_for_exchange(server: &DataNode, query: Query<'_>) -> Option<Wait> {
+    let alive = view::current(server).filter(|view| view.joining != 0).map_or(0, |view| view.alive & members(server));
+    let all_members = Wait::each(machines(server, alive).map(|member| Wait::Answer(member, Goal::Copy)));
+    let left_us = if alive == 0 { query.left_us(NodeTimer::Group(Timer::Exchange)) } else { 3 * TICK_US + EXCHANGE_US };
+    let wait = [wait_for_newcomers(server), all_members, Wait::Timer(Timeout::Reconnection, left_us)];
+    blocks_writes(server).then(|| Wait::each(wait))
+}
+
+fn machines(server: &DataNode, nodes: u8) -> impl Iterator<Item = MachineId> {
+    indexes(nodes & !(1 << server.index)).map(|node| server.config.layout.data[usize::from(node)])
+}
