@@ -22,6 +22,7 @@ mod limits;
 mod links;
 mod load_balancers;
 mod mdbook;
+mod numbers;
 mod overrides;
 mod own_value;
 mod paper_raft;

@@ -21,7 +21,7 @@ const MAX_SEEDS: u64 = 100;
 
 /// The scenarios of `./dev prove generated` that miss the tolerance, by seed, each with a bound on its difference.
 /// `docs/metrics.md` states these limits.
-const KNOWN_DIFFERENCES: [(u64, f64); 12] = [
+const KNOWN_DIFFERENCES: [(u64, f64); 11] = [
     // Probes change what the users get. They share the users' connections, routes, log and disks.
     (108, 0.17),
     (237, 0.58),
@@ -32,7 +32,6 @@ const KNOWN_DIFFERENCES: [(u64, f64); 12] = [
     // The users get the same, but the availability is too low.
     (59, 0.07),
     (168, 0.05),
-    (239, 0.04),
     (283, 0.05),
     (359, 0.05),
     (904, 0.07),

@@ -7,6 +7,7 @@ levels: [2, 3]
 systems: [shop]
 set:
   - clients.read=100%
+  - clients.canary_writes=true
   - cache.items=3
   - database.read=80ms
   - app.workers=30

@@ -179,6 +179,7 @@ fn inject(
 ) -> Result<FaultResult, ActionError> {
     let mut probed = without_faults(scenario);
     probed.clients.probe_us = Some(probe.every_us);
+    probed.clients.always_probes_writes = true;
     probed.clients.timeout_us = probe.timeout_us;
     // Passive health checks count only the users' requests, so a backend's fault needs the scenario's own traffic.
     if role != Victim::Backend {

@@ -138,8 +138,9 @@ fn client_traffic(scenario: &Scenario, cluster: &Cluster, times: &Latencies) -> 
     let per_us = clients.mean_gap_us.map_or(0.0, |gap| f64::from(times.client_groups) / gap.max(1) as f64);
     let reads = f64::from(clients.read_permille.min(1_000)) / 1_000.0;
     let reads_need_quorum = cluster.reads == ReadLevel::Linearizable;
+    let probes_need_quorum = times.probe_us > 0.0 && (clients.probes_writes() || reads_need_quorum);
     LeaderTraffic {
-        probe_us: if times.probe_us > 0.0 { times.probe_us } else { f64::INFINITY },
+        probe_us: if probes_need_quorum { times.probe_us } else { f64::INFINITY },
         write_rate: per_us * (1.0 - reads),
         read_rate: if reads_need_quorum { per_us * reads } else { 0.0 },
         commit_us: 2.0 * times.node_us + times.sync_us as f64,

@@ -124,6 +124,7 @@ pub(super) struct ClientGroups {
     tallies: [Tally; 2],
     /// The kind of probe that decides whether the service is down.
     primary_kind: usize,
+    probes_writes: bool,
 }
 
 impl ClientGroups {
@@ -138,7 +139,13 @@ impl ClientGroups {
             transitions: Vec::new(),
             tallies: [Tally::default(); 2],
             primary_kind,
+            probes_writes: config.clients.probes_writes(),
         }
+    }
+
+    /// Returns the kind of probe that shows the state of `kind`. Without write probes, the service is as up as its reads.
+    fn probed(&self, kind: usize) -> usize {
+        if self.probes_writes { kind } else { READS }
     }
 
     pub(super) fn detector(&mut self, client_group: u8, kind: usize) -> &mut Detector {
@@ -242,7 +249,7 @@ impl ClientGroups {
 
     /// Returns whether the service is down, and whether any client group is, for one kind of probe.
     pub(super) fn down_state(&self, kind: usize) -> (bool, bool) {
-        let tally = self.tallies[kind];
+        let tally = self.tallies[self.probed(kind)];
         (tally.is_down(self.count()), tally.groups_down > 0)
     }
 
@@ -275,6 +282,6 @@ impl ClientGroups {
             // If fewer than half are down, the service is only partly down.
             if client_groups.first() == Some(&Health::Down) && half != Health::Down { Health::PartlyDown } else { half }
         };
-        Service { writes: health(WRITES), reads: health(READS) }
+        Service { writes: health(self.probed(WRITES)), reads: health(READS) }
     }
 }

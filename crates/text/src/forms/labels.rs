@@ -218,6 +218,7 @@ labels! {
     attempts: "Attempts", "The maximum number of attempts per request, including the first."; "尝试次数", "每个请求最多尝试几次，包括第一次。";
     backoff: "Backoff", "The delay before the first retry. It doubles with each further retry."; "退避", "第一次重试前的等待时间，之后每次加倍。";
     canary: "Probe interval", "The time between probes from one client group. Probes measure availability by time, and use no server capacity."; "探测间隔", "同一组客户端两次探测的间隔。探测用于统计按时间计的可用性，不占用服务器容量。";
+    canary_writes: "Always probe writes", "Probes write even if all requests are reads. Their writes enter the logs, and can decide an election."; "始终探测写入", "即使所有请求都是读取，探测也会写入。这些写入会进入日志，可能决定选举结果。";
 
     // Machines and the network.
     write_time of "write": "Write service time", "How long a node takes to process a write."; "写处理时间", "节点处理一次写请求的时间。";

@@ -293,7 +293,7 @@ impl Logs<'_> {
                     .newest_first()
                     .any(|(_, it)| it.request.is_some() && !is_probe(&it) && it.own_value().is_none())
             });
-        (hides_clients || clients.probe_us.is_some()).then_some(hides_clients)
+        (hides_clients || clients.probe_us.is_some() && clients.probes_writes()).then_some(hides_clients)
     }
 
     /// Returns the cells of all entries of a log that are shown, and of the user's writes that it had, in the order of their indexes.

@@ -40,6 +40,9 @@ pub struct ClientConfig {
     /// is up. With `null`, there are no probes, and time-based availability isn't measured.
     #[serde(rename = "canary_us")]
     pub probe_us: Option<Micros>,
+    /// Whether probes write even if all requests are reads. Their writes then enter the logs, and can decide an election.
+    #[serde(rename = "canary_writes", skip_serializing_if = "is_off")]
+    pub always_probes_writes: bool,
     /// Limits each client group's retries to a share of its requests. With `null`, only `attempts` limits them.
     pub retry_budget: Option<RetryBudget>,
     /// Whether the delay before a retry is a random time between 0 and the backoff (full jitter). With `false`, it is a
@@ -62,6 +65,11 @@ pub struct ClientConfig {
 }
 
 impl ClientConfig {
+    /// Whether probes write as well as read.
+    pub fn probes_writes(&self) -> bool {
+        self.read_permille < 1_000 || self.always_probes_writes
+    }
+
     /// Returns how a client group calls the service.
     pub fn call_policy(&self) -> CallPolicy {
         let Self { timeout_us, attempts, backoff_us, retry_budget, .. } = *self;
@@ -92,6 +100,7 @@ impl Default for ClientConfig {
             attempts: 2,
             backoff_us: 500_000,
             probe_us: Some(PROBE_INTERVAL_US),
+            always_probes_writes: false,
             retry_budget: None,
             full_jitter: false,
             deadline_us: None,
@@ -113,6 +122,7 @@ impl HasOptions for ClientConfig {
         count("attempts", 1, 20),
         ms("backoff_us", 0, HOUR),
         ms("canary_us", MS, HOUR).or_none(PROBE_INTERVAL_US),
+        flag("canary_writes"),
         part::<RetryBudget>("retry_budget"),
         flag("full_jitter"),
         CallPolicy::DEADLINE,

@@ -1,8 +1,8 @@
 //! A client group: sends requests and probes, through a `Caller` that times them out and retries them.
 //!
 //! Requests arrive as an open-loop Poisson process, so a slow service doesn't slow its users down. At a fixed interval,
-//! the group sends one write probe and one read probe to every shard, over the real route and without
-//! retries.
+//! the group sends a read probe to every shard, and a write probe unless its users only read. Probes take the real route,
+//! and aren't retried.
 //!
 //! A request's arrival time and operation depend only on the seed, the client group, and the request's ordinal.
 
@@ -186,13 +186,14 @@ impl Client {
         self.schedule_arrival(out);
     }
 
-    /// Sends one write probe and one read probe to every shard that the group uses.
+    /// Sends one probe of each kind to every shard that the group uses.
     fn send_probes(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+        let write = self.config.clients.probes_writes().then_some(OpKind::Write);
         for key in (self.config.first_probe_key()..KEYS as u8).rev() {
             if !self.config.uses_shard(self.group, self.config.shard_of(key)) {
                 continue;
             }
-            for kind in [OpKind::Write, OpKind::Read] {
+            for kind in write.into_iter().chain([OpKind::Read]) {
                 let id = RequestId { client_group: self.group, ordinal: self.next_probe, is_probe: true };
                 self.next_probe += 1;
                 self.issue(now, id, Op { kind, key }, out);

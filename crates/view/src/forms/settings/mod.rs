@@ -555,11 +555,11 @@ fn router_choice(form: &mut Form, o: &Options) {
 }
 
 fn clients(form: &mut Form, lang: Lang) {
-    form.options("/clients", Which::AllBut(&["canary_us"]));
+    form.options("/clients", Which::AllBut(&["canary_us", "canary_writes"]));
     form.present("/clients/retry_budget", lang.pool_options().client_budget, to_value(&RetryBudget::default()));
     form.inner_options("/clients/retry_budget", ALL);
     service_form::protection(form, "/clients", lang);
-    form.options("/clients", Which::Only(&["canary_us"]));
+    form.options("/clients", Which::Only(&["canary_us", "canary_writes"]));
 }
 
 fn failures(form: &mut Form, lang: Lang) {
