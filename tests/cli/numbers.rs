@@ -34,3 +34,14 @@ fn probes_do_not_decide_an_election_where_users_only_read() {
         assert!((number(&with["run_availability"]) - number(&without["run_availability"])).abs() < 0.05, "{database}");
     }
 }
+
+#[test]
+fn a_master_that_stops_and_stays_master_has_no_handover() {
+    for (database, down) in [("{product: patroni, pause: true}", "45s"), ("1", "10s"), ("redis", "1s")] {
+        let path = scenario("stopped", &format!("database: {database}\nevents: [15s: stop A for {down}]\nuntil: 80s"));
+        let (report, run) = (prints(&["run", &path]), output(&["run", &path]));
+        assert!(!report.contains("handover") && row(&report, "downtime").contains("mean repair"), "{report}");
+        assert_eq!((&run["incidents"][0]["cause"], &run["failovers"]), (&json!("fault"), &json!([])), "{database}");
+    }
+    assert!(row(&prints(&["run", "planned-switchover"]), "phases").contains("the handover"));
+}

@@ -443,6 +443,7 @@ impl Judge<'_> {
             }
             P::Undetected | P::Replica => ("phase: the master is up", has_master),
             P::Handover => ("phase: the old master hands over", facts.anyone_has(Deed::IsMaster)),
+            P::Shutdown => ("phase: a process was told to stop", !facts.faults.is_empty()),
             P::Fencing | P::Promotion => ("phase: a node was chosen", facts.anyone_has(Deed::IsChosen)),
             P::Redirection | P::FirstWrite => ("phase: the new master is ready", facts.anyone_has(Deed::IsPromoted)),
             P::NoMajority | P::ZoneMajority => ("phase: too few voters", !facts.faults.is_empty() || self.is_vacant()),

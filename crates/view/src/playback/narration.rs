@@ -140,7 +140,7 @@ fn impact(status: Option<ServiceStatus>) -> Impact {
 pub(super) fn step_of(phase: WaitPhase) -> Option<Step> {
     Some(match phase {
         WaitPhase::Detection | WaitPhase::ElectionTimeout | WaitPhase::LeaseExpiry => Step::Detect,
-        WaitPhase::Handover => Step::Handover,
+        WaitPhase::Handover | WaitPhase::Shutdown => Step::Handover,
         WaitPhase::Election | WaitPhase::RepeatedElections | WaitPhase::Operator | WaitPhase::Monitor => Step::Elect,
         WaitPhase::Fencing => Step::Fence,
         WaitPhase::Promotion => Step::Promote,

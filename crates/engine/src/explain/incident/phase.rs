@@ -25,6 +25,8 @@ pub enum WaitPhase {
     Monitor,
     /// The master is handing its role over.
     Handover,
+    /// The master's process is stopping, and has started no switchover.
+    Shutdown,
     /// The old master is being fenced.
     Fencing,
     /// The nodes keep fencing each other.

@@ -85,6 +85,12 @@ fn with_history(player: &Player, incident: &Incident, at: SimTime, wait: WaitPha
         let mut later = faults(player, incident.started.after(1), at);
         incident.cause() == Cause::Planned && later.all(|(_, fault)| Impact::of(&fault) != Impact::Harm)
     };
+    let is_shutdown = || {
+        let Some((since, Fault::Command(_, Command::Stop))) = incident.nearest_fault(player) else { return false };
+        !key_events(player, since, at)
+            .iter()
+            .any(|it| matches!(it.event, Event::Note { note: Note::SwitchoverBegan { .. }, .. }))
+    };
     let is_repeated = || {
         let terms = key_events(player, incident.started, at).iter().filter_map(|record| match record.event {
             Event::Note { note: Note::Canvassing { epoch, .. }, .. } => Some(epoch),
@@ -94,6 +100,7 @@ fn with_history(player: &Player, incident: &Incident, at: SimTime, wait: WaitPha
     };
     match wait {
         _ if is_fence_loop(player, incident, at) => WaitPhase::FenceLoop,
+        WaitPhase::Handover if is_shutdown() => WaitPhase::Shutdown,
         WaitPhase::Detection | WaitPhase::ElectionTimeout | WaitPhase::Election if is_handover() => WaitPhase::Handover,
         WaitPhase::Election if is_repeated() => WaitPhase::RepeatedElections,
         wait => wait,

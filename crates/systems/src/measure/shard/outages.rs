@@ -105,7 +105,6 @@ impl ShardRecorder {
             | Command::Drain(_)
             | Command::Leave
             | Command::RemoveMember(_)
-            | Command::Stop
             | Command::Kubernetes(_),
         ) = fault
             && !matches!(fault, Fault::Command(_, Command::Kubernetes(_)) if Impact::of(fault) == Impact::Harm)

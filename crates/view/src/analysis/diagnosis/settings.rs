@@ -202,7 +202,7 @@ fn database_rules(wait: WaitPhase, trigger: &Trigger, form: &Form) -> Vec<Rule> 
         WaitPhase::RepeatedElections => &[("/continuous/election_hi_us", Times(2)), ("/etcd/pre_vote", SwitchOn)],
         WaitPhase::Operator => &[("/operator/reaction_lo_us", Halve), ("/decision", Choose("majority"))],
         WaitPhase::Monitor => &[("/monitor/cooldown_us", Halve), ("/monitor/replica_timeout_us", Halve)],
-        WaitPhase::Handover => &[NODE_LATENCY],
+        WaitPhase::Handover | WaitPhase::Shutdown => &[NODE_LATENCY],
         WaitPhase::Fencing => &[("/lease/length_us", Halve), ("/stonith/delay_us", Halve)],
         WaitPhase::FenceLoop => &[("/stonith/wait_for_all", SwitchOn), ("/stonith/stagger_us", AtLeast(5_000_000))],
         WaitPhase::Promotion if options["data"] == "through_the_log" => &[NODE_LATENCY],
