@@ -45,3 +45,21 @@ fn a_master_that_stops_and_stays_master_has_no_handover() {
     }
     assert!(row(&prints(&["run", "planned-switchover"]), "phases").contains("the handover"));
 }
+
+#[test]
+fn writes_that_a_later_master_has_are_lost_in_no_line() {
+    for (yaml, lost) in [
+        ("database: keepalived\nevents: [10s: isolate B for 8s]", 0),
+        ("database: keepalived\nevents: [10s: isolate B for 5s, 22s: isolate B for 5s]", 0),
+        ("database: redis\nuntil: 100s\nevents: [28s: kill A, 31s: restart A, 37s: switchover]", 19),
+    ] {
+        let run = output(&["run", &scenario("restored", yaml)]);
+        let of_failovers: f64 = run["failovers"].as_array().unwrap().iter().map(|it| number(&it["lost"])).sum();
+        assert_eq!(
+            [&run["writes"]["lost"], &run["achieved_loss"], &json!(of_failovers as u64)],
+            [&json!(lost); 3],
+            "{yaml}"
+        );
+        assert_eq!(run["objective"]["results"]["rpo"], if lost == 0 { "kept" } else { "missed" });
+    }
+}

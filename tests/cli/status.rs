@@ -98,8 +98,7 @@ fn late_answers_miss_the_availability_objective() {
 #[test]
 fn the_losses_of_the_failovers_add_up_to_the_total() {
     let report = prints(&["run", "split-brain"]);
-    for part in ["9 acknowledged writes lost", "4 acknowledged writes lost", "9 of these writes", "4 lost"] {
+    for part in ["; 0 acknowledged writes lost", "; 4 acknowledged writes lost", "; 4 lost"] {
         assert!(report.contains(part), "{part}: {report}");
     }
-    assert!(!prints(&["run", "async-loss"]).contains("of these writes"));
 }

@@ -273,6 +273,7 @@ impl Report<'_> {
             "planned": failover.planned,
             "incident": failover.outage,
             "lost": failover.lost,
+            "at_risk": failover.at_risk,
         });
         self.with_shard(failover.shard, entry)
     }

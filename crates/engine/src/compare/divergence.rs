@@ -117,7 +117,9 @@ impl Side {
     /// Returns each failover of a shard: its time, the new master and the number of lost writes.
     fn promotions(&self, shard: u8) -> Vec<(SimTime, (Part, u64))> {
         let failovers = self.metrics_recorder().failovers().iter().filter(|failover| failover.shard == shard);
-        failovers.map(|failover| (failover.at, (self.run.layout().part(failover.to), failover.lost))).collect()
+        failovers
+            .map(|failover| (failover.at, (self.run.layout().part(failover.to), failover.lost + failover.at_risk)))
+            .collect()
     }
 
     /// Returns the starts and ends of the incidents. Only the probes measure one shard of several.

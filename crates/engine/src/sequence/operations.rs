@@ -117,7 +117,7 @@ fn end_of(player: &Player, operation: &Operation) -> SimTime {
     }
     let mut later = player.metrics_recorder().failovers().iter().filter(|it| it.shard == 0 && it.at >= operation.at);
     let first = later.clone().next().map_or(ended, |failover| failover.at);
-    later.find(|failover| failover.lost > 0).map_or(first, |failover| failover.at).max(ended)
+    later.find(|failover| failover.lost + failover.at_risk > 0).map_or(first, |failover| failover.at).max(ended)
 }
 
 /// Returns what explains the last operation besides its own messages. `write` is that operation, or the write that it has missed.

@@ -17,6 +17,7 @@
 //! This relies on an invariant of the protocols: each epoch belongs to one node, so no two are ever master in the same
 //! one.
 
+use std::cmp::Ordering;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
@@ -24,6 +25,7 @@ use ha_lab_sim::{MachineId, SimTime};
 use litemap::LiteMap;
 
 use super::limits;
+use super::loss_log::LossLog;
 use crate::ha::message::{Pos, RequestId};
 
 /// A bitmap of the writes at [`limits::PAGE_PLACES`] consecutive log indexes of one branch.
@@ -152,6 +154,8 @@ pub(super) struct History {
     lost: u64,
     /// The lost writes that were acknowledged while another node was also master.
     conflicting: u64,
+    /// The lost writes by the change that lost them.
+    pub(super) losses: LossLog,
     /// Newest acknowledged version of each item: each key, unless there is a cache.
     newest: Rc<Vec<Pos>>,
     /// The request, branch and index of the latest acknowledgements, for duplicates that arrive after their request has ended.
@@ -229,46 +233,50 @@ impl History {
     }
 
     /// Records a promotion. `followed` is the master whose log the node had. The node's log becomes the surviving one,
-    /// unless `by_epoch` is set and a newer epoch exists. Returns how many acknowledged writes that loses.
+    /// unless `by_epoch` is set and a newer epoch exists. Returns whether it does.
     pub(super) fn promoted(
         &mut self,
         (master, epoch): (MachineId, u32),
         base: Pos,
         followed: Option<MachineId>,
         by_epoch: bool,
-    ) -> Option<u64> {
+    ) -> bool {
         let number = self.start_branch(master, epoch, base, followed);
         let counts = !by_epoch || self.leader().is_none_or(|(_, newest)| epoch >= newest);
-        if counts { self.switch_branch(Some(number)) } else { None }
+        counts && self.switch_branch(Some(number))
     }
 
-    /// Makes an earlier master's log the surviving one. Returns how many acknowledged writes that loses, or `None` if
-    /// it already was.
-    pub(super) fn revert_to(&mut self, master: MachineId, epoch: u32) -> Option<u64> {
+    /// Makes an earlier master's log the surviving one. Returns false if it already was.
+    pub(super) fn revert_to(&mut self, master: MachineId, epoch: u32) -> bool {
         self.switch_branch(self.find(epoch, Some(master)))
     }
 
-    /// Records that no copy of the data is left. Returns how many acknowledged writes that loses.
-    pub(super) fn wiped(&mut self) -> Option<u64> {
-        self.switch_branch(None)
+    /// Records that no copy of the data is left.
+    pub(super) fn wiped(&mut self) {
+        self.switch_branch(None);
     }
 
-    fn switch_branch(&mut self, newest: Option<u32>) -> Option<u64> {
+    fn switch_branch(&mut self, newest: Option<u32>) -> bool {
         if newest == self.current {
-            return None;
+            return false;
         }
         let (before, after) = (self.kept(self.current), self.kept(newest));
         self.current = newest;
-        let mut lost = 0;
-        for (branch, (before, after)) in self.branches.iter().zip(before.into_iter().zip(after)) {
+        self.losses.begin_change();
+        for ((number, branch), (before, after)) in (self.first..).zip(&self.branches).zip(before.into_iter().zip(after))
+        {
             let [old_count, new_count] = [before, after].map(|last| branch.written.upto(branch.base.index, last));
-            lost += old_count.saturating_sub(new_count);
+            match old_count.cmp(&new_count) {
+                Ordering::Greater => self.losses.lose(Some(number), old_count - new_count),
+                Ordering::Less => self.losses.restore(number, new_count - old_count),
+                Ordering::Equal => {}
+            }
             self.lost = self.lost + old_count - new_count;
             let [old_count, new_count] =
                 [before, after].map(|last| branch.during_dual_master.upto(branch.base.index, last));
             self.conflicting = self.conflicting + old_count - new_count;
         }
-        Some(lost)
+        true
     }
 
     /// Starts a leader's branch and returns its number. This happens before it can acknowledge anything, because others
@@ -369,9 +377,9 @@ impl History {
         acknowledged.is_some_and(|ack| ack.by_stale_holder)
     }
 
-    /// Records that a client received a write's acknowledgement. Returns whether the write is already lost, because the
-    /// surviving log changed while the acknowledgement was in flight.
-    pub(super) fn written(&mut self, id: RequestId, item: u16, version: Pos) -> bool {
+    /// Records that a client received a write's acknowledgement. The write is already lost if the surviving log changed
+    /// while the acknowledgement was in flight.
+    pub(super) fn written(&mut self, id: RequestId, item: u16, version: Pos) {
         let (newest, item) = (Rc::make_mut(&mut self.newest), usize::from(item));
         newest.resize(newest.len().max(item + 1), Pos::default());
         if version > newest[item] || self.has_unordered_epochs && version.epoch != newest[item].epoch {
@@ -380,21 +388,23 @@ impl History {
         let request = self.pending.remove(&id).unwrap_or_default();
         let acknowledged = request.acknowledged.iter().rfind(|ack| ack.pos == version);
         let Some(number) = acknowledged.map(|ack| ack.branch).or_else(|| self.find(version.epoch, None)) else {
-            return false;
+            return;
         };
         let during_dual_master = acknowledged.is_some_and(|ack| ack.during_dual_master);
         let lost = !self.is_kept(number, version.index);
-        let Some(position) = number.checked_sub(self.first) else { return false };
+        let Some(position) = number.checked_sub(self.first) else { return };
         let branch = Rc::make_mut(&mut self.branches[position as usize]);
         let (is_new, page) = branch.written.set(version.index);
         let more = during_dual_master && branch.during_dual_master.set(version.index).1;
         self.pages += usize::from(page) + usize::from(more);
-        self.lost += u64::from(is_new && lost);
-        self.conflicting += u64::from(is_new && lost && during_dual_master);
+        if is_new && lost {
+            self.lost += 1;
+            self.conflicting += u64::from(during_dual_master);
+            self.losses.lose(Some(number), 1);
+        }
         if self.pages > limits::PAGES {
             self.compact();
         }
-        is_new && lost
     }
 
     /// Reduces the older half of the pages to counts. Writes that are lost at this point stay lost.
@@ -426,7 +436,7 @@ mod tests {
         history.promoted((A, 1), Pos::default(), None, true);
         for index in 1..=WRITES {
             let id = RequestId { client_group: 0, ordinal: index, is_probe: false };
-            assert!(!history.written(id, 0, Pos { epoch: 1, index }));
+            history.written(id, 0, Pos { epoch: 1, index });
         }
         history.compact();
         history
@@ -436,7 +446,10 @@ mod tests {
     fn compacted_writes_are_either_all_lost_or_all_kept() {
         // The promoted log ends among the writes whose indexes are still known,
         let mut history = long_history();
-        let mut promoted = |epoch, index| history.promoted((A, epoch), Pos { epoch: 1, index }, Some(A), true);
+        let mut promoted = |epoch, index| {
+            let before = history.lost;
+            history.promoted((A, epoch), Pos { epoch: 1, index }, Some(A), true).then(|| history.lost - before)
+        };
         assert_eq!(promoted(2, WRITES - 7), Some(7));
         // among the compacted ones,
         let old = 3 * u64::from(limits::PAGE_PLACES) - 1; // index 0 is unused
@@ -450,10 +463,12 @@ mod tests {
     fn lost_writes_return_with_a_log_that_has_them() {
         let b = MachineId::from_index(1);
         let mut history = long_history();
-        assert_eq!(history.promoted((b, 2), Pos { epoch: 1, index: WRITES - 7 }, Some(A), false), Some(7));
-        assert_eq!(history.revert_to(A, 1), Some(0));
-        assert_eq!(history.lost(), (0, 0));
-        assert_eq!(history.wiped(), Some(u64::from(WRITES)));
+        assert!(history.promoted((b, 2), Pos { epoch: 1, index: WRITES - 7 }, Some(A), false));
+        assert_eq!((history.lost(), history.losses.largest()), ((7, 0), 7));
+        assert!(history.revert_to(A, 1));
+        assert_eq!((history.lost(), history.losses.largest()), ((0, 0), 0));
+        history.wiped();
+        assert_eq!(history.losses.largest(), u64::from(WRITES));
     }
 
     /// Checkpoints hold a thousand clones. Copying all branches' pages at a promotion would cost a megabyte per clone.

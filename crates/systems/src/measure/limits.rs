@@ -35,6 +35,8 @@ pub const FAULTS: usize = 64;
 pub(crate) const CAUSE_WINDOW_US: Micros = 60_000_000;
 /// Promoted logs (one for each promotion) whose writes are remembered.
 pub(crate) const BRANCHES: usize = 1_024;
+/// Changes of the surviving log whose lost writes can still be restored.
+pub(crate) const LOG_CHANGES: usize = 256;
 /// Log indexes in one page of acknowledged writes.
 pub(crate) const PAGE_PLACES: u32 = 8_192;
 /// Pages of acknowledged writes that are kept in full. Older ones keep only their count.

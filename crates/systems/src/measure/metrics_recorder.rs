@@ -480,7 +480,7 @@ impl MetricsRecorder {
             write_response,
             read_response,
             achieved_recovery_us: longest_us.filter(|_| outages > 0),
-            achieved_loss: self.shards.iter().map(ShardRecorder::loss).max().unwrap_or(0),
+            achieved_loss: self.shards.iter().map(ShardRecorder::largest_loss).max().unwrap_or(0),
             per_node: self.nodes.iter().map(|node| node.metrics(now)).collect(),
         }
     }
@@ -516,7 +516,7 @@ impl Sink<Ha> for MetricsRecorder {
                 for recorder in &mut self.shards {
                     recorder.machine(at, *machine, *status);
                     recorder.set_outranked(*machine, false);
-                    recorder.update_losses(true);
+                    recorder.update_losses(true, &mut self.records);
                     recorder.record_split_brain(&mut self.records);
                 }
             }
@@ -528,7 +528,7 @@ impl Sink<Ha> for MetricsRecorder {
                 }
                 for recorder in &mut self.shards {
                     recorder.fault(at, *origin, fault, &mut self.records);
-                    recorder.update_losses(true);
+                    recorder.update_losses(true, &mut self.records);
                     recorder.record_split_brain(&mut self.records);
                 }
             }

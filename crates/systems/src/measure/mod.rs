@@ -86,6 +86,7 @@ mod history;
 mod invariants;
 pub mod limits;
 pub mod loops;
+mod loss_log;
 mod metrics;
 mod metrics_recorder;
 mod nodes;

@@ -29,8 +29,10 @@ pub struct Failover {
     pub planned: bool,
     /// The index of the related outage. `None` if no client noticed.
     pub outage: Option<usize>,
-    /// Acknowledged writes lost in the failover.
+    /// The acknowledged writes that the failover lost, except those that a later master had.
     pub lost: u64,
+    /// The acknowledged writes that the new master lacks, while the old one disputes its log.
+    pub at_risk: u64,
 }
 
 /// The lists that all shard recorders write into.
@@ -131,10 +133,15 @@ impl Records {
         }
     }
 
-    /// Attributes a lost write to a shard's latest failover, if that produced this master and epoch.
-    pub(super) fn attribute_loss(&mut self, shard: u8, newest: Option<(MachineId, u32)>) {
-        if let Some(last) = self.failovers.items_mut().iter_mut().rfind(|failover| failover.shard == shard) {
-            last.lost += u64::from(newest == Some((last.to, last.epoch)));
+    /// Updates the losses of a shard's failover, unless it has been dropped.
+    pub(super) fn set_losses(&mut self, shard: u8, at: SimTime, lost: u64, at_risk: u64) {
+        let until = self.failovers.partition_point(|failover| failover.at <= at);
+        let index = self.failovers[..until].iter().rposition(|failover| failover.shard == shard);
+        let is_outdated =
+            |failover: Failover| failover.at == at && (failover.lost, failover.at_risk) != (lost, at_risk);
+        if let Some(index) = index.filter(|index| is_outdated(self.failovers[*index])) {
+            let failover = &mut self.failovers.items_mut()[index];
+            (failover.lost, failover.at_risk) = (lost, at_risk);
         }
     }
 }

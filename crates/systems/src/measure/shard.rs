@@ -15,6 +15,7 @@ use ha_lab_sim::{Micros, SimTime, Status};
 pub use self::losses::{DataLoss, Losses};
 use super::faults::Faults;
 use super::history::History;
+use super::loss_log::LossLog;
 use super::metrics::{Reads, Writes};
 use super::operations::Operations;
 use super::outage::ProbeOutage;
@@ -90,15 +91,16 @@ pub(super) struct ShardRecorder {
     pub(super) responses: [Responses; 2],
     /// Whether the newest epoch's log always wins. Otherwise the last remaining master's does.
     by_epoch: bool,
-    /// Writes lost with the current log. `worst_loss` is the maximum over the earlier logs.
-    lost_now: u64,
-    worst_loss: u64,
     /// Whether two masters have disagreed, and it is still open whose log survives.
     is_disputed: bool,
     /// Bit *i*: machine *i* has stepped down for another master, and may outrank it in a new epoch at once.
     outranked: u32,
     /// The lost and the conflicting writes before that.
     undisputed_losses: (u64, u64),
+    /// The same writes by the change that lost them.
+    undisputed_log: LossLog,
+    /// The history's losses when they were last copied to the failovers.
+    reported_log: LossLog,
     /// The lost writes at the last update.
     known_lost: u64,
     pub(super) last_loss: Option<DataLoss>,
@@ -139,11 +141,11 @@ impl ShardRecorder {
             writes: Writes::default(),
             reads: Reads::default(),
             responses: Default::default(),
-            lost_now: 0,
-            worst_loss: 0,
             is_disputed: false,
             outranked: 0,
             undisputed_losses: (0, 0),
+            undisputed_log: LossLog::default(),
+            reported_log: LossLog::default(),
             known_lost: 0,
             last_loss: None,
             own_requests: [(0, 0); 2],
@@ -177,15 +179,10 @@ impl ShardRecorder {
         self.open.as_ref().map_or(0, |open| open.outage.outage_us(now)).max(self.closed.longest_us)
     }
 
-    /// Returns the write counts.
+    /// Returns the write counts, as if the surviving log had won any open dispute.
     pub(super) fn writes(&self) -> Writes {
         let (lost, conflicting) = self.history.lost();
         Writes { lost: lost + self.writes.lost, conflicting, ..self.writes }
-    }
-
-    /// Returns the most writes lost in a single change of log.
-    pub(super) fn loss(&self) -> u64 {
-        self.worst_loss.max(self.lost_now)
     }
 
     /// Records the shard's current split brain, if any.

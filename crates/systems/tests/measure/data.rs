@@ -60,6 +60,7 @@ fn an_acknowledged_write_that_the_new_master_lacks_is_lost() {
     for index in 1..=5 {
         trace.write(u64::from(index) * 100, index, 1, A, pos(1, index));
     }
+    trace.kill(900, A);
     trace.promoted(1000, B, 2, pos(1, 3));
     assert_eq!(writes(&trace).lost, 2);
     let recorder = trace.recorder();
@@ -67,9 +68,12 @@ fn an_acknowledged_write_that_the_new_master_lacks_is_lost() {
     assert_eq!(recorder.metrics(ms(2000)).achieved_loss, 2);
 
     // The next promotion does not count them again.
+    trace.kill(1900, B);
     trace.promoted(2000, C, 3, pos(2, 4));
     assert_eq!(writes(&trace).lost, 2);
     // A master with an even shorter log loses writes that the previous one had kept.
+    trace.kill(2800, C);
+    trace.restart(2900, A);
     trace.promoted(3000, A, 4, pos(1, 1));
     assert_eq!(writes(&trace).lost, 4);
     assert_eq!(trace.recorder().metrics(ms(4000)).achieved_loss, 2);
@@ -118,7 +122,10 @@ fn an_answer_that_arrives_after_the_promotion_counts_too() {
     trace.write_slowly(100, 1, 500, 1, 1, A, pos(1, 1)); // acknowledged at 101, known at 600
     trace.promoted(300, B, 2, Pos::default());
     assert_eq!(writes(&trace), Writes { acked: 1, lost: 1, ..Writes::default() });
-    assert_eq!(trace.recorder().failovers()[0].lost, 1);
+    let losses = |trace: &TraceBuilder| trace.recorder().failovers().first().map(|it| (it.lost, it.at_risk));
+    assert_eq!(losses(&trace), Some((0, 1)), "A is still a master");
+    trace.kill(700, A);
+    assert_eq!(losses(&trace), Some((1, 0)));
 }
 
 #[test]
@@ -156,7 +163,7 @@ fn the_last_remaining_master_keeps_its_writes() {
     trace.follows(920, B, A, 4);
     assert_eq!(writes(&trace), Writes { acked: 8, lost: 5, conflicting: 5, ..Writes::default() });
     let recorder = trace.recorder();
-    assert_eq!(recorder.failovers().iter().map(|failover| failover.lost).collect::<Vec<_>>(), [2, 5]);
+    assert_eq!(recorder.failovers().iter().map(|failover| failover.lost).collect::<Vec<_>>(), [0, 5]);
 }
 
 #[test]

@@ -223,9 +223,11 @@ fn each_shard_has_its_own_history() {
         trace.on_shard(0).write(u64::from(index) * 100, 2 * index, 0, A, pos(1, index));
         trace.on_shard(1).write(u64::from(index) * 100, 2 * index + 1, 1, B, pos(1, index));
     }
+    trace.kill(900, A);
     trace.on_shard(0).promoted(1000, B, 7, pos(1, 3));
     let metrics = trace.recorder().metrics(ms(1100));
     assert_eq!((metrics.writes.acked, metrics.writes.lost, metrics.achieved_loss), (10, 2, 2));
+    trace.kill(1900, B);
     trace.on_shard(1).promoted(2000, C, 7, pos(1, 1));
     let recorder = trace.recorder();
     let metrics = recorder.metrics(ms(2100));
@@ -246,6 +248,7 @@ fn each_shard_has_its_own_history() {
 fn a_write_that_is_lost_late_belongs_to_its_shards_failover() {
     let mut trace = trace();
     trace.on_shard(0).write_slowly(900, 50, 300, 0, 0, A, pos(1, 1)); // the acknowledgement is in flight
+    trace.kill(950, A);
     trace.on_shard(0).promoted(1000, B, 7, Pos::default());
     trace.on_shard(1).promoted(1100, C, 8, Pos::default());
     let recorder = trace.recorder();

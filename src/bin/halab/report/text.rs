@@ -118,20 +118,22 @@ impl Report<'_> {
         if !self.recorder.failovers().is_empty() {
             writeln!(out)?;
         }
-        // While two masters disagree, the latest losses are not final.
-        let (losses, mut so_far) = (self.recorder.losses(), 0);
         for failover in self.recorder.failovers() {
-            so_far += failover.lost;
-            let is_open = losses.at_risk > 0 && failover.lost > 0 && so_far > losses.lost;
-            let lost = if is_open { pick("at risk", "可能丢失") } else { pick("lost", "丢失") };
+            let losses = match (failover.lost, failover.at_risk) {
+                (lost, 0) => tr!("{lost} acknowledged writes lost", "丢失 {lost} 次已确认的写入"),
+                (0, at_risk) => tr!("{at_risk} acknowledged writes at risk", "可能丢失 {at_risk} 次已确认的写入"),
+                (lost, at_risk) => tr!(
+                    "{lost} acknowledged writes lost, and {at_risk} at risk",
+                    "丢失 {lost} 次已确认的写入，另有 {at_risk} 次可能丢失"
+                ),
+            };
             let text = tr!(
-                "{} {} → {} in epoch {}; {} acknowledged writes {lost}{}",
-                "{} {} → {}，任期 {}；{lost} {} 次已确认的写入{}",
+                "{} {} → {} in epoch {}; {losses}{}",
+                "{} {} → {}，任期 {}；{losses}{}",
                 clock(failover.at),
                 failover.from.map_or("–".to_owned(), |node| self.name_of(node)),
                 self.name_of(failover.to),
                 failover.epoch,
-                failover.lost,
                 self.shard_suffix(failover.shard)
             );
             row(
@@ -139,14 +141,6 @@ impl Report<'_> {
                 if failover.planned { pick("switchover", "计划切换") } else { pick("failover", "故障转移") },
                 &text,
             )?;
-        }
-        let lost_at_failovers: u64 = self.recorder.failovers().iter().map(|failover| failover.lost).sum();
-        if let restored @ 1.. = lost_at_failovers.saturating_sub(self.recorder.lost()) {
-            let text = tr!(
-                "{restored} of these writes, because a later master had them",
-                "其中 {restored} 次写入，因为之后的主节点上还有它们"
-            );
-            row(out, pick("restored", "已找回"), &text)?;
         }
         for split in self.recorder.split_brains() {
             let (from, until) = (clock(split.from), split.until.map_or(tr!("the end", "运行结束"), clock));

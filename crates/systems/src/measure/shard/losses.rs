@@ -4,6 +4,7 @@ use ha_lab_sim::{MachineId, Micros, SimTime};
 
 use super::ShardRecorder;
 use crate::measure::OperationState;
+use crate::measure::records::Records;
 
 /// The acknowledged writes that may not survive.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -50,12 +51,41 @@ impl ShardRecorder {
         Losses { lost: lost + self.writes.lost, conflicting, at_risk: older + newer }
     }
 
+    /// Returns the most writes that were lost in a single change of log.
+    pub(in super::super) fn largest_loss(&self) -> u64 {
+        self.undisputed_log.largest().min(self.undisputed_losses.0 + self.writes.lost)
+    }
+
+    /// Records an acknowledged write that reached no log, so that no master can restore it.
+    pub(super) fn lose_unlogged_write(&mut self) {
+        self.writes.lost += 1;
+        self.history.losses.lose(None, 1);
+        self.undisputed_log.lose(None, 1);
+    }
+
+    /// Gives each failover the writes that it has lost, and those that it has put at risk.
+    fn update_failovers(&mut self, records: &mut Records) {
+        let current = &self.history.losses;
+        let is_newly_settled = !self.is_disputed && !self.undisputed_log.is_clone_of(current);
+        if !is_newly_settled && self.reported_log.is_clone_of(current) {
+            return;
+        }
+        if is_newly_settled {
+            self.undisputed_log = current.clone();
+        }
+        self.reported_log = current.clone();
+        for (at, writes) in current.of_failovers() {
+            let lost = self.undisputed_log.of_failovers().find(|(other, _)| *other == at).map_or(0, |(_, lost)| lost);
+            records.set_losses(self.shard, at, lost, writes.saturating_sub(lost));
+        }
+    }
+
     pub(in super::super) fn set_outranked(&mut self, machine: MachineId, is_outranked: bool) {
         self.outranked = self.outranked & !(1 << machine.index()) | u32::from(is_outranked) << machine.index();
     }
 
     /// Follows a change of the masters or of the history. A dispute lasts until the surviving log's master is the only one.
-    pub(in super::super) fn update_losses(&mut self, may_change_masters: bool) {
+    pub(in super::super) fn update_losses(&mut self, may_change_masters: bool, records: &mut Records) {
         if may_change_masters {
             let is_settled = || self.nodes.newest_master().is_some_and(|master| Some(master) == self.history.leader());
             self.is_disputed = self.nodes.is_dual() || self.is_disputed && (self.outranked != 0 || !is_settled());
@@ -63,6 +93,7 @@ impl ShardRecorder {
         if !self.is_disputed {
             self.undisputed_losses = self.history.lost();
         }
+        self.update_failovers(records);
         let lost = self.undisputed_losses.0 + self.writes.lost;
         if let writes @ 1.. = lost.saturating_sub(std::mem::replace(&mut self.known_lost, lost)) {
             let loss = DataLoss { from: self.now, until: self.now, writes };

@@ -19,7 +19,7 @@ impl ShardRecorder {
         self.now = at;
         self.operations.note(at, machine, note);
         self.apply_note(at, machine, note, records);
-        self.update_losses(note.is_key_event());
+        self.update_losses(note.is_key_event(), records);
         if let Note::Finished { key: own_value::KEY, .. } | Note::Produced { key: own_value::KEY, .. } = note {
             self.update_operations();
         }
@@ -40,14 +40,11 @@ impl ShardRecorder {
                 } else if kind == OpKind::Read {
                     self.read_finished(id, outcome, version);
                 } else {
-                    self.write_finished(id, kind, key, outcome, version, records);
+                    self.write_finished(id, kind, key, outcome, version);
                 }
             }
-            Note::Produced { key, id, version } => {
-                self.writes.lost += u64::from(version.is_none());
-                self.lost_now +=
-                    u64::from(version.is_none_or(|version| self.history.written(id, self.item(id, key), version)));
-            }
+            Note::Produced { key, id, version: Some(version) } => self.history.written(id, self.item(id, key), version),
+            Note::Produced { version: None, .. } => self.lose_unlogged_write(),
             Note::Acknowledged { id, .. } if id.is_probe => {
                 self.acts_as_master(at, machine);
                 let by = self.data_index(machine).map_or(machine, |node| self.nodes.serves_for(node));
@@ -300,11 +297,11 @@ impl ShardRecorder {
         if self.has_sentinels {
             self.promotions.set_newest(machine, epoch);
         }
-        let lost = self.history.promoted((machine, epoch), base, inherited, self.by_epoch && !self.has_sentinels);
+        let changes_log =
+            self.history.promoted((machine, epoch), base, inherited, self.by_epoch && !self.has_sentinels);
         self.nodes.became_master(at, node, epoch);
-        let lost = self.record_loss(lost);
         if epoch > 1 {
-            self.record_failover(&promotion, lost, records);
+            self.record_failover(&promotion, changes_log, records);
         }
     }
 
@@ -315,39 +312,31 @@ impl ShardRecorder {
         let Some(node) = self.data_index(to).filter(|node| was_current && self.nodes.is_master(*node)) else { return };
         let promotion = self.promotions.became_master(at, node, to, epoch, self.groups.count());
         self.promotions.set_newest(to, epoch);
-        let lost = self.history.revert_to(to, epoch);
-        let lost = self.record_loss(lost);
-        self.record_failover(&promotion, lost, records);
+        let changes_log = self.history.revert_to(to, epoch);
+        self.record_failover(&promotion, changes_log, records);
     }
 
     /// Records a promotion as a failover, unless the same node was master before.
-    fn record_failover(&self, promotion: &Promotion, lost: u64, records: &mut Records) {
+    fn record_failover(&mut self, promotion: &Promotion, changes_log: bool, records: &mut Records) {
         let Promotion { at, epoch, from, to, planned, .. } = *promotion;
         if from.is_none_or(|from| from == to) {
             return;
         }
+        if changes_log {
+            self.history.losses.set_failover(at);
+        }
         let shard = self.shard;
-        records.record_failover(Failover { shard, at, epoch, from, to, planned, outage: None, lost });
+        records.record_failover(Failover { shard, at, epoch, from, to, planned, outage: None, lost: 0, at_risk: 0 });
         if let Some(open) = &self.open {
             let since = self.related_since(open.outage.fault_at, open.outage.started);
             records.link_failovers(shard, open.number, since, at);
         }
     }
 
-    /// Records the writes lost by a change of the surviving log, if there was one, and returns their number.
-    pub(super) fn record_loss(&mut self, lost_writes: Option<u64>) -> u64 {
-        if let Some(lost) = lost_writes {
-            self.worst_loss = self.worst_loss.max(self.lost_now);
-            self.lost_now = lost;
-        }
-        lost_writes.unwrap_or(0)
-    }
-
     /// Switches to the remaining master's log when one of two masters has stopped.
     pub(super) fn choose_surviving_log(&mut self) {
         if let (false, Some((master, epoch))) = (self.by_epoch, self.nodes.newest_master()) {
-            let lost = self.history.revert_to(master, epoch);
-            self.record_loss(lost);
+            self.history.revert_to(master, epoch);
         }
     }
 
@@ -392,15 +381,7 @@ impl ShardRecorder {
         }
     }
 
-    fn write_finished(
-        &mut self,
-        id: RequestId,
-        kind: OpKind,
-        key: u8,
-        outcome: Outcome,
-        version: Pos,
-        records: &mut Records,
-    ) {
+    fn write_finished(&mut self, id: RequestId, kind: OpKind, key: u8, outcome: Outcome, version: Pos) {
         match outcome {
             Outcome::Done => self.writes.acked += 1,
             Outcome::Failed => self.writes.failed += 1,
@@ -413,10 +394,7 @@ impl ShardRecorder {
         }
         self.answered(id, WRITES);
         self.writes.by_stale_holders += u64::from(self.history.is_by_stale_holder(id, version));
-        if self.history.written(id, self.item(id, key), version) {
-            self.lost_now += 1;
-            records.attribute_loss(self.shard, self.history.leader());
-        }
+        self.history.written(id, self.item(id, key), version);
     }
 }
 

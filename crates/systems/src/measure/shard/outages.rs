@@ -74,8 +74,7 @@ impl ShardRecorder {
             _ => self.parts[machine.index()] == Part::Storage,
         };
         if is_last {
-            let lost = self.history.wiped();
-            self.record_loss(lost);
+            self.history.wiped();
         }
     }
 
