@@ -52,7 +52,7 @@ fn run_prints_its_metrics_as_json() {
     assert_eq!((&run["seed"], &run["until_us"]), (&Value::from(1), &Value::from(60_000_000)));
     let hash = run["trace_hash"].as_str().unwrap();
     assert!(hash.len() == 16 && hash.bytes().all(|digit| digit.is_ascii_hexdigit()), "{hash}");
-    for share in ["time", "time_reads", "requests", "reads", "writes"] {
+    for share in ["time", "requests", "reads", "writes"] {
         let share = run["availability"][share].as_f64().unwrap();
         assert!((0.5..1.0).contains(&share), "{share}");
     }
@@ -205,8 +205,8 @@ fn a_study_runs_many_seeds_and_summarizes_them() {
         let single = json(&["run", "crash", "--seed", &seed, "--json"]);
         assert_eq!(run["trace_hash"], single["trace_hash"], "the same run as 'halab run' with that seed");
         assert_eq!(run["writes"], single["writes"]);
-        assert_eq!(run["outages_us"][0], single["incidents"][0]["outage_us"]);
-        assert_eq!(run["phases_us"][0], single["incidents"][0]["phases_us"]);
+        assert_eq!(run["probes"]["outages_us"][0], single["incidents"][0]["outage_us"]);
+        assert_eq!(run["probes"]["phases_us"][0], single["incidents"][0]["phases_us"]);
         let election = &run["elections"][0];
         assert_eq!(election["started_at_us"], single["incidents"][0]["fault_at_us"], "since the master crashed");
         assert!(election["elected_at_us"].as_u64() > election["started_at_us"].as_u64());

@@ -166,7 +166,7 @@ fn an_objective_that_the_requests_miss_is_missed_with_or_without_the_probe() {
         let mut document = document(&pool(&json!({ "retries": null })), &[(5, "process_crash", &json!({ "node": 0 }))]);
         document["clients"]["canary_us"] = probe_us;
         let (text, report) = halab(&["run"], "objective-missed", &document);
-        assert_eq!(report["downtime_us"], 0, "the probe sees no outage");
+        assert_eq!(report["probes"]["downtime_us"], 0, "the probe sees no outage");
         assert!(text.contains("available: missed; recovery within 10 s: kept"), "{text}");
         assert_eq!(report["objective"]["results"], json!({ "availability": "missed", "rto": "kept", "rpo": "kept" }));
         let (text, study) = halab(&["study", "--runs", "3"], "objective-missed", &document);

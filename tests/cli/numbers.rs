@@ -63,3 +63,41 @@ fn writes_that_a_later_master_has_are_lost_in_no_line() {
         assert_eq!(run["objective"]["results"]["rpo"], if lost == 0 { "kept" } else { "missed" });
     }
 }
+
+#[test]
+fn json_studies_and_comparisons_have_the_numbers_of_the_report() {
+    let run = output(&["run", "gray-node"]);
+    assert_eq!((number(&run["availability"]["time"]) * 1e3) as u64, 852);
+    assert_eq!((number(&run["probes"]["availability"]) * 1e3) as u64, 569);
+    for name in ["gray-node", "split-brain-prevented", "two-cities"] {
+        let (run, study) = (output(&["run", name]), output(&["study", name, "--runs", "1"]));
+        let downtime_us = &run["service_incidents"][0]["unavailable_us"];
+        assert_eq!(
+            [&run["downtime_us"], &run["mttr_us"], &study["runs"][0]["downtime_us"]],
+            [downtime_us; 3],
+            "{name}"
+        );
+        assert_eq!([&run["availability"]["time"], &study["runs"][0]["availability"]], [&run["run_availability"]; 2]);
+        assert_eq!(study["runs"][0]["outages_us"], json!([run["achieved_recovery_us"]]), "{name}");
+    }
+    let side = &output(&["compare", "gray-node", "crash", "--runs", "1"])["worlds"][0]["a"];
+    assert!(
+        side["downtime_us"] == side["unavailable_us"] && side["downtime_us"] != side["probes"]["downtime_us"],
+        "{side}"
+    );
+}
+
+#[test]
+fn studies_and_comparisons_list_writes_at_risk_apart() {
+    let path =
+        scenario("at-risk", "database: redis\nuntil: 50s\nevents: [5s: partition B C sentinels clients2 | A clients1]");
+    let (run, study) = (output(&["run", &path]), output(&["study", &path, "--runs", "1"]));
+    assert!(run["writes"]["lost"] == 0 && run["achieved_loss"] == 0 && run["failovers"][0]["lost"] == 0, "{run}");
+    assert!(number(&run["writes_at_risk"]) > 0.0 && run["failovers"][0]["at_risk"] == run["writes_at_risk"], "{run}");
+    assert_eq!(
+        [&study["runs"][0]["writes"], &study["runs"][0]["writes_at_risk"]],
+        [&run["writes"], &run["writes_at_risk"]]
+    );
+    let side = &output(&["compare", &path, "crash", "--runs", "1"])["worlds"][0]["a"];
+    assert!(side["lost_writes"] == 0 && number(&side["writes_at_risk"]) > 0.0, "{side}");
+}

@@ -119,7 +119,10 @@ fn times_of_days_and_years_are_accepted() {
             "database: {{product: orchestrator, rpl_semi_sync_master_enabled: true, rpl_semi_sync_master_timeout: {timeout}}}\n\
              events: [10s: kill B C]\nuntil: 60s"
         );
-        assert!(run("years.yaml", &text, &[]).0["downtime_us"].as_u64().unwrap() > 45_000_000, "writes keep waiting");
+        assert!(
+            run("years.yaml", &text, &[]).0["probes"]["downtime_us"].as_u64().unwrap() > 45_000_000,
+            "writes keep waiting"
+        );
     }
 }
 

@@ -66,7 +66,7 @@ fn outcome(name: &str, database: &str, events: &str) -> (Vec<Value>, f64, bool) 
     let yaml = file(&format!("{name}.yaml"), &format!("database: {database}\nevents: [{events}]\nuntil: 60s"));
     let report: Value = serde_json::from_slice(&halab(&["run", "--json", &yaml]).stdout).unwrap();
     let masters = report["failovers"].as_array().unwrap().iter().map(|failover| failover["to"].clone());
-    (masters.collect(), report["downtime_us"].as_f64().unwrap() / 1e6, report["writes"]["lost"] != 0)
+    (masters.collect(), report["probes"]["downtime_us"].as_f64().unwrap() / 1e6, report["writes"]["lost"] != 0)
 }
 
 #[test]

@@ -6,11 +6,11 @@ use serde_json::{Value, json};
 use super::file;
 
 #[test]
-fn a_degraded_run_reports_its_share_and_keeps_the_outage_fields() {
+fn a_degraded_run_reports_its_share_and_that_of_the_probes() {
     let json = prints(&["run", "split-brain-prevented", "--until", "20s", "--json"]);
     let run: Value = serde_json::from_str(&json).expect("JSON");
     assert_eq!((&run["status"]["level"], &run["status"]["degradation"]), (&json!("degraded"), &json!("client_groups")));
-    assert_eq!(run["availability"]["time"], 0.5);
+    assert_eq!(run["probes"]["availability"], 0.5);
     assert!((0.68..0.76).contains(&run["run_availability"].as_f64().unwrap()), "{}", run["run_availability"]);
     assert_eq!(run["service_incidents"][0]["outages"], json!([0]));
     let text = prints(&["run", "split-brain-prevented", "--until", "20s"]);

@@ -110,8 +110,8 @@ fn a_run_lists_the_moves_and_the_split_brain_of_the_virtual_ip() {
 fn a_shortage_is_no_failover_and_is_predicted_by_the_share_that_fails() {
     let path = file("shortage.yaml", SHORT);
     let run = report(&["run", &path]);
-    assert_eq!((&run["failovers"], &run["mttr_by_us"]["failover"]), (&json!([]), &Value::Null));
-    assert!(run["mttr_by_us"]["rerouting"].is_u64());
+    assert_eq!((&run["failovers"], &run["probes"]["mttr_by_us"]["failover"]), (&json!([]), &Value::Null));
+    assert!(run["probes"]["mttr_by_us"]["rerouting"].is_u64());
     let prediction = report(&["predict", &path]);
     let apps = number(&entry(&prediction["series"], "part", "apps")["unavailability"]);
     assert_near(apps, 3.0 * MACHINE_DOWN * 0.2, 0.05);

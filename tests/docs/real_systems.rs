@@ -75,7 +75,7 @@ impl Sample {
 fn simulate(arguments: &[&str]) -> Sample {
     let printed: Value = serde_json::from_str(&cli::prints(&[arguments, &["--json"]].concat())).expect("JSON");
     let us = |time: &Value| time.as_f64().expect("the service comes back");
-    let outage_ms = |run: &Value| match run["outages_us"].as_array() {
+    let outage_ms = |run: &Value| match run["probes"]["outages_us"].as_array() {
         // A study splits an outage in two if a write that was in flight still succeeds.
         Some(outages) => outages.iter().map(us).sum::<f64>() / 1_000.0,
         None => us(&run["outage_us"]) / 1_000.0,

@@ -51,26 +51,24 @@ pub struct Comparison {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SideResult {
-    /// The total downtime, including an ongoing outage.
+    /// The downtime, including that of an ongoing incident.
     pub downtime_us: Micros,
-    /// The duration of the longest outage, or 0 if there was none.
-    pub longest_outage_us: Micros,
-    /// The downtime of the users' requests. The two fields above are measured by probes.
-    #[serde(default)]
-    pub unavailable_us: Micros,
     /// The downtime of the worst incident.
-    #[serde(default)]
     pub worst_incident_us: Micros,
-    /// The duration of the longest incident.
-    #[serde(default)]
+    /// The length of the longest incident, or 0 if there was none.
     pub longest_incident_us: Micros,
+    /// The total length of the probes' outages.
+    pub probe_downtime_us: Micros,
+    /// The length of the probes' longest outage, or 0 if there was none.
+    pub longest_probe_outage_us: Micros,
     /// The users' requests that weren't served within the client timeout.
-    #[serde(default)]
     pub failed_requests: u64,
-    /// Whether the service was down at the end.
+    /// Whether an incident was ongoing at the end.
     pub open: bool,
     /// Acknowledged writes that were lost.
     pub lost: u64,
+    /// Acknowledged writes about which two masters disagreed at the end.
+    pub at_risk: u64,
     /// Requests that failed after all retries, including operations on `x`.
     pub unserved: u64,
     /// The median and 99th percentile latency of writes, or of reads if there are no writes.
@@ -189,23 +187,19 @@ pub(super) fn simulate(scenario: &Scenario, until: SimTime) -> (Run, MetricsReco
 fn measure(scenario: &Scenario, until_us: Micros) -> SideResult {
     let until = SimTime::from_us(until_us);
     let (_, recorder) = simulate(scenario, until);
-    let (metrics, of_users) = (recorder.metrics(until), recorder.user_metrics(until));
+    let (metrics, incidents) = (recorder.metrics(until), recorder.service_incidents(until));
     let [write_response_us, read_response_us] = [metrics.write_response, metrics.read_response]
         .map(|response| response.map(|Response { median_us, p99_us }| [median_us, p99_us]));
     SideResult {
         downtime_us: metrics.downtime_us,
-        longest_outage_us: metrics.achieved_recovery_us.unwrap_or(0),
-        unavailable_us: of_users.downtime_us,
-        worst_incident_us: recorder
-            .service_incidents(until)
-            .iter()
-            .map(|incident| incident.unavailable_us)
-            .max()
-            .unwrap_or(0),
-        longest_incident_us: of_users.achieved_recovery_us.unwrap_or(0),
+        worst_incident_us: incidents.iter().map(|incident| incident.unavailable_us).max().unwrap_or(0),
+        longest_incident_us: metrics.achieved_recovery_us.unwrap_or(0),
+        probe_downtime_us: metrics.probes.downtime_us,
+        longest_probe_outage_us: metrics.probes.longest_outage_us.unwrap_or(0),
         failed_requests: recorder.failed_requests(until),
-        open: recorder.outages().iter().any(|outage| outage.open()),
+        open: incidents.last().is_some_and(|incident| incident.ended.is_none()),
         lost: metrics.writes.lost,
+        at_risk: metrics.writes.at_risk,
         unserved: metrics.writes.failed + metrics.writes.unknown + metrics.reads.failed,
         response_us: write_response_us.or(read_response_us),
         write_response_us,
@@ -255,7 +249,7 @@ mod tests {
     fn different_seeds_give_different_outages() {
         let sides = [built_in("crash"), built_in("crash")];
         let results = Comparison { sides, seed: 1, runs: 30, until_us: 30_000_000 }.run(2);
-        let lengths: BTreeSet<_> = results.iter().map(|result| result.sides[0].longest_outage_us).collect();
+        let lengths: BTreeSet<_> = results.iter().map(|result| result.sides[0].longest_incident_us).collect();
         assert!(lengths.len() > 20, "{lengths:?}");
         let (min, max) = (lengths.first().expect("not empty"), lengths.last().expect("not empty"));
         assert!(max - min > 700_000, "crashes hit every heartbeat phase: {min} to {max}");

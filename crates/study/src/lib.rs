@@ -38,7 +38,7 @@ pub use incremental::IncrementalJob;
 pub use job::{Job, JobResult, MergedResults, RUNS_PER_JOB, RejectedResult, Scheduler, Task, WorkerMessage};
 pub use progress::{Progress, time_left};
 use runs::MAX_SEED;
-pub use runs::{Outage, RunResult, Study};
+pub use runs::{EndedProbeOutage, Outage, RunResult, Study};
 pub use summary::{QUANTILES, Summary};
 
 pub use ha_lab_years as years;

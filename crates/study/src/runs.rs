@@ -6,7 +6,7 @@ use ha_lab_engine::scenario::{Objective, Run, Scenario};
 use ha_lab_sim::{Micros, SimTime, TraceHash};
 use ha_lab_systems::ha::limits::Limit;
 use ha_lab_systems::measure::{
-    self, Attainments, Elections, Losses, Metrics, MetricsRecorder, Phases, Reads, Remedy, Responses, ServiceIncident,
+    self, Attainments, Elections, Metrics, MetricsRecorder, Phases, Reads, Remedy, Responses, ServiceIncident, Share,
     Writes,
 };
 use ha_lab_systems::sort;
@@ -28,9 +28,20 @@ pub struct Study {
     pub until: SimTime,
 }
 
-/// An outage that has ended.
+/// An incident that has ended, as the run's report lists it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Outage {
+    /// The incident's length.
+    pub length_us: Micros,
+    /// The incident's downtime, in which degraded time counts by the share of the requests that failed.
+    pub downtime_us: Micros,
+    /// What ended the incident.
+    pub remedy: Remedy,
+}
+
+/// An outage of the probes that has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct EndedProbeOutage {
     /// The outage's duration.
     pub length_us: Micros,
     /// What ended the outage.
@@ -44,16 +55,18 @@ pub struct Outage {
 pub struct RunResult {
     /// The run's seed.
     pub seed: u64,
-    /// The outages that ended during the run.
+    /// The availability of the run, in microseconds of measured time.
+    pub availability: Option<Share>,
+    /// The downtime of the run.
+    pub downtime_us: Micros,
+    /// The incidents that ended during the run.
     pub outages: Vec<Outage>,
-    /// Whether an outage was ongoing at the end.
+    /// Whether an incident was ongoing at the end.
     pub open: bool,
-    /// The users' incidents, each with what ended it. The two fields above are measured by probes.
-    #[doc(hidden)]
-    pub incidents: Vec<(ServiceIncident, Option<Remedy>)>,
-    /// The writes that were lost, apart from those that are only at risk.
-    #[doc(hidden)]
-    pub losses: Losses,
+    /// The length of that incident so far.
+    pub open_us: Option<Micros>,
+    /// The outages of the probes that ended during the run.
+    pub probe_outages: Vec<EndedProbeOutage>,
     /// The run's elections.
     pub elections: Vec<ha_lab_systems::measure::Election>,
     /// The write counts.
@@ -92,17 +105,24 @@ impl Study {
         let (hash, (recorder, elections)) = sinks;
         let finished = |outage: &measure::ProbeOutage| {
             let length_us = outage.outage_us(self.until);
-            Some(Outage { length_us, remedy: outage.remedy?, phases: outage.phases })
+            Some(EndedProbeOutage { length_us, remedy: outage.remedy?, phases: outage.phases })
         };
-        let with_remedy = |incident: ServiceIncident| (incident, incident.ended.map(|_| recorder.remedy_of(&incident)));
-        let Metrics { writes, reads, .. } = recorder.metrics(self.until);
+        let ended = |incident: &ServiceIncident| {
+            let (length_us, downtime_us) = (incident.failing_us(), incident.unavailable_us);
+            incident.ended.map(|_| Outage { length_us, downtime_us, remedy: recorder.remedy_of(incident) })
+        };
+        let incidents = recorder.service_incidents(self.until);
+        let open_us = incidents.last().filter(|last| last.ended.is_none()).map(ServiceIncident::failing_us);
+        let Metrics { availability, downtime_us, writes, reads, .. } = recorder.metrics(self.until);
         let Objective { availability_ppm, rto_us, rpo_writes } = scenario.objective;
         RunResult {
             seed,
-            outages: recorder.outages().iter().filter_map(|outage| finished(outage)).collect(),
-            open: recorder.outages().iter().any(|outage| outage.open()),
-            incidents: recorder.service_incidents(self.until).into_iter().map(with_remedy).collect(),
-            losses: recorder.losses(),
+            availability: availability.time,
+            downtime_us,
+            outages: incidents.iter().filter_map(ended).collect(),
+            open: open_us.is_some(),
+            open_us,
+            probe_outages: recorder.outages().iter().filter_map(|outage| finished(outage)).collect(),
             elections: elections.list().to_vec(),
             writes,
             reads,

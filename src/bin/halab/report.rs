@@ -15,8 +15,8 @@ use ha_lab_sim::{Event, MachineId, Micros, SimTime};
 use ha_lab_study::virtual_ip::VipRecorder;
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::measure::{
-    Attainments, Cause, Failover, Metrics, MetricsRecorder, Phases, ProbeOutage, Reads, Remedy, Response, Share,
-    SplitBrain, Writes,
+    Attainments, Cause, Failover, MeansByRemedy, Metrics, MetricsRecorder, Phases, ProbeMetrics, ProbeOutage, Reads,
+    Remedy, Response, Share, SplitBrain, Writes,
 };
 use ha_lab_text::Names;
 use serde_json::{Value, json};
@@ -109,15 +109,30 @@ pub fn latency_json(response: Option<Response>) -> Value {
     response.map_or(Value::Null, |response| json!({ "median": response.median_us, "p99": response.p99_us }))
 }
 
+fn means_json(by: MeansByRemedy) -> Value {
+    json!({ "failover": by.failover_us, "planned": by.planned_us, "repair": by.repair_us, "rerouting": by.rerouting_us })
+}
+
+fn probes_json(probes: &ProbeMetrics) -> Value {
+    json!({
+        "availability": probes.availability.map(Share::fraction),
+        "availability_reads": probes.availability_reads.map(Share::fraction),
+        "nines": probes.availability.and_then(Share::nines),
+        "downtime_us": probes.downtime_us,
+        "downtime_reads_us": probes.downtime_reads_us,
+        "partial_us": probes.partial_us,
+        "any_down_us": probes.any_down_us,
+        "longest_outage_us": probes.longest_outage_us,
+        "mttf_us": probes.mttf_us,
+        "mttr_us": probes.mttr_us,
+        "mttr_by_us": means_json(probes.mttr_by),
+        "mttd_us": probes.mttd_us,
+    })
+}
+
 impl Report<'_> {
     fn machine(&self, machine: MachineId) -> String {
         self.names.identifier(machine)
-    }
-
-    /// Returns the writes, without counting those as lost that are only at risk.
-    fn writes(&self) -> Writes {
-        let losses = self.recorder.losses();
-        Writes { lost: losses.lost, conflicting: losses.conflicting, ..self.recorder.metrics(self.until).writes }
     }
 
     pub fn json(&self) -> Value {
@@ -134,24 +149,21 @@ impl Report<'_> {
             "events": self.events,
             "availability": {
                 "time": share(availability.time),
-                "time_reads": share(availability.time_reads),
                 "requests": share(availability.requests),
                 "reads": share(availability.reads),
                 "writes": share(availability.writes),
             },
             "status": status::status_json(self.recorder.status(self.until)),
-            "run_availability": share(self.recorder.run_availability(self.until)),
+            "run_availability": share(availability.time),
             "late_requests": self.recorder.late_requests(),
             "service_incidents": status::incidents_json(self.recorder, self.until),
             "nines": metrics.nines(),
             "downtime_us": metrics.downtime_us,
-            "downtime_reads_us": metrics.downtime_reads_us,
-            "partial_us": metrics.partial_us,
             "incidents": self.recorder.outages().iter().map(|outage| self.outage(outage)).collect::<Vec<_>>(),
             "failovers": self.recorder.failovers().iter().map(|failover| self.failover(failover)).collect::<Vec<_>>(),
             "split_brains": self.recorder.split_brains().iter().map(|split| self.split(split)).collect::<Vec<_>>(),
             "split_brain_us": metrics.split_brain_us,
-            "writes": writes_json(&self.writes()),
+            "writes": writes_json(&metrics.writes),
             "reads": reads_json(&metrics.reads),
             "response_us": {
                 "writes": latency_json(metrics.write_response),
@@ -159,13 +171,8 @@ impl Report<'_> {
             },
             "mttf_us": metrics.mttf_us,
             "mttr_us": metrics.mttr_us,
-            "mttr_by_us": {
-                "failover": metrics.mttr_by.failover_us,
-                "planned": metrics.mttr_by.planned_us,
-                "repair": metrics.mttr_by.repair_us,
-                "rerouting": metrics.mttr_by.rerouting_us,
-            },
-            "mttd_us": metrics.mttd_us,
+            "mttr_by_us": means_json(metrics.mttr_by),
+            "probes": probes_json(&metrics.probes),
             "achieved_recovery_us": metrics.achieved_recovery_us,
             "achieved_loss": metrics.achieved_loss,
             "objective": objective::run_json(&self.scenario.objective, self.attainments()),
@@ -181,7 +188,7 @@ impl Report<'_> {
                 "why": ha_lab_text::event(ha_lab_text::Lang::En, note, self.names),
             }))).collect::<Vec<_>>(),
         });
-        report["writes_at_risk"] = self.recorder.losses().at_risk.into();
+        report["writes_at_risk"] = metrics.writes.at_risk.into();
         report["operations"] = self.operations_json().into();
         report["applied"] = self.done().map(|applied| self.action_json(applied)).collect();
         if self.asks_why {
@@ -200,7 +207,6 @@ impl Report<'_> {
         crate::evidence::add_to(&mut report, self.scenario);
         if self.run.shape().is_managed() {
             report["shards"] = json!(self.recorder.shards());
-            report["any_down_us"] = json!(metrics.any_down_us);
             report["stale_holders"] = json!(metrics.stale_holders);
             report["writes"]["by_stale_holders"] = json!(metrics.writes.by_stale_holders);
         }

@@ -74,9 +74,8 @@ pub fn print(recorder: &MetricsRecorder, scenario: &Scenario, now: SimTime, out:
     let guessed = (guessed > 0)
         .then(|| tr!("{guessed} overdue at the end count as failed", "结束时逾期未响应的 {guessed} 个按失败计"));
     row(out, heading, &clauses([text].into_iter().chain(served).chain(late).chain(guessed)))?;
-    let incidents = recorder.latest_incident(now).map_or(0, |incident| incident.number);
-    let metrics = recorder.user_metrics(now);
-    let by = metrics.mttr_by;
+    let metrics = recorder.metrics(now);
+    let (incidents, by) = (metrics.incidents, metrics.mttr_by);
     let means = [
         (pick("time to failure", "无故障时间"), metrics.mttf_us),
         (pick("failover", "故障转移耗时"), by.failover_us),
@@ -88,7 +87,7 @@ pub fn print(recorder: &MetricsRecorder, scenario: &Scenario, now: SimTime, out:
         .iter()
         .filter_map(|(label, us)| Some(tr!("mean {label} {}", "平均{label} {}", i18n::duration(lang(), (*us)?))));
     let of_incidents: u64 = recorder.service_incidents(now).iter().map(|incident| incident.unavailable_us).sum();
-    let downtime = match of_incidents {
+    let downtime = match metrics.downtime_us {
         0 => i18n::length(lang(), 0),
         us => i18n::duration(lang(), us),
     };
@@ -102,8 +101,8 @@ pub fn print(recorder: &MetricsRecorder, scenario: &Scenario, now: SimTime, out:
             out,
             "",
             &tr!(
-                "The availability also counts {time} for failures that were too few for an incident.",
-                "可用性还计入了 {time}：这些失败太少，不构成事故。"
+                "It includes {time} for failures that were too few for an incident.",
+                "其中 {time}来自零星的失败，它们不构成事故。"
             ),
         )?;
     }

@@ -82,7 +82,7 @@ fn run(step: &Step) -> (String, Metrics) {
         }
     }
     let master = current_master(player.world()).expect("there is a master");
-    (short_name(player.world().config().layout.part(master)), player.metrics_recorder().metrics(player.now()))
+    (short_name(player.world().config().layout.part(master)), player.metrics_recorder().strict_metrics(player.now()))
 }
 
 #[test]
@@ -99,10 +99,10 @@ fn each_program_does_what_the_text_says_in_javascript_and_in_python() {
         ["B", "B", "B", "A", "C"]
     );
     assert!(partitioned.1.writes.lost > 0 && partitioned.1.split_brains == 1, "a broken cable: {partitioned:?}");
-    assert_eq!((two_observers.1.writes.lost, two_observers.1.outages), (0, 0));
+    assert_eq!((two_observers.1.writes.lost, two_observers.1.probes.outages), (0, 0));
 
     let mut article = Player::new(parse(preset("cluster-article").unwrap().json).unwrap());
     article.seek(SimTime::from_us(END_US));
-    assert_eq!(killed.1.downtime_us, article.metrics_recorder().metrics(article.now()).downtime_us);
-    assert!(stopped.0 != "A" && stopped.1.downtime_us < killed.1.downtime_us / 2, "{stopped:?}");
+    assert_eq!(killed.1.probes.downtime_us, article.metrics_recorder().probe_metrics(article.now()).downtime_us);
+    assert!(stopped.0 != "A" && stopped.1.probes.downtime_us < killed.1.probes.downtime_us / 2, "{stopped:?}");
 }

@@ -10,11 +10,11 @@ use crate::player::Player;
 /// A metric to compare.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Metric {
-    /// The fraction of time without an outage.
+    /// The availability of the run.
     Availability,
-    /// The total outage time.
+    /// The downtime.
     Downtime,
-    /// The longest outage.
+    /// The length of the longest incident.
     LongestOutage,
     /// The number of unplanned changes of master.
     Failovers,
@@ -22,6 +22,8 @@ pub enum Metric {
     SplitBrain,
     /// The number of acknowledged writes that were lost.
     LostWrites,
+    /// The number of acknowledged writes about which two masters disagree.
+    WritesAtRisk,
     /// Reads that missed an acknowledged write.
     StaleReads,
     /// Requests that failed, or were not answered in time.
@@ -115,13 +117,14 @@ type RowSpec = (Metric, bool, fn(&Metrics) -> Option<MetricValue>);
 pub fn side_by_side(metrics: [&Metrics; 2]) -> Vec<Row> {
     let time =
         |response: Option<Response>, pick: fn(Response) -> Micros| response.map(|times| MetricValue::Time(pick(times)));
-    let specs: [RowSpec; 9] = [
+    let specs: [RowSpec; 10] = [
         (Metric::Availability, true, |run| run.availability.time.map(MetricValue::Share)),
         (Metric::Downtime, true, |run| run.availability.time.map(|_| MetricValue::Time(run.downtime_us))),
         (Metric::LongestOutage, false, |run| Some(MetricValue::Time(run.achieved_recovery_us.unwrap_or(0)))),
         (Metric::Failovers, false, |run| Some(MetricValue::Count(run.failovers.into()))),
         (Metric::SplitBrain, false, |run| Some(MetricValue::Time(run.split_brain_us))),
         (Metric::LostWrites, true, |run| Some(MetricValue::Count(run.writes.lost))),
+        (Metric::WritesAtRisk, false, |run| Some(MetricValue::Count(run.writes.at_risk))),
         (Metric::StaleReads, false, |run| Some(MetricValue::Count(run.reads.stale))),
         (Metric::Unserved, true, |run| {
             Some(MetricValue::Count(run.writes.failed + run.writes.unknown + run.reads.failed))
@@ -145,7 +148,7 @@ pub fn side_by_side(metrics: [&Metrics; 2]) -> Vec<Row> {
 
 /// Like [`side_by_side`], with the metrics that the status shows for two runs at their playheads.
 pub fn rows_of(runs: [&Player; 2]) -> Vec<Row> {
-    let mut rows = side_by_side(runs.map(|run| run.metrics_recorder().user_metrics(run.now())).each_ref());
+    let mut rows = side_by_side(runs.map(|run| run.metrics_recorder().metrics(run.now())).each_ref());
     for row in rows.iter_mut().filter(|row| row.measure == Metric::Unserved) {
         row.of = runs.map(|run| Some(MetricValue::Count(run.metrics_recorder().failed_requests(run.now()))));
     }

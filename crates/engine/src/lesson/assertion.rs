@@ -1,6 +1,7 @@
 //! A lesson's assertions about a run, checked by simulating it.
 //!
-//! An [`Assertion`] covers the metrics that the page shows, from the start of the run to the snapshot or a later time.
+//! An [`Assertion`] covers the run from its start to the snapshot or a later time. Its outages are those of the probes, and
+//! it counts writes at risk as lost.
 
 use ha_lab_sim::{Micros, SimTime, World};
 use ha_lab_systems::ha::Ha;
@@ -237,10 +238,10 @@ impl Metric {
             Share::of(served, served + failed).map(ObservedValue::Share)
         };
         Some(ObservedValue::Amount(match self {
-            Self::Outages => metrics.outages,
-            Self::LongestOutage => metrics.achieved_recovery_us.unwrap_or(0),
-            Self::Downtime => metrics.downtime_us,
-            Self::Availability => return metrics.availability.time.map(ObservedValue::Share),
+            Self::Outages => recorder.probe_metrics(now).outages,
+            Self::LongestOutage => recorder.probe_metrics(now).longest_outage_us.unwrap_or(0),
+            Self::Downtime => recorder.probe_metrics(now).downtime_us,
+            Self::Availability => return recorder.probe_metrics(now).availability.map(ObservedValue::Share),
             Self::Failovers => metrics.failovers.into(),
             Self::SplitBrains => metrics.split_brains.into(),
             Self::LostWrites => metrics.writes.lost,
@@ -351,7 +352,7 @@ impl Assertion {
 
     /// Like [`Self::judge`], for a run without a player. It has no [metrics of Raft](Metric::OF_RAFT).
     pub fn judge_run(&self, world: &World<Ha>, recorder: &MetricsRecorder, now: SimTime) -> Vec<Verdict> {
-        let metrics = recorder.metrics(now);
+        let metrics = recorder.strict_metrics(now);
         let has_probe = world.config().clients.probe_us.is_some();
         let judge = |condition: &Condition| {
             let (found, holds) = match *condition {

@@ -174,7 +174,7 @@ mod tests {
         let mut player = Player::new(parse(preset("crash").unwrap().json).unwrap());
         player.seek(at(40));
         let summary = Curve::of(player.metrics_recorder(), SimTime::ZERO, at(40)).dip().expect("the master has died");
-        assert_eq!((summary.us, summary.least), (player.metrics_recorder().metrics(at(40)).downtime_us, 0));
+        assert_eq!((summary.us, summary.least), (player.metrics_recorder().probe_metrics(at(40)).downtime_us, 0));
         assert!(!summary.is_open && summary.after_us >= 10 * SECOND, "{summary:?}");
     }
 

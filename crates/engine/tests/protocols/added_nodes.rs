@@ -48,7 +48,7 @@ fn a_standby_starts_empty_and_votes_once_it_has_caught_up() {
     wait(&mut player, 5);
     assert!(process(&player, d).data().unwrap().log_end().index > 0);
     assert_eq!((player.run().layout().voters().count(), player.run().layout().majority()), (4, 3));
-    assert_eq!(player.metrics().outages, 0);
+    assert_eq!(player.metrics().probes.outages, 0);
 }
 
 #[test]
@@ -126,7 +126,7 @@ fn the_past_stays_as_it_was() {
     wait(&mut player, 1);
     add(&mut player);
     wait(&mut player, 10);
-    assert_eq!(player.metrics().outages, 1);
+    assert_eq!(player.metrics().probes.outages, 1);
     player.seek(at);
     assert_eq!((player.hash(), player.run().layout().machines()), (hash, machines));
 }

@@ -50,7 +50,7 @@ impl Observed {
     }
 
     fn metrics(&self) -> Metrics {
-        self.recorder.metrics(self.until)
+        self.recorder.strict_metrics(self.until)
     }
 
     fn outages(&self) -> &[Rc<ProbeOutage>] {
@@ -253,7 +253,7 @@ fn a_fence_race_causes_more_downtime_than_the_cut_link() {
     };
     let power_cuts = race.trace.iter().filter(power_cuts).count();
     race.holds(power_cuts >= 6, "the nodes fence each other repeatedly");
-    race.holds(race.metrics().downtime_us > 30 * SECOND, "over 30 s of downtime");
+    race.holds(race.metrics().probes.downtime_us > 30 * SECOND, "over 30 s of downtime");
     race.holds(race.outages().iter().all(|outage| !outage.open()), "the outages end when the link is restored");
     race.holds(race.metrics().split_brains == 0, "no split brain");
 }
@@ -303,7 +303,7 @@ fn a_gray_failure_affects_clients_but_is_not_detected() {
     gray.holds(gray.count(|note| matches!(note, Note::Suspected { .. })) == 0, "no one suspects anything");
     gray.holds(gray.count(|note| matches!(note, Note::Health { up: false, .. })) == 0, "the health checks are green");
     gray.holds(gray.recorder.failovers().is_empty(), "no failover");
-    gray.holds(gray.metrics().downtime_us > 20 * SECOND, "over 20 s of downtime");
+    gray.holds(gray.metrics().probes.downtime_us > 20 * SECOND, "over 20 s of downtime");
 }
 
 #[test]
@@ -332,7 +332,7 @@ fn a_single_node_is_down_until_it_is_repaired() {
 #[ignore = "slow; ./dev ci runs it"]
 fn availability_settles_near_its_formula() {
     let random = built_in_run("random-failures");
-    let up = random.metrics().availability.time.expect("there is a probe").fraction();
+    let up = random.metrics().probes.availability.expect("there is a probe").fraction();
     // Booting, log replay and reconnecting add to the repair time of 7 s.
     let formula = 60.0 / (60.0 + 12.7);
     random.holds(random.outages().len() >= 30, "enough outages for a mean");
@@ -458,7 +458,10 @@ fn a_flapping_node_passes_health_checks_but_is_ejected_by_failed_requests() {
     pool.balancer.ejection = Some(Ejection::default());
     let watched = run("flapping with ejection", &watched);
     watched.holds(watched.count(|note| matches!(note, Note::Ejected { .. })) > 0, "five bad requests in a row");
-    watched.holds(2 * watched.metrics().downtime_us < flapping.metrics().downtime_us, "ejection halves the downtime");
+    watched.holds(
+        2 * watched.metrics().probes.downtime_us < flapping.metrics().probes.downtime_us,
+        "ejection halves the downtime",
+    );
 }
 
 #[test]

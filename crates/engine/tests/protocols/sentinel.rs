@@ -167,7 +167,7 @@ fn the_old_master_becomes_a_replica_and_its_writes_are_lost() {
     let replaced = |note: &Note| matches!(note, Note::SteppedDown { why: StepDown::Replaced, .. });
     let at = observed.notes.iter().find(|(.., note)| replaced(note)).expect("a Sentinel demotes the old master").0;
     assert!((48 * S..65 * S).contains(&at), "the demotion comes at least 8 s after the repair: {at}");
-    let data = observed.recorder.metrics(SimTime::from_us(90 * S)).writes;
+    let data = observed.recorder.strict_metrics(SimTime::from_us(90 * S)).writes;
     assert!(data.lost > 500, "the isolated master loses the writes it accepted: {data:?}");
 }
 
@@ -177,7 +177,7 @@ fn min_replicas_to_write_bounds_the_lost_writes() {
         r#"{ "/system/master_standby/decision/sentinels/min_replicas": { "to_write": 1, "max_lag_us": 5000000 } }"#,
     );
     let observed = cut_off(bounded);
-    let data = observed.recorder.metrics(SimTime::from_us(90 * S)).writes;
+    let data = observed.recorder.strict_metrics(SimTime::from_us(90 * S)).writes;
     let lost = data.lost;
     assert!((60..160).contains(&lost), "five to seven seconds of twenty writes each: {lost}");
     assert!(observed.notes.iter().any(|(.., note)| matches!(note, Note::ShortOfStandbys { on: true })));
@@ -236,7 +236,7 @@ fn an_old_master_that_restarts_is_a_second_master_but_no_failover() {
     let twice = [once.clone(), vec![(24, crash(Target::Node(0))), (25, restart(0))]].concat();
     for actions in [once, twice] {
         let observed = run(redis("{}"), 60, &actions);
-        let metrics = observed.recorder.metrics(SimTime::from_us(60 * S));
+        let metrics = observed.recorder.strict_metrics(SimTime::from_us(60 * S));
         assert_eq!(metrics.failovers, 1, "{:?}", observed.recorder.failovers());
         assert_eq!(metrics.writes.lost, observed.recorder.failovers()[0].lost);
         assert!(metrics.split_brains > 0);
@@ -252,7 +252,7 @@ fn promoting_a_stale_old_master_is_a_failover_that_loses_the_writes_of_its_succe
     assert_eq!((second.from, second.to), (Some(first.to), observed.run.layout().data[0]));
     // The attempt at 31 s finds no replica, and the next one comes twice the failover timeout later.
     assert!((70 * S..74 * S).contains(&second.at.us()) && second.epoch > first.epoch, "{second:?}");
-    let metrics = observed.recorder.metrics(SimTime::from_us(100 * S));
+    let metrics = observed.recorder.strict_metrics(SimTime::from_us(100 * S));
     assert!(second.lost > 100);
     assert_eq!([second.lost, metrics.writes.lost - first.lost], [acknowledged_by(&observed, 1); 2]);
     let outage = &observed.recorder.outages()[second.outage.expect("clients noticed")];

@@ -75,7 +75,7 @@ fn the_replay_loses_the_writes_that_the_finding_reports() {
         let mut recorder = MetricsRecorder::new(run.world().config());
         run.start(&mut recorder);
         run.run_until(SimTime::from_us(scenario.until_us), &mut recorder);
-        recorder.metrics(run.now()).writes.lost
+        recorder.strict_metrics(run.now()).writes.lost
     });
     assert_eq!(lost, [finding.runs[0].lost_writes, 0]);
     assert!(lost[0].abs_diff(WRITES_PER_SECOND * u64::from(LAG_S)) < 10, "{lost:?}");

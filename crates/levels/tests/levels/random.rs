@@ -117,7 +117,7 @@ fn the_last_solution_survives_faults_that_no_level_has() {
         let rest =
             format!("seed: {seed}\nclients: {{mean_gap: 100ms, timeout: 500ms, canary: off}}\nevents: [{events}]");
         let player = play(scenario(solution(8), &rest), 35);
-        let metrics = player.metrics();
+        let metrics = player.metrics_recorder().strict_metrics(player.now());
         assert_eq!(
             (player.violation(), metrics.writes.lost, metrics.split_brains, metrics.reads.stale),
             (None, 0, 0, 0),

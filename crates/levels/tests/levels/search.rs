@@ -92,7 +92,8 @@ fn a_found_run_shows_its_harm_in_the_player_and_spares_the_correct_program() {
         let programs = player.run().layout().data.iter().filter_map(|node| script::on(player.world(), *node));
         let serving = programs.filter(|program| program.serves).count();
         player.seek(SimTime::from_us(found.until_us));
-        let (metrics, call) = (player.metrics(), debugger::culprit(&player, &replay));
+        let (metrics, call) =
+            (player.metrics_recorder().strict_metrics(player.now()), debugger::culprit(&player, &replay));
         let shows = match replay.harm.as_ref().and_then(Harm::violation).expect(name) {
             "lost_writes" => metrics.writes.lost > 0,
             // A master that thaws can serve and step down in one instant.

@@ -200,7 +200,7 @@ impl Trial {
         }
         let lengths = incidents.iter().map(ha_lab_systems::measure::ServiceIncident::failing_us);
         let outage_us = (!is_open).then(|| lengths.max().unwrap_or(0));
-        Some(FaultImpact { outage_us, lost: self.recorder.metrics(self.run.now()).writes.lost })
+        Some(FaultImpact { outage_us, lost: self.recorder.lost() })
     }
 }
 

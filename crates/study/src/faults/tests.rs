@@ -89,7 +89,7 @@ fn a_replay_shows_what_was_measured() {
         assert_eq!(replay.validate(), Ok(()));
         let until = SimTime::from_us(replay.until_us);
         let (_, recorder) = simulate(&replay, until);
-        let (metrics, share) = (recorder.metrics(until), recorder.run_availability(until).expect("probes"));
+        let (metrics, share) = (recorder.strict_metrics(until), recorder.run_availability(until).expect("probes"));
         let failed = metrics.writes.failed + metrics.writes.unknown + metrics.reads.failed;
         let recovery_us = recorder.latest_incident(until).and_then(|incident| Some(incident.ended?.us() - run.at_us));
         let replayed = (share.all - share.good, failed, metrics.writes.lost, recovery_us);

@@ -173,7 +173,7 @@ impl Watch {
 
     fn record(&mut self) {
         let (recorder, now) = (&self.recorder.metrics, self.run.now());
-        let metrics = recorder.metrics(now);
+        let metrics = recorder.strict_metrics(now);
         let mut totals = Totals {
             writes: self.recorder.writes,
             takeovers: self.recorder.takeovers,

@@ -49,8 +49,8 @@ impl Observed {
     /// next are treated as independent. With several shards, the first one defines the cycles and the downtime of all
     /// counts, because they share machines.
     pub fn of(recorder: &MetricsRecorder, now: SimTime) -> Self {
-        let metrics = recorder.metrics(now);
-        let time = metrics.availability.time;
+        let metrics = recorder.probe_metrics(now);
+        let time = metrics.availability;
         let unavailability = time.map_or(0.0, |share| (share.all - share.good) as f64 / share.all as f64);
         let finished = || recorder.outages().iter().filter(|outage| !outage.open());
         let mut ended: Vec<_> =

@@ -71,7 +71,7 @@ fn observe(scenario: &Scenario, seed: u64) -> (Observed, MetricsRecorder) {
     loop {
         let until = SimTime::from_us(run.now().us() + STRIDE_US);
         run.run_until(until, &mut recorder);
-        if recorder.metrics(until).outages >= outages(scenario) {
+        if recorder.probe_metrics(until).outages >= outages(scenario) {
             return (Observed::of(&recorder, until), recorder);
         }
     }

@@ -41,11 +41,8 @@ pub(super) fn mean(sum_us: Micros, count: u64) -> Option<Micros> {
 /// Availability by several definitions. `None` means that there is no data for one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Availability {
-    /// Uptime divided by total time, both summed over all shards. It is measured for writes, or for reads if the
-    /// workload is read-only.
+    /// The availability of the run: the share of the requests that were served in time, averaged over the measured time.
     pub time: Option<Share>,
-    /// The same for reads.
-    pub time_reads: Option<Share>,
     /// Successful requests divided by finished requests.
     pub requests: Option<Share>,
     /// The same for reads.
@@ -65,6 +62,8 @@ pub struct Writes {
     pub unknown: u64,
     /// Acknowledged, but missing from the surviving log.
     pub lost: u64,
+    /// Acknowledged, but two masters disagree about them. They don't count as lost.
+    pub at_risk: u64,
     /// Lost writes that were acknowledged while another node was also master.
     pub conflicting: u64,
     /// Applied twice, because a client or a load balancer retried.
@@ -81,6 +80,7 @@ impl Writes {
             failed: self.failed + other.failed,
             unknown: self.unknown + other.unknown,
             lost: self.lost + other.lost,
+            at_risk: self.at_risk + other.at_risk,
             conflicting: self.conflicting + other.conflicting,
             repeated: self.repeated + other.repeated,
             by_stale_holders: self.by_stale_holders + other.by_stale_holders,
@@ -106,7 +106,7 @@ impl Reads {
     }
 }
 
-/// The mean length of completed outages, by what ended them. `None` without samples.
+/// The mean downtime of completed incidents or outages, by what ended them. `None` without samples.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct MeansByRemedy {
     /// Outages ended by an unplanned failover.
@@ -119,15 +119,16 @@ pub struct MeansByRemedy {
     pub rerouting_us: Option<Micros>,
 }
 
-/// All metrics at one instant. An outage in progress counts up to that instant.
+/// The metrics of the probes' outages, which know no degraded state. Lessons' claims and predictions use them.
 ///
 /// Each shard of a cluster is measured as a separate service, which is down when at least half of the client groups
-/// cannot use it. Times are means over the shards, that is, how long an average key was unavailable. Outages,
-/// failovers, split brains and requests are summed over the shards. A system that is not a cluster has one shard.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Metrics {
-    /// Availability.
-    pub availability: Availability,
+/// cannot use it. Times are means over the shards, that is, how long an average key was unavailable.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ProbeMetrics {
+    /// The share of the time without an outage. It is measured for writes, or for reads if the workload is read-only.
+    pub availability: Option<Share>,
+    /// The same for reads.
+    pub availability_reads: Option<Share>,
     /// Time in which at least half of the client groups were down, averaged over all shards.
     pub downtime_us: Micros,
     /// The same for reads.
@@ -138,14 +139,37 @@ pub struct Metrics {
     pub any_down_us: Micros,
     /// Outages of shards, including those in progress.
     pub outages: u64,
+    /// The length of the longest outage.
+    pub longest_outage_us: Option<Micros>,
     /// Mean time to failure: the uptime of all shards, divided by the number of outages.
     pub mttf_us: Option<Micros>,
     /// Mean time to repair: the mean length of completed outages.
     pub mttr_us: Option<Micros>,
-    /// The same by what ended the outage, since failovers, planned changes and repairs are not comparable.
+    /// The same by what ended the outage.
     pub mttr_by: MeansByRemedy,
     /// Mean time to detect: from the start of an outage to its detection, over the outages that were detected.
     pub mttd_us: Option<Micros>,
+}
+
+/// All metrics at one instant, as the report and the page show them. An incident in progress counts up to that instant.
+///
+/// Failovers, split brains and requests are summed over the shards of a cluster.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Metrics {
+    /// Availability.
+    pub availability: Availability,
+    /// The time for which the service was down, plus degraded time by the share of the requests that failed.
+    pub downtime_us: Micros,
+    /// The number of incidents, including one in progress.
+    pub incidents: u64,
+    /// Mean time to failure: the uptime, divided by the number of incidents.
+    pub mttf_us: Option<Micros>,
+    /// Mean time to repair: the mean downtime of completed incidents.
+    pub mttr_us: Option<Micros>,
+    /// The same by what ended the incident, since failovers, planned changes and repairs are not comparable.
+    pub mttr_by: MeansByRemedy,
+    /// What the probes' outages give instead of the values above.
+    pub probes: ProbeMetrics,
     /// The number of unplanned changes of master.
     pub failovers: u32,
     /// The number of planned changes of master.
@@ -166,7 +190,7 @@ pub struct Metrics {
     pub write_response: Option<Response>,
     /// The same for reads.
     pub read_response: Option<Response>,
-    /// The longest outage, for comparison with the recovery time objective.
+    /// The length of the longest incident, for comparison with the recovery time objective.
     pub achieved_recovery_us: Option<Micros>,
     /// The most writes lost in a single change of log, for comparison with the recovery point objective.
     pub achieved_loss: u64,

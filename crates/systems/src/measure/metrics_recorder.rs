@@ -16,7 +16,7 @@ use ha_lab_sim::{Event, Fault, MachineId, Micros, SimTime, Sink};
 
 use super::budget::Budget;
 use super::capped::Archive;
-use super::metrics::{Availability, MeansByRemedy, Metrics, Reads, Share, Writes, mean};
+use super::metrics::{Availability, MeansByRemedy, Metrics, ProbeMetrics, Reads, Share, Writes, mean};
 use super::nodes::NodeTally;
 use super::operations::Operation;
 use super::outage::ProbeOutage;
@@ -114,7 +114,7 @@ impl MetricsRecorder {
         }
     }
 
-    /// Returns the number of acknowledged writes lost so far.
+    /// Returns the number of acknowledged writes lost so far, as in [`Self::strict_metrics`].
     pub fn lost(&self) -> u64 {
         self.shards.iter().map(|recorder| recorder.writes().lost).sum()
     }
@@ -425,8 +425,8 @@ impl MetricsRecorder {
         self.shards.iter().map(value).sum()
     }
 
-    /// Returns all metrics at `now`, which must not be before the last event.
-    pub fn metrics(&self, now: SimTime) -> Metrics {
+    /// Returns the metrics of the probes' outages at `now`, which must not be before the last event.
+    pub fn probe_metrics(&self, now: SimTime) -> ProbeMetrics {
         let shards = u64::from(self.shards());
         let all_us = now.us() * shards;
         let [down_us, down_reads_us] =
@@ -434,34 +434,21 @@ impl MetricsRecorder {
         let (any_down_us, partial_us) = self.overall.until(now);
         let outages = self.sum(ShardRecorder::outages);
         let time = |down_us: Micros| Share::of(all_us.saturating_sub(down_us), all_us).filter(|_| self.probes);
-        let writes = self.shards.iter().map(ShardRecorder::writes).fold(Writes::default(), Writes::plus);
-        let reads = self.shards.iter().map(|recorder| recorder.reads).fold(Reads::default(), Reads::plus);
-        let [own_writes, own_reads] = [WRITES, READS].map(|kind| self.shards[0].own_requests[kind]);
-        let (acked, all_writes) =
-            (writes.acked - own_writes.0, writes.acked + writes.failed + writes.unknown - own_writes.1);
-        let (served, all_reads) = (reads.served - own_reads.0, reads.served + reads.failed - own_reads.1);
         let longest_us = self.shards.iter().map(|recorder| recorder.longest_us(now)).max();
         let ended_by = [0, 1, 2, 3].map(|remedy: usize| {
             let totals = |recorder: &ShardRecorder| recorder.closed.ended_by[remedy];
             (self.sum(|recorder| totals(recorder).0), self.sum(|recorder| totals(recorder).1))
         });
         let [failover_us, planned_us, repair_us, rerouting_us] = ended_by.map(|(count, us)| mean(us, count));
-        let [write_response, read_response] = self.responses().map(|histogram| histogram.percentiles());
-        let stale_holders =
-            self.shards.iter().filter_map(|recorder| recorder.ownership).map(|ownership| ownership.episodes());
-        Metrics {
-            availability: Availability {
-                time: time(down_us),
-                time_reads: time(down_reads_us),
-                requests: Share::of(acked + served, all_writes + all_reads),
-                reads: Share::of(served, all_reads),
-                writes: Share::of(acked, all_writes),
-            },
+        ProbeMetrics {
+            availability: time(down_us),
+            availability_reads: time(down_reads_us),
             downtime_us: down_us / shards,
             downtime_reads_us: down_reads_us / shards,
             partial_us,
             any_down_us,
             outages,
+            longest_outage_us: longest_us.filter(|_| outages > 0),
             mttf_us: mean(all_us.saturating_sub(down_us), outages),
             mttr_us: mean(ended_by.iter().map(|(_, us)| us).sum(), ended_by.iter().map(|(count, _)| count).sum()),
             mttr_by: MeansByRemedy { failover_us, planned_us, repair_us, rerouting_us },
@@ -469,6 +456,28 @@ impl MetricsRecorder {
                 self.sum(|recorder| recorder.closed.detect_us),
                 self.sum(|recorder| recorder.closed.detected),
             ),
+        }
+    }
+
+    /// Returns the metrics that don't come from the status, with the writes as in [`Self::strict_metrics`].
+    pub(super) fn counts(&self, now: SimTime) -> Metrics {
+        let writes = self.shards.iter().map(ShardRecorder::writes).fold(Writes::default(), Writes::plus);
+        let reads = self.shards.iter().map(|recorder| recorder.reads).fold(Reads::default(), Reads::plus);
+        let [own_writes, own_reads] = [WRITES, READS].map(|kind| self.shards[0].own_requests[kind]);
+        let (acked, all_writes) =
+            (writes.acked - own_writes.0, writes.acked + writes.failed + writes.unknown - own_writes.1);
+        let (served, all_reads) = (reads.served - own_reads.0, reads.served + reads.failed - own_reads.1);
+        let [write_response, read_response] = self.responses().map(|histogram| histogram.percentiles());
+        let stale_holders =
+            self.shards.iter().filter_map(|recorder| recorder.ownership).map(|ownership| ownership.episodes());
+        Metrics {
+            availability: Availability {
+                time: None,
+                requests: Share::of(acked + served, all_writes + all_reads),
+                reads: Share::of(served, all_reads),
+                writes: Share::of(acked, all_writes),
+            },
+            probes: self.probe_metrics(now),
             failovers: self.records.failover_count,
             switchovers: self.records.switchover_count,
             split_brains: self.records.split_brains.count(),
@@ -479,9 +488,9 @@ impl MetricsRecorder {
             reads,
             write_response,
             read_response,
-            achieved_recovery_us: longest_us.filter(|_| outages > 0),
             achieved_loss: self.shards.iter().map(ShardRecorder::largest_loss).max().unwrap_or(0),
             per_node: self.nodes.iter().map(|node| node.metrics(now)).collect(),
+            ..Metrics::default()
         }
     }
 }

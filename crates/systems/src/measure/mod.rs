@@ -71,9 +71,9 @@
 //! let outage = &recorder.outages()[0];
 //! assert_eq!(outage.started.us(), 100_000); // the first failed probe is sent
 //! assert_eq!(outage.ended.unwrap().us(), 302_000); // the first successful one returns
-//! let metrics = recorder.metrics(SimTime::from_us(1_000_000));
-//! assert_eq!(metrics.downtime_us, 202_000);
-//! assert_eq!(metrics.availability.time.unwrap().fraction(), 0.798);
+//! let probes = recorder.probe_metrics(SimTime::from_us(1_000_000));
+//! assert_eq!(probes.downtime_us, 202_000);
+//! assert_eq!(probes.availability.unwrap().fraction(), 0.798);
 //! ```
 
 mod budget;
@@ -115,7 +115,7 @@ pub use fates::{Ending, FailedRequest, Fate, FateRecorder};
 pub use faults::FaultRef;
 pub use flights::{Flight, Flights, Lost};
 pub use invariants::{Assumption, Invariant, InvariantChecker, Violation, audit};
-pub use metrics::{Availability, MeansByRemedy, Metrics, Reads, Share, Writes};
+pub use metrics::{Availability, MeansByRemedy, Metrics, ProbeMetrics, Reads, Share, Writes};
 pub use metrics_recorder::{ArchivedLists, MetricsRecorder};
 pub use nodes::NodeMetrics;
 pub use objective::{Attainment, Attainments};

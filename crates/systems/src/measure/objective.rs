@@ -2,8 +2,8 @@
 
 use ha_lab_sim::{Micros, SimTime};
 
+use super::MetricsRecorder;
 use super::metrics::{Metrics, Share};
-use super::{Losses, MetricsRecorder};
 
 /// The result of a run for one objective.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -40,8 +40,7 @@ impl Attainment {
 impl MetricsRecorder {
     /// Compares the run up to `now` with an availability in parts per million, an RTO and an RPO.
     pub fn attainments(&self, now: SimTime, availability_ppm: u32, rto_us: Micros, rpo_writes: u32) -> Attainments {
-        let Metrics { availability, writes, achieved_recovery_us, achieved_loss, .. } = self.user_metrics(now);
-        let Losses { at_risk, .. } = self.losses();
+        let Metrics { availability, writes, achieved_recovery_us, achieved_loss, .. } = self.metrics(now);
         let is_too_low =
             |Share { good, all }| u128::from(good) * 1_000_000 < u128::from(all) * u128::from(availability_ppm);
         let is_measured = availability.time.is_some();
@@ -52,7 +51,7 @@ impl MetricsRecorder {
             recovery: Attainment::of(achieved_recovery_us > Some(rto_us), is_measured && has_recovered),
             data_loss: Attainment::of(
                 achieved_loss > rpo_writes.into(),
-                writes.acked > 0 && has_recovered && at_risk == 0,
+                writes.acked > 0 && has_recovered && writes.at_risk == 0,
             ),
         }
     }

@@ -6,10 +6,16 @@ use super::metrics::mean;
 use super::{Availability, Losses, MeansByRemedy, Metrics, MetricsRecorder, Remedy, ServiceIncident, Writes};
 
 impl MetricsRecorder {
-    /// Like [`metrics`](Self::metrics), but the availability, the downtime, the longest outage, MTTF and MTTR are those of the
-    /// users' incidents, and not those of the probes' outages. Writes that are only at risk don't count as lost.
-    pub fn user_metrics(&self, now: SimTime) -> Metrics {
-        let (metrics, time, incidents) = (self.metrics(now), self.run_availability(now), self.service_incidents(now));
+    /// Returns all metrics at `now`, which must not be before the last event.
+    pub fn metrics(&self, now: SimTime) -> Metrics {
+        let (metrics, Losses { lost, conflicting, at_risk }) = (self.strict_metrics(now), self.losses());
+        Metrics { writes: Writes { lost, conflicting, at_risk, ..metrics.writes }, ..metrics }
+    }
+
+    /// Like [`metrics`](Self::metrics), but no write is at risk: those that the newest master lacks count as lost at once.
+    /// Use it where a single number judges a system, as in a lesson's claim or a weak spot.
+    pub fn strict_metrics(&self, now: SimTime) -> Metrics {
+        let (metrics, time, incidents) = (self.counts(now), self.run_availability(now), self.service_incidents(now));
         let (mut total_us, mut counts) = ([0; Remedy::ALL.len()], [0; Remedy::ALL.len()]);
         for incident in incidents.iter().filter(|incident| incident.ended.is_some()) {
             let remedy = self.remedy_of(incident) as usize;
@@ -18,12 +24,11 @@ impl MetricsRecorder {
         }
         let [failover_us, planned_us, repair_us, rerouting_us] =
             Remedy::ALL.map(|remedy| mean(total_us[remedy as usize], counts[remedy as usize]));
-        let Losses { lost, conflicting, .. } = self.losses();
         Metrics {
             availability: Availability { time, ..metrics.availability },
             downtime_us: time.map_or(0, |time| time.all - time.good),
             achieved_recovery_us: incidents.iter().map(ServiceIncident::failing_us).max(),
-            writes: Writes { lost, conflicting, ..metrics.writes },
+            incidents: incidents.last().map_or(0, |latest| latest.number),
             mttf_us: time.zip(incidents.last()).and_then(|(time, latest)| mean(time.good, latest.number)),
             mttr_us: mean(total_us.iter().sum(), counts.iter().sum()),
             mttr_by: MeansByRemedy { failover_us, planned_us, repair_us, rerouting_us },

@@ -14,11 +14,11 @@ fn trace() -> TraceBuilder {
 }
 
 fn writes(trace: &TraceBuilder) -> Writes {
-    trace.recorder().metrics(ms(10_000)).writes
+    trace.recorder().strict_metrics(ms(10_000)).writes
 }
 
 fn reads(trace: &TraceBuilder) -> Reads {
-    trace.recorder().metrics(ms(10_000)).reads
+    trace.recorder().strict_metrics(ms(10_000)).reads
 }
 
 fn request(ordinal: u32) -> RequestId {
@@ -33,11 +33,8 @@ fn a_timed_out_write_is_unknown_not_failed() {
     trace.request(300, 2, request(2), OpKind::Write, 1, Outcome::Failed, Pos::default());
     trace.request(400, 1000, request(3), OpKind::Read, 1, Outcome::Unknown, Pos::default());
     trace.read(500, 2, 4, 1, pos(1, 1));
-    let metrics = trace.recorder().metrics(ms(10_000));
-    assert_eq!(
-        metrics.writes,
-        Writes { acked: 1, failed: 1, unknown: 1, lost: 0, conflicting: 0, repeated: 0, by_stale_holders: 0 }
-    );
+    let metrics = trace.recorder().strict_metrics(ms(10_000));
+    assert_eq!(metrics.writes, Writes { acked: 1, failed: 1, unknown: 1, ..Writes::default() });
     assert_eq!(metrics.reads, Reads { served: 1, failed: 1, stale: 0 });
     assert_eq!(metrics.availability.writes, Share::of(1, 3));
     assert_eq!(metrics.availability.reads, Share::of(1, 2));
@@ -49,7 +46,7 @@ fn probes_are_excluded_from_client_metrics() {
     let mut trace = trace();
     trace.probes(0, 0, 1000, Outcome::Failed);
     trace.promoted(2000, B, 2, Pos::default());
-    let metrics = trace.recorder().metrics(ms(10_000));
+    let metrics = trace.recorder().strict_metrics(ms(10_000));
     assert_eq!(metrics.availability.requests, None);
     assert_eq!(metrics.writes, Writes::default());
 }
@@ -65,7 +62,7 @@ fn an_acknowledged_write_that_the_new_master_lacks_is_lost() {
     assert_eq!(writes(&trace).lost, 2);
     let recorder = trace.recorder();
     assert_eq!(recorder.failovers()[0].lost, 2);
-    assert_eq!(recorder.metrics(ms(2000)).achieved_loss, 2);
+    assert_eq!(recorder.strict_metrics(ms(2000)).achieved_loss, 2);
 
     // The next promotion does not count them again.
     trace.kill(1900, B);
@@ -76,7 +73,7 @@ fn an_acknowledged_write_that_the_new_master_lacks_is_lost() {
     trace.restart(2900, A);
     trace.promoted(3000, A, 4, pos(1, 1));
     assert_eq!(writes(&trace).lost, 4);
-    assert_eq!(trace.recorder().metrics(ms(4000)).achieved_loss, 2);
+    assert_eq!(trace.recorder().strict_metrics(ms(4000)).achieved_loss, 2);
 }
 
 #[test]
@@ -192,7 +189,7 @@ fn losing_the_last_copy_loses_every_acknowledged_write() {
     assert_eq!(writes(&trace).lost, 0, "B has a copy");
     trace.fault(1200, Fault::WipeDisk(B));
     assert_eq!(writes(&trace).lost, 5);
-    assert_eq!(trace.recorder().metrics(ms(2000)).achieved_loss, 5);
+    assert_eq!(trace.recorder().strict_metrics(ms(2000)).achieved_loss, 5);
     // A master that starts with an empty log has none of them.
     trace.promoted(1300, A, 1, Pos::default());
     trace.write(1400, 6, 1, A, pos(1, 1));
@@ -227,7 +224,7 @@ fn restoring_a_backup_loses_later_writes() {
     trace.note(1000, A, Note::Restoring { pos: pos(1, 4), takes_us: 500_000 });
     trace.promoted(1500, A, 2, pos(1, 4));
     assert_eq!(writes(&trace).lost, 5);
-    assert_eq!(trace.recorder().metrics(ms(2000)).achieved_loss, 5, "there was no failover");
+    assert_eq!(trace.recorder().strict_metrics(ms(2000)).achieved_loss, 5, "there was no failover");
 }
 
 #[test]
@@ -263,5 +260,5 @@ fn long_histories_are_counted_exactly() {
     assert_eq!(writes(&trace).lost, 30_000 - 12_345);
     let note = Note::BecameMaster { epoch: 2, base: pos(1, 8_191), logs_read: 1 };
     ha_lab_sim::Sink::event(&mut short, ms(40_000), 0, &ha_lab_sim::Event::Note { machine: B, lane: 0, note });
-    assert_eq!(short.metrics(ms(50_000)).writes.lost, 30_000 - 8_191);
+    assert_eq!(short.strict_metrics(ms(50_000)).writes.lost, 30_000 - 8_191);
 }

@@ -5,7 +5,7 @@ use ha_lab_sim::{Fault, SimTime, Status};
 use super::trace_builder::{A, B, C, TraceBuilder, config, ms, pos};
 use ha_lab_systems::ha::message::{Command, OpKind};
 use ha_lab_systems::ha::note::{FencedBy, Note, Outcome};
-use ha_lab_systems::measure::{Budget, Cause, Health, Phases, State};
+use ha_lab_systems::measure::{Budget, Cause, Health, Phases, Share, State};
 
 fn trace() -> TraceBuilder {
     TraceBuilder::new(config(1))
@@ -17,7 +17,7 @@ fn one_failed_probe_is_not_an_outage() {
     trace.served_except(1000, &[(200, 250), (300, 350)]);
     let recorder = trace.recorder();
     assert!(recorder.outages().is_empty());
-    let time = recorder.metrics(ms(1000)).availability.time.unwrap();
+    let time = recorder.strict_metrics(ms(1000)).probes.availability.unwrap();
     assert_eq!(time.good, time.all);
     assert_eq!(time.nines(), None, "a run without downtime has no number of nines");
 }
@@ -29,13 +29,13 @@ fn an_outage_runs_from_the_first_failed_issue_to_the_first_good_completion() {
     let recorder = trace.recorder();
     let [outage] = recorder.outages() else { panic!("one outage") };
     assert_eq!((outage.started, outage.ended), (ms(200), Some(ms(402))));
-    let metrics = recorder.metrics(ms(1000));
-    assert_eq!(metrics.downtime_us, 202_000);
-    assert_eq!(metrics.downtime_reads_us, 202_000);
-    assert_eq!(metrics.mttr_us, Some(202_000));
-    assert_eq!(metrics.mttf_us, Some(798_000));
-    assert_eq!(metrics.achieved_recovery_us, Some(202_000));
-    assert_eq!(metrics.mttd_us, None, "no node suspected the master");
+    let metrics = recorder.strict_metrics(ms(1000));
+    assert_eq!(metrics.probes.downtime_us, 202_000);
+    assert_eq!(metrics.probes.downtime_reads_us, 202_000);
+    assert_eq!(metrics.probes.mttr_us, Some(202_000));
+    assert_eq!(metrics.probes.mttf_us, Some(798_000));
+    assert_eq!(metrics.probes.longest_outage_us, Some(202_000));
+    assert_eq!(metrics.probes.mttd_us, None, "no node suspected the master");
 }
 
 #[test]
@@ -101,7 +101,7 @@ fn an_outage_does_not_begin_before_its_cause() {
     assert_eq!(outage.notice_us(), Some(0));
     assert_eq!(outage.cause, Cause::Fault);
     assert_eq!(outage.faults.iter().map(|fault| fault.at).collect::<Vec<_>>(), [ms(201), ms(205)]);
-    assert_eq!(recorder.metrics(ms(2000)).downtime_us, 1_799_000);
+    assert_eq!(recorder.strict_metrics(ms(2000)).probes.downtime_us, 1_799_000);
 }
 
 #[test]
@@ -136,12 +136,12 @@ fn an_ongoing_outage_counts_up_to_now() {
     trace.served_except(600, &[(200, 600)]);
     let recorder = trace.recorder();
     assert!(recorder.outages()[0].open());
-    let metrics = recorder.metrics(ms(600));
-    assert_eq!(metrics.downtime_us, 400_000);
-    assert_eq!(metrics.outages, 1);
-    assert_eq!(metrics.mttr_us, None, "an ongoing outage has no duration yet");
+    let metrics = recorder.strict_metrics(ms(600));
+    assert_eq!(metrics.probes.downtime_us, 400_000);
+    assert_eq!(metrics.probes.outages, 1);
+    assert_eq!(metrics.probes.mttr_us, None, "an ongoing outage has no duration yet");
     assert_eq!(recorder.service(ms(600)).writes, Health::Down);
-    assert_eq!(recorder.metrics(ms(700)).downtime_us, 500_000);
+    assert_eq!(recorder.strict_metrics(ms(700)).probes.downtime_us, 500_000);
 }
 
 #[test]
@@ -156,9 +156,9 @@ fn losing_half_of_the_client_groups_is_an_outage_and_fewer_is_partial() {
     let recorder = trace.recorder();
     let [outage] = recorder.outages() else { panic!("one outage") };
     assert_eq!((outage.started, outage.ended), (ms(400), Some(ms(502))));
-    let metrics = recorder.metrics(ms(1000));
-    assert_eq!(metrics.downtime_us, 102_000);
-    assert_eq!(metrics.partial_us, 200_000 + 100_000);
+    let metrics = recorder.strict_metrics(ms(1000));
+    assert_eq!(metrics.probes.downtime_us, 102_000);
+    assert_eq!(metrics.probes.partial_us, 200_000 + 100_000);
     let states: Vec<_> = recorder.timeline().iter().map(|change| change.state).collect();
     assert_eq!(states, [State::Up, State::PartlyDown, State::Down, State::PartlyDown, State::Up]);
 }
@@ -205,7 +205,7 @@ fn reads_can_be_up_while_writes_are_down() {
     let recorder = trace.recorder();
     let states: Vec<_> = recorder.timeline().iter().map(|change| (change.from, change.state)).collect();
     assert_eq!(states, [(ms(0), State::Up), (ms(200), State::ReadsOnly), (ms(402), State::Up)]);
-    assert_eq!(recorder.metrics(ms(1000)).downtime_reads_us, 0);
+    assert_eq!(recorder.strict_metrics(ms(1000)).probes.downtime_reads_us, 0);
 }
 
 #[test]
@@ -220,7 +220,7 @@ fn a_read_only_workload_is_measured_by_its_reads() {
     }
     let recorder = trace.recorder();
     assert_eq!(recorder.outages().len(), 1);
-    assert_eq!(recorder.metrics(ms(1000)).downtime_us, 202_000);
+    assert_eq!(recorder.strict_metrics(ms(1000)).probes.downtime_us, 202_000);
 }
 
 /// The master dies at 1000 ms and B takes over.
@@ -260,8 +260,8 @@ fn the_phases_of_a_failover_add_up_to_its_outage() {
     let [failover] = recorder.failovers() else { panic!("one failover") };
     assert_eq!((failover.from, failover.to, failover.epoch), (Some(A), B, 3));
     assert_eq!((failover.planned, failover.outage), (false, Some(0)));
-    let metrics = recorder.metrics(ms(3000));
-    assert_eq!(metrics.mttd_us, Some(350_000));
+    let metrics = recorder.strict_metrics(ms(3000));
+    assert_eq!(metrics.probes.mttd_us, Some(350_000));
     assert_eq!(metrics.per_node[0].down_us, 1_480_000);
     assert_eq!(metrics.per_node[0].mttr_us, Some(1_480_000));
     assert_eq!(metrics.per_node[0].mttf_us, Some(1_520_000));
@@ -486,7 +486,7 @@ fn a_frozen_machine_counts_as_down() {
     let mut trace = trace();
     trace.status(1000, B, Status::Frozen);
     trace.status(3000, B, Status::Up);
-    let node = trace.recorder().metrics(ms(10_000)).per_node[1];
+    let node = trace.recorder().strict_metrics(ms(10_000)).per_node[1];
     assert_eq!((node.failures, node.down_us, node.up_us), (1, 2_000_000, 8_000_000));
 }
 
@@ -494,9 +494,9 @@ fn a_frozen_machine_counts_as_down() {
 fn time_availability_is_unknown_without_probes() {
     let mut config = config(1);
     config.clients.probe_us = None;
-    let metrics = TraceBuilder::new(config).recorder().metrics(ms(1000));
-    assert_eq!(metrics.availability.time, None);
-    assert_eq!(metrics.nines(), None);
+    let metrics = TraceBuilder::new(config).recorder().strict_metrics(ms(1000));
+    assert_eq!(metrics.probes.availability, None);
+    assert_eq!(metrics.probes.availability.and_then(Share::nines), None);
 }
 
 #[test]
@@ -517,7 +517,7 @@ fn an_error_budget_counts_only_downtime_in_its_window() {
 fn nines_are_logarithmic() {
     let mut trace = trace();
     trace.served_except(10_000, &[(1000, 1050), (1050, 1100)]);
-    let nines = trace.recorder().metrics(ms(102_000)).nines().unwrap();
+    let nines = trace.recorder().strict_metrics(ms(102_000)).probes.availability.and_then(Share::nines).unwrap();
     assert!((nines - 3.0).abs() < 1e-9, "102 ms of 102 s: {nines}");
 }
 
@@ -554,10 +554,10 @@ fn a_long_run_keeps_exact_totals_and_the_newest_list_entries() {
         trace.promoted(from + 300, if cycle % 2 == 0 { B } else { A }, cycle as u32 + 2, pos(1, 0));
     }
     let recorder = trace.recorder();
-    let metrics = recorder.metrics(ms(cycles * 400));
-    assert_eq!((metrics.outages, u64::from(metrics.failovers)), (cycles, cycles));
+    let metrics = recorder.strict_metrics(ms(cycles * 400));
+    assert_eq!((metrics.probes.outages, u64::from(metrics.failovers)), (cycles, cycles));
     assert!(recorder.outages().len() <= INCIDENTS && recorder.failovers().len() <= FAILOVERS);
-    assert_eq!(metrics.mttr_us, Some(202_000));
+    assert_eq!(metrics.probes.mttr_us, Some(202_000));
     for failover in recorder.failovers() {
         let outage = &recorder.outages()[failover.outage.expect("every failover belongs to an outage")];
         assert!(outage.started <= failover.at && outage.ended.is_none_or(|ended| failover.at <= ended));
@@ -575,7 +575,7 @@ fn the_service_is_up_again_while_older_probes_still_hang() {
     let recorder = trace.recorder_at(1_400);
     let [outage] = recorder.outages() else { panic!("one outage") };
     assert_eq!((outage.started, outage.ended), (ms(200), Some(ms(902))), "the hanging probes don't change the result");
-    assert_eq!(recorder.metrics(ms(1_400)).downtime_us, 702_000);
+    assert_eq!(recorder.strict_metrics(ms(1_400)).probes.downtime_us, 702_000);
 }
 
 #[test]

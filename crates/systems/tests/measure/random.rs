@@ -14,7 +14,7 @@ use ha_lab_systems::ha::manager::registry;
 use ha_lab_systems::ha::message::{Brief, InSync, Kind, OpKind, Pos, Refusal, RequestId};
 use ha_lab_systems::ha::note::{Note, Outcome, StepDown};
 use ha_lab_systems::ha::{Config, Ha, Layout};
-use ha_lab_systems::measure::{MeansByRemedy, MetricsRecorder, Phases, Remedy};
+use ha_lab_systems::measure::{Availability, MeansByRemedy, Metrics, MetricsRecorder, Phases, Remedy};
 
 /// Computes the metrics both ways after some of the events, and compares them.
 fn compare(config: &Config, events: &[(SimTime, Event<Ha>)], seed: u64, checks: usize) {
@@ -27,10 +27,26 @@ fn compare(config: &Config, events: &[(SimTime, Event<Ha>)], seed: u64, checks: 
             continue;
         }
         let reference = System::new(config, &events[..=position], *at);
-        let mut metrics = recorder.metrics(*at);
-        (metrics.mttd_us, metrics.mttr_by) = (None, MeansByRemedy::default());
+        let mut metrics = recorder.strict_metrics(*at);
+        (metrics.probes.mttd_us, metrics.probes.mttr_by) = (None, MeansByRemedy::default());
         metrics.failovers += std::mem::take(&mut metrics.switchovers); // the reference doesn't track which changes were requested
-        assert_eq!(metrics, reference.metrics(), "seed {seed}, after {position} events, at {} µs", at.us());
+        let of_probes_and_counts = Metrics {
+            availability: Availability { time: None, ..metrics.availability },
+            downtime_us: 0,
+            incidents: 0,
+            mttf_us: None,
+            mttr_us: None,
+            mttr_by: MeansByRemedy::default(),
+            achieved_recovery_us: None,
+            achieved_loss: 0,
+            ..metrics
+        };
+        assert_eq!(
+            of_probes_and_counts,
+            reference.metrics(),
+            "seed {seed}, after {position} events, at {} µs",
+            at.us()
+        );
         assert!(recorder.outages().is_sorted_by_key(|outage| outage.started), "seed {seed}");
         let mut outages: Vec<_> = recorder.outages().iter().map(|i| (i.started, i.shard, i.ended)).collect();
         outages.sort();
@@ -41,11 +57,11 @@ fn compare(config: &Config, events: &[(SimTime, Event<Ha>)], seed: u64, checks: 
 
 /// Checks the invariants of the metrics recorder.
 fn check_sums(recorder: &MetricsRecorder, now: SimTime, seed: u64) {
-    let metrics = recorder.metrics(now);
+    let metrics = recorder.strict_metrics(now);
     let outages: u64 = recorder.outages().iter().map(|outage| outage.outage_us(now)).sum();
     let shards = u64::from(recorder.shards());
-    assert_eq!(outages / shards, metrics.downtime_us, "seed {seed}: the outages add up to the downtime");
-    assert!(metrics.downtime_us <= metrics.any_down_us, "seed {seed}: a mean does not exceed the total");
+    assert_eq!(outages / shards, metrics.probes.downtime_us, "seed {seed}: the outages add up to the downtime");
+    assert!(metrics.probes.downtime_us <= metrics.probes.any_down_us, "seed {seed}: a mean does not exceed the total");
     for outage in recorder.outages() {
         let expected_us = if outage.open() { 0 } else { outage.outage_us(now) };
         assert_eq!(outage.phases.sum_us(), expected_us, "seed {seed}: the phases add up to the outage: {outage:?}");
@@ -53,7 +69,7 @@ fn check_sums(recorder: &MetricsRecorder, now: SimTime, seed: u64) {
             assert_eq!(outage.phases, Phases::default());
         }
     }
-    let by = metrics.mttr_by;
+    let by = metrics.probes.mttr_by;
     for (remedy, mean) in Remedy::ALL.into_iter().zip([by.failover_us, by.planned_us, by.repair_us, by.rerouting_us]) {
         let matching = recorder.outages().iter().filter(|outage| outage.remedy == Some(remedy));
         let lengths: Vec<u64> = matching.map(|outage| outage.outage_us(now)).collect();
@@ -65,6 +81,9 @@ fn check_sums(recorder: &MetricsRecorder, now: SimTime, seed: u64) {
         recorder.failovers().iter().map(|failover| failover.lost).max().unwrap_or(0).max(metrics.achieved_loss),
         metrics.achieved_loss
     );
+    let lost = recorder.losses().lost;
+    assert!(metrics.achieved_loss <= lost && (metrics.achieved_loss > 0) == (lost > 0), "seed {seed}");
+    assert!(recorder.failovers().iter().map(|failover| failover.lost).sum::<u64>() <= lost, "seed {seed}");
     assert!(recorder.timeline().is_sorted_by(|a, b| a.from < b.from && a.state != b.state), "seed {seed}");
 }
 

@@ -371,12 +371,11 @@ impl<'a> Reference<'a> {
         all.iter().filter(repeats).count() as u64
     }
 
-    fn writes(&self) -> (Writes, u64) {
+    fn writes(&self) -> Writes {
         // With an ensemble, only the nodes' own notes count, and these runs have none.
         let repeated = if self.config.ensemble().is_some() { 0 } else { self.duplicates() };
         let mut writes = Writes { repeated, ..Writes::default() };
         let (_, stale) = self.stale_holders();
-        let mut lost_by = vec![0_u64; self.logs.len() + 1];
         for (position, id, kind, _, outcome, version) in self.finished() {
             match (kind, outcome) {
                 (OpKind::Read, _) => continue,
@@ -401,15 +400,8 @@ impl<'a> Reference<'a> {
             let lost = !self.contains(version, self.events.len());
             writes.lost += u64::from(lost);
             writes.conflicting += u64::from(lost && during_dual_master);
-            // Find the change of log that lost the write: before its acknowledgement arrived, or later.
-            let changes = self.logs.iter().map(|(from, _)| *from);
-            let before = changes.clone().filter(|from| *from < position).count();
-            lost_by[before] += u64::from(!self.contains(version, position));
-            for (change, from) in (1..).zip(changes).skip(before) {
-                lost_by[change] += u64::from(self.contains(version, from) && !self.contains(version, from + 1));
-            }
         }
-        (writes, lost_by.into_iter().max().unwrap_or(0))
+        writes
     }
 
     fn reads(&self) -> Reads {

@@ -25,7 +25,7 @@ fn two_masters(mode: ReplicationMode, fallback: Fallback) -> TraceBuilder {
 }
 
 fn split_us(trace: &TraceBuilder) -> u64 {
-    trace.recorder().metrics(ms(5000)).split_brain_us
+    trace.recorder().strict_metrics(ms(5000)).split_brain_us
 }
 
 #[test]
@@ -36,7 +36,7 @@ fn two_masters_that_need_no_standby_are_a_split_brain() {
     let recorder = trace.recorder();
     let expected = SplitBrain { shard: 0, from: ms(1000), until: Some(ms(3000)), nodes: [A, B], epochs: [1, 2] };
     assert_eq!(recorder.split_brains(), [expected]);
-    assert_eq!((recorder.metrics(ms(5000)).split_brains, split_us(&trace)), (1, 2_000_000));
+    assert_eq!((recorder.strict_metrics(ms(5000)).split_brains, split_us(&trace)), (1, 2_000_000));
     assert!(!recorder.dual_master());
 }
 
@@ -153,5 +153,5 @@ fn an_overlap_within_one_instant_is_not_a_split_brain() {
     trace.note(1000, A, Note::SteppedDown { epoch: 1, why: StepDown::NewerEpoch });
     let recorder = trace.recorder();
     assert!(recorder.split_brains().is_empty());
-    assert_eq!(recorder.metrics(ms(2000)).split_brains, 0);
+    assert_eq!(recorder.strict_metrics(ms(2000)).split_brains, 0);
 }

@@ -30,16 +30,16 @@ fn one_owner_lost() -> TraceBuilder {
 
 #[test]
 fn the_time_availability_is_that_of_an_average_key() {
-    let metrics = one_owner_lost().recorder().metrics(ms(4000));
-    assert_eq!(metrics.any_down_us, 1_452_000, "from the first failed probe to the first successful one");
-    assert_eq!(metrics.downtime_us, 726_000, "only half of the keys were down");
-    assert_eq!(metrics.partial_us, 1_452_000, "the other shard was served throughout");
-    let time = metrics.availability.time.unwrap();
+    let metrics = one_owner_lost().recorder().strict_metrics(ms(4000));
+    assert_eq!(metrics.probes.any_down_us, 1_452_000, "from the first failed probe to the first successful one");
+    assert_eq!(metrics.probes.downtime_us, 726_000, "only half of the keys were down");
+    assert_eq!(metrics.probes.partial_us, 1_452_000, "the other shard was served throughout");
+    let time = metrics.probes.availability.unwrap();
     assert_eq!((time.good, time.all), (2 * 4_000_000 - 1_452_000, 2 * 4_000_000));
-    assert_eq!((metrics.outages, metrics.failovers), (1, 1));
-    assert_eq!(metrics.mttr_us, Some(1_452_000), "an outage lasts as long as its shard is down");
-    assert_eq!(metrics.mttf_us, Some(8_000_000 - 1_452_000), "the uptime of two shards, with one failure");
-    assert_eq!(metrics.achieved_recovery_us, Some(1_452_000));
+    assert_eq!((metrics.probes.outages, metrics.failovers), (1, 1));
+    assert_eq!(metrics.probes.mttr_us, Some(1_452_000), "an outage lasts as long as its shard is down");
+    assert_eq!(metrics.probes.mttf_us, Some(8_000_000 - 1_452_000), "the uptime of two shards, with one failure");
+    assert_eq!(metrics.probes.longest_outage_us, Some(1_452_000));
 }
 
 #[test]
@@ -59,7 +59,7 @@ fn an_outage_records_its_shard_and_its_phases() {
         repair_us: 0,
     };
     assert_eq!(outage.phases, expected);
-    assert_eq!(recorder.metrics(ms(4000)).mttd_us, Some(850_000));
+    assert_eq!(recorder.strict_metrics(ms(4000)).probes.mttd_us, Some(850_000));
     let [failover] = recorder.failovers() else { panic!("one failover") };
     assert_eq!((failover.shard, failover.from, failover.to, failover.outage), (0, Some(A), B, Some(0)));
 }
@@ -92,9 +92,9 @@ fn the_timeline_is_down_only_if_all_shards_are() {
         recorder.timeline(),
         expected.map(|(at, state)| StateChange { from: ms(at), state }).collect::<Vec<_>>()
     );
-    let metrics = recorder.metrics(ms(4000));
-    assert_eq!((metrics.any_down_us, metrics.partial_us), (2_002_000, 1_500_000));
-    assert_eq!(metrics.downtime_us, u64::midpoint(1_002_000, 1_502_000));
+    let metrics = recorder.strict_metrics(ms(4000));
+    assert_eq!((metrics.probes.any_down_us, metrics.probes.partial_us), (2_002_000, 1_500_000));
+    assert_eq!(metrics.probes.downtime_us, u64::midpoint(1_002_000, 1_502_000));
     let outages: Vec<_> = recorder.outages().iter().map(|outage| (outage.shard, outage.started)).collect();
     assert_eq!(outages, [(0, ms(1000)), (1, ms(1500))], "ordered by start time");
 
@@ -188,14 +188,14 @@ fn a_healthy_workers_expired_lease_is_a_false_alarm() {
 #[test]
 fn a_leader_change_in_the_manager_is_not_a_failover() {
     let mut trace = one_owner_lost();
-    let before = trace.recorder().metrics(ms(4000));
+    let before = trace.recorder().strict_metrics(ms(4000));
     let member = trace.config.layout.members[1];
     trace.on_shard(0).suspects(1200, member, A);
     trace.decided(1300, member, 900);
     trace.promoted(1400, member, 900, pos(0, 0));
     let id = RequestId { client_group: 0, ordinal: 0, is_probe: false };
     trace.note(1500, member, Note::Acknowledged { id, pos: pos(900, 1), standbys: 2 });
-    assert_eq!(trace.recorder().metrics(ms(4000)), before);
+    assert_eq!(trace.recorder().strict_metrics(ms(4000)), before);
 }
 
 #[test]
@@ -225,12 +225,12 @@ fn each_shard_has_its_own_history() {
     }
     trace.kill(900, A);
     trace.on_shard(0).promoted(1000, B, 7, pos(1, 3));
-    let metrics = trace.recorder().metrics(ms(1100));
+    let metrics = trace.recorder().strict_metrics(ms(1100));
     assert_eq!((metrics.writes.acked, metrics.writes.lost, metrics.achieved_loss), (10, 2, 2));
     trace.kill(1900, B);
     trace.on_shard(1).promoted(2000, C, 7, pos(1, 1));
     let recorder = trace.recorder();
-    let metrics = recorder.metrics(ms(2100));
+    let metrics = recorder.strict_metrics(ms(2100));
     assert_eq!((metrics.writes.acked, metrics.writes.lost), (10, 6));
     assert_eq!(metrics.achieved_loss, 4, "the most that one promotion lost");
     assert_eq!(recorder.failovers().iter().map(|f| (f.shard, f.lost)).collect::<Vec<_>>(), [(0, 2), (1, 4)]);
@@ -238,10 +238,10 @@ fn each_shard_has_its_own_history() {
     // A read of one shard misses nothing that was written to the other.
     trace.on_shard(0).read(3000, 2, 100, 0, pos(1, 5));
     trace.on_shard(1).read(3000, 2, 101, 1, pos(1, 5));
-    assert_eq!(trace.recorder().metrics(ms(3100)).reads.stale, 0);
+    assert_eq!(trace.recorder().strict_metrics(ms(3100)).reads.stale, 0);
     trace.on_shard(1).read(3200, 2, 102, 3, pos(0, 0)); // another key of the shard: nothing was written to it
     trace.on_shard(1).read(3200, 2, 103, 1, pos(1, 4));
-    assert_eq!(trace.recorder().metrics(ms(3300)).reads.stale, 1);
+    assert_eq!(trace.recorder().strict_metrics(ms(3300)).reads.stale, 1);
 }
 
 #[test]
@@ -266,7 +266,7 @@ fn masters_of_different_shards_are_not_a_split_brain() {
     let recorder = trace.recorder();
     let found: Vec<_> = recorder.split_brains().iter().map(|s| (s.shard, s.from, s.until, s.nodes)).collect();
     assert_eq!(found, [(1, ms(1000), Some(ms(2000)), [B, C]), (0, ms(1200), None, [A, C])]);
-    let metrics = recorder.metrics(ms(3000));
+    let metrics = recorder.strict_metrics(ms(3000));
     assert_eq!((metrics.split_brains, metrics.split_brain_us), (2, 1_000_000 + 1_800_000));
 }
 
@@ -277,7 +277,11 @@ fn a_master_that_acts_without_its_lease_is_a_stale_holder_until_it_stops() {
     let mut trace = trace();
     trace.on_shard(0).heartbeat(900, A, 1);
     trace.lease_expired(1000, 0);
-    assert_eq!(trace.recorder_at(1100).metrics(ms(1100)).stale_holders, 0, "A has not acted since its lease expired");
+    assert_eq!(
+        trace.recorder_at(1100).strict_metrics(ms(1100)).stale_holders,
+        0,
+        "A has not acted since its lease expired"
+    );
     for at in [1200, 1300, 1400] {
         trace.heartbeat(at, A, 1);
     }
@@ -289,14 +293,14 @@ fn a_master_that_acts_without_its_lease_is_a_stale_holder_until_it_stops() {
     trace.heartbeat(1600, B, 7); // it owns the shard
     trace.heartbeat(1650, A, 1);
     trace.note(1700, A, Note::SteppedDown { epoch: 1, why: StepDown::NewerEpoch });
-    let metrics = trace.recorder().metrics(ms(2000));
+    let metrics = trace.recorder().strict_metrics(ms(2000));
     assert_eq!((metrics.stale_holders, metrics.writes.by_stale_holders), (1, 2));
     assert_eq!((metrics.writes.acked, metrics.writes.lost), (2, 0), "a stale holder doesn't imply lost writes");
 
     // It restarts as master, which is a second episode.
     trace.promoted(2100, A, 1, pos(1, 2));
     trace.heartbeat(2200, A, 1);
-    assert_eq!(trace.recorder().metrics(ms(3000)).stale_holders, 2);
+    assert_eq!(trace.recorder().strict_metrics(ms(3000)).stale_holders, 2);
 }
 
 #[test]
@@ -307,9 +311,9 @@ fn stale_holders_are_counted_per_shard() {
     trace.on_shard(1).heartbeat(1100, B, 1);
     // A owned only the first shard, so acting as master of the second would be stale.
     trace.on_shard(0).heartbeat(1200, A, 1);
-    assert_eq!(trace.recorder().metrics(ms(2000)).stale_holders, 1);
+    assert_eq!(trace.recorder().strict_metrics(ms(2000)).stale_holders, 1);
     trace.on_shard(1).heartbeat(1300, A, 1);
-    assert_eq!(trace.recorder().metrics(ms(2000)).stale_holders, 2);
+    assert_eq!(trace.recorder().strict_metrics(ms(2000)).stale_holders, 2);
 }
 
 #[test]
@@ -321,10 +325,10 @@ fn a_repeated_assignment_note_creates_no_stale_holder() {
         trace.registry(at + 1, registry::Note::Assigned { shard: 0, worker: 0, token: 7 });
         trace.on_shard(0).heartbeat(at + 100, A, 7);
     }
-    assert_eq!(trace.recorder().metrics(ms(2000)).stale_holders, 0);
+    assert_eq!(trace.recorder().strict_metrics(ms(2000)).stale_holders, 0);
     trace.registry(1900, registry::Note::HandedOver { shard: 0, from: 0, to: 2, token: 9 });
     trace.heartbeat(2000, A, 7);
-    assert_eq!(trace.recorder().metrics(ms(3000)).stale_holders, 1);
+    assert_eq!(trace.recorder().strict_metrics(ms(3000)).stale_holders, 1);
 }
 
 #[test]
@@ -332,7 +336,7 @@ fn there_are_no_stale_holders_without_a_manager() {
     let mut trace = TraceBuilder::new(config(1));
     trace.promoted(1000, B, 2, Pos::default());
     trace.heartbeat(1100, A, 1);
-    let metrics = trace.recorder().metrics(ms(2000));
+    let metrics = trace.recorder().strict_metrics(ms(2000));
     assert_eq!((metrics.stale_holders, metrics.split_brains), (0, 1));
 }
 
@@ -362,12 +366,12 @@ fn a_cluster_with_one_shard_has_the_metrics_of_a_master_with_standbys() {
         trace.recorder()
     };
     let (pair, cluster) = (record(TraceBuilder::new(config(1))), record(TraceBuilder::new(cluster(1, 1))));
-    let mut metrics = [pair.metrics(ms(4000)), cluster.metrics(ms(4000))];
+    let mut metrics = [pair.strict_metrics(ms(4000)), cluster.strict_metrics(ms(4000))];
     metrics[1].per_node.truncate(metrics[0].per_node.len());
-    metrics[0].mttd_us = None; // a node's own suspicion is ignored when a manager decides
-    metrics[1].mttd_us = None;
+    metrics[0].probes.mttd_us = None; // a node's own suspicion is ignored when a manager decides
+    metrics[1].probes.mttd_us = None;
     assert_eq!(metrics[0], metrics[1]);
-    assert_eq!(metrics[0].any_down_us, metrics[0].downtime_us);
+    assert_eq!(metrics[0].probes.any_down_us, metrics[0].probes.downtime_us);
     assert_eq!(pair.timeline(), cluster.timeline());
     assert_eq!(pair.failovers(), cluster.failovers());
 }

@@ -254,6 +254,7 @@ pub fn measure(lang: Lang, measure: Metric) -> &'static str {
         Metric::Failovers => t.failovers,
         Metric::SplitBrain => t.split_brain,
         Metric::LostWrites => t.lost,
+        Metric::WritesAtRisk => crate::data::texts(lang).writes_at_risk,
         Metric::StaleReads => t.stale_reads,
         Metric::Unserved => t.unserved,
         Metric::Fallbacks => words!(lang, "Fallback answers", "降级响应"),

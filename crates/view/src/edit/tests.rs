@@ -76,7 +76,7 @@ fn a_shorter_timeout_replays_the_same_fault_with_a_shorter_outage() {
     let mut player = Player::new(Scenario::default());
     wait(&mut player, 5);
     kill_master(&mut player);
-    let before = player.metrics().downtime_us;
+    let before = player.metrics().probes.downtime_us;
     let settings = quick_settings(player.scenario(), Lang::En);
     assert_eq!(settings.iter().map(|setting| setting.name).collect::<Vec<_>>(), ["Failure timeout", "Replication"]);
     let timeout = &settings[0];
@@ -90,7 +90,7 @@ fn a_shorter_timeout_replays_the_same_fault_with_a_shorter_outage() {
     apply(&mut player, edit);
     assert_eq!(player.now().us(), 4_000_000);
     wait(&mut player, 21);
-    assert!((1..before).contains(&player.metrics().downtime_us));
+    assert!((1..before).contains(&player.metrics().probes.downtime_us));
 }
 
 #[test]

@@ -50,7 +50,7 @@ pub fn observe(scenario: &Scenario) -> DemoResult {
     let mut recorder = MetricsRecorder::new(run.world().config());
     run.start(&mut recorder);
     run.run_until(until, &mut recorder);
-    let metrics = recorder.metrics(until);
+    let metrics = recorder.strict_metrics(until);
     let outages = recorder.outages();
     let shards = outages.iter().map(|outage| outage.shard).max().map_or(0, |last| last + 1);
     let of_shard = |shard| {

@@ -70,7 +70,7 @@ mod tests {
         let [incident] = recorder.service_incidents(now)[..] else { panic!("one incident") };
         let outage = &recorder.outages()[0];
         assert_eq!((incident.started, incident.ended), (outage.started, outage.ended));
-        assert_eq!(recorder.run_availability(now), player.metrics().availability.time);
+        assert_eq!(recorder.run_availability(now), player.metrics().probes.availability);
         assert!(!shows_nines(player.scenario(), now));
 
         let mut player = builtin("crash");
@@ -121,11 +121,11 @@ mod tests {
         assert_eq!(status.degradation, Some(Degradation::ClientGroups(1)));
         assert!((0.45..0.55).contains(&status.share.fraction()), "{status:?}");
         assert!((0.68..0.76).contains(&availability(&player)), "{}", availability(&player));
-        assert_eq!(player.metrics().writes.conflicting, 0);
+        assert_eq!(player.metrics_recorder().strict_metrics(player.now()).writes.conflicting, 0);
 
         let mut unfenced = builtin("split-brain");
         assert_eq!(status_at(&mut unfenced, 20_000).level, Level::Up);
-        assert!(unfenced.metrics().writes.conflicting > 0 && unfenced.metrics_recorder().split_brain_now().is_some());
+        assert!(unfenced.metrics().writes.at_risk > 0 && unfenced.metrics_recorder().split_brain_now().is_some());
     }
 
     #[test]

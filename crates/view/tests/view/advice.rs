@@ -53,7 +53,7 @@ fn check(player: &Player, offer: &Offer, until: SimTime) {
     let [before, after] = [player.scenario(), &offer.setting.alternative.scenario].map(|scenario| {
         let mut run = player.carry_over(scenario.clone()).player;
         run.seek(until);
-        (run.metrics_recorder().run_availability(until), run.metrics().writes.lost)
+        (run.metrics_recorder().run_availability(until), run.metrics_recorder().lost())
     });
     assert_eq!([before, after], [offer.before, offer.after].map(|run| (run.availability, run.lost_writes)), "{name}");
     assert!(after.0.expect(name).fraction() > before.0.expect(name).fraction() && after.1 <= before.1, "{name}");

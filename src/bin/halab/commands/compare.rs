@@ -124,10 +124,11 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
 type Extractor = fn(&SideResult) -> Option<u64>;
 
 /// The metrics of the summary, with their JSON names.
-const METRICS: [(&str, Metric, Extractor); 8] = [
-    ("unavailable_us", Metric::Downtime, |side| Some(side.unavailable_us)),
+const METRICS: [(&str, Metric, Extractor); 9] = [
+    ("unavailable_us", Metric::Downtime, |side| Some(side.downtime_us)),
     ("longest_incident_us", Metric::LongestOutage, |side| Some(side.longest_incident_us)),
     ("lost_writes", Metric::LostWrites, |side| Some(side.lost)),
+    ("writes_at_risk", Metric::WritesAtRisk, |side| Some(side.at_risk)),
     ("failed_requests", Metric::Unserved, |side| Some(side.failed_requests)),
     ("write_median_us", Metric::WriteMedian, |side| side.write_response_us.map(|[median, _]| median)),
     ("write_p99_us", Metric::WriteSlowest, |side| side.write_response_us.map(|[_, slowest]| slowest)),
@@ -140,7 +141,7 @@ const JSON_ONLY_METRICS: [(&str, Extractor); 6] = [
     ("worst_incident_us", |side| Some(side.worst_incident_us)),
     ("unserved_requests", |side| Some(side.unserved)),
     ("downtime_us", |side| Some(side.downtime_us)),
-    ("longest_outage_us", |side| Some(side.longest_outage_us)),
+    ("longest_outage_us", |side| Some(side.longest_incident_us)),
     ("response_median_us", |side| side.response_us.map(|[median, _]| median)),
     ("response_p99_us", |side| side.response_us.map(|[_, slowest]| slowest)),
 ];
@@ -177,13 +178,15 @@ fn side_json(side: &SideResult) -> Json {
     let response = |us: Option<[u64; 2]>| us.map(|[median, p99]| json!({ "median": median, "p99": p99 }));
     let json = json!({
         "downtime_us": side.downtime_us,
-        "longest_outage_us": side.longest_outage_us,
-        "unavailable_us": side.unavailable_us,
+        "longest_outage_us": side.longest_incident_us,
+        "unavailable_us": side.downtime_us,
         "worst_incident_us": side.worst_incident_us,
         "longest_incident_us": side.longest_incident_us,
         "failed_requests": side.failed_requests,
         "open": side.open,
         "lost_writes": side.lost,
+        "writes_at_risk": side.at_risk,
+        "probes": { "downtime_us": side.probe_downtime_us, "longest_outage_us": side.longest_probe_outage_us },
         "unserved_requests": side.unserved,
         "response_us": response(side.response_us),
         "write_response_us": response(side.write_response_us),
@@ -250,7 +253,9 @@ fn print(
     writeln!(out, "{difference}\n")?;
     let range = pick("8 of 10 seeds", "八成种子的范围").to_owned();
     let mut rows = vec![[String::new(), run_name(0), range.clone(), run_name(1), range, String::new()]];
-    rows.extend(METRICS.map(|(_, metric, extract)| cells(metric, extract, results)));
+    let has_risk = results.iter().flat_map(|result| &result.sides).any(|side| side.at_risk > 0);
+    let shown = METRICS.into_iter().filter(|(_, metric, _)| has_risk || *metric != Metric::WritesAtRisk);
+    rows.extend(shown.map(|(_, metric, extract)| cells(metric, extract, results)));
     let width = |column: usize, least: usize| widest(rows.iter().map(|row| &row[column])).max(least);
     for row in &rows {
         let side = |column: usize| {
@@ -260,7 +265,7 @@ fn print(
         writeln!(out, "{}", line.trim_end())?;
     }
     let median = |extract: Extractor| ranges(results, extract).map(|range| range.map_or(0, |range| range.median));
-    let (downtime, failed) = (median(|side| Some(side.unavailable_us)), median(|side| Some(side.failed_requests)));
+    let (downtime, failed) = (median(|side| Some(side.downtime_us)), median(|side| Some(side.failed_requests)));
     if (0..2).any(|side| downtime[side] > 0 && failed[side] == 0) {
         writeln!(out, "{}", say::only_probes_failed(lang()))?;
     }
@@ -269,7 +274,7 @@ fn print(
 
 /// Returns a metric's row: its name, the median and range of each side, and which side did better.
 fn cells(metric: Metric, extract: Extractor, results: &[SeedResult]) -> [String; 6] {
-    let is_count = matches!(metric, Metric::LostWrites | Metric::Unserved);
+    let is_count = matches!(metric, Metric::LostWrites | Metric::WritesAtRisk | Metric::Unserved);
     let display =
         |value: u64| say::amount(lang(), if is_count { MetricValue::Count(value) } else { MetricValue::Time(value) });
     let [(a, around_a), (b, around_b)] = ranges(results, extract).map(|range| match range {

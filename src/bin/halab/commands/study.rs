@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use ha_lab_engine::scenario::Objective;
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_study::{QUANTILES, RunResult, Study, Summary};
-use ha_lab_systems::measure::{Election, Phases, Reads, Remedy, Response, Responses, Writes};
+use ha_lab_systems::measure::{Election, Phases, Reads, Remedy, Response, Responses, Share, Writes};
 use ha_lab_text as i18n;
 use serde_json::{Value, json};
 
@@ -76,6 +76,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
             "until_us": study.until.us(),
             "runs": runs.iter().map(|run| run_json(run, &scenario.objective)).collect::<Vec<_>>(),
             "summary": {
+                "downtime": Summary::of(runs.iter().map(|run| run.downtime_us)).as_ref().map(summary_json),
                 "outages": outages.as_ref().map(summary_json),
                 "outages_by": Remedy::ALL.iter().zip(&ended_by).map(|(kind, summary)| {
                     (remedy(*kind).to_owned(), json!(summary.as_ref().map(summary_json)))
@@ -89,12 +90,8 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         preset_report.add_to(&mut json);
         write_json(out, &json)?;
     } else {
-        let incidents = Remedy::ALL.map(|kind| {
-            let incidents = runs.iter().flat_map(|run| &run.incidents).filter(|(_, remedy)| *remedy == Some(kind));
-            Summary::of(incidents.map(|(incident, _)| incident.failing_us()))
-        });
-        let no_incidents = incidents.iter().all(Option::is_none).then_some((pick("incidents", "事故"), None));
-        let [failovers, planned, repairs, reroutings] = incidents;
+        let no_incidents = outages.is_none().then_some((pick("incidents", "事故"), None));
+        let [failovers, planned, repairs, reroutings] = ended_by;
         let by_remedy = [
             (pick("failovers", "故障转移"), failovers),
             (pick("rerouting", "流量切换"), reroutings),
@@ -125,17 +122,24 @@ fn limits(runs: &[RunResult]) -> LimitReport {
 fn run_json(run: &RunResult, objective: &Objective) -> Value {
     let json = json!({
         "seed": run.seed,
+        "availability": run.availability.map(Share::fraction),
+        "downtime_us": run.downtime_us,
         "outages_us": run.outages.iter().map(|outage| outage.length_us).collect::<Vec<_>>(),
         "ended_by": run.outages.iter().map(|outage| remedy(outage.remedy)).collect::<Vec<_>>(),
-        "phases_us": run.outages.iter().map(|outage| phases_json(&outage.phases)).collect::<Vec<_>>(),
         "open": run.open,
-        "incidents_us": run.incidents.iter().map(|(incident, _)| incident.failing_us()).collect::<Vec<_>>(),
+        "incidents_us": run.outages.iter().map(|outage| outage.length_us).chain(run.open_us).collect::<Vec<_>>(),
+        "probes": {
+            "outages_us": run.probe_outages.iter().map(|outage| outage.length_us).collect::<Vec<_>>(),
+            "ended_by": run.probe_outages.iter().map(|outage| remedy(outage.remedy)).collect::<Vec<_>>(),
+            "phases_us": run.probe_outages.iter().map(|outage| phases_json(&outage.phases)).collect::<Vec<_>>(),
+        },
         "elections": run.elections.iter().map(|election| json!({
             "started_at_us": election.started.us(),
             "elected_at_us": election.elected.us(),
             "terms": election.terms,
         })).collect::<Vec<_>>(),
         "writes": writes_json(&run.writes),
+        "writes_at_risk": run.writes.at_risk,
         "reads": reads_json(&run.reads),
         "objective": objective::run_json(objective, run.attainments),
         "trace_hash": format!("{:016x}", run.trace_hash),
@@ -191,11 +195,12 @@ fn print(
         acked: sum(|run| run.writes.acked),
         failed: sum(|run| run.writes.failed),
         unknown: sum(|run| run.writes.unknown),
-        lost: sum(|run| run.losses.lost),
-        conflicting: sum(|run| run.losses.conflicting),
+        lost: sum(|run| run.writes.lost),
+        conflicting: sum(|run| run.writes.conflicting),
+        at_risk: sum(|run| run.writes.at_risk),
         ..Writes::default()
     };
-    print_writes(&writes, sum(|run| run.losses.at_risk), out)?;
+    print_writes(&writes, out)?;
     let reads = Reads {
         served: sum(|run| run.reads.served),
         failed: sum(|run| run.reads.failed),
@@ -204,7 +209,7 @@ fn print(
     print_reads(&reads, out)?;
     print_latency(responses(runs), out)?;
     objective::print_study(objective, runs, out)?;
-    let open = sum(|run| run.incidents.iter().any(|(incident, _)| incident.ended.is_none()).into());
+    let open = sum(|run| run.open.into());
     if open > 0 {
         row(
             out,

@@ -12,8 +12,8 @@ use crate::output::row;
 use crate::{objective, status};
 
 /// Prints the outcomes of the writes.
-pub fn print_writes(writes: &Writes, at_risk: u64, out: &mut impl Write) -> io::Result<()> {
-    let Writes { acked, failed, unknown, lost, conflicting, .. } = *writes;
+pub fn print_writes(writes: &Writes, out: &mut impl Write) -> io::Result<()> {
+    let Writes { acked, failed, unknown, lost, conflicting, at_risk, .. } = *writes;
     let conflicts = if conflicting == 0 {
         String::new()
     } else {
@@ -79,8 +79,8 @@ impl Report<'_> {
         }
         crate::evidence::print(self.scenario, out)?;
         status::print(self.recorder, self.scenario, self.until, out)?;
-        let writes = self.writes();
-        print_writes(&writes, self.recorder.losses().at_risk, out)?;
+        let writes = metrics.writes;
+        print_writes(&writes, out)?;
         self.loss_remark.map_or(Ok(()), |remark| row(out, "", remark))?;
         if writes.repeated > 0 {
             row(out, "", &tr!("{} applied twice", "重复执行 {} 次", writes.repeated))?;

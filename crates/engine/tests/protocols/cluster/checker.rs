@@ -95,7 +95,7 @@ impl Record {
     }
 
     pub fn metrics(&self, at: u64) -> Metrics {
-        self.recorder.metrics(SimTime::from_us(at))
+        self.recorder.strict_metrics(SimTime::from_us(at))
     }
 
     /// Whether the log of the master with this token contains `pos`.

@@ -59,7 +59,7 @@ pub fn m(index: usize) -> MachineId {
 
 impl Observed {
     pub fn metrics(&self) -> Metrics {
-        self.recorder.metrics(self.until)
+        self.recorder.strict_metrics(self.until)
     }
 
     pub fn notes(&self) -> impl Iterator<Item = (SimTime, MachineId, u8, Note)> + '_ {

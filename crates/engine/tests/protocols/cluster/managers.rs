@@ -149,7 +149,7 @@ fn failsafe(members: u8, faults: Vec<Scheduled>) -> Scenario {
 fn in_failsafe_mode_a_master_that_reaches_all_standbys_continues_without_the_manager() {
     let observed = simulate(&failsafe(3, without_manager(0)));
     observed.assert_no_loss();
-    observed.holds(observed.metrics().outages == 0, "no outage while the replicas reach the master");
+    observed.holds(observed.metrics().probes.outages == 0, "no outage while the replicas reach the master");
     observed.holds(
         observed.registry_note_at(|note| matches!(note, RegistryNote::Spared { worker: 0, .. })).is_some(),
         "the manager keeps the master despite its expired lease",
@@ -182,7 +182,7 @@ fn in_failsafe_mode_a_master_takes_its_own_lease_back_when_the_manager_returns()
     let up = Scheduled::at(60 * S, Action::Restart { on: Target::Member(0) });
     let observed = simulate(&failsafe(1, vec![down, up]));
     observed.assert_no_loss();
-    observed.holds(observed.metrics().outages == 0, "no outage");
+    observed.holds(observed.metrics().probes.outages == 0, "no outage");
     let promotions = observed.notes().filter(|(_, machine, _, note)| {
         *machine == m(0) && matches!(note, Note::BecameMaster { epoch, .. } if *epoch > 1)
     });
@@ -197,7 +197,7 @@ fn in_a_cluster_failsafe_mode_applies_per_shard() {
     (scenario.until_us, scenario.faults.scheduled) = (60 * S, without_manager(0));
     let observed = simulate(&scenario);
     observed.assert_no_loss();
-    observed.holds(observed.metrics().outages == 0, "no outage");
+    observed.holds(observed.metrics().probes.outages == 0, "no outage");
     observed.holds(observed.acknowledged(0, 50, 60).iter().all(|owner| *owner == m(0)), "A owns its shard to the end");
 }
 

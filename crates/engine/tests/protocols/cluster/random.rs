@@ -123,12 +123,12 @@ fn a_run_repeats_and_seeking_changes_nothing() {
         assert_eq!(trace_hash(&scenario, seed, end), hash, "seed {seed}");
         let mut player = Player::with_seed(scenario.clone(), seed);
         player.seek(end);
-        let metrics = player.metrics_recorder().metrics(end);
+        let metrics = player.metrics_recorder().strict_metrics(end);
         assert_eq!(player.hash(), hash, "seed {seed}");
         player.seek(SimTime::from_us(5_000_000));
         player.seek(end);
         assert_eq!(player.hash(), hash, "seed {seed}: back and forth");
-        assert_eq!(player.metrics_recorder().metrics(end), metrics, "seed {seed}");
+        assert_eq!(player.metrics_recorder().strict_metrics(end), metrics, "seed {seed}");
     }
 }
 

@@ -46,7 +46,7 @@ fn a_returning_worker_gets_its_share_by_handover() {
 
 #[test]
 fn a_long_lease_lengthens_the_outage_and_a_short_one_causes_false_failovers() {
-    let longest = |name: &str| simulate(&built_in(name)).metrics().achieved_recovery_us.unwrap_or(0);
+    let longest = |name: &str| simulate(&built_in(name)).metrics().probes.longest_outage_us.unwrap_or(0);
     let (short, long) = (longest("worker-crash"), longest("lease-too-long"));
     assert!(short < 14 * S && long > 25 * S, "{short} {long}");
     let short_lease = simulate(&built_in("lease-too-short"));

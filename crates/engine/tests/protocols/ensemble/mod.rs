@@ -72,7 +72,7 @@ fn simulate_unchecked(scenario: &Scenario) -> Observed {
 
 impl Observed {
     fn metrics(&self) -> Metrics {
-        self.recorder.metrics(self.until)
+        self.recorder.strict_metrics(self.until)
     }
 
     fn outage(&self) -> &ProbeOutage {

@@ -23,7 +23,7 @@ fn refused_batches_do_not_multiply() {
         let pending = run.world().pending();
         assert!(pending < 1_000, "{pending} events are pending after {} s of: {IN_TURN}", tenth / 10);
     }
-    assert!(recorder.metrics(run.now()).failovers >= 6, "the master changes repeatedly");
+    assert!(recorder.strict_metrics(run.now()).failovers >= 6, "the master changes repeatedly");
     let last = recorder.outages().last().expect("each turn is an outage");
     assert!(last.started.us() > 240_000_000, "C catches up with each master, so the service recovers");
 }

@@ -30,7 +30,7 @@ fn after_a_split_brain_the_surviving_master_keeps_its_writes() {
                 {"at_us": 10000000, "do": {"cut": {"from": {"node": 0}, "to": {"node": 1}}}},
                 {"at_us": 40000000, "do": "heal"}]}}"#,
     );
-    let metrics = recorder.metrics(until);
+    let metrics = recorder.strict_metrics(until);
     assert_eq!(metrics.writes.lost, 9, "{metrics:?}");
 }
 
@@ -40,7 +40,7 @@ fn wiping_the_only_disk_loses_every_acknowledged_write() {
         r#"{"version": 1, "system": {"single_node": {}},
             "faults": {"scheduled": [{"at_us": 10000000, "do": {"wipe_disk": {"on": {"node": 0}}}}]}}"#,
     );
-    let metrics = recorder.metrics(until);
+    let metrics = recorder.strict_metrics(until);
     assert_eq!((metrics.writes.lost, metrics.writes.lost), (9, metrics.writes.acked), "{metrics:?}");
     assert_eq!(metrics.achieved_loss, 9, "the recovery point is missed");
 }
@@ -55,7 +55,7 @@ fn the_metrics_and_the_checker_agree_on_lost_writes() {
         replay.start(&mut recorder);
         replay.run_until(until, &mut recorder);
         let lost_by_clients = observed.record.lost().iter().filter(|ack| !ack.id.is_probe).count() as u64;
-        (recorder.metrics(until).writes, lost_by_clients)
+        (recorder.strict_metrics(until).writes, lost_by_clients)
     };
     let asynchronous =
         builder().with(|system| system.replication.mode = ReplicationMode::Async).router(Router::Discovery);
@@ -91,5 +91,5 @@ fn the_metrics_and_the_checker_agree_after_a_second_split_brain() {
     replay.run_until(until, &mut recorder);
     let lost_by_clients = observed.record.lost().iter().filter(|ack| !ack.id.is_probe).count() as u64;
     assert!(last == Some(A) || last == Some(B), "{:?}", observed.promotions());
-    assert_eq!(recorder.metrics(until).writes.lost, lost_by_clients, "{:?}", observed.promotions());
+    assert_eq!(recorder.strict_metrics(until).writes.lost, lost_by_clients, "{:?}", observed.promotions());
 }

@@ -17,7 +17,7 @@ fn writes_take(mode: &str) -> Response {
     let mut recorder = MetricsRecorder::new(run.world().config());
     run.start(&mut recorder);
     run.run_until(SimTime::from_us(scenario.until_us), &mut recorder);
-    recorder.metrics(run.now()).write_response.expect("there were writes")
+    recorder.strict_metrics(run.now()).write_response.expect("there were writes")
 }
 
 #[test]

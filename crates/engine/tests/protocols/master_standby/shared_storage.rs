@@ -108,7 +108,7 @@ fn without_fencing_two_masters_overwrite_each_other() {
     assert!(overwrites(A) > 0, "A writes over what B has written");
     assert!(!observed.record.conflicts().is_empty(), "both masters acknowledged conflicting writes");
     let recorder = record_metrics(&builder, 9_000);
-    let metrics = recorder.metrics(SimTime::from_us(9_000 * MS));
+    let metrics = recorder.strict_metrics(SimTime::from_us(9_000 * MS));
     assert!(metrics.split_brains == 1 && metrics.writes.conflicting > 0, "{metrics:?}");
     assert!(recorder.failovers().last().expect("C takes over at last").lost > 0, "B's writes are lost");
 }

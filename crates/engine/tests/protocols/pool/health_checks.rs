@@ -160,7 +160,7 @@ fn a_total_outage_breaks_down_into_detection_and_repair() {
         "detection and repair make up the whole outage"
     );
     assert!(observed.recorder.failovers().is_empty() && observed.recorder.split_brains().is_empty());
-    let metrics = observed.recorder.metrics(observed.run.now());
+    let metrics = observed.recorder.strict_metrics(observed.run.now());
     assert_eq!((metrics.writes.lost, metrics.writes.conflicting, metrics.reads.stale), (0, 0, 0));
 }
 

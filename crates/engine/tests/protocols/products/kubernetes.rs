@@ -7,7 +7,7 @@ fn the_leader_needs_no_other_pod() {
     for run in database("kubernetes, nodes: 2", "10s: power off A").runs(100) {
         assert!(!run.is_down() && (15.0..35.0).contains(&run.outages()[0]), "{:?}", run.outages());
     }
-    assert_eq!(database("kubernetes", "10s: kill B C").run(60, 1).metrics().outages, 0);
+    assert_eq!(database("kubernetes", "10s: kill B C").run(60, 1).metrics().probes.outages, 0);
 }
 
 #[test]

@@ -123,7 +123,7 @@ impl Sink<Ha> for Outcome {
 
 impl Outcome {
     fn metrics(&self) -> Metrics {
-        self.recorder.metrics(self.end)
+        self.recorder.strict_metrics(self.end)
     }
 
     /// The length of each outage, in seconds.

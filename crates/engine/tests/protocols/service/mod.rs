@@ -68,7 +68,7 @@ impl Lab {
     }
 
     fn metrics(&self) -> Metrics {
-        self.recorder.metrics(self.now())
+        self.recorder.strict_metrics(self.now())
     }
 
     fn level(&self) -> Level {

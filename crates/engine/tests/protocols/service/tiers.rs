@@ -42,7 +42,7 @@ fn every_ingress_moves_the_clients_away_from_a_dead_machine() {
             assert_eq!(lab.wait(5).failed(), 0, "{changes}");
             let failed = lab.act(&Action::MachineCrash { on }).wait(25).failed();
             assert_eq!((lab.wait(15).failed(), lab.level()), (failed, Level::Up), "{changes}");
-            assert!(lab.metrics().downtime_us < 17_000_000, "{changes}");
+            assert!(lab.metrics().probes.downtime_us < 17_000_000, "{changes}");
         }
     }
 }

@@ -85,7 +85,7 @@ fn the_loss_of_an_active_region_affects_only_its_own_users() {
     assert_eq!(lab.recorder.status(now).unwrap().degradation, Some(Degradation::ClientGroups(0b01)));
     assert_eq!((lab.wait(15).level(), serving_zones(&mut lab)), (Level::Up, vec![1]));
     assert!(lab.recorder.outages().iter().all(|outage| outage.shard == 0));
-    assert!(lab.metrics().outages > 0 && lab.metrics().writes.lost > 0);
+    assert!(lab.metrics().probes.outages > 0 && lab.metrics().writes.lost > 0);
 }
 
 #[test]

@@ -7,7 +7,7 @@ use ha_lab_systems::ha::message::OpKind;
 use ha_lab_systems::ha::note::Outcome;
 use ha_lab_systems::ha::{Config, Ha};
 use ha_lab_systems::measure::Responses;
-use ha_lab_systems::measure::{Availability, MeansByRemedy, Metrics, Reads, Response, Share, Writes};
+use ha_lab_systems::measure::{Availability, Metrics, ProbeMetrics, Reads, Response, Share, Writes};
 
 /// Rounds a time to its bucket in the recorder's histogram.
 fn bucket_of(us: u64) -> u64 {
@@ -98,9 +98,9 @@ impl<'a> System<'a> {
         };
         let (any_down_us, partial_us) = self.any_and_partial_us();
         let splits: Vec<(u32, u64)> = shards.iter().map(Reference::split_brains).collect();
-        let written: Vec<(Writes, u64)> = shards.iter().map(Reference::writes).collect();
+        let written: Vec<Writes> = shards.iter().map(Reference::writes).collect();
         let read: Vec<Reads> = shards.iter().map(Reference::reads).collect();
-        let writes = |select: fn(&Writes) -> u64| written.iter().map(|(writes, _)| select(writes)).sum();
+        let writes = |select: fn(&Writes) -> u64| written.iter().map(select).sum();
         let reads = |select: fn(&Reads) -> u64| read.iter().map(select).sum();
         let response = |reads: bool| {
             let mut all: Vec<u64> = shards.iter().flat_map(|reference| reference.responses(reads)).collect();
@@ -111,21 +111,24 @@ impl<'a> System<'a> {
         };
         Metrics {
             availability: Availability {
-                time: Share::of(now.us() * count - down_us, now.us() * count),
-                time_reads: Share::of(now.us() * count - down_reads_us, now.us() * count),
+                time: None,
                 requests: share(&|_| true),
                 reads: share(&|kind| kind == OpKind::Read),
                 writes: share(&|kind| kind != OpKind::Read),
             },
-            downtime_us: down_us / count,
-            downtime_reads_us: down_reads_us / count,
-            partial_us,
-            any_down_us,
-            outages: failures,
-            mttf_us: (failures > 0).then(|| (now.us() * count - down_us) / failures),
-            mttr_us: (!closed.is_empty()).then(|| closed.iter().sum::<u64>() / closed.len() as u64),
-            mttr_by: MeansByRemedy::default(),
-            mttd_us: None,
+            probes: ProbeMetrics {
+                availability: Share::of(now.us() * count - down_us, now.us() * count),
+                availability_reads: Share::of(now.us() * count - down_reads_us, now.us() * count),
+                downtime_us: down_us / count,
+                downtime_reads_us: down_reads_us / count,
+                partial_us,
+                any_down_us,
+                outages: failures,
+                longest_outage_us: outages.iter().map(us).max(),
+                mttf_us: (failures > 0).then(|| (now.us() * count - down_us) / failures),
+                mttr_us: (!closed.is_empty()).then(|| closed.iter().sum::<u64>() / closed.len() as u64),
+                ..ProbeMetrics::default()
+            },
             failovers: shards.iter().map(Reference::failovers).sum(),
             switchovers: 0,
             split_brains: splits.iter().map(|(count, _)| count).sum(),
@@ -136,6 +139,7 @@ impl<'a> System<'a> {
                 failed: writes(|w| w.failed),
                 unknown: writes(|w| w.unknown),
                 lost: writes(|w| w.lost),
+                at_risk: 0,
                 conflicting: writes(|w| w.conflicting),
                 repeated: writes(|w| w.repeated),
                 by_stale_holders: writes(|w| w.by_stale_holders),
@@ -144,9 +148,8 @@ impl<'a> System<'a> {
             reads: Reads { served: reads(|r| r.served), failed: reads(|r| r.failed), stale: reads(|r| r.stale) },
             write_response: response(false),
             read_response: response(true),
-            achieved_recovery_us: outages.iter().map(us).max(),
-            achieved_loss: written.iter().map(|(_, loss)| *loss).max().unwrap_or(0),
             per_node: self.config.layout.parts().into_iter().map(|(machine, _)| shards[0].node(machine)).collect(),
+            ..Metrics::default()
         }
     }
 }

@@ -75,9 +75,10 @@ impl SeedRuns {
 type ReadMetric = fn(&SideResult) -> Option<u64>;
 
 /// The metrics that get histograms.
-const METRICS: [(Metric, ReadMetric); 7] = [
+const METRICS: [(Metric, ReadMetric); 8] = [
     (Metric::LongestOutage, |side| Some(side.longest_incident_us)),
     (Metric::LostWrites, |side| Some(side.lost)),
+    (Metric::WritesAtRisk, |side| Some(side.at_risk)),
     (Metric::Unserved, |side| Some(side.failed_requests)),
     (Metric::WriteMedian, |side| side.write_response_us.map(|[median, _]| median)),
     (Metric::WriteSlowest, |side| side.write_response_us.map(|[_, slowest]| slowest)),
@@ -115,7 +116,7 @@ fn distribution(lab: &Lab, results: &[SeedResult], metric: Metric, read: ReadMet
     let samples =
         [0, 1].map(|side: usize| -> Vec<u64> { results.iter().filter_map(|item| read(&item.sides[side])).collect() });
     let histogram = histogram([&samples[0], &samples[1]], BINS).filter(|histogram| histogram.range.1 > 0)?;
-    let is_time = !matches!(metric, Metric::LostWrites | Metric::Unserved);
+    let is_time = !matches!(metric, Metric::LostWrites | Metric::WritesAtRisk | Metric::Unserved);
     let format_value = |value: u64| {
         i18n::amount(lab.lang(), if is_time { MetricValue::Time(value) } else { MetricValue::Count(value) })
     };

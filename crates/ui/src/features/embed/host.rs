@@ -106,7 +106,7 @@ impl Host {
             self.post("outage", json!({ "at_s": seconds(outage.started), "over": last.1, "lasted_s": lasted_s }));
         }
         self.outages = last;
-        let share = recorder.metrics(now).availability.time;
+        let share = recorder.run_availability(now);
         let share =
             share.map(|share| u128::from(share.good) * 100_000 / u128::from(share.all.max(1))).map(|it| it as u64);
         if share != self.availability {

@@ -53,7 +53,7 @@ impl Feature for Metrics {
         }
         // A comparison has the metrics of both runs.
         (slot == Slot::Tab(Tab::Metrics) && !lab.is_half()).then(|| {
-            let metrics = lab.player().metrics_recorder().user_metrics(lab.player().now());
+            let metrics = lab.player().metrics_recorder().metrics(lab.player().now());
             html! { <>
                 { slots.top(Slot::Alarm) }
                 <div data-testid="metrics">
@@ -69,7 +69,7 @@ impl Feature for Metrics {
 
 impl Metrics {
     fn lesson_panel(&self, panel: Panel, lab: &Lab, link: &Link<Msg>) -> Option<Html> {
-        let metrics = || lab.player().metrics_recorder().user_metrics(lab.player().now());
+        let metrics = || lab.player().metrics_recorder().metrics(lab.player().now());
         match panel {
             Panel::Outage => lab.shown_outage().map(|_| outage::view(self, lab, link)),
             Panel::Writes => Some(writes::view(lab, &metrics())),

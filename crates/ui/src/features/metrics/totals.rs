@@ -63,7 +63,7 @@ pub fn tiles(lab: &Lab, metrics: &Metrics) -> Html {
         us => time(us),
     };
     let downtime = tile(Label { explain: s.downtime_help, ..f.downtime }, downtime, false);
-    let lost = lab.player().metrics_recorder().losses().lost;
+    let lost = metrics.writes.lost;
     let third = if metrics.split_brains > 0 {
         tile(f.split_brains, count(metrics.split_brains.into()), true)
     } else {
@@ -87,9 +87,8 @@ pub fn tiles(lab: &Lab, metrics: &Metrics) -> Html {
         // A pool has no failovers and stores no data.
         let w = lab.lang().cluster_texts();
         let plain = |name: &'static str, value: u64, bad: bool| tile(Label { name, explain: name }, count(value), bad);
-        let incidents = recorder.latest_incident(now).map_or(0, |incident| incident.number);
         let failed = metrics.writes.failed + metrics.writes.unknown + metrics.reads.failed;
-        let incidents = tile(Label { name: s.incidents, explain: s.incidents_help }, count(incidents), false);
+        let incidents = tile(Label { name: s.incidents, explain: s.incidents_help }, count(metrics.incidents), false);
         [incidents, plain(w.failed_requests, failed, failed > 0)]
     };
     let degraded_us: Micros = recorder.service_incidents(now).iter().map(|incident| incident.degraded_us).sum();
@@ -123,7 +122,7 @@ pub fn hazards(lab: &Lab, metrics: &Metrics) -> Html {
     let anywhere = config.clients.reads_anywhere && shape.stores_data || !config.layout.service.caches.is_empty();
     let repeats = !shape.is_managed() && config.ensemble().is_some_and(|ensemble| !ensemble.idempotence);
     let all = [
-        (f.conflicting_writes, lab.player().metrics_recorder().losses().conflicting, false),
+        (f.conflicting_writes, metrics.writes.conflicting, false),
         (f.stale_reads, metrics.reads.stale, anywhere),
         (f.repeated_writes, metrics.writes.repeated, repeats),
         (f.stale_holders, metrics.stale_holders.into(), false),

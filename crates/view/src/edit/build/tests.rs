@@ -143,7 +143,7 @@ fn a_fresh_service_is_up_and_recovers_from_a_failover_of_any_database() {
     for (database, front) in databases.zip(balancers.iter().cycle()) {
         let name = format!("{} with {}", database.name(Lang::En), front.id);
         let mut player = built(Template::OneMachine.scenario(), &[front.step.clone(), Step::Database(database)]);
-        assert_eq!((wait(&mut player, 3), player.metrics().downtime_us), (Health::Up, 0), "{name}");
+        assert_eq!((wait(&mut player, 3), player.metrics().probes.downtime_us), (Health::Up, 0), "{name}");
         player.act(Action::MachineCrash { on: Target::Master }).unwrap();
         let seconds: Vec<Health> = (0..90).map(|_| wait(&mut player, 1)).scan(0, until_recovered).collect();
         assert!(seconds.len() < 90, "{name}: {seconds:?}");

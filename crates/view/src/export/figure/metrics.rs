@@ -23,7 +23,7 @@ const ROW: f64 = 46.0;
 pub fn numbers(player: &Player, options: &FigureOptions) -> String {
     let (lang, t, f) = (options.lang, options.lang.texts(), options.lang.metric_labels());
     let (recorder, now) = (player.metrics_recorder(), player.now());
-    let metrics = recorder.user_metrics(now);
+    let metrics = recorder.metrics(now);
     let rows = rows(player, &metrics, options);
     let share = recorder.run_availability(now);
     let availability_text = if share.is_some() { status::availability(lang, share) } else { t.not_measured.to_owned() };
@@ -86,11 +86,10 @@ fn rows(player: &Player, metrics: &Metrics, options: &FigureOptions) -> Vec<(Lab
         let text = if us == 0 { length(lang, 0) } else { duration(lang, us) };
         (Label { explain: s.downtime_help, ..f.downtime }, text, false)
     });
-    let incidents = recorder.latest_incident(now).map_or(0, |incident| incident.number);
     let rows = [
         by_requests,
         downtime,
-        Some(plain(Label { name: s.incidents, explain: s.incidents_help }, incidents)),
+        Some(plain(Label { name: s.incidents, explain: s.incidents_help }, metrics.incidents)),
         shape.has_roles().then(|| plain(f.failovers, metrics.failovers.into())),
         time(f.mttr_failover, by.failover_us),
         time(f.mttr_rerouting, by.rerouting_us),
