@@ -101,3 +101,20 @@ fn studies_and_comparisons_list_writes_at_risk_apart() {
     let side = &output(&["compare", &path, "crash", "--runs", "1"])["worlds"][0]["a"];
     assert!(side["lost_writes"] == 0 && number(&side["writes_at_risk"]) > 0.0, "{side}");
 }
+
+#[test]
+fn an_outage_has_one_length_which_its_phases_add_up_to() {
+    for (name, length) in [("two-cities", "21.8 s"), ("failsafe", "17.2 s"), ("article-example", "6.34 s")] {
+        let report = prints(&["run", name, "--why"]);
+        assert!(row(&report, "downtime").contains(length), "{report}");
+        assert!(row(&report, "incident").ends_with(&format!("down for {length}")), "{report}");
+        assert!(!report.contains("in all"), "{report}");
+        let seconds = |phase: &str| {
+            let mut words = phase.rsplit(' ');
+            let unit = if words.next() == Some("s") { 1.0 } else { 1e-3 };
+            unit * words.next().unwrap().parse::<f64>().unwrap()
+        };
+        let sum: f64 = row(&report, "phases").split(" + ").map(seconds).sum();
+        assert!((sum - seconds(length)).abs() < 0.11, "{report}");
+    }
+}

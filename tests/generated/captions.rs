@@ -59,8 +59,7 @@ fn check_caption(player: &Player, findings: &mut Findings) {
 
     let Situation::Recovered(us, successor) = caption.situation else { return };
     let incidents = recorder.service_incidents(now);
-    let incident =
-        incidents.iter().rfind(|incident| incident.ended.is_some() && incident.down_us + incident.degraded_us == us);
+    let incident = incidents.iter().rfind(|incident| incident.ended.is_some() && incident.length_us() == us);
     let details = || format!("at {} µs: {text} {incidents:?} {:?}", now.us(), recorder.failovers());
     findings.require(DURATION, incident.is_some() && level == Some(Level::Up), details);
     if let Some((incident, successor)) = incident.zip(successor) {

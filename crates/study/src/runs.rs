@@ -108,11 +108,11 @@ impl Study {
             Some(EndedProbeOutage { length_us, remedy: outage.remedy?, phases: outage.phases })
         };
         let ended = |incident: &ServiceIncident| {
-            let (length_us, downtime_us) = (incident.failing_us(), incident.unavailable_us);
+            let (length_us, downtime_us) = (incident.length_us(), incident.unavailable_us);
             incident.ended.map(|_| Outage { length_us, downtime_us, remedy: recorder.remedy_of(incident) })
         };
         let incidents = recorder.service_incidents(self.until);
-        let open_us = incidents.last().filter(|last| last.ended.is_none()).map(ServiceIncident::failing_us);
+        let open_us = incidents.last().filter(|last| last.ended.is_none()).map(ServiceIncident::length_us);
         let Metrics { availability, downtime_us, writes, reads, .. } = recorder.metrics(self.until);
         let Objective { availability_ppm, rto_us, rpo_writes } = scenario.objective;
         RunResult {

@@ -38,6 +38,7 @@ pub fn incidents_json(recorder: &MetricsRecorder, now: SimTime) -> Value {
             "started_us": incident.started.us(),
             "ended_us": incident.ended.map(SimTime::us),
             "worst": incident.worst.name(),
+            "length_us": incident.length_us(),
             "down_us": incident.down_us,
             "degraded_us": incident.degraded_us,
             "unavailable_us": incident.unavailable_us,
@@ -108,7 +109,7 @@ pub fn print(recorder: &MetricsRecorder, scenario: &Scenario, now: SimTime, out:
     }
     let differs = ha_lab_view::results::status::served_share(recorder, now)
         .is_some_and(|share| (share.fraction() - availability.fraction()).abs() > 0.01);
-    if differs || recorder.service_incidents(now).iter().any(|incident| incident.degraded_us > 0) {
+    if differs || recorder.service_incidents(now).iter().any(|incident| !incident.is_full_outage()) {
         let note = pick(
             "Both count time, not requests. A degraded period counts by the share that failed.",
             "两者都按时间而不是请求数计算；降级期间按失败比例折算。",

@@ -198,7 +198,7 @@ impl Trial {
         if is_open && now_us < self.until_us {
             return None;
         }
-        let lengths = incidents.iter().map(ha_lab_systems::measure::ServiceIncident::failing_us);
+        let lengths = incidents.iter().map(ha_lab_systems::measure::ServiceIncident::length_us);
         let outage_us = (!is_open).then(|| lengths.max().unwrap_or(0));
         Some(FaultImpact { outage_us, lost: self.recorder.lost() })
     }

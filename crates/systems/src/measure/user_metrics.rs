@@ -27,7 +27,7 @@ impl MetricsRecorder {
         Metrics {
             availability: Availability { time, ..metrics.availability },
             downtime_us: time.map_or(0, |time| time.all - time.good),
-            achieved_recovery_us: incidents.iter().map(ServiceIncident::failing_us).max(),
+            achieved_recovery_us: incidents.iter().map(ServiceIncident::length_us).max(),
             incidents: incidents.last().map_or(0, |latest| latest.number),
             mttf_us: time.zip(incidents.last()).and_then(|(time, latest)| mean(time.good, latest.number)),
             mttr_us: mean(total_us.iter().sum(), counts.iter().sum()),

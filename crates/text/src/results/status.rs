@@ -33,16 +33,18 @@ pub fn label(lang: Lang, status: Option<ServiceStatus>, now: SimTime) -> String 
     }
 }
 
-/// Like [`label`], but always with the incident's duration, which may include time at another level.
+/// Like [`label`], but always with the incident's length, which may include time at another level.
 pub fn label_of(lang: Lang, recorder: &MetricsRecorder, now: SimTime) -> String {
     let status = recorder.status(now);
     let down = status.filter(|status| status.level == Level::Down);
-    match down.and_then(|down| recorder.latest_incident(now).filter(|incident| incident.started < down.since)) {
-        Some(incident) => {
-            let time = elapsed(lang, incident.failing_us());
-            say!(lang, "Down: failing for {time}", "中断：已失败 {time}")
-        }
-        None => label(lang, status, now),
+    let Some((down, incident)) = down.and_then(|down| Some((down, recorder.latest_incident(now)?))) else {
+        return label(lang, status, now);
+    };
+    let time = elapsed(lang, incident.length_us());
+    if incident.started < down.since {
+        say!(lang, "Down: failing for {time}", "中断：已失败 {time}")
+    } else {
+        say!(lang, "Down for {time}", "已中断 {time}")
     }
 }
 
@@ -130,24 +132,26 @@ pub fn reason(lang: Lang, status: ServiceStatus) -> String {
     }
 }
 
-/// Describes an incident: "down for 20.3 s, degraded for 21.0 s".
+/// Describes an incident by its length: "down for 20.3 s", or "degraded for 21.0 s".
 pub fn incident(lang: Lang, incident: &ServiceIncident) -> String {
-    let (down, degraded) = (duration(lang, incident.down_us), duration(lang, incident.degraded_us));
-    match (incident.down_us, incident.degraded_us) {
-        (0, _) => say!(lang, "degraded for {degraded}", "部分可用 {degraded}"),
-        (_, 0) => say!(lang, "down for {down}", "中断 {down}"),
-        _ => say!(lang, "down for {down}, degraded for {degraded}", "中断 {down}，部分可用 {degraded}"),
+    let time = duration(lang, incident.length_us());
+    match incident.down_us {
+        0 => say!(lang, "degraded for {time}", "部分可用 {time}"),
+        _ if incident.is_full_outage() => say!(lang, "down for {time}", "中断 {time}"),
+        _ => say!(lang, "down or degraded for {time}", "中断或部分可用 {time}"),
     }
 }
 
-/// Says why the downtime is shorter than the incidents.
-pub fn degraded_time(lang: Lang, degraded_us: Micros) -> String {
-    let time = duration(lang, degraded_us);
-    say!(
-        lang,
-        "Degraded for {time}: only the share that failed counts as downtime.",
-        "部分可用 {time}：这段时间只按失败请求的比例计入停机时间。"
-    )
+/// Says why the downtime is shorter than the incidents, unless they were all full outages.
+pub fn degraded_time(lang: Lang, incidents: &[ServiceIncident]) -> Option<String> {
+    let time = duration(lang, incidents.iter().map(ServiceIncident::length_us).sum());
+    (!incidents.iter().all(ServiceIncident::is_full_outage)).then(|| {
+        say!(
+            lang,
+            "Requests failed for {time}: only the share that failed counts as downtime.",
+            "共有 {time}出现请求失败，停机时间只按失败请求的比例折算。"
+        )
+    })
 }
 
 /// Like [`incident`], but with the incident's number: "Incident 2: down for 5.72 s".

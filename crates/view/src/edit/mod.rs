@@ -127,5 +127,5 @@ fn last_fault(player: &Player) -> Option<SimTime> {
 /// Returns the duration of the incident that followed the fault at this time, if it has ended.
 fn incident_us(player: &Player, fault_at: SimTime) -> Option<Micros> {
     let incident = ha_lab_engine::explain::main_incident(player)?;
-    Some(incident.failing_us()).filter(|us| *us > 0 && incident.ended.is_some_and(|ended| ended > fault_at))
+    Some(incident.length_us()).filter(|us| *us > 0 && incident.ended.is_some_and(|ended| ended > fault_at))
 }

@@ -50,7 +50,7 @@ pub struct Breakdown {
     pub cause: Cause,
     /// The time from the fault to the start, if there was any.
     pub notice_us: Option<Micros>,
-    /// The phases in order. They add up to the duration.
+    /// The phases in order. They add up to the incident's length.
     pub phases: Vec<BreakdownPhase>,
 }
 

@@ -5,7 +5,7 @@ use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Scenario, parse, preset, presets_with_clients, to_value};
 use ha_lab_sim::{MachineId, SimTime, Status};
 use ha_lab_systems::ha::Node;
-use ha_lab_systems::measure::Level;
+use ha_lab_systems::measure::{Level, ServiceIncident};
 use ha_lab_text::playback::caption::{Situation, Step};
 use ha_lab_text::{Lang, Names};
 use ha_lab_view::playback::narration::Narration;
@@ -71,7 +71,7 @@ fn check_situation(player: &Player, caption: &str, context: &str) {
         }
         Situation::Recovered(us, successor) => {
             let incidents = recorder.service_incidents(player.now());
-            let lengths: Vec<_> = incidents.iter().map(|incident| incident.down_us + incident.degraded_us).collect();
+            let lengths: Vec<_> = incidents.iter().map(ServiceIncident::length_us).collect();
             let last_us = *lengths.last().expect("an incident");
             // A late blip doesn't replace the outage of its fault.
             assert!(last_us == *us || 2 * last_us < *us && lengths.contains(us), "{context}");

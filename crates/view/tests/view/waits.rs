@@ -155,7 +155,7 @@ fn the_phases_name_what_the_writes_waited_for_and_add_up() {
         let outage = Incident::at_playhead(&player, None).unwrap();
         let breakdown = Breakdown::of(&player, &outage, &mut WaitSamples::default(), Lang::En);
         assert_eq!(breakdown.phases.iter().max_by_key(|phase| phase.us).unwrap().name, longest, "{breakdown:?}");
-        assert_eq!(breakdown.lengths().iter().sum::<u64>(), outage.record.failing_us());
+        assert_eq!(breakdown.lengths().iter().sum::<u64>(), outage.record.length_us());
     }
 }
 

@@ -245,7 +245,7 @@ fn recovery(player: &Player, incident: ServiceIncident) -> Option<Situation> {
     // A later switchover has nothing to do with the incident's duration, and neither has a failover that no request waited for.
     let waited_until = ended.after(player.world().config().clients.timeout_us);
     let is_over = failover.is_some_and(|failover| failover.at > if failover.planned { ended } else { waited_until });
-    (!is_over).then(|| Situation::Recovered(incident.failing_us(), failover.map(|failover| failover.to)))
+    (!is_over).then(|| Situation::Recovered(incident.length_us(), failover.map(|failover| failover.to)))
 }
 
 fn steady_state(world: &World<Ha>) -> Situation {

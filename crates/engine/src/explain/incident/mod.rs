@@ -86,7 +86,7 @@ impl Incident {
             .or_else(|| faults(player, self.started, self.until).find(is_no_repair))
     }
 
-    /// Returns what the service waited for, longest first. There is at least one wait, and they add up to the duration.
+    /// Returns what the service waited for, longest first. There is at least one wait, and they add up to the length.
     pub fn waits(&self, player: &Player) -> Vec<(WaitPhase, Micros)> {
         let mut periods = self.periods(player, &mut WaitSamples::default());
         for period in &mut periods {

@@ -112,9 +112,20 @@ pub struct ServiceIncident {
 }
 
 impl ServiceIncident {
-    /// Returns the time for which the service was down or degraded, which the lab shows as the incident's duration.
+    /// Returns the time for which the service was down or degraded.
     pub fn failing_us(&self) -> Micros {
         self.down_us + self.degraded_us
+    }
+
+    /// Whether the service was down for at least three quarters of that time, so that the rest is the edge of an outage.
+    pub fn is_full_outage(&self) -> bool {
+        self.down_us > 0 && self.down_us >= 3 * self.degraded_us
+    }
+
+    /// Returns the only length that the lab shows for the incident. That of a full outage is its downtime. A partial one
+    /// lasts for as long as requests fail, since a timeout that it waits for isn't shorter when fewer of them do.
+    pub fn length_us(&self) -> Micros {
+        if self.is_full_outage() { self.unavailable_us } else { self.failing_us() }
     }
 
     /// Returns the time from the incident's start to its end, or to `now`. It includes short recoveries.

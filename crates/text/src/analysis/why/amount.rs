@@ -23,11 +23,11 @@ pub fn heading(lang: Lang, harm: &Harm, player: &Player) -> String {
                 say!(lang, "Why do {percent} % of the requests fail?", "为什么 {percent}% 的请求失败？")
             }
             _ => {
-                let time = status::elapsed(lang, incident.record.failing_us());
+                let time = status::elapsed(lang, incident.record.length_us());
                 say!(lang, "Why have requests been failing for {time}?", "为什么请求已持续失败 {time}？")
             }
         },
-        Harm::Outage(incident) if duration(lang, incident.record.failing_us()) == time => {
+        Harm::Outage(incident) if duration(lang, incident.record.length_us()) == time => {
             say!(lang, "Why did requests fail for {time}?", "为什么服务中断了 {time}？")
         }
         Harm::Outage(_) => say!(lang, "Why was there {time} of downtime?", "为什么有 {time}的停机时间？"),
@@ -48,7 +48,7 @@ pub fn heading(lang: Lang, harm: &Harm, player: &Player) -> String {
 pub fn period(lang: Lang, harm: &Harm) -> Option<String> {
     let Harm::Outage(incident) = harm else { return None };
     let [from, until] = [incident.started, incident.record.ended?].map(|at| rounded_time(lang, at));
-    let [time, downtime] = [incident.record.failing_us(), incident.record.unavailable_us].map(|us| duration(lang, us));
+    let [time, downtime] = [incident.record.length_us(), incident.record.unavailable_us].map(|us| duration(lang, us));
     let when = if from == until {
         say!(lang, "At {from}", "在 {from}时")
     } else {

@@ -42,8 +42,8 @@ pub fn view(state: &Metrics, lab: &Lab, link: &Link<Msg>) -> Html {
     let heading = if pager.is_some() { t.one_outage } else { title };
     let is_compared = state.compares_outages && outage.record.number > 1;
     let picture = if is_compared { comparison(state, lab, outage.record) } else { bar(lab, &breakdown) };
-    // An incident in which the service was only down needs no line of its own.
-    let line = incident_line(lab, Some(outage.record).filter(|incident| incident.degraded_us > 0));
+    // A full outage needs no line of its own.
+    let line = incident_line(lab, Some(outage.record).filter(|incident| !incident.is_full_outage()));
     card(lab, &breakdown, [heading.into(), pager.unwrap_or_default(), picture, line.unwrap_or_default()], link)
 }
 
@@ -159,7 +159,7 @@ fn comparison(state: &Metrics, lab: &Lab, last: ServiceIncident) -> Html {
                         html! { <i key={part.phase} {style} title={text.clone()}><span class="sr">{ text }</span></i> }
                     }) }
                 </span>
-                <b>{ duration(lab.lang(), outage.failing_us()) }</b>
+                <b>{ duration(lab.lang(), outage.length_us()) }</b>
             </li>
         }
     });

@@ -91,11 +91,10 @@ pub fn tiles(lab: &Lab, metrics: &Metrics) -> Html {
         let incidents = tile(Label { name: s.incidents, explain: s.incidents_help }, count(metrics.incidents), false);
         [incidents, plain(w.failed_requests, failed, failed > 0)]
     };
-    let degraded_us: Micros = recorder.service_incidents(now).iter().map(|incident| incident.degraded_us).sum();
     html! { <>
         <dl class="tiles">{ downtime }{ for middle }{ mean }</dl>
-        if degraded_us > 0 {
-            <p class="service" data-testid="degraded-time">{ status::degraded_time(lab.lang(), degraded_us) }</p>
+        if let Some(text) = status::degraded_time(lab.lang(), &recorder.service_incidents(now)) {
+            <p class="service" data-testid="degraded-time">{ text }</p>
         }
     </> }
 }

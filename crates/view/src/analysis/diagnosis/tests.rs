@@ -72,7 +72,7 @@ fn changing_the_named_setting_shortens_the_longest_wait() {
     for (name, seconds, wait, ending) in CASES {
         let player = built_in(name, seconds);
         let diagnosis = Diagnosis::of(&player, None).expect(name);
-        assert_eq!(diagnosis.length_us(), Incident::at_playhead(&player, None).unwrap().record.failing_us(), "{name}");
+        assert_eq!(diagnosis.length_us(), Incident::at_playhead(&player, None).unwrap().record.length_us(), "{name}");
         let (found, before_us) = diagnosis.waits[0];
         let setting = settings(&player).into_iter().next();
         let Some(setting) = setting.filter(|setting| found == wait && setting.pointer.ends_with(ending)) else {

@@ -125,7 +125,7 @@ impl AnswerSearch {
             heading: amount::heading(lang, &harm, player),
             duration: match &harm {
                 Harm::Outage(incident) => {
-                    Some(incident_duration(lang, incident.record.failing_us(), incident.is_ongoing))
+                    Some(incident_duration(lang, incident.record.length_us(), incident.is_ongoing))
                 }
                 _ => None,
             },
@@ -166,11 +166,12 @@ pub fn question(player: &Player, harm: &Harm, lang: Lang) -> &'static str {
 
 /// Returns the period that explains an outage, and a time in it: the present if it is open, or else in its longest wait.
 pub fn main_period(incident: &Incident, periods: &[Period]) -> (Period, SimTime) {
-    let longest = totals(periods).into_iter().max_by_key(|(_, us)| *us).map(|(wait, _)| wait);
+    let failing_us = |wait| periods.iter().filter(|it| it.wait == wait).map(|it| it.failing_us).sum::<Micros>();
+    let longest = totals(periods).into_iter().map(|(wait, _)| wait).max_by_key(|wait| failing_us(*wait));
     let period = if incident.is_ongoing {
         periods.last()
     } else {
-        periods.iter().max_by_key(|it| (Some(it.wait) == longest, it.us))
+        periods.iter().max_by_key(|it| (Some(it.wait) == longest, it.failing_us))
     };
     let period = *period.expect("an incident has a period");
     (period, if incident.is_ongoing { incident.until } else { period.typical })
