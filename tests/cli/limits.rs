@@ -67,7 +67,8 @@ fn a_grade_names_the_limit_that_its_runs_have_reached() {
     let (lesson, solution) =
         (file("piling-up-lesson.json", &lesson.to_string()), file("piling-up-solution.yaml", PILING_UP));
     let judge = ["judge", "1", solution.as_str(), "--lesson", lesson.as_str(), "--runs", "1"];
-    assert_eq!(report(&judge, &[])["solutions"][0]["limits_reached"], reached_once());
+    let graded = &report(&judge, &[])["solutions"][0];
+    assert_eq!((&graded["limits_reached"], &graded["solved"]), (&reached_once(), &json!(false)));
     assert!(output(&judge, &[]).contains(WARNING));
     assert!(output(&judge, &["--csv"]).contains(WARNING));
 }
@@ -80,6 +81,8 @@ fn a_comparison_names_the_side_that_reaches_a_limit() {
     assert_eq!(reached["limits_reached"], reached_once());
     assert_eq!(reached["worlds"][0]["a"]["limit_reached"], "connection_buffer");
     assert_eq!(reached["worlds"][0]["b"].get("limit_reached"), None);
+    let downtime = &reached["summary"]["downtime_us"];
+    assert!(downtime["a"].is_null() && downtime["b"].is_object(), "{downtime}");
     assert!(output(&compare, &[]).contains("1 of 2 runs reached"));
 }
 
@@ -89,10 +92,38 @@ fn failures_that_only_a_limit_causes_are_not_blamed_on_the_product() {
     const BLAME: &str = "A reached the simulator's limit of 8,192 uncommitted log entries, so these failures may not";
     let system = "database: {product: mongodb, arbiters: 1, w: 1}\nload: 400/s\nclients: {read: 0%}";
     let path = file("commit-point.yaml", &format!("{system}\nevents: [1s: kill B]\nuntil: 25s"));
-    let report = output(&["run", &path], &[]);
-    assert!(report.lines().any(|line| line.starts_with("reason") && line.contains(BLAME)), "{report}");
+    let report = output(&["run", &path], &["--why"]);
+    assert!(report.contains("0 s in 0 incidents") && report.contains(BLAME), "{report}");
+}
 
-    // Requests that wait for a dead node fail in a real system too, whichever limit they reach.
-    let report = output(&["run", &file("piling-up-reason.yaml", PILING_UP)], &["--until", "7s"]);
-    assert!(report.contains("reached the simulator's limit") && !report.contains("so these failures"), "{report}");
+#[test]
+#[ignore = "slow; ./dev ci runs it"]
+fn a_limit_ends_the_measurement_and_keeps_what_came_before() {
+    let slow = "load: 1000/s\nclients: {timeout: 30s}\nload_balancers: {nodes: 1, timeout: 30s}\n\
+        app: {nodes: 8, workers: 200, service_time: 5ms}\nevents: [5s: delay clients1 lb-1 5s]\nuntil: 40s";
+    let path = file("limit-without-fault.yaml", slow);
+    let run = report(&["run", &path], &[]);
+    assert_eq!((&run["run_availability"], &run["downtime_us"]), (&json!(1.0), &json!(0)));
+    assert!(
+        run["service_incidents"] == json!([])
+            && run["measured_until_us"].as_u64() <= run["limits_reached"][0]["at_us"].as_u64()
+    );
+    let unmeasured = json!({ "availability": "not_measured", "rto": "not_measured", "rpo": "not_measured" });
+    assert_eq!(run["objective"]["results"], unmeasured);
+    let study = report(&["study", &path, "--runs", "1"], &[]);
+    assert!(
+        study["runs"][0]["objective"]["results"] == unmeasured && study["summary"]["downtime"].is_null(),
+        "{study}"
+    );
+
+    let twice = PILING_UP.replace("[1s: kill A]", "[1s: process_crash A for 2s, 20s: kill A]");
+    let run = report(&["run", &file("limit-after-outage.yaml", &twice)], &["--until", "40s"]);
+    assert!(
+        run["service_incidents"].as_array().unwrap().len() == 1 && run["downtime_us"].as_u64() < Some(8_000_000),
+        "{run}"
+    );
+    assert_eq!(
+        (&run["objective"]["results"]["availability"], &run["objective"]["results"]["rto"]),
+        (&json!("missed"), &unmeasured["rto"])
+    );
 }

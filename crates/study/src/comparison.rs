@@ -77,9 +77,16 @@ pub struct SideResult {
     pub write_response_us: Option<[Micros; 2]>,
     /// The median and 99th percentile read latency.
     pub read_response_us: Option<[Micros; 2]>,
-    /// The first limit of the simulator that the run reached. If there is one, a real system's result may differ.
+    /// The limit of the simulator that the run reached.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub limit_reached: Option<Limit>,
+}
+
+impl SideResult {
+    /// Returns the result if the run was measured to its end. Otherwise it can't be compared with another.
+    pub fn complete(&self) -> Option<&Self> {
+        (!self.limit_reached.is_some_and(Limit::ends_measurement)).then_some(self)
+    }
 }
 
 /// The results of both scenarios with one seed.
@@ -187,7 +194,7 @@ pub(super) fn simulate(scenario: &Scenario, until: SimTime) -> (Run, MetricsReco
 fn measure(scenario: &Scenario, until_us: Micros) -> SideResult {
     let until = SimTime::from_us(until_us);
     let (_, recorder) = simulate(scenario, until);
-    let (metrics, incidents) = (recorder.metrics(until), recorder.service_incidents(until));
+    let (metrics, incidents) = (recorder.metrics(until), recorder.measured_incidents(until));
     let [write_response_us, read_response_us] = [metrics.write_response, metrics.read_response]
         .map(|response| response.map(|Response { median_us, p99_us }| [median_us, p99_us]));
     SideResult {
@@ -204,7 +211,7 @@ fn measure(scenario: &Scenario, until_us: Micros) -> SideResult {
         response_us: write_response_us.or(read_response_us),
         write_response_us,
         read_response_us,
-        limit_reached: recorder.reached_limits().first().map(|reached| reached.limit),
+        limit_reached: recorder.main_limit(),
     }
 }
 

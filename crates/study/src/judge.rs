@@ -22,7 +22,7 @@
 //! # Ok::<(), ha_lab_engine::scenario::Problems>(())
 //! ```
 
-use ha_lab_engine::lesson::{Assertion, Challenge, Condition, Step, Verdict};
+use ha_lab_engine::lesson::{Assertion, Challenge, Condition, ObservedValue, Step, Verdict};
 use ha_lab_engine::player::Session;
 use ha_lab_engine::scenario::timings::set;
 use ha_lab_engine::scenario::{Problems, Scenario, add_omitted_options, parse, to_text, to_value};
@@ -71,7 +71,7 @@ pub struct GradedRun {
     pub world: u64,
     /// The result for each condition of the goal.
     pub verdicts: Vec<Verdict>,
-    /// The first limit of the simulator that the run reached. If there is one, a real system's result may differ.
+    /// The limit of the simulator that the run reached. If it ended the measurement, no condition was measured.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub limit_reached: Option<Limit>,
 }
@@ -147,11 +147,13 @@ impl Submission {
     /// Simulates and grades the run with this index.
     pub fn world(&self, run_index: u64) -> GradedRun {
         let (run, recorder) = simulate(&self.scenario(run_index), self.until);
-        GradedRun {
-            world: run_index,
-            verdicts: self.goal.judge_run(run.world(), &recorder, self.until),
-            limit_reached: recorder.reached_limits().first().map(|reached| reached.limit),
+        let mut verdicts = self.goal.judge_run(run.world(), &recorder, self.until);
+        if !recorder.is_measured(self.until) {
+            for verdict in &mut verdicts {
+                (verdict.found, verdict.holds) = (ObservedValue::Nothing, false);
+            }
         }
+        GradedRun { world: run_index, verdicts, limit_reached: recorder.main_limit() }
     }
 
     /// Grades the first `runs` runs on `threads` threads, or fewer if cancelled.

@@ -79,8 +79,15 @@ pub struct RunResult {
     pub responses: [Responses; 2],
     /// The trace hash.
     pub trace_hash: u64,
-    /// The first limit of the simulator that the run reached. If there is one, a real system's result may differ.
+    /// The limit of the simulator that the run reached. Most end the availability, the downtime and the incidents.
     pub limit_reached: Option<Limit>,
+}
+
+impl RunResult {
+    /// Whether the run was measured to its end, which most limits of the simulator prevent.
+    pub fn is_complete(&self) -> bool {
+        !self.limit_reached.is_some_and(Limit::ends_measurement)
+    }
 }
 
 impl Study {
@@ -111,7 +118,7 @@ impl Study {
             let (length_us, downtime_us) = (incident.length_us(), incident.unavailable_us);
             incident.ended.map(|_| Outage { length_us, downtime_us, remedy: recorder.remedy_of(incident) })
         };
-        let incidents = recorder.service_incidents(self.until);
+        let incidents = recorder.measured_incidents(self.until);
         let open_us = incidents.last().filter(|last| last.ended.is_none()).map(ServiceIncident::length_us);
         let Metrics { availability, downtime_us, writes, reads, .. } = recorder.metrics(self.until);
         let Objective { availability_ppm, rto_us, rpo_writes } = scenario.objective;
@@ -129,7 +136,7 @@ impl Study {
             attainments: recorder.attainments(self.until, availability_ppm, rto_us, rpo_writes),
             responses: recorder.responses(),
             trace_hash: hash.value(),
-            limit_reached: recorder.reached_limits().first().map(|reached| reached.limit),
+            limit_reached: recorder.main_limit(),
         }
     }
 }

@@ -204,6 +204,7 @@ impl Report<'_> {
             })
         });
         report["limits_reached"] = limits.collect();
+        report["measured_until_us"] = metrics.measured_until.unwrap_or(self.until).us().into();
         crate::evidence::add_to(&mut report, self.scenario);
         if self.run.shape().is_managed() {
             report["shards"] = json!(self.recorder.shards());

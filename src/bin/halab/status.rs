@@ -33,7 +33,7 @@ pub fn status_json(status: Option<ServiceStatus>) -> Value {
 }
 
 pub fn incidents_json(recorder: &MetricsRecorder, now: SimTime) -> Value {
-    let incidents = recorder.service_incidents(now).into_iter().map(|incident| {
+    let incidents = recorder.measured_incidents(now).into_iter().map(|incident| {
         json!({
             "started_us": incident.started.us(),
             "ended_us": incident.ended.map(SimTime::us),
@@ -69,12 +69,17 @@ pub fn print(recorder: &MetricsRecorder, scenario: &Scenario, now: SimTime, out:
         let (served, all) = (i18n::count(share.good), i18n::count(share.all));
         tr!("{served} of {all} requests served in time", "{all} 个请求中有 {served} 个按时成功")
     });
-    let late = Some(recorder.late_requests()).filter(|late| *late > 0).map(|late| status::late(lang(), late));
+    let is_complete = recorder.measured_until().is_none();
+    let late =
+        Some(recorder.late_requests()).filter(|late| *late > 0 && is_complete).map(|late| status::late(lang(), late));
     let failed = |traffic: Vec<TrafficBucket>| traffic.iter().map(|bucket| bucket.failed_requests).sum::<u64>();
     let guessed = failed(recorder.expected_traffic(now)).saturating_sub(failed(recorder.traffic(now)));
-    let guessed = (guessed > 0)
+    let guessed = (guessed > 0 && is_complete)
         .then(|| tr!("{guessed} overdue at the end count as failed", "结束时逾期未响应的 {guessed} 个按失败计"));
     row(out, heading, &clauses([text].into_iter().chain(served).chain(late).chain(guessed)))?;
+    if let Some(until) = recorder.measured_until() {
+        row(out, "", &i18n::playback::limit::not_measured(lang(), until))?;
+    }
     let metrics = recorder.metrics(now);
     let (incidents, by) = (metrics.incidents, metrics.mttr_by);
     let means = [
@@ -87,7 +92,7 @@ pub fn print(recorder: &MetricsRecorder, scenario: &Scenario, now: SimTime, out:
     let means = means
         .iter()
         .filter_map(|(label, us)| Some(tr!("mean {label} {}", "平均{label} {}", i18n::duration(lang(), (*us)?))));
-    let of_incidents: u64 = recorder.service_incidents(now).iter().map(|incident| incident.unavailable_us).sum();
+    let of_incidents: u64 = recorder.measured_incidents(now).iter().map(|incident| incident.unavailable_us).sum();
     let downtime = match metrics.downtime_us {
         0 => i18n::length(lang(), 0),
         us => i18n::duration(lang(), us),
@@ -109,7 +114,7 @@ pub fn print(recorder: &MetricsRecorder, scenario: &Scenario, now: SimTime, out:
     }
     let differs = ha_lab_view::results::status::served_share(recorder, now)
         .is_some_and(|share| (share.fraction() - availability.fraction()).abs() > 0.01);
-    if differs || recorder.service_incidents(now).iter().any(|incident| !incident.is_full_outage()) {
+    if differs || recorder.measured_incidents(now).iter().any(|incident| !incident.is_full_outage()) {
         let note = pick(
             "Both count time, not requests. A degraded period counts by the share that failed.",
             "两者都按时间而不是请求数计算；降级期间按失败比例折算。",

@@ -98,7 +98,7 @@ impl Trials<'_> {
             recorder.split_brain_now().or(recorder.split_brains().last().copied()).filter(|_| !self.allows_split);
         Look {
             at,
-            downtime_us: recorder.run_availability(at).map_or(0, |share| share.all - share.good),
+            downtime_us: recorder.simulated_downtime_us(at),
             recovered: split.map_or(up, |split| Some(up?.max(split.until?))),
         }
     }

@@ -146,11 +146,17 @@ pub fn side_by_side(metrics: [&Metrics; 2]) -> Vec<Row> {
     counted.chain(latencies.filter(|row| row.of != [None; 2])).collect()
 }
 
-/// Like [`side_by_side`], with the metrics that the status shows for two runs at their playheads.
+/// Like [`side_by_side`], with the metrics that the status shows for two runs at their playheads. A run whose
+/// measurement a limit of the simulator has ended has none.
 pub fn rows_of(runs: [&Player; 2]) -> Vec<Row> {
     let mut rows = side_by_side(runs.map(|run| run.metrics_recorder().metrics(run.now())).each_ref());
     for row in rows.iter_mut().filter(|row| row.measure == Metric::Unserved) {
         row.of = runs.map(|run| Some(MetricValue::Count(run.metrics_recorder().failed_requests(run.now()))));
+    }
+    for (index, run) in runs.iter().enumerate() {
+        if run.metrics_recorder().measured_until().is_some() {
+            rows.iter_mut().for_each(|row| row.of[index] = None);
+        }
     }
     rows
 }

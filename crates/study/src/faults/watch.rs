@@ -177,7 +177,7 @@ impl Watch {
         let mut totals = Totals {
             writes: self.recorder.writes,
             takeovers: self.recorder.takeovers,
-            downtime_us: recorder.run_availability(now).map_or(0, |share| share.all - share.good),
+            downtime_us: recorder.simulated_downtime_us(now),
             failed_requests: metrics.writes.failed + metrics.writes.unknown + metrics.reads.failed,
             lost_writes: metrics.writes.lost,
             split_brains: metrics.split_brains.into(),

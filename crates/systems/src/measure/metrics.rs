@@ -1,6 +1,6 @@
 //! The metrics of a run at one instant.
 
-use ha_lab_sim::Micros;
+use ha_lab_sim::{Micros, SimTime};
 
 use super::nodes::NodeMetrics;
 use super::responses::Response;
@@ -170,6 +170,8 @@ pub struct Metrics {
     pub mttr_by: MeansByRemedy,
     /// What the probes' outages give instead of the values above.
     pub probes: ProbeMetrics,
+    /// The time at which all of the above end, if the run has reached a limit of the simulator.
+    pub measured_until: Option<SimTime>,
     /// The number of unplanned changes of master.
     pub failovers: u32,
     /// The number of planned changes of master.

@@ -23,7 +23,7 @@ use super::outage::ProbeOutage;
 use super::overall::{AffectedShards, Overall};
 use super::phases::Phases;
 use super::probe::Health;
-use super::reached_limits::{self, ReachedLimit};
+use super::reached_limits::{self, Cutoff, ReachedLimit};
 use super::records::{self, Failover, Records};
 use super::responses::Responses;
 use super::service::{READS, Service, StateChange, WRITES};
@@ -55,6 +55,7 @@ pub struct MetricsRecorder {
     shards: Vec<ShardRecorder>,
     records: Records,
     reached_limits: Vec<ReachedLimit>,
+    pub(super) cutoff: Option<Rc<Cutoff>>,
     overall: Overall,
     status: StatusRecorder,
     tiers: Option<Box<TierRecorder>>,
@@ -106,6 +107,7 @@ impl MetricsRecorder {
             shards: (0..shards).map(|shard| ShardRecorder::new(config, &parts, shard, primary_kind)).collect(),
             records: Records::new(),
             reached_limits: Vec::new(),
+            cutoff: None,
             overall: Overall::new(shards.into(), primary_kind),
             status: StatusRecorder::new(config),
             tiers: config.has_tiers().then(Box::default),
@@ -166,9 +168,7 @@ impl MetricsRecorder {
 
     fn note(&mut self, at: SimTime, machine: MachineId, lane: u8, note: &Note) {
         let shard = match (self.parts[machine.index()], note) {
-            (_, Note::LimitReached(limit)) => {
-                return reached_limits::record(&mut self.reached_limits, at, machine, *limit);
-            }
+            (_, Note::LimitReached(limit)) => return self.reach_limit(at, machine, *limit),
             (_, Note::Script(script::Note::Failed { .. })) => {
                 reached_limits::record(&mut self.reached_limits, at, machine, Limit::ScriptError);
                 lane
@@ -199,6 +199,17 @@ impl MetricsRecorder {
         if let Some(recorder) = self.shards.get_mut(usize::from(shard)) {
             recorder.note(at, machine, note, &mut self.records);
             recorder.record_split_brain(&mut self.records);
+        }
+    }
+
+    #[cold]
+    fn reach_limit(&mut self, at: SimTime, machine: MachineId, limit: Limit) {
+        reached_limits::record(&mut self.reached_limits, at, machine, limit);
+        if self.cutoff.is_none() && limit.ends_measurement() {
+            let (until, time, incidents) = self.status.final_results();
+            let Metrics { availability, probes, achieved_loss, .. } = self.counts(at);
+            let availability = Availability { time, ..availability };
+            self.cutoff = Some(Rc::new(Cutoff { until, availability, incidents, probes, achieved_loss }));
         }
     }
 
@@ -291,8 +302,26 @@ impl MetricsRecorder {
 
     /// Returns the availability from the start of the run to `now`, in microseconds of measured time: the mean
     /// share of requests that succeeded within the client timeout, by the time at which they were sent.
+    /// It ends at [`measured_until`](Self::measured_until).
     pub fn run_availability(&self, now: SimTime) -> Option<Share> {
-        self.status.availability(now)
+        self.cutoff.as_ref().map_or_else(|| self.status.availability(now), |cutoff| cutoff.availability.time)
+    }
+
+    /// Returns the end of the measurement, if a limit of the simulator has ended it. The status and its incidents go on, so
+    /// that the run can still be explained, but later failures count in no result.
+    pub fn measured_until(&self) -> Option<SimTime> {
+        self.cutoff.as_ref().map(|cutoff| cutoff.until)
+    }
+
+    /// Returns the downtime including any after the end of the measurement, so that a replay that reaches a limit doesn't
+    /// seem to have recovered.
+    pub fn simulated_downtime_us(&self, now: SimTime) -> Micros {
+        self.status.availability(now).map_or(0, |share| share.all - share.good)
+    }
+
+    /// Returns the [incidents](Self::service_incidents) as they were at the end of the measurement.
+    pub fn measured_incidents(&self, now: SimTime) -> Vec<ServiceIncident> {
+        self.cutoff.as_ref().map_or_else(|| self.service_incidents(now), |cutoff| cutoff.incidents.clone())
     }
 
     /// Returns the latest levels of the status, oldest first, each with its start.
@@ -319,7 +348,11 @@ impl MetricsRecorder {
     /// Returns the served, failed and pending requests from the start of the run to `now`. The buckets are 200 ms
     /// long at first, and longer in long runs.
     pub fn traffic(&self, now: SimTime) -> Vec<TrafficBucket> {
-        self.status.traffic(now)
+        let mut buckets = self.status.traffic(now);
+        for bucket in buckets.iter_mut().filter(|bucket| !self.is_measured(bucket.until)) {
+            bucket.availability = None;
+        }
+        buckets
     }
 
     /// Like [`traffic`](Self::traffic), but with the status's guess for pending requests, and without the latest ones,
@@ -361,6 +394,12 @@ impl MetricsRecorder {
     /// Returns the limits of the simulator that the run has reached, earliest first.
     pub fn reached_limits(&self) -> &[ReachedLimit] {
         &self.reached_limits
+    }
+
+    /// Returns the limit that ended the measurement, or else the first that the run has reached.
+    pub fn main_limit(&self) -> Option<Limit> {
+        let mut limits = self.reached_limits.iter().map(|reached| reached.limit);
+        limits.clone().find(|limit| limit.ends_measurement()).or_else(|| limits.next())
     }
 
     /// Returns every change of a shard's master, oldest first.

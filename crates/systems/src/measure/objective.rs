@@ -41,9 +41,15 @@ impl MetricsRecorder {
     /// Compares the run up to `now` with an availability in parts per million, an RTO and an RPO.
     pub fn attainments(&self, now: SimTime, availability_ppm: u32, rto_us: Micros, rpo_writes: u32) -> Attainments {
         let Metrics { availability, writes, achieved_recovery_us, achieved_loss, .. } = self.metrics(now);
-        let is_too_low =
-            |Share { good, all }| u128::from(good) * 1_000_000 < u128::from(all) * u128::from(availability_ppm);
-        let is_measured = availability.time.is_some();
+        // After a limit, the rest of the run may have been without fault, so only what has already missed an objective counts.
+        let unmeasured_us = self.measured_until().map_or(0, |until| now.since(until));
+        let achieved_loss =
+            self.cutoff.as_ref().map_or(achieved_loss, |cutoff| cutoff.achieved_loss.min(achieved_loss));
+        let is_too_low = |Share { good, all }| {
+            u128::from(good + unmeasured_us) * 1_000_000
+                < u128::from(all + unmeasured_us) * u128::from(availability_ppm)
+        };
+        let is_measured = availability.time.is_some() && self.cutoff.is_none();
         // The duration of an open incident is not known yet, nor what its failover will lose.
         let has_recovered = self.latest_incident(now).is_none_or(|incident| incident.ended.is_some());
         Attainments {
@@ -51,7 +57,7 @@ impl MetricsRecorder {
             recovery: Attainment::of(achieved_recovery_us > Some(rto_us), is_measured && has_recovered),
             data_loss: Attainment::of(
                 achieved_loss > rpo_writes.into(),
-                writes.acked > 0 && has_recovered && writes.at_risk == 0,
+                writes.acked > 0 && self.cutoff.is_none() && has_recovered && writes.at_risk == 0,
             ),
         }
     }

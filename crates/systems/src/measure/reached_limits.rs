@@ -1,8 +1,29 @@
-//! The limits of the simulator that a run has reached. From then on, its results may be the simulator's, not the system's.
+//! The limits of the simulator that a run has reached. Most of them end its measurement, because the failures that
+//! follow may be the simulator's, not the system's.
 
 use ha_lab_sim::{MachineId, SimTime};
 
+use super::{Availability, ProbeMetrics, ServiceIncident};
 use crate::ha::limits::Limit;
+
+impl Limit {
+    /// Whether the limit can change which requests are served, and when. The others only change what is applied twice or read
+    /// early, and a script's error is the fault of the simulated system.
+    pub fn ends_measurement(self) -> bool {
+        self.fails_requests() || matches!(self, Self::WaitingProbes | Self::Pods)
+    }
+}
+
+/// What had been measured when a limit ended the measurement.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Cutoff {
+    /// The time up to which every request had its outcome. The limit may have changed those of later ones.
+    pub(super) until: SimTime,
+    pub(super) availability: Availability,
+    pub(super) incidents: Vec<ServiceIncident>,
+    pub(super) probes: ProbeMetrics,
+    pub(super) achieved_loss: u64,
+}
 
 /// A limit of the simulator that a run has reached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,7 +3,9 @@
 use ha_lab_sim::SimTime;
 
 use super::metrics::mean;
-use super::{Availability, Losses, MeansByRemedy, Metrics, MetricsRecorder, Remedy, ServiceIncident, Writes};
+use super::{
+    Availability, Losses, MeansByRemedy, Metrics, MetricsRecorder, Remedy, ServiceIncident, TrafficBucket, Writes,
+};
 
 impl MetricsRecorder {
     /// Returns all metrics at `now`, which must not be before the last event.
@@ -15,7 +17,12 @@ impl MetricsRecorder {
     /// Like [`metrics`](Self::metrics), but no write is at risk: those that the newest master lacks count as lost at once.
     /// Use it where a single number judges a system, as in a lesson's claim or a weak spot.
     pub fn strict_metrics(&self, now: SimTime) -> Metrics {
-        let (metrics, time, incidents) = (self.counts(now), self.run_availability(now), self.service_incidents(now));
+        let (mut metrics, time, incidents) =
+            (self.counts(now), self.run_availability(now), self.measured_incidents(now));
+        if let Some(cutoff) = &self.cutoff {
+            (metrics.availability, metrics.probes, metrics.measured_until) =
+                (cutoff.availability, cutoff.probes, Some(cutoff.until));
+        }
         let (mut total_us, mut counts) = ([0; Remedy::ALL.len()], [0; Remedy::ALL.len()]);
         for incident in incidents.iter().filter(|incident| incident.ended.is_some()) {
             let remedy = self.remedy_of(incident) as usize;
@@ -36,9 +43,21 @@ impl MetricsRecorder {
         }
     }
 
+    /// Whether the measurement hadn't ended before this time.
+    pub fn is_measured(&self, at: SimTime) -> bool {
+        self.measured_until().is_none_or(|until| at <= until)
+    }
+
+    /// Returns the [expected traffic](Self::expected_traffic) up to the end of the measurement.
+    pub fn measured_traffic(&self, now: SimTime) -> Vec<TrafficBucket> {
+        let mut buckets = self.expected_traffic(now);
+        buckets.retain(|bucket| self.is_measured(bucket.until));
+        buckets
+    }
+
     /// Returns how many of the users' requests weren't served within the client timeout.
     pub fn failed_requests(&self, now: SimTime) -> u64 {
-        self.expected_traffic(now).iter().map(|bucket| bucket.failed_requests).sum()
+        self.measured_traffic(now).iter().map(|bucket| bucket.failed_requests).sum()
     }
 
     /// Returns what ended an incident. Any other remedy says more than a repair.

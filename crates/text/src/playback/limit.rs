@@ -1,5 +1,6 @@
 //! Texts about the limits of the simulator that a run reaches.
 
+use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::limits::Limit;
 use ha_lab_systems::measure::ReachedLimit;
 
@@ -54,10 +55,31 @@ pub fn reached(lang: Lang, reached: &ReachedLimit, names: &Names) -> String {
         return crate::stage::script::stopped(lang, &actor);
     }
     let allowed = allowed(lang, reached.limit);
+    let effect = match reached.limit {
+        Limit::EntriesAboveHighWatermark => words!(lang, "Reads may see writes too early.", "读取可能过早看到写入。"),
+        Limit::RememberedWrites | Limit::RetainedEntries => {
+            words!(lang, "A retried write may be applied twice.", "重试的写入可能被执行两次。")
+        }
+        _ => words!(
+            lang,
+            "From then on, the run has no availability and no verdict.",
+            "此后不再统计可用性，也不再判定是否达标。"
+        ),
+    };
     say!(
         lang,
-        "{actor} reached the simulator's limit of {allowed} at {at}. From then on, the results may differ from a real system's.",
-        "{actor} 在 {at} 达到模拟器的上限：{allowed}。此后的结果可能与真实系统不同。"
+        "{actor} reached the simulator's limit of {allowed} at {at}. {effect}",
+        "{actor} 在 {at} 达到模拟器的上限：{allowed}。{effect}"
+    )
+}
+
+/// Says where a limit has ended the measurement.
+pub fn not_measured(lang: Lang, until: SimTime) -> String {
+    let at = crate::clock(until.us());
+    say!(
+        lang,
+        "Requests sent after {at} aren't measured, because the run reached a limit of the simulator.",
+        "运行达到了模拟器的上限，{at} 之后发出的请求不计入结果。"
     )
 }
 
@@ -86,6 +108,13 @@ pub fn in_some_runs(lang: Lang, limit: Limit) -> String {
 /// Says how many of the runs behind a result have reached a limit.
 pub fn in_runs(lang: Lang, limit: Limit, reached: u64, runs: u64) -> String {
     let (allowed, reached, runs) = (allowed(lang, limit), count(reached), count(runs));
+    if limit.ends_measurement() {
+        return say!(
+            lang,
+            "{reached} of {runs} runs reached the simulator's limit of {allowed}. They have no result from then on.",
+            "{runs} 次运行中有 {reached} 次达到了模拟器的上限：{allowed}。这些运行此后没有结果。"
+        );
+    }
     say!(
         lang,
         "{reached} of {runs} runs reached the simulator's limit of {allowed}. Their results may differ from a real system's.",

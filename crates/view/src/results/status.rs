@@ -15,7 +15,7 @@ pub fn shows_nines(scenario: &Scenario, now: SimTime) -> bool {
 
 /// Returns the share of the users' requests that succeeded within the client timeout.
 pub fn served_share(recorder: &MetricsRecorder, now: SimTime) -> Option<Share> {
-    let traffic = recorder.expected_traffic(now);
+    let traffic = recorder.measured_traffic(now);
     let served = traffic.iter().map(|bucket| bucket.served_requests).sum();
     Share::of(served, served + traffic.iter().map(|bucket| bucket.failed_requests).sum::<u64>())
 }

@@ -148,12 +148,16 @@ const JSON_ONLY_METRICS: [(&str, Extractor); 6] = [
 
 /// Counts the seeds in which B's value is lower than A's, and those in which it is higher.
 fn less_and_more(results: &[SeedResult], extract: Extractor) -> (usize, usize) {
-    let pairs = || results.iter().filter_map(|result| Some((extract(&result.sides[0])?, extract(&result.sides[1])?)));
+    let pairs = || {
+        results
+            .iter()
+            .filter_map(|result| Some((extract(result.sides[0].complete()?)?, extract(result.sides[1].complete()?)?)))
+    };
     (pairs().filter(|(a, b)| b < a).count(), pairs().filter(|(a, b)| b > a).count())
 }
 
 fn ranges(results: &[SeedResult], extract: Extractor) -> [Option<Range>; 2] {
-    [0, 1].map(|side: usize| Range::of(results.iter().filter_map(|result| extract(&result.sides[side]))))
+    [0, 1].map(|side: usize| Range::of(results.iter().filter_map(|result| extract(result.sides[side].complete()?))))
 }
 
 /// Returns one side of the first difference, with the standard machine names.
@@ -282,7 +286,10 @@ fn cells(metric: Metric, extract: Extractor, results: &[SeedResult]) -> [String;
         None => ("–".to_owned(), String::new()),
     });
     let (less, more) = less_and_more(results, extract);
-    let measured = results.iter().filter(|result| result.sides.iter().all(|side| extract(side).is_some())).count();
+    let measured = results
+        .iter()
+        .filter(|result| result.sides.iter().all(|side| side.complete().and_then(extract).is_some()))
+        .count();
     let verdict = if measured > 0 { say::over_seeds(lang(), less, more, measured) } else { String::new() };
     [say::measure(lang(), metric).to_owned(), a, around_a, b, around_b, verdict]
 }

@@ -250,7 +250,8 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         return Ok(code);
     }
     let killed = injected(&runs, &name, &fault_name)?;
-    let summary = Summary::of(killed.iter().filter_map(|run| run.outage_us));
+    let measured = || killed.iter().filter(|run| !run.limit_reached.is_some_and(Limit::ends_measurement));
+    let summary = Summary::of(measured().filter_map(|run| run.outage_us));
     let limits = LimitReport::of(killed.iter().map(|run| run.limit_reached));
     if args.csv {
         writeln!(out, "run,outage_ms")?;
@@ -284,7 +285,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         limits.print(out)?;
         print_interval(&killed, !has_interval && probe.every_us == LONG_INTERVAL_US, out)?;
         crate::evidence::print(&scenario, out)?;
-        let open = killed.iter().filter(|run| run.outage_us.is_none()).count();
+        let open = measured().filter(|run| run.outage_us.is_none()).count();
         if open > 0 {
             row(out, pick("never back", "未恢复"), &tr!("{open}, not counted below", "{open} 次，未计入下面的统计"))?;
         }

@@ -76,7 +76,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
             "until_us": study.until.us(),
             "runs": runs.iter().map(|run| run_json(run, &scenario.objective)).collect::<Vec<_>>(),
             "summary": {
-                "downtime": Summary::of(runs.iter().map(|run| run.downtime_us)).as_ref().map(summary_json),
+                "downtime": Summary::of(runs.iter().filter(|run| run.is_complete()).map(|run| run.downtime_us)).as_ref().map(summary_json),
                 "outages": outages.as_ref().map(summary_json),
                 "outages_by": Remedy::ALL.iter().zip(&ended_by).map(|(kind, summary)| {
                     (remedy(*kind).to_owned(), json!(summary.as_ref().map(summary_json)))

@@ -28,8 +28,9 @@ impl Report<'_> {
 
     pub(super) fn print_incidents(&self, out: &mut impl Write) -> io::Result<()> {
         let mut player = self.player();
-        for incident in self.recorder.service_incidents(self.until) {
-            let outage = Incident::of(self.recorder, incident, self.until);
+        let until = self.recorder.measured_until().unwrap_or(self.until);
+        for incident in self.recorder.measured_incidents(self.until) {
+            let outage = Incident::of(self.recorder, incident, until);
             let (started, what) = (clock(incident.started), status::incident(lang(), &incident));
             let open = if outage.is_ongoing { pick(", still open", "，尚未结束") } else { "" };
             writeln!(out)?;
@@ -62,7 +63,7 @@ impl Report<'_> {
         let periods = outage.periods(player, &mut samples);
         let (_, at) = main_period(outage, &periods);
         let breakdown = Breakdown::of(player, outage, &mut samples, lang());
-        if !outage.is_ongoing {
+        if !outage.is_ongoing || outage.until < self.until {
             player.seek(at);
         }
         (format!("{} {}", clock(player.now()), where_and_how(player, outage, lang())), Some(breakdown))

@@ -228,6 +228,12 @@ impl StatusRecorder {
         self.tracker_at(now, &mut |_| (), &mut |_, _| ())?.decided_totals().availability()
     }
 
+    /// Returns the time up to which every request has ended, and the availability and the incidents until then.
+    pub(super) fn final_results(&self) -> (SimTime, Option<Share>, Vec<ServiceIncident>) {
+        let incidents = self.incidents.iter().copied().chain(self.tracker.latest_incident()).collect();
+        (self.tracker.now(), self.tracker.decided_totals().availability(), incidents)
+    }
+
     pub(super) fn all_incidents(&self, now: SimTime) -> Vec<ServiceIncident> {
         let mut incidents = self.incidents.to_vec();
         let tracker = self.tracker_at(now, &mut |incident| incidents.push(incident), &mut |_, _| ());

@@ -406,6 +406,10 @@ impl Tracker {
         self.incident_until(self.now)
     }
 
+    pub(super) fn now(&self) -> SimTime {
+        self.now
+    }
+
     pub(super) fn is_down(&self) -> bool {
         self.level == Level::Down
     }

@@ -27,7 +27,11 @@ pub fn heading(lang: Lang, harm: &Harm, player: &Player) -> String {
                 say!(lang, "Why have requests been failing for {time}?", "为什么请求已持续失败 {time}？")
             }
         },
-        Harm::Outage(incident) if duration(lang, incident.record.length_us()) == time => {
+        Harm::Outage(incident)
+            if duration(lang, incident.record.length_us()) == time
+                || !player.metrics_recorder().is_measured(incident.until) =>
+        {
+            let time = duration(lang, incident.record.length_us());
             say!(lang, "Why did requests fail for {time}?", "为什么服务中断了 {time}？")
         }
         Harm::Outage(_) => say!(lang, "Why was there {time} of downtime?", "为什么有 {time}的停机时间？"),

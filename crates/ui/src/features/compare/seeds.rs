@@ -113,15 +113,18 @@ pub fn view(runs: &SeedRuns, lab: &Lab, link: &Link<Msg>) -> Html {
 
 /// Renders one metric's distribution over the seeds, or returns `None` if it is always 0.
 fn distribution(lab: &Lab, results: &[SeedResult], metric: Metric, read: ReadMetric) -> Option<Html> {
-    let samples =
-        [0, 1].map(|side: usize| -> Vec<u64> { results.iter().filter_map(|item| read(&item.sides[side])).collect() });
+    let samples = [0, 1].map(|side: usize| -> Vec<u64> {
+        results.iter().filter_map(|item| read(item.sides[side].complete()?)).collect()
+    });
     let histogram = histogram([&samples[0], &samples[1]], BINS).filter(|histogram| histogram.range.1 > 0)?;
     let is_time = !matches!(metric, Metric::LostWrites | Metric::WritesAtRisk | Metric::Unserved);
     let format_value = |value: u64| {
         i18n::amount(lab.lang(), if is_time { MetricValue::Time(value) } else { MetricValue::Count(value) })
     };
-    let pairs: Vec<_> =
-        results.iter().filter_map(|result| read(&result.sides[0]).zip(read(&result.sides[1]))).collect();
+    let pairs: Vec<_> = results
+        .iter()
+        .filter_map(|result| read(result.sides[0].complete()?).zip(read(result.sides[1].complete()?)))
+        .collect();
     let row = |side: usize| {
         let range = Range::of(samples[side].iter().copied());
         html! {

@@ -3,6 +3,7 @@
 use ha_lab_engine::causes::HarmKind;
 use ha_lab_engine::explain::{Incident, main_incident};
 use ha_lab_systems::measure::ServiceIncident;
+use ha_lab_text::playback::limit;
 use ha_lab_text::results::status;
 use ha_lab_text::{cause, clock, duration, parts};
 use ha_lab_view::drawing::fixed::fixed;
@@ -24,13 +25,14 @@ use crate::widgets::text::colon;
 const BAR_WIDTH: f64 = 352.0;
 
 pub fn view(state: &Metrics, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (t, shown) = (lab.lang().texts(), lab.shown_outage());
+    let (t, recorder) = (lab.lang().texts(), lab.player().metrics_recorder());
+    let shown = lab.shown_outage().filter(|outage| recorder.is_measured(outage.until));
     let Some(outage) = &shown else {
         return html! {
             <section class="outage" data-testid="incident-card">
                 <h2>{ t.last_outage }</h2>
                 <div class="phases"></div>
-                <p class="fine">{ t.no_outage }</p>
+                <p class="fine">{ recorder.measured_until().map_or(t.no_outage.into(), |until| limit::not_measured(lab.lang(), until)) }</p>
                 { budget(lab) }
             </section>
         };

@@ -93,7 +93,7 @@ pub fn tiles(lab: &Lab, metrics: &Metrics) -> Html {
     };
     html! { <>
         <dl class="tiles">{ downtime }{ for middle }{ mean }</dl>
-        if let Some(text) = status::degraded_time(lab.lang(), &recorder.service_incidents(now)) {
+        if let Some(text) = status::degraded_time(lab.lang(), &recorder.measured_incidents(now)) {
             <p class="service" data-testid="degraded-time">{ text }</p>
         }
     </> }

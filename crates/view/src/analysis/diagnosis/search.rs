@@ -243,7 +243,7 @@ impl AdviceSearch {
         match self.harm.kind() {
             HarmKind::LostWrites => recorder.lost(),
             HarmKind::SplitBrain => player.metrics().split_brain_us,
-            HarmKind::Outage => recorder.run_availability(player.now()).map_or(0, |share| share.all - share.good),
+            HarmKind::Outage => recorder.simulated_downtime_us(player.now()),
             HarmKind::StaleRead if self.counts_stale_reads() => player.metrics().reads.stale,
             HarmKind::StaleRead => (self.read(player) == Some(OperationState::Stale)).into(),
         }
