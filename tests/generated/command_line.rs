@@ -46,7 +46,7 @@ fn check(description: &Description, scenario: &Scenario, findings: &mut Findings
         prints(&[&["run", file, "--lang", "en", "--until", &format!("{}us", now.us())], format].concat())
     };
     let report: Value = serde_json::from_str(&run(&["--json"])).expect("the report is JSON");
-    let (metrics, current, incidents) = (player.metrics(), recorder.status(now), recorder.service_incidents(now));
+    let (metrics, current, incidents) = (player.metrics(), recorder.status(now), recorder.measured_incidents(now));
     let mut expected = vec![
         ("/trace_hash".to_owned(), json!(format!("{:016x}", player.hash()))),
         ("/run_availability".to_owned(), json!(recorder.run_availability(now).map(Share::fraction))),

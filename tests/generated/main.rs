@@ -16,6 +16,7 @@ mod drawing;
 mod generator;
 mod kubernetes;
 mod naive;
+mod numbers;
 mod omission;
 mod options;
 mod own_value;
