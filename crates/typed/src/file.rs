@@ -9,15 +9,16 @@
 //! assert_eq!(text_of(b"\x89PNG\r\n\x1a\n"), Err(NoText::Picture));
 //! ```
 
-use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
-use encoding_rs::{BIG5, Encoding, SHIFT_JIS, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
+use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
+
+use crate::encoding::{encoding_of, is_damaged_utf_8};
 
 /// The decoded contents of a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Found {
     /// The text.
     pub text: String,
-    /// The name of the encoding that was detected, if the file is not Unicode.
+    /// The name of the encoding that was detected, if the file is not Unicode. It can be wrong, so show it to the user.
     pub guessed: Option<&'static str>,
 }
 
@@ -32,7 +33,7 @@ pub enum NoText {
     Picture,
     /// The file is an office document, a PDF or an archive.
     Packed,
-    /// The file is binary, or is invalid in the encoding that it declares.
+    /// The file is binary, or is damaged.
     Unknown {
         /// The offset of the first invalid byte.
         byte: usize,
@@ -53,7 +54,7 @@ pub fn text_of(bytes: &[u8]) -> Result<Found, NoText> {
         // The detector knows neither UTF-16, where the other byte of an ASCII character is 0, nor binary files.
         (None, [1..=0x7f, 0, ..]) => (UTF_16LE, bytes),
         (None, [0, 1..=0x7f, ..]) => (UTF_16BE, bytes),
-        (None, _) if bytes.contains(&0) => (UTF_8, bytes),
+        (None, _) if bytes.contains(&0) || is_damaged_utf_8(bytes) => (UTF_8, bytes),
         (None, _) => (encoding_of(bytes), bytes),
     };
     let text = encoding.decode_without_bom_handling_and_without_replacement(body);
@@ -63,27 +64,6 @@ pub fn text_of(bytes: &[u8]) -> Result<Found, NoText> {
     }
     let is_unicode = [UTF_8, UTF_16LE, UTF_16BE].contains(&encoding);
     Ok(Found { text: text.into_owned(), guessed: (!is_unicode).then(|| encoding.name()) })
-}
-
-/// Detects the encoding of a text that doesn't declare one.
-pub fn encoding_of(bytes: &[u8]) -> &'static Encoding {
-    // The detector would say the same, but is far slower.
-    if str::from_utf8(bytes).is_ok() {
-        return UTF_8;
-    }
-    let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
-    detector.feed(bytes, true);
-    // The hint is a top-level domain, and no single one will do. Without "cn", one short GBK file in ten is taken for Korean
-    // or Japanese. With it, all that is valid GBK is taken for GBK, including Big5, Shift JIS and most Western text.
-    let western = detector.guess(Some(b"de"), Utf8Detection::Deny);
-    // Windows-1252 is also the answer for too little evidence, such as `30秒` or `是` in a file that is otherwise ASCII.
-    // Common Chinese characters are two bytes above 0xa0. Accents come singly, or in lowercase pairs as in "ção".
-    let is_western = |run: &[u8]| run.len() % 2 == 1 || matches!(run.iter().min(), Some(..=0xa0 | 0xdf..));
-    if western == WINDOWS_1252 && bytes.split(u8::is_ascii).any(is_western) || [BIG5, SHIFT_JIS].contains(&western) {
-        western
-    } else {
-        detector.guess(Some(b"cn"), Utf8Detection::Deny)
-    }
 }
 
 fn detect_binary_format(bytes: &[u8]) -> Option<NoText> {
@@ -131,14 +111,27 @@ mod tests {
             ("GBK", "cause\n发布\n断电\n"),
             ("GBK", "events:\n  - 30秒: kill A\n"),
             ("GBK", "start，planned\n2024-03-05 10：00，是\n"),
+            ("GBK", "1,王伟喆\r\n2,李静\r\n3,陈浩然\r\n"),
+            ("GBK", "1,刘子玥\r\n2,黄雨婷\r\n3,孙强\r\n"),
             ("Big5", "1,陳怡君\r\n2,林志豪\r\n3,黃淑芬\r\n"),
             ("Shift_JIS", "cause\nディスク満杯\nデータベース障害\n"),
             ("windows-1252", "{\"title\": \"cafés\"}"),
             ("windows-1252", "Ausfälle;Ende\n1;2"),
             ("windows-1252", "# Größe\nnodes: 3\n"),
+            ("windows-1252", "# Grün\nnodes: 3\n"),
+            ("windows-1252", "# 100\u{a0}€\nnodes: 3\n"),
+            ("windows-1252", "coût,100\u{a0}€"),
+            ("windows-1252", "£5 a day, 5 µs, café"),
+            ("EUC-KR", "1,김민준\r\n2,이서연\r\n3,박지우\r\n"),
+            ("windows-1250", "błąd wdrożenia\npełny dysk"),
+            ("windows-1250", "výpadek sítě, plný disk, přetížení"),
+            ("windows-1251", "1,Иван Петров\r\n2,Анна Смирнова\r\n"),
+            ("windows-1254", "ağ arızası\ndisk dolu\nyanlış sürüm"),
         ] {
             let (bytes, ..) = Encoding::for_label(name.as_bytes()).unwrap().encode(text);
-            assert_eq!(text_of(&bytes), Ok(Found { text: text.into(), guessed: Some(name) }));
+            // Code pages share letters, so another one may give the same text.
+            let found = text_of(&bytes).unwrap();
+            assert_eq!((found.text.as_str(), found.guessed.is_some()), (text, true), "{name}");
         }
     }
 
@@ -146,6 +139,12 @@ mod tests {
     fn damaged_unicode_is_not_read_in_another_encoding() {
         assert_eq!(text_of(b"\xef\xbb\xbfcaf\xe9s"), Err(NoText::Unknown { byte: 3 }));
         assert!(text_of(b"\xff\xfea\0b").is_err());
+        for (valid, damage) in
+            [("主节点宕机", &b"\xe4\xba"[..]), ("磁盘,", b"\xff,a"), ("Jürgen Müller,Ren", b"\xe9\n")]
+        {
+            let bytes = [valid.as_bytes(), damage].concat();
+            assert_eq!(text_of(&bytes), Err(NoText::Unknown { byte: valid.len() }), "{valid}");
+        }
     }
 
     #[test]

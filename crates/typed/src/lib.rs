@@ -3,6 +3,7 @@
 //! Ambiguous input is returned with both readings rather than guessed, and incomplete input is not mistaken for a smaller number.
 //! Errors are data rather than text, so that `ha-lab-text` can translate them.
 
+mod encoding;
 mod file;
 pub mod json;
 mod number;
@@ -12,7 +13,8 @@ pub mod secrets;
 mod width;
 pub mod yaml;
 
-pub use file::{Found, NoText, encoding_of, text_of};
+pub use encoding::encoding_of;
+pub use file::{Found, NoText, text_of};
 pub use json::diagnose::{Cause, Diagnosis, diagnose};
 pub use number::{AmountError, Bare, Stored};
 pub use number::{Decimal, NumberError, Quantity, is_clearly, read};

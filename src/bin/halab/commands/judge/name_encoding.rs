@@ -5,7 +5,7 @@
 
 use std::path::Path;
 
-use encoding_rs::{Encoding, GBK, UTF_8, WINDOWS_1252};
+use encoding_rs::{Encoding, GBK, UTF_8};
 use ha_lab_typed::encoding_of;
 
 /// The letters from here on take three bytes in UTF-8, which GBK hardly ever imitates.
@@ -22,9 +22,11 @@ pub fn of_names<'a>(names: impl Iterator<Item = &'a [u8]>) -> &'static Encoding 
         return UTF_8;
     }
     names.retain(|name| !is_clearly_utf_8(name));
-    let detected = encoding_of(&names.join(&b'/'));
-    // A single Chinese name can look like Windows-1252, which Windows doesn't use for the names in archives.
-    if [UTF_8, WINDOWS_1252].contains(&detected) { GBK } else { detected }
+    let names = names.join(&b'/');
+    let detected = encoding_of(&names);
+    // A single Chinese name can look like a few letters of any alphabet.
+    let may_be_chinese = detected.is_single_byte() && !GBK.decode_without_bom_handling(&names).1;
+    if detected == UTF_8 || may_be_chinese { GBK } else { detected }
 }
 
 fn is_clearly_utf_8(name: &[u8]) -> bool {
