@@ -440,6 +440,29 @@ fn a_binary_or_empty_file_is_rejected_with_the_reason() {
     }
 }
 
+#[test]
+fn a_huge_file_is_refused_for_its_size() {
+    let path = file("huge.yaml", "database: 3\n");
+    // The file is sparse, so it takes no space.
+    std::fs::File::options().write(true).open(&path).unwrap().set_len(1 << 30).unwrap();
+    let commands: [&[&str]; 9] = [
+        &["run"],
+        &["check"],
+        &["theory"],
+        &["years"],
+        &["merge"],
+        &["evaluate"],
+        &["import"],
+        &["judge", "1", "crash", "--lesson"],
+        &["drill", "1", "--kind"],
+    ];
+    for command in commands {
+        let error = refuses(&[command, &[path.to_str().unwrap()]].concat());
+        assert!(error.contains("huge.yaml: This file is too large"), "{command:?}: {error}");
+    }
+    std::fs::remove_file(path).unwrap();
+}
+
 /// The error points to the cause, not to where the parser stopped.
 #[test]
 fn a_syntax_error_is_reported_with_its_line() {

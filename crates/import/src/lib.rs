@@ -272,6 +272,10 @@ pub fn recognize(text: &str) -> Option<&'static Product> {
 
 /// Whether a text is for [`import`], which either reads it or says what to bring instead.
 pub fn is_configuration(text: &str) -> bool {
+    // It couldn't be imported, and every reader would search all of it.
+    if text.len() > limits::MAX_FILE_BYTES {
+        return false;
+    }
     let source = Source::new("", text);
     !read::is_lab_file(&source) && foreign::recognize(&source).is_some()
         || resource::is_manifest(text)

@@ -29,6 +29,11 @@ pub enum NoText {
     Unreadable,
     /// The file is empty or contains only whitespace.
     Empty,
+    /// The file is larger than its reader accepts.
+    TooLarge {
+        /// The limit, in bytes.
+        limit: usize,
+    },
     /// The file is an image.
     Picture,
     /// The file is an office document, a PDF or an archive.
@@ -64,6 +69,21 @@ pub fn text_of(bytes: &[u8]) -> Result<Found, NoText> {
     }
     let is_unicode = [UTF_8, UTF_16LE, UTF_16BE].contains(&encoding);
     Ok(Found { text: text.into_owned(), guessed: (!is_unicode).then(|| encoding.name()) })
+}
+
+/// Returns the size of the largest file whose text can have `limit` bytes. UTF-16 takes two bytes per character and for its mark.
+pub const fn max_file_bytes(limit: usize) -> usize {
+    2 * limit + 2
+}
+
+/// Like [`text_of`], for a text of at most `limit` bytes. One byte more than [`max_file_bytes`] is enough to refuse a larger file.
+///
+/// # Errors
+///
+/// If the text is too large, or the file is not text in a supported encoding.
+pub fn text_within(bytes: &[u8], limit: usize) -> Result<Found, NoText> {
+    let found = (bytes.len() <= max_file_bytes(limit)).then(|| text_of(bytes)).transpose()?;
+    found.filter(|found| found.text.len() <= limit).ok_or(NoText::TooLarge { limit })
 }
 
 fn detect_binary_format(bytes: &[u8]) -> Option<NoText> {
@@ -144,6 +164,19 @@ mod tests {
         {
             let bytes = [valid.as_bytes(), damage].concat();
             assert_eq!(text_of(&bytes), Err(NoText::Unknown { byte: valid.len() }), "{valid}");
+        }
+    }
+
+    #[test]
+    fn the_limit_applies_to_the_text_in_any_encoding() {
+        for (text, fits) in [("abcd", true), ("abcde", false), ("abcdefghijk", false)] {
+            for bytes in [text.as_bytes().to_vec(), utf_16_of(&format!("\u{feff}{text}"), u16::to_le_bytes)] {
+                assert_eq!(
+                    text_within(&bytes, 4).err(),
+                    (!fits).then_some(NoText::TooLarge { limit: 4 }),
+                    "{bytes:x?}"
+                );
+            }
         }
     }
 

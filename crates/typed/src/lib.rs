@@ -14,7 +14,7 @@ mod width;
 pub mod yaml;
 
 pub use encoding::encoding_of;
-pub use file::{Found, NoText, text_of};
+pub use file::{Found, NoText, max_file_bytes, text_of, text_within};
 pub use json::diagnose::{Cause, Diagnosis, diagnose};
 pub use number::{AmountError, Bare, Stored};
 pub use number::{Decimal, NumberError, Quantity, is_clearly, read};

@@ -7,16 +7,16 @@ use std::path::Path;
 use ha_lab_engine::scenario;
 use ha_lab_text::calculator::evaluate::no_table;
 use ha_lab_text::{Lang, no_text};
-use ha_lab_typed::{NoText, text_of};
+use ha_lab_typed::{NoText, max_file_bytes, text_within};
 
 use crate::error::Error;
 use crate::language::{lang, pick, tr};
 
 /// Returns the text of a file, or of standard input for `-`, and its name for messages.
 ///
-/// Reading stops past `limit`, so a huge file can't exhaust memory. The caller's parser must reject a text that is too long.
+/// A text of more than `limit` bytes is refused before any parser sees it, and the rest of its file isn't read.
 pub fn read(path: &str, limit: usize) -> Result<(String, String), Error> {
-    let (bytes, name) = read_bytes(path, 2 * limit + 1)?;
+    let (bytes, name) = read_bytes(path, max_file_bytes(limit) + 1)?;
     let text = decode(&bytes, &name, limit, no_text)?;
     Ok((text, name))
 }
@@ -57,14 +57,10 @@ pub fn read_or_built_in(path: &str, limit: usize) -> Result<(String, String), Er
 }
 
 fn decode(bytes: &[u8], name: &str, limit: usize, explain: fn(Lang, NoText) -> String) -> Result<String, Error> {
-    // UTF-16 takes two bytes per character.
-    if bytes.len() > 2 * limit {
-        // The input was truncated, possibly inside a character. The parser should report its length, not an encoding error.
-        return Ok(String::from_utf8_lossy(bytes).into_owned());
-    }
     let invalid =
         |message: String| io::Error::new(io::ErrorKind::InvalidData, message.trim_end_matches('.').to_owned());
-    let decoded = text_of(bytes).map_err(|why| Error::File(name.to_owned(), invalid(explain(lang(), why))))?;
+    let decoded =
+        text_within(bytes, limit).map_err(|why| Error::File(name.to_owned(), invalid(explain(lang(), why))))?;
     if let Some(encoding) = decoded.guessed {
         eprintln!(
             "halab: {}",

@@ -14,6 +14,12 @@ pub struct IncidentFile {
 }
 
 impl IncidentFile {
+    /// How much of a file to read: one byte more than the largest text or workbook, which shows that it is too large.
+    pub const BYTES_TO_READ: usize = {
+        let text = ha_lab_typed::max_file_bytes(limits::INCIDENT_BYTES);
+        1 + if text > limits::WORKBOOK_BYTES { text } else { limits::WORKBOOK_BYTES }
+    };
+
     /// Parses CSV, JSON or JSON Lines.
     ///
     /// # Errors

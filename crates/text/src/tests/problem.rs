@@ -68,7 +68,14 @@ fn input_and_file_errors_are_explained_in_both_languages() {
     for cause in Cause::ALL {
         assert!(crate::forms::problem::chinese_cause(cause).chars().any(is_han), "{cause}");
     }
-    let files = [NoText::Unreadable, NoText::Empty, NoText::Picture, NoText::Packed, NoText::Unknown { byte: 35 }];
+    let files = [
+        NoText::Unreadable,
+        NoText::Empty,
+        NoText::TooLarge { limit: 1 << 20 },
+        NoText::Picture,
+        NoText::Packed,
+        NoText::Unknown { byte: 35 },
+    ];
     for why in files {
         check_sentence("no text", |lang| no_text(lang, why));
     }

@@ -1,6 +1,6 @@
 //! Opening and saving files, the clipboard, and printing.
 
-use ha_lab_typed::{NoText, text_of};
+use ha_lab_typed::{NoText, max_file_bytes, text_within};
 use js_sys::Uint8Array;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast as _, JsValue};
@@ -20,21 +20,14 @@ pub fn take_files(input: &HtmlInputElement) -> Vec<web_sys::File> {
     files
 }
 
-/// Reads at most `max_bytes` of a file, and passes the decoded text to the callback.
-pub fn read_text(file: &web_sys::File, max_bytes: usize, callback: impl FnOnce(Result<String, NoText>) + 'static) {
-    read_bytes(file, max_bytes, move |bytes| {
-        callback(bytes.and_then(|bytes| file_text(&bytes, max_bytes)));
-    });
-}
-
-/// Decodes a text file. `bytes` are its first `max_bytes`, at most.
-pub fn file_text(bytes: &[u8], max_bytes: usize) -> Result<String, NoText> {
-    // A truncated file can end in the middle of a character. It is rejected later for its length.
-    if bytes.len() >= max_bytes {
-        Ok(String::from_utf8_lossy(bytes).into_owned())
-    } else {
-        text_of(bytes).map(|found| found.text)
+/// Reads a text of at most `limit` bytes, and passes it to the callback. A larger file isn't read.
+pub fn read_text(file: &web_sys::File, limit: usize, callback: impl FnOnce(Result<String, NoText>) + 'static) {
+    if file.size() > max_file_bytes(limit) as f64 {
+        return callback(Err(NoText::TooLarge { limit }));
     }
+    read_bytes(file, max_file_bytes(limit), move |bytes| {
+        callback(bytes.and_then(|bytes| text_within(&bytes, limit)).map(|found| found.text))
+    });
 }
 
 /// Reads the first `max_bytes` of a file.

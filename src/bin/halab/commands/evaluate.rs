@@ -170,8 +170,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         }
         return Ok(ExitCode::SUCCESS);
     };
-    // One byte over the limit shows that a file is too large. This also covers the largest text in UTF-16.
-    let (bytes, name) = input::read_bytes(file, limits::WORKBOOK_BYTES + 1)?;
+    let (bytes, name) = input::read_bytes(file, IncidentFile::BYTES_TO_READ)?;
     let list = if IncidentFile::is_xlsx(&bytes) {
         IncidentFile::from_xlsx(&bytes)
     } else {

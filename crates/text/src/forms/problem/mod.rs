@@ -73,6 +73,10 @@ pub fn no_text(lang: Lang, why: NoText) -> String {
     match why {
         NoText::Unreadable => words!(lang, "The file could not be read.", "无法读取该文件。").into(),
         NoText::Empty => words!(lang, "This file is empty.", "这个文件是空的。").into(),
+        NoText::TooLarge { limit } => {
+            let size = if limit < 1 << 20 { format!("{} KiB", limit >> 10) } else { format!("{} MiB", limit >> 20) };
+            say!(lang, "This file is too large: it has more than {size}.", "这个文件太大，超过了 {size}。")
+        }
         NoText::Picture => words!(
             lang,
             "This file is an image. You can open only YAML and JSON files here, such as those that the lab saves.",

@@ -5,7 +5,7 @@ use ha_lab_study::limits;
 use ha_lab_text::calculator::evaluate as i18n;
 use ha_lab_text::{Label, Lang, calculator};
 use ha_lab_theory::explore::{Architecture, Input};
-use ha_lab_typed::NoText;
+use ha_lab_typed::{NoText, text_within};
 use ha_lab_view::calculator::evaluate::{DateField, Form};
 use ha_lab_view::calculator::{Calculator, Field};
 use ha_lab_view::drawing::chart::{Cell, bars};
@@ -128,12 +128,12 @@ fn inputs(calculator: &Calculator, form: &Form, lab: &Lab, link: &Link<Msg>) -> 
         let input: HtmlInputElement = event.target_unchecked_into();
         if let Some(file) = input.files().and_then(|files| files.get(0)) {
             let open = open.clone();
-            // One byte over the limit shows that a file is too large. This also covers the largest text in UTF-16.
-            let max_bytes = limits::WORKBOOK_BYTES + 1;
-            browser::read_bytes(&file, max_bytes, move |bytes| {
+            browser::read_bytes(&file, IncidentFile::BYTES_TO_READ, move |bytes| {
                 open.emit(Msg::Evaluate(match bytes {
                     Ok(bytes) if IncidentFile::is_xlsx(&bytes) => EvaluateMsg::OpenWorkbook(bytes),
-                    bytes => EvaluateMsg::OpenText(bytes.and_then(|bytes| browser::file_text(&bytes, max_bytes))),
+                    bytes => EvaluateMsg::OpenText(
+                        bytes.and_then(|bytes| text_within(&bytes, limits::INCIDENT_BYTES)).map(|found| found.text),
+                    ),
                 }));
             });
         }

@@ -145,7 +145,7 @@ fn path(file: &web_sys::File) -> String {
 fn read_each(mut files: std::vec::IntoIter<web_sys::File>, mut texts: Vec<Read>, done: Callback<Vec<Read>>) {
     let Some(file) = files.next() else { return done.emit(texts) };
     let name = path(&file);
-    browser::read_text(&file, MAX_FILE_BYTES + 1, move |text| {
+    browser::read_text(&file, MAX_FILE_BYTES, move |text| {
         texts.push((name, text));
         read_each(files, texts, done);
     });

@@ -76,10 +76,10 @@ fn load(scenario: Scenario, lang: Lang) -> Vec<Effect> {
     vec![Effect::Load(Box::new(scenario)), is_own, Effect::Notify(lang.texts().opened.into())]
 }
 
-/// Reads a file's text. The start of an oversized file is enough for the parsers to reject it.
+/// Reads a file's text, unless it is too large for any kind of document.
 pub fn read(file: &web_sys::File, callback: Callback<Result<String, NoText>>) {
-    let max_bytes = scenario::MAX_BYTES.max(lesson::limits::DOCUMENT_BYTES) * 2;
-    browser::read_text(file, max_bytes, move |text| callback.emit(text));
+    let limit = scenario::MAX_BYTES.max(lesson::limits::DOCUMENT_BYTES);
+    browser::read_text(file, limit, move |text| callback.emit(text));
 }
 
 /// Whether a file is meant as a lesson. Invalid JSON is judged by its first key.

@@ -3,7 +3,8 @@
 use std::io::{self, Write};
 use std::path::Path;
 
-use ha_lab_drill::{Error, Kind, MAX_KIND_BYTES, Ticket, text, verify};
+use ha_lab_drill::{Error, Kind, Ticket, text, verify};
+use ha_lab_engine::lesson::limits::DOCUMENT_BYTES;
 use serde_json::{Value as Json, json};
 
 use super::Status;
@@ -16,7 +17,7 @@ const NUMBERS: u32 = 4;
 
 /// Returns the text of a file if it is meant as a kind.
 pub fn source(file: &str) -> Option<String> {
-    let (text, _) = Path::new(file).is_file().then(|| input::read(file, MAX_KIND_BYTES))?.ok()?;
+    let (text, _) = Path::new(file).is_file().then(|| input::read(file, DOCUMENT_BYTES))?.ok()?;
     Kind::is_kind(&text).then_some(text)
 }
 

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use ha_lab_engine::lesson::{LINK_PREFIX, Lesson, limits};
+use ha_lab_typed::{max_file_bytes, text_within};
 use ha_lab_view::lesson::{Chapter, OpenError, Playback, Progress, check_file_address, is_file_address, read_file};
 use yew::{Html, html};
 
@@ -213,15 +214,14 @@ pub fn fetch(address: String, start: Start, link: &Link<Msg>) {
 }
 
 async fn load(address: &str) -> Result<Lesson, OpenError> {
-    // UTF-16 takes two bytes per character.
-    const MAX_BYTES: usize = 2 * limits::DOCUMENT_BYTES;
     check_file_address(address, &own_origin::origin())?;
-    let bytes = own_origin::fetch(address, MAX_BYTES).await.map_err(|error| match error {
-        FetchError::Redirected => OpenError::Redirected,
-        FetchError::Unreachable => OpenError::Unreachable,
-        FetchError::Status(status) => OpenError::Status(status),
-    })?;
-    read_file(&browser::file_text(&bytes, MAX_BYTES).map_err(OpenError::NoText)?)
+    let bytes =
+        own_origin::fetch(address, max_file_bytes(limits::DOCUMENT_BYTES) + 1).await.map_err(|error| match error {
+            FetchError::Redirected => OpenError::Redirected,
+            FetchError::Unreachable => OpenError::Unreachable,
+            FetchError::Status(status) => OpenError::Status(status),
+        })?;
+    read_file(&text_within(&bytes, limits::DOCUMENT_BYTES).map_err(OpenError::NoText)?.text)
 }
 
 fn failure_dialog(Failure { file, error }: &Failure, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
