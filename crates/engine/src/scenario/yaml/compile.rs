@@ -113,6 +113,9 @@ impl Compiler {
     fn keys<'a>(&mut self, root: &'a Node) -> Result<Keys<'a>, MistakeKind> {
         let mut keys = Keys(Vec::new());
         for entry in root.entries().ok_or(MistakeKind::NotAScenario)? {
+            if self.is_full() {
+                break;
+            }
             let Some(name) = top_level_name(&entry.key) else {
                 self.report(entry.line, || unknown_key(&entry.key));
                 continue;
@@ -252,6 +255,9 @@ impl Compiler {
         self.directory = Directory::of(&self.scenario()).without_custom_names();
         let mut names = Vec::new();
         for Entry { line, key, value, .. } in entries {
+            if self.is_full() {
+                break;
+            }
             let name = value.text().ok_or_else(|| MistakeKind::node(key, value, Wanted::Text));
             let named = self.directory.one("names", key).and_then(|on| Ok((on, name?, *line)));
             self.warn_of_names(*line);
@@ -327,7 +333,7 @@ impl Compiler {
         }
     }
 
-    /// Whether no more mistakes are reported.
+    /// Whether no more mistakes are reported. A loop over names should stop then, because the suggestion for an unknown one is slow.
     pub(super) fn is_full(&self) -> bool {
         self.mistakes.len() >= MAX_MISTAKES
     }

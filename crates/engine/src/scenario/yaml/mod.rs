@@ -91,11 +91,13 @@ pub fn is_json(text: &str) -> bool {
     text.trim_start_matches('\u{feff}').trim_start().starts_with(['{', '[', '/', '｛'])
 }
 
-/// Whether a text is clearly meant as a scenario in YAML, because a line starts with one of its top-level keys.
+/// Whether a text is clearly meant as a scenario in YAML, because one of its first lines starts with a top-level key.
 pub fn is_yaml(text: &str) -> bool {
-    let mut keys =
+    /// Looking up a key is too slow for every line of a large file.
+    const MAX_KEYS: usize = 1_000;
+    let keys =
         text.trim_start_matches('\u{feff}').lines().filter_map(|line| Some(line.split_once([':', '：'])?.0.trim()));
-    !is_json(text) && keys.any(|key| compile::top_level_name(key).is_some())
+    !is_json(text) && keys.take(MAX_KEYS).any(|key| compile::top_level_name(key).is_some())
 }
 
 /// Reads one event without its time, such as `kill etcd` or `cut A B`. A group of machines gives one action for each.

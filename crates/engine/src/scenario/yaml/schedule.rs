@@ -107,6 +107,9 @@ impl Compiler {
         };
         let is_by_hand = self.scenario().is_by_hand();
         for item in items {
+            if self.is_full() {
+                break;
+            }
             let fields = names_in(&Path::of("faults.scheduled[0]"));
             let long_form = item.get("at").and_then(Node::text).zip(item.get("do"));
             match (item.entries(), long_form) {

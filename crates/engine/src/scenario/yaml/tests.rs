@@ -307,3 +307,17 @@ fn a_damaged_text_never_panics_and_its_mistake_has_a_line() {
         }
     }
 }
+
+#[test]
+fn thousands_of_unknown_names_are_refused_with_the_first_ones() {
+    for (start, entry) in [
+        ("", "n#: x"),
+        ("names:", "  n#: x"),
+        ("machines:\n  down:", "    - n#"),
+        ("zones: 2\nlatency:", "  n#-m: 5ms"),
+    ] {
+        let lines: Vec<_> = (0..20_000).map(|number| entry.replace('#', &number.to_string())).collect();
+        let error = read(&format!("database: 3\n{start}\n{}", lines.join("\n"))).unwrap_err();
+        assert!(error.mistakes.len() <= 20 && error.line() <= 4, "{start} {error:?}");
+    }
+}

@@ -176,6 +176,9 @@ impl Compiler {
         let item_type = type_of(&path.index(0));
         let mut list = Vec::new();
         for item in items {
+            if self.is_full() {
+                break;
+            }
             match item.text().filter(|_| item_type == Type::Machine).and_then(|name| self.directory.find(name)) {
                 Some(machines) => {
                     self.warn_of_names(item.line);

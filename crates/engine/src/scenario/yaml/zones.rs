@@ -141,6 +141,9 @@ impl Compiler {
                 .into_iter()
                 .collect();
         };
+        if self.is_full() {
+            return Vec::new();
+        }
         // Without brackets, the whole list is one text, and may have only spaces between its names.
         let find_all =
             |text: &str| text.split_whitespace().map(|name| self.directory.find(name)).collect::<Option<Vec<_>>>();
@@ -188,6 +191,9 @@ impl Compiler {
         };
         let mut links = geography.links;
         for Entry { line, key, value, .. } in entries {
+            if self.is_full() {
+                break;
+            }
             if let Some(field) =
                 field_named(key, &LATENCY_KEYS).or(field_named(&format!("between_{key}"), &LATENCY_KEYS))
             {
