@@ -78,6 +78,18 @@ fn read_key(key: &str) -> Result<(Time, Option<&'static str>), MistakeKind> {
     Ok((Time::At(Unit::Microseconds.read("events", time.trim())?), Some(trigger)))
 }
 
+/// Splits an event that is in quotes as a whole, such as `"5s: kill A"`, into its key and its action.
+fn quoted_event(item: &Node, may_lack_time: bool) -> Option<(&str, Node)> {
+    let Content::Quoted(text) = &item.content else { return None };
+    // A time such as 1:30 has a colon of its own, which a digit follows.
+    let is_separator =
+        |(at, colon): &(usize, &str)| !text[at + colon.len()..].starts_with(|ch: char| ch.is_ascii_digit());
+    let (at, colon) = text.match_indices([':', '：']).find(is_separator)?;
+    let (key, action) = (&text[..at], &text[at + colon.len()..]);
+    let action = Node { line: item.line, content: Content::Plain(action.trim().to_owned()) };
+    (!may_lack_time || read_key(key.trim()).is_ok()).then_some((key.trim(), action))
+}
+
 /// The events that were compiled so far.
 struct Schedule {
     entries: Vec<Value>,
@@ -122,6 +134,9 @@ impl Compiler {
                     for Entry { line, key, value, .. } in entries {
                         self.timed(*line, key, value, &mut schedule);
                     }
+                }
+                (None, _) if let Some((time, action)) = quoted_event(item, is_by_hand) => {
+                    self.timed(item.line, time, &action, &mut schedule);
                 }
                 (None, _) if is_by_hand && item.text().is_some() => {
                     let last_us = schedule.entries.iter().filter_map(|entry| entry["at_us"].as_u64()).max();

@@ -321,3 +321,16 @@ fn thousands_of_unknown_names_are_refused_with_the_first_ones() {
         assert!(error.mistakes.len() <= 20 && error.line() <= 4, "{start} {error:?}");
     }
 }
+
+#[test]
+fn an_event_may_be_in_quotes_as_a_whole() {
+    for event in ["5s: kill A", "5s..8s: kill B", "10s: freeze A for 5s", "5s：kill A", r#"on promotion: say "Now: B""#]
+    {
+        let expected = read(&format!("events:\n  - {event}")).unwrap();
+        for quoted in [format!("events: ['{event}']"), format!("events:\n  - '{event}'"), format!("events: '{event}'")]
+        {
+            assert_eq!(read(&quoted).unwrap(), expected, "{quoted}");
+        }
+    }
+    assert_eq!(read("events: [\"5s: kill A\",\n  \"6s: kil B\"]").unwrap_err().line(), 2);
+}
