@@ -88,8 +88,17 @@ fn a_missing_student_is_named_and_fails_the_command() {
     assert!(refuses(&[&judge[..], &["-o", &roster]].concat()).contains("overwrite the roster"));
     fs::write(&roster, "Name\nAda").unwrap();
     assert!(prints(&judge).contains("Everyone on the roster"));
-    for (text, cause) in [("a,b\n1,2", "found no students"), ("<table>", "xlsx or CSV"), (&"a\n".repeat(5_001), "5000")]
-    {
+    let class = |size: u32| {
+        (0..size).fold("Class of 2025\nStudent number,Name\n".to_owned(), |text, n| text + &format!("2{n:06},Ada\n"))
+    };
+    fs::write(&roster, class(5_000) + "Total,5000").unwrap();
+    assert!(String::from_utf8_lossy(&halab(&judge).stderr).contains("students: 5000"));
+    for (text, cause) in [
+        ("a,b\n1,2", "found no students"),
+        ("<table>", "xlsx or CSV"),
+        (&class(5_001), "5000 students"),
+        (&"a\n".repeat(12_001), "12000 rows"),
+    ] {
         fs::write(&roster, text).unwrap();
         assert!(refuses(&judge).contains(cause), "{cause}");
     }

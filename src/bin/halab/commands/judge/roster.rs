@@ -12,8 +12,10 @@ use crate::error::Error;
 use crate::input;
 use crate::language::{items, tr};
 
-/// The maximum number of rows in all sheets, and of the cells that are read in a row.
-const MAX_ROWS: usize = 5_000;
+const MAX_STUDENTS: usize = 5_000;
+/// The maximum number of rows in all sheets. It leaves room for headers, totals and a second sheet with the same students.
+const MAX_ROWS: usize = 12_000;
+/// The number of cells that are read in a row.
 const MAX_COLUMNS: usize = 256;
 /// The number of rows that are searched for the header.
 const HEADER_ROWS: usize = 30;
@@ -61,8 +63,8 @@ pub fn read(path: &str) -> Result<Vec<Entry>, Error> {
     let mib = WORKBOOK_BYTES >> 20;
     let too_large = || {
         Error::Usage(tr!(
-            "{name}: a roster has at most {MAX_ROWS} rows and {mib} MiB.",
-            "{name}：名单最多 {MAX_ROWS} 行、{mib} MiB。"
+            "{name}: a roster has at most {MAX_STUDENTS} students, {MAX_ROWS} rows and {mib} MiB.",
+            "{name}：名单最多 {MAX_STUDENTS} 名学生、{MAX_ROWS} 行、{mib} MiB。"
         ))
     };
     if bytes.len() > WORKBOOK_BYTES {
@@ -78,6 +80,9 @@ pub fn read(path: &str) -> Result<Vec<Entry>, Error> {
         reader.add_sheet(sheet);
     }
     let Reader { entries, headers, warnings } = reader;
+    if entries.len() > MAX_STUDENTS {
+        return Err(too_large());
+    }
     if entries.is_empty() {
         return Err(Error::Usage(tr!(
             "{name}: found no students. List them below the headers “Student number” and “Name”, or one of the two.",
