@@ -6,8 +6,8 @@ use std::path::Path;
 
 use ha_lab_engine::scenario;
 use ha_lab_text::calculator::evaluate::no_table;
-use ha_lab_text::{Lang, no_text};
-use ha_lab_typed::{NoText, max_file_bytes, text_within};
+use ha_lab_text::{Lang, guessed_encoding, no_text};
+use ha_lab_typed::{Found, NoText, max_file_bytes, text_within};
 
 use crate::error::Error;
 use crate::language::{lang, pick, tr};
@@ -61,14 +61,13 @@ fn decode(bytes: &[u8], name: &str, limit: usize, explain: fn(Lang, NoText) -> S
         |message: String| io::Error::new(io::ErrorKind::InvalidData, message.trim_end_matches('.').to_owned());
     let decoded =
         text_within(bytes, limit).map_err(|why| Error::File(name.to_owned(), invalid(explain(lang(), why))))?;
-    if let Some(encoding) = decoded.guessed {
-        eprintln!(
-            "halab: {}",
-            tr!(
-                "{name} is not Unicode text; it was read as {encoding}",
-                "{name} 不是 Unicode 文本，已按 {encoding} 读取"
-            )
-        );
+    Ok(report_encoding(name, decoded))
+}
+
+/// Returns a file's text, and says on standard error if its encoding was guessed.
+pub fn report_encoding(name: &str, found: Found) -> String {
+    if let Some(encoding) = found.guessed {
+        eprintln!("halab: {}", guessed_encoding(lang(), &name.replace(char::is_control, " "), encoding));
     }
-    Ok(decoded.text)
+    found.text
 }

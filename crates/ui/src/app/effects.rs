@@ -2,6 +2,7 @@
 
 use ha_lab_engine::scenario::{Scenario, parse, presets};
 use ha_lab_engine::snapshot::{ComparedRun, Snapshot};
+use ha_lab_text::guessed_encoding;
 
 use super::App;
 use crate::browser::{self, Storage};
@@ -39,6 +40,7 @@ impl App {
             Effect::ToggleLink(index) => self.edit(|lab| lab.click(|lab| lab.toggle_link(index))),
             Effect::Select(machine) => lab.select(machine),
             Effect::Notify(text) => lab.notify(text),
+            Effect::ReportEncoding(name, encoding) => lab.notify(guessed_encoding(lab.lang(), &name, encoding)),
             Effect::Dismiss => lab.dismiss(),
             Effect::Publish(event) => self.publish(&event),
             Effect::RetryLoading => self.retry_loading(),

@@ -1,6 +1,6 @@
 //! Opening and saving files, the clipboard, and printing.
 
-use ha_lab_typed::{NoText, max_file_bytes, text_within};
+use ha_lab_typed::{Found, NoText, max_file_bytes, text_within};
 use js_sys::Uint8Array;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast as _, JsValue};
@@ -21,13 +21,11 @@ pub fn take_files(input: &HtmlInputElement) -> Vec<web_sys::File> {
 }
 
 /// Reads a text of at most `limit` bytes, and passes it to the callback. A larger file isn't read.
-pub fn read_text(file: &web_sys::File, limit: usize, callback: impl FnOnce(Result<String, NoText>) + 'static) {
+pub fn read_text(file: &web_sys::File, limit: usize, callback: impl FnOnce(Result<Found, NoText>) + 'static) {
     if file.size() > max_file_bytes(limit) as f64 {
         return callback(Err(NoText::TooLarge { limit }));
     }
-    read_bytes(file, max_file_bytes(limit), move |bytes| {
-        callback(bytes.and_then(|bytes| text_within(&bytes, limit)).map(|found| found.text))
-    });
+    read_bytes(file, max_file_bytes(limit), move |bytes| callback(bytes.and_then(|bytes| text_within(&bytes, limit))));
 }
 
 /// Reads the first `max_bytes` of a file.

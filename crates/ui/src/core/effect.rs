@@ -110,6 +110,8 @@ pub enum Effect {
     Navigate(Page),
     /// Shows a notice for a few seconds.
     Notify(String),
+    /// Shows a notice that the file with this name was read in this encoding, which is a guess.
+    ReportEncoding(String, &'static str),
     /// Gives the current notice a button with this label.
     Offer(&'static str, Box<Effect>),
     /// Hides the notice and the hint.

@@ -6,6 +6,7 @@ pub mod charts;
 pub mod dialog;
 pub mod event_kind;
 pub mod fields;
+pub mod file_text;
 pub mod form;
 pub mod header;
 pub mod icons;

@@ -74,6 +74,7 @@ fn a_file_opens_in_the_encoding_in_which_it_was_saved() {
     // 测试 in GBK.
     let (before, after) = (b"{\"version\": 1, \"title\": {\"en\": \"\", \"zh\": \"", b"\"}}");
     open(&lab, "gbk.json", &[&before[..], b"\xb2\xe2\xca\xd4", after].concat());
+    is_open("已按 GBK 读取");
     is_open("测试");
     lab.close();
 }

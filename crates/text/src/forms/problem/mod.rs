@@ -98,6 +98,15 @@ pub fn no_text(lang: Lang, why: NoText) -> String {
     }
 }
 
+/// Says which encoding was assumed for a file that isn't Unicode.
+pub fn guessed_encoding(lang: Lang, name: &str, encoding: &str) -> String {
+    say!(
+        lang,
+        "{name} is not Unicode text; it was read as {encoding}. If it looks garbled, save it as UTF-8.",
+        "{name} 不是 Unicode 文本，已按 {encoding} 读取。如有乱码，请另存为 UTF-8。"
+    )
+}
+
 fn chinese_position(Position { line, column }: Position) -> String {
     format!("第 {line} 行第 {column} 列")
 }

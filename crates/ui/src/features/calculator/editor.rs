@@ -15,6 +15,7 @@ use super::{Msg, diagram, fields};
 use crate::browser;
 use crate::browser::Storage;
 use crate::core::{Lab, Link};
+use crate::widgets::file_text;
 use crate::widgets::form::{input_value, selected_index};
 
 /// The messages of the diagram's editor.
@@ -242,8 +243,10 @@ fn file_controls(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
     let onchange = move |event: Event| {
         let input: HtmlInputElement = event.target_unchecked_into();
         if let Some(file) = input.files().and_then(|files| files.get(0)) {
-            let on_open = on_open.clone();
-            browser::read_text(&file, MAX_FILE_BYTES, move |text| on_open.emit(Msg::Editor(EditorMsg::OpenFile(text))));
+            let (on_open, name) = (on_open.clone(), file.name());
+            browser::read_text(&file, MAX_FILE_BYTES, move |read| {
+                file_text::send(&on_open, name, read, |text| Msg::Editor(EditorMsg::OpenFile(text)));
+            });
         }
         // Without this, choosing the same file again wouldn't fire a change event.
         input.set_value("");

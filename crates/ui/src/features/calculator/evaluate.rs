@@ -17,6 +17,7 @@ use crate::browser;
 use crate::core::{Effect, Lab, Link, Page};
 use crate::widgets::button::{on, scenario_button};
 use crate::widgets::charts::{BAR_ROW, Frame, bar_chart, table};
+use crate::widgets::file_text;
 use crate::widgets::terms::terms;
 use crate::widgets::text::colon;
 
@@ -127,15 +128,7 @@ fn inputs(calculator: &Calculator, form: &Form, lab: &Lab, link: &Link<Msg>) -> 
     let onchange = move |event: Event| {
         let input: HtmlInputElement = event.target_unchecked_into();
         if let Some(file) = input.files().and_then(|files| files.get(0)) {
-            let open = open.clone();
-            browser::read_bytes(&file, IncidentFile::BYTES_TO_READ, move |bytes| {
-                open.emit(Msg::Evaluate(match bytes {
-                    Ok(bytes) if IncidentFile::is_xlsx(&bytes) => EvaluateMsg::OpenWorkbook(bytes),
-                    bytes => EvaluateMsg::OpenText(
-                        bytes.and_then(|bytes| text_within(&bytes, limits::INCIDENT_BYTES)).map(|found| found.text),
-                    ),
-                }));
-            });
+            open_file(&file, open.clone());
         }
         // Without this, choosing the same file again wouldn't fire a change event.
         input.set_value("");
@@ -173,6 +166,17 @@ fn inputs(calculator: &Calculator, form: &Form, lab: &Lab, link: &Link<Msg>) -> 
             { overrides::view(form, lab, link) }
         </section>
     }
+}
+
+fn open_file(file: &web_sys::File, link: Link<Msg>) {
+    let name = file.name();
+    browser::read_bytes(file, IncidentFile::BYTES_TO_READ, move |bytes| match bytes {
+        Ok(bytes) if IncidentFile::is_xlsx(&bytes) => link.emit(Msg::Evaluate(EvaluateMsg::OpenWorkbook(bytes))),
+        bytes => {
+            let read = bytes.and_then(|bytes| text_within(&bytes, limits::INCIDENT_BYTES));
+            file_text::send(&link, name, read, |text| Msg::Evaluate(EvaluateMsg::OpenText(text)));
+        }
+    });
 }
 
 fn date_field(form: &Form, lab: &Lab, field: DateField, link: &Link<Msg>) -> Html {

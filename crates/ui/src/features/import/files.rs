@@ -5,13 +5,15 @@ use ha_lab_import::{File, ImportError, Problem, folder, recognize};
 use ha_lab_text::forms::import_dialog;
 use ha_lab_text::results::import;
 use ha_lab_text::{Lang, no_text};
-use ha_lab_typed::NoText;
+use ha_lab_typed::{Found, NoText};
 use yew::Callback;
 
 use crate::browser;
 
 /// A file's name, and its text.
 pub type Read = (String, Result<String, NoText>);
+/// A file's name, and its text with the encoding that was guessed.
+pub type Decoded = (String, Result<Found, NoText>);
 
 /// The files that the user can try without having any.
 pub const EXAMPLE: [(&str, &str); 2] = [
@@ -43,11 +45,13 @@ pub struct Files {
     pub refused: Vec<Refusal>,
     /// The names of the unrelated files in folders.
     pub skipped: Vec<String>,
+    /// The names of the files whose encoding was guessed, each with that encoding.
+    pub guessed: Vec<(String, &'static str)>,
 }
 
 impl Files {
     /// Reads the files that are within the limits, and passes them all to the callback at once.
-    pub fn read(&mut self, files: &[web_sys::File], done: Callback<Vec<Read>>) {
+    pub fn read(&mut self, files: &[web_sys::File], done: Callback<Vec<Decoded>>) {
         if files.iter().any(|file| path(file).contains('/')) {
             return self.read_folder(files, done);
         }
@@ -63,7 +67,7 @@ impl Files {
         read_each(small.into_iter(), Vec::new(), done);
     }
 
-    fn read_folder(&mut self, files: &[web_sys::File], done: Callback<Vec<Read>>) {
+    fn read_folder(&mut self, files: &[web_sys::File], done: Callback<Vec<Decoded>>) {
         let files = files.iter().filter(|file| !path(file).split('/').any(folder::is_ignored)).cloned();
         let (large, mut small): (Vec<_>, Vec<_>) = files.partition(|file| file.size() > MAX_FILE_BYTES as f64);
         if large.len() + small.len() > MAX_FOLDER_FILES
@@ -75,6 +79,12 @@ impl Files {
         self.skipped.extend(large.iter().map(path));
         ha_lab_systems::sort::by_key(&mut small, path);
         read_each(small.into_iter(), Vec::new(), done);
+    }
+
+    /// Remembers the guessed encodings, and returns the texts.
+    pub fn note_encodings(&mut self, files: Vec<Decoded>) -> Vec<Read> {
+        self.guessed.extend(files.iter().filter_map(|(name, read)| Some((name.clone(), read.as_ref().ok()?.guessed?))));
+        files.into_iter().map(|(name, read)| (name, read.map(|found| found.text))).collect()
     }
 
     /// Adds files. Of a folder, only those that matter are added.
@@ -142,7 +152,7 @@ fn path(file: &web_sys::File) -> String {
 }
 
 /// Reads one file after another, which keeps their order.
-fn read_each(mut files: std::vec::IntoIter<web_sys::File>, mut texts: Vec<Read>, done: Callback<Vec<Read>>) {
+fn read_each(mut files: std::vec::IntoIter<web_sys::File>, mut texts: Vec<Decoded>, done: Callback<Vec<Decoded>>) {
     let Some(file) = files.next() else { return done.emit(texts) };
     let name = path(&file);
     browser::read_text(&file, MAX_FILE_BYTES, move |text| {

@@ -20,7 +20,7 @@ use ha_lab_view::results::weak_spots;
 use yew::Html;
 
 pub use self::button::ImportButton;
-use self::files::{EXAMPLE, Files, Read};
+use self::files::{Decoded, EXAMPLE, Files, Read};
 use self::review::{Reviewed, Run};
 use crate::browser;
 use crate::browser::pool::PoolMessage;
@@ -60,7 +60,7 @@ enum Shown {
 #[derive(Clone)]
 pub enum Msg {
     Chosen(Vec<web_sys::File>),
-    Read(Vec<Read>),
+    Read(Vec<Decoded>),
     Example,
     Remove(usize),
     TogglePasting,
@@ -97,7 +97,10 @@ impl Feature for Importer {
                 self.begin_adding(lab);
                 self.files.read(&files, link.reform(Msg::Read));
             }
-            Msg::Read(files) => return self.add(files, lab, link),
+            Msg::Read(files) => {
+                let files = self.files.note_encodings(files);
+                return self.add(files, lab, link);
+            }
             Msg::Example => {
                 self.begin_adding(lab);
                 return self.add(EXAMPLE.map(|(name, text)| (name.into(), Ok(text.into()))).into(), lab, link);

@@ -1,6 +1,7 @@
 //! The dialog: the files, their errors or their review, and the footer.
 
 use ha_lab_import::{ImportError, Problem};
+use ha_lab_text::guessed_encoding;
 use ha_lab_text::results::import;
 use yew::{Html, html};
 
@@ -18,6 +19,7 @@ pub const TOP: &str = "import-top";
 pub fn dialog(state: &Importer, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
     let (t, reviewed) = (lab.lang().import_dialog(), state.reviewed());
     let refused = &state.files.refused;
+    let guessed = state.files.guessed.iter().filter(|(name, _)| state.files.list.iter().any(|file| file.name == *name));
     let body = html! {
         <div class="body im-review" tabindex="0">
             <Styles css={STYLES} />
@@ -26,6 +28,7 @@ pub fn dialog(state: &Importer, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Ht
                 if state.files.list.is_empty() { { input::invitation(state, lab, link) } } else { { input::files(state, lab, link) } }
             </div>
             if let Some(text) = &state.pasted { { input::paste_box(text, lab, link) } }
+            { for guessed.map(|(name, encoding)| html! { <p class="fine">{ guessed_encoding(lab.lang(), name, encoding) }</p> }) }
             if !refused.is_empty() {
                 <div class="error" role="alert" data-testid="import-refused">
                     <h3>{ t.refused }</h3>

@@ -10,12 +10,13 @@ use ha_lab_text::{Lang, mistake_with_line, no_text};
 use ha_lab_typed::NoText;
 use ha_lab_view::export::file_name;
 use serde_json::Value;
-use yew::{Callback, Html, TargetCast as _, html};
+use yew::{Html, TargetCast as _, html};
 
 use super::{Msg, opener};
 use crate::browser;
 use crate::core::{Dialog, Effect, Event, Lab, Link, request};
 use crate::widgets::button::{Button, on};
+use crate::widgets::file_text;
 use crate::widgets::text::problem_item;
 
 /// Why a file can't be opened.
@@ -77,9 +78,12 @@ fn load(scenario: Scenario, lang: Lang) -> Vec<Effect> {
 }
 
 /// Reads a file's text, unless it is too large for any kind of document.
-pub fn read(file: &web_sys::File, callback: Callback<Result<String, NoText>>) {
+pub fn read(file: &web_sys::File, link: &Link<opener::Msg>) {
     let limit = scenario::MAX_BYTES.max(lesson::limits::DOCUMENT_BYTES);
-    browser::read_text(file, limit, move |text| callback.emit(text));
+    let (link, opened) = (link.clone(), file.clone());
+    browser::read_text(file, limit, move |read| {
+        file_text::send(&link, opened.name(), read, |text| opener::Msg::Read(opened, text));
+    });
 }
 
 /// Whether a file is meant as a lesson. Invalid JSON is judged by its first key.

@@ -46,10 +46,7 @@ impl Feature for FileOpener {
             Event::DialogChanged => self.error = self.pending_error.take(),
             Event::FilesChosen(files) => match &files[..] {
                 [] => {}
-                [file] if !is_importing => {
-                    let read = file.clone();
-                    files::read(file, link.reform(move |text| Msg::Read(read.clone(), text)));
-                }
+                [file] if !is_importing => files::read(file, link),
                 _ => return vec![Effect::Publish(Event::ConfigurationOpened(Rc::clone(files)))],
             },
             Event::TextPasted(text) if is_importing || is_configuration(text) => {

@@ -15,6 +15,7 @@ use zip::ZipArchive;
 use super::links::{has_link, markup_text};
 use super::name_encoding;
 use crate::error::Error;
+use crate::input;
 use crate::language::{pick, tr};
 
 /// The maximum number of files and folders in all, and in one archive.
@@ -169,7 +170,7 @@ impl<'a> Collector<'a> {
     fn stream(&mut self, name: &str, file: &mut dyn Read, depth: usize) -> Result<(), Error> {
         match self.read(file) {
             Ok(bytes) if is_archive(&bytes) => self.archive(name, Cursor::new(bytes), depth),
-            Ok(bytes) => self.found(name, decode(&bytes)),
+            Ok(bytes) => self.found(name, decode(name, &bytes)),
             Err(Unreadable::Io(_)) if depth > 0 => self.found(name, Err(Unreadable::Archive)),
             Err(why) => self.found(name, Err(why)),
         }
@@ -196,7 +197,7 @@ impl<'a> Collector<'a> {
         {
             return self.found(name, Err(Unreadable::TooLarge));
         }
-        let mut entries = entries(&archive);
+        let mut entries = entries(name, &archive);
         // Word, Excel and their OpenDocument counterparts.
         if entries.iter().any(|(entry, _)| entry == "[Content_Types].xml" || entry == "META-INF/manifest.xml") {
             let text = self.office_text(&mut archive, &entries);
@@ -254,13 +255,20 @@ fn is_system_file(name: &str) -> bool {
 }
 
 /// Returns the name and the index of each entry, sorted by name.
-fn entries(archive: &ZipArchive<impl Read + Seek>) -> Vec<(String, usize)> {
+fn entries(archive_name: &str, archive: &ZipArchive<impl Read + Seek>) -> Vec<(String, usize)> {
     let raw = |index| {
         let entry = archive.by_index_data(index).ok()?;
         Some((entry.name_raw().to_vec(), entry.flags().as_u16() & UTF_8_FLAG != 0, index))
     };
     let raw: Vec<_> = (0..archive.len()).filter_map(raw).collect();
     let encoding = name_encoding::of_names(raw.iter().filter(|(_, is_utf_8, _)| !is_utf_8).map(|(name, ..)| &name[..]));
+    if encoding != UTF_8 && raw.iter().any(|(name, is_utf_8, _)| !is_utf_8 && !name.is_ascii()) {
+        let (archive, encoding) = (archive_name.replace(char::is_control, " "), encoding.name());
+        eprintln!(
+            "halab: {}",
+            tr!("the file names in {archive} were read as {encoding}", "{archive} 中的文件名已按 {encoding} 读取")
+        );
+    }
     // Some tools write backslashes.
     let decode =
         |name, is_utf_8: bool| name_encoding::decode(name, if is_utf_8 { UTF_8 } else { encoding }).replace('\\', "/");
@@ -269,9 +277,9 @@ fn entries(archive: &ZipArchive<impl Read + Seek>) -> Vec<(String, usize)> {
     entries
 }
 
-fn decode(bytes: &[u8]) -> Result<String, Unreadable> {
+fn decode(name: &str, bytes: &[u8]) -> Result<String, Unreadable> {
     let text = match text_of(bytes) {
-        Ok(found) => found.text,
+        Ok(found) => input::report_encoding(name, found),
         // A link is ASCII, so it can be found even in a binary file.
         Err(NoText::Unknown { .. }) if has_link(&String::from_utf8_lossy(bytes)) => {
             String::from_utf8_lossy(bytes).into_owned()

@@ -12,8 +12,8 @@ use super::{LessonPlayer, Msg, builtin, chapter, history, playback};
 use crate::browser;
 use crate::browser::own_origin::{self, FetchError};
 use crate::core::{Dialog, Effect, HistoryEntry, Lab, Link, Page, Slots};
-use crate::widgets::dialog;
 use crate::widgets::text::problem_item;
+use crate::widgets::{dialog, file_text};
 
 /// Where a teacher's own lesson starts.
 #[derive(Clone)]
@@ -208,20 +208,25 @@ impl LessonPlayer {
 pub fn fetch(address: String, start: Start, link: &Link<Msg>) {
     let link = link.clone();
     yew::platform::spawn_local(async move {
-        let lesson = load(&address).await.map(Rc::new);
-        link.emit(Msg::Loaded(Loaded { file: Some(address), start, lesson }));
+        let name = address.clone();
+        let loaded =
+            |lesson: Result<Lesson, _>| Msg::Loaded(Loaded { file: Some(name), start, lesson: lesson.map(Rc::new) });
+        match download(&address).await {
+            Ok(bytes) => file_text::send(&link, address, text_within(&bytes, limits::DOCUMENT_BYTES), |text| {
+                loaded(text.map_err(OpenError::NoText).and_then(|text| read_file(&text)))
+            }),
+            Err(error) => link.emit(loaded(Err(error))),
+        }
     });
 }
 
-async fn load(address: &str) -> Result<Lesson, OpenError> {
+async fn download(address: &str) -> Result<Vec<u8>, OpenError> {
     check_file_address(address, &own_origin::origin())?;
-    let bytes =
-        own_origin::fetch(address, max_file_bytes(limits::DOCUMENT_BYTES) + 1).await.map_err(|error| match error {
-            FetchError::Redirected => OpenError::Redirected,
-            FetchError::Unreachable => OpenError::Unreachable,
-            FetchError::Status(status) => OpenError::Status(status),
-        })?;
-    read_file(&text_within(&bytes, limits::DOCUMENT_BYTES).map_err(OpenError::NoText)?.text)
+    own_origin::fetch(address, max_file_bytes(limits::DOCUMENT_BYTES) + 1).await.map_err(|error| match error {
+        FetchError::Redirected => OpenError::Redirected,
+        FetchError::Unreachable => OpenError::Unreachable,
+        FetchError::Status(status) => OpenError::Status(status),
+    })
 }
 
 fn failure_dialog(Failure { file, error }: &Failure, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
