@@ -17,9 +17,8 @@ fn drill_prints_the_answer() {
     let failed = |run: &str| answer[run]["failed_requests"].as_u64().unwrap();
     assert!(failed("nothing") > 2 * failed("reference") && answer["reference"]["lost_writes"].is_u64(), "{answer}");
     let text = prints(&["drill", "4821", "--level", "2"]);
-    assert!(text.contains(answer["kind"].as_str().unwrap()) && text.contains("#drill=4821&level=2&v=1"), "{text}");
-    assert!(text.contains("--generator 2"), "{text}");
-    assert!(prints(&["drill", "4821", "--generator", "2"]).contains("#drill=4821&level=1&v=2"));
+    assert!(text.contains(answer["kind"].as_str().unwrap()) && text.contains("#drill=4821&level=2&v=2"), "{text}");
+    assert!(prints(&["drill", "4821", "--generator", "1"]).contains("#drill=4821&level=1&v=1"));
     assert!(refuses(&["drill", "1", "--level", "4"]).contains("--level"));
 }
 

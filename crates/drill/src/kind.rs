@@ -1,10 +1,9 @@
 //! Kinds of cause.
 
 use ha_lab_engine::scenario::Text;
-use ha_lab_typed::yaml::Node;
 
 use crate::file::{self, Error};
-use crate::{GENERATOR, LEVELS, NEWEST_GENERATOR, catalog};
+use crate::{GENERATOR, LEVELS, catalog};
 
 /// The maximum size of a kind's file.
 pub const MAX_KIND_BYTES: usize = 32 << 10;
@@ -28,9 +27,11 @@ const KEYS: &[&str] = &[
     "defect",
     "evidence",
     "chapter",
+    "logs",
+    "actions",
+    "distractions",
+    "monitored_from",
 ];
-/// The keys that the release with generator 1 refuses.
-const NEWER_KEYS: &[&str] = &["logs", "actions", "distractions", "monitored_from"];
 
 /// A kind of cause. The rest of its file is read when a drill is generated, because it has variables.
 #[derive(Clone, Debug)]
@@ -47,19 +48,6 @@ impl Kind {
         catalog::kinds(GENERATOR).to_vec()
     }
 
-    /// Returns the generator that the file was written for: the newest if it uses a newer key or Kubernetes.
-    pub fn generator(&self) -> u32 {
-        let is_newer = |root: Node| {
-            let is_kubernetes = |system: &Node| {
-                let text = system.get("scenario").unwrap_or(system).text();
-                text.is_some_and(|text| text.lines().any(|line| line.starts_with("kubernetes")))
-            };
-            NEWER_KEYS.iter().any(|key| root.get(key).is_some())
-                || file::list(&root, "systems").iter().any(is_kubernetes)
-        };
-        if file::parse(&self.source).is_ok_and(is_newer) { NEWEST_GENERATOR } else { GENERATOR }
-    }
-
     /// Whether a text is meant as a kind, rather than as a scenario or a lesson.
     pub fn is_kind(source: &str) -> bool {
         source.lines().any(|line| line.starts_with("drill:"))
@@ -71,7 +59,7 @@ impl Kind {
         if format.text() != Some("1") {
             return Err(error!(format.line, "This release reads only “drill: 1”.", "当前版本只能读取“drill: 1”。"));
         }
-        file::check_keys(&root, &[KEYS, NEWER_KEYS].concat())?;
+        file::check_keys(&root, KEYS)?;
         let mut levels = Vec::new();
         for node in file::items(file::required(&root, "levels")?) {
             let level = file::scalar(node)?.parse().ok().filter(|level| LEVELS.contains(level));

@@ -7,9 +7,9 @@ use serde::{Deserialize, Serialize};
 use crate::file::shuffle;
 use crate::{Kind, catalog};
 
-/// The generator of a number or an address that names none.
+/// The generator of an address that names none.
 pub const GENERATOR: u32 = 1;
-/// The generator of the page's new drills. Links and hand-ins store it, so add one whenever a number would give another drill or score.
+/// The generator of new drills. Links and hand-ins store it, so add one whenever a number would give another drill or score.
 pub const NEWEST_GENERATOR: u32 = 2;
 pub const LEVELS: [u8; 3] = [1, 2, 3];
 

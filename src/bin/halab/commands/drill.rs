@@ -4,17 +4,17 @@ use std::io::{self, Write};
 use std::process::ExitCode;
 
 use clap::builder::RangedI64ValueParser;
-use ha_lab_drill::{Address, Debrief, GENERATOR, Kind, MAX_KIND_BYTES, NEWEST_GENERATOR, Outcome, Shift, Ticket, text};
+use ha_lab_drill::{Address, Debrief, MAX_KIND_BYTES, NEWEST_GENERATOR, Outcome, Shift, Ticket, text};
 use serde_json::{Value, json};
 
 use crate::error::Error;
 use crate::input;
-use crate::language::{items, lang, localized, pick, tr};
+use crate::language::{items, lang, localized, pick};
 use crate::output::{left, widest, write_json};
 
 const AFTER_HELP: &str = "\
 Examples:
-  halab drill 4821 --level 2 --generator 2
+  halab drill 4821 --level 2
   halab drill 7 --kind my-kind.yaml
 To play the drill, add the printed link to the lab's address. See docs/guide/on-call.md.";
 
@@ -32,8 +32,8 @@ pub struct Args {
     /// Generate the drill from the outage cause that this YAML file defines, instead of the built-in causes
     #[arg(long, value_name = "FILE")]
     kind: Option<String>,
-    /// The version of the drill generator, which is the parameter v in a drill's link. Drills that you start in the
-    /// browser use version 2 [default: 1, or 2 if the file of --kind needs it]
+    /// The version of the drill generator, which is the parameter v in a drill's link. A link without v has
+    /// version 1 [default: 2, as in the browser]
     #[arg(long, value_name = "VERSION", value_parser = generators())]
     generator: Option<u32>,
     /// Print JSON
@@ -49,8 +49,7 @@ pub fn generators() -> RangedI64ValueParser<u32> {
 pub fn ticket(number: u32, level: u8, generator: Option<u32>, kind_file: Option<&str>) -> Result<Ticket, Error> {
     let kind = kind_file.map(|file| input::read(file, MAX_KIND_BYTES)).transpose()?;
     let kind = kind.map(|(text, _)| text);
-    let needed = kind.as_deref().and_then(|kind| Kind::read(kind).ok()).map(|kind| kind.generator());
-    Ok(Ticket { generator: generator.or(needed).unwrap_or(GENERATOR), number, level, kind })
+    Ok(Ticket { generator: generator.unwrap_or(NEWEST_GENERATOR), number, level, kind })
 }
 
 /// Returns an error's message, after the file and the line if it has them.
@@ -71,14 +70,6 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         write_json(out, &to_json(&debrief))?;
     } else {
         print(&debrief, out)?;
-        if args.generator.is_none() && ticket.generator < NEWEST_GENERATOR {
-            let note = tr!(
-                "This is generator {GENERATOR}. For a drill that the page has made, whose link has v={NEWEST_GENERATOR}, \
-                 add --generator {NEWEST_GENERATOR}.",
-                "这是第 {GENERATOR} 版生成器的演练。页面新生成的演练（链接中为 v={NEWEST_GENERATOR}）请加上 --generator {NEWEST_GENERATOR}。"
-            );
-            writeln!(out, "\n{note}")?;
-        }
     }
     Ok(ExitCode::SUCCESS)
 }

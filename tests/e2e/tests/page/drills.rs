@@ -21,7 +21,7 @@ fn play(lab: &Lab, student: &str, is_well: bool) -> (u32, String) {
     lab.assert_fits_the_width();
     let title = lab.get("drill-title").text();
     let number = title.split(' ').nth(1).expect("a number");
-    let answer: Value = serde_json::from_str(&halab(&["drill", number, "--generator", "2", "--json"])).expect("JSON");
+    let answer: Value = serde_json::from_str(&halab(&["drill", number, "--json"])).expect("JSON");
     let text = |value: &Value| value.as_str().expect("a text").to_owned();
     if is_well {
         for order in answer["response"].as_array().expect("a list").iter().map(text) {

@@ -61,7 +61,7 @@ fn unfair_drills(source: &str) -> Result<(u32, Problems), Error> {
     let kind = Kind::read(source)?;
     for &level in &kind.levels {
         for number in 1..=NUMBERS {
-            let ticket = Ticket { generator: kind.generator(), number, level, kind: Some(source.to_owned()) };
+            let ticket = Ticket { kind: Some(source.to_owned()), ..Ticket::newest(number, level) };
             let (_, problems) = verify(&ticket)?;
             drills += 1;
             if !problems.is_empty() {
