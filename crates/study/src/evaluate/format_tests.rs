@@ -39,7 +39,7 @@ fn of_service(text: &str, service: Option<&str>) -> Evaluation {
 fn in_one_line_of_json_a_remark_has_the_position_of_its_record() {
     let found = of_service(&format!(r#"[{SECOND}, {FIRST}, {FIRST}, {{"started_at": "2025-06-15T10:00:00Z"}}]"#), None);
     let remarks: Vec<_> = found.remarks.into_iter().map(|remark| (remark.record, remark.why)).collect();
-    assert_eq!(remarks, [(Some(3), RemarkKind::Overlaps { with: 2 }), (Some(4), RemarkKind::Open)]);
+    assert_eq!(remarks, [(Some(3), RemarkKind::Overlaps { with: 2 }), (Some(4), RemarkKind::OpenUntilNow)]);
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use ha_lab_systems::sort;
 use ha_lab_typed::secrets::mask_secrets;
 use ha_lab_typed::{self as typed, NumberError, Quantity};
+use litemap::LiteMap;
 
 use super::calendar::{Calendar, Near, Record, Time};
 use super::column::{Column, Name};
@@ -23,6 +24,8 @@ pub struct ListedIncident {
     pub from: i64,
     /// The end time.
     pub to: i64,
+    /// Whether it is still going on, so that it lasts until the end of the period.
+    pub(crate) is_open: bool,
     /// Whether only the date of the start is known.
     pub(crate) is_day_only: bool,
     /// The cause as written, or empty.
@@ -202,8 +205,8 @@ pub fn truncate(text: &str) -> String {
 pub fn read(table: &Table, query: &Query) -> Result<List, EvaluationError> {
     let calendar = Calendar::new(table, query)?;
     let starts: Vec<_> = calendar.records.iter().map(|record| calendar.start(record)).collect();
-    let is_event_log =
-        table.has(Column::State) && !calendar.records.iter().any(|record| has_extent(&calendar, table, record));
+    let has_extents = calendar.records.iter().any(|record| has_extent(&calendar, table, record));
+    let is_event_log = table.has(Column::State) && !has_extents;
     let mut reader = Reader {
         table,
         calendar: &calendar,
@@ -214,7 +217,8 @@ pub fn read(table: &Table, query: &Query) -> Result<List, EvaluationError> {
         thousands: duration::thousands_separator(table.rows.iter().map(|row| table.cell(row, Column::Length))),
         planned_flag: planned_flag(table),
         until: query.until,
-        last: starts.iter().flatten().map(|start| start.at).max().unwrap_or(i64::MIN),
+        has_ends: is_event_log || (has_extents || starts.len() == 1) && !has_unused_end(table),
+        last_starts: LiteMap::new(),
         assumptions: Assumptions {
             is_event_log,
             summary_rows: table.summary_rows,
@@ -226,6 +230,7 @@ pub fn read(table: &Table, query: &Query) -> Result<List, EvaluationError> {
             ..calendar.assumptions()
         },
     };
+    reader.note_last_starts(&starts);
     let log = if is_event_log { by_series(table, &starts) } else { Vec::new() };
     let events = pair_events(table, &log);
     reader.assumptions.has_every_check = has_every_check(&log, &events);
@@ -276,6 +281,12 @@ fn up_phrases(table: &Table) -> Vec<String> {
     let up = table.rows.iter().filter(|row| table.state(row) == Some(State::Up));
     let cells = up.map(|row| table.cell(row, Column::State));
     sort::distinct(cells.filter(|cell| State::of_word(cell).is_none()).map(truncate))
+}
+
+/// Whether the list has a column of ends, but is read by its durations.
+fn has_unused_end(table: &Table) -> bool {
+    let is_end = |header: &String| Name::new(header).rank(Column::End).is_some();
+    !table.has(Column::End) && !table.has(Column::EndDate) && table.layout.headers.iter().any(is_end)
 }
 
 /// Whether a row has an end or a duration.
@@ -385,12 +396,34 @@ struct Reader<'a> {
     /// The value that marks maintenance, if the planned column holds yes and no.
     planned_flag: Option<bool>,
     until: Option<i64>,
-    /// When the last incident began. Only that one can still be open: a system that fails again was up in between.
-    last: i64,
+    /// Whether a missing end shows that an incident is going on. It doesn't if none of several has ended, or the ends aren't used.
+    has_ends: bool,
+    /// When each service's last incident began. Only that one can still be open: a service that fails again was up in between.
+    last_starts: LiteMap<String, i64>,
     assumptions: Assumptions,
 }
 
 impl Reader<'_> {
+    fn note_last_starts(&mut self, starts: &[Result<Time, RemarkKind>]) {
+        let table = self.table;
+        for (row, start) in table.rows.iter().zip(starts) {
+            // Maintenance is often listed in advance.
+            if let (Ok(start), false) = (start, self.is_planned(table.cell(row, Column::Planned))) {
+                let service = values::service_key(table.cell(row, Column::Service));
+                let last = self.last_starts.get(&service).map_or(start.at, |last| start.at.max(*last));
+                self.last_starts.insert(service, last);
+            }
+        }
+    }
+
+    /// Whether an incident without an end is still going on. Otherwise its end is missing.
+    fn is_ongoing(&self, record: &Record, from: i64) -> bool {
+        let service = values::service_key(self.table.cell(record.row, Column::Service));
+        let is_last = self.assumptions.is_event_log || self.last_starts.get(&service).is_none_or(|last| from >= *last);
+        // A log of checks says nothing about the time after a service's last check.
+        is_last && self.until.map_or(self.has_ends && !self.assumptions.has_every_check, |until| until > from)
+    }
+
     /// The incident in a row. A row without downtime yields one of length zero.
     fn incident(
         &mut self,
@@ -422,6 +455,7 @@ impl Reader<'_> {
             record: row.record,
             from,
             to,
+            is_open: remark == Some(RemarkKind::OpenUntilNow),
             is_day_only: start.is_date_only,
             cause: table.cell(row, Column::Cause).to_owned(),
             service: table.cell(row, Column::Service).to_owned(),
@@ -458,11 +492,11 @@ impl Reader<'_> {
                 self.assumptions.conflicting_rows += usize::from(conflicts);
                 end.at
             }
-            None if length.is_empty() => {
-                let is_last = from >= self.last || self.assumptions.is_event_log;
-                let until = self.until.filter(|until| *until > from && is_last).ok_or(RemarkKind::Open)?;
-                return Ok((until, Some(RemarkKind::OpenUntilNow)));
+            // The end of the period isn't known yet, because it depends on all rows.
+            None if length.is_empty() && self.is_ongoing(record, from) => {
+                return Ok((from + 1, Some(RemarkKind::OpenUntilNow)));
             }
+            None if length.is_empty() => return Err(RemarkKind::Open),
             _ => from + self.duration(length)?,
         };
         if to < from {

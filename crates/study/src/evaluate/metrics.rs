@@ -196,7 +196,8 @@ impl Evaluation {
         let gaps = usual.map(|usual| unchecked(all().map(|row| row.from), usual, period)).unwrap_or_default();
         let mut inside = Vec::new();
         for mut incident in down {
-            (incident.from, incident.to) = (incident.from.max(period.from), incident.to.min(period.until));
+            let to = if incident.is_open { period.until } else { incident.to.min(period.until) };
+            (incident.from, incident.to) = (incident.from.max(period.from), to);
             if incident.from < incident.to {
                 inside.push(incident);
             } else {

@@ -113,17 +113,17 @@ fn only_down_rows_are_outages() {
     assert_eq!(read(list, &with_column(Column::State, None)).down_s, 965 * 60);
     assert!(matches!(refused("Event,Time,Minutes\nUp,2025-06-20 08:05,900"), EvaluationError::Nothing { .. }));
     // Here the status is the current one, and "OK" means resolved.
-    assert_eq!(found("Status,Start,End\nOK,2025-06-13 10:00,2025-06-13 10:30\nDown,2025-06-20 10:00,").down_s, 1_800);
+    assert_eq!(found("Status,Start,End\nOK,2025-06-13 10:00,2025-06-13 10:30\nDown,2025-06-30 23:00,").down_s, 5_400);
 }
 
 #[test]
 fn in_an_event_log_an_outage_lasts_until_the_next_up_row() {
     let log = found(
         "time,host,status\n2025-06-13 10:00,a,down\n2025-06-13 10:01,b,up\n2025-06-13 10:02,a,down\n2025-06-13 10:10,a,up\n\
-         2025-06-14 10:00,b,down",
+         2025-06-30 23:00,b,down",
     );
-    assert_eq!(outages(&log), [(at("2025-06-13 10:00"), 10)]);
-    assert_eq!(log.remarks, [Remark { line: 6, record: None, why: RemarkKind::Open }]);
+    assert_eq!(outages(&log), [(at("2025-06-13 10:00"), 10), (at("2025-06-30 23:00"), 60)]);
+    assert_eq!(log.remarks, [Remark { line: 6, record: None, why: RemarkKind::OpenUntilNow }]);
 }
 
 #[test]

@@ -89,6 +89,22 @@ fn invalid_rows_are_reported_with_their_lines() {
 }
 
 #[test]
+fn an_open_incident_lasts_until_the_end_of_the_period() {
+    let list = "start,end\n2025-02-03 14:02,2025-02-03 14:47\n2025-06-17 02:10,2025-06-17 04:25\n2025-06-20 09:30,";
+    assert_eq!(format!("{:.3}", 100.0 * found(list).availability.up), "92.847");
+    for list in [
+        "start,end\n2025-06-30 22:00,ongoing",
+        "time,status\n2025-06-02 08:00,up\n2025-06-30 22:00,down",
+        "start,end,service\n2025-06-30 22:00,,api\n2025-06-30 23:00,2025-06-30 23:10,web",
+        "start,end,planned\n2025-06-30 22:00,,no\n2025-06-30 23:00,2025-06-30 23:10,yes",
+    ] {
+        assert_eq!(found(list).down_s, 7_200, "{list}");
+    }
+    let without_ends = evaluate("start,end\n2025-06-02 08:00,\n2025-06-30 22:00,", &Query::default());
+    assert!(matches!(without_ends, Err(EvaluationError::Nothing { .. })));
+}
+
+#[test]
 fn an_ambiguous_date_order_is_an_error() {
     let list = "start,end\n05/03/2024 10:00,05/03/2024 11:00\n06/03/2024 10:00,06/03/2024 11:00\n";
     let Err(EvaluationError::Dates { line: 2, found, readings }) = evaluate(list, &Query::default()) else {
@@ -198,6 +214,7 @@ fn the_confidence_interval_covers_the_true_value_for_skewed_lengths() {
                     record: None,
                     from,
                     to,
+                    is_open: false,
                     is_day_only: false,
                     cause: text(),
                     service: text(),
