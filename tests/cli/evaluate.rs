@@ -49,6 +49,17 @@ fn a_list_opens_in_the_encoding_in_which_it_was_saved() {
 }
 
 #[test]
+fn an_unknown_state_is_explained_with_flags() {
+    let list =
+        "time,status\n2025-03-01 00:00,Up\n2025-03-02 00:00,Down\n2025-03-02 00:10,Recovered\n2025-03-09 00:00,Up";
+    let path = crate::file("unknown-state.csv", list);
+    let error = refuses(&["evaluate", &path]);
+    assert!(error.contains("“Recovered”") && error.contains("--up WORD"), "{error}");
+    assert_eq!(json(&["evaluate", &path, "--up", "Recovered", "--json"])["down_s"], 600);
+    assert_eq!(json(&["evaluate", &path, "--down", "*", "--json"])["down_s"], 7 * 86_400);
+}
+
+#[test]
 fn a_detected_encoding_is_named() {
     let output = halab(&["evaluate", "tests/data/incidents-shift-jis.csv"]);
     let [report, notes] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).expect("UTF-8"));

@@ -90,6 +90,8 @@ fn a_log_in_which_every_check_passed_is_100_percent() {
             evaluate(&log(header, row, row), &Query::default()).unwrap_or_else(|error| panic!("{error:?}{row}"));
         assert_eq!((found.down_s, found.period.until - found.period.from), (0, 82_801), "{row}");
     }
+    let unclear = evaluate(&log("time,message", "@,Ping successful", "@,Connected but no reply"), &Query::default());
+    assert_eq!(unclear, Err(EvaluationError::UnknownStates { states: vec!["Connected but no reply".into()] }));
     let irregular = "time,status\n2025-03-04 10:00,up\n2025-03-04 10:07,up\n2025-03-04 11:00,up";
     assert_eq!(evaluate(irregular, &Query::default()).unwrap().down_s, 0);
     let unreadable_failure = log("time,status", "@,up", "soon,down");
@@ -102,7 +104,7 @@ fn a_result_may_be_a_phrase() {
         ("Shop ok", "Shop is down"),
         ("Server is up", "Server isn't reachable"),
         ("No errors", "No response"),
-        ("Ping successful", "Connected but no reply"),
+        ("Ping successful", "Ping failed"),
         ("网站正常", "网站无法访问"),
         ("服务无异常", "服务不可用"),
     ] {

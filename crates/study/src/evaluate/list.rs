@@ -155,8 +155,6 @@ pub struct Assumptions {
     pub unknown_rows: usize,
     /// The seconds that those rows cover.
     pub unknown_s: i64,
-    /// The states that were not recognized, and were counted as downtime.
-    pub unrecognized_states: Vec<String>,
     /// The index of a status column that was not used, because nothing says what its codes mean.
     pub unused_status: Option<usize>,
     /// The index of an unused column whose few values may mark different kinds of rows.
@@ -205,6 +203,7 @@ pub fn truncate(text: &str) -> String {
 pub fn read(table: &Table, query: &Query) -> Result<List, EvaluationError> {
     let calendar = Calendar::new(table, query)?;
     let starts: Vec<_> = calendar.records.iter().map(|record| calendar.start(record)).collect();
+    check_states(table, &starts)?;
     let has_extents = calendar.records.iter().any(|record| has_extent(&calendar, table, record));
     let is_event_log = table.has(Column::State) && !has_extents;
     let mut reader = Reader {
@@ -222,7 +221,6 @@ pub fn read(table: &Table, query: &Query) -> Result<List, EvaluationError> {
         assumptions: Assumptions {
             is_event_log,
             summary_rows: table.summary_rows,
-            unrecognized_states: unrecognized_states(table),
             up_phrases: up_phrases(table),
             unused_status: table.unused_status,
             unused_kinds: table.unused_kinds,
@@ -272,9 +270,11 @@ pub fn read(table: &Table, query: &Query) -> Result<List, EvaluationError> {
     })
 }
 
-fn unrecognized_states(table: &Table) -> Vec<String> {
-    let rows = table.rows.iter().filter(|row| table.state(row).is_none());
-    sort::distinct(rows.map(|row| truncate(table.cell(row, Column::State))))
+/// Fails if a row that would count has a state that may mean up or down.
+fn check_states(table: &Table, starts: &[Result<Time, RemarkKind>]) -> Result<(), EvaluationError> {
+    let rows = table.rows.iter().zip(starts).filter(|(row, start)| start.is_ok() && table.state(row).is_none());
+    let states = sort::distinct(rows.map(|(row, _)| truncate(table.cell(row, Column::State))));
+    if states.is_empty() { Ok(()) } else { Err(EvaluationError::UnknownStates { states }) }
 }
 
 fn up_phrases(table: &Table) -> Vec<String> {
@@ -370,7 +370,7 @@ fn pair_events(table: &Table, log: &[Entry<'_>]) -> Vec<Event> {
     let mut events = vec![Event::Alone; table.rows.len()];
     let mut current: Option<(_, State, usize)> = None;
     for &(ref service, at, index) in log {
-        let state = table.state(table.rows[index]).unwrap_or(State::Down);
+        let Some(state) = table.state(table.rows[index]) else { continue };
         match current.filter(|(known, ..)| *known == service) {
             Some((_, same, first)) if same == state => {
                 (events[first], events[index]) = (Event::LastsUntil(at), Event::Repeats);

@@ -70,7 +70,12 @@ pub struct Query {
     pub year: Option<u32>,
     /// The time zone of times that have none or an ambiguous one, in seconds ahead of UTC.
     pub utc_offset_s: Option<i64>,
+    /// What the user says that words in the state column mean: true for up. [`OTHER_STATES`] is every unknown word.
+    pub states: Vec<(String, bool)>,
 }
+
+/// In [`Query::states`], all the words that are otherwise unknown.
+pub const OTHER_STATES: &str = "*";
 
 impl Default for Query {
     fn default() -> Self {
@@ -86,6 +91,7 @@ impl Default for Query {
             unit: None,
             year: None,
             utc_offset_s: None,
+            states: Vec::new(),
         }
     }
 }
@@ -165,6 +171,11 @@ pub enum EvaluationError {
         name: String,
         /// The services of the list. Empty if it has no service column.
         services: Vec<String>,
+    },
+    /// The state column has words that may mean up or down.
+    UnknownStates {
+        /// The words, shortened.
+        states: Vec<String>,
     },
     /// The dates have no year, and neither the title nor the period gives one.
     NoYear {

@@ -144,8 +144,25 @@ fn time_in_an_unknown_state_is_reported_and_is_not_downtime() {
         );
     }
     assert_eq!(found(&format!("Severity;From;To\n{}", rows.replace("down", "critical"))).down_s, 7_920);
-    let slow = found("Status,Start,Minutes\nup,2025-03-04 09:00,60\ndown,2025-03-04 10:00,12\nslow,2025-03-04 10:12,3");
-    assert_eq!((slow.down_s, &slow.assumptions.unrecognized_states[..]), (900, &["slow".to_owned()][..]));
+}
+
+#[test]
+fn an_unknown_state_has_to_be_explained() {
+    let with = |states: &[(&str, bool)]| Query {
+        states: states.iter().map(|(word, is_up)| ((*word).to_owned(), *is_up)).collect(),
+        ..Query::default()
+    };
+    let unknown =
+        |states: &[&str]| EvaluationError::UnknownStates { states: states.iter().map(|&word| word.into()).collect() };
+    let log = "time,status\n2025-03-01 00:00,Up\n2025-03-02 00:00,Down\n2025-03-02 00:10,Recovered\n2025-03-10 00:00,Down\n\
+        2025-03-10 00:10,Up\n2025-03-20 00:00,Nominal\n2025-03-30 00:00,Up";
+    assert_eq!(refused(log), unknown(&["Nominal", "Recovered"]));
+    assert_eq!(evaluate(log, &with(&[("recovered", true)])), Err(unknown(&["Nominal"])));
+    assert_eq!(read(log, &with(&[(OTHER_STATES, true)])).down_s, 1_200);
+    assert_eq!(read(log, &with(&[("Nominal", false), (OTHER_STATES, true)])).down_s, 1_200 + 10 * DAY_S);
+    let list = "Status,Start,Minutes\nup,2025-03-04 09:00,60\ndown,2025-03-04 10:00,12\nslow,2025-03-04 10:12,3";
+    assert_eq!(refused(list), unknown(&["slow"]));
+    assert_eq!([true, false].map(|is_up| read(list, &with(&[("slow", is_up)])).down_s), [720, 900]);
 }
 
 #[test]

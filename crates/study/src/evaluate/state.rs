@@ -131,7 +131,7 @@ impl Reading {
             Self::Failures if values::is_blank(cell) || !cell.contains(' ') && values::boolean(cell) == Some(false) => {
                 Some(State::Up)
             }
-            Self::Failures => State::named(cell).or(Some(State::Down)),
+            Self::Failures => State::of_check(cell).or(Some(State::Down)),
             Self::Http if values::is_blank(cell) => Some(State::Down),
             _ => State::of_cell(cell),
         }

@@ -5,9 +5,10 @@ use ha_lab_systems::sort;
 use super::column::{Column, Name};
 use super::detect::{self, Roles};
 use super::duration::Unit;
+use super::list::truncate;
 use super::sheet::{HEADER_ROWS, Row, Sheet};
 use super::state::{Reading, State};
-use super::{EvaluationError, Query, datetime, values};
+use super::{EvaluationError, OTHER_STATES, Query, datetime, values};
 use crate::limits;
 
 /// The columns of a list, and which of them are used for what.
@@ -51,6 +52,8 @@ pub struct Table<'a> {
     /// The index of a column that tells the checks of one service apart.
     pub series: Option<usize>,
     reading: Reading,
+    /// What the user says that states mean, by their [`state_key`].
+    given_states: Vec<(String, State)>,
     /// Whether the roles are enough to compute outages.
     is_complete: bool,
     /// A role that the user has to assign, and the candidates.
@@ -99,6 +102,11 @@ impl<'a> Table<'a> {
             unused_kinds,
             series,
             reading,
+            given_states: query
+                .states
+                .iter()
+                .map(|(word, is_up)| (state_key(word), if *is_up { State::Up } else { State::Down }))
+                .collect(),
             is_complete,
             ambiguous,
         })
@@ -138,7 +146,13 @@ impl<'a> Table<'a> {
     /// What a row records. `None` if its state is not a known one.
     pub fn state(&self, row: &Row) -> Option<State> {
         let Some(index) = self.layout.index(Column::State) else { return Some(State::Down) };
-        self.is_kuma.then(|| State::of_kuma(row.get(index))).flatten().or_else(|| self.reading.state(row.get(index)))
+        let cell = row.get(index);
+        let known = || self.is_kuma.then(|| State::of_kuma(cell)).flatten().or_else(|| self.reading.state(cell));
+        if self.given_states.is_empty() {
+            return known();
+        }
+        let given = |key: &str| self.given_states.iter().rfind(|(word, _)| word == key).map(|(_, state)| *state);
+        given(&state_key(cell)).or_else(known).or_else(|| given(OTHER_STATES))
     }
 
     /// The seconds since midnight, if the cell with this role is a bare hour. The next column may have the minute.
@@ -157,6 +171,11 @@ impl<'a> Table<'a> {
     pub fn cell<'r>(&self, row: &'r Row, role: Column) -> &'r str {
         self.layout.index(role).map(|index| row.get(index)).filter(|cell| !values::is_blank(cell)).unwrap_or_default()
     }
+}
+
+/// Returns what the spellings of a state share. Users answer with the shortened form that the question quotes.
+fn state_key(cell: &str) -> String {
+    values::service_key(&truncate(cell))
 }
 
 /// Whether a row has a date. Five digits could be a spreadsheet date, but also a sum.

@@ -1,8 +1,8 @@
 //! Texts for the evaluation of a real system's incident list. The command line uses the English ones.
 
 use ha_lab_study::evaluate::{
-    Alert, Column, DAY_S, DateOrder, Evaluation, EvaluationError, Improvement, Layout, Remark, RemarkKind, Unit,
-    UserReports, civil,
+    Alert, Column, DAY_S, DateOrder, Evaluation, EvaluationError, Improvement, Layout, OTHER_STATES, Remark,
+    RemarkKind, Unit, UserReports, civil,
 };
 use ha_lab_theory::Share;
 use ha_lab_typed::{NoText, NumberError};
@@ -292,6 +292,14 @@ pub fn refusal(lang: Lang, error: &EvaluationError) -> String {
             say!(lang, "There is no column “{name}”. The list has {known}.", "没有“{name}”这一列。清单中有：{known}。")
         }
         EvaluationError::UnknownService { name, services } => unknown_service(lang, name, services),
+        EvaluationError::UnknownStates { states } => {
+            let states = quoted(lang, states);
+            say!(
+                lang,
+                "It isn't clear whether these states mean up or down: {states}.",
+                "无法确定以下状态表示正常还是中断：{states}。"
+            )
+        }
         EvaluationError::AmbiguousSheet { sheets } => {
             let sheets = quoted(lang, sheets);
             say!(lang, "The file has several incident lists: {sheets}.", "文件中有多份故障清单：{sheets}。")
@@ -339,6 +347,16 @@ pub fn refusal(lang: Lang, error: &EvaluationError) -> String {
             say!(lang, "No row can be counted. {first}", "没有一行可以计入。{first}")
         }
         EvaluationError::Period => words!(lang, "The period ends before it starts.", "统计截止日早于起始日。").into(),
+    }
+}
+
+/// Labels an answer to the question of what a state means.
+pub fn state_means(lang: Lang, state: &str, is_up: bool) -> String {
+    let meaning = if is_up { words!(lang, "up", "正常") } else { words!(lang, "down", "中断") };
+    if state == OTHER_STATES {
+        say!(lang, "All of them mean {meaning}", "全部表示{meaning}")
+    } else {
+        say!(lang, "“{state}” means {meaning}", "“{state}”表示{meaning}")
     }
 }
 
@@ -673,10 +691,6 @@ fn state_assumptions(lang: Lang, found: &Evaluation) -> Vec<Assumption> {
             "统计期间有 {time}没有检测记录，这段时间既不算正常，也不算中断。"
         )
     };
-    let unrecognized = |_| {
-        let states = quoted(lang, &assumed.unrecognized_states);
-        say!(lang, "Unrecognised states count as downtime: {states}.", "无法识别的状态按中断计：{states}。")
-    };
     let up_phrases = |_| {
         let states = quoted(lang, &assumed.up_phrases);
         say!(lang, "These states count as up: {states}.", "以下状态按正常计：{states}。")
@@ -702,7 +716,6 @@ fn state_assumptions(lang: Lang, found: &Evaluation) -> Vec<Assumption> {
         ("uptime_kuma", when(assumed.is_uptime_kuma, kuma)),
         ("unknown_rows", nonzero(assumed.unknown_rows).map(unknown)),
         ("unchecked", nonzero(assumed.unchecked_s as usize).map(unchecked)),
-        ("unrecognized_states", nonzero(assumed.unrecognized_states.len()).map(unrecognized)),
         ("up_phrases", nonzero(assumed.up_phrases.len()).map(up_phrases)),
         ("unused_status", assumed.unused_status.map(unused)),
         ("unused_kinds", assumed.unused_kinds.map(kinds)),

@@ -36,6 +36,7 @@ fn every_error_in_a_list_is_a_sentence_in_both_languages() {
         EvaluationError::UnknownColumn { name: "x".into(), headers: names() },
         EvaluationError::UnknownService { name: "x".into(), services: names() },
         EvaluationError::UnknownService { name: "x".into(), services: Vec::new() },
+        EvaluationError::UnknownStates { states: names() },
         EvaluationError::NoYear { line: 2, found: "Mar 5".into() },
     ];
     for error in errors {

@@ -31,6 +31,8 @@ pub struct Overrides {
     pub year: String,
     /// The text of the time zone field.
     pub zone: String,
+    /// What unknown states mean: true for up.
+    pub states: Vec<(String, bool)>,
 }
 
 impl Overrides {
@@ -53,6 +55,7 @@ impl Overrides {
             unit: self.unit,
             year: parse_year(&self.year),
             utc_offset_s: parse_offset(&self.zone),
+            states: self.states.clone(),
             ..Query::default()
         }
     }

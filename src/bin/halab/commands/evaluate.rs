@@ -60,6 +60,12 @@ pub struct Args {
     /// duration, state, planned, service, cause, detected and users
     #[arg(long = "column", value_name = "ROLE=COLUMN", value_parser = parse_column, help_heading = HEADING)]
     columns: Vec<(Column, Option<String>)>,
+    /// A word in the state column that means up. Repeat it for more words. The word '*' stands for all unknown words
+    #[arg(long, value_name = "WORD", help_heading = HEADING)]
+    up: Vec<String>,
+    /// A word in the state column that means down. Repeat it for more words. The word '*' stands for all unknown words
+    #[arg(long, value_name = "WORD", help_heading = HEADING)]
+    down: Vec<String>,
     /// The worksheet or JSON array to read
     #[arg(long, value_name = "NAME", help_heading = HEADING)]
     sheet: Option<String>,
@@ -87,6 +93,9 @@ impl Args {
         query.service.clone_from(&self.service);
         query.columns.clone_from(&self.columns);
         query.sheet.clone_from(&self.sheet);
+        for (words, is_up) in [(&self.up, true), (&self.down, false)] {
+            query.states.extend(words.iter().map(|word| (word.clone(), is_up)));
+        }
         query.order = self.dates;
         query.unit = self.unit;
         query.year = self.year;
@@ -129,6 +138,10 @@ fn hint(error: &EvaluationError) -> Option<String> {
         EvaluationError::Dates { .. } => {
             tr!("Say which is meant: --dates dmy, mdy or ymd.", "请用 --dates dmy、mdy 或 ymd 指定顺序。")
         }
+        EvaluationError::UnknownStates { .. } => tr!(
+            "Say what each means with --up WORD or --down WORD. The word '*' stands for all of them.",
+            "请用 --up 状态 或 --down 状态 逐一指定；'*' 代表全部。"
+        ),
         EvaluationError::NoYear { .. } => tr!("Give the year with --year.", "请用 --year 指定年份。"),
         EvaluationError::AmbiguousSheet { .. } => tr!("Choose one with --sheet NAME.", "请用 --sheet 名称 选择一个。"),
         EvaluationError::AmbiguousColumn { role, .. } => {

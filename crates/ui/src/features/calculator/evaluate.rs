@@ -1,6 +1,8 @@
 //! The evaluation tab: a real system's incident list on the left, and the results on the right.
 
-use ha_lab_study::evaluate::{Alert, Column, DateOrder, Evaluation, EvaluationError, IncidentFile, Mean, Unit};
+use ha_lab_study::evaluate::{
+    Alert, Column, DateOrder, Evaluation, EvaluationError, IncidentFile, Mean, OTHER_STATES, Unit,
+};
 use ha_lab_study::limits;
 use ha_lab_text::calculator::evaluate as i18n;
 use ha_lab_text::{Label, Lang, calculator};
@@ -38,6 +40,8 @@ pub enum EvaluateMsg {
     DateOrder(Option<DateOrder>),
     /// The column for a role, or none.
     Column(Column, Option<usize>),
+    /// A state, and whether it means up.
+    State(String, bool),
     /// The sheet to read.
     Sheet(Option<String>),
     /// The unit of bare durations.
@@ -62,6 +66,7 @@ pub fn update(form: &mut Form, calculator: &mut Calculator, msg: EvaluateMsg, la
         EvaluateMsg::Date(field, text) => form.days[field as usize] = text,
         EvaluateMsg::DateOrder(order) => form.overrides.order = order,
         EvaluateMsg::Column(role, index) => form.assign(role, index),
+        EvaluateMsg::State(state, is_up) => form.overrides.states.push((state, is_up)),
         EvaluateMsg::Sheet(name) => form.select_sheet(name),
         EvaluateMsg::Unit(unit) => form.overrides.unit = unit,
         EvaluateMsg::Year(text) => form.overrides.year = text,
@@ -223,6 +228,12 @@ fn error_card(lab: &Lab, error: &EvaluationError, link: &Link<Msg>) -> Html {
             .collect(),
         EvaluationError::AmbiguousSheet { sheets } => {
             sheets.iter().map(|name| (name.clone(), EvaluateMsg::Sheet(Some(name.clone())))).collect()
+        }
+        EvaluationError::UnknownStates { states } => {
+            let words = states.iter().take(1).map(String::as_str).chain((states.len() > 1).then_some(OTHER_STATES));
+            let answer =
+                |word: &str, is_up| (i18n::state_means(lang, word, is_up), EvaluateMsg::State(word.into(), is_up));
+            words.flat_map(|word| [answer(word, true), answer(word, false)]).collect()
         }
         _ => Vec::new(),
     };
