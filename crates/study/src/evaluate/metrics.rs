@@ -138,7 +138,7 @@ pub struct Evaluation {
     pub tests: Vec<SuggestedTest>,
     /// The user reports, if the list has any.
     pub felt: Option<UserReports>,
-    /// The number and total duration of planned maintenance windows, which don't count as outages.
+    /// The number and total duration of planned maintenance windows, which don't count as outages. Overlapping ones are one.
     pub planned: (usize, i64),
     /// The services that the list names.
     pub services: Vec<String>,
@@ -231,8 +231,11 @@ impl Evaluation {
             mttr: mttr(&lengths),
             spent: budget_usage(&times, query.budget.allowed_s(), query.budget.window_s as i64, period.until),
             tests: suggested_tests(&causes),
-            felt: user_reports(&counted, &outages, period_s),
-            planned: (planned.len(), planned.iter().map(|incident| incident.to - incident.from).sum()),
+            felt: user_reports(&counted, down_s, period_s),
+            planned: (
+                merge(&planned, &mut Vec::new()).0.len(),
+                covered_s(planned.iter().map(|window| (window.from, window.to))),
+            ),
             outages,
             alerts,
             causes,
@@ -332,6 +335,12 @@ fn merge(counted: &[ListedIncident], remarks: &mut Vec<Remark>) -> (Vec<ListedOu
     (outages, causes)
 }
 
+/// Returns the seconds that at least one of the intervals covers. They must be sorted by their start.
+fn covered_s(intervals: impl Iterator<Item = (i64, i64)>) -> i64 {
+    let add = |(sum, end): (i64, i64), (from, to): (i64, i64)| (sum + (to - from.max(end).min(to)), end.max(to));
+    intervals.fold((0, i64::MIN), add).0
+}
+
 /// The services of all incidents in alphabetical order. Names that differ only in case, width or spacing are one service.
 fn services(incidents: &[ListedIncident]) -> Vec<String> {
     let names = incidents.iter().flat_map(|incident| values::services(&incident.service));
@@ -396,16 +405,24 @@ fn improvements(
     sort::by_key(&mut sorted, |seconds| *seconds);
     let median = sorted.get(sorted.len() / 2).copied().unwrap_or(0);
     let above_median = lengths.iter().map(|length| (length - median).max(0)).sum();
-    let unnoticed =
-        counted.iter().filter_map(|incident| Some((incident.noticed?.min(incident.to) - incident.from).max(0))).sum();
-    let by_cause = causes.iter().filter(|(cause, _)| !cause.is_empty()).take(3);
+    // Where another incident overlaps the one that is improved, the system would have been down all the same.
+    let noticed_at_once = counted.iter().map(|incident| {
+        let delay_s = incident.noticed.map_or(0, |at| at.clamp(incident.from, incident.to) - incident.from);
+        (incident.from, incident.to - delay_s)
+    });
+    let without = |(cause, _): &(String, i64)| {
+        let others = counted.iter().filter(|incident| !incident.cause.eq_ignore_ascii_case(cause));
+        (Improvement::Without(cause.clone()), down_s - covered_s(others.map(|incident| (incident.from, incident.to))))
+    };
+    let mut by_cause: Vec<_> = causes.iter().filter(|(cause, _)| !cause.is_empty()).map(without).collect();
+    sort::by_key(&mut by_cause, |(_, saved_s)| -saved_s);
     let all = [
         (Improvement::Half, down_s / 2),
         (Improvement::NoneLonger(median), above_median),
-        (Improvement::AtOnce, unnoticed),
+        (Improvement::AtOnce, down_s - covered_s(noticed_at_once)),
     ]
     .into_iter()
-    .chain(by_cause.map(|(cause, down_s)| (Improvement::Without(cause.clone()), *down_s)));
+    .chain(by_cause.into_iter().take(3));
     let availability = |saved_s: i64| Share::but((down_s - saved_s).max(0) as f64 / period_s as f64);
     let improvements = all.filter(|(_, saved_s)| *saved_s > 0);
     let mut improvements: Vec<_> = improvements
@@ -426,19 +443,13 @@ fn suggested_tests(causes: &[(String, i64)]) -> Vec<SuggestedTest> {
     tests
 }
 
-fn user_reports(counted: &[ListedIncident], outages: &[ListedOutage], period_s: i64) -> Option<UserReports> {
+fn user_reports(counted: &[ListedIncident], down_s: i64, period_s: i64) -> Option<UserReports> {
     let mut reports = UserReports::default();
     let mut earlier = Vec::new();
-    let mut extra_s = 0;
     for incident in counted {
         match incident.users {
             Some(Users::At(at)) => {
                 earlier.push(incident.noticed.unwrap_or(incident.from) - at);
-                // The time from a user report to the recorded start counts as downtime, unless it is part of the
-                // previous outage.
-                let previous_end =
-                    outages.iter().rev().find(|outage| outage.to <= incident.from).map_or(i64::MIN, |before| before.to);
-                extra_s += (incident.from - at.max(previous_end)).max(0);
                 reports.first += usize::from(at < incident.noticed.unwrap_or(incident.from));
             }
             Some(Users::Count(count)) => *reports.reports.get_or_insert(0) += count,
@@ -449,9 +460,11 @@ fn user_reports(counted: &[ListedIncident], outages: &[ListedOutage], period_s: 
     }
     sort::by_key(&mut earlier, |seconds| *seconds);
     reports.earlier_s = earlier.get(earlier.len() / 2).copied();
-    if extra_s > 0 {
-        let down_s: i64 = outages.iter().map(|outage| outage.to - outage.from).sum();
-        reports.availability = Some(Share::but((down_s + extra_s) as f64 / period_s as f64));
-    }
+    let since_report = |incident: &ListedIncident| match incident.users {
+        Some(Users::At(at)) => (at.min(incident.from), incident.to),
+        _ => (incident.from, incident.to),
+    };
+    let felt_s = covered_s(sort::distinct(counted.iter().map(since_report)).into_iter());
+    reports.availability = (felt_s > down_s).then(|| Share::but(felt_s as f64 / period_s as f64));
     (reports.known > 0).then_some(reports)
 }

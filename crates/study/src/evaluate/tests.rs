@@ -105,6 +105,35 @@ fn an_open_incident_lasts_until_the_end_of_the_period() {
 }
 
 #[test]
+fn overlapping_maintenance_counts_once() {
+    let planned = |windows: &[(u32, u32)]| {
+        let rows: Vec<_> =
+            windows.iter().map(|(from, to)| format!("2025-03-{from:02} 00:00,2025-03-{to:02} 00:00,yes")).collect();
+        found(&format!("start,end,planned\n{}\n2025-03-25 08:00,2025-03-25 09:00,no", rows.join("\n"))).planned
+    };
+    assert_eq!(planned(&[(1, 21); 3]), (1, 20 * DAY_S));
+    assert_eq!(planned(&[(1, 10), (2, 3), (9, 12), (20, 21)]), (2, 12 * DAY_S));
+}
+
+#[test]
+fn an_improvement_saves_only_what_no_other_incident_overlaps() {
+    let list = |db_end: &str| {
+        found(&format!(
+            "start,end,cause,detected,users reported\n2025-04-01 14:00,2025-04-01 15:00,release,14:20,13:50\n\
+             2025-04-01 14:30,2025-04-01 {db_end},db,14:40,13:55"
+        ))
+    };
+    let saved_minutes = |found: &Evaluation| {
+        let helps = [Improvement::Without("release".into()), Improvement::Without("db".into()), Improvement::AtOnce];
+        helps.map(|help| found.levers.iter().find(|lever| lever.help == help).map(|lever| lever.saved_s / 60))
+    };
+    assert_eq!(saved_minutes(&list("15:30")), [Some(30), Some(30), Some(10)]);
+    assert_eq!(saved_minutes(&list("14:45")), [Some(45), None, Some(20)]);
+    let felt_s = list("15:30").felt.unwrap().availability.unwrap().down * 30.0 * DAY_S as f64;
+    assert!((felt_s - 6_000.0).abs() < 1e-3, "from 13:50 to 15:30: {felt_s}");
+}
+
+#[test]
 fn an_ambiguous_date_order_is_an_error() {
     let list = "start,end\n05/03/2024 10:00,05/03/2024 11:00\n06/03/2024 10:00,06/03/2024 11:00\n";
     let Err(EvaluationError::Dates { line: 2, found, readings }) = evaluate(list, &Query::default()) else {
