@@ -105,6 +105,8 @@ const PLANNED: &str = "planned scheduled maintenance";
 const UNPLANNED: &str = "unplanned unscheduled";
 const SERVICE: &str = "service services system systems component components application app product products";
 const HOST: &str = "monitor host hostname check site website server device sensor machine provider";
+/// Under these names, a number is a count or a load rather than a name.
+const MACHINES: &str = "resource resources machines hosts servers node nodes instance instances devices asset assets";
 const CATEGORY: &str = "type kind category class classification impact severity status state event level";
 const IMPACT: &str = "impact impacted affected outage downtime actual unplanned unscheduled";
 const FILLER: &str = "at on of the in is was name incident event problem issue local utc gmt unix epoch iso fields";
@@ -122,7 +124,7 @@ const CHINESE: &str = "发现方式=detected+by 发现来源=detected+by 发现�
     日期=date 发现=detected 告警=alert 报警=alert 检测=detected 确认=acknowledged 用户=user 客户=user 投诉=complaints \
     反馈=complaints 报障=complaints 根本=root 原因=cause 根因=root+cause 类别=category 分类=category 类型=type 性质=type \
     级别=level 等级=level 状态=status 服务器=server 服务=service 系统=system 业务=service 组件=component 应用=application \
-    产品=product 主机=host 监控项=monitor 站点=site 设备=device 名称=name 故障=outage 中断=outage 停机=outage 宕机=outage \
+    产品=product 主机=host 监控项=monitor 站点=site 设备=device 机器=machine 节点=node 实例=instance 资源=resource 名称=name 故障=outage 中断=outage 停机=outage 宕机=outage \
     事故=incident 事件=event 问题=problem 影响=impact 实际=actual 预计=expected 更新=updated 累计=cumulative 平均=average \
     次数=count 毫秒=ms 秒=seconds 分钟=minutes 分=minutes 小时=hours 天=days";
 
@@ -227,7 +229,7 @@ impl Name {
             Column::Cause => (self.with("cause causes rootcause", 0))
                 .or_else(|| self.with("reason why", 1).filter(|_| !self.has(CLOSED) && !self.has("state closing lock")))
                 .or_else(|| self.only("category", 2)),
-            Column::Service => self.with(SERVICE, 2).or_else(|| self.with(HOST, 3)),
+            Column::Service => self.with(SERVICE, 2).or_else(|| self.with(HOST, 3)).or_else(|| self.only(MACHINES, 4)),
             Column::State => self.only("state status event", 2),
         }
     }
@@ -281,6 +283,11 @@ impl Name {
     /// Whether the column says who noticed the incident, as "Detected by" does.
     fn names_a_reporter(&self) -> bool {
         self.has("reporter") || self.has("by source method") && self.has("detected detection reported found noticed")
+    }
+
+    /// Whether a number in this column counts machines, as in "Nodes affected".
+    pub(crate) fn may_count_machines(&self) -> bool {
+        self.has(MACHINES) && !self.has(SERVICE) && !self.has(HOST)
     }
 
     /// Whether the name fits a start, an end or a duration.

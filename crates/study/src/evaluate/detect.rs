@@ -412,7 +412,8 @@ impl<'a> Detector<'a> {
         // "website_time" and "server_status" are measurements of a service, whereas "host_id" may name one with numbers.
         let is_measurement = |column: &Profile| {
             column.name.is_measurement() && (column.is_number || column.is_duration || column.has_results())
-                || column.is_number && column.sample.iter().any(|cell| cell.contains('.'))
+                || column.is_number
+                    && (column.name.may_count_machines() || column.sample.iter().any(|cell| cell.contains('.')))
         };
         self.take_best(Column::Service, |column| has_names(column) && !column.has_dates() && !is_measurement(column));
         self.checked_service();

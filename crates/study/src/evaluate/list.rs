@@ -159,6 +159,8 @@ pub struct Assumptions {
     pub unused_status: Option<usize>,
     /// The index of an unused column whose few values may mark different kinds of rows.
     pub unused_kinds: Option<usize>,
+    /// The indexes of the columns that have a name and some content, but no use.
+    pub unused_columns: Vec<usize>,
     /// Whether the rows were read as Uptime Kuma's heartbeats.
     pub is_uptime_kuma: bool,
     /// Whether the rows include the checks that changed nothing, so that they show when monitoring began and ended.
@@ -224,6 +226,7 @@ pub fn read(table: &Table, query: &Query) -> Result<List, EvaluationError> {
             up_phrases: up_phrases(table),
             unused_status: table.unused_status,
             unused_kinds: table.unused_kinds,
+            unused_columns: table.unused_columns(),
             is_uptime_kuma: table.is_kuma,
             ..calendar.assumptions()
         },

@@ -346,3 +346,18 @@ fn an_unused_column_with_few_values_is_named() {
     assert_eq!(found(&list(["Alpha", "Beta", "Gamma", "Delta"])).assumptions.unused_kinds, None);
     assert_eq!(found(&list(["Alpha"; 4])).assumptions.unused_kinds, None);
 }
+
+#[test]
+fn a_column_of_machines_is_the_service_and_an_unused_column_is_pointed_out() {
+    let list = |name: &str, [one, other]: [&str; 2]| {
+        found(&format!(
+            "Start,End,Note,{name}\n2025-05-02 08:00,2025-05-02 09:00,fan,{one}\n2025-05-14 08:00,2025-05-14 09:00,disk,{other}"
+        ))
+    };
+    for name in ["Resources", "Affected nodes", "machines", "节点"] {
+        let found = list(name, ["node1.example.org", "node2.example.org"]);
+        assert_eq!((found.assumptions.merged_services, found.assumptions.unused_columns), (2, vec![2]), "{name}");
+    }
+    assert_eq!(list("Rack", ["r1", "r2"]).assumptions.unused_columns, [2, 3]);
+    assert_eq!(list("Nodes affected", ["3", "12"]).assumptions.unused_columns, [2, 3]);
+}

@@ -133,6 +133,19 @@ impl<'a> Table<'a> {
         if self.rows.is_empty() { Err(EvaluationError::Empty) } else { Ok(()) }
     }
 
+    /// Returns the columns with a name and some content that no role uses, and that aren't reported in another way.
+    pub fn unused_columns(&self) -> Vec<usize> {
+        let Layout { headers, columns, alternatives, .. } = &self.layout;
+        let is_known = |index: usize| {
+            columns.iter().chain(alternatives).any(|(_, used)| *used == index)
+                || [self.series, self.unused_status, self.unused_kinds].contains(&Some(index))
+                || Name::is_clock_minute(&headers[index])
+        };
+        let has_content =
+            |index: usize| !headers[index].is_empty() && self.rows.iter().any(|row| !row.get(index).is_empty());
+        (0..headers.len()).filter(|index| !is_known(*index) && has_content(*index)).collect()
+    }
+
     /// Whether a column has this role.
     pub fn has(&self, role: Column) -> bool {
         self.layout.index(role).is_some()

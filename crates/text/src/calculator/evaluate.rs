@@ -585,7 +585,13 @@ fn unread_sheets(lang: Lang, found: &Evaluation) -> Option<String> {
 
 fn format_assumptions(lang: Lang, found: &Evaluation) -> Vec<Assumption> {
     let assumed = &found.assumptions;
+    let unused = |_| {
+        let columns =
+            list(lang, assumed.unused_columns.iter().map(|index| column(lang, *index, &found.layout.headers[*index])));
+        say!(lang, "These columns are not used: {columns}.", "未使用以下各列：{columns}。")
+    };
     vec![
+        ("unused_columns", nonzero(assumed.unused_columns.len()).map(unused)),
         (
             "columns_by_content",
             when(

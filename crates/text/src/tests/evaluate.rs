@@ -72,8 +72,9 @@ fn every_assumption_about_a_list_is_a_sentence_in_both_languages() {
     (all.is_converted_to_utc, all.is_event_log, all.unknown_zones) = (true, true, vec!["IST".into()]);
     (all.up_rows, all.zero_rows, all.summary_rows) = (1, 2, 3);
     (all.date_only_rows, all.conflicting_rows, all.merged_services) = (4, 5, 6);
+    all.unused_columns = vec![0];
     let keys = evaluate::assumptions(Lang::En, &found);
-    assert_eq!(keys.len(), 17);
+    assert_eq!(keys.len(), 18);
     for (index, (key, _)) in keys.iter().enumerate() {
         check_sentence(key, |lang| evaluate::assumptions(lang, &found).swap_remove(index).1);
     }
