@@ -307,6 +307,16 @@ impl Calculator {
         self.recompute();
     }
 
+    /// Shows a single machine with a measured MTTF and MTTR, in seconds.
+    pub fn use_measured(&mut self, mttf_s: f64, mttr_s: f64) {
+        self.choose(Architecture::Single);
+        let up_time_s = if self.inputs.basis == Basis::Mtbf { mttf_s + mttr_s } else { mttf_s };
+        for (input, seconds) in [(Input::Mttf, up_time_s), (Input::Mttr, mttr_s)] {
+            let hours = ha_lab_text::calculator::digits(seconds / 3_600.0, 4);
+            self.type_in(Field::Input(input), format!("{hours} h"));
+        }
+    }
+
     /// Sets how the up times are interpreted.
     pub fn count_from(&mut self, basis: Basis) {
         self.inputs.basis = basis;
@@ -538,6 +548,18 @@ mod tests {
                     assert!(entry.wrong.is_none() || only_together, "{input:?} at {step}: {:?}", entry.wrong);
                 }
                 calculator.type_in(Field::Input(*input), before);
+            }
+        }
+    }
+
+    #[test]
+    fn measured_times_give_the_measured_availability_however_up_times_are_counted() {
+        for basis in [Basis::Mttf, Basis::Mtbf] {
+            for (mttf_hours, mttr_hours, availability) in [(324.0, 36.0, 0.9), (10.0, 30.0, 0.25)] {
+                let mut calculator = Calculator::new();
+                calculator.count_from(basis);
+                calculator.use_measured(mttf_hours * 3_600.0, mttr_hours * 3_600.0);
+                assert!((calculator.said().availability.up - availability).abs() < 1e-9, "{basis:?}, {mttf_hours} h");
             }
         }
     }

@@ -6,7 +6,6 @@ use ha_lab_study::evaluate::{
 use ha_lab_study::limits;
 use ha_lab_text::calculator::evaluate as i18n;
 use ha_lab_text::{Label, Lang, calculator};
-use ha_lab_theory::explore::{Architecture, Input};
 use ha_lab_typed::{NoText, text_within};
 use ha_lab_view::calculator::evaluate::{DateField, Form};
 use ha_lab_view::calculator::{Calculator, Field};
@@ -78,11 +77,7 @@ pub fn update(form: &mut Form, calculator: &mut Calculator, msg: EvaluateMsg, la
         EvaluateMsg::UseInCalculator => {
             let means = form.found().and_then(|evaluation| Some((evaluation.mttf?.mean_s, evaluation.mttr?.mean_s)));
             if let Some((mttf_s, mttr_s)) = means {
-                calculator.choose(Architecture::Single);
-                for (input, seconds) in [(Input::Mttf, mttf_s), (Input::Mttr, mttr_s)] {
-                    let hours = calculator::digits(seconds / 3_600.0, 4);
-                    calculator.type_in(Field::Input(input), format!("{hours} h"));
-                }
+                calculator.use_measured(mttf_s, mttr_s);
                 effects.push(Effect::Navigate(Page::CALCULATOR));
             }
         }
