@@ -1,6 +1,6 @@
 //! The verdicts of `halab faults`, `run`, `predict` and `years`, each checked against a run or a calculation by hand.
 
-use ha_lab_test_support::cli::{halab, prints};
+use ha_lab_test_support::cli::prints;
 use serde_json::{Value, json};
 
 use crate::file;
@@ -33,7 +33,9 @@ database: {nodes: 3, read: 20ms}
 clients: {read: 98%}
 load: 120/s
 ";
-/// The share of the time for which a machine is down at the default rates of `predict`.
+/// Rates at which two machines are so rarely down together that a calculation by hand can ignore it.
+const RATES: [&str; 4] = ["--mttf", "720h", "--mttr", "10m"];
+/// The share of the time for which a machine is down at those rates.
 const MACHINE_DOWN: f64 = 10.0 / (30.0 * 24.0 * 60.0 + 10.0);
 
 fn report(arguments: &[&str]) -> Value {
@@ -112,7 +114,7 @@ fn a_shortage_is_no_failover_and_is_predicted_by_the_share_that_fails() {
     let run = report(&["run", &path]);
     assert_eq!((&run["failovers"], &run["probes"]["mttr_by_us"]["failover"]), (&json!([]), &Value::Null));
     assert!(run["probes"]["mttr_by_us"]["rerouting"].is_u64());
-    let prediction = report(&["predict", &path]);
+    let prediction = report(&[&["predict", &path], &RATES[..]].concat());
     let apps = number(&entry(&prediction["series"], "part", "apps")["unavailability"]);
     assert_near(apps, 3.0 * MACHINE_DOWN * 0.2, 0.05);
     assert_near(number(&prediction["downtime_us_per_year"]), 1.4 * 3_600e6, 0.1);
@@ -124,7 +126,7 @@ const SHORT_POOL: &str = "pool: {nodes: 3}\nload: 50/s\nclients: {attempts: 1}\n
 #[test]
 fn a_pools_shortage_is_also_predicted_by_the_share_that_is_served() {
     let path = file("short-pool.yaml", SHORT_POOL);
-    let prediction = report(&["predict", &path]);
+    let prediction = report(&[&["predict", &path, "--nodes-only"], &RATES[..]].concat());
     let (down, unserved) = (number(&prediction["unavailability"]), number(&prediction["served"]["unavailability"]));
     assert_near(down, 3.0 * MACHINE_DOWN, 0.02);
     assert_near(unserved, 3.0 * MACHINE_DOWN * 0.2, 0.05);
@@ -165,7 +167,7 @@ fn an_overloaded_tier_breaks_the_capacity_premise() {
 #[test]
 fn a_cache_that_the_database_needs_is_in_series() {
     let path = file("needs-cache.yaml", NEEDS_CACHE);
-    let prediction = report(&["predict", &path]);
+    let prediction = report(&[&["predict", &path], &RATES[..]].concat());
     assert_near(number(&prediction["unavailability"]), MACHINE_DOWN, 0.02);
     let tiers = &report(&["run", &path, "--until", "30s"])["tiers"];
     // A read takes 20 ms and a write 2 ms, and 2.4 requests a second are writes.
@@ -204,17 +206,13 @@ fn named_flags<'a>(text: &'a str, before: &str) -> Vec<&'a str> {
 
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
-fn predict_and_years_agree_with_the_flags_that_they_name() {
+fn predict_and_years_agree_by_default_and_with_the_flags_that_they_name() {
     let needs_cache = file("years-cache.yaml", &NEEDS_CACHE.replace("120/s", "60/s"));
     for scenario in ["crash", "split-brain-prevented", &needs_cache] {
-        let years = halab(&["years", scenario, "--years", "1e4", "--json"]);
-        let notes = String::from_utf8_lossy(&years.stderr);
-        let simulated: Value = serde_json::from_slice(&years.stdout).expect("JSON");
-        let flags = named_flags(&notes, "assumes the same with");
-        let predicted = report(&[&["predict", scenario], &flags[..]].concat());
+        let (simulated, predicted) = (report(&["years", scenario, "--years", "1e4"]), report(&["predict", scenario]));
         assert_near(number(&predicted["unavailability"]), number(&simulated["unavailability"]), 0.06);
     }
-    let predicted = report(&["predict", "crash", "--mttf", "100h", "--mttr", "90m"]);
+    let predicted = report(&["predict", "crash", "--mttf", "100h", "--mttr", "90m", "--nodes-only"]);
     let flags = named_flags(predicted["note"].as_str().expect("a note"), "assumes the same with");
     let simulated = report(&[&["years", "crash", "--years", "2e3"], &flags[..]].concat());
     assert_near(number(&predicted["unavailability"]), number(&simulated["unavailability"]), 0.06);

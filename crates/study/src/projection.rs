@@ -44,31 +44,56 @@ pub struct ReliabilityAssumptions {
     /// How many nodes must be up.
     pub needed: u8,
     /// Whether routers, storage, the witness, the manager and a service's tiers also fail, at the same rate as nodes, and its zones too.
+    /// A scenario with random faults says itself which of them fail, and how often.
     pub all_fail: bool,
     /// The fraction of failures, in parts per million, that take down all machines of a kind (the β factor of IEC
     /// 61508-6).
     pub common_cause_ppm: u32,
 }
 
-/// The default MTTF and MTTR, 1000 h and 10 h, for scenarios that give none or give unrealistic ones.
-const DEFAULT_MTTF_MTTR_US: (Micros, Micros) = (1_000 * 3_600_000_000, 10 * 3_600_000_000);
+/// The MTTF and MTTR of nodes that effectively never fail: once in a thousand years, for a second.
+const NEVER_FAILS_US: (Micros, Micros) = (1_000 * super::years::YEAR_US, 1_000_000);
 /// An MTTF below one hour is taken to be for demonstration only.
 const MIN_REALISTIC_MTTF_US: Micros = 3_600_000_000;
 
 impl ReliabilityAssumptions {
-    /// Returns the default assumptions, used by both the page and the command line. All dependencies can fail.
+    /// Returns the default assumptions, which are those of a prediction: the scenario's random faults, or else
+    /// [`Rates::DEFAULT`] for every machine.
     pub fn usual(scenario: &Scenario) -> Self {
-        let random = scenario.faults.random.iter().filter(|random| matches!(random.on, Class::Data | Class::All));
-        let given = random.map(|random| (random.mttf_us, random.mttr_us)).reduce(either_fault);
-        let (mttf_us, mttr_us) =
-            given.filter(|(mttf_us, _)| *mttf_us >= MIN_REALISTIC_MTTF_US).unwrap_or(DEFAULT_MTTF_MTTR_US);
+        let (mttf_us, mttr_us) = if has_realistic_faults(scenario) {
+            given_us(scenario, Class::Data).unwrap_or(NEVER_FAILS_US)
+        } else {
+            (Rates::DEFAULT.mttf_us as Micros, Rates::DEFAULT.mttr_us as Micros)
+        };
         Self { mttf_us, mttr_us, needed: shape(scenario).needed, all_fail: true, common_cause_ppm: 0 }
+    }
+
+    /// Returns the assumptions for machines other than the nodes, or `None` if the scenario's random faults spare them.
+    fn for_class(&self, scenario: &Scenario, class: Class) -> Option<Self> {
+        let given = given_us(scenario, class);
+        // Machines with the same faults as the nodes follow the user's rates for the nodes.
+        if !has_realistic_faults(scenario) || given.is_some() && given == given_us(scenario, Class::Data) {
+            return Some(*self);
+        }
+        given.map(|(mttf_us, mttr_us)| Self { mttf_us, mttr_us, ..*self })
     }
 
     /// Returns a machine's MTTF and MTTR.
     pub fn rates(&self) -> Rates {
         Rates { mttf_us: self.mttf_us as f64, mttr_us: self.mttr_us as f64 }
     }
+}
+
+/// Whether the scenario has random faults, and they are rare enough to be simulated for years.
+pub fn has_realistic_faults(scenario: &Scenario) -> bool {
+    let mttfs_us = scenario.faults.random.iter().filter_map(|random| Some(given_us(scenario, random.on)?.0));
+    mttfs_us.min().is_some_and(|mttf_us| mttf_us >= MIN_REALISTIC_MTTF_US)
+}
+
+/// Returns the MTTF and MTTR that the scenario's random faults give a class of machines.
+fn given_us(scenario: &Scenario, class: Class) -> Option<(Micros, Micros)> {
+    let random = scenario.faults.random.iter().filter(|random| random.on == class || random.on == Class::All);
+    random.map(|random| (random.mttf_us, random.mttr_us)).reduce(either_fault)
 }
 
 /// Returns the MTTF and MTTR of a machine with two kinds of faults. Their rates add up, and weight the repair times.
@@ -104,7 +129,9 @@ pub fn voting_witness(scenario: &Scenario, assumptions: &ReliabilityAssumptions)
     let layout = scenario.layout();
     let counts_votes = usize::from(shape(scenario).nodes) == layout.data.len()
         && usize::from(assumptions.needed) + 1 == layout.majority();
-    layout.witness.filter(|_| assumptions.all_fail && counts_votes)
+    layout
+        .witness
+        .filter(|_| assumptions.all_fail && counts_votes && assumptions.for_class(scenario, Class::Witness).is_some())
 }
 
 /// Builds a scenario's system model with the measured failover times. `measured` is empty if there is no failover.
@@ -119,7 +146,9 @@ pub fn system_model_of(
 ) -> SystemModel {
     let shape = shape(scenario);
     // With a manager, a repaired node serves only when the manager assigns it.
-    let managed = assumptions.all_fail && manager(scenario).is_some();
+    let managed = assumptions.all_fail
+        && manager(scenario).is_some()
+        && assumptions.for_class(scenario, Class::Members).is_some();
     let durations: Vec<Micros> = measured.iter().filter_map(|run| run.outage_us).map(|us| us.max(1)).collect();
     let serving = if scenario.layout().is_direct_pool {
         // Only the holder of the virtual IP serves.

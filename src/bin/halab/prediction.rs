@@ -7,7 +7,6 @@ use ha_lab_sim::Micros;
 use ha_lab_study::predict::{
     Assumption, CheckedAssumption, Model, Observed, Prediction, Rates, Step, Verdict, Violation, Z_95, utilization,
 };
-use ha_lab_study::projection::ReliabilityAssumptions;
 use ha_lab_study::years::YEAR_US;
 use ha_lab_text::{self as i18n, Lang};
 use serde_json::{Value, json};
@@ -16,18 +15,11 @@ use crate::error::Error;
 use crate::language::{clauses, items, lang, pick, tr};
 use crate::output::{left, right, row, widest};
 
-/// The failure rates of a node in a scenario without random faults: an MTTF of 30 days and an MTTR of 10 minutes.
-pub const DEFAULT_RATES: Rates = Rates { mttf_us: 30.0 * 86_400e6, mttr_us: 600e6 };
-
 /// The utilization of the busiest tier from which it is worth a line.
 const MIN_SHOWN_UTILIZATION: f64 = 0.01;
 
-/// Returns the options that give `halab predict` these rates and failing machines.
-pub fn predict_flags(rates: Rates, all_fail: bool) -> String {
-    rate_flags(rates) + if all_fail { " --all-fail" } else { " --nodes-only" }
-}
-
-fn rate_flags(rates: Rates) -> String {
+/// Returns the options of `halab predict` and `halab years` for these rates and failing machines, unless those are the defaults.
+pub fn rate_flags(rates: Rates, all_fail: bool) -> Option<String> {
     let time = |us: f64| {
         let us = us.round() as Micros;
         let units = [(3_600_000_000, "h"), (60_000_000, "m"), (1_000_000, "s")];
@@ -35,30 +27,24 @@ fn rate_flags(rates: Rates) -> String {
             units.into_iter().find(|(unit_us, _)| us.is_multiple_of(*unit_us)).unwrap_or((1_000, "ms"));
         format!("{}{unit}", us / unit_us)
     };
-    format!("--mttf {} --mttr {}", time(rates.mttf_us), time(rates.mttr_us))
+    let failing = if all_fail { "" } else { " --nodes-only" };
+    (rates != Rates::DEFAULT || !all_fail)
+        .then(|| format!("--mttf {} --mttr {}{failing}", time(rates.mttf_us), time(rates.mttr_us)))
 }
 
 /// Says which machines fail in a scenario without random faults, and which options make the other tools agree.
-pub fn assumed_note(scenario: &Scenario, rates: Rates, all_fail: bool, lang: Lang) -> String {
-    let usual = ReliabilityAssumptions::usual(scenario);
-    let years = rate_flags(rates) + if all_fail { "" } else { " --nodes-only" };
-    let page = predict_flags(usual.rates(), usual.all_fail);
+pub fn assumed_note(rates: Rates, all_fail: bool, lang: Lang) -> String {
     let failing = match (all_fail, lang) {
         (true, Lang::En) => "Every machine that requests need fails at these rates.",
         (true, Lang::Zh) => "请求所依赖的每台机器都按上述故障率计算。",
         (false, Lang::En) => "Only the nodes fail here.",
         (false, Lang::Zh) => "这里只有节点会故障。",
     };
-    match (rates == usual.rates() && all_fail == usual.all_fail, lang) {
-        (true, Lang::En) => format!("{failing} The page and 'halab years' assume the same."),
-        (true, Lang::Zh) => format!("{failing}页面和 halab years 的假设与此相同。"),
-        (false, Lang::En) => format!(
-            "{failing} 'halab years' assumes the same with '{years}'. For the assumptions of the page, and the defaults of \
-             'halab years', use '{page}' here."
-        ),
-        (false, Lang::Zh) => format!(
-            "{failing}给 halab years 加上 {years}，它的假设就与此相同。要使用页面的假设（也是 halab years 的默认值），请在这里使用 {page}。"
-        ),
+    match (rate_flags(rates, all_fail), lang) {
+        (None, Lang::En) => format!("{failing} The page and 'halab years' assume the same."),
+        (None, Lang::Zh) => format!("{failing}页面和 halab years 的假设与此相同。"),
+        (Some(flags), Lang::En) => format!("{failing} 'halab years' assumes the same with '{flags}'."),
+        (Some(flags), Lang::Zh) => format!("{failing}给 halab years 加上 {flags}，它的假设就与此相同。"),
     }
 }
 
@@ -213,7 +199,7 @@ pub fn print(
             .map(|tier| format!("{} {}", name(tier.part), i18n::results::series::utilization(lang(), *tier)));
         row(out, pick("utilization", "容量使用率"), &items(tiers))?;
     }
-    let assumed = prediction.by_hand.then(|| assumed_note(scenario, prediction.rates, all_fail, lang()));
+    let assumed = prediction.by_hand.then(|| assumed_note(prediction.rates, all_fail, lang()));
     let notes =
         i18n::results::series::notes(lang(), scenario).into_iter().filter(|note| Some(note) != overload.as_ref());
     for note in assumed.into_iter().chain(notes) {

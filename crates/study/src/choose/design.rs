@@ -1,7 +1,7 @@
 //! The designs that the adviser compares: ordinary scenarios with the default timings of real systems.
 
 use ha_lab_engine::scenario::timings::{Timing, set, timings};
-use ha_lab_engine::scenario::{Scenario, Setup, Target, parse, to_text};
+use ha_lab_engine::scenario::{Router, Scenario, Setup, Target, parse, to_text};
 use ha_lab_sim::Micros;
 use serde_json::{Value, json};
 
@@ -184,7 +184,7 @@ impl Design {
         self.manager > 0 && existing.is_some_and(|existing| !existing.is_database())
     }
 
-    /// Returns the number of new machines that the design needs.
+    /// Returns the number of new machines that the design needs, without its proxies.
     pub fn machines(&self, existing: Option<Product>) -> u8 {
         let manager = if self.reuses_manager(existing) { 0 } else { self.manager };
         self.nodes + manager + u8::from(self.witness)
@@ -211,6 +211,10 @@ impl Design {
         document =
             set(&document, "clients", json!({ "sites": CLIENT_GROUPS, "mean_gap_us": GAP_US, "read_permille": 0 }));
         let mut scenario = parse(&to_text(&document)).unwrap_or_else(|problems| panic!("{}: {problems}", self.name));
+        // A single proxy would make every design as unavailable as one machine.
+        if let Router::Proxy(proxy) = &mut scenario.router {
+            proxy.proxies = 2;
+        }
         scenario.network.zones = self.zones(requirements.zones);
         scenario.faults.scheduled = fault.schedule(self.nodes);
         if fault.is_double()

@@ -87,8 +87,7 @@ impl Default for Requirements {
             zones: 1,
             machines: 3,
             has: None,
-            // One failure per quarter, repaired in an hour.
-            rates: Rates { mttf_us: 90.0 * 86_400e6, mttr_us: 3_600e6 },
+            rates: Rates::DEFAULT,
         }
     }
 }

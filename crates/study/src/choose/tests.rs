@@ -172,7 +172,7 @@ fn every_design_is_a_valid_scenario_with_every_fault() {
 
 #[test]
 fn more_nines_need_more_replicas_and_faster_failover() {
-    let rates = Requirements::default().rates;
+    let rates = Rates { mttf_us: 90.0 * 86_400e6, mttr_us: 3_600e6 };
     let limits = |objective| sizings(objective, rates).into_iter().map(|sizing| sizing.failover_s).collect::<Vec<_>>();
     let (three, five) = (limits(0.999), limits(0.99999));
     assert!(three[0].is_some() && five[0].is_none(), "an hour a quarter is 99.95 %: {three:?} {five:?}");

@@ -19,7 +19,7 @@
 //! let prediction = Prediction::of(&crash, monthly);
 //! assert!(prediction.by_hand, "it has no random faults");
 //! assert!((4e6..6e6).contains(&prediction.failover_us().unwrap()), "its timings are slowed down");
-//! assert!(prediction.availability.nines() > 5.0);
+//! assert!(prediction.availability.nines() < 4.0, "its only proxy fails too");
 //! ```
 
 mod assumption;
@@ -52,10 +52,8 @@ pub use rates::Rates;
 pub use step::{Part, PredictedPhase, Step, Term};
 pub use tiers::{Series, TierModel, routers, tiers};
 pub(crate) use tiers::{detection_us, entry_takeover_us};
-pub(crate) use zones::replicas;
 pub use zones::{ZONE_MTTF_FACTOR, ZoneModel, zones};
-
-use crate::projection::ReliabilityAssumptions;
+pub(crate) use zones::{recurring_rates, replicas};
 
 /// The microseconds in an hour.
 pub(super) const HOUR_US: f64 = 3_600e6;
@@ -199,15 +197,14 @@ impl Prediction {
         scenario.kubernetes().is_none() && scenario.script().is_none()
     }
 
-    /// Predicts a scenario. If it has no random faults, its nodes get the `assumed` rates, and in a service all machines do.
+    /// Predicts a scenario. If it has no random faults, every machine gets the `assumed` rates.
     pub fn of(scenario: &Scenario, assumed: Rates) -> Self {
-        Self::assuming(scenario, assumed, scenario.is_service())
+        Self::assuming(scenario, assumed, true)
     }
 
-    /// Predicts a scenario with the rates and the failing machines that the calculator and simulated years have by default.
+    /// Predicts a scenario with the default rates.
     pub fn usual(scenario: &Scenario) -> Self {
-        let usual = ReliabilityAssumptions::usual(scenario);
-        Self::assuming(scenario, usual.rates(), usual.all_fail)
+        Self::of(scenario, Rates::DEFAULT)
     }
 
     /// Predicts a scenario. If it has no random faults, its nodes get the `assumed` rates, and with `all_fail` so do the routers,

@@ -20,6 +20,9 @@ pub struct Rates {
 }
 
 impl Rates {
+    /// The rates of every machine unless the user or the scenario gives others. They are the calculator's defaults too.
+    pub const DEFAULT: Self = Self { mttf_us: 1_000.0 * HOUR_US, mttr_us: 10.0 * HOUR_US };
+
     /// The rates of a machine that effectively never fails.
     pub const NEVER: Self = Self { mttf_us: NEVER_US, mttr_us: HOUR_US };
 

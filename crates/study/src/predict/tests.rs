@@ -163,7 +163,7 @@ fn members_that_stay_down_do_not_count() {
         let cluster = Cluster { members: 5, data: DataPath::ThroughTheLog, ..Cluster::default() };
         let mut scenario = Scenario { system: Setup::Cluster(cluster), ..Scenario::default() };
         scenario.machines.down = down.iter().copied().map(Target::Node).collect();
-        Prediction::of(&scenario, Rates { mttf_us: 1_000.0 * HOUR_US, mttr_us: HOUR_US })
+        Prediction::assuming(&scenario, Rates { mttf_us: 1_000.0 * HOUR_US, mttr_us: HOUR_US }, false)
     };
     assert!(with_down(&[4]).failover_us().is_some());
     let three = with_down(&[3, 4]);

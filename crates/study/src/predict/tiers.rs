@@ -100,7 +100,7 @@ impl TierModel {
     }
 
     /// Returns the class whose random faults hit this tier.
-    pub(super) fn class(&self, scenario: &Scenario) -> Class {
+    pub(crate) fn class(&self, scenario: &Scenario) -> Class {
         match self.part {
             Series::Nodes => Class::Data,
             Series::Router if scenario.shape().has_balancers => Class::Balancers,

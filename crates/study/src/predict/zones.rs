@@ -158,15 +158,16 @@ fn assumed(machine: Rates) -> Rates {
     Rates { mttf_us: machine.mttf_us * ZONE_MTTF_FACTOR as f64, ..machine }
 }
 
+/// Returns the rates of a zone that the scenario takes down repeatedly.
+pub(crate) fn recurring_rates(scenario: &Scenario, zone: u8) -> Option<Rates> {
+    let given = scenario.faults.recurring.iter().find(|recurring| recurring.action == Action::ZoneDown { zone })?;
+    let startup_us = scenario.machines.boot_us + scenario.machines.start_us;
+    Some(Rates { mttf_us: given.mttf_us as f64, mttr_us: (given.mttr_us + startup_us) as f64 })
+}
+
 /// Returns all zones as one component in series, if any can fail. A zone that the scenario takes down repeatedly has those rates.
 pub(super) fn all_in_series(scenario: &Scenario, machine: Option<Rates>, failover_us: f64) -> Option<InSeries> {
-    let zone_rates = |zone| {
-        let given = scenario.faults.recurring.iter().find(|recurring| recurring.action == Action::ZoneDown { zone });
-        let startup_us = scenario.machines.boot_us + scenario.machines.start_us;
-        let given =
-            given.map(|given| Rates { mttf_us: given.mttf_us as f64, mttr_us: (given.mttr_us + startup_us) as f64 });
-        given.or(machine.map(assumed))
-    };
+    let zone_rates = |zone| recurring_rates(scenario, zone).or(machine.map(assumed));
     let models = models(scenario, &|class| Rates::of_others(scenario, class, machine), &zone_rates, failover_us);
     let part = |model: &ZoneModel| {
         let (down, per_us) = (model.rates.share().down, 1.0 / (model.rates.mttf_us + model.rates.mttr_us));

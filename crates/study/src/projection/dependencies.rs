@@ -4,7 +4,7 @@
 //! but the current master keeps serving until its lease expires (static stability). In failsafe mode, or if the master
 //! doesn't check its own clock, it serves indefinitely.
 
-use ha_lab_engine::scenario::{LeaseConfig, Manager, Scenario, Target};
+use ha_lab_engine::scenario::{Class, LeaseConfig, Manager, Scenario, Target};
 use ha_lab_sim::{MachineId, Micros};
 use ha_lab_systems::ha::Config;
 
@@ -17,12 +17,12 @@ pub fn manager(scenario: &Scenario) -> Option<(&Manager, u8, &LeaseConfig)> {
     scenario.system.manager()
 }
 
-/// Returns all dependencies of the service, failing at the same rate as the nodes.
+/// Returns the dependencies of the service that can fail.
 pub fn dependencies(scenario: &Scenario, assumptions: &ReliabilityAssumptions) -> Vec<Dependency> {
     let config = scenario.config(scenario.seed);
-    let group = |kind, machines: &[MachineId], needed| group(kind, machines, needed, &config, assumptions);
+    let assumed = |class| assumptions.for_class(scenario, class);
     let mut groups = Vec::new();
-    if let Some((manager, members, lease)) = manager(scenario) {
+    if let Some(((manager, members, lease), assumed)) = manager(scenario).zip(assumed(Class::Members)) {
         let forever = lease.failsafe || !lease.checked;
         let expiry = Distribution::Uniform {
             lo_us: lease.ttl_us.saturating_sub(lease.keep_alive_us),
@@ -32,23 +32,31 @@ pub fn dependencies(scenario: &Scenario, assumptions: &ReliabilityAssumptions) -
         groups.push(Dependency {
             takeover: Distribution::Constant { us: takeover_us as Micros },
             goes_on: Some(if forever { NEVER } else { expiry }),
-            ..group(DependencyKind::Manager, &config.layout.members[..members.into()], members / 2 + 1)
+            ..group(
+                DependencyKind::Manager,
+                &config.layout.members[..members.into()],
+                members / 2 + 1,
+                &config,
+                &assumed,
+            )
         });
     }
     let of_tier = |tier: TierModel| {
-        let mut dependency = group(kind_of(tier.part), &tier.machines, tier.needed);
+        let assumed = assumed(tier.class(scenario))?;
+        let mut dependency = group(kind_of(tier.part), &tier.machines, tier.needed, &config, &assumed);
         dependency.takeover = Distribution::Constant { us: tier.takeover_us as Micros };
         if tier.share < 1.0 {
-            dependency.up =
-                Distribution::Exponential { mean_us: tier.effective(assumptions.rates()).mttf_us as Micros };
+            dependency.up = Distribution::Exponential { mean_us: tier.effective(assumed.rates()).mttf_us as Micros };
         }
-        dependency
+        Some(dependency)
     };
-    groups.extend(routers(scenario).map(of_tier));
-    groups.extend(config.layout.storage.map(|storage| group(DependencyKind::Storage, &[storage], 1)));
+    groups.extend(routers(scenario).and_then(of_tier));
+    let storage = config.layout.storage.zip(assumed(Class::Storage));
+    groups.extend(storage.map(|(storage, assumed)| group(DependencyKind::Storage, &[storage], 1, &config, &assumed)));
     let tiers = tiers(scenario);
-    let shortages: Vec<_> = tiers.iter().filter_map(|tier| shortage(scenario, tier, &config, assumptions)).collect();
-    groups.extend(tiers.into_iter().map(of_tier));
+    let shortages: Vec<_> =
+        tiers.iter().filter_map(|tier| shortage(scenario, tier, &config, &assumed(tier.class(scenario))?)).collect();
+    groups.extend(tiers.into_iter().filter_map(of_tier));
     groups.extend(shortages);
     groups
 }

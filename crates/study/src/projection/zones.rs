@@ -3,8 +3,8 @@
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::Micros;
 
-use super::{ReliabilityAssumptions, voting_witness};
-use crate::predict::{ZoneModel, replicas, zones};
+use super::{MIN_REALISTIC_MTTF_US, ReliabilityAssumptions, has_realistic_faults, voting_witness};
+use crate::predict::{ZoneModel, recurring_rates, replicas, zones};
 use crate::years::{Dependency, Distribution, YEAR_US, Zone};
 
 /// Returns the zones that hold a node or a machine of a dependency, with their indexes in the scenario.
@@ -20,6 +20,8 @@ pub(super) fn modelled(
     replicas.extend(voting_witness(scenario, assumptions));
     let exponential = |us: f64| Distribution::Exponential { mean_us: (us as Micros).min(1_000 * YEAR_US) };
     let modelled = |ZoneModel { zone, rates, is_single_point, .. }| {
+        let given = recurring_rates(scenario, zone).filter(|given| given.mttf_us >= MIN_REALISTIC_MTTF_US as f64);
+        let rates = given.or((!has_realistic_faults(scenario)).then_some(rates))?;
         let is_inside =
             |node| is_single_point || config.placement.as_ref().and_then(|places| places.zone(node)) == Some(zone);
         let nodes: Vec<u8> =

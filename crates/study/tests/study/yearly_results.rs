@@ -1,25 +1,24 @@
-//! The calculator, the adviser, `predict` and `years` differ only for the reasons that `docs/years.md` gives.
+//! The calculator, the adviser, predictions and simulated years agree with their default settings.
 
-use ha_lab_engine::scenario::{parse, preset};
-use ha_lab_study::choose::{Design, InjectedFault, Requirements};
+use ha_lab_engine::scenario::read;
+use ha_lab_study::choose::{DESIGNS, Design, InjectedFault, Requirements};
 use ha_lab_study::failover::measure_all;
 use ha_lab_study::predict::{Prediction, Rates};
 use ha_lab_study::projection::{ReliabilityAssumptions, system_model_of};
 use ha_lab_study::years::Study;
-use ha_lab_theory::explore::{Architecture, Inputs};
+use ha_lab_theory::explore::{Architecture, Input, Inputs};
 
 const YEAR_MINUTES: f64 = 525_600.0;
-/// The defaults of the calculator and of `halab years`.
-const RATES: Rates = Rates { mttf_us: 1_000.0 * 3_600e6, mttr_us: 10.0 * 3_600e6 };
 
 #[track_caller]
 fn assert_near(minutes: f64, expected: f64, tolerance: f64) {
     assert!((minutes / expected - 1.0).abs() <= tolerance, "{minutes} minutes a year, expected {expected}");
 }
 
+/// Returns the yearly downtime of a design's nodes, which is what the calculator's architectures have.
 fn adviser(design: &str) -> f64 {
     let scenario = Design::named(design).unwrap().scenario(&Requirements::default(), InjectedFault::Crash);
-    Prediction::of(&scenario, RATES).availability.down * YEAR_MINUTES
+    Prediction::assuming(&scenario, Rates::DEFAULT, false).availability.down * YEAR_MINUTES
 }
 
 fn calculator(architecture: Architecture) -> f64 {
@@ -39,21 +38,42 @@ fn the_adviser_agrees_with_the_calculator_on_the_same_architecture() {
 }
 
 #[test]
-fn predict_agrees_with_years_at_the_same_rates_when_only_the_nodes_fail() {
-    let scenario = parse(preset("crash").unwrap().json).unwrap();
-    let failovers = measure_all(&scenario, 1..21, 2);
-    let simulated = |all_fail| {
-        let model = system_model_of(
-            &scenario,
-            &failovers,
-            ReliabilityAssumptions { all_fail, ..ReliabilityAssumptions::usual(&scenario) },
-        );
+fn the_calculator_and_the_adviser_have_the_default_rates() {
+    let us = |input| Inputs::of(Architecture::Single).get(input) * 1e6;
+    assert_eq!(Rates { mttf_us: us(Input::Mttf), mttr_us: us(Input::Mttr) }, Rates::DEFAULT);
+    assert_eq!(Requirements::default().rates, Rates::DEFAULT);
+}
+
+#[test]
+fn only_the_advisers_single_node_has_a_single_point_of_failure() {
+    for design in &DESIGNS {
+        let down =
+            Prediction::usual(&design.scenario(&Requirements::default(), InjectedFault::Crash)).availability.down;
+        assert_eq!(down < 0.001, design.nodes > 1, "{}: {down}", design.name);
+    }
+}
+
+#[test]
+fn predictions_agree_with_simulated_years_by_default() {
+    let random = |faults: &str| format!("database: 3\nfaults: {{random: [{faults}]}}");
+    for text in [
+        "scenario: crash".to_owned(),
+        "scenario: two-proxies".to_owned(),
+        "scenario: leader-crash".to_owned(),
+        "scenario: worker-crash".to_owned(),
+        "scenario: shared-storage".to_owned(),
+        "scenario: pool-crash".to_owned(),
+        random("{on: data, mttf: 500h, mttr: 10h}"),
+        random("{on: proxies, mttf: 2000h, mttr: 1h}"),
+        random("{on: data, mttf: 500h, mttr: 10h}, {on: proxies, mttf: 2000h, mttr: 1h}"),
+    ] {
+        let scenario = read(&text).unwrap();
+        let model =
+            system_model_of(&scenario, &measure_all(&scenario, 1..6, 1), ReliabilityAssumptions::usual(&scenario));
         let study = Study { system_model: &model, seed: 1, years: 20_000 };
-        study.report([&study.run(2).unwrap()]).unwrap().mean_us() / 60e6
-    };
-    let predicted = Prediction::of(&scenario, RATES).availability.down * YEAR_MINUTES;
-    assert_near(predicted, 154.0, 0.01);
-    // 20,000 years give the downtime to about 3 %.
-    assert_near(simulated(false), predicted, 0.05);
-    assert_near(simulated(true), predicted + RATES.share().down * YEAR_MINUTES, 0.02);
+        let simulated = study.report([&study.run(1).unwrap()]).unwrap().mean_us();
+        let predicted = Prediction::usual(&scenario).downtime_us_per_year();
+        // 20,000 years give the downtime to about 3 %.
+        assert!((simulated / predicted - 1.0).abs() < 0.05, "{text}: {simulated} simulated, {predicted} predicted");
+    }
 }

@@ -62,7 +62,7 @@ texts! {
     anything: "no limit", "不限";
     repaired: "until it is repaired", "直到修好";
     premises: "Timings are the defaults of the named systems, and disks survive a crash. The master is cut off a second before it crashes, so its standbys lag behind. In a double fault, a standby crashes before the master or with it, and only the standby returns. Double faults rule out a design only if nothing may be lost. Each fault runs with three seeds, and the worst result counts.", "时间参数取自所列系统的默认值，并假定宕机后磁盘完好。主节点宕机前一秒先与备节点断开，使备节点落后。双重故障指一个备节点先于主节点或与主节点同时宕机，之后只有备节点恢复；只有要求零丢失时，才会因此排除某个方案。每种故障用三个随机种子模拟，取最坏结果。";
-    year_explain: "The predicted availability counts only failures of data nodes, with each design's own failover time and the number of nodes that its writes need. It assumes that proxies, witnesses, Sentinels and Patroni's etcd never fail. The calculator uses the failover time that you enter, and its pairs never wait for a standby, so its results differ.", "“预计可用性”只计算数据节点的故障，采用各方案自己的故障转移时间和写入所需的节点数，并假定代理、见证节点、哨兵和 Patroni 的 etcd 不出故障。计算器采用你填写的故障转移时间，其主备模型的写入也从不等待备节点，因此结果不同。";
+    year_explain: "The predicted availability counts failures of the data nodes, the witness, Patroni's etcd and the proxies, with each design's own failover time. A design with a proxy has two, which don't count toward its machines. Sentinels never fail. The calculator's architectures have only the data nodes, and the failover time that you enter.", "“预计可用性”计入数据节点、见证节点、Patroni 的 etcd 和代理的故障，并采用各方案自己的故障转移时间。使用代理的方案有两个代理，不计入机器数。假定哨兵不出故障。计算器中的架构只包含数据节点，并采用你填写的故障转移时间。";
 }
 
 impl Lang {

@@ -111,6 +111,7 @@ texts! {
     all_tiers_fail: "The other tiers and the zones fail too", "其他各层和可用区也会故障";
     tiers_fail: "The machines of every tier crash as often as the data nodes, and so does a witness. The network and clients never fail.", "各层的机器和见证节点与数据节点一样频繁地故障，且都是崩溃；网络和客户端不会。";
     supports_fail: "Proxies, load balancers, shared storage, a witness and the manager’s members crash as often as the nodes. The network and clients never fail.", "代理或负载均衡器、共享存储、见证节点和管理器成员与节点一样频繁地故障，且都是崩溃；网络和客户端不会。";
+    given_fail: "The other machines fail as the scenario’s random faults say. The network and clients never fail.", "其他机器按场景中的随机故障配置发生故障；网络和客户端不会。";
     static_stability: "While the manager has no majority, no failover is possible, but the current master keeps serving until its lease expires.", "管理器失去多数派时无法故障转移，但当前主节点会继续服务，直到租约过期。";
     one_shard: "The simulation covers one shard and its workers. All shards are alike, so they have the same mean downtime. The brief write delay after a replica fails is not included.", "这里模拟的是一个分片和持有它的工作节点。各分片情况相同，所以平均停机时间也相同；副本所在的工作节点故障时写入会短暂停顿，这一点没有计入。";
 

@@ -54,10 +54,10 @@ pub struct Args {
     /// in Kubernetes) or ZooKeeper, designs use it for Patroni's leader lock, but never for your data
     #[arg(long, value_name = "PRODUCT", value_parser = ProductParser(Product::ALL.to_vec()))]
     has: Option<Product>,
-    /// Mean time to failure of a machine [default: 2160h]
+    /// Mean time to failure of a machine [default: 1000h]
     #[arg(long = "mttf", value_name = "TIME", value_parser = values::mean_us)]
     mttf_us: Option<u64>,
-    /// Mean time to repair a machine [default: 1h]
+    /// Mean time to repair a machine [default: 10h]
     #[arg(long = "mttr", value_name = "TIME", value_parser = values::mean_us)]
     mttr_us: Option<u64>,
     /// Print this design as a scenario, which you can pipe to 'halab run -' or open in the browser

@@ -14,7 +14,7 @@ use crate::error::Error;
 use crate::language::tr;
 use crate::output::{write_json, write_reworded};
 use crate::overrides::Overrides;
-use crate::prediction::{self, DEFAULT_RATES};
+use crate::prediction;
 use crate::values;
 
 /// Predict a scenario's results from theory, without simulating it
@@ -25,19 +25,17 @@ use crate::values;
 pub struct Args {
     #[arg(help = SCENARIO_HELP)]
     scenario: String,
-    /// Mean time to failure of a node, if the scenario has no random faults: 30s, 10m, 720h [default: 720h]
+    /// Mean time to failure of a node, if the scenario has no random faults: 30s, 10m, 720h [default: 1000h]
     #[arg(long = "mttf", value_name = "TIME", value_parser = values::mean_us)]
     mttf_us: Option<u64>,
-    /// Mean time to repair a node, if the scenario has no random faults [default: 10m]
+    /// Mean time to repair a node, if the scenario has no random faults [default: 10h]
     #[arg(long = "mttr", value_name = "TIME", value_parser = values::mean_us)]
     mttr_us: Option<u64>,
     /// Assume that routers, storage, the witness, the manager and a service's tiers fail as often as the nodes, and
-    /// that zones fail too. The calculator in the browser assumes the same. Applies only if the scenario has no random
-    /// faults [default for a service]
+    /// that zones fail too. This is the default. Applies only if the scenario has no random faults
     #[arg(long)]
     all_fail: bool,
-    /// Assume that only the nodes fail. Applies only if the scenario has no random faults [default unless the scenario
-    /// is a service]
+    /// Assume that only the nodes fail. Applies only if the scenario has no random faults
     #[arg(long, conflicts_with = "all_fail")]
     nodes_only: bool,
     /// Print the prediction as JSON
@@ -51,10 +49,10 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let Loaded { scenario, name, preset_report } = load(&args.scenario, &args.overrides)?;
     prediction::require_formulas(&scenario)?;
     let rates = Rates {
-        mttf_us: args.mttf_us.map_or(DEFAULT_RATES.mttf_us, |us| us as f64),
-        mttr_us: args.mttr_us.map_or(DEFAULT_RATES.mttr_us, |us| us as f64),
+        mttf_us: args.mttf_us.map_or(Rates::DEFAULT.mttf_us, |us| us as f64),
+        mttr_us: args.mttr_us.map_or(Rates::DEFAULT.mttr_us, |us| us as f64),
     };
-    let all_fail = args.all_fail || scenario.is_service() && !args.nodes_only;
+    let all_fail = !args.nodes_only;
     let prediction = Prediction::assuming(&scenario, rates, all_fail);
     if !prediction.by_hand && (args.mttf_us.or(args.mttr_us).is_some() || args.all_fail || args.nodes_only) {
         let warning = tr!(
@@ -68,8 +66,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         json["engine_version"] = json!(env!("CARGO_PKG_VERSION"));
         json["scenario"] = json!(name);
         preset_report.add_to(&mut json);
-        json["note"] =
-            json!(prediction.by_hand.then(|| prediction::assumed_note(&scenario, rates, all_fail, Lang::En)));
+        json["note"] = json!(prediction.by_hand.then(|| prediction::assumed_note(rates, all_fail, Lang::En)));
         json["all_fail"] = json!(prediction.by_hand.then_some(all_fail));
         json["utilization"] = json!(utilization(&scenario));
         if let Some(served) = prediction::served_json(&prediction, &scenario) {

@@ -23,7 +23,7 @@ use crate::language::{lang, tr};
 use crate::output::{write_json, write_reworded};
 use crate::overrides::Overrides;
 use crate::persistence::Replay;
-use crate::prediction::{DEFAULT_RATES, PredictedVsObserved};
+use crate::prediction::PredictedVsObserved;
 use crate::report::Report;
 use crate::report::kubernetes::ClusterEvents;
 use crate::report::paper_raft::RaftNotes;
@@ -184,7 +184,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let explains_loss = !args.json && recorder.losses().lost > 0;
     let remark =
         explains_loss.then(|| progress::track(&label, |progress| replay.appendonly_remark(progress))).flatten();
-    let prediction = Prediction::of(&scenario, DEFAULT_RATES);
+    let prediction = Prediction::usual(&scenario);
     let assumptions = prediction.premises_after(recorder.outages().iter().map(|outage| &**outage));
     let prediction = PredictedVsObserved::new(prediction, Observed::of(recorder, until), assumptions);
     // JSON uses the standard machine names, and text uses the scenario's own.

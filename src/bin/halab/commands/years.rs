@@ -10,7 +10,7 @@ use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::Micros;
 use ha_lab_study::failover::{self, FIRST_SEED, measure_with_progress};
 use ha_lab_study::limits;
-use ha_lab_study::projection::{ReliabilityAssumptions, shape, system_model_of};
+use ha_lab_study::projection::{ReliabilityAssumptions, has_realistic_faults, shape, system_model_of};
 use ha_lab_study::years::{
     ModelError, Report, Shard, ShardResult, Study, SystemModel, read_diagram, read_system_model,
 };
@@ -77,7 +77,7 @@ pub struct Args {
     #[arg(long = "common-cause", value_name = "PERCENT", value_parser = parse_ppm, default_value = "0", help_heading = HEADING)]
     common_cause_ppm: u32,
     /// Assume that only the nodes fail. By default, routers, storage, the witness, the manager and a service's tiers
-    /// fail as often as the nodes, and zones fail too
+    /// fail as often as the nodes, and zones fail too, unless the scenario's random faults say which machines fail
     #[arg(long, help_heading = HEADING)]
     nodes_only: bool,
     #[command(flatten)]
@@ -237,26 +237,38 @@ fn model_of_scenario(args: &Args, scenario: &Scenario, name: &str, threads: usiz
     if assumed.all_fail {
         i18n::results::series::notes(lang(), scenario).into_iter().for_each(note);
     }
-    note(if assumed.all_fail {
+    failure_notes(scenario, &assumed).into_iter().for_each(note);
+    Ok(model)
+}
+
+/// Says which machines fail, and how `halab predict` differs, if it does.
+fn failure_notes(scenario: &Scenario, assumed: &ReliabilityAssumptions) -> Vec<String> {
+    let failing = if !assumed.all_fail {
+        tr!("only the nodes fail", "只有节点会故障")
+    } else if has_realistic_faults(scenario) {
+        tr!("only the machines with random faults fail", "只有配置了随机故障的机器会故障")
+    } else {
         tr!(
             "any routers, storage, witness, manager and tiers fail as often as the nodes, unless --nodes-only",
             "除非加上 --nodes-only，系统中的路由、存储、见证节点、管理器和各层机器都与节点一样频繁地故障"
         )
+    };
+    let rates = if scenario.faults.random.is_empty() {
+        prediction::rate_flags(assumed.rates(), assumed.all_fail).map(|flags| {
+            tr!("'halab predict' assumes the same with '{flags}'", "给 halab predict 加上 {flags}，它的假设就与此相同")
+        })
     } else {
-        tr!("only the nodes fail", "只有节点会故障")
-    });
-    let flags = prediction::predict_flags(assumed.rates(), assumed.all_fail);
-    note(if !scenario.faults.random.is_empty() {
-        tr!("'halab predict' uses the scenario's random faults instead", "halab predict 使用的则是场景自带的随机故障")
-    } else if assumed.common_cause_ppm > 0 {
-        tr!(
-            "'halab predict' has no common causes, and otherwise assumes the same with '{flags}'",
-            "halab predict 不考虑共因故障；加上 {flags} 后，其余假设与此相同"
-        )
-    } else {
-        tr!("'halab predict' assumes the same with '{flags}'", "给 halab predict 加上 {flags}，它的假设就与此相同")
-    });
-    Ok(model)
+        let is_same = has_realistic_faults(scenario) && *assumed == ReliabilityAssumptions::usual(scenario);
+        (!is_same).then(|| {
+            tr!(
+                "'halab predict' uses the scenario's random faults instead",
+                "halab predict 使用的则是场景自带的随机故障"
+            )
+        })
+    };
+    let common_cause = (assumed.common_cause_ppm > 0)
+        .then(|| tr!("'halab predict' has no common causes", "halab predict 不考虑共因故障"));
+    [Some(failing), rates, common_cause].into_iter().flatten().collect()
 }
 
 /// Prints the report of a whole study. `timings` is the report of `--timings`, which is included in JSON.

@@ -3,7 +3,7 @@
 use ha_lab_study::Summary;
 use ha_lab_study::failover::{runs, timeout_us, victim};
 use ha_lab_study::predict::agrees_in_sync;
-use ha_lab_study::projection::{Shape, manager};
+use ha_lab_study::projection::{Shape, has_realistic_faults, manager};
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_text::calculator::{not_read, years as i18n};
 use ha_lab_text::results::series;
@@ -142,7 +142,11 @@ fn assumptions(study: &Study, lab: &Lab, shape: Shape) -> Html {
                 if shape.nodes > 1 && agrees_in_sync(&study.scenario) { <li>{ terms(lab, t.in_sync_note) }</li> }
                 if one_shard { <li data-testid="y-shard">{ terms(lab, t.one_shard) }</li> }
                 if study.all_fail && study.has_dependencies {
-                    <li>{ terms(lab, if study.scenario.service.is_some() { t.tiers_fail } else { t.supports_fail }) }</li>
+                    if has_realistic_faults(&study.scenario) {
+                        <li>{ terms(lab, t.given_fail) }</li>
+                    } else {
+                        <li>{ terms(lab, if study.scenario.service.is_some() { t.tiers_fail } else { t.supports_fail }) }</li>
+                    }
                     { for series::notes(lang, &study.scenario).iter().map(|note| html! { <li>{ terms(lab, note) }</li> }) }
                     if manager(&study.scenario).is_some() { <li>{ terms(lab, t.static_stability) }</li> }
                 } else {
