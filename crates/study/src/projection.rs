@@ -21,7 +21,7 @@ use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::measure::MetricsRecorder;
 
 use super::failover::{Measurement, SHARD, crash_scenario, without_faults};
-use super::predict::{Rates, agrees_in_sync, entry_takeover_us, replicas};
+use super::predict::{Model, Prediction, Rates, agrees_in_sync, entry_takeover_us, replicas};
 use super::years::{Distribution, EventKind, FailoverConfig, History, Serving, SystemModel};
 
 /// The duration of a failover that never happens: a thousand years. The first repaired node serves instead.
@@ -134,6 +134,16 @@ pub fn voting_witness(scenario: &Scenario, assumptions: &ReliabilityAssumptions)
         .filter(|_| assumptions.all_fail && counts_votes && assumptions.for_class(scenario, Class::Witness).is_some())
 }
 
+/// Returns how many nodes the master needs to keep serving, if that is fewer than the majority that a failover needs.
+pub fn needed_to_serve(scenario: &Scenario, assumptions: &ReliabilityAssumptions) -> Option<u8> {
+    let Model::Failover(master) = Prediction::usual(scenario).model else { return None };
+    let (shape, has_witness) = (shape(scenario), voting_witness(scenario, assumptions).is_some());
+    let is_same = assumptions.needed == shape.needed && master.nodes == u32::from(shape.nodes);
+    // The model counts the witness as a node, but it can't take a copy of a write.
+    let needs_fewer = if has_witness { master.write == 1 } else { master.write < u32::from(shape.needed) };
+    (is_same && needs_fewer && !master.steps_down).then_some(master.write as u8)
+}
+
 /// Builds a scenario's system model with the measured failover times. `measured` is empty if there is no failover.
 ///
 /// # Panics
@@ -166,6 +176,7 @@ pub fn system_model_of(
             // If failover doesn't happen, service resumes with the first repaired node.
             repaired_serves: !covered && !managed,
             in_sync: agrees_in_sync(scenario),
+            needed_to_serve: needed_to_serve(scenario, &assumptions),
             ..FailoverConfig::lasting(automatic)
         })
     };

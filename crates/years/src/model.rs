@@ -156,6 +156,9 @@ pub struct FailoverConfig {
     /// outage has missed writes, and must wait for an in-sync node.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub in_sync: bool,
+    /// How many nodes a leader needs to keep serving, if that is fewer than a failover needs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub needed_to_serve: Option<u8>,
     /// Whether standbys are cold: powered off, and not aging until they lead.
     #[serde(default)]
     pub cold: bool,
@@ -204,6 +207,7 @@ impl FailoverConfig {
             repair_waits: false,
             failback: None,
             in_sync: false,
+            needed_to_serve: None,
             cold: false,
             dormancy_factor: 1.0,
             unseen_until: None,

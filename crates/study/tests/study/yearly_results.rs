@@ -63,6 +63,8 @@ fn predictions_agree_with_simulated_years_by_default() {
         "scenario: worker-crash".to_owned(),
         "scenario: shared-storage".to_owned(),
         "scenario: pool-crash".to_owned(),
+        "database: {nodes: 3, replication: {mode: async}}\nrouter: vip".to_owned(),
+        "database: {nodes: 2, replication: {mode: async}}\nrouter: vip".to_owned(),
         random("{on: data, mttf: 500h, mttr: 10h}"),
         random("{on: proxies, mttf: 2000h, mttr: 1h}"),
         random("{on: data, mttf: 500h, mttr: 10h}, {on: proxies, mttf: 2000h, mttr: 1h}"),

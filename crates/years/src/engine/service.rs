@@ -22,7 +22,8 @@ impl Chunk<'_> {
             }
         }
         let leaderless = self.running == ServiceTimer::Failback || self.leader.is_some_and(is_lost);
-        if leaderless || (self.leader.is_some() && self.up < self.model.needed) {
+        let is_too_few = self.up < self.model.needed && failover.needed_to_serve.is_none_or(|needed| self.up < needed);
+        if leaderless || (self.leader.is_some() && is_too_few) {
             self.depose();
             if self.has_candidate() {
                 if self.is_covered(failover.covered_ppm) {

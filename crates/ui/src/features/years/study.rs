@@ -4,7 +4,7 @@ use ha_lab_engine::scenario::{Scenario, Text};
 use ha_lab_sim::Micros;
 use ha_lab_study::failover::{FIRST_SEED, Measurement, runs, victim};
 use ha_lab_study::projection::{
-    ReliabilityAssumptions, Shape, dependencies, replay, shape, system_model_of, voting_witness,
+    ReliabilityAssumptions, Shape, dependencies, needed_to_serve, replay, shape, system_model_of, voting_witness,
 };
 use ha_lab_study::{MergedResults, Task};
 use ha_lab_text::calculator::years as i18n;
@@ -40,6 +40,8 @@ pub struct Study {
     pub has_dependencies: bool,
     /// Whether routers, storage and the manager fail too.
     pub all_fail: bool,
+    /// Whether the master keeps serving with fewer nodes than a failover needs.
+    pub serves_without_majority: bool,
     /// The text of the field for the share of common-cause failures.
     pub common_cause: String,
     /// The failover times from the first phase.
@@ -60,6 +62,7 @@ impl Study {
                 || voting_witness(&scenario, &defaults).is_some()
                 || !dependencies(&scenario, &defaults).is_empty(),
             all_fail: defaults.all_fail,
+            serves_without_majority: needed_to_serve(&scenario, &defaults).is_some(),
             common_cause: "0".to_owned(),
             shape: shape(&scenario),
             scenario,

@@ -123,6 +123,7 @@ fn assumptions(study: &Study, lab: &Lab, shape: Shape) -> Html {
         i18n::failover_cost(lang, &count(all), &duration(lang, median), &duration(lang, p90), &duration(lang, max))
     });
     let unmeasured = if victim(&study.scenario).is_some() { t.will_measure } else { t.nobody_takes_over };
+    let keeps_serving = study.serves_without_majority && study.needed == shape.needed;
     let one_shard = study.scenario.shape().masters == Masters::EachShard;
     html! {
         <section class="y-assumed" data-testid="y-assumed">
@@ -138,7 +139,7 @@ fn assumptions(study: &Study, lab: &Lab, shape: Shape) -> Html {
                 if study.scenario.view.eye_times { <li>{ terms(lab, t.eye_times) }</li> }
                 <li>{ terms(lab, t.independent) }</li>
                 <li>{ terms(lab, &i18n::crews(lang, shape.nodes)) }</li>
-                if study.needed > 1 { <li>{ terms(lab, t.needed_note) }</li> }
+                if study.needed > 1 && !keeps_serving { <li>{ terms(lab, t.needed_note) }</li> }
                 if shape.nodes > 1 && agrees_in_sync(&study.scenario) { <li>{ terms(lab, t.in_sync_note) }</li> }
                 if one_shard { <li data-testid="y-shard">{ terms(lab, t.one_shard) }</li> }
                 if study.all_fail && study.has_dependencies {
