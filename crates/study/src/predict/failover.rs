@@ -425,11 +425,15 @@ pub(super) fn master_standby(
     let needs_majority =
         is_group(scenario) || write_quorum(pair).uses_in_sync_set() && pair.decision == Decision::Majority;
     let write = if needs_majority { write.max(choose) } else { write };
+    let votes = scenario.shape().decider == Decider::Majority && has_witness(nodes) && !is_group(scenario);
+    let witness = Rates::of_others(scenario, Class::Witness, others).filter(|_| votes);
     let succession = Succession {
         choose: choose.max(1),
         write,
         in_sync: agrees_in_sync(scenario),
-        steps_down: pair.fencing.lease.is_some() && matches!(pair.decision, Decision::Majority),
+        // `write` assumes that the witness is up. Without it, that majority takes another node.
+        steps_down: pair.fencing.lease.is_some() && matches!(pair.decision, Decision::Majority)
+            || needs_majority && witness.is_some(),
         revives,
         takeover_seconds: measured(sum_us(&failover)),
         again_seconds: measured(sum_us(&recovery_steps)),
@@ -437,8 +441,6 @@ pub(super) fn master_standby(
         stall: stall(write_quorum(pair), limit_us, &times),
         ..rates.nodes(nodes)
     };
-    let votes = scenario.shape().decider == Decider::Majority && has_witness(nodes) && !is_group(scenario);
-    let witness = Rates::of_others(scenario, Class::Witness, others).filter(|_| votes);
     let (succession, share, outages_per_hour) = solve_with_helpers(pair, &succession, witness);
     let model = Model::Failover(succession);
     SystemPrediction { model, failover, again: recovery_steps, unseen_us, share, outages_per_hour, manager: None }
@@ -494,9 +496,14 @@ pub(super) fn solve_with_helpers(
         ..all.clone()
     };
     let node = Rates { mttf_us: all.mttf_hours * HOUR_US, mttr_us: all.mttr_hours * HOUR_US }.share();
+    // A failover that lacks the witness's vote also goes ahead when the witness returns, which shortens the wait to this share.
+    let wait_share = witness
+        .filter(|_| !all.steps_down)
+        .map_or(1.0, |witness| witness.mttr_us / (witness.mttr_us + all.mttr_hours * HOUR_US));
     let witness = witness.map_or(Share { up: 1.0, down: 0.0 }, Rates::share);
     let (mut share, mut outages_per_hour) = (Share::default(), 0.0);
     for up in 0..=helpers {
+        let mut with_witness = 0.0;
         for (missing_votes, chance) in
             [(0, witness.up), (1, witness.down)].into_iter().filter(|(_, chance)| *chance > 0.0)
         {
@@ -506,6 +513,12 @@ pub(super) fn solve_with_helpers(
                 (Share { up: 0.0, down: 1.0 }, f64::from(helpers - up + missing_votes) / all.mttr_hours)
             } else {
                 solve_steady_state(&Succession { choose: model.choose.min(nodes), ..model }.chain())
+            };
+            let one = if missing_votes == 0 {
+                with_witness = one.down;
+                one
+            } else {
+                Share::but(with_witness + wait_share * (one.down - with_witness))
             };
             share = Share { up: share.up + weight * one.up, down: share.down + weight * one.down };
             outages_per_hour += weight * per_hour;

@@ -65,6 +65,7 @@ fn predictions_agree_with_simulated_years_by_default() {
         "scenario: pool-crash".to_owned(),
         "database: {nodes: 3, replication: {mode: async}}\nrouter: vip".to_owned(),
         "database: {nodes: 2, replication: {mode: async}}\nrouter: vip".to_owned(),
+        "database: {nodes: 2, replication: {mode: sync, fallback: {degrade: {after: 3s}}}}\nrouter: vip".to_owned(),
         random("{on: data, mttf: 500h, mttr: 10h}"),
         random("{on: proxies, mttf: 2000h, mttr: 1h}"),
         random("{on: data, mttf: 500h, mttr: 10h}, {on: proxies, mttf: 2000h, mttr: 1h}"),
