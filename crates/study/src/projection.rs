@@ -176,6 +176,7 @@ pub fn system_model_of(
             // If failover doesn't happen, service resumes with the first repaired node.
             repaired_serves: !covered && !managed,
             in_sync: agrees_in_sync(scenario),
+            witness: voting_witness(scenario, &assumptions).is_some(),
             needed_to_serve: needed_to_serve(scenario, &assumptions),
             ..FailoverConfig::lasting(automatic)
         })
@@ -190,7 +191,7 @@ pub fn system_model_of(
     let zones = if assumptions.all_fail { zones::modelled(scenario, &assumptions, &groups) } else { Vec::new() };
     let zones = zones::renumber(zones, &mut groups);
     let common_cause = common_cause(&assumptions, shape.nodes);
-    // The witness is the last node, and a majority always has an earlier one to lead.
+    // The witness is the last node.
     let witnesses = u8::from(voting_witness(scenario, &assumptions).is_some());
     let nodes = SystemModel::of(shape.nodes + witnesses, needed + witnesses, up, repair, serving);
     SystemModel { crews: nodes.nodes, common_cause, supports: groups, zones, ..nodes }

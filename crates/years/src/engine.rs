@@ -180,7 +180,7 @@ impl<'a> Chunk<'a> {
             repairing: 0,
             queue: Vec::with_capacity(NODES as usize),
             leader: failover.map(|_| 0),
-            in_sync: ANY_NODE,
+            in_sync: possible_leaders(model),
             handing_over: 0,
             held: None,
             running: ServiceTimer::Nothing,
@@ -320,4 +320,10 @@ impl<'a> Chunk<'a> {
     fn is_in_sync(&self, node: u8) -> bool {
         self.in_sync & (1 << node) != 0
     }
+}
+
+/// Returns the bitmask of the nodes that can ever lead, which are all but a witness.
+fn possible_leaders(model: &SystemModel) -> u32 {
+    let has_witness = matches!(&model.serving, Serving::Leader(failover) if failover.witness && model.nodes > 1);
+    if has_witness { ANY_NODE & !(1 << (model.nodes - 1)) } else { ANY_NODE }
 }

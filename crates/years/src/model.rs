@@ -159,6 +159,9 @@ pub struct FailoverConfig {
     /// How many nodes a leader needs to keep serving, if that is fewer than a failover needs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub needed_to_serve: Option<u8>,
+    /// Whether the last node only votes, and never leads.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub witness: bool,
     /// Whether standbys are cold: powered off, and not aging until they lead.
     #[serde(default)]
     pub cold: bool,
@@ -208,6 +211,7 @@ impl FailoverConfig {
             failback: None,
             in_sync: false,
             needed_to_serve: None,
+            witness: false,
             cold: false,
             dormancy_factor: 1.0,
             unseen_until: None,

@@ -60,7 +60,7 @@ pub fn model_of(system: &SystemModel) -> Option<Model> {
         }
     };
     let (mttf_hours, mttr_hours) = (hours(&system.up)?, hours(&system.repair)?);
-    if system.stress > 0.0 || failover.in_sync {
+    if system.stress > 0.0 || failover.in_sync || failover.witness {
         return None;
     }
     if !failover.repaired_serves {

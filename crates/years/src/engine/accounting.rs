@@ -15,7 +15,8 @@ impl Chunk<'_> {
         );
         if self.leader.is_some() && self.failover.is_some_and(|failover| failover.in_sync) {
             // Returning nodes catch up, and failed nodes leave the in-sync set.
-            self.in_sync = (0..self.model.nodes).filter(|node| self.is_up(*node)).fold(0, |set, node| set | 1 << node);
+            let up = (0..self.model.nodes).filter(|node| self.is_up(*node)).fold(0, |set, node| set | 1 << node);
+            self.in_sync = up & super::possible_leaders(self.model);
         }
         let down = self.find_outage_cause();
         if down != self.down {
