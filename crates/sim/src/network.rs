@@ -117,7 +117,12 @@ impl Network {
 
     /// Whether the network has no cut link and no partition.
     pub(super) fn is_fully_connected(&self) -> bool {
-        self.groups == 0 && self.links.iter().all(|link| !link.cut)
+        self.groups == 0 && !self.has_cut_link()
+    }
+
+    /// Whether any link is cut. A partition doesn't count.
+    pub fn has_cut_link(&self) -> bool {
+        self.links.iter().any(|link| link.cut)
     }
 
     pub(super) fn partition(&mut self, groups: u64) {

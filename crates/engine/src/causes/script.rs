@@ -206,7 +206,7 @@ fn ends(later: &AppliedAction, fault: &AppliedAction) -> bool {
     match (&fault.resolved, &later.resolved) {
         (Action::Cut { .. } | Action::CutZones { .. }, Action::Heal)
         | (Action::PoisonWrite, Action::RestoreBackup { .. })
-        | (Action::Partition { .. }, Action::Partition { .. })
+        | (Action::Partition { .. }, Action::Partition { .. } | Action::EndPartition)
         | (Action::Scale { .. }, Action::Scale { .. }) => true,
         (Action::Freeze { .. }, Action::Restart { .. })
         | (Action::Cut { .. }, Action::Mend { both_ways: true, .. }) => has_same_machines(),

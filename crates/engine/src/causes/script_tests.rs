@@ -85,6 +85,7 @@ fn a_later_action_ends_the_fault_that_it_undoes_or_replaces() {
         (NODES, "cut A B", "heal"),
         (NODES, "cut A -> B", "mend A B"),
         (NODES, "isolate A", "isolate B"),
+        (NODES, "isolate A", "end_partition"),
         (NODES, "slow B 5x", "slow B 2x"),
         (NODES, "loss A B 30%", "loss A B 0"),
         ("database: {nodes: 2, backup: {every: 5s}}", "poison_write", "restore_backup A"),

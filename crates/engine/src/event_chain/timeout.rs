@@ -212,6 +212,7 @@ impl Walk<'_> {
                     let is_over = ha_lab_systems::ha::is_momentary(&fault)
                         || remedy(&fault).is_some_and(|remedy| repairs.contains(&remedy))
                         || matches!(fault, Fault::Cut(..) | Fault::CutBetween(..)) && repairs.contains(&Fault::Heal)
+                        || matches!(fault, Fault::Partition(_)) && repairs.contains(&Fault::Partition(0))
                         || repaired_by_restart(&fault).is_some_and(|machine| started.contains(&machine));
                     if !is_over && concerns(&fault, machines) {
                         return Some(record.order);

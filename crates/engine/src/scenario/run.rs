@@ -226,7 +226,8 @@ impl Run {
             }
             Some(Planned::Recurring(index, action)) => {
                 let undo = self.apply_recurring(action, sink).and_then(|done| done.undo());
-                self.plan.done(index, undo);
+                // A `heal` would also restore links that other faults have cut.
+                self.plan.done(index, if undo == Some(Action::Heal) { Some(Action::EndPartition) } else { undo });
             }
             // The undo may fail if the fault was already reverted or superseded in the meantime.
             Some(Planned::Undo(action)) => drop(self.execute(Origin::Random, &action, sink)),
@@ -365,6 +366,7 @@ impl Run {
                 let timer = timer_to_fire(self.world.machine(machine)).ok_or(ActionError::NoTimer(on))?;
                 return Ok(vec![Fault::Command(machine, Command::FireTimer(timer))]);
             }
+            Action::EndPartition if !self.world.network().has_cut_link() => Action::Heal,
             Action::DatabaseCrash { on } if self.world.config().agent().is_none() => Action::ProcessCrash { on },
             Action::Restart { on } | Action::DatabaseRestart { on }
                 if let machine = self.resolve(on)?

@@ -165,7 +165,9 @@ fn undoes(later: &Action, is_repair: bool, earlier: &Action) -> bool {
     let names_role =
         |action: &Action| action.clone().row(ANY, ANY).targets.targets().iter().any(|target| !target.is_place());
     match (earlier, later) {
-        (Action::Cut { .. }, Action::Heal) | (Action::PoisonWrite, Action::RestoreBackup { .. }) => true,
+        (Action::Cut { .. }, Action::Heal)
+        | (Action::Partition { .. }, Action::EndPartition)
+        | (Action::PoisonWrite, Action::RestoreBackup { .. }) => true,
         _ => earlier.undo().is_some_and(|undo| {
             undo == *later
                 || is_repair && discriminant(&undo) == discriminant(later) && (names_role(&undo) || names_role(later))

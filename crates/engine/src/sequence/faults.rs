@@ -156,7 +156,8 @@ fn is_same_kind(first: &Fault<Ha>, second: &Fault<Ha>) -> bool {
 
 fn is_repaired_by(harm: &Fault<Ha>, repair: &Fault<Ha>) -> bool {
     match (harm, repair) {
-        (Fault::Cut(..) | Fault::CutBetween(..) | Fault::Partition(_), Fault::Heal) => true,
+        (Fault::Cut(..) | Fault::CutBetween(..) | Fault::Partition(_), Fault::Heal)
+        | (Fault::Partition(_), Fault::Partition(0)) => true,
         (Fault::Freeze(frozen) | Fault::Command(frozen, _), Fault::Restart(restarted)) => frozen == restarted,
         _ => remedy(harm) == Some(*repair),
     }

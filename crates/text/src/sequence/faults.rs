@@ -80,7 +80,10 @@ impl Wording<'_> {
             let sides = Some(sides(&drawn)).filter(|sides| sides.len() > 1).unwrap_or_else(|| sides(&all));
             return self.because(words!(lang, "partition", "网络分区"), &sides.join(" | "));
         }
-        if matches!(fault, Fault::Heal | Fault::Partition(0)) {
+        if matches!(fault, Fault::Partition(0)) {
+            return words!(lang, "the partition ends", "网络分区结束").into();
+        }
+        if matches!(fault, Fault::Heal) {
             return words!(lang, "the network heals", "网络恢复").into();
         }
         let links: Vec<(MachineId, MachineId)> = faults()

@@ -611,6 +611,7 @@ fn actions_and_action_errors_are_well_formed() {
         Action::Cut { from: on, to: Target::ClientGroup(0), both_ways: false },
         Action::Partition { groups: vec![vec![on, Target::Witness], vec![Target::Proxy(1)]] },
         Action::Heal,
+        Action::EndPartition,
         Action::Loss { between, ppm: 200_000 },
         Action::Delay { between, latency_us: 50_000, jitter_us: 5_000 },
         Action::ZoneDown { zone: 0 },

@@ -65,7 +65,8 @@ pub fn fault_mark(lang: Lang, origin: Origin, fault: &Fault<Ha>, name: &str) -> 
         Fault::Mend(..) | Fault::Loss(..) | Fault::Delay(..) if impact == Impact::Repair => {
             words!(lang, "Link repaired", "链路恢复").into()
         }
-        Fault::Heal | Fault::Partition(0) => words!(lang, "Network healed", "网络恢复").into(),
+        Fault::Heal => words!(lang, "Network healed", "网络恢复").into(),
+        Fault::Partition(0) => words!(lang, "Partition ended", "分区结束").into(),
         _ if impact == Impact::Repair => say!(lang, "{name} repaired", "{name} 已修复"),
         _ if let Some(phrases) = Phrases::of(lang, fault) => phrases.mark.replace("{}", name),
         Fault::Cut(..) => words!(lang, "Link cut", "链路断开").into(),

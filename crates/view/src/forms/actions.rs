@@ -45,7 +45,10 @@ pub(crate) fn is_offered(action: &Action, layout: &Layout) -> bool {
         }
         Action::Scale { .. } => !layout.machines_of(Tier::Apps).is_empty(),
         Action::Join { .. } | Action::Leave { .. } => has_balancers && has_members,
-        Action::CancelScheduled { .. } | Action::RestoreScheduled { .. } | Action::AddNodeBeside { .. } => false,
+        Action::CancelScheduled { .. }
+        | Action::RestoreScheduled { .. }
+        | Action::AddNodeBeside { .. }
+        | Action::EndPartition => false,
         // Their stage has its own buttons.
         _ if action.needs_by_hand() => false,
         Action::AddNode => !layout.is_direct_pool && (layout.data.len() > 1 || has_balancers),
@@ -318,7 +321,8 @@ mod tests {
         for (_, amounts) in Action::listed(Menu { zones: 2, ..Menu::of(Target::Master) }) {
             let Some(mut action) = amounts.into_iter().next() else { continue };
             let label = action_label(Lang::En, &action).name;
-            assert!(labels.contains(&label) || action.row(ANY, ANY).kind == Kind::Order, "{label}");
+            let is_for_files = action == Action::EndPartition;
+            assert!(labels.contains(&label) || is_for_files || action.row(ANY, ANY).kind == Kind::Order, "{label}");
         }
     }
 

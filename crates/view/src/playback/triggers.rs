@@ -69,10 +69,12 @@ fn of_event(event: &Event<Ha>) -> Option<Trigger> {
             Some(Trigger::Crash)
         }
         Event::Fault { fault: Fault::Restart(_), .. } => Some(Trigger::Restart),
-        Event::Fault { fault: Fault::Partition(_) | Fault::Cut(..) | Fault::CutBetween(..), .. } => {
+        Event::Fault { fault: Fault::Partition(1..) | Fault::Cut(..) | Fault::CutBetween(..), .. } => {
             Some(Trigger::Partition)
         }
-        Event::Fault { fault: Fault::Heal | Fault::Mend(..) | Fault::MendBetween(..), .. } => Some(Trigger::Heal),
+        Event::Fault {
+            fault: Fault::Heal | Fault::Partition(0) | Fault::Mend(..) | Fault::MendBetween(..), ..
+        } => Some(Trigger::Heal),
         Event::Note { note: Note::SteppedDown { .. }, .. } => Some(Trigger::Demotion),
         Event::Note { note: Note::Health { up: false, .. } | Note::Ejected { .. }, .. } => Some(Trigger::Ejection),
         _ => None,

@@ -90,6 +90,7 @@ pub(in crate::scenario) fn broken_by(action: &Action, raft: Option<&PaperRaft>) 
         | A::Restart { .. }
         | A::Partition { .. }
         | A::Heal
+        | A::EndPartition
         | A::Cut { .. }
         | A::Mend { .. }
         | A::FireTimer { .. }

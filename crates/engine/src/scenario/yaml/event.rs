@@ -125,7 +125,10 @@ pub(super) fn parse(text: &str, directory: &Directory) -> Result<Event, MistakeK
     let mut actions = line.actions()?;
     let Some(duration) = duration.or(assumed) else { return Ok(Event { actions, end: None, without_roles: None }) };
     let duration = u64::try_from(duration).map_err(|_| line.usage())?;
-    let undone = actions.iter().map(|action| action.undo().ok_or_else(|| MistakeKind::NoUndo(verb.0.to_owned())));
+    let undone = actions.iter().map(|action| match action {
+        Action::Partition { .. } => Ok(directory.partition_end.clone()),
+        _ => action.undo().ok_or_else(|| MistakeKind::NoUndo(verb.0.to_owned())),
+    });
     let mut undone = undone.collect::<Result<Vec<Action>, _>>()?;
     let mut without_roles = None;
     if targets(&mut undone).iter().any(|target| !target.is_place()) {

@@ -13,12 +13,13 @@ use ha_lab_systems::ha::{Layout, Part};
 
 use super::event::Daemons;
 use super::mistake::{MistakeKind, Noun, Unsupported, Wanted};
+use super::partitions::partition_end;
 use super::rate::Workload;
 use super::section::Section;
 use super::warning::WarningKind;
 use super::zone_names::ZoneNames;
 use crate::scenario::products::product;
-use crate::scenario::{Class, Manager, ReplicationMode, Router, Scenario, Setup, Target, Term, Words, wiring};
+use crate::scenario::{Action, Class, Manager, ReplicationMode, Router, Scenario, Setup, Target, Term, Words, wiring};
 
 /// The words for a standby that confirms writes.
 const SYNC_STANDBYS: [&str; 5] =
@@ -55,6 +56,8 @@ pub(super) struct Directory {
     is_kafka: bool,
     pub(super) is_on_kubernetes: bool,
     pub(super) is_paper_raft: bool,
+    /// The action that ends a partition with `for`.
+    pub(super) partition_end: Action,
     /// The second meanings of the names and events that were read since [`Self::take_warnings`].
     warnings: RefCell<Vec<WarningKind>>,
 }
@@ -119,6 +122,7 @@ impl Directory {
             is_on_kubernetes: layout.is_on_kubernetes(),
             is_paper_raft: scenario.paper_raft().is_some(),
             is_kafka: is_kafka(scenario),
+            partition_end: partition_end(scenario),
             warnings: RefCell::default(),
         }
     }

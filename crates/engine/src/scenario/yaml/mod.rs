@@ -14,6 +14,7 @@ mod machine_lists;
 mod machines;
 mod mistake;
 mod paper_raft;
+mod partitions;
 mod rate;
 mod router;
 mod schedule;

@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use super::compile::Compiler;
 use super::event;
 use super::mistake::{MistakeKind, Noun, Wanted, summary};
+use super::partitions::WrittenPartition;
 use super::schema::names_in;
 use super::units::Unit;
 use super::values::field_named;
@@ -96,6 +97,7 @@ struct Schedule {
     cues: Vec<Value>,
     /// The events that read a role as the machine that has it at the start.
     first_holders: Vec<FirstHolder>,
+    partitions: Vec<WrittenPartition>,
 }
 
 struct FirstHolder {
@@ -111,7 +113,8 @@ impl Compiler {
     pub(super) fn events(&mut self, Entry { key, value, .. }: &Entry, keeps_schedule: bool, has_until: bool) {
         let earlier = self.document["faults"]["scheduled"].as_array().filter(|_| keeps_schedule);
         let cues = self.document["captions"].as_array().cloned().unwrap_or_default();
-        let mut schedule = Schedule { entries: earlier.cloned().unwrap_or_default(), cues, first_holders: Vec::new() };
+        let entries = earlier.cloned().unwrap_or_default();
+        let mut schedule = Schedule { entries, cues, first_holders: Vec::new(), partitions: Vec::new() };
         let items = match &value.content {
             Content::List(items) => &items[..],
             Content::Empty => &[],
@@ -153,6 +156,7 @@ impl Compiler {
             self.record(&Path::of(field), value.line, key, &list.len().to_string());
             self.set(&Path::of(field), list.into());
         }
+        self.combine_partitions(&schedule.partitions);
         for first_holder in schedule.first_holders {
             self.check_first_holder(first_holder);
         }
@@ -262,6 +266,7 @@ impl Compiler {
         let event = event::parse(text, &self.directory)?;
         let entries = time.entries(&event)?;
         self.written.push((time, text.to_owned()));
+        schedule.partitions.extend(WrittenPartition::of(&event, text, action.line, schedule.entries.len()));
         if let Some(example) = event.without_roles {
             schedule.first_holders.push(FirstHolder { line: action.line, index: schedule.entries.len(), example });
         }

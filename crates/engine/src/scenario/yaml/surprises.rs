@@ -11,8 +11,6 @@ use super::validation::Source;
 use super::warning::WarningKind;
 use crate::scenario::{Action, Manager, Scenario, Setup, Target};
 
-/// The verbs that name only the machines to cut off, and so suggest that the others stay as they are.
-const ISOLATING_VERBS: [&str; 3] = ["isolate", "unplug", "disconnect"];
 const WORKERS_TTL: &str = "system.cluster.data.workers.claim.ttl_us";
 const MASTER_TTL: &str = "system.master_standby.decision.manager.claim.ttl_us";
 const DEPLOYMENT: &str = "service.kubernetes.deployment";
@@ -52,7 +50,6 @@ impl Compiler {
             self.warn(self.source_at(&Path::of(path)).map_or(1, |source| source.line), warning);
         }
         self.warn_of_switchovers(scenario);
-        self.warn_of_isolations(scenario);
         self.warn_of_progress_deadline(scenario);
         self.warn_of_priority_tie(scenario);
     }
@@ -91,30 +88,6 @@ impl Compiler {
             };
             if let Some(source) = self.source_of_event(index) {
                 self.warn(source.line, warning);
-            }
-        }
-    }
-
-    fn warn_of_isolations(&mut self, scenario: &Scenario) {
-        let events = &scenario.faults.scheduled;
-        let mut order: Vec<usize> = (0..events.len()).collect();
-        ha_lab_systems::sort::by_key(&mut order, |index| events[*index].span_us().0);
-        let mut cut_off: Vec<Target> = Vec::new();
-        for index in order {
-            match &events[index].action {
-                Action::Heal => cut_off.clear(),
-                Action::Partition { groups } => {
-                    let now_cut_off = groups[1..].concat();
-                    // A role may have moved to another machine in between.
-                    let reconnects = cut_off.iter().any(|old| !old.is_place() || !now_cut_off.contains(old));
-                    if let Some(source) = self.source_of_event(index).filter(|_| reconnects)
-                        && ISOLATING_VERBS.iter().any(|verb| source.key.eq_ignore_ascii_case(verb))
-                    {
-                        self.warn(source.line, WarningKind::IsolationReplaces);
-                    }
-                    cut_off = now_cut_off;
-                }
-                _ => {}
             }
         }
     }

@@ -2,6 +2,7 @@
 
 mod captions;
 mod own_value;
+mod partitions;
 mod service;
 
 use ha_lab_sim::{Domain, Rng};

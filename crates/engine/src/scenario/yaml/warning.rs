@@ -38,7 +38,7 @@ pub enum WarningKind {
         /// The machine.
         machine: String,
     },
-    /// `isolate` replaces an earlier partition, and doesn't add to it.
+    /// `isolate` replaces an earlier partition, because of a role, a random time or the number of groups.
     IsolationReplaces,
     /// A switchover names this machine, but the Sentinels choose the new master.
     SentinelsChoose(String),

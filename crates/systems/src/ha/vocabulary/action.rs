@@ -411,6 +411,8 @@ pub enum Action {
         #[serde(default)]
         position: u16,
     },
+    /// Ends the partition. Unlike with `heal`, links that were cut stay cut.
+    EndPartition,
 }
 
 /// The maximum number of zones.
@@ -597,6 +599,7 @@ impl Action {
             // The actual groups are only known at run time.
             Self::Partition { groups } => one_shot(Fault::Partition(1), Self::Heal, Groups(groups)),
             Self::Heal => repair(Fault::Heal, Network),
+            Self::EndPartition => repair(Fault::Partition(0), Network),
             Self::Loss { between, ppm } => {
                 adjustable(Fault::Loss(m, n, *ppm), Self::Loss { between: *between, ppm: 0 }, Link(between))
             }
@@ -792,6 +795,7 @@ impl Action {
             (Group::Network, zone_links().map(|between| Self::CutZones { between }).collect()),
             (Group::Network, zone_links().map(|between| Self::MendZones { between }).collect()),
             (Group::Network, vec![Self::Heal]),
+            (Group::Network, vec![Self::EndPartition]),
             (Group::Network, vec![Self::DropMessage { from: on, to: other, position: 0 }]),
             (Group::Network, vec![Self::Deliver { from: on, to: other, position: 0 }]),
             (Group::Network, vec![Self::DeliverAll]),

@@ -43,6 +43,7 @@ labels! {
     mend: "Reconnect the link", "Traffic flows again."; "恢复链路", "两台机器恢复通信。";
     partition: "Partition the network", "Machines in different groups can't communicate, so each side may conclude that the other has failed."; "网络分区", "不同分组的机器无法互通；每一侧都可能以为对方已失效。";
     heal: "Heal the network", "Reconnects all cut links and ends the partition."; "恢复网络", "所有断开的链路和分区都恢复。";
+    end_partition: "End the partition", "The groups can reach each other again. Links that were cut stay cut."; "结束网络分区", "各分组恢复互通；已断开的链路保持断开。";
     loss: "Drop packets", "Drops a percentage of the packets between two machines."; "丢包", "按比例丢弃两台机器之间的数据包。";
     delay: "Add latency", "Adds latency and jitter between two machines."; "增加延迟", "增加两台机器之间的延迟和抖动。";
     drop_message: "Drop a message", "Drops the oldest message in flight. A datagram is lost; on a connection, the sender retransmits it."; "丢弃一条消息", "丢弃传输中最早发出的一条消息。数据报会丢失；连接上的消息会由发送方重传。";
@@ -113,6 +114,7 @@ pub fn action_label(lang: Lang, action: &Action) -> &'static Label {
         Action::Mend { .. } => &labels.mend,
         Action::Partition { .. } => &labels.partition,
         Action::Heal => &labels.heal,
+        Action::EndPartition => &labels.end_partition,
         Action::Loss { .. } => &labels.loss,
         Action::Delay { .. } => &labels.delay,
         Action::DropMessage { .. } => &labels.drop_message,
@@ -272,6 +274,7 @@ pub(crate) fn fault_clause(lang: Lang, fault: &Fault<Ha>, names: &Names) -> Stri
             let (a, b) = (name(a), name(b));
             say!(lang, "the link from {a} to {b} is reconnected", "从 {a} 到 {b} 的链路恢复")
         }
+        Fault::Partition(0) => words!(lang, "the partition ends", "网络分区结束").into(),
         Fault::Partition(groups) => {
             let sides = sides(lang, groups, names);
             say!(lang, "the network is partitioned: {sides}", "网络分区：{sides}")
@@ -515,6 +518,7 @@ pub(crate) fn fault_briefly(lang: Lang, fault: &Fault<Ha>, names: &Names) -> Str
         Fault::DiskFull(_, false) => words!(lang, "disk space freed", "磁盘空间释放").into(),
         Fault::Cut(..) | Fault::CutBetween(..) => words!(lang, "link cut", "链路断开").into(),
         Fault::Mend(..) | Fault::MendBetween(..) => words!(lang, "link reconnected", "链路恢复").into(),
+        Fault::Partition(0) => words!(lang, "partition ended", "分区结束").into(),
         Fault::Partition(_) => words!(lang, "partition", "网络分区").into(),
         Fault::Heal => words!(lang, "network healed", "网络恢复").into(),
         Fault::Loss(_, _, 0) => words!(lang, "no extra loss", "不再丢包").into(),

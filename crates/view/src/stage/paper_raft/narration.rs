@@ -143,7 +143,7 @@ pub fn sentence(what: &Event<Ha>, names: &Names, lang: Lang) -> String {
             Fault::MachineCrash(id) | Fault::ProcessCrash(id) | Fault::PowerLoss(id) => say::crashes(lang, &name(id)),
             Fault::Duplicate { from, to, .. } => say::duplicated(lang, &name(from), &name(to)),
             Fault::DeliverAll => texts(lang).none_to_deliver.to_owned(),
-            Fault::Partition(_) => texts(lang).partitioned.to_owned(),
+            Fault::Partition(1..) => texts(lang).partitioned.to_owned(),
             Fault::Heal => texts(lang).healed.to_owned(),
             _ => event(lang, what, names),
         },

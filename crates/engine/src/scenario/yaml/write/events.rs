@@ -35,7 +35,7 @@ pub(super) fn write(scenario: &Scenario, writer: &Writer) -> Vec<Item> {
         let key = first
             .between_us
             .map_or_else(|| time(first.span_us().0), |(from, to)| format!("{}-{}", time(from), time(to)));
-        let (count, item) = match longest_line(schedule, &writer.directory) {
+        let (count, item) = match longest_line(schedule, &scenario.faults.scheduled, &writer.directory) {
             Some((count, line)) => (count, Item::Text(line)),
             None => (1, writer.value(&to_value(&first.action), &action_path())),
         };
@@ -76,8 +76,8 @@ fn cue_mapping(cue: &Cue, writer: &Writer) -> Item {
     Item::Block(entries)
 }
 
-/// Returns the line that covers the most entries at the start of the schedule, and their number.
-fn longest_line(schedule: &[Scheduled], directory: &Directory) -> Option<(usize, String)> {
+/// Returns the line that covers the most entries at the start of `schedule`, which is the rest of `all`, and their number.
+fn longest_line(schedule: &[Scheduled], all: &[Scheduled], directory: &Directory) -> Option<(usize, String)> {
     let actions = |entries: &[Scheduled]| entries.iter().map(|entry| entry.action.clone()).collect::<Vec<_>>();
     let first = schedule.first()?;
     let is_alike = |other: &&Scheduled| {
@@ -90,6 +90,12 @@ fn longest_line(schedule: &[Scheduled], directory: &Directory) -> Option<(usize,
             let repairs = schedule.get(count..2 * count)?;
             let end_us = repairs[0].at_us.filter(|at| repairs.iter().all(|repair| repair.at_us == Some(*at)))?;
             let duration_us = end_us.checked_sub(first.at_us?).filter(|us| *us > 0)?;
+            // With `for`, a partition that has replaced this one would outlast it.
+            let is_partition = |entry: &Scheduled| matches!(entry.action, Action::Partition { .. });
+            let meanwhile = all.iter().filter(|entry| (first.span_us().0..=end_us).contains(&entry.span_us().0));
+            if is_partition(first) && meanwhile.filter(|entry| is_partition(entry)).count() > 1 {
+                return None;
+            }
             Some((2 * count, line(&faults, Some((duration_us, actions(repairs))), directory)?))
         };
         with_end().or_else(|| Some((count, line(&faults, None, directory)?)))
