@@ -6,6 +6,8 @@ use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_test_support::cli::{halab, prints, refuses};
 use serde_json::Value;
 
+use crate::file;
+
 const CLAIM: &str = "system.master_standby.decision.manager.claim";
 
 fn link(arguments: &[&str]) -> String {
@@ -34,13 +36,23 @@ fn an_adjusted_setting_is_reported() {
 }
 
 #[test]
-fn a_preset_adds_no_product_but_replaces_one() {
-    assert_eq!(scenario(&["crash", "--timings", "patroni"]).product, None, "links and shards stay as released");
-    let patroni = link(&["crash", "--timings", "patroni", "--set", "product=patroni"]);
+fn a_preset_of_a_whole_system_sets_the_product() {
+    assert_eq!(scenario(&["crash", "--timings", "patroni"]).product.as_deref(), Some("patroni"));
+    assert_eq!(scenario(&["crash", "--timings", "haproxy"]).product, None, "it is only the database's proxy");
+    let patroni = link(&["crash", "--timings", "patroni"]);
     assert_eq!(scenario(&[&patroni, "--timings", "mha"]).product.as_deref(), Some("mha"));
     let tuned = scenario(&[&patroni, "--timings", "etcd", "--set", "election-timeout=2s", "--set", "ttl=45"]);
     assert_eq!(tuned.product.as_deref(), Some("patroni"));
     assert!(tuned.to_json().contains("\"election_ticks\": 20") && tuned.to_json().contains("\"ttl_us\": 45000000"));
+}
+
+#[test]
+fn a_preset_brings_its_products_own_rules() {
+    let path =
+        file("preset-rules.yaml", "database: 3\nevents: [10s: kill B, 30s: kill A, 60s: restart A]\nuntil: 120s");
+    let run = prints(&["run", &path, "--timings", "mysql-group-replication"]);
+    assert!(run.contains("still open"), "a group that has lost its majority needs an operator: {run}");
+    assert!(!run.contains("  product: "), "no product was replaced: {run}");
 }
 
 #[test]

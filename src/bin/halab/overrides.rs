@@ -110,6 +110,7 @@ impl Overrides {
             let has = |changes: &[Change], path: &str| changes.iter().any(|change| change.path == path);
             let mut changes = scenario::changes(&written, &result);
             changes.retain(|Change { path, .. }| !self.sets(path) && !has(&by_settings, path) && has(&by_preset, path));
+            changes.retain(|change| change.path != "product" || change.was_written);
             PresetReport::new(preset, changes)
         });
         Ok((scenario, report.unwrap_or_default()))

@@ -9,11 +9,11 @@ use serde_json::Value as Json;
 use crate::error::Error;
 use crate::language::{lang, pick, tr};
 
-/// Returns the document with a preset applied. A product that it names is replaced, unless the preset covers only a part of the
-/// system. A document without one gets none, because its links and shards must still open.
+/// Returns the document with a preset applied. As on the page, the preset's product becomes the scenario's, which turns on its own
+/// rules, unless the preset covers only a part of the system.
 pub fn with_preset(document: &Json, preset: &Timing) -> Json {
     let mut changed = preset.over(document);
-    if document.get("product").is_some() && product(&preset.name).is_some_and(|product| product.describes(&changed)) {
+    if product(&preset.name).is_some_and(|product| product.describes(&changed)) {
         changed["product"] = preset.name.as_str().into();
     }
     changed
