@@ -10,7 +10,7 @@ use super::{
 impl MetricsRecorder {
     /// Returns all metrics at `now`, which must not be before the last event.
     pub fn metrics(&self, now: SimTime) -> Metrics {
-        let (metrics, Losses { lost, conflicting, at_risk }) = (self.strict_metrics(now), self.losses());
+        let (metrics, Losses { lost, at_risk, conflicting }) = (self.strict_metrics(now), self.losses());
         Metrics { writes: Writes { lost, conflicting, at_risk, ..metrics.writes }, ..metrics }
     }
 

@@ -1,6 +1,6 @@
 //! Zones and regions: latencies, DNS and the global balancer, nearby replicas, home shards, and the built-in designs.
 
-use ha_lab_engine::scenario::{Action, ActionError, Scenario, Target, parse, preset};
+use ha_lab_engine::scenario::{Action, ActionError, Scenario, Target, parse, preset, read};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::measure::{Degradation, Level};
 use ha_lab_test_support::sampling::sample_or;
@@ -124,6 +124,23 @@ fn a_synchronous_write_pays_the_round_trip_to_the_nearest_standby() {
     });
     assert!(far.abs_diff(near) < 1_000, "{near} and {far}");
     assert!((all_far - near).abs_diff(2 * 19_000) < 2_000, "{near} and {all_far}");
+}
+
+#[test]
+fn a_request_through_a_global_balancer_pays_the_round_trip_to_its_region() {
+    let latency_us = |ingress: &str, east: &str, west: &str| {
+        let yaml = format!(
+            "{ingress}: true\nload_balancers: 1\napp: 1\nlatency: {{between_regions: 100ms}}\n\
+             zones: {{east: {{region: e, machines: [{east}]}}, west: {{region: w, machines: [{west}]}}}}"
+        );
+        write_latency_us(&mut Lab::start(&read(&yaml).unwrap(), 1))
+    };
+    let near = latency_us("global_balancer", "", "clients, lb-1, app-1");
+    assert!(near < 50_000, "{near}");
+    for (ingress, east) in [("global_balancer", "clients"), ("global_balancer", "clients, gslb"), ("dns", "clients")] {
+        let far = latency_us(ingress, east, "lb-1, app-1");
+        assert!(far.abs_diff(near + 200_000) < 20_000, "{ingress} with {east}: {near} and {far}");
+    }
 }
 
 #[test]

@@ -43,7 +43,7 @@ pub(super) fn on_closed(server: &mut DataNode, now: LocalTime, peer: usize, reas
 pub(super) fn begin_exchange(server: &mut DataNode, now: LocalTime, node: u8, out: &mut Outbox<Ha>) {
     let mut rng = Rng::keyed(server.config.seed, Domain::Tick, server.me.number().into(), now.us());
     let peer = server.products.group.peer(node.into());
-    let is_broken = !std::mem::take(&mut peer.has_closed) && peer.said.was_still_member && rng.below(2) == 0;
+    let is_broken = !std::mem::take(&mut peer.has_closed) && peer.said.is_quick_restart && rng.below(2) == 0;
     let (least_us, most_us) = if is_broken { (RECONNECTION_US, RECONNECTION_US + TICK_US) } else { (0, EXCHANGE_US) };
     server.products.group.is_exchanging = true;
     out.set_timer(NodeTimer::Group(Timer::Exchange), least_us, most_us);

@@ -42,7 +42,7 @@ pub struct Member {
     left: u8,
     has_restarted: bool,
     /// Whether it restarted before the group had expelled it.
-    was_still_member: bool,
+    is_quick_restart: bool,
     /// Whether it is a primary that is admitting a member.
     is_exchanging: bool,
 }

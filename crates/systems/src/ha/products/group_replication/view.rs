@@ -96,7 +96,7 @@ fn announce(server: &DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
         view: server.products.group.view,
         hears: heard(server, now),
         may_lead: super::election::may_lead(server),
-        was_still_member: server.products.group.was_still_member,
+        is_quick_restart: server.products.group.is_quick_restart,
     };
     for node in server.other_holders() {
         send(node, Message::Alive(alive), out);
@@ -133,7 +133,7 @@ pub(super) fn on_alive(server: &mut DataNode, now: LocalTime, from: usize, alive
     server.products.group.left &= !(1 << from);
     if server.election.hold == Some(Hold::OutsideGroup) {
         let group = &mut server.products.group;
-        group.was_still_member |= group.has_restarted && alive.view.has(server.index);
+        group.is_quick_restart |= group.has_restarted && alive.view.has(server.index);
     } else if alive.view.id > server.products.group.view.id {
         adopt(server, now, alive.view, out);
         announce(server, now, out);
@@ -186,6 +186,6 @@ fn expel_self(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
     for node in server.other_holders() {
         send(node, Message::Left, out);
     }
-    (server.products.group.has_restarted, server.products.group.was_still_member) = (false, false);
+    (server.products.group.has_restarted, server.products.group.is_quick_restart) = (false, false);
     super::leave_group(server, out);
 }

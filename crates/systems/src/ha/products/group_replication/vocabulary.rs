@@ -28,7 +28,7 @@ pub struct Alive {
     /// Whether it could become the primary.
     pub(super) may_lead: bool,
     /// Whether it restarted before the group had expelled it.
-    pub(super) was_still_member: bool,
+    pub(super) is_quick_restart: bool,
 }
 
 /// A timer of a member.

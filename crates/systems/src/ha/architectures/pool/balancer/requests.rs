@@ -42,6 +42,8 @@ pub(super) struct Forwarded {
     client_leaves: Option<LocalTime>,
     /// Whether the attempt's timer is set to that time, because it comes before the timeout.
     outlasts_client: bool,
+    /// Whether the next attempt has waited for [`Balancer::travel_us`].
+    has_travelled: bool,
     /// The connection's state when the request was sent.
     link: Link,
 }
@@ -77,6 +79,7 @@ impl Balancer {
             unreachable: None,
             client_leaves: is_nginx.then(|| now.after(self.config.clients.timeout_us)),
             outlasts_client: false,
+            has_travelled: false,
             link,
         };
         let slot = self.slots.free();
@@ -155,6 +158,12 @@ impl Balancer {
         };
         self.no_worker_available = false;
         let index = usize::from(to);
+        if let Some(travel_us) = self.travel_us(forwarded.client, index).filter(|_| !forwarded.has_travelled) {
+            self.slots[slot] = Forwarded { at: to, has_travelled: true, ..forwarded };
+            out.cancel_timer(Timer::Upstream(slot as u16));
+            return out.set_timer(Timer::Retry(slot as u16), travel_us, travel_us);
+        }
+        forwarded.has_travelled = false;
         (forwarded.at, forwarded.sent, forwarded.link) = (to, Some(now), self.backends[index].link);
         forwarded.tries += 1;
         forwarded.tried |= 1 << to;
@@ -172,6 +181,16 @@ impl Balancer {
         let deadline_us = deadline.map(|_| timeout_us);
         out.stream(self.nodes[index], Message::Request { id, attempt, op, epoch: 0, deadline_us });
         self.set_attempt_timer(now, slot, timer_us, out);
+    }
+
+    /// Returns the round trip between the zones of a client and a worker, if this is a global balancer in no zone. Its links have no
+    /// latency for a distance, because that depends on the client, so each attempt waits for it here.
+    fn travel_us(&self, client: MachineId, index: usize) -> Option<Micros> {
+        let placement = self.config.placement.as_ref()?;
+        if self.config.layout.service.ingress != Some(self.machine) || placement.zone(self.machine).is_some() {
+            return None;
+        }
+        placement.latency_us(client, self.location(self.nodes[index])).filter(|us| *us > 0).map(|us| 2 * us)
     }
 
     /// Whether connecting may take longer than the response timeout, which a real product starts once it is connected.
