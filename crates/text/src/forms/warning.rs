@@ -142,12 +142,5 @@ pub fn warning(lang: Lang, kind: &WarningKind) -> String {
                 "Kubernetes 会拒绝这个 Deployment：progressDeadlineSeconds（{deadline}）必须大于 minReadySeconds（{min_ready}）。"
             )
         }
-        WarningKind::GeneralDefault(field) => say!(
-            lang,
-            "“replication” has no “{field}”, so that gets the general default (mode: semi_sync, fallback: strict), not the \
-             workers' (mode: sync, fallback: degrade). Add “{field}” to say which.",
-            "“replication”没有写“{field}”，因此取通用默认值（mode: semi_sync，fallback: strict），\
-             而不是工作节点的默认值（mode: sync，fallback: degrade）。写出“{field}”可以消除歧义。"
-        ),
     }
 }

@@ -318,7 +318,6 @@ fn warnings(text: &str) -> Vec<String> {
 #[test]
 fn a_line_that_does_something_else_than_it_suggests_has_a_warning() {
     let then = |first: &str, second: &str| with_event(PATRONI, first) + &format!("  - 20s: {second}");
-    let workers = |keys: &str| format!("database:\n  type: cluster\n  data:\n    workers: {{replication: {{{keys}}}}}");
     for (text, expected) in [
         (with_event(PATRONI, "kill haproxy on A"), "Line 3: p1 doesn't run “haproxy”"),
         (with_event(PATRONI, "stop nginx on etcd1"), "Line 3: M1 doesn't run “nginx”"),
@@ -327,8 +326,6 @@ fn a_line_that_does_something_else_than_it_suggests_has_a_warning() {
         (then("isolate master", "isolate B"), "Line 4: This event replaces the earlier partition"),
         (then("isolate master", "disconnect master"), "Line 4: This event replaces"),
         (with_event(PATRONI, "isolate master") + "  - 5s: partition A B | C", "Line 3: This event replaces"),
-        (workers("durability: synced"), "Line 4: “replication” has no “mode”"),
-        (workers("mode: sync"), "Line 4: “replication” has no “fallback”"),
     ] {
         let found = warnings(&text);
         assert!(matches!(&found[..], [only] if only.starts_with(expected)), "{text}\n{found:?}");
@@ -345,9 +342,6 @@ fn a_line_that_does_something_else_than_it_suggests_has_a_warning() {
         then("isolate A", "isolate B"),
         then("isolate A", "isolate A B"),
         then("isolate A", "partition C | A | B"),
-        workers("mode: async"),
-        workers("mode: sync, fallback: strict"),
-        to_yaml(&valid(&workers("mode: sync"))),
     ] {
         assert_eq!(warnings(&text), [""; 0], "{text}");
     }

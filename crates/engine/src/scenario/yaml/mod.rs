@@ -16,6 +16,7 @@ mod mistake;
 mod paper_raft;
 mod partitions;
 mod rate;
+mod replication;
 mod router;
 mod schedule;
 mod schema;

@@ -4,7 +4,6 @@ use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::manager::registry::ttl_us;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_typed::Path;
-use serde_json::Value;
 
 use super::compile::Compiler;
 use super::validation::Source;
@@ -14,17 +13,6 @@ use crate::scenario::{Action, Manager, Scenario, Setup, Target};
 const WORKERS_TTL: &str = "system.cluster.data.workers.claim.ttl_us";
 const MASTER_TTL: &str = "system.master_standby.decision.manager.claim.ttl_us";
 const DEPLOYMENT: &str = "service.kubernetes.deployment";
-const WORKERS_REPLICATION: &str = "system.cluster.data.workers.replication";
-
-/// Returns the field that the workers' `replication` leaves out, if that changes it from the workers' own default.
-pub(super) fn omitted_replication_field(document: &Value) -> Option<&'static str> {
-    let replication = Path::of(WORKERS_REPLICATION).get(document).filter(|_| document["product"].is_null())?;
-    match replication.get("mode") {
-        None => Some("mode"),
-        Some(mode) if mode != "async" && replication.get("fallback").is_none() => Some("fallback"),
-        Some(_) => None,
-    }
-}
 
 impl Scenario {
     /// Returns the warning that the manager raises or lowers the TTL, if it does.
@@ -40,11 +28,6 @@ impl Scenario {
 impl Compiler {
     /// Warns of such lines. `scenario` is the validated document.
     pub(super) fn warn_of_surprises(&mut self, scenario: &Scenario) {
-        if let Some(field) = omitted_replication_field(&self.document)
-            && let Some(source) = self.source_at(&Path::of(WORKERS_REPLICATION))
-        {
-            self.warn(source.line, WarningKind::GeneralDefault(field));
-        }
         if let Some(warning) = scenario.ttl_warning() {
             let path = if scenario.system.name() == "cluster" { WORKERS_TTL } else { MASTER_TTL };
             self.warn(self.source_at(&Path::of(path)).map_or(1, |source| source.line), warning);

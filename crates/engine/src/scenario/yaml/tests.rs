@@ -161,6 +161,18 @@ fn events_name_machines_roles_and_groups() {
 }
 
 #[test]
+fn a_field_of_the_workers_replication_leaves_the_others_at_their_defaults() {
+    let workers =
+        |keys: &str| valid(&format!("database: {{type: cluster, data: {{workers: {{replication: {{{keys}}}}}}}}}"));
+    let usual = valid("database: {type: cluster}");
+    assert_eq!(workers("mode: sync"), usual);
+    assert_eq!(workers("durability: synced"), usual);
+    let strict = workers("fallback: strict");
+    assert!(strict == workers("mode: sync, fallback: strict") && strict != usual);
+    assert_round_trip(&strict);
+}
+
+#[test]
 fn every_action_has_a_line() {
     let menu = Menu { other: Target::Node(1), zones: 2, shards: 2, ..Menu::of(Target::Node(0)) };
     let mut actions: Vec<Action> = Action::listed(menu).into_iter().flat_map(|(_, actions)| actions).collect();

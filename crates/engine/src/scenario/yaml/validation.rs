@@ -8,6 +8,7 @@ use ha_lab_typed::{Cause, Path, Step};
 use super::compile::Compiler;
 use super::groups::WrittenEvents;
 use super::mistake::{Mistake, MistakeKind, ReadError, Wanted};
+use super::replication::complete_replication;
 use super::schema::{Type, type_of};
 use super::units::{Unit, field_of, without_unit};
 use super::warning::Warning;
@@ -45,6 +46,7 @@ impl Compiler {
     /// Returns the scenario and its warnings, if it is valid.
     pub(super) fn finish(mut self) -> Result<(Scenario, Vec<Warning>), ReadError> {
         self.free_default_names();
+        complete_replication(&mut self.document);
         let mut scenario = parse(&self.document.to_string())
             .map_err(|problems| ReadError::of(problems.0.into_iter().map(|problem| self.mistake(problem)).collect()))?;
         self.warn_of_surprises(&scenario);

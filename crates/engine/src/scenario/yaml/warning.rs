@@ -44,8 +44,6 @@ pub enum WarningKind {
     SentinelsChoose(String),
     /// A switchover has no effect, because Zab can't transfer leadership.
     ZabSwitchover,
-    /// The workers' `replication` lacks this field, which then has the general default and not the workers'.
-    GeneralDefault(&'static str),
     /// This product under `pool` is a leader with standbys, and not a pool.
     PoolWithLeader(String),
     /// The comma in a rate separates thousands, and isn't a decimal comma.

@@ -18,10 +18,10 @@ use self::text::Item;
 use super::compile::Compiler;
 use super::kubernetes;
 use super::machines::Directory;
+use super::replication::omitted_replication_field;
 use super::router::{HAPROXY, READ_REPLICAS};
 use super::schedule::implied_until_us;
 use super::schema::{Type, is_optional, names_in, type_of};
-use super::surprises::omitted_replication_field;
 use super::tier::options_path;
 use super::units::{Unit, field_of, short_key};
 use super::values::main_field;
@@ -202,7 +202,7 @@ fn difference(base: &Value, scenario: &Scenario) -> Value {
     let is_enough = |patch: &Value| {
         let mut document = base.clone();
         merge(patch, &mut document, &Path::default());
-        // Reading the text must not give a warning.
+        // The reader would give an omitted field the workers' default, unlike `deserialize`.
         omitted_replication_field(&document).is_none()
             && json::deserialize::<Scenario>(&document).is_ok_and(|merged| merged == *scenario)
     };
