@@ -277,6 +277,12 @@ fn a_fault_of_a_group_hits_the_machine_that_set_adds() {
 }
 
 #[test]
+fn a_machine_that_set_adds_is_in_its_tiers_zone() {
+    let zones = &scenario(&["one-zone", "--set", "app.nodes=4"])["network"]["zones"];
+    assert!(zones[0].as_array().expect("a zone").contains(&json!({"app": 3})), "{zones}");
+}
+
+#[test]
 fn the_load_balancer_of_a_pool_takes_its_own_settings() {
     let path = super::file("nginx-pool.yaml", "load_balancers: nginx\napp: 2\n");
     let [short, long] = ["max_fails=0", "load_balancers.max_fails=0"].map(|set| prints(&["show", &path, "--set", set]));

@@ -98,8 +98,10 @@ fn other_changes(scenario: &Scenario, offer: &Offer) -> Vec<String> {
     let changed = &offer.setting.alternative;
     let [old, new] = [scenario, &changed.scenario].map(|it| values(&to_value(it), ""));
     let differs = |(pointer, value): &&(String, Value)| {
-        // Faults that name a group follow its size.
-        !pointer.starts_with("/faults") && new.iter().any(|(other, new)| other == pointer && new != value)
+        // Faults that name a group follow its size, and so do the zones.
+        !pointer.starts_with("/faults")
+            && pointer != "/network/zones"
+            && new.iter().any(|(other, new)| other == pointer && new != value)
     };
     let differing: Vec<String> =
         old.iter().filter(differs).map(|(pointer, _)| pointer.replace("hi_us", "lo_us")).collect();

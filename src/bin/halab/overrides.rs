@@ -98,6 +98,7 @@ impl Overrides {
         if let Some(yaml) = yaml {
             scenario::regroup(yaml, &mut result);
         }
+        scenario::place_added_machines(&scenario::parse_lenient(&written), &mut result);
         let scenario = scenario::parse(&result.to_string()).map_err(invalid(tr!(
             "{name} with {}",
             "{name} 加上 {}",

@@ -54,7 +54,7 @@ pub use document::{
 };
 pub use drawing::Drawing;
 pub use drawing::{Cards, SequencePlace, StagePart};
-pub use geography::{Geography, Zone, ZoneLink};
+pub use geography::{Geography, Zone, ZoneLink, place_added_machines};
 use ha_lab_systems::ha::action;
 pub use ha_lab_systems::ha::action::{Action, Setting, SettingValue, Target};
 pub use ha_lab_systems::ha::config::{

@@ -160,7 +160,7 @@ fn one_more_machine_helps_only_if_the_fault_does_not_name_its_group() {
 
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
-fn a_machine_outside_the_failed_zone_is_offered_with_that_condition() {
+fn more_machines_are_not_offered_if_the_failed_zone_takes_one_of_them() {
     let yaml = "
 scenario: three-zones
 until: 28.409s
@@ -168,7 +168,8 @@ events:
   - 3.336122s: zone_down 1
   - 10.285666s: kill B
   - 14.218828s: gray app-7";
-    assert_says(find(&advice(yaml, HarmKind::Outage).offers, "database.nodes=5"), "if no added machine fails too");
+    // Two of five nodes would be left.
+    assert!(advice(yaml, HarmKind::Outage).offers.iter().all(|offer| offer.set != ["database.nodes=5"]));
 }
 
 #[test]

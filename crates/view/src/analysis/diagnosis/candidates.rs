@@ -10,7 +10,9 @@ use ha_lab_engine::explain::{WaitPhase, faults};
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::products::{self, Product, Reading, Unit};
-use ha_lab_engine::scenario::{Action, Scenario, Setup, Target, assignments, parse, regroup, to_value};
+use ha_lab_engine::scenario::{
+    Action, Scenario, Setup, Target, assignments, parse, place_added_machines, regroup, to_value,
+};
 use ha_lab_sim::{Fault, SimTime};
 use ha_lab_systems::ha::action::ANY;
 use ha_lab_systems::ha::message::Command;
@@ -150,6 +152,7 @@ impl Candidates {
         let set = assignments(self.start.scenario(), changed)?;
         let (run, mut document) = (self.start.as_scenario(), to_value(changed));
         regroup(&run, &mut document);
+        place_added_machines(&run, &mut document);
         *changed = parse(&document.to_string()).ok()?;
         // Without one of the user's faults, any change would seem to help.
         let carried = Some(self.start.carry_over(changed.clone())).filter(|carried| carried.dropped.is_empty())?;
@@ -332,7 +335,9 @@ fn spares_machines(run: &Scenario, changed: &Scenario, until: SimTime) -> bool {
     parts(changed).iter().filter(|part| !old.contains(part)).any(|added| {
         let others: Vec<&Part> = old.iter().filter(|part| kind_of(**part) == kind_of(*added)).collect();
         faults().any(|fault| match fault.action {
-            Action::ZoneDown { .. } | Action::CutZones { .. } => true,
+            Action::ZoneDown { .. } | Action::CutZones { .. } => {
+                !changed.network.zones.iter().any(|zone| zone.contains(&added.target()))
+            }
             _ => {
                 !others.is_empty()
                     && others.iter().all(|part| is_hit(part, fault.span_us()))
