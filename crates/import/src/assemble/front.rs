@@ -14,6 +14,11 @@ use crate::report::{CountSource, NodeCount, Note};
 use crate::template::Value;
 use crate::{Assumed, ImportError, Options, Reason};
 
+/// The time that a pool's backend takes for a request. No file states it, so it must not be what limits a real load.
+const BACKEND_SERVICE_US: u64 = 1_000;
+/// The load on a pool, which is that of a service. nginx finds a failed backend only through requests.
+const POOL_LOAD: &str = "50/s";
+
 impl Writer {
     /// Returns the number of backends, or of keepalived's nodes if it is the whole system.
     pub(super) fn front(&mut self, roles: &Roles, options: &Options) -> Result<Option<NodeCount>, ImportError> {
@@ -56,7 +61,10 @@ impl Writer {
         if roles.database.is_none() && roles.keepalived.is_none() && copies == 1 {
             self.name_others(&balancer.nodes, 1, front, &product.name);
             let accepted = self.lists.apply(balancer, &Table::of_system(product, backends.count), |_| true);
-            self.keys.insert("pool".into(), block(product, nodes, accepted.written));
+            let mut pool = block(product, nodes, accepted.written);
+            pool["worker"] = json!({ "service_us": BACKEND_SERVICE_US });
+            self.keys.insert("pool".into(), pool);
+            self.keys.insert("load".into(), POOL_LOAD.into());
             return Ok(Some(backends));
         }
         self.keys.insert("app".into(), json!({ "nodes": nodes }));

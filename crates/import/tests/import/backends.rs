@@ -104,6 +104,16 @@ fn a_machine_that_shares_a_load_balancers_host_joins_its_backends() {
 }
 
 #[test]
+fn imported_backends_are_fast_and_have_the_load_of_a_service() {
+    for balancer in ["upstream u { server a; server b; }", "backend b\n server a a:80 check\n server b b:80 check"] {
+        let scenario = imported(&[("lb", balancer)]).scenario;
+        let scenario::Setup::Pool(pool) = &scenario.system else { panic!("{balancer} is no pool") };
+        let gap_us = u64::from(scenario.clients.client_groups) * 20_000;
+        assert_eq!((pool.worker.service_us, scenario.clients.mean_gap_us), (1_000, Some(gap_us)), "{balancer}");
+    }
+}
+
+#[test]
 fn each_pod_of_a_load_balancer_has_its_own_sidecar() {
     let import = on_kubernetes("nginx", "upstream u { server 127.0.0.1:3000; }", "");
     assert_eq!(hosts(&import), ["lb-0 lb-0-app", "lb-1 lb-1-app"]);
