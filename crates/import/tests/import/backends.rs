@@ -45,6 +45,19 @@ fn a_service_stands_for_its_pods_behind_every_load_balancer() {
 }
 
 #[test]
+fn haproxys_default_backend_is_imported_even_with_one_server() {
+    let backends = "backend assets\n server s1 b:80\n server s2 c:80\nbackend app\n server app1 a:80\n";
+    let routes = "frontend f\n bind :80\n use_backend assets if { path_beg /assets }\n";
+    for (text, count) in [
+        (format!("{routes} default_backend app\n{backends}"), 1),
+        (format!("{routes} use_backend app if {{ path_beg /app }}\n{backends}"), 2),
+        (format!("listen ssh\n bind :22\n server git d:22\n{routes}{backends}"), 2),
+    ] {
+        assert_eq!(imported(&[("lb", &text)]).nodes.count, count, "{text}");
+    }
+}
+
+#[test]
 fn without_a_virtual_ip_haproxy_takes_one_address_for_each_slot() {
     for (line, count) in [("server a cart:80", 1), ("server-template a 2 cart:80 resolvers dns", 2)] {
         let import = on_kubernetes("haproxy", &format!("backend b\n {line}"), ", clusterIP: None");

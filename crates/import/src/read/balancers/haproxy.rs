@@ -137,14 +137,12 @@ pub(super) fn read(sources: &[&Source], context: &Context<'_>) -> Result<Vec<Par
         let rank = |backend: &Section<'_>| {
             let database =
                 DATABASES.iter().position(|name| [Role::Writer(name), Role::AnyNode(name)].contains(&backend.role));
-            let is_default = defaults.contains(backend.head.word(1)) || backend.head.name() == "listen";
+            let (is_default, is_listen) = (defaults.contains(backend.head.word(1)), backend.head.name() == "listen");
             let first = &backend.servers[0];
-            (
-                backend.is_routed == Some(false),
-                database,
-                backend.servers.len() == 1 && !first.statement.is_repeated && !first.has("slots"),
-                !is_default,
-            )
+            let has_one_server = backend.servers.len() == 1 && !first.statement.is_repeated && !first.has("slots");
+            // A `listen` section with one server usually only forwards a port.
+            let is_main = is_default || is_listen && !has_one_server;
+            (backend.is_routed == Some(false), database, !is_main, has_one_server, !is_listen && !is_default)
         };
         let Some(default) = (0..group.len()).min_by_key(|at| rank(group[*at])) else { continue };
         let mut part = Part::new("haproxy");
