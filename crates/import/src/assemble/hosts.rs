@@ -1,6 +1,6 @@
 //! Puts machines on shared hosts. A host is a zone without latency, so that the review fails it as a whole.
 
-use ha_lab_engine::scenario::{self, Scenario, Target};
+use ha_lab_engine::scenario::{self, Action, Scenario, Target};
 use serde_json::json;
 
 use crate::{Import, ImportError, Note, Problem, ScopeNote};
@@ -71,6 +71,25 @@ impl Import {
     /// Whether each load balancer has its backends on its own host.
     pub(crate) fn has_own_backends(&self) -> bool {
         self.notes.iter().any(|note| matches!(note, Note::Scope(ScopeNote::OwnBackends(_))))
+    }
+
+    /// Returns the crash of a backend on its load balancer's host as that of a process, whose port then refuses connections.
+    pub(crate) fn on_its_host(&self, fault: &Action) -> Action {
+        match *fault {
+            Action::MachineCrash { on } if self.is_local_backend(on) => Action::ProcessCrash { on },
+            _ => fault.clone(),
+        }
+    }
+
+    fn is_local_backend(&self, machine: Target) -> bool {
+        let index = match machine {
+            Target::App(index) => index,
+            Target::Node(index) if self.scenario.layout().is_pool() => index,
+            _ => return false,
+        };
+        let balancer = self.parts.iter().find(|part| part.product.is_load_balancer() && part.serves.is_none());
+        let host = balancer.and_then(|part| part.others.hosts.get(usize::from(index)));
+        self.has_own_backends() || host.is_some_and(|host| crate::names::is_local(host))
     }
 
     /// Returns the names of the machines that [`Options::same_host`](crate::Options::same_host) can list.

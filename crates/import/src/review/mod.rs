@@ -80,7 +80,12 @@ impl Plan {
         let seeds = import.scenario.seed..import.scenario.seed + SEEDS;
         let mut table =
             Scheduler::new(Task::Faults { scenario: Box::new(import.scenario.clone()), seeds: seeds.clone() });
-        let jobs: Vec<Job> = std::iter::from_fn(|| Some(table.hand_out()?.1)).collect();
+        let mut jobs: Vec<Job> = std::iter::from_fn(|| Some(table.hand_out()?.1)).collect();
+        for job in &mut jobs {
+            if let Job::Faults { faults, .. } = job {
+                *faults = faults.iter().map(|fault| import.on_its_host(fault)).collect();
+            }
+        }
         let mut plan = Self { table_jobs: jobs.len(), jobs, ..Self::default() };
         for fault in deployment::DISRUPTIONS.iter().filter(|_| import.workload.is_some()) {
             let jobs = seeds.clone().map(|seed| plan.add_job(fault, &[], &import.scenario, seed)).collect();
@@ -182,6 +187,7 @@ impl Plan {
 fn experiments(import: &Import, has_diffs: bool) -> Vec<Experiment> {
     let mut all = deployment::experiments(import).unwrap_or_else(|| rules::experiments(import, has_diffs));
     for experiment in &mut all {
+        experiment.fault = import.on_its_host(&experiment.fault);
         experiment.assumptions.extend(import.caveats_for(experiment.topic));
     }
     all

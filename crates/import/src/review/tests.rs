@@ -195,6 +195,17 @@ fn workers_give_the_same_review_worst_first_and_no_findings_before_the_end() {
     assert_eq!((review.findings[0].experiment.topic, review.rows.len()), (Topic::LoneBalancer, 6));
 }
 
+#[test]
+fn a_backend_on_the_load_balancers_host_crashes_as_a_process() {
+    use ha_lab_engine::scenario::Target::Node;
+
+    let text = "upstream app { server 127.0.0.1:8001; server other:8002; }";
+    let plan = Plan::new(&import(&[File::new("nginx.conf", text)], &Options::default()).expect("valid"));
+    let Job::Faults { faults, .. } = &plan.jobs[0] else { panic!("the table comes first") };
+    let tried = |on| [Action::ProcessCrash { on }, Action::MachineCrash { on }].map(|crash| faults.contains(&crash));
+    assert_eq!([tried(Node(0)), tried(Node(1))], [[true, false], [false, true]]);
+}
+
 fn experiments(text: &str) -> Vec<Experiment> {
     rules::experiments(&import(&[File::new("file", text)], &Options::default()).expect("the file is valid"), true)
 }

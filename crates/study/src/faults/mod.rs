@@ -289,10 +289,13 @@ pub fn single_failures(scenario: &Scenario) -> Vec<Action> {
     faults
 }
 
-/// Returns the machine that one of the [`single_failures`] hits.
+/// Returns the machine that a crash or a freeze hits.
 fn machine_of(fault: &Action) -> Option<Target> {
     match *fault {
-        Action::MachineCrash { on } | Action::Freeze { on } | Action::ServiceCrash { on } => Some(on),
+        Action::MachineCrash { on }
+        | Action::Freeze { on }
+        | Action::ServiceCrash { on }
+        | Action::ProcessCrash { on } => Some(on),
         _ => None,
     }
 }
