@@ -196,10 +196,15 @@ fn a_review_names_the_reached_app_its_outage_and_its_caveat_and_keeps_line_ends(
 fn a_system_that_cannot_serve_gets_its_line_and_no_recovery() {
     let text = "listen pg\n bind :5000\n option httpchk GET /primary\n server a a:5432 check\n server b b:5432 check\n";
     let haproxy = file("import-wrong-port.cfg", text);
-    let report = prints(&["import", &haproxy, "--review"]);
+    let fails = |flags: &[&str]| {
+        let output = halab(&[&["import", &haproxy], flags].concat());
+        assert_eq!(output.status.code(), Some(1), "{flags:?}");
+        String::from_utf8(output.stdout).unwrap()
+    };
+    let report = fails(&["--review"]);
     assert!(report.contains("import-wrong-port.cfg:4: the HTTP check goes to the database's own port"), "{report}");
     assert!(report.contains("No failures were simulated") && !report.contains("Recovers"), "{report}");
-    let report = json(&["import", &haproxy, "--review", "--json"]);
+    let report: serde_json::Value = serde_json::from_str(&fails(&["--review", "--json"])).expect("JSON");
     assert_eq!((&report["broken"][0]["prevents_recovery"], &report["broken"][0]["line"]), (&true.into(), &4.into()));
     assert_eq!(report["review"]["verdict"], "none");
     assert_eq!(report["review"]["failures"].as_array().map(Vec::len), Some(0));
@@ -231,11 +236,14 @@ fn a_problem_comes_first_and_is_recorded_in_the_scenario() {
     let broken = file("import-10.9.8.7.conf", "sentinel monitor m 10.9.8.7 6379 2 # two\n");
     let output = halab(&["import", &broken]);
     let [yaml, report] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
-    assert!(output.status.success() && report.starts_with("Problem: Redis Sentinel refuses to start"), "{report}");
+    assert_eq!(output.status.code(), Some(1));
+    assert!(report.starts_with("Problem: Redis Sentinel refuses to start"), "{report}");
     assert_eq!(report.matches("refuses to start").count(), 1);
     assert!(yaml.contains("as if they were fixed:\n# - Redis Sentinel refuses to start\ntitle:"), "{yaml}");
     assert!(yaml.starts_with('#') && !yaml.contains("10.9.8.7"), "{yaml}");
-    prints(&["run", &file("import-commented.yaml", &yaml), "--until", "1s"]);
+    let run = halab(&["run", &file("import-commented.yaml", &yaml), "--until", "1s"]);
+    let warnings = String::from_utf8_lossy(&run.stderr);
+    assert!(run.status.success() && warnings.contains("were fixed: Redis Sentinel refuses to start."), "{warnings}");
 }
 
 #[test]

@@ -61,7 +61,7 @@ takes --timings SYSTEM (the defaults of a real system) and --set FIELD=VALUE. Se
 
 Exit status:
   0    success
-  1    a check failed: traces differ, a claim does not hold, or a challenge is not solved
+  1    a check failed: traces differ, a claim does not hold, a challenge is not solved, or an imported system cannot recover
   2    invalid arguments or input
   130  interrupted by Ctrl-C, which ends a long job early and prints its partial results";
 

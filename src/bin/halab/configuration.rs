@@ -8,6 +8,29 @@ use ha_lab_view::results::import::{choices, other_notes, problems, unseen};
 use crate::error::Error;
 use crate::language::{lang, tr};
 
+/// The first line of an imported scenario that lacks its configuration's problems, in English and Chinese. A comment for each follows.
+pub const PROBLEMS_HEADINGS: [&str; 2] = [
+    "# The imported configuration has problems. This scenario runs as if they were fixed:",
+    "# 导入的配置存在以下问题，本场景按问题已修复来运行：",
+];
+
+/// Returns a warning for each problem that the import has listed at the top of a scenario.
+pub fn recorded_problems(yaml: &str) -> Vec<String> {
+    let mut lines = yaml.trim_start_matches('\u{feff}').lines();
+    if !lines.next().is_some_and(|first| PROBLEMS_HEADINGS.contains(&first)) {
+        return Vec::new();
+    }
+    // A file must not be able to send escape sequences to the terminal.
+    let problems = lines.map_while(|line| line.strip_prefix("# - ")).map(|text| text.replace(char::is_control, " "));
+    let warning = |problem: String| {
+        tr!(
+            "This scenario runs as if a problem of the imported configuration were fixed: {problem}.",
+            "本场景按导入的配置中的这个问题已修复来运行：{problem}。"
+        )
+    };
+    problems.map(warning).collect()
+}
+
 /// Imports files, with an error in the user's language.
 pub fn read(files: &[File], options: &Options) -> Result<Import, Error> {
     import(files, options).map_err(|error| refusal(&error))

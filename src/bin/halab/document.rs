@@ -184,6 +184,9 @@ impl Source {
         let text = if is_document { text } else { configuration::as_scenario(text, &name)? };
         if scenario::is_yaml(&text) {
             let (file, first) = origin.unwrap_or((&name, 1));
+            for problem in configuration::recorded_problems(&text) {
+                warn(&format!("{file}:{first}"), &problem);
+            }
             for found in scenario::read_with_warnings(&text).map(|(_, warnings)| warnings).unwrap_or_default() {
                 warn(&format!("{file}:{}", first + found.line - 1), &i18n::warning(lang(), &found.kind));
             }

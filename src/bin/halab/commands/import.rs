@@ -25,6 +25,7 @@ use crate::output::{left, widest, write_json};
 /// Kubernetes, or an app's Deployment, and prints one scenario in YAML. The settings that were used, assumed and not modelled
 /// are listed on standard error. Passwords and addresses are left out. See docs/importing.md.
 #[derive(clap::Args)]
+#[command(after_help = "Exit status: 1 if the configuration has a problem that rules out a recovery.")]
 pub struct Args {
     /// The configuration files of one system, their folder, or - for standard input
     #[arg(value_name = "FILE", required = true, num_args = 1..=MAX_FILES)]
@@ -64,6 +65,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     if !args.json {
         configuration::suggest_app(&imported);
     }
+    let status = ExitCode::from(u8::from(!imported.can_recover()));
     if args.report.review {
         let (review, code) = review::run(&imported);
         if args.json {
@@ -74,7 +76,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
             args.report.print(&imported, &review, out)?;
             print_questions(&imported, &mut crate::terminal::stderr())?;
         }
-        return Ok(code);
+        return Ok(if code == ExitCode::SUCCESS { status } else { code });
     }
     if args.json {
         write_json(out, &to_json(&imported))?;
@@ -82,7 +84,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         print_report(&imported, &mut crate::terminal::stderr())?;
         write!(out, "{}{}", warning(&imported), to_yaml(&imported.scenario))?;
     }
-    Ok(ExitCode::SUCCESS)
+    Ok(status)
 }
 
 fn read(args: &Args) -> Result<Import, Error> {
@@ -156,11 +158,8 @@ fn warning(imported: &Import) -> String {
     let mut lines: Vec<String> =
         fixed.map(|defect| format!("# - {}\n", i18n::defects::title(lang(), defect))).collect();
     lines.dedup();
-    let heading = pick(
-        "# The imported configuration has problems. This scenario runs as if they were fixed:\n",
-        "# 导入的配置存在以下问题，本场景按问题已修复来运行：\n",
-    );
-    if lines.is_empty() { String::new() } else { heading.to_owned() + &lines.concat() }
+    let [en, zh] = configuration::PROBLEMS_HEADINGS;
+    if lines.is_empty() { String::new() } else { format!("{}\n{}", pick(en, zh), lines.concat()) }
 }
 
 fn print_report(imported: &Import, out: &mut impl Write) -> io::Result<()> {
