@@ -124,7 +124,8 @@ const CHINESE: &str = "发现方式=detected+by 发现来源=detected+by 发现�
     日期=date 发现=detected 告警=alert 报警=alert 检测=detected 确认=acknowledged 用户=user 客户=user 投诉=complaints \
     反馈=complaints 报障=complaints 根本=root 原因=cause 根因=root+cause 类别=category 分类=category 类型=type 性质=type \
     级别=level 等级=level 状态=status 服务器=server 服务=service 系统=system 业务=service 组件=component 应用=application \
-    产品=product 主机=host 监控项=monitor 站点=site 设备=device 机器=machine 节点=node 实例=instance 资源=resource 名称=name 故障=outage 中断=outage 停机=outage 宕机=outage \
+    产品=product 主机=host 监控项=monitor 站点=site 设备=device 机器=machine 节点=node 实例=instance 资源=resource \
+    名称=name 故障=outage 中断=outage 停机=outage 宕机=outage \
     事故=incident 事件=event 问题=problem 影响=impact 实际=actual 预计=expected 更新=updated 累计=cumulative 平均=average \
     次数=count 毫秒=ms 秒=seconds 分钟=minutes 分=minutes 小时=hours 天=days";
 

@@ -4,7 +4,7 @@ use ha_lab_engine::scenario::{Action, Scenario};
 use ha_lab_sim::{Micros, SimTime};
 
 use super::watch::{STEP_US, Totals, Watch};
-use super::window::{Window, maintenance_us};
+use super::window::{Window, maintenance_us, retrial_us};
 use super::{Completion, FaultRun, FollowUp, Outcome, healthy};
 use crate::failover::crash_at_us;
 
@@ -44,6 +44,8 @@ struct Trial {
     shortest_us: Micros,
     /// The last step after which a drain or a rollout was in progress.
     busy_steps: usize,
+    /// The time after which a load balancer tries the failed server again, if it does.
+    retrial_us: Option<Micros>,
 }
 
 impl Batch {
@@ -76,8 +78,9 @@ impl Batch {
         let Some(mut trial) = self.current.take() else {
             let Some(fault) = self.faults.pop() else { return Some(std::mem::take(&mut self.measured)) };
             let shortest_us = self.extension_us() + self.window.shortest_us(&self.scenario, &fault);
-            self.current =
-                self.warm.with_fault(&fault).ok().map(|watch| Trial { fault, watch, shortest_us, busy_steps: 0 });
+            let retrial_us = retrial_us(&self.scenario, &fault).filter(|_| self.follow_ups.is_empty());
+            let watch = self.warm.with_fault(&fault).ok();
+            self.current = watch.map(|watch| Trial { fault, watch, shortest_us, busy_steps: 0, retrial_us });
             return None;
         };
         let now_us = trial.watch.steps() as Micros * STEP_US;
@@ -108,7 +111,7 @@ impl Batch {
     }
 
     /// Returns the result of a trial, or `None` if it has to continue.
-    fn result(&self, Trial { fault, watch, shortest_us, busy_steps }: &Trial) -> Option<FaultRun> {
+    fn result(&self, Trial { fault, watch, shortest_us, busy_steps, retrial_us }: &Trial) -> Option<FaultRun> {
         let steps = watch.steps();
         let watched_us = steps as Micros * STEP_US;
         let usual = self.baseline.between(0, steps);
@@ -137,7 +140,13 @@ impl Batch {
         let (maintenance, busy_us) = (maintenance_us(&self.scenario, fault), (*busy_steps as Micros + 1) * STEP_US);
         let (earliest_us, timeout_us) =
             maintenance.map_or((0, self.window.timeout_us), |(one_us, all_us)| (busy_us + one_us, all_us));
-        if (!is_settled || watched_us < earliest_us) && watched_us < self.extension_us() + timeout_us {
+        // If users notice a failed server, they may notice it again whenever the load balancer tries it.
+        let retrial_us = retrial_us.filter(|_| is_up && !is_inconclusive && usual.failed_requests == 0);
+        let failing_us = if retrial_us.is_some() { failing_times_us(watch) } else { Vec::new() };
+        let recurs = retrial_us.is_some_and(|us| has_recurred(&failing_us, us, self.window.quiet_us));
+        let retried_us = failing_us.last().zip(retrial_us).map_or(0, |(last_us, us)| last_us + us + quiet_us);
+        let is_open = (!is_settled || watched_us < earliest_us) && watched_us < self.extension_us() + timeout_us;
+        if !recurs && (is_open || watched_us < retried_us.min(timeout_us + retrial_us.unwrap_or(0))) {
             return None;
         }
         // Probes are never retried and have a key of their own, so they can fail while the users' requests succeed.
@@ -145,6 +154,7 @@ impl Batch {
         let is_down = recent.failing_ppm() >= DOWN_PPM && recent.users_failing_ppm().is_none_or(|ppm| ppm >= DOWN_PPM);
         let outcome = match () {
             () if is_inconclusive => Outcome::Inconclusive,
+            () if recurs => Outcome::Degraded,
             () if is_up && is_affected && is_noticed => Outcome::Recovers,
             () if is_up => Outcome::Unaffected,
             () if is_down => Outcome::Down,
@@ -160,7 +170,7 @@ impl Batch {
             watched_us,
             outcome,
             recovery_us: (outcome == Outcome::Recovers).then(|| self.recovery_us(watch, usual)),
-            failing_ppm: recent.failing_ppm(),
+            failing_ppm: if recurs { watch.between(0, steps) } else { recent }.failing_ppm(),
             downtime_us: blamed.downtime_us,
             failed_requests: blamed.failed_requests,
             failed_or_late_requests: blamed.users_failed,
@@ -202,6 +212,17 @@ impl Batch {
             |ended| ended.us() - self.at_us,
         )
     }
+}
+
+/// Returns the ends of the steps in which users' requests failed.
+fn failing_times_us(watch: &Watch) -> Vec<Micros> {
+    let steps = (1..=watch.steps()).filter(|step| watch.between(step - 1, *step).failed_requests > 0);
+    steps.map(|step| step as Micros * STEP_US).collect()
+}
+
+/// Whether requests have failed after a pause of `retrial_us`, and too late to be those that the fault itself hit.
+fn has_recurred(failing_us: &[Micros], retrial_us: Micros, quiet_us: Micros) -> bool {
+    failing_us.windows(2).any(|pair| pair[1] - pair[0] >= retrial_us && pair[1] - failing_us[0] >= quiet_us)
 }
 
 /// Returns the share of failures up to which a service is as healthy as its baseline.

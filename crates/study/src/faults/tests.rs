@@ -32,6 +32,20 @@ fn crash(scenario: &Scenario, on: Target) -> FaultRun {
 }
 
 #[test]
+fn failures_that_return_whenever_nginx_tries_a_server_again_are_no_recovery() {
+    let outcome = |fail_timeout: &str, attempts: u8| {
+        let yaml = format!(
+            "load_balancers: {{product: nginx, fail_timeout: {fail_timeout}, proxy_read_timeout: 1s, proxy_next_upstream: off}}\n\
+             app: 3\nload: 10/s\nclients: {{attempts: {attempts}}}"
+        );
+        let scenario = ha_lab_engine::scenario::read(&yaml).expect("a valid scenario");
+        try_one(&scenario, Action::Freeze { on: Target::Node(0) }).outcome
+    };
+    assert_eq!([outcome("30s", 1), outcome("5s", 1)], [Outcome::Degraded; 2]);
+    assert!(outcome("30s", 3).ends_up(), "the clients' retries hide the failures");
+}
+
+#[test]
 fn every_machine_zone_and_link_is_listed_except_clients_and_managed_ingress() {
     let zones = json!([[{ "load_balancer": 0 }], [{ "load_balancer": 1 }], [], [{ "site": 0 }]]);
     let with = |ingress: Value| {

@@ -91,6 +91,20 @@ fn rerouting_us(scenario: &Scenario, config: &Config) -> Micros {
     (entry_takeover_us(scenario) + checks_us) as Micros
 }
 
+/// Returns the time after which a load balancer sends a request to a failed server again, if nothing else keeps it out of rotation.
+pub(super) fn retrial_us(scenario: &Scenario, fault: &Action) -> Option<Micros> {
+    let config = scenario.config(scenario.seed);
+    let is_server = match machine_of(fault)? {
+        Target::App(_) => true,
+        Target::Node(_) => config.layout.is_pool(),
+        _ => false,
+    };
+    let stays_down = scenario.kubernetes().is_none() && scenario.machines.supervisor.is_none();
+    let balancers = config.load_balancers().filter(|balancers| is_server && stays_down && balancers.check.is_none())?;
+    let passive_us = balancers.passive_check.map(|check| check.fail_timeout_us);
+    passive_us.or(balancers.ejection.map(|ejection| ejection.base_us)).filter(|us| *us > 0)
+}
+
 /// Returns the longest time for which a circuit breaker or the read-only mode rejects requests after the cause is gone.
 pub(crate) fn longest_pause_us(config: &Config) -> Micros {
     let service = config.service.as_ref();

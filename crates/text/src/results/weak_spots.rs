@@ -87,6 +87,9 @@ pub fn outcome(lang: Lang, run: &FaultRun) -> String {
         Outcome::Unaffected if run.vip_split_brain => words!(lang, "Stays up", "服务不受影响").into(),
         Outcome::Unaffected => words!(lang, "No impact", "没有影响").into(),
         Outcome::Recovers => say!(lang, "Recovers after {after}", "{after}后自动恢复"),
+        Outcome::Degraded if percent == 0 => {
+            words!(lang, "Stays degraded: under 1 % fail", "持续部分失败：不到 1%").into()
+        }
         Outcome::Degraded => say!(lang, "Stays degraded: {percent} % fail", "持续部分失败：{percent}%"),
         Outcome::WritesFail => words!(lang, "All writes keep failing", "写入持续全部失败").into(),
         Outcome::Inconclusive => {

@@ -391,7 +391,7 @@ const KINDS: [Kind; 38] = [
     Kind::Promote,
 ];
 
-const TIMERS: [Timer; 39] = [
+const TIMERS: [Timer; 42] = [
     Timer::ReadOnly,
     Timer::Vrrp(VrrpTimer::Advert),
     Timer::Vrrp(VrrpTimer::MasterDown),

@@ -203,6 +203,7 @@ pub fn fault(lang: Lang, origin: Origin, fault: &Fault<Ha>, names: &Names) -> St
 }
 
 /// Describes a fault in a clause, without saying what injected it.
+#[expect(clippy::too_many_lines, reason = "a flat table with one clause for each fault")]
 pub(crate) fn fault_clause(lang: Lang, fault: &Fault<Ha>, names: &Names) -> String {
     let name = |machine: MachineId| names.name(lang, machine);
     match *fault {
