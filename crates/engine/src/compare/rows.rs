@@ -155,7 +155,9 @@ pub fn rows_of(runs: [&Player; 2]) -> Vec<Row> {
     }
     for (index, run) in runs.iter().enumerate() {
         if run.metrics_recorder().measured_until().is_some() {
-            rows.iter_mut().for_each(|row| row.of[index] = None);
+            for row in &mut rows {
+                row.of[index] = None;
+            }
         }
     }
     rows

@@ -1,8 +1,9 @@
 //! Variants of a challenge: the same task with other numbers, so that students need different answers.
 
+use ha_lab_systems::sort;
 use serde_json::{Map, Value};
 
-use super::{Assertion, Challenge, Step, Student};
+use super::{Assertion, Challenge, Condition, Step, Student};
 use crate::scenario::timings::set;
 use crate::scenario::{Problems, Scenario, Text, parse, to_text, to_value};
 
@@ -22,6 +23,33 @@ impl Variant {
         let document =
             self.set.iter().fold(to_value(original), |document, (path, value)| set(&document, path, value.clone()));
         parse(&to_text(&document))
+    }
+
+    /// Makes the change from one goal of the original challenge to another in the variant's own goal. Values in which the variant
+    /// differs from the original stay.
+    pub fn follow_goal(&mut self, before: &Assertion, after: &Assertion) {
+        let Some(goal) = &mut self.goal else { return };
+        if goal.until == before.until {
+            goal.until = after.until;
+        }
+        let metric = |fact: &Condition| if let Condition::Within(metric, _) = fact { Some(*metric) } else { None };
+        let limits = |facts: &[Condition], fact: &Condition| facts.iter().any(|other| metric(other) == metric(fact));
+        let mut facts = goal.facts.clone();
+        facts.retain(|fact| {
+            let is_changed = before.facts.contains(fact) && !after.facts.contains(fact);
+            let is_dropped = limits(&before.facts, fact) && !limits(&after.facts, fact);
+            !is_changed && !is_dropped
+        });
+        for fact in after.facts.iter().filter(|fact| !before.facts.contains(fact)) {
+            if !limits(&facts, fact) {
+                facts.push(*fact);
+            }
+        }
+        sort::by_key(&mut facts, metric);
+        // A variant without any condition couldn't be read again.
+        if !facts.is_empty() {
+            goal.facts = facts;
+        }
     }
 
     /// Returns the replacements that apply to one of the texts. The others could give away a solution that was removed.

@@ -161,7 +161,9 @@ pub(super) fn apply(step: &mut Step, edit: ChallengeEdit) {
     }
     // The editor doesn't show variants, whose own goals would override the edited one.
     if let Some(challenge) = step.challenge.as_mut().filter(|challenge| challenge.goal != goal_before) {
-        challenge.variants.clear();
+        for variant in &mut challenge.variants {
+            variant.follow_goal(&goal_before, &challenge.goal);
+        }
     }
 }
 

@@ -203,6 +203,22 @@ fn every_setting_on_offer_can_be_changed_and_graded() {
 }
 
 #[test]
+fn variants_follow_an_edited_goal_and_keep_their_own_values() {
+    let lesson = |goal: &str, first: &str, second: &str| {
+        let variants = format!(r#"[{{"set": {{"seed": 5}}}}, {{"goal": {{{first}}}}}, {{"goal": {{{second}}}}}]"#);
+        let challenge = format!(r#"{{"goal": {{{goal}}}, "free": ["router"], "variants": {variants}}}"#);
+        let step = format!(r#"{{"moment": {{"scenario": "crash"}}, "challenge": {challenge}}}"#);
+        Lesson::parse(&format!(r#"{{"lesson": 2, "steps": [{step}]}}"#)).unwrap()
+    };
+    let goal = |until: u8, outages: u8| format!(r#""until": "{until}s", "outages": {{"at_most": {outages}}}"#);
+    let mut draft = Draft::of(lesson(&goal(30, 1), &goal(40, 1), &goal(30, 2)));
+    draft.edit(Edit::Challenge(0, ChallengeEdit::Until(text("35s"))));
+    draft.edit(Edit::Challenge(0, ChallengeEdit::Limit(0, text("3"))));
+    let expected = lesson(&goal(35, 3), &goal(40, 3), &goal(35, 2));
+    assert_eq!(draft.lesson.steps[0].challenge, expected.steps[0].challenge);
+}
+
+#[test]
 fn a_hidden_language_stays_in_the_draft_but_not_in_the_lesson() {
     let mut draft = draft();
     draft.edit(Edit::Type(Field::Text(0), Lang::En, text("Outdated")));
