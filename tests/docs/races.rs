@@ -238,8 +238,8 @@ const RACES: &[Race] = &[
         events: &[(0, "cut A B")],
         seconds: 20,
         prize: Prize::Survival,
-        winners: &["nobody"],
-        source: "Either or nobody, depending on the fencing device. The lab's device takes 5 s and carries out both requests.",
+        winners: &["A", "B", "nobody"],
+        source: "Either: the slower node's fence agent dies with it. Nobody survives if both agents have sent their command.",
         ..CRASH
     },
     Race { source: "Either: the first whose poll finds the Lease expired (`tryAcquireOrRenew`).", ..LEASE },
