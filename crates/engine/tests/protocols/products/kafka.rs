@@ -271,6 +271,8 @@ fn a_stopping_broker_leads_until_the_controller_has_moved_its_partition() {
         let moved = run.first(|note| matches!(note, Note::Decided { .. })).unwrap();
         let stepped_down = run.first(|note| matches!(note, Note::SteppedDown { .. })).unwrap();
         assert!(moved > 11.0 && stepped_down > 11.0, "{moved} {stepped_down}");
+        let has_a = |note: &Note| matches!(note, Note::InSyncSet { set } if set.has(0));
+        assert!(!run.notes.iter().any(|(at, _, note)| *at > moved && has_a(note)), "it rejoined the ISR");
         assert_eq!(run.metrics().writes.lost, 0);
     }
 }

@@ -268,7 +268,7 @@ impl DataNode {
 
     /// Counts a standby toward acknowledgements again once it keeps up.
     fn readmit_standby(&mut self, now: LocalTime, index: usize, out: &mut Outbox<Ha>) {
-        if hooks::updates_in_sync_set(self, now, out) {
+        if hooks::updates_in_sync_set(self, now, out) || !hooks::may_join_in_sync(self, index) {
             return;
         }
         let acknowledged = self.acknowledged();

@@ -33,7 +33,7 @@ use crate::ha::note::StepDown;
 use crate::ha::parts::durable::{Durable, Write};
 use crate::ha::patroni::Agent;
 use crate::ha::products::kafka::broker::Broker;
-use crate::ha::products::kafka::page_cache;
+use crate::ha::products::kafka::{isr, page_cache};
 use crate::ha::system::Ha;
 
 /// A worker of a sharded cluster.
@@ -369,6 +369,7 @@ impl Worker {
                 }
                 self.with_node(number, out, |node, out| {
                     node.apply_shard_record(now, &shard, (handed_over, emptied), out);
+                    isr::update_fenced(node, &registry);
                 });
             }
         }

@@ -8,7 +8,7 @@ use crate::ha::message::{Entry, Pos, RequestId};
 use crate::ha::parts::voter::AfterSync;
 use crate::ha::parts::write_quorum::Confirmations;
 pub(crate) use crate::ha::products::group_replication::join::{wait_for_exchange, wait_for_newcomers};
-pub(crate) use crate::ha::products::kafka::isr::{announced_commit, settled_index};
+pub(crate) use crate::ha::products::kafka::isr::{announced_commit, may_join_in_sync, settled_index};
 use crate::ha::products::patroni::postgresql;
 use crate::ha::products::{group_replication, kafka, mysql, redis};
 use crate::ha::system::Ha;

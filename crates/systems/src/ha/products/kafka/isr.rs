@@ -8,6 +8,7 @@ use ha_lab_sim::{LocalTime, Micros, Outbox};
 use super::runs;
 use crate::ha::config::{Config, Fallback, ReplicationMode};
 use crate::ha::limits::{ABOVE_HIGH_WATERMARK, Limit};
+use crate::ha::manager::registry::Registry;
 use crate::ha::master_standby::{DataNode, Master};
 use crate::ha::message::{Pos, RequestId};
 use crate::ha::note::Note;
@@ -41,6 +42,17 @@ pub(crate) fn until_lag_check_us(replica: &DataNode, now: LocalTime) -> Option<M
 /// (`PartitionChangeBuilder`).
 pub(crate) fn may_hand_over(replica: &DataNode, leader: &Master, to: usize) -> Option<bool> {
     runs(&replica.config).then(|| leader.in_sync.has(to))
+}
+
+/// Notes which brokers have no session in the controller's metadata.
+pub(crate) fn update_fenced(replica: &mut DataNode, metadata: &Registry) {
+    let brokers = indexes(replica.holders).filter(|_| runs(&replica.config));
+    replica.products.kafka.fenced = bits(brokers.filter(|broker| !metadata.is_registered(*broker)));
+}
+
+/// Whether a follower may join the ISR. One that is fenced or is shutting down may not (`Partition.isReplicaIsrEligible`).
+pub(crate) fn may_join_in_sync(replica: &DataNode, follower: usize) -> bool {
+    replica.products.kafka.fenced >> follower & 1 == 0
 }
 
 /// Starts a new leader's high watermark at what it was told as a follower.
@@ -110,7 +122,7 @@ pub(crate) fn check_isr(replica: &mut DataNode, now: LocalTime, out: &mut Outbox
         if master.in_sync.has((*node).into()) {
             is_current || lag_us <= max_lag_us
         } else {
-            peer.keeps_up(heartbeat_us) && lag_us <= heartbeat_us
+            peer.keeps_up(heartbeat_us) && lag_us <= heartbeat_us && may_join_in_sync(replica, (*node).into())
         }
     };
     let members = bits(indexes(replica.holders).filter(is_in_sync)) | 1 << replica.index;

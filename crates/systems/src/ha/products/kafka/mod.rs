@@ -19,6 +19,8 @@ use crate::ha::topic::Topic;
 pub struct Replica {
     /// On the leader: the last index that consumers can read.
     high_watermark: u32,
+    /// The brokers without a session, as a bit set.
+    fenced: u8,
     last_sync: Option<page_cache::LastSync>,
 }
 

@@ -48,7 +48,7 @@ impl Registry {
     }
 
     /// Whether a worker is registered.
-    pub(super) fn is_registered(&self, worker: u8) -> bool {
+    pub(in crate::ha) fn is_registered(&self, worker: u8) -> bool {
         self.worker(worker).is_some()
     }
 
