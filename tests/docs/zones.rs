@@ -5,7 +5,7 @@ use std::fs;
 use ha_lab_engine::scenario::{Action, Run, Scenario, Scheduled, parse, preset};
 use ha_lab_sim::SimTime;
 use ha_lab_study::judge::machines;
-use ha_lab_systems::measure::MetricsRecorder;
+use ha_lab_systems::measure::{MetricsRecorder, ServiceIncident};
 
 use super::course::chapter;
 
@@ -39,7 +39,7 @@ fn measure(scenario: &Scenario, seed: u64) -> [f64; 3] {
     run.run_until(end, &mut recorder);
     let incidents = recorder.service_incidents(end);
     assert!(incidents.iter().all(|incident| incident.ended.is_some()), "{}, seed {seed}", scenario.title.en);
-    let recovery_us = incidents.iter().map(|incident| incident.duration_us(end)).max().unwrap_or(0);
+    let recovery_us = incidents.iter().map(ServiceIncident::length_us).max().unwrap_or(0);
     [latency_us as f64 / 1e3, recovery_us as f64 / 1e6, recorder.lost() as f64]
 }
 

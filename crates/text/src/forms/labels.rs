@@ -209,7 +209,7 @@ labels! {
     // Clients.
     sites: "Client groups", "The number of client groups. A partition can have clients on both sides."; "客户端组数", "客户端分为几组；网络分区时，两侧都可能有客户端。";
     requests of "has_mean_gap": "Requests", "Clients send reads and writes. If this is off, they send only probes."; "请求", "客户端发送读写请求；关闭后只剩探测。";
-    probe of "has_canary": "Probes", "Each client group sends probes, which measure availability by time. Without probes, it is not measured."; "探测", "每组客户端定期发送探测，用来统计按时间计的可用性；关闭后不再统计。";
+    probe of "has_canary": "Probes", "Each client group sends probes, which time an outage when users send few requests. Without probes, only the users' requests count."; "探测", "每组客户端定期发送探测，在用户请求较少时用来测量中断时长；关闭后只按用户请求统计。";
     mean_gap: "Mean request interval", "The mean time between requests from one client group. Requests arrive at random."; "平均请求间隔", "同一组客户端两次请求之间的平均时间，请求随机到达。";
     read_share of "clients_read": "Read ratio", "The percentage of requests that are reads."; "读比例", "请求中读请求的占比。";
     reads_anywhere: "Reads from any node", "Clients read from any node that serves reads, not only from the master."; "任意节点读", "客户端可从任何提供读的节点读取，而不仅是主节点。";
@@ -366,39 +366,26 @@ labels! {
     /// The labels of metrics.
     MetricLabels;
 
-    availability: "Service availability", "The percentage of time in which writes succeeded, measured by probes from every client group."; "服务可用性", "能够完成写入的时间占比，由各组客户端的探测测得。";
-    availability_reads: "Read availability", "The percentage of time in which reads succeeded."; "读可用性", "能够完成读取的时间占比。";
+    availability: "Service availability", "The share of the time in which requests were served. Degraded time counts by the share that failed."; "服务可用性", "请求得到正常处理的时间占比，部分可用的时间按失败比例折算。";
     by_requests: "By requests", "The percentage of completed requests that succeeded, including after retries. A write that timed out counts as unknown, not failed."; "按请求计", "已结束的请求中成功的占比，不论重试几次；超时的写入算未知，不算失败。";
     write_response: "Write latency", "The median and 99th percentile of successful writes, from request to response, including retries."; "写延迟", "成功写入的延迟中位数和 P99，从发出请求算到收到响应，包括重试。";
     read_response: "Read latency", "The median and 99th percentile of successful reads, including retries."; "读延迟", "成功读取的延迟中位数和 P99，包括重试。";
-    by_time: "By time", "1 − downtime / total time. An outage runs from the first of two failed probes to the first of two successful ones."; "按时间计", "1 − 中断时间 / 总时间；从连续两次探测失败的第一次，到连续两次成功的第一次。";
     nines: "Nines", "−log10(1 − availability). Each extra nine cuts the downtime to a tenth."; "几个 9", "−log10（1 − 可用性）：每多一个 9，停机时间就减少到十分之一。";
-    downtime: "Downtime", "The total duration of all outages."; "停机时间", "服务各次中断的时长之和。";
-    partial: "Partial outage", "The time in which some client groups, but fewer than half, were not served."; "部分中断", "部分客户端组（不到一半）无法使用服务的时间。";
+    downtime: "Downtime", "The time in which the service was down, plus degraded time by the share that failed."; "停机时间", "服务不可用的时长，部分可用的时间按失败比例折算。";
     failovers: "Failovers", "The number of unplanned changes of master."; "故障转移", "非计划的主节点切换次数。";
     split_brains: "Split brain", "How many times two nodes could acknowledge conflicting writes at the same time."; "脑裂", "同一时刻有两个节点都能确认相互冲突的写入的次数。";
     lost_writes: "Lost writes", "Writes that were acknowledged to the client but are missing from the surviving log. A write without a response counts as unknown, not lost."; "丢失的写入", "已向客户端确认、却不在最终日志中的写入。没有响应的写入算结果未知，不算丢失。";
     conflicting_writes: "Conflicting writes", "Lost writes that were acknowledged while another node was also master."; "冲突的写入", "丢失的写入中，在双主期间（另一个节点当时也是主节点）确认的那部分。";
-    unknown_writes: "Unknown writes", "Writes that timed out. They may or may not have been applied."; "结果未知的写入", "超时没有响应：可能已生效，也可能没有。";
-    acked_writes: "Acknowledged writes", "Writes that were reported to the client as successful."; "已确认的写入", "已告知客户端写入完成。";
-    failed_writes: "Failed writes", "Writes that were reported to the client as failed."; "失败的写入", "已告知客户端写入失败。";
     stale_reads: "Stale reads", "Reads that missed a write that was acknowledged before they started."; "陈旧读", "没有读到在读请求发出之前就已确认的写入。";
     repeated_writes: "Duplicate writes", "Writes that were applied twice, because the client got no response and retried."; "重复写入", "客户端没有得到响应而重试，使同一写入执行了两次。";
     stale_holders: "Stale owners", "How many times a worker kept acting as a shard's master after the manager had reassigned the shard."; "过期归属", "分片已被管理器收回，工作节点却仍作为主节点运行的次数。";
-    served_reads: "Successful reads", "Reads that got a response in time."; "成功的读", "及时得到响应的读请求。";
-    failed_reads: "Failed reads", "Reads that timed out or returned an error."; "失败的读", "没有响应，或返回错误的读请求。";
     mttf: "MTTF", "Mean time to failure: the average uptime before an outage."; "平均无故障时间（MTTF）", "服务在发生故障之前平均正常运行的时长。";
     mttr: "MTTR", "Mean time to repair: the average downtime of the incidents that have ended."; "MTTR", "平均修复时间：已结束的故障的平均停机时间。";
     mttr_failover: "MTTR (failovers)", "Mean time to repair, counting only outages that ended with a failover. Repairs and planned changes are excluded."; "MTTR（故障转移）", "只统计由故障转移结束的中断的平均时长，不含维修和计划切换。";
     mttr_repair: "MTTR (repairs)", "Mean time to repair, counting only outages that lasted until the fault was repaired."; "MTTR（维修）", "只统计没有节点接管、直到故障修复才结束的中断的平均时长。";
     mttr_rerouting: "MTTR (rerouting)", "Mean time to repair, counting only outages that ended when requests were routed around a failed machine."; "MTTR（流量切换）", "只统计因请求绕开故障机器而结束的中断的平均时长。";
     mttr_planned: "MTTR (planned)", "The average duration of outages caused by planned changes."; "MTTR（计划内）", "计划内切换造成的中断平均持续多久。";
-    mtbf: "MTBF", "Mean time between failures: MTTF + MTTR. Many sources use MTBF to mean MTTF."; "平均故障间隔（MTBF）", "MTTF + MTTR。不少资料所说的 MTBF 其实是 MTTF。";
-    mttd: "MTTD", "Mean time to detect: the average time from a fault until it is suspected."; "平均发现时间（MTTD）", "从故障发生到被检测到的平均时长。";
-    recovery_time: "Longest outage", "The actual recovery time. Compare it with the recovery time objective (RTO)."; "最长中断", "实际达到的恢复时间，与目标（RTO）对照。";
-    data_loss: "Largest data loss", "The most writes lost in one failover. Compare it with the recovery point objective (RPO)."; "最大数据丢失", "单次故障转移丢失的最多写入数，与目标（RPO）对照。";
     budget: "Error budget", "The downtime that the objective still allows."; "错误预算", "目标所允许的剩余停机时间。";
-    burn: "Burn rate", "How fast the error budget is being used, as a multiple of the allowed rate."; "消耗速率", "错误预算的消耗速度是允许速度的多少倍。";
     notice: "Time to impact", "The time from the fault to the first failed request."; "影响出现时间", "从故障发生到第一个请求失败。";
 
     // The phases of an outage, in order.

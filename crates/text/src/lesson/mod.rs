@@ -37,9 +37,9 @@ pub fn figure(lang: Lang, figure: Metric) -> &'static str {
     let f = lang.metric_labels();
     match figure {
         Metric::Outages => lang.cluster_texts().outages_word,
-        Metric::LongestOutage => words!(lang, "Longest outage", "最长中断时间"),
-        Metric::Downtime => f.downtime.name,
-        Metric::Availability => f.availability.name,
+        Metric::LongestOutage => words!(lang, "Longest outage (probes)", "最长中断时间（按探测计）"),
+        Metric::Downtime => words!(lang, "Downtime (probes)", "停机时间（按探测计）"),
+        Metric::Availability => words!(lang, "Availability (probes)", "可用性（按探测计）"),
         Metric::Failovers => f.failovers.name,
         Metric::SplitBrains => f.split_brains.name,
         Metric::LostWrites => f.lost_writes.name,

@@ -122,10 +122,10 @@ fn lesson_errors_and_assertion_results_are_in_both_languages() {
         rendered(Lang::En),
         [
             "Master: nobody / A",
-            "Longest outage: at most 8 s / 0 s",
-            "Service availability: at least 99 % / 100 %",
+            "Longest outage (probes): at most 8 s / 0 s",
+            "Availability (probes): at least 99 % / 100 %",
             "Failovers: at least 1 / 0"
         ]
     );
-    assert_eq!(rendered(Lang::Zh)[..2], ["主节点：无 / A", "最长中断时间：不超过 8 秒 / 0 秒"]);
+    assert_eq!(rendered(Lang::Zh)[..2], ["主节点：无 / A", "最长中断时间（按探测计）：不超过 8 秒 / 0 秒"]);
 }

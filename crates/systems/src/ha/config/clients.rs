@@ -37,7 +37,7 @@ pub struct ClientConfig {
     /// The backoff: how long the caller waits before its first retry. It doubles with each further retry.
     pub backoff_us: Micros,
     /// The interval between probes: synthetic reads and writes that each client group sends to measure when the service
-    /// is up. With `null`, there are no probes, and time-based availability isn't measured.
+    /// is up. With `null`, there are no probes, and only the users' requests measure the availability.
     #[serde(rename = "canary_us")]
     pub probe_us: Option<Micros>,
     /// Whether probes write even if all requests are reads. Their writes then enter the logs, and can decide an election.
