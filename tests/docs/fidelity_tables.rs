@@ -26,10 +26,11 @@ const IMPORTED: &str = "\
 ## Imported configurations
 
 The median outage in ms after each [fault](fidelity.md#method). Each prediction has 100 runs, and those of `haproxy` and `nginx` are \
-given the real load. `keepalived` runs beside an app server, and `keepalived-nginx` beside nginx, which it tracks. `stack` has \
-keepalived, two nginx, three app servers, HAProxy and Patroni, and its primary is killed.";
+given the real load and service time. `keepalived` runs beside an app server, and `keepalived-nginx` beside nginx, which it \
+tracks. `stack` has keepalived, two nginx, three app servers, HAProxy and Patroni, and its primary is killed.";
 
-const FILES_ALONE: &str = "### From the files alone\n\nThe same, with the load that an import assumes.";
+const FILES_ALONE: &str =
+    "### From the files alone\n\nThe same without those options, so that the import supplies the load and the clients.";
 
 /// An entry of `differences.json`.
 #[derive(Deserialize)]

@@ -294,7 +294,7 @@ fn summarize<'a>(report: &'a Report) -> Summary<'a> {
         _ => by_independent_years(tally.years),
     };
     Summary {
-        subject: tr!("plant {}", "系统模型 {}", study.system_model.digest()),
+        subject: tr!("system model {}", "系统模型 {}", study.system_model.digest()),
         seed: study.seed,
         tally,
         estimate,
