@@ -24,8 +24,8 @@ pub struct Host {
     origin: String,
     has_sent_ready: bool,
     failovers: usize,
-    /// The number of outages, and whether the last one is over.
-    outages: (usize, bool),
+    /// The number of incidents, and whether the last one is over.
+    incidents: (u64, bool),
     /// In thousandths of a percent.
     availability: Option<u64>,
     /// The level, and the percentage that succeeds while the service is degraded. `None` until it has been reported.
@@ -41,7 +41,7 @@ impl Host {
             origin,
             has_sent_ready: false,
             failovers: 0,
-            outages: (0, true),
+            incidents: (0, true),
             availability: None,
             status: None,
             height: 0.0,
@@ -99,13 +99,13 @@ impl Host {
             self.post("failover", json!({ "at_s": at_s, "to": to, "name": name, "planned": failover.planned }));
         }
         self.failovers = recorder.failovers().len();
-        let outages = recorder.outages();
-        let last = (outages.len(), outages.last().is_none_or(|last| !last.open()));
-        if let Some(outage) = outages.last().filter(|_| last.0 >= self.outages.0 && last != self.outages) {
-            let lasted_s = outage.outage_us(now) as f64 / 1e6;
-            self.post("outage", json!({ "at_s": seconds(outage.started), "over": last.1, "lasted_s": lasted_s }));
+        let incident = recorder.latest_incident(now);
+        let last = incident.map_or((0, true), |incident| (incident.number, incident.ended.is_some()));
+        if let Some(incident) = incident.filter(|_| last.0 >= self.incidents.0 && last != self.incidents) {
+            let lasted_s = incident.length_us() as f64 / 1e6;
+            self.post("outage", json!({ "at_s": seconds(incident.started), "over": last.1, "lasted_s": lasted_s }));
         }
-        self.outages = last;
+        self.incidents = last;
         let share = recorder.run_availability(now);
         let share =
             share.map(|share| u128::from(share.good) * 100_000 / u128::from(share.all.max(1))).map(|it| it as u64);
