@@ -210,6 +210,7 @@ impl Import {
                     | ScopeNote::Unreadable(..)
                     | ScopeNote::Adopted(_)
                     | ScopeNote::NoConfiguration(_)
+                    | ScopeNote::ProductLeftOut(_)
             ),
             _ => self
                 .parts

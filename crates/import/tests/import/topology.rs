@@ -80,6 +80,7 @@ fn database_nodes_never_become_app_servers() {
         machines(&import) == "a"
             && import.notes.iter().any(|note| matches!(note, Note::Scope(ScopeNote::ProductLeftOut(_))))
     );
+    assert!(import.has_gaps(), "the load balancer may be a single point of failure");
 }
 
 #[test]

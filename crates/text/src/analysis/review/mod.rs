@@ -23,8 +23,8 @@ texts! {
         "文件中没有写明以下各项，评审分别用假定值和极端值做了模拟。";
     has_worse_answer: "With other answers to the questions above, one failure can take the service down.",
         "如果上文待确认的配置与假定不同，单个故障就可能导致服务中断。";
-    has_gaps: "This result is conditional, because some references or values couldn't be resolved. See the notes.",
-        "部分引用或取值无法解析，因此这一结论是有条件的，详见“说明”。";
+    has_gaps: "This result is conditional, because parts of your files were left out or couldn't be resolved. See the notes.",
+        "部分配置没有导入或无法解析，因此这一结论是有条件的，详见“说明”。";
     disruptions: "What a node failure, a drain and a rollout cost", "节点宕机、排空和发布的影响";
     disruptions_method: "Each is the worst of three seeds, with the lab's load and clients. The node is the one with the most pods. \
         Downtime counts degraded time by the share of the requests that failed.",
