@@ -362,6 +362,11 @@ impl Name {
         self.has(CATEGORY)
     }
 
+    /// Whether the column rates the impact of incidents.
+    pub(crate) fn is_impact(&self) -> bool {
+        self.has("impact")
+    }
+
     /// Whether the name says nothing but "time", or nothing at all.
     pub fn is_generic(&self) -> bool {
         self.words.iter().all(|word| is_in(TIME, word) || is_in(FILLER, word))

@@ -143,6 +143,8 @@ pub struct Assumptions {
     pub up_rows: usize,
     /// The number of rows skipped because their duration is zero.
     pub zero_rows: usize,
+    /// The number of rows skipped because their impact is "none".
+    pub harmless_rows: usize,
     /// The number of summary rows skipped, such as "Total".
     pub summary_rows: usize,
     /// The number of incidents whose start or end has no time of day.
@@ -217,6 +219,7 @@ pub fn read(table: &Table, query: &Query) -> Result<List, EvaluationError> {
             .or_else(|| infer_unit(table, &calendar)),
         thousands: duration::thousands_separator(table.rows.iter().map(|row| table.cell(row, Column::Length))),
         planned_flag: planned_flag(table),
+        impacts: impact_columns(table),
         until: query.until,
         has_ends: is_event_log || (has_extents || starts.len() == 1) && !has_unused_end(table),
         last_starts: LiteMap::new(),
@@ -290,6 +293,17 @@ fn up_phrases(table: &Table) -> Vec<String> {
 fn has_unused_end(table: &Table) -> bool {
     let is_end = |header: &String| Name::new(header).rank(Column::End).is_some();
     !table.has(Column::End) && !table.has(Column::EndDate) && table.layout.headers.iter().any(is_end)
+}
+
+/// Returns the columns that rate the impact, unlike "Impact end", in which "None" is a missing time.
+fn impact_columns(table: &Table) -> Vec<usize> {
+    let Layout { headers, columns, .. } = &table.layout;
+    let has_role = |index: &usize| columns.iter().any(|(role, used)| used == index && *role != Column::Planned);
+    (0..headers.len()).filter(|index| Name::new(&headers[*index]).is_impact() && !has_role(index)).collect()
+}
+
+fn is_no_impact(cell: &str) -> bool {
+    ["none", "no impact", "无", "无影响"].iter().any(|word| cell.eq_ignore_ascii_case(word))
 }
 
 /// Whether a row has an end or a duration.
@@ -398,6 +412,8 @@ struct Reader<'a> {
     thousands: Option<char>,
     /// The value that marks maintenance, if the planned column holds yes and no.
     planned_flag: Option<bool>,
+    /// The indexes of the columns that rate the impact.
+    impacts: Vec<usize>,
     until: Option<i64>,
     /// Whether a missing end shows that an incident is going on. It doesn't if none of several has ended, or the ends aren't used.
     has_ends: bool,
@@ -444,6 +460,10 @@ impl Reader<'_> {
             _ if state == Some(State::Unknown) => {
                 self.assumptions.unknown_rows += 1;
                 self.assumptions.unknown_s += self.unknown_s(record, from, event);
+                (from, None)
+            }
+            Event::Alone if self.impacts.iter().any(|index| is_no_impact(row.get(*index))) => {
+                self.assumptions.harmless_rows += 1;
                 (from, None)
             }
             Event::Repeats => (from, None),

@@ -361,3 +361,18 @@ fn a_column_of_machines_is_the_service_and_an_unused_column_is_pointed_out() {
     assert_eq!(list("Rack", ["r1", "r2"]).assumptions.unused_columns, [2, 3]);
     assert_eq!(list("Nodes affected", ["3", "12"]).assumptions.unused_columns, [2, 3]);
 }
+
+#[test]
+fn an_incident_without_impact_is_no_outage() {
+    let list = |name: &str, cell: &str| {
+        found(&format!(
+            "start,end,{name}\n2025-02-03 14:00,2025-02-03 14:30,major\n2025-02-10 00:00,2025-02-11 00:00,{cell}"
+        ))
+    };
+    for (name, cell) in [("impact", "none"), ("Customer impact", "No impact"), ("影响", "无")] {
+        let found = list(name, cell);
+        assert_eq!((found.down_s, found.assumptions.harmless_rows), (1_800, 1), "{name}");
+    }
+    assert_eq!(list("impact", "minor").down_s, 1_800 + 86_400);
+    assert_eq!(list("workaround", "none").down_s, 1_800 + 86_400);
+}

@@ -763,6 +763,16 @@ fn row_assumptions(lang: Lang, found: &Evaluation) -> Vec<Assumption> {
             }),
         ),
         (
+            "harmless_rows",
+            nonzero(assumed.harmless_rows).map(|rows| {
+                say!(
+                    lang,
+                    "Rows without impact, not counted as outages: {rows}.",
+                    "有 {rows} 行标为无影响，不计为中断。"
+                )
+            }),
+        ),
+        (
             "summary_rows",
             nonzero(assumed.summary_rows)
                 .map(|rows| say!(lang, "Summary rows, skipped: {rows}.", "已跳过 {rows} 行汇总数据。")),

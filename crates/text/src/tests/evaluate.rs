@@ -70,11 +70,11 @@ fn every_assumption_about_a_list_is_a_sentence_in_both_languages() {
     let all = &mut found.assumptions;
     (all.clock_unit, all.year_start, all.utc_offset_s) = (Some(Unit::Hours), Some(20_089), Some(-19_800));
     (all.is_converted_to_utc, all.is_event_log, all.unknown_zones) = (true, true, vec!["IST".into()]);
-    (all.up_rows, all.zero_rows, all.summary_rows) = (1, 2, 3);
+    (all.up_rows, all.zero_rows, all.summary_rows, all.harmless_rows) = (1, 2, 3, 7);
     (all.date_only_rows, all.conflicting_rows, all.merged_services) = (4, 5, 6);
     all.unused_columns = vec![0];
     let keys = evaluate::assumptions(Lang::En, &found);
-    assert_eq!(keys.len(), 18);
+    assert_eq!(keys.len(), 19);
     for (index, (key, _)) in keys.iter().enumerate() {
         check_sentence(key, |lang| evaluate::assumptions(lang, &found).swap_remove(index).1);
     }
