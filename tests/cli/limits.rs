@@ -8,6 +8,10 @@ use crate::file;
 /// 4,096 writes have piled up on the connection to the dead node after less than 5 s.
 const PILING_UP: &str =
     "database: 1\nrouter: discovery\nload: 1000/s\nclients: {sites: 1, timeout: 5s, read: 0%}\nevents: [1s: kill A]";
+/// Requests for a dead worker wait for so long that they fill the load balancer's connection to it.
+const DEGRADED_BY_LIMIT: &str = "pool: {nodes: 2, worker: {service_us: 100us}, balancer: {check: off, timeout: 30s}}
+load: 400/s
+clients: {sites: 1, timeout: 30s, attempts: 1}";
 const WARNING: &str = "1 of 1 runs reached the simulator's limit of 4,096 unsent messages";
 
 /// Returns the standard output, whatever the exit status.
@@ -126,4 +130,12 @@ fn a_limit_ends_the_measurement_and_keeps_what_came_before() {
         (&run["objective"]["results"]["availability"], &run["objective"]["results"]["rto"]),
         (&json!("missed"), &unmeasured["rto"])
     );
+}
+
+#[test]
+#[ignore = "slow; ./dev ci runs it"]
+fn a_weak_spot_has_no_verdict_if_a_limit_may_be_what_keeps_it_degraded() {
+    let path = file("degraded-by-limit.yaml", DEGRADED_BY_LIMIT);
+    let text = output(&["faults", &path], &["--seeds", "1"]);
+    assert!(text.contains("No verdict (simulator limit)") && !text.contains("fail (simulator limit)"), "{text}");
 }

@@ -2,6 +2,7 @@
 
 use ha_lab_engine::scenario::{Action, Scenario};
 use ha_lab_sim::{Micros, SimTime};
+use ha_lab_systems::ha::limits::Limit;
 
 use super::watch::{STEP_US, Totals, Watch};
 use super::window::{Window, maintenance_us, retrial_us};
@@ -152,6 +153,9 @@ impl Batch {
         // Probes are never retried and have a key of their own, so they can fail while the users' requests succeed.
         let is_noticed = excess.users_failed > 0 || watch.has_incident_since(self.at_us);
         let is_down = recent.failing_ppm() >= DOWN_PPM && recent.users_failing_ppm().is_none_or(|ppm| ppm >= DOWN_PPM);
+        // A limit of the simulator can fail a share of the requests, but can't keep a service down.
+        let is_cut_off = watch.limit_reached().is_some_and(Limit::ends_measurement) && (recurs || !is_up && !is_down);
+        let is_inconclusive = is_inconclusive || is_cut_off;
         let outcome = match () {
             () if is_inconclusive => Outcome::Inconclusive,
             () if recurs => Outcome::Degraded,

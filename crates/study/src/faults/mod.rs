@@ -61,7 +61,8 @@ pub enum Outcome {
     WritesFail,
     /// All requests keep failing, or at least 95 % of them.
     Down,
-    /// The run says nothing about the fault, because half of the requests, or all writes, fail without it too.
+    /// The run says nothing about the fault, because half of the requests, or all writes, fail without it too, or because a
+    /// limit of the simulator may be what keeps it degraded.
     Inconclusive,
 }
 

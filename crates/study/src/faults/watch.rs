@@ -162,7 +162,7 @@ impl Watch {
 
     /// Returns the first limit of the simulator that the run has reached.
     pub(super) fn limit_reached(&self) -> Option<Limit> {
-        self.recorder.metrics.reached_limits().first().map(|reached| reached.limit)
+        self.recorder.metrics.main_limit()
     }
 
     /// Whether Kubernetes is draining a node or rolling out a version.

@@ -92,6 +92,7 @@ pub fn outcome(lang: Lang, run: &FaultRun) -> String {
         }
         Outcome::Degraded => say!(lang, "Stays degraded: {percent} % fail", "持续部分失败：{percent}%"),
         Outcome::WritesFail => words!(lang, "All writes keep failing", "写入持续全部失败").into(),
+        Outcome::Inconclusive if run.limit_reached.is_some() => words!(lang, "No verdict", "无法判断").into(),
         Outcome::Inconclusive => {
             words!(lang, "No verdict: fails without it too", "无法判断：没有该故障时也不可用").into()
         }

@@ -111,7 +111,7 @@ pub fn summary(lang: Lang, rows: &[Row], scenario: &Scenario, names: &Names) -> 
     let baseline_ppm = rows.iter().flat_map(Row::runs).map(|run| run.baseline_failing_ppm).max().unwrap_or(0);
     let (has_verdict, single_points) = (has_verdict(rows), subjects(true));
     let mut lines = Vec::new();
-    if !has_verdict {
+    if rows.iter().flat_map(Row::runs).any(|run| run.outcome == Outcome::Inconclusive && run.limit_reached.is_none()) {
         lines.push(i18n::no_verdict(lang, baseline_ppm));
     }
     let assumed: Vec<String> = scenario.machines.assumed.iter().map(|on| names.target(lang, *on)).collect();
