@@ -323,9 +323,9 @@ fn a_line_that_does_something_else_than_it_suggests_has_a_warning() {
         (with_event(PATRONI, "stop nginx on etcd1"), "Line 3: M1 doesn't run “nginx”"),
         (with_event(REDIS, "failover to C"), "Line 3: The Sentinels choose the new master, so it may not be C."),
         (with_event(ZOOKEEPER, "switchover"), "Line 3: ZooKeeper can't transfer leadership"),
-        (then("isolate master", "isolate B"), "Line 4: This event replaces the earlier partition"),
-        (then("isolate master", "disconnect master"), "Line 4: This event replaces"),
-        (with_event(PATRONI, "isolate master") + "  - 5s: partition A B | C", "Line 3: This event replaces"),
+        (then("isolate standby", "isolate B"), "Line 4: This event replaces the earlier partition"),
+        (then("isolate standby", "disconnect master"), "Line 4: This event replaces"),
+        (with_event(PATRONI, "isolate A") + "  - 5s: partition A B | standby", "Line 3: This event replaces"),
     ] {
         let found = warnings(&text);
         assert!(matches!(&found[..], [only] if only.starts_with(expected)), "{text}\n{found:?}");

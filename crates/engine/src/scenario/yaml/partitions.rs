@@ -8,7 +8,7 @@ use ha_lab_systems::sort;
 use super::compile::Compiler;
 use super::event::Event;
 use super::warning::WarningKind;
-use crate::scenario::{Action, Scenario, Scheduled, Target, to_value};
+use crate::scenario::{Action, Faults, Scenario, Scheduled, Target, to_value};
 
 /// The verbs that name only the machines to cut off, and leave the others as they are.
 const ISOLATING_VERBS: [&str; 3] = ["isolate", "unplug", "disconnect"];
@@ -56,7 +56,7 @@ impl Compiler {
             return;
         }
         let scenario = self.scenario();
-        let entries = &scenario.faults.scheduled;
+        let entries = &self.with_first_master(&scenario);
         // An invalid entry is missing, and is reported later.
         if self.document["faults"]["scheduled"].as_array().map(Vec::len) != Some(entries.len()) {
             return;
@@ -71,13 +71,14 @@ impl Compiler {
             let action = match (ended, isolation, &entries[index].action) {
                 (Some(ended), ..) => {
                     in_force.retain(|start| *start != ended.index);
-                    self.combined(entries, &in_force).or_else(|| {
+                    self.combined(entries, &in_force, false).or_else(|| {
                         in_force.clear();
                         Some(partition_end(&scenario))
                     })
                 }
                 (_, Some(isolation), _) if !in_force.is_empty() => {
-                    self.add_isolation(isolation, entries, &mut in_force)
+                    let one_ends = written.iter().any(|earlier| earlier.has_end && in_force.contains(&earlier.index));
+                    self.add_isolation(isolation, entries, &mut in_force, !one_ends)
                 }
                 (_, _, Action::Partition { .. }) => {
                     in_force = vec![index];
@@ -95,16 +96,31 @@ impl Compiler {
         }
     }
 
+    /// Returns the schedule, in which a partition that is the first fault names the machine that starts as the master.
+    fn with_first_master(&self, scenario: &Scenario) -> Vec<Scheduled> {
+        let Faults { scheduled, random, recurring, .. } = &scenario.faults;
+        let mut entries = scheduled.clone();
+        let is_known = self.directory.has_known_master && random.is_empty() && recurring.is_empty();
+        let first = entries.iter_mut().min_by_key(|entry| entry.span_us().0).filter(|_| is_known);
+        if let Some(Scheduled { action: Action::Partition { groups }, .. }) = first {
+            let is_master =
+                |on: Target| matches!(on, Target::Master | Target::Leader) && self.directory.daemons.is_data(on);
+            groups.iter_mut().flatten().filter(|on| is_master(**on)).for_each(|on| *on = Target::Node(0));
+        }
+        entries
+    }
+
     /// Returns the partition that adds an isolation to those in force. If there is none, the isolation replaces them.
     fn add_isolation(
         &mut self,
         isolation: &WrittenPartition,
         entries: &[Scheduled],
         in_force: &mut Vec<usize>,
+        may_name_role: bool,
     ) -> Option<Action> {
         let before: Vec<Target> = in_force.iter().flat_map(|start| cut_off_by(&entries[*start]).concat()).collect();
         in_force.push(isolation.index);
-        let combined = self.combined(entries, in_force);
+        let combined = self.combined(entries, in_force, may_name_role);
         if combined.is_none() {
             *in_force = vec![isolation.index];
             let isolated = cut_off_by(&entries[isolation.index]).concat();
@@ -116,13 +132,16 @@ impl Compiler {
     }
 
     /// Returns the partition that cuts off what these entries do. Returns `None` if only a run can tell, or if it has too many groups.
-    fn combined(&self, entries: &[Scheduled], in_force: &[usize]) -> Option<Action> {
+    /// With `may_name_role`, the last entry begins now, and no other will end before it.
+    fn combined(&self, entries: &[Scheduled], in_force: &[usize], may_name_role: bool) -> Option<Action> {
         let Action::Partition { groups: newest } = &entries[*in_force.last()?].action else { return None };
         let mut groups: Vec<Vec<Target>> = Vec::new();
-        for entry in in_force.iter().map(|start| &entries[*start]) {
+        for start in in_force {
+            let entry = &entries[*start];
             let machines = cut_off_by(entry).concat();
             // A role may have moved to another machine in between.
-            if entry.at_us.is_none() || machines.iter().any(|machine| !machine.is_place()) {
+            let is_newest = may_name_role && in_force.last() == Some(start);
+            if entry.at_us.is_none() || !is_newest && machines.iter().any(|machine| !machine.is_place()) {
                 return None;
             }
             for group in &mut groups {

@@ -64,7 +64,7 @@ impl Daemons {
     }
 
     /// Whether a target is a data node, by name or by role.
-    pub(super) fn is_data(&self, target: Target) -> bool {
+    pub(in crate::scenario::yaml) fn is_data(&self, target: Target) -> bool {
         matches!(target, Target::Node(_) | Target::Master | Target::Standby | Target::OldMaster)
             || target == Target::Leader && self.members_hold_data
     }

@@ -38,6 +38,13 @@ fn an_isolation_adds_to_the_partition_and_ends_alone() {
 }
 
 #[test]
+fn an_isolation_of_the_master_adds_to_the_partition() {
+    assert_eq!(blocked("events: [1s: isolate B, 2s: isolate master]", [3]), ["AB AC BC"]);
+    assert_eq!(blocked("events: [1s: isolate master, 20s: isolate master]", [19, 21]), ["AB AC", "AB AC BC"]);
+    assert_eq!(blocked("events: [1s: isolate master, 20s: isolate B for 5s]", [21, 26]), ["AB AC BC", "AB AC"]);
+}
+
+#[test]
 fn the_end_of_a_replaced_partition_leaves_the_new_one() {
     assert_eq!(blocked("events: [1s: isolate A for 3s, 2s: partition A | B]", [3, 5]), ["AB BC", "AB BC"]);
     assert_eq!(blocked("events: [1s: isolate A, 4s: heal, 2s: partition A | B]", [3, 5]), ["AB BC", ""]);
