@@ -162,7 +162,9 @@ pub fn mark(kind: Kind) -> Mark {
         Kind::Copy | Kind::Mounted | Kind::GroupLog => new_mark(Shape::Square, Tint::Replication, 8.0),
         Kind::AppendReply => new_mark(Shape::Frame, Tint::Replication, 4.5),
         Kind::AppendRefused => new_mark(Shape::Frame, Tint::Down, 4.5),
-        Kind::Follow | Kind::Mount | Kind::ReplicationStart => new_mark(Shape::Frame, Tint::Replication, 6.0),
+        Kind::Follow | Kind::Mount | Kind::ReplicationStart | Kind::GroupJoin => {
+            new_mark(Shape::Frame, Tint::Replication, 6.0)
+        }
         Kind::Canvass => new_mark(Shape::Diamond, Tint::Vote, 7.0),
         Kind::VoteGranted | Kind::SetInSync | Kind::InSyncRecorded => new_mark(Shape::Lozenge, Tint::Vote, 6.5),
         Kind::VoteRefused => new_mark(Shape::Lozenge, Tint::Down, 6.5),

@@ -94,3 +94,16 @@ fn a_member_that_joins_across_a_cut_link_blocks_writes() {
     assert!(!group(5, &format!("{events}, 55s: heal")).is_down());
     assert!(!group(5, &format!("{events}, 55s: kill A")).is_down());
 }
+
+/// MySQL 9.6 took 21.2 to 22.1 s in five runs, and 24.2 to 25.4 s in four.
+#[test]
+fn a_primary_that_restarts_at_once_sometimes_delays_the_election() {
+    let longest_s = |events| {
+        let setup = database("mgr, nodes: 4", events);
+        let lengths = (1..=12).map(|seed| setup.run(60, seed).outages()[0]);
+        lengths.fold((f64::MAX, 0.0_f64), |(least, most), it| (least.min(it), most.max(it)))
+    };
+    let (least, most) = longest_s("10s: kill process on A, 11s: restart A");
+    assert!(least < 22.5 && (24.0..26.0).contains(&most), "{least} to {most} s");
+    assert!(longest_s("10s: kill process on A").1 < 23.5);
+}

@@ -132,6 +132,7 @@ pub enum Kind {
     ReplicationStart,
     Alive,
     GroupLog,
+    GroupJoin,
 }
 
 impl StableHash for Brief {
@@ -222,6 +223,7 @@ impl MessageBrief<Brief> for Message {
             Self::Group(message) => match &**message {
                 group_replication::Message::Alive(_) => summary(Kind::Alive, 0, 0, 0),
                 group_replication::Message::Left => summary(Kind::Stopping, 0, 0, 0),
+                group_replication::Message::Join => summary(Kind::GroupJoin, 0, 0, 0),
                 group_replication::Message::Log(log) => summary(Kind::GroupLog, log.last().epoch, log.last().index, 0),
             },
             Self::Cooldown { left_us } => summary(Kind::Cooldown, 0, (left_us / 1_000) as u32, 0),

@@ -52,6 +52,7 @@ pub fn kind(lang: Lang, kind: Kind) -> &'static str {
         Kind::Endpoints => words!(lang, "endpoints", "端点列表"),
         Kind::Script => words!(lang, "program's message", "程序的消息"),
         Kind::Alive => words!(lang, "keep-alive between members", "成员间保活消息"),
+        Kind::GroupJoin => words!(lang, "request to join the group", "入组请求"),
         Kind::GroupLog => words!(lang, "missing transactions", "缺失的事务"),
         Kind::ReplicationStart => words!(lang, "start of replication", "开始复制"),
         Kind::Exited => words!(lang, "container exited", "容器已退出"),
@@ -90,7 +91,7 @@ pub fn message(lang: Lang, brief: &Brief, names: &Names) -> String {
             }
         }
         Kind::Script => ha_lab_systems::ha::script::label_of(brief),
-        Kind::ReplicationStart | Kind::Alive | Kind::GroupLog => return name.into(),
+        Kind::ReplicationStart | Kind::Alive | Kind::GroupLog | Kind::GroupJoin => return name.into(),
         Kind::Check if detail == Detail::Deep => words!(lang, "deep", "深度").into(),
         Kind::Check => words!(lang, "shallow", "浅层").into(),
         Kind::CheckReply if detail == Detail::Healthy => say!(lang, "healthy, epoch {epoch}", "正常，任期 {epoch}"),

@@ -224,7 +224,8 @@ impl DataNode {
         out.note(Note::Fenced { epoch, by });
         out.cancel_timer(Timer::Fence);
         out.cancel_timer(Timer::Canvass);
-        let (start_up_us, recovery_us) = (self.config.nodes.standby.start_up_us, self.config.nodes.recovery_us);
+        let start_up_us = self.config.nodes.standby.start_up_us + hooks::delay_promotion_us(self, now);
+        let recovery_us = self.config.nodes.recovery_us;
         // A local log is replayed as soon as the service has started. A log on shared storage must be read first.
         let (stage, pause) = match self.storage() {
             Some(_) => (Stage::Starting, start_up_us),

@@ -6,7 +6,7 @@
 use ha_lab_sim::{CloseReason, Domain, LocalTime, MachineId, Micros, Outbox, Rng};
 
 use super::view::{self, TICK_US};
-use super::{Timer, members};
+use super::{Peer, Timer, members};
 use crate::ha::master_standby::DataNode;
 use crate::ha::message::Timer as NodeTimer;
 use crate::ha::system::Ha;
@@ -41,12 +41,30 @@ pub(super) fn on_closed(server: &mut DataNode, now: LocalTime, peer: usize, reas
 /// Begins the exchange with a node that the primary admits. After a quick reboot, XCom still has its old connection in about
 /// half of the recorded runs.
 pub(super) fn begin_exchange(server: &mut DataNode, now: LocalTime, node: u8, out: &mut Outbox<Ha>) {
-    let mut rng = Rng::keyed(server.config.seed, Domain::Tick, server.me.number().into(), now.us());
+    let mut rng = rng(server, now);
     let peer = server.products.group.peer(node.into());
     let is_broken = !std::mem::take(&mut peer.has_closed) && peer.said.is_quick_restart && rng.below(2) == 0;
     let (least_us, most_us) = if is_broken { (RECONNECTION_US, RECONNECTION_US + TICK_US) } else { (0, EXCHANGE_US) };
     server.products.group.is_exchanging = true;
     out.set_timer(NodeTimer::Group(Timer::Exchange), least_us, most_us);
+}
+
+/// Returns how long a new primary waits for the old one, which has restarted and keeps asking to join. It asks for about a
+/// third of the time, and sleeps in between. If it is admitted right after its expulsion, both changes make one view, and the
+/// election waits for the state exchange.
+pub(crate) fn delay_promotion_us(server: &mut DataNode, now: LocalTime) -> Micros {
+    let mut rng = rng(server, now);
+    let peers = &mut server.products.group.peers;
+    let is_asking = |peer: &Peer| peer.asked_at.is_some_and(|at| now.since(at) < 2 * TICK_US);
+    let old_primary =
+        indexes(server.shutdown.absent).map(usize::from).find(|node| peers.get(*node).is_some_and(is_asking));
+    let Some(node) = old_primary.filter(|_| rng.below(3) == 0) else { return 0 };
+    peers[node].has_closed = true;
+    RECONNECTION_US + rng.below(TICK_US)
+}
+
+fn rng(server: &DataNode, now: LocalTime) -> Rng {
+    Rng::keyed(server.config.seed, Domain::Tick, server.me.number().into(), now.us())
 }
 
 pub(super) fn end_exchange(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {

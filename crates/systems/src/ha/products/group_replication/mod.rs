@@ -53,8 +53,10 @@ struct Peer {
     said: Alive,
     /// Since when the view has lacked it.
     suspected_at: Option<LocalTime>,
-    /// Whether it closed its connections when it last failed.
+    /// Whether its connections from before its last failure are closed.
     has_closed: bool,
+    /// When it last asked to join after a quick restart.
+    asked_at: Option<LocalTime>,
 }
 
 impl Member {
@@ -125,6 +127,7 @@ fn takes_message(
                     server.products.group.left = 1 << sender;
                 }
                 Message::Left => {}
+                Message::Join => server.products.group.peer(sender).asked_at = Some(now),
                 Message::Log(log) => election::learn(server, log, out),
             }
             true

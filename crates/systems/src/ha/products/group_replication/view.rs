@@ -88,6 +88,10 @@ pub(super) fn tick(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) 
     if server.election.hold != Some(Hold::OutsideGroup) {
         publish(server, now, out);
         announce(server, now, out);
+    } else if server.products.group.is_quick_restart {
+        for node in server.other_holders() {
+            send(node, Message::Join, out);
+        }
     }
 }
 

@@ -15,6 +15,8 @@ pub enum Message {
     Alive(Alive),
     /// The sender has expelled itself.
     Left,
+    /// The sender has restarted, and asks to join before its previous incarnation has been expelled.
+    Join,
     /// The sender's log, for a member that is to become the primary.
     Log(Rc<Log>),
 }

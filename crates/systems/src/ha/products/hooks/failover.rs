@@ -64,6 +64,11 @@ pub fn elected(node: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
     mysql::monitor::start_cooldown(node, now, out);
 }
 
+/// Called when a promotion begins. Returns how much longer than usual it takes.
+pub(crate) fn delay_promotion_us(node: &mut DataNode, now: LocalTime) -> Micros {
+    group_replication::join::delay_promotion_us(node, now)
+}
+
 /// Called when a manager has made the node the owner. Returns whether it needs no promotion.
 pub(crate) fn resumes_as_master(node: &mut DataNode) -> bool {
     postgresql::resumes_as_primary(node)
