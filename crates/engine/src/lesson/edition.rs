@@ -9,6 +9,8 @@ pub enum Edition {
     /// Everything.
     Teacher,
     /// Everything but the notes.
+    WithSolutions,
+    /// Neither the notes nor the solutions of challenges.
     Students,
     /// Neither the notes, nor the correct answers, explanations, solutions and claims. Hints stay.
     WithoutAnswers,
@@ -22,6 +24,11 @@ impl Lesson {
         if edition != Edition::Teacher {
             lesson.notes = Text::default();
             lesson.steps.iter_mut().for_each(|step| step.notes = Text::default());
+        }
+        if matches!(edition, Edition::Students | Edition::WithoutAnswers) {
+            for challenge in lesson.steps.iter_mut().flat_map(|step| &mut step.challenge) {
+                challenge.solution = Text::default();
+            }
         }
         if edition == Edition::WithoutAnswers {
             lesson.steps.iter_mut().for_each(remove_answers);
@@ -67,9 +74,6 @@ fn remove_answers(step: &mut Step) {
     if let Some(task) = &mut step.task {
         (task.solution, task.why) = (Vec::new(), Text::default());
     }
-    if let Some(challenge) = &mut step.challenge {
-        challenge.solution = Text::default();
-    }
 }
 
 #[cfg(test)]
@@ -88,7 +92,8 @@ mod tests {
         let lesson = Lesson::parse(LESSON).unwrap();
         for (edition, expected) in [
             (Edition::Teacher, [2, 4, 1, 1, 1]),
-            (Edition::Students, [0, 4, 1, 1, 1]),
+            (Edition::WithSolutions, [0, 4, 1, 1, 1]),
+            (Edition::Students, [0, 3, 1, 1, 1]),
             (Edition::WithoutAnswers, [0, 0, 0, 0, 1]),
         ] {
             let sent = Lesson::from_link(&lesson.edition(edition).to_link()).unwrap();

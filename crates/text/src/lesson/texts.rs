@@ -144,7 +144,9 @@ texts! {
     send_title: "Send this lesson", "发送课程";
     send_explain: "Whoever opens the link or the file gets the lesson. Nothing is uploaded.", "对方打开链接或文件即可学习，课程不会上传到任何服务器。";
     for_students: "For students", "学生版";
-    for_students_explain: "No notes. Students see the explanation after they answer.", "不含讲师备注。学生作答后可以看到答案和解释。";
+    for_students_explain: "No notes or solutions of challenges. Students see a question's explanation after they answer.", "不含讲师备注和挑战解答。学生作答后可以看到问题的答案和解释。";
+    with_solutions: "For students, with solutions", "学生版（含挑战解答）";
+    with_solutions_explain: "No notes. A solution is shown once its challenge is solved, but students can extract it sooner.", "不含讲师备注。挑战通过后显示解答，但学生也能提前从链接中提取。";
     without_answers: "For students, without answers", "学生版（不含答案）";
     without_answers_explain: "No notes, correct answers, explanations or solutions. The run still shows the outcome of a prediction.", "不含讲师备注、正确答案、解释和挑战解答。预测题的结果仍会在运行中显示。";
     complete: "Complete", "完整版";

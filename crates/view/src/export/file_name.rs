@@ -27,6 +27,7 @@ pub fn of_lesson(lesson: &Lesson, edition: Edition) -> String {
     let suffix = match edition {
         Edition::Teacher => "",
         Edition::WithoutAnswers => "-no-answers",
+        Edition::WithSolutions => "-solutions",
         Edition::Students => "-students",
     };
     format!("{}{suffix}.json", if name.is_empty() { "lesson" } else { &name })

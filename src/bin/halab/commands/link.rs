@@ -19,7 +19,7 @@ use crate::{progress, values};
 /// Print a link to a point in a run, or to a lesson
 ///
 /// The link is the fragment that the page's URL ends in when it shows that point. Given a lesson (a JSON or Markdown file, or its link),
-/// prints the link to the students' version, which has no notes.
+/// prints the link to the students' version, which has neither the notes nor the solutions of challenges.
 #[derive(clap::Args)]
 pub struct Args {
     #[arg(help = SCENARIO_HELP)]
@@ -33,10 +33,13 @@ pub struct Args {
     /// Print a full URL of the lab at this address, such as `http://127.0.0.1:8080/`
     #[arg(long, value_name = "ADDRESS")]
     page: Option<String>,
-    /// For a lesson: also remove the correct answers, explanations and solutions
-    #[arg(long, conflicts_with = "with_notes")]
+    /// For a lesson: also remove the correct answers and explanations
+    #[arg(long, conflicts_with_all = ["with_solutions", "with_notes"])]
     no_answers: bool,
-    /// For a lesson: keep the lecturer's notes
+    /// For a lesson: keep the solutions of challenges
+    #[arg(long)]
+    with_solutions: bool,
+    /// For a lesson: keep the lecturer's notes and the solutions
     #[arg(long)]
     with_notes: bool,
     /// For a lesson: print the students' version as JSON instead of a link
@@ -54,8 +57,10 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     {
         return print_lesson(&lesson, page, args, out);
     }
-    if args.no_answers || args.with_notes || args.json {
-        return Err(Error::Usage("Only a lesson takes --no-answers, --with-notes and --json.".to_owned()));
+    if args.no_answers || args.with_solutions || args.with_notes || args.json {
+        return Err(Error::Usage(
+            "Only a lesson takes --no-answers, --with-solutions, --with-notes and --json.".to_owned(),
+        ));
     }
     let mut playback = session(&source, &args.overrides)?;
     playback.session.seed = args.seed.unwrap_or(playback.session.seed);
@@ -74,10 +79,11 @@ fn print_lesson(lesson: &Lesson, page: &str, args: &Args, out: &mut impl Write) 
             "A lesson sets its own times and seeds, so it takes neither --at nor --seed.".to_owned(),
         ));
     }
-    let lesson = lesson.edition(match (args.with_notes, args.no_answers) {
-        (true, _) => Edition::Teacher,
-        (false, true) => Edition::WithoutAnswers,
-        (false, false) => Edition::Students,
+    let lesson = lesson.edition(match args {
+        Args { with_notes: true, .. } => Edition::Teacher,
+        Args { with_solutions: true, .. } => Edition::WithSolutions,
+        Args { no_answers: true, .. } => Edition::WithoutAnswers,
+        _ => Edition::Students,
     });
     if args.json {
         write!(out, "{}", lesson.to_json())?;

@@ -266,3 +266,17 @@ fn a_click_on_the_picture_leaves_a_machine_out_and_a_reader_can_bring_it_back() 
     page.click("whole-system");
     assert_eq!(page.lab().plan().places.len(), machines);
 }
+
+#[test]
+fn the_students_link_has_a_solution_only_if_the_teacher_asks() {
+    let challenge = json!({ "goal": { "lost_writes": 0 }, "free": ["router"], "solution": { "en": "SECRET" } });
+    Storage::Local.set("teaching", "1");
+    let mut page = open(&lesson(&json!([{ "moment": { "scenario": "crash" }, "challenge": challenge }])));
+    page.click("lesson-edit");
+    page.click("maker-send");
+    let is_sent =
+        |page: &Headless| Lesson::from_link(page.get("lesson-link").value()).unwrap().to_json().contains("SECRET");
+    assert!(!is_sent(&page) && page.has("send-solutions"));
+    page.send(lessons::Msg::Editor(Msg::ChooseEdition(ha_lab_engine::lesson::Edition::WithSolutions)));
+    assert!(is_sent(&page));
+}

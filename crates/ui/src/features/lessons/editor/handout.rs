@@ -92,7 +92,8 @@ impl Handout {
 
 /// Returns the links of an edition. Those on the students' handout don't give the answers away either.
 fn links(playback: &Playback, edition: Edition) -> HandoutLinks {
-    let sent = if edition == Edition::Students { lesson::Edition::WithoutAnswers } else { lesson::Edition::Students };
+    let sent =
+        if edition == Edition::Students { lesson::Edition::WithoutAnswers } else { lesson::Edition::WithSolutions };
     HandoutLinks::new(playback, sent)
 }
 

@@ -1,6 +1,7 @@
 //! The dialog for sending a lesson: the choice of an edition, its link with a QR code, and its file.
 
 use ha_lab_engine::lesson::{Edition, Lesson};
+use ha_lab_engine::scenario::Text;
 use ha_lab_text::lesson::link;
 use ha_lab_view::export::file_name;
 use ha_lab_view::lesson::{MAX_CHAT_LINK, lesson_address};
@@ -41,6 +42,10 @@ impl Sending {
         self.name.is_none().then_some(&self.lesson)
     }
 
+    fn has_solutions(&self) -> bool {
+        self.lesson.steps.iter().flat_map(|step| &step.challenge).any(|challenge| challenge.solution != Text::default())
+    }
+
     pub fn choose(&mut self, edition: Edition) {
         (self.edition, self.address) = (edition, lesson_address(&self.lesson, self.name.as_deref(), edition));
     }
@@ -74,6 +79,9 @@ pub fn view(sending: &Sending, solvability: &Solvability, lab: &Lab, link: &Link
                 <div class="l-editions" role="radiogroup" aria-label={w.send_title}>
                     { choice("send-students", Edition::Students, w.for_students, w.for_students_explain) }
                     { choice("send-no-answers", Edition::WithoutAnswers, w.without_answers, w.without_answers_explain) }
+                    if sending.has_solutions() {
+                        { choice("send-solutions", Edition::WithSolutions, w.with_solutions, w.with_solutions_explain) }
+                    }
                     { choice("send-complete", Edition::Teacher, w.complete, w.complete_explain) }
                 </div>
                 <div class="link">
