@@ -134,7 +134,7 @@ pub fn candidates(lang: Lang, step: &Step) -> Vec<String> {
 pub fn right_choice(outcome: Option<&ForecastOutcome>, step: &Step) -> Option<usize> {
     match outcome? {
         ForecastOutcome::Master(Master::Node(index)) => Some(usize::from(*index)).filter(|index| *index < step.nodes()),
-        ForecastOutcome::Master(Master::Nobody) => step.answers().checked_sub(1),
+        ForecastOutcome::Master(Master::Nobody) => Some(step.nodes()).filter(|index| *index < step.answers()),
         ForecastOutcome::Availability(_) => None,
     }
 }
@@ -277,4 +277,21 @@ pub fn stage_overlay(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html 
         }
     };
     html! { <>{ for data.iter().enumerate().map(button) }</> }
+}
+
+#[cfg(test)]
+mod tests {
+    use ha_lab_engine::lesson::Lesson;
+
+    use super::*;
+
+    #[test]
+    fn no_node_is_right_if_nobody_is_master() {
+        for (kind, expected) in [("master", None), ("master_or_nobody", Some(3))] {
+            let question = serde_json::json!({ "ask": { "en": "Who?" }, "forecast": kind, "until": "11s" });
+            let steps = serde_json::json!([{ "moment": { "scenario": "crash" }, "question": question }]);
+            let lesson = Lesson::parse(&serde_json::json!({ "lesson": 4, "steps": steps }).to_string()).unwrap();
+            assert_eq!(right_choice(Some(&ForecastOutcome::Master(Master::Nobody)), &lesson.steps[0]), expected);
+        }
+    }
 }
