@@ -236,7 +236,7 @@ impl Draft {
             return false;
         }
         let index = self.open.map_or(self.lesson.steps.len(), |open| (open + 1).min(self.lesson.steps.len()));
-        self.keeping_default_end(index, |draft| draft.lesson.steps.insert(index, step));
+        self.lesson.steps.insert(index, step);
         self.lesson.align_text_steps();
         (self.open, self.typed_model) = (Some(index), None);
         true
@@ -383,9 +383,7 @@ impl Draft {
                 }
             }
             Edit::Declare(step_index, declaration) => self.declare(step_index, declaration),
-            Edit::At(step_index, typed) => {
-                self.keeping_default_end(step_index, |draft| draft.set_time(step_index, &typed));
-            }
+            Edit::At(step_index, typed) => self.set_time(step_index, &typed),
             Edit::Challenge(step_index, edit) if step_index < steps => {
                 challenge::apply(&mut self.lesson.steps[step_index], edit);
             }

@@ -22,23 +22,6 @@ impl Draft {
         self.step_ahead(index).map_or(now.after(DEFAULT_SPAN_US), |next| next.snapshot.session.now)
     }
 
-    /// Makes a change to the step with this index. If the prediction before it has its default end, it follows.
-    pub(super) fn keeping_default_end(&mut self, index: usize, change: impl FnOnce(&mut Self)) {
-        let before = self.lesson.steps.iter().take(index).rposition(|step| !step.is_text_only);
-        let has_default = |before: &usize| {
-            self.lesson.steps[*before].forecast().is_some_and(|it| it.until == self.default_prediction_end(*before))
-        };
-        let following = before.filter(has_default);
-        change(self);
-        if let Some(before) = following {
-            let until = self.default_prediction_end(before);
-            self.question(before)
-                .and_then(|question| question.forecast.as_mut())
-                .into_iter()
-                .for_each(|it| it.until = until);
-        }
-    }
-
     /// Whether a step's answer comes after the next step, so that the run has to jump back.
     pub fn overshoots(&self, index: usize) -> bool {
         let answered_at =

@@ -306,7 +306,7 @@ fn settings_have_distinct_names_in_the_words_of_the_page() {
 }
 
 #[test]
-fn a_predictions_default_end_follows_the_next_step_and_a_typed_one_stays() {
+fn a_predictions_end_stays_when_the_next_step_is_added_or_moved() {
     let end_s = |draft: &Draft| draft.lesson.steps[0].forecast().unwrap().until.us() / 1_000_000;
     let mut draft = draft();
     let next = draft.lesson.steps.pop().unwrap();
@@ -314,9 +314,9 @@ fn a_predictions_default_end_follows_the_next_step_and_a_typed_one_stays() {
     draft.edit(Edit::Foresee(0, Some(ForecastKind::Master)));
     assert_eq!(end_s(&draft), 33);
     draft.insert(next);
-    assert_eq!(end_s(&draft), 9);
-    draft.edit(Edit::At(1, text("20")));
-    assert_eq!((end_s(&draft), draft.overshoots(0)), (20, false));
+    assert_eq!((end_s(&draft), draft.overshoots(0)), (33, true));
+    draft.edit(Edit::At(1, text("40")));
+    assert_eq!((end_s(&draft), draft.overshoots(0)), (33, false));
     draft.edit(Edit::After(0, text("12")));
     draft.edit(Edit::At(1, text("10")));
     assert_eq!((end_s(&draft), draft.overshoots(0)), (15, true));
