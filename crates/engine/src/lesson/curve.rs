@@ -12,7 +12,7 @@ use super::limits;
 
 /// Full availability, in thousandths.
 pub const FULL_PERMILLE: u16 = 1_000;
-/// Values below this count as an outage rather than imprecise drawing.
+/// Values below this count as an outage.
 const OUTAGE_BELOW_PERMILLE: u16 = 950;
 /// The tolerance for comparing two heights.
 const TOLERANCE_PERMILLE: u16 = 150;
@@ -108,7 +108,11 @@ impl Curve {
 
     /// Returns a summary of the outages, or `None` if there are none.
     pub fn dip(&self) -> Option<OutageSummary> {
-        let mut low = self.stretches().filter(|(from, until, height)| from < until && *height < OUTAGE_BELOW_PERMILLE);
+        self.dip_below(OUTAGE_BELOW_PERMILLE)
+    }
+
+    fn dip_below(&self, permille: u16) -> Option<OutageSummary> {
+        let mut low = self.stretches().filter(|(from, until, height)| from < until && *height < permille);
         let (from, until, least) = low.next()?;
         let after_us = from.saturating_sub(self.from_us);
         let first = OutageSummary { after_us, us: until - from, least, is_open: until == self.until_us };
@@ -122,7 +126,10 @@ impl Curve {
 
     /// Returns up to two differences from a curve drawn at resolution `resolution_us`, most important first.
     pub fn differs_from(&self, drawn: &Self, resolution_us: Micros) -> Vec<Difference> {
-        let (drawn, actual) = match (drawn.dip(), self.dip()) {
+        // A line near the top means full availability, unless the real outage is that shallow too.
+        let near_top = FULL_PERMILLE - TOLERANCE_PERMILLE;
+        let is_shallow = self.dip().is_some_and(|actual| actual.least >= near_top);
+        let (drawn, actual) = match (if is_shallow { drawn.dip() } else { drawn.dip_below(near_top) }, self.dip()) {
             (None, None) => return vec![Difference::AllWell],
             (None, Some(actual)) => return vec![Difference::Unexpected(actual)],
             (Some(drawn), None) => return vec![Difference::Spared(drawn.us)],
@@ -226,5 +233,16 @@ mod tests {
             "the real outage ended, but the drawn one is ongoing"
         );
         assert!(ongoing.dip().unwrap().is_open);
+    }
+
+    #[test]
+    fn a_line_near_the_top_is_an_outage_only_if_the_real_one_is_as_shallow() {
+        let (deep, shallow) =
+            (curve(&[(9, 1_000), (10, 0), (29, 1_000)]), curve(&[(9, 1_000), (10, 875), (20, 1_000)]));
+        let drawn = curve(&[(9, 920), (10, 80), (26, 920)]);
+        assert_eq!(deep.differs_from(&drawn, SECOND), [Difference::Length(16 * SECOND, deep.dip().unwrap())]);
+        assert_eq!(curve(&[(9, 1_000)]).differs_from(&curve(&[(9, 900)]), SECOND), [Difference::AllWell]);
+        let drawn = curve(&[(9, 1_000), (10, 900), (20, 1_000)]);
+        assert_eq!(shallow.differs_from(&drawn, SECOND), [Difference::AsLong(shallow.dip().unwrap())]);
     }
 }
