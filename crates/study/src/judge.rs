@@ -181,7 +181,8 @@ pub fn graded_scenario(step: &Step, solution: &Scenario) -> Result<Scenario, Inv
     let (mut document, mut edited) = (to_value(&step.snapshot.session.scenario), to_value(solution));
     // A free option may be switched off, such as a circuit breaker.
     add_omitted_options(&mut edited);
-    for path in &challenge.free {
+    let unknown = step.unknown_settings();
+    for path in challenge.free.iter().filter(|path| !unknown.contains(&path.as_str())) {
         let value = edited.pointer(&format!("/{}", path.replace('.', "/")));
         let value = value.ok_or_else(|| InvalidSolution::Other { field: path.clone() })?;
         document = set(&document, path, value.clone());

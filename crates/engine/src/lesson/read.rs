@@ -20,7 +20,7 @@ use super::{
 use crate::player::Session;
 use crate::scenario::{
     self, Actual, Advice, Expected, MAX_PROBLEMS, MAX_SAFE_INTEGER, Mismatch, Problems, Rule, Scenario, Target, Text,
-    parse, parse_object, preset, presets,
+    field_path_in, parse, parse_object, preset, presets,
 };
 use crate::snapshot::{Snapshot, ViewState};
 
@@ -515,7 +515,10 @@ impl Reader {
         let mut free = Vec::new();
         for field in self.items(node, "free", limits::FREE) {
             match field.value.as_str() {
-                Some(path) => free.push(path.to_owned()),
+                Some(keys) => {
+                    let path = snapshot.and_then(|snapshot| field_path_in(&snapshot.session.scenario, keys));
+                    free.push(path.map_or_else(|| keys.to_owned(), |path| path.to_string()));
+                }
                 None => self.reject(&field, Expected::Text),
             }
         }

@@ -96,10 +96,10 @@ pub use systems::{Redundancy, Setup, SingleNode, Stateless, Theory};
 pub use words::{Term, Word, Words};
 pub use write::{to_text, to_value};
 pub use yaml::read_machines;
-pub(crate) use yaml::write_event;
 pub use yaml::{
     Mistake, MistakeKind, Noun, ReadError, Wanted, is_json, is_yaml, read, read_event, read_machine, to_yaml,
 };
+pub(crate) use yaml::{field_path_in, write_event};
 
 pub use yaml::{
     SetError, Unsupported, Warning, WarningKind, WrittenEvents, assignments, field_path, is_top_level_key,

@@ -62,6 +62,15 @@ pub fn machines(lang: Lang, max: usize, actual: usize) -> String {
     say!(lang, "Machines: at most {max} (you have {actual})", "机器：最多 {max} 台（现有 {actual} 台）")
 }
 
+/// Reports a name among a challenge's free settings that its system doesn't have.
+pub fn unknown_setting(lang: Lang, name: &str) -> String {
+    say!(
+        lang,
+        "The challenge names the setting “{name}”, which its system doesn't have.",
+        "挑战中列出的设置“{name}”在它的系统中不存在。"
+    )
+}
+
 /// Explains why a solution is rejected without being run.
 pub fn unfit(lang: Lang, error: &InvalidSolution) -> String {
     match error {

@@ -7,13 +7,16 @@ use ha_lab_typed::{AmountError, Bare, Path, Step, Stored};
 use serde_json::Value;
 
 use super::compile::{Compiler, is_service_path, top_level_name};
+use super::event::setting;
 use super::mistake::{MistakeKind, ReadError};
 use super::schema::{Type, accepts, names_in, type_of};
+use super::section::{INGRESSES, SERVICE_TIERS, Section};
+use super::tier::options_path;
 use super::units::{Unit, field_of};
 use super::values::field_named;
 use super::warning::Warning;
-use crate::scenario::MAX_BYTES;
 use crate::scenario::timings::set;
+use crate::scenario::{MAX_BYTES, Scenario, Setup};
 
 /// Why a key can't be set.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,6 +51,21 @@ pub fn field_path(keys: &str) -> Option<Path> {
         }
         Step::Index(index) => Some(path.index(*index)),
     })
+}
+
+/// Returns the JSON field that a path of keys names in a scenario, such as `system.master_standby.standbys` for
+/// `database.nodes`. A product's own settings have none.
+pub(crate) fn field_path_in(scenario: &Scenario, keys: &str) -> Option<Path> {
+    let (first, rest) = keys.split_once('.').unwrap_or((keys, ""));
+    let is_pool = matches!(scenario.system, Setup::Pool(_));
+    let start = match top_level_name(first)? {
+        "database" | "pool" if rest == "nodes" => return Some(Path::of(scenario.system.options().node_option()?.path)),
+        "database" | "pool" => options_path(scenario.system.name()),
+        tier if SERVICE_TIERS.contains(&tier) && !rest.is_empty() => return setting::path_of(keys, is_pool),
+        name if SERVICE_TIERS.contains(&name) || INGRESSES.contains(&name) => Section::of(name, is_pool).path,
+        _ => return field_path(keys),
+    };
+    rest.split_terminator('.').try_fold(start, |path, key| Some(path.key(field_named(key, names_in(&path))?)))
 }
 
 /// Returns a document with one key set, such as `until` to `30s`. The result isn't validated, and may have an unknown field.

@@ -34,6 +34,7 @@ mod write;
 mod zone_names;
 mod zones;
 
+pub(crate) use assignment::field_path_in;
 pub use assignment::{SetError, field_path, is_top_level_key, set_key, unquoted};
 pub use groups::{WrittenEvents, regroup};
 use ha_lab_typed::yaml::{self, ErrorKind};

@@ -63,7 +63,7 @@ fn add_actions(
 }
 
 /// Returns the JSON field that a path of keys names.
-fn path_of(keys: &str, is_pool: bool) -> Option<Path> {
+pub(in super::super) fn path_of(keys: &str, is_pool: bool) -> Option<Path> {
     // A pool's only fallback is one of its own fields.
     let mut keys = keys.split('.').filter(|key| !is_pool || *key != "fallbacks");
     let first = top_level_name(keys.next()?)?;

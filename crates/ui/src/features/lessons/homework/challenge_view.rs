@@ -102,6 +102,9 @@ fn settings(open: &OpenChallenge, lab: &Lab, link: &Callback<ChallengeMsg>) -> H
                 { Button { test_id: "challenge-reset".into(), class: "quiet small-text", text: w.reset, disabled: !is_changed,
                     ..Button::default() }.html(link, ChallengeMsg::Reset) }
             </div>
+            { for step.unknown_settings().into_iter().map(|name| html! {
+                <p class="error" data-testid="unknown-setting">{ ha_lab_text::lesson::challenge::unknown_setting(lab.lang(), name) }</p>
+            }) }
             { for rows }
         </section>
     }
