@@ -280,7 +280,8 @@ impl Step {
         Self { is_text_only: true, ..Self::of(Snapshot { session, hash: None, shown: ViewState::default() }) }
     }
 
-    fn texts(&self) -> Vec<&Text> {
+    /// Returns the texts that may have markup, including the notes.
+    pub fn texts(&self) -> Vec<&Text> {
         let mut texts = vec![&self.text, &self.notes];
         let options = self.turn.iter().flat_map(|turn| &turn.options).map(|option| &option.choice);
         for choice in self.question.iter().flat_map(|question| &question.choices).chain(options) {

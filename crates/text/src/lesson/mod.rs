@@ -1,6 +1,7 @@
 //! Texts for a lesson's panels, its assertions about a run, and their results.
 
 pub mod challenge;
+pub mod check;
 pub mod editor;
 pub mod forecast;
 pub mod gap;

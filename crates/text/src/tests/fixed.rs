@@ -43,6 +43,7 @@ fn fixed_texts_are_well_formed() {
             crate::export::clip::ClipTexts::ALL,
             crate::lesson::texts::LessonTexts::ALL,
             task::TaskTexts::ALL,
+            crate::lesson::check::CheckTexts::ALL,
             task_editor::TaskEditorTexts::ALL,
             site_search::SearchTexts::ALL,
             compare::CompareTexts::ALL,

@@ -2,6 +2,7 @@
 
 mod answers;
 mod attempt;
+pub mod check;
 mod course;
 mod course_progress;
 mod draft;

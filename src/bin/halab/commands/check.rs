@@ -3,12 +3,7 @@
 mod challenge;
 mod drill;
 mod lint;
-mod marked;
-mod panels;
 mod story;
-mod subject;
-mod task;
-mod turn;
 
 use std::io::{self, Write};
 use std::process::ExitCode;
@@ -20,6 +15,7 @@ use ha_lab_sim::SimTime;
 use ha_lab_study::Progress;
 use ha_lab_text as i18n;
 use ha_lab_text::lesson::{claimed_in, found_in};
+use ha_lab_view::lesson::check::{self, is_answered};
 use serde_json::{Value as Json, json};
 
 use self::lint::Finding;
@@ -36,8 +32,9 @@ Exit status:
   0  everything is valid
   1  a claim does not hold, a question has no answer, a link gives a different run than when it was made,
      a step's panels, subject, marks, turn or task don't match its run or its text, a caption's event
-     never happens, a control or a formula has a mistake, a kind of drill gives an unfair drill,
-     or a Markdown lesson has a dead link, a missing translation or a wrong number
+     never happens, a control or a formula has a mistake, a challenge names an unknown setting,
+     a kind of drill gives an unfair drill, or a Markdown lesson has a dead link, a missing translation
+     or a wrong number
   2  a document is not valid";
 
 /// Validate scenarios, links and lessons, and check that what a lesson claims happens in its runs
@@ -158,17 +155,22 @@ impl<'a> Check<'a> {
             for step in &steps {
                 let Some(result) = step.play(|| progress.is_stopped()) else { break };
                 let from_blocks = lint::check_blocks(results.len() + 1, step, &document.markdown, progress);
-                let checks = [panels::check, subject::check, turn::check, task::check];
-                let from_fields = checks.map(|check| check(results.len() + 1, step, progress));
+                let from_fields = check::fields(&steps, results.len(), lang(), &|| progress.is_stopped()).into_iter();
+                let number = Some(results.len() + 1);
+                let from_fields = from_fields.map(|check::Finding { kind, message, holds }| Finding {
+                    step: number,
+                    kind,
+                    message,
+                    holds,
+                });
                 let from_challenge = challenge::check(results.len() + 1, step, progress);
-                findings.extend(marked::check(&steps, results.len(), progress));
                 let Session { scenario, seed, actions, .. } = &step.snapshot.session;
                 let replay = Replay { scenario, seed: *seed, actions, until: step.until() };
-                findings.extend(check_persistence(Some(results.len() + 1), replay, progress));
+                findings.extend(check_persistence(number, replay, progress));
                 if progress.is_stopped() {
                     break;
                 }
-                findings.extend(from_blocks.into_iter().chain(from_fields.into_iter().flatten()).chain(from_challenge));
+                findings.extend(from_blocks.into_iter().chain(from_fields).chain(from_challenge));
                 results.push(result);
                 progress.reach(results.len() as u64);
             }
@@ -177,13 +179,11 @@ impl<'a> Check<'a> {
         Self { document, kind, steps, results, findings, is_stopped }
     }
 
-    /// Whether a finding fails the check. Most do only in Markdown, because a JSON lesson may omit a language in any text.
+    /// Whether a finding fails the check, instead of being a note.
     fn fails(&self, finding: &Finding) -> bool {
-        !finding.holds
-            && ![challenge::KIND, persistence::KIND, lint::TABLE, lint::MARKUP].contains(&finding.kind)
-            && ([panels::KIND, subject::KIND, marked::KIND, turn::KIND, task::KIND, lint::FORMULA, story::KIND]
-                .contains(&finding.kind)
-                || !self.document.markdown.is_empty())
+        let is_note = [challenge::KIND, persistence::KIND, lint::TABLE, lint::MARKUP].contains(&finding.kind)
+            || self.document.markdown.is_empty() && lint::ONLY_IN_MARKDOWN.contains(&finding.kind);
+        !finding.holds && !is_note
     }
 
     /// Returns the status, and reports an interruption on standard error.
@@ -192,11 +192,11 @@ impl<'a> Check<'a> {
             progress::finish(self.results.len() as u64, self.steps.len() as u64, steps_label);
             return Status::Interrupted;
         }
-        let steps_pass = self.steps.iter().zip(&self.results).all(|(step, result)| {
-            result.is_same != Some(false)
-                && result.verdicts.iter().all(|verdict| verdict.holds)
-                && is_answered(step, result)
-        });
+        let steps_pass = self
+            .steps
+            .iter()
+            .zip(&self.results)
+            .all(|(step, result)| check::run_failures(step, result, lang()).is_empty());
         let texts_pass = !self.findings.iter().any(|finding| self.fails(finding));
         if steps_pass && texts_pass { Status::Passed } else { Status::Failed }
     }
@@ -300,32 +300,13 @@ fn print_claims(number: usize, step: &Step, result: &StepResult, kind: Kind, out
         writeln!(out, "{}", step_heading(number, &i18n::clock(result.at.us())))?;
     }
     if result.is_same == Some(false) {
-        let note = pick(
-            "differs  Another release made the link: the same actions lead to another run in this one.",
-            "不一致  链接由其他版本生成：同样的操作在此版本中结果不同。",
-        );
-        writeln!(out, "  {note}")?;
+        writeln!(out, "  {}  {}", pick("differs", "不一致"), i18n::lesson::check::texts(lang()).differs)?;
     }
     for verdict in &result.verdicts {
-        writeln!(out, "  {}  {}", outcome_label(verdict.holds), claim_text(verdict, &step.snapshot.session.scenario))?;
+        let claim = i18n::lesson::check::claim(lang(), verdict, &step.snapshot.session.scenario);
+        writeln!(out, "  {}  {claim}", outcome_label(verdict.holds))?;
     }
     Ok(())
-}
-
-/// Returns what was claimed, and what happened.
-fn claim_text(verdict: &Verdict, scenario: &Scenario) -> String {
-    tr!(
-        "{}; found: {}",
-        "{}；实际：{}",
-        claimed_in(lang(), &verdict.fact, scenario),
-        found_in(lang(), verdict, scenario)
-    )
-}
-
-/// Whether the run gives a valid answer to the step's question. True if there is no question.
-fn is_answered(step: &Step, result: &StepResult) -> bool {
-    let outcome = result.came.as_ref();
-    step.forecast().zip(outcome).is_none_or(|(forecast, outcome)| forecast.of.is_answered_by(outcome))
 }
 
 /// Prints the run's answer to the step's question.

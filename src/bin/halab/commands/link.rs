@@ -2,19 +2,24 @@
 
 use std::io::Write;
 use std::process::ExitCode;
+use std::time::Duration;
 
 use ha_lab_engine::lesson::{Edition, Lesson};
 use ha_lab_engine::player::Player;
 use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_sim::SimTime;
 use ha_lab_text::{self as i18n, Lang};
-use ha_lab_view::lesson::MAX_CHAT_LINK;
+use ha_lab_view::lesson::{MAX_CHAT_LINK, check};
 
 use super::SCENARIO_HELP;
 use crate::document::{Content, Playback, Source};
 use crate::error::Error;
+use crate::language::lang;
 use crate::overrides::Overrides;
 use crate::{progress, values};
+
+/// The time after which the check of a step is given up.
+const CHECK_TIME: Duration = Duration::from_secs(2);
 
 /// Print a link to a point in a run, or to a lesson
 ///
@@ -79,6 +84,7 @@ fn print_lesson(lesson: &Lesson, page: &str, args: &Args, out: &mut impl Write) 
             "A lesson sets its own times and seeds, so it takes neither --at nor --seed.".to_owned(),
         ));
     }
+    report_failures(lesson);
     let lesson = lesson.edition(match args {
         Args { with_notes: true, .. } => Edition::Teacher,
         Args { with_solutions: true, .. } => Edition::WithSolutions,
@@ -98,6 +104,19 @@ fn print_lesson(lesson: &Lesson, page: &str, args: &Args, out: &mut impl Write) 
     }
     writeln!(out, "{link}")?;
     Ok(ExitCode::SUCCESS)
+}
+
+/// Prints what fails the checks of a lesson on standard error.
+#[expect(clippy::disallowed_types, reason = "the clock only limits the wait")]
+fn report_failures(lesson: &Lesson) {
+    for index in 0..lesson.steps.len() {
+        let deadline = std::time::Instant::now() + CHECK_TIME;
+        let failures = check::failures(lesson, index, lang(), &|| std::time::Instant::now() > deadline);
+        for failure in failures.unwrap_or_else(|| vec![i18n::lesson::check::texts(lang()).too_slow.to_owned()]) {
+            let step = i18n::lesson::editor::challenge(lang(), index + 1, None);
+            eprintln!("halab: {step}{}", failure.replace(char::is_control, " "));
+        }
+    }
 }
 
 /// Opens the session that a link or a picture will show, and reports the preset on standard error.

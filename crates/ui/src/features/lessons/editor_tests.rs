@@ -11,7 +11,7 @@ use crate::browser::{Storage, fake};
 use crate::core::Tab;
 use crate::features::lessons;
 use crate::features::lessons::player::solved::task_key;
-use crate::headless::Headless;
+use crate::headless::{Element, Headless};
 
 fn lesson(steps: &Value) -> Lesson {
     Lesson::parse(&json!({ "lesson": 4, "steps": steps }).to_string()).unwrap()
@@ -279,4 +279,42 @@ fn the_students_link_has_a_solution_only_if_the_teacher_asks() {
     assert!(!is_sent(&page) && page.has("send-solutions"));
     page.send(lessons::Msg::Editor(Msg::ChooseEdition(ha_lab_engine::lesson::Edition::WithSolutions)));
     assert!(is_sent(&page));
+}
+
+#[test]
+fn send_lists_what_halab_check_fails() {
+    let question = |until| json!({ "ask": { "en": "Who?" }, "forecast": "master", "until": until });
+    let challenge =
+        json!({ "goal": { "lost_writes": 0 }, "free": ["database.replication.mode", "database.failure_timeout"] });
+    let steps = json!([
+        { "moment": { "scenario": "crash", "at": "9s" }, "question": question("20s"), "claim": { "master": "A" } },
+        { "question": question("11s") },
+        { "claim": { "master": "C" } },
+        { "challenge": challenge },
+        { "show": ["outage"] },
+    ]);
+    Storage::Local.set("teaching", "1");
+    let mut page = open(&lesson(&steps));
+    page.click("lesson-edit");
+    page.click("maker-send");
+    let failures: Vec<_> = page.get("send-failures").all(|it| it.tag() == "li").iter().map(Element::text).collect();
+    let expected = [
+        ("2", "No node is master"),
+        ("3", "Master: C; found: A"),
+        ("4", "database.failure_timeout"),
+        ("5", "no outage"),
+    ];
+    assert!(failures.len() == expected.len() && !page.has("send-checking"), "{failures:?}");
+    for (failure, (step, words)) in failures.iter().zip(expected) {
+        assert!(failure.starts_with(&format!("Step {step}")) && failure.contains(words), "{failure}");
+    }
+}
+
+#[test]
+fn a_challenge_with_an_unknown_setting_opens_with_a_warning_and_its_other_settings() {
+    let challenge =
+        json!({ "goal": { "lost_writes": 0 }, "free": ["database.replication.mode", "database.failure_timeout"] });
+    let page = open(&lesson(&json!([{ "moment": { "scenario": "crash" }, "challenge": challenge }])));
+    page.assert_says("unknown-setting", "database.failure_timeout");
+    page.assert_says("challenge-settings", "Asynchronous");
 }

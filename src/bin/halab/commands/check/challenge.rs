@@ -2,8 +2,7 @@
 
 use ha_lab_engine::lesson::Step;
 use ha_lab_study::Progress;
-use ha_lab_study::judge::{InvalidSolution, RUNS, Submission};
-use ha_lab_text::lesson::challenge::unfit;
+use ha_lab_study::judge::{RUNS, Submission};
 
 use super::lint::Finding;
 use crate::language::lang;
@@ -11,14 +10,10 @@ use crate::language::lang;
 /// The kind of these findings. They are notes, and never fail the check.
 pub const KIND: &str = "challenge";
 
-/// Reports a challenge whose starting point already solves it, or that names a setting that its system lacks.
+/// Reports a challenge whose starting point already solves it.
 pub fn check(number: usize, step: &Step, progress: &Progress) -> Option<Finding> {
-    let message = match Submission::new(step, &step.snapshot.session.scenario) {
-        Ok(start) if (0..RUNS).all(|run| !progress.is_stopped() && start.world(run).holds()) => {
-            lang().lesson().start_solves.to_owned()
-        }
-        Err(error @ InvalidSolution::Other { .. }) => unfit(lang(), &error),
-        _ => return None,
-    };
-    Some(Finding { step: Some(number), kind: KIND, message, holds: false })
+    let start = Submission::new(step, &step.snapshot.session.scenario).ok()?;
+    let is_solved = (0..RUNS).all(|run| !progress.is_stopped() && start.world(run).holds());
+    let message = lang().lesson().start_solves.to_owned();
+    is_solved.then_some(Finding { step: Some(number), kind: KIND, message, holds: false })
 }

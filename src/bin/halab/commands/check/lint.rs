@@ -15,7 +15,8 @@ use ha_lab_text::inspector::log::quoted;
 use ha_lab_text::{self as i18n, Lang, Names};
 use ha_lab_theory as theory;
 use ha_lab_typed::{Quantity, read};
-use ha_lab_view::lesson::{Line, chapters, formulas, is_file_address, lines, tex};
+use ha_lab_view::lesson::check::{bad_formulas, prose};
+use ha_lab_view::lesson::{Line, chapters, formulas, is_file_address, lines};
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
@@ -29,8 +30,11 @@ const VIEWS: [&str; 3] = ["#numbers", "#evaluate", "#choose"];
 pub const TABLE: &str = "table";
 
 /// The kind of the findings about formulas in version 5, which fail the check, and in earlier versions, which are notes.
-pub const FORMULA: &str = "formula";
+const FORMULA: &str = "formula";
 pub const MARKUP: &str = "markup";
+
+/// The kinds of findings that fail only a Markdown lesson. One in JSON may omit a language in any text.
+pub const ONLY_IN_MARKDOWN: [&str; 2] = ["link", "translation"];
 
 /// The result of one check.
 pub struct Finding {
@@ -70,17 +74,17 @@ pub fn check_texts(lesson: &Lesson) -> Vec<Finding> {
             );
             report(TABLE, message);
         }
-        for formula in formulas(&text.en).into_iter().chain(formulas(&text.zh)) {
-            if lesson.has_literal_marks {
-                report(
-                    MARKUP,
-                    tr!(
-                        "${formula}$ is shown as typed. Formulas need \"lesson\": 5.",
-                        "${formula}$ 会原样显示。公式需要 \"lesson\": 5。"
-                    ),
+        if lesson.has_literal_marks {
+            for formula in formulas(&text.en).into_iter().chain(formulas(&text.zh)) {
+                let message = tr!(
+                    "${formula}$ is shown as typed. Formulas need \"lesson\": 5.",
+                    "${formula}$ 会原样显示。公式需要 \"lesson\": 5。"
                 );
-            } else if let Err(cause) = tex::parse(&formula) {
-                report(FORMULA, i18n::lesson::editor::bad_formula(lang(), &formula, &cause));
+                report(MARKUP, message);
+            }
+        } else {
+            for message in bad_formulas(text, lang()) {
+                report(FORMULA, message);
             }
         }
         let language_name = |english: bool| if english { pick("English", "英文") } else { pick("Chinese", "中文") };
@@ -117,7 +121,7 @@ fn is_blank(text: &str) -> bool {
 }
 
 /// Returns all texts of a step, each with its name in messages.
-pub fn texts(step: &Step) -> Vec<(&'static str, &Text)> {
+fn texts(step: &Step) -> Vec<(&'static str, &Text)> {
     let mut texts =
         vec![(pick("The text", "正文"), &step.text), (pick("The lecturer's note", "讲师备注"), &step.notes)];
     if let Some(question) = &step.question {
@@ -140,15 +144,6 @@ pub fn texts(step: &Step) -> Vec<(&'static str, &Text)> {
         texts.push((pick("The solution", "解答"), &challenge.solution));
     }
     texts
-}
-
-/// Returns the parts of a text that are not code.
-pub fn prose(text: &str) -> impl Iterator<Item = &str> {
-    text.split("```")
-        .step_by(2)
-        .flat_map(str::lines)
-        .filter(|line| !line.starts_with("    "))
-        .flat_map(|line| line.split('`').step_by(2))
 }
 
 /// Returns the targets of the Markdown links in a text. Code is skipped, because `calls[0](x)` is not a link.
@@ -281,7 +276,11 @@ fn check_claims(block: &str, step: &Step, progress: &Progress) -> Outcome {
         results.extend(result.verdicts.iter().map(|verdict| {
             (
                 verdict.holds,
-                tr!("At {at}, {}", "在 {at}，{}", super::claim_text(verdict, &hidden_step.snapshot.session.scenario)),
+                tr!(
+                    "At {at}, {}",
+                    "在 {at}，{}",
+                    i18n::lesson::check::claim(lang(), verdict, &hidden_step.snapshot.session.scenario)
+                ),
             )
         }));
     }

@@ -4,6 +4,7 @@ pub mod form;
 mod handout;
 pub mod picker;
 mod send;
+mod send_check;
 mod solvability;
 mod start_check;
 mod state;
@@ -34,6 +35,8 @@ pub enum Msg {
 
     /// Opens the dialog with the link to the lesson that is playing.
     Send,
+    /// Checks the next step of the lesson in that dialog.
+    CheckStep,
     ChooseEdition(lesson::Edition),
     /// Saves the chosen edition as a file.
     SaveEdition,
@@ -57,10 +60,11 @@ impl Editor {
 
             Msg::Send => {
                 if let Some(playback) = player.playback() {
-                    self.sending = Some(Sending::new(playback.lesson.clone(), playback.name.clone(), false));
+                    self.sending = Some(Sending::new(playback.lesson.clone(), playback.name.clone(), false, link));
                     effects.push(Effect::Open(Dialog::SendLesson));
                 }
             }
+            Msg::CheckStep => self.sending.iter_mut().for_each(|sending| sending.check_step(lab, link)),
             Msg::ChooseEdition(edition) => self.sending.iter_mut().for_each(|sending| sending.choose(edition)),
             Msg::SaveEdition => effects.extend(self.sending.as_ref().map(Sending::download)),
         }

@@ -9,6 +9,7 @@ use web_sys::HtmlInputElement;
 use yew::{Html, TargetCast as _, html};
 
 use super::Msg;
+use super::send_check::SendCheck;
 use super::solvability::Solvability;
 use crate::browser;
 use crate::core::{Effect, Lab, Link, Slots, Tab};
@@ -28,18 +29,24 @@ pub struct Sending {
     edition: Edition,
     /// The edition's query or fragment, which is too expensive to compute on every render.
     address: String,
+    check: SendCheck,
 }
 
 impl Sending {
-    pub fn new(lesson: Lesson, name: Option<String>, is_draft: bool) -> Self {
+    pub fn new(lesson: Lesson, name: Option<String>, is_draft: bool, link: &Link<Msg>) -> Self {
         // A lesson that has a name is public anyway, and its link is short.
         let edition = if name.is_some() { Edition::Teacher } else { Edition::Students };
-        Self { address: lesson_address(&lesson, name.as_deref(), edition), lesson, name, is_draft, edition }
+        let check = if name.is_some() { SendCheck::default() } else { SendCheck::start(link) };
+        Self { check, address: lesson_address(&lesson, name.as_deref(), edition), lesson, name, is_draft, edition }
     }
 
     /// Returns the lesson, unless it is public already.
     pub fn unpublished(&self) -> Option<&Lesson> {
         self.name.is_none().then_some(&self.lesson)
+    }
+
+    pub fn check_step(&mut self, lab: &Lab, link: &Link<Msg>) {
+        self.check.advance(&self.lesson, lab.lang(), link);
     }
 
     fn has_solutions(&self) -> bool {
@@ -76,6 +83,7 @@ pub fn view(sending: &Sending, solvability: &Solvability, lab: &Lab, link: &Link
             <Styles css={STYLE} />
             <Styles css={SEND_STYLE} />
             <div>
+                { sending.check.view(lab.lang()) }
                 <div class="l-editions" role="radiogroup" aria-label={w.send_title}>
                     { choice("send-students", Edition::Students, w.for_students, w.for_students_explain) }
                     { choice("send-no-answers", Edition::WithoutAnswers, w.without_answers, w.without_answers_explain) }

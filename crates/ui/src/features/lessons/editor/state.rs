@@ -316,7 +316,7 @@ impl Editor {
             }
             DraftMsg::Send if self.validate(true) => {
                 lab.pause();
-                self.sending = Some(Sending::new(self.draft.finished(), None, true));
+                self.sending = Some(Sending::new(self.draft.finished(), None, true, link));
                 effects.push(Effect::Open(Dialog::SendLesson));
             }
             DraftMsg::Save | DraftMsg::Send => {}
