@@ -4,8 +4,6 @@
 //! master, two standbys, two client groups, a proxy and no faults. Only the title and description default to empty, so
 //! that a user's scenario doesn't inherit the built-in title.
 
-use std::mem::discriminant;
-
 use ha_lab_sim::Micros;
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::action::AMOUNTS;
@@ -367,26 +365,17 @@ impl View {
 }
 
 impl Scenario {
-    /// Clears the title and description after an edit, if they are unchanged from `before` but describe a different
-    /// system.
-    ///
-    /// A built-in description predicts what will happen, so any change to the settings it depends on clears it. A
-    /// user's own description and captions are kept as long as the architecture and layout stay the same.
+    /// Clears a built-in description after an edit of the settings, because it predicts what will happen. Its title goes with
+    /// it. What an author has written stays.
     pub fn forget_story_of(&mut self, before: &Self) {
-        let is_unedited = (&self.title, &self.story) == (&before.title, &before.story);
-        let is_other_system = || {
-            discriminant(&self.system) != discriminant(&before.system)
-                || self.config(self.seed).layout != before.config(before.seed).layout
-        };
-        let has_old_captions = !self.captions.is_empty() && self.captions == before.captions && is_other_system();
-        if is_unedited
-            && (is_other_system()
-                || self.behavior_settings() != before.behavior_settings() && before.has_built_in_story())
+        if self.story == before.story
+            && self.behavior_settings() != before.behavior_settings()
+            && let Some(built_in) = before.built_in_with_story()
         {
-            (self.title, self.story) = (Text::default(), Text::default());
-        }
-        if has_old_captions {
-            self.captions.clear();
+            self.story = Text::default();
+            if self.title == built_in.title {
+                self.title = Text::default();
+            }
         }
     }
 
@@ -400,11 +389,17 @@ impl Scenario {
     /// Whether the description is that of a built-in scenario.
     #[doc(hidden)]
     pub fn has_built_in_story(&self) -> bool {
-        let has_same_story = |built_in: &Self| built_in.story == self.story;
+        self.built_in_with_story().is_some()
+    }
+
+    fn built_in_with_story(&self) -> Option<Self> {
+        if self.story.en.is_empty() {
+            return None;
+        }
         // Parsing all of them would take longer than the edit.
-        let mut candidates = presets().iter().filter(|preset| preset.json.contains(self.story.en.as_str()));
-        has_same_story(&Self::default())
-            || candidates.any(|preset| parse(preset.json).is_ok_and(|built_in| has_same_story(&built_in)))
+        let candidates = presets().iter().filter(|preset| preset.json.contains(self.story.en.as_str()));
+        let mut all = std::iter::once(Self::default()).chain(candidates.filter_map(|preset| parse(preset.json).ok()));
+        all.find(|built_in| built_in.story == self.story)
     }
 }
 
@@ -549,7 +544,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_description_is_cleared_when_its_system_changes() {
+    fn only_a_built_in_description_is_cleared_when_its_system_changes() {
         let before = Scenario::default();
         let with = |system| {
             let mut changed = Scenario { system, ..before.clone() };
@@ -569,7 +564,7 @@ mod tests {
         assert_eq!((single.title, single.story), (Text::default(), Text::default()), "the architecture changed");
         let mut renamed = Scenario { title: Text { en: "Mine".into(), zh: "我的".into() }, ..single_node() };
         renamed.forget_story_of(&before);
-        assert_eq!(renamed.title.en, "Mine");
+        assert_eq!((&*renamed.title.en, renamed.story), ("Mine", Text::default()));
     }
 
     fn single_node() -> Scenario {

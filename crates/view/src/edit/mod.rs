@@ -82,6 +82,7 @@ impl Edit {
         done: &str,
     ) -> Self {
         scenario.forget_story_of(player.scenario());
+        build::forget_template_of(&mut scenario, player.scenario());
         let carried = actions.carry_over(scenario);
         let fault_at = last_fault(player);
         let now = fault_at.map_or(player.now(), |at| SimTime::from_us(at.us().saturating_sub(LEAD_US)));

@@ -119,7 +119,11 @@ pub(super) fn drop_invalid_faults(scenario: &mut Scenario) {
         match (position("faults.scheduled["), position("faults.recurring[")) {
             (Some(position), _) => drop(scenario.faults.scheduled.remove(position)),
             (_, Some(position)) => drop(scenario.faults.recurring.remove(position)),
-            _ if let Some(position) = position("captions[") => drop(scenario.captions.remove(position)),
+            _ if let Some(cue) = position("captions[")
+                && let Some(highlight) = position(&format!("captions[{cue}].highlight[")) =>
+            {
+                scenario.captions[cue].highlight.remove(highlight);
+            }
             _ => return,
         }
     }

@@ -15,7 +15,7 @@ mod tiers;
 mod titles;
 mod zones;
 
-pub(super) use self::templates::one_machine;
+pub(super) use self::templates::{forget_template_of, one_machine};
 use ha_lab_engine::player::{Player, Session};
 use ha_lab_engine::scenario::products::Product;
 use ha_lab_engine::scenario::{Expected, Router, Rule, Scenario, Target};

@@ -1,5 +1,7 @@
 //! The systems from which you can start to build.
 
+use std::mem::discriminant;
+
 use ha_lab_engine::player::Session;
 use ha_lab_engine::scenario::products::product;
 use ha_lab_engine::scenario::{Geography, Router, Scenario, Setup, Target, Text};
@@ -54,9 +56,33 @@ impl Template {
             builder.take(&step).expect("a template's steps are possible");
             session = builder.session;
         }
-        let title = Text { en: self.label(Lang::En).name.to_owned(), zh: self.label(Lang::Zh).name.to_owned() };
-        Scenario { title, story: Text::default(), ..session.scenario }
+        Scenario { title: self.title(), story: Text::default(), ..session.scenario }
     }
+
+    fn title(self) -> Text {
+        Text { en: self.label(Lang::En).name.to_owned(), zh: self.label(Lang::Zh).name.to_owned() }
+    }
+}
+
+/// Clears a template's title and description after an edit that has changed its machines.
+pub(in crate::edit) fn forget_template_of(scenario: &mut Scenario, before: &Scenario) {
+    if scenario.layout() == before.layout() && discriminant(&scenario.system) == discriminant(&before.system) {
+        return;
+    }
+    let (blank_title, blank_story) = blank_texts();
+    if scenario.title == blank_title || Template::ALL.iter().any(|template| template.title() == scenario.title) {
+        scenario.title = Text::default();
+    }
+    if scenario.story == blank_story {
+        scenario.story = Text::default();
+    }
+}
+
+/// Returns the title and the description of a single machine.
+fn blank_texts() -> (Text, Text) {
+    let (en, zh) = (Lang::En.edit(), Lang::Zh.edit());
+    let text = |en: &str, zh: &str| Text { en: en.to_owned(), zh: zh.to_owned() };
+    (text(en.blank_title, zh.blank_title), text(en.blank_story, zh.blank_story))
 }
 
 impl Edit {
@@ -69,10 +95,10 @@ impl Edit {
 }
 
 pub(in crate::edit) fn one_machine() -> Scenario {
-    let (en, zh) = (Lang::En.edit(), Lang::Zh.edit());
+    let (title, story) = blank_texts();
     let mut scenario = Scenario {
-        title: Text { en: en.blank_title.to_owned(), zh: zh.blank_title.to_owned() },
-        story: Text { en: en.blank_story.to_owned(), zh: zh.blank_story.to_owned() },
+        title,
+        story,
         system: Setup::SingleNode(tiers::whole_service()),
         router: Router::Discovery,
         ..Scenario::default()

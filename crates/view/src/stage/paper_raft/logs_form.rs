@@ -71,7 +71,10 @@ impl LogsForm {
         scenario.machines.names = (0..).zip(&self.logs).map(named).collect();
         scenario.machines.down.clear();
         scenario.faults.scheduled.clear();
-        scenario.captions.clear();
+        for cue in &mut scenario.captions {
+            cue.highlight
+                .retain(|target| !matches!(target, Target::Node(index) if usize::from(*index) >= self.logs.len()));
+        }
         scenario.view.buttons.clear();
         let Some(problem) = scenario.validate().err().and_then(|problems| problems.0.into_iter().next()) else {
             scenario.forget_story_of(old);
