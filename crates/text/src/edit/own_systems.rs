@@ -31,12 +31,12 @@ impl Lang {
     }
 }
 
-/// Says that the oldest system had to make room for a new one.
-pub fn evicted(lang: Lang, name: &str, most: usize) -> String {
+/// Says that the list has no room for a new system.
+pub fn is_full(lang: Lang, most: usize) -> String {
     say!(
         lang,
-        "The scenario menu keeps {most} of your systems, so the oldest was removed: {name}.",
-        "场景列表最多保留 {most} 个你的系统，最早的一个已被删除：{name}。"
+        "This system isn't stored, because you have {most} already. Save it as a file, or remove one in the scenario list.",
+        "你已有 {most} 个系统，这个系统未能保存。请把它保存为文件，或在场景列表中删除一个。"
     )
 }
 

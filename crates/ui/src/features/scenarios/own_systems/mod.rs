@@ -11,7 +11,7 @@ use ha_lab_engine::player::Session;
 use ha_lab_engine::scenario::{Action, Scenario};
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::Part;
-use ha_lab_text::edit::own_systems::evicted;
+use ha_lab_text::edit::own_systems::is_full;
 use ha_lab_text::{Lang, Names};
 use ha_lab_view::export::file_name;
 use ha_lab_view::lesson::either;
@@ -62,7 +62,7 @@ impl OwnSystems {
             }
             Msg::ToggleRemoved(_) if row.is_removed => {
                 self.loss = self.store.add(row.system.clone(), None);
-                (row.is_removed, row.is_stored) = (false, !matches!(self.loss, Some(Loss::NotStored(_))));
+                (row.is_removed, row.is_stored) = (false, self.loss.is_none());
             }
             Msg::ToggleRemoved(_) if self.store.remove(&session.scenario) => row.is_removed = true,
             Msg::ToggleRemoved(_) => return vec![Effect::StorageFailed],
@@ -106,14 +106,12 @@ impl OwnSystems {
     /// Shows a notice about the pending loss, with a button that saves the system as a file.
     fn report_loss(&mut self, lab: &mut Lab) {
         let t = lab.lang().own_systems();
-        let (text, scenario) = match self.loss.take() {
+        let (text, system) = match self.loss.take() {
             None => return,
-            Some(Loss::NotStored(system)) => (t.cannot_store.to_owned(), system.session.resume().0.as_scenario()),
-            Some(Loss::Evicted(system)) => {
-                let text = evicted(lab.lang(), name(&system, lab.lang()), MAX_SYSTEMS);
-                (text, system.session.resume().0.as_scenario())
-            }
+            Some(Loss::NotStored(system)) => (t.cannot_store.to_owned(), system),
+            Some(Loss::Full(system)) => (is_full(lab.lang(), MAX_SYSTEMS), system),
         };
+        let scenario = system.session.resume().0.as_scenario();
         let file = file_name::of_scenario(&scenario, lab.lang(), "scenario", None, "json");
         let download = Effect::Download(file, browser::data_url("application/json", &scenario.to_json()));
         lab.notify_with_button(&text, t.save, download);

@@ -13,7 +13,7 @@ use crate::browser::Storage;
 pub const KEY: &str = "systems";
 /// The number of the stored format.
 const VERSION: u64 = 1;
-pub const MAX_SYSTEMS: usize = 50;
+pub const MAX_SYSTEMS: usize = 100;
 
 #[derive(Clone)]
 pub struct System {
@@ -25,8 +25,8 @@ pub struct System {
 
 /// Why the user needs to hear about a change.
 pub enum Loss {
-    /// This system had to make room.
-    Evicted(System),
+    /// The list has no room for this system, which is only in this tab's memory.
+    Full(System),
     /// The browser refused this system, which is only in this tab's memory.
     NotStored(System),
 }
@@ -59,15 +59,13 @@ impl Store {
         let mut entries = self.entries_without(is_replaced);
         let session: Value = serde_json::from_str(&system.session.to_json()).unwrap_or_default();
         entries.insert(0, (json!({ "changed_ms": system.changed_ms, "session": session }), Some(system.clone())));
-        let readable = entries.iter().enumerate().filter(|(_, (_, system))| system.is_some());
-        let oldest = readable.map(|(index, _)| index).nth(MAX_SYSTEMS);
-        let evicted = oldest.and_then(|index| entries.remove(index).1);
-        if self.write(entries) {
-            return evicted.map(Loss::Evicted);
+        let is_full = entries.iter().filter(|(_, system)| system.is_some()).count() > MAX_SYSTEMS;
+        if !is_full && self.write(entries) {
+            return None;
         }
         self.not_stored.insert(0, system.clone());
         self.not_stored.truncate(MAX_SYSTEMS);
-        (!was_refused).then_some(Loss::NotStored(system))
+        (!was_refused).then_some(if is_full { Loss::Full(system) } else { Loss::NotStored(system) })
     }
 
     /// Removes a system, and returns whether the browser allowed that.

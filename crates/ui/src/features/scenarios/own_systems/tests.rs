@@ -157,15 +157,16 @@ fn a_removed_system_can_be_put_back() {
 }
 
 #[test]
-fn a_full_list_names_the_system_that_makes_room_and_offers_its_file() {
+fn a_full_list_deletes_nothing_and_offers_the_new_systems_file() {
     let mut tab = Tab::new();
     (0..MAX_SYSTEMS).for_each(|number| tab.paste(&format!("System {number}")));
     assert!(tab.lab.notice_button().is_none());
     tab.paste("One more");
-    assert!(tab.lab.notice().unwrap().ends_with("System 0."));
-    assert!(matches!(tab.lab.notice_button(), Some((_, Effect::Download(name, _))) if name.contains("system-0")));
+    assert!(tab.lab.notice().unwrap().starts_with("This system isn't stored"));
+    assert!(matches!(tab.lab.notice_button(), Some((_, Effect::Download(name, _))) if name.contains("one-more")));
+    assert_eq!(tab.titles()[0], "One more");
     let titles = Tab::new().titles();
-    assert_eq!((titles.len(), &*titles[0], &*titles[MAX_SYSTEMS - 1]), (MAX_SYSTEMS, "One more", "System 1"));
+    assert_eq!((titles.len(), &*titles[MAX_SYSTEMS - 1]), (MAX_SYSTEMS, "System 0"));
 }
 
 #[test]
