@@ -80,6 +80,11 @@ mod in_memory {
             IS_FULL.set(is_full);
         }
 
+        /// Empties the tab's store, as closing the tab does.
+        pub fn close_tab() {
+            VALUES.with_borrow_mut(|values| values.retain(|(store, _), _| *store == Self::Local));
+        }
+
         pub fn get(self, name: &str) -> Option<String> {
             VALUES.with_borrow(|values| values.get(&(self, name.to_owned())).cloned())
         }

@@ -67,6 +67,13 @@ impl Headless {
         *self = Self::open_simple(address);
     }
 
+    /// Closes the tab, and opens this address in a new one.
+    pub fn reopen(&mut self, address: &str) {
+        self.app.handle(Msg::Leaving);
+        Storage::close_tab();
+        *self = Self::open_simple(address);
+    }
+
     /// Reloads the page, and keeps its history.
     pub fn reload(&mut self) {
         self.app.handle(Msg::Leaving);

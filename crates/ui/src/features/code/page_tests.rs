@@ -133,3 +133,17 @@ fn the_last_calls_and_steps_explain_a_program_that_does_nothing() {
     page.send(Msg::Typed(level(2).solution().into()));
     page.wait_for("code-grade", "Levels 1 and 2 passed.");
 }
+
+#[test]
+fn the_address_of_a_students_own_run_leads_back_to_the_levels() {
+    let mut page = Headless::open_simple("?lang=en&failover=1");
+    page.send(Msg::Typed(level(1).solution().into()));
+    page.click("code-check");
+    page.wait_for("code-verdict", "passed");
+    let address = page.lab().url();
+    page.send(Msg::Typed(format!("{}\n// later", level(1).solution())));
+    page.reopen(&address[address.find('#').unwrap()..]);
+    assert!(page.get("code-text").value().ends_with("// later"));
+    page.send(Msg::Typed(level(2).solution().into()));
+    assert_eq!(stored().source, level(2).solution());
+}

@@ -11,6 +11,8 @@ const PROGRESS_KEY: &str = "levels";
 const UNREADABLE_KEY: &str = "levels-unreadable";
 /// The tab's key of [`Workspace::runs`].
 const RUNS_KEY: &str = "programs";
+/// The key of the student's own program that was last on the stage. The address has it too, and may be opened in another tab.
+const LAST_RUN_KEY: &str = "levels-last-run";
 const MAX_RUNS: usize = 32;
 
 /// A program that has been on the stage, and the editor's text for it. Those of the levels have none.
@@ -81,7 +83,11 @@ impl Workspace {
         let Some(source) = lab.player().scenario().script() else { return true };
         let is_unexpected = self.runs.last().is_none_or(|(last, _)| last != source);
         let known = self.runs.iter().find(|(known, _)| known == source).cloned();
-        self.push(known.unwrap_or_else(|| (source.to_owned(), Some(source.to_owned()))));
+        let is_own = || !lab.is_embedded() && Storage::Local.get(LAST_RUN_KEY).as_deref() == Some(source);
+        self.push(known.unwrap_or_else(|| (source.to_owned(), (!is_own()).then(|| source.to_owned()))));
+        if self.level().is_some() && !lab.is_embedded() {
+            Storage::Local.set(LAST_RUN_KEY, source);
+        }
         self.store_runs(lab);
         is_unexpected
     }
