@@ -21,7 +21,7 @@ pub fn of_effect(effect: &Effect, lab: &Lab) -> Option<Group> {
             | Event::ModelShown(_)
             | Event::ArchitectureChosen(_),
         ) => Some(Group::Pages),
-        Effect::Publish(Event::LevelsChosen | Event::LevelChosen(_)) => Some(Group::Code),
+        Effect::Publish(Event::LevelsChosen | Event::LevelChosen(_) | Event::ProgramOpened(_)) => Some(Group::Code),
         Effect::ToggleDetails if !lab.details() => Some(Group::Tools),
         Effect::Open(_)
         | Effect::ToggleMenu(_)

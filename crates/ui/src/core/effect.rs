@@ -220,6 +220,8 @@ pub enum Event {
     LevelsChosen,
     /// The user chose the level of it with this number.
     LevelChosen(u8),
+    /// The user opened a file with this program.
+    ProgramOpened(Rc<str>),
     /// The user typed this into a search field.
     Searched(Rc<str>),
     /// The user pressed Enter in a search field.

@@ -169,6 +169,12 @@ impl Feature for CodePanel {
             Event::LevelChosen(number) if let Ok(level) = Level::try_from(*number) => {
                 return self.open_levels(level, lab);
             }
+            Event::ProgramOpened(source) => {
+                self.work.open_own();
+                let stored = self.work.change(lab, |progress| progress.replace(source));
+                let opened = self.open_levels(self.work.progress().level, lab);
+                return [stored, opened, vec![Effect::Notify(texts(lab.lang()).is_kept.into())]].concat();
+            }
             Event::AddressRead
                 if !lab.has_started()
                     && browser::hash().is_empty()

@@ -147,3 +147,14 @@ fn the_address_of_a_students_own_run_leads_back_to_the_levels() {
     page.send(Msg::Typed(level(2).solution().into()));
     assert_eq!(stored().source, level(2).solution());
 }
+
+#[test]
+fn a_programs_file_replaces_the_students_program_which_is_kept() {
+    let mut page = Headless::open_simple("?lang=en&failover=1");
+    page.send(Msg::Typed("// mine".into()));
+    page.reopen("?lang=en");
+    page.apply(Effect::Open(Dialog::Scenarios));
+    page.apply(Effect::Publish(crate::core::Event::ProgramOpened("// from the file".into())));
+    assert!(page.get("code-text").value() == "// from the file" && page.has("code-goal") && !page.has("dialog"));
+    assert_eq!(stored().earlier, ["// mine"]);
+}

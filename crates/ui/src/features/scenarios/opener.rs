@@ -32,6 +32,9 @@ impl Feature for FileOpener {
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match msg {
+            Msg::Read(file, Ok(text)) if file.name().to_lowercase().ends_with(".rhai") => {
+                vec![Effect::Publish(Event::ProgramOpened(text.into()))]
+            }
             Msg::Read(file, Ok(text)) if is_configuration(&text) => {
                 vec![Effect::Publish(Event::ConfigurationOpened([file].into()))]
             }
