@@ -68,6 +68,8 @@ pub enum Msg {
     AddressChanged,
     /// The browser has gone to another entry of the history.
     Traversed,
+    /// The tab has been hidden or shown.
+    VisibilityChanged,
     /// The page is about to be unloaded.
     Leaving,
     /// A key press that no element has handled.
@@ -147,8 +149,12 @@ impl App {
                 return false;
             }
             Msg::Key(event) => return self.shortcut(&event).is_some_and(|msg| self.handle(msg)),
+            Msg::VisibilityChanged => {
+                self.save_all();
+                return false;
+            }
             Msg::Leaving => {
-                self.save();
+                self.save_all();
                 self.publish(&Event::Leaving);
                 return false;
             }
@@ -277,6 +283,7 @@ fn listen(ctx: &Context<App>) {
     forward("popstate", || Msg::Traversed);
     browser::listen("click", |event| _ = browser::follow_link_in_frame(&event));
     forward("resize", || Msg::Resized);
+    forward("visibilitychange", || Msg::VisibilityChanged);
     forward("pagehide", || Msg::Leaving);
     browser::listen("mouseup", |_| browser::refocus_stage("button, a, summary"));
     // A select stays open after `mouseup`, until an option is chosen.

@@ -10,7 +10,7 @@ use ha_lab_sim::{Micros, SimTime};
 use super::startup::{Restored, Start};
 use super::{App, address};
 use crate::browser::{self, Storage};
-use crate::core::{Lab, migrations};
+use crate::core::{Event, Lab, migrations};
 use crate::features::LESSON_KEYS;
 
 // The storage keys.
@@ -120,6 +120,12 @@ impl App {
             self.session.save(&mut self.lab);
             self.address.replace(&self.lab);
         }
+    }
+
+    /// Also saves what is too slow to save with every change.
+    pub(super) fn save_all(&mut self) {
+        self.save();
+        self.publish(&Event::Saving);
     }
 }
 

@@ -199,6 +199,8 @@ pub enum Event {
     AddressRead,
     /// The page was loaded from a link to a snapshot. [`Event::AddressRead`] follows.
     LoadedFromLink,
+    /// Unsaved work has to be stored now. A phone discards a hidden tab without any further event.
+    Saving,
     /// The page is about to be unloaded.
     Leaving,
 

@@ -67,6 +67,11 @@ impl Headless {
         *self = Self::open_simple(address);
     }
 
+    /// Switches to another tab, without letting time pass.
+    pub fn hide(&mut self) {
+        self.app.handle(Msg::VisibilityChanged);
+    }
+
     /// Closes the tab, and opens this address in a new one.
     pub fn reopen(&mut self, address: &str) {
         self.app.handle(Msg::Leaving);

@@ -318,3 +318,16 @@ fn a_challenge_with_an_unknown_setting_opens_with_a_warning_and_its_other_settin
     page.assert_says("unknown-setting", "database.failure_timeout");
     page.assert_says("challenge-settings", "Asynchronous");
 }
+
+#[test]
+fn typed_text_is_stored_within_a_second_and_at_once_when_the_tab_is_hidden() {
+    let is_stored = |text| Storage::Local.get("lesson-draft").is_some_and(|draft| draft.contains(text));
+    let mut page = Headless::open_simple("?lang=en");
+    page.press("a");
+    send(&mut page, DraftMsg::Edit(Edit::Type(Field::Text(0), Lang::En, "First words".into())));
+    page.wait_ms(1_000);
+    assert!(is_stored("First words"));
+    send(&mut page, DraftMsg::Edit(Edit::Type(Field::Text(0), Lang::En, "Last words".into())));
+    page.hide();
+    assert!(is_stored("Last words"));
+}

@@ -98,7 +98,7 @@ impl Feature for Lessons {
                     }
                 }
                 Event::Applied => self.presenter.after_effect(&self.player, lab),
-                Event::Leaving => self.effects.extend(self.editor.store_for_reload(&self.player, lab)),
+                Event::Saving => self.effects.extend(self.editor.store_for_reload(&self.player, lab)),
                 Event::DialogChanged | Event::PanelChanged => {
                     self.editor.follow_page(&self.player, lab, &link.map(Msg::Editor), &mut self.effects);
                 }

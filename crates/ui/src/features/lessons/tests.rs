@@ -330,7 +330,7 @@ fn a_configuration_that_is_pasted_into_a_step_is_stored_without_its_passwords() 
     for msg in [DraftMsg::AddStep, DraftMsg::Edit(paste)] {
         lessons.update(Msg::Editor(editor::Msg::Draft(msg)), &mut lab, &Link::noop());
     }
-    lessons.on_event(&Event::Leaving, &mut lab, &Link::noop());
+    lessons.on_event(&Event::Saving, &mut lab, &Link::noop());
     assert!(Storage::Local.get(DRAFT_KEY).unwrap().contains("requirepass •••"));
 
     // An earlier release would have stored the password.

@@ -27,6 +27,7 @@ use crate::core::{Dialog, Effect, Lab, Link, Slots};
 #[derive(Clone)]
 pub enum Msg {
     Draft(DraftMsg),
+    StoreDraft,
 
     /// Shows this edition of the handout, or returns to the lab.
     ShowHandout(Option<Edition>),
@@ -53,6 +54,7 @@ impl Editor {
     ) {
         match msg {
             Msg::Draft(msg) => self.update_draft(msg, player, lab, link, effects),
+            Msg::StoreDraft => effects.extend(self.flush()),
 
             Msg::ShowHandout(edition) => self.show_handout(edition, player, lab, link),
             Msg::DrawPictures => self.handout.iter_mut().for_each(|handout| handout.draw(link)),

@@ -17,14 +17,14 @@ use super::step_run::StepRun;
 use super::task_check::TaskChecks;
 use super::{Msg, form};
 use crate::browser::pool::PoolMessage;
-use crate::browser::{self, Storage};
+use crate::browser::{self, Storage, Timeout};
 use crate::core::{Dialog, Effect, Lab, Link};
 use crate::features::lessons::player::{LessonPlayer, has_reader};
 
 /// The local storage key of the draft. Writing a lesson may take days.
 pub const DRAFT_KEY: &str = "lesson-draft";
-/// The minimum time between two writes of the draft to storage while the user types.
-const STORE_INTERVAL_MS: f64 = 2_000.0;
+/// The time after an edit within which the draft is stored. Serializing a long lesson is too slow for every key press.
+const STORE_DELAY_MS: u32 = 1_000;
 /// The id of the element that reports what is missing, or asks before the draft is replaced.
 pub const ALERT_ID: &str = "maker-alert";
 
@@ -63,7 +63,7 @@ pub struct Editor {
     stored: Option<String>,
     /// Whether the draft has changed since then.
     is_dirty: bool,
-    stored_at_ms: f64,
+    store_timer: Option<Timeout>,
 }
 
 #[derive(Clone)]
@@ -129,11 +129,11 @@ impl Editor {
 
     /// Stores the draft if it has changed. Returns an effect if the browser refuses.
     pub fn flush(&mut self) -> Option<Effect> {
+        self.store_timer = None;
         if !std::mem::take(&mut self.is_dirty) {
             return None;
         }
         let text = self.draft.to_text();
-        self.stored_at_ms = browser::now_ms();
         if !Storage::Local.set(DRAFT_KEY, &text) {
             return Some(Effect::StorageFailed);
         }
@@ -242,9 +242,7 @@ impl Editor {
         if !is_check && !matches!(msg, DraftMsg::Search | DraftMsg::Worker(_)) {
             self.refresh();
         }
-        // Serializing a long lesson is too slow for every key press.
-        let can_wait = matches!(msg, DraftMsg::Edit(_)) && browser::now_ms() - self.stored_at_ms < STORE_INTERVAL_MS;
-        let changes_tasks = !matches!(msg, DraftMsg::Edit(Edit::Type(..)));
+        let is_typing = matches!(msg, DraftMsg::Edit(Edit::Type(..)));
         match msg {
             DraftMsg::CheckStart => return self.start_check.run(link),
             DraftMsg::Simulate => return self.step_run.advance(link),
@@ -335,12 +333,17 @@ impl Editor {
             }
         }
         self.follow_draft(link);
-        if changes_tasks {
+        if is_typing {
+            self.store_soon(link);
+        } else {
             self.search_solutions(player, lab, link);
-        }
-        if !can_wait {
             effects.extend(self.flush());
         }
+    }
+
+    fn store_soon(&mut self, link: &Link<Msg>) {
+        let link = link.clone();
+        self.store_timer.get_or_insert_with(|| Timeout::new(STORE_DELAY_MS, move || link.emit(Msg::StoreDraft)));
     }
 
     fn follow_draft(&mut self, link: &Link<Msg>) {
