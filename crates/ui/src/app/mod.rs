@@ -20,6 +20,8 @@ mod page_tests;
 #[cfg(test)]
 mod prerender;
 mod session;
+#[cfg(test)]
+mod session_tests;
 mod startup;
 
 use wasm_bindgen::JsCast as _;

@@ -17,6 +17,8 @@ use crate::features::LESSON_KEYS;
 const SESSION: &str = "session";
 const SUSPENDED: &str = "left";
 const BEFORE_LESSON: &str = "before-lesson";
+/// The undo history. It is written only when the tab is hidden, and any later save outdates it.
+const EDITS: &str = "edits";
 const PACE: &str = "pace";
 const VIEW_STATE: &str = "shown";
 /// The session's time and the hash of its trace, which shows whether a later release simulates the same events.
@@ -101,6 +103,7 @@ impl SavedSession {
             (BEFORE_LESSON, lab.before_lesson().map_or_else(String::new, Session::to_json)),
             (VIEW_STATE, to_value(&lab.view_state()).to_string()),
         ];
+        Storage::Tab.remove(EDITS);
         if !values.iter().all(|(key, value)| Storage::Tab.set(key, value)) {
             // A mix of old and new values would restore a state that never existed.
             clear();
@@ -125,6 +128,9 @@ impl App {
     /// Also saves what is too slow to save with every change.
     pub(super) fn save_all(&mut self) {
         self.save();
+        if can_save(&self.lab) {
+            Storage::Tab.set(EDITS, &self.lab.edits_to_json());
+        }
         self.publish(&Event::Saving);
     }
 }
@@ -179,7 +185,7 @@ fn stored(key: &str) -> Option<Session> {
     Session::from_json(&Storage::Tab.get(key)?).ok()
 }
 
-/// Restores the way back to the user's run, if a lesson had replaced it before the page was loaded, or a link has now.
+/// Restores the undo history, and the way back to a run that a lesson or a link has replaced.
 pub fn restore_replaced(lab: &mut Lab, is_from_link: bool) {
     if lab.is_embedded() {
         return;
@@ -196,7 +202,10 @@ pub fn restore_replaced(lab: &mut Lab, is_from_link: bool) {
         if let Some(previous) = [BEFORE_LESSON, SUSPENDED, SESSION].into_iter().find_map(stored) {
             lab.opened_after(previous);
         }
-    } else if let Some(previous) = stored(BEFORE_LESSON) {
+        return;
+    }
+    lab.restore_edits(&Storage::Tab.get(EDITS).unwrap_or_default());
+    if let Some(previous) = stored(BEFORE_LESSON) {
         lab.restore_before_lesson(previous);
     }
 }
@@ -209,7 +218,7 @@ fn view_state() -> Option<ViewState> {
 }
 
 fn clear() {
-    for key in [SESSION, TRACE, PACE, SUSPENDED, BEFORE_LESSON, VIEW_STATE] {
+    for key in [SESSION, TRACE, EDITS, PACE, SUSPENDED, BEFORE_LESSON, VIEW_STATE] {
         Storage::Tab.remove(key);
     }
 }

@@ -1,5 +1,7 @@
 //! Edits of the scenario on the stage, with undo and redo, and following the machines that a run adds.
 
+mod stored;
+
 use ha_lab_engine::player::Session;
 use ha_lab_engine::scenario::Action;
 use ha_lab_sim::SimTime;
@@ -95,7 +97,7 @@ impl Lab {
     }
 
     /// Returns the run that undo returns to, if the last thing that the user did was to replace it under this title.
-    pub fn replaced_by(&self, title: &str) -> Option<&Session> {
+    fn replaced_by(&self, title: &str) -> Option<&Session> {
         let last = self.edits.done.last()?;
         let Change::Run(session) = &last.inverse else { return None };
         (last.title == title && last.after.as_ref() == self.player.actions().last()).then_some(session)

@@ -11,8 +11,7 @@ use crate::browser::{self, Storage};
 use crate::core::{Effect, Lab, MainView, Mode, Page, Tab};
 use crate::features::lessons::player::{LessonPlayer, has_reader, restore_view};
 
-/// The tab storage key of an open editor. Its value is `editor` or `preview`, the selected step's index, and the run that undo
-/// returns to, with spaces between them.
+/// The tab storage key of an open editor. Its value is `editor` or `preview`, a space, and the selected step's index.
 pub const EDITOR_KEY: &str = "lesson-editor";
 
 impl Editor {
@@ -92,9 +91,7 @@ impl Editor {
     pub fn store_for_reload(&mut self, player: &LessonPlayer, lab: &Lab) -> Option<Effect> {
         if lab.env().mode == Mode::Standalone && (lab.has_editor() || player.is_preview()) {
             let open = self.draft.open.map(|open| open.to_string()).unwrap_or_default();
-            let own = lab.replaced_by(showing_step(lab.lang())).map(Session::to_json).unwrap_or_default();
-            Storage::Tab
-                .set(EDITOR_KEY, &format!("{} {open} {own}", if lab.has_editor() { "editor" } else { "preview" }));
+            Storage::Tab.set(EDITOR_KEY, &format!("{} {open}", if lab.has_editor() { "editor" } else { "preview" }));
         } else if !lab.is_embedded() {
             Storage::Tab.remove(EDITOR_KEY);
         }
@@ -104,7 +101,7 @@ impl Editor {
     /// Returns to the editor or its preview, if one was open before the reload.
     pub fn restore(&mut self, player: &mut LessonPlayer, lab: &mut Lab) {
         let stored = Storage::Tab.get(EDITOR_KEY).unwrap_or_default();
-        let [shown, open, own] = stored.splitn(3, ' ').collect::<Vec<_>>()[..] else { return };
+        let [shown, open, ..] = stored.splitn(3, ' ').collect::<Vec<_>>()[..] else { return };
         Storage::Tab.remove(EDITOR_KEY);
         self.refresh();
         self.draft.open = open.parse().ok().filter(|open| *open < self.draft.lesson.steps.len());
@@ -112,9 +109,6 @@ impl Editor {
             Some(playback) if shown == "preview" && playback.name.is_none() => player.mark_as_preview(),
             Some(_) => {}
             None => lab.show_tab(Tab::Editor),
-        }
-        if let Ok(own) = Session::from_json(own) {
-            lab.opened_after(own);
         }
     }
 }
