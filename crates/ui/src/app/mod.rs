@@ -121,6 +121,7 @@ impl App {
         let (mut lab, restored) = if is_embedded { (startup::embedded_lab(), None) } else { startup::lab() };
         let (effects, address) = (send.reform(Msg::Effect), address::AddressBar::new(restored));
         session::restore_replaced(&mut lab, address.is_from_link());
+        session::offer_last_run(&mut lab);
         let mut features = Registry::new(send.reform(Msg::Feature), effects.clone());
         features::register_main(&mut features, &lab);
         let mut app = Self {

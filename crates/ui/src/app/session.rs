@@ -10,7 +10,7 @@ use ha_lab_sim::{Micros, SimTime};
 use super::startup::{Restored, Start};
 use super::{App, address};
 use crate::browser::{self, Storage};
-use crate::core::{Event, Lab, migrations};
+use crate::core::{Effect, Event, Lab, migrations};
 use crate::features::LESSON_KEYS;
 
 // The storage keys.
@@ -19,6 +19,8 @@ const SUSPENDED: &str = "left";
 const BEFORE_LESSON: &str = "before-lesson";
 /// The undo history. It is written only when the tab is hidden, and any later save outdates it.
 const EDITS: &str = "edits";
+/// The last run of the user's own, in the storage that outlasts the tab.
+const LAST_RUN: &str = "last-run";
 const PACE: &str = "pace";
 const VIEW_STATE: &str = "shown";
 /// The session's time and the hash of its trace, which shows whether a later release simulates the same events.
@@ -130,6 +132,9 @@ impl App {
         self.save();
         if can_save(&self.lab) {
             Storage::Tab.set(EDITS, &self.lab.edits_to_json());
+            if let Some(run) = self.lab.own_run() {
+                Storage::Local.set(LAST_RUN, &run.to_json());
+            }
         }
         self.publish(&Event::Saving);
     }
@@ -207,6 +212,19 @@ pub fn restore_replaced(lab: &mut Lab, is_from_link: bool) {
     lab.restore_edits(&Storage::Tab.get(EDITS).unwrap_or_default());
     if let Some(previous) = stored(BEFORE_LESSON) {
         lab.restore_before_lesson(previous);
+    }
+}
+
+/// Offers to continue the run of the last visit, if this one has no address and no session of its own.
+pub fn offer_last_run(lab: &mut Lab) {
+    let is_plain = browser::hash().is_empty() && Storage::Tab.get(SESSION).is_none() && !lab.is_embedded();
+    let is_setting = |field: &str| ["", "lang", "theme"].contains(&field.split('=').next().unwrap_or_default());
+    if is_plain
+        && browser::search().split(['?', '&']).all(is_setting)
+        && let Some(session) = Storage::Local.get(LAST_RUN).and_then(|json| Session::from_json(&json).ok())
+    {
+        let (t, snapshot) = (lab.lang().own_systems(), Snapshot { session, hash: None, shown: ViewState::default() });
+        lab.notify_with_button(t.has_last_run, t.continue_run, Effect::OpenSnapshot(Box::new(snapshot), None));
     }
 }
 

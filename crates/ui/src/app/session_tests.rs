@@ -24,3 +24,20 @@ fn undo_and_redo_take_the_same_steps_after_a_reload() {
         assert_eq!((page.lab().player().scenario(), page.lab().player().actions().len()), (scenario, actions));
     }
 }
+
+#[test]
+fn a_later_visit_offers_to_continue_the_last_run_that_has_work() {
+    let mut page = Headless::open_simple("?lang=en");
+    page.reopen("?lang=en");
+    assert!(page.lab().notice_button().is_none());
+    page.click("kill-0");
+    page.wait_ms(2_000);
+    let run = page.lab().session();
+    page.reopen("?lang=en&scenario=crash");
+    assert!(page.lab().notice_button().is_none());
+    page.reopen("?lang=en");
+    assert!(page.lab().player().actions().is_empty());
+    let (_, effect) = page.lab().notice_button().unwrap().clone();
+    page.apply(effect);
+    assert!(page.lab().session() == run);
+}

@@ -25,6 +25,12 @@ impl Lab {
         self.has_edits() || self.suspended.is_some() || !is_lessons && !is_builtin(&self.player.session())
     }
 
+    /// Returns the user's run, if it has work of theirs. During a lesson or an excursion, that is the one from before.
+    pub fn own_run(&self) -> Option<Session> {
+        let current = || (!self.env.is_lesson && self.has_work()).then(|| self.session());
+        self.before_lesson().or(self.suspended.as_deref()).cloned().or_else(current)
+    }
+
     /// Takes the user's run: the current one, or the one from before an excursion.
     fn set_aside(&mut self) -> SetAside {
         match self.suspended.take() {
