@@ -52,6 +52,9 @@ pub fn unpack(link: &str) -> Result<String, SnapshotError> {
         let number = link.split_once('.').and_then(|(number, _)| number.parse().ok());
         return Err(number.map_or(SnapshotError::Damaged, SnapshotError::Newer));
     };
+    // Chat programs include the punctuation after a link.
+    let packed =
+        packed.split(|sign: char| !sign.is_ascii_alphanumeric() && !"-_".contains(sign)).next().unwrap_or_default();
     if packed.len() > MAX_BYTES {
         return Err(SnapshotError::TooLong);
     }

@@ -118,3 +118,11 @@ fn a_link_keeps_the_compared_run() {
     }
     assert_eq!(ComparedRun::from_link(&snapshot.to_link()), Ok(None));
 }
+
+#[test]
+fn a_link_opens_with_the_punctuation_that_follows_it() {
+    let snapshot = Snapshot::of(&Player::new(Scenario::default()));
+    for end in [".", ")", "%20", "。", "). See you"] {
+        assert_eq!(Snapshot::from_link(&format!("#m={}{end}", snapshot.to_link())).as_ref(), Ok(&snapshot), "{end}");
+    }
+}
