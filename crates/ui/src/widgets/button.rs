@@ -27,6 +27,14 @@ impl Button<'_> {
         self.with_handler(on(callback, msg))
     }
 
+    /// Like [`Self::html`], for a button that turns into its opposite. The second click of a double click is ignored.
+    pub fn html_once<M: Clone + 'static>(self, callback: &Callback<M>, msg: M) -> Html {
+        let onclick = on(callback, msg);
+        self.with_handler(Callback::from(move |event: MouseEvent| {
+            if event.detail() < 2 { onclick.emit(event) } else { event.stop_propagation() }
+        }))
+    }
+
     fn with_handler(self, onclick: Callback<MouseEvent>) -> Html {
         let title = (!self.title.is_empty()).then(|| AttrValue::from(self.title.to_owned()));
         // Voice control needs the visible text to be part of the accessible name.

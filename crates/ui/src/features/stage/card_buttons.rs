@@ -43,7 +43,7 @@ fn action_button(
     let title = format!("{text}: {}", lab.names().heading(lab.lang(), machine));
     let target = Target::of(&lab.player().world().config().layout, machine);
     Button { test_id: format!("{id}-{}", machine.number()), class, text, title: &title, ..Button::default() }
-        .html(effects, Effect::Act(action(target)))
+        .html_once(effects, Effect::Act(action(target)))
 }
 
 /// Renders Kill, or Restart if the machine is down, as a word or else as an icon.
@@ -56,7 +56,7 @@ pub fn kill_button(lab: &Lab, machine: MachineId, health: Health, has_word: bool
     let (test_id, title) =
         (format!("{id}-{}", machine.number()), format!("{verb}: {}", lab.names().heading(lab.lang(), machine)));
     let (icon, text) = if has_word { (None, verb) } else { (Some(icon), "") };
-    Button { test_id, class, icon, text, title: &title, ..Button::default() }.html(effects, Effect::Act(action))
+    Button { test_id, class, icon, text, title: &title, ..Button::default() }.html_once(effects, Effect::Act(action))
 }
 
 /// Renders the button beside Kill.
