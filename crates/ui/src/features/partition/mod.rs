@@ -27,6 +27,8 @@ const MOVE_MS: f64 = 700.0;
 pub struct Partition {
     /// The machines that the dialog has on the first side.
     first_side: Vec<MachineId>,
+    /// Whether the dialog has paused the run.
+    has_paused: bool,
     drag: Option<Drag>,
     /// The machines on each side when the runs were last laid out.
     sides: Vec<Vec<MachineId>>,
@@ -116,6 +118,11 @@ impl Feature for Partition {
                     (self.sides, self.moving_since_ms) = (sides, Some(browser::now_ms()));
                 }
             }
+            Event::DialogChanged if lab.dialog() == Some(Dialog::Split) => {
+                self.has_paused |= lab.pace().playing;
+                lab.pause();
+            }
+            Event::DialogChanged if std::mem::take(&mut self.has_paused) => lab.play(),
             Event::RunReplaced => (self.drag, self.sides) = (None, Vec::new()),
             Event::Tick { .. } if self.moving_since_ms.is_some_and(|since| browser::now_ms() - since > MOVE_MS) => {
                 self.moving_since_ms = None;
@@ -186,5 +193,14 @@ mod tests {
         lab.undo();
         lab.refresh_plans();
         assert_eq!(lab.plan().sides().count(), 0);
+    }
+
+    #[test]
+    fn the_run_waits_for_the_dialog() {
+        let mut page = crate::headless::Headless::open_simple("?lang=en");
+        page.click("split-open");
+        assert!(!page.is_playing());
+        page.click("split");
+        assert!(page.is_playing());
     }
 }
