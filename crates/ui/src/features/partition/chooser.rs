@@ -5,12 +5,13 @@ use ha_lab_text::stage::partition::move_to;
 use ha_lab_view::stage::partition::Heading;
 use yew::{Html, html};
 
-use super::Msg;
 use super::areas::tone;
+use super::{Msg, STYLES};
 use crate::core::{Effect, Lab, Link, Slots};
 use crate::widgets::button::{Button, on};
 use crate::widgets::dialog;
 use crate::widgets::icons::Icon;
+use crate::widgets::styles::Styles;
 
 /// Renders the dialog.
 pub fn view(sides: &[Vec<MachineId>; 2], lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
@@ -51,7 +52,7 @@ pub fn view(sides: &[Vec<MachineId>; 2], lab: &Lab, link: &Link<Msg>, slots: Slo
         disabled: is_one_sided,
         ..Button::default()
     };
-    let body = html! { <div class="body"><div class="choice-sides">{ for boxes }{ for buttons }</div></div> };
+    let body = html! { <div class="body"><Styles css={STYLES} /><div class="choice-sides">{ for boxes }{ for buttons }</div></div> };
     let footer = html! {
         <div class="dialog-foot">
             <p class="grow" role="status">

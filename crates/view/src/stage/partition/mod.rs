@@ -194,6 +194,12 @@ impl Heading {
             let text = i18n::side(lang, index + 1);
             return Self { short: text.clone(), text, is_viable: None, votes: None };
         };
+        // In the Raft of the paper, every server votes.
+        let voters = if voters.is_empty() {
+            world.config().layout.parts().into_iter().map(|(id, _)| id).collect()
+        } else {
+            voters
+        };
         let up = voters.iter().filter(|voter| machines.contains(voter) && can_vote(world, **voter)).count();
         let has_majority = !ha_lab_engine::explain::Quorum { voters: voters.len(), up }.is_lost();
         let [text, short] = i18n::votes(lang, (up, voters.len()), has_majority);
