@@ -35,6 +35,8 @@ pub fn listen(link: &Link<Msg>) {
         let get = property(&data, "getData").dyn_into::<Function>().ok();
         let text = get.and_then(|get| get.call1(&data, &"text/plain".into()).ok()?.as_string());
         if let Some(text) = text.filter(|text| !text.trim().is_empty() && !is_in(&event, "input, textarea")) {
+            // An error opens a dialog, whose search field would get the text too.
+            event.prevent_default();
             pasted.emit(Msg::Pasted(text));
         }
     });
