@@ -288,10 +288,12 @@ impl Directory {
             self.defaults[..self.initial].iter().map(|(_, target)| self.name(*target)).collect();
         let groups = self.groups.iter().filter_map(|group| self.group_name(&group.machines)).map(str::to_owned);
         let zones = self.zones.names().into_iter().map(str::to_owned);
+        let is_initial =
+            move |machine: &Target| self.defaults[..self.initial].iter().any(|(_, known)| known == machine);
         let numbered = NUMBERED.iter().flat_map(|prefix| {
             (1..=MACHINES)
                 .map(move |number| format!("{prefix}{number}"))
-                .take_while(|name| self.machines(name).is_some())
+                .take_while(|name| self.machines(name).is_some_and(|all| all.iter().all(is_initial)))
         });
         for name in self.words.iter().map(|(_, target)| self.name(*target)).chain(numbered).chain(groups).chain(zones) {
             listed.extend(Some(name).filter(|name| !listed.contains(name)));

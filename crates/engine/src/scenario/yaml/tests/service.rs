@@ -165,3 +165,10 @@ fn stopping_a_process_is_orderly_unless_its_own_machine_runs_keepalived() {
     assert_eq!(action("app-1"), json!({"stop": {"on": {"app": 0}}}));
     assert_eq!(action("lb-1"), json!({"service_crash": {"on": {"load_balancer": 0}}}));
 }
+
+#[test]
+fn an_unknown_app_server_is_not_among_the_suggestions() {
+    let error = crate::scenario::read("database: 3\napp: 2\nevents: [5s: kill app-7]").unwrap_err();
+    let text = format!("{error:?}");
+    assert!(text.contains("app-2") && !text.contains("app-3"), "{text}");
+}
