@@ -18,6 +18,8 @@ use crate::lesson::either;
 
 /// The most results. Beyond that, a more specific query is the better way to find one.
 const MAX_RESULTS: usize = 12;
+/// The most results that lack an important part of the query.
+const MAX_LOOSE: usize = 3;
 
 /// The length in bytes after which an excerpt gets no further sentence.
 const EXCERPT_BYTES: usize = 170;
@@ -88,7 +90,12 @@ impl SiteSearch {
                 (either(lang, &entry.text), matches!(entry.kind, ResultKind::Step | ResultKind::Challenge));
             Hit { entry, excerpt: if is_long { self.excerpt(text, query) } else { text.to_owned() }, is_loose }
         };
-        self.ranking.rank(query).into_iter().take(MAX_RESULTS).map(hit).collect()
+        let mut loose = 0;
+        let is_shown = |(_, is_loose): &(usize, bool)| {
+            loose += usize::from(*is_loose);
+            !is_loose || loose <= MAX_LOOSE
+        };
+        self.ranking.rank(query).into_iter().filter(is_shown).take(MAX_RESULTS).map(hit).collect()
     }
 
     /// Returns the sentence that matches best, with its neighbours.

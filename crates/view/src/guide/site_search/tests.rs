@@ -42,7 +42,7 @@ fn each_query_finds_its_answer() {
 fn what_is_not_modelled_comes_first_and_makes_the_rest_loose() {
     let hits = SEARCH.find("How does Redis Cluster fail over?", Lang::En);
     assert!(hits[0].entry.kind == ResultKind::NotModelled && hits[0].excerpt.contains("Sentinel"));
-    assert!(hits.len() > 1 && hits[1..].iter().all(|hit| hit.is_loose));
+    assert!(hits.len() == 1 + MAX_LOOSE && hits[1..].iter().all(|hit| hit.is_loose));
 }
 
 #[test]
