@@ -22,7 +22,10 @@ pub fn view(lab: &Lab, link: &Link<Msg>) -> Html {
     });
     html! {
         <>
-            <h3>{ t.topics }</h3><ul class="c-index" data-testid="topics">{ for topics().iter().copied().map(item) }</ul>
+            <details class="c-topics">
+                <summary><h3>{ t.topics }</h3></summary>
+                <ul class="c-index" data-testid="topics">{ for topics().iter().copied().map(item) }</ul>
+            </details>
             <h3>{ t.faq }</h3><ul class="c-index c-faq" data-testid="faq">{ for questions.map(item) }</ul>
         </>
     }
