@@ -148,7 +148,7 @@ texts! {
     state_stepping_down: "Handover", "移交";
     state_rejoining: "Rejoining", "重新加入";
     state_restoring: "Restoring", "恢复备份";
-    candidate: "Candidate", "候选节点";
+    candidate: "Candidate", "候选人";
     role_suspecting: "Suspecting", "怀疑中";
     role_fencing: "Fencing", "隔离中";
     role_promoting: "Promoting", "升主中";

@@ -264,7 +264,7 @@ ActionError::MembersElect => words!(
         ActionError::NoCandidate => words!(lang,
 "Patroni finds no good candidate. It needs a member without nofailover. A switchover also needs a synchronous one in \
              synchronous mode, and a named one in maintenance mode.",
-"Patroni 找不到合适的候选者。候选者不能带 nofailover 标签；计划切换在同步模式下还要求是同步备节点，在维护模式下必须指定节点。").into(),
+"Patroni 找不到合适的候选人。候选人不能带 nofailover 标签；计划切换在同步模式下还要求是同步备节点，在维护模式下必须指定节点。").into(),
 ActionError::NoMessage => words!(lang, "No such message is in flight.", "没有这样的消息正在传输。").into(),
         ActionError::SameMachine => words!(lang, "Both ends are the same machine.", "两端是同一台机器。").into(),
         ActionError::OutOfRange(problem) => {

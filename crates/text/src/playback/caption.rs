@@ -337,11 +337,11 @@ pub(crate) fn transition(lang: Lang, situation: &Situation, names: &Names) -> St
         }
         Situation::Campaign(candidates) if candidates.len() == 1 => {
             let candidate = name(&candidates[0]);
-            say!(lang, "{candidate} is a candidate, and asks for votes.", "{candidate} 成为候选节点，正在请求投票。")
+            say!(lang, "{candidate} is a candidate, and asks for votes.", "{candidate} 成为候选人，正在请求投票。")
         }
         Situation::Campaign(candidates) => {
             let candidates = list(lang, names, candidates);
-            say!(lang, "{candidates} are candidates, and ask for votes.", "{candidates} 都是候选节点，正在请求投票。")
+            say!(lang, "{candidates} are candidates, and ask for votes.", "{candidates} 都是候选人，正在请求投票。")
         }
         _ => takeover(lang, situation, names),
     }

@@ -108,7 +108,7 @@ impl Wording<'_> {
             D::Loses { votes, needed, .. } | D::LacksVotes { votes, needed } => {
                 return self.defeat(decision, machine, votes, needed);
             }
-            D::Yields => words!(lang, "knows of a better candidate", "知道有更合适的候选者"),
+            D::Yields => words!(lang, "knows of a better candidate", "知道有更合适的候选人"),
             D::Aborts(Abort::NotElected) => words!(lang, "aborts: not elected", "中止：未能当选"),
             D::Aborts(Abort::NoGoodReplica) => words!(lang, "aborts: no suitable standby", "中止：没有合适的备节点"),
             D::Aborts(Abort::ReplicaTimeout) => words!(lang, "aborts: the promotion has timed out", "中止：升主超时"),

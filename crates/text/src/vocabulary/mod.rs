@@ -76,7 +76,7 @@ fn spellings(term: Term, lang: Lang, scenario: &Scenario) -> Vec<&'static str> {
         Term::Lease => (&["lease", "leader lock"], &["租约", "主节点锁"]),
         Term::Epoch => (&["epoch"], &["任期"]),
         Term::Heartbeat => (&["heartbeat"], &["心跳"]),
-        Term::Candidate => (&["Candidate"], &["候选节点"]),
+        Term::Candidate => (&["Candidate"], &["候选人"]),
         Term::Down => (&["Down"], &["已宕机"]),
         Term::Frozen => (&["Frozen"], &["已冻结"]),
         Term::Starting => (&["Starting"], &["启动中"]),

@@ -100,7 +100,7 @@ fn reason(phase: WaitPhase, lang: Lang) -> &'static str {
             "要经过一轮消息，才能确定由谁接管"),
         WaitPhase::RepeatedElections => words!(lang,
             "when no candidate gets a majority, the next election starts only after another timeout",
-            "没有候选者获得多数票时，要再等一次超时才能重新选举"),
+            "没有候选人获得多数票时，要再等一次超时才能重新选举"),
         WaitPhase::Operator => words!(lang,
             "failover is manual, so a person has to respond first",
             "故障转移需要人工确认，必须先等人响应"),

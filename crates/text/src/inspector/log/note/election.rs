@@ -191,8 +191,8 @@ pub fn refusal(lang: Lang, why: Refusal) -> &'static str {
         Refusal::AlreadyVoted => {
             words!(lang, "it has already voted in this epoch or a newer one", "它在本任期或更新的任期已投过票")
         }
-        Refusal::BehindMe => words!(lang, "its own log is ahead of the candidate's", "它的日志比候选节点更新"),
-        Refusal::NotInSync => words!(lang, "the candidate is not in the in-sync set", "候选节点不在同步集中"),
+        Refusal::BehindMe => words!(lang, "its own log is ahead of the candidate's", "它的日志比候选人更新"),
+        Refusal::NotInSync => words!(lang, "the candidate is not in the in-sync set", "候选人不在同步集中"),
         Refusal::Amnesia => {
             words!(lang, "it lost its voting history with its disk", "它的磁盘已损坏，投票记录丢失")
         }
