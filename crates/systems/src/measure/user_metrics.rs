@@ -11,7 +11,7 @@ impl MetricsRecorder {
     /// Returns all metrics at `now`, which must not be before the last event.
     pub fn metrics(&self, now: SimTime) -> Metrics {
         let (metrics, Losses { lost, at_risk, conflicting }) = (self.strict_metrics(now), self.losses());
-        Metrics { writes: Writes { lost, conflicting, at_risk, ..metrics.writes }, ..metrics }
+        Metrics { writes: Writes { lost, at_risk, conflicting, ..metrics.writes }, ..metrics }
     }
 
     /// Like [`metrics`](Self::metrics), but no write is at risk: those that the newest master lacks count as lost at once.
