@@ -127,10 +127,11 @@ impl App {
         }
     }
 
-    /// Also saves what is too slow to save with every change.
+    /// Saves the session, and what is too slow to save with every change. The address stays: a reload has already read it, and
+    /// would take it for a link if this tab had written a newer one.
     pub(super) fn save_all(&mut self) {
-        self.save();
         if can_save(&self.lab) {
+            self.session.save(&mut self.lab);
             Storage::Tab.set(EDITS, &self.lab.edits_to_json());
             if let Some(run) = self.lab.own_run() {
                 Storage::Local.set(LAST_RUN, &run.to_json());

@@ -81,7 +81,10 @@ impl Headless {
 
     /// Reloads the page, and keeps its history.
     pub fn reload(&mut self) {
+        // A browser reads the address before the page learns of the reload.
+        let hash = browser::hash();
         self.app.handle(Msg::Leaving);
+        assert_eq!(browser::hash(), hash, "the reload would open an outdated address");
         fake::reload();
         *self = Self::start(linked);
     }
