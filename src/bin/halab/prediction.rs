@@ -249,7 +249,7 @@ impl PredictedVsObserved {
     pub fn json(&self) -> Value {
         let mut json = to_json(&self.prediction);
         json["premises"] = assumptions_json(&self.assumptions);
-        json["observed"] = json!({
+        json["observed_by_probes"] = json!({
             "unavailability": self.observed.unavailability,
             "unavailability_95": self.observed.interval(Z_95),
             "outages": self.observed.outages,
@@ -273,8 +273,8 @@ impl PredictedVsObserved {
                 .interval(Z_95)
                 .map(|(low, high)| tr!(", {} to {}", "（{} 到 {}）", availability(high), availability(low)));
             let text = tr!(
-                "{} available; observed {}{}",
-                "可用性 {}；实测 {}{}",
+                "{} available; the probes observed {}{}",
+                "可用性 {}；探测实测 {}{}",
                 availability(prediction.availability.down),
                 availability(observed.unavailability),
                 interval.unwrap_or_default(),

@@ -13,7 +13,7 @@ texts! {
 
     title: "Predicted and observed", "预测与实测对照";
     predicted: "Predicted", "预测";
-    observed: "Observed", "实测";
+    observed: "Observed (probes)", "实测（按探测计）";
     availability: "Availability", "可用性";
     outages_a_year: "Outages per year", "每年中断次数";
     failover: "Failover", "故障转移用时";
