@@ -93,9 +93,15 @@ fn buttons(row: &Row, lab: &Lab, effects: &Callback<Effect>) -> Html {
         State::Follower | State::Candidate => vec![("timer", "", t.time_out, timer), kill],
     };
     let disabled = lab.player().run().raft_violation().is_some();
-    let button = |(id, class, text, action): (&str, _, &str, _)| {
+    let button = |(id, class, text, action): (&str, &'static str, &str, _)| {
         let (test_id, title) = (format!("{id}-{}", row.name), format!("{text} {}", row.name));
-        Button { test_id, class, text, title: &title, disabled, ..Button::default() }.html(effects, Effect::Act(action))
+        let button = Button { test_id, class, text, title: &title, disabled, ..Button::default() };
+        // Two quick writes or timeouts are meant as two.
+        if class.is_empty() {
+            button.html(effects, Effect::Act(action))
+        } else {
+            button.html_once(effects, Effect::Act(action))
+        }
     };
     steps.into_iter().map(button).collect()
 }
