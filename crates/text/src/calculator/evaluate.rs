@@ -560,7 +560,7 @@ fn period_assumption(lang: Lang, found: &Evaluation) -> String {
         say!(
             lang,
             "The period is {from} to {until}: whole months around the incidents. Set it if you monitored for longer, because months without an outage count too.",
-            "统计时间为 {from} 至 {until}，即故障前后的完整月份。实际更长请填写：没有故障的月份同样重要。"
+            "统计时间为 {from} 至 {until}，即故障前后的完整月份。如果实际监控的时间更长，请填写起止日期：没有故障的月份同样重要。"
         )
     } else {
         say!(lang, "The period is {from} to {until}.", "统计时间为 {from} 至 {until}。")
