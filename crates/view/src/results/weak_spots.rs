@@ -191,10 +191,7 @@ mod tests {
         let names = Names::in_scenario(&scenario, &scenario.config(1));
         let crash = vec![Action::MachineCrash { on: Target::Node(0) }];
         let rows = rows(&ha_lab_study::faults::Batch::new(&scenario, 1, crash).finish());
-        assert_eq!(
-            cells(Lang::En, &rows[0], &scenario, &names)[1],
-            "No verdict: fails without it too (simulator limit)"
-        );
+        assert_eq!(cells(Lang::En, &rows[0], &scenario, &names)[1], "No verdict (simulator limit)");
         assert!(summary(Lang::En, &rows, &scenario, &names).iter().any(|line| line.contains("limit of 4,096 unsent")));
     }
 
