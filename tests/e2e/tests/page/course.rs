@@ -168,7 +168,7 @@ fn a_challenge_is_checked_inspected_fixed_and_solved() {
 fn a_challenge_fits_a_phone() {
     let lab = Lab::open("?lang=zh&lesson=8-challenges&step=2", PHONE);
     lab.get("challenge").wait();
-    assert!(lab.get("challenge").text().contains("最长中断时间：不超过 6 秒"));
+    assert!(lab.get("challenge").text().contains("最长中断时间（按探测计）：不超过 6 秒"));
     lab.assert_fits_the_width();
     lab.close();
 }
