@@ -217,9 +217,9 @@ impl<'a> Chunk<'a> {
     pub(super) fn step(&mut self, end: Micros) -> bool {
         // A pair needs no loop. The timer of a nonexistent node never fires.
         let (mut first, mut at) = (usize::from(self.timers[1] < self.timers[0]), self.timers[0].min(self.timers[1]));
-        for node in 2..usize::from(self.model.nodes) {
-            if self.timers[node] < at {
-                (first, at) = (node, self.timers[node]);
+        for (node, &timer) in self.timers.iter().enumerate().take(self.model.nodes.into()).skip(2) {
+            if timer < at {
+                (first, at) = (node, timer);
             }
         }
         let earliest_node_timer = at;

@@ -134,12 +134,12 @@ impl<'a> Symbols<'a> {
         let (mut constants, mut references) = (BTreeMap::new(), BTreeMap::new());
         for payload in Parser::new(0).parse_all(linked) {
             let payload = payload?;
-            sections.extend(payload.as_section().map(|(_, range)| range.start));
+            sections.extend(payload.as_section().map(|(_, range)| range.start as usize));
             match payload {
                 Payload::DataSection(data) => {
                     for segment in data {
                         let segment = segment?;
-                        segments.push(segment.range.end - segment.data.len());
+                        segments.push(segment.range.end as usize - segment.data.len());
                     }
                 }
                 Payload::CustomSection(custom) => match custom.as_known() {

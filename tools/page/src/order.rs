@@ -33,7 +33,7 @@ pub fn bodies(bytes: &[u8]) -> Result<Vec<std::ops::Range<usize>>> {
     let mut bodies = Vec::new();
     for payload in Parser::new(0).parse_all(bytes) {
         if let Payload::CodeSectionEntry(body) = payload? {
-            bodies.push(body.range());
+            bodies.push(body.range().start as usize..body.range().end as usize);
         }
     }
     Ok(bodies)

@@ -189,7 +189,7 @@ impl<'a> Check<'a> {
     /// Returns the status, and reports an interruption on standard error.
     fn finish(&self) -> Status {
         if self.results.len() < self.steps.len() || self.is_stopped {
-            progress::finish(self.results.len() as u64, self.steps.len() as u64, steps_label);
+            _ = progress::finish(self.results.len() as u64, self.steps.len() as u64, steps_label);
             return Status::Interrupted;
         }
         let steps_pass = self

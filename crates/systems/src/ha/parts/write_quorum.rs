@@ -161,7 +161,7 @@ impl WriteQuorum {
 impl Confirmations {
     /// Returns the indexes of the standbys whose confirmations count.
     pub fn standbys(self) -> impl Iterator<Item = usize> {
-        let width = (u8::BITS - self.from.leading_zeros()) as usize;
+        let width = self.from.bit_width() as usize;
         (0..width).filter(move |index| self.from >> index & 1 == 1)
     }
 
