@@ -35,6 +35,10 @@ jobs:
       - name: Let git use the checkout, which belongs to another user
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: ./.github/actions/rust
+      - uses: actions/setup-node@v7
+        with:
+          node-version-file: adapters/npm/package.json
+          package-manager-cache: false
       - uses: Swatinem/rust-cache@v2
         with:
           shared-key: ${{ inputs.command }}-${{ inputs.part }}

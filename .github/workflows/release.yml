@@ -32,6 +32,10 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/rust
+      - uses: actions/setup-node@v7
+        with:
+          node-version-file: adapters/npm/package.json
+          package-manager-cache: false
       - name: Check that the tag is the version in Cargo.toml
         run: grep --fixed-strings --line-regexp "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
       - run: ./dev package

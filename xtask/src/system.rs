@@ -75,9 +75,15 @@ pub fn require_for_ignored_tests() -> Result<()> {
     require_chinese_font()
 }
 
+/// Checks for Node.js and npm. Debian's packages are too old.
 pub fn require_node() -> Result<()> {
-    require("node", "nodejs npm")?;
-    require("npm", "nodejs npm").map(drop)
+    const MAJOR: u32 = 26;
+    let major = cmd("node --version").probe().and_then(|text| text.strip_prefix('v')?.split('.').next()?.parse().ok());
+    ensure!(
+        major >= Some(MAJOR) && which("npm").is_some(),
+        "Node.js {MAJOR} or newer, with npm, is missing.\n  Install it from https://nodejs.org"
+    );
+    Ok(())
 }
 
 pub fn require_python() -> Result<()> {
