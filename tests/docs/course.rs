@@ -159,7 +159,7 @@ fn the_time_axis_of_each_outage_has_the_times_of_its_run() {
 fn a_chapter_that_is_saved_keeps_its_comparison() {
     let lesson = chapter("3-clusters");
     assert!(lesson.steps.iter().any(|step| step.beside.is_some()));
-    assert!(Lesson::parse(&lesson.to_json()) == Ok(lesson));
+    assert_eq!(Lesson::parse(&lesson.to_json()), Ok(lesson));
 }
 
 #[test]

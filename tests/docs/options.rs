@@ -172,7 +172,7 @@ impl<'a> Page<'a> {
         let takes = if takes.is_empty() { String::new() } else { format!(" ({})", takes.join(", ")) };
         writeln!(self.text, "- `{name}`{takes}: {meaning}")?;
         for (name, field) in others {
-            let default = self.default(content, name, field).map(|it| format!(", default {it}")).unwrap_or_default();
+            let default = self.default(content, name, field).map_or_default(|it| format!(", default {it}"));
             let values = self.values(name, field);
             writeln!(self.text, "  - `{name}` ({values}{default}): {}", description(field))?;
         }

@@ -47,7 +47,7 @@ fn write_settings(page: &mut String, table: &Product, settings: &[Setting]) -> f
     for setting in settings {
         let aliases =
             if setting.aliases.is_empty() { String::new() } else { format!(" (or {})", list(&setting.aliases)) };
-        let needs = setting.needs.as_ref().map(|needs| format!(" Needs `{needs}`.")).unwrap_or_default();
+        let needs = setting.needs.as_ref().map_or_default(|needs| format!(" Needs `{needs}`."));
         let (name, help, default) = (&setting.name, &setting.help.en, setting.default_text());
         let (unit, source) =
             (text::unit(Lang::En, &setting.unit), text::source(Lang::En, &setting.source.en, setting.status));

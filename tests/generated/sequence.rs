@@ -338,7 +338,7 @@ fn misplaced_row(sequence: &Sequence) -> Option<usize> {
                 let own = arrow.first();
                 let between = rows.iter().filter_map(|row| match &row.step {
                     Step::Arrow(other) => other.last().arrived().filter(|_| other.last().to == own.from),
-                    Step::Note(note) => Some(note.stamp).filter(|_| note.machine == Some(own.from)),
+                    Step::Note(note) => (note.machine == Some(own.from)).then_some(note.stamp),
                     Step::Fold(_) => None,
                 });
                 let neighbours = arrows.map(Arrow::first).filter(|other| {

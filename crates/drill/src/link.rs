@@ -65,7 +65,7 @@ impl Address {
 
     pub fn fragment(&self) -> String {
         let fields = |Ticket { generator, number, level, kind }: &Ticket| {
-            let own = kind.as_ref().map(|kind| format!("&own={}", pack(kind))).unwrap_or_default();
+            let own = kind.as_ref().map_or_default(|kind| format!("&own={}", pack(kind)));
             format!("{number}&level={level}&v={generator}{own}")
         };
         match self {

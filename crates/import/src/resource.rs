@@ -146,7 +146,7 @@ pub(crate) fn read(document: &Source, resources: &mut Vec<Resource>) -> Result<(
     };
     for node in nodes {
         // The items of the API's own lists, such as a `DeploymentList`, have no kind.
-        let written = node.get("kind").or(root.get("kind")).map(|kind| manifest.text(kind)).unwrap_or_default();
+        let written = node.get("kind").or(root.get("kind")).map_or_default(|kind| manifest.text(kind));
         let written = written.trim_end_matches("List");
         let kind = known_kind(written).unwrap_or(written).to_owned();
         let id = ResourceId { file: document.name.clone(), index: resources.len() };

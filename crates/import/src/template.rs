@@ -201,7 +201,7 @@ fn default_of(expression: &str) -> Option<&str> {
         // Without quotes, a word is another variable.
         let is_literal = argument.starts_with(|ch: char| ch.is_ascii_digit() || "-'\"".contains(ch))
             || ["true", "false"].iter().any(|flag| argument.eq_ignore_ascii_case(flag));
-        Some(argument).filter(|_| is_literal)?
+        is_literal.then_some(argument)?
     };
     let default = default.trim_matches(['\'', '"']);
     (!default.is_empty() && !has_variable(default) && !default.contains('$')).then_some(default)

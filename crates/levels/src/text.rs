@@ -101,12 +101,12 @@ pub fn failure(lang: Lang, report: &Report) -> Option<String> {
 /// Describes a run's faults, and its harm if it has one.
 pub fn what_happened(lang: Lang, replay: &Replay) -> String {
     let (en, zh) = (&replay.scenario.story.en, &replay.scenario.story.zh);
-    let harm = replay.harm.as_ref().map(|it| harm(lang, it, replay.line)).unwrap_or_default();
+    let harm = replay.harm.as_ref().map_or_default(|it| harm(lang, it, replay.line));
     say!(lang, "{en} {harm}", "{zh}{harm}").trim().to_owned()
 }
 
 pub fn harm(lang: Lang, harm: &Harm, line: Option<u16>) -> String {
-    let at = line.map(|line| say!(lang, " on line {line}", "在第 {line} 行")).unwrap_or_default();
+    let at = line.map_or_default(|line| say!(lang, " on line {line}", "在第 {line} 行"));
     let [one, other] = match *harm {
         Harm::Outage(_, master) => [master.unwrap_or_default().0; 2],
         Harm::Error(node, _)

@@ -31,7 +31,7 @@ pub fn observe(work: impl FnOnce()) {
 
 /// Removes and returns the calls that have been recorded.
 pub fn take() -> Vec<Observed> {
-    CALLS.with_borrow_mut(|calls| calls.as_mut().map(std::mem::take).unwrap_or_default())
+    CALLS.with_borrow_mut(|calls| calls.as_mut().map_or_default(std::mem::take))
 }
 
 /// Makes a call, and records it if that is wanted.

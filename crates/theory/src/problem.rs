@@ -207,7 +207,7 @@ impl fmt::Display for ValidationError {
                 write!(f, "found {found}; expected {}, where this model belongs", right.join(" or "))
             }
             Self::Syntax { error, field } => {
-                let field = field.as_ref().map(|field| format!("{field}: ")).unwrap_or_default();
+                let field = field.as_ref().map_or_default(|field| format!("{field}: "));
                 let Position { line, column } = error.position;
                 write!(f, "expected a JSON document; {field}{error} at line {line} column {column}")
             }

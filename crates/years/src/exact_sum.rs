@@ -118,6 +118,6 @@ mod tests {
         (0..1_000_000).for_each(|_| sum.add(0.1));
         // Naive summation gives 100000.00000133288.
         assert!((sum.value() - 1e6 * 0.1).abs() < 1e-10, "{}", sum.value());
-        assert!(ExactSum::default().value() == 0.0);
+        assert_eq!(ExactSum::default().value(), 0.0);
     }
 }

@@ -187,7 +187,7 @@ impl Source {
             for problem in configuration::recorded_problems(&text) {
                 warn(&format!("{file}:{first}"), &problem);
             }
-            for found in scenario::read_with_warnings(&text).map(|(_, warnings)| warnings).unwrap_or_default() {
+            for found in scenario::read_with_warnings(&text).map_or_default(|(_, warnings)| warnings) {
                 warn(&format!("{file}:{}", first + found.line - 1), &i18n::warning(lang(), &found.kind));
             }
         } else if kind_of(&text) == Kind::Lesson {

@@ -22,7 +22,7 @@ pub fn print(product: &Product, out: &mut impl Write) -> io::Result<()> {
     let as_ingress = product.service_settings.iter().map(|setting| (setting, pick(", as an ingress", "，用作入口时")));
     for (setting, scope) in own.chain(as_ingress) {
         let unit = Some(text::unit(lang, &setting.unit)).filter(|unit| !unit.is_empty());
-        writeln!(out, "\n{}{}{scope}", setting.name, unit.map(|unit| format!(" ({unit})")).unwrap_or_default())?;
+        writeln!(out, "\n{}{}{scope}", setting.name, unit.map_or_default(|unit| format!(" ({unit})")))?;
         writeln!(out, "  {}\n  {}", localized(&setting.help), text::default(lang, setting))?;
         if !setting.aliases.is_empty() {
             writeln!(out, "  {}", line(t.aliases, &setting.aliases.join(", ")))?;

@@ -199,7 +199,7 @@ impl Browser {
             .command("POST", "/elements", &query)
             .unwrap_or_else(|_| self.expect_command("POST", "/elements", &query));
         let handle = |element: &Value| element[ELEMENT].as_str().map(|id| Handle(id.to_owned()));
-        found.as_array().map(|list| list.iter().filter_map(handle).collect()).unwrap_or_default()
+        found.as_array().map_or_default(|list| list.iter().filter_map(handle).collect())
     }
 
     /// Clicks an element as a user would.

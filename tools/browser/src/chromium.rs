@@ -67,7 +67,7 @@ pub(crate) fn set_medium(driver: &Driver, medium: &str) -> Result<(), String> {
 
 pub(crate) fn errors(driver: &Driver) -> Result<Vec<String>, String> {
     let log = driver.command("POST", "/se/log", &json!({ "type": "browser" }))?;
-    let entries = log.as_array().map(Vec::as_slice).unwrap_or_default();
+    let entries = log.as_array().map_or_default(Vec::as_slice);
     let severe = entries.iter().filter(|entry| entry["level"] == "SEVERE");
     Ok(severe.map(|entry| entry["message"].as_str().unwrap_or_default().to_owned()).collect())
 }

@@ -18,7 +18,7 @@ const PACKAGED: &str = "crates/serve/site/commit.txt";
 pub fn version_suffix(_: TokenStream) -> TokenStream {
     let root = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default());
     let commit = fs::read_to_string(root.join(PACKAGED)).ok().or_else(|| checked_out(&root));
-    let suffix = commit.map(|commit| format!(" ({})", commit.trim())).unwrap_or_default();
+    let suffix = commit.map_or_default(|commit| format!(" ({})", commit.trim()));
     TokenTree::from(Literal::string(&suffix)).into()
 }
 

@@ -351,7 +351,7 @@ fn false_suspicions(world: &World<Ha>) -> Vec<Belief> {
                 manager(world).filter(|_| is_suspecting && !member.is_outside())
             }
             // During a failover a Sentinel gives clients the new master, but it is the old one that it suspects.
-            NodeKind::Sentinel(sentinel) => Some(sentinel.memory().master).filter(|_| sentinel.finds_down().0),
+            NodeKind::Sentinel(sentinel) => sentinel.finds_down().0.then(|| sentinel.memory().master),
             _ => None,
         }
     };

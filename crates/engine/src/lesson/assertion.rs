@@ -406,8 +406,7 @@ impl Step {
             outcome = Some(forecast.came(now, &player));
         }
         run_to(&mut player, check_at)?;
-        let (at, verdicts) =
-            (player.now(), self.claim.as_ref().map(|assertion| assertion.judge(&player)).unwrap_or_default());
+        let (at, verdicts) = (player.now(), self.claim.as_ref().map_or_default(|assertion| assertion.judge(&player)));
         if let Some(forecast) = forecast.filter(|forecast| forecast.until > check_at) {
             run_to(&mut player, forecast.until)?;
             outcome = Some(forecast.came(now, &player));

@@ -131,8 +131,8 @@ fn step(path: &str, en: &Section, zh: &Section) -> Result<Value, Problems> {
         }
         let choices = (0..en.choices.len().max(zh.choices.len())).map(|index| {
             let (en, zh) = (en.choices.get(index), zh.choices.get(index));
-            let text = |choice: Option<&Answer>| choice.map(|choice| choice.text.clone()).unwrap_or_default();
-            let why = |choice: Option<&Answer>| choice.map(|choice| choice.why.join("\n")).unwrap_or_default();
+            let text = |choice: Option<&Answer>| choice.map_or_default(|choice| choice.text.clone());
+            let why = |choice: Option<&Answer>| choice.map_or_default(|choice| choice.why.join("\n"));
             json!({
                 "text": bilingual(&text(en), &text(zh)),
                 "right": en.or(zh).is_some_and(|choice| choice.right),
@@ -154,7 +154,7 @@ fn step(path: &str, en: &Section, zh: &Section) -> Result<Value, Problems> {
         if en.why.is_some() != zh.why.is_some() && !en.text.is_empty() && !zh.text.is_empty() {
             return Err(language_mismatch(&format!("{path}.question"), &en.prompt, &zh.prompt));
         }
-        let why = |section: &Section| section.why.as_ref().map(|why| why.join("\n")).unwrap_or_default();
+        let why = |section: &Section| section.why.as_ref().map_or_default(|why| why.join("\n"));
         let field = if step.contains_key("task") { "task" } else { "question" };
         let question = step.entry(field).or_insert_with(|| json!({}));
         if let Some(question) = question.as_object_mut() {

@@ -166,7 +166,7 @@ impl Reader {
 
     /// Reads a bilingual text, in which either language may be missing.
     fn text(&mut self, node: &Node, field: &str, max: usize) -> Text {
-        node.field(field).map(|translations| self.translations(&translations, max)).unwrap_or_default()
+        node.field(field).map_or_default(|translations| self.translations(&translations, max))
     }
 
     fn translations(&mut self, translations: &Node, max: usize) -> Text {
@@ -277,7 +277,7 @@ impl Reader {
             }
             self.task(&task, snapshot.as_ref()?)
         });
-        let drawing = snapshot.as_ref().map(|snapshot| self.drawing(node, snapshot)).unwrap_or_default();
+        let drawing = snapshot.as_ref().map_or_default(|snapshot| self.drawing(node, snapshot));
         let figure = self.field_since(6, node, "figure").and_then(|figure| self.figure(&figure, snapshot.as_ref()?));
         let marked = self.field_since(8, node, "mark").and_then(|_| Some(self.marked(node, snapshot.as_ref()?)));
         let answered_at = node.field("question").and_then(|question| self.answered_at(&question, snapshot.as_ref()?));

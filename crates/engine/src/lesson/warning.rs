@@ -19,12 +19,12 @@ pub struct ScenarioWarnings {
 impl ScenarioWarnings {
     /// Returns the warnings of a lesson in JSON.
     pub fn in_json(text: &str) -> Vec<Self> {
-        parse_object(text, limits::DOCUMENT_BYTES).map(|document| Self::in_document(&document)).unwrap_or_default()
+        parse_object(text, limits::DOCUMENT_BYTES).map_or_default(|document| Self::in_document(&document))
     }
 
     /// Returns the warnings of a lesson in Markdown.
     pub fn in_markdown(en: &str, zh: &str) -> Vec<Self> {
-        markdown::document(en, zh).map(|document| Self::in_document(&document)).unwrap_or_default()
+        markdown::document(en, zh).map_or_default(|document| Self::in_document(&document))
     }
 
     fn in_document(document: &Value) -> Vec<Self> {

@@ -79,7 +79,7 @@ fn seeking_equals_running_from_the_start() {
         assert_matches_replay(&player, "seek");
         assert_eq!(player.explored(), at(100_000), "seeking back keeps the furthest time");
     }
-    assert!(state(&player) == end);
+    assert_eq!(state(&player), end);
 }
 
 #[test]
@@ -110,7 +110,7 @@ fn undo_keeps_the_playhead_and_redo_restores_the_state() {
     assert!(state(&player) == state(&without_action), "the same as a run without the action");
     assert!(player.can_redo() && !player.can_undo() && !player.undo());
     assert!(player.redo());
-    assert!(state(&player) == crashed);
+    assert_eq!(state(&player), crashed);
 }
 
 #[test]
@@ -209,7 +209,7 @@ fn a_rejected_action_changes_nothing() {
     player.seek(at(5_000));
     let before = state(&player);
     assert!(player.act(Action::MachineCrash { on: Target::Dns }).is_err(), "there is no DNS server");
-    assert!(state(&player) == before);
+    assert_eq!(state(&player), before);
     assert_eq!((player.actions().len(), player.explored()), (1, at(30_000)));
 }
 
@@ -432,7 +432,7 @@ fn restarting_keeps_the_actions_for_redo() {
     assert_eq!((player.now(), player.actions().len()), (SimTime::ZERO, 0));
     player.redo();
     player.seek(at(20_000));
-    assert!(state(&player) == first);
+    assert_eq!(state(&player), first);
     player.restart(Some(77));
     assert_eq!(player.seed(), 77);
 }

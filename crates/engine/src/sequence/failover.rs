@@ -72,15 +72,15 @@ impl<'a> Failover<'a> {
             match decision(record).filter(|(_, lane, _)| *lane == promotion.shard) {
                 Some((machine, _, Decision::Routes { to })) if to == promotion.machine => {
                     let is_new = routes.iter().all(|known| known.event.machine().map(role) != Some(role(machine)));
-                    routes.extend(Some(record).filter(|_| is_new));
+                    routes.extend(is_new.then_some(record));
                 }
                 // The other holder of the virtual IP can win its clients back.
                 Some((machine, _, Decision::Routes { .. })) if promotion.is_contested => {
                     let is_first = matches!(routes[..], [only] if only.event.machine() == Some(machine));
-                    routes.extend(Some(record).filter(|_| is_first));
+                    routes.extend(is_first.then_some(record));
                 }
                 Some((machine, _, Decision::Follows { master })) if master == promotion.machine => {
-                    follower = follower.or(Some(record).filter(|_| Some(machine) != promotion.previous));
+                    follower = follower.or((Some(machine) != promotion.previous).then_some(record));
                 }
                 _ => {}
             }
@@ -195,7 +195,7 @@ impl<'a> Failover<'a> {
     /// Returns the message from which a machine has learned of the promotion, or else its change of route.
     pub(crate) fn news_for(&self, excerpt: &Excerpt, machine: MachineId) -> Vec<Step> {
         let record = self.routes.iter().find(|record| record.event.machine() == Some(machine));
-        record.map(|record| self.route(excerpt, record, false)).unwrap_or_default()
+        record.map_or_default(|record| self.route(excerpt, record, false))
     }
 
     /// Returns a change of route or of master, after the message that has caused it. A client that finds the master by trying has

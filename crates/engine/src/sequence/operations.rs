@@ -89,7 +89,7 @@ pub(super) fn candidates(player: &Player, last: usize, from: SimTime) -> Candida
         candidates
             .groups
             .extend(groups.into_iter().map(|group| Group { request: group.request.or(Some(owner.id)), ..group }));
-        candidates.ends.extend(Some(failover.promotion.machine).filter(|_| is_needed(&owner)));
+        candidates.ends.extend(is_needed(&owner).then_some(failover.promotion.machine));
     }
     if let Some(last) = requests.iter().find(|request| request.operation == Some(target)) {
         let write = requests.iter().find(|request| request.operation == missed.or(Some(target)));

@@ -100,7 +100,7 @@ impl<'a> Stall<'a> {
                 let mut tried: Vec<MachineId> = Vec::new();
                 let found = open.clone().rev().filter(|it| roles.contains(&it.decision.role())).find_map(|decided| {
                     let is_new = !tried.contains(&decided.machine);
-                    tried.extend(Some(decided.machine).filter(|_| is_new));
+                    tried.extend(is_new.then_some(decided.machine));
                     // A machine that waits says so again and again.
                     let own =
                         open.clone().rev().filter(|it| it.machine == decided.machine && it.stamp <= decided.stamp);

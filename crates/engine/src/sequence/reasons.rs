@@ -84,7 +84,7 @@ impl<'a> Walk<'a> {
         let is_stand_in =
             matches!(decided.decision, Decision::ExpiresLease { .. }) && self.config().poll_us().is_some();
         let is_monitors = decided.decision.is_monitors() && self.config().has_external_monitor();
-        let note = Note { machine: Some(decided.machine).filter(|_| !is_monitors), ..decided.note() };
+        let note = Note { machine: (!is_monitors).then_some(decided.machine), ..decided.note() };
         (!decided.decision.is_implied() && !is_stand_in).then_some(Step::Note(note))
     }
 

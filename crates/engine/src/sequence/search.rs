@@ -93,7 +93,7 @@ pub(super) fn failed_request(player: &Player, settled: SimTime, until: SimTime) 
     };
     search(player, earlier(until, limits::SEARCH_US + timeout_us), until.after(timeout_us), &mut |request| {
         let has_failed = !request.is_done && request.issued <= until && request.id.own().is_none();
-        best = best.into_iter().chain(Some(request).filter(|_| has_failed)).max_by_key(rank);
+        best = best.into_iter().chain(has_failed.then_some(request)).max_by_key(rank);
         false
     });
     best
@@ -105,7 +105,7 @@ pub(super) fn lost_write(player: &Player, promotion: &Promotion) -> Option<Found
     let (mut best, at) = (None::<Found>, promotion.record.at);
     search(player, earlier(at, limits::LOSS_US), at, &mut |it| {
         let is_lost = it.is_done && it.is_write && it.node.is_some() && it.shard == promotion.shard && it.pos > base;
-        best = best.into_iter().chain(Some(it).filter(|_| is_lost)).max_by_key(Found::worth);
+        best = best.into_iter().chain(is_lost.then_some(it)).max_by_key(Found::worth);
         false
     });
     best

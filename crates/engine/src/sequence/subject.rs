@@ -189,14 +189,14 @@ impl Promotion {
                         let (previous, is_planned) = (previous.replace(machine), returned.contains(&machine));
                         let is_contested = !holders.is_empty() && !is_planned;
                         let promotion = Self { record: *record, machine, shard: 0, previous, is_planned, is_contested };
-                        promotions.extend(Some(promotion).filter(|_| record.at > SimTime::ZERO));
+                        promotions.extend((record.at > SimTime::ZERO).then_some(promotion));
                         holders.push(machine);
                         returned.clear();
                     }
                 }
                 Event::Note { machine, note: Note::Service(service::Note::Program { up: true }), .. }
                 | Event::Machine { machine, status: Status::Up, .. } => {
-                    returned.extend(Some(machine).filter(|_| record.at > SimTime::ZERO));
+                    returned.extend((record.at > SimTime::ZERO).then_some(machine));
                 }
                 Event::Machine { machine, status: Status::Down | Status::Crashed, .. } => {
                     holders.retain(|holder| *holder != machine);

@@ -45,7 +45,7 @@ pub(super) fn of(import: &Import, experiments: &[Experiment]) -> Vec<Unknown> {
         extremes.map(|count| with(&|options| set(options, count))).collect()
     };
     // One listed node is simulated as two, which is no guess about their number.
-    let nodes = Some(&import.nodes).filter(|_| import.defects.iter().all(|defect| defect.kind != DefectKind::OneNode));
+    let nodes = import.defects.iter().all(|defect| defect.kind != DefectKind::OneNode).then_some(&import.nodes);
     add(
         &|own| Some(Assumption::Nodes(own.nodes.count)),
         counts(nodes, FEW_MACHINES, |options, n| options.nodes = Some(n)),

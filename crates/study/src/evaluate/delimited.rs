@@ -6,7 +6,7 @@ use super::column::Name;
 use super::datetime;
 use super::sheet::{HEADER_ROWS, Row, Sheet};
 
-const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
+const SEPARATORS: [u8; 4] = *b",;\t|";
 
 /// Splits a text with the separator that yields the most column names and timestamps.
 pub fn read(text: &str) -> Sheet {

@@ -76,7 +76,7 @@ pub fn roles(headers: &[String], rows: &[&Row], query: &Query) -> Result<Roles, 
     detector.note_unused_status();
     detector.note_unused_kinds();
     let is_complete = detector.has_start() && detector.has_extent();
-    let reading = detector.get(Column::State).map(Profile::reading).unwrap_or_default();
+    let reading = detector.get(Column::State).map_or_default(Profile::reading);
     let mut roles = Roles { is_complete, reading, ..detector.roles };
     roles.alternatives.retain(|(_, index)| roles.columns.iter().all(|(_, used)| used != index));
     sort::by_key(&mut roles.columns, |(role, _)| Column::ALL.iter().position(|known| known == role));

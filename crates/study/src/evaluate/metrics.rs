@@ -193,7 +193,7 @@ impl Evaluation {
             return Err(EvaluationError::Period);
         }
         let usual = usual_interval(&intervals, wanted.as_deref()).filter(|_| has_every_check);
-        let gaps = usual.map(|usual| unchecked(all().map(|row| row.from), usual, period)).unwrap_or_default();
+        let gaps = usual.map_or_default(|usual| unchecked(all().map(|row| row.from), usual, period));
         let mut inside = Vec::new();
         for mut incident in down {
             let to = if incident.is_open { period.until } else { incident.to.min(period.until) };

@@ -171,7 +171,7 @@ impl TierRecorder {
     /// Requests arrive at random, so one second of a load of 150/s can have 174. The period ends at a change of the load,
     /// and at a second whose calls or failures differ by more than three standard deviations, so changes show at once.
     pub fn steady_calls(&self, now: SimTime, select: &dyn Fn(&TierCounts) -> Calls) -> (u64, Calls) {
-        let calls = |age: u64| self.second_before(now, age).map(select).unwrap_or_default();
+        let calls = |age: u64| self.second_before(now, age).map_or_default(select);
         let longest = (now.us() / SECOND_US).saturating_sub(self.steady_from).min(limits::STEADY_SECONDS as u64);
         let (mut sum, mut seconds) = (calls(1), 1);
         while seconds < longest {

@@ -682,7 +682,7 @@ fn state_assumptions(lang: Lang, found: &Evaluation) -> Vec<Assumption> {
     );
     let unknown = |rows| {
         let time = nonzero(assumed.unknown_s as usize).map(|_| length(lang, assumed.unknown_s));
-        let time = time.map(|time| say!(lang, ", {time} in all", "，共 {time}")).unwrap_or_default();
+        let time = time.map_or_default(|time| say!(lang, ", {time} in all", "，共 {time}"));
         say!(
             lang,
             "Rows with an unknown state, not counted as outages: {rows}{time}.",

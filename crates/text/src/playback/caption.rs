@@ -144,10 +144,10 @@ impl Caption {
 
     /// Returns the caption's sentences.
     pub fn text(&self, lang: Lang, names: &Names) -> String {
-        let also = self.also.as_ref().map(|also| condition::describe(lang, also, names)).unwrap_or_default();
-        let command = self.intervention.map(|it| intervention::describe(lang, it, names)).unwrap_or_default();
+        let also = self.also.as_ref().map_or_default(|also| condition::describe(lang, also, names));
+        let command = self.intervention.map_or_default(|it| intervention::describe(lang, it, names));
         let others = other_faults(lang, &self.other_faults, names);
-        let strain = self.strain.as_ref().map(|strain| condition::strain(lang, strain, names)).unwrap_or_default();
+        let strain = self.strain.as_ref().map_or_default(|strain| condition::strain(lang, strain, names));
         let mut sentences = [
             self.situation(lang, names),
             also,

@@ -19,7 +19,7 @@ impl Wording<'_> {
     pub(super) fn decision(&self, decision: Decision, machine: MachineId, waited_us: Option<Micros>) -> String {
         use Decision as D;
         let (lang, role, monitor) = (self.lang, self.role(machine), self.monitor());
-        let (name, wait) = (|machine| self.name(machine), waited_us.map(|us| self.wait(us)).unwrap_or_default());
+        let (name, wait) = (|machine| self.name(machine), waited_us.map_or_default(|us| self.wait(us)));
         let is_group = self.runs(ProductKind::GroupReplication);
         let fixed = match decision {
             D::ElectionTimeout if waited_us.is_none() => words!(lang, "election timeout", "选举超时"),

@@ -112,10 +112,9 @@ pub fn no_formula(lang: Lang, scenario: &ha_lab_engine::scenario::Scenario) -> &
 
 /// Returns an error after its node, handler and line, as far as it has them.
 pub fn located(lang: Lang, node: Option<&str>, Error { handler, line, en, zh }: &Error) -> String {
-    let node =
-        node.filter(|_| handler.is_some()).map(|node| say!(lang, " on {node}", "节点 {node} ")).unwrap_or_default();
-    let handler = handler.map(|handler| say!(lang, " in {handler}", "的 {handler} ")).unwrap_or_default();
-    let line = line.map(|line| say!(lang, " at line {line}", "第 {line} 行")).unwrap_or_default();
+    let node = node.filter(|_| handler.is_some()).map_or_default(|node| say!(lang, " on {node}", "节点 {node} "));
+    let handler = handler.map_or_default(|handler| say!(lang, " in {handler}", "的 {handler} "));
+    let line = line.map_or_default(|line| say!(lang, " at line {line}", "第 {line} 行"));
     say!(lang, "Error{node}{handler}{line}: {en}", "{node}{handler}{line}出错：{zh}")
 }
 
@@ -186,7 +185,7 @@ pub(crate) fn role_note(lang: Lang, machine: MachineId, note: &AnyNote, names: &
 /// Returns a change of role as the program has written it.
 pub fn role_call(change: RoleChange) -> String {
     match change {
-        RoleChange::Promote(epoch) => format!("promote({})", epoch.map(|epoch| epoch.to_string()).unwrap_or_default()),
+        RoleChange::Promote(epoch) => format!("promote({})", epoch.map_or_default(|epoch| epoch.to_string())),
         RoleChange::Follow(node) => format!("follow(\"{}\")", Names::data(node)),
         RoleChange::StepDown => "step_down()".to_owned(),
     }

@@ -31,7 +31,7 @@ struct LogHash {
 impl Sink<Ha> for LogHash {
     fn event(&mut self, _: SimTime, _: u64, event: &Event<Ha>) {
         if event.tier() == Retention::KeyEvent {
-            for byte in quoted::event(event, &self.names).bytes().chain([b'\n']) {
+            for byte in quoted::event(event, &self.names).bytes().chain(*b"\n") {
                 self.hash = (self.hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
             }
         }

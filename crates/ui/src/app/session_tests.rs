@@ -39,5 +39,5 @@ fn a_later_visit_offers_to_continue_the_last_run_that_has_work() {
     assert!(page.lab().player().actions().is_empty());
     let (_, effect) = page.lab().notice_button().unwrap().clone();
     page.apply(effect);
-    assert!(page.lab().session() == run);
+    assert_eq!(page.lab().session(), run);
 }

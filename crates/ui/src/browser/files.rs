@@ -15,7 +15,7 @@ pub fn files_of(list: &FileList) -> Vec<web_sys::File> {
 
 /// Returns the files that the user chose, and clears the input so that they can open the same file again after editing it.
 pub fn take_files(input: &HtmlInputElement) -> Vec<web_sys::File> {
-    let files = input.files().as_ref().map(files_of).unwrap_or_default();
+    let files = input.files().as_ref().map_or_default(files_of);
     input.set_value("");
     files
 }

@@ -12,7 +12,7 @@ use super::{Dialog, Environment, Lab, MainView, Menu, Page, TermLinks, Twin};
 impl Lab {
     /// Returns the markup of the lesson that is playing.
     pub fn lesson_markup(&self) -> ha_lab_view::lesson::Markup {
-        self.step_data.map(|step| step.markup).unwrap_or_default()
+        self.step_data.map_or_default(|step| step.markup)
     }
 
     /// The simulation: its scenario, machines, trace and metrics.

@@ -53,7 +53,7 @@ pub enum Why {
 impl Lab {
     /// Highlights an event and seeks to it, or clears the highlight.
     pub fn set_highlight(&mut self, event: Option<u64>) {
-        self.highlight.chain = event.map(|event| event_chain::chain(&self.player, event)).unwrap_or_default();
+        self.highlight.chain = event.map_or_default(|event| event_chain::chain(&self.player, event));
         match self.highlight.chain.first().copied() {
             Some(cause) => self.go_to_cause(&cause),
             None => self.highlight.event = None,

@@ -236,10 +236,7 @@ impl Lab {
             is_manager_selected: world.config().layout.members.iter().any(is_selected),
             cuts: Cuts::of(world),
             service,
-            subset: Some(self.drawing())
-                .filter(|it| !it.is_whole())
-                .map(|it| Subset::of(&self.player, &it))
-                .unwrap_or_default(),
+            subset: Some(self.drawing()).filter(|it| !it.is_whole()).map_or_default(|it| Subset::of(&self.player, &it)),
             machines: world.config().layout.machines(),
         }
     }

@@ -75,7 +75,7 @@ fn text_of(html: &Html) -> String {
     match html {
         VNode::VText(node) => node.text.to_string(),
         VNode::VList(list) => list.iter().map(text_of).collect(),
-        VNode::VTag(tag) => tag.children().map(text_of).unwrap_or_default(),
+        VNode::VTag(tag) => tag.children().map_or_default(text_of),
         _ => String::new(),
     }
 }

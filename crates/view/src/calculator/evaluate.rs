@@ -161,7 +161,7 @@ impl Form {
         let file = self.workbook.as_ref().or(text.as_ref());
         let parsed = file.and_then(|file| file.as_ref().ok());
         self.layout = parsed.and_then(|file| file.layout(&query));
-        self.sheets = parsed.map(IncidentFile::sheet_names).unwrap_or_default();
+        self.sheets = parsed.map_or_default(IncidentFile::sheet_names);
         self.answer = file.map(|file| file.as_ref().map_err(EvaluationError::clone)?.evaluate(&query));
     }
 

@@ -56,7 +56,7 @@ impl MachineFacts {
 /// Returns the calls per second that `select` picks at the playhead, and their sum over the latest steady seconds.
 pub(crate) fn steady_calls(player: &Player, select: &dyn Fn(&TierCounts) -> Calls) -> (u64, Calls) {
     let tiers = player.metrics_recorder().tiers();
-    let calls = tiers.map(|tiers| tiers.steady_calls(player.now(), select).1).unwrap_or_default();
+    let calls = tiers.map_or_default(|tiers| tiers.steady_calls(player.now(), select).1);
     (crate::stage::rates::calls(player, &|counts| select(counts).sent), calls)
 }
 

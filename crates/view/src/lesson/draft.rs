@@ -226,7 +226,7 @@ impl Draft {
         // The new step draws what the stage showed.
         let before = self.open.and_then(|open| self.lesson.steps.get(open));
         let before = before.filter(|before| before.snapshot.session.scenario == session.scenario);
-        let drawing = before.map(|before| before.drawing.clone()).unwrap_or_default();
+        let drawing = before.map_or_default(|before| before.drawing.clone());
         self.insert(Step { drawing, ..Step::of(Snapshot { session, hash: None, shown: ViewState::default() }) })
     }
 

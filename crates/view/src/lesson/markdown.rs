@@ -109,7 +109,7 @@ pub fn blocks(text: &str, markup: Markup) -> Vec<Line<'_>> {
 
 /// Returns the code between fences, or the formula between `$$`, that these lines begin with, and the number of its lines.
 fn fenced<'a>(lines: &[&'a str], markup: Markup) -> Option<(Line<'a>, usize)> {
-    let first = Some(lines[0].trim()).filter(|_| markup == Markup::Full)?;
+    let first = (markup == Markup::Full).then(|| lines[0].trim())?;
     if first.strip_prefix("```").is_some_and(|language| !language.contains('`')) {
         let count = lines[1..].iter().take_while(|line| line.trim() != "```").count();
         return Some((Line::Code(lines[1..=count].join("\n")), lines.len().min(count + 2)));

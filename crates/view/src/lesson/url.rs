@@ -44,7 +44,7 @@ fn short_query(snapshot: &Snapshot) -> Option<String> {
     let is_plain = ["but", "did", "undone"].iter().all(|field| text.get(field).is_none());
     let at = SimTime::from_us(snapshot.session.now.us().min(snapshot.session.scenario.until_us));
     let name = text["of"].as_str().filter(|_| is_plain && at == snapshot.session.now)?;
-    let seed = text.get("seed").map(|seed| format!("&seed={seed}")).unwrap_or_default();
+    let seed = text.get("seed").map_or_default(|seed| format!("&seed={seed}"));
     Some(format!("?scenario={name}&at={}{seed}", time_text(at.us()).replace(' ', "+")))
 }
 

@@ -264,7 +264,7 @@ impl<'a> Canvas<'a> {
                 for (y, state) in
                     [(if index == 0 { self.header } else { self.rows[index].0 }, before), (self.y(index), after)]
                 {
-                    changes.extend(Some((y, state)).filter(|_| changes.last().is_some_and(|(_, last)| *last != state)));
+                    changes.extend(changes.last().is_some_and(|(_, last)| *last != state).then_some((y, state)));
                 }
             }
             let ends: Vec<f64> = changes.iter().skip(1).map(|(y, _)| *y).chain([self.bottom()]).collect();

@@ -39,7 +39,7 @@ impl WaitingLinks {
     pub(super) const WIDTH: f64 = 3.5;
 
     pub(super) fn of(player: &Player, waiting: Option<&Waiting>) -> Self {
-        Self(waiting.map(|waiting| waiting.chain.links(player.run())).unwrap_or_default())
+        Self(waiting.map_or_default(|waiting| waiting.chain.links(player.run())))
     }
 
     pub(super) fn has(&self, link: &Link) -> bool {

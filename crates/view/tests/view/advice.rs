@@ -20,7 +20,7 @@ fn at(seconds: u64) -> SimTime {
 
 /// Returns the settings behind the longest wait of the last outage, if there is one.
 pub fn settings(player: &Player) -> Vec<Setting> {
-    let ranked = Diagnosis::of(player, None).map(|it| it.ranked_settings(player, None, Lang::En)).unwrap_or_default();
+    let ranked = Diagnosis::of(player, None).map_or_default(|it| it.ranked_settings(player, None, Lang::En));
     let longest = ranked.first().map(|(_, share)| share.clone());
     ranked.into_iter().filter(|(_, share)| Some(share) == longest.as_ref()).map(|(setting, _)| setting).collect()
 }

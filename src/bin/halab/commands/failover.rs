@@ -139,7 +139,7 @@ fn fault(args: &Args, scenario: &Scenario, name: &str) -> Result<(Victim, String
     let victims = victims(args.on, scenario).map_err(refuse)?;
     let text = &args.fault;
     let mut wanted = text.to_lowercase().replace('-', "_");
-    let available = |victim: Victim| victim.target(scenario).map(faults).unwrap_or_default();
+    let available = |victim: Victim| victim.target(scenario).map_or_default(faults);
     if wanted == "service" {
         let found = victims.iter().find_map(|victim| {
             let crash = victim.service_crash(scenario)?;
@@ -157,7 +157,7 @@ fn fault(args: &Args, scenario: &Scenario, name: &str) -> Result<(Victim, String
     if SHORT_NAMES.contains(&wanted.as_str()) {
         wanted += "_crash";
     }
-    let available = victims[0].target_of(&wanted, scenario).map(faults).unwrap_or_default();
+    let available = victims[0].target_of(&wanted, scenario).map_or_default(faults);
     let found = available.iter().find(|(name, _)| *name == wanted).cloned();
     found.map(|(name, action)| (victims[0], name, action)).ok_or_else(|| {
         let names: Vec<&str> = available.iter().map(|(name, _)| name.as_str()).chain(SHORT_NAMES).collect();

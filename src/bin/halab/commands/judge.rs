@@ -199,7 +199,7 @@ fn find_challenge(lesson: &Lesson, number: usize, args: &Args) -> Result<(usize,
     let course = args.lesson.is_none().then_some(COURSE_NAME);
     lesson.challenges(course).find(|(_, task)| task.challenge == number).ok_or_else(|| {
         let count = lesson.challenges(None).count();
-        let advice = course.map(|_| format!("{}{}", pick(" ", ""), lesson_advice())).unwrap_or_default();
+        let advice = course.map_or_default(|_| format!("{}{}", pick(" ", ""), lesson_advice()));
         Error::Usage(tr!(
             "There is no challenge {number}; they are numbered from 1 to {count}.{advice}",
             "没有第 {number} 题，题号是 1 到 {count}。{advice}"

@@ -40,7 +40,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
             )?;
         }
         None => {
-            let title = |json| scenario::parse(json).map(|scenario| scenario.title).unwrap_or_default();
+            let title = |json| scenario::parse(json).map_or_default(|scenario| scenario.title);
             let rows = scenario::presets().iter().map(|built_in| (built_in.name, title(built_in.json)));
             print_rows(&rows.collect::<Vec<_>>(), args.json, out)?;
         }

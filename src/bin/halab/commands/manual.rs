@@ -67,7 +67,7 @@ fn table(rows: &[String]) -> String {
 }
 
 fn row(arg: &Arg) -> String {
-    let mut help = vec![escape(&arg.get_help().map(ToString::to_string).unwrap_or_default())];
+    let mut help = vec![escape(&arg.get_help().map_or_default(ToString::to_string))];
     if arg.get_action().takes_values() {
         let values = arg.get_possible_values().into_iter().filter(|value| !value.is_hide_set());
         let values: Vec<_> = values.map(|value| format!("`{}`", value.get_name())).collect();
@@ -76,7 +76,7 @@ fn row(arg: &Arg) -> String {
         }
         help.extend(arg.get_default_values().iter().map(|value| format!("[default: {}]", value.display())));
     }
-    let short = arg.get_short().map(|short| format!("`-{short}`, ")).unwrap_or_default();
+    let short = arg.get_short().map_or_default(|short| format!("`-{short}`, "));
     format!("| {short}`{}` | {} |", arg.to_string().replace('|', "\\|"), help.join(" "))
 }
 

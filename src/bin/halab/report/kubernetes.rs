@@ -93,7 +93,7 @@ impl Report<'_> {
             row(out, "Kubernetes", pick("--json lists the later events", "之后的事件见 --json"))?;
         }
         let state = cluster_state(self.run.world()).map(|(state, fails)| Condition::Kubernetes(state, fails));
-        let state = state.map(|state| ha_lab_text::condition(lang(), &state, self.names)).unwrap_or_default();
+        let state = state.map_or_default(|state| ha_lab_text::condition(lang(), &state, self.names));
         if cluster.is_rolling_out {
             row(
                 out,

@@ -61,7 +61,7 @@ impl Report<'_> {
             // Operations that overlap may take effect in either order.
             let overlaps = |end| operations.iter().any(|other| operation.at < other.at && other.at < end);
             let ended = operation.ended.filter(|end| end.since(operation.at) >= NOTICEABLE_US || overlaps(*end));
-            let ended = ended.map(|end| tr!(" (waited until {})", "（等到 {}）", clock(end))).unwrap_or_default();
+            let ended = ended.map_or_default(|end| tr!(" (waited until {})", "（等到 {}）", clock(end)));
             let text =
                 tr!("{} {}: {}{ended}", "{} {}：{}{ended}", clock(operation.at), line.request, line.outcome.text);
             row(out, pick("operation", "你的操作"), &text)?;

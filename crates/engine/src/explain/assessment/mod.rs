@@ -132,8 +132,8 @@ impl Assessment {
                 recorder.failovers().iter().any(|failover| failover.at < incident.started && failover.lost > 0)
             }),
             phase: facts.phase(waiting, blocking.as_ref()),
-            other_shards: waiting.map(|chain| other_shards(chain, &chains)).unwrap_or_default(),
-            other_faults: waiting.map(|chain| facts.other_faults(&situation, chain, &chains)).unwrap_or_default(),
+            other_shards: waiting.map_or_default(|chain| other_shards(chain, &chains)),
+            other_faults: waiting.map_or_default(|chain| facts.other_faults(&situation, chain, &chains)),
             strain: blocking.as_ref().filter(|it| **it == situation).and_then(|it| facts.strain(it, also.as_ref())),
             situation,
             also,

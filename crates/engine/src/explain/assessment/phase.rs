@@ -69,7 +69,7 @@ impl Facts<'_> {
 
     fn phase_of_front(&self, chain: &Chain) -> WaitPhase {
         let layout = &self.world.config().layout;
-        let tier = chain.targets.first().map(|target| layout.machines_of(self.tier_of(*target))).unwrap_or_default();
+        let tier = chain.targets.first().map_or_default(|target| layout.machines_of(self.tier_of(*target)));
         let are_all_down = tier.iter().all(|id| crate::explain::quorum::running(self.world, *id).is_none());
         let has_bad_release = tier.iter().all(|id| self.world.machine(*id).disk().image().bad_release);
         let is_cut = chain.ends.iter().any(|end| matches!(end, End::Fault(_, Defect::Cut(_))));

@@ -23,7 +23,7 @@ impl Reader {
     }
 
     fn list_since<'a>(&mut self, version: u64, step: &Node<'a>, field: &str, max: usize) -> Vec<Node<'a>> {
-        self.field_since(version, step, field).map(|_| self.items(step, field, max)).unwrap_or_default()
+        self.field_since(version, step, field).map_or_default(|_| self.items(step, field, max))
     }
 
     fn one_of<T: Copy + Serialize>(&mut self, node: &Node, all: &[T]) -> Option<T> {

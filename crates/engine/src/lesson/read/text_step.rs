@@ -25,7 +25,7 @@ impl Reader {
         Step {
             text: self.text(node, "text", limits::TEXT),
             notes: self.text(node, "notes", limits::TEXT),
-            importance: node.field("importance").map(|field| self.importance(&field)).unwrap_or_default(),
+            importance: node.field("importance").map_or_default(|field| self.importance(&field)),
             question,
             ..Step::text_only()
         }

@@ -16,7 +16,7 @@ fn a_saved_session_restores_the_state() {
     assert_eq!(session, player.session());
     let (mut resumed, until) = session.resume();
     while resumed.play(until, || true) < until {}
-    assert!(state(&resumed) == state(&player));
+    assert_eq!(state(&resumed), state(&player));
     assert!(resumed.can_redo());
     assert_eq!(Session::from_json("{").unwrap_err(), SessionError::NotJson);
     assert!(Session::from_json(r#"{"scenario": {"version": 1}, "seed": -1}"#).is_err());

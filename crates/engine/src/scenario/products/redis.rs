@@ -21,8 +21,8 @@ pub(super) fn write(values: &Values<'_>) -> Option<Relative> {
     let priorities =
         priorities.filter(|all| all.iter().any(|priority| *priority != REPLICA_PRIORITY)).unwrap_or_default();
     let (appendonly, appendfsync) = (*values.get("appendonly")? == "yes", values.get("appendfsync")?);
-    let point = |pair: &[Value]| json!({ "after_us": pair[0].as_u64().unwrap_or(0) * SECOND, "changes": pair[1] });
-    let save: Value = values.get("save")?.as_array()?.chunks_exact(2).map(point).collect();
+    let point = |[after_s, changes]: &[Value; 2]| json!({ "after_us": after_s.as_u64().unwrap_or(0) * SECOND, "changes": changes });
+    let save: Value = values.get("save")?.as_array()?.as_chunks().0.iter().map(point).collect();
     let syncs_all = appendonly && *appendfsync == "always";
     let persistence = if syncs_all && save == to_value(&Persistence::default().save) {
         Value::Null

@@ -51,7 +51,7 @@ impl Run {
         for cut in self.join_zone(node, neighbour) {
             self.apply(origin, cut, sink);
         }
-        for cut in beside.map(|beside| self.join_side(node, beside)).unwrap_or_default() {
+        for cut in beside.map_or_default(|beside| self.join_side(node, beside)) {
             if self.world.would_change(&cut) {
                 self.apply(origin, cut, sink);
             }

@@ -310,7 +310,7 @@ impl Compiler {
 
     /// Returns the key that last set the field at `path`.
     pub(super) fn key_at(&self, path: &Path) -> String {
-        self.source_at(path).map(|source| source.key.clone()).unwrap_or_default()
+        self.source_at(path).map_or_default(|source| source.key.clone())
     }
 
     pub(super) fn report(&mut self, line: usize, kind: impl FnOnce() -> MistakeKind) {

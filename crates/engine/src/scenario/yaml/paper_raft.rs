@@ -22,7 +22,7 @@ fn own<'a>(entries: &'a [Entry], names: &[&str]) -> Option<&'a Entry> {
 impl Compiler {
     /// Whether the value of `database` chooses the paper's Raft, or changes the one that the document has.
     pub(super) fn means_paper_raft(&self, value: &Node) -> bool {
-        let short = Some(value).filter(|_| value.text().is_some() && !Nodes::is_meant(value));
+        let short = (value.text().is_some() && !Nodes::is_meant(value)).then_some(value);
         let named = own(value.entries().unwrap_or_default(), &["product", "type"]).map(|entry| &entry.value);
         match named.or(short) {
             Some(name) => summary(name).eq_ignore_ascii_case(RAFT),
@@ -34,7 +34,7 @@ impl Compiler {
         let (path, entries) = (options_path(RAFT), value.entries().unwrap_or_default());
         let is_new = self.scenario().paper_raft().is_none();
         self.set(&path, json!({}));
-        let short = Some((key.as_str(), value)).filter(|_| Nodes::is_meant(value));
+        let short = Nodes::is_meant(value).then_some((key.as_str(), value));
         let mut nodes = match own(entries, &["nodes", "servers"]).map(|it| (it.key.as_str(), &it.value)).or(short) {
             Some((key, nodes)) => Some(self.check(nodes.line, Nodes::read(key, nodes, Target::Node))?),
             None => None,

@@ -109,9 +109,9 @@ impl Compiler {
         }
         let entries = value.entries().unwrap_or_default();
         // `database: patroni` and `database: 2` are short for a mapping with only a product, or only nodes.
-        let short_nodes = Some((key.as_str(), value)).filter(|_| Nodes::is_meant(value));
+        let short_nodes = Nodes::is_meant(value).then_some((key.as_str(), value));
         let short_product =
-            Some(value).filter(|_| value.text().is_some() && short_nodes.is_none() && value.flag() != Some(true));
+            (value.text().is_some() && short_nodes.is_none() && value.flag() != Some(true)).then_some(value);
         let product = match own_entry(entries, "product").map(|entry| &entry.value).or(short_product) {
             Some(name) => Some(self.check(name.line, product_named(summary(name)))?),
             None => None,
@@ -206,7 +206,7 @@ impl Compiler {
             // The timing preset leaves persistence as it is.
             if product.name == "redis-sentinel" {
                 let defaults = ["appendonly", "appendfsync", "save", "repl-diskless-sync-delay"]
-                    .map(|name| (name, product.setting(name).map(Setting::default_text).unwrap_or_default()));
+                    .map(|name| (name, product.setting(name).map_or_default(Setting::default_text)));
                 let defaults = defaults.each_ref().map(|(name, text)| (*name, text.as_str()));
                 self.document = product.apply(&self.document, &defaults).ok()?.document;
             }

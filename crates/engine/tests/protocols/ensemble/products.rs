@@ -73,7 +73,7 @@ fn blocking_on_the_disk_changes_nothing_while_disks_are_fast() {
     let mut scenario = with_preset("etcd", 1, vec![crash]);
     let blocking = simulate(&scenario).events;
     etcd(&mut scenario).blocks_on_disk = false;
-    assert!(blocking == simulate(&scenario).events);
+    assert_eq!(blocking, simulate(&scenario).events);
 }
 
 #[test]

@@ -167,7 +167,7 @@ pub(super) fn read(sources: &[&Source], context: &Context<'_>) -> Result<Vec<Par
     });
     let files = files.collect::<Result<Vec<_>, _>>()?;
     let http = files.iter().flatten().find(|statement| statement.name() == "http");
-    let http = http.map(|http| Scope::default().with(&http.block)).unwrap_or_default();
+    let http = http.map_or_default(|http| Scope::default().with(&http.block));
     let mut all = Configuration::default();
     for file in &files {
         all.collect(file, &http, Rank::Root);

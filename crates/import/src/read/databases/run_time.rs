@@ -67,7 +67,11 @@ fn settings(words: &[String], product: &str, master: Option<&str>) -> Vec<(Strin
         _ => &[],
     };
     // The words of `save` have lost their quotes, so its value can't be told from the next name.
-    let pairs = pairs.chunks_exact(2).map(|pair| (pair[0].to_lowercase().replace("slave", "replica"), pair[1].clone()));
+    let pairs = pairs
+        .as_chunks()
+        .0
+        .iter()
+        .map(|[name, value]| (name.to_lowercase().replace("slave", "replica"), value.clone()));
     let save =
         words.get(at + 1).filter(|name| name.eq_ignore_ascii_case("save")).map(|_| match words[at + 2..].join(" ") {
             points if points.is_empty() => vec![("save".into(), "\"\"".into())],

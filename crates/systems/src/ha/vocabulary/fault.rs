@@ -43,6 +43,6 @@ impl Action {
     /// Describes the fault that the action injects.
     #[doc(hidden)]
     pub fn descriptor(&self) -> FaultDescriptor {
-        self.clone().row(ANY, ANY).fault.as_ref().map(FaultDescriptor::of).unwrap_or_default()
+        self.clone().row(ANY, ANY).fault.as_ref().map_or_default(FaultDescriptor::of)
     }
 }

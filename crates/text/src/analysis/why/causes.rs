@@ -39,7 +39,7 @@ pub fn texts(lang: Lang) -> &'static AnswerTexts {
 
 /// Returns the heading above the causes.
 pub fn heading(lang: Lang, causes: Option<&Causes>) -> &'static str {
-    match causes.map(|causes| (causes.needed.len(), causes.combination)).unwrap_or_default() {
+    match causes.map_or_default(|causes| (causes.needed.len(), causes.combination)) {
         (1, Combination::Enough) => words!(lang, "This alone is enough", "仅此一项就足以导致"),
         (0 | 1, _) => words!(lang, "The cause", "原因"),
         (_, Combination::WithTiming) => words!(lang, "The causes", "原因"),

@@ -60,7 +60,7 @@ pub fn found(lang: Lang, problem: &Problem) -> String {
 
 /// Returns a syntax error with its position and, if known, the field in which it is.
 pub(crate) fn syntax_error(lang: Lang, error: &SyntaxError, field: Option<&str>) -> String {
-    let field = field.map(|field| say!(lang, "{field}: ", "{field}：")).unwrap_or_default();
+    let field = field.map_or_default(|field| say!(lang, "{field}: ", "{field}："));
     let Position { line, column } = error.position;
     match lang {
         Lang::En => format!("{field}{error} at line {line} column {column}"),

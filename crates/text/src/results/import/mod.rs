@@ -190,7 +190,7 @@ fn problem(lang: Lang, problem: &Problem) -> String {
             )
         }
         Problem::Scenario(error) => {
-            let cause = error.mistakes.first().map(|first| mistake(lang, &first.kind)).unwrap_or_default();
+            let cause = error.mistakes.first().map_or_default(|first| mistake(lang, &first.kind));
             say!(lang, "The lab can't run this system. {cause}", "本实验室无法运行这个系统。{cause}")
         }
     }

@@ -10,7 +10,7 @@ use crate::{Lang, Names, length};
 #[rustfmt::skip]
 pub(crate) fn caption(lang: Lang, state: ClusterState, names: &Names) -> String {
     use ClusterState as S;
-    let name = state.machine().map(|machine| names.name(lang, machine)).unwrap_or_default();
+    let name = state.machine().map_or_default(|machine| names.name(lang, machine));
     match state {
         S::Undetected(_, silence, [failing, all]) => {
             let (fault, share) = (silent(lang, &name, silence), share(lang, failing, all));

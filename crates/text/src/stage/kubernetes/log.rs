@@ -8,7 +8,7 @@ use crate::{Lang, Names, length};
 /// Returns the log message for a note that `actor` has written.
 #[rustfmt::skip]
 pub fn note(lang: Lang, actor: &str, note: Note, names: &Names) -> String {
-    let name = note.object().map(|object| names.name(lang, object)).unwrap_or_default();
+    let name = note.object().map_or_default(|object| names.name(lang, object));
     match note {
         Note::NodeNotReady { .. } => say!(lang, "{actor} marks {name} NotReady: it hasn't renewed its Lease within the grace period.", "{actor} 把 {name} 标记为 NotReady：它在宽限期内没有续约。"),
         Note::NodeReady { .. } => say!(lang, "{actor} hears from {name} again, and marks it Ready.", "{actor} 重新收到 {name} 的上报，将其标记为 Ready。"),
@@ -84,7 +84,7 @@ pub fn mark(lang: Lang, note: Note, name: &str) -> Option<[String; 2]> {
 
 #[rustfmt::skip]
 pub(crate) fn command(lang: Lang, command: Command, names: &Names) -> String {
-    let name = command.subject().map(|subject| names.name(lang, subject)).unwrap_or_default();
+    let name = command.subject().map_or_default(|subject| names.name(lang, subject));
     match command {
         Command::Rollout(Release::Crashing) => words!(lang, "a version that crashes is rolled out", "发布一个会崩溃的版本").into(),
         Command::Rollout(Release::Failing) => words!(lang, "a version that fails every request is rolled out", "发布一个所有请求都会失败的版本").into(),

@@ -9,7 +9,7 @@ pub fn of(node: &VNode) -> String {
         VNode::VList(list) => list.iter().map(of).collect(),
         VNode::VTag(tag) => {
             let attributes: String = tag.attributes.iter().map(attribute).collect();
-            let (name, content) = (tag.tag(), tag.children().map(of).unwrap_or_default());
+            let (name, content) = (tag.tag(), tag.children().map_or_default(of));
             format!("<{name}{attributes}>{content}</{name}>")
         }
         _ => String::new(),

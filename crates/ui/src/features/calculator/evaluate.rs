@@ -71,7 +71,7 @@ pub fn update(form: &mut Form, calculator: &mut Calculator, msg: EvaluateMsg, la
         EvaluateMsg::Year(text) => form.overrides.year = text,
         EvaluateMsg::Zone(text) => form.overrides.zone = text,
         EvaluateMsg::Service(index) => {
-            let services = form.found().map(|evaluation| evaluation.services.clone()).unwrap_or_default();
+            let services = form.found().map_or_default(|evaluation| evaluation.services.clone());
             form.service = index.and_then(|index| services.get(index).cloned());
         }
         EvaluateMsg::UseInCalculator => {

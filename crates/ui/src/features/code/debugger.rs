@@ -62,7 +62,7 @@ impl Debugger {
     /// Goes to the one of the last calls that has this index.
     pub fn choose_last(&mut self, index: usize, lab: &mut Lab) -> Vec<Effect> {
         let step = self.at_harm.as_ref().and_then(|(_, calls)| calls.get(index)).cloned();
-        step.map(|step| self.choose(step, lab)).unwrap_or_default()
+        step.map_or_default(|step| self.choose(step, lab))
     }
 
     fn choose(&mut self, step: Step, lab: &mut Lab) -> Vec<Effect> {

@@ -63,7 +63,7 @@ impl Grade {
 impl Author {
     pub fn stored() -> Self {
         let stored = Storage::Local.get(STUDENT_KEY).and_then(|text| read_back::<(u8, String, String)>(&text).ok());
-        stored.map(|(_, name, number)| Self([name, number])).unwrap_or_default()
+        stored.map_or_default(|(_, name, number)| Self([name, number]))
     }
 
     pub fn store(&self) -> Effect {

@@ -62,7 +62,7 @@ pub fn view(state: &CodePanel, lab: &Lab, link: &Link<Msg>) -> Html {
         return super::search::view(state, searching, lab, link);
     }
     let Some(report @ Report { replay: Some(replay), .. }) = &state.report else {
-        return error(lang, lab.player().world(), lab.names()).map(|text| failed(&text)).unwrap_or_default();
+        return error(lang, lab.player().world(), lab.names()).map_or_default(|text| failed(&text));
     };
     let again = html! { <>{ " " }{ button("code-again", "text", t.replay).html(link, Msg::WatchAgain) }</> };
     html! {

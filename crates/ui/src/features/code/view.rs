@@ -75,7 +75,7 @@ fn level_button(state: &CodePanel, level: Level, lang: Lang, link: &Link<Msg>) -
         false if progress.is_solved(level) => ("code-passed", Some(Icon::Check), Some(t.solved)),
         false => ("", None, None),
     };
-    let title = text::heading(lang, level) + status.map(|status| format!(" · {status}")).unwrap_or_default().as_str();
+    let title = text::heading(lang, level) + status.map_or_default(|status| format!(" · {status}")).as_str();
     Button {
         icon,
         title: &title,

@@ -102,8 +102,7 @@ pub fn view(
         row("d-top", vec![heading(&title), row("d-buttons", buttons)]),
         author
             .and_then(|(_, warning)| warning.as_ref())
-            .map(|it| paragraph("d-cause", text::localized(lang, &it.message)))
-            .unwrap_or_default(),
+            .map_or_default(|it| paragraph("d-cause", text::localized(lang, &it.message))),
         score(debrief, lang),
         story(debrief, lang),
         review::actions(debrief, lang),

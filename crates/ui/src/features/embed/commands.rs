@@ -15,7 +15,7 @@ const MAX_QUEUED: usize = 100;
 /// Runs the commands that were waiting for a seek to end.
 pub fn run_queued(embed: &mut Embed, lab: &mut Lab) {
     if !lab.is_seeking() {
-        for command in embed.host.as_mut().map(|host| std::mem::take(&mut host.queue)).unwrap_or_default() {
+        for command in embed.host.as_mut().map_or_default(|host| std::mem::take(&mut host.queue)) {
             submit(embed, lab, command);
         }
     }

@@ -45,7 +45,7 @@ impl Designs {
         let Some(Fetched::Loaded(runs)) = &self.runs else { return };
         if let Some(next) = runs.runs.get(self.results.len()) {
             let scenario = preset(&next.scenario).and_then(|preset| parse(preset.json).ok());
-            self.results.push(scenario.map(|scenario| observe(&scenario)).unwrap_or_default());
+            self.results.push(scenario.map_or_default(|scenario| observe(&scenario)));
             schedule_next(link);
         }
     }

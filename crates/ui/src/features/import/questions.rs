@@ -38,7 +38,7 @@ pub fn all(imported: &Import, options: &Options, lang: Lang, link: &Link<Msg>) -
                  msg: fn(usize) -> Msg| {
         let is_open = machines.source == CountSource::Assumed;
         let label = if is_open { question.to_owned() } else { statement(lang, machines) };
-        let chosen = Some(machines.count).filter(|_| !is_open);
+        let chosen = (!is_open).then_some(machines.count);
         (
             is_open || machines.source == CountSource::User,
             number(test_id, label, is_open, &machines.range, chosen, &link.reform(msg)),

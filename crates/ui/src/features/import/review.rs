@@ -69,7 +69,7 @@ impl Reviewed {
             search: &self.search,
             names: &self.names,
             opened,
-            open: open.map(|open| open.reform(Run::Row)).unwrap_or_default(),
+            open: open.map_or_default(|open| open.reform(Run::Row)),
         }
     }
 

@@ -48,7 +48,7 @@ pub fn dialog(state: &Importer, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Ht
         title: t.title,
         description: t.private,
         body,
-        footer: reviewed.map(|reviewed| footer(reviewed, lab, link)).unwrap_or_default(),
+        footer: reviewed.map_or_default(|reviewed| footer(reviewed, lab, link)),
         has_changes: false,
     };
     content.html(lab, &link.effects, slots)

@@ -123,7 +123,7 @@ fn shard_table(lab: &Lab, worker: &Worker, machine: MachineId) -> Html {
         }
         Some(row)
     };
-    let shards = card.map(|card| card.shards).unwrap_or_default();
+    let shards = card.map_or_default(|card| card.shards);
     let headers = [w.shard, t.status, w.token, t.log_tail, t.in_sync];
     table(lab, w.shards, &headers[..if sync { 5 } else { 4 }], shards.iter().filter_map(row))
 }

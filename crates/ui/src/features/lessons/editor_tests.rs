@@ -100,7 +100,7 @@ fn a_selected_step_is_on_the_stage_and_one_undo_returns_to_the_teachers_run() {
         }
         assert_eq!(page.get("maker-text-0-en").value(), "Typed last");
         page.click("undo");
-        assert!(page.lab().session() == own);
+        assert_eq!(page.lab().session(), own);
     }
     page.click("maker-try");
     page.reload();

@@ -219,7 +219,7 @@ impl Lessons {
         self.player.apply_step(lab);
         self.editor.follow_open_step(lab);
         let drawn = self.player.playback().map(Playback::step).or_else(|| self.editor.step_on_stage(lab));
-        lab.draw_step(&drawn.filter(|_| !self.editor.is_picking(lab)).map(Step::drawn).unwrap_or_default());
+        lab.draw_step(&drawn.filter(|_| !self.editor.is_picking(lab)).map_or_default(Step::drawn));
         self.player.follow_marks(lab, self.editor.step_on_stage(lab));
         self.effects.append(&mut self.player.take_effects());
     }

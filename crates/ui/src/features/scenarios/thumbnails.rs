@@ -22,9 +22,7 @@ impl Feature for Thumbnails {
         if matches!(event, Event::Frame { .. }) && self.is_busy(lab) {
             let (name, second) = FEATURED[self.0.len()];
             self.0.push(
-                builtin_index(name)
-                    .map(|index| draw(&thumbnail(&builtin_scenarios()[index], second)))
-                    .unwrap_or_default(),
+                builtin_index(name).map_or_default(|index| draw(&thumbnail(&builtin_scenarios()[index], second))),
             );
             lab.request_render();
         }

@@ -19,7 +19,7 @@ pub fn listen(link: &Link<Msg>) {
     let dropped = link.clone();
     browser::listen("drop", move |event| {
         let files = property(&property(&event, "dataTransfer"), "files").dyn_into::<FileList>();
-        let files = files.as_ref().map(browser::files_of).unwrap_or_default();
+        let files = files.as_ref().map_or_default(browser::files_of);
         if !files.is_empty() && !event.default_prevented() && !is_in(&event, "input") {
             event.prevent_default();
             let Some(entries) = super::folder::entries(&property(&event, "dataTransfer")) else {

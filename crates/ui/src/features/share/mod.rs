@@ -311,17 +311,17 @@ fn figure(state: &Share, lab: &Lab, link: &Link<Msg>) -> Html {
         (state.sequence.as_ref().filter(|_| state.figure == FigureKind::Sequence), link.reform(Msg::Sequence));
     html! {
         <>
-            { sequence.map(|sequence| sequence.choices(lab, &sequence_link)).unwrap_or_default() }
+            { sequence.map_or_default(|sequence| sequence.choices(lab, &sequence_link)) }
             <img id={FIGURE_ID} data-testid="figure" alt={format!("{}: {}", s.figure, figure_name(lab, state.figure))} src={svg.clone()} />
             <div class="choices">
                 { button("copy-image", s.copy_image, Msg::CopyImage) }
                 { button("save-png", s.save_png, Msg::Png) }
                 <a class="button" data-testid="save-svg" download={state.download_name(lab, "svg")} href={svg}>{ s.save_svg }</a>
-                { sequence.map(|sequence| sequence.mermaid_button(lab, &sequence_link)).unwrap_or_default() }
+                { sequence.map_or_default(|sequence| sequence.mermaid_button(lab, &sequence_link)) }
                 { button("print", s.print, Msg::Print) }
                 <p class="fine" role="status" data-testid="image-status">{ state.image_status }</p>
             </div>
-            { sequence.map(|sequence| sequence.code(lab)).unwrap_or_default() }
+            { sequence.map_or_default(|sequence| sequence.code(lab)) }
         </>
     }
 }

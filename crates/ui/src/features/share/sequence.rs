@@ -75,7 +75,7 @@ impl SequenceExport {
     }
 
     fn mermaid(&self) -> String {
-        self.figure.as_ref().map(Figure::mermaid).unwrap_or_default()
+        self.figure.as_ref().map_or_default(Figure::mermaid)
     }
 
     /// Renders the choices, which go above the preview.

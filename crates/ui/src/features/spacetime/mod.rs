@@ -40,7 +40,7 @@ impl Feature for Diagram {
     }
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
-        self.state.as_mut().map(|state| state.update(msg, lab)).unwrap_or_default()
+        self.state.as_mut().map_or_default(|state| state.update(msg, lab))
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {

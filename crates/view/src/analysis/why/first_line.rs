@@ -72,7 +72,7 @@ impl ExplainedOutage<'_> {
     async fn at(&self, state: &Player, period: Option<&Period>) -> Option<FirstLine> {
         let (lang, names, assessment) = (self.lang, self.names, Assessment::during(state, self.incident));
         let found = self.best_match(&assessment, state);
-        let mut ends = found.as_ref().map(|it| it.chain.ends.clone()).unwrap_or_default();
+        let mut ends = found.as_ref().map_or_default(|it| it.chain.ends.clone());
         self.shorten_partitions(&mut ends, state);
         if let Some(Match { chain, is_whole: true, .. }) = &found
             && let Some((machine, timeout, _)) = chain.timer()
@@ -179,9 +179,9 @@ impl ExplainedOutage<'_> {
         let config = self.player.world().config();
         let is_of_group = |id| config.layout.sentinels.contains(&id) || config.members().contains(&id);
         let timer = |chain: &Chain| {
-            chain.timer().map(|(id, timeout, _)| {
-                (Some(id).filter(|_| timeout != Timeout::Detection || !is_of_group(id)), timeout)
-            })
+            chain
+                .timer()
+                .map(|(id, timeout, _)| ((timeout != Timeout::Detection || !is_of_group(id)).then_some(id), timeout))
         };
         for at in [period.from.after(SAMPLE_US), SimTime::from_us(period.until.us() - SAMPLE_US)] {
             Chain::all(state_at(self.player, at).await.run()).iter().find(|other| timer(other) == timer(chain))?;

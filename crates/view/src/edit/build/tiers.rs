@@ -292,7 +292,7 @@ impl Builder {
             return;
         };
         let mut service = ServiceConfig::default();
-        let balancer = Some(balancer).filter(|_| !scenario.layout().is_direct_pool);
+        let balancer = (!scenario.layout().is_direct_pool).then_some(balancer);
         (service.load_balancers, service.app.nodes, service.app.worker) = (balancer, nodes, worker);
         (service.dependency, service.app.fallbacks.skip_dependency) = (dependency, skip_dependency);
         service.app.database.timeout_us = timeout_us(scenario, 1_000_000);

@@ -25,7 +25,7 @@ pub(super) fn logs(player: &Player, options: &FigureOptions) -> String {
     let (Board { rows, columns, .. }, t) = (Board::of(player, &names, lang), texts(lang));
     let narration = Narration::of(player, &names, lang);
     // Before the first step, the sentence is about the page's buttons.
-    let headline = Some(&narration.headline).filter(|_| narration.is_alarm || !narration.happened.is_empty());
+    let headline = (narration.is_alarm || !narration.happened.is_empty()).then_some(&narration.headline);
     let top = if headline.is_some() { HEADLINE_HEIGHT } else { MARGIN / 2.0 } + INDEX_HEIGHT;
     let width = MIN_WIDTH.max(2.0 * MARGIN + NAME_WIDTH + f64::from(columns) * CELL);
     let bottom = top + rows.len() as f64 * ROW_HEIGHT;

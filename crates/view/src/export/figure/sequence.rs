@@ -32,7 +32,7 @@ pub fn sequence(figure: &Figure, options: &FigureOptions) -> String {
     let drawing = figure.layout(options.width - 2.0 * PADDING, figure.rows.len());
     let width = drawing.width + 2.0 * PADDING;
     let heading = wrapped(&figure.heading, width, HEADING);
-    let remark = figure.remark.as_deref().map(|remark| wrapped(remark, width, REMARK)).unwrap_or_default();
+    let remark = figure.remark.as_deref().map_or_default(|remark| wrapped(remark, width, REMARK));
     let top = PADDING + heading.len() as f64 * LINE_HEIGHT + 8.0;
     let height = top + drawing.height + remark.len() as f64 * LINE_HEIGHT + PADDING;
     // Shrinking it to a height would make its labels illegible.

@@ -149,7 +149,7 @@ impl ScenarioText {
                     (None, Some(old)) => patch::update(&self.text, &old, &new),
                     (None, None) => to_yaml(&new),
                 };
-                self.warnings = read_with_warnings(&self.text).map(|(_, warnings)| warnings).unwrap_or_default();
+                self.warnings = read_with_warnings(&self.text).map_or_default(|(_, warnings)| warnings);
             }
         }
         self.scenario = Some(new);

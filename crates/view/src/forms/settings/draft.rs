@@ -145,7 +145,7 @@ impl Draft {
 
     /// Returns the settings that this preset replaced, if it made the last change.
     pub fn replaced_by(&self, timing: &Timing, lang: Lang) -> Vec<Replaced> {
-        self.before(timing).map(|before| replaced(before, &self.document, lang)).unwrap_or_default()
+        self.before(timing).map_or_default(|before| replaced(before, &self.document, lang))
     }
 
     fn before(&self, timing: &Timing) -> Option<&Value> {

@@ -57,7 +57,7 @@ impl ProductEdit {
 
     /// Returns the fields of the document's product.
     pub fn fields(&self, document: &Value, lang: Lang) -> Vec<ProductField> {
-        let readings = product_of(document).map(|product| product.read(document)).unwrap_or_default();
+        let readings = product_of(document).map_or_default(|product| product.read(document));
         let fields = readings.into_iter().map(|reading| {
             let setting = reading.setting;
             let value_in = |list: &[(String, String)]| {

@@ -136,12 +136,12 @@ fn incremental_updates_match_a_fresh_diagram() {
     player.seek(at(6_000));
     incremental.follow(&player);
     let fresh = open(&player);
-    assert!(lines(&incremental) == lines(&fresh));
+    assert_eq!(lines(&incremental), lines(&fresh));
     player.act(Action::Freeze { on: Target::Master }).unwrap();
     player.seek(at(18_000));
     incremental.follow(&player);
     let fresh = open(&player);
-    assert!(lines(&incremental) == lines(&fresh));
+    assert_eq!(lines(&incremental), lines(&fresh));
     for machine in &fresh.lanes.machines {
         assert_eq!(incremental.spells.of(*machine), fresh.spells.of(*machine));
     }

@@ -140,7 +140,7 @@ fn worker(world: &World<Ha>, registry: &Registry, index: u8, id: MachineId) -> W
         let nodes = (0..world.config().shards()).filter_map(|shard| running.node(shard));
         nodes.map(|node| (node.trouble(), node.is_poisoned())).collect()
     };
-    let troubles = running.map(nodes).unwrap_or_default();
+    let troubles = running.map_or_default(nodes);
     WorkerView {
         machine: id,
         health: Health::of(machine.status()),

@@ -148,11 +148,11 @@ impl<'a> Roles<'a> {
             _ if [from, to].iter().any(|end| holds_vip(self.world, *end) == Some(false)) => return None,
             (caller, Part::Data(_)) if is_caller(caller) => self.calls(from, to)?,
             (Part::Client(_) | Part::App(_), Part::Proxy(_) | Part::Balancer(_)) => {
-                Some(self.requests).filter(|_| self.next_hop(from).is_none_or(|hop| hop == to))?
+                self.next_hop(from).is_none_or(|hop| hop == to).then_some(self.requests)?
             }
             (caller, server) if config.has_tiers() && is_caller(caller) => {
                 let is_behind = config.layout.tier(caller) < config.layout.tier(server);
-                Some(Payload::Requests).filter(|_| is_behind && self.is_in_rotation(from, to))?
+                (is_behind && self.is_in_rotation(from, to)).then_some(Payload::Requests)?
             }
             _ => return None,
         };

@@ -29,8 +29,8 @@ impl LogsForm {
         };
         Some(Self {
             logs: (0..raft.servers).map(log).collect(),
-            term: raft.term.map(|it| it.to_string()).unwrap_or_default(),
-            leader: raft.leader.map(|leader| names.target(Lang::En, leader)).unwrap_or_default(),
+            term: raft.term.map_or_default(|it| it.to_string()),
+            leader: raft.leader.map_or_default(|leader| names.target(Lang::En, leader)),
         })
     }
 

@@ -61,7 +61,7 @@ impl Router {
 
     /// Returns the bounds of a machine's card on the stage. They are empty if it is hidden.
     pub fn card(&self, machine: MachineId) -> Rect {
-        self.seat(machine).map(|seat| seat.card.transposed_if(self.is_upright)).unwrap_or_default()
+        self.seat(machine).map_or_default(|seat| seat.card.transposed_if(self.is_upright))
     }
 
     /// Returns the first machine of a machine's bundle, or else the machine.

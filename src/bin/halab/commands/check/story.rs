@@ -48,8 +48,7 @@ pub fn check(scenario: &Scenario, progress: &Progress) -> Vec<Finding> {
     }
     let cues = scenario.captions.iter().enumerate().filter(|_| !progress.is_stopped());
     cues.filter_map(|(index, cue)| {
-        let (key, text) =
-            (cue.on?.key(), cue.say.as_ref().map(|text| format!(" “{}”", localized(text))).unwrap_or_default());
+        let (key, text) = (cue.on?.key(), cue.say.as_ref().map_or_default(|text| format!(" “{}”", localized(text))));
         Some(if missing.contains(&index) {
             finding(false, tr!("{key}{text}: this event never happens.", "{key}{text}：该事件从未发生。"))
         } else {

@@ -155,7 +155,7 @@ fn best<'a>(row: &Row, grades: &'a [Grade<'a>]) -> Option<&'a Grade<'a>> {
 }
 
 fn cells(row: &Row, grades: &[Grade]) -> Vec<String> {
-    let (best, number) = (best(row, grades), |value: Option<u64>| value.map(|it| it.to_string()).unwrap_or_default());
+    let (best, number) = (best(row, grades), |value: Option<u64>| value.map_or_default(|it| it.to_string()));
     vec![
         row.student().number.clone(),
         row.student().name.clone(),

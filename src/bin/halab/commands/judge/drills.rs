@@ -237,7 +237,7 @@ fn table(rows: &[Row]) -> Vec<[String; 17]> {
             return cells;
         };
         let (en, zh) = best.verdict().names();
-        cells.extend(best.ticket.map(|it| [it.number.to_string(), it.level.to_string()]).unwrap_or_default());
+        cells.extend(best.ticket.map_or_default(|it| [it.number.to_string(), it.level.to_string()]));
         cells.push(pick(en, zh).to_owned());
         if let Ok(Replayed { score, kind, failed_requests, lost_writes, .. }) = &best.result {
             let hints = score.hints / Score::FULL.hints;
@@ -248,7 +248,7 @@ fn table(rows: &[Row]) -> Vec<[String; 17]> {
         cells.resize(14, String::new());
         let reason = [best.reason(), &row.remarks.join(" ")].join(" ");
         cells.extend([reason, items(grades.iter().map(|grade| grade.solution.name.clone()))]);
-        cells.push(best.result.as_ref().map(|it| it.score.safety.to_string()).unwrap_or_default());
+        cells.push(best.result.as_ref().map_or_default(|it| it.score.safety.to_string()));
         cells
     };
     let all = std::iter::once(header.split(',').map(str::to_owned).collect()).chain(rows.iter().map(cells));

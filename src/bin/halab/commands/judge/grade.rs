@@ -86,7 +86,7 @@ impl<'a> Grader<'a> {
         let graded = graded_scenario(&step, &work.scenario).ok();
         let runs = match Submission::new(&step, &work.scenario) {
             Ok(submission) => {
-                let key = (variant, graded.as_ref().map(Scenario::to_json).unwrap_or_default());
+                let key = (variant, graded.as_ref().map_or_default(Scenario::to_json));
                 if !self.known.contains_key(&key) {
                     self.known.insert(key.clone(), Rc::new(simulate(name, &submission, self.runs)?));
                 }

@@ -196,7 +196,7 @@ impl Gradebook<'_> {
             let scores: Vec<u64> = members.iter().filter_map(|member| score(self.best(member)[task])).collect();
             let mean = (!scores.is_empty()).then(|| scores.iter().sum::<u64>() as f64 / scores.len() as f64);
             header.extend([name.clone(), tr!("{name} verdict", "{name}结果")]);
-            totals.push(mean.map(|mean| tr!("mean {mean:.1}", "平均 {mean:.1}")).unwrap_or_default());
+            totals.push(mean.map_or_default(|mean| tr!("mean {mean:.1}", "平均 {mean:.1}")));
             totals.push(tr!("{} graded", "已评分 {} 人", scores.len()));
         }
         header.extend([tr!("Total", "总分"), tr!("Remarks", "备注"), tr!("Files", "文件")]);
@@ -206,12 +206,11 @@ impl Gradebook<'_> {
         let row = |member: &Member| {
             let mut cells = vec![member.student.number.clone(), member.student.name.clone()];
             for best in self.best(member) {
-                cells
-                    .extend([score(best).map(|score| score.to_string()).unwrap_or_default(), verdict(best).to_owned()]);
+                cells.extend([score(best).map_or_default(|score| score.to_string()), verdict(best).to_owned()]);
             }
             let files = clauses(self.best(member).into_iter().flatten().map(|(_, solution)| solution.name.clone()));
             cells.extend([self.total(member).to_string(), self.remarks(member).join(pick(" ", "")), files]);
-            cells.extend(has_search.then(|| self.searched(member).map(Searched::summary).unwrap_or_default()));
+            cells.extend(has_search.then(|| self.searched(member).map_or_default(Searched::summary)));
             cells
         };
         std::iter::once(header).chain(members.iter().map(row)).chain([totals]).collect()

@@ -119,7 +119,7 @@ fn sheets(bytes: &[u8], name: &str) -> Result<Vec<Sheet>, Error> {
     let text = text.split_inclusive('\n').filter(|line| !is_fence(line)).collect::<String>().replace('，', ",");
     let fit = |sheet: &Sheet| (header(sheet).map(|(_, count)| count), sheet.iter().filter(|row| row.len() > 1).count());
     // The last of equals wins, and a comma may be a part of a name.
-    let best = [b',', b';', b'\t'].map(|separator| split(&text, separator)).into_iter().max_by_key(fit);
+    let best = b",;\t".map(|separator| split(&text, separator)).into_iter().max_by_key(fit);
     Ok(best.into_iter().collect())
 }
 

@@ -137,7 +137,7 @@ impl<'a> Class<'a> {
         let shared = (0..first.len()).take_while(is_shared).count();
         let mut contents: BTreeMap<&[String], Contents> = BTreeMap::new();
         for solution in solutions.iter().filter(|solution| solution.work.is_ok()) {
-            let in_path = || solution.place.last().map(|part| names::read(part)).unwrap_or_default();
+            let in_path = || solution.place.last().map_or_default(|part| names::read(part));
             let Student { name, number, .. } = solution.author().cloned().unwrap_or_else(in_path);
             for length in 1..=solution.place.len() {
                 let folder = contents.entry(&solution.place[..length]).or_default();

@@ -182,10 +182,10 @@ impl<'a> Table<'a> {
         [
             number.clone(),
             name.clone(),
-            grade.and_then(|grade| grade.variant).map(|variant| variant.to_string()).unwrap_or_default(),
+            grade.and_then(|grade| grade.variant).map_or_default(|variant| variant.to_string()),
             best.verdict().name().to_owned(),
             best.score().to_string(),
-            grade.and_then(|grade| grade.systems.as_ref()).map(changed_settings).unwrap_or_default(),
+            grade.and_then(|grade| grade.systems.as_ref()).map_or_default(changed_settings),
             best.reason(),
             self.identical(entry),
             self.remarks(entry),

@@ -68,7 +68,7 @@ impl Block<'_> {
 
     /// Returns the warnings about the block's scenario, each with its line in `source`.
     pub fn warnings(&self, source: &str) -> Vec<(usize, String)> {
-        let warnings = scenario::read_with_warnings(&self.yaml).map(|(_, warnings)| warnings).unwrap_or_default();
+        let warnings = scenario::read_with_warnings(&self.yaml).map_or_default(|(_, warnings)| warnings);
         warnings.iter().map(|found| (self.line(source) + found.line, warning(lang(), &found.kind))).collect()
     }
 

@@ -117,11 +117,7 @@ impl Summary<'_> {
             four_digits(*high),
             if *is_poisson { pick(" by Poisson", "（按泊松分布）") } else { "" },
             tally.outages,
-            exact
-                .as_ref()
-                .and_then(|exact| exact.outages_per_year)
-                .map(|outages| exactly(&yearly(outages)))
-                .unwrap_or_default()
+            exact.as_ref().and_then(|exact| exact.outages_per_year).map_or_default(|outages| exactly(&yearly(outages)))
         );
         row(out, pick("outages", "中断"), &text)?;
         let none = || tr!("none", "无");

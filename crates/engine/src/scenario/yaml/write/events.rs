@@ -182,11 +182,10 @@ fn operands(actions: &[Action], directory: &Directory) -> String {
     }
     let separator = match &actions[0] {
         action @ (Action::Write { from, on, .. } | Action::Read { from, on }) => {
-            let part = |keyword, machine: &Option<Target>| {
-                machine.map(|it| format!(" {keyword} {}", list(&[it]))).unwrap_or_default()
-            };
+            let part =
+                |keyword, machine: &Option<Target>| machine.map_or_default(|it| format!(" {keyword} {}", list(&[it])));
             let delayed = if action.is_delayed() { " delayed" } else { "" };
-            let value = action.written_value().map(event::own_value::assignment).unwrap_or_default();
+            let value = action.written_value().map_or_default(event::own_value::assignment);
             return format!("x{value}{}{}{delayed}", part("from", from), part("on", on));
         }
         Action::Partition { groups } => return groups.iter().map(|group| list(group)).collect::<Vec<_>>().join(" | "),

@@ -106,7 +106,7 @@ pub fn to_yaml(scenario: &Scenario) -> String {
 
     let mut entries: Entries = translated("title", &scenario.title).into_iter().collect();
     entries.extend(head(&sections, &settings, router).into_iter().chain(names).chain(zones).chain(load));
-    let rest = rest.as_object().map(|rest| writer.fields(rest, &Path::default())).unwrap_or_default();
+    let rest = rest.as_object().map_or_default(|rest| writer.fields(rest, &Path::default()));
     entries.extend(rest.into_iter().map(|(key, item)| (key, item.into_block())));
     if !scenario.faults.scheduled.is_empty() || !scenario.captions.is_empty() {
         entries.push(("events".to_owned(), Item::Lines(events::write(scenario, &writer))));

@@ -61,7 +61,7 @@ fn only_the_known_experiments_differ() {
         for experiment in &batch {
             let Experiment { name, case, real, .. } = experiment;
             let (Comparison { differences, error_ms }, lab) = experiment.closest_run();
-            let error = error_ms.map(|ms| format!("; times within {ms} ms")).unwrap_or_default();
+            let error = error_ms.map_or_default(|ms| format!("; times within {ms} ms"));
             if differences.is_empty() {
                 println!("{name}  {case:24}agrees{error}");
                 agreeing += 1;

@@ -26,11 +26,8 @@ impl Node<'_> {
         let Some((entry, check)) = entries.iter().find_map(|entry| Some((*entry, *checks.get(entry.name())?))) else {
             return self.record_no_check(part, entries.first().copied(), checks.values().next().copied());
         };
-        let command = check
-            .child("script")
-            .or_else(|| check.child("process"))
-            .map(|line| line.rest(1).join(" "))
-            .unwrap_or_default();
+        let command =
+            check.child("script").or_else(|| check.child("process")).map_or_default(|line| line.rest(1).join(" "));
         let file = check_script::find(&command, check.source, &context.inventory.texts)
             .filter(|_| check.name() == "vrrp_script");
         part.scripts.extend(file.map(|file| file.name.clone()));

@@ -72,7 +72,7 @@ impl<'a> Includes<'a> {
         let mut tries = 0..MAX_INCLUDES;
         for (line, text) in file.lines() {
             let path = included_path(text).filter(|_| read.len() <= MAX_INCLUDES && tries.next().is_some());
-            let (files, doubt) = path.map(|path| self.resolve(&file.name, path)).unwrap_or_default();
+            let (files, doubt) = path.map_or_default(|path| self.resolve(&file.name, path));
             let size: usize = files.iter().map(|other| other.doubted(None).size()).sum();
             let is_too_much = size > self.bytes_left || read.len() + files.len() > MAX_INCLUDES + 1;
             if files.is_empty() || is_too_much || files.iter().any(|other| read.contains(&other.name)) {
@@ -162,7 +162,7 @@ impl Node {
         let is_cluster = last("cluster-enabled").is_some_and(|value| value[0].eq_ignore_ascii_case("yes"));
         let master = last("replicaof").filter(|master| !master[0].eq_ignore_ascii_case("no"));
         (!is_cluster && lines.iter().all(|line| line.master.is_none())).then(|| Self {
-            addresses: bound(&lines).map(|(addresses, _)| addresses).unwrap_or_default(),
+            addresses: bound(&lines).map_or_default(|(addresses, _)| addresses),
             port: last("port").map_or(DEFAULT_PORT, |port| &port[0]).to_owned(),
             master: master.map(|master| (master[0].clone(), master.get(1).cloned().unwrap_or_default())),
         })

@@ -36,8 +36,7 @@ pub(super) struct Readers {
 
 impl Readers {
     pub(super) fn new(config: &Config, balancer: MachineId) -> Self {
-        let Spread { strategy, ejection, .. } =
-            config.cluster().map(|cluster| cluster.workers.spread()).unwrap_or_default();
+        let Spread { strategy, ejection, .. } = config.cluster().map_or_default(|cluster| cluster.workers.spread());
         let workers = config.layout.data.len();
         let picker = Picker::new(strategy, workers);
         let pickers = vec![[picker.clone(), picker]; usize::from(config.shards())];

@@ -262,7 +262,7 @@ impl Worker {
         // A replica that needs a full resync should be chosen last.
         let end = |node: &DataNode| if node.is_outdated() { Pos::default() } else { node.log_end() };
         let report_of = |node: &DataNode| ShardReport { end: end(node), hears: node.heard_epoch(now) };
-        (0..self.config.shards()).map(|shard| self.node(shard).map(report_of).unwrap_or_default()).collect()
+        (0..self.config.shards()).map(|shard| self.node(shard).map_or_default(report_of)).collect()
     }
 
     /// Returns the shards (a bit set) of which this worker is master through failsafe leases.

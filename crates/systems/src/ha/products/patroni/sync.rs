@@ -91,7 +91,7 @@ impl Patroni<'_> {
     /// Gives a replica the names with which it would start as primary.
     pub(super) fn inherit_standby_names(&mut self) {
         if self.node.as_master().is_none() {
-            let names = self.keys().sync_key().map(|key| self.names_for(key)).unwrap_or_default();
+            let names = self.keys().sync_key().map_or_default(|key| self.names_for(key));
             self.with_node(|node, now, out| postgresql::set_standby_names(node, now, names, out));
         }
     }

@@ -178,7 +178,7 @@ impl Sentinel {
         };
         let epoch = u32::from(warm);
         let is_master = Report { is_master: true, epoch, newest: epoch, ..Report::default() };
-        let replica = Report { follows: Some(master).filter(|_| warm), linked: warm, ..is_master };
+        let replica = Report { follows: warm.then_some(master), linked: warm, ..is_master };
         let replica = Report { is_master: false, ..replica };
         self.nodes =
             layout.data.iter().map(|id| monitor(*id, if *id == master { is_master } else { replica })).collect();

@@ -40,8 +40,7 @@ pub fn term_heading(lang: Lang) -> &'static str {
 }
 
 fn truncates(lang: Lang, actor: &str, at: u32, dropped: Option<u32>) -> String {
-    let (total, count) =
-        dropped.map(|count| (format!(" ({count} in total)"), format!(" {count} 条"))).unwrap_or_default();
+    let (total, count) = dropped.map_or_default(|count| (format!(" ({count} in total)"), format!(" {count} 条")));
     match lang {
         Lang::En => {
             format!("{actor} truncates its log to index {at}, discarding entries that the leader doesn't have{total}.")

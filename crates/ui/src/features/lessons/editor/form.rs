@@ -192,7 +192,7 @@ fn field(lab: &Lab, editor: &Editor, field: Field, label: &'static str, rows: u3
 /// Returns the content of the text area that the user typed in.
 fn text_of(event: &InputEvent) -> String {
     let area = event.target().and_then(|target| target.dyn_into::<HtmlTextAreaElement>().ok());
-    area.map(|area| area.value()).unwrap_or_default()
+    area.map_or_default(|area| area.value())
 }
 
 pub fn field_id(field: Field, lang: Lang) -> String {

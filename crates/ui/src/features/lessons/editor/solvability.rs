@@ -139,7 +139,7 @@ impl Solvability {
     pub fn view(&self, step: Option<usize>, lab: &Lab) -> Html {
         let mut shown = self.entries.iter().filter(|entry| step.is_none_or(|step| step == entry.step));
         match &self.error {
-            Some(error) => shown.next().map(|_| progress::error(lab, error)).unwrap_or_default(),
+            Some(error) => shown.next().map_or_default(|_| progress::error(lab, error)),
             None => shown.map(|entry| entry.view(lab.lang(), step.is_some())).collect(),
         }
     }

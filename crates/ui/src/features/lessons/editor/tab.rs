@@ -90,7 +90,7 @@ impl Editor {
     /// Stores the draft, and what [`Self::restore`] needs. Returns an effect if the browser refuses.
     pub fn store_for_reload(&mut self, player: &LessonPlayer, lab: &Lab) -> Option<Effect> {
         if lab.env().mode == Mode::Standalone && (lab.has_editor() || player.is_preview()) {
-            let open = self.draft.open.map(|open| open.to_string()).unwrap_or_default();
+            let open = self.draft.open.map_or_default(|open| open.to_string());
             Storage::Tab.set(EDITOR_KEY, &format!("{} {open}", if lab.has_editor() { "editor" } else { "preview" }));
         } else if !lab.is_embedded() {
             Storage::Tab.remove(EDITOR_KEY);

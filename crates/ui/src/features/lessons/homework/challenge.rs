@@ -182,7 +182,7 @@ impl OpenChallenge {
             self.last_failure = Some((index, session.now));
         }
         (self.graded_run, self.plays_until, self.shows_settings) =
-            (Some(session.scenario.clone()), Some(end).filter(|_| !lab.env().reduced_motion), false);
+            (Some(session.scenario.clone()), (!lab.env().reduced_motion).then_some(end), false);
         lab.open_session(session);
         lab.set_playing(!lab.env().reduced_motion);
     }
@@ -196,7 +196,7 @@ pub fn follow_step(state: &mut Homework, player: &LessonPlayer, lab: &mut Lab) {
         return;
     };
     // The students of a learning platform may share a computer.
-    let owner = state.session.scorm.as_ref().map(|scorm| format!(".{}", scorm.student().number)).unwrap_or_default();
+    let owner = state.session.scorm.as_ref().map_or_default(|scorm| format!(".{}", scorm.student().number));
     let key = format!("attempt.{}.{}{owner}", playback.key, playback.progress.step);
     if state.challenge.as_ref().is_some_and(|open| open.key == key) {
         return;

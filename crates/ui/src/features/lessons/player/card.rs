@@ -65,7 +65,7 @@ pub fn view(state: &LessonPlayer, lab: &Lab, playback: &Playback, extras: Extras
                         <div data-testid="lesson-text">{ with_terms(lab, &step.text, javascript::original(playback).as_deref()) }</div>
                     }
                     { scrolled_javascript }
-                    { challenge.map(|open| open.workspace.clone()).unwrap_or_default() }
+                    { challenge.map_or_default(|open| open.workspace.clone()) }
                     if is_done { { optional_offer(lab, playback, link) } }
                     if state.is_teaching && !notes.is_empty() {
                         <details class="l-aside" data-testid="notes">
@@ -77,7 +77,7 @@ pub fn view(state: &LessonPlayer, lab: &Lab, playback: &Playback, extras: Extras
             { below_text }
             <div class="l-task" data-testid="lesson-task">
                 { javascript }
-                { challenge.map(|open| open.task.clone()).unwrap_or_default() }
+                { challenge.map_or_default(|open| open.task.clone()) }
                 if let Some(question) = &step.question { { question::view(lab, playback, question, mode, link) } }
                 if let Some(own) = &step.task { { task::view(lab, playback, own, link) } }
                 if let Some(own) = &step.turn { { turn::view(lab, playback, own, link) } }

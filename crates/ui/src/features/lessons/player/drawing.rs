@@ -98,7 +98,7 @@ fn actual_curve(curve: &Curve, grid: &Grid) -> [Html; 2] {
 /// Renders the chart for a handout: empty, or with the actual curve if there is an outcome.
 pub fn for_print(lang: Lang, step: &Step, outcome: Option<&ForecastOutcome>) -> Option<Html> {
     let grid = grid(step)?;
-    let [area, line] = curve_of(outcome).map(|curve| actual_curve(curve, &grid)).unwrap_or_default();
+    let [area, line] = curve_of(outcome).map_or_default(|curve| actual_curve(curve, &grid));
     let f = lang.forecast();
     Some(html! {
         <div class="l-curve">
@@ -124,7 +124,7 @@ pub fn view(lab: &Lab, step: &Step, answers: &Answers, mode: Mode, link: &Link<M
     };
     let (left, top, width, height) = PLOT_AREA;
     let has_actual = actual.is_some();
-    let [area, line] = actual.map(|curve| actual_curve(&curve, &grid)).unwrap_or_default();
+    let [area, line] = actual.map_or_default(|curve| actual_curve(&curve, &grid));
     let lines = html! {
         <svg viewBox={view_box()} aria-hidden="true">
             { area }

@@ -72,7 +72,7 @@ pub fn query_after_move(from: &str, to: &str) -> Option<String> {
 impl LessonPlayer {
     /// Tells the lab which entry of the history describes the lesson.
     pub fn report_history(&self, lab: &mut Lab) {
-        let entry = || self.playback.as_ref().map(entry_of).unwrap_or_default();
+        let entry = || self.playback.as_ref().map_or_default(entry_of);
         lab.set_lesson_in_history((!self.awaits_lesson).then(entry));
     }
 

@@ -138,8 +138,7 @@ pub(super) fn edit(state: &mut LessonPlayer, text: String) {
         .javascript
         .take()
         .filter(|javascript| javascript.step == step)
-        .map(|javascript| javascript.output)
-        .unwrap_or_default();
+        .map_or_default(|javascript| javascript.output);
     state.javascript = Some(JavaScript { step, source: text, runner: None, error: None, error_line: None, output });
 }
 
@@ -170,7 +169,7 @@ fn spawn(script: &str, next: SimTime, link: &Link<Msg>) -> Option<Runner> {
     let on_error = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
         event.prevent_default();
         // A worker that is blocked, for example by a content security policy, fires a plain event without a message.
-        let message = event.dyn_ref::<ErrorEvent>().map(ErrorEvent::message).unwrap_or_default();
+        let message = event.dyn_ref::<ErrorEvent>().map_or_default(ErrorEvent::message);
         let line = event.dyn_ref::<ErrorEvent>().map(ErrorEvent::lineno).filter(|line| *line > 0);
         errors.emit(Msg::JavaScriptAnswered(Answer { error: Some(message), line, ..Answer::default() }));
     });

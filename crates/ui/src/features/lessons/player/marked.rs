@@ -48,7 +48,7 @@ impl Marks {
             return;
         }
         let among = if is_paused { Among::All } else { Among::KeyEvents };
-        let found = step.map(|step| marked::of_step(player, beside, step, among)).unwrap_or_default();
+        let found = step.map_or_default(|step| marked::of_step(player, beside, step, among));
         self.inputs = inputs;
         if found != self.found {
             self.found = found;

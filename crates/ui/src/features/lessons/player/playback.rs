@@ -284,7 +284,7 @@ impl LessonPlayer {
     /// Returns the progress, or the default if no lesson is playing.
     pub fn progress(&self) -> Progress {
         let playback = self.playback.as_ref();
-        playback.map(|playback| playback.progress.clone()).unwrap_or_default()
+        playback.map_or_default(|playback| playback.progress.clone())
     }
 }
 

@@ -84,7 +84,7 @@ pub fn view(
                 { below_stage(lab, player, &panels, slots) }
             </div>
             { playback.and_then(|playback| task(lab, playback, is_voting.then_some(&address), player_link)).unwrap_or_default() }
-            { overlay.map(mirror::view).unwrap_or_default() }
+            { overlay.map_or_default(mirror::view) }
             if state.projector.is_blank { <div class="h-blank" data-testid="blank"></div> }
             if lab.is_audience() { { dialog::current(lab, slots) } }
         </div>
@@ -155,7 +155,7 @@ pub fn fit() {
             continue;
         };
         let space = element.parent_element().map(|parent| (element.client_width(), parent.client_height()));
-        let layout = element.parent_element().map(|parent| parent.class_name()).unwrap_or_default();
+        let layout = element.parent_element().map_or_default(|parent| parent.class_name());
         let inputs = format!("{space:?} {layout} {}", element.text_content().unwrap_or_default());
         if element.get_attribute(FITTED).as_ref() == Some(&inputs) {
             continue;

@@ -115,7 +115,7 @@ pub fn view(mirror: &Mirror) -> Html {
                 continue;
             }
             MirrorToken::Text(text) => Html::from(text.clone()),
-            _ if open.len() > 1 => open.pop().map(Html::from).unwrap_or_default(),
+            _ if open.len() > 1 => open.pop().map_or_default(Html::from),
             MirrorToken::Close => continue,
         };
         if let Some(parent) = open.last_mut() {

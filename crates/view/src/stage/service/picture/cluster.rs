@@ -65,7 +65,7 @@ impl Source<'_> {
             }
             _ => {}
         }
-        card.line = self.belief(node).filter(|_| shows_belief).map(|belief| belief.text).unwrap_or_default();
+        card.line = self.belief(node).filter(|_| shows_belief).map_or_default(|belief| belief.text);
         card.header = Some(node_header(card.rect, cluster.pods_on(node.machine).count(), self.service.is_upright));
         card.control = inspect::control_plane(self.world)
             .map(|_| if node.is_cordoned { Control::Uncordon } else { Control::Drain });

@@ -64,7 +64,7 @@ pub struct Label {
 pub(in crate::stage) fn picture(view: View, service: &ServiceStage, waiting: Option<&Waiting>) -> Picture {
     let (View { player, stage, names, lang, .. }, world) = (view, view.player.world());
     let recorder = player.metrics_recorder();
-    let counts = recorder.sent_calls().map(|tiers| tiers.last_second(player.now())).unwrap_or_default();
+    let counts = recorder.sent_calls().map_or_default(|tiers| tiers.last_second(player.now()));
     let (sides, status) = (Cuts::of(world).sides(world.config()), recorder.status(player.now()));
     let source = Source {
         view,

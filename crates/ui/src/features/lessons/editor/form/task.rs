@@ -37,7 +37,7 @@ pub fn view(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<M
                     { adder("maker-add-goal", lang.lesson().add_goal, options, edits, &change) }
                     <label>{ t.most_actions }
                         <NumberField id="maker-actions" label={t.most_actions} {lang} input={NumberInput::TASK_ACTIONS}
-                            value={task.actions.map(|most| most.to_string()).unwrap_or_default()} placeholder={Some(t.no_limit.to_owned())}
+                            value={task.actions.map_or_default(|most| most.to_string())} placeholder={Some(t.no_limit.to_owned())}
                             on_input={change.reform(TaskEdit::Actions)} />
                     </label>
                 </p>
