@@ -119,3 +119,12 @@ fn strict_quorum_mode_blocks_writes_only_once_it_has_had_a_synchronous_standby()
     assert!(is_down("synchronous_mode: quorum"));
     assert!(is_down("synchronous_mode: true, nosync: 1"));
 }
+
+#[test]
+fn a_primary_whose_lock_expires_while_it_stops_exits_and_rejoins() {
+    for mode in [true, false] {
+        let events = "24s: freeze B, 38s: stop A, 46s: restart A, 69s: thaw B, 150s: kill master";
+        let run = database(&format!("patroni, nodes: 2, failsafe_mode: {mode}"), events).run(220, 1);
+        assert!(!run.is_down(), "{mode}: {:?}", run.outages());
+    }
+}

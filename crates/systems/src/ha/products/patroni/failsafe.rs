@@ -56,7 +56,8 @@ impl Patroni<'_> {
             self.extend_role(self.now);
             return true;
         }
-        let Some(members) = self.failsafe_members() else { return false };
+        // The loop of an agent that is stopping has ended, so nothing checks the members.
+        let Some(members) = self.failsafe_members().filter(|_| !self.agent.is_stopping) else { return false };
         // Without a retry timeout, the loss of the lease leaves no time for a check.
         let is_due = self.registrar.lease_and_expiry().is_none() || self.config.retry_timeout_us().is_none();
         if is_due && !matches!(self.agent.awaited, Some(Awaited::Survey(Purpose::Failsafe { .. }))) {
