@@ -40,6 +40,14 @@ fn generated_runs_have_numbers_that_agree() {
 }
 
 #[test]
+fn a_generated_master_that_returns_with_lost_writes_puts_others_at_risk() {
+    let yaml = "seed: 296\nuntil: 28s\ndatabase: {product: redis-sentinel, down-after-milliseconds: 1000}
+router: {dns: {ttl: 6s}}\nevents: [5970ms: kill A for 700ms, 18500ms: switchover]";
+    let numbers = Numbers::of(&read(yaml).expect("the scenario is valid"));
+    assert!(numbers.metrics.writes.at_risk > 0 && numbers.has_one_loss(), "{:?}", numbers.metrics.writes);
+}
+
+#[test]
 fn each_generated_rule_on_numbers_can_fail() {
     let scenario = read("scenario: async-loss\nuntil: 30s").expect("the scenario is valid");
     let numbers = Numbers::of(&scenario);

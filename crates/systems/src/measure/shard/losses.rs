@@ -44,7 +44,9 @@ impl DataLoss {
 impl ShardRecorder {
     pub(in super::super) fn losses(&self) -> Losses {
         let (lost, conflicting) = self.undisputed_losses;
-        let older = self.history.lost().0.saturating_sub(lost);
+        // A returning master can restore lost writes and put others at risk, which would cancel out in the totals.
+        let of_failovers = if self.is_disputed { self.failover_losses().map(|(.., at_risk)| at_risk).sum() } else { 0 };
+        let older = self.history.lost().0.saturating_sub(lost).max(of_failovers);
         // A program's old master that has acknowledged nothing on its own usually just waits to hear of the new one.
         let may_lose_leader = self.is_disputed && !self.by_epoch && (older > 0 || !self.history.has_unordered_epochs);
         let newer = if may_lose_leader { self.history.written_by_leader() } else { 0 };
@@ -74,10 +76,17 @@ impl ShardRecorder {
             self.undisputed_log = current.clone();
         }
         self.reported_log = current.clone();
-        for (at, writes) in current.of_failovers() {
-            let lost = self.undisputed_log.of_failovers().find(|(other, _)| *other == at).map_or(0, |(_, lost)| lost);
-            records.set_losses(self.shard, at, lost, writes.saturating_sub(lost));
+        for (at, lost, at_risk) in self.failover_losses() {
+            records.set_losses(self.shard, at, lost, at_risk);
         }
+    }
+
+    /// Returns the time of each failover, with the writes that it has lost and those that it has put at risk.
+    fn failover_losses(&self) -> impl Iterator<Item = (SimTime, u64, u64)> {
+        self.history.losses.of_failovers().map(|(at, writes)| {
+            let lost = self.undisputed_log.of_failovers().find(|(other, _)| *other == at).map_or(0, |(_, lost)| lost);
+            (at, lost, writes.saturating_sub(lost))
+        })
     }
 
     pub(in super::super) fn set_outranked(&mut self, machine: MachineId, is_outranked: bool) {
