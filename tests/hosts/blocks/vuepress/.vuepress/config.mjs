@@ -5,7 +5,8 @@ import { haLabPlugin } from 'ha-lab/vuepress';
 export default {
   title: 'A site about failover',
   base: '/manual/',
-  bundler: viteBundler(),
+  // The default theme doesn't tell the bundler about its helper, so even a site without labs needs this.
+  bundler: viteBundler({ viteOptions: { ssr: { noExternal: ['@vuepress/theme-helper'] } } }),
   theme: defaultTheme(),
   plugins: [haLabPlugin()],
 };
