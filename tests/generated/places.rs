@@ -202,7 +202,11 @@ fn check_objectives(player: &Player, findings: &mut Findings) {
     let (results, incidents) =
         (recorder.attainments(now, availability_ppm, rto_us, rpo_writes), recorder.service_incidents(now));
     let details = || format!("{results:?}, but {incidents:?}");
-    let is_too_long = incidents.iter().any(|incident| incident.down_us + incident.degraded_us > rto_us);
+    // An incident's length is defined in docs/metrics.md.
+    let is_too_long = incidents.iter().any(|incident| {
+        let failing_us = incident.down_us + incident.degraded_us;
+        rto_us < if 4 * incident.down_us >= 3 * failing_us { incident.unavailable_us } else { failing_us }
+    });
     findings.require(RECOVERY, (results.recovery == Attainment::Missed) == is_too_long, details);
     let is_too_low =
         recorder.run_availability(now).is_some_and(|share| share.fraction() < f64::from(availability_ppm) / 1e6);
