@@ -3,4 +3,5 @@
 pub mod clip;
 pub mod embed;
 pub mod public_address;
+pub mod saved_file;
 pub(crate) mod share;

@@ -18,6 +18,7 @@ pub fn of_effect(effect: &Effect, lab: &Lab) -> Option<Group> {
         | Effect::Publish(
             Event::ConfigurationOpened(_)
             | Event::ConfigurationPasted(_)
+            | Event::DiagramOpened(_)
             | Event::ModelShown(_)
             | Event::ArchitectureChosen(_),
         ) => Some(Group::Pages),

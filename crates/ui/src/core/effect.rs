@@ -224,6 +224,8 @@ pub enum Event {
     LevelChosen(u8),
     /// The user opened a file with this program.
     ProgramOpened(Rc<str>),
+    /// The user opened a file with this block diagram.
+    DiagramOpened(Rc<str>),
     /// The user typed this into a search field.
     Searched(Rc<str>),
     /// The user pressed Enter in a search field.

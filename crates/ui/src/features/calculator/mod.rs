@@ -110,12 +110,18 @@ impl Feature for CalculatorPage {
         Vec::new()
     }
 
-    fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+    fn on_event(&mut self, event: &Event, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
         match (event, &mut self.state) {
             (Event::ArchitectureChosen(architecture), _) => {
                 self.wanted = Some(*architecture);
                 self.change_page(lab);
                 return vec![Effect::CloseDialog, Effect::Navigate(Page::CALCULATOR)];
+            }
+            (Event::DiagramOpened(text), state) => {
+                state.get_or_insert_with(State::new);
+                let open = [Msg::ShowDiagram, Msg::Editor(EditorMsg::OpenFile(Ok(text.to_string())))];
+                let effects = open.into_iter().flat_map(|msg| self.update(msg, lab, link));
+                return effects.chain([Effect::CloseDialog, Effect::Navigate(Page::CALCULATOR)]).collect();
             }
             (Event::PageChanged, _) => self.change_page(lab),
             (Event::LanguageChanged, Some(state)) if state.lab_system.is_shown(&state.calculator) => {

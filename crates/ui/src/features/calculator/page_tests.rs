@@ -108,6 +108,28 @@ fn the_example_diagram_is_translated_and_an_edited_one_is_saved() {
 }
 
 #[test]
+fn a_saved_diagram_opens_from_every_page_and_can_be_undone() {
+    let rename = |page: &mut Headless, name: &str| page.send(Msg::Editor(EditorMsg::Edit(Edit::Rename(name.into()))));
+    let mut page = open("en", Msg::ShowDiagram);
+    rename(&mut page, "Saved");
+    let file = page.save("b-save");
+    rename(&mut page, "Later");
+    page.drop_on_every_page(&file, |page| {
+        assert_eq!(page.save("b-save"), file);
+        page.press("u");
+        page.assert_says("b-table", "Later");
+    });
+    page.apply(Effect::Navigate(Page::Calculator(CalculatorTab::Choose)));
+    page.drop_file(&file);
+    page.assert_says("b-table", "Saved");
+
+    page.drop_file(&(file.0, file.1.replace("\"name\"", "\"nmae\"")));
+    page.assert_says("b-file-wrong", "nmae");
+    let ranking = page.save("b-csv");
+    page.assert_names(&ranking, "CSV table");
+}
+
+#[test]
 fn a_list_of_incidents_gives_metrics_and_links_to_the_lab() {
     for (lang, minutes) in [("en", "min"), ("zh", "分钟")] {
         let mut page = Headless::open(&format!("?lang={lang}#evaluate"));
@@ -131,6 +153,8 @@ fn years_name_a_common_cause_and_agree_with_theory() {
     page.wait_for("y-done", "years simulated");
     page.assert_says("y-verdict", "in the interval");
     page.assert_says("y-blame", "Common cause");
+    let results = page.save("y-json");
+    page.assert_names(&results, "results of simulated years");
 }
 
 #[test]

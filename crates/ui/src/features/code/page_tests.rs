@@ -3,7 +3,8 @@
 use ha_lab_levels::{Level, Progress, system};
 
 use super::Msg;
-use crate::browser::Storage;
+use super::hand_in::{Author, Delivery};
+use crate::browser::{Storage, fake};
 use crate::core::{Dialog, Effect, Tab};
 use crate::headless::Headless;
 
@@ -157,4 +158,20 @@ fn a_programs_file_replaces_the_students_program_which_is_kept() {
     page.apply(Effect::Publish(crate::core::Event::ProgramOpened("// from the file".into())));
     assert!(page.get("code-text").value() == "// from the file" && page.has("code-goal") && !page.has("dialog"));
     assert_eq!(stored().earlier, ["// mine"]);
+}
+
+#[test]
+fn a_saved_program_and_its_hand_in_open_from_every_page() {
+    let mut page = Headless::open_simple("?lang=en&failover=1");
+    page.send(Msg::Typed("// saved".into()));
+    page.send(Msg::Author(Author(["Ada".into(), "7".into()])));
+    let files = [Delivery::Source, Delivery::File].map(|delivery| {
+        page.send(Msg::Deliver(delivery));
+        fake::last_download()
+    });
+    page.send(Msg::Typed("// later".into()));
+    for file in files.iter().rev() {
+        page.drop_on_every_page(file, |page| assert_eq!(page.get("code-text").value(), "// saved", "{}", file.0));
+    }
+    assert_eq!(stored().earlier, ["// later"]);
 }

@@ -5,7 +5,7 @@ use ha_lab_engine::lesson::Student;
 
 use super::Msg;
 use super::play::PlayMsg;
-use crate::browser::{self, fake};
+use crate::browser;
 use crate::core::Page;
 use crate::headless::Headless;
 
@@ -27,21 +27,26 @@ fn the_guided_drill_leads_to_a_debrief_a_hand_in_and_a_replay() {
     }
     assert_eq!(page.text("drill-score"), "100");
 
-    page.click("drill-postmortem-save");
-    let (_, postmortem) = fake::last_download();
+    let report = page.save("drill-postmortem-save");
+    page.assert_names(&report, "postmortem of a drill");
+    let postmortem = report.1;
     assert!(
         postmortem.contains(&format!("**Drain {place}** Helped")) && postmortem.contains("## Impact"),
         "{postmortem}"
     );
     page.send(Msg::Name("Ada".into()));
-    page.click("drill-hand-in-save");
-    let hand_in = HandIn::from_value(&serde_json::from_str(&fake::last_download().1).unwrap()).unwrap().unwrap();
+    let file = page.save("drill-hand-in-save");
+    let hand_in = HandIn::from_value(&serde_json::from_str(&file.1).unwrap()).unwrap().unwrap();
     assert_eq!(hand_in.replay().unwrap().score().total(), 100);
 
     page.click("drill-replay-nothing");
     assert!(page.lab().page() == Page::Lab && page.lab().twin().is_some());
     page.visit("?lang=zh#drill");
     assert_eq!(page.text("drill-score"), "100");
+    page.drop_on_every_page(&file, |page| {
+        page.assert_says("drill-score", "100");
+        assert!(page.body().text().contains("Ada"));
+    });
 }
 
 #[test]

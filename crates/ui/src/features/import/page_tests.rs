@@ -16,6 +16,10 @@ fn the_number_of_sentinels_is_asked_for_and_changes_the_review() {
     page.send(Msg::Sentinels(2));
     page.wait_for("dialog", TOO_FEW);
     assert!(!page.text("dialog").contains(&if_two));
+    page.wait_until("the review is done", |page| page.get("import-state").attribute("data-state") == Some("done"));
+    let review = page.save("import-save");
+    page.click("close");
+    page.assert_names(&review, "review of a configuration");
 }
 
 #[test]

@@ -1,4 +1,5 @@
-//! Opening and saving files. A file can hold a scenario in YAML or JSON, a lesson, or a snapshot as JSON or as a link.
+//! Opening and saving files. A file can hold a scenario in YAML or JSON, a lesson, a snapshot as JSON or as a link,
+//! a hand-in, a kind of drill, or a block diagram.
 
 use std::rc::Rc;
 
@@ -6,6 +7,7 @@ use ha_lab_engine::lesson::{HandIn, Lesson};
 use ha_lab_engine::scenario::{Problem, Problems, ReadError, Scenario, parse, read_as};
 use ha_lab_engine::snapshot::{ComparedRun, MAX_BYTES, Snapshot, SnapshotError, unpack};
 use ha_lab_engine::{lesson, scenario};
+use ha_lab_text::export::saved_file::{self, Export};
 use ha_lab_text::{Lang, mistake_with_line, no_text};
 use ha_lab_typed::NoText;
 use ha_lab_view::export::file_name;
@@ -14,7 +16,7 @@ use yew::{Html, TargetCast as _, html};
 
 use super::{Msg, opener};
 use crate::browser;
-use crate::core::{Dialog, Effect, Event, Lab, Link, request};
+use crate::core::{Dialog, Effect, Event, Lab, Link, Page, request};
 use crate::widgets::button::{Button, on};
 use crate::widgets::file_text;
 use crate::widgets::text::problem_item;
@@ -23,6 +25,7 @@ use crate::widgets::text::problem_item;
 #[derive(Clone, Debug)]
 pub enum FileError {
     NoText(NoText),
+    Export(Export),
     Scenario(Vec<Problem>),
     /// The mistakes, and the text.
     Yaml(ReadError, Rc<str>),
@@ -31,7 +34,8 @@ pub enum FileError {
 }
 
 /// Returns the effects that open a file. Its kind is detected from its content.
-pub fn open(text: &str, lang: Lang) -> Result<Vec<Effect>, FileError> {
+pub fn open(text: &str, lab: &Lab) -> Result<Vec<Effect>, FileError> {
+    let lang = lab.lang();
     if let Some(address) = ha_lab_drill::Address::of_file(text) {
         browser::set_hash(&address.fragment());
         return Ok(vec![Effect::CloseDialog]);
@@ -44,7 +48,15 @@ pub fn open(text: &str, lang: Lang) -> Result<Vec<Effect>, FileError> {
         let lesson = Lesson::read(text).map_err(|problems| FileError::Lesson(problems.0))?;
         let notice = Effect::Notify(lang.lesson().opened.into());
         let events = [Event::LessonOpened(Rc::new(lesson)), Event::LessonTextOpened(text.into())];
-        return Ok([Effect::CloseDialog, notice].into_iter().chain(events.map(Effect::Publish)).collect());
+        let to_lab = (lab.page() != Page::Lab).then_some(Effect::Navigate(Page::Lab));
+        return Ok([Effect::CloseDialog, notice]
+            .into_iter()
+            .chain(events.map(Effect::Publish))
+            .chain(to_lab)
+            .collect());
+    }
+    if is_diagram(text) {
+        return Ok(vec![Effect::Publish(Event::DiagramOpened(text.into()))]);
     }
     if let Some(document) = snapshot_document(text) {
         let document = document.map_err(|problems| FileError::Snapshot(problems.0))?;
@@ -82,7 +94,14 @@ pub fn read(file: &web_sys::File, link: &Link<opener::Msg>) {
     let limit = scenario::MAX_BYTES.max(lesson::limits::DOCUMENT_BYTES);
     let (link, opened) = (link.clone(), file.clone());
     browser::read_text(file, limit, move |read| {
-        file_text::send(&link, opened.name(), read, |text| opener::Msg::Read(opened, text));
+        let name = opened.name();
+        file_text::send(&link, name.clone(), read, |content| {
+            if opener::is_for_import(&name, &content) {
+                opener::Msg::Import(opened)
+            } else {
+                opener::Msg::Read(name, content)
+            }
+        });
     });
 }
 
@@ -93,6 +112,11 @@ fn is_lesson(text: &str) -> bool {
         Err(_) if lesson::is_link(text) => true,
         Err(_) => text.trim_start_matches(['\u{feff}', ' ', '\n', '\r', '\t', '{']).starts_with("\"lesson\""),
     }
+}
+
+/// Whether a file is meant as a block diagram of the calculator.
+fn is_diagram(text: &str) -> bool {
+    read_as::<Value>(text, scenario::MAX_BYTES).is_ok_and(|document| document["params"]["model"] == "blocks")
 }
 
 /// Returns a snapshot's JSON, or `None` if the file isn't meant as a snapshot.
@@ -117,6 +141,7 @@ pub fn errors(lab: &Lab, error: Option<&FileError>, link: &Link<opener::Msg>) ->
     let (title, problems) = match error {
         None => return html! {},
         Some(FileError::NoText(why)) => (no_text(lab.lang(), *why), &[][..]),
+        Some(FileError::Export(export)) => (saved_file::describe(lab.lang(), *export)[0].into(), &[][..]),
         Some(FileError::Scenario(problems)) => (t.file_bad.into(), &problems[..]),
         Some(FileError::Yaml(..)) => (t.file_bad.into(), &[][..]),
         Some(FileError::Snapshot(problems)) => (lab.lang().share().file_bad.into(), &problems[..]),
@@ -126,6 +151,7 @@ pub fn errors(lab: &Lab, error: Option<&FileError>, link: &Link<opener::Msg>) ->
         <div class="error" role="alert" data-testid="error-box">
             <h3>{ title }</h3>
             <ul>{ for problems.iter().map(|problem| problem_item(lab, problem)) }</ul>
+            if let Some(FileError::Export(export)) = error { <p>{ saved_file::describe(lab.lang(), *export)[1] }</p> }
             if let Some(FileError::Yaml(error, text)) = error {
                 <ul>{ for error.mistakes.iter().map(|mistake| html! { <li>{ mistake_with_line(lab.lang(), mistake) }</li> }) }</ul>
                 if text.len() <= scenario::MAX_BYTES && !lab.env().is_lesson && lab.twin().is_none() {
@@ -166,18 +192,19 @@ mod tests {
     #[test]
     fn the_kind_of_a_file_is_detected_from_its_content() {
         let lab = Lab::with_builtin("crash");
-        let effects = |text: &str| open(text, Lang::En).unwrap();
+        let effects = |text: &str| open(text, &lab).unwrap();
         assert!(matches!(effects(&lab.player().scenario().to_json())[0], Effect::Load(_)));
         assert!(matches!(effects("# from #m=1.abc\nscenario: crash")[0], Effect::Load(_)));
-        assert!(matches!(open("scope: demo\nrestapi: {}", Lang::En), Err(FileError::Yaml(..))));
+        assert!(matches!(open("scope: demo\nrestapi: {}", &lab), Err(FileError::Yaml(..))));
         assert!(matches!(effects(&lab.snapshot().to_text())[0], Effect::OpenSnapshot(_, None)));
         assert!(matches!(effects(lesson::built_in_lessons()[0].json)[2], Effect::Publish(Event::LessonOpened(_))));
     }
 
     #[test]
     fn a_truncated_file_is_reported_as_its_kind() {
-        assert!(matches!(open(r#"{"lesson": 1, "ti"#, Lang::En), Err(FileError::Lesson(_))));
-        assert!(matches!(open(r#"{"moment": 1, "at"#, Lang::En), Err(FileError::Snapshot(_))));
-        assert!(matches!(open(r#"{"seed": "#, Lang::En), Err(FileError::Scenario(_))));
+        let lab = Lab::with_builtin("crash");
+        assert!(matches!(open(r#"{"lesson": 1, "ti"#, &lab), Err(FileError::Lesson(_))));
+        assert!(matches!(open(r#"{"moment": 1, "at"#, &lab), Err(FileError::Snapshot(_))));
+        assert!(matches!(open(r#"{"seed": "#, &lab), Err(FileError::Scenario(_))));
     }
 }

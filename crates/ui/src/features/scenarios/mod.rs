@@ -1,6 +1,7 @@
 //! Choosing what to run: the dialog with built-in scenarios, own systems and files, and the suggestion of what to open next.
 
 mod catalog;
+mod exports;
 mod files;
 mod folder;
 mod next_step;
@@ -8,6 +9,8 @@ mod opener;
 mod own_systems;
 #[cfg(test)]
 mod page_tests;
+#[cfg(test)]
+mod saved_file_tests;
 mod thumbnails;
 mod transfer;
 

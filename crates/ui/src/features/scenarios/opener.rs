@@ -6,6 +6,7 @@ use ha_lab_import::is_configuration;
 use ha_lab_typed::NoText;
 use yew::Html;
 
+use super::exports;
 use super::files::{self, FileError};
 use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Page, Slot, Slots};
 
@@ -19,8 +20,10 @@ pub struct FileOpener {
 
 #[derive(Clone)]
 pub enum Msg {
-    /// A single file has been read.
-    Read(web_sys::File, Result<String, NoText>),
+    /// The name and the content of a single file.
+    Read(String, Result<String, NoText>),
+    /// A single file has turned out to be a product's configuration.
+    Import(web_sys::File),
     /// Opens this YAML, which has mistakes, in the text view.
     Correct(Rc<str>),
 }
@@ -32,13 +35,13 @@ impl Feature for FileOpener {
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match msg {
-            Msg::Read(file, Ok(text)) if file.name().to_lowercase().ends_with(".rhai") => {
-                vec![Effect::Publish(Event::ProgramOpened(text.into()))]
+            Msg::Read(name, Ok(text)) if is_program(&name) => vec![Effect::Publish(Event::ProgramOpened(text.into()))],
+            Msg::Read(name, content) if let Some(export) = exports::of_file(&name, &content) => {
+                self.refuse(FileError::Export(export), lab)
             }
-            Msg::Read(file, Ok(text)) if is_configuration(&text) => {
-                vec![Effect::Publish(Event::ConfigurationOpened([file].into()))]
-            }
-            Msg::Read(_, text) => self.open(text, lab),
+            Msg::Read(_, Ok(text)) => self.open(&text, lab),
+            Msg::Read(_, Err(why)) => self.refuse(FileError::NoText(why), lab),
+            Msg::Import(file) => vec![Effect::Publish(Event::ConfigurationOpened([file].into()))],
             Msg::Correct(text) => vec![Effect::CloseDialog, Effect::Publish(Event::ScenarioTextOpened(text))],
         }
     }
@@ -56,7 +59,12 @@ impl Feature for FileOpener {
                 return vec![Effect::Publish(Event::ConfigurationPasted(Rc::clone(text)))];
             }
             // Every scenario and every link has one of these characters. Other text was pasted by accident.
-            Event::TextPasted(text) if text.contains([':', '：', '#']) => return self.open(Ok(text.to_string()), lab),
+            Event::TextPasted(text) if text.contains([':', '：', '#']) && expects_paste(lab) => {
+                return match exports::of_text(text) {
+                    Some(export) => self.refuse(FileError::Export(export), lab),
+                    None => self.open(text, lab),
+                };
+            }
             _ => {}
         }
         Vec::new()
@@ -68,23 +76,32 @@ impl Feature for FileOpener {
 }
 
 impl FileOpener {
-    /// Opens a scenario, a lesson or a snapshot, or shows in the dialog why that isn't possible.
-    fn open(&mut self, text: Result<String, NoText>, lab: &Lab) -> Vec<Effect> {
-        let is_open = lab.dialog() == Some(Dialog::Scenarios);
-        // Another page or dialog may have unsaved work.
-        if !is_open && (lab.page() != Page::Lab || lab.dialog().is_some()) {
+    /// Opens a document on the page where it belongs, or shows why that isn't possible.
+    fn open(&mut self, text: &str, lab: &Lab) -> Vec<Effect> {
+        files::open(text, lab).unwrap_or_else(|error| self.refuse(error, lab))
+    }
+
+    /// Shows an error in the dialog.
+    fn refuse(&mut self, error: FileError, lab: &Lab) -> Vec<Effect> {
+        if lab.dialog() == Some(Dialog::Scenarios) {
+            self.error = Some(error);
             return Vec::new();
         }
-        match text.map_err(FileError::NoText).and_then(|text| files::open(&text, lab.lang())) {
-            Ok(effects) => effects,
-            Err(error) if is_open => {
-                self.error = Some(error);
-                Vec::new()
-            }
-            Err(error) => {
-                self.pending_error = Some(error);
-                vec![Effect::Open(Dialog::Scenarios)]
-            }
-        }
+        self.pending_error = Some(error);
+        vec![Effect::Open(Dialog::Scenarios)]
     }
+}
+
+/// Whether pasted text is meant to be opened. On another page or in another dialog, it has probably missed a field.
+fn expects_paste(lab: &Lab) -> bool {
+    lab.dialog().map_or(lab.page() == Page::Lab, |dialog| dialog == Dialog::Scenarios)
+}
+
+fn is_program(name: &str) -> bool {
+    exports::has_extension(name, "rhai")
+}
+
+/// Whether a file is a product's configuration, and not one of the page's own files that quotes one.
+pub fn is_for_import(name: &str, content: &Result<String, NoText>) -> bool {
+    !is_program(name) && exports::of_file(name, content).is_none() && content.as_deref().is_ok_and(is_configuration)
 }
