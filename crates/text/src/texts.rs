@@ -362,7 +362,7 @@ texts! {
     nothing_to_undo: "There is nothing to undo.", "没有可撤销的操作。";
     nothing_ahead: "No events in the next minute.", "接下来一分钟没有事件。";
     nothing_to_redo: "There is nothing to redo.", "没有可重做的操作。";
-    cannot_store: "Browser storage is disabled for this page. Your run and preferences will be lost when you reload or close it.", "浏览器禁止本页面存储数据：刷新或关闭页面后，运行进度和偏好设置都会丢失。";
+    cannot_store: "Your latest changes aren't saved: browser storage is full or disabled. Save your work as a file before you reload or close this page.", "浏览器存储已满或被禁用，最近的修改未能保存。刷新或关闭页面之前，请先保存为文件。";
 
     // A newer version of the page.
     new_version: "A new version is available.", "有新版本可用。";

@@ -123,6 +123,9 @@ texts! {
     replace_draft: "This replaces the lesson that you are writing. Save it as a file first if you still need it.", "此操作会覆盖你正在编写的课程。如果还需要它，请先保存为文件。";
     replace: "Replace it", "覆盖";
     keep_draft: "Keep it", "保留";
+    draft_conflict: "This lesson was also changed in another tab. Your changes here aren't saved until you choose a version.", "另一个标签页也修改了这份课程。选定一个版本之前，这里的修改不会保存。";
+    keep_this_draft: "Keep this version", "保留这个版本";
+    take_other_draft: "Use the other tab's version", "改用另一个标签页的版本";
 
     // Editing a challenge.
     add_challenge: "Add a challenge", "添加挑战";

@@ -7,7 +7,7 @@ use ha_lab_engine::lesson::LINK_PREFIX;
 use ha_lab_engine::snapshot::{ComparedRun, PresetDiff, Snapshot, SnapshotError};
 
 use super::startup::Restored;
-use crate::browser::{self, Storage};
+use crate::browser::{self, Store};
 use crate::core::request::{self, SNAPSHOT_PREFIX};
 use crate::core::{Dialog, HistoryEntry, Lab, Page};
 use crate::features::{lesson_query, record_lesson_request};
@@ -42,14 +42,14 @@ pub struct AddressBar {
 
 /// Returns the snapshot that this tab last wrote or opened.
 pub fn last_snapshot() -> Option<Snapshot> {
-    Snapshot::from_link(&Storage::Tab.get(LAST_SNAPSHOT)?).ok()
+    Snapshot::from_link(&Store::Tab.get(LAST_SNAPSHOT)?).ok()
 }
 
 /// Returns the snapshot that the address requests.
 ///
 /// A request that this tab has opened before is ignored, because the saved session is newer.
 pub fn requested() -> Option<Result<Snapshot, SnapshotError>> {
-    let is_known = |key: &str, value: &str| Storage::Tab.get(key).as_deref() == Some(value);
+    let is_known = |key: &str, value: &str| Store::Tab.get(key).as_deref() == Some(value);
     match request::encoded_in_address() {
         Some(encoded) => (!is_known(LAST_SNAPSHOT, &encoded)).then(|| Snapshot::from_link(&encoded)),
         None if is_known(LAST_QUERY, &browser::search()) => None,
@@ -124,7 +124,7 @@ impl AddressBar {
         if encoded.len() <= MAX_LENGTH
             && self.write_entry(lab, Some(&format!("{SNAPSHOT_PREFIX}{encoded}")), is_new_entry)
         {
-            Storage::Tab.set(LAST_SNAPSHOT, &encoded);
+            Store::Tab.set(LAST_SNAPSHOT, &encoded);
             self.snapshot = encoded;
         }
     }
@@ -194,7 +194,7 @@ impl AddressBar {
                 }
                 // Another run may have replaced this snapshot before it was written to the address.
                 self.snapshot.clear();
-                Storage::Tab.remove(LAST_SNAPSHOT);
+                Store::Tab.remove(LAST_SNAPSHOT);
             }
             (None, Some(encoded)) => self.has_new_run |= *encoded != self.snapshot,
             // The run stays as it is.
@@ -233,10 +233,10 @@ impl AddressBar {
 
     fn mark_opened(&mut self, encoded: Option<&str>) {
         if let Some(encoded) = encoded {
-            Storage::Tab.set(LAST_SNAPSHOT, encoded);
+            Store::Tab.set(LAST_SNAPSHOT, encoded);
             encoded.clone_into(&mut self.snapshot);
         } else {
-            Storage::Tab.set(LAST_QUERY, &browser::search());
+            Store::Tab.set(LAST_QUERY, &browser::search());
         }
     }
 }

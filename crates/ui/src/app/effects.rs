@@ -5,7 +5,7 @@ use ha_lab_engine::snapshot::{ComparedRun, Snapshot};
 use ha_lab_text::guessed_encoding;
 
 use super::App;
-use crate::browser::{self, Storage};
+use crate::browser::{self, Store, store};
 use crate::core::{Dialog, Effect, Event, Lab, Page};
 
 impl App {
@@ -126,7 +126,6 @@ impl App {
             Effect::Download(name, url) => browser::download(&name, &url),
             Effect::Print => browser::print(),
             Effect::Store(name, value) => self.store(name, &value),
-            Effect::StorageFailed => self.session.report_failure(lab),
             Effect::Upgrade => {
                 self.save();
                 browser::dispatch_event("ha-lab-renew");
@@ -172,6 +171,7 @@ impl App {
         self.lab.follow_machines();
         self.publish_pending();
         self.save();
+        store::save_soon();
     }
 
     /// Shows another run, with a new entry in the browser's history. The back button returns to the current one.
@@ -187,6 +187,7 @@ impl App {
         self.publish_pending();
         self.address.push(&self.lab);
         self.save();
+        store::save_soon();
         if self.lab.page() != Page::Lab {
             browser::set_hash(Page::Lab.hash());
         }
@@ -196,9 +197,9 @@ impl App {
         self.navigate_with_dialog(self.lab.dialog(), |lab| lab.load_undoably(scenario, title));
     }
 
-    fn store(&mut self, name: &str, value: &str) {
-        if !self.lab.is_embedded() && !Storage::Local.set(name, value) {
-            self.session.report_failure(&mut self.lab);
+    fn store(&self, name: &str, value: &str) {
+        if !self.lab.is_embedded() {
+            Store::Local.set(name, value);
         }
     }
 

@@ -29,7 +29,7 @@ use web_sys::KeyboardEvent;
 use yew::{Callback, Component, Context, Html, Properties};
 
 pub use self::loading::{Fetch, linked};
-use crate::browser;
+use crate::browser::{self, store};
 use crate::core::{Dialog, Effect, Envelope, Event, Lab, Page, Registry, Slot};
 use crate::features::{self, Features, Group};
 
@@ -72,6 +72,10 @@ pub enum Msg {
     Traversed,
     /// The tab has been hidden or shown.
     VisibilityChanged,
+    /// The user's edits have paused.
+    SaveDue,
+    /// Another tab has written to the store.
+    StoredElsewhere,
     /// The page is about to be unloaded.
     Leaving,
     /// A key press that no element has handled.
@@ -117,6 +121,7 @@ impl Component for App {
 impl App {
     /// Starts the app. Whatever `send` receives must be passed to [`Self::handle`].
     fn new(fetch: Fetch, send: &Callback<Msg>) -> Self {
+        store::start(unless_panicked(send.reform(|()| Msg::SaveDue)));
         let is_embedded = browser::root().has_attribute("data-embed");
         let (mut lab, restored) = if is_embedded { (startup::embedded_lab(), None) } else { startup::lab() };
         let (effects, address) = (send.reform(Msg::Effect), address::AddressBar::new(restored));
@@ -154,8 +159,11 @@ impl App {
             Msg::Key(event) => return self.shortcut(&event).is_some_and(|msg| self.handle(msg)),
             Msg::VisibilityChanged => {
                 self.save_all();
-                return false;
+                // A tab that the browser had frozen has missed the events.
+                self.publish(&Event::StoredElsewhere);
             }
+            Msg::SaveDue => self.save_work(),
+            Msg::StoredElsewhere => self.publish(&Event::StoredElsewhere),
             Msg::Leaving => {
                 self.save_all();
                 self.publish(&Event::Leaving);
@@ -260,6 +268,15 @@ impl App {
     }
 }
 
+/// Returns a callback that does nothing after a panic. The state is unreliable then, and must not overwrite what is saved.
+fn unless_panicked(callback: Callback<()>) -> Callback<()> {
+    Callback::from(move |()| {
+        if !browser::root().has_attribute("data-panic") {
+            callback.emit(());
+        }
+    })
+}
+
 /// Subscribes to the window's events.
 fn listen(ctx: &Context<App>) {
     let link = ctx.link().clone();
@@ -273,13 +290,8 @@ fn listen(ctx: &Context<App>) {
         }
     });
     let forward = |name: &str, msg: fn() -> Msg| {
-        let link = ctx.link().clone();
-        browser::listen(name, move |_| {
-            // After a panic the state is unreliable, and must not overwrite the saved session.
-            if !browser::root().has_attribute("data-panic") {
-                link.send_message(msg());
-            }
-        });
+        let send = unless_panicked(ctx.link().callback(move |()| msg()));
+        browser::listen(name, move |_| send.emit(()));
     };
     forward(browser::WAKE_EVENT, || Msg::Wake);
     forward("hashchange", || Msg::AddressChanged);
@@ -287,6 +299,7 @@ fn listen(ctx: &Context<App>) {
     browser::listen("click", |event| _ = browser::follow_link_in_frame(&event));
     forward("resize", || Msg::Resized);
     forward("visibilitychange", || Msg::VisibilityChanged);
+    forward("storage", || Msg::StoredElsewhere);
     forward("pagehide", || Msg::Leaving);
     browser::listen("mouseup", |_| browser::refocus_stage("button, a, summary"));
     // A select stays open after `mouseup`, until an option is chosen.

@@ -4,7 +4,7 @@ use ha_lab_engine::lesson::LINK_PREFIX;
 use ha_lab_engine::snapshot::{ComparedRun, unpack};
 use serde_json::Value;
 
-use crate::browser::{self, Storage};
+use crate::browser::{self, Store};
 use crate::core::{Dialog, Effect, Event, HistoryEntry, Lab, MainView, Menu, Page, request};
 use crate::features::{Group, LESSON_FIELDS, LESSON_KEYS, LEVEL_FIELD};
 
@@ -51,7 +51,7 @@ pub fn of_address(lab: &Lab) -> Vec<Group> {
     let has_lesson = hash.starts_with(LINK_PREFIX)
         || HistoryEntry::current().is_some_and(|entry| entry.has_course_map || !entry.lesson.is_empty())
         || LESSON_FIELDS.into_iter().any(has_field)
-        || is_startup && LESSON_KEYS.iter().any(|key| Storage::Tab.get(key).is_some());
+        || is_startup && LESSON_KEYS.iter().any(|key| Store::Tab.get(key).is_some());
     let needs = [
         (Group::Embed, lab.is_embedded()),
         (Group::Tools, lab.is_embedded() || has_lesson || is_comparison_or_hand_in()),

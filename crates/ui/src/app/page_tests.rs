@@ -4,7 +4,7 @@ use ha_lab_engine::snapshot::Snapshot;
 use serde_json::json;
 
 use super::headless::Headless;
-use crate::browser::{self, Storage};
+use crate::browser::{self, Store};
 use crate::core::Effect;
 use crate::widgets::event_kind::EventKind;
 
@@ -100,7 +100,7 @@ fn a_click_on_a_phase_goes_back_to_it() {
 #[test]
 fn a_session_saved_by_an_older_release_opens() {
     // Older releases kept one session for all tabs.
-    Storage::Local.set("session", include_str!("../../../../tests/data/session.json").trim());
+    Store::Local.set("session", include_str!("../../../../tests/data/session.json").trim());
     let mut page = Headless::open("?lang=en");
     assert!(page.clock_ms() >= 31_234);
     page.click("tab-settings");
@@ -119,11 +119,11 @@ fn a_restored_tab_says_so_if_another_version_saved_other_events() {
     snapshot.hash = Some(1);
     let (trace, address) = (format!("{} 1", snapshot.session.now.us()), snapshot.to_link());
     for is_earlier_release in [false, true] {
-        Storage::Tab.set("session-trace", &trace);
+        Store::Tab.set("session-trace", &trace);
         if is_earlier_release {
-            Storage::Tab.remove("session-trace");
+            Store::Tab.remove("session-trace");
         }
-        Storage::Tab.set("address", &address);
+        Store::Tab.set("address", &address);
         let restored = Headless::open(&format!("?lang=en#m={address}"));
         assert!(restored.lab().notice().is_some_and(|notice| notice.contains("saved by another version")));
     }

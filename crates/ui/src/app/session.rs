@@ -9,7 +9,7 @@ use ha_lab_sim::{Micros, SimTime};
 
 use super::startup::{Restored, Start};
 use super::{App, address};
-use crate::browser::{self, Storage};
+use crate::browser::{self, Store, store};
 use crate::core::{Effect, Event, Lab, migrations};
 use crate::features::LESSON_KEYS;
 
@@ -51,7 +51,6 @@ fn version(lab: &Lab) -> Version {
 pub struct SavedSession {
     version: Option<Box<Version>>,
     at_ms: f64,
-    has_reported_failure: bool,
 }
 
 impl SavedSession {
@@ -81,14 +80,7 @@ impl SavedSession {
         self.version.as_deref() != Some(&version(lab))
     }
 
-    /// Tells the user, the first time, that the browser refuses to store data.
-    pub fn report_failure(&mut self, lab: &mut Lab) {
-        if !std::mem::replace(&mut self.has_reported_failure, true) {
-            lab.notify(lab.lang().texts().cannot_store);
-        }
-    }
-
-    fn save(&mut self, lab: &mut Lab) {
+    fn save(&mut self, lab: &Lab) {
         self.at_ms = browser::now_ms();
         self.version = Some(Box::new(version(lab)));
         let Pace { playing, speed_permille, slow_at_faults, .. } = *lab.pace();
@@ -105,11 +97,10 @@ impl SavedSession {
             (BEFORE_LESSON, lab.before_lesson().map_or_else(String::new, Session::to_json)),
             (VIEW_STATE, to_value(&lab.view_state()).to_string()),
         ];
-        Storage::Tab.remove(EDITS);
-        if !values.iter().all(|(key, value)| Storage::Tab.set(key, value)) {
+        Store::Tab.remove(EDITS);
+        if !values.iter().all(|(key, value)| Store::Tab.set(key, value)) {
             // A mix of old and new values would restore a state that never existed.
             clear();
-            self.report_failure(lab);
         }
     }
 }
@@ -122,8 +113,11 @@ impl App {
     /// Saves the session, and updates the address bar.
     pub(super) fn save(&mut self) {
         if can_save(&self.lab) {
-            self.session.save(&mut self.lab);
+            self.session.save(&self.lab);
             self.address.replace(&self.lab);
+            if store::has_failure() {
+                self.lab.request_render();
+            }
         }
     }
 
@@ -131,38 +125,44 @@ impl App {
     /// would take it for a link if this tab had written a newer one.
     pub(super) fn save_all(&mut self) {
         if can_save(&self.lab) {
-            self.session.save(&mut self.lab);
-            Storage::Tab.set(EDITS, &self.lab.edits_to_json());
-            if let Some(run) = self.lab.own_run() {
-                Storage::Local.set(LAST_RUN, &run.to_json());
-            }
+            self.session.save(&self.lab);
+            Store::Tab.set(EDITS, &self.lab.edits_to_json());
+        }
+        self.save_work();
+    }
+
+    /// Saves what outlasts the tab: the user's run, and the features' documents.
+    pub(super) fn save_work(&mut self) {
+        if let Some(run) = self.lab.own_run().filter(|_| can_save(&self.lab)) {
+            Store::Local.set(LAST_RUN, &run.to_json());
         }
         self.publish(&Event::Saving);
+        store::finish_saving();
     }
 }
 
 /// Returns the saved session, if this tab has one.
 pub fn load() -> Option<Start> {
-    if let Some(text) = Storage::Tab.get(SESSION) {
+    if let Some(text) = Store::Tab.get(SESSION) {
         return parse(&text);
     }
     migrations::take_shared_session(SESSION, parse)
 }
 
 fn parse(text: &str) -> Option<Start> {
-    let after_panic = Storage::Tab.get(AFTER_PANIC).or_else(|| Storage::Local.get(AFTER_PANIC));
-    Storage::Tab.remove(AFTER_PANIC);
-    Storage::Local.remove(AFTER_PANIC);
+    let after_panic = Store::Tab.get(AFTER_PANIC).or_else(|| Store::Local.get(AFTER_PANIC));
+    Store::Tab.remove(AFTER_PANIC);
+    Store::Local.remove(AFTER_PANIC);
     if after_panic.as_deref() == Some("0") {
         clear();
-        Storage::Local.remove(SESSION);
+        Store::Local.remove(SESSION);
         return None;
     }
     let session = Session::from_json(text).ok()?;
     let hash = saved_hash(&session).filter(|_| after_panic.is_none() && session.now > SimTime::ZERO);
     let (player, mut to) = session.resume();
     let mut pace = Pace::new(player.scenario().view.speed_permille);
-    if let Some([playing, speed_permille, slow_at_faults]) = Storage::Tab.get(PACE).and_then(|text| numbers(&text)) {
+    if let Some([playing, speed_permille, slow_at_faults]) = Store::Tab.get(PACE).and_then(|text| numbers(&text)) {
         match speed_permille {
             0 => pace = Pace::new(1_000).or_auto(),
             _ => pace.set_speed(speed_permille),
@@ -181,14 +181,14 @@ fn parse(text: &str) -> Option<Start> {
 
 /// Returns the hash that the trace had when the session was saved.
 fn saved_hash(session: &Session) -> Option<u64> {
-    if let Some(trace) = Storage::Tab.get(TRACE) {
+    if let Some(trace) = Store::Tab.get(TRACE) {
         return trace.strip_prefix(&format!("{} ", session.now.us()))?.parse().ok();
     }
     migrations::hash_in_address(session, address::last_snapshot()?)
 }
 
 fn stored(key: &str) -> Option<Session> {
-    Session::from_json(&Storage::Tab.get(key)?).ok()
+    Session::from_json(&Store::Tab.get(key)?).ok()
 }
 
 /// Restores the undo history, and the way back to a run that a lesson or a link has replaced.
@@ -196,9 +196,9 @@ pub fn restore_replaced(lab: &mut Lab, is_from_link: bool) {
     if lab.is_embedded() {
         return;
     }
-    if Storage::Tab.get(LISTED).is_none() {
+    if Store::Tab.get(LISTED).is_none() {
         // During a lesson or an excursion, the session is not the user's own.
-        let is_lesson = LESSON_KEYS.iter().any(|key| Storage::Tab.get(key).is_some());
+        let is_lesson = LESSON_KEYS.iter().any(|key| Store::Tab.get(key).is_some());
         let own = [BEFORE_LESSON, SUSPENDED].into_iter().chain((!is_lesson).then_some(SESSION)).find_map(stored);
         if let Some(session) = own {
             lab.restored_unlisted(session);
@@ -210,7 +210,7 @@ pub fn restore_replaced(lab: &mut Lab, is_from_link: bool) {
         }
         return;
     }
-    lab.restore_edits(&Storage::Tab.get(EDITS).unwrap_or_default());
+    lab.restore_edits(&Store::Tab.get(EDITS).unwrap_or_default());
     if let Some(previous) = stored(BEFORE_LESSON) {
         lab.restore_before_lesson(previous);
     }
@@ -218,11 +218,11 @@ pub fn restore_replaced(lab: &mut Lab, is_from_link: bool) {
 
 /// Offers to continue the run of the last visit, if this one has no address and no session of its own.
 pub fn offer_last_run(lab: &mut Lab) {
-    let is_plain = browser::hash().is_empty() && Storage::Tab.get(SESSION).is_none() && !lab.is_embedded();
+    let is_plain = browser::hash().is_empty() && Store::Tab.get(SESSION).is_none() && !lab.is_embedded();
     let is_setting = |field: &str| ["", "lang", "theme"].contains(&field.split('=').next().unwrap_or_default());
     if is_plain
         && browser::search().split(['?', '&']).all(is_setting)
-        && let Some(session) = Storage::Local.get(LAST_RUN).and_then(|json| Session::from_json(&json).ok())
+        && let Some(session) = Store::Local.get(LAST_RUN).and_then(|json| Session::from_json(&json).ok())
     {
         let (t, snapshot) = (lab.lang().own_systems(), Snapshot { session, hash: None, shown: ViewState::default() });
         lab.notify_with_button(t.has_last_run, t.continue_run, Effect::OpenSnapshot(Box::new(snapshot), None));
@@ -231,14 +231,14 @@ pub fn offer_last_run(lab: &mut Lab) {
 
 /// Returns the saved view state. An address without a fragment opens the stage, and a language in the query has priority.
 fn view_state() -> Option<ViewState> {
-    let text = Storage::Tab.get(VIEW_STATE).filter(|_| !browser::hash().is_empty())?;
+    let text = Store::Tab.get(VIEW_STATE).filter(|_| !browser::hash().is_empty())?;
     let shown: ViewState = read_back(&text).ok()?;
     Some(ViewState { lang: shown.lang.filter(|_| browser::query("lang").is_none()), ..shown })
 }
 
 fn clear() {
     for key in [SESSION, TRACE, EDITS, PACE, SUSPENDED, BEFORE_LESSON, VIEW_STATE] {
-        Storage::Tab.remove(key);
+        Store::Tab.remove(key);
     }
 }
 
@@ -258,7 +258,7 @@ mod tests {
             let own = lab.player().scenario().clone();
             lab.begin_lesson();
             lab.resume(Lab::with_builtin("crash").session());
-            SavedSession::default().save(&mut lab);
+            SavedSession::default().save(&lab);
 
             let mut reloaded = Lab::with_builtin("crash");
             restore_replaced(&mut reloaded, is_from_link);

@@ -3,7 +3,7 @@
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::{Element, MouseEvent};
 
-use super::{Storage, window};
+use super::{Store, window};
 
 /// The storage key of the public address, which is empty or missing unless the user has set one.
 pub const PUBLIC_ADDRESS: &str = "public-address";
@@ -28,7 +28,7 @@ pub fn page_url() -> String {
 ///
 /// Show `widgets::public_address::view` next to such links.
 pub fn public_url() -> String {
-    Storage::Local.get(PUBLIC_ADDRESS).filter(|address| address.starts_with("http")).unwrap_or_else(super::page_url)
+    Store::Local.get(PUBLIC_ADDRESS).filter(|address| address.starts_with("http")).unwrap_or_else(super::page_url)
 }
 
 /// Whether the page is in a frame. A frame shares its host's history, so it never adds an entry.

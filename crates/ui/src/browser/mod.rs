@@ -12,7 +12,7 @@ pub mod own_origin;
 pub mod pool;
 mod retry;
 pub mod scorm;
-mod storage;
+pub mod store;
 #[cfg(target_arch = "wasm32")]
 pub mod texts;
 pub mod worker;
@@ -29,7 +29,7 @@ pub use fake::{
 pub use files::*;
 pub use location::*;
 pub use retry::with_retries;
-pub use storage::{STUDENT_KEY, Storage, keep_storage};
+pub use store::{Document, STUDENT_KEY, Store};
 #[cfg(target_arch = "wasm32")]
 pub use {
     gloo_render::{AnimationFrame, request_animation_frame},

@@ -5,7 +5,7 @@
 use ha_lab_drill::{Attempt, Ticket};
 use serde_json::{Value, json};
 
-use crate::browser::Storage;
+use crate::browser::Store;
 
 /// The local storage key, which ends with the number of the format.
 const KEY: &str = "drill-attempts-1";
@@ -22,7 +22,7 @@ pub fn is_homework(ticket: &Ticket) -> bool {
 }
 
 fn entries() -> Vec<Value> {
-    match Storage::Local.get(KEY).and_then(|text| serde_json::from_str(&text).ok()) {
+    match Store::Local.get(KEY).and_then(|text| serde_json::from_str(&text).ok()) {
         Some(Value::Array(entries)) => entries,
         _ => Vec::new(),
     }
@@ -38,30 +38,30 @@ pub fn list() -> Vec<(Attempt, Option<u64>)> {
 }
 
 pub fn find(ticket: &Ticket) -> Option<Attempt> {
-    let latest = Storage::Tab.get(LATEST).and_then(|json| Attempt::from_json(&json));
+    let latest = Store::Tab.get(LATEST).and_then(|json| Attempt::from_json(&json));
     let all =
         entries().iter().filter_map(read).chain(latest).filter(|attempt| attempt.ticket == *ticket).collect::<Vec<_>>();
     all.into_iter().max_by_key(|attempt| (attempt.prevention.is_some(), attempt.elapsed_s))
 }
 
-/// Stores an attempt, and returns whether the browser allowed that. A drill that another tab has finished stays finished.
-pub fn store(attempt: &Attempt, score: Option<u32>) -> bool {
-    Storage::Tab.set(LATEST, &attempt.to_json());
+/// Stores an attempt. A drill that another tab has finished stays finished.
+pub fn store(attempt: &Attempt, score: Option<u32>) {
+    Store::Tab.set(LATEST, &attempt.to_json());
     let (own, mut entries) = split(&attempt.ticket);
     if score.is_none() && own.iter().any(|entry| entry["score"].is_u64()) {
-        return true;
+        return;
     }
     if entries.len() >= MAX_ATTEMPTS {
         let practice = entries.iter().rposition(|entry| read(entry).is_some_and(|other| !is_homework(&other.ticket)));
         entries.remove(practice.unwrap_or(entries.len() - 1));
     }
     entries.insert(0, json!({ "attempt": attempt.to_json(), "score": score }));
-    Storage::Local.set(KEY, &Value::Array(entries).to_string())
+    Store::Local.set(KEY, &Value::Array(entries).to_string());
 }
 
 pub fn remove(ticket: &Ticket) {
-    Storage::Tab.remove(LATEST);
-    Storage::Local.set(KEY, &Value::Array(split(ticket).1).to_string());
+    Store::Tab.remove(LATEST);
+    Store::Local.set(KEY, &Value::Array(split(ticket).1).to_string());
 }
 
 /// Returns the entries of a drill, and the others.

@@ -124,10 +124,8 @@ pub enum Effect {
     /// Saves a file, given by its name and a data URL.
     Download(String, String),
     Print,
-    /// Stores a value for later visits, unless the lab is embedded.
+    /// Stores a preference for later visits, unless the lab is embedded.
     Store(&'static str, String),
-    /// Tells the user, once, that the browser refuses to store data.
-    StorageFailed,
     /// Saves the session and loads the new version of the application.
     Upgrade,
     /// Fetches the parts of the page that have failed to load.
@@ -141,7 +139,7 @@ pub enum Effect {
 impl Effect {
     /// Whether an open menu stays open. Every command closes it, but a notice or background work doesn't.
     pub fn keeps_menu(&self) -> bool {
-        matches!(self, Self::ToggleMenu(_) | Self::Notify(_) | Self::Store(..) | Self::StorageFailed | Self::Publish(_))
+        matches!(self, Self::ToggleMenu(_) | Self::Notify(_) | Self::Store(..) | Self::Publish(_))
     }
 }
 
@@ -199,8 +197,10 @@ pub enum Event {
     AddressRead,
     /// The page was loaded from a link to a snapshot. [`Event::AddressRead`] follows.
     LoadedFromLink,
-    /// Unsaved work has to be stored now. A phone discards a hidden tab without any further event.
+    /// Changed [documents](crate::browser::Document) have to be written now: the edits have paused, or the tab is hidden or closed.
     Saving,
+    /// Another tab may have stored something.
+    StoredElsewhere,
     /// The page is about to be unloaded.
     Leaving,
 

@@ -34,6 +34,7 @@ mod share;
 mod spacetime;
 mod stage;
 mod status;
+mod store_warning;
 mod text_view;
 mod timeline;
 mod upgrade;
@@ -120,6 +121,7 @@ macro_rules! features {
 features! {
     STAGE: stage::Stage,
     LAB: upgrade::UpgradeBanner,
+    LAB: store_warning::StoreWarning,
     LAB: stage::StageExtras,
     STAGE: captions::Captions,
     STAGE: announcer::Announcer,

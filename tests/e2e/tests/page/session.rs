@@ -60,9 +60,8 @@ fn a_storage_failure_is_reported_once() {
     lab.before_each_page("Storage.prototype.setItem = () => { throw new DOMException('full', 'QuotaExceededError') };");
     lab.visit("?lang=en");
     // A notice disappears after a few seconds, possibly between two commands.
-    let has_notice = || {
-        lab.browser.eval("return document.querySelector('.notice')?.innerText.includes('storage is disabled')") == true
-    };
+    let has_notice =
+        || lab.browser.eval("return document.querySelector('.notice')?.innerText.includes('full or disabled')") == true;
     lab.wait_until("the error is shown", has_notice);
     lab.browser.eval("document.querySelector('.notice button')?.click()");
     lab.css(".notice").wait_gone();

@@ -12,7 +12,7 @@ use yew::Callback;
 
 pub use self::element::Element;
 use super::{App, Fetch, Msg, linked};
-use crate::browser::{self, Storage, fake};
+use crate::browser::{self, Store, fake, store};
 use crate::core::{Effect, Key, Lab};
 
 /// The time that passes after each action: enough for a seek, and for the texts that follow it.
@@ -30,7 +30,7 @@ pub struct Headless {
 impl Headless {
     /// Opens the page with its side panel. `address` is its query and fragment.
     pub fn open(address: &str) -> Self {
-        Storage::Local.set("details", "1");
+        Store::Local.set("details", "1");
         Self::open_simple(address)
     }
 
@@ -47,7 +47,7 @@ impl Headless {
 
     fn start(fetch: Fetch) -> Self {
         // In a browser, `assets/start.js` sets these attributes.
-        let setting = |name| browser::query(name).or_else(|| Storage::Local.get(name)).unwrap_or_default();
+        let setting = |name| browser::query(name).or_else(|| Store::Local.get(name)).unwrap_or_default();
         let details = (setting("details") == "1").then_some(("data-details", String::new()));
         for (name, value) in [("lang", setting("lang"))].into_iter().chain(details) {
             let _ = browser::root().set_attribute(name, &value);
@@ -75,7 +75,7 @@ impl Headless {
     /// Closes the tab, and opens this address in a new one.
     pub fn reopen(&mut self, address: &str) {
         self.app.handle(Msg::Leaving);
-        Storage::close_tab();
+        store::close_tab();
         *self = Self::open_simple(address);
     }
 

@@ -9,14 +9,14 @@ use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_view::forms::scenario_text::ScenarioText;
 use ha_lab_view::lesson::Draft;
 
-use crate::browser::Storage;
+use crate::browser::Store;
 
 /// Opens a session that is stored for all tabs, and moves it to this tab's storage.
 pub fn take_shared_session<T>(key: &str, open: impl FnOnce(&str) -> Option<T>) -> Option<T> {
-    let text = Storage::Local.get(key)?;
+    let text = Store::Local.get(key)?;
     let opened = open(&text)?;
-    if Storage::Tab.set(key, &text) {
-        Storage::Local.remove(key);
+    if Store::Tab.set(key, &text) {
+        Store::Local.remove(key);
     }
     Some(opened)
 }
@@ -28,7 +28,7 @@ pub fn hash_in_address(session: &Session, Snapshot { session: linked, hash, .. }
 
 /// Returns course progress 1, which has the furthest step of each chapter.
 pub fn course_progress_1() -> Option<String> {
-    Storage::Local.get("course")
+    Store::Local.get("course")
 }
 
 /// Whether the original of a challenge is solved under a key without a variant: its `name`, or the `heading` of a file's step.
@@ -40,20 +40,17 @@ pub fn is_solved_without_variant(solved: &BTreeSet<String>, name: &str, heading:
 
 /// Masks the secrets in a lesson draft that was stored as it was typed.
 pub fn mask_lesson_draft(key: &str) {
-    if let Some(masked) = Storage::Local.get(key).as_deref().and_then(Draft::purged) {
-        Storage::Local.set(key, &masked);
+    if let Some(masked) = Store::Local.get(key).as_deref().and_then(Draft::purged) {
+        Store::Local.set(key, &masked);
     }
 }
 
 /// Removes the secrets from a scenario text that was stored as it was typed, and returns what stays.
 pub fn purge_scenario_text(key: &str, stored: &str) -> Option<String> {
     let draft = ScenarioText::purged(stored);
-    if draft.as_deref() != Some(stored) {
-        // If the storage is full, the old text must still go.
-        Storage::Tab.remove(key);
-        if let Some(draft) = &draft {
-            Storage::Tab.set(key, draft);
-        }
+    match &draft {
+        Some(draft) => _ = Store::Tab.set(key, draft),
+        None => Store::Tab.remove(key),
     }
     draft
 }

@@ -12,8 +12,7 @@ use web_sys::HtmlInputElement;
 use yew::{Event, Html, InputEvent, KeyboardEvent, MouseEvent, TargetCast as _, html};
 
 use super::{Msg, diagram, fields};
-use crate::browser;
-use crate::browser::Storage;
+use crate::browser::{self, Document, Store};
 use crate::core::{Lab, Link};
 use crate::widgets::file_text;
 use crate::widgets::form::{input_value, selected_index};
@@ -46,7 +45,7 @@ const MAX_FILE_BYTES: usize = 1 << 20;
 
 /// Switches to the block diagram. The first time, it restores the stored one.
 pub fn open(calculator: &mut Calculator, lang: Lang) {
-    let stored = Storage::Local.get(STORAGE_KEY).filter(|_| !calculator.has_board());
+    let stored = Store::Local.get(STORAGE_KEY).filter(|_| !calculator.has_board());
     calculator.compose(lang);
     if let (Some(stored), Some(editor)) = (stored, calculator.board_mut()) {
         editor.resume(&stored);
@@ -55,16 +54,14 @@ pub fn open(calculator: &mut Calculator, lang: Lang) {
 
 /// Whether a diagram of the user's is stored.
 pub fn has_stored() -> bool {
-    Storage::Local.get(STORAGE_KEY).is_some()
+    Store::Local.get(STORAGE_KEY).is_some()
 }
 
-/// Stores the diagram for the next visit, unless it is the default example or the lab's system.
-pub fn store(editor: &Editor, is_from_lab: bool) {
-    if is_from_lab || editor.is_example(Example::Shop) {
-        Storage::Local.remove(STORAGE_KEY);
-    } else {
-        Storage::Local.set(STORAGE_KEY, &editor.written());
-    }
+/// Returns the diagram's document. It reports only later changes, because [`open`] reads what is stored now.
+pub fn document() -> Document {
+    let mut document = Document::new(STORAGE_KEY);
+    document.read();
+    document
 }
 
 pub fn update(calculator: &mut Calculator, msg: EditorMsg, lang: Lang) {

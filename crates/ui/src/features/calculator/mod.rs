@@ -21,6 +21,7 @@ mod tests;
 mod years;
 
 use ha_lab_theory::explore::{Architecture, Basis, Input};
+use ha_lab_view::calculator::blocks::Example;
 use ha_lab_view::calculator::evaluate::Form;
 use ha_lab_view::calculator::{Calculator, Field};
 use yew::Html;
@@ -30,6 +31,7 @@ use self::editor::EditorMsg;
 use self::evaluate::EvaluateMsg;
 pub use self::in_lesson::LessonCalculator;
 use self::lab_system::LabSystem;
+use crate::browser::Document;
 use crate::core::{CalculatorTab, Effect, Event, Feature, Key, Lab, Link, Page, Shortcut, Slot, Slots};
 use crate::widgets::years::{Years, YearsMsg};
 
@@ -46,6 +48,7 @@ struct State {
     /// The architecture and its inputs. All tabs share some of them.
     calculator: Calculator,
     lab_system: LabSystem,
+    stored_diagram: Document,
     /// Whether the block diagram is put aside while the adviser is open.
     is_diagram_hidden: bool,
     evaluation: Form,
@@ -103,9 +106,7 @@ impl Feature for CalculatorPage {
                 return Vec::new();
             }
         }
-        if let Some(editor) = calculator.board() {
-            editor::store(editor, state.lab_system.is_shown(calculator));
-        }
+        state.store_diagram();
         state.recompute(lab.page());
         Vec::new()
     }
@@ -124,6 +125,8 @@ impl Feature for CalculatorPage {
                 return effects.chain([Effect::CloseDialog, Effect::Navigate(Page::CALCULATOR)]).collect();
             }
             (Event::PageChanged, _) => self.change_page(lab),
+            (Event::StoredElsewhere, Some(state)) => state.follow_diagram(),
+            (Event::Saving, Some(state)) if state.stored_diagram.is_changed() => state.store_diagram(),
             (Event::LanguageChanged, Some(state)) if state.lab_system.is_shown(&state.calculator) => {
                 state.lab_system.show(&mut state.calculator, lab);
             }
@@ -189,10 +192,29 @@ impl State {
         Self {
             calculator: Calculator::new(),
             lab_system: LabSystem::default(),
+            stored_diagram: editor::document(),
             is_diagram_hidden: false,
             evaluation: Form::default(),
             adviser: Adviser::default(),
             years: Years::default(),
+        }
+    }
+
+    /// Shows the diagram that another tab has stored. Undo returns to this tab's.
+    fn follow_diagram(&mut self) {
+        if let Some(editor) = self.calculator.board_mut()
+            && let Some(text) = self.stored_diagram.read().filter(|text| !text.is_empty())
+        {
+            editor.open(Some(text));
+        }
+    }
+
+    /// Stores the diagram for the next visit, unless it is the default example or the lab's system.
+    fn store_diagram(&mut self) {
+        self.follow_diagram();
+        if let Some(editor) = self.calculator.board() {
+            let is_own = !self.lab_system.is_shown(&self.calculator) && !editor.is_example(Example::Shop);
+            self.stored_diagram.write(if is_own { editor.written() } else { String::new() });
         }
     }
 

@@ -8,7 +8,7 @@ use yew::{Html, InputEvent, html};
 
 use super::Msg;
 use super::view::button;
-use crate::browser::{self, STUDENT_KEY, Storage};
+use crate::browser::{self, STUDENT_KEY, Store};
 use crate::core::request::SNAPSHOT_PREFIX;
 use crate::core::{Effect, Lab, Link};
 use crate::widgets::form::input_value;
@@ -62,7 +62,7 @@ impl Grade {
 
 impl Author {
     pub fn stored() -> Self {
-        let stored = Storage::Local.get(STUDENT_KEY).and_then(|text| read_back::<(u8, String, String)>(&text).ok());
+        let stored = Store::Local.get(STUDENT_KEY).and_then(|text| read_back::<(u8, String, String)>(&text).ok());
         stored.map_or_default(|(_, name, number)| Self([name, number]))
     }
 

@@ -51,8 +51,6 @@ pub struct CodePanel {
     shows_search: bool,
     debugger: Debugger,
     grade: hand_in::Grade,
-    /// Whether the browser has agreed to keep the program, once it has answered.
-    is_storage_kept: Option<bool>,
     /// The time of the harm on the stage, until playback has paused there.
     pause_at: Option<SimTime>,
     section: Option<Section>,
@@ -92,7 +90,6 @@ pub enum Msg {
     Step(bool),
     LastCall(usize),
     Filter(Filter),
-    StorageKept(bool),
     WatchAgain,
     Choose(Level),
     Toggle(Section),
@@ -120,14 +117,13 @@ impl Feature for CodePanel {
                 let link = link.clone();
                 self.pause = Some(Timeout::new(PAUSE_MS, move || link.emit(Msg::Paused)));
                 self.syntax_error = None;
-                return self.work.type_in(text, lab);
+                self.work.type_in(text, lab);
             }
             Msg::Paused => self.check_syntax(),
             Msg::Check if self.check.is_some() => self.check = None,
             Msg::Check => {
                 let last = self.work.level().and_then(Level::next).unwrap_or(Level::LAST);
                 self.begin(Check::up_to(last, self.work.source()), false, lab);
-                self.ask_to_keep_storage(lab, link);
             }
             Msg::Search if let Some(running) = self.searching.as_mut().filter(|it| it.is_running()) => running.stop(),
             Msg::Search => return self.search(lab, link).into_iter().collect(),
@@ -146,14 +142,13 @@ impl Feature for CodePanel {
             }
             Msg::LastCall(index) => return self.debugger.choose_last(index, lab),
             Msg::Filter(filter) => self.debugger.filter = filter,
-            Msg::StorageKept(is_kept) => self.is_storage_kept = Some(is_kept),
             Msg::Run => return self.run(lab),
             Msg::WatchAgain => return self.watch(lab),
-            Msg::Choose(level) => return self.choose(level, lab),
+            Msg::Choose(level) => self.choose(level, lab),
             Msg::Toggle(section) => self.section = (self.section != Some(section)).then_some(section),
             Msg::NextHint => self.hints += 1,
-            Msg::Reveal => return self.replace(lab, ha_lab_levels::Progress::reveal),
-            Msg::Replace(source) => return self.replace(lab, |progress| progress.replace(&source)),
+            Msg::Reveal => self.replace(lab, ha_lab_levels::Progress::reveal),
+            Msg::Replace(source) => self.replace(lab, |progress| progress.replace(&source)),
             Msg::Author(author) => {
                 self.author = author;
                 return vec![self.author.store()];
@@ -171,9 +166,9 @@ impl Feature for CodePanel {
             }
             Event::ProgramOpened(source) => {
                 self.work.open_own();
-                let stored = self.work.change(lab, |progress| progress.replace(source));
+                self.work.write(lab, |progress| progress.replace(source));
                 let opened = self.open_levels(self.work.progress().level, lab);
-                return [stored, opened, vec![Effect::Notify(texts(lab.lang()).is_kept.into())]].concat();
+                return [opened, vec![Effect::Notify(texts(lab.lang()).is_kept.into())]].concat();
             }
             Event::AddressRead
                 if !lab.has_started()
@@ -194,6 +189,7 @@ impl Feature for CodePanel {
                 self.debugger.forget_run();
                 self.pause_at = self.on_stage(lab).filter(|replay| replay.harm.is_some()).map(|replay| replay.end);
             }
+            Event::Saving => self.work.save(),
             Event::Frame { .. } => return self.on_frame(lab),
             Event::Rendered => {
                 let line = verdict::marks(self, lab).line.and_then(|line| Some((line, editor::height()?)));
@@ -268,13 +264,6 @@ impl CodePanel {
         self.section == Some(Section::HandIn) && self.grade.of(self.work.source()).is_none()
     }
 
-    fn ask_to_keep_storage(&self, lab: &Lab, link: &Link<Msg>) {
-        if self.is_storage_kept.is_none() && self.work.level().is_some() && !lab.is_embedded() {
-            let link = link.clone();
-            browser::spawn_local(async move { link.emit(Msg::StorageKept(browser::keep_storage().await)) });
-        }
-    }
-
     /// Starts a search. The stage gives up the run of an earlier program, which would contradict the result.
     fn search(&mut self, lab: &mut Lab, link: &Link<Msg>) -> Option<Effect> {
         self.check_syntax();
@@ -294,23 +283,23 @@ impl CodePanel {
         lab.show_tab(Tab::Program);
         let source = if self.syntax_error.is_none() { self.work.source() } else { "" };
         let session = Session::of(system(source));
-        [self.choose(level, lab), self.play(session)].concat()
+        self.choose(level, lab);
+        self.play(session)
     }
 
-    fn choose(&mut self, level: Level, lab: &Lab) -> Vec<Effect> {
+    fn choose(&mut self, level: Level, lab: &Lab) {
         // After a pass, the report is already about the next level.
         self.report.take_if(|report| self.is_preview || report.passed + 1 != level.number() || report.failed_runs == 0);
         (self.check, self.hints) = (None, 0);
         self.section = (level != Level::FIRST).then_some(Section::StartingPoint);
-        self.work.change(lab, |progress| progress.level = level)
+        self.work.change(lab, |progress| progress.level = level);
     }
 
-    fn replace(&mut self, lab: &mut Lab, change: impl FnOnce(&mut ha_lab_levels::Progress)) -> Vec<Effect> {
-        let effects = self.work.change(lab, change);
+    fn replace(&mut self, lab: &mut Lab, change: impl FnOnce(&mut ha_lab_levels::Progress)) {
+        self.work.change(lab, change);
         self.clear_results();
         self.check_syntax();
         lab.notify(texts(lab.lang()).is_kept);
-        effects
     }
 
     fn begin(&mut self, check: Result<Check, Error>, is_preview: bool, lab: &mut Lab) {
@@ -359,10 +348,12 @@ impl CodePanel {
         }
         let Some(report) = self.check.as_mut().and_then(|check| check.advance(should_stop)) else { return Vec::new() };
         self.grade.learn(&report, self.is_preview);
-        let saved = self.work.level().map(|_| self.work.change(lab, |progress| progress.record_pass(report.passed)));
+        if self.work.level().is_some() && report.passed > 0 {
+            self.work.write(lab, |progress| progress.record_pass(report.passed));
+        }
         self.section.take_if(|_| Some(report.passed) >= self.work.level().map(Level::number));
         (self.check, self.report) = (None, Some(report));
-        [self.watch(lab), saved.unwrap_or_default()].concat()
+        self.watch(lab)
     }
 
     fn watch(&mut self, lab: &mut Lab) -> Vec<Effect> {

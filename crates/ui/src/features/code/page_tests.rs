@@ -4,7 +4,7 @@ use ha_lab_levels::{Level, Progress, system};
 
 use super::Msg;
 use super::hand_in::{Author, Delivery};
-use crate::browser::{Storage, fake};
+use crate::browser::{Store, fake};
 use crate::core::{Dialog, Effect, Tab};
 use crate::headless::Headless;
 
@@ -12,8 +12,10 @@ fn level(number: u8) -> Level {
     Level::try_from(number).unwrap()
 }
 
-fn stored() -> Progress {
-    Progress::from_json(&Storage::Local.get("levels").unwrap()).unwrap()
+/// Returns the stored progress after a pause.
+fn stored(page: &mut Headless) -> Progress {
+    page.wait_ms(1_000);
+    Progress::from_json(&Store::Local.get("levels").unwrap()).unwrap()
 }
 
 #[test]
@@ -28,7 +30,7 @@ fn after_a_pass_the_next_fault_plays_up_to_the_line_that_acted() {
     page.assert_says("node-1", "heard=");
     page.click("code-next");
     page.assert_says("code-verdict", "Level 3 failed in 3 of 5 runs");
-    assert!(stored().is_solved(level(2)) && !stored().is_solved(level(3)));
+    assert!(stored(&mut page).is_solved(level(2)) && !stored(&mut page).is_solved(level(3)));
 }
 
 #[test]
@@ -44,11 +46,11 @@ fn the_students_program_survives_a_solution_a_link_another_tab_and_a_reload() {
     page.apply(Effect::Load(Box::new(system("// theirs"))));
     assert!(page.get("code-text").value() == "// theirs" && !page.has("code-goal"));
     page.send(Msg::Typed("// theirs, edited".into()));
-    Storage::Local.set("levels", &Progress::new("// other tab").to_json());
+    Store::Local.set("levels", &Progress::new("// other tab").to_json());
     page.click("code-to-levels");
     page.visit("?lang=en");
     assert!(page.get("code-text").value() == "// mine" && page.has("code-goal"));
-    assert!(stored().earlier.contains(&"// other tab".to_owned()) && !stored().is_solved(level(1)));
+    assert!(stored(&mut page).earlier.contains(&"// other tab".to_owned()) && !stored(&mut page).is_solved(level(1)));
 }
 
 #[test]
@@ -75,14 +77,14 @@ fn a_search_result_opens_its_level() {
     page.wait_ms(500);
     page.apply(Effect::Publish(crate::core::Event::SearchSubmitted));
     page.wait_until("the editor opens", |page| page.lab().has_script());
-    assert!(stored().level == level(5) && page.lab().dialog().is_none());
+    assert!(stored(&mut page).level == level(5) && page.lab().dialog().is_none());
 }
 
 /// Returns a page on which the last level's solution passes with one replacement.
 fn passing_with(old: &str, new: &str) -> Headless {
     let mut progress = Progress::new(&level(8).solution().replace(old, new));
     progress.record_pass(8);
-    Storage::Local.set("levels", &progress.to_json());
+    Store::Local.set("levels", &progress.to_json());
     Headless::open_simple("?lang=en&failover=8")
 }
 
@@ -93,7 +95,7 @@ fn a_found_run_opens_at_its_call_is_kept_and_is_tried_first() {
     page.click("code-search");
     page.wait_for("code-verdict", "broke it");
     page.wait_for("code-call", "promote(");
-    assert!(!page.is_playing() && Storage::Local.get("counterexample").is_some());
+    assert!(!page.is_playing() && Store::Local.get("counterexample").is_some());
     for id in ["caption", "code-faults"] {
         page.assert_says(id, "promoted itself on line 62");
     }
@@ -109,7 +111,7 @@ fn a_found_run_opens_at_its_call_is_kept_and_is_tried_first() {
     page.wait_for("code-verdict", "now passes run 12");
     page.click("code-search");
     page.assert_says("code-verdict", "doesn't prove");
-    assert!(page.has("code-search-more") && stored().is_solved(level(8)));
+    assert!(page.has("code-search-more") && stored(&mut page).is_solved(level(8)));
 }
 
 #[test]
@@ -146,7 +148,7 @@ fn the_address_of_a_students_own_run_leads_back_to_the_levels() {
     page.reopen(&address[address.find('#').unwrap()..]);
     assert!(page.get("code-text").value().ends_with("// later"));
     page.send(Msg::Typed(level(2).solution().into()));
-    assert_eq!(stored().source, level(2).solution());
+    assert_eq!(stored(&mut page).source, level(2).solution());
 }
 
 #[test]
@@ -157,7 +159,7 @@ fn a_programs_file_replaces_the_students_program_which_is_kept() {
     page.apply(Effect::Open(Dialog::Scenarios));
     page.apply(Effect::Publish(crate::core::Event::ProgramOpened("// from the file".into())));
     assert!(page.get("code-text").value() == "// from the file" && page.has("code-goal") && !page.has("dialog"));
-    assert_eq!(stored().earlier, ["// mine"]);
+    assert_eq!(stored(&mut page).earlier, ["// mine"]);
 }
 
 #[test]
@@ -173,5 +175,5 @@ fn a_saved_program_and_its_hand_in_open_from_every_page() {
     for file in files.iter().rev() {
         page.drop_on_every_page(file, |page| assert_eq!(page.get("code-text").value(), "// saved", "{}", file.0));
     }
-    assert_eq!(stored().earlier, ["// later"]);
+    assert_eq!(stored(&mut page).earlier, ["// later"]);
 }

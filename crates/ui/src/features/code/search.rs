@@ -8,7 +8,7 @@ use yew::{Html, html};
 
 use super::view::{button, prose};
 use super::{CodePanel, Msg};
-use crate::browser::Storage;
+use crate::browser::Store;
 use crate::browser::pool::{self, WorkerHandle};
 use crate::core::{Effect, Lab, Link};
 use crate::widgets::button::on;
@@ -47,7 +47,7 @@ impl Searching {
     /// Starts a search. `earlier` is the one before it.
     pub fn start(source: &str, earlier: Option<Self>, link: &Link<Msg>) -> Self {
         let (round, found) = earlier.map_or((0, None), |it| (it.round, it.search.found().cloned().or(it.kept)));
-        let kept = found.or_else(|| Counterexample::from_json(&Storage::Local.get(KEPT_KEY)?));
+        let kept = found.or_else(|| Counterexample::from_json(&Store::Local.get(KEPT_KEY)?));
         let mut searching =
             Self { search: Search::new(source, RUNS, kept.clone()), kept, runner: None, round, found: None };
         searching.go_on(RUNS, link);

@@ -10,6 +10,7 @@ use super::editor::Marks;
 use super::hand_in::Delivery;
 use super::view::{button, prose};
 use super::{CodePanel, Msg};
+use crate::browser::store;
 use crate::core::{Lab, Link};
 use crate::widgets::text::localized;
 
@@ -70,7 +71,7 @@ pub fn view(state: &CodePanel, lab: &Lab, link: &Link<Msg>) -> Html {
             if state.is_preview { <p>{ prose(&text::what_happened(lang, replay)) }{ again }</p> }
             else { { of_check(state, (report, replay), again, lab) } }
             if replay.scenario.script() != Some(state.work.source()) { <p class="fine">{ t.is_edited }</p> }
-            if state.is_storage_kept == Some(false) && passed_level(state).is_some() {
+            if store::is_persistent() == Some(false) && passed_level(state).is_some() {
                 <p class="fine">
                     { t.may_be_deleted }{ " " }{ button("code-keep", "text", t.download).html(link, Msg::Deliver(Delivery::Source)) }
                 </p>

@@ -3,8 +3,8 @@
 use ha_lab_engine::scenario::{Scenario, read_back, to_value};
 use ha_lab_levels::{Level, Progress};
 
-use crate::browser::Storage;
-use crate::core::{Effect, Lab};
+use crate::browser::{Document, Store, store};
+use crate::core::Lab;
 
 const PROGRESS_KEY: &str = "levels";
 /// The key that keeps progress which this release can't read.
@@ -20,15 +20,14 @@ type Run = (String, Option<String>);
 
 pub struct Workspace {
     progress: Progress,
-    /// What this tab has last read from or written to [`PROGRESS_KEY`].
-    stored: Option<String>,
+    document: Document,
     /// Undo, Back and a reload return to these with the right text. The last one is current.
     runs: Vec<Run>,
 }
 
 impl Default for Workspace {
     fn default() -> Self {
-        Self { progress: Progress::new(""), stored: None, runs: Vec::new() }
+        Self { progress: Progress::new(""), document: Document::new(PROGRESS_KEY), runs: Vec::new() }
     }
 }
 
@@ -36,11 +35,12 @@ impl Workspace {
     pub fn restore(lab: &Lab) -> Self {
         let mut work = Self { progress: Progress::new(Level::FIRST.starting_point(lab.lang())), ..Self::default() };
         if !lab.is_embedded() {
-            let stored = Storage::Local.get(PROGRESS_KEY);
-            if let Some(progress) = stored.as_deref().and_then(Progress::from_json) {
-                (work.progress, work.stored) = (progress, stored);
+            match work.document.read().and_then(Progress::from_json) {
+                Some(progress) => work.progress = progress,
+                // A save must see an unreadable text again, to set it aside.
+                None => work.document = Document::new(PROGRESS_KEY),
             }
-            work.runs = Storage::Tab.get(RUNS_KEY).and_then(|text| read_back(&text).ok()).unwrap_or_default();
+            work.runs = Store::Tab.get(RUNS_KEY).and_then(|text| read_back(&text).ok()).unwrap_or_default();
         }
         work.follow(lab);
         work
@@ -83,38 +83,56 @@ impl Workspace {
         let Some(source) = lab.player().scenario().script() else { return true };
         let is_unexpected = self.runs.last().is_none_or(|(last, _)| last != source);
         let known = self.runs.iter().find(|(known, _)| known == source).cloned();
-        let is_own = || !lab.is_embedded() && Storage::Local.get(LAST_RUN_KEY).as_deref() == Some(source);
+        let is_own = || !lab.is_embedded() && Store::Local.get(LAST_RUN_KEY).as_deref() == Some(source);
         self.push(known.unwrap_or_else(|| (source.to_owned(), (!is_own()).then(|| source.to_owned()))));
         if self.level().is_some() && !lab.is_embedded() {
-            Storage::Local.set(LAST_RUN_KEY, source);
+            Store::Local.set(LAST_RUN_KEY, source);
         }
         self.store_runs(lab);
         is_unexpected
     }
 
-    fn store_runs(&self, lab: &Lab) -> bool {
-        lab.is_embedded() || Storage::Tab.set(RUNS_KEY, &to_value(&self.runs).to_string())
+    fn store_runs(&self, lab: &Lab) {
+        if !lab.is_embedded() {
+            Store::Tab.set(RUNS_KEY, &to_value(&self.runs).to_string());
+        }
     }
 
-    pub fn type_in(&mut self, text: String, lab: &Lab) -> Vec<Effect> {
-        let Some((_, Some(other))) = self.runs.last_mut() else {
-            return self.change(lab, |progress| progress.source = text);
-        };
-        *other = text;
-        if self.store_runs(lab) { Vec::new() } else { vec![Effect::StorageFailed] }
+    pub fn type_in(&mut self, text: String, lab: &Lab) {
+        if let Some((_, Some(other))) = self.runs.last_mut() {
+            *other = text;
+            self.store_runs(lab);
+        } else {
+            self.write(lab, |progress| progress.source = text);
+        }
     }
 
-    /// Changes and saves the student's progress, without overwriting another tab's.
-    pub fn change(&mut self, lab: &Lab, change: impl FnOnce(&mut Progress)) -> Vec<Effect> {
-        if let Some(newer) =
-            Storage::Local.get(PROGRESS_KEY).filter(|text| !lab.is_embedded() && Some(text) != self.stored.as_ref())
-        {
-            match Progress::from_json(&newer) {
+    /// Like [`Self::change`], for a change that is the student's own work.
+    pub fn write(&mut self, lab: &Lab, change: impl FnOnce(&mut Progress)) {
+        self.change(lab, change);
+        if !lab.is_embedded() {
+            store::persist();
+        }
+    }
+
+    pub fn change(&mut self, lab: &Lab, change: impl FnOnce(&mut Progress)) {
+        change(&mut self.progress);
+        if !lab.is_embedded() {
+            self.document.change();
+        }
+    }
+
+    /// Stores the student's progress, together with what another tab has stored.
+    pub fn save(&mut self) {
+        if !self.document.is_changed() {
+            return;
+        }
+        if let Some(newer) = self.document.read().filter(|text| !text.is_empty()) {
+            match Progress::from_json(newer) {
                 Some(other) => self.progress.merge(other),
-                None => _ = Storage::Local.set(UNREADABLE_KEY, &newer),
+                None => _ = Store::Local.set(UNREADABLE_KEY, newer),
             }
         }
-        change(&mut self.progress);
-        vec![Effect::Store(PROGRESS_KEY, self.stored.insert(self.progress.to_json()).clone())]
+        self.document.write(self.progress.to_json());
     }
 }

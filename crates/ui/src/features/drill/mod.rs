@@ -23,7 +23,7 @@ use web_sys::wasm_bindgen::JsValue;
 use yew::{Html, html};
 
 use self::play::{Play, PlayMsg};
-use crate::browser::{self, Storage};
+use crate::browser::{self, Store};
 use crate::core::{Effect, Event, Feature, Key, Lab, Link, Page, Shortcut, Slot, Slots, drill_attempts as attempts};
 use crate::widgets::button::Button;
 use crate::widgets::styles::{Styles, class_list};
@@ -137,7 +137,7 @@ impl Feature for OnCall {
             (Msg::ShowPanel, _) => self.moves_focus = true,
             (Msg::Name(name), _) => self.fields.name = name,
             (Msg::StudentNumber(number), _) => {
-                Storage::Tab.set(STUDENT_NUMBER, &number);
+                Store::Tab.set(STUDENT_NUMBER, &number);
                 self.fields.student_number = number;
             }
             (Msg::DrillNumber(number), _) => self.fields.drill_number = number,
@@ -154,7 +154,7 @@ impl Feature for OnCall {
                 self.moves_focus |= play.step() != step;
                 attempts::store(&play.shift.attempt(), None);
             }
-            (Msg::Finish, Screen::Playing(_)) => return self.finish(),
+            (Msg::Finish, Screen::Playing(_)) => self.finish(),
             (Msg::Replay(beside), Screen::Debrief(debrief, _)) => {
                 // On a phone, the lab would open as far down as the debrief was scrolled.
                 browser::root().set_scroll_top(0);
@@ -208,11 +208,11 @@ impl OnCall {
         }
         if self.fields.assignment == 0 {
             self.fields.assignment = any_number();
-            self.fields.student_number = Storage::Tab.get(STUDENT_NUMBER).unwrap_or_default();
+            self.fields.student_number = Store::Tab.get(STUDENT_NUMBER).unwrap_or_default();
         }
         // A link to the page continues the last drill, but Back returns to the lobby.
         if fragment == Page::Drill.hash() && browser::history_state().is_none() {
-            fragment = Storage::Tab.get(ADDRESS).unwrap_or_else(|| self.address.clone());
+            fragment = Store::Tab.get(ADDRESS).unwrap_or_else(|| self.address.clone());
             if !fragment.is_empty() {
                 browser::write_history(None, Some(&fragment), false);
             }
@@ -226,15 +226,14 @@ impl OnCall {
         self.moves_focus = !matches!(screen, Screen::Playing(_));
         (self.screen, self.cursor) = (screen, None);
         address.clone_into(&mut self.address);
-        Storage::Tab.set(ADDRESS, address);
+        Store::Tab.set(ADDRESS, address);
     }
 
-    fn finish(&mut self) -> Vec<Effect> {
-        let Screen::Playing(play) = std::mem::take(&mut self.screen) else { return Vec::new() };
+    fn finish(&mut self) {
+        let Screen::Playing(play) = std::mem::take(&mut self.screen) else { return };
         let debrief = play.shift.finish(play.prevention.as_deref());
-        let is_stored = attempts::store(&debrief.attempt, Some(debrief.score().total()));
+        attempts::store(&debrief.attempt, Some(debrief.score().total()));
         (self.screen, self.moves_focus) = (Screen::Debrief(Box::new(debrief), None), true);
-        if is_stored { Vec::new() } else { vec![Effect::StorageFailed] }
     }
 
     fn page(&self, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {

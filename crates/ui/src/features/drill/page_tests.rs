@@ -169,7 +169,7 @@ fn finished_homework_survives_the_next_drill_and_a_closed_tab() {
     page.click("drill-skip");
 
     for key in ["drill-attempt", super::ADDRESS] {
-        browser::Storage::Tab.remove(key);
+        browser::Store::Tab.remove(key);
     }
     page.visit("?lang=en#drill");
     page.assert_says("drill-history", &format!("Homework: {score} / 100"));

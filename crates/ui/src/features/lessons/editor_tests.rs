@@ -7,7 +7,7 @@ use ha_lab_view::lesson::{ChallengeEdit, Edit, Field};
 use serde_json::{Value, json};
 
 use super::editor::{DraftMsg, Edition, Msg};
-use crate::browser::{Storage, fake};
+use crate::browser::{Store, fake};
 use crate::core::Tab;
 use crate::features::lessons;
 use crate::features::lessons::player::solved::task_key;
@@ -43,7 +43,7 @@ fn every_way_into_the_editor_ends_beside_the_lab() {
         &[],
     ];
     let lesson = lesson(&json!([{ "moment": { "scenario": "crash", "at": "9s" }, "text": { "en": "Up" } }]));
-    Storage::Local.set("teaching", "1");
+    Store::Local.set("teaching", "1");
     let mut page = open(&lesson);
     for clicks in ways {
         for id in clicks {
@@ -64,7 +64,7 @@ fn the_editor_shows_a_predictions_answer_and_offers_the_events_of_its_run() {
     let question = json!({ "ask": { "en": "Who?" }, "forecast": "master", "until": "39s" });
     let steps =
         json!([{ "moment": { "scenario": "crash", "at": "9s" }, "question": question }, { "moment": { "at": "20s" } }]);
-    Storage::Local.set("teaching", "1");
+    Store::Local.set("teaching", "1");
     let mut page = open(&lesson(&steps));
     page.click("lesson-edit");
     page.wait_for("maker-answer", "Master: B");
@@ -234,7 +234,7 @@ fn the_editor_and_the_send_dialog_say_whether_a_challenge_can_be_solved() {
 fn the_authors_solution_counts_only_for_that_very_task() {
     let lesson = challenge("1s");
     let mut page = open(&lesson);
-    Storage::Local.set("solved", &json!([task_key(&lesson.steps[0])]).to_string());
+    Store::Local.set("solved", &json!([task_key(&lesson.steps[0])]).to_string());
     page.visit(&format!("?lang=en&step=1{}", lesson.to_link()));
     page.wait_until("the lesson opens", |page| page.has("lesson"));
     send(&mut page, DraftMsg::EditCurrent);
@@ -270,7 +270,7 @@ fn a_click_on_the_picture_leaves_a_machine_out_and_a_reader_can_bring_it_back() 
 #[test]
 fn the_students_link_has_a_solution_only_if_the_teacher_asks() {
     let challenge = json!({ "goal": { "lost_writes": 0 }, "free": ["router"], "solution": { "en": "SECRET" } });
-    Storage::Local.set("teaching", "1");
+    Store::Local.set("teaching", "1");
     let mut page = open(&lesson(&json!([{ "moment": { "scenario": "crash" }, "challenge": challenge }])));
     page.click("lesson-edit");
     page.click("maker-send");
@@ -293,7 +293,7 @@ fn send_lists_what_halab_check_fails() {
         { "challenge": challenge },
         { "show": ["outage"] },
     ]);
-    Storage::Local.set("teaching", "1");
+    Store::Local.set("teaching", "1");
     let mut page = open(&lesson(&steps));
     page.click("lesson-edit");
     page.click("maker-send");
@@ -321,7 +321,7 @@ fn a_challenge_with_an_unknown_setting_opens_with_a_warning_and_its_other_settin
 
 #[test]
 fn typed_text_is_stored_within_a_second_and_at_once_when_the_tab_is_hidden() {
-    let is_stored = |text| Storage::Local.get("lesson-draft").is_some_and(|draft| draft.contains(text));
+    let is_stored = |text| Store::Local.get("lesson-draft").is_some_and(|draft| draft.contains(text));
     let mut page = Headless::open_simple("?lang=en");
     page.press("a");
     send(&mut page, DraftMsg::Edit(Edit::Type(Field::Text(0), Lang::En, "First words".into())));

@@ -98,9 +98,9 @@ impl Feature for Lessons {
                     }
                 }
                 Event::Applied => self.presenter.after_effect(&self.player, lab),
-                Event::Saving => self.effects.extend(self.editor.store_for_reload(&self.player, lab)),
-                Event::DialogChanged | Event::PanelChanged => {
-                    self.editor.follow_page(&self.player, lab, &link.map(Msg::Editor), &mut self.effects);
+                Event::Saving => self.editor.store_for_reload(&self.player, lab),
+                Event::DialogChanged | Event::PanelChanged | Event::StoredElsewhere => {
+                    self.editor.follow_page(&self.player, lab, &link.map(Msg::Editor));
                 }
                 Event::Rendered => self.editor.move_focus(),
                 _ => {}

@@ -7,7 +7,7 @@ use serde_json::json;
 use super::homework::ChallengeMsg;
 use super::player::QuestionMsg;
 use super::*;
-use crate::browser::{Storage, fake};
+use crate::browser::{Store, fake};
 use crate::headless::Headless;
 use crate::widgets::fields;
 
@@ -189,8 +189,8 @@ fn the_core_path_takes_about_an_hour_and_leaves_out_the_other_chapters() {
 
 #[test]
 fn progress_from_an_earlier_release_is_on_the_map() {
-    Storage::Local.set("course", r#"{"3-clusters":4}"#);
-    Storage::Local.set("solved", r#"["One door"]"#);
+    Store::Local.set("course", r#"{"3-clusters":4}"#);
+    Store::Local.set("solved", r#"["One door"]"#);
     let mut page = Headless::open_simple("?lang=en");
     page.click("course-open");
     page.assert_says("chapter-8-challenges", "1 of 24 solved");

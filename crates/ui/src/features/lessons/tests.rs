@@ -6,7 +6,7 @@ use ha_lab_view::lesson::{Draft, Move, Playback};
 use super::editor::DRAFT_KEY;
 use super::player::stored_progress;
 use super::*;
-use crate::browser::Storage;
+use crate::browser::Store;
 use crate::core::{Controls, MainView};
 
 fn started(lab: &Lab) -> Lessons {
@@ -42,13 +42,14 @@ fn adding_a_step_opens_the_editor_and_stores_the_draft() {
     let mut lab = Lab::with_builtin("crash");
     let mut lessons = started(&lab);
     lessons.update(Msg::Editor(editor::Msg::Draft(DraftMsg::AddStep)), &mut lab, &Link::noop());
+    lessons.on_event(&Event::Saving, &mut lab, &Link::noop());
     assert!(lab.shows(Tab::Editor) && !lab.pace().playing);
     assert_eq!(stored_steps(), 1);
     assert_eq!(lessons.editor.draft.lesson.steps[0].snapshot.shown.tab, None, "the teacher's tab is not the students'");
 }
 
 fn stored_steps() -> usize {
-    Draft::from_text(&Storage::Local.get(DRAFT_KEY).unwrap()).unwrap().lesson.steps.len()
+    Draft::from_text(&Store::Local.get(DRAFT_KEY).unwrap()).unwrap().lesson.steps.len()
 }
 
 #[test]
@@ -61,6 +62,7 @@ fn neither_another_lesson_nor_another_tab_overwrites_the_draft() {
             tab.on_event(&Event::LessonOpened(other.clone().into()), &mut lab, &Link::noop());
         }
         tab.update(Msg::Editor(editor::Msg::Draft(msg)), &mut lab, &Link::noop());
+        tab.on_event(&Event::Saving, &mut lab, &Link::noop());
         stored_steps()
     };
     assert_eq!(
@@ -79,6 +81,37 @@ fn neither_another_lesson_nor_another_tab_overwrites_the_draft() {
         DraftMsg::Replace(true),
     ];
     assert_eq!(messages.map(|msg| send(&mut second, msg)), [3, 3, 3, 3, 1]);
+}
+
+#[test]
+fn the_author_chooses_between_two_tabs_unsaved_drafts() {
+    for (takes_other, steps) in [(true, 1), (false, 2)] {
+        Store::Local.remove(DRAFT_KEY);
+        let mut lab = Lab::with_builtin("crash");
+        let (mut first, mut second) = (started(&lab), started(&lab));
+        let mut send = |tab: &mut Lessons, messages: &[DraftMsg]| {
+            for msg in messages {
+                tab.update(Msg::Editor(editor::Msg::Draft(msg.clone())), &mut lab, &Link::noop());
+            }
+        };
+        send(&mut first, &[DraftMsg::AddStep]);
+        send(&mut second, &[DraftMsg::AddStep, DraftMsg::AddText]);
+        first.editor.save();
+        second.editor.save();
+        assert_eq!(stored_steps(), 1);
+        send(&mut second, &[DraftMsg::Replace(takes_other)]);
+        second.editor.save();
+        assert_eq!((stored_steps(), second.editor.draft.lesson.steps.len()), (steps, steps));
+    }
+}
+
+#[test]
+fn two_tabs_add_to_the_solved_challenges() {
+    let lab = Lab::with_builtin("crash");
+    let (mut first, mut second) = (started(&lab), started(&lab));
+    first.player.mark_solved(["one".to_owned()]);
+    second.player.mark_solved(["two".to_owned()]);
+    assert!(started(&lab).player.solved().iter().eq(["one", "two"]));
 }
 
 #[test]
@@ -232,6 +265,7 @@ fn the_presenter_has_the_slide_until_they_ask_for_more() {
     lessons.update(Msg::Player(player::Msg::Next), &mut lab, &Link::noop());
     assert_eq!((lab.tab(), step(&lessons)), (Some(Tab::Lesson), 0));
     lessons.update(Msg::Editor(editor::Msg::Draft(DraftMsg::AddStep)), &mut lab, &Link::noop());
+    lessons.on_event(&Event::Saving, &mut lab, &Link::noop());
     assert!(lab.shows(Tab::Editor) && lessons.player.playback().is_some(), "the audience keeps its lesson");
 }
 
@@ -267,8 +301,8 @@ fn a_tab_of_the_release_at_bf3ef34_keeps_its_answers_and_says_which_it_cannot() 
         format!(r#"{{"chosen":{chosen},"votes":[{votes}],"revealed":false,"drawn":null,"stands":false,"came":null}}"#)
     };
     let answers = format!(r#""2":{},"4":{},"8":{}"#, answer(0, "[0,0,0]"), answer(0, "[0,0]"), answer(1, "[0,0]"));
-    Storage::Tab.set("lesson", "=first-ten-minutes");
-    Storage::Tab.set("lesson-at", &format!(r#"{{"step":8,"on_the_way":false,"answers":{{{answers}}}}}"#));
+    Store::Tab.set("lesson", "=first-ten-minutes");
+    Store::Tab.set("lesson-at", &format!(r#"{{"step":8,"on_the_way":false,"answers":{{{answers}}}}}"#));
     let mut lab = Lab::with_builtin("crash");
     let mut lessons = started(&lab);
     lessons.player.restore(&mut lab, &Link::noop());
@@ -331,11 +365,11 @@ fn a_configuration_that_is_pasted_into_a_step_is_stored_without_its_passwords() 
         lessons.update(Msg::Editor(editor::Msg::Draft(msg)), &mut lab, &Link::noop());
     }
     lessons.on_event(&Event::Saving, &mut lab, &Link::noop());
-    assert!(Storage::Local.get(DRAFT_KEY).unwrap().contains("requirepass •••"));
+    assert!(Store::Local.get(DRAFT_KEY).unwrap().contains("requirepass •••"));
 
     // An earlier release would have stored the password.
-    let stored = Storage::Local.get(DRAFT_KEY).unwrap();
-    Storage::Local.set(DRAFT_KEY, &stored.replace("•••", "hunter2").replace(r#","is_masked":true"#, ""));
+    let stored = Store::Local.get(DRAFT_KEY).unwrap();
+    Store::Local.set(DRAFT_KEY, &stored.replace("•••", "hunter2").replace(r#","is_masked":true"#, ""));
     started(&lab);
-    assert!(Storage::Local.get(DRAFT_KEY).unwrap().contains("requirepass •••"));
+    assert!(Store::Local.get(DRAFT_KEY).unwrap().contains("requirepass •••"));
 }

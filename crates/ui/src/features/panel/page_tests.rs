@@ -65,8 +65,8 @@ const CAPABILITIES: &[Capability] = &[
 fn everything_that_details_offered_can_be_reached() {
     let mut missing: Vec<&str> = Vec::new();
     for (capability, query, path, element) in CAPABILITIES {
-        browser::Storage::Local.remove("details");
-        browser::Storage::Tab.remove("asked");
+        browser::Store::Local.remove("details");
+        browser::Store::Tab.remove("asked");
         let mut page = Headless::open_simple(&format!("?lang=en&{query}"));
         page.wait_until("the run is there", |page| page.has("stage") && !page.lab().is_seeking());
         for step in *path {
@@ -80,7 +80,7 @@ fn everything_that_details_offered_can_be_reached() {
 #[test]
 fn details_changes_nothing_outside_the_panel() {
     for query in [CRASH, CLUSTER, SERVICE] {
-        browser::Storage::Local.remove("details");
+        browser::Store::Local.remove("details");
         let mut page = Headless::open_simple(&format!("?lang=en&{query}"));
         let around = |page: &Headless| {
             let body = page.body();

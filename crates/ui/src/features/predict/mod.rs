@@ -14,7 +14,7 @@ use ha_lab_text::stage::script::no_formula;
 use ha_lab_view::forms::outage_interval::OutageInterval;
 use yew::{Html, html};
 
-use crate::browser::Storage;
+use crate::browser::Store;
 use crate::core::{Effect, Event, Feature, Fold, Lab, Link, Slot, Slots, Tab};
 use crate::widgets::added_nodes::note;
 use crate::widgets::button::fold_button;
@@ -45,7 +45,7 @@ impl Feature for Predict {
 
     fn start(&mut self, _: &Lab, _: &Link<Msg>) {
         self.interval =
-            Storage::Local.get(INTERVAL).and_then(|text| OutageInterval::from_kept(&text)).unwrap_or_default();
+            Store::Local.get(INTERVAL).and_then(|text| OutageInterval::from_kept(&text)).unwrap_or_default();
     }
 
     fn update(&mut self, msg: Msg, _: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {

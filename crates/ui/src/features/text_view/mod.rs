@@ -11,7 +11,7 @@ use wasm_bindgen::JsCast as _;
 use web_sys::HtmlTextAreaElement;
 use yew::Html;
 
-use crate::browser::{self, Storage, Timeout};
+use crate::browser::{self, Store, Timeout};
 use crate::core::{Effect, Event, Feature, Lab, Link, Section, Slot, Slots, migrations};
 use crate::widgets::button::Button;
 
@@ -49,7 +49,7 @@ impl Feature for TextView {
     const IS_VERBATIM: bool = true;
 
     fn start(&mut self, lab: &Lab, _: &Link<Msg>) {
-        let Some(stored) = Storage::Tab.get(TYPED).filter(|_| !lab.is_embedded()) else { return };
+        let Some(stored) = Store::Tab.get(TYPED).filter(|_| !lab.is_embedded()) else { return };
         self.editor = ScenarioText::remembering(migrations::purge_scenario_text(TYPED, &stored));
     }
 
@@ -145,7 +145,7 @@ impl TextView {
         if !lab.is_embedded()
             && let Some(draft) = self.editor.draft()
         {
-            Storage::Tab.set(TYPED, &draft);
+            Store::Tab.set(TYPED, &draft);
         }
     }
 

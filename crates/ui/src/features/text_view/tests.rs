@@ -23,7 +23,7 @@ fn paste(view: &mut TextView, text: &str, lab: &mut Lab) {
 }
 
 fn stored() -> String {
-    Storage::Tab.get(TYPED).unwrap_or_default()
+    Store::Tab.get(TYPED).unwrap_or_default()
 }
 
 #[test]
@@ -83,7 +83,7 @@ fn what_an_earlier_release_stored_is_purged_unless_it_is_harmless() {
         ("title: Shop # password: hunter2\n", "title: Shop # password: •••\n"),
         ("title: Shop\nevnets:", "title: Shop\nevnets:"),
     ] {
-        Storage::Tab.set(TYPED, old);
+        Store::Tab.set(TYPED, old);
         opened(&mut Lab::with_builtin("crash"));
         assert_eq!(stored(), kept);
     }

@@ -52,7 +52,8 @@ pub fn view(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
             <div class="maker" {onkeydown}>
                 <Styles css={STYLE} />
                 <Styles css={EDITOR_STYLE} />
-                { if editor.replacement.is_some() { confirmation(lab, link) } else { problems(editor, lab) } }
+                { confirmation(editor, lab, link).unwrap_or_else(|| problems(editor, lab)) }
+                if editor.stored.is_refused() { <p class="m-check" data-testid="maker-not-stored">{ lang.texts().cannot_store }</p> }
                 <div>{ for draft.warnings(lang, &editor.warnings).into_iter().map(|text| html! { <p class="m-check">{ text }</p> }) }</div>
                 { field(lab, editor, Field::Title, w.title, 1, link) }
                 <ol class="m-steps" data-testid="maker-steps">
@@ -99,19 +100,24 @@ pub fn step_id(index: usize) -> String {
 }
 
 /// Renders the question whether to replace the draft.
-fn confirmation(lab: &Lab, link: &Link<Msg>) -> Html {
+fn confirmation(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Option<Html> {
     let w = lab.lang().lesson();
+    let [question, keep, replace] = if editor.stored.has_conflict() {
+        [w.draft_conflict, w.keep_this_draft, w.take_other_draft]
+    } else {
+        editor.replacement.as_ref().map(|_| [w.replace_draft, w.keep_draft, w.replace])?
+    };
     let button = |test_id: &str, text, class, answer| {
         Button { test_id: test_id.to_owned(), text, class, ..Button::default() }
             .html(link, Msg::Draft(DraftMsg::Replace(answer)))
     };
-    html! {
+    Some(html! {
         <div class="m-confirm" role="alert" id={ALERT_ID} tabindex="-1">
-            <p>{ w.replace_draft }</p>
-            { button("maker-keep", w.keep_draft, "primary", false) }
-            { button("maker-replace", w.replace, "", true) }
+            <p>{ question }</p>
+            { button("maker-keep", keep, "primary", false) }
+            { button("maker-replace", replace, "", true) }
         </div>
-    }
+    })
 }
 
 fn language_selector(lab: &Lab, editor: &Editor, link: &Link<Msg>) -> Html {

@@ -9,6 +9,7 @@ mod solvability;
 mod start_check;
 mod state;
 mod step_run;
+mod stored;
 mod tab;
 mod task_check;
 
@@ -18,8 +19,8 @@ use yew::Html;
 pub use self::handout::Edition;
 use self::handout::Handout;
 use self::send::Sending;
-pub use self::state::DRAFT_KEY;
 pub use self::state::{DraftMsg, Editor};
+pub use self::stored::DRAFT_KEY;
 pub use self::tab::EDITOR_KEY;
 use super::player::{Change, LessonPlayer};
 use crate::core::{Dialog, Effect, Lab, Link, Slots};
@@ -27,7 +28,6 @@ use crate::core::{Dialog, Effect, Lab, Link, Slots};
 #[derive(Clone)]
 pub enum Msg {
     Draft(DraftMsg),
-    StoreDraft,
 
     /// Shows this edition of the handout, or returns to the lab.
     ShowHandout(Option<Edition>),
@@ -54,7 +54,6 @@ impl Editor {
     ) {
         match msg {
             Msg::Draft(msg) => self.update_draft(msg, player, lab, link, effects),
-            Msg::StoreDraft => effects.extend(self.flush()),
 
             Msg::ShowHandout(edition) => self.show_handout(edition, player, lab, link),
             Msg::DrawPictures => self.handout.iter_mut().for_each(|handout| handout.draw(link)),

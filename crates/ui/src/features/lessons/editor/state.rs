@@ -14,17 +14,14 @@ use super::send::Sending;
 use super::solvability::Solvability;
 use super::start_check::StartCheck;
 use super::step_run::StepRun;
+use super::stored::StoredDraft;
 use super::task_check::TaskChecks;
 use super::{Msg, form};
+use crate::browser;
 use crate::browser::pool::PoolMessage;
-use crate::browser::{self, Storage, Timeout};
 use crate::core::{Dialog, Effect, Lab, Link};
 use crate::features::lessons::player::{LessonPlayer, has_reader};
 
-/// The local storage key of the draft. Writing a lesson may take days.
-pub const DRAFT_KEY: &str = "lesson-draft";
-/// The time after an edit within which the draft is stored. Serializing a long lesson is too slow for every key press.
-const STORE_DELAY_MS: u32 = 1_000;
 /// The id of the element that reports what is missing, or asks before the draft is replaced.
 pub const ALERT_ID: &str = "maker-alert";
 
@@ -59,11 +56,7 @@ pub struct Editor {
     pub sending: Option<Sending>,
     /// The handout, while it replaces the page.
     pub handout: Option<Handout>,
-    /// The text in storage when this tab last read or wrote it.
-    stored: Option<String>,
-    /// Whether the draft has changed since then.
-    is_dirty: bool,
-    store_timer: Option<Timeout>,
+    pub(super) stored: StoredDraft,
 }
 
 #[derive(Clone)]
@@ -116,31 +109,6 @@ impl Editor {
         self.warnings = ScenarioWarnings::in_json(json);
     }
 
-    /// Reads the stored draft if another tab has changed it, so that this tab doesn't overwrite it with an older one.
-    pub fn refresh(&mut self) {
-        let stored = Storage::Local.get(DRAFT_KEY);
-        if !self.is_dirty
-            && stored != self.stored
-            && let Some(draft) = stored.as_deref().and_then(Draft::from_text)
-        {
-            (self.draft, self.stored) = (draft, stored);
-        }
-    }
-
-    /// Stores the draft if it has changed. Returns an effect if the browser refuses.
-    pub fn flush(&mut self) -> Option<Effect> {
-        self.store_timer = None;
-        if !std::mem::take(&mut self.is_dirty) {
-            return None;
-        }
-        let text = self.draft.to_text();
-        if !Storage::Local.set(DRAFT_KEY, &text) {
-            return Some(Effect::StorageFailed);
-        }
-        self.stored = Some(text);
-        None
-    }
-
     /// Whether the lesson is complete. If it isn't, the editor lists what it lacks. Only readers need a task's solution.
     fn validate(&mut self, has_readers: bool) -> bool {
         (self.missing, self.problems) = (MissingPart::all(&self.draft.finished()), self.draft.problems());
@@ -175,7 +143,8 @@ impl Editor {
     /// Notes an edit, which outdates what the editor has reported.
     fn mark_edited(&mut self) {
         (self.missing, self.problems, self.task_gaps) = Default::default();
-        (self.task_checks.rejected, self.is_dirty) = (None, true);
+        self.task_checks.rejected = None;
+        self.stored.change();
     }
 
     /// Opens a task on the stage, unless it would be met without any action.
@@ -196,7 +165,7 @@ impl Editor {
         let is_recording = played.is_some_and(|played| self.task_checks.record(&mut self.draft, played, lab));
         if is_recording {
             (self.missing, self.problems, self.task_gaps) = Default::default();
-            self.is_dirty = true;
+            self.stored.change();
             // The solved run stays, because the next step usually follows from it.
             let solved = lab.session();
             self.open(player, lab, effects);
@@ -209,7 +178,8 @@ impl Editor {
     /// Replaces the draft, or asks first if that would lose something.
     fn replace(&mut self, draft: Draft) {
         if self.draft.lesson.steps.is_empty() {
-            (self.draft, self.is_dirty) = (draft, true);
+            self.draft = draft;
+            self.stored.change();
         } else if self.draft.finished() == draft.lesson {
             self.draft.open = draft.open;
         } else {
@@ -239,10 +209,10 @@ impl Editor {
         effects: &mut Vec<Effect>,
     ) {
         let is_check = matches!(msg, DraftMsg::CheckStart | DraftMsg::CheckTask | DraftMsg::Simulate);
-        if !is_check && !matches!(msg, DraftMsg::Search | DraftMsg::Worker(_)) {
+        let is_typing = matches!(msg, DraftMsg::Edit(Edit::Type(..)));
+        if !is_check && !is_typing && !matches!(msg, DraftMsg::Search | DraftMsg::Worker(_)) {
             self.refresh();
         }
-        let is_typing = matches!(msg, DraftMsg::Edit(Edit::Type(..)));
         match msg {
             DraftMsg::CheckStart => return self.start_check.run(link),
             DraftMsg::Simulate => return self.step_run.advance(link),
@@ -253,7 +223,9 @@ impl Editor {
             }
             DraftMsg::ShowLanguage(only) => {
                 self.chosen_languages = only.map_or_else(|| vec![lab.lang(), lab.lang().other()], |only| vec![only]);
-                self.is_dirty |= self.draft.language.take().is_some();
+                if self.draft.language.take().is_some() {
+                    self.stored.change();
+                }
             }
             DraftMsg::AddStep | DraftMsg::AddText => {
                 lab.pause();
@@ -324,26 +296,20 @@ impl Editor {
                 empty.language = self.draft.language;
                 self.replace(empty);
             }
+            DraftMsg::Replace(is_confirmed) if self.stored.has_conflict() => self.resolve_conflict(is_confirmed, lab),
             DraftMsg::Replace(is_confirmed) => {
                 if let Some(draft) = self.replacement.take().filter(|_| is_confirmed) {
-                    (self.draft, self.is_dirty) = (draft, true);
+                    self.draft = draft;
+                    self.stored.change();
                     self.show_step(lab);
                 }
                 self.focus = Some(self.tab_stop());
             }
         }
         self.follow_draft(link);
-        if is_typing {
-            self.store_soon(link);
-        } else {
+        if !is_typing {
             self.search_solutions(player, lab, link);
-            effects.extend(self.flush());
         }
-    }
-
-    fn store_soon(&mut self, link: &Link<Msg>) {
-        let link = link.clone();
-        self.store_timer.get_or_insert_with(|| Timeout::new(STORE_DELAY_MS, move || link.emit(Msg::StoreDraft)));
     }
 
     fn follow_draft(&mut self, link: &Link<Msg>) {
@@ -353,14 +319,13 @@ impl Editor {
         self.used_languages = self.draft.used_languages();
     }
 
-    /// Prepares the editor when its tab opens, and stores the draft when it closes.
-    pub fn follow_page(&mut self, player: &LessonPlayer, lab: &Lab, link: &Link<Msg>, effects: &mut Vec<Effect>) {
+    /// Prepares the editor when its tab opens, and stops its checks when it closes.
+    pub fn follow_page(&mut self, player: &LessonPlayer, lab: &Lab, link: &Link<Msg>) {
         if lab.has_editor() {
             self.refresh();
             self.follow_draft(link);
         } else {
             (self.replacement, self.start_check, self.step_run) = Default::default();
-            effects.extend(self.flush());
         }
         self.search_solutions(player, lab, link);
     }

@@ -7,7 +7,7 @@ use ha_lab_text::lesson::editor::showing_step;
 use ha_lab_view::lesson::Edit;
 
 use super::{Editor, form};
-use crate::browser::{self, Storage};
+use crate::browser::{self, Store};
 use crate::core::{Effect, Lab, MainView, Mode, Page, Tab};
 use crate::features::lessons::player::{LessonPlayer, has_reader, restore_view};
 
@@ -87,22 +87,22 @@ impl Editor {
         browser::focus(&id);
     }
 
-    /// Stores the draft, and what [`Self::restore`] needs. Returns an effect if the browser refuses.
-    pub fn store_for_reload(&mut self, player: &LessonPlayer, lab: &Lab) -> Option<Effect> {
+    /// Stores the draft, and what [`Self::restore`] needs.
+    pub fn store_for_reload(&mut self, player: &LessonPlayer, lab: &Lab) {
         if lab.env().mode == Mode::Standalone && (lab.has_editor() || player.is_preview()) {
             let open = self.draft.open.map_or_default(|open| open.to_string());
-            Storage::Tab.set(EDITOR_KEY, &format!("{} {open}", if lab.has_editor() { "editor" } else { "preview" }));
+            Store::Tab.set(EDITOR_KEY, &format!("{} {open}", if lab.has_editor() { "editor" } else { "preview" }));
         } else if !lab.is_embedded() {
-            Storage::Tab.remove(EDITOR_KEY);
+            Store::Tab.remove(EDITOR_KEY);
         }
-        self.flush()
+        self.save();
     }
 
     /// Returns to the editor or its preview, if one was open before the reload.
     pub fn restore(&mut self, player: &mut LessonPlayer, lab: &mut Lab) {
-        let stored = Storage::Tab.get(EDITOR_KEY).unwrap_or_default();
+        let stored = Store::Tab.get(EDITOR_KEY).unwrap_or_default();
         let [shown, open, ..] = stored.splitn(3, ' ').collect::<Vec<_>>()[..] else { return };
-        Storage::Tab.remove(EDITOR_KEY);
+        Store::Tab.remove(EDITOR_KEY);
         self.refresh();
         self.draft.open = open.parse().ok().filter(|open| *open < self.draft.lesson.steps.len());
         match player.playback() {

@@ -16,7 +16,7 @@ use super::hand_in::NAME_FIELD;
 use super::session::StudentSession;
 use super::{Homework, Msg};
 use crate::browser::pool::{Pool, PoolError, PoolMessage, PoolStatus};
-use crate::browser::{self, Storage};
+use crate::browser::{self, Store};
 use crate::core::{Dialog, Effect, Event, Lab, Link, Section, Tab, migrations};
 use crate::features::lessons::player::solved::task_key;
 use crate::features::lessons::player::{LessonPlayer, has_reader};
@@ -97,7 +97,7 @@ impl OpenChallenge {
         let step = playback.step().in_variant(variant);
         let attempt = match review {
             Some(hand_in) => Attempt::with_solution(&step, &hand_in.snapshot.session.scenario),
-            None => Storage::Local.get(&key).and_then(|text| Attempt::from_text(&step, &text)),
+            None => Store::Local.get(&key).and_then(|text| Attempt::from_text(&step, &text)),
         };
         Some(Self {
             key,
@@ -130,6 +130,18 @@ impl OpenChallenge {
             None => self.attempt.reset(&self.step),
         }
         self.settings_changed(lab);
+    }
+
+    /// Takes over the attempt that another tab has stored, so that the next change here builds on it.
+    fn follow_other_tab(&mut self, lab: &mut Lab) {
+        let Some(stored) = Store::Local.get(&self.key).and_then(|text| Attempt::from_text(&self.step, &text)) else {
+            return;
+        };
+        self.attempt.hints = self.attempt.hints.max(stored.hints);
+        if stored.scenario() != self.attempt.scenario() {
+            self.attempt = stored;
+            self.settings_changed(lab);
+        }
     }
 
     fn settings_changed(&mut self, lab: &mut Lab) {
@@ -226,6 +238,7 @@ pub fn on_event(state: &mut Homework, event: &Event, lab: &mut Lab, effects: &mu
     }
     let Some(open) = &mut state.challenge else { return };
     match event {
+        Event::StoredElsewhere if open.author.is_none() => open.follow_other_tab(lab),
         Event::Rendered => open.wanted_focus.take().into_iter().for_each(browser::focus),
         Event::Frame { .. }
             if open.plays_until.is_some_and(|end| lab.player().now() >= end || !open.is_on_stage(lab)) =>
@@ -273,7 +286,7 @@ pub fn update(
         ChallengeMsg::Number(number) => {
             state.session.number = number;
             open.select_variant(playback.step(), &state.session.student(), lab);
-            return effects.push(state.session.store());
+            effects.push(state.session.store());
         }
         ChallengeMsg::HandIn => {
             lab.pause();
@@ -307,8 +320,8 @@ pub fn update(
             open.settings_changed(lab);
         }
     }
-    if open.author.is_none() && !Storage::Local.set(&open.key, &open.attempt.to_text()) {
-        effects.push(Effect::StorageFailed);
+    if open.author.is_none() {
+        Store::Local.set(&open.key, &open.attempt.to_text());
     }
 }
 

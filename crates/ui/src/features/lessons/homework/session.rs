@@ -5,7 +5,7 @@ use ha_lab_engine::scenario::read_back;
 use ha_lab_engine::snapshot::unpack;
 use ha_lab_view::lesson::{CHALLENGES, Scorm};
 
-use crate::browser::{self, STUDENT_KEY, Storage};
+use crate::browser::{self, STUDENT_KEY, Store};
 use crate::core::{Effect, request};
 
 /// The tab storage key of the hand-in that is open.
@@ -39,13 +39,13 @@ impl StudentSession {
     }
 
     pub fn start_review(&mut self, hand_in: HandIn) {
-        Storage::Tab.set(REVIEW_KEY, &hand_in.to_json());
+        Store::Tab.set(REVIEW_KEY, &hand_in.to_json());
         self.review = Some(hand_in);
     }
 
     pub fn end_review(&mut self) {
         self.review = None;
-        Storage::Tab.remove(REVIEW_KEY);
+        Store::Tab.remove(REVIEW_KEY);
     }
 
     /// Returns the session if a challenge counts on the platform.
@@ -72,12 +72,12 @@ fn read_hand_in(json: &str) -> Option<HandIn> {
 
 /// Loads what the browser has stored.
 pub fn load() -> StudentSession {
-    let stored = Storage::Local.get(STUDENT_KEY).and_then(|text| read_back::<(u32, String, String)>(&text).ok());
+    let stored = Store::Local.get(STUDENT_KEY).and_then(|text| read_back::<(u32, String, String)>(&text).ok());
     let (_, name, number) = stored.filter(|(version, ..)| *version == 1).unwrap_or_default();
     StudentSession {
         name,
         number,
-        review: Storage::Tab.get(REVIEW_KEY).and_then(|json| read_hand_in(&json)),
+        review: Store::Tab.get(REVIEW_KEY).and_then(|json| read_hand_in(&json)),
         ..StudentSession::default()
     }
 }

@@ -7,7 +7,7 @@ use ha_lab_view::lesson::{CHALLENGES, Chapter, CourseProgress, Playback, SUMMARY
 use yew::{Html, html};
 
 use super::{LessonPlayer, Msg, builtin, chapter, course_index};
-use crate::browser::Storage;
+use crate::browser::Store;
 use crate::core::{Dialog, Effect, Lab, Link, Slot, Slots, Tab, drill_attempts, migrations};
 use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
@@ -25,14 +25,14 @@ const DRILL_MINUTES: usize = 5;
 const OUTAGE_PREFIX: &str = "outage-";
 
 pub fn load_progress() -> CourseProgress {
-    CourseProgress::read(Storage::Local.get(PROGRESS_KEY).as_deref(), migrations::course_progress_1().as_deref())
+    CourseProgress::read(Store::Local.get(PROGRESS_KEY).as_deref(), migrations::course_progress_1().as_deref())
 }
 
 /// Records the current step, and returns the progress. It is read again first, because another tab may have added to it.
 pub fn record_progress(playback: &Playback) -> CourseProgress {
     let mut progress = load_progress();
     progress.record(playback);
-    Storage::Local.set(PROGRESS_KEY, &progress.to_text());
+    Store::Local.set(PROGRESS_KEY, &progress.to_text());
     progress
 }
 

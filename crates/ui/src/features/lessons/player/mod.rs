@@ -38,7 +38,7 @@ use ha_lab_view::lesson::{Chapter, CourseProgress, PenInput, Playback, either};
 pub use self::change::{Change, position, speed};
 pub use self::history::query_after_move;
 pub use self::playback::{LESSON_KEY, record_request, restore_view};
-use crate::browser::{self, Storage};
+use crate::browser::{self, Store};
 use crate::core::{Effect, Key, Lab, Mode};
 
 pub const STYLE: &str = include_str!("../../../../../../assets/styles/lesson.css");
@@ -172,7 +172,7 @@ impl LessonPlayer {
     /// Returns a player with what the browser has stored.
     pub fn load(lab: &Lab) -> Self {
         Self {
-            is_teaching: !lab.is_embedded() && Storage::Local.get(TEACHING_KEY).as_deref() == Some("1"),
+            is_teaching: !lab.is_embedded() && Store::Local.get(TEACHING_KEY).as_deref() == Some("1"),
             course: course_map::load_progress(),
             solved: solved::load(),
             keeps_details: browser::query("details").as_deref() == Some("1"),

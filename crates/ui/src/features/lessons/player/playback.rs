@@ -8,7 +8,7 @@ use ha_lab_view::lesson::{Move, Operation, Playback, Progress, is_file_address};
 use super::{
     Change, LessonPlayer, Msg, address, builtin, chapter, course_map, position, prediction, stored_progress, turn,
 };
-use crate::browser::{self, Storage};
+use crate::browser::{self, Store};
 use crate::core::{Effect, Lab, Link, Page};
 
 /// The tab storage key of the lesson: its JSON, or its name as in [`Playback::name`].
@@ -22,32 +22,32 @@ const NAME_PREFIX: char = '=';
 
 /// Records a query string that requests a lesson, and returns whether it differs from the last one in this tab.
 pub fn record_request(search: &str) -> bool {
-    let is_new = Storage::Tab.get(REQUEST_KEY).as_deref() != Some(search);
+    let is_new = Store::Tab.get(REQUEST_KEY).as_deref() != Some(search);
     if is_new {
-        Storage::Tab.set(REQUEST_KEY, search);
+        Store::Tab.set(REQUEST_KEY, search);
     }
     is_new
 }
 
 /// Lets the same query open its lesson again.
 pub fn forget_request() {
-    Storage::Tab.remove(REQUEST_KEY);
+    Store::Tab.remove(REQUEST_KEY);
 }
 
 /// Whether this tab's lesson is stored by its name.
 pub fn has_stored_name() -> bool {
-    Storage::Tab.get(LESSON_KEY).is_some_and(|stored| stored.starts_with(NAME_PREFIX))
+    Store::Tab.get(LESSON_KEY).is_some_and(|stored| stored.starts_with(NAME_PREFIX))
 }
 
 impl LessonPlayer {
     /// Restores the lesson that was playing in this tab before the reload.
     pub fn restore(&mut self, lab: &mut Lab, link: &Link<Msg>) {
-        let Some(stored) = Storage::Tab.get(LESSON_KEY) else { return };
+        let Some(stored) = Store::Tab.get(LESSON_KEY) else { return };
         let (lesson, name) = match stored.strip_prefix(NAME_PREFIX) {
             Some(name) => (builtin::find(name), Some(name.to_owned())),
             None => (Lesson::parse(&stored).ok(), None),
         };
-        let stored = Storage::Tab.get(PROGRESS_KEY).and_then(|stored| stored_progress::read(&stored, name.as_deref()));
+        let stored = Store::Tab.get(PROGRESS_KEY).and_then(|stored| stored_progress::read(&stored, name.as_deref()));
         let (progress, dropped) = stored.unwrap_or_default();
         if dropped > 0 {
             self.notify(lab.lang().lesson().answers_dropped);
@@ -158,9 +158,8 @@ impl LessonPlayer {
     fn store_lesson(&mut self) {
         let Some(playback) = self.playback.as_ref() else { return clear_storage() };
         let reference = playback.name.as_ref().map(|name| format!("{NAME_PREFIX}{name}"));
-        let is_stored = Storage::Tab.set(LESSON_KEY, &reference.unwrap_or_else(|| playback.lesson.to_json()));
+        Store::Tab.set(LESSON_KEY, &reference.unwrap_or_else(|| playback.lesson.to_json()));
         self.store_progress();
-        self.effects.extend((!is_stored).then_some(Effect::StorageFailed));
     }
 
     /// Closes the lesson, and returns to the user's system if it has replaced one.
@@ -234,7 +233,7 @@ impl LessonPlayer {
     pub(super) fn store_progress(&mut self) {
         if let Some(playback) = self.playback.as_ref() {
             self.course = course_map::record_progress(playback);
-            Storage::Tab.set(PROGRESS_KEY, &stored_progress::write(&playback.progress));
+            Store::Tab.set(PROGRESS_KEY, &stored_progress::write(&playback.progress));
         }
     }
 
@@ -299,8 +298,8 @@ fn next_step_time(playback: &Playback) -> Option<SimTime> {
 
 /// Removes the lesson and its progress from tab storage.
 pub fn clear_storage() {
-    Storage::Tab.remove(LESSON_KEY);
-    Storage::Tab.remove(PROGRESS_KEY);
+    Store::Tab.remove(LESSON_KEY);
+    Store::Tab.remove(PROGRESS_KEY);
 }
 
 /// Whether the lab has the snapshot's scenario, seed and actions, and isn't seeking.

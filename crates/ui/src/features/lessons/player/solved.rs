@@ -6,7 +6,7 @@ use ha_lab_engine::lesson::{Challenge, Lesson, Step};
 use ha_lab_engine::scenario::Text;
 
 use super::LessonPlayer;
-use crate::browser::Storage;
+use crate::browser::Store;
 use crate::core::request;
 
 /// The local storage key of the solved challenges.
@@ -14,10 +14,7 @@ const SOLVED_KEY: &str = "solved";
 
 /// Loads the keys of the challenges that were solved in this browser.
 pub(super) fn load() -> BTreeSet<String> {
-    Storage::Local
-        .get(SOLVED_KEY)
-        .and_then(|stored| ha_lab_engine::scenario::read_back(&stored).ok())
-        .unwrap_or_default()
+    Store::Local.get(SOLVED_KEY).and_then(|stored| ha_lab_engine::scenario::read_back(&stored).ok()).unwrap_or_default()
 }
 
 /// Returns the key under which a step's task is stored as solved. It depends on what is graded, and not on any text.
@@ -39,7 +36,9 @@ impl LessonPlayer {
     pub fn mark_solved(&mut self, keys: impl IntoIterator<Item = String>) {
         self.solved.extend(keys);
         if !self.is_package {
-            Storage::Local.set(SOLVED_KEY, &serde_json::to_string(&self.solved).unwrap_or_default());
+            // Another tab may have added to them.
+            self.solved.extend(load());
+            Store::Local.set(SOLVED_KEY, &serde_json::to_string(&self.solved).unwrap_or_default());
         }
     }
 }

@@ -20,7 +20,7 @@ use web_sys::{EventTarget, MessageEvent};
 use super::projector::Projector;
 use super::{Msg, Presenter};
 use crate::browser;
-use crate::browser::Storage;
+use crate::browser::Store;
 use crate::core::{Effect, Lab, Link, Mode, Replay, Twin};
 use crate::features::lessons::player::{LessonPlayer, position, speed};
 
@@ -82,9 +82,9 @@ impl Peer {
             .ok()?;
         let messages = link.clone();
         let heartbeats = Interval::new(HEARTBEAT_MS, move || messages.emit(Msg::Heartbeat));
-        let started = Storage::Tab.get(STARTED_KEY).and_then(|stored| stored.parse().ok());
+        let started = Store::Tab.get(STARTED_KEY).and_then(|stored| stored.parse().ok());
         let started_at_ms = started.unwrap_or_else(Date::now);
-        Storage::Tab.set(STARTED_KEY, &started_at_ms.to_string());
+        Store::Tab.set(STARTED_KEY, &started_at_ms.to_string());
         let monitor = SyncMonitor::default();
         let peer = Self {
             role,
@@ -133,18 +133,18 @@ impl Presenter {
     pub fn restore(&mut self, lab: &mut Lab, link: &Link<Msg>, effects: &mut Vec<Effect>) {
         let presenter = browser::query("speaker").map(|name| (Role::Presenter, name));
         let audience =
-            || browser::query("hall").or_else(|| Storage::Tab.get(CHANNEL_KEY)).map(|name| (Role::Audience, name));
+            || browser::query("hall").or_else(|| Store::Tab.get(CHANNEL_KEY)).map(|name| (Role::Audience, name));
         let Some((role, name)) = presenter.or_else(audience) else { return };
         if role == Role::Presenter {
             // A popup inherits a copy of its opener's tab storage.
-            Storage::Tab.remove(CHANNEL_KEY);
+            Store::Tab.remove(CHANNEL_KEY);
         }
         self.join(lab, role, name, link, effects);
     }
 
     fn join(&mut self, lab: &mut Lab, role: Role, name: String, link: &Link<Msg>, effects: &mut Vec<Effect>) {
         if role == Role::Audience {
-            Storage::Tab.set(CHANNEL_KEY, &name);
+            Store::Tab.set(CHANNEL_KEY, &name);
         }
         let peer = Peer::join(role, name, link);
         if peer.is_none() {
@@ -159,7 +159,7 @@ impl Presenter {
 
     /// Opens the presenter window, and makes this window the audience's.
     pub(super) fn start(&mut self, lab: &mut Lab, link: &Link<Msg>, effects: &mut Vec<Effect>) {
-        Storage::Tab.remove(STARTED_KEY);
+        Store::Tab.remove(STARTED_KEY);
         self.join(lab, Role::Audience, format!("{:x}", (browser::random() * 1e15) as u64), link, effects);
         let Some(peer) = self.peer.as_mut() else { return };
         // This window has the state, and the new one will request it.
@@ -192,7 +192,7 @@ impl Presenter {
 
     /// Returns this window to standalone mode. The presenter window also closes, which browsers allow because a script opened it.
     fn leave(&mut self, lab: &mut Lab) {
-        Storage::Tab.remove(CHANNEL_KEY);
+        Store::Tab.remove(CHANNEL_KEY);
         lab.switch_mode(Mode::Standalone);
         self.projector = Projector::default();
         let peer = self.peer.take();
@@ -205,7 +205,7 @@ impl Presenter {
     pub(super) fn reset_timer(&mut self) {
         if let Some(peer) = self.peer.as_mut() {
             peer.started_at_ms = Date::now();
-            Storage::Tab.set(STARTED_KEY, &peer.started_at_ms.to_string());
+            Store::Tab.set(STARTED_KEY, &peer.started_at_ms.to_string());
         }
     }
 

@@ -2,7 +2,7 @@
 //!
 //! An embedded lab neither reads nor writes the list, because its page chooses what it runs.
 
-mod store;
+mod list;
 #[cfg(test)]
 mod tests;
 mod view;
@@ -16,14 +16,14 @@ use ha_lab_text::{Lang, Names};
 use ha_lab_view::export::file_name;
 use ha_lab_view::lesson::either;
 
-use self::store::{Loss, MAX_SYSTEMS, Store, System};
+use self::list::{List, Loss, MAX_SYSTEMS, System};
 pub use self::view::view;
-use crate::browser;
+use crate::browser::{self, store};
 use crate::core::{Dialog, Effect, Event, Lab, is_builtin, request};
 
 #[derive(Default)]
 pub struct OwnSystems {
-    store: Store,
+    list: List,
     /// The list as it was when the dialog opened, so that no row moves under the pointer.
     rows: Vec<Row>,
     /// What the user still has to be told.
@@ -61,11 +61,14 @@ impl OwnSystems {
                 return vec![Effect::OpenSnapshot(Box::new(snapshot), None), Effect::TogglePlay];
             }
             Msg::ToggleRemoved(_) if row.is_removed => {
-                self.loss = self.store.add(row.system.clone(), None);
+                self.loss = self.list.add(row.system.clone(), None);
                 (row.is_removed, row.is_stored) = (false, self.loss.is_none());
             }
-            Msg::ToggleRemoved(_) if self.store.remove(&session.scenario) => row.is_removed = true,
-            Msg::ToggleRemoved(_) => return vec![Effect::StorageFailed],
+            Msg::ToggleRemoved(_) => {
+                row.is_removed = self.list.remove(&session.scenario);
+                // There may now be room for what was refused.
+                store::save_soon();
+            }
         }
         Vec::new()
     }
@@ -73,8 +76,9 @@ impl OwnSystems {
     pub fn on_event(&mut self, event: &Event, lab: &mut Lab) {
         match event {
             _ if lab.is_embedded() => {}
-            Event::SystemChanged(earlier) => self.save(&lab.player().session(), earlier.as_deref()),
-            Event::UnlistedSession(session) => self.save(session, None),
+            Event::SystemChanged(earlier) => self.save_change(lab, earlier.as_deref()),
+            Event::UnlistedSession(session) => _ = self.save(session, None),
+            Event::Saving => self.list.retry(),
             Event::Applying(effect) if matches!(**effect, Effect::Act(_) | Effect::Undo | Effect::Redo) => {
                 self.added_before = (!lab.env().is_lesson).then(|| added_nodes(lab.player().actions()));
             }
@@ -82,11 +86,11 @@ impl OwnSystems {
             Event::Applied
                 if self.added_before.take().is_some_and(|before| before != added_nodes(lab.player().actions())) =>
             {
-                self.save(&lab.player().session(), None);
+                self.save_change(lab, None);
             }
             Event::DialogChanged if lab.dialog() == Some(Dialog::Scenarios) => {
                 self.rows =
-                    self.store.list().map(|(system, is_stored)| Row::new(system, is_stored, lab.lang())).collect();
+                    self.list.list().map(|(system, is_stored)| Row::new(system, is_stored, lab.lang())).collect();
             }
             // Any earlier, the notice would be behind a dialog, or be replaced by that of the change itself.
             Event::Frame { .. } if lab.dialog().is_none() => self.report_loss(lab),
@@ -94,13 +98,22 @@ impl OwnSystems {
         }
     }
 
-    fn save(&mut self, run: &Session, earlier: Option<&Scenario>) {
+    fn save_change(&mut self, lab: &Lab, earlier: Option<&Scenario>) {
+        if self.save(&lab.player().session(), earlier) {
+            store::persist();
+        }
+    }
+
+    /// Adds a run's system to the list, and returns whether it is the user's own.
+    fn save(&mut self, run: &Session, earlier: Option<&Scenario>) -> bool {
         let actions = vec![(SimTime::ZERO, Action::AddNode); added_nodes(&run.actions)];
         let session = Session { seed: run.seed, actions, ..Session::of(run.scenario.clone()) };
-        if !is_builtin(&session) {
-            let loss = self.store.add(System { session, changed_ms: browser::unix_ms() }, earlier);
+        let is_own = !is_builtin(&session);
+        if is_own {
+            let loss = self.list.add(System { session, changed_ms: browser::unix_ms() }, earlier);
             self.loss = loss.or(self.loss.take());
         }
+        is_own
     }
 
     /// Shows a notice about the pending loss, with a button that saves the system as a file.

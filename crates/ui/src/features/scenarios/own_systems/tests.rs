@@ -5,9 +5,9 @@ use ha_lab_view::edit::Edit;
 use ha_lab_view::edit::build::{Step, Template};
 
 use super::super::{FileOpener, Msg as MenuMsg, Scenarios};
-use super::store::KEY;
+use super::list::KEY;
 use super::*;
-use crate::browser::Storage;
+use crate::browser::Store;
 use crate::core::{Controls, Feature, Link, Mode};
 
 /// A browser tab. All tabs of a test share their local storage.
@@ -173,7 +173,7 @@ fn a_full_list_deletes_nothing_and_offers_the_new_systems_file() {
 fn a_full_storage_is_reported_once_for_each_system_and_loses_no_other() {
     let mut tab = Tab::new();
     tab.paste("Stored");
-    Storage::set_full(true);
+    store::set_full(true);
     let warning = Some(Lang::En.own_systems().cannot_store);
     tab.start(Template::WebService);
     assert_eq!(tab.lab.notice(), warning);
@@ -182,19 +182,30 @@ fn a_full_storage_is_reported_once_for_each_system_and_loses_no_other() {
     assert_eq!(tab.listed()[0], tab.scenario());
     assert_eq!(tab.menu.own.rows.iter().map(|row| row.is_stored).collect::<Vec<_>>(), [false, true]);
 
-    Storage::set_full(false);
+    store::set_full(false);
     tab.take(&Step::AddZone);
     assert_eq!(Tab::new().listed(), tab.listed());
 }
 
 #[test]
+fn a_refused_change_is_stored_in_place_of_its_earlier_version_when_there_is_room() {
+    let mut tab = Tab::new();
+    tab.start(Template::WebService);
+    store::set_full(true);
+    (0..2).for_each(|_| tab.take(&Step::AddZone));
+    store::set_full(false);
+    tab.publish(&Event::Saving);
+    assert_eq!(Tab::new().listed(), [tab.scenario()]);
+}
+
+#[test]
 fn an_embedded_lab_neither_writes_nor_shows_the_list() {
     Tab::new().paste("Mine");
-    let stored = Storage::Local.get(KEY);
+    let stored = Store::Local.get(KEY);
     let mut embedded = Tab::new();
     embedded.lab.switch_mode(Mode::Embedded(Controls::All));
     embedded.start(Template::WebService);
-    assert_eq!((embedded.listed(), Storage::Local.get(KEY)), (vec![], stored));
+    assert_eq!((embedded.listed(), Store::Local.get(KEY)), (vec![], stored));
 }
 
 #[test]
@@ -202,32 +213,32 @@ fn format_1_opens_and_keeps_an_entry_that_cannot_be_read() {
     let session = include_str!("../../../../../../tests/data/session.json");
     let entries =
         format!(r#"{{"changed_ms": 2, "session": {{"later": true}}}}, {{"changed_ms": 1, "session": {session}}}"#);
-    Storage::Local.set(KEY, &format!(r#"{{"version": 1, "systems": [{entries}]}}"#));
+    Store::Local.set(KEY, &format!(r#"{{"version": 1, "systems": [{entries}]}}"#));
     let mut tab = Tab::new();
     tab.paste("New");
     assert_eq!(Tab::new().listed(), [tab.scenario(), Session::from_json(session).unwrap().scenario]);
-    assert!(Storage::Local.get(KEY).unwrap().contains(r#"{"later":true}"#));
+    assert!(Store::Local.get(KEY).unwrap().contains(r#"{"later":true}"#));
 }
 
 #[test]
 fn the_list_of_a_later_release_is_not_overwritten() {
     let later = r#"{"version": 2, "all": []}"#;
-    Storage::Local.set(KEY, later);
+    Store::Local.set(KEY, later);
     let mut tab = Tab::new();
     tab.paste("New");
-    assert_eq!(Storage::Local.get(KEY).as_deref(), Some(later));
+    assert_eq!(Store::Local.get(KEY).as_deref(), Some(later));
     assert_eq!(tab.lab.notice(), Some(Lang::En.own_systems().cannot_store));
 }
 
 #[test]
 fn a_system_from_an_earlier_release_is_listed_once() {
     let scenario = read("title: Shop\napp: 4\ndatabase: 2").unwrap();
-    let is_listed = || Store::default().list().any(|(system, _)| system.session.scenario == scenario);
-    Storage::Local.set("session", &Session::of(scenario.clone()).to_json());
+    let is_listed = || List::default().list().any(|(system, _)| system.session.scenario == scenario);
+    Store::Local.set("session", &Session::of(scenario.clone()).to_json());
     let mut page = crate::headless::Headless::open_simple("?lang=en");
     assert!(is_listed());
 
-    Store::default().remove(&scenario);
+    List::default().remove(&scenario);
     page.wait_ms(3_000);
     page.visit("?lang=en");
     assert!(*page.lab().player().scenario() == scenario && !is_listed());
