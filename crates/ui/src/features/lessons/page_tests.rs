@@ -455,3 +455,15 @@ fn a_stored_lesson_keeps_its_version_and_its_signs() {
         assert!(text.text().contains("<i>c</i>") && text.text().contains("*a* $b$") == (version == 4));
     }
 }
+
+#[test]
+fn the_readers_javascript_survives_a_reload() {
+    let mut page = Headless::open_simple("?lang=en&lesson=5-code");
+    page.wait_until("the chapter is open", |page| page.lab().env().is_lesson);
+    while !page.has("program-text") {
+        page.send(super::Msg::Player(super::player::Msg::Next));
+    }
+    page.send(super::Msg::Player(super::player::Msg::EditJavaScript("// mine".into())));
+    page.reload();
+    assert_eq!(page.get("program-text").value(), "// mine");
+}

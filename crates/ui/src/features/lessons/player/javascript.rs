@@ -3,6 +3,7 @@
 //! It runs in a Web Worker with an opaque origin, so it can neither block the page nor access its data. The simulation waits
 //! for each answer, so the same program always gives the same run.
 
+use ha_lab_engine::scenario::read_back;
 use ha_lab_sim::SimTime;
 use ha_lab_text::error_at_line;
 use ha_lab_view::lesson::Playback;
@@ -13,13 +14,15 @@ use web_sys::{ErrorEvent, Event, MessageEvent, Worker};
 use yew::{Html, InputEvent, TargetCast as _, html};
 
 use super::{LessonPlayer, Msg, chapter};
-use crate::browser;
+use crate::browser::{self, Store};
 use crate::core::{Lab, Link};
 use crate::widgets::button::Button;
 use crate::widgets::styles::Styles;
 
 const STYLE: &str = include_str!("../../../../../../assets/styles/javascript.css");
 
+/// The tab storage key of the step and the source of the reader's version.
+const STORAGE_KEY: &str = "lesson-program";
 /// The real time after which a program that doesn't answer is terminated.
 const TIMEOUT_MS: f64 = 2_000.0;
 
@@ -129,10 +132,25 @@ fn functions(lab: &Lab) -> Html {
     }
 }
 
+/// Returns the reader's version from before a reload.
+pub(super) fn stored() -> Option<JavaScript> {
+    let (step, source) = read_back(&Store::Tab.get(STORAGE_KEY)?).ok()?;
+    Some(JavaScript { step, source, runner: None, error: None, error_line: None, output: Vec::new() })
+}
+
+/// Discards the reader's version.
+pub(super) fn clear(state: &mut LessonPlayer) {
+    state.javascript = None;
+    Store::Tab.remove(STORAGE_KEY);
+}
+
 /// Replaces the program's source, and stops it if it is running.
-pub(super) fn edit(state: &mut LessonPlayer, text: String) {
+pub(super) fn edit(state: &mut LessonPlayer, text: String, lab: &Lab) {
     let Some(playback) = &state.playback else { return };
     let step = playback.progress.step;
+    if !lab.is_embedded() {
+        Store::Tab.set(STORAGE_KEY, &serde_json::json!([step, text]).to_string());
+    }
     // The output stays, because the reader may be editing in response to it.
     let output = state
         .javascript
@@ -162,7 +180,7 @@ fn spawn(script: &str, next: SimTime, link: &Link<Msg>) -> Option<Runner> {
     let worker = Worker::new(&browser::data_url("text/javascript", script)).ok()?;
     let answers = link.clone();
     let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |message: MessageEvent| {
-        let answer = message.data().as_string().and_then(|text| ha_lab_engine::scenario::read_back(&text).ok());
+        let answer = message.data().as_string().and_then(|text| read_back(&text).ok());
         answers.emit(Msg::JavaScriptAnswered(answer.unwrap_or_default()));
     });
     let errors = link.clone();

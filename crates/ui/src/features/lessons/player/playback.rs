@@ -6,7 +6,8 @@ use ha_lab_sim::SimTime;
 use ha_lab_view::lesson::{Move, Operation, Playback, Progress, is_file_address};
 
 use super::{
-    Change, LessonPlayer, Msg, address, builtin, chapter, course_map, position, prediction, stored_progress, turn,
+    Change, LessonPlayer, Msg, address, builtin, chapter, course_map, javascript, position, prediction,
+    stored_progress, turn,
 };
 use crate::browser::{self, Store};
 use crate::core::{Effect, Lab, Link, Page};
@@ -49,6 +50,7 @@ impl LessonPlayer {
         };
         let stored = Store::Tab.get(PROGRESS_KEY).and_then(|stored| stored_progress::read(&stored, name.as_deref()));
         let (progress, dropped) = stored.unwrap_or_default();
+        self.javascript = javascript::stored();
         if dropped > 0 {
             self.notify(lab.lang().lesson().answers_dropped);
         }
@@ -107,7 +109,7 @@ impl LessonPlayer {
         let (steps, step) = (lesson.steps.len(), self.take_wanted_step(&lesson).unwrap_or(step));
         let Some(playback) = Playback::new(lesson, name) else { return self.notify(lab.lang().lesson().empty) };
         // The previous lesson's program must not run in this one.
-        self.javascript = None;
+        javascript::clear(self);
         self.is_preview = false;
         self.changes.push(Change::Opened);
         if self.playback.is_none() {
@@ -191,7 +193,7 @@ impl LessonPlayer {
     /// Goes to a step in this window.
     pub fn go_to(&mut self, lab: &mut Lab, to: Move) {
         // The next step's text doesn't describe what this step's program has done.
-        let had_javascript = self.javascript.as_mut().is_some_and(super::javascript::JavaScript::stop);
+        let had_javascript = self.javascript.as_mut().is_some_and(javascript::JavaScript::stop);
         let to = match to {
             Move::Play(step) if had_javascript || self.has_passed_next_step(lab) => Move::Show(step),
             to => to,

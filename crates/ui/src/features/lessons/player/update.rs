@@ -44,7 +44,7 @@ impl LessonPlayer {
             }
             Msg::Close => self.leave(lab),
 
-            Msg::EditJavaScript(text) => javascript::edit(self, text),
+            Msg::EditJavaScript(text) => javascript::edit(self, text, lab),
             Msg::RunJavaScript => javascript::run(self, lab, link),
             Msg::JavaScriptAnswered(answer) => javascript::on_answer(self, lab, answer),
 
