@@ -72,6 +72,11 @@ impl Headless {
         self.app.handle(Msg::VisibilityChanged);
     }
 
+    /// Reports that another tab has written to the store.
+    pub fn hear_other_tab(&mut self) {
+        self.act(Msg::StoredElsewhere);
+    }
+
     /// Closes the tab, and opens this address in a new one.
     pub fn reopen(&mut self, address: &str) {
         self.app.handle(Msg::Leaving);

@@ -331,3 +331,14 @@ fn typed_text_is_stored_within_a_second_and_at_once_when_the_tab_is_hidden() {
     page.hide();
     assert!(is_stored("Last words"));
 }
+
+#[test]
+fn an_open_editor_shows_what_another_tab_has_typed() {
+    let mut page = Headless::open_simple("?lang=en");
+    page.press("a");
+    send(&mut page, DraftMsg::Edit(Edit::Type(Field::Text(0), Lang::En, "Ours".into())));
+    page.hide();
+    Store::Local.set("lesson-draft", &Store::Local.get("lesson-draft").unwrap().replace("Ours", "Theirs"));
+    page.hear_other_tab();
+    page.assert_says("maker-steps", "Theirs");
+}

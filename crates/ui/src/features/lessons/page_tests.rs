@@ -7,7 +7,7 @@ use serde_json::json;
 use super::homework::ChallengeMsg;
 use super::player::QuestionMsg;
 use super::*;
-use crate::browser::{Store, fake};
+use crate::browser::{Store, fake, store};
 use crate::headless::Headless;
 use crate::widgets::fields;
 
@@ -466,4 +466,22 @@ fn the_readers_javascript_survives_a_reload() {
     page.send(super::Msg::Player(super::player::Msg::EditJavaScript("// mine".into())));
     page.reload();
     assert_eq!(page.get("program-text").value(), "// mine");
+}
+
+#[test]
+fn an_attempt_at_a_challenge_builds_on_another_tabs() {
+    let open = || {
+        let mut page = Headless::open("?lang=en&lesson=8-challenges&step=4");
+        page.wait_for("judge", "");
+        page
+    };
+    let mut first = open();
+    store::close_tab();
+    let mut second = open();
+    set(&mut second, "/router/proxy/proxies", 2);
+    first.hear_other_tab();
+    first.click("show-hint");
+    store::close_tab();
+    let later = open();
+    assert!(later.has("hint-1") && later.lab().player().scenario() == second.lab().player().scenario());
 }
