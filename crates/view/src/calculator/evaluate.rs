@@ -81,7 +81,7 @@ pub struct Form {
     /// The names of the file's sheets.
     pub sheets: Vec<String>,
     /// The opened workbook. `list` shows one of its sheets until the user edits the text.
-    workbook: Option<Result<IncidentFile, EvaluationError>>,
+    pub(super) workbook: Option<Result<IncidentFile, EvaluationError>>,
 }
 
 impl Form {

@@ -5,6 +5,7 @@
 pub mod blocks;
 pub mod evaluate;
 pub mod formula;
+mod stored;
 
 use ha_lab_text::Lang;
 use ha_lab_theory::ValidationError;

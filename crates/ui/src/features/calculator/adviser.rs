@@ -47,6 +47,14 @@ pub enum Question {
     Product,
 }
 
+const QUESTIONS: [Question; 6] = [
+    Question::LossTolerance,
+    Question::Outage,
+    Question::OnCall,
+    Question::Zones,
+    Question::Machines,
+    Question::Product,
+];
 const LOSSES: [LossTolerance; 3] = [LossTolerance::Nothing, LossTolerance::Moment, LossTolerance::Anything];
 /// Ten seconds, a minute, ten minutes, an hour, a day.
 const OUTAGES_US: [u64; 5] = [10_000_000, 60_000_000, 600_000_000, 3_600_000_000, 86_400_000_000];
@@ -60,6 +68,8 @@ const SLICE_MS: f64 = 12.0;
 #[derive(Default)]
 pub struct Adviser {
     requirements: Requirements,
+    /// The index of the option that the user has chosen for each question.
+    pub choices: [Option<usize>; QUESTIONS.len()],
     /// The simulation in progress: its requirements, its jobs, and the results of the finished jobs.
     running: Option<(Requirements, Vec<Job>, Vec<FaultImpact>)>,
     /// The job that is running.
@@ -91,21 +101,37 @@ impl Adviser {
         }
     }
 
-    pub fn update(&mut self, calculator: &Calculator, msg: AdviserMsg, link: &Link<Msg>) -> Vec<Effect> {
+    /// Returns an adviser with these [choices](Self::choices).
+    pub fn with_choices(choices: impl Iterator<Item = Option<usize>>) -> Self {
+        let mut adviser = Self::default();
+        for (question, index) in QUESTIONS.into_iter().zip(choices) {
+            if let Some(index) = index {
+                adviser.answer(question, index);
+            }
+        }
+        adviser
+    }
+
+    fn answer(&mut self, question: Question, index: usize) {
+        self.choices[question as usize] = Some(index);
         let answers = &mut self.requirements;
+        match question {
+            Question::LossTolerance => answers.loss = LOSSES[index.min(LOSSES.len() - 1)],
+            Question::Outage => answers.outage_us = OUTAGES_US[index.min(OUTAGES_US.len() - 1)],
+            Question::OnCall => answers.on_call = index == 1,
+            Question::Zones => answers.zones = index.min(MAX_ZONES - 1) as u8 + 1,
+            Question::Machines => answers.machines = index.min(MAX_MACHINES - 1) as u8 + 1,
+            Question::Product => {
+                answers.has = index.checked_sub(1).and_then(|index| Some(Product::ALL.get(index)?.1));
+            }
+        }
+    }
+
+    pub fn update(&mut self, calculator: &Calculator, msg: AdviserMsg, link: &Link<Msg>) -> Vec<Effect> {
         match msg {
-            AdviserMsg::Answer(question, index) => match question {
-                Question::LossTolerance => answers.loss = LOSSES[index.min(LOSSES.len() - 1)],
-                Question::Outage => answers.outage_us = OUTAGES_US[index.min(OUTAGES_US.len() - 1)],
-                Question::OnCall => answers.on_call = index == 1,
-                Question::Zones => answers.zones = index.min(MAX_ZONES - 1) as u8 + 1,
-                Question::Machines => answers.machines = index.min(MAX_MACHINES - 1) as u8 + 1,
-                Question::Product => {
-                    answers.has = index.checked_sub(1).and_then(|index| Some(Product::ALL.get(index)?.1));
-                }
-            },
+            AdviserMsg::Answer(question, index) => self.answer(question, index),
             AdviserMsg::Start => {
-                let requirements = with_shared_inputs(calculator, answers);
+                let requirements = with_shared_inputs(calculator, &self.requirements);
                 self.running = Some((requirements.clone(), Job::all(&requirements), Vec::new()));
                 self.trial = None;
                 schedule_next(link);
@@ -115,7 +141,7 @@ impl Adviser {
                 let requirements = self
                     .recommendation
                     .as_ref()
-                    .map_or_else(|| answers.clone(), |(requirements, _)| requirements.clone());
+                    .map_or_else(|| self.requirements.clone(), |(requirements, _)| requirements.clone());
                 let mut scenario = design.scenario(&requirements, fault);
                 (scenario.title, scenario.story) = (i18n::title(design), i18n::fault_story(fault));
                 return vec![Effect::Load(Box::new(scenario))];

@@ -16,12 +16,12 @@ mod page;
 #[cfg(test)]
 mod page_tests;
 mod ranking;
+mod stored;
 #[cfg(test)]
 mod tests;
 mod years;
 
 use ha_lab_theory::explore::{Architecture, Basis, Input};
-use ha_lab_view::calculator::blocks::Example;
 use ha_lab_view::calculator::evaluate::Form;
 use ha_lab_view::calculator::{Calculator, Field};
 use yew::Html;
@@ -31,7 +31,7 @@ use self::editor::EditorMsg;
 use self::evaluate::EvaluateMsg;
 pub use self::in_lesson::LessonCalculator;
 use self::lab_system::LabSystem;
-use crate::browser::Document;
+use crate::browser::{Document, store};
 use crate::core::{CalculatorTab, Effect, Event, Feature, Key, Lab, Link, Page, Shortcut, Slot, Slots};
 use crate::widgets::years::{Years, YearsMsg};
 
@@ -49,6 +49,7 @@ struct State {
     calculator: Calculator,
     lab_system: LabSystem,
     stored_diagram: Document,
+    has_unsaved_inputs: bool,
     /// Whether the block diagram is put aside while the adviser is open.
     is_diagram_hidden: bool,
     evaluation: Form,
@@ -88,6 +89,9 @@ impl Feature for CalculatorPage {
     fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
         let Some(state) = &mut self.state else { return Vec::new() };
         state.lab_system.is_edited = true;
+        if !matches!(msg, Msg::Years(_) | Msg::Adviser(AdviserMsg::Continue)) {
+            state.change();
+        }
         let calculator = &mut state.calculator;
         match msg {
             Msg::Architecture(architecture) => calculator.choose(architecture),
@@ -119,14 +123,14 @@ impl Feature for CalculatorPage {
                 return vec![Effect::CloseDialog, Effect::Navigate(Page::CALCULATOR)];
             }
             (Event::DiagramOpened(text), state) => {
-                state.get_or_insert_with(State::new);
+                state.get_or_insert_with(|| State::restore(lab));
                 let open = [Msg::ShowDiagram, Msg::Editor(EditorMsg::OpenFile(Ok(text.to_string())))];
                 let effects = open.into_iter().flat_map(|msg| self.update(msg, lab, link));
                 return effects.chain([Effect::CloseDialog, Effect::Navigate(Page::CALCULATOR)]).collect();
             }
             (Event::PageChanged, _) => self.change_page(lab),
             (Event::StoredElsewhere, Some(state)) => state.follow_diagram(),
-            (Event::Saving, Some(state)) if state.stored_diagram.is_changed() => state.store_diagram(),
+            (Event::Saving, Some(state)) => state.save(lab),
             (Event::LanguageChanged, Some(state)) if state.lab_system.is_shown(&state.calculator) => {
                 state.lab_system.show(&mut state.calculator, lab);
             }
@@ -162,13 +166,14 @@ impl Feature for CalculatorPage {
 
 impl CalculatorPage {
     fn change_page(&mut self, lab: &Lab) {
-        // A page that is loaded with the calculator's address shows the default architecture, as links to it expect.
+        // A new tab with the calculator's address shows the default architecture, as links to it expect.
         let is_shown = matches!(lab.page(), Page::Calculator(_));
         let is_from_lab = !std::mem::replace(&mut self.is_open, is_shown) && lab.has_started();
         if !self.is_open {
             return;
         }
-        let state = self.state.get_or_insert_with(State::new);
+        let state = self.state.get_or_insert_with(|| State::restore(lab));
+        state.change();
         let calculator = &mut state.calculator;
         if std::mem::take(&mut state.is_diagram_hidden) {
             calculator.compose(lab.lang());
@@ -188,34 +193,10 @@ impl CalculatorPage {
 }
 
 impl State {
-    fn new() -> Self {
-        Self {
-            calculator: Calculator::new(),
-            lab_system: LabSystem::default(),
-            stored_diagram: editor::document(),
-            is_diagram_hidden: false,
-            evaluation: Form::default(),
-            adviser: Adviser::default(),
-            years: Years::default(),
-        }
-    }
-
-    /// Shows the diagram that another tab has stored. Undo returns to this tab's.
-    fn follow_diagram(&mut self) {
-        if let Some(editor) = self.calculator.board_mut()
-            && let Some(text) = self.stored_diagram.read().filter(|text| !text.is_empty())
-        {
-            editor.open(Some(text));
-        }
-    }
-
-    /// Stores the diagram for the next visit, unless it is the default example or the lab's system.
-    fn store_diagram(&mut self) {
-        self.follow_diagram();
-        if let Some(editor) = self.calculator.board() {
-            let is_own = !self.lab_system.is_shown(&self.calculator) && !editor.is_example(Example::Shop);
-            self.stored_diagram.write(if is_own { editor.written() } else { String::new() });
-        }
+    /// Schedules a save of the inputs. An incident list is too long to store on every key press.
+    fn change(&mut self) {
+        self.has_unsaved_inputs = true;
+        store::save_soon();
     }
 
     /// Updates the results of the open tab from the shared inputs.

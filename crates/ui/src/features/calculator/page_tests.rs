@@ -1,8 +1,10 @@
 //! Tests of what the calculator's page shows.
 
+use ha_lab_study::evaluate::{Column, DateOrder};
 use ha_lab_view::calculator::blocks::{Edit, Example};
 
 use super::*;
+use crate::browser::{Store, store};
 use crate::headless::Headless;
 
 const INVALID: [&str; 5] = ["0", "1e999", "many", "", "-5"];
@@ -132,6 +134,7 @@ fn a_saved_diagram_opens_from_every_page_and_can_be_undone() {
 #[test]
 fn a_list_of_incidents_gives_metrics_and_links_to_the_lab() {
     for (lang, minutes) in [("en", "min"), ("zh", "分钟")] {
+        store::close_tab();
         let mut page = Headless::open(&format!("?lang={lang}#evaluate"));
         page.click("e-try");
         assert!(page.text("e-availability").starts_with("99.9"));
@@ -164,4 +167,41 @@ fn years_of_too_many_nodes_are_refused() {
         type_in(&mut page, Input::Nodes, "17");
         page.assert_says("y-cannot", message);
     }
+}
+
+#[test]
+fn the_inputs_stay_for_the_tab() {
+    let mut page = open("en", Msg::Architecture(Architecture::Single));
+    page.send(Msg::Unit(Field::Input(Input::Mttr), 1));
+    type_in(&mut page, Input::Mttr, "7");
+    let list = "start,end,resolved\n03/04/2025 10:00,03/04/2025 10:10,03/04/2025 11:00\n";
+    page.send(Msg::Evaluate(EvaluateMsg::List(list.into())));
+    page.send(Msg::Evaluate(EvaluateMsg::Column(Column::End, Some(2))));
+    page.send(Msg::Evaluate(EvaluateMsg::DateOrder(Some(DateOrder::MonthFirst))));
+    page.send(Msg::Adviser(AdviserMsg::Answer(adviser::Question::Zones, 2)));
+    let tabs = |page: &mut Headless| {
+        [CalculatorTab::Compute, CalculatorTab::Evaluate, CalculatorTab::Choose].map(|tab| {
+            page.apply(Effect::Navigate(Page::Calculator(tab)));
+            page.body().first("main").markup()
+        })
+    };
+    let before = tabs(&mut page);
+    page.reload();
+    assert_eq!(tabs(&mut page), before);
+    page.reopen("?lang=en#numbers");
+    assert!(tabs(&mut page).iter().zip(&before).all(|(new, old)| new != old));
+}
+
+#[test]
+fn the_diagram_stays_open_after_a_reload_and_follows_another_tab() {
+    let mut page = open("en", Msg::ShowDiagram);
+    page.send(Msg::Editor(EditorMsg::Edit(Edit::After("Ours".into()))));
+    page.reload();
+    assert!(page.body().text().contains("Ours"));
+    let theirs = Store::Local.get("blocks").unwrap().replace("Ours", "Theirs");
+    Store::Local.set("blocks", &theirs);
+    page.hear_other_tab();
+    page.send(Msg::Editor(EditorMsg::Edit(Edit::After("Later".into()))));
+    let stored = Store::Local.get("blocks").unwrap();
+    assert!(stored.contains("Theirs") && stored.contains("Later"), "{stored}");
 }

@@ -32,6 +32,7 @@ use crate::widgets::{dialog, header};
 const STYLE: &str = include_str!("../../../../../assets/styles/drill.css");
 /// The keys in the tab's storage.
 const ADDRESS: &str = "drill-address";
+const NAME: &str = "drill-name";
 const STUDENT_NUMBER: &str = "drill-student";
 /// The id of the heading that gets the focus when the screen or the step changes.
 const HEADING: &str = "drill-heading";
@@ -135,7 +136,12 @@ impl Feature for OnCall {
             (Msg::ShowHandIn, _) => self.scrolls_to = Some(HAND_IN),
             (Msg::ToggleProjector, _) => self.is_projected = !self.is_projected,
             (Msg::ShowPanel, _) => self.moves_focus = true,
-            (Msg::Name(name), _) => self.fields.name = name,
+            (Msg::Name(name), _) => {
+                if !lab.is_embedded() {
+                    Store::Tab.set(NAME, &name);
+                }
+                self.fields.name = name;
+            }
             (Msg::StudentNumber(number), _) => {
                 Store::Tab.set(STUDENT_NUMBER, &number);
                 self.fields.student_number = number;
@@ -208,6 +214,7 @@ impl OnCall {
         }
         if self.fields.assignment == 0 {
             self.fields.assignment = any_number();
+            self.fields.name = Store::Tab.get(NAME).unwrap_or_default();
             self.fields.student_number = Store::Tab.get(STUDENT_NUMBER).unwrap_or_default();
         }
         // A link to the page continues the last drill, but Back returns to the lobby.
