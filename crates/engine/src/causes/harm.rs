@@ -24,6 +24,9 @@ pub enum HarmKind {
 }
 
 impl HarmKind {
+    /// All kinds.
+    pub const ALL: [Self; 4] = [Self::LostWrites, Self::SplitBrain, Self::Outage, Self::StaleRead];
+
     /// Returns the name in JSON.
     pub fn name(self) -> &'static str {
         match self {

@@ -357,7 +357,10 @@ impl Reader {
                 return None;
             }
         };
-        read.map_err(|why| self.report_nested(&node, why.problems(quote(node.value)))).ok()
+        let mut snapshot = read.map_err(|why| self.report_nested(&node, why.problems(quote(node.value)))).ok()?;
+        // The author's link may have the rest of the run, which would give a question's answer away.
+        (snapshot.shown.explored_us, snapshot.shown.answer) = (None, None);
+        Some(snapshot)
     }
 
     /// Reads a snapshot given as a scenario and a time. Without a scenario, it continues the previous step's run.

@@ -93,6 +93,27 @@ pub struct ViewState {
     /// The index, in the metrics recorder, of the outage whose breakdown is shown.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub outage: Option<usize>,
+    /// The end of the timeline in microseconds, if that is after the playhead.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub explored_us: Option<u64>,
+    /// What the tab Why? explains, unless that is the worst harm at the playhead.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub answer: Option<OpenAnswer>,
+}
+
+/// The question that the tab Why? answers.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct OpenAnswer {
+    /// The name of a kind of harm, or `operations` for the user's writes and reads.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub about: Option<String>,
+    /// The time of the question in microseconds, if the playhead has since gone back to a row of the answer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub asked_at_us: Option<u64>,
+    /// [`ViewState::outage`] at that time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub outage: Option<usize>,
 }
 
 /// The reason a snapshot can't be read.
@@ -140,6 +161,12 @@ impl Snapshot {
     /// Takes a snapshot at the playhead, with the default view state.
     pub fn of(player: &Player) -> Self {
         Self { session: player.session(), hash: Some(player.hash()), shown: ViewState::default() }
+    }
+
+    /// Drops what holds only at this time and with this seed, after either has changed.
+    pub fn drop_position(&mut self) {
+        let shown = &mut self.shown;
+        (self.hash, shown.event, shown.outage, shown.explored_us, shown.answer) = Default::default();
     }
 
     /// Serializes the snapshot as compact JSON.
@@ -212,7 +239,8 @@ impl Snapshot {
         });
         let hash = document["hash"].as_str().and_then(|hash| u64::from_str_radix(hash, 16).ok());
         // An invalid view state isn't worth rejecting the snapshot for.
-        let view_state = ViewState::deserialize(&document["shown"]).unwrap_or_default();
+        let mut view_state = ViewState::deserialize(&document["shown"]).unwrap_or_default();
+        view_state.explored_us.take_if(|us| *us > MAX_TIME_US);
         let session = Session::from_json(&session.to_string()).map_err(validation::with_snapshot_paths)?;
         Ok(Self { session, hash, shown: view_state })
     }

@@ -6,6 +6,7 @@ use ha_lab_engine::player::{Pace, Session};
 use ha_lab_engine::scenario::{read_back, to_value};
 use ha_lab_engine::snapshot::{Snapshot, ViewState};
 use ha_lab_sim::{Micros, SimTime};
+use serde_json::Value;
 
 use super::startup::{Restored, Start};
 use super::{App, address};
@@ -29,6 +30,9 @@ const TRACE: &str = "session-trace";
 const LISTED: &str = "session-listed";
 /// The user's choice after a panic: `1` to go back to just before it, `0` to start over.
 const AFTER_PANIC: &str = "resume";
+
+/// The field of the last run with the end of its timeline.
+const EXPLORED: &str = "explored_us";
 
 /// How far before the last saved time a run is paused after a panic.
 const BEFORE_PANIC_US: Micros = 1_000_000;
@@ -134,7 +138,10 @@ impl App {
     /// Saves what outlasts the tab: the user's run, and the features' documents.
     pub(super) fn save_work(&mut self) {
         if let Some(run) = self.lab.own_run().filter(|_| can_save(&self.lab)) {
-            Store::Local.set(LAST_RUN, &run.to_json());
+            let is_current = self.lab.before_lesson().or(self.lab.suspended()).is_none();
+            let mut document: Value = run.to_json().parse().unwrap_or_default();
+            document[EXPLORED] = self.lab.view_state().explored_us.filter(|_| is_current).into();
+            Store::Local.set(LAST_RUN, &document.to_string());
         }
         self.publish(&Event::Saving);
         store::finish_saving();
@@ -222,18 +229,27 @@ pub fn offer_last_run(lab: &mut Lab) {
     let is_setting = |field: &str| ["", "lang", "theme"].contains(&field.split('=').next().unwrap_or_default());
     if is_plain
         && browser::search().split(['?', '&']).all(is_setting)
-        && let Some(session) = Store::Local.get(LAST_RUN).and_then(|json| Session::from_json(&json).ok())
+        && let Some(json) = Store::Local.get(LAST_RUN)
+        && let Ok(session) = Session::from_json(&json)
     {
-        let (t, snapshot) = (lab.lang().own_systems(), Snapshot { session, hash: None, shown: ViewState::default() });
+        let shown = json.parse::<Value>().unwrap_or_default()[EXPLORED].as_u64().map_or_default(timeline);
+        let (t, snapshot) = (lab.lang().own_systems(), Snapshot { session, hash: None, shown });
         lab.notify_with_button(t.has_last_run, t.continue_run, Effect::OpenSnapshot(Box::new(snapshot), None));
     }
 }
 
 /// Returns the saved view state. An address without a fragment opens the stage, and a language in the query has priority.
 fn view_state() -> Option<ViewState> {
-    let text = Store::Tab.get(VIEW_STATE).filter(|_| !browser::hash().is_empty())?;
-    let shown: ViewState = read_back(&text).ok()?;
+    let shown: ViewState = read_back(&Store::Tab.get(VIEW_STATE)?).ok()?;
+    if browser::hash().is_empty() {
+        return shown.explored_us.map(timeline);
+    }
     Some(ViewState { lang: shown.lang.filter(|_| browser::query("lang").is_none()), ..shown })
+}
+
+/// Returns a view state that has only the end of the timeline.
+fn timeline(explored_us: u64) -> ViewState {
+    ViewState { explored_us: Some(explored_us), ..ViewState::default() }
 }
 
 fn clear() {

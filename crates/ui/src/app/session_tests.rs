@@ -1,10 +1,14 @@
 //! What comes back after a reload, and in a later visit.
 
+use ha_lab_engine::lesson::Lesson;
+use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
 use ha_lab_view::edit::Edit;
+use serde_json::json;
 
 use super::headless::Headless;
-use crate::core::Effect;
+use crate::browser::{Store, fake, store};
+use crate::core::{Effect, Event};
 
 #[test]
 fn undo_and_redo_take_the_same_steps_after_a_reload() {
@@ -40,4 +44,64 @@ fn a_later_visit_offers_to_continue_the_last_run_that_has_work() {
     let (_, effect) = page.lab().notice_button().unwrap().clone();
     page.apply(effect);
     assert_eq!(page.lab().session(), run);
+}
+
+#[test]
+fn the_timeline_beyond_the_playhead_comes_back() {
+    let mut page = Headless::open_simple("?lang=en&scenario=crash&at=60s");
+    page.click("kill-2");
+    page.apply(Effect::Seek(SimTime::from_us(9_000_000)));
+    page.wait_ms(1_000);
+    let run = |page: &Headless| (page.lab().session(), page.lab().player().explored().us(), page.lab().player().hash());
+    let (before, link) = (run(&page), page.lab().url());
+    assert_eq!((page.clock_ms(), before.1), (9_000, 60_000_000));
+    page.reload();
+    assert_eq!((run(&page), page.lab().notice()), (before.clone(), None));
+    page.visit("?lang=en");
+    assert_eq!(run(&page), before);
+    page.reopen("?lang=en");
+    page.click("notice-action");
+    assert_eq!(run(&page), before);
+    page.reopen(&link[link.find('#').unwrap()..]);
+    assert_eq!((run(&page), page.lab().notice()), (before, None));
+}
+
+#[test]
+fn a_lessons_step_from_such_a_link_does_not_show_the_rest_of_its_run() {
+    let mut page = Headless::open_simple("?lang=en&scenario=crash&at=60s");
+    page.apply(Effect::Seek(SimTime::from_us(9_000_000)));
+    let lesson = json!({ "lesson": 4, "steps": [{ "moment": page.lab().snapshot().to_link() }] });
+    page.reopen(&Lesson::parse(&lesson.to_string()).unwrap().to_link());
+    assert!(page.has("lesson") && page.lab().player().explored().us() == 9_000_000);
+}
+
+#[test]
+fn the_browser_is_asked_to_keep_the_storage_only_for_a_lesson_a_program_or_a_system() {
+    let works: [fn(&mut Headless); 3] = [
+        |page| page.press("a"),
+        |page| page.apply(Effect::Publish(Event::ProgramOpened("// mine".into()))),
+        |page| page.paste("title: Mine"),
+    ];
+    for work in works {
+        store::close_tab();
+        let mut page = Headless::open_simple("?lang=en");
+        page.click("kill-0");
+        page.apply(Effect::Publish(Event::LessonChosen("first-ten-minutes", 0)));
+        page.click("lesson-leave");
+        page.apply(Effect::Publish(Event::LevelsChosen));
+        page.hide();
+        page.wait_ms(1_000);
+        assert_eq!(store::is_persistent(), None);
+        work(&mut page);
+        assert!(store::is_persistent().is_some());
+    }
+}
+
+#[test]
+fn a_paused_lab_has_no_timers_once_it_has_saved() {
+    let mut page = Headless::open_simple("?lang=en");
+    page.click("kill-0");
+    page.press("a");
+    page.wait_ms(20_000);
+    assert!(Store::Local.get("lesson-draft").is_some() && !fake::run_next_timer(u32::MAX));
 }

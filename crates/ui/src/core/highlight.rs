@@ -8,6 +8,7 @@ use ha_lab_engine::snapshot::ViewState;
 use ha_lab_systems::ha::Part;
 use ha_lab_view::inspector::spacetime::Location;
 
+use super::answer::Answer;
 use super::{Fold, Lab, Tab};
 
 /// The highlighted event and its causes.
@@ -89,9 +90,10 @@ impl Lab {
         }
     }
 
-    /// Restores the event and the outage of a snapshot, without moving the playhead or the selection.
+    /// Restores the event, the outage and the answer of a snapshot, without moving the playhead or the selection.
     pub(super) fn restore_highlight(&mut self, shown: &ViewState) {
         self.outage = shown.outage;
+        self.answer = Answer { open: shown.answer.clone(), is_restored: shown.answer.is_some() };
         if let Some(event) = shown.event.filter(|event| *event < self.player.world().events()) {
             let branch = self.player.branch();
             self.highlight = Highlight { event: Some(event), chain: Vec::new(), expanded: shown.why, branch };

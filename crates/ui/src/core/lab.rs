@@ -18,6 +18,7 @@ use ha_lab_view::stage::service::GaugeChoice;
 use web_sys::Element;
 use yew::{Callback, Html};
 
+use super::answer::Answer;
 use super::data::DataView;
 use super::edits::Edits;
 use super::highlight::Highlight;
@@ -63,6 +64,7 @@ pub struct Lab {
     pub(super) builds: bool,
     pub(super) highlight: Highlight,
     pub(super) outage: Option<usize>,
+    pub(super) answer: Answer,
     pub(super) challenge: Option<Box<Step>>,
 
     pub(super) env: Environment,
@@ -168,6 +170,7 @@ impl Lab {
             builds: false,
             highlight: Highlight::default(),
             outage: None,
+            answer: Answer::default(),
             challenge: None,
             env,
             lang,
@@ -273,7 +276,7 @@ impl Lab {
             self.reset_speed(self.pace.speed_permille);
         }
         self.dismiss();
-        self.outage = None;
+        (self.outage, self.answer) = (None, Answer::default());
         self.highlight.clear();
         let config = self.player.world().config();
         self.names = Names::of_player(&self.player);

@@ -1,5 +1,6 @@
 //! The state that all features share, and the interface between a feature and the app. It imports no feature.
 
+mod answer;
 mod builtin;
 mod click;
 mod data;

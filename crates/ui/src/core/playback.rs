@@ -28,8 +28,16 @@ pub(super) struct PendingSeek {
     hash: Option<u64>,
     /// Whether that hash is from the tab's saved session instead.
     is_restored: bool,
-    /// The event and the outage to show at the target.
+    /// What to show at the target.
     pub shown: Option<Box<ViewState>>,
+}
+
+impl PendingSeek {
+    /// Returns the time up to which the run is simulated: the end of the timeline, which may be after the target.
+    fn end(&self) -> SimTime {
+        let explored_us = self.shown.as_ref().and_then(|shown| shown.explored_us);
+        explored_us.map_or(self.to, |us| SimTime::from_us(us).max(self.to))
+    }
 }
 
 /// What the simulation did in a frame.
@@ -137,10 +145,10 @@ impl Lab {
         let budget_ms = if self.is_seeking() { SEEK_BUDGET_MS } else { PLAY_BUDGET_MS };
         let deadline_ms = browser::now_ms() + budget_ms;
         let out_of_time = || browser::now_ms() > deadline_ms;
-        if let Some(to) = self.pending_seek.as_ref().map(|seek| seek.to) {
+        if let Some(end) = self.pending_seek.as_ref().map(PendingSeek::end) {
             // A violation that no fault explains is a bug in the lab, and stops the run before the target.
             let is_stopped = |player: &Player| player.violation().is_some_and(|violation| violation.because.is_none());
-            if self.player.play(to, out_of_time) < to && !is_stopped(&self.player) {
+            if self.player.play(end, out_of_time) < end && !is_stopped(&self.player) {
                 return Advance::None;
             }
             self.finish_seek();
@@ -227,7 +235,10 @@ impl Lab {
     }
 
     fn finish_seek(&mut self) {
-        let Some(PendingSeek { hash, is_restored, shown, .. }) = self.pending_seek.take() else { return };
+        let Some(PendingSeek { to, hash, is_restored, shown }) = self.pending_seek.take() else { return };
+        if self.player.now() > to {
+            self.player.seek(to);
+        }
         self.after_seek();
         // The selected node may have been added on the way.
         if let Some(shown) = &shown {

@@ -71,7 +71,7 @@ pub fn with_overrides(mut snapshot: Snapshot, field: impl Fn(&str) -> Option<Str
     let requested = (at.map_or(session.now, SimTime::from_us), seed.unwrap_or(session.seed));
     if requested != (session.now, session.seed) {
         (session.now, session.seed) = requested;
-        (snapshot.hash, snapshot.shown.event, snapshot.shown.outage) = (None, None, None);
+        snapshot.drop_position();
     }
     snapshot
 }

@@ -23,10 +23,17 @@ impl Lab {
 
     /// Returns what the page shows, or will show when the pending seek ends.
     pub fn view_state(&self) -> ViewState {
-        let highlight = &self.highlight;
-        let (event, why, outage) = match self.pending_seek.as_ref().and_then(|seek| seek.shown.as_ref()) {
-            Some(shown) => (shown.event, shown.why, shown.outage),
-            None => (highlight.event, highlight.event.is_some() && highlight.expanded, self.outage),
+        let (highlight, explored) = (&self.highlight, self.player.explored());
+        let at_playhead = match self.pending_seek.as_ref().and_then(|seek| seek.shown.as_deref()) {
+            Some(shown) => shown.clone(),
+            None => ViewState {
+                event: highlight.event,
+                why: highlight.event.is_some() && highlight.expanded,
+                outage: self.outage,
+                explored_us: (explored > self.destination()).then(|| explored.us()),
+                answer: self.answer.open.clone().filter(|_| self.shows(Tab::Why)),
+                ..ViewState::default()
+            },
         };
         ViewState {
             lang: Some(self.lang.tag().to_owned()),
@@ -36,9 +43,7 @@ impl Lab {
             logs: self.data.chosen,
             auto_speed: self.pace.auto_permille.is_some(),
             view: Some(if self.main_view == MainView::Spacetime { SPACETIME } else { STAGE }.to_owned()),
-            event,
-            why,
-            outage,
+            ..at_playhead
         }
     }
 

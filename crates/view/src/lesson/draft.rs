@@ -176,7 +176,7 @@ fn set_time(step: &mut Step, to: SimTime) {
         forecast.until = to.after(forecast.until.since(from));
     }
     // These are about the former time.
-    (step.snapshot.hash, step.snapshot.shown.event, step.snapshot.shown.outage) = (None, None, None);
+    step.snapshot.drop_position();
     step.claim.take_if(|claim| claim.until.is_none_or(|until| until < to));
     step.answered_at.take_if(|at| *at <= to);
 }

@@ -74,7 +74,7 @@ pub fn read(lang: Lang, field: &dyn Fn(&str) -> Option<String>) -> Result<Source
     let session = &mut snapshot.session;
     let start = embed::start(&session.scenario, session.actions.iter().map(|(at, _)| *at));
     let plays_until = Some(std::mem::replace(&mut session.now, start));
-    (snapshot.hash, snapshot.shown.event, snapshot.shown.outage) = (None, None, None);
+    snapshot.drop_position();
     Source::new(lang, request::with_overrides(snapshot, field), plays_until, warnings)
 }
 

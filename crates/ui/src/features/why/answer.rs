@@ -6,6 +6,7 @@
 use ha_lab_engine::causes::{Harm, HarmKind};
 use ha_lab_engine::player::Player;
 use ha_lab_engine::sequence::Subject as Figured;
+use ha_lab_engine::snapshot::OpenAnswer;
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_text::Lang;
 use ha_lab_view::analysis::why::AnswerSearch;
@@ -24,6 +25,8 @@ const SEARCH_BUDGET_MS: f64 = 40.0;
 const PLAYING_BUDGET_MS: f64 = 6.0;
 /// How long a harm has to be over before it is explained during playback, because it may come back.
 const SETTLED_US: Micros = 2_000_000;
+/// The name that a snapshot has for the figure of the user's writes and reads.
+const OPERATIONS: &str = "operations";
 
 #[derive(Default)]
 pub struct AnswerPanel {
@@ -31,6 +34,8 @@ pub struct AnswerPanel {
     kind: Option<HarmKind>,
     /// The state of the run that `search` is about.
     asked_at: Option<Version>,
+    /// The outage that the user had chosen then.
+    outage: Option<usize>,
     /// The search, if there is a harm.
     search: Option<AnswerSearch>,
     pub(super) figure: HarmFigure,
@@ -84,6 +89,7 @@ impl Feature for AnswerPanel {
                 self.keep(lab);
             }
             self.figure.update(msg, lab);
+            self.report(lab);
             return Vec::new();
         }
         let Some(answer) = self.search(lab).map(|search| search.answer().clone()) else { return Vec::new() };
@@ -116,6 +122,11 @@ impl Feature for AnswerPanel {
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        if matches!(event, Event::Frame { .. })
+            && let Some(open) = lab.take_restored_answer()
+        {
+            self.restore(&open, lab);
+        }
         match event {
             Event::WhyAsked(Why::Harm(kind)) => {
                 self.has_paused |= lab.pace().playing;
@@ -177,6 +188,7 @@ impl Feature for AnswerPanel {
             Event::Frame { .. } if self.is_busy(lab) => self.advance(lab),
             _ => {}
         }
+        self.report(lab);
         Vec::new()
     }
 
@@ -213,6 +225,39 @@ impl AnswerPanel {
         self.kept.as_ref().filter(|kept| state(kept) == state(lab.player()) && lab.player().now() < kept.now())
     }
 
+    /// Tells the lab what is answered, for its snapshots.
+    fn report(&self, lab: &mut Lab) {
+        let about = if self.figure.shows_operations() { Some(OPERATIONS) } else { self.kind.map(HarmKind::name) };
+        let asked_at_us = self.kept(lab).map(|kept| kept.now().us());
+        lab.set_open_answer(OpenAnswer {
+            about: about.map(str::to_owned),
+            asked_at_us,
+            outage: asked_at_us.and(self.outage),
+        });
+    }
+
+    /// Asks a snapshot's question again, at the time when it was asked.
+    fn restore(&mut self, open: &OpenAnswer, lab: &mut Lab) {
+        self.forget();
+        let (about, now, outage) = (open.about.as_deref(), lab.player().now(), lab.outage());
+        self.kind = HarmKind::ALL.into_iter().find(|kind| Some(kind.name()) == about);
+        let asked_at = open.asked_at_us.map(SimTime::from_us).filter(|at| now < *at && *at <= lab.player().explored());
+        if let Some(asked_at) = asked_at {
+            lab.seek_silently(asked_at);
+            lab.choose_outage(open.outage);
+        }
+        if about == Some(OPERATIONS) {
+            self.figure.show_operations(lab);
+        } else {
+            self.ask(lab);
+        }
+        if asked_at.is_some() {
+            self.keep(lab);
+            lab.seek_silently(now);
+            lab.choose_outage(outage);
+        }
+    }
+
     /// Keeps the answer while the playhead goes back.
     fn keep(&mut self, lab: &Lab) {
         self.has_paused = false;
@@ -247,8 +292,15 @@ impl AnswerPanel {
     }
 
     fn build_figure(&mut self, lab: &mut Lab) {
-        if let Some(search) = &self.search {
-            self.figure.show_harm(&search.answer(), lab);
+        let Some(search) = &self.search else { return };
+        // A restored answer gets its figure while the playhead is at one of its rows.
+        let (now, asked_at) = (lab.player().now(), self.kept(lab).map(Player::now));
+        if let Some(asked_at) = asked_at {
+            lab.seek_silently(asked_at);
+        }
+        self.figure.show_harm(&search.answer(), lab);
+        if asked_at.is_some() {
+            lab.seek_silently(now);
         }
     }
 
@@ -286,7 +338,7 @@ impl AnswerPanel {
     }
 
     fn ask(&mut self, lab: &mut Lab) {
-        (self.kept, self.figure) = (None, HarmFigure::default());
+        (self.kept, self.figure, self.outage) = (None, HarmFigure::default(), lab.outage());
         self.search = self.harm(lab).map(|harm| AnswerSearch::new(lab.player(), harm, lab.challenge(), lab.lang()));
         self.asked_at = Some(self.version(lab));
         lab.request_render();

@@ -194,3 +194,23 @@ fn the_other_actions_and_changes_are_listed_on_request() {
     page.click("why-replay-2");
     page.wait_for("status-beside", "Down");
 }
+
+#[test]
+fn a_reload_and_a_link_have_the_same_answer() {
+    let mut page = after("scenario: split-brain", &[], 35);
+    ask(&mut page, "status-lost");
+    ask(&mut page, "why-harm-split_brain");
+    for goes_to_row in [false, true] {
+        if goes_to_row {
+            page.send(super::answer::Msg::Figure(crate::widgets::sequence::Msg::Select(SimTime::from_us(10_000_000))));
+            assert!(page.clock_ms() < 20_000);
+        }
+        page.wait_ms(1_000);
+        let shown = |page: &Headless| (page.clock_ms(), page.text("why-answer"), page.text("why-sequence"));
+        let (before, link) = (shown(&page), page.lab().url());
+        page.reload();
+        assert_eq!(shown(&page), before);
+        page.reopen(&link[link.find('#').unwrap()..]);
+        assert_eq!(shown(&page), before);
+    }
+}
