@@ -1,6 +1,6 @@
 //! Challenges, in which the reader changes a system until it meets a goal for every tested seed.
 
-use super::{Assertion, Step, Variant};
+use super::{Assertion, SolvingSettings, Step, Variant};
 use crate::scenario::{Text, add_omitted_options, to_value};
 
 /// A challenge: the step's system misses a goal, and the reader has to fix it.
@@ -16,6 +16,8 @@ pub struct Challenge {
     pub hints: Vec<Text>,
     /// The explanation of the solution, shown after success.
     pub solution: Text,
+    /// The settings that solve it, if its author has attached them.
+    pub solved_by: SolvingSettings,
     /// The variants, of which a student number selects one.
     pub variants: Vec<Variant>,
 }

@@ -1,6 +1,6 @@
 //! The versions of a lesson that a teacher hands out. What a version leaves out is removed from its data.
 
-use super::{Lesson, Question, Step};
+use super::{Lesson, Question, SolvingSettings, Step};
 use crate::scenario::Text;
 
 /// How much of a lesson its readers get.
@@ -23,11 +23,14 @@ impl Lesson {
         let mut lesson = self.clone();
         if edition != Edition::Teacher {
             lesson.notes = Text::default();
-            lesson.steps.iter_mut().for_each(|step| step.notes = Text::default());
+            for step in &mut lesson.steps {
+                (step.notes, step.text_checks) = (Text::default(), Vec::new());
+            }
         }
         if matches!(edition, Edition::Students | Edition::WithoutAnswers) {
             for challenge in lesson.steps.iter_mut().flat_map(|step| &mut step.challenge) {
-                challenge.solution = Text::default();
+                (challenge.solution, challenge.solved_by) = (Text::default(), SolvingSettings::default());
+                challenge.variants.iter_mut().for_each(|variant| variant.solved_by = SolvingSettings::default());
             }
         }
         if edition == Edition::WithoutAnswers {
@@ -37,13 +40,20 @@ impl Lesson {
                 || lesson.steps.iter().any(|step| step.turn.is_some() || step.task.is_some());
         }
         lesson.has_literal_marks &= lesson.has_marks();
+        lesson.drop_unused_pictures();
         lesson
     }
 
-    /// Returns a hash (64-bit FNV-1a) that identifies the lesson, and is the same for all its editions.
+    /// Returns a hash that identifies the lesson, and is the same for all its editions.
     pub fn fingerprint(&self) -> u64 {
-        let json = self.edition(Edition::WithoutAnswers).to_json();
-        json.bytes().fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3))
+        self.edition(Edition::WithoutAnswers).hash()
+    }
+
+    /// Returns the 64-bit FNV-1a hash of its JSON.
+    pub fn hash(&self) -> u64 {
+        self.to_json()
+            .bytes()
+            .fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3))
     }
 }
 

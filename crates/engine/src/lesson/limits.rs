@@ -41,3 +41,12 @@ pub const TASK_ACTIONS: u8 = 16;
 pub(super) const TASK_HOURS: u64 = 1;
 /// The minimum and maximum number of voters or bars in a step's figure.
 pub(super) const FIGURE_ITEMS: (usize, usize) = (2, 7);
+
+/// The maximum size of a lesson's picture files together, in bytes. As text, they still fit into every browser's storage.
+pub const PICTURE_BYTES: usize = 1_500_000;
+/// The maximum number of picture files.
+pub const PICTURES: usize = 200;
+/// The maximum number of settings in an attached solution.
+pub(super) const SOLVING_SETTINGS: usize = 64;
+/// The maximum number of checks of a step's text.
+pub(super) const TEXT_CHECKS: usize = 64;

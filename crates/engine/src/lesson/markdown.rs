@@ -4,6 +4,8 @@
 //!
 //! Data that the two files share goes in one of them, in a ```` ```lab ```` block with fields such as `moment`.
 
+mod pictures;
+
 use std::fmt::Display;
 
 use ha_lab_typed::json::shorten;
@@ -12,6 +14,7 @@ use serde_json::{Map, Value, json};
 
 use super::markdown_parts::{MarkdownPart, markdown_parts};
 use super::markup::{is_table_rule, list_item};
+use super::{Lesson, PictureFiles, TextCheck, limits, read};
 use crate::scenario::{Actual, Advice, Expected, Mismatch, Problems, parse_object};
 
 /// The prefixes that mark a choice, and whether each marks a correct one.
@@ -28,8 +31,8 @@ struct MarkdownLesson {
     title: String,
     notes: String,
     steps: Vec<Section>,
-    /// The value of `lesson` in a `lab` block before the first step.
-    version: Option<Value>,
+    /// The fields of the `lab` blocks before the first step.
+    header: Map<String, Value>,
 }
 
 /// A step in one language.
@@ -46,6 +49,7 @@ struct Section {
     lab: Option<String>,
     /// The contents of the `ha-lab` block: the step's scenario, in YAML.
     scenario: Option<String>,
+    checks: Vec<TextCheck>,
     /// Whether the last line of the text is in a table.
     is_in_table: bool,
 }
@@ -96,9 +100,35 @@ impl ChallengeText {
     }
 }
 
-/// Converts a Markdown lesson to its JSON document. A missing language yields empty strings.
+/// Reads a lesson from its files.
+pub(super) fn lesson(en: &str, zh: &str) -> Result<Lesson, Problems> {
+    let mut pictures = PictureFiles::default();
+    let (en, zh) = (MarkdownLesson::read(en, &mut pictures)?, MarkdownLesson::read(zh, &mut pictures)?);
+    // A file of any version can have pictures and checks, which the JSON of an earlier version can't.
+    let mut lesson = Lesson { pictures, ..read::document(&json_of(&en, &zh)?)? };
+    for file in [en, zh] {
+        for (index, (step, section)) in lesson.steps.iter_mut().zip(file.steps).enumerate() {
+            let new: Vec<TextCheck> = section.checks.into_iter().filter(|it| !step.text_checks.contains(it)).collect();
+            step.text_checks.extend(new);
+            if step.text_checks.len() > limits::TEXT_CHECKS {
+                let (path, count) = (Path::of("steps").index(index).key("checks"), step.text_checks.len());
+                return Err(
+                    Mismatch::at(path, Actual::literal(count), Expected::List(Some(limits::TEXT_CHECKS))).into()
+                );
+            }
+        }
+    }
+    Ok(lesson)
+}
+
+/// Converts a Markdown lesson to its JSON document, without its pictures and its checks.
 pub(super) fn document(en: &str, zh: &str) -> Result<Value, Problems> {
-    let (en, zh) = (MarkdownLesson::read(en), MarkdownLesson::read(zh));
+    let mut pictures = PictureFiles::default();
+    json_of(&MarkdownLesson::read(en, &mut pictures)?, &MarkdownLesson::read(zh, &mut pictures)?)
+}
+
+/// Joins the two languages. A missing one yields empty strings.
+fn json_of(en: &MarkdownLesson, zh: &MarkdownLesson) -> Result<Value, Problems> {
     if !en.steps.is_empty() && !zh.steps.is_empty() && en.steps.len() != zh.steps.len() {
         return Err(language_mismatch("steps", &en.steps.len(), &zh.steps.len()));
     }
@@ -107,16 +137,33 @@ pub(super) fn document(en: &str, zh: &str) -> Result<Value, Problems> {
         let (en, zh) = (en.steps.get(index).unwrap_or(&blank_en), zh.steps.get(index).unwrap_or(&blank_zh));
         step(&format!("steps[{index}]"), en, zh)
     });
-    let steps = steps.collect::<Result<Vec<Value>, Problems>>()?;
-    Ok(json!({
-        "lesson": en.version.or(zh.version).unwrap_or(DEFAULT_VERSION.into()),
-        "title": bilingual(&en.title, &zh.title),
-        "notes": bilingual(&en.notes, &zh.notes),
-        "steps": steps,
-    }))
+    let mut steps = steps.collect::<Result<Vec<Map<String, Value>>, Problems>>()?;
+    // The steps before the first `lab` block have no run to show.
+    let is_plain = |step: &&mut Map<String, Value>| {
+        step.keys().all(|key| ["text", "notes", "question", "stage"].contains(&&**key))
+    };
+    for step in steps.iter_mut().take_while(is_plain) {
+        step.entry("stage").or_insert(false.into());
+    }
+    let mut document = Map::new();
+    for name in ["lesson", "answers", "literal_marks", "title", "notes"] {
+        document.extend(en.header.get(name).or(zh.header.get(name)).map(|value| (name.to_owned(), value.clone())));
+    }
+    document.entry("lesson").or_insert(DEFAULT_VERSION.into());
+    add_text(&mut document, "title", &en.title, &zh.title);
+    add_text(&mut document, "notes", &en.notes, &zh.notes);
+    document.insert("steps".into(), steps.into());
+    Ok(document.into())
 }
 
-fn step(path: &str, en: &Section, zh: &Section) -> Result<Value, Problems> {
+/// Sets a text, unless only the `lab` block has one.
+fn add_text(fields: &mut Map<String, Value>, name: &str, en: &str, zh: &str) {
+    if !en.is_empty() || !zh.is_empty() {
+        fields.insert(name.into(), bilingual(en, zh));
+    }
+}
+
+fn step(path: &str, en: &Section, zh: &Section) -> Result<Map<String, Value>, Problems> {
     let mut step = match (&en.lab, &zh.lab) {
         (Some(en), Some(zh)) if lab(path, en)? != lab(path, zh)? => return Err(language_mismatch(path, en, zh)),
         (Some(block), _) | (None, Some(block)) => lab(path, block)?,
@@ -162,17 +209,17 @@ fn step(path: &str, en: &Section, zh: &Section) -> Result<Value, Problems> {
             question.insert("why".into(), bilingual(&why(en), &why(zh)));
         }
     }
-    let text = match step.get_mut("challenge").and_then(Value::as_object_mut) {
+    let (en_text, zh_text) = match step.get_mut("challenge").and_then(Value::as_object_mut) {
         Some(challenge) => {
             let (en, zh) = (ChallengeText::split(&en.text), ChallengeText::split(&zh.text));
             add_help(path, challenge, &en, &zh)?;
-            bilingual(&en.text, &zh.text)
+            (en.text, zh.text)
         }
-        None => bilingual(&en.text.join("\n"), &zh.text.join("\n")),
+        None => (en.text.join("\n"), zh.text.join("\n")),
     };
-    step.insert("text".into(), text);
-    step.insert("notes".into(), bilingual(&en.notes.join("\n"), &zh.notes.join("\n")));
-    Ok(Value::Object(step))
+    add_text(&mut step, "text", &en_text, &zh_text);
+    add_text(&mut step, "notes", &en.notes.join("\n"), &zh.notes.join("\n"));
+    Ok(step)
 }
 
 /// Adds the task and the texts of its choices to a turn, whose `choices` say what each one changes.
@@ -230,7 +277,7 @@ fn add_help(
 
 /// Parses the fields of a `lab` block.
 fn lab(path: &str, block: &str) -> Result<Map<String, Value>, Problems> {
-    match parse_object(block, super::limits::DOCUMENT_BYTES) {
+    match parse_object(block, limits::DOCUMENT_BYTES) {
         Ok(Value::Object(fields)) => Ok(fields),
         Ok(_) => Ok(Map::new()),
         Err(problem) => Err(Problem { path: Path::of(path), ..problem }.into()),
@@ -247,16 +294,18 @@ fn language_mismatch(path: &str, en: &dyn Display, zh: &dyn Display) -> Problems
 }
 
 impl MarkdownLesson {
-    fn read(text: &str) -> Self {
-        let mut lesson = Self::default();
+    /// Reads a file, and adds the pictures that it holds to `files`.
+    fn read(file: &str, files: &mut PictureFiles) -> Result<Self, Problems> {
+        let (mut lesson, text) = (Self::default(), pictures::extract(file, files)?);
         // A paragraph continues until a blank line.
         let mut starts_paragraph = true;
-        for part in markdown_parts(text) {
+        for part in markdown_parts(&text) {
             let is_break = !matches!(part, MarkdownPart::Line(line) if !matches!(line.trim(), "" | ">"));
             match (part, lesson.steps.last_mut()) {
                 (MarkdownPart::Heading(1, title), _) => title.clone_into(&mut lesson.title),
                 (MarkdownPart::Heading(2, title), _) => {
-                    lesson.steps.push(Section { text: vec![format!("## {title}")], ..Section::default() });
+                    let heading = (!title.is_empty()).then(|| format!("## {title}"));
+                    lesson.steps.push(Section { text: Vec::from_iter(heading), ..Section::default() });
                 }
                 (MarkdownPart::Heading(level, title), Some(section)) => {
                     section.text.push(format!("{} {title}", "#".repeat(level)));
@@ -269,7 +318,7 @@ impl MarkdownLesson {
                 }
                 (MarkdownPart::Code { language, lines, .. }, None) => {
                     let fields = lab("lesson", &lines.join("\n")).ok().filter(|_| language == "lab");
-                    lesson.version = fields.and_then(|mut fields| fields.remove("lesson")).or(lesson.version);
+                    lesson.header.extend(fields.into_iter().flatten());
                 }
                 (MarkdownPart::Line(line), _) if line.trim().is_empty() => {}
                 (MarkdownPart::Line(line), Some(section)) => section.add_line(line, starts_paragraph),
@@ -280,7 +329,7 @@ impl MarkdownLesson {
             }
             starts_paragraph = is_break;
         }
-        lesson
+        Ok(lesson)
     }
 }
 
@@ -290,8 +339,7 @@ impl Section {
         match language {
             "lab" => self.lab = Some(lines.join("\n")),
             "ha-lab" => self.scenario = Some(lines.join("\n")),
-            // These blocks are for `halab check`, which verifies the numbers in the text. See docs/lesson-format.md.
-            "theory" | "claims" | "log" => {}
+            _ if let Some(check) = TextCheck::of_block(language, lines.join("\n")) => self.checks.push(check),
             _ if is_indented && let Some(why) = self.explanation() => why.extend(code),
             _ => self.text.extend(code),
         }
@@ -473,6 +521,14 @@ promote("B")
         assert_eq!(problems.0[0].path, "steps[0].challenge.hints");
         let plain = Lesson::from_prose(&en.replace(lab, r#"{"moment": {"scenario": "crash"}}"#), "").unwrap();
         assert!(plain.steps[0].text.en.contains("Wait."), "without a challenge, the sections are ordinary text");
+    }
+
+    #[test]
+    fn a_step_needs_no_heading_and_one_before_the_first_run_has_only_text() {
+        let lesson =
+            Lesson::from_prose(&format!("## Welcome\nHello.\n{}##\nBye.", &EN[EN.find("## ").unwrap()..]), "").unwrap();
+        let steps: Vec<_> = lesson.steps.iter().map(|step| step.is_text_only).collect();
+        assert_eq!((steps, &*lesson.steps[3].text.en), (vec![true, false, false, false], "Bye."));
     }
 
     #[test]

@@ -34,7 +34,9 @@ pub fn markdown_parts(file: &str) -> Vec<MarkdownPart<'_>> {
         let part = match tag {
             Tag::Heading { level, .. } if margin.is_empty() => {
                 let marker = format!("{} ", "#".repeat(level as usize));
-                let Some(text) = file[range.clone()].strip_prefix(&marker) else { continue };
+                let line = &file[range.clone()];
+                // A step may have no heading.
+                let Some(text) = line.strip_prefix(&marker).or((line.trim() == "##").then_some("")) else { continue };
                 MarkdownPart::Heading(level as usize, text.trim())
             }
             Tag::CodeBlock(CodeBlockKind::Fenced(language)) if margin.trim().is_empty() => {

@@ -43,10 +43,13 @@ mod markdown;
 pub mod markdown_parts;
 pub mod markup;
 mod panel;
+mod picture;
 mod reach;
 mod read;
+mod solving;
 mod student;
 mod task;
+mod text_check;
 mod turn;
 mod variant;
 mod warning;
@@ -67,9 +70,12 @@ use ha_lab_systems::sort;
 pub use hand_in::{HandIn, TaskName};
 pub use link::{LINK_PREFIX, LinkError, is_link};
 pub use panel::Panel;
+pub use picture::{PictureError, PictureFiles};
 pub use reach::Obstacle;
+pub use solving::SolvingSettings;
 pub use student::Student;
 pub use task::{LessonTask, RecordError, TaskCheck, TaskEvent, TaskState};
+pub use text_check::{TextCheck, TextCheckKind};
 pub use turn::{Turn, TurnOption};
 pub use variant::Variant;
 pub use warning::ScenarioWarnings;
@@ -78,7 +84,7 @@ use crate::scenario::{Drawing, Problems, Scenario, Target, Text};
 use crate::snapshot::{Snapshot, ViewState};
 
 /// The highest format version that can be read. A lesson is written in the lowest version that can hold it.
-pub const VERSION: u64 = 8;
+pub const VERSION: u64 = 9;
 
 /// A lesson.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -93,6 +99,8 @@ pub struct Lesson {
     pub without_answers: bool,
     /// Whether the texts have signs that version 5 would read as markup, but that are plain text in this older lesson.
     pub has_literal_marks: bool,
+    /// The files of the pictures in its texts.
+    pub pictures: PictureFiles,
 }
 
 /// One step of a lesson.
@@ -114,6 +122,8 @@ pub struct Step {
     pub challenge: Option<Challenge>,
     /// The panels that the step declares. [`Step::panels`] has the default for a step that declares none.
     pub show: Option<Vec<Panel>>,
+    /// Whether the lab adds panels that the step doesn't declare, as it does for every step before version 9.
+    pub auto_panels: bool,
     /// The machine to select.
     pub select: Option<Target>,
     /// The model that [`Panel::Calculator`] shows.
@@ -136,6 +146,8 @@ pub struct Step {
     pub marked: Vec<MarkedEvent>,
     /// The time at which the run stops on the answer to a multiple-choice question. By default, it plays to the next step.
     pub answered_at: Option<SimTime>,
+    /// The checks of the numbers in its text.
+    pub text_checks: Vec<TextCheck>,
 }
 
 /// A machine that a step is about.
@@ -219,7 +231,7 @@ impl Lesson {
     ///
     /// Returns the same errors and JSON paths as [`Lesson::parse`], and also reports mismatches between the languages.
     pub fn from_prose(en: &str, zh: &str) -> Result<Self, Problems> {
-        read::document(&markdown::document(en, zh)?)
+        markdown::lesson(en, zh)
     }
 
     /// Returns the lesson as readable JSON that round-trips through [`Lesson::parse`].
@@ -229,8 +241,16 @@ impl Lesson {
 
     /// Whether a text may have italics, a formula or a code fence.
     pub fn has_marks(&self) -> bool {
-        let mut texts = self.steps.iter().flat_map(Step::texts).chain([&self.notes]);
-        texts.any(|text| markup::has_marks(&text.en) || markup::has_marks(&text.zh))
+        self.marked_up_texts().any(|text| markup::has_marks(&text.en) || markup::has_marks(&text.zh))
+    }
+
+    fn marked_up_texts(&self) -> impl Iterator<Item = &Text> {
+        self.steps.iter().flat_map(Step::texts).chain([&self.notes])
+    }
+
+    /// Returns every text that its author can translate.
+    pub fn texts_mut(&mut self) -> Vec<&mut Text> {
+        [&mut self.title, &mut self.notes].into_iter().chain(self.steps.iter_mut().flat_map(Step::texts_mut)).collect()
     }
 
     /// Gives each text-only step the snapshot of the step before it, so that it doesn't interrupt a run. Those at the
@@ -260,6 +280,7 @@ impl Step {
             claim: None,
             challenge: None,
             show: None,
+            auto_panels: true,
             select: None,
             calculator: None,
             subject: Vec::new(),
@@ -271,6 +292,7 @@ impl Step {
             figure: None,
             marked: Vec::new(),
             answered_at: None,
+            text_checks: Vec::new(),
         }
     }
 
@@ -294,6 +316,29 @@ impl Step {
             self.turn.iter().map(|turn| &turn.ask).chain(self.task.iter().flat_map(|task| [&task.ask, &task.why])),
         );
         texts.extend(self.challenge.iter().flat_map(|challenge| challenge.hints.iter().chain([&challenge.solution])));
+        texts
+    }
+
+    /// Returns every text that its author can translate, including the labels.
+    pub fn texts_mut(&mut self) -> Vec<&mut Text> {
+        let mut texts = vec![&mut self.text, &mut self.notes];
+        texts.extend(self.marked.iter_mut().map(|event| &mut event.label));
+        if let Some(Question { ask, choices, forecast }) = &mut self.question {
+            texts.push(ask);
+            texts.extend(choices.iter_mut().flat_map(|choice| [&mut choice.text, &mut choice.why]));
+            texts.extend(forecast.as_mut().map(|forecast| &mut forecast.why));
+        }
+        if let Some(turn) = &mut self.turn {
+            texts.push(&mut turn.ask);
+            texts.extend(turn.options.iter_mut().flat_map(|option| [&mut option.choice.text, &mut option.choice.why]));
+        }
+        texts.extend(self.task.iter_mut().flat_map(|task| [&mut task.ask, &mut task.label, &mut task.why]));
+        if let Some(StepFigure::Downtime(bars)) = &mut self.figure {
+            texts.extend(bars.iter_mut().map(|(label, _)| label));
+        }
+        if let Some(challenge) = &mut self.challenge {
+            texts.extend(challenge.hints.iter_mut().chain([&mut challenge.solution]));
+        }
         texts
     }
 

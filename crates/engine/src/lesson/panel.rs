@@ -110,7 +110,7 @@ impl Step {
                 .filter(|panel| *panel == Panel::Sequence || *panel == Panel::SequenceAlone && self.task.is_none())
                 .collect();
         }
-        if let Some(declared) = &self.show {
+        if let Some(declared) = self.show.clone().or_else(|| (!self.auto_panels).then(|| self.needed_panels())) {
             // A task needs the stage and the playback controls.
             let timeline = self.task.as_ref().map(|_| Panel::Timeline).filter(|panel| !declared.contains(panel));
             let is_shown = |panel: &Panel| self.task.is_none() || !panel.replaces_stage();
@@ -129,11 +129,38 @@ impl Step {
         panels.extend((view.view.as_deref() == Some("spacetime")).then_some(Panel::Diagram));
         panels
     }
+
+    /// Returns the panels without which the step's other fields would be of no use.
+    fn needed_panels(&self) -> Vec<Panel> {
+        if self.calculator.is_some() {
+            vec![Panel::Calculator]
+        } else if self.challenge.is_some() {
+            vec![Panel::Status, Panel::Timeline]
+        } else {
+            Vec::new()
+        }
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_step_shows_the_stage_alone_from_version_9_and_an_older_one_keeps_its_panels_in_any_version() {
+        let lesson = |version: u8| {
+            let challenge = r#"{"challenge": {"goal": {"outages": 0}, "free": []}}"#;
+            let steps = format!(r#"{{"moment": {{"scenario": "crash"}}}}, {{"show": ["log"]}}, {challenge}"#);
+            crate::lesson::Lesson::parse(&format!(r#"{{"lesson": {version}, "steps": [{steps}]}}"#)).unwrap()
+        };
+        let panels = |steps: &[Step]| steps.iter().map(Step::panels).collect::<Vec<_>>();
+        let (mut old, new) = (lesson(8), lesson(9));
+        assert_eq!(panels(&new.steps), [vec![], vec![Panel::Log], vec![Panel::Status, Panel::Timeline]]);
+        assert_eq!(old.steps[0].panels(), [Panel::Status, Panel::Timeline, Panel::Outage]);
+        assert!(old.to_json().contains(r#""lesson": 2"#));
+        old.steps.extend(new.steps);
+        assert_eq!(crate::lesson::Lesson::parse(&old.to_json()), Ok(old));
+    }
 
     #[test]
     fn typos_and_synonyms_get_a_suggestion() {

@@ -3,6 +3,7 @@
 mod drawing;
 mod guidance;
 mod marked;
+mod pictures;
 mod task;
 mod text_step;
 
@@ -14,8 +15,8 @@ use serde_json::Value;
 
 use super::assertion::{Assertion, Bounds, Condition, Master, Metric, MetricUnit, fields, master_field};
 use super::{
-    CalculatorModel, Challenge, Choice, Forecast, ForecastKind, Lesson, Panel, Question, Step, VERSION, Variant,
-    limits, machines,
+    CalculatorModel, Challenge, Choice, Forecast, ForecastKind, Lesson, Panel, Question, SolvingSettings, Step,
+    TextCheck, TextCheckKind, VERSION, Variant, limits, machines,
 };
 use crate::player::Session;
 use crate::scenario::{
@@ -44,16 +45,10 @@ pub(super) fn document(document: &Value) -> Result<Lesson, Problems> {
         problems: Vec::new(),
     };
     let root = Node { path: Path::default(), value: document };
-    reader.object(&root, &["lesson", "title", "notes", "steps", "answers"]);
-    if let Some(answers) = root.field("answers") {
-        if reader.version < 3 {
-            reader.advise(&answers, Advice::LessonVersion { version: 3 });
-        }
-        match answers.value.as_bool() {
-            Some(has_answers) => reader.without_answers = !has_answers,
-            None => reader.reject(&answers, Expected::Bool),
-        }
-    }
+    reader.object(&root, &["lesson", "title", "notes", "steps", "answers", "literal_marks", "pictures"]);
+    reader.without_answers = reader.flag_since(3, &root, "answers") == Some(false);
+    let may_have_literal_marks = reader.flag_since(9, &root, "literal_marks").unwrap_or(reader.version < 5);
+    let pictures = reader.pictures(&root);
     let title = reader.text(&root, "title", limits::TITLE);
     let notes = reader.text(&root, "notes", limits::TEXT);
     let mut steps = Vec::new();
@@ -71,8 +66,9 @@ pub(super) fn document(document: &Value) -> Result<Lesson, Problems> {
         reader.default_forecast_times(&mut steps);
     }
     Problems::check(reader.problems)?;
-    let mut lesson = Lesson { title, notes, steps, without_answers: reader.without_answers, has_literal_marks: false };
-    lesson.has_literal_marks = reader.version < 5 && lesson.has_marks();
+    let without_answers = reader.without_answers;
+    let mut lesson = Lesson { title, notes, steps, without_answers, has_literal_marks: false, pictures };
+    lesson.has_literal_marks = may_have_literal_marks && lesson.has_marks();
     lesson.align_text_steps();
     Ok(lesson)
 }
@@ -204,6 +200,14 @@ impl Reader {
         Some(field)
     }
 
+    fn flag_since(&mut self, version: u64, node: &Node, name: &str) -> Option<bool> {
+        let field = self.field_since(version, node, name)?;
+        if !field.value.is_boolean() {
+            self.reject(&field, Expected::Bool);
+        }
+        field.value.as_bool()
+    }
+
     fn time(&mut self, node: &Node) -> Option<u64> {
         let time = node.value.as_str().and_then(|text| read(text, Quantity::Duration).ok()?.whole());
         let longest = i128::from(limits::HOURS) * 3_600_000_000;
@@ -248,6 +252,8 @@ impl Reader {
             "cards",
             "figure",
             "mark",
+            "auto_panels",
+            "checks",
         ];
         if !self.object(node, &known) {
             return (None, None);
@@ -281,6 +287,8 @@ impl Reader {
         let figure = self.field_since(6, node, "figure").and_then(|figure| self.figure(&figure, snapshot.as_ref()?));
         let marked = self.field_since(8, node, "mark").and_then(|_| Some(self.marked(node, snapshot.as_ref()?)));
         let answered_at = node.field("question").and_then(|question| self.answered_at(&question, snapshot.as_ref()?));
+        let auto_panels = self.flag_since(9, node, "auto_panels").unwrap_or(self.version < 9);
+        let text_checks = self.text_checks(node);
         let step = snapshot.clone().map(|snapshot| Step {
             snapshot,
             beside: compared,
@@ -290,6 +298,7 @@ impl Reader {
             claim: assertion,
             challenge,
             show,
+            auto_panels,
             select,
             calculator,
             subject: subject.unwrap_or_default(),
@@ -301,8 +310,19 @@ impl Reader {
             figure,
             marked: marked.unwrap_or_default(),
             answered_at,
+            text_checks,
         });
         (step, snapshot)
+    }
+
+    fn text_checks(&mut self, step: &Node) -> Vec<TextCheck> {
+        let mut checks = Vec::new();
+        for item in self.list_since(9, step, "checks", limits::TEXT_CHECKS) {
+            self.object(&item, &TextCheckKind::ALL.map(TextCheckKind::name));
+            let of_kind = |kind: TextCheckKind| Some(TextCheck { kind, content: item.value.get(kind.name())?.clone() });
+            checks.extend(TextCheckKind::ALL.into_iter().filter_map(of_kind));
+        }
+        checks
     }
 
     fn panels(&mut self, step: &Node) -> Vec<Panel> {
@@ -503,7 +523,7 @@ impl Reader {
     }
 
     fn challenge(&mut self, node: &Node, snapshot: Option<&Snapshot>) -> Option<Challenge> {
-        if !self.object(node, &["goal", "machines", "free", "hints", "solution", "variants"]) {
+        if !self.object(node, &["goal", "machines", "free", "hints", "solution", "solved_by", "variants"]) {
             return None;
         }
         snapshot.inspect(|snapshot| self.require_service(node, snapshot));
@@ -530,7 +550,20 @@ impl Reader {
         let solution = self.field_since(2, node, "solution").map(|text| self.translations(&text, limits::TEXT));
         let variants = self.field_since(2, node, "variants").map(|_| self.items(node, "variants", limits::VARIANTS));
         let variants = variants.iter().flatten().map(|variant| self.variant(variant, snapshot)).collect();
-        Some(Challenge { goal: goal?, machines, free, hints, solution: solution.unwrap_or_default(), variants })
+        let solved_by = self.solved_by(node, snapshot.map(|snapshot| &snapshot.session.scenario));
+        let solution = solution.unwrap_or_default();
+        Some(Challenge { goal: goal?, machines, free, hints, solution, solved_by, variants })
+    }
+
+    /// Reads the settings that solve a challenge or a variant, which has this scenario.
+    fn solved_by(&mut self, node: &Node, scenario: Option<&Scenario>) -> SolvingSettings {
+        let Some(field) = self.field_since(9, node, "solved_by") else { return SolvingSettings::default() };
+        let changes = self.entries(node, "solved_by", limits::SOLVING_SETTINGS);
+        let settings = SolvingSettings(changes.into_iter().map(|(keys, field)| (keys, field.value.clone())).collect());
+        if let Some(Err(problems)) = scenario.map(|scenario| settings.apply(scenario)) {
+            self.report_nested(&field, problems);
+        }
+        settings
     }
 
     /// Reads the goal of a challenge or of a variant.
@@ -544,11 +577,11 @@ impl Reader {
 
     fn variant(&mut self, node: &Node, snapshot: Option<&Snapshot>) -> Variant {
         let mut variant = Variant::default();
-        if !self.object(node, &["set", "goal", "replace"]) {
+        if !self.object(node, &["set", "goal", "replace", "solved_by"]) {
             return variant;
         }
         variant.goal = node.field("goal").and_then(|_| self.goal(node, snapshot));
-        for (phrase, replacement) in self.changes(node, "replace") {
+        for (phrase, replacement) in self.entries(node, "replace", limits::VARIANT_CHANGES) {
             match replacement.value.as_str() {
                 Some(text) if text.chars().count() <= limits::NAME => {
                     variant.replace.push((phrase, text.to_owned()));
@@ -557,24 +590,26 @@ impl Reader {
                 None => self.reject(&replacement, Expected::Text),
             }
         }
-        variant.set = self.changes(node, "set").into_iter().map(|(path, field)| (path, field.value.clone())).collect();
-        if let (Some(set), Some(snapshot)) = (node.field("set"), snapshot)
-            && let Err(problems) = variant.scenario(&snapshot.session.scenario)
-        {
-            self.report_nested(&set, problems);
+        let set = self.entries(node, "set", limits::VARIANT_CHANGES);
+        variant.set = set.into_iter().map(|(path, field)| (path, field.value.clone())).collect();
+        let is_needed = node.field("set").is_some() || node.field("solved_by").is_some();
+        let scenario = snapshot.filter(|_| is_needed).map(|snapshot| variant.scenario(&snapshot.session.scenario));
+        if let (Some(set), Some(Err(problems))) = (node.field("set"), &scenario) {
+            self.report_nested(&set, problems.clone());
         }
+        variant.solved_by = self.solved_by(node, scenario.and_then(Result::ok).as_ref());
         variant
     }
 
-    /// Reads an optional object of a variant, whose keys are paths or phrases.
-    fn changes<'a>(&mut self, variant: &Node<'a>, field: &str) -> Vec<(String, Node<'a>)> {
-        let Some(node) = variant.field(field) else { return Vec::new() };
+    /// Reads an optional object, whose keys are paths, phrases or names.
+    fn entries<'a>(&mut self, parent: &Node<'a>, field: &str, max: usize) -> Vec<(String, Node<'a>)> {
+        let Some(node) = parent.field(field) else { return Vec::new() };
         let Some(fields) = node.value.as_object() else {
             self.reject(&node, Expected::Object);
             return Vec::new();
         };
-        if fields.len() > limits::VARIANT_CHANGES {
-            self.reject(&node, Expected::List(Some(limits::VARIANT_CHANGES)));
+        if fields.len() > max {
+            self.reject(&node, Expected::List(Some(max)));
         } else if fields.keys().any(|key| key.chars().count() > limits::TITLE) {
             self.reject(&node, Expected::Characters(limits::TITLE));
         } else {

@@ -257,12 +257,12 @@ fn errors_in_a_link_have_paths() {
 
 #[test]
 fn a_newer_format_version_is_the_only_error_reported() {
-    let newer = Lesson::parse(r#"{"lesson": 9, "chapters": []}"#).unwrap_err().to_string();
+    let newer = Lesson::parse(r#"{"lesson": 10, "chapters": []}"#).unwrap_err().to_string();
     assert_eq!(
         newer,
-        "lesson: found 9; expected at most 8: a newer release of the lab has made this, and only a newer one can read it"
+        "lesson: found 10; expected at most 9: a newer release of the lab has made this, and only a newer one can read it"
     );
-    assert!(Lesson::parse("{}").unwrap_err().to_string().starts_with("lesson: missing; expected 8, the version"));
+    assert!(Lesson::parse("{}").unwrap_err().to_string().starts_with("lesson: missing; expected 9, the version"));
 }
 
 /// A step with every field of version 2.

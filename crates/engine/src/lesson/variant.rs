@@ -3,7 +3,7 @@
 use ha_lab_systems::sort;
 use serde_json::{Map, Value};
 
-use super::{Assertion, Challenge, Condition, Step, Student};
+use super::{Assertion, Challenge, Condition, SolvingSettings, Step, Student};
 use crate::scenario::timings::set;
 use crate::scenario::{Problems, Scenario, Text, parse, to_text, to_value};
 
@@ -16,6 +16,8 @@ pub struct Variant {
     pub(super) goal: Option<Assertion>,
     /// The numbers and phrases that differ in the step's text, the hints and the solution, each with its replacement.
     pub(super) replace: Vec<(String, String)>,
+    /// The settings that solve it. Those of the original don't apply, because a variant is meant to need others.
+    pub solved_by: SolvingSettings,
 }
 
 impl Variant {
@@ -111,6 +113,7 @@ impl Step {
             goal: variant.goal.as_ref().unwrap_or(&original.goal).clone(),
             hints: original.hints.iter().map(reword).collect(),
             solution: reword(&original.solution),
+            solved_by: variant.solved_by.clone(),
             variants: Vec::new(),
             ..original.clone()
         };

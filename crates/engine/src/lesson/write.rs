@@ -23,11 +23,15 @@ struct Document<'a> {
     lesson: u64,
     #[serde(skip_serializing_if = "Option::is_none")]
     answers: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    literal_marks: Option<bool>,
     #[serde(skip_serializing_if = "is_empty")]
     title: &'a Text,
     #[serde(skip_serializing_if = "is_empty")]
     notes: &'a Text,
     steps: Vec<StepEntry<'a>>,
+    #[serde(skip_serializing_if = "Map::is_empty")]
+    pictures: Map<String, Value>,
 }
 
 #[derive(Serialize)]
@@ -41,6 +45,8 @@ struct StepEntry<'a> {
     beside: Value,
     #[serde(skip_serializing_if = "Option::is_none")]
     show: Option<Vec<&'static str>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    auto_panels: Option<bool>,
     #[serde(skip_serializing_if = "Option::is_none")]
     select: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -73,6 +79,8 @@ struct StepEntry<'a> {
     turn: Value,
     #[serde(skip_serializing_if = "Value::is_null")]
     task: Value,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    checks: Vec<Value>,
 }
 
 #[derive(Serialize)]
@@ -104,9 +112,28 @@ fn is_empty(text: &&Text) -> bool {
 pub(super) fn lesson(lesson: &Lesson) -> String {
     let previous =
         |index: usize| lesson.steps[..index].iter().rfind(|step| !step.is_text_only).map(|step| &step.snapshot);
-    let steps = lesson.steps.iter().enumerate().map(|(index, step)| entry(step, previous(index))).collect();
+    let version = version(lesson);
+    let steps = lesson.steps.iter().enumerate().map(|(index, step)| entry(step, previous(index), version)).collect();
+    let mut text = to_text(&Document {
+        lesson: version,
+        answers: lesson.without_answers.then_some(false),
+        literal_marks: (version >= 9 && lesson.has_literal_marks).then_some(true),
+        title: &lesson.title,
+        notes: &lesson.notes,
+        steps,
+        pictures: sort::into_tree(lesson.pictures.iter().map(|(name, url)| (name.to_owned(), Value::from(url)))),
+    });
+    text.push('\n');
+    text
+}
+
+/// Returns the lowest version that can hold a lesson.
+fn version(lesson: &Lesson) -> u64 {
+    if !lesson.pictures.is_empty() || lesson.steps.iter().any(needs_version_9) {
+        return 9;
+    }
     let version = if lesson.steps.iter().any(needs_version_2) { 2 } else { 1 };
-    let (version, answers) = if lesson.without_answers { (3, Some(false)) } else { (version, None) };
+    let version = if lesson.without_answers { 3 } else { version };
     let version = if lesson.steps.iter().any(needs_version_4) { 4 } else { version };
     let has_markup = !lesson.has_literal_marks && lesson.has_marks();
     let version = if has_markup || lesson.steps.iter().any(|step| step.task.is_some()) { 5 } else { version };
@@ -114,10 +141,7 @@ pub(super) fn lesson(lesson: &Lesson) -> String {
     let version = if lesson.steps.iter().any(|step| step.sequence().is_some()) { 7 } else { version };
     // In version 8, an older lesson's literal signs would become markup. Every version is read with such values.
     let version = if !lesson.has_literal_marks && lesson.steps.iter().any(needs_version_8) { 8 } else { version };
-    let version = if lesson.steps.iter().any(has_fields_of_version_8) { 8 } else { version };
-    let mut text = to_text(&Document { lesson: version, answers, title: &lesson.title, notes: &lesson.notes, steps });
-    text.push('\n');
-    text
+    if lesson.steps.iter().any(has_fields_of_version_8) { 8 } else { version }
 }
 
 /// Whether a step has a field that releases which read only version 1 would reject.
@@ -156,7 +180,14 @@ fn needs_version_8(step: &Step) -> bool {
         || step.task.iter().flat_map(|task| &task.solution).flat_map(|event| &event.actions).any(has_value)
 }
 
-fn entry<'a>(step: &'a Step, previous: Option<&Snapshot>) -> StepEntry<'a> {
+fn needs_version_9(step: &Step) -> bool {
+    let is_solved = |challenge: &Challenge| {
+        !challenge.solved_by.is_empty() || challenge.variants.iter().any(|variant| !variant.solved_by.is_empty())
+    };
+    !step.auto_panels || !step.text_checks.is_empty() || step.challenge.as_ref().is_some_and(is_solved)
+}
+
+fn entry<'a>(step: &'a Step, previous: Option<&Snapshot>, version: u64) -> StepEntry<'a> {
     let name =
         |wanted: Target| step.machines().into_iter().find_map(|(target, name)| (target == wanted).then_some(name));
     let subject = |Subject { machine, shows }: &Subject| {
@@ -183,6 +214,8 @@ fn entry<'a>(step: &'a Step, previous: Option<&Snapshot>) -> StepEntry<'a> {
         snapshot: if step.is_text_only { Value::Null } else { snapshot(&step.snapshot, previous) },
         beside: step.beside.as_deref().map_or(Value::Null, to_value),
         show: step.show.as_ref().map(|panels| panels.iter().map(|panel| panel.name()).collect()),
+        auto_panels: (version >= 9 && step.auto_panels && !step.is_text_only).then_some(true),
+        checks: step.text_checks.iter().map(|check| json!({ check.kind.name(): check.content })).collect(),
         select: step.select.and_then(name),
         subject: step.subject.iter().filter_map(subject).collect(),
         mark: step.marked.iter().map(mark).collect(),
@@ -236,6 +269,9 @@ fn challenge(challenge: &Challenge, text: &Text, scenario: &Scenario) -> Value {
     if !is_empty(&&challenge.solution) {
         fields.insert("solution".to_owned(), to_value(&challenge.solution));
     }
+    if !challenge.solved_by.is_empty() {
+        fields.insert("solved_by".to_owned(), challenge.solved_by.0.clone().into());
+    }
     if !challenge.variants.is_empty() {
         let texts: Vec<&Text> = challenge.hints.iter().chain([text, &challenge.solution]).collect();
         fields.insert(
@@ -250,7 +286,10 @@ fn variant(variant: &Variant, texts: &[&Text], scenario: &Scenario) -> Value {
     let replace =
         variant.used_in(texts).map(|(phrase, replacement)| (phrase.clone(), Value::from(replacement.as_str())));
     let mut fields = Map::new();
-    for (name, changes) in [("set", variant.set.clone()), ("replace", sort::into_tree(replace))] {
+    let solved_by = variant.solved_by.0.clone();
+    for (name, changes) in
+        [("set", variant.set.clone()), ("replace", sort::into_tree(replace)), ("solved_by", solved_by)]
+    {
         if !changes.is_empty() {
             fields.insert(name.to_owned(), Value::Object(changes));
         }

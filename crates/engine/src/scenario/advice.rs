@@ -79,6 +79,15 @@ pub enum Advice {
     TaskAlone,
     /// The field needs a system with clients.
     NeedsService,
+    /// A picture in a data URL.
+    Picture,
+    /// Pictures of at most this size together.
+    SmallerPictures {
+        /// The limit.
+        bytes: usize,
+    },
+    /// A value of a setting, in its unit.
+    SettingValue,
 }
 
 impl fmt::Display for Advice {
@@ -119,6 +128,9 @@ impl fmt::Display for Advice {
             Self::NeedsService => {
                 write!(f, "a task or a multiple-choice question, because the Raft of the paper has nothing to measure")
             }
+            Self::Picture => write!(f, "a PNG, JPEG, GIF, WebP or SVG file in a data URL, in Base64"),
+            Self::SmallerPictures { bytes } => write!(f, "pictures of at most {} kB together", bytes / 1_000),
+            Self::SettingValue => write!(f, "a value with its unit, or a whole number in the field's own unit"),
             Self::OneRight => write!(f, "at least one choice with \"right\": true"),
             Self::SameInBoth => write!(f, "the same in both languages, one for one"),
             Self::LessonVersion { version } => {

@@ -22,7 +22,7 @@ impl Reader {
         Drawing { cards: cards.unwrap_or_default(), ..drawing }
     }
 
-    fn list_since<'a>(&mut self, version: u64, step: &Node<'a>, field: &str, max: usize) -> Vec<Node<'a>> {
+    pub(super) fn list_since<'a>(&mut self, version: u64, step: &Node<'a>, field: &str, max: usize) -> Vec<Node<'a>> {
         self.field_since(version, step, field).map_or_default(|_| self.items(step, field, max))
     }
 

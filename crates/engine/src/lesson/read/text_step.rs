@@ -2,19 +2,14 @@
 
 use super::{Node, Reader};
 use crate::lesson::{Step, limits};
-use crate::scenario::Expected;
 
 impl Reader {
     pub(super) fn is_text_only(&mut self, step: &Node) -> bool {
-        let Some(stage) = self.field_since(4, step, "stage") else { return false };
-        if !stage.value.is_boolean() {
-            self.reject(&stage, Expected::Bool);
-        }
-        stage.value == false
+        self.flag_since(4, step, "stage") == Some(false)
     }
 
     pub(super) fn text_step(&mut self, node: &Node) -> Step {
-        self.object(node, &["stage", "text", "notes", "question", "importance"]);
+        self.object(node, &["stage", "text", "notes", "question", "importance", "checks"]);
         let question = node.field("question").and_then(|question| {
             if question.field("forecast").is_some() {
                 self.object(&question, &["ask", "choices"]);
@@ -27,6 +22,7 @@ impl Reader {
             notes: self.text(node, "notes", limits::TEXT),
             importance: node.field("importance").map_or_default(|field| self.importance(&field)),
             question,
+            text_checks: self.text_checks(node),
             ..Step::text_only()
         }
     }

@@ -200,8 +200,34 @@ fn chinese_advice(advice: Advice) -> String {
         Advice::CalculatorModel => "框图，或计算器中已有的架构（只能使用计算器提供的参数）".into(),
         Advice::Goal => "至少含一项要求的目标，如 {\"lost_writes\": 0}".into(),
         Advice::TaskAlone => "不含 question、turn 和 challenge 的步骤".into(),
+        Advice::Picture => "以 Base64 编码在 data URL 中的 PNG、JPEG、GIF、WebP 或 SVG 文件".into(),
+        Advice::SmallerPictures { bytes } => format!("总大小不超过 {} kB 的图片", bytes / 1_000),
+        Advice::SettingValue => "带单位的值，或以该字段的单位计的整数".into(),
         Advice::OneRight => "至少有一个选项带有 \"right\": true".into(),
     }
+}
+
+/// Returns a line for each problem of a document.
+pub fn problem_lines(lang: Lang, problems: &ha_lab_engine::scenario::Problems) -> String {
+    /// Field names are user input, so they can be arbitrarily long.
+    const MAX_PATH: usize = 300;
+    if lang == Lang::En {
+        return problems.to_string();
+    }
+    let lines = problems.0.iter().map(|problem| {
+        let (found, expected) = (found(lang, problem), expected(lang, &problem.expected));
+        let message = match (&problem.actual, &problem.expected) {
+            (_, Expected::Fields(known)) if !known.is_empty() => {
+                format!("没有这个字段；可用的字段有：{}", known.join("、"))
+            }
+            (Actual::Missing, Expected::Present) => "缺少此项".to_owned(),
+            (Actual::Missing, _) => format!("缺少此项；应为：{expected}"),
+            _ => format!("实际内容：{found}；应为：{expected}"),
+        };
+        let path = location(lang, problem);
+        if path.is_empty() { message } else { format!("{}：{message}", ha_lab_typed::json::truncate(&path, MAX_PATH)) }
+    });
+    lines.collect::<Vec<_>>().join("\n")
 }
 
 fn chinese_rule(rule: Rule) -> String {

@@ -1,6 +1,6 @@
 //! Editing a step's challenge: its goals, and the settings that students may change.
 
-use ha_lab_engine::lesson::{Assertion, Bounds, Challenge, Condition, Metric, MetricUnit, Step, limits};
+use ha_lab_engine::lesson::{Assertion, Bounds, Challenge, Condition, Metric, MetricUnit, SolvingSettings, Step, limits};
 use ha_lab_engine::scenario::{Text, parse, time_text};
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_study::judge::machines;
@@ -183,6 +183,7 @@ fn add(step: &mut Step) {
         free: Vec::new(),
         hints: Vec::new(),
         solution: Text::default(),
+        solved_by: SolvingSettings::default(),
         variants: Vec::new(),
     });
     if let (Some(limit_us), Some(challenge)) = (first_goal::outage_limit_us(step), &mut step.challenge) {
