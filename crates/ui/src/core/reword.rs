@@ -22,6 +22,14 @@ pub(super) fn finish(html: &mut Html, lab: &Lab, is_verbatim: bool) {
     seal(html);
 }
 
+impl Lab {
+    /// Rewords a part of a verbatim feature's content that the lab itself has written.
+    pub fn reworded(&self, mut html: Html) -> Html {
+        reword(&mut html, self);
+        html
+    }
+}
+
 fn seal(html: &mut Html) {
     match html {
         VNode::VTag(tag) => Rc::make_mut(tag).add_attribute(VERBATIM, ""),

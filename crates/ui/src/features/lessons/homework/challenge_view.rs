@@ -72,7 +72,7 @@ fn workspace(state: &Homework, player: &LessonPlayer, lab: &Lab, playback: &Play
                     if open.has_passed() && state.session.scorm.is_none() { <p class="fine">{ w.share }</p> }
                 </details>
             }
-            { settings(open, lab, &link) }
+            { lab.reworded(settings(open, lab, &link)) }
         </div>
     }
 }

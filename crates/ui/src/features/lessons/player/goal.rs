@@ -11,7 +11,7 @@ use crate::widgets::icons::Icon;
 /// Renders the conditions of the goal. After grading, `verdicts` are those of the worst run, and empty if none failed.
 pub fn view(lab: &Lab, challenge: &Challenge, verdicts: Option<&[Verdict]>) -> Html {
     let count = machines(lab.player().world().config());
-    html! {
+    lab.reworded(html! {
         <ul>
             { for challenge.goal.facts.iter().map(|wanted| condition(lab, wanted, verdicts)) }
             if let Some(limit) = challenge.machines {
@@ -21,7 +21,7 @@ pub fn view(lab: &Lab, challenge: &Challenge, verdicts: Option<&[Verdict]>) -> H
                 </li>
             }
         </ul>
-    }
+    })
 }
 
 /// Renders one condition of the goal. After grading, it shows the worst run's value if that run missed the condition.
