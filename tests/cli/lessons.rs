@@ -164,7 +164,7 @@ fn declared_panels_must_match_the_run_and_the_text() {
         (at("5s", r#""show": [], "text": {"en": "The timeline has a gap."}"#), "The text says “the timeline”, but"),
         (
             at("5s", r#""show": ["node"], "text": {"zh": "请看事件日志。"}"#),
-            r#"The text says “事件日志”, but "show" lacks "log"."#,
+            r#"The text says “事件日志”, but the step doesn't show the panel "log"."#,
         ),
         (
             r#""moment": {"scenario": {"version": 1, "system": {"pool": {}}}}, "show": ["writes"]"#.to_owned(),
@@ -274,10 +274,11 @@ const VERSION_5: &str = include_str!("../data/lesson-5.json");
 const VERSION_6: &str = include_str!("../data/lesson-6.json");
 const VERSION_7: &str = include_str!("../data/lesson-7.json");
 const VERSION_8: &str = include_str!("../data/lesson-8.json");
+const VERSION_9: &str = include_str!("../data/lesson-9.json");
 
 #[test]
-fn lessons_of_versions_5_to_8_pass_and_keep_their_version_when_saved() {
-    for (version, text) in [(5, VERSION_5), (6, VERSION_6), (7, VERSION_7), (8, VERSION_8)] {
+fn lessons_of_versions_5_to_9_pass_and_keep_their_version_when_saved() {
+    for (version, text) in [(5, VERSION_5), (6, VERSION_6), (7, VERSION_7), (8, VERSION_8), (9, VERSION_9)] {
         assert!(!prints(&["check", &file(&format!("lesson-{version}.json"), text)]).contains("FAILS"));
         let lesson = ha_lab_engine::lesson::Lesson::parse(text).unwrap();
         assert!(lesson.to_json().contains(&format!("\"lesson\": {version}")));
@@ -330,4 +331,47 @@ fn a_mistake_in_what_a_step_draws_is_named() {
         let printed = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
         assert!(!output.status.success() && printed.contains(expected), "{expected}: {printed}");
     }
+}
+
+#[test]
+fn attached_settings_must_solve_their_challenge_and_be_open_to_students() {
+    let solved = prints(&["check", &file("attached.json", VERSION_9)]);
+    assert!(solved.contains("holds  The attached solution meets the goal in all 100 runs."), "{solved}");
+    for (from, to, status, expected) in [
+        (r#""sync""#, r#""async""#, 1, "FAILS  The attached solution misses the goal in run"),
+        (r#""sync""#, r#""sync", "clients.timeout": "3s""#, 1, "changes “clients.timeout”, which students can't"),
+        (r#""sync""#, r#""quick""#, 2, "steps[2].challenge.solved_by"),
+        (r#""lesson": 9"#, r#""lesson": 8"#, 2, "steps[2].challenge.solved_by"),
+        ("(write.svg)", "(read.svg)", 1, "FAILS  The picture read.svg is missing."),
+        ("it copies it.\\n![A write on its way to a standby](write.svg)", "the timeline", 1, "the panel \"timeline\""),
+    ] {
+        let output = halab(&["check", &file("attached.json", &VERSION_9.replace(from, to))]);
+        let printed = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+        assert!(output.status.code() == Some(status) && printed.contains(expected), "{expected}: {printed}");
+    }
+}
+
+#[test]
+fn the_pictures_in_a_markdown_lessons_folder_go_into_its_link_or_its_file() {
+    let outside = std::path::PathBuf::from(file("private.svg", "<svg>private</svg>"));
+    let folder = outside.with_file_name("lesson-with-pictures");
+    std::fs::create_dir_all(folder.join("img")).unwrap();
+    std::fs::write(folder.join("img/图 1.svg"), "<svg/>").unwrap();
+    std::fs::write(folder.join("large.svg"), format!("<svg>{}</svg>", " ".repeat(150_000))).unwrap();
+    let lesson = |picture: &str| {
+        let path = folder.join("week.md");
+        std::fs::write(&path, format!("## Zones\n![Zones]({picture})")).unwrap();
+        path.to_string_lossy().into_owned()
+    };
+    let path = lesson("img/%E5%9B%BE%201.svg");
+    assert!(!prints(&["check", &path]).contains("FAILS"));
+    assert_eq!(Lesson::from_link(&prints(&["link", &path])).unwrap().pictures.bytes(), 6);
+
+    let path = lesson("large.svg");
+    assert!(refuses(&["link", &path]).contains("too much for a link"));
+    assert_eq!(Lesson::parse(&prints(&["link", &path, "--json"])).unwrap().pictures.bytes(), 150_011);
+
+    let output = halab(&["link", &lesson(&format!("../{}", outside.file_name().unwrap().display()))]);
+    assert!(String::from_utf8(output.stderr).unwrap().contains("outside the lesson's folder"));
+    assert!(Lesson::from_link(&String::from_utf8(output.stdout).unwrap()).unwrap().pictures.is_empty());
 }

@@ -98,7 +98,7 @@ pub use forms::action::{action, action_among, action_name, target, unable, unabl
 pub use forms::labels::{ClusterOptions, Label, MetricLabels, Options, PoolOptions, option};
 pub use forms::mistake::{mistake, mistake_with_line, read_error};
 pub use forms::problem::expected_of_field;
-pub use forms::problem::{expected, found, guessed_encoding, location, no_text};
+pub use forms::problem::{expected, found, guessed_encoding, location, no_text, problem_lines};
 pub(crate) use forms::schedule::{ScheduleOptions, ScheduleTexts};
 pub use forms::schedule::{
     SystemRoles, about, machine_choice, missing_choice, number_between, role_label, short_choice, should_be,

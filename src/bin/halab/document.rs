@@ -8,14 +8,15 @@ use ha_lab_engine::player::{CarriedOver, Player, Session};
 use ha_lab_engine::scenario::{self, Expected, Scenario, Target};
 use ha_lab_engine::snapshot::{self, Snapshot};
 use ha_lab_sim::SimTime;
-use ha_lab_text as i18n;
+use ha_lab_text::{self as i18n, Lang};
+use ha_lab_view::lesson::markdown_file::MarkdownName;
 use serde_json::Value;
 
 use crate::error::Error;
 use crate::language::{lang, pick, tr};
 use crate::overrides::Overrides;
 use crate::preset_report::PresetReport;
-use crate::{configuration, input};
+use crate::{configuration, input, lesson_pictures};
 
 /// The type of a document. Its `Display` form appears in JSON output.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -107,12 +108,8 @@ fn kind_of(text: &str) -> Kind {
 
 /// Opens a Markdown lesson, and its translation if that exists: `name.en.md` and `name.zh.md`.
 fn open_markdown(location: &str) -> Result<Document, Error> {
-    let (name, extension) = location.rsplit_once('.').unwrap_or((location, "md"));
-    let (stem, language) = name
-        .rsplit_once('.')
-        .filter(|(_, code)| ["en", "zh"].contains(&code.to_lowercase().as_str()))
-        .unwrap_or((location, "en"));
-    let is_chinese = language.eq_ignore_ascii_case("zh");
+    let MarkdownName { stem, lang: language } = MarkdownName::of(location).expect("it has the extension");
+    let (extension, is_chinese) = (location.rsplit('.').next().unwrap_or_default(), language == Lang::Zh);
     let (this, name) = input::read(location, lesson::limits::DOCUMENT_BYTES)?;
     let codes = if is_chinese { ["en", "EN"] } else { ["zh", "ZH"] };
     let mut translations =
@@ -125,12 +122,11 @@ fn open_markdown(location: &str) -> Result<Document, Error> {
     let (en, zh) = if is_chinese { (&other, &this) } else { (&this, &other) };
     warn_of_lesson(&name, &ScenarioWarnings::in_markdown(en, zh));
     match Lesson::from_prose(en, zh) {
-        Ok(lesson) => Ok(Document {
-            content: Content::Lesson(lesson),
-            name,
-            markdown: vec![this, other],
-            preset_report: PresetReport::default(),
-        }),
+        Ok(mut lesson) => {
+            lesson_pictures::add(&mut lesson, Path::new(location), &name);
+            let (content, markdown) = (Content::Lesson(lesson), vec![this, other]);
+            Ok(Document { content, name, markdown, preset_report: PresetReport::default() })
+        }
         Err(problems) => Err(Error::Document { name, kind: Kind::Lesson, problems: worded(problems) }),
     }
 }
@@ -169,10 +165,7 @@ impl Source {
 
     /// Like [`Self::read`], but `origin` may give the file and the line where the text starts.
     pub fn read_at(location: &str, origin: Option<(&str, usize)>) -> Result<Self, Error> {
-        if Path::new(location)
-            .extension()
-            .is_some_and(|extension| ["md", "markdown"].iter().any(|own| extension.eq_ignore_ascii_case(own)))
-        {
+        if MarkdownName::of(location).is_some() {
             return Ok(Self::Markdown(location.to_owned()));
         }
         let (text, name) = if is_link(location) && !Path::new(location).exists() {

@@ -17,6 +17,7 @@ mod error;
 mod evidence;
 mod input;
 mod language;
+mod lesson_pictures;
 
 mod limits;
 mod objective;

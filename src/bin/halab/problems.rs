@@ -2,7 +2,7 @@
 
 use std::io;
 
-use ha_lab_engine::scenario::{Actual, Expected, Problems};
+use ha_lab_engine::scenario::Problems;
 use ha_lab_study::years::{DiagramError, MergeError, ModelError, ReadError};
 use ha_lab_text::{self as i18n, Lang, calculator};
 use ha_lab_theory::explore::Amount;
@@ -29,19 +29,7 @@ fn at(path: &str, message: &str) -> String {
 
 impl Localized for Problems {
     fn chinese(&self) -> String {
-        let lines = self.0.iter().map(|problem| {
-            let (found, expected) = (i18n::found(Lang::Zh, problem), i18n::expected(Lang::Zh, &problem.expected));
-            let message = match (&problem.actual, &problem.expected) {
-                (_, Expected::Fields(known)) if !known.is_empty() => {
-                    format!("没有这个字段；可用的字段有：{}", known.join("、"))
-                }
-                (Actual::Missing, Expected::Present) => "缺少此项".to_owned(),
-                (Actual::Missing, _) => format!("缺少此项；应为：{expected}"),
-                _ => format!("实际内容：{found}；应为：{expected}"),
-            };
-            at(&i18n::location(Lang::Zh, problem), &message)
-        });
-        lines.collect::<Vec<_>>().join("\n")
+        i18n::problem_lines(Lang::Zh, self)
     }
 }
 

@@ -1,4 +1,4 @@
-//! The results of checking a lesson, for Send and `halab check`.
+//! The results of checking a lesson, for the editor, Send and `halab check`.
 #![expect(missing_docs, reason = "an item has a comment only if its name doesn't say enough")]
 
 use ha_lab_engine::lesson::{Panel, Verdict};
@@ -58,8 +58,8 @@ pub fn undeclared_panel(lang: Lang, phrase: &str, panel: Panel) -> String {
     let name = panel.name();
     say!(
         lang,
-        "The text says “{phrase}”, but \"show\" lacks \"{name}\".",
-        "正文提到了“{phrase}”，但 \"show\" 中没有 \"{name}\"。"
+        "The text says “{phrase}”, but the step doesn't show the panel \"{name}\".",
+        "正文提到了“{phrase}”，但这一步没有显示面板 \"{name}\"。"
     )
 }
 
@@ -111,5 +111,37 @@ pub fn no_stage(lang: Lang, panel: Panel) -> String {
         lang,
         "The task needs the stage, which the panel `{name}` replaces. The reader gets the stage; remove that panel from `show`.",
         "任务需要系统图，但面板 `{name}` 取代了它。读者将看到系统图；请从 `show` 中删除该面板。"
+    )
+}
+
+pub fn in_variant(lang: Lang, variant: Option<usize>, message: &str) -> String {
+    variant.map_or_else(
+        || message.to_owned(),
+        |variant| say!(lang, "Variant {variant}: {message}", "第 {variant} 组：{message}"),
+    )
+}
+
+pub fn locked_setting(lang: Lang, name: &str) -> String {
+    say!(
+        lang,
+        "The attached solution changes “{name}”, which students can't change.",
+        "附带的解法修改了“{name}”，但学生不能修改这项设置。"
+    )
+}
+
+pub fn refused_solution(lang: Lang, reason: &str) -> String {
+    say!(lang, "The attached solution is refused. {reason}", "附带的解法不符合要求。{reason}")
+}
+
+pub fn solution_holds(lang: Lang, runs: u64) -> String {
+    say!(lang, "The attached solution meets the goal in all {runs} runs.", "附带的解法在 {runs} 次运行中全部达标。")
+}
+
+pub fn solution_misses(lang: Lang, run: u64, runs: u64, claims: &[String]) -> String {
+    let values = claims.join(words!(lang, ". ", "。"));
+    say!(
+        lang,
+        "The attached solution misses the goal in run {run} of {runs}. {values}",
+        "附带的解法在 {runs} 次运行的第 {run} 次未达标。{values}"
     )
 }

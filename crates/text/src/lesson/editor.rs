@@ -1,7 +1,47 @@
-//! Texts of the lesson editor: text-only steps, languages, and whether a challenge can be solved.
+//! Texts of the lesson editor: text-only steps, languages, files, and whether a challenge can be solved.
 #![expect(missing_docs, reason = "an item has a comment only if its name doesn't say enough")]
 
 use crate::Lang;
+use crate::texts::texts;
+
+texts! {
+    /// The texts about the settings that an author attaches to a challenge.
+    AttachedTexts;
+
+    attach: "Attach a solution", "附上解法";
+    attach_found: "Attach this solution", "附上这个解法";
+    change: "Change the attached solution", "修改附带的解法";
+    remove: "Remove it", "删除解法";
+    explain: "Your solution. Every check tests it, and students don't get it.", "你的解法。每次检查都会测试它，学生看不到。";
+    done: "Done", "完成";
+}
+
+pub fn attached(lang: Lang) -> &'static AttachedTexts {
+    match lang {
+        Lang::En => &AttachedTexts::EN,
+        Lang::Zh => &AttachedTexts::ZH,
+    }
+}
+
+pub fn save_markdown(lang: Lang) -> &'static str {
+    words!(lang, "Save as Markdown", "保存为 Markdown")
+}
+
+pub fn no_steps(lang: Lang) -> &'static str {
+    words!(
+        lang,
+        "This file has no steps. In Markdown, each step starts with a heading such as “## The master crashes”.",
+        "这个文件没有任何步骤。在 Markdown 中，每一步以二级标题开始，如“## 主节点宕机”。"
+    )
+}
+
+pub fn several_lessons(lang: Lang) -> &'static str {
+    words!(
+        lang,
+        "These files have several lessons. Open one, with its translation and its pictures.",
+        "这些文件包含多门课程。请一次只打开一门，连同它的译文和图片。"
+    )
+}
 
 pub fn add_text(lang: Lang) -> &'static str {
     words!(lang, "Add text", "添加文字页")
@@ -14,8 +54,8 @@ pub fn text_only(lang: Lang) -> &'static str {
 pub fn next_step(lang: Lang) -> &'static str {
     words!(
         lang,
-        "For the next step, play on and select Add step. Add text makes a step without a picture.",
-        "继续播放，再点击“添加步骤”写下一步。“添加文字页”添加的步骤没有画面。"
+        "For the next step, play on and select Add step. Add text makes a step without machines.",
+        "继续播放，再点击“添加步骤”写下一步。“添加文字页”添加的步骤不显示系统图。"
     )
 }
 
@@ -106,9 +146,9 @@ pub fn solvable(lang: Lang, runs: u64) -> String {
 pub fn no_solution(lang: Lang, tried: usize) -> String {
     say!(
         lang,
-        "Found no solution ({tried} tried), but there may be one. Solve the challenge in Preview, relax its goal, or \
+        "Found no solution ({tried} tried), but there may be one. Attach your own, relax its goal, or \
          let students change more settings.",
-        "没有找到解法（已试 {tried} 种），但不代表一定无解。请在预览中做一遍，或者放宽目标、开放更多设置。"
+        "没有找到解法（已试 {tried} 种），但不代表一定无解。请附上你自己的解法，或者放宽目标、开放更多设置。"
     )
 }
 

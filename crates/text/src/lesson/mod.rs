@@ -7,8 +7,10 @@ pub mod forecast;
 pub mod gap;
 pub mod homework;
 pub mod link;
+pub mod pictures;
 pub mod task;
 pub mod task_editor;
+pub mod text_check;
 pub(crate) mod texts;
 
 use ha_lab_engine::lesson::{Bounds, Condition, Master, Metric, MetricUnit, ObservedValue, Panel, Verdict};

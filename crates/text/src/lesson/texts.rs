@@ -96,7 +96,7 @@ texts! {
     hint: "Hint", "提示";
     add_hint: "Add a hint", "添加提示";
     drop_hint: "Remove this hint", "删除此提示";
-    solution: "Solution", "解答";
+    solution: "Explanation of the solution", "解答说明";
     question: "Question", "问题";
     marked_events: "Marked events", "标出的事件";
     ask: "Add a question", "添加问题";

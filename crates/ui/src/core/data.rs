@@ -44,6 +44,7 @@ impl Lab {
         // The sequence figure has the writes and reads, so beside it the logs have to be asked for.
         let wanted =
             if self.sequence_place().is_some() { self.player.scenario().view.logs } else { wants_logs(&self.player) };
+        let wanted = wanted.filter(|_| self.step_data.is_none_or(|step| step.has_auto_panels));
         has_room && self.data.chosen.or(wanted).unwrap_or(by_default)
     }
 

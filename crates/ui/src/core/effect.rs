@@ -234,6 +234,10 @@ pub enum Event {
     LessonOpened(Rc<Lesson>),
     /// The JSON or the link of that file. It has the lesson's scenarios as the author wrote them.
     LessonTextOpened(Rc<str>),
+    /// The user opened a lesson in Markdown.
+    MarkdownOpened(Rc<OpenedMarkdown>),
+    /// The user dropped these pictures on the lesson editor.
+    PicturesDropped(Rc<[web_sys::File]>),
     /// The user opened a file that contains a hand-in. The lab already shows its run.
     HandInOpened(Rc<HandIn>),
     /// The user opened a scenario in YAML. If it has mistakes, they want to correct them.
@@ -253,4 +257,16 @@ pub enum Event {
     FigureChosen(FigureKind),
     /// The part of the space-time diagram that is in view, for exporting it.
     DiagramInView(Rc<Spacetime>),
+}
+
+/// The files of a lesson in Markdown.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct OpenedMarkdown {
+    /// Their name, without the language and the extension.
+    pub stem: String,
+    /// The text of each language, which may be empty.
+    pub en: String,
+    pub zh: String,
+    /// The files that came with them, among which are the pictures.
+    pub beside: Vec<web_sys::File>,
 }

@@ -19,6 +19,7 @@ pub mod migrations;
 mod navigation;
 mod notice;
 mod panel;
+mod pictures;
 mod place;
 mod playback;
 mod registry;
@@ -32,7 +33,7 @@ mod tests;
 mod twin;
 
 pub use builtin::{builtin_index, builtin_scenarios, is_builtin};
-pub use effect::{Effect, Event, Excursion};
+pub use effect::{Effect, Event, Excursion, OpenedMarkdown};
 pub use feature::{Feature, Key, Link, Shortcut, Slot};
 pub use highlight::Why;
 pub use history::HistoryEntry;

@@ -27,6 +27,8 @@ pub struct LessonLayout {
 pub struct StepData {
     pub markup: ha_lab_view::lesson::Markup,
     pub shows_logs: bool,
+    /// Whether the logs are also shown if its run has a write or a read of the user's.
+    pub has_auto_panels: bool,
     /// Whether the reader controls playback.
     pub can_play: bool,
     /// Whether the reader has to act on the stage.

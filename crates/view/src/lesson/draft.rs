@@ -5,6 +5,7 @@
 
 mod answer;
 mod challenge;
+mod files;
 mod first_goal;
 mod stored;
 pub mod task;
@@ -12,7 +13,7 @@ pub mod task;
 pub use challenge::{ChallengeEdit, GoalLimit, Setting, settings, unused_metrics};
 use ha_lab_engine::lesson::{
     CalculatorModel, Challenge, Choice, Edition, Forecast, ForecastKind, Lesson, Panel, Question, ScenarioWarnings,
-    Step, StepFigure, limits,
+    Step, limits,
 };
 use ha_lab_engine::scenario::{Cards, Problem, StagePart, Target, Text};
 use ha_lab_engine::snapshot::{Snapshot, ViewState};
@@ -31,6 +32,8 @@ pub struct Draft {
     pub open: Option<usize>,
     /// The only language of the lesson, or `None` for both. Texts in a hidden language stay in the draft.
     pub language: Option<Lang>,
+    /// The Markdown file that it was opened from or saved as last.
+    file: Option<files::SavedFile>,
     /// The last deleted step and its index.
     dropped: Option<(usize, Box<Step>)>,
     /// The text typed as the expanded step's calculator model, with its errors.
@@ -129,32 +132,6 @@ fn blank() -> Vec<Choice> {
     vec![Choice::default(); limits::CHOICES.0]
 }
 
-/// Returns all texts of a lesson.
-fn texts(lesson: &mut Lesson) -> Vec<&mut Text> {
-    let mut texts = vec![&mut lesson.title, &mut lesson.notes];
-    for step in &mut lesson.steps {
-        texts.extend([&mut step.text, &mut step.notes]);
-        texts.extend(step.marked.iter_mut().map(|event| &mut event.label));
-        if let Some(Question { ask, choices, forecast }) = &mut step.question {
-            texts.push(ask);
-            texts.extend(choices.iter_mut().flat_map(|choice| [&mut choice.text, &mut choice.why]));
-            texts.extend(forecast.as_mut().map(|forecast| &mut forecast.why));
-        }
-        if let Some(turn) = &mut step.turn {
-            texts.push(&mut turn.ask);
-            texts.extend(turn.options.iter_mut().flat_map(|option| [&mut option.choice.text, &mut option.choice.why]));
-        }
-        texts.extend(step.task.iter_mut().flat_map(|task| [&mut task.ask, &mut task.label, &mut task.why]));
-        if let Some(StepFigure::Downtime(bars)) = &mut step.figure {
-            texts.extend(bars.iter_mut().map(|(label, _)| label));
-        }
-        if let Some(challenge) = &mut step.challenge {
-            texts.extend(challenge.hints.iter_mut().chain([&mut challenge.solution]));
-        }
-    }
-    texts
-}
-
 /// Adds items to a list, or removes them if it has them all.
 fn toggle<T: Copy + PartialEq>(list: &mut Vec<T>, items: &[T]) {
     let has_all = items.iter().all(|item| list.contains(item));
@@ -202,18 +179,19 @@ impl Draft {
 
     /// Returns the languages in which the draft has a text.
     pub fn used_languages(&mut self) -> Vec<Lang> {
-        let has = |lang: &Lang| texts(&mut self.lesson).into_iter().any(|text| !in_language(text, *lang).is_empty());
+        let has = |lang: &Lang| self.lesson.texts_mut().into_iter().any(|text| !in_language(text, *lang).is_empty());
         Lang::ALL.into_iter().filter(has).collect()
     }
 
-    /// Returns the lesson as it is played, saved and sent: without the texts of a hidden language.
+    /// Returns the lesson as it is played, saved and sent: without a hidden language's texts and unused pictures.
     pub fn finished(&self) -> Lesson {
         let mut lesson = self.lesson.clone();
         if let Some(only) = self.language {
-            for text in texts(&mut lesson) {
+            for text in lesson.texts_mut() {
                 in_language(text, only.other()).clear();
             }
         }
+        lesson.drop_unused_pictures();
         lesson
     }
 
@@ -227,7 +205,8 @@ impl Draft {
         let before = self.open.and_then(|open| self.lesson.steps.get(open));
         let before = before.filter(|before| before.snapshot.session.scenario == session.scenario);
         let drawing = before.map_or_default(|before| before.drawing.clone());
-        self.insert(Step { drawing, ..Step::of(Snapshot { session, hash: None, shown: ViewState::default() }) })
+        let snapshot = Snapshot { session, hash: None, shown: ViewState::default() };
+        self.insert(Step { drawing, auto_panels: false, ..Step::of(snapshot) })
     }
 
     /// Like [`Self::add`], for any step.
@@ -410,6 +389,8 @@ impl Draft {
                 let is_replaced = |other: Panel| other != panel && is_sequence(other) && is_sequence(panel);
                 let is_shown = |other: &Panel| before.contains(other) != (*other == panel) && !is_replaced(*other);
                 step.show = Some(Panel::ALL.iter().copied().filter(is_shown).collect());
+                // Otherwise, the logs would be shown whatever the author chooses.
+                step.auto_panels &= panel != Panel::Writes;
                 if panel == Panel::Calculator && before.contains(&panel) {
                     (step.calculator, self.typed_model) = (None, None);
                 }

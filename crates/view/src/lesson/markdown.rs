@@ -1,9 +1,9 @@
 //! Parses the Markdown subset of lesson texts: `## ` headings, code indented by four spaces, lists, tables,
-//! `**strong**`, `` `code` `` and `[links](https://…)`. Version 5 adds `*italics*`, code fences and `$formulas$`.
-//! Everything else is plain text, and each line is a paragraph. The workspace's `Cargo.toml` says why no library does this.
+//! `**strong**`, `` `code` ``, `[links](https://…)` and `![pictures](name.png)`. Version 5 adds `*italics*`, code fences
+//! and `$formulas$`. Everything else is plain text, and each line is a paragraph. The workspace's `Cargo.toml` says why no library does this.
 
 use ha_lab_engine::lesson::Lesson;
-use ha_lab_engine::lesson::markup::{is_table_rule, list_item};
+use ha_lab_engine::lesson::markup::{Picture, is_table_rule, list_item};
 
 const CODE_INDENT: &str = "    ";
 
@@ -57,6 +57,8 @@ pub enum Span<'a> {
     Emphasis(&'a str),
     /// A formula, in TeX.
     Formula(&'a str),
+    /// A picture.
+    Picture(Picture<'a>),
 }
 
 /// The markup that a text may use.
@@ -180,7 +182,7 @@ fn unescaped<'a>(span: Span<'a>) -> Vec<Span<'a>> {
         Span::Strong(text) => (text, Span::Strong),
         Span::Code(text) => (text, Span::Code),
         Span::Emphasis(text) => (text, Span::Emphasis),
-        Span::Formula(_) | Span::Link(..) => return vec![span],
+        Span::Formula(_) | Span::Link(..) | Span::Picture(_) => return vec![span],
     };
     let mut parts = Vec::new();
     while let Some(at) = text.find("\\|") {
@@ -194,7 +196,7 @@ fn unescaped<'a>(span: Span<'a>) -> Vec<Span<'a>> {
 fn spans(mut line: &str, markup: Markup) -> Vec<Span<'_>> {
     let mut spans = Vec::new();
     let mut from = 0;
-    while let Some(at) = line[from..].find(['*', '`', '[', '$', '\\']).map(|at| at + from) {
+    while let Some(at) = line[from..].find(['*', '`', '[', '!', '$', '\\']).map(|at| at + from) {
         let (before, text) = line.split_at(at);
         let newer = || {
             escaped(text)
@@ -202,7 +204,10 @@ fn spans(mut line: &str, markup: Markup) -> Vec<Span<'_>> {
                 .or_else(|| emphasis(before, text))
                 .filter(|_| markup == Markup::Full)
         };
-        let Some((span, rest)) = strong(text).or_else(|| code(text)).or_else(|| link(text)).or_else(newer) else {
+        let picture = || Picture::split_off(text).map(|(picture, rest)| (Span::Picture(picture), rest));
+        let Some((span, rest)) =
+            strong(text).or_else(|| code(text)).or_else(|| link(text)).or_else(picture).or_else(newer)
+        else {
             from = at + 1;
             continue;
         };
@@ -253,24 +258,31 @@ fn emphasis<'a>(before: &str, text: &'a str) -> Option<(Span<'a>, &'a str)> {
         .then_some((Span::Emphasis(words), rest))
 }
 
+impl<'a> Line<'a> {
+    fn spans(self) -> Vec<Span<'a>> {
+        match self {
+            Self::Words(spans) => spans,
+            Self::Table(rows) => rows.concat().concat(),
+            Self::List(items) => items.into_iter().flat_map(|item| item.spans).collect(),
+            Self::Heading(_) | Self::Code(_) | Self::Formula(_) => Vec::new(),
+        }
+    }
+}
+
 /// Returns the formulas of a text in version 5.
 pub fn formulas(text: &str) -> Vec<String> {
-    let mut formulas = Vec::new();
-    for block in blocks(text, Markup::Full) {
-        let spans = match &block {
-            Line::Formula(tex) => vec![Span::Formula(tex)],
-            Line::Words(spans) => spans.clone(),
-            Line::Table(rows) => rows.concat().concat(),
-            Line::List(items) => items.iter().flat_map(|item| item.spans.clone()).collect(),
-            Line::Heading(_) | Line::Code(_) => Vec::new(),
-        };
-        formulas.extend(
-            spans
-                .into_iter()
-                .filter_map(|span| if let Span::Formula(tex) = span { Some(tex.to_owned()) } else { None }),
-        );
-    }
-    formulas
+    let inline = |span| if let Span::Formula(tex) = span { Some(tex.to_owned()) } else { None };
+    let of_block = |block| match block {
+        Line::Formula(tex) => vec![tex],
+        other => Line::spans(other).into_iter().filter_map(inline).collect(),
+    };
+    blocks(text, Markup::Full).into_iter().flat_map(of_block).collect()
+}
+
+/// Returns the pictures that a text shows.
+pub fn pictures(text: &str, markup: Markup) -> Vec<Picture<'_>> {
+    let spans = blocks(text, markup).into_iter().flat_map(Line::spans);
+    spans.filter_map(|span| if let Span::Picture(picture) = span { Some(picture) } else { None }).collect()
 }
 
 #[cfg(test)]
@@ -339,13 +351,21 @@ mod tests {
             "[x](data:text/html,x)",
             "[x](//example.org)",
             "[x]( javascript:1)",
-            "![x](a.svg)",
+            "![x] (a.svg)",
             "<img src=x onerror=f()>",
         ] {
             assert_eq!(lines(typed), [Words(vec![Plain(typed)])], "{typed}");
         }
-        let image = [Words(vec![Plain("!"), Link("x", "https://example.org/a.png")])];
-        assert_eq!(lines("![x](https://example.org/a.png)"), image, "an image is not loaded");
+    }
+
+    #[test]
+    fn every_version_has_pictures_except_in_code() {
+        for markup in [Markup::Basic, Markup::Full] {
+            let found =
+                super::pictures("Look! ![Zones](a_1.svg) `![x](b.png)`\n- ![](https://example.org/c.png)", markup);
+            let found: Vec<_> = found.iter().map(|it| (it.description, it.name, it.is_remote())).collect();
+            assert_eq!(found, [("Zones", "a_1.svg", false), ("", "https://example.org/c.png", true)]);
+        }
     }
 
     #[test]

@@ -5,15 +5,15 @@ use ha_lab_engine::scenario::Text;
 use ha_lab_text::Lang;
 use ha_lab_text::lesson::gap;
 
-use super::number;
+use super::ChoiceLabels;
 
-/// Something that the author still has to write. Steps and choices are numbered from 0.
+/// Something that the author still has to write. Steps are numbered from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MissingPart {
     /// A step's question has no text.
     Question(usize),
-    /// A choice has no text.
-    Choice(usize, usize),
+    /// The choice with this label has no text.
+    Choice(usize, char),
     /// No choice is marked correct.
     Right(usize),
     /// A challenge has no goal.
@@ -42,7 +42,8 @@ impl MissingPart {
                 continue;
             }
             let blank = question.choices.iter().enumerate().filter(|(_, choice)| empty(&choice.text));
-            missing.extend(blank.map(|(choice_index, _)| Self::Choice(step_index, choice_index)));
+            let labels = ChoiceLabels::of(&question.choices);
+            missing.extend(blank.map(|(choice_index, _)| Self::Choice(step_index, labels.label(choice_index))));
             missing.extend((question.is_open() && !lesson.without_answers).then_some(Self::Right(step_index)));
         }
         missing
@@ -52,7 +53,7 @@ impl MissingPart {
     pub fn text(self, lang: Lang) -> String {
         match self {
             Self::Question(step) => gap::question(lang, step + 1),
-            Self::Choice(step, choice) => gap::choice(lang, step + 1, number(choice)),
+            Self::Choice(step, label) => gap::choice(lang, step + 1, label),
             Self::Right(step) => gap::right(lang, step + 1),
             Self::Goal(step) => gap::goal(lang, step + 1),
             Self::Settings(step) => gap::settings(lang, step + 1),

@@ -3,6 +3,7 @@
 mod answers;
 mod attempt;
 pub mod check;
+mod choice_labels;
 mod course;
 mod course_progress;
 mod draft;
@@ -10,10 +11,12 @@ mod drawing;
 pub mod figure;
 mod handout_links;
 mod markdown;
+pub mod markdown_file;
 pub mod marked;
 mod missing;
 pub mod outline;
 pub mod picker;
+pub mod picture_files;
 mod pictures;
 mod playback;
 pub mod program;
@@ -31,6 +34,7 @@ pub(crate) use answers::MOST_HANDS;
 pub use answers::{Advice, Answers};
 pub use attempt::replay_start;
 pub use attempt::{Attempt, failure_time};
+pub use choice_labels::{ChoiceLabels, letter};
 pub use course::{CHALLENGES, Chapter, challenge_key, chapters, is_own_heading};
 pub use course::{Heading, SUMMARY, Topic, topics};
 pub use course_progress::CourseProgress;
@@ -41,7 +45,7 @@ use ha_lab_engine::scenario::Text;
 use ha_lab_text::Lang;
 pub use handout_links::{Codes, HandoutLinks};
 pub use markdown::{Line, ListItem, Span, lines};
-pub use markdown::{Markup, blocks, formulas};
+pub use markdown::{Markup, blocks, formulas, pictures};
 pub use missing::MissingPart;
 pub use pictures::Pictures;
 pub use playback::TurnAttempt;
@@ -50,17 +54,7 @@ pub use projection::{Mirror, MirrorKind, MirrorToken, Projection};
 pub use scorm::{Scorm, ScormApi};
 pub use source::{OpenError, check_file_address, is_file_address, read_file};
 pub use sync::{Correction, Heartbeat, Operation, Position, Speed, SyncMessage, SyncMonitor, SyncState};
-pub use url::{MAX_CHAT_LINK, address, lesson_address};
-
-/// Returns the label of a choice: 1, 2, 3 and so on. Choices are numbered, because machines are lettered.
-pub fn number(choice: usize) -> char {
-    char::from(b'1' + choice.min(8) as u8)
-}
-
-/// Returns the letter that identifies a choice in test IDs: A, B, C and so on.
-pub fn letter(choice: usize) -> char {
-    char::from(b'A' + choice.min(25) as u8)
-}
+pub use url::{MAX_CHAT_LINK, MAX_LINKED_PICTURE_BYTES, address, lesson_address};
 
 /// Returns a text in `lang`, falling back to the other language.
 pub fn either(lang: Lang, text: &Text) -> &str {

@@ -38,6 +38,7 @@ fn first_sentence(spans: &[Span]) -> String {
             words.to_owned()
         }
         Span::Formula(_) => "…".to_owned(),
+        Span::Picture(picture) => picture.description.to_owned(),
     };
     let text: String = spans.iter().map(words).collect();
     let sentence = text.split(". ").next().and_then(|start| start.split('。').next()).unwrap_or_default();

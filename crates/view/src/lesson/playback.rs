@@ -74,8 +74,13 @@ pub enum Move {
 impl Playback {
     /// Starts a lesson. Returns `None` if it has no steps.
     pub fn new(lesson: Lesson, name: Option<String>) -> Option<Self> {
-        let key = name.clone().unwrap_or_else(|| format!("#{:016x}", lesson.fingerprint()));
+        let key = name.clone().unwrap_or_else(|| Self::key_of(&lesson));
         (!lesson.steps.is_empty()).then_some(Self { lesson, name, key, progress: Progress::default() })
+    }
+
+    /// Returns the key under which the progress in a lesson without a name is stored.
+    pub fn key_of(lesson: &Lesson) -> String {
+        format!("#{:016x}", lesson.fingerprint())
     }
 
     /// Restores saved progress, dropping whatever doesn't fit this lesson.

@@ -12,6 +12,7 @@ use ha_lab_text::Lang;
 use serde_json::Value;
 
 use super::Attempt;
+use super::check::solution::attached;
 use crate::forms::settings::{Control, Field, Unit, chosen};
 
 /// The number of candidates after which the search gives up.
@@ -59,13 +60,20 @@ pub struct SolutionSearch {
     /// The field and the rank of each change that was tried, so that all get their turn.
     history: Vec<(String, usize)>,
     status: Status,
+    /// The scenario with the author's attached settings, which is the first candidate after the challenge's own.
+    attached: Option<Scenario>,
+    /// The first run in which that has missed the goal.
+    attached_miss: Option<GradedRun>,
 }
 
 impl SolutionSearch {
     /// Starts with the challenge's own settings.
     pub fn new(step: Step) -> Self {
         let current = step.snapshot.session.scenario.clone();
-        let mut search = Self { step, current, missed: Vec::new(), history: Vec::new(), status: Status::NotFound };
+        let attached = attached(&step);
+        let (missed, history) = (Vec::new(), Vec::new());
+        let mut search =
+            Self { step, current, missed, history, status: Status::NotFound, attached, attached_miss: None };
         if !search.submit() {
             search.advance();
         }
@@ -77,9 +85,24 @@ impl SolutionSearch {
         &self.status
     }
 
+    /// Returns the challenge's step.
+    pub fn step(&self) -> &Step {
+        &self.step
+    }
+
     /// Returns the challenge's own scenario.
     pub fn start(&self) -> &Scenario {
         &self.step.snapshot.session.scenario
+    }
+
+    /// Whether the solution that was found is the attached one.
+    pub fn is_solved_as_attached(&self) -> bool {
+        matches!(&self.status, Status::Solved(solution) if self.attached.as_ref() == Some(solution))
+    }
+
+    /// Returns the first run in which the attached settings have missed the goal.
+    pub fn attached_miss(&self) -> Option<&GradedRun> {
+        self.attached_miss.as_ref()
     }
 
     /// Returns the number of candidates that have missed the goal.
@@ -92,6 +115,9 @@ impl SolutionSearch {
         // A run that has reached a limit of the simulator proves nothing.
         match runs.iter().position(|run| !run.holds() || run.limit_reached.is_some()) {
             Some(first) if runs.len() >= RANKED_RUNS => {
+                if self.attached.as_ref() == Some(&self.current) {
+                    self.attached_miss = Some(runs[first].clone());
+                }
                 self.reject((0, runs[..RANKED_RUNS].iter().map(|run| run.miss().1).sum(), Reverse(first)));
                 self.advance();
             }
@@ -118,6 +144,14 @@ impl SolutionSearch {
 
     fn advance(&mut self) {
         self.status = Status::NotFound;
+        if let Some(attached) =
+            self.attached.as_ref().filter(|it| self.missed.iter().all(|known| known.scenario != **it))
+        {
+            self.current.clone_from(attached);
+            if self.submit() {
+                return;
+            }
+        }
         while self.missed.len() < MAX_CANDIDATES {
             let is_open = |candidate: &&mut Candidate| candidate.changes.as_ref().is_none_or(|left| !left.is_empty());
             let Some(best) = self.missed.iter_mut().filter(is_open).min_by_key(|candidate| candidate.distance) else {

@@ -11,6 +11,9 @@ use super::Playback;
 /// The longest link that chat apps pass on whole.
 pub const MAX_CHAT_LINK: usize = 2_000;
 
+/// The size of the pictures that a link can hold, in bytes. Mail programs and learning platforms refuse much longer links.
+pub const MAX_LINKED_PICTURE_BYTES: usize = 100_000;
+
 /// Returns the query or fragment that opens an edition of a lesson. `name` is as in [`Playback::name`].
 pub fn lesson_address(lesson: &Lesson, name: Option<&str>, edition: Edition) -> String {
     let sent = lesson.edition(edition);

@@ -2,7 +2,6 @@
 
 mod challenge;
 mod drill;
-mod lint;
 mod story;
 
 use std::io::{self, Write};
@@ -15,10 +14,9 @@ use ha_lab_sim::SimTime;
 use ha_lab_study::Progress;
 use ha_lab_text as i18n;
 use ha_lab_text::lesson::{claimed_in, found_in};
-use ha_lab_view::lesson::check::{self, is_answered};
+use ha_lab_view::lesson::check::{self, OtherPages, is_answered};
 use serde_json::{Value as Json, json};
 
-use self::lint::Finding;
 use crate::document::{Content, Document, Kind, open};
 use crate::error::{BAD_INPUT, Error, INTERRUPTED};
 use crate::language::{lang, localized, pick, tr};
@@ -32,9 +30,9 @@ Exit status:
   0  everything is valid
   1  a claim does not hold, a question has no answer, a link gives a different run than when it was made,
      a step's panels, subject, marks, turn or task don't match its run or its text, a caption's event
-     never happens, a control or a formula has a mistake, a challenge names an unknown setting,
-     a kind of drill gives an unfair drill, or a Markdown lesson has a dead link, a missing translation
-     or a wrong number
+     never happens, a control or a formula has a mistake, a picture is missing, a number in a text is wrong,
+     a challenge names an unknown setting or isn't solved by its attached settings, a kind of drill gives an
+     unfair drill, or a Markdown lesson has a dead link or a missing translation
   2  a document is not valid";
 
 /// Validate scenarios, links and lessons, and check that what a lesson claims happens in its runs
@@ -54,6 +52,27 @@ pub struct Args {
     json: bool,
     #[command(flatten)]
     overrides: Overrides,
+}
+
+/// The addresses of drills and levels, for the check of a lesson's links.
+pub const OTHER_PAGES: OtherPages = OtherPages {
+    is_drill: |address| ha_lab_drill::Address::read(address).is_ok(),
+    is_level: |number| ha_lab_levels::Level::try_from(number).is_ok(),
+};
+
+/// The result of one check.
+struct Finding {
+    /// The step's number, from 1. `None` for a scenario, and for a lesson's title and introduction.
+    step: Option<usize>,
+    kind: &'static str,
+    message: String,
+    holds: bool,
+}
+
+impl Finding {
+    fn of(index: Option<usize>, check::Finding { kind, message, holds }: check::Finding) -> Self {
+        Self { step: index.map(|index| index + 1), kind, message, holds }
+    }
 }
 
 /// The result of checking a document, which is also its exit status. The command exits with the worst one.
@@ -137,7 +156,10 @@ impl<'a> Check<'a> {
         let (kind, steps, mut findings) = match &document.content {
             Content::Scenario(_) => (Kind::Scenario, Vec::new(), Vec::new()),
             Content::Snapshot(snapshot) => (Kind::Snapshot, vec![Step::of((**snapshot).clone())], Vec::new()),
-            Content::Lesson(lesson) => (Kind::Lesson, lesson.steps.clone(), lint::check_texts(lesson)),
+            Content::Lesson(lesson) => {
+                let findings = check::texts(lesson, lang(), OTHER_PAGES).into_iter();
+                (Kind::Lesson, lesson.steps.clone(), findings.map(|(index, it)| Finding::of(index, it)).collect())
+            }
         };
         let (mut results, mut is_stopped) = (Vec::new(), false);
         progress::track(&steps_label(steps.len() as u64), |progress| {
@@ -154,15 +176,10 @@ impl<'a> Check<'a> {
             is_stopped = progress.is_stopped();
             for step in &steps {
                 let Some(result) = step.play(|| progress.is_stopped()) else { break };
-                let from_blocks = lint::check_blocks(results.len() + 1, step, &document.markdown, progress);
-                let from_fields = check::fields(&steps, results.len(), lang(), &|| progress.is_stopped()).into_iter();
-                let number = Some(results.len() + 1);
-                let from_fields = from_fields.map(|check::Finding { kind, message, holds }| Finding {
-                    step: number,
-                    kind,
-                    message,
-                    holds,
-                });
+                let (index, stop) = (results.len(), || progress.is_stopped());
+                let mut from_fields = check::fields(&steps, index, lang(), &stop);
+                from_fields.extend(check::solution::check(step, lang(), &stop).unwrap_or_default());
+                let number = Some(index + 1);
                 let from_challenge = challenge::check(results.len() + 1, step, progress);
                 let Session { scenario, seed, actions, .. } = &step.snapshot.session;
                 let replay = Replay { scenario, seed: *seed, actions, until: step.until() };
@@ -170,7 +187,7 @@ impl<'a> Check<'a> {
                 if progress.is_stopped() {
                     break;
                 }
-                findings.extend(from_blocks.into_iter().chain(from_fields).chain(from_challenge));
+                findings.extend(from_fields.into_iter().map(|it| Finding::of(Some(index), it)).chain(from_challenge));
                 results.push(result);
                 progress.reach(results.len() as u64);
             }
@@ -181,9 +198,9 @@ impl<'a> Check<'a> {
 
     /// Whether a finding fails the check, instead of being a note.
     fn fails(&self, finding: &Finding) -> bool {
-        let is_note = [challenge::KIND, persistence::KIND, lint::TABLE, lint::MARKUP].contains(&finding.kind)
-            || self.document.markdown.is_empty() && lint::ONLY_IN_MARKDOWN.contains(&finding.kind);
-        !finding.holds && !is_note
+        let shared = check::Finding { kind: finding.kind, message: String::new(), holds: finding.holds };
+        ![challenge::KIND, persistence::KIND].contains(&finding.kind)
+            && shared.fails(!self.document.markdown.is_empty())
     }
 
     /// Returns the status, and reports an interruption on standard error.

@@ -9,12 +9,13 @@ use ha_lab_engine::player::Player;
 use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_sim::SimTime;
 use ha_lab_text::{self as i18n, Lang};
-use ha_lab_view::lesson::{MAX_CHAT_LINK, check};
+use ha_lab_view::lesson::{MAX_CHAT_LINK, MAX_LINKED_PICTURE_BYTES, check};
 
 use super::SCENARIO_HELP;
+use super::check::OTHER_PAGES;
 use crate::document::{Content, Playback, Source};
 use crate::error::Error;
-use crate::language::lang;
+use crate::language::{lang, tr};
 use crate::overrides::Overrides;
 use crate::{progress, values};
 
@@ -95,6 +96,11 @@ fn print_lesson(lesson: &Lesson, page: &str, args: &Args, out: &mut impl Write) 
         write!(out, "{}", lesson.to_json())?;
         return Ok(ExitCode::SUCCESS);
     }
+    if lesson.pictures.bytes() > MAX_LINKED_PICTURE_BYTES {
+        let reason =
+            i18n::lesson::pictures::too_large_for_link(lang(), lesson.pictures.bytes(), MAX_LINKED_PICTURE_BYTES);
+        return Err(Error::Usage(tr!("{reason} Use --json to print a file.", "{reason}请使用 --json 输出文件。")));
+    }
     let link = format!("{page}{}", lesson.to_link());
     if link.len() > MAX_CHAT_LINK {
         eprintln!(
@@ -109,13 +115,22 @@ fn print_lesson(lesson: &Lesson, page: &str, args: &Args, out: &mut impl Write) 
 /// Prints what fails the checks of a lesson on standard error.
 #[expect(clippy::disallowed_types, reason = "the clock only limits the wait")]
 fn report_failures(lesson: &Lesson) {
-    for index in 0..lesson.steps.len() {
+    let report = |index: Option<usize>, failure: &str| {
+        let step = index.map_or_default(|index| i18n::lesson::editor::challenge(lang(), index + 1, None));
+        eprintln!("halab: {step}{}", failure.replace(char::is_control, " "));
+    };
+    for (index, finding) in check::texts(lesson, lang(), OTHER_PAGES).into_iter().filter(|(_, it)| !it.holds) {
+        report(index, &finding.message);
+    }
+    for (index, step) in lesson.steps.iter().enumerate() {
         let deadline = std::time::Instant::now() + CHECK_TIME;
-        let failures = check::failures(lesson, index, lang(), &|| std::time::Instant::now() > deadline);
-        for failure in failures.unwrap_or_else(|| vec![i18n::lesson::check::texts(lang()).too_slow.to_owned()]) {
-            let step = i18n::lesson::editor::challenge(lang(), index + 1, None);
-            eprintln!("halab: {step}{}", failure.replace(char::is_control, " "));
-        }
+        let stop = || std::time::Instant::now() > deadline;
+        let (run, solution) =
+            (check::run(&lesson.steps, index, lang(), &stop), check::solution::check(step, lang(), &stop));
+        let too_slow =
+            (run.is_none() || solution.is_none()).then(|| i18n::lesson::check::texts(lang()).too_slow.to_owned());
+        let failures = run.into_iter().chain(solution).flatten().filter(|it| !it.holds).map(|it| it.message);
+        failures.chain(too_slow).for_each(|failure| report(Some(index), &failure));
     }
 }
 

@@ -3,6 +3,7 @@
 
 mod access;
 mod at_random;
+mod authoring;
 mod blocks;
 mod builder;
 mod by_hand;

@@ -9,7 +9,6 @@ pub(crate) mod invariant;
 pub(crate) mod message;
 pub(crate) mod note;
 pub mod product_rules;
-#[cfg(not(target_arch = "wasm32"))]
 pub mod quoted;
 pub(crate) mod registry;
 pub(crate) mod sentinel;

@@ -10,6 +10,8 @@
 //! The logic that needs no browser is in [`ha_lab_view::lesson`]. An embedded lab plays lessons only with all its controls, and has no
 //! tools for teachers.
 
+#[cfg(test)]
+mod authoring_tests;
 mod editor;
 #[cfg(test)]
 mod editor_tests;
@@ -28,7 +30,7 @@ use ha_lab_sim::SimTime;
 use ha_lab_view::lesson::Playback;
 use yew::{Html, html};
 
-use self::editor::{DraftMsg, Editor};
+use self::editor::{DraftMsg, Editor, FileMsg};
 use self::homework::{Homework, hand_in};
 use self::player::{Change, LessonPlayer, card, chapter, course_map, javascript, page, prediction, subject};
 pub use self::player::{query_after_move, record_request};
@@ -89,6 +91,20 @@ impl Feature for Lessons {
                 }
                 Event::AddressRead => self.read_address(lab, link),
                 Event::HandInOpened(hand_in) => self.open_hand_in(hand_in, lab, link),
+                Event::MarkdownOpened(files) if !lab.is_embedded() => {
+                    self.deliver(
+                        Msg::Editor(editor::Msg::Draft(DraftMsg::File(FileMsg::Markdown(files.clone())))),
+                        lab,
+                        link,
+                    );
+                }
+                Event::PicturesDropped(files) => {
+                    self.deliver(
+                        Msg::Editor(editor::Msg::Draft(DraftMsg::File(FileMsg::DropPictures(files.to_vec())))),
+                        lab,
+                        link,
+                    );
+                }
                 Event::LessonTextOpened(text) => self.editor.read_warnings(text),
                 Event::Applying(effect) => {
                     chapter::before_effect(&mut self.player, effect, lab, &link.map(Msg::Player));
@@ -155,7 +171,7 @@ impl Feature for Lessons {
                 Shortcut::Send(Msg::Presenter(presenter::Msg::ToggleBlank))
             }
             _ if lab.page() != Page::Lab => Shortcut::Unhandled,
-            "a" if !lab.is_audience() && !lab.is_embedded() => {
+            "a" if !lab.is_audience() && !lab.is_embedded() && self.player.choice_for_key("a", lab).is_none() => {
                 Shortcut::Send(Msg::Editor(editor::Msg::Draft(DraftMsg::AddStep)))
             }
             _ => self.player.shortcut(key, lab).map_or(Shortcut::Unhandled, |msg| Shortcut::Send(Msg::Player(msg))),

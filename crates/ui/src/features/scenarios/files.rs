@@ -11,6 +11,7 @@ use ha_lab_text::export::saved_file::{self, Export};
 use ha_lab_text::{Lang, mistake_with_line, no_text};
 use ha_lab_typed::NoText;
 use ha_lab_view::export::file_name;
+use ha_lab_view::lesson::markdown_file::has_lab_block;
 use serde_json::Value;
 use yew::{Html, TargetCast as _, html};
 
@@ -30,6 +31,8 @@ pub enum FileError {
     /// The mistakes, and the text.
     Yaml(ReadError, Rc<str>),
     Lesson(Vec<Problem>),
+    /// The files belong to more than one lesson in Markdown.
+    SeveralLessons,
     Snapshot(Vec<Problem>),
 }
 
@@ -39,6 +42,9 @@ pub fn open(text: &str, lab: &Lab) -> Result<Vec<Effect>, FileError> {
     if let Some(address) = ha_lab_drill::Address::of_file(text) {
         browser::set_hash(&address.fragment());
         return Ok(vec![Effect::CloseDialog]);
+    }
+    if has_lab_block(text) {
+        return Ok(super::markdown::open_text(text));
     }
     // A comment in YAML may contain a link.
     if scenario::is_yaml(text) {
@@ -145,6 +151,7 @@ pub fn errors(lab: &Lab, error: Option<&FileError>, link: &Link<opener::Msg>) ->
         Some(FileError::Scenario(problems)) => (t.file_bad.into(), &problems[..]),
         Some(FileError::Yaml(..)) => (t.file_bad.into(), &[][..]),
         Some(FileError::Snapshot(problems)) => (lab.lang().share().file_bad.into(), &problems[..]),
+        Some(FileError::SeveralLessons) => (ha_lab_text::lesson::editor::several_lessons(lab.lang()).into(), &[][..]),
         Some(FileError::Lesson(problems)) => (lab.lang().lesson().file_bad.into(), &problems[..]),
     };
     html! {

@@ -4,6 +4,7 @@ mod catalog;
 mod exports;
 mod files;
 mod folder;
+mod markdown;
 mod next_step;
 mod opener;
 mod own_systems;

@@ -4,10 +4,12 @@ use std::rc::Rc;
 
 use ha_lab_import::is_configuration;
 use ha_lab_typed::NoText;
+use ha_lab_view::lesson::markdown_file::{MarkdownName, has_lab_block};
+use ha_lab_view::lesson::picture_files::is_picture;
 use yew::Html;
 
-use super::exports;
 use super::files::{self, FileError};
+use super::{exports, markdown};
 use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Page, Slot, Slots};
 
 #[derive(Default)]
@@ -22,6 +24,8 @@ pub struct FileOpener {
 pub enum Msg {
     /// The name and the content of a single file.
     Read(String, Result<String, NoText>),
+    /// One more of several files has been read.
+    ReadSeveral(markdown::Reading),
     /// A single file has turned out to be a product's configuration.
     Import(web_sys::File),
     /// Opens this YAML, which has mistakes, in the text view.
@@ -33,12 +37,16 @@ impl Feature for FileOpener {
 
     const IS_VERBATIM: bool = true;
 
-    fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+    fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
         match msg {
             Msg::Read(name, Ok(text)) if is_program(&name) => vec![Effect::Publish(Event::ProgramOpened(text.into()))],
             Msg::Read(name, content) if let Some(export) = exports::of_file(&name, &content) => {
                 self.refuse(FileError::Export(export), lab)
             }
+            Msg::Read(name, Ok(text)) if let Some(name) = MarkdownName::of(&name) => {
+                markdown::open(vec![(name, text)], Vec::new())
+            }
+            Msg::ReadSeveral(reading) => reading.advance(link).unwrap_or_else(|error| self.refuse(error, lab)),
             Msg::Read(_, Ok(text)) => self.open(&text, lab),
             Msg::Read(_, Err(why)) => self.refuse(FileError::NoText(why), lab),
             Msg::Import(file) => vec![Effect::Publish(Event::ConfigurationOpened([file].into()))],
@@ -52,10 +60,14 @@ impl Feature for FileOpener {
             Event::DialogChanged => self.error = self.pending_error.take(),
             Event::FilesChosen(files) => match &files[..] {
                 [] => {}
-                [file] if !is_importing => files::read(file, link),
-                _ => return vec![Effect::Publish(Event::ConfigurationOpened(Rc::clone(files)))],
+                _ if is_importing => return vec![Effect::Publish(Event::ConfigurationOpened(Rc::clone(files)))],
+                _ if lab.has_editor() && files.iter().all(|file| is_picture(&file.name())) => {
+                    return vec![Effect::Publish(Event::PicturesDropped(Rc::clone(files)))];
+                }
+                [file] => files::read(file, link),
+                _ => return self.update(Msg::ReadSeveral(markdown::Reading::new(Rc::clone(files))), lab, link),
             },
-            Event::TextPasted(text) if is_importing || is_configuration(text) => {
+            Event::TextPasted(text) if is_importing || is_configuration(text) && !has_lab_block(text) => {
                 return vec![Effect::Publish(Event::ConfigurationPasted(Rc::clone(text)))];
             }
             // Every scenario and every link has one of these characters. Other text was pasted by accident.
@@ -103,5 +115,8 @@ fn is_program(name: &str) -> bool {
 
 /// Whether a file is a product's configuration, and not one of the page's own files that quotes one.
 pub fn is_for_import(name: &str, content: &Result<String, NoText>) -> bool {
-    !is_program(name) && exports::of_file(name, content).is_none() && content.as_deref().is_ok_and(is_configuration)
+    let is_only_configuration = |text| is_configuration(text) && !has_lab_block(text);
+    !is_program(name)
+        && exports::of_file(name, content).is_none()
+        && content.as_deref().is_ok_and(is_only_configuration)
 }

@@ -191,6 +191,7 @@ fn plain(text: &str) -> String {
             text.to_owned()
         }
         Span::Formula(tex) => formula::plain(tex),
+        Span::Picture(picture) => picture.description.to_owned(),
     };
     let words = |spans: &Vec<Span>| spans.iter().map(word).collect::<String>();
     let block = |block| match block {

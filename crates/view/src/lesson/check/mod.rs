@@ -1,24 +1,29 @@
-//! The checks of a lesson against its runs, which Send, `halab link` and `halab check` share.
+//! The checks of a lesson, which the editor, Send, `halab link` and `halab check` share.
+//!
+//! [`texts`] is quick, and [`run`] depends on no text, so the editor repeats it only when a step's run has changed. The 100 runs
+//! of a challenge's [`solution`] are separate, because the page leaves them to its workers.
 
+mod links;
 mod marked;
+mod numbers;
 mod panels;
+pub mod solution;
 mod subject;
 mod task;
+mod texts;
 mod turn;
 
-use ha_lab_engine::lesson::{Lesson, Step, StepResult};
-use ha_lab_engine::scenario::Text;
+use ha_lab_engine::lesson::{Step, StepResult};
 use ha_lab_text::Lang;
 use ha_lab_text::lesson::challenge::unknown_setting;
 use ha_lab_text::lesson::check as i18n;
-use ha_lab_text::lesson::editor::bad_formula;
+pub use links::OtherPages;
+pub use texts::texts;
 
-use super::{formulas, tex};
-
-/// The result of one check of a step.
+/// The result of one check.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finding {
-    /// What was checked: `panel`, `subject`, `turn`, `task`, `mark` or `setting`.
+    /// What was checked, such as `panel`, `link` or `solution`.
     pub kind: &'static str,
     /// What was found.
     pub message: String,
@@ -26,8 +31,28 @@ pub struct Finding {
     pub holds: bool,
 }
 
+impl Finding {
+    fn failed(kind: &'static str, message: String) -> Self {
+        Self { kind, message, holds: false }
+    }
+
+    /// Whether it fails its lesson, instead of being a note. A lesson in JSON may omit a language in any text.
+    pub fn fails(&self, is_markdown: bool) -> bool {
+        !self.holds
+            && match self.kind {
+                "table" | "markup" => false,
+                "link" | "translation" => is_markdown,
+                _ => true,
+            }
+    }
+}
+
 /// Whether each check of one kind has passed, with its message.
 type Results = Vec<(bool, String)>;
+
+fn findings((kind, results): (&'static str, Results)) -> impl Iterator<Item = Finding> {
+    results.into_iter().map(move |(holds, message)| Finding { kind, message, holds })
+}
 
 /// Checks the fields of the step with this index. The findings are incomplete once `stop` has returned true.
 pub fn fields(steps: &[Step], index: usize, lang: Lang, stop: &dyn Fn() -> bool) -> Vec<Finding> {
@@ -40,11 +65,9 @@ pub fn fields(steps: &[Step], index: usize, lang: Lang, stop: &dyn Fn() -> bool)
         ("turn", turn::check(step, lang, stop)),
         ("task", task::check(step, lang, stop)),
         ("setting", unknown.collect()),
+        (solution::KIND, solution::obstacles(step, lang)),
     ];
-    let of_kind = |(kind, results): (_, Results)| {
-        results.into_iter().map(move |(holds, message)| Finding { kind, message, holds })
-    };
-    all.into_iter().flat_map(of_kind).collect()
+    numbers::of_runs(step, lang, stop).into_iter().chain(all).flat_map(findings).collect()
 }
 
 /// Whether the run gives a valid answer to the step's question. True if there is no question.
@@ -60,26 +83,16 @@ pub fn run_failures(step: &Step, result: &StepResult, lang: Lang) -> Vec<String>
     differs.into_iter().chain(claims).chain((!is_answered(step, result)).then(|| t.no_master.to_owned())).collect()
 }
 
-/// Returns a message for each formula of a text that can't be shown.
-pub fn bad_formulas(text: &Text, lang: Lang) -> Vec<String> {
-    let all = formulas(&text.en).into_iter().chain(formulas(&text.zh));
-    all.filter_map(|formula| Some(bad_formula(lang, &formula, &tex::parse(&formula).err()?))).collect()
-}
-
-/// Returns everything that is wrong with the step with this index, or `None` if `stop` has returned true.
-pub fn failures(lesson: &Lesson, index: usize, lang: Lang, stop: &dyn Fn() -> bool) -> Option<Vec<String>> {
-    let step = &lesson.steps[index];
-    let mut failures = run_failures(step, &step.play(stop)?, lang);
-    failures.extend(fields(&lesson.steps, index, lang, stop).into_iter().filter(|it| !it.holds).map(|it| it.message));
-    if !lesson.has_literal_marks {
-        let texts = step.texts().into_iter().chain((index == 0).then_some(&lesson.notes));
-        failures.extend(texts.flat_map(|text| bad_formulas(text, lang)));
-    }
+/// Returns what is wrong with the run and the fields of the step with this index, or `None` if `stop` has returned true.
+pub fn run(steps: &[Step], index: usize, lang: Lang, stop: &dyn Fn() -> bool) -> Option<Vec<Finding>> {
+    let step = &steps[index];
+    let of_run = run_failures(step, &step.play(stop)?, lang).into_iter().map(|message| Finding::failed("run", message));
+    let failures = of_run.chain(fields(steps, index, lang, stop)).filter(|it| !it.holds).collect();
     (!stop()).then_some(failures)
 }
 
 /// Returns the parts of a text that are not code.
-pub fn prose(text: &str) -> impl Iterator<Item = &str> {
+fn prose(text: &str) -> impl Iterator<Item = &str> {
     text.split("```")
         .step_by(2)
         .flat_map(str::lines)

@@ -1,5 +1,6 @@
 //! Checks a step's `show`: each declared panel has content, and the text names no other panel.
 
+use ha_lab_engine::lesson::markup::pictures_in;
 use ha_lab_engine::lesson::{Panel, Step};
 use ha_lab_engine::player::Player;
 use ha_lab_text::Lang;
@@ -30,7 +31,6 @@ pub fn check(step: &Step, lang: Lang, stop: &dyn Fn() -> bool) -> Results {
     if step.calculator.is_some() && !declared.contains(&Panel::Calculator) {
         messages.push(i18n::texts(lang).unshown_model.to_owned());
     }
-    messages.extend(undeclared(step, declared, lang));
     messages.into_iter().map(|message| (false, message)).collect()
 }
 
@@ -70,16 +70,22 @@ fn has_sequence(player: &Player, stop: &dyn Fn() -> bool) -> bool {
     foresight.subject().is_some() || player.scenario().paper_raft().is_some()
 }
 
-/// Reports each phrase in the readers' texts that refers to an undeclared panel.
-fn undeclared(step: &Step, declared: &[Panel], lang: Lang) -> Vec<String> {
+/// Reports each phrase in the readers' texts that refers to a panel which the step doesn't show.
+pub fn check_text(step: &Step, lang: Lang) -> Results {
     let texts = step.texts().into_iter().filter(|text| !std::ptr::eq(*text, &raw const step.notes));
-    let parts = texts.flat_map(|text| [&text.en, &text.zh]).flat_map(|text| prose(text)).map(without_links);
+    let texts: Vec<&String> = texts.flat_map(|text| [&text.en, &text.zh]).collect();
+    // "The diagram" may be the author's own picture.
+    if step.show.is_none() && step.auto_panels || texts.iter().any(|text| pictures_in(text).next().is_some()) {
+        return Vec::new();
+    }
+    let declared = [step.panels(), step.show.clone().unwrap_or_default()].concat();
+    let parts = texts.into_iter().flat_map(|text| prose(text)).map(without_links);
     // "The timeline of the incident" is not the panel.
     let text = parts.collect::<Vec<_>>().join("\n").to_lowercase().replace("the timeline of", "");
     let missing = PHRASES.iter().filter(|(_, panels)| !panels.iter().any(|panel| declared.contains(panel)));
     let report = |(phrases, panels): &(&[&str], &[Panel])| {
         let phrase = phrases.iter().find(|phrase| text.contains(**phrase))?;
-        Some(i18n::undeclared_panel(lang, phrase, panels[0]))
+        Some((false, i18n::undeclared_panel(lang, phrase, panels[0])))
     };
     missing.filter_map(report).collect()
 }

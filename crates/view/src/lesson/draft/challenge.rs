@@ -1,6 +1,8 @@
 //! Editing a step's challenge: its goals, and the settings that students may change.
 
-use ha_lab_engine::lesson::{Assertion, Bounds, Challenge, Condition, Metric, MetricUnit, SolvingSettings, Step, limits};
+use ha_lab_engine::lesson::{
+    Assertion, Bounds, Challenge, Condition, Metric, MetricUnit, SolvingSettings, Step, limits,
+};
 use ha_lab_engine::scenario::{Text, parse, time_text};
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_study::judge::machines;
@@ -37,6 +39,8 @@ pub enum ChallengeEdit {
     Until(String),
     /// Lets students change the setting with this path, or no longer.
     ToggleSetting(String),
+    /// Attaches the settings that solve the challenge, or its variant with this number.
+    Attach(Option<usize>, SolvingSettings),
 }
 
 /// The limit of a goal, as the editor shows it.
@@ -149,6 +153,12 @@ pub(super) fn apply(step: &mut Step, edit: ChallengeEdit) {
         }
         ChallengeEdit::Until(typed) => {
             challenge.goal.until = NumberInput::LESSON_TIME.read(&typed).map(SimTime::from_us).or(challenge.goal.until);
+        }
+        ChallengeEdit::Attach(None, settings) => challenge.solved_by = settings,
+        ChallengeEdit::Attach(Some(number), settings) => {
+            if let Some(variant) = challenge.variants.get_mut(number.wrapping_sub(1)) {
+                variant.solved_by = settings;
+            }
         }
         ChallengeEdit::ToggleSetting(path) => {
             let was_free = challenge.free.contains(&path);

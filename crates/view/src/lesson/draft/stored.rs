@@ -6,7 +6,8 @@ use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
 use serde::{Deserialize, Serialize};
 
-use super::{Draft, texts};
+use super::Draft;
+use super::files::SavedFile;
 use crate::forms::pasted;
 
 /// The stored form of a question, which may be incomplete.
@@ -42,6 +43,8 @@ struct StoredDraft {
     /// Whether the texts use the markup of version 5. The lesson alone doesn't say, because it lacks the questions.
     #[serde(default)]
     has_full_markup: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    file: Option<SavedFile>,
 }
 
 impl Draft {
@@ -76,6 +79,7 @@ impl Draft {
             language,
             is_masked: true,
             has_full_markup: !lesson.has_literal_marks,
+            file: self.file.clone(),
         })
         .expect("texts can be written")
     }
@@ -105,7 +109,7 @@ impl Draft {
             has_secrets |= masked != *text;
             *text = masked;
         };
-        texts(&mut self.lesson).into_iter().for_each(&mut mask);
+        self.lesson.texts_mut().into_iter().for_each(&mut mask);
         for step in &mut self.lesson.steps {
             for scenario in step.beside.as_deref_mut().into_iter().chain([&mut step.snapshot.session.scenario]) {
                 mask(&mut scenario.title);
@@ -116,7 +120,7 @@ impl Draft {
     }
 
     fn from_stored(
-        StoredDraft { lesson, questions, goals, tasks_without_goal, language, has_full_markup, .. }: StoredDraft,
+        StoredDraft { lesson, questions, goals, tasks_without_goal, language, has_full_markup, file, .. }: StoredDraft,
     ) -> Option<Self> {
         let mut lesson = Lesson::parse(&lesson).ok()?;
         for (step, question) in lesson.steps.iter_mut().zip(questions) {
@@ -134,6 +138,6 @@ impl Draft {
         for (challenge, (until_us, facts)) in lesson.steps.iter_mut().flat_map(|step| &mut step.challenge).zip(goals) {
             challenge.goal = Assertion { until: until_us.map(SimTime::from_us), facts };
         }
-        Some(Self { lesson, language: language.as_deref().map(Lang::from_tag), ..Self::default() })
+        Some(Self { lesson, language: language.as_deref().map(Lang::from_tag), file, ..Self::default() })
     }
 }

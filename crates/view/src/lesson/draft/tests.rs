@@ -47,7 +47,7 @@ fn an_incomplete_question_is_stored_but_cannot_be_saved() {
     assert!(!draft.problems().is_empty());
     assert_eq!(
         MissingPart::all(&draft.lesson),
-        [MissingPart::Choice(0, 0), MissingPart::Choice(0, 1), MissingPart::Right(0)],
+        [MissingPart::Choice(0, '1'), MissingPart::Choice(0, '2'), MissingPart::Right(0)],
         "every missing part is listed"
     );
     let stored = Draft::from_text(&draft.to_text()).expect("the stored draft is valid");
@@ -81,7 +81,7 @@ fn a_prediction_question_is_stored_and_saved() {
 #[test]
 fn declarations_are_edited_stored_and_saved() {
     let mut draft = draft();
-    assert!(draft.lesson.to_json().contains(r#""lesson": 1"#), "older releases can open it");
+    assert_eq!(draft.lesson.steps[1].panels(), [], "a new step shows the stage alone");
     let model = r#"{"mttf_hours": 99, "mttr_hours": 1}"#;
     for declaration in [
         Declaration::Toggle(Panel::Timeline),
@@ -94,7 +94,7 @@ fn declarations_are_edited_stored_and_saved() {
     }
     assert_eq!((draft.model().0.as_str(), draft.model().1.len()), ("{", 1));
     let step = &draft.lesson.steps[1];
-    assert_eq!(step.show, Some(vec![Panel::Status, Panel::Outage, Panel::Calculator]));
+    assert_eq!(step.show, Some(vec![Panel::Timeline, Panel::Calculator]));
     assert_eq!(step.calculator, CalculatorModel::parse(model).ok(), "the last valid model is kept");
     assert_eq!(Draft::from_text(&draft.to_text()).expect("the stored draft is valid").lesson, draft.lesson);
 }
@@ -331,4 +331,86 @@ fn a_choice_stops_on_the_event_that_it_marks_and_a_stored_draft_keeps_both() {
     assert_eq!((stored.answered_at, &*stored.marked[0].phrase), (Some(at), "C votes for B"));
     draft.edit(Edit::Declare(0, Declaration::Mark(None)));
     assert_eq!((draft.lesson.steps[0].answered_at, draft.lesson.steps[0].marked.len()), (None, 0));
+}
+
+/// Returns one edit of each kind for a step.
+fn every_edit(index: usize, step: &Step) -> Vec<Edit> {
+    let declarations = [
+        Declaration::Toggle(Panel::Log),
+        Declaration::DefaultPanels,
+        Declaration::Select(None),
+        Declaration::Model(text("{")),
+        Declaration::AddHint,
+        Declaration::ToggleMachines(step.machines().iter().map(|(machine, _)| *machine).take(1).collect()),
+        Declaration::TogglePart(StagePart::ALL[0]),
+        Declaration::Cards(Cards::Minimal),
+    ];
+    let changes = [
+        ChallengeEdit::AddGoal(Metric::StaleReads),
+        ChallengeEdit::DropGoal(0),
+        ChallengeEdit::Limit(0, text("2")),
+        ChallengeEdit::ToggleMachines,
+        ChallengeEdit::Machines(text("9")),
+        ChallengeEdit::Until(text("99s")),
+        ChallengeEdit::ToggleSetting(text("clients")),
+        ChallengeEdit::Attach(None, ha_lab_engine::lesson::SolvingSettings::default()),
+    ];
+    let others = [
+        Edit::Open(index),
+        Edit::MoreChoices(index),
+        Edit::Right(index, 0),
+        Edit::After(index, text("7")),
+        Edit::At(index, text("1s")),
+        Edit::Language(Some(Lang::Zh)),
+        Edit::UseFullMarkup,
+    ];
+    let declarations = declarations.map(|declaration| Edit::Declare(index, declaration));
+    declarations.into_iter().chain(changes.map(|change| Edit::Challenge(index, change))).chain(others).collect()
+}
+
+/// Returns the texts, scenarios, variants and checks that an author has written.
+fn written(draft: &Draft) -> Vec<String> {
+    let mut lesson = draft.lesson.clone();
+    let texts = lesson.texts_mut().into_iter().filter(|text| **text != Text::default());
+    let mut written: Vec<String> = texts.map(|text| format!("{text:?}")).collect();
+    for step in lesson.steps.iter().filter(|step| !step.is_text_only) {
+        let Scenario { title, story, captions, .. } = &step.snapshot.session.scenario;
+        let variants = step.challenge.as_ref().map_or(0, |challenge| challenge.variants.len());
+        written.push(format!("{title:?} {story:?} {captions:?} {variants} {:?}", step.text_checks));
+    }
+    written
+}
+
+#[test]
+#[ignore = "slow; ./dev ci runs it"]
+fn an_edit_of_any_built_in_lesson_keeps_what_it_is_not_about() {
+    let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../assets/course");
+    let file = |name| std::fs::read_to_string(folder.join(name)).unwrap();
+    let course = crate::lesson::chapters().iter().map(|it| Lesson::from_prose(&file(it.en), &file(it.zh)));
+    for lesson in ha_lab_engine::lesson::built_in_lessons().iter().map(|it| Lesson::parse(it.json)).chain(course) {
+        let lesson = lesson.unwrap();
+        assert_eq!(Draft::from_text(&Draft::of(lesson.clone()).to_text()).unwrap().lesson, lesson);
+        for (index, step) in lesson.steps.iter().enumerate() {
+            let before = Draft::of(Lesson { steps: vec![step.clone(), Step::text_only()], ..lesson.clone() });
+            let mut sequences: Vec<Vec<Edit>> = every_edit(0, step).into_iter().map(|edit| vec![edit]).collect();
+            sequences.extend([vec![Edit::Drop(0), Edit::PutBack], vec![Edit::Move(0, true)]]);
+            sequences.push(vec![Edit::Type(Field::Text(0), Lang::En, step.text.en.clone())]);
+            // These remove a part that the step has, and otherwise add it.
+            sequences.extend(
+                step.question.is_none().then(|| vec![Edit::Asks(0), Edit::DropChoice(0, 0), Edit::Foresee(0, None)]),
+            );
+            // Adding a challenge simulates its run.
+            sequences.extend(
+                (step.challenge.is_none() && index == 1).then(|| vec![Edit::Challenge(0, ChallengeEdit::Toggle)]),
+            );
+            sequences.extend(step.forecast().map(|_| vec![Edit::Foresee(0, Some(ForecastKind::Availability))]));
+            for edits in sequences {
+                let mut draft = before.clone();
+                for edit in &edits {
+                    draft.edit(edit.clone());
+                }
+                assert_eq!(written(&draft), written(&before), "{}: {edits:?}", step.text.en);
+            }
+        }
+    }
 }

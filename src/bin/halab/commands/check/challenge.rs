@@ -4,7 +4,7 @@ use ha_lab_engine::lesson::Step;
 use ha_lab_study::Progress;
 use ha_lab_study::judge::{RUNS, Submission};
 
-use super::lint::Finding;
+use super::Finding;
 use crate::language::lang;
 
 /// The kind of these findings. They are notes, and never fail the check.

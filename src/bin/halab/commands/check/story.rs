@@ -12,7 +12,7 @@ use ha_lab_view::stage::View;
 use ha_lab_view::stage::layout::scaling::{Zoom, fit_stage};
 use ha_lab_view::stage::layout::{RouterKind, StageOptions};
 
-use super::lint::Finding;
+use super::Finding;
 use crate::language::{lang, localized, tr};
 
 /// The kind of these findings.

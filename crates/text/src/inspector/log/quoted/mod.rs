@@ -1,6 +1,6 @@
 //! The English log in its released wording, which the `log` blocks of existing lessons quote.
 //!
-//! Only `halab check` uses this module, and the page's build leaves it out. It covers key events, because a `log` block
+//! Only the check of a lesson uses this module. It covers key events, because a `log` block
 //! sees no others. When you reword the English message of a key event, add or update its row in `templates.rs`.
 
 mod templates;

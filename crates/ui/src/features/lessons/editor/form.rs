@@ -8,14 +8,15 @@ use ha_lab_engine::lesson::{ForecastKind, Question, Step, limits};
 use ha_lab_engine::scenario::time_text;
 use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
-use ha_lab_text::lesson::editor as i18n;
+use ha_lab_text::lesson::{editor as i18n, pictures};
 use ha_lab_view::forms::number_input::NumberInput;
 use ha_lab_view::lesson::task_editor::{self, TaskEdit};
-use ha_lab_view::lesson::{ChallengeEdit, Draft, Edit, Field, either, formulas, tex};
+use ha_lab_view::lesson::{ChallengeEdit, ChoiceLabels, Draft, Edit, Field, either};
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlTextAreaElement;
 use yew::{Html, InputEvent, KeyboardEvent, html};
 
+use super::files::{self, FileMsg};
 use super::state::ALERT_ID;
 use super::{DraftMsg, Editor, Msg};
 use crate::browser;
@@ -30,6 +31,8 @@ use crate::widgets::styles::{Styles, class_list};
 use crate::widgets::text::{localized, problem_item};
 
 const EDITOR_STYLE: &str = include_str!("../../../../../../assets/styles/lesson-editor.css");
+
+const PICTURE_TYPES: &str = "image/png,image/jpeg,image/gif,image/webp,image/svg+xml";
 
 /// The indexes in [`Editor::unfolded`].
 const STEP_OPTIONS: usize = 0;
@@ -49,13 +52,14 @@ pub fn view(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
     };
     html! {
         <>
-            <div class="maker" {onkeydown}>
+            <div class="maker" {onkeydown} onpaste={files::on_paste(link)}>
                 <Styles css={STYLE} />
                 <Styles css={EDITOR_STYLE} />
-                { confirmation(editor, lab, link).unwrap_or_else(|| problems(editor, lab)) }
+                { confirmation(editor, lab, link).or_else(|| editor.file_errors.view(lab)).unwrap_or_else(|| problems(editor, lab)) }
                 if editor.stored.is_refused() { <p class="m-check" data-testid="maker-not-stored">{ lang.texts().cannot_store }</p> }
                 <div>{ for draft.warnings(lang, &editor.warnings).into_iter().map(|text| html! { <p class="m-check">{ text }</p> }) }</div>
                 { field(lab, editor, Field::Title, w.title, 1, link) }
+                { editor.checks.in_editor(None, false, draft.is_markdown()) }
                 <ol class="m-steps" data-testid="maker-steps">
                     { for steps.iter().enumerate().map(|(index, step)| step_item(lab, editor, index, step, link)) }
                 </ol>
@@ -68,6 +72,8 @@ pub fn view(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
                 }
                 <p class="m-row m-add">
                     { button("maker-save", w.save, "small-text", is_empty, DraftMsg::Save) }
+                    { button("maker-save-markdown", i18n::save_markdown(lang), "small-text", is_empty, DraftMsg::File(FileMsg::SaveMarkdown)) }
+                    { files::chooser("maker-open".into(), lang.texts().open_file, "", FileMsg::Chosen, link) }
                     { button("maker-fresh", w.fresh, "small-text", is_empty, DraftMsg::Clear) }
                 </p>
             </div>
@@ -263,7 +269,8 @@ fn step_item(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<
             </div>
             if is_open {
                 { field(lab, editor, Field::Text(index), if step.challenge.is_some() { w.task } else { w.text }, 4, link) }
-                { markup_problems(lab, &draft.lesson, step, link) }
+                if draft.lesson.has_literal_marks { { literal_marks(lab.lang(), link) } }
+                { editor.checks.in_editor(Some(index), true, draft.is_markdown()) }
                 if let Some(question) = &step.question { { question_fields(lab, editor, index, question, link) } }
                 { editor.step_run.view(lab, draft, index, link) }
                 { challenge::view(lab, editor, index, step, link) }
@@ -277,13 +284,14 @@ fn step_item(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<
                     if !draft.lesson.has_literal_marks { <p class="fine">{ i18n::markup_help(lab.lang()) }</p> }
                 }
             } else {
-                { editor.solvability.view(Some(index), lab) }
+                { editor.checks.in_editor(Some(index), false, draft.is_markdown()) }
+                { editor.solvability.view(Some(index), lab, link) }
             }
         </li>
     }
 }
 
-/// Renders the buttons that remove a step's question, task and challenge, or add those that it can have.
+/// Renders the buttons that add a picture, and that remove a step's question, task and challenge or add those that it can have.
 fn part_buttons(lab: &Lab, index: usize, step: &Step, link: &Link<Msg>) -> Html {
     let (w, t) = (lab.lang().lesson(), ha_lab_text::lesson::task_editor::texts(lab.lang()));
     let button = |name: &str, has: bool, can_add: bool, [add, remove]: [&'static str; 2], msg| {
@@ -293,6 +301,7 @@ fn part_buttons(lab: &Lab, index: usize, step: &Step, link: &Link<Msg>) -> Html 
     let has_task = step.task.is_some();
     html! { <>
         <p class="m-row m-add">
+            { files::chooser(format!("maker-picture-{index}"), pictures::texts(lab.lang()).add, PICTURE_TYPES, FileMsg::AddPictures, link) }
             { button("asks", step.question.is_some(), !has_task, [w.ask, w.no_question], edit(Edit::Asks(index))) }
             { button("task", has_task, task_editor::has_room(step), [t.add, t.remove],
                 Msg::Draft(DraftMsg::Task(index, TaskEdit::Toggle))) }
@@ -325,7 +334,7 @@ fn question_fields(lab: &Lab, editor: &Editor, index: usize, question: &Question
         html! {
             <li key={choice_index}>
                 <div class="m-row">
-                    { badge(choice_index) }
+                    { badge(choice_index, ChoiceLabels::of(&question.choices)) }
                     <label><input type="checkbox" checked={choice.right} data-testid={format!("maker-right-{index}-{choice_index}")}
                         onchange={move |_| on_toggle.emit(edit(Edit::Right(index, choice_index)))} />{ w.is_right }</label>
                     <span class="grow"></span>
@@ -393,14 +402,8 @@ fn edit(edit: Edit) -> Msg {
     Msg::Draft(DraftMsg::Edit(edit))
 }
 
-/// Renders the formulas in a step's text that can't be typeset, or why it can't have any.
-fn markup_problems(lab: &Lab, lesson: &ha_lab_engine::lesson::Lesson, step: &Step, link: &Link<Msg>) -> Html {
-    let lang = lab.lang();
-    if lesson.has_literal_marks {
-        let button = Button { test_id: "full-markup".into(), text: i18n::use_full_markup(lang), ..Button::default() };
-        return html! { <p class="fine">{ i18n::literal_marks(lang) }{ " " }{ button.html(link, edit(Edit::UseFullMarkup)) }</p> };
-    }
-    let all = formulas(&step.text.en).into_iter().chain(formulas(&step.text.zh));
-    let mistakes = all.filter_map(|formula| Some(i18n::bad_formula(lang, &formula, &tex::parse(&formula).err()?)));
-    mistakes.map(|text| html! { <p class="m-check">{ text }</p> }).collect()
+/// Says why an older lesson has no italics and formulas, and offers them.
+fn literal_marks(lang: Lang, link: &Link<Msg>) -> Html {
+    let button = Button { test_id: "full-markup".into(), text: i18n::use_full_markup(lang), ..Button::default() };
+    html! { <p class="fine">{ i18n::literal_marks(lang) }{ " " }{ button.html(link, edit(Edit::UseFullMarkup)) }</p> }
 }

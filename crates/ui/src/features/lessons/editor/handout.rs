@@ -4,7 +4,7 @@ use ha_lab_engine::lesson::{self, Challenge, ForecastOutcome, Lesson, Question, 
 use ha_lab_text::lesson::claimed;
 use ha_lab_text::{Lang, clock};
 use ha_lab_view::export::figure::{FigureOptions, Palette};
-use ha_lab_view::lesson::{Codes, HandoutLinks, Pictures, Playback, number, outline};
+use ha_lab_view::lesson::{ChoiceLabels, Codes, HandoutLinks, Pictures, Playback, outline};
 use yew::{AttrValue, Html, html};
 
 use super::Msg;
@@ -210,7 +210,7 @@ fn multiple_choice(lab: &Lab, question: &Question, edition: Edition) -> Html {
             { paragraphs(lab, &question.ask) }
             <ul>{ for question.choices.iter().enumerate().map(|(index, choice)| html! {
                 <li class={class_list(&[("yes", with_answers && choice.right)])} key={index}>
-                    <b>{ number(index).to_string() }</b>
+                    <b>{ ChoiceLabels::of(&question.choices).label(index) }</b>
                     <div>
                         <p>{ inline(lab, &choice.text) }</p>
                         if with_answers {
@@ -234,7 +234,7 @@ fn prediction(lab: &Lab, step: &Step, question: &Question, outcome: Option<&Fore
             { drawing::for_print(lab.lang(), step, outcome).unwrap_or_default() }
             <ul>{ for prediction::candidates(lab.lang(), step).into_iter().enumerate().map(|(index, name)| html! {
                 <li class={class_list(&[("yes", right == Some(index))])} key={index}>
-                    <b>{ number(index).to_string() }</b>
+                    <b>{ ChoiceLabels::Numbers.label(index) }</b>
                     <div>
                         <p>{ name }</p>
                         if right == Some(index) { <strong>{ lab.lang().lesson().right }</strong> }

@@ -1,10 +1,12 @@
 //! Writing a lesson, and giving it to students as a link, a file or a printed handout.
 
+mod attached;
+mod checks;
+mod files;
 pub mod form;
 mod handout;
 pub mod picker;
 mod send;
-mod send_check;
 mod solvability;
 mod start_check;
 mod state;
@@ -16,6 +18,11 @@ mod task_check;
 use ha_lab_engine::lesson;
 use yew::Html;
 
+#[cfg(test)]
+pub use self::attached::AttachedMsg;
+pub use self::files::FileMsg;
+#[cfg(test)]
+pub use self::files::PictureFile;
 pub use self::handout::Edition;
 use self::handout::Handout;
 use self::send::Sending;
@@ -36,8 +43,8 @@ pub enum Msg {
 
     /// Opens the dialog with the link to the lesson that is playing.
     Send,
-    /// Checks the next step of the lesson in that dialog.
-    CheckStep,
+    /// Checks the next step of the lesson in that dialog, or else of the draft.
+    Check,
     ChooseEdition(lesson::Edition),
     /// Saves the chosen edition as a file.
     SaveEdition,
@@ -61,11 +68,18 @@ impl Editor {
 
             Msg::Send => {
                 if let Some(playback) = player.playback() {
-                    self.sending = Some(Sending::new(playback.lesson.clone(), playback.name.clone(), false, link));
+                    self.sending = Some(Sending::new(playback.lesson.clone(), playback.name.clone(), false));
                     effects.push(Effect::Open(Dialog::SendLesson));
                 }
             }
-            Msg::CheckStep => self.sending.iter_mut().for_each(|sending| sending.check_step(lab, link)),
+            Msg::Check => {
+                let sent = self
+                    .sending
+                    .as_ref()
+                    .and_then(Sending::unpublished)
+                    .filter(|_| lab.dialog() == Some(Dialog::SendLesson));
+                self.checks.advance(|| sent.map_or_else(|| self.draft.finished(), Clone::clone), lab.lang(), link);
+            }
             Msg::ChooseEdition(edition) => self.sending.iter_mut().for_each(|sending| sending.choose(edition)),
             Msg::SaveEdition => effects.extend(self.sending.as_ref().map(Sending::download)),
         }
@@ -92,6 +106,6 @@ impl Editor {
 
     /// Renders the dialog for sending a lesson.
     pub fn send_dialog(&self, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
-        Some(send::view(self.sending.as_ref()?, &self.solvability, lab, link, slots))
+        Some(send::view(self.sending.as_ref()?, self, lab, link, slots))
     }
 }

@@ -2,15 +2,13 @@
 
 use ha_lab_engine::lesson::{Edition, Lesson};
 use ha_lab_engine::scenario::Text;
-use ha_lab_text::lesson::link;
+use ha_lab_text::lesson::{link, pictures};
 use ha_lab_view::export::file_name;
-use ha_lab_view::lesson::{MAX_CHAT_LINK, lesson_address};
+use ha_lab_view::lesson::{MAX_CHAT_LINK, MAX_LINKED_PICTURE_BYTES, lesson_address};
 use web_sys::HtmlInputElement;
 use yew::{Html, TargetCast as _, html};
 
-use super::Msg;
-use super::send_check::SendCheck;
-use super::solvability::Solvability;
+use super::{Editor, Msg};
 use crate::browser;
 use crate::core::{Effect, Lab, Link, Slots, Tab};
 use crate::features::lessons::player::STYLE;
@@ -27,17 +25,16 @@ pub struct Sending {
     name: Option<String>,
     is_draft: bool,
     edition: Edition,
-    /// The edition's query or fragment, which is too expensive to compute on every render.
-    address: String,
-    check: SendCheck,
+    /// The edition's query or fragment, which is too expensive to compute on every render. The error is the size of pictures that
+    /// no link can hold.
+    address: Result<String, usize>,
 }
 
 impl Sending {
-    pub fn new(lesson: Lesson, name: Option<String>, is_draft: bool, link: &Link<Msg>) -> Self {
+    pub fn new(lesson: Lesson, name: Option<String>, is_draft: bool) -> Self {
         // A lesson that has a name is public anyway, and its link is short.
         let edition = if name.is_some() { Edition::Teacher } else { Edition::Students };
-        let check = if name.is_some() { SendCheck::default() } else { SendCheck::start(link) };
-        Self { check, address: lesson_address(&lesson, name.as_deref(), edition), lesson, name, is_draft, edition }
+        Self { address: address(&lesson, name.as_deref(), edition), lesson, name, is_draft, edition }
     }
 
     /// Returns the lesson, unless it is public already.
@@ -45,16 +42,13 @@ impl Sending {
         self.name.is_none().then_some(&self.lesson)
     }
 
-    pub fn check_step(&mut self, lab: &Lab, link: &Link<Msg>) {
-        self.check.advance(&self.lesson, lab.lang(), link);
-    }
-
     fn has_solutions(&self) -> bool {
-        self.lesson.steps.iter().flat_map(|step| &step.challenge).any(|challenge| challenge.solution != Text::default())
+        let mut challenges = self.lesson.steps.iter().flat_map(|step| &step.challenge);
+        challenges.any(|challenge| challenge.solution != Text::default())
     }
 
     pub fn choose(&mut self, edition: Edition) {
-        (self.edition, self.address) = (edition, lesson_address(&self.lesson, self.name.as_deref(), edition));
+        (self.edition, self.address) = (edition, address(&self.lesson, self.name.as_deref(), edition));
     }
 
     /// Returns the effect that saves the edition as a file.
@@ -64,10 +58,25 @@ impl Sending {
     }
 }
 
-pub fn view(sending: &Sending, solvability: &Solvability, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
-    let w = lab.lang().lesson();
-    let url = format!("{}{}", browser::public_url(), sending.address);
-    let is_long = url.len() > MAX_CHAT_LINK;
+fn address(lesson: &Lesson, name: Option<&str>, edition: Edition) -> Result<String, usize> {
+    let sent = lesson.edition(edition);
+    let is_named = name.is_some() && sent == *lesson;
+    if sent.pictures.bytes() > MAX_LINKED_PICTURE_BYTES && !is_named {
+        return Err(sent.pictures.bytes());
+    }
+    Ok(lesson_address(lesson, name, edition))
+}
+
+pub fn view(sending: &Sending, editor: &Editor, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
+    let (lang, w) = (lab.lang(), lab.lang().lesson());
+    let url = sending.address.as_ref().map(|address| format!("{}{address}", browser::public_url()));
+    let warning = match &url {
+        Ok(url) => (url.len() > MAX_CHAT_LINK).then(|| link::too_long(lang, url.len())),
+        Err(bytes) => {
+            Some(pictures::send_file(lang, &pictures::too_large_for_link(lang, **bytes, MAX_LINKED_PICTURE_BYTES)))
+        }
+    };
+    let is_long = warning.is_some();
     let choice = |test_id: &'static str, edition, name: &'static str, explanation: &'static str| {
         html! {
             <label>
@@ -83,7 +92,7 @@ pub fn view(sending: &Sending, solvability: &Solvability, lab: &Lab, link: &Link
             <Styles css={STYLE} />
             <Styles css={SEND_STYLE} />
             <div>
-                { sending.check.view(lab.lang()) }
+                if sending.unpublished().is_some() { { editor.checks.summary(lang, sending.is_draft && editor.draft.is_markdown()) } }
                 <div class="l-editions" role="radiogroup" aria-label={w.send_title}>
                     { choice("send-students", Edition::Students, w.for_students, w.for_students_explain) }
                     { choice("send-no-answers", Edition::WithoutAnswers, w.without_answers, w.without_answers_explain) }
@@ -93,22 +102,24 @@ pub fn view(sending: &Sending, solvability: &Solvability, lab: &Lab, link: &Link
                     { choice("send-complete", Edition::Teacher, w.complete, w.complete_explain) }
                 </div>
                 <div class="link">
-                    <input type="text" readonly=true value={url.clone()} aria-label={w.lesson_link} data-testid="lesson-link"
-                        onfocus={|event: yew::FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select()} />
-                    { Button { test_id: "lesson-link-copy".into(), class: primary(!is_long), text: lab.lang().texts().link_copy,
-                        ..Button::default() }.html(&link.effects, Effect::CopyLink(url.clone())) }
+                    if let Ok(url) = &url {
+                        <input type="text" readonly=true value={url.clone()} aria-label={w.lesson_link} data-testid="lesson-link"
+                            onfocus={|event: yew::FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select()} />
+                        { Button { test_id: "lesson-link-copy".into(), class: primary(!is_long), text: lang.texts().link_copy,
+                            ..Button::default() }.html(&link.effects, Effect::CopyLink(url.clone())) }
+                    }
                     { Button { test_id: "send-file".into(), class: primary(is_long), text: w.save, ..Button::default() }
                         .html(link, Msg::SaveEdition) }
                 </div>
-                if sending.unpublished().is_some() { { solvability.view(None, lab) } }
+                if sending.unpublished().is_some() { { editor.solvability.view(None, lab, link) } }
                 <div role="status">
-                    if is_long { <p class="l-long" data-testid="lesson-link-long">{ link::too_long(lab.lang(), url.len()) }</p> }
+                    if let Some(warning) = warning { <p class="l-long" data-testid="lesson-link-long">{ warning }</p> }
                     // The page's own notice is behind the dialog.
                     if let Some(notice) = lab.notice() { <p class="fine">{ notice.to_owned() }</p> }
                 </div>
-                { public_address::view(lab, &link.effects) }
+                if url.is_ok() { { public_address::view(lab, &link.effects) } }
             </div>
-            { qr_code::view(&url, lab.lang().share().code)
+            { url.ok().and_then(|url| qr_code::view(&url, lang.share().code))
                 .unwrap_or_else(|| html! { <p class="fine l-no-code" data-testid="no-code">{ link::no_code(lab.lang()) }</p> }) }
         </div>
     };

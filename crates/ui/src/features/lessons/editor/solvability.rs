@@ -2,13 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use ha_lab_engine::lesson::{Lesson, Step};
+use ha_lab_engine::lesson::{Lesson, SolvingSettings, Step};
 use ha_lab_study::judge::RUNS;
 use ha_lab_study::{MergedResults, Task};
 use ha_lab_text::Lang;
 use ha_lab_text::lesson::editor as i18n;
+use ha_lab_view::lesson::check::solution::verdict;
 use ha_lab_view::lesson::setting_names::changes;
 use ha_lab_view::lesson::solution_search::{SolutionSearch, Status};
+use ha_lab_view::lesson::{ChallengeEdit, Edit};
 use yew::{Html, html};
 
 use super::{DraftMsg, Msg};
@@ -16,6 +18,7 @@ use crate::browser::Timeout;
 use crate::browser::pool::{Pool, PoolError, PoolMessage, PoolStatus};
 use crate::core::{Lab, Link};
 use crate::features::lessons::player::solved::task_key;
+use crate::widgets::button::Button;
 use crate::widgets::progress;
 
 /// The pause in editing after which the search starts.
@@ -34,7 +37,7 @@ pub struct Solvability {
 struct Entry {
     step: usize,
     variant: Option<usize>,
-    /// The challenge's [`task_key`].
+    /// The challenge's [`task_key`], with the other things that its search depends on.
     key: String,
     is_solved_by_author: bool,
     search: SolutionSearch,
@@ -48,23 +51,42 @@ impl Entry {
         Some(Task::Judge(candidate.case()))
     }
 
-    fn view(&self, lang: Lang, shows_solution: bool) -> Html {
+    fn view(&self, lang: Lang, shows_solution: bool, link: &Link<Msg>) -> Html {
+        let (step, name) = (self.search.step(), i18n::challenge(lang, self.step + 1, self.variant));
         let (state, text) = match self.search.status() {
             Status::NothingToSolve => ("trivial", lang.lesson().start_solves.to_owned()),
+            Status::Solved(_) if self.search.is_solved_as_attached() => ("solvable", verdict(step, None, lang)),
             Status::Solved(_) => ("solvable", i18n::solvable(lang, RUNS)),
             _ if self.is_solved_by_author => ("solvable", i18n::solved_by_author(lang).to_owned()),
             Status::Testing(_) => ("searching", i18n::searching(lang, self.search.tried())),
             Status::NotFound => ("unsolved", i18n::no_solution(lang, self.search.tried())),
         };
-        html! {
+        let attach = match self.search.status() {
+            Status::Solved(solution) if shows_solution && !self.search.is_solved_as_attached() => {
+                let edit = Edit::Challenge(
+                    self.step,
+                    ChallengeEdit::Attach(self.variant, SolvingSettings::of(step, solution)),
+                );
+                let text = i18n::attached(lang).attach_found;
+                let button =
+                    Button { test_id: "maker-attach-found".into(), class: "small-text", text, ..Button::default() };
+                Some(button.html(link, Msg::Draft(DraftMsg::Edit(edit))))
+            }
+            _ => None,
+        };
+        html! { <>
+            if let Some(run) = self.search.attached_miss() {
+                <p class="error" role="alert" data-testid="attached-misses"><b>{ name.clone() }</b>{ verdict(step, Some(run), lang) }</p>
+            }
             <div class={format!("l-solvability {state}")} data-testid={format!("challenge-{state}")} role="status"
                 aria-busy={(state == "searching").to_string()}>
-                <p><b>{ i18n::challenge(lang, self.step + 1, self.variant) }</b>{ text }</p>
+                <p><b>{ name }</b>{ text }</p>
                 if let Some((_, lines)) = self.changes.iter().find(|(own, _)| shows_solution && *own == lang) {
                     <ul class="l-list">{ for lines.iter().map(|line| html! { <li>{ line.clone() }</li> }) }</ul>
                 }
+                { attach }
             </div>
-        }
+        </> }
     }
 }
 
@@ -81,9 +103,13 @@ impl Solvability {
         let mut known = std::mem::take(self).entries;
         for (index, step) in lesson.steps.iter().enumerate() {
             let Some((count, task)) = variants(step).zip(task_key(step)) else { continue };
-            // A goal without an end is judged at the step's time.
-            let key = format!("{task} {}", step.snapshot.session.now.us());
             for variant in std::iter::once(None).chain((1..=count).map(Some)) {
+                let solved_by = step
+                    .challenge
+                    .as_ref()
+                    .map(|it| variant.map_or(&it.solved_by, |number| &it.variants[number - 1].solved_by));
+                // A goal without an end is judged at the step's time.
+                let key = format!("{task} {} {solved_by:?}", step.snapshot.session.now.us());
                 let at = known.iter().position(|entry| entry.key == key && entry.variant == variant);
                 let (search, changes) = at.map(|at| known.swap_remove(at)).map_or_else(
                     || (SolutionSearch::new(step.in_variant(variant)), Vec::new()),
@@ -91,14 +117,7 @@ impl Solvability {
                 );
                 // The browser doesn't store which variant was solved.
                 let is_solved_by_author = count == 0 && solved.contains(&task);
-                self.entries.push(Entry {
-                    step: index,
-                    variant,
-                    key: key.clone(),
-                    is_solved_by_author,
-                    search,
-                    changes,
-                });
+                self.entries.push(Entry { step: index, variant, key, is_solved_by_author, search, changes });
             }
         }
         let link = link.clone();
@@ -136,11 +155,11 @@ impl Solvability {
 
     /// Renders the results for the step with this index, or for all. The latter leaves out the solutions, because it is
     /// next to a QR code that teachers show to their class.
-    pub fn view(&self, step: Option<usize>, lab: &Lab) -> Html {
+    pub fn view(&self, step: Option<usize>, lab: &Lab, link: &Link<Msg>) -> Html {
         let mut shown = self.entries.iter().filter(|entry| step.is_none_or(|step| step == entry.step));
         match &self.error {
             Some(error) => shown.next().map_or_default(|_| progress::error(lab, error)),
-            None => shown.map(|entry| entry.view(lab.lang(), step.is_some())).collect(),
+            None => shown.map(|entry| entry.view(lab.lang(), step.is_some(), link)).collect(),
         }
     }
 }

@@ -9,6 +9,9 @@ use ha_lab_view::forms::pasted;
 use ha_lab_view::lesson::task_editor::{self, TaskEdit};
 use ha_lab_view::lesson::{Draft, Edit, Field, MissingPart};
 
+use super::attached::{AttachedForm, AttachedMsg};
+use super::checks::LessonChecks;
+use super::files::{FileErrors, FileMsg};
 use super::handout::Handout;
 use super::send::Sending;
 use super::solvability::Solvability;
@@ -34,6 +37,9 @@ pub struct Editor {
     pub missing: Vec<MissingPart>,
     pub problems: Vec<Problem>,
     pub task_gaps: Vec<(usize, Text)>,
+    pub(super) file_errors: FileErrors,
+    pub(super) checks: LessonChecks,
+    pub(super) attached: Option<AttachedForm>,
     pub start_check: StartCheck,
     pub task_checks: TaskChecks,
     pub step_run: StepRun,
@@ -74,6 +80,8 @@ pub enum DraftMsg {
     /// Shows the fields of one language, or of both.
     ShowLanguage(Option<Lang>),
     Edit(Edit),
+    File(FileMsg),
+    Attached(AttachedMsg),
     /// Changes the task of the step with this index.
     Task(usize, TaskEdit),
     /// Opens that task on the stage, to record its solution.
@@ -110,9 +118,10 @@ impl Editor {
     }
 
     /// Whether the lesson is complete. If it isn't, the editor lists what it lacks. Only readers need a task's solution.
-    fn validate(&mut self, has_readers: bool) -> bool {
+    pub(super) fn validate(&mut self, has_readers: bool) -> bool {
         (self.missing, self.problems) = (MissingPart::all(&self.draft.finished()), self.draft.problems());
         self.task_gaps = if has_readers { self.task_checks.gaps(&self.draft.finished()) } else { Vec::new() };
+        self.file_errors = FileErrors::default();
         let is_complete = self.missing.is_empty() && self.problems.is_empty() && self.task_gaps.is_empty();
         self.focus = (!is_complete).then(|| ALERT_ID.to_owned());
         is_complete
@@ -143,7 +152,7 @@ impl Editor {
     /// Notes an edit, which outdates what the editor has reported.
     fn mark_edited(&mut self) {
         (self.missing, self.problems, self.task_gaps) = Default::default();
-        self.task_checks.rejected = None;
+        (self.task_checks.rejected, self.file_errors) = Default::default();
         self.stored.change();
     }
 
@@ -176,10 +185,10 @@ impl Editor {
     }
 
     /// Replaces the draft, or asks first if that would lose something.
-    fn replace(&mut self, draft: Draft) {
-        if self.draft.lesson.steps.is_empty() {
-            self.draft = draft;
-            self.stored.change();
+    pub(super) fn replace(&mut self, draft: Draft) {
+        if !self.draft.has_unsaved_work() || self.draft.lesson == draft.lesson {
+            (self.draft, self.replacement) = (draft, None);
+            self.mark_edited();
         } else if self.draft.finished() == draft.lesson {
             self.draft.open = draft.open;
         } else {
@@ -190,13 +199,40 @@ impl Editor {
     /// Opens the lesson that is playing in the editor, at its current step.
     fn edit_current(&mut self, player: &mut LessonPlayer, lab: &mut Lab, effects: &mut Vec<Effect>) {
         let Some(playback) = player.playback() else { return };
-        let mut draft = Draft::of(playback.lesson.clone());
+        // The draft's own preview must not replace it with a copy that lacks its file and its hidden language.
+        let is_own = self.draft.finished() == playback.lesson;
+        let mut draft = if is_own { self.draft.clone() } else { Draft::of(playback.lesson.clone()) };
         draft.open = Some(playback.progress.step);
         self.open(player, lab, effects);
         self.focus = draft.open.map(form::step_id);
         self.replace(draft);
         if self.replacement.is_none() {
             self.show_step(lab);
+        }
+    }
+
+    fn add_step(&mut self, is_text: bool, player: &mut LessonPlayer, lab: &mut Lab, effects: &mut Vec<Effect>) {
+        lab.pause();
+        let snapshot = Snapshot { session: lab.session(), ..lab.snapshot() };
+        let is_added = if is_text { self.draft.insert(Step::text_only()) } else { self.draft.add(snapshot) };
+        if !is_added {
+            return effects.push(Effect::Notify(lab.lang().lesson().full.into()));
+        }
+        self.mark_edited();
+        if player.playback().is_some() && has_reader(lab) {
+            // The new step's run stays on the stage.
+            player.close(lab);
+        }
+        self.open(player, lab, effects);
+        self.used_languages = self.draft.used_languages();
+        self.focus = self.draft.open.map(|open| form::field_id(Field::Text(open), self.shown_languages(lab)[0]));
+    }
+
+    /// Plays the draft. An unfinished question can be previewed, but a challenge can't be graded without its goals and settings.
+    pub(super) fn preview(&mut self, player: &mut LessonPlayer, lab: &mut Lab) {
+        let has_challenge = self.draft.lesson.steps.iter().any(|step| step.challenge.is_some());
+        if !has_challenge || self.validate(false) {
+            player.preview(lab, self.draft.finished(), self.draft.open.unwrap_or_default());
         }
     }
 
@@ -212,8 +248,12 @@ impl Editor {
         let is_typing = matches!(msg, DraftMsg::Edit(Edit::Type(..)));
         if !is_check && !is_typing && !matches!(msg, DraftMsg::Search | DraftMsg::Worker(_)) {
             self.refresh();
+            // The form's step or its settings may change.
+            self.attached.take_if(|_| !matches!(msg, DraftMsg::Attached(_)));
         }
         match msg {
+            DraftMsg::File(msg) => self.update_files(msg, player, lab, link, effects),
+            DraftMsg::Attached(msg) => self.update_attached(msg).into_iter().for_each(|edit| self.edit(edit, lab)),
             DraftMsg::CheckStart => return self.start_check.run(link),
             DraftMsg::Simulate => return self.step_run.advance(link),
             DraftMsg::Search => return self.solvability.run(link),
@@ -228,22 +268,7 @@ impl Editor {
                 }
             }
             DraftMsg::AddStep | DraftMsg::AddText => {
-                lab.pause();
-                let is_text = matches!(msg, DraftMsg::AddText);
-                let snapshot = Snapshot { session: lab.session(), ..lab.snapshot() };
-                let is_added = if is_text { self.draft.insert(Step::text_only()) } else { self.draft.add(snapshot) };
-                if !is_added {
-                    return effects.push(Effect::Notify(lab.lang().lesson().full.into()));
-                }
-                self.mark_edited();
-                if player.playback().is_some() && has_reader(lab) {
-                    // The new step's run stays on the stage.
-                    player.close(lab);
-                }
-                self.open(player, lab, effects);
-                self.used_languages = self.draft.used_languages();
-                self.focus =
-                    self.draft.open.map(|open| form::field_id(Field::Text(open), self.shown_languages(lab)[0]));
+                self.add_step(matches!(msg, DraftMsg::AddText), player, lab, effects);
             }
             DraftMsg::Select(index) => self.select(index, lab),
             DraftMsg::Pick(index) => {
@@ -272,21 +297,14 @@ impl Editor {
                 }
                 return;
             }
-            DraftMsg::Preview => {
-                // An unfinished question can be previewed, but a challenge can't be graded without its goals and settings.
-                let has_challenge = self.draft.lesson.steps.iter().any(|step| step.challenge.is_some());
-                if !has_challenge || self.validate(false) {
-                    let (lesson, step) = (self.draft.finished(), self.draft.open.unwrap_or_default());
-                    player.preview(lab, lesson, step);
-                }
-            }
+            DraftMsg::Preview => self.preview(player, lab),
             DraftMsg::Save if self.validate(true) => {
                 let url = browser::data_url("application/json", &self.draft.finished().to_json());
                 effects.push(Effect::Download(self.draft.file_name(), url));
             }
             DraftMsg::Send if self.validate(true) => {
                 lab.pause();
-                self.sending = Some(Sending::new(self.draft.finished(), None, true, link));
+                self.sending = Some(Sending::new(self.draft.finished(), None, true));
                 effects.push(Effect::Open(Dialog::SendLesson));
             }
             DraftMsg::Save | DraftMsg::Send => {}
@@ -316,6 +334,7 @@ impl Editor {
         self.start_check.schedule(&self.draft, link);
         self.task_checks.schedule(&self.draft, link);
         self.step_run.schedule(&self.draft, link);
+        self.checks.schedule(false, link);
         self.used_languages = self.draft.used_languages();
     }
 
@@ -326,6 +345,12 @@ impl Editor {
             self.follow_draft(link);
         } else {
             (self.replacement, self.start_check, self.step_run) = Default::default();
+        }
+        let is_sending = lab.dialog() == Some(Dialog::SendLesson);
+        if is_sending && self.sending.as_ref().and_then(Sending::unpublished).is_some() {
+            self.checks.schedule(true, link);
+        } else if is_sending || !lab.has_editor() {
+            self.checks.stop();
         }
         self.search_solutions(player, lab, link);
     }

@@ -18,6 +18,7 @@ pub mod javascript;
 pub mod marked;
 pub mod narration;
 pub mod page;
+mod picture;
 mod playback;
 pub mod prediction;
 pub mod prose;
@@ -33,7 +34,7 @@ use std::collections::BTreeSet;
 
 use ha_lab_sim::SimTime;
 use ha_lab_view::lesson::program::Answer;
-use ha_lab_view::lesson::{Chapter, CourseProgress, PenInput, Playback, either};
+use ha_lab_view::lesson::{Chapter, ChoiceLabels, CourseProgress, PenInput, Playback, either};
 
 pub use self::change::{Change, position, speed};
 pub use self::history::query_after_move;
@@ -251,10 +252,10 @@ impl LessonPlayer {
         }
     }
 
-    /// Returns the choice that a number key picks, while a single reader has a question.
+    /// Returns the choice whose label is this key, while a single reader has a question.
     pub fn choice_for_key(&self, key: &str, lab: &Lab) -> Option<usize> {
         let step = self.playback.as_ref().filter(|_| lab.env().is_lesson && !self.counts_votes())?.step();
-        key.parse::<usize>().ok()?.checked_sub(1).filter(|choice| *choice < step.answers())
+        ChoiceLabels::of(&step.question.as_ref()?.choices).choice_for_key(key, step.answers())
     }
 
     /// See [`Feature::play_limit`](crate::core::Feature::play_limit).

@@ -36,6 +36,9 @@ impl LessonPlayer {
             };
             step_data(&playback.lesson, step, later)
         };
+        if let Some(playback) = &self.playback {
+            lab.set_lesson_pictures(&playback.lesson.pictures);
+        }
         lab.apply_lesson_layout(LessonLayout {
             is_lesson: step.is_some() && has_reader(lab) && lab.page() == Page::Lab,
             has_step: step.is_some(),
@@ -105,6 +108,7 @@ fn step_data(lesson: &Lesson, step: &Step, later: Option<SimTime>) -> StepData {
     StepData {
         markup: Markup::of(lesson),
         shows_logs: panels.contains(&Panel::Writes),
+        has_auto_panels: step.auto_panels,
         can_play: panels.contains(&Panel::Timeline),
         has_task: step.task.is_some(),
         has_choices: step.question.is_some() || step.turn.is_some(),

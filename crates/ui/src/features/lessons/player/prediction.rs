@@ -8,7 +8,7 @@ use ha_lab_engine::scenario::Text;
 use ha_lab_sim::MachineId;
 use ha_lab_text::lesson::forecast as i18n;
 use ha_lab_text::{Lang, Names};
-use ha_lab_view::lesson::{Answers, Drawing, PenInput, Playback, letter};
+use ha_lab_view::lesson::{Answers, ChoiceLabels, Drawing, PenInput, Playback, letter};
 use yew::{Html, KeyboardEvent, html};
 
 use super::prose::paragraphs;
@@ -201,7 +201,7 @@ fn machines(lab: &Lab, step: &Step, answers: &Answers, mode: Mode, link: &Link<M
         let choices = names.into_iter().enumerate().map(|(index, name)| {
             let text = Text { en: name.clone(), zh: name };
             let choice = Choice { text, right: right == Some(index), why: Text::default() };
-            choice_item(lab, (index, &choice), answers, right.is_some(), mode, link)
+            choice_item(lab, (index, &choice), ChoiceLabels::Numbers, answers, right.is_some(), mode, link)
         });
         return html! { <ol>{ for choices }</ol> };
     }
@@ -212,7 +212,7 @@ fn machines(lab: &Lab, step: &Step, answers: &Answers, mode: Mode, link: &Link<M
             <button type="button" key={index} aria-pressed={is_chosen.to_string()}
                 class={class_list(&[("yes", right == Some(index))])} disabled={answers.stands && !is_chosen && right != Some(index)}
                 data-testid={format!("choice-{letter}")} onclick={on(link, Msg::Question(QuestionMsg::Choose(index)))}>
-                { badge(index) }{ name }
+                { badge(index, ChoiceLabels::Numbers) }{ name }
                 if right == Some(index) { { Icon::Check.html() } }
             </button>
         }

@@ -1,11 +1,11 @@
-//! Renders a lesson's text: paragraphs, headings, code, lists, tables and formulas.
+//! Renders a lesson's text: paragraphs, headings, code, lists, tables, formulas and pictures.
 
 use ha_lab_engine::scenario::Text;
 use ha_lab_text::unbroken;
 use ha_lab_view::lesson::{Line, ListItem, Span, blocks, either};
 use yew::{Html, html};
 
-use super::formula;
+use super::{formula, picture};
 use crate::core::Lab;
 use crate::widgets::terms::lesson_terms;
 use crate::widgets::text::localized;
@@ -18,7 +18,8 @@ fn lines<'a>(lab: &Lab, text: &'a Text) -> Vec<Line<'a>> {
 pub fn inline(lab: &Lab, text: &Text) -> Html {
     let render = |span| match span {
         Span::Link(text, _) => html! { { unbroken(text) } },
-        other => render_span(other, &Html::from),
+        Span::Picture(shown) => picture::view(lab, shown, false),
+        other => render_span(lab, other, &Html::from),
     };
     let line = |line| match line {
         Line::Words(spans) => spans.into_iter().map(render).collect(),
@@ -36,7 +37,7 @@ pub fn inline(lab: &Lab, text: &Text) -> Html {
 /// Renders a text as paragraphs.
 pub fn paragraphs(lab: &Lab, text: &Text) -> Html {
     let lang = fallback(lab, text);
-    html! { <>{ for lines(lab, text).into_iter().map(|line| render_line(line, lang, &|text| html! { { text } })) }</> }
+    html! { <>{ for lines(lab, text).into_iter().map(|line| render_line(lab, line, lang, &|text| html! { { text } })) }</> }
 }
 
 /// Renders a text as paragraphs with glossary terms. It omits the code block of `javascript`, which has its own editor.
@@ -45,7 +46,7 @@ pub fn with_terms(lab: &Lab, text: &Text, javascript: Option<&str>) -> Html {
     let lines = lines.filter(
         |line| !matches!(line, Line::Code(code) if javascript.is_some_and(|javascript| code.starts_with(javascript))),
     );
-    html! { <>{ for lines.map(|line| render_line(line, fallback(lab, text), &|text| lesson_terms(lab, &text))) }</> }
+    html! { <>{ for lines.map(|line| render_line(lab, line, fallback(lab, text), &|text| lesson_terms(lab, &text))) }</> }
 }
 
 /// Returns the tag of a text's language if it is not the page's, so that screen readers pronounce it correctly.
@@ -53,8 +54,9 @@ fn fallback(lab: &Lab, text: &Text) -> Option<&'static str> {
     localized(lab.lang(), text).trim().is_empty().then(|| lab.lang().other().tag())
 }
 
-fn render_line(line: Line, lang: Option<&'static str>, render_text: &impl Fn(String) -> Html) -> Html {
-    let render_spans = |spans: &[Span]| -> Html { spans.iter().map(|span| render_span(*span, render_text)).collect() };
+fn render_line(lab: &Lab, line: Line, lang: Option<&'static str>, render_text: &impl Fn(String) -> Html) -> Html {
+    let render_spans =
+        |spans: &[Span]| -> Html { spans.iter().map(|span| render_span(lab, *span, render_text)).collect() };
     match line {
         Line::Heading(title) => html! { <h3 aria-level="2" {lang}>{ title.to_owned() }</h3> },
         Line::Code(code) => html! { <pre tabindex="0"><code>{ code }</code></pre> },
@@ -93,13 +95,14 @@ fn render_list(items: &[ListItem], lang: Option<&'static str>, render_spans: &dy
     entries.chunk_by(|one, next| one[0].number().is_some() == next[0].number().is_some()).map(render).collect()
 }
 
-fn render_span(span: Span, render_text: &impl Fn(String) -> Html) -> Html {
+fn render_span(lab: &Lab, span: Span, render_text: &impl Fn(String) -> Html) -> Html {
     match span {
         Span::Plain(text) => render_text(unbroken(text)),
         Span::Strong(text) => html! { <strong>{ render_text(unbroken(text)) }</strong> },
         Span::Code(text) => html! { <code>{ text.to_owned() }</code> },
         Span::Emphasis(text) => html! { <em class="l-italic">{ render_text(unbroken(text)) }</em> },
         Span::Formula(tex) => formula::view(tex),
+        Span::Picture(shown) => picture::view(lab, shown, true),
         Span::Link(text, url) => {
             html! { <a href={url.to_owned()} target="_blank" rel="noopener">{ text.to_owned() }</a> }
         }

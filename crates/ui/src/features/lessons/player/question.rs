@@ -2,7 +2,7 @@
 
 use ha_lab_engine::lesson::{Choice, Question};
 use ha_lab_view::forms::number_input::NumberInput;
-use ha_lab_view::lesson::{Advice, Answers, Operation, Playback, letter, number};
+use ha_lab_view::lesson::{Advice, Answers, ChoiceLabels, Operation, Playback, letter};
 use yew::{Html, html};
 
 use super::prose::{inline, paragraphs};
@@ -41,7 +41,7 @@ pub fn view(lab: &Lab, playback: &Playback, question: &Question, mode: Mode, lin
         return prediction::view(lab, playback, question, forecast, mode, link);
     }
     let w = lab.lang().lesson();
-    let empty = Answers::new(question.choices.len());
+    let (empty, labels) = (Answers::new(question.choices.len()), ChoiceLabels::of(&question.choices));
     let answers = playback.progress.answers.get(&playback.progress.step).unwrap_or(&empty);
     let (is_open, has_chosen) = (question.is_open(), mode == Mode::Solo && answers.chosen.is_some());
     let (is_watched, is_awaited) = (playback.is_choice_watched(), playback.awaited().is_some());
@@ -65,7 +65,7 @@ pub fn view(lab: &Lab, playback: &Playback, question: &Question, mode: Mode, lin
         <div class={class_list(&[("l-ask", true), ("answered", is_answered)])} role="group" aria-label={w.question} data-testid="question">
             { paragraphs(lab, &question.ask) }
             <ol>{ for question.choices.iter().enumerate().map(|(index, choice)| {
-                choice_item(lab, (index, choice), answers, is_answered, mode, link)
+                choice_item(lab, (index, choice), labels, answers, is_answered, mode, link)
             }) }</ol>
             if is_open && has_chosen { <p class="l-why" role="status" data-testid="answer-withheld">{ w.answer_withheld }</p> }
             if is_awaited { <p class="fine" role="status" data-testid="answer-awaited">{ lab.lang().forecast().wait }</p> }
@@ -87,16 +87,16 @@ pub fn view(lab: &Lab, playback: &Playback, question: &Question, mode: Mode, lin
     }
 }
 
-/// Renders a choice's number, in the colour that it has on the voting page.
-pub fn badge(index: usize) -> Html {
-    let number = number(index).to_string();
-    html! { <b class="l-number" data-number={number.clone()}>{ number }</b> }
+/// Renders a choice's label, in the colour that it has on the voting page.
+pub fn badge(index: usize, labels: ChoiceLabels) -> Html {
+    html! { <b class="l-number" data-number={(index + 1).to_string()}>{ labels.label(index) }</b> }
 }
 
 /// Renders one choice.
 pub fn choice_item(
     lab: &Lab,
     (index, choice): (usize, &Choice),
+    labels: ChoiceLabels,
     answers: &Answers,
     is_answered: bool,
     mode: Mode,
@@ -108,7 +108,7 @@ pub fn choice_item(
 
     let name = letter(index).to_string();
     let text = inline(lab, &choice.text);
-    let label = html! { <>{ badge(index) }<span>{ text }</span></> };
+    let label = html! { <>{ badge(index, labels) }<span>{ text }</span></> };
     let icon = if choice.right { Icon::Check } else { Icon::Cross };
     let class = class_list(&[("yes", is_marked && choice.right), ("no", is_marked && !choice.right)]);
     html! {
@@ -122,7 +122,7 @@ pub fn choice_item(
                 } else {
                     <p>{ label }</p>
                 }
-                if mode == Mode::Polling { { votes_input(lab, index, answers, link) } }
+                if mode == Mode::Polling { { votes_input(lab, index, labels, answers, link) } }
             </div>
             { vote_bars(lab, index, answers) }
             if is_marked {
@@ -136,7 +136,7 @@ pub fn choice_item(
 }
 
 /// Renders the input for a choice's votes. Enter moves the focus to the next choice.
-fn votes_input(lab: &Lab, index: usize, answers: &Answers, link: &Link<Msg>) -> Html {
+fn votes_input(lab: &Lab, index: usize, labels: ChoiceLabels, answers: &Answers, link: &Link<Msg>) -> Html {
     let value = answers.votes.last().and_then(|round| round.get(index)).copied().unwrap_or_default();
     let on_input = link.reform(move |text| Msg::Question(QuestionMsg::Votes(index, text)));
     let link = link.clone();
@@ -156,7 +156,7 @@ fn votes_input(lab: &Lab, index: usize, answers: &Answers, link: &Link<Msg>) -> 
     html! {
         <span class="l-count" {onkeydown}>
             <NumberField id={format!("hands-{index}")} test_id={format!("hands-{}", letter(index))}
-                label={format!("{} {}", lab.lang().lesson().hands, number(index))} lang={lab.lang()} input={NumberInput::HANDS} {on_input}
+                label={format!("{} {}", lab.lang().lesson().hands, labels.label(index))} lang={lab.lang()} input={NumberInput::HANDS} {on_input}
                 value={if value == 0 { String::new() } else { value.to_string() }} />
         </span>
     }

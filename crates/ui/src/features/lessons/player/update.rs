@@ -79,7 +79,10 @@ impl LessonPlayer {
             {
                 self.leave(lab);
             }
-            Event::LessonOpened(lesson) => self.open(lab, Lesson::clone(lesson), None, 0),
+            Event::LessonOpened(lesson) => {
+                let step = self.course.last(&Playback::key_of(lesson));
+                self.open(lab, Lesson::clone(lesson), None, step);
+            }
             // The user's own system needs the lab's page, and the lesson's text doesn't describe it.
             Event::Applying(effect) if matches!(**effect, Effect::LoadUndoably(..)) && lab.env().is_lesson => {
                 self.leave(lab);

@@ -8,6 +8,7 @@ use yew::{Callback, Html, html};
 
 use super::{Editor, Msg, edit, field, rounded};
 use crate::core::{Lab, Link};
+use crate::features::lessons::editor::attached;
 use crate::widgets::button::Button;
 use crate::widgets::form::selected_index;
 use crate::widgets::icons::Icon;
@@ -42,7 +43,8 @@ pub fn view(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<M
             </fieldset>
             { editor.start_check.view(lab) }
             { free_settings(lab, step, challenge, &change) }
-            if !editor.start_check.meets_goal() { { editor.solvability.view(Some(index), lab) } }
+            { attached::view(editor, lab, index, step, link) }
+            if !editor.start_check.meets_goal() { { editor.solvability.view(Some(index), lab, link) } }
             { help_fields(lab, editor, index, challenge, link) }
         </div>
     }
