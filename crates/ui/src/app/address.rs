@@ -30,6 +30,8 @@ pub struct AddressBar {
     /// How links refer to the current scenario. Finding out is slow, so it is cached.
     origin: Option<PresetDiff>,
     restored: Option<Restored>,
+    /// The side panel's tab in the snapshot that is being opened.
+    opened_tab: Option<String>,
     /// The state of the history's entry when it was last read or written.
     seen_state: Option<String>,
     /// The entry for what the page showed then.
@@ -154,6 +156,13 @@ impl AddressBar {
         }
     }
 
+    /// Returns to the tab of the snapshot that was just opened. A comparison and the lesson editor have gone to their own.
+    pub fn restore_tab(&mut self, lab: &mut Lab) {
+        if let Some(name) = self.opened_tab.take().filter(|_| !lab.env().has_step) {
+            lab.show_named_tab(&name);
+        }
+    }
+
     /// Completes the browser's current entry, after the features have opened what it leads to.
     pub fn arrive(&mut self, lab: &Lab) {
         // A feature may have completed the address.
@@ -211,8 +220,12 @@ impl AddressBar {
 
     fn open_snapshot(&mut self, lab: &mut Lab, encoded: Option<&str>) -> bool {
         // At startup the run has been restored already, but not the view state.
-        if let Some(Restored { shown, is_link }) = self.restored.take() {
+        if let Some(Restored { shown, twin, is_link }) = self.restored.take() {
             lab.restore_view_state(&shown);
+            self.opened_tab = shown.tab;
+            if twin.is_some() {
+                lab.set_twin(twin);
+            }
             if is_link {
                 self.mark_opened(encoded);
                 if let Some(notice) = request::query_notice(lab.lang()).filter(|_| encoded.is_none()) {
@@ -224,7 +237,10 @@ impl AddressBar {
         if let Some(requested) = requested() {
             self.mark_opened(encoded);
             match requested {
-                Ok(snapshot) => lab.open_shared(snapshot),
+                Ok(snapshot) => {
+                    self.opened_tab.clone_from(&snapshot.shown.tab);
+                    lab.open_shared(snapshot);
+                }
                 Err(why) => lab.notify(ha_lab_text::no_snapshot(lab.lang(), &why)),
             }
         }

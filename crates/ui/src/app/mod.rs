@@ -214,6 +214,7 @@ impl App {
         }
         self.publish_pending();
         self.publish(&Event::AddressRead);
+        self.address.restore_tab(&mut self.lab);
         let page = Page::from_hash(&browser::hash());
         if page != self.lab.page() && !self.lab.is_small_frame() {
             self.lab.show_page(page);

@@ -4,6 +4,7 @@ use ha_lab_engine::lesson::LINK_PREFIX;
 use ha_lab_engine::snapshot::{ComparedRun, unpack};
 use serde_json::Value;
 
+use super::session;
 use crate::browser::{self, Store};
 use crate::core::{Dialog, Effect, Event, HistoryEntry, Lab, MainView, Menu, Page, request};
 use crate::features::{Group, LESSON_FIELDS, LESSON_KEYS, LEVEL_FIELD};
@@ -52,9 +53,10 @@ pub fn of_address(lab: &Lab) -> Vec<Group> {
         || HistoryEntry::current().is_some_and(|entry| entry.has_course_map || !entry.lesson.is_empty())
         || LESSON_FIELDS.into_iter().any(has_field)
         || is_startup && LESSON_KEYS.iter().any(|key| Store::Tab.get(key).is_some());
+    let has_saved_twin = is_startup && session::twin().is_some();
     let needs = [
         (Group::Embed, lab.is_embedded()),
-        (Group::Tools, lab.is_embedded() || has_lesson || is_comparison_or_hand_in()),
+        (Group::Tools, lab.is_embedded() || has_lesson || is_comparison_or_hand_in() || has_saved_twin),
         (Group::Pages, Page::from_hash(&hash) != Page::Lab || hash.is_empty() && has_field("drill")),
         (Group::Code, is_startup && of_run(lab).is_some() || hash.is_empty() && has_field(LEVEL_FIELD)),
     ];

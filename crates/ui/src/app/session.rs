@@ -4,7 +4,7 @@
 
 use ha_lab_engine::player::{Pace, Session};
 use ha_lab_engine::scenario::{read_back, to_value};
-use ha_lab_engine::snapshot::{Snapshot, ViewState};
+use ha_lab_engine::snapshot::{ComparedRun, Snapshot, ViewState};
 use ha_lab_sim::{Micros, SimTime};
 use serde_json::Value;
 
@@ -18,6 +18,8 @@ use crate::features::LESSON_KEYS;
 const SESSION: &str = "session";
 const SUSPENDED: &str = "left";
 const BEFORE_LESSON: &str = "before-lesson";
+/// The second run of a comparison. The address has it too, but not on the other pages, nor if it is too long.
+const TWIN: &str = "second-run";
 /// The undo history. It is written only when the tab is hidden, and any later save outdates it.
 const EDITS: &str = "edits";
 /// The last run of the user's own, in the storage that outlasts the tab.
@@ -99,6 +101,13 @@ impl SavedSession {
             (PACE, format!("{} {speed_permille} {}", u8::from(playing), u8::from(slow_at_faults))),
             (SUSPENDED, lab.suspended().map_or_else(String::new, Session::to_json)),
             (BEFORE_LESSON, lab.before_lesson().map_or_else(String::new, Session::to_json)),
+            (
+                TWIN,
+                lab.twin().map_or_default(|twin| {
+                    let ComparedRun { scenario, only } = twin.snapshot();
+                    Session { actions: only, ..Session::of(scenario) }.to_json()
+                }),
+            ),
             (VIEW_STATE, to_value(&lab.view_state()).to_string()),
         ];
         Store::Tab.remove(EDITS);
@@ -182,7 +191,8 @@ fn parse(text: &str) -> Option<Start> {
     }
     let suspended = stored(SUSPENDED).map(Box::new);
     // The view may be what caused the panic.
-    let restored = view_state().filter(|_| after_panic.is_none()).map(|shown| Restored { shown, is_link: false });
+    let restored =
+        view_state().filter(|_| after_panic.is_none()).map(|shown| Restored { shown, twin: twin(), is_link: false });
     Some(Start { player, to, hash, pace, suspended, restored })
 }
 
@@ -247,13 +257,19 @@ fn view_state() -> Option<ViewState> {
     Some(ViewState { lang: shown.lang.filter(|_| browser::query("lang").is_none()), ..shown })
 }
 
+/// Returns the saved comparison, unless the address has no fragment.
+pub fn twin() -> Option<ComparedRun> {
+    let Session { scenario, actions, .. } = stored(TWIN).filter(|_| !browser::hash().is_empty())?;
+    Some(ComparedRun { scenario, only: actions })
+}
+
 /// Returns a view state that has only the end of the timeline.
 fn timeline(explored_us: u64) -> ViewState {
     ViewState { explored_us: Some(explored_us), ..ViewState::default() }
 }
 
 fn clear() {
-    for key in [SESSION, TRACE, EDITS, PACE, SUSPENDED, BEFORE_LESSON, VIEW_STATE] {
+    for key in [SESSION, TRACE, EDITS, PACE, SUSPENDED, BEFORE_LESSON, TWIN, VIEW_STATE] {
         Store::Tab.remove(key);
     }
 }

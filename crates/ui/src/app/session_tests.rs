@@ -8,7 +8,7 @@ use serde_json::json;
 
 use super::headless::Headless;
 use crate::browser::{Store, fake, store};
-use crate::core::{Effect, Event};
+use crate::core::{Effect, Event, Lab, Page, Tab};
 
 #[test]
 fn undo_and_redo_take_the_same_steps_after_a_reload() {
@@ -104,4 +104,19 @@ fn a_paused_lab_has_no_timers_once_it_has_saved() {
     page.press("a");
     page.wait_ms(20_000);
     assert!(Store::Local.get("lesson-draft").is_some() && !fake::run_next_timer(u32::MAX));
+}
+
+#[test]
+fn a_comparison_and_the_chosen_tab_come_back_after_a_reload_on_another_page() {
+    let mut page = Headless::open_simple("?lang=en&scenario=crash");
+    let other = Lab::with_builtin("failsafe").player().scenario().clone();
+    page.apply(Effect::Compare(Box::new(other)));
+    page.press("a");
+    page.apply(Effect::ShowTab(Tab::Log));
+    let second_run = |page: &Headless| page.lab().twin().unwrap().snapshot();
+    let before = second_run(&page);
+    page.apply(Effect::Navigate(Page::CALCULATOR));
+    page.reload();
+    page.apply(Effect::Navigate(Page::Lab));
+    assert!(second_run(&page) == before && page.lab().has_editor() && page.lab().shows(Tab::Log));
 }

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::player::{Pace, Player, Session};
 use ha_lab_engine::scenario::Scenario;
-use ha_lab_engine::snapshot::{Snapshot, ViewState};
+use ha_lab_engine::snapshot::{ComparedRun, Snapshot, ViewState};
 use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
 
@@ -29,6 +29,8 @@ pub struct Start {
 /// The view state to restore when the address is read.
 pub struct Restored {
     pub shown: ViewState,
+    /// The second run of a comparison, from the saved session.
+    pub twin: Option<ComparedRun>,
     /// Whether it comes from the address, rather than from the saved session.
     pub is_link: bool,
 }
@@ -40,7 +42,7 @@ impl Start {
         let mut pace = Pace::new(player.scenario().view.speed_permille).or_auto();
         pace.playing = false;
         let hash = hash.filter(|_| to > SimTime::ZERO);
-        Self { player, to, hash, pace, suspended: None, restored: Some(Restored { shown, is_link: true }) }
+        Self { player, to, hash, pace, suspended: None, restored: Some(Restored { shown, twin: None, is_link: true }) }
     }
 }
 

@@ -57,13 +57,14 @@ pub enum Fold {
 }
 
 /// The names of tabs in links. Earlier releases wrote `log` while the panel was closed, so that name doesn't open it.
-const NAMES: [(&str, Tab, Option<Fold>); 7] = [
+const NAMES: [(&str, Tab, Option<Fold>); 8] = [
     ("theory", Tab::Metrics, Some(Fold::Theory)),
     ("messages", Tab::Log, Some(Fold::Messages)),
     ("why", Tab::Why, None),
     ("metrics", Tab::Metrics, None),
     ("events", Tab::Log, None),
     ("node", Tab::Machine, None),
+    ("program", Tab::Program, None),
     ("settings", Tab::Settings, None),
 ];
 
@@ -201,7 +202,7 @@ impl Lab {
     }
 
     /// Goes to the tab that a link names.
-    pub(super) fn show_named_tab(&mut self, name: &str) {
+    pub fn show_named_tab(&mut self, name: &str) {
         let Some(&(_, tab, wanted)) = NAMES.iter().find(|(other, ..)| *other == name) else { return };
         self.show_tab(tab);
         for fold in NAMES.iter().filter(|(_, other, _)| *other == tab).filter_map(|(.., fold)| *fold) {
