@@ -163,6 +163,7 @@ impl App {
                 self.publish(&Event::StoredElsewhere);
             }
             Msg::SaveDue => self.save_work(),
+            Msg::StoredElsewhere if self.lab.is_small_frame() => return false,
             Msg::StoredElsewhere => self.publish(&Event::StoredElsewhere),
             Msg::Leaving => {
                 self.save_all();
