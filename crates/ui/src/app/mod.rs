@@ -19,6 +19,8 @@ mod page;
 mod page_tests;
 #[cfg(test)]
 mod prerender;
+#[cfg(test)]
+mod reload_tests;
 mod session;
 #[cfg(test)]
 mod session_tests;

@@ -46,6 +46,7 @@ mod pool;
 mod prediction_questions;
 mod projector;
 mod public_address;
+mod reload_at_random;
 mod security;
 mod sequence;
 mod service_stage;

@@ -182,9 +182,13 @@ impl Headless {
     /// Presses a key while the stage has the focus.
     #[track_caller]
     pub fn press(&mut self, name: &str) {
+        assert!(self.try_press(name), "'{name}' is no shortcut");
+    }
+
+    /// Like [`Self::press`], and returns whether the key is a shortcut here.
+    pub fn try_press(&mut self, name: &str) -> bool {
         let key = Key { name: name.into(), shift: false, on_control: false };
-        let msg = self.app.key_message(&key, "MAIN").expect("the key is a shortcut");
-        self.act(msg);
+        self.app.key_message(&key, "MAIN").map(|msg| self.act(msg)).is_some()
     }
 
     /// Sends a message to the feature that takes its type.
