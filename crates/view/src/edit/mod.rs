@@ -81,8 +81,7 @@ impl Edit {
         title: String,
         done: &str,
     ) -> Self {
-        scenario.forget_story_of(player.scenario());
-        build::forget_template_of(&mut scenario, player.scenario());
+        forget_outdated_texts(&mut scenario, player.scenario());
         let carried = actions.carry_over(scenario);
         let fault_at = last_fault(player);
         let now = fault_at.map_or(player.now(), |at| SimTime::from_us(at.us().saturating_sub(LEAD_US)));
@@ -96,6 +95,12 @@ impl Edit {
             starts_over: false,
         }
     }
+}
+
+/// Clears a built-in scenario's or a template's title and description, if an edit has made them untrue.
+pub fn forget_outdated_texts(scenario: &mut Scenario, before: &Scenario) {
+    scenario.forget_story_of(before);
+    build::forget_template_of(scenario, before);
 }
 
 /// Returns a single machine without faults, to build a system from.

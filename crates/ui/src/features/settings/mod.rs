@@ -11,7 +11,7 @@ mod timings;
 mod what_if;
 
 use ha_lab_engine::scenario::{self, Scenario};
-use ha_lab_view::edit::Edit;
+use ha_lab_view::edit::{Edit, forget_outdated_texts};
 use ha_lab_view::forms::settings::{Draft, Page};
 use yew::Html;
 
@@ -78,7 +78,7 @@ impl Feature for Settings {
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match event {
             Event::RunReplaced | Event::TwinChanged | Event::Renamed => {
-                self.editing.take_if(|editing| !editing.describes(edited(lab)));
+                self.editing.take_if(|editing| editing.scenario().as_ref() != Some(edited(lab)));
             }
             Event::PanelChanged => self.editing.iter_mut().for_each(|editing| editing.trial = None),
             _ => return Vec::new(),
@@ -119,13 +119,11 @@ impl Editing {
         Self { draft, original: scenario.clone(), pages, pending: None, trial: None, previous: None, open_item: None }
     }
 
-    /// Whether the draft has this scenario's settings. The scenario may have lost a description that no longer applies.
-    fn describes(&self, scenario: &Scenario) -> bool {
-        let Scenario { title, story, captions, .. } = scenario.clone();
-        self.draft.scenario().is_some_and(|mut own| {
-            (own.title, own.story, own.captions) = (title, story, captions);
-            own == *scenario
-        })
+    /// Returns the draft's scenario, if it is valid, without a built-in description that no longer applies.
+    fn scenario(&self) -> Option<Scenario> {
+        let mut scenario = self.draft.scenario()?;
+        forget_outdated_texts(&mut scenario, &self.original);
+        Some(scenario)
     }
 
     fn update(&mut self, msg: Msg, lab: &Lab) -> Option<Effect> {
@@ -163,9 +161,8 @@ impl Editing {
     fn apply(&mut self, lab: &Lab) -> Option<Effect> {
         self.pending.as_ref()?;
         self.pages = sections::pages_of(&self.draft, lab.lang());
-        let mut scenario = self.draft.scenario()?;
+        let scenario = self.scenario()?;
         let key = self.pending.take()?;
-        scenario.forget_story_of(&self.original);
         if scenario == *edited(lab) {
             return None;
         }

@@ -73,6 +73,22 @@ fn a_built_in_description_stays_away_while_the_settings_differ() {
 }
 
 #[test]
+fn a_setting_keeps_the_texts_that_were_changed_elsewhere() {
+    let mut page = open();
+    for (heartbeats, title) in [(4, "First"), (5, "Second")] {
+        page.paste(&format!("title: {title}\nevents:\n  - 1s: say \"{title}\""));
+        page.click("tab-settings");
+        set(&mut page, "/title/zh", json!("Undone"));
+        page.click("undo");
+        let before = page.lab().player().scenario().clone();
+        set(&mut page, HEARTBEATS, json!(heartbeats));
+        let after = page.lab().player().scenario();
+        assert_eq!((&after.title, &after.captions), (&before.title, &before.captions));
+        assert_eq!((&*after.title.zh, values(&page, HEARTBEATS)), (title, vec![json!(heartbeats)]));
+    }
+}
+
+#[test]
 fn what_if_leaves_the_run_alone_and_further_changes_go_to_the_second_run() {
     let mut page = open();
     let before = page.lab().player().scenario().clone();
