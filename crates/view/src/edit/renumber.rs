@@ -59,13 +59,11 @@ pub(super) fn renumber(session: &mut Session, new: Renumbering) {
         };
         rules.retain_mut(|rule| has_any(&mut rule.from) && has_any(&mut rule.to));
     }
-    // Their labels may name a machine that is gone.
-    session.scenario.view.buttons.clear();
     for cue in &mut session.scenario.captions {
         cue.highlight.retain_mut(keep);
     }
     session.scenario.machines.names.retain_mut(|entry| keep(&mut entry.on));
-    retain_actions(session, &|action| {
+    let keep_action = |action: &mut Action| {
         if let Action::Partition { groups } = action {
             for group in &mut *groups {
                 group.retain_mut(keep);
@@ -80,6 +78,11 @@ pub(super) fn renumber(session: &mut Session, new: Renumbering) {
             return true;
         }
         is_kept
+    };
+    retain_actions(session, &keep_action);
+    session.scenario.view.buttons.retain_mut(|button| {
+        button.actions.retain_mut(keep_action);
+        !button.actions.is_empty()
     });
 }
 

@@ -206,34 +206,3 @@ fn members_and_workers_leave_and_return_while_the_system_runs() {
     }
     assert_eq!(membership_change(&Player::new(Scenario::default()), MachineId::from_index(1)), None);
 }
-
-#[test]
-fn an_edit_keeps_the_authors_title_description_and_captions() {
-    use ha_lab_engine::scenario::{Cue, Target, Text, parse, presets};
-
-    let own = |text: &str| Text { en: text.into(), zh: String::new() };
-    let mut edits = 0;
-    for preset in presets() {
-        let cue = Cue { say: Some(own("Caption")), ..Cue::default() };
-        let scenario =
-            Scenario { title: own("Title"), story: own("Story"), captions: vec![cue], ..parse(preset.json).unwrap() };
-        let player = Player::new(scenario.clone());
-        let mut other = scenario.clone();
-        other.clients.client_groups += 1;
-        let steps = [build::Step::AddMachine(Target::App(0), None), build::Step::AddZone, build::Step::SpreadOverZones];
-        let built = steps.iter().filter_map(|step| step.edit(&player, Lang::En).ok());
-        let set = other.validate().is_ok().then(|| Edit::of_settings(&player, other, Lang::En));
-        for edit in built.chain(set).chain(remove_node(&player, 1, &Names::of_player(&player), Lang::En).ok()) {
-            let Change::Run(session) = edit.change else { continue };
-            let kept = session.scenario;
-            assert_eq!(
-                (&kept.title, &kept.story, &kept.captions),
-                (&scenario.title, &scenario.story, &scenario.captions),
-                "{}",
-                preset.name
-            );
-            edits += 1;
-        }
-    }
-    assert!(edits > 2 * presets().len(), "{edits}");
-}

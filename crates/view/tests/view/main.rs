@@ -2,6 +2,7 @@
 #![cfg(not(target_arch = "wasm32"))]
 
 mod advice;
+mod authors_texts;
 mod blockers;
 mod captions;
 mod changes;

@@ -7,11 +7,11 @@ mod sequence;
 mod servers;
 mod tools;
 
-use ha_lab_engine::scenario::{PaperRaft, STEP_US, SafetyRule, Setup};
+use ha_lab_engine::scenario::{PaperRaft, STEP_US, SafetyRule};
 use ha_lab_sim::SimTime;
 use ha_lab_text::stage::paper_raft::board::texts;
 use ha_lab_text::text;
-use ha_lab_view::stage::paper_raft::{Board, LogsForm, Narration};
+use ha_lab_view::stage::paper_raft::{Board, LogsForm, Narration, toggle_by_hand, toggle_rule};
 use yew::{Html, html};
 
 use crate::browser;
@@ -64,13 +64,6 @@ impl Feature for RaftStage {
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         let (scenario, now) = (lab.player().scenario(), lab.player().now());
-        let changed = |change: &dyn Fn(&mut PaperRaft)| {
-            let mut changed = Box::new(scenario.clone());
-            if let Setup::PaperRaft(raft) = &mut changed.system {
-                change(raft);
-            }
-            changed
-        };
         match (msg, &mut self.form) {
             (Msg::Select(id), _) => self.selected = Some(id).filter(|id| self.selected != Some(*id)),
             (Msg::Back, _) if lab.player().actions_done() > 0 || now == SimTime::ZERO => return vec![Effect::Undo],
@@ -85,21 +78,10 @@ impl Feature for RaftStage {
             }
             (Msg::ShowRules, _) => (self.shows_rules, self.form) = (!self.shows_rules, None),
             (Msg::ToggleRule(rule), _) => {
-                let is_left_out =
-                    |raft: &PaperRaft, other: &SafetyRule| raft.without.contains(other) != (*other == rule);
-                let mut changed = changed(&|raft| {
-                    raft.without = SafetyRule::ALL.into_iter().filter(|it| is_left_out(raft, it)).collect();
-                });
-                changed.forget_story_of(scenario);
-                return vec![Effect::Reconfigure(changed), Effect::Seek(now)];
+                return vec![Effect::Reconfigure(Box::new(toggle_rule(scenario, rule))), Effect::Seek(now)];
             }
             (Msg::ToggleByHand, _) => {
-                // The steps of one way to run it make no sense in the other.
-                let mut changed = changed(&|raft| raft.by_hand ^= true);
-                (changed.faults.scheduled, changed.captions) = (Vec::new(), Vec::new());
-                (changed.network, changed.view.buttons) = (ha_lab_engine::scenario::Network::default(), Vec::new());
-                changed.forget_story_of(scenario);
-                return vec![Effect::LoadUndoably(changed, texts(lab.lang()).by_hand)];
+                return vec![Effect::LoadUndoably(Box::new(toggle_by_hand(scenario)), texts(lab.lang()).by_hand)];
             }
             (Msg::ToggleForm, Some(_)) => self.form = None,
             (Msg::ToggleForm, None) => {

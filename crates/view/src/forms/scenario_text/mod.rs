@@ -60,6 +60,16 @@ fn described(scenario: &Scenario) -> Scenario {
     Scenario { story: if is_built_in { Text::default() } else { scenario.story.clone() }, ..scenario.clone() }
 }
 
+/// Gives a typed scenario the built-in story that its text leaves out, unless the edit has made that untrue.
+fn with_hidden_story(mut typed: Scenario, running: &Scenario) -> Scenario {
+    if typed.story == Text::default() && described(running).story == Text::default() {
+        let mut described = Scenario { story: running.story.clone(), ..typed.clone() };
+        described.forget_story_of(running);
+        typed.story = described.story;
+    }
+    typed
+}
+
 fn describes(text: &str, scenario: &Scenario) -> bool {
     read(text).is_ok_and(|read| described(&read) == *scenario)
 }
@@ -129,7 +139,7 @@ impl ScenarioText {
             read_with_warnings(&self.text).map_err(|error| self.state = State::Invalid(error)).ok()?;
         self.warnings = warnings;
         (self.state, self.is_outdated, self.scenario) = (State::Applied, false, Some(described(&scenario)));
-        (self.scenario != Some(described(running))).then_some(scenario)
+        (self.scenario != Some(described(running))).then(|| with_hidden_story(scenario, running))
     }
 
     /// Updates the text after the lab's scenario may have changed, unless the text hasn't been applied.

@@ -82,12 +82,15 @@ pub(super) fn product_of(document: &Value) -> Option<&'static Product> {
     products::product(document["product"].as_str()?)
 }
 
-/// Returns the document with the system of a typical deployment. The clients, faults and texts stay.
+/// Returns the document with the system of a typical deployment. The clients, faults, texts and what is drawn stay.
 pub(super) fn with_deployment(document: &Value, product: &Product) -> Value {
     let mut changed = product.preset().over(document);
     let typical = product.deployment(product.typical_nodes()).unwrap_or_default();
-    for part in ["product", "system", "router", "view"] {
+    for part in ["product", "system", "router"] {
         changed[part] = typical[part].clone();
+    }
+    for option in ["speed_permille", "eye_times"] {
+        changed["view"][option] = typical["view"][option].clone();
     }
     changed["until_us"] = typical["until_us"].as_u64().max(document["until_us"].as_u64()).into();
     changed

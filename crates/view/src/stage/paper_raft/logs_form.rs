@@ -75,7 +75,6 @@ impl LogsForm {
             cue.highlight
                 .retain(|target| !matches!(target, Target::Node(index) if usize::from(*index) >= self.logs.len()));
         }
-        scenario.view.buttons.clear();
         let Some(problem) = scenario.validate().err().and_then(|problems| problems.0.into_iter().next()) else {
             scenario.forget_story_of(old);
             return Ok(scenario);

@@ -3,6 +3,7 @@
 mod bodies;
 mod logs_form;
 mod narration;
+mod switches;
 
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, Target};
@@ -16,6 +17,7 @@ use ha_lab_text::{Lang, Names};
 pub use self::bodies::Bodies;
 pub use self::logs_form::LogsForm;
 pub use self::narration::{Narration, sentence, step_name};
+pub use self::switches::{toggle_by_hand, toggle_rule};
 
 /// The fewest columns of the logs.
 const MIN_COLUMNS: u32 = 6;
