@@ -22,6 +22,7 @@ use ha_lab_systems::ha::message::Kind;
 use ha_lab_text::sequence::{self as say, Wording};
 use ha_lab_text::{Lang, Names};
 pub use layout::{Drawing, Shape};
+pub(crate) use subject::has_subject;
 pub use subject::{automatic, causes_of, of_harm, with_causes};
 
 use crate::playback::captions;

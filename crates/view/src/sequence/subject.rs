@@ -101,6 +101,14 @@ pub fn automatic(player: &Player, options: &Options, causes: fn(&Player, &Harm) 
     of_harm.or_else(|| Sequence::of(player, options)).or_else(of_faults)
 }
 
+/// Whether [`automatic`] has something to draw. Unlike that, it doesn't replay the run.
+pub(crate) fn has_subject(player: &Player) -> bool {
+    let is_drawn = |harm: &Harm| !matches!(harm, Harm::StaleReads(..)) && of_harm(player, harm, None).is_some();
+    Subject::last(player, None, SimTime::ZERO).is_some()
+        || of_harmless_faults(player).is_some()
+        || Harm::recent(player).iter().any(is_drawn)
+}
+
 /// Returns the time since the first fault of a replicated database, if that has caused no incident.
 fn of_harmless_faults(player: &Player) -> Option<Subject> {
     let (layout, until) = (player.run().layout(), player.now());

@@ -1,6 +1,8 @@
 //! Sharing the current state: as a link, a QR code, embed code, a file, a figure, an animated GIF or a printed sheet.
 
 mod clip;
+#[cfg(test)]
+mod page_tests;
 mod sequence;
 mod sheet;
 
@@ -29,6 +31,8 @@ use crate::widgets::{dialog, public_address, qr_code};
 #[derive(Default)]
 pub struct Share {
     figure: FigureKind,
+    /// The figures that have something to show, while the dialog is open.
+    offered: Vec<FigureKind>,
     /// The part of the space-time diagram that is in view, if the diagram is open.
     diagram: Option<Rc<Spacetime>>,
     /// The export of a GIF, while it is shown instead of the figure.
@@ -109,9 +113,16 @@ impl Feature for Share {
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match event {
-            Event::DialogChanged if lab.dialog() == Some(Dialog::Share) => lab.pause(),
+            Event::DialogChanged if lab.dialog() == Some(Dialog::Share) => {
+                lab.pause();
+                self.offer_figures(lab);
+            }
+            Event::Seeked if lab.dialog() == Some(Dialog::Share) => self.offer_figures(lab),
             Event::DialogChanged | Event::RunReplaced | Event::MainViewChanged => {
                 *self = Self { figure: self.figure, ..Self::default() };
+                if lab.dialog() == Some(Dialog::Share) {
+                    self.offer_figures(lab);
+                }
             }
             Event::FigureChosen(figure) => self.figure = *figure,
             Event::DiagramInView(diagram) => self.diagram = Some(Rc::clone(diagram)),
@@ -136,6 +147,13 @@ impl Feature for Share {
 }
 
 impl Share {
+    fn offer_figures(&mut self, lab: &Lab) {
+        self.offered = FigureKind::ALL.into_iter().filter(|kind| kind.has_content(lab.player())).collect();
+        if !self.offered.contains(&self.figure) {
+            self.figure = FigureKind::Stage;
+        }
+    }
+
     fn prepare_sequence(&mut self, lab: &Lab) {
         if self.figure == FigureKind::Sequence && lab.dialog() == Some(Dialog::Share) {
             self.sequence.get_or_insert_with(|| SequenceExport::new(lab));
@@ -156,7 +174,8 @@ impl Share {
                 None => figures::sequence_of_run(lab.player(), sequence.options(), &options),
             };
         }
-        figure.draw(lab.player(), lab.selected(), &options)
+        let machine = figures::machine_with_states(lab.player(), lab.selected());
+        figure.draw(lab.player(), machine.unwrap_or(lab.selected()), &options)
     }
 
     /// Renders the printed sheet, in the light theme. It has both stages of a comparison.
@@ -271,8 +290,7 @@ fn pictures(state: &Share, lab: &Lab, link: &Link<Msg>) -> Html {
     let choice = |id: &str, text: &'static str, is_chosen: bool, msg: Msg| {
         Button { test_id: format!("figure-{id}"), text, pressed: Some(is_chosen), ..Button::default() }.html(link, msg)
     };
-    let is_offered = |kind: &FigureKind| lab.has_service() || matches!(kind, FigureKind::Stage | FigureKind::Sequence);
-    let figures = FigureKind::ALL.into_iter().filter(is_offered).map(|kind| {
+    let figures = state.offered.iter().map(|&kind| {
         choice(kind.word(), figure_name(lab, kind), state.clip.is_none() && state.figure == kind, Msg::Figure(kind))
     });
     html! {

@@ -39,6 +39,7 @@ mod timeline;
 
 pub(crate) use block_diagram::block_diagram;
 pub(crate) use cards::colours as card_colours;
+use ha_lab_engine::explain::Incident;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
 use ha_lab_text::{Lang, clock};
@@ -50,12 +51,13 @@ pub use sequence::{of_run as sequence_of_run, sequence};
 pub use spacetime::{spacetime, spacetime_as};
 pub use stage::stage;
 pub(crate) use stage::with_title as stage_of_step;
-pub use state_machine::diagram;
+pub use state_machine::{diagram, machine_with_states};
 use svg::Svg;
 pub use svg::{TextStyle, truncate, width};
 pub(crate) use svg::{name_width, wrap};
 
 use crate::drawing::geometry::Point;
+use crate::sequence::Figure;
 
 /// A kind of figure.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -89,6 +91,22 @@ impl FigureKind {
             Self::Numbers => "numbers",
             Self::Spacetime => "spacetime",
             Self::Sequence => "sequence",
+        }
+    }
+
+    /// Whether the run has something for this figure to show at the playhead.
+    pub fn has_content(self, player: &Player) -> bool {
+        let is_paper_raft = player.scenario().paper_raft().is_some();
+        match self {
+            Self::Stage => true,
+            Self::Sequence if is_paper_raft => {
+                Figure::of_paper_raft(player, &crate::sequence::options_of_view(player), Lang::En).is_some()
+            }
+            _ if is_paper_raft => false,
+            Self::Sequence => crate::sequence::has_subject(player),
+            Self::Anatomy => Incident::at_playhead(player, None).is_some(),
+            Self::Diagram => machine_with_states(player, player.run().layout().first_node()).is_some(),
+            Self::Numbers | Self::Spacetime => true,
         }
     }
 

@@ -19,6 +19,13 @@ const TOP: f64 = 50.0;
 /// The length and half-width of an arrowhead.
 const ARROWHEAD: (f64, f64) = (5.0, 2.6);
 
+/// Returns the selected machine if it has a state machine, and otherwise the first one that has.
+pub fn machine_with_states(player: &Player, selected: MachineId) -> Option<MachineId> {
+    let names = Names::of_player(player);
+    let has_states = |machine: &MachineId| StateMachine::of(player, &names, *machine, WIDTH).is_some();
+    std::iter::once(selected).chain(names.machines()).find(has_states)
+}
+
 /// Draws the state machine of a machine.
 pub fn diagram(player: &Player, machine: MachineId, options: &FigureOptions) -> String {
     let names = Names::of_player(player);
