@@ -35,6 +35,7 @@ impl App {
         match effect {
             Effect::TogglePlay => lab.set_playing(!lab.pace().playing),
             Effect::Seek(to) => lab.seek_up_to(to, self.features.seek_limit(lab)),
+            Effect::JumpTo(to) => lab.jump_to(to),
             Effect::Scrub(is_held) => lab.hold_playback(is_held),
             Effect::Act(action) => self.edit(|lab| lab.click(|lab| lab.act(action))),
             Effect::ToggleLink(index) => self.edit(|lab| lab.click(|lab| lab.toggle_link(index))),

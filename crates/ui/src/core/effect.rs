@@ -23,6 +23,8 @@ pub enum Effect {
     StepBack(StepBy),
     /// Moves the playhead, and simulates up to that time if necessary.
     Seek(SimTime),
+    /// Moves the playhead to another step of a run by hand, at once and without a notice.
+    JumpTo(SimTime),
     /// Seeks to the latest time that has been simulated.
     SeekEnd,
     /// Starts or stops dragging the playhead.

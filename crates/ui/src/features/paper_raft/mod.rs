@@ -7,7 +7,7 @@ mod sequence;
 mod servers;
 mod tools;
 
-use ha_lab_engine::scenario::{PaperRaft, STEP_US, SafetyRule};
+use ha_lab_engine::scenario::{Action, PaperRaft, STEP_US, SafetyRule};
 use ha_lab_sim::SimTime;
 use ha_lab_text::stage::paper_raft::board::texts;
 use ha_lab_text::text;
@@ -15,7 +15,7 @@ use ha_lab_view::stage::paper_raft::{Board, LogsForm, Narration, toggle_by_hand,
 use yew::{Html, html};
 
 use crate::browser;
-use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};
+use crate::core::{Effect, Event, Feature, Key, Lab, Link, Page, Shortcut, Slot, Slots};
 use crate::widgets::notice::notice;
 use crate::widgets::styles::{Styles, class_list};
 use crate::widgets::text::localized;
@@ -32,6 +32,8 @@ pub struct RaftStage {
     /// Whether the user has switched the sequence figure on or off.
     toggles_sequence: bool,
     steps: sequence::Steps,
+    /// The time that Next step has led to, until the user takes a step of their own.
+    replayed_to: Option<SimTime>,
     /// Whether a step may have removed the button that had the focus.
     has_stepped: bool,
 }
@@ -39,7 +41,7 @@ pub struct RaftStage {
 #[derive(Clone)]
 pub enum Msg {
     Select(u64),
-    /// Goes back one step: the user's, or else the scenario's.
+    /// Goes back one step.
     Back,
     /// Goes on to the step at this time.
     Forward(SimTime),
@@ -66,15 +68,17 @@ impl Feature for RaftStage {
         let (scenario, now) = (lab.player().scenario(), lab.player().now());
         match (msg, &mut self.form) {
             (Msg::Select(id), _) => self.selected = Some(id).filter(|id| self.selected != Some(*id)),
-            (Msg::Back, _) if lab.player().actions_done() > 0 || now == SimTime::ZERO => return vec![Effect::Undo],
-            (Msg::Back, _) => lab.jump_to(SimTime::from_us(now.us().saturating_sub(STEP_US))),
-            (Msg::Forward(to), _) => lab.jump_to(to),
+            (Msg::Back, _) => return self.way_back(lab).into_iter().collect(),
+            (Msg::Forward(to), _) => {
+                self.replayed_to = Some(to);
+                return vec![Effect::JumpTo(to)];
+            }
             (Msg::ToggleSequence, _) => {
                 (self.toggles_sequence, self.steps) = (!self.toggles_sequence, sequence::Steps::default());
             }
             (Msg::Sequence(crate::widgets::sequence::Msg::Select(at)), _) => {
                 lab.pause();
-                lab.jump_to(at);
+                return vec![Effect::JumpTo(at)];
             }
             (Msg::ShowRules, _) => (self.shows_rules, self.form) = (!self.shows_rules, None),
             (Msg::ToggleRule(rule), _) => {
@@ -109,7 +113,10 @@ impl Feature for RaftStage {
             self.steps.refresh(lab);
         }
         match event {
-            Event::RunReplaced => (self.selected, self.form, self.steps) = (None, None, sequence::Steps::default()),
+            Event::RunReplaced => {
+                (self.selected, self.form, self.replayed_to, self.steps) = Default::default();
+            }
+            Event::Applying(effect) if matches!(**effect, Effect::Act(_)) => self.replayed_to = None,
             Event::Seeked => self.has_stepped = lab.player().scenario().is_by_hand(),
             Event::Rendered
                 if std::mem::take(&mut self.has_stepped)
@@ -132,9 +139,29 @@ impl Feature for RaftStage {
             _ => None,
         }
     }
+
+    fn shortcut(&self, key: &Key, lab: &Lab) -> Shortcut<Msg> {
+        let is_back = key.name == "u" && lab.page() == Page::Lab && lab.player().scenario().is_by_hand();
+        if is_back { Shortcut::Send(Msg::Back) } else { Shortcut::Unhandled }
+    }
 }
 
 impl RaftStage {
+    /// Returns what goes back one step in a run by hand. Only a step that the user has just taken is deleted, so that Next step
+    /// leads through a solution again.
+    fn way_back(&self, lab: &Lab) -> Option<Effect> {
+        let (player, now) = (lab.player(), lab.player().now());
+        let (done, ahead) = player.actions().split_at(player.actions_done());
+        let has_own_step = done.iter().any(|(_, action)| !matches!(action, Action::CancelScheduled { .. }));
+        let is_replaying = !ahead.is_empty() || self.replayed_to == Some(now);
+        if !is_replaying && (has_own_step || now == SimTime::ZERO) {
+            return lab.can_undo().then_some(Effect::Undo);
+        }
+        // The scenario's steps before a lesson's task are its starting point.
+        let can_leave = now > SimTime::ZERO && (has_own_step || !lab.env().is_lesson);
+        can_leave.then(|| Effect::JumpTo(SimTime::from_us(now.us().saturating_sub(STEP_US))))
+    }
+
     fn shows_sequence(&self, lab: &Lab) -> bool {
         !lab.has_service() && lab.sequence_place().is_some() != self.toggles_sequence
     }

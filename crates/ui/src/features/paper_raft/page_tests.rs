@@ -145,3 +145,40 @@ fn a_question_is_marked_when_the_run_skips_to_its_last_step() {
     click_all(&mut page, &["choice-A", "lesson-next"]);
     page.wait_for("lesson", "Its log.");
 }
+
+#[test]
+fn undo_goes_one_step_back_in_a_solution_and_keeps_it() {
+    let lesson = r#"{"lesson": 8, "steps": [{"moment": {"scenario": "raft-figure-8", "at": "3s"}, "task": {"ask": {"en": "Elect S2."},
+        "goal": {"leader": "S2"}, "solution": ["time out S3", "time out S2", "time out S2", "deliver all"]}}]}"#;
+    let mut page = Headless::open_simple("?lang=en");
+    page.apply(Effect::Publish(Event::LessonOpened(Lesson::parse(lesson).unwrap().into())));
+    page.wait_until("the stage is there", |page| page.has("timer-S2"));
+    page.click("task-solution");
+    let solution = page.lab().player().actions().to_vec();
+    let assert_at = |page: &Headless, seconds: u64| {
+        assert_eq!((page.clock_ms(), page.lab().player().actions()), (seconds * 1_000, &solution[..]));
+    };
+    click_all(&mut page, &["next-step", "next-step", "next-step", "undo"]);
+    assert_at(&page, 5);
+    for seconds in [4, 3, 3] {
+        page.press("u");
+        assert_at(&page, seconds);
+    }
+    assert!(page.get("undo").attribute("disabled").is_some());
+    click_all(&mut page, &["next-step"; 4]);
+    page.assert_says("task-result", Lang::En.lesson().goal_met);
+    page.click("undo");
+    assert_at(&page, 6);
+}
+
+#[test]
+fn undo_keeps_the_later_steps_after_a_click_in_the_sequence_figure() {
+    let mut page = open(EMPTY);
+    click_all(&mut page, &["timer-S1", "deliver-0", "deliver-all"]);
+    page.send(Msg::Sequence(crate::widgets::sequence::Msg::Select(ha_lab_sim::SimTime::from_us(2_000_000))));
+    page.click("undo");
+    assert_eq!((page.clock_ms(), page.lab().player().actions().len()), (1_000, 3));
+    // A step of your own replaces them, and Undo deletes that one.
+    click_all(&mut page, &["next-step", "timer-S3", "undo"]);
+    assert!(page.clock_ms() == 2_000 && !page.has("next-step"));
+}

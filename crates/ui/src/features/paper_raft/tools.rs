@@ -1,7 +1,6 @@
 //! The controls below the servers, and the forms for the rules and the logs.
 
 use ha_lab_engine::scenario::{Action, PaperRaft, SafetyRule};
-use ha_lab_sim::SimTime;
 use ha_lab_text::stage::paper_raft::board::{self as say, texts};
 use ha_lab_text::text;
 use ha_lab_view::stage::paper_raft::{LogsForm, step_name};
@@ -20,7 +19,7 @@ pub fn row(stage: &RaftStage, raft: &PaperRaft, lab: &Lab, link: &Link<Msg>) -> 
     let (lang, player, t) = (lab.lang(), lab.player(), texts(lab.lang()));
     let next = player.next_step().filter(|_| raft.by_hand);
     let next = next.map(|(at, step)| (at, say::next_step(lang, &step_name(step, lab.names(), lang))));
-    let can_go_back = lab.can_undo() || raft.by_hand && player.now() > SimTime::ZERO && !lab.env().is_lesson;
+    let can_go_back = if raft.by_hand { stage.way_back(lab).is_some() } else { lab.can_undo() };
     let undo = Button { disabled: !can_go_back, ..button("undo", t.undo) };
     let toggle = |test_id, text, is_on| Button { class: "text", pressed: Some(is_on), ..button(test_id, text) };
     let rules = say::rules_on(lang, SafetyRule::ALL.iter().filter(|rule| !raft.without.contains(rule)).count());
