@@ -18,3 +18,13 @@ fn on_a_phone_you_step_a_write_and_lose_it() {
     lab.assert_accessible("the data");
     lab.close();
 }
+
+#[test]
+fn the_widest_value_does_not_widen_a_phones_page() {
+    let lab = Lab::open_simple("?lang=en", PHONE);
+    let events = format!("[1s: cut A B, 1s: cut A C, 1.1s: write x = {} on A, 2s: kill A]", "W".repeat(24));
+    crate::files::open(&lab, "wide.yaml", &format!("database: {{replication: {{mode: async}}}}\nevents: {events}"));
+    lab.wait_until("the caption has the value", || lab.get("caption").text().contains("WW is lost"));
+    lab.assert_fits_the_width();
+    lab.close();
+}

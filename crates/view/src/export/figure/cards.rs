@@ -166,7 +166,7 @@ fn large(card: &Card, role: Badge, svg: &mut Svg) {
     let mut area = Rect { x: left, y: top, w: max_width, h: bottom - top };
     if let Some(value) = &card.value {
         let style = TextStyle::bold(14.0, value.ink);
-        svg.text(Point::new(left, top + 13.0), max_width, style, &value.text);
+        svg.value(Point::new(left, top + 13.0), max_width, style, &value.text);
         let indent = svg.widest(&value.text, style) + 6.0;
         area = if is_stacked || indent > max_width / 2.0 {
             Rect { y: top + 16.0, h: area.h - 16.0, ..area }

@@ -10,8 +10,8 @@ use crate::data::{Cell, CellState, LogGrid, history, wants_logs};
 use crate::drawing::geometry::{Path, Point, Rect};
 
 const ROW: f64 = 26.0;
-/// The width of a letter in a cell.
-const LETTER: f64 = 7.5;
+/// The width of a narrow letter in a cell.
+const LETTER: f64 = 6.0;
 const PADDING: f64 = 14.0;
 /// The width from which the operations are beside the logs.
 const WIDE: f64 = 760.0;
@@ -72,13 +72,18 @@ fn grid(grid: &LogGrid, labels: Labels, names: &Names, area: Rect, svg: &mut Svg
         svg.name(Point::new(area.x, y + 16.0), name_width, bold, &names.name(lang, row.machine));
         let mut x = area.x + name_width + 8.0;
         for each in &row.cells {
-            let (text, term) = grid.texts(*each, labels, names, (pitch / LETTER) as usize);
-            let text = term.map_or_else(|| text.clone(), |term| format!("{text} | {term}"));
-            cell(*each, Rect { x, y, w: pitch - 3.0, h: ROW - 4.0 }, &names.reword(lang, &text), svg);
+            let rect = Rect { x, y, w: pitch - 3.0, h: ROW - 4.0 };
+            let label = |letters| {
+                let (text, term) = grid.texts(*each, labels, names, letters);
+                term.map_or_else(|| text.clone(), |term| format!("{text} | {term}"))
+            };
+            let fits = |text: &String| svg.widest(text, cell_style("--ink")) <= rect.w;
+            let text = (2..=(pitch / LETTER) as usize).rev().map(label).find(fits).unwrap_or_else(|| label(2));
+            cell(*each, rect, &names.reword(lang, &text), svg);
             x += pitch;
         }
         if let Some(note) = &row.note {
-            svg.text(Point::new(x + 3.0, y + 15.0), NOTE_WIDTH, TextStyle::plain(11.5, note.ink), &note.text);
+            svg.name(Point::new(x + 3.0, y + 15.0), NOTE_WIDTH, TextStyle::plain(11.5, note.ink), &note.text);
         }
         y += ROW;
     }
@@ -96,11 +101,15 @@ fn grid(grid: &LogGrid, labels: Labels, names: &Names, area: Rect, svg: &mut Svg
     }
 }
 
+fn cell_style(ink: &'static str) -> TextStyle {
+    TextStyle::bold(12.0, ink).centred()
+}
+
 fn cell(cell: Cell, rect: Rect, label: &str, svg: &mut Svg) {
     let ([fill, edge, ink], is_dashed) = cell.style();
     svg.rect(rect, 4.0, Paint::fill(fill).framed(edge, 1.3).dashed(if is_dashed { "4 2" } else { "" }));
     if !label.is_empty() {
-        svg.verbatim(Point::new(rect.centre().x, rect.centre().y + 4.3), TextStyle::bold(12.0, ink).centred(), label);
+        svg.verbatim(Point::new(rect.centre().x, rect.centre().y + 4.3), cell_style(ink), label);
     }
     if cell.state == CellState::Truncated {
         svg.path(&Path::line(rect.left_middle(), rect.right_middle()).d, Paint::line(ink, 1.0));

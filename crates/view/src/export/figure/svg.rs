@@ -223,6 +223,12 @@ impl<'a> Svg<'a> {
         self.verbatim(at, style, &truncate(&text, max_width, style));
     }
 
+    /// Like [`text`](Self::text), for a text of the user's, which may consist of the widest letters.
+    pub(super) fn value(&mut self, at: Point, max_width: f64, style: TextStyle, text: &str) {
+        let text = self.names.reword(self.options.lang, text);
+        self.verbatim(at, style, &truncate_by(name_width, &text, max_width, style));
+    }
+
     /// Returns the width that [`text`](Self::text) needs for a text.
     pub(super) fn width(&self, text: &str, style: TextStyle) -> f64 {
         width(&self.names.reword(self.options.lang, text), style)
@@ -321,8 +327,8 @@ impl<'a> Svg<'a> {
 /// Estimates the width of a text. Fonts differ, so it errs on the wide side.
 pub fn width(text: &str, style: TextStyle) -> f64 {
     let share = |letter: char| match letter {
-        '\u{2e80}'.. => 1.0,
-        'm' | 'w' | 'M' | 'W' | '%' | '→' => 0.88,
+        '\u{2e80}'.. | 'W' | '@' => 1.0,
+        'm' | 'w' | 'M' | '%' | '→' => 0.88,
         'i' | 'l' | 'j' | 't' | 'f' | 'r' | '.' | ',' | ':' | ';' | ' ' | '\u{a0}' | '\'' | '|' | '(' | ')' => 0.36,
         'A'..='Z' => 0.7,
         _ => 0.58,
@@ -338,6 +344,10 @@ pub(crate) fn name_width(name: &str, style: TextStyle) -> f64 {
 
 /// Truncates a text to the width `max_width`, with an ellipsis.
 pub fn truncate(text: &str, max_width: f64, style: TextStyle) -> String {
+    truncate_by(width, text, max_width, style)
+}
+
+fn truncate_by(width: fn(&str, TextStyle) -> f64, text: &str, max_width: f64, style: TextStyle) -> String {
     if width(text, style) <= max_width {
         return text.to_owned();
     }
@@ -349,7 +359,7 @@ pub fn truncate(text: &str, max_width: f64, style: TextStyle) -> String {
             break;
         }
     }
-    let short = short.trim_end();
+    let short = short.trim_end().trim_end_matches('…');
     if short.is_empty() { String::new() } else { format!("{short}…") }
 }
 

@@ -90,3 +90,35 @@ fn a_figure_shows_the_sides_of_a_partition_and_the_zones() {
     assert!(sides.contains("2 of 5 votes: no majority") && sides.contains("3 of 5 votes: majority"), "{sides}");
     assert!(text("power-loss").contains("Zone 1: down"));
 }
+
+#[test]
+fn a_wide_value_stays_in_its_cell_and_on_its_card() {
+    let options = FigureOptions { lang: Lang::En, palette: Palette::of(STYLES, false), width: 960.0, height: 600.0 };
+    // The widths of a letter in DejaVu Sans Bold, the widest common font, as shares of the font size.
+    for (letter, count, share) in [('W', 24, 1.1), ('m', 24, 1.04), ('宽', 12, 1.0)] {
+        let value = letter.to_string().repeat(count);
+        let events = format!("[2s: write x = 1, 4s: cut A B, 4s: cut A C, 4.1s: write x = {value} on A, 6s: kill A]");
+        let yaml = format!("database: {{replication: {{mode: async}}}}\nevents: {events}");
+        let mut player = Player::new(ha_lab_engine::scenario::read(&yaml).unwrap());
+        player.seek(SimTime::from_us(20_000_000));
+        let svg = stage(&player, &options);
+        let number = |tag: &str, name: &str| -> f64 {
+            tag.split_once(&format!(" {name}=\"")).unwrap().1.split('"').next().unwrap().parse().unwrap()
+        };
+        let (mut frames, mut checked) = (Vec::new(), 0);
+        for tag in svg.lines() {
+            if tag.starts_with("<rect x=") {
+                frames.push(["x", "y", "width", "height"].map(|name| number(tag, name)));
+            } else if tag.contains("font-weight") && text_of(tag).contains(&letter.to_string().repeat(2)) {
+                let width = text_of(tag).matches(letter).count() as f64 * share * number(tag, "font-size");
+                let (at, y) = (number(tag, "x"), number(tag, "y"));
+                let left = if tag.contains("middle") { at - width / 2.0 } else { at };
+                let is_around = |[x, top, w, h]: &&[f64; 4]| (*x..x + w).contains(&at) && (*top..top + h).contains(&y);
+                let [x, _, w, _] = frames.iter().rfind(is_around).unwrap();
+                assert!(*x <= left && left + width <= x + w, "{tag} in {x} + {w}");
+                checked += 1;
+            }
+        }
+        assert!(checked >= 2 && !svg.contains("……"), "{checked}: {}", text_of(&svg));
+    }
+}
