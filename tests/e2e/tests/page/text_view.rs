@@ -24,6 +24,19 @@ fn the_text_and_the_stage_follow_each_other() {
 }
 
 #[test]
+fn the_text_fills_the_panel_and_is_shown_from_its_start() {
+    let lab = Lab::open_simple("?lang=en&scenario=web-service", crate::lesson_layout::LAPTOP);
+    lab.menu("text-open");
+    lab.wait_until("the field has the focus", || {
+        lab.browser.eval("return document.activeElement.id") == "scenario-text"
+    });
+    let field =
+        "const field = document.querySelector('.text-view-field'); return [field.clientHeight > 300, field.scrollTop]";
+    assert_eq!(lab.browser.eval(field), json!([true, 0]));
+    lab.close();
+}
+
+#[test]
 fn a_scenario_can_be_pasted_or_dropped() {
     let lab = Lab::open_simple("?lang=en", DESKTOP);
     lab.browser.eval(

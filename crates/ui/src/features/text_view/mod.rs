@@ -111,7 +111,12 @@ impl Feature for TextView {
             Event::Applied | Event::RunReplaced if self.is_open => self.editor.follow(&lab.player().as_scenario()),
             Event::Rendered if std::mem::take(&mut self.wants_focus) => {
                 // On a touch screen, the keyboard would cover the stage.
-                browser::focus(if browser::matches("(pointer: coarse)") { view::PANEL } else { FIELD });
+                if browser::matches("(pointer: coarse)") {
+                    browser::focus(view::PANEL);
+                } else {
+                    // The cursor is at the end, but the text is read from its start.
+                    browser::focus_in_place(browser::by_id(FIELD));
+                }
             }
             _ => {}
         }
