@@ -58,6 +58,21 @@ fn the_next_leader_is_picked_on_the_stage_and_the_run_answers() {
 }
 
 #[test]
+fn a_choice_takes_the_place_of_a_cards_buttons() {
+    let lab = Lab::open("?lang=en", DESKTOP);
+    let question = r#"{"ask": {"en": "Who?"}, "forecast": "master", "until": "20s"}"#;
+    let step = format!(r#"{{"moment": {{"scenario": "crash", "at": "3s"}}, "question": {question}}}"#);
+    crate::files::open(&lab, "pick.json", &format!(r#"{{"lesson": 8, "steps": [{step}]}}"#));
+    lab.get("pick-0").wait();
+    let is_kill_shown =
+        "return document.querySelector('[data-testid=kill-0]').checkVisibility({ visibilityProperty: true })";
+    assert_eq!(lab.browser.eval(is_kill_shown), false);
+    lab.get("pick-0").click();
+    lab.wait_until("Kill is back", || lab.browser.eval(is_kill_shown) == true);
+    lab.close();
+}
+
+#[test]
 fn the_keyboard_picks_a_machine_and_the_answer_can_be_changed() {
     let lab = Lab::open("?lang=en&details=1&lesson=2-master-and-standbys&step=5", DESKTOP);
     lab.css("[data-testid='lesson-page'][data-ready='true']").wait();
