@@ -62,6 +62,15 @@ fn answer(page: &mut Headless, context: &str) {
     assert!(page.text("question").chars().count() > 25, "{context}: the answer is explained");
 }
 
+#[test]
+fn a_saved_hand_in_opens_from_every_page() {
+    let mut page = Headless::open_simple("?lang=en&lesson=8-challenges&challenge=1");
+    page.click("hand-in");
+    send_to_challenge(&mut page, ChallengeMsg::Name("Ada".into()));
+    let file = page.save("hand-in-save");
+    page.drop_on_every_page(&file, |page| page.wait_for("hand-in-review", "Ada"));
+}
+
 /// Works through a chapter, and answers every question.
 fn take(lang: &str, name: &str) {
     let mut page = Headless::open(&format!("?lang={lang}&lesson={name}"));

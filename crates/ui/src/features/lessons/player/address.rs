@@ -82,7 +82,11 @@ impl LessonPlayer {
         let step = browser::query("step").filter(|_| is_new).and_then(|step| step.parse::<usize>().ok());
         let step = step.map(|step| step.saturating_sub(1));
         let start = step.map_or(Start::Last, Start::Step);
-        self.wanted_challenge = browser::query("challenge").filter(|_| is_new).and_then(|number| number.parse().ok());
+        // A hand-in that is opened on another page changes the address while its lesson is being fetched.
+        if is_new || !self.awaits_lesson || hash.starts_with(LINK_PREFIX) {
+            self.wanted_challenge =
+                browser::query("challenge").filter(|_| is_new).and_then(|number| number.parse().ok());
+        }
         let Some(name) = name else {
             if hash.starts_with(LINK_PREFIX) {
                 // As a message, it arrives after the app has left another page, which closes any dialog.
