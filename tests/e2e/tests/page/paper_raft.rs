@@ -36,3 +36,31 @@ fn a_task_of_the_chapter_is_done_by_hand() {
     lab.assert_accessible("a task by hand");
     lab.close();
 }
+
+#[test]
+fn the_form_for_seven_logs_shows_its_button() {
+    for size in [LAPTOP, PHONE] {
+        let lab = Lab::start_simple(size);
+        lab.visit("?lang=en&scenario=raft-figure-7");
+        lab.get("edit-logs").wait().click();
+        lab.get("logs-form").wait();
+        lab.assert_in_view(&["log-L", "apply-logs"]);
+        lab.close();
+    }
+}
+
+#[test]
+fn a_task_on_a_phone_shows_several_messages_and_the_servers() {
+    let lab = Lab::start_simple(PHONE);
+    lab.visit("?lang=zh&lesson=raft-log&step=12");
+    for id in ["timer-S1", "timer-S2"] {
+        lab.get(id).wait().click();
+    }
+    lab.get("message-3").wait();
+    let covered = "return ['deliver-0', 'deliver-1', 'deliver-2', 'timer-S3'].filter(id => {
+        const button = document.querySelector(`[data-testid=${id}]`), { x, y, width, height } = button.getBoundingClientRect();
+        return document.elementFromPoint(x + width / 2, y + height / 2) !== button;
+    }).join()";
+    assert_eq!(lab.browser.eval(covered), "");
+    lab.close();
+}

@@ -68,7 +68,7 @@ pub fn rules(raft: &PaperRaft, lab: &Lab, link: &Link<Msg>) -> Html {
         <section class="r-form r-rules">
             <p>{ texts(lab.lang()).rules_help }</p>
             { for SafetyRule::ALL.into_iter().enumerate().map(rule) }
-            <div class="r-buttons">{ button("rules-close", text!(lab.lang(), close)).html(link, Msg::ShowRules) }</div>
+            <div class="r-buttons r-apply">{ button("rules-close", text!(lab.lang(), close)).html(link, Msg::ShowRules) }</div>
         </section>
     }
 }
@@ -104,8 +104,8 @@ pub fn logs_form(form: &LogsForm, error: Option<&str>, lab: &Lab, link: &Link<Ms
                 <input type="text" autocomplete="off" placeholder={t.nobody} value={form.leader.clone()}
                     oninput={link.reform(|event: InputEvent| Msg::TypeLeader(input_value(&event)))} />
             </label>
-            if let Some(error) = error { <p class="r-alarm" role="alert">{ error.to_owned() }</p> }
-            <div class="r-buttons">
+            <div class="r-buttons r-apply">
+                if let Some(error) = error { <p class="r-alarm" role="alert">{ error.to_owned() }</p> }
                 <button type="submit" class="primary" data-testid="apply-logs">{ t.apply }</button>
                 { button("cancel-logs", t.cancel).html(link, Msg::ToggleForm) }
             </div>
