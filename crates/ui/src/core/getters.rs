@@ -5,6 +5,7 @@ use ha_lab_engine::player::{Pace, Player, Session};
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_text::{Lang, Names};
 use ha_lab_view::stage::layout::StageLayout;
+use ha_lab_view::stage::paper_raft::RaftView;
 
 use super::highlight::Highlight;
 use super::{Dialog, Environment, Lab, MainView, Menu, Page, TermLinks, Twin};
@@ -130,6 +131,11 @@ impl Lab {
     /// Whether the first visit's hint is shown.
     pub fn hint(&self) -> bool {
         self.hint
+    }
+
+    /// Returns what the user has opened on the stage of the paper's Raft.
+    pub fn raft_view(&self) -> RaftView {
+        self.raft_view
     }
 
     /// Whether scheduled faults are hidden, because they would give away what a lesson is about to ask.

@@ -2,6 +2,7 @@
 
 use ha_lab_sim::MachineId;
 use ha_lab_text::Lang;
+use ha_lab_view::stage::paper_raft::RaftView;
 use ha_lab_view::stage::service::GaugeChoice;
 
 use super::{Dialog, Event, Fold, Lab, MainView, Menu, Mode, Page, Tab, TermLinks};
@@ -101,6 +102,10 @@ impl Lab {
             self.main_view = view;
             self.events.push(Event::MainViewChanged);
         }
+    }
+
+    pub fn set_raft_view(&mut self, view: RaftView) {
+        self.dirty |= std::mem::replace(&mut self.raft_view, view) != view;
     }
 
     /// Opens a menu, or closes it if it is open.

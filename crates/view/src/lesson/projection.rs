@@ -3,6 +3,8 @@
 use ha_lab_engine::lesson::{Panel, Step};
 use serde::{Deserialize, Serialize};
 
+use crate::stage::paper_raft::RaftView;
+
 /// The views of the run that the audience window renders from its own simulation.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Projection {
@@ -18,6 +20,8 @@ pub struct Projection {
     pub shows_causes: bool,
     /// The outage in the breakdown, if the presenter chose one.
     pub outage: Option<usize>,
+    /// What the stage of the paper's Raft shows.
+    pub raft: RaftView,
     /// The names of the panels that the presenter has switched on or off.
     toggled: Vec<String>,
 }

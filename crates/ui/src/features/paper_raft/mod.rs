@@ -11,7 +11,7 @@ use ha_lab_engine::scenario::{Action, PaperRaft, STEP_US, SafetyRule};
 use ha_lab_sim::SimTime;
 use ha_lab_text::stage::paper_raft::board::texts;
 use ha_lab_text::text;
-use ha_lab_view::stage::paper_raft::{Board, LogsForm, Narration, toggle_by_hand, toggle_rule};
+use ha_lab_view::stage::paper_raft::{Board, LogsForm, Narration, RaftView, toggle_by_hand, toggle_rule};
 use yew::{Html, html};
 
 use crate::browser;
@@ -24,13 +24,8 @@ const STYLES: &str = include_str!("../../../../../assets/styles/paper-raft.css")
 
 #[derive(Default)]
 pub struct RaftStage {
-    /// The ID of the message whose comparison is shown.
-    selected: Option<u64>,
     /// The logs that are being edited, and why they were refused.
     form: Option<(LogsForm, Option<String>)>,
-    shows_rules: bool,
-    /// Whether the user has switched the sequence figure on or off.
-    toggles_sequence: bool,
     steps: sequence::Steps,
     /// The time that Next step has led to, until the user takes a step of their own.
     replayed_to: Option<SimTime>,
@@ -65,22 +60,27 @@ impl Feature for RaftStage {
     const IS_VERBATIM: bool = true;
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
-        let (scenario, now) = (lab.player().scenario(), lab.player().now());
+        let (scenario, now, shown) = (lab.player().scenario(), lab.player().now(), lab.raft_view());
         match (msg, &mut self.form) {
-            (Msg::Select(id), _) => self.selected = Some(id).filter(|id| self.selected != Some(*id)),
+            (Msg::Select(id), _) => {
+                lab.set_raft_view(RaftView { message: (shown.message != Some(id)).then_some(id), ..shown });
+            }
             (Msg::Back, _) => return self.way_back(lab).into_iter().collect(),
             (Msg::Forward(to), _) => {
                 self.replayed_to = Some(to);
                 return vec![Effect::JumpTo(to)];
             }
             (Msg::ToggleSequence, _) => {
-                (self.toggles_sequence, self.steps) = (!self.toggles_sequence, sequence::Steps::default());
+                lab.set_raft_view(RaftView { toggles_sequence: !shown.toggles_sequence, ..shown });
             }
             (Msg::Sequence(crate::widgets::sequence::Msg::Select(at)), _) => {
                 lab.pause();
                 return vec![Effect::JumpTo(at)];
             }
-            (Msg::ShowRules, _) => (self.shows_rules, self.form) = (!self.shows_rules, None),
+            (Msg::ShowRules, _) => {
+                self.form = None;
+                lab.set_raft_view(RaftView { shows_rules: !shown.shows_rules, ..shown });
+            }
             (Msg::ToggleRule(rule), _) => {
                 return vec![Effect::Reconfigure(Box::new(toggle_rule(scenario, rule))), Effect::Seek(now)];
             }
@@ -89,7 +89,8 @@ impl Feature for RaftStage {
             }
             (Msg::ToggleForm, Some(_)) => self.form = None,
             (Msg::ToggleForm, None) => {
-                (self.form, self.shows_rules) = (LogsForm::of(scenario, lab.names()).map(|form| (form, None)), false);
+                self.form = LogsForm::of(scenario, lab.names()).map(|form| (form, None));
+                lab.set_raft_view(RaftView { shows_rules: false, ..shown });
             }
             (Msg::TypeLog(server, text), Some((form, _))) => form.logs[server].1 = text,
             (Msg::TypeTerm(text), Some((form, _))) => form.term = text,
@@ -109,12 +110,13 @@ impl Feature for RaftStage {
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
-        if matches!(event, Event::Seeked | Event::Rendered | Event::LayoutChanged) && self.shows_sequence(lab) {
-            self.steps.refresh(lab);
+        if matches!(event, Event::Seeked | Event::Rendered | Event::LayoutChanged) {
+            if shows_sequence(lab) { self.steps.refresh(lab) } else { self.steps = sequence::Steps::default() }
         }
         match event {
             Event::RunReplaced => {
-                (self.selected, self.form, self.replayed_to, self.steps) = Default::default();
+                (self.form, self.replayed_to, self.steps) = Default::default();
+                lab.set_raft_view(RaftView { message: None, ..lab.raft_view() });
             }
             Event::Applying(effect) if matches!(**effect, Effect::Act(_)) => self.replayed_to = None,
             Event::Seeked => self.has_stepped = lab.player().scenario().is_by_hand(),
@@ -162,13 +164,9 @@ impl RaftStage {
         can_leave.then(|| Effect::JumpTo(SimTime::from_us(now.us().saturating_sub(STEP_US))))
     }
 
-    fn shows_sequence(&self, lab: &Lab) -> bool {
-        !lab.has_service() && lab.sequence_place().is_some() != self.toggles_sequence
-    }
-
     fn stage(&self, raft: &PaperRaft, narration: &Narration, lab: &Lab, link: &Link<Msg>) -> Html {
         let board = Board::of(lab.player(), lab.names(), lab.lang());
-        let selected = board.messages.iter().find(|message| Some(message.id) == self.selected);
+        let selected = board.messages.iter().find(|message| Some(message.id) == lab.raft_view().message);
         html! {
             <main class="stage raft" id="stage" tabindex="-1" data-testid="stage" aria-label={text!(lab.lang(), stage)}>
                 <Styles css={STYLES} />
@@ -176,25 +174,29 @@ impl RaftStage {
                     <p class={class_list(&[("sentence", true), ("r-alarm", narration.is_alarm)])} data-testid="caption">
                         { narration.headline.clone() }
                     </p>
-                    if !(self.shows_sequence(lab) && lab.is_sequence_alone()) { { servers::view(&board, selected, lab, &link.effects) } }
+                    if !(shows_sequence(lab) && lab.is_sequence_alone()) { { servers::view(&board, selected, lab, &link.effects) } }
                     { tools::row(self, raft, lab, link) }
-                    if self.shows_sequence(lab) { { self.steps.view(lab, link) } }
-                    if !lab.env().is_lesson && !lab.is_embedded() && !self.shows_sequence(lab) {
+                    if shows_sequence(lab) { { self.steps.view(lab, link) } }
+                    if !lab.env().is_lesson && !lab.is_embedded() && !shows_sequence(lab) {
                         <p class="r-story">{ localized(lab.lang(), &lab.player().scenario().story) }</p>
                     }
                 </div>
                 <div class="r-side">
                     if let Some((form, error)) = &self.form {
                         { tools::logs_form(form, error.as_deref(), lab, link) }
-                    } else if self.shows_rules {
+                    } else if lab.raft_view().shows_rules {
                         { tools::rules(raft, lab, link) }
                     } else {
                         { messages::view(&board.messages, selected, raft.by_hand, lab, link) }
                     }
-                    { messages::happened(narration, lab) }
+                    if self.form.is_none() && !lab.raft_view().shows_rules { { messages::happened(narration, lab) } }
                 </div>
                 <div class="notices">{ notice(lab, &link.effects) }</div>
             </main>
         }
     }
+}
+
+fn shows_sequence(lab: &Lab) -> bool {
+    !lab.has_service() && lab.sequence_place().is_some() != lab.raft_view().toggles_sequence
 }

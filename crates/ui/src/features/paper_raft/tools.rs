@@ -6,7 +6,7 @@ use ha_lab_text::text;
 use ha_lab_view::stage::paper_raft::{LogsForm, step_name};
 use yew::{Html, InputEvent, SubmitEvent, html};
 
-use super::{Msg, RaftStage};
+use super::{Msg, RaftStage, shows_sequence};
 use crate::core::{Dialog, Effect, Lab, Link};
 use crate::widgets::button::{Button, on};
 use crate::widgets::form::input_value;
@@ -41,12 +41,12 @@ pub fn row(stage: &RaftStage, raft: &PaperRaft, lab: &Lab, link: &Link<Msg>) -> 
             // A small frame has no dialogs, and keeps its scenario.
             if !lab.is_small_frame() {
                 { button("split", t.split).html(&link.effects, Effect::Open(Dialog::Split)) }
-                { toggle("show-sequence", t.sequence, stage.shows_sequence(lab)).html(link, Msg::ToggleSequence) }
+                { toggle("show-sequence", t.sequence, shows_sequence(lab)).html(link, Msg::ToggleSequence) }
             }
             // A lesson's text is about its own logs and rules.
             if !lab.is_small_frame() && !lab.env().is_lesson {
                 { toggle("edit-logs", t.edit_logs, stage.form.is_some()).html(link, Msg::ToggleForm) }
-                { toggle("rules", &rules, stage.shows_rules).html(link, Msg::ShowRules) }
+                { toggle("rules", &rules, lab.raft_view().shows_rules).html(link, Msg::ShowRules) }
                 { toggle("by-hand", t.by_hand, raft.by_hand).html(link, Msg::ToggleByHand) }
             }
         </div>

@@ -63,22 +63,38 @@ fn every_step_of_the_lecture_fits_a_720p_projector() {
     walk(HD, |name| name == "first-lecture");
 }
 
-#[test]
-fn a_clicker_runs_a_vote_and_the_audience_sees_what_the_presenter_opens() {
-    let lab = Lab::open_simple("?lang=en&lesson=who-may-write&step=2", DESKTOP);
+/// Starts presenting. Returns a function that acts in the presenter's window, and waits for a selector in the audience's.
+fn present_in_two_windows(lab: &Lab) -> impl Fn(&dyn Fn(), &str) {
     lab.get("teach").click();
     lab.get("lesson-present").click();
-    let command = |method, path, body: Value| lab.browser.command(method, path, &body).expect("the window is open");
+    let command =
+        move |method, path, body: Value| lab.browser.command(method, path, &body).expect("the window is open");
     let windows = || command("GET", "/window/handles", Value::Null).as_array().cloned().unwrap_or_default();
     lab.wait_until("the presenter's window", || windows().len() == 2);
     let audience = command("GET", "/window", Value::Null);
     let presenter = windows().into_iter().find(|window| *window != audience).expect("the presenter's window");
-    let then_see = |action: &dyn Fn(), selector: &str| {
+    move |action: &dyn Fn(), selector: &str| {
         command("POST", "/window", json!({ "handle": presenter }));
         action();
         command("POST", "/window", json!({ "handle": audience }));
         lab.css(selector).wait();
-    };
+    }
+}
+
+#[test]
+fn the_audience_sees_the_presenters_message_and_sequence_figure_in_raft() {
+    let lab = Lab::open_simple("?lang=en&lesson=raft-log&step=7", DESKTOP);
+    let then_see = present_in_two_windows(&lab);
+    then_see(&|| lab.get("select-0").click(), ".hall .r-comparison");
+    then_see(&|| lab.get("show-sequence").click(), ".hall [data-testid='sequence-box'] svg");
+    drop(then_see);
+    lab.close();
+}
+
+#[test]
+fn a_clicker_runs_a_vote_and_the_audience_sees_what_the_presenter_opens() {
+    let lab = Lab::open_simple("?lang=en&lesson=who-may-write&step=2", DESKTOP);
+    let then_see = present_in_two_windows(&lab);
     then_see(&|| lab.get("hands-A").wait().type_text("12"), "[data-testid='bar-0-A']");
     assert!(lab.browser.find(".hall .qr, .h-address").is_none(), "phones can't open this address");
     // The focus is still in the field.
@@ -101,5 +117,6 @@ fn a_clicker_runs_a_vote_and_the_audience_sees_what_the_presenter_opens() {
     then_see(&|| lab.browser.press(&[key::PAGE_DOWN]), ".hall:not(:has(.h-mirror))");
     then_see(&|| lab.get("project-diagram").click(), ".spacetime canvas");
     then_see(&|| lab.browser.press(&["v"]), ".h-mirror .numbers");
+    drop(then_see);
     lab.close();
 }
