@@ -69,7 +69,9 @@ fn a_scenario_opens_again_as_json_and_as_yaml() {
             // The text leaves a built-in description out.
             saved.story = Text::default();
         }
-        path.iter().for_each(|id| page.click(id));
+        for id in path {
+            page.click(id);
+        }
         let file = page.save(id);
         page.drop_on_every_page(&file, |page| {
             assert!(page.lab().page() == Page::Lab && !page.has("dialog"), "{id}");
