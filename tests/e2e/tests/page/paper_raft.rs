@@ -42,7 +42,9 @@ fn the_form_for_seven_logs_shows_its_button() {
     for size in [LAPTOP, PHONE] {
         let lab = Lab::start_simple(size);
         lab.visit("?lang=en&scenario=raft-figure-7");
-        lab.get("edit-logs").wait().click();
+        lab.get("edit-logs").wait();
+        lab.browser.eval("document.querySelector('[data-testid=edit-logs]').scrollIntoView({ block: 'center' })");
+        lab.get("edit-logs").click();
         lab.get("logs-form").wait();
         lab.assert_in_view(&["log-L", "apply-logs"]);
         lab.close();

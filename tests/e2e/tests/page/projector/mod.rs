@@ -86,7 +86,9 @@ fn the_audience_sees_the_presenters_message_and_sequence_figure_in_raft() {
     let lab = Lab::open_simple("?lang=en&lesson=raft-log&step=7", DESKTOP);
     let then_see = present_in_two_windows(&lab);
     then_see(&|| lab.get("select-0").click(), ".hall .r-comparison");
-    then_see(&|| lab.get("show-sequence").click(), ".hall [data-testid='sequence-box'] svg");
+    // In a small presenter's window, the button is scrolled out of the slide.
+    let show_sequence = || _ = lab.browser.eval("document.querySelector('[data-testid=show-sequence]').click()");
+    then_see(&show_sequence, ".hall [data-testid='sequence-box'] svg");
     drop(then_see);
     lab.close();
 }
