@@ -17,7 +17,7 @@ use yew::{Html, TargetCast as _, html};
 
 use super::{Msg, opener};
 use crate::browser;
-use crate::core::{Dialog, Effect, Event, Lab, Link, Page, request};
+use crate::core::{Dialog, Effect, Event, Lab, Link, request};
 use crate::widgets::button::{Button, on};
 use crate::widgets::file_text;
 use crate::widgets::text::problem_item;
@@ -54,12 +54,7 @@ pub fn open(text: &str, lab: &Lab) -> Result<Vec<Effect>, FileError> {
         let lesson = Lesson::read(text).map_err(|problems| FileError::Lesson(problems.0))?;
         let notice = Effect::Notify(lang.lesson().opened.into());
         let events = [Event::LessonOpened(Rc::new(lesson)), Event::LessonTextOpened(text.into())];
-        let to_lab = (lab.page() != Page::Lab).then_some(Effect::Navigate(Page::Lab));
-        return Ok([Effect::CloseDialog, notice]
-            .into_iter()
-            .chain(events.map(Effect::Publish))
-            .chain(to_lab)
-            .collect());
+        return Ok([Effect::CloseDialog, notice].into_iter().chain(events.map(Effect::Publish)).collect());
     }
     if is_diagram(text) {
         return Ok(vec![Effect::Publish(Event::DiagramOpened(text.into()))]);
