@@ -8,6 +8,7 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{Element, KeyboardEvent};
 
 use super::{App, Msg};
+use crate::browser;
 use crate::core::{Dialog, Effect, Key, Lab, MainView, Page, Shortcut, Tab};
 
 impl App {
@@ -19,6 +20,10 @@ impl App {
             return None;
         }
         let name = event.key();
+        // The browser closes an enlarged picture itself, unless the key is taken from it.
+        if name == "Escape" && browser::has_open_popover() {
+            return None;
+        }
         if name == "Escape" && lab.dialog().is_none() && lab.popover() {
             return Some(Msg::Effect(Effect::CloseTopmost));
         }

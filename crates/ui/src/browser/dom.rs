@@ -141,3 +141,8 @@ pub fn intercept(name: &str, listener: impl FnMut(web_sys::Event) + 'static) {
     let _ = window().add_event_listener_with_callback_and_bool(name, closure.as_ref().unchecked_ref(), true);
     closure.forget();
 }
+
+/// Whether an element with the attribute `popover` is shown.
+pub fn has_open_popover() -> bool {
+    matches!(document().query_selector(":popover-open"), Ok(Some(_)))
+}

@@ -55,5 +55,9 @@ fn markdown_and_its_pictures_open_together_and_survive_a_reload() {
     lab.get("lesson-picture").click();
     lab.css(".l-enlarged:popover-open").click();
     lab.css(".l-enlarged:popover-open").wait_gone();
+    lab.get("lesson-picture").click();
+    lab.css(".l-enlarged:popover-open").wait();
+    lab.browser.press(&["Escape"]);
+    lab.css(".l-enlarged:popover-open").wait_gone();
     lab.close();
 }
