@@ -143,6 +143,11 @@ impl Lab {
         self.hides_schedule
     }
 
+    /// Whether the stage's warning is left out, because it could answer a lesson's open question.
+    pub fn hides_alarm(&self) -> bool {
+        self.hides_alarm
+    }
+
     /// The glossary, once it has been fetched.
     pub fn terms(&self) -> Option<&TermLinks> {
         self.terms.as_ref()

@@ -19,6 +19,8 @@ pub struct LessonLayout {
     pub is_read_only: bool,
     /// See [`Lab::hides_schedule`].
     pub hides_schedule: bool,
+    /// See [`Lab::hides_alarm`].
+    pub hides_alarm: bool,
     pub data: Option<StepData>,
 }
 
@@ -166,11 +168,11 @@ impl Lab {
 
     /// Adapts the page to a lesson's step, or to the lack of one.
     pub fn apply_lesson_layout(&mut self, layout: LessonLayout) {
-        let LessonLayout { is_lesson, has_step, is_read_only, hides_schedule, data } = layout;
+        let LessonLayout { is_lesson, has_step, is_read_only, hides_schedule, hides_alarm, data } = layout;
         if self.step_data != data {
             self.data.reset();
         }
-        (self.hides_schedule, self.step_data) = (hides_schedule, data);
+        (self.hides_schedule, self.hides_alarm, self.step_data) = (hides_schedule, hides_alarm, data);
         let env = &mut self.env;
         if (env.is_lesson, env.has_step, env.is_read_only) != (is_lesson, has_step, is_read_only) {
             (env.is_lesson, env.has_step, env.is_read_only) = (is_lesson, has_step, is_read_only);

@@ -194,3 +194,14 @@ fn an_attached_solution_is_tested_and_students_do_not_get_it() {
     page.click("maker-send");
     assert!(!page.save("send-file").1.contains("solved_by"));
 }
+
+#[test]
+fn no_warning_answers_an_open_question() {
+    let moment = json!({ "scenario": "database: 3\nevents: [2s: kill A, 3s: kill B]", "at": "4s" });
+    let question = json!({ "ask": { "en": "Who?" }, "forecast": "master_or_nobody", "until": "20s" });
+    let mut page = open(9, &json!([{ "moment": moment, "question": question }, {}]));
+    let has_warning = |page: &Headless| !page.body().all(|it| it.has_class("alarm")).is_empty();
+    assert!(!has_warning(&page));
+    page.click("lesson-next");
+    assert!(has_warning(&page));
+}

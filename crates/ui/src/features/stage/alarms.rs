@@ -19,7 +19,7 @@ use crate::widgets::terms::terms;
 /// Renders the warning of a split brain, two masters, a lost majority or an overloaded pool.
 pub fn alarm(lab: &Lab, effects: &Callback<Effect>) -> Html {
     // There is seldom a warning, and only then is it worth making the caption.
-    warning(lab, effects).filter(|_| !repeats_caption(lab)).unwrap_or_default()
+    warning(lab, effects).filter(|_| !lab.hides_alarm() && !repeats_caption(lab)).unwrap_or_default()
 }
 
 fn warning(lab: &Lab, effects: &Callback<Effect>) -> Option<Html> {

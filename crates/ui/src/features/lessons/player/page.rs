@@ -44,6 +44,7 @@ impl LessonPlayer {
             has_step: step.is_some(),
             is_read_only: step.is_some_and(|step| is_read_only(lab, step)),
             hides_schedule: lab.env().mode != Mode::Presenter && step.is_some_and(|step| step.challenge.is_none()),
+            hides_alarm: self.playback.as_ref().is_some_and(|it| it.is_asking() && !it.step().auto_panels),
             data: self.playback.as_ref().map(data).or(drafted.map(|(lesson, step)| step_data(lesson, step, None))),
         });
     }
