@@ -68,7 +68,7 @@ fn remove_answers(step: &mut Step) {
     // A claim says how the run ends.
     step.claim = None;
     if step.turn.is_some() || step.question.as_ref().is_some_and(|question| question.forecast.is_none()) {
-        (step.marked, step.answered_at) = (Vec::new(), None);
+        (step.marked, step.answered_at) = (Vec::new(), step.answered_at.filter(|_| step.is_answered_at_once()));
     }
     if let Some(question) = &mut step.question {
         for choice in &mut question.choices {

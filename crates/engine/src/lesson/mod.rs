@@ -342,6 +342,11 @@ impl Step {
         texts
     }
 
+    /// Whether its multiple-choice question is marked without playing the run.
+    pub fn is_answered_at_once(&self) -> bool {
+        self.answered_at == Some(self.snapshot.session.now)
+    }
+
     /// Returns the machines that the step can select, with their names.
     pub fn machines(&self) -> Vec<(Target, String)> {
         machines(&self.snapshot)

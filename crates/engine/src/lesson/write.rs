@@ -184,7 +184,10 @@ fn needs_version_9(step: &Step) -> bool {
     let is_solved = |challenge: &Challenge| {
         !challenge.solved_by.is_empty() || challenge.variants.iter().any(|variant| !variant.solved_by.is_empty())
     };
-    !step.auto_panels || !step.text_checks.is_empty() || step.challenge.as_ref().is_some_and(is_solved)
+    !step.auto_panels
+        || step.is_answered_at_once()
+        || !step.text_checks.is_empty()
+        || step.challenge.as_ref().is_some_and(is_solved)
 }
 
 fn entry<'a>(step: &'a Step, previous: Option<&Snapshot>, version: u64) -> StepEntry<'a> {

@@ -76,6 +76,10 @@ pub fn event_to_mark(lang: Lang, stops: bool) -> &'static str {
     }
 }
 
+pub fn plays_on(lang: Lang) -> &'static str {
+    words!(lang, "Play on before showing the answer", "先继续播放，再公布答案")
+}
+
 pub fn run_answers(lang: Lang) -> &'static str {
     words!(lang, "The run's answer", "运行给出的答案")
 }
@@ -83,8 +87,8 @@ pub fn run_answers(lang: Lang) -> &'static str {
 pub fn overshoots(lang: Lang) -> &'static str {
     words!(
         lang,
-        "The answer comes after the next step's time, so the run will jump back.",
-        "答案揭晓的时刻晚于下一步，运行会往回跳。"
+        "The answer comes after the next step's time, so the run will jump back. Shorten this step's wait.",
+        "答案揭晓的时刻晚于下一步，运行会往回跳。请缩短这一步的等待时间。"
     )
 }
 

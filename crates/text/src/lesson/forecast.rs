@@ -200,3 +200,9 @@ pub fn difference(lang: Lang, difference: Difference) -> String {
         }
     }
 }
+
+/// Says how much simulated time is left until a prediction is answered. It follows a sentence.
+pub fn time_left(lang: Lang, us: u64) -> String {
+    let seconds = us.div_ceil(1_000_000);
+    say!(lang, " The answer follows in {seconds} s.", "{seconds} 秒后揭晓答案。")
+}

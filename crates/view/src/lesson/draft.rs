@@ -125,6 +125,8 @@ pub enum Declaration {
     Cards(Cards),
     /// Marks the event with this time and this line in the English log, or none.
     Mark(Option<(SimTime, String)>),
+    /// Sets whether the run plays before a multiple-choice question is marked.
+    PlaysOn(bool),
 }
 
 /// Returns the minimum number of empty choices.
@@ -155,7 +157,7 @@ fn set_time(step: &mut Step, to: SimTime) {
     // These are about the former time.
     step.snapshot.drop_position();
     step.claim.take_if(|claim| claim.until.is_none_or(|until| until < to));
-    step.answered_at.take_if(|at| *at <= to);
+    step.answered_at = if step.answered_at == Some(from) { Some(to) } else { step.answered_at.filter(|at| *at > to) };
 }
 
 impl Field {
@@ -403,6 +405,9 @@ impl Draft {
             (Declaration::TogglePart(part), _) => toggle(&mut step.drawing.hide_parts, &[part]),
             (Declaration::Cards(cards), _) => step.drawing.cards = cards,
             (Declaration::Mark(event), _) => answer::mark(step, event),
+            (Declaration::PlaysOn(plays_on), _) => {
+                (step.answered_at, step.marked) = ((!plays_on).then_some(step.snapshot.session.now), Vec::new());
+            }
             (Declaration::DefaultPanels, _) => step.show = None,
             (Declaration::Select(target), _) => step.select = target,
             (Declaration::Model(typed), _) => {

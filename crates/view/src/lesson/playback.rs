@@ -282,7 +282,9 @@ fn outcome_time(step: &Step, next: Option<&Step>) -> Option<SimTime> {
     }
     let has_program = |step| program::of(step).is_some();
     let next_time = || Some(next.filter(|next| next.is_ahead_of(step) && !has_program(next))?.snapshot.session.now);
-    step.answered_at.or_else(next_time).filter(|_| !question.is_open() && !has_program(step))
+    step.answered_at
+        .or_else(next_time)
+        .filter(|_| !step.is_answered_at_once() && !question.is_open() && !has_program(step))
 }
 
 /// Returns the run that answers the question of the step with this index, at the time at which it does.

@@ -1,6 +1,7 @@
 //! Parses the fields of version 8, which make a step stop on its answer and keep it in the picture.
 
 use ha_lab_sim::SimTime;
+use ha_lab_typed::{Quantity, read};
 
 use super::{Node, Reader};
 use crate::lesson::{MarkedEvent, limits};
@@ -41,6 +42,12 @@ impl Reader {
     pub(super) fn answered_at(&mut self, question: &Node, snapshot: &Snapshot) -> Option<SimTime> {
         question.field("choices")?;
         let until = self.field_since(8, question, "until")?;
+        let now = snapshot.session.now;
+        let is_now =
+            |text: &str| read(text, Quantity::Duration).is_ok_and(|time| time.whole() == Some(now.us().into()));
+        if self.version >= 9 && until.value.as_str().is_some_and(is_now) {
+            return Some(now);
+        }
         self.later_time(&until, Some(snapshot))
     }
 }

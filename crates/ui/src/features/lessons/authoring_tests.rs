@@ -2,7 +2,7 @@
 
 use ha_lab_engine::lesson::{Lesson, limits};
 use ha_lab_text::Lang;
-use ha_lab_view::lesson::{Edit, Field};
+use ha_lab_view::lesson::{Declaration, Edit, Field};
 use serde_json::{Value, json};
 
 use super::editor::{AttachedMsg, DraftMsg, FileMsg, Msg, PictureFile};
@@ -204,4 +204,23 @@ fn no_warning_answers_an_open_question() {
     assert!(!has_warning(&page));
     page.click("lesson-next");
     assert!(has_warning(&page));
+}
+
+#[test]
+fn a_question_about_the_past_is_marked_without_playing_on() {
+    let choices = json!([{ "text": { "en": "Yes" }, "right": true }, { "text": { "en": "No" } }]);
+    let question = json!({ "ask": { "en": "Was it up?" }, "choices": choices });
+    let mut page = open(
+        9,
+        &json!([{ "moment": { "scenario": "crash", "at": "9s" }, "question": question }, { "moment": { "at": "20s" } }]),
+    );
+    send(&mut page, DraftMsg::EditCurrent);
+    send(&mut page, DraftMsg::Edit(Edit::Declare(0, Declaration::PlaysOn(false))));
+    send(&mut page, DraftMsg::Edit(Edit::At(0, "8s".into())));
+    let file = page.save("maker-save-markdown");
+    page.click("maker-fresh");
+    page.drop_file(&file);
+    page.click("maker-try");
+    page.click("choice-A");
+    assert!(page.has("why-A") && !page.is_playing() && page.clock_ms() == 8_000);
 }

@@ -287,6 +287,7 @@ fn step_item(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<
                 { editor.checks.in_editor(Some(index), false, draft.is_markdown()) }
                 { editor.solvability.view(Some(index), lab, link) }
             }
+            if draft.overshoots(index) { <p class="m-check" data-testid="maker-overshoot">{ i18n::overshoots(lab.lang()) }</p> }
         </li>
     }
 }

@@ -81,6 +81,9 @@ impl StepRun {
             options.push((step.marked.iter().map(|event| event.phrase.as_str()).collect::<Vec<_>>().join("; "), None));
         }
         let (names, changes): (Vec<_>, Vec<_>) = options.into_iter().unzip();
+        let is_at_once = step.is_answered_at_once();
+        let toggle = Edit::Declare(index, Declaration::PlaysOn(is_at_once));
+        let on_toggle = link.reform(move |_| Msg::Draft(DraftMsg::Edit(toggle.clone())));
         let link = link.clone();
         let onchange = move |event: yew::Event| {
             if let Some(Some(change)) = changes.get(selected_index(&event)) {
@@ -92,12 +95,17 @@ impl StepRun {
             if let Some(answer) = answer {
                 <p class="m-check" role="status" data-testid="maker-answer"><b>{ i18n::run_answers(lang) }</b><br />{ answer }</p>
             }
-            if draft.overshoots(index) { <p class="m-check" data-testid="maker-overshoot">{ i18n::overshoots(lang) }</p> }
-            <label class="m-field m-event">{ i18n::event_to_mark(lang, is_choice) }
+            if is_choice {
+                <p class="m-row m-add"><label>
+                    <input type="checkbox" checked={!is_at_once} data-testid={format!("maker-plays-on-{index}")} onchange={on_toggle} />
+                    { i18n::plays_on(lang) }
+                </label></p>
+            }
+            if !is_at_once { <label class="m-field m-event">{ i18n::event_to_mark(lang, is_choice) }
                 <select data-testid={format!("maker-mark-{index}")} data-index={selected.to_string()} {onchange}>
                     { for names.into_iter().enumerate().map(|(i, name)| html! { <option selected={i == selected}>{ name }</option> }) }
                 </select>
-            </label>
+            </label> }
         </> })
     }
 }

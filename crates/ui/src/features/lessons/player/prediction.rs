@@ -7,6 +7,7 @@ use ha_lab_engine::lesson::{Choice, Forecast, ForecastKind, ForecastOutcome, Mas
 use ha_lab_engine::scenario::Text;
 use ha_lab_sim::MachineId;
 use ha_lab_text::lesson::forecast as i18n;
+use ha_lab_text::lesson::forecast::time_left;
 use ha_lab_text::{Lang, Names};
 use ha_lab_view::lesson::{Answers, ChoiceLabels, Drawing, PenInput, Playback, letter};
 use yew::{Html, KeyboardEvent, html};
@@ -173,7 +174,7 @@ pub fn view(
                         { paragraphs(lab, &forecast.why) }
                     </div>
                 } else if answers.stands {
-                    <p class="fine">{ f.wait }</p>
+                    <p class="fine">{ f.wait }if !step.auto_panels { { time_left(lab.lang(), forecast.until.since(lab.player().now().min(forecast.until))) } }</p>
                 }
             </div>
             if mode != Mode::Audience {
