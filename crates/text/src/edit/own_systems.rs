@@ -17,6 +17,7 @@ texts! {
         "浏览器存储已满或被禁用，无法保存这个系统。如需保留，请保存为文件。";
     is_back: "Your system is back. To see the lesson's run again, select Redo.", "已回到你的系统。点击“重做”可以打开课程中的场景。";
     has_last_run: "Your run from the last visit is saved.", "上次访问时的运行已保存。";
+    has_draft: "The lesson that you were writing is saved.", "你正在编写的课程已保存。";
     continue_run: "Continue", "继续";
     opening_scenario: "Opening another scenario", "打开其他场景";
     opening_lesson: "Opening the lesson", "打开课程";

@@ -81,7 +81,7 @@ texts! {
     vote_here: "Answer by phone", "用手机作答";
 
     // Editing.
-    make: "Create a lesson", "创建课程";
+    make: "Lesson editor", "课程编辑器";
     add: "Add step", "添加步骤";
     full: "This lesson has the maximum number of steps.", "这门课程的步骤数已达上限。";
     nothing_yet: "A step is a point in the run, with your text. Play to that point, or kill a machine, and select Add step.", "每个步骤是运行中的一个时刻，配上你的讲解。播放到要讲的时刻，或让一台机器宕机，然后点击“添加步骤”。";

@@ -12,7 +12,7 @@ use super::startup::{Restored, Start};
 use super::{App, address};
 use crate::browser::{self, Store, store};
 use crate::core::{Effect, Event, Lab, migrations};
-use crate::features::LESSON_KEYS;
+use crate::features::{EDITING_KEY, LESSON_KEYS};
 
 // The storage keys.
 const SESSION: &str = "session";
@@ -233,18 +233,22 @@ pub fn restore_replaced(lab: &mut Lab, is_from_link: bool) {
     }
 }
 
-/// Offers to continue the run of the last visit, if this one has no address and no session of its own.
+/// Offers to continue the lesson or the run of the last visit, if this one has no address and no session of its own.
 pub fn offer_last_run(lab: &mut Lab) {
     let is_plain = browser::hash().is_empty() && Store::Tab.get(SESSION).is_none() && !lab.is_embedded();
     let is_setting = |field: &str| ["", "lang", "theme"].contains(&field.split('=').next().unwrap_or_default());
-    if is_plain
-        && browser::search().split(['?', '&']).all(is_setting)
-        && let Some(json) = Store::Local.get(LAST_RUN)
-        && let Ok(session) = Session::from_json(&json)
-    {
-        let shown = json.parse::<Value>().unwrap_or_default()[EXPLORED].as_u64().map_or_default(timeline);
-        let (t, snapshot) = (lab.lang().own_systems(), Snapshot { session, hash: None, shown });
-        lab.notify_with_button(t.has_last_run, t.continue_run, Effect::OpenSnapshot(Box::new(snapshot), None));
+    if !is_plain || !browser::search().split(['?', '&']).all(is_setting) {
+        return;
+    }
+    let run = Store::Local.get(LAST_RUN).and_then(|json| {
+        let shown = json.parse::<Value>().ok()?[EXPLORED].as_u64().map_or_default(timeline);
+        Some(Box::new(Snapshot { session: Session::from_json(&json).ok()?, hash: None, shown }))
+    });
+    let t = lab.lang().own_systems();
+    if Store::Local.get(EDITING_KEY).is_some() {
+        lab.notify_with_button(t.has_draft, t.continue_run, Effect::Publish(Event::DraftContinued(run)));
+    } else if let Some(run) = run {
+        lab.notify_with_button(t.has_last_run, t.continue_run, Effect::OpenSnapshot(run, None));
     }
 }
 

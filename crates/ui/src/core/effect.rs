@@ -236,6 +236,8 @@ pub enum Event {
     LessonOpened(Rc<Lesson>),
     /// The JSON or the link of that file. It has the lesson's scenarios as the author wrote them.
     LessonTextOpened(Rc<str>),
+    /// The user wants to go on writing the lesson of the last visit, beside its run if that was saved.
+    DraftContinued(Option<Box<Snapshot>>),
     /// The user opened a lesson in Markdown.
     MarkdownOpened(Rc<OpenedMarkdown>),
     /// The user dropped these pictures on the lesson editor.

@@ -224,3 +224,20 @@ fn a_question_about_the_past_is_marked_without_playing_on() {
     page.click("choice-A");
     assert!(page.has("why-A") && !page.is_playing() && page.clock_ms() == 8_000);
 }
+
+#[test]
+fn a_later_visit_offers_to_continue_the_draft_at_its_step_and_beside_its_run() {
+    let mut page = Headless::open_simple("?lang=en");
+    page.click("kill-0");
+    page.press("a");
+    send(&mut page, DraftMsg::Edit(Edit::Type(Field::Text(0), Lang::En, "Last words".into())));
+    let run = page.lab().session();
+    page.reopen("?lang=en");
+    assert_eq!(page.lab().notice(), Some(Lang::En.own_systems().has_draft));
+    page.click("notice-action");
+    assert_eq!((page.get("maker-text-0-en").value(), page.lab().session()), ("Last words", run));
+    page.wait_ms(1_000);
+    page.click("panel-close");
+    page.reopen("?lang=en");
+    assert_eq!(page.lab().notice(), Some(Lang::En.own_systems().has_last_run));
+}

@@ -30,6 +30,7 @@ use ha_lab_sim::SimTime;
 use ha_lab_view::lesson::Playback;
 use yew::{Html, html};
 
+pub use self::editor::EDITING_KEY;
 use self::editor::{DraftMsg, Editor, FileMsg};
 use self::homework::{Homework, hand_in};
 use self::player::{Change, LessonPlayer, card, chapter, course_map, javascript, page, prediction, subject};
@@ -105,6 +106,7 @@ impl Feature for Lessons {
                         link,
                     );
                 }
+                Event::DraftContinued(run) => self.effects.extend(self.editor.continue_draft(run.clone(), lab)),
                 Event::LessonTextOpened(text) => self.editor.read_warnings(text),
                 Event::Applying(effect) => {
                     chapter::before_effect(&mut self.player, effect, lab, &link.map(Msg::Player));

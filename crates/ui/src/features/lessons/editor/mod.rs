@@ -28,7 +28,7 @@ use self::handout::Handout;
 use self::send::Sending;
 pub use self::state::{DraftMsg, Editor};
 pub use self::stored::DRAFT_KEY;
-pub use self::tab::EDITOR_KEY;
+pub use self::tab::{EDITING_KEY, EDITOR_KEY};
 use super::player::{Change, LessonPlayer};
 use crate::core::{Dialog, Effect, Lab, Link, Slots};
 

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::lesson::Panel;
 use ha_lab_engine::player::Session;
-use ha_lab_engine::snapshot::{ComparedRun, ViewState};
+use ha_lab_engine::snapshot::{ComparedRun, Snapshot, ViewState};
 use ha_lab_text::lesson::editor::showing_step;
 use ha_lab_view::lesson::Edit;
 
@@ -13,6 +13,8 @@ use crate::features::lessons::player::{LessonPlayer, has_reader, restore_view};
 
 /// The tab storage key of an open editor. Its value is `editor` or `preview`, a space, and the selected step's index.
 pub const EDITOR_KEY: &str = "lesson-editor";
+/// The local storage key of an editor that is open with a draft, for a later visit. Its value is the selected step's index.
+pub const EDITING_KEY: &str = "lesson-editing";
 
 impl Editor {
     /// Goes to the editor, and ends the lesson unless an audience is watching it. After a preview, the step that it showed is selected.
@@ -92,10 +94,25 @@ impl Editor {
         if lab.env().mode == Mode::Standalone && (lab.has_editor() || player.is_preview()) {
             let open = self.draft.open.map_or_default(|open| open.to_string());
             Store::Tab.set(EDITOR_KEY, &format!("{} {open}", if lab.has_editor() { "editor" } else { "preview" }));
-        } else if !lab.is_embedded() {
+            if !self.draft.lesson.steps.is_empty() {
+                Store::Local.set(EDITING_KEY, &open);
+            }
+        } else if !lab.is_embedded() && Store::Tab.get(EDITOR_KEY).is_some() {
             Store::Tab.remove(EDITOR_KEY);
+            Store::Local.remove(EDITING_KEY);
         }
         self.save();
+    }
+
+    /// Selects the step of the last visit, and returns the effects that open the editor beside that visit's run.
+    pub fn continue_draft(&mut self, run: Option<Box<Snapshot>>, lab: &mut Lab) -> Vec<Effect> {
+        self.refresh();
+        let open = Store::Local.get(EDITING_KEY).and_then(|open| open.parse().ok());
+        self.draft.open = open.filter(|open| *open < self.draft.lesson.steps.len());
+        if run.is_none() {
+            self.show_step(lab);
+        }
+        run.map(|run| Effect::OpenSnapshot(run, None)).into_iter().chain([Effect::ShowTab(Tab::Editor)]).collect()
     }
 
     /// Returns to the editor or its preview, if one was open before the reload.
