@@ -241,3 +241,16 @@ fn a_later_visit_offers_to_continue_the_draft_at_its_step_and_beside_its_run() {
     page.reopen("?lang=en");
     assert_eq!(page.lab().notice(), Some(Lang::En.own_systems().has_last_run));
 }
+
+#[test]
+fn a_preview_is_no_progress_in_the_lesson() {
+    let mut page = Headless::open_simple("?lang=en");
+    drop_markdown(&mut page, WEEK);
+    page.click("maker-step-1");
+    page.click("maker-try");
+    page.click("preview-back");
+    let file = page.save("maker-save");
+    page.reopen("?lang=en");
+    page.drop_file(&file);
+    page.assert_says("lesson-step", "Step 1");
+}

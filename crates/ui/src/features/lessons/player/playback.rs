@@ -102,6 +102,10 @@ impl LessonPlayer {
 
     /// Starts a lesson at a step.
     pub fn open(&mut self, lab: &mut Lab, lesson: Lesson, name: Option<String>, step: usize) {
+        self.start(lab, lesson, name, step, false);
+    }
+
+    fn start(&mut self, lab: &mut Lab, lesson: Lesson, name: Option<String>, step: usize, is_preview: bool) {
         // After Back or Forward, the address leads to the lab already.
         if Page::from_hash(&browser::hash()) != Page::Lab {
             self.effects.push(Effect::Navigate(Page::Lab));
@@ -110,7 +114,7 @@ impl LessonPlayer {
         let Some(playback) = Playback::new(lesson, name) else { return self.notify(lab.lang().lesson().empty) };
         // The previous lesson's program must not run in this one.
         javascript::clear(self);
-        self.is_preview = false;
+        self.is_preview = is_preview;
         self.changes.push(Change::Opened);
         if self.playback.is_none() {
             lab.begin_lesson();
@@ -123,8 +127,7 @@ impl LessonPlayer {
 
     /// Opens the editor's draft, with a button that leads back to the editor.
     pub fn preview(&mut self, lab: &mut Lab, draft: Lesson, step: usize) {
-        self.open(lab, draft, None, step);
-        self.mark_as_preview();
+        self.start(lab, draft, None, step, true);
     }
 
     pub fn mark_as_preview(&mut self) {
@@ -234,7 +237,10 @@ impl LessonPlayer {
     /// Stores the progress.
     pub(super) fn store_progress(&mut self) {
         if let Some(playback) = self.playback.as_ref() {
-            self.course = course_map::record_progress(playback);
+            // The author tries the students' link in the same browser, and should see it as they will.
+            if !self.is_preview {
+                self.course = course_map::record_progress(playback);
+            }
             Store::Tab.set(PROGRESS_KEY, &stored_progress::write(&playback.progress));
         }
     }
