@@ -72,7 +72,7 @@ pub fn event_to_mark(lang: Lang, stops: bool) -> &'static str {
     if stops {
         words!(lang, "Stop on this event, and mark it", "停在这个事件上并标出它")
     } else {
-        words!(lang, "Mark this event in the picture", "在图中标出这个事件")
+        words!(lang, "Mark this event on the stage", "在系统图中标出这个事件")
     }
 }
 

@@ -9,8 +9,8 @@ pub fn too_long(lang: Lang, length: usize) -> String {
     let length = count(length as u64);
     say!(
         lang,
-        "This link has {length} characters, and chat apps may cut it off. Send the file instead: students open it from the scenario list.",
-        "此链接有 {length} 个字符，可能会被聊天软件截断。建议改发文件，学生在场景列表中打开即可。"
+        "This link has {length} characters, and chat apps may cut it off. Send the file instead: students drop it on the lab's page, or select Open file in the scenario list.",
+        "此链接有 {length} 个字符，可能会被聊天软件截断。建议改发文件，学生把它拖到实验室页面上，或在场景列表中点击“打开文件”即可。"
     )
 }
 

@@ -78,7 +78,7 @@ pub fn open_at(lang: Lang, host: &str) -> String {
 pub fn send_file(lang: Lang, reason: &str) -> String {
     say!(
         lang,
-        "{reason} Send the file: students open it from the scenario list.",
-        "{reason}请改发文件，学生在场景列表中打开即可。"
+        "{reason} Send the file: students drop it on the lab's page, or select Open file in the scenario list.",
+        "{reason}请改发文件，学生把它拖到实验室页面上，或在场景列表中点击“打开文件”即可。"
     )
 }

@@ -130,7 +130,7 @@ texts! {
     // Editing a challenge.
     add_challenge: "Add a challenge", "添加挑战";
     drop_challenge: "Remove the challenge", "删除挑战";
-    task: "Task (start a line with ## for its name)", "任务说明（以 ## 开头的一行是挑战名称）";
+    task: "Text for students (a first line with ## names the challenge)", "给学生看的文字（以 ## 开头的第一行是挑战名称）";
     goals: "Goals, which every run must meet", "目标（每次运行都须达到）";
     add_goal: "Add a goal…", "添加目标…";
     at_most: "at most", "不超过";
@@ -145,7 +145,7 @@ texts! {
     // Sending.
     send: "Send", "发送";
     send_title: "Send this lesson", "发送课程";
-    send_explain: "Whoever opens the link or the file gets the lesson. Nothing is uploaded.", "对方打开链接或文件即可学习，课程不会上传到任何服务器。";
+    send_explain: "The link and the file each contain the whole lesson. Nothing is uploaded.", "链接和文件都包含整门课程，课程不会上传到任何服务器。";
     for_students: "For students", "学生版";
     for_students_explain: "No notes or solutions of challenges. Students see a question's explanation after they answer.", "不含讲师备注和挑战解答。学生作答后可以看到问题的答案和解释。";
     with_solutions: "For students, with solutions", "学生版（含挑战解答）";
