@@ -1,6 +1,7 @@
 //! Parses the Markdown subset of lesson texts: `## ` headings, code indented by four spaces, lists, tables,
 //! `**strong**`, `` `code` ``, `[links](https://…)` and `![pictures](name.png)`. Version 5 adds `*italics*`, code fences
-//! and `$formulas$`. Everything else is plain text, and each line is a paragraph. The workspace's `Cargo.toml` says why no library does this.
+//! and `$formulas$`. Everything else is plain text, and each line is a paragraph.
+//! The workspace's `Cargo.toml` says why no library does this.
 
 use ha_lab_engine::lesson::Lesson;
 use ha_lab_engine::lesson::markup::{Picture, is_table_rule, list_item};

@@ -81,7 +81,8 @@ mod tests {
     #[test]
     fn a_picture_is_a_data_url_in_the_text_or_in_a_definition() {
         let file = format!(
-            "## One\n![A]({GIF}) ![B][image1] ![C][far] ![D][unknown]\n\n[note]: stays\n\n[image1]: <{GIF}>\n[far]: https://example.org/c.png"
+            "## One\n![A]({GIF}) ![B][image1] ![C][far] ![D][unknown]\n\n[note]: stays\n\n\
+             [image1]: <{GIF}>\n[far]: https://example.org/c.png"
         );
         let lesson = Lesson::from_prose(&file, "").unwrap();
         let text = "## One\n![A](picture-1) ![B](image1) ![C](https://example.org/c.png) ![D][unknown]\n[note]: stays";

@@ -72,7 +72,8 @@ pub fn view(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
                 }
                 <p class="m-row m-add">
                     { button("maker-save", w.save, "small-text", is_empty, DraftMsg::Save) }
-                    { button("maker-save-markdown", i18n::save_markdown(lang), "small-text", is_empty, DraftMsg::File(FileMsg::SaveMarkdown)) }
+                    { button("maker-save-markdown", i18n::save_markdown(lang), "small-text", is_empty,
+                        DraftMsg::File(FileMsg::SaveMarkdown)) }
                     { files::chooser("maker-open".into(), lang.texts().open_file, "", FileMsg::Chosen, link) }
                     { button("maker-fresh", w.fresh, "small-text", is_empty, DraftMsg::Clear) }
                 </p>

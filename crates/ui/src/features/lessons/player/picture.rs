@@ -26,7 +26,9 @@ pub fn view(lab: &Lab, picture: Picture, has_controls: bool) -> Html {
         <button type="button" class="l-picture" popovertarget={id.clone()} title={i18n::texts(lang).enlarge} data-testid="lesson-picture">
             { image.clone() }
         </button>
-        <button type="button" class="l-enlarged" popover="auto" id={id.clone()} popovertarget={id} title={lang.texts().close}>{ image }</button>
+        <button type="button" class="l-enlarged" popover="auto" id={id.clone()} popovertarget={id} title={lang.texts().close}>
+            { image }
+        </button>
     </> }
 }
 

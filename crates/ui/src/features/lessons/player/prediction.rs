@@ -174,7 +174,10 @@ pub fn view(
                         { paragraphs(lab, &forecast.why) }
                     </div>
                 } else if answers.stands {
-                    <p class="fine">{ f.wait }if !step.auto_panels { { time_left(lab.lang(), forecast.until.since(lab.player().now().min(forecast.until))) } }</p>
+                    <p class="fine">
+                        { f.wait }
+                        if !step.auto_panels { { time_left(lab.lang(), forecast.until.us().saturating_sub(lab.player().now().us())) } }
+                    </p>
                 }
             </div>
             if mode != Mode::Audience {

@@ -156,8 +156,8 @@ fn votes_input(lab: &Lab, index: usize, labels: ChoiceLabels, answers: &Answers,
     html! {
         <span class="l-count" {onkeydown}>
             <NumberField id={format!("hands-{index}")} test_id={format!("hands-{}", letter(index))}
-                label={format!("{} {}", lab.lang().lesson().hands, labels.label(index))} lang={lab.lang()} input={NumberInput::HANDS} {on_input}
-                value={if value == 0 { String::new() } else { value.to_string() }} />
+                label={format!("{} {}", lab.lang().lesson().hands, labels.label(index))} lang={lab.lang()}
+                input={NumberInput::HANDS} {on_input} value={if value == 0 { String::new() } else { value.to_string() }} />
         </span>
     }
 }
