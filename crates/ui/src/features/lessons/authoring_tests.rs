@@ -254,3 +254,22 @@ fn a_preview_is_no_progress_in_the_lesson() {
     page.drop_file(&file);
     page.assert_says("lesson-step", "Step 1");
 }
+
+#[test]
+fn a_students_answers_outlast_the_tab() {
+    let choices = json!([{ "text": { "en": "Yes" }, "right": true }, { "text": { "en": "No" } }]);
+    let steps = json!([
+        { "moment": { "scenario": "crash", "at": "9s" }, "question": { "ask": { "en": "Up?" }, "choices": choices } },
+        { "question": { "ask": { "en": "Who?" }, "forecast": "master", "until": "15s" } },
+    ]);
+    let mut page = open(9, &steps);
+    page.click("choice-B");
+    page.click("lesson-next");
+    page.click("choice-B");
+    page.wait_until("the run has answered", |page| page.has("answer-again"));
+    page.reopen(&Lesson::parse(&json!({ "lesson": 9, "steps": steps }).to_string()).unwrap().to_link());
+    page.wait_until("the answer is back", |page| page.has("answer-again"));
+    assert_eq!(page.get("choice-B").attribute("aria-pressed"), Some("true"));
+    page.click("lesson-back");
+    assert!(page.has("why-B"));
+}

@@ -3,6 +3,7 @@
 //! The other parts of `lessons` use the player, and it uses none of them. They learn what it has done from its [`Change`]s.
 
 mod address;
+mod answers;
 mod builtin;
 pub mod card;
 mod change;
@@ -84,6 +85,7 @@ pub struct LessonPlayer {
     wanted_challenge: Option<usize>,
     /// Whether the page runs as a SCORM package.
     is_package: bool,
+    is_embedded: bool,
 
     visited: history::Visited,
     /// Whether the lesson of the address or of the history's entry is loading.
@@ -174,6 +176,7 @@ impl LessonPlayer {
     pub fn load(lab: &Lab) -> Self {
         Self {
             is_teaching: !lab.is_embedded() && Store::Local.get(TEACHING_KEY).as_deref() == Some("1"),
+            is_embedded: lab.is_embedded(),
             course: course_map::load_progress(),
             solved: solved::load(),
             keeps_details: browser::query("details").as_deref() == Some("1"),

@@ -119,8 +119,13 @@ impl LessonPlayer {
         if self.playback.is_none() {
             lab.begin_lesson();
         }
+        let earlier = self.load_answers(&playback);
         self.set_playback(lab, Some(playback));
         self.go_to(lab, Move::Show(step.min(steps - 1)));
+        if let Some(earlier) = earlier {
+            let progress = Progress { answers: earlier.answers, ..self.progress() };
+            self.playback = self.playback.take().map(|playback| playback.at(progress));
+        }
         self.store_lesson();
         self.changes.push(Change::Replaced);
     }
@@ -241,6 +246,7 @@ impl LessonPlayer {
             if !self.is_preview {
                 self.course = course_map::record_progress(playback);
             }
+            self.store_answers(playback);
             Store::Tab.set(PROGRESS_KEY, &stored_progress::write(&playback.progress));
         }
     }
