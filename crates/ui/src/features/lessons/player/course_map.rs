@@ -94,8 +94,13 @@ pub fn ending(state: &LessonPlayer, lab: &Lab, playback: &Playback, link: &Link<
     if ends_core_path(playback) {
         return html! { <div class="l-ending" data-testid="lesson-ending"><p>{ w.core_done }</p></div> };
     }
-    let challenge =
-        challenges(state).find(|challenge| !challenge.is_solved).filter(|_| playback.step().challenge.is_none());
+    // After homework, the course's "Challenge 1" could be handed in by mistake.
+    let has_own = if name_of(playback).is_some() {
+        playback.step().challenge.is_some()
+    } else {
+        playback.lesson.steps.iter().any(|step| step.challenge.is_some())
+    };
+    let challenge = challenges(state).find(|challenge| !challenge.is_solved).filter(|_| !has_own);
     let button = |test_id: &str, text| Button { test_id: test_id.to_owned(), text, ..Button::default() };
     html! {
         <div class="l-ending" data-testid="lesson-ending">
