@@ -85,7 +85,7 @@ fn two_windows_show_the_same_trace_after_a_kill_and_a_reload() {
     });
     assert!(lab.browser.find("[data-testid='why-A']").is_none(), "the answer is not revealed yet");
     go_to(&speaker);
-    lab.get("reveal").click();
+    lab.get("lesson-next").click();
     go_to(&audience);
     lab.get("why-A").wait();
     lab.close();
