@@ -7,8 +7,9 @@ use ha_lab_systems::ha::ingress::{Ingress, Keepalived, VrrpState};
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::master_standby::{DataNode, GrayFailure};
 use ha_lab_systems::ha::message::Timer;
+use ha_lab_systems::ha::sentinel::Sentinel;
 use ha_lab_systems::ha::shape::{Decider, Masters};
-use ha_lab_systems::ha::{Ha, Node, NodeKind};
+use ha_lab_systems::ha::{Ha, Node};
 use ha_lab_systems::sort;
 
 use super::chain::{Defect, End};
@@ -233,14 +234,12 @@ fn stale_followers(world: &World<Ha>) -> Vec<Belief> {
     let decider = config.shape().decider;
     let followed_by = |id: MachineId| -> Option<MachineId> {
         let process = world.machine(id).process()?;
-        match &process.kind {
-            NodeKind::Data(node) if matches!(decider, Decider::Standby | Decider::Majority | Decider::Operator) => {
-                node.voter().master.filter(|_| node.role() == Role::Standby)
+        match process.role() {
+            Role::Standby if matches!(decider, Decider::Standby | Decider::Majority | Decider::Operator) => {
+                process.data()?.voter().master
             }
-            NodeKind::Member(member) => {
-                member.leader().filter(|_| matches!(member.role(), Role::Follower | Role::Joining))
-            }
-            NodeKind::Sentinel(sentinel) if !sentinel.finds_down().0 => Some(sentinel.master()),
+            Role::Follower | Role::Joining => process.member()?.leader(),
+            Role::Sentinel => process.sentinel().filter(|sentinel| !sentinel.finds_down().0).map(Sentinel::master),
             _ => None,
         }
     };
@@ -340,18 +339,13 @@ fn false_suspicions(world: &World<Ha>) -> Vec<Belief> {
     let layout = &config.layout;
     let suspected_by = |id: MachineId| -> Option<MachineId> {
         let process = world.machine(id).process()?;
-        match &process.kind {
-            NodeKind::Data(node) => {
-                let is_suspecting =
-                    matches!(node.role(), Role::Suspecting | Role::Candidate | Role::Fencing | Role::Promoting);
-                node.voter().master.filter(|_| is_suspecting)
+        match process.role() {
+            Role::Suspecting | Role::Candidate | Role::Fencing | Role::Promoting if let Some(node) = process.data() => {
+                node.voter().master
             }
-            NodeKind::Member(member) => {
-                let is_suspecting = matches!(member.role(), Role::PreCandidate | Role::Candidate | Role::Looking);
-                manager(world).filter(|_| is_suspecting && !member.is_outside())
-            }
+            Role::PreCandidate | Role::Candidate | Role::Looking if !process.member()?.is_outside() => manager(world),
             // During a failover a Sentinel gives clients the new master, but it is the old one that it suspects.
-            NodeKind::Sentinel(sentinel) => sentinel.finds_down().0.then(|| sentinel.memory().master),
+            Role::Sentinel => process.sentinel().filter(|it| it.finds_down().0).map(|it| it.memory().master),
             _ => None,
         }
     };
@@ -386,30 +380,21 @@ fn misrouted_requests(world: &World<Ha>) -> Vec<Belief> {
         }
     };
     for (id, machine) in world.machines().filter(|(_, machine)| machine.status() == Status::Up) {
-        match machine.process().map(|process| &process.kind) {
+        let Some(process) = machine.process() else { continue };
+        match process.role() {
             // Without a load balancer or an ingress, clients call each app server in turn.
-            Some(NodeKind::Client(_)) if config.ingress.is_none() && calls_apps => {
+            Role::Client if config.ingress.is_none() && calls_apps => {
                 layout.service.apps.iter().for_each(|to| check(id, *to, false));
             }
-            Some(NodeKind::App(app)) => {
-                if let Some(hop) = app.next_hop() {
-                    check(id, hop, must_lead && layout.data_index(hop).is_some());
-                }
-            }
-            Some(NodeKind::Client(client)) => {
-                if let Some(hop) = client.next_hop() {
-                    check(id, hop, must_lead && layout.data_index(hop).is_some());
-                }
-            }
-            Some(NodeKind::Proxy(proxy)) => proxy.target().into_iter().for_each(|to| check(id, to, must_lead)),
-            Some(NodeKind::Gateway(gateway)) => {
-                (0..config.shards()).filter_map(|shard| gateway.route(shard)).for_each(|to| check(id, to, false));
-            }
-            Some(NodeKind::Balancer(balancer)) if gets_requests(world, id) => {
+            _ if let Some(balancer) = process.balancer().filter(|_| gets_requests(world, id)) => {
                 let backends = balancer.nodes().iter().zip(balancer.backends());
                 backends.filter(|(_, backend)| balancer.sends_to(backend)).for_each(|(to, _)| check(id, *to, false));
             }
-            _ => {}
+            role => {
+                for to in (0..config.shards()).filter_map(|shard| process.write_target(shard)) {
+                    check(id, to, must_lead && role != Role::Balancer && layout.data_index(to).is_some());
+                }
+            }
         }
     }
     let belief = |(senders, (target, state)): (Vec<(MachineId, ())>, _)| Belief::Ask {
@@ -447,9 +432,5 @@ fn gray_failures(world: &World<Ha>) -> Vec<Belief> {
 
 /// Whether a process has a gray failure that makes requests hang.
 pub(super) fn hangs(process: &Node) -> bool {
-    match &process.kind {
-        NodeKind::Member(member) => member.trouble() == GrayFailure::Hangs,
-        _ if let Some(worker) = process.worker() => worker.trouble() == GrayFailure::Hangs,
-        _ => process.data_nodes().any(|node| node.trouble() == GrayFailure::Hangs),
-    }
+    process.trouble() == GrayFailure::Hangs
 }

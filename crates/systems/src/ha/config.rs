@@ -14,6 +14,7 @@ pub use nodes::{
 };
 pub use route::{Dns, Proxy};
 
+pub use super::families::SystemKind;
 use super::ingress::Ingress;
 use super::limits;
 use super::manager::{Agent, ClusterConfig, EnsembleConfig, Protocol, raft};
@@ -21,7 +22,6 @@ use super::product::ProductKind;
 use super::products::redis;
 pub use super::sentinel::{MinReplicas, Sentinels};
 use super::service::{Placement, ServiceConfig, ServiceLayout};
-pub use super::system::SystemKind;
 use super::vocabulary::part::MACHINE_KINDS;
 pub use super::vocabulary::part::Part;
 

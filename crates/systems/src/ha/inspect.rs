@@ -5,12 +5,9 @@ use ha_lab_sim::{LocalTime, Machine, MachineId, World};
 
 use super::client::Client;
 use super::config::Part;
-use super::ingress::Keepalived;
 use super::manager::{LogRef, Member, MemberDisk};
 use super::master_standby::{DataNode, State};
-use super::message::Timer;
 use super::note::Note;
-use super::parts::gray::GrayFailure;
 use super::parts::log::Log;
 use super::pool::{Balancer, Worker};
 use super::products::{group_replication, redis};
@@ -18,7 +15,7 @@ use super::protection::Guard;
 use super::sentinel::Sentinel;
 use super::service::{App, Cache, Hop};
 use super::shards;
-use super::system::{Ha, Node, NodeKind};
+use super::{Ha, Node};
 
 /// A process's current role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -114,42 +111,27 @@ impl DataNode {
 impl Node {
     /// Returns this process as a data node, if it is one.
     pub fn data(&self) -> Option<&DataNode> {
-        match &self.kind {
-            NodeKind::Data(node) => Some(node),
-            _ => None,
-        }
+        self.get()
     }
 
     /// Returns this process as a member of an ensemble, if it is one.
     pub fn member(&self) -> Option<&Member> {
-        match &self.kind {
-            NodeKind::Member(member) => Some(member),
-            _ => None,
-        }
+        self.get()
     }
 
     /// Returns this process as a Sentinel, if it is one.
     pub fn sentinel(&self) -> Option<&Sentinel> {
-        match &self.kind {
-            NodeKind::Sentinel(sentinel) => Some(sentinel),
-            _ => None,
-        }
+        self.get()
     }
 
     /// Returns this process as a cluster's worker, if it is one.
     pub fn holder(&self) -> Option<&shards::Worker> {
-        match &self.kind {
-            NodeKind::Holder(worker) => Some(worker),
-            _ => None,
-        }
+        self.get()
     }
 
     /// Returns this process as a cluster's balancer, if it is one.
     pub fn gateway(&self) -> Option<&shards::Gateway> {
-        match &self.kind {
-            NodeKind::Gateway(gateway) => Some(gateway),
-            _ => None,
-        }
+        self.get()
     }
 
     /// Returns the term or epoch in which this process believes that it leads a manager ensemble.
@@ -159,32 +141,22 @@ impl Node {
 
     /// Returns the servers and queue of a pool's worker, an app server, a cache node or the dependency.
     pub fn worker(&self) -> Option<&Worker> {
-        match &self.kind {
-            NodeKind::Worker(worker) => Some(worker),
-            NodeKind::App(app) => Some(app.worker()),
-            NodeKind::Cache(cache) => Some(cache.worker()),
-            _ => None,
-        }
+        self.get().or_else(|| self.app().map(App::worker)).or_else(|| self.cache().map(Cache::worker))
     }
 
     /// Returns this process as a client group, if it is one.
     pub fn client(&self) -> Option<&Client> {
-        if let NodeKind::Client(client) = &self.kind { Some(client) } else { None }
+        self.get()
     }
 
     /// Returns this process as an app server, if it is one.
     pub fn app(&self) -> Option<&App> {
-        if let NodeKind::App(app) = &self.kind { Some(app) } else { None }
+        self.get()
     }
 
     /// Returns this process as a cache node, if it is one.
     pub fn cache(&self) -> Option<&Cache> {
-        if let NodeKind::Cache(cache) = &self.kind { Some(cache) } else { None }
-    }
-
-    /// Returns keepalived, if it runs beside this process.
-    pub fn keepalived(&self) -> Option<&Keepalived> {
-        self.keepalived.as_deref()
+        self.get()
     }
 
     /// Returns the overload protection of each hop on which this process makes calls.
@@ -197,16 +169,6 @@ impl Node {
         Hop::ALL.iter().copied().filter_map(move |hop| Some((hop, guard(hop)?)))
     }
 
-    /// Whether the process has a gray failure: it looks healthy, but requests fail or hang.
-    pub fn is_gray(&self) -> bool {
-        let failure = match (self.member(), self.worker()) {
-            (Some(member), _) => member.trouble(),
-            (_, Some(worker)) => worker.trouble(),
-            _ => return self.data_nodes().any(|node| node.trouble() != GrayFailure::None),
-        };
-        failure != GrayFailure::None
-    }
-
     /// Returns the data nodes in this process: itself, or one for each shard that it holds.
     pub fn data_nodes(&self) -> impl Iterator<Item = &DataNode> {
         let shard_worker = self.holder();
@@ -215,72 +177,24 @@ impl Node {
         self.data().into_iter().chain(held)
     }
 
-    /// Returns the in-memory log, if the process holds client data.
-    pub fn log(&self) -> Option<LogRef<'_>> {
-        match &self.kind {
-            NodeKind::Data(node) => Some(LogRef::Data(node.log())),
-            NodeKind::Member(member) if member.config().cluster().is_none() => Some(member.log()),
-            NodeKind::Holder(worker) => worker.node(0).map(|node| LogRef::Data(node.log())),
-            _ => None,
-        }
-    }
-
     /// Returns this process as a load balancer or the ingress, if it is one.
     pub fn balancer(&self) -> Option<&Balancer> {
-        match &self.kind {
-            NodeKind::Balancer(balancer) => Some(balancer),
-            _ => None,
-        }
-    }
-
-    /// Returns the epoch in which this process believes that it is master of the client data (its first shard), or
-    /// leader of the ensemble that holds it.
-    pub fn masters(&self) -> Option<u32> {
-        match &self.kind {
-            NodeKind::Data(node) => node.as_master().map(|master| master.epoch),
-            NodeKind::Holder(worker) => worker.node(0)?.as_master().map(|master| master.epoch),
-            NodeKind::Member(member) if member.config().cluster().is_none() => member.leads(),
-            _ => None,
-        }
+        self.get()
     }
 
     /// Lets a member share the memory of its disk's log, where the two are equal.
     pub fn share(&mut self, disk: &MemberDisk) {
-        if let NodeKind::Member(member) = &mut self.kind {
+        if let Some(member) = self.get_mut::<Member>() {
             member.share_log(disk);
         }
     }
 
     /// Returns the in-memory logs, so that equal logs can share memory.
     pub fn logs_mut(&mut self) -> Vec<&mut Log> {
-        match &mut self.kind {
-            NodeKind::Data(node) => vec![node.log_mut()],
-            NodeKind::Holder(worker) => worker.nodes_mut().map(DataNode::log_mut).collect(),
-            _ => Vec::new(),
+        if self.data().is_some() {
+            return self.get_mut().into_iter().map(DataNode::log_mut).collect();
         }
-    }
-
-    /// Returns the timer for the next event that the process waits for.
-    pub fn countdown(&self) -> Option<Timer> {
-        match &self.kind {
-            NodeKind::Data(node) if node.scripted().is_some() => None,
-            NodeKind::Data(node) => Some(match node.state() {
-                State::Master(_) => Timer::Heartbeat,
-                State::Candidate(_) => Timer::Canvass,
-                State::Standby if node.is_copying() => Timer::Restore,
-                State::Standby if node.voter().suspects && node.voter().master.is_some() => Timer::Canvass,
-                State::Standby => Timer::Silence,
-                State::Fencing(fencing) if fencing.waiting || fencing.decided.lease_left_us == 0 => Timer::Fence,
-                State::Fencing(_) => Timer::LeaseWait,
-                State::Promoting(_) => Timer::Recovery,
-                State::Restoring(..) => Timer::Restore,
-            }),
-            NodeKind::Member(member) => Some(member.countdown()),
-            NodeKind::PaperRaft(process) => Some(process.timer()),
-            NodeKind::Witness(_) => Some(Timer::Silence),
-            NodeKind::Operator(_) => Some(Timer::Operator),
-            _ => None,
-        }
+        self.get_mut().into_iter().flat_map(shards::Worker::nodes_mut).map(DataNode::log_mut).collect()
     }
 }
 

@@ -14,7 +14,7 @@ use ha_lab_systems::ha::config::Router;
 use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::service::{Hop, Tier};
 use ha_lab_systems::ha::wait::{Goal, Rule, Timeout};
-use ha_lab_systems::ha::{Config, Ha, Node, NodeKind};
+use ha_lab_systems::ha::{Config, Ha, Node};
 
 pub use self::held_back::HeldBack;
 use self::walk::{Branch, Walk};
@@ -229,13 +229,7 @@ impl Chain {
 
     /// Returns the caller, and the machines to which its calls to the data system go now, as far as they run and have a target.
     pub fn route(&self, world: &World<Ha>) -> Vec<MachineId> {
-        let next = |id: &MachineId| match &running(world, *id)?.kind {
-            NodeKind::Client(client) => client.next_hop(),
-            NodeKind::App(app) => app.next_hop(),
-            NodeKind::Proxy(proxy) => proxy.target(),
-            NodeKind::Gateway(gateway) => gateway.route(self.shard),
-            _ => None,
-        };
+        let next = |id: &MachineId| running(world, *id)?.write_target(self.shard);
         std::iter::successors(Some(self.caller), next).collect()
     }
 

@@ -2,18 +2,14 @@
 
 use ha_lab_sim::{MachineId, Status, World};
 use ha_lab_systems::ha::inspect::Role;
-use ha_lab_systems::ha::{Ha, Node, NodeKind};
+use ha_lab_systems::ha::{Ha, Node};
 
 use crate::explain::{ActualState, Belief, StopReason};
 
 /// Returns the machine that a process believes to be its master or leader.
 fn master_of(process: &Node) -> Option<MachineId> {
-    match &process.kind {
-        NodeKind::Data(node) => node.voter().master,
-        NodeKind::Member(member) => member.leader(),
-        NodeKind::Sentinel(sentinel) => Some(sentinel.master()),
-        _ => None,
-    }
+    let of_node = process.data().and_then(|node| node.voter().master);
+    of_node.or_else(|| process.member()?.leader()).or_else(|| Some(process.sentinel()?.master()))
 }
 
 pub fn leads(process: &Node) -> bool {
@@ -75,15 +71,11 @@ pub fn check(world: &World<Ha>, belief: &Belief) -> Result<(), String> {
             let tiers = &world.config().layout.service;
             let calls_apps =
                 !tiers.apps.is_empty() && tiers.load_balancers.is_empty() && world.config().ingress.is_none();
-            let sends_to_target = |id: MachineId| match process(id).map(|process| &process.kind) {
+            let sends_to_target = |id: MachineId| match process(id) {
                 // With nothing in front of the app servers, a client calls each in turn.
-                Some(NodeKind::Client(_)) if calls_apps => tiers.apps.contains(subject),
-                Some(NodeKind::Client(client)) => client.next_hop() == Some(*subject),
-                Some(NodeKind::App(app)) => app.next_hop() == Some(*subject),
-                Some(NodeKind::Proxy(proxy)) => proxy.target() == Some(*subject),
-                Some(NodeKind::Gateway(gateway)) => (0..8).any(|shard| gateway.route(shard) == Some(*subject)),
-                Some(NodeKind::Balancer(_)) => true,
-                _ => false,
+                Some(it) if it.client().is_some() && calls_apps => tiers.apps.contains(subject),
+                Some(it) => it.balancer().is_some() || (0..8).any(|shard| it.write_target(shard) == Some(*subject)),
+                None => false,
             };
             if let Some(other) = believer.iter().find(|id| !sends_to_target(**id)) {
                 return Err(format!("{other:?} sends requests to another machine"));
@@ -91,9 +83,8 @@ pub fn check(world: &World<Ha>, belief: &Belief) -> Result<(), String> {
             check_state(world, believer, *subject, *state)
         }
         Belief::Miss { who: believer, about: subject, .. } => {
-            let watches_another = |id: &&MachineId| match process(**id).map(|process| &process.kind) {
-                Some(NodeKind::Sentinel(sentinel)) => sentinel.memory().master != *subject,
-                _ => false,
+            let watches_another = |id: &&MachineId| {
+                process(**id).and_then(Node::sentinel).is_some_and(|it| it.memory().master != *subject)
             };
             if let Some(other) = believer.iter().find(watches_another) {
                 return Err(format!("{other:?} suspects another machine"));

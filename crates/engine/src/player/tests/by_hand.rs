@@ -49,9 +49,8 @@ fn a_quorum_of_sentinels_that_time_out_early_starts_a_failover() {
         fire(&mut player, Target::Sentinel(sentinel));
     }
     player.seek(at(5_000));
-    let agrees = |(_, machine): (MachineId, &ha_lab_sim::Machine<Ha>)| match machine.process().map(|node| &node.kind) {
-        Some(ha_lab_systems::ha::NodeKind::Sentinel(sentinel)) => sentinel.memory().epoch > 0,
-        _ => false,
+    let agrees = |(_, machine): (MachineId, &ha_lab_sim::Machine<Ha>)| {
+        machine.process().and_then(|node| node.sentinel()).is_some_and(|sentinel| sentinel.memory().epoch > 0)
     };
     assert!(player.world().machines().any(agrees));
 }

@@ -2,7 +2,6 @@
 
 use ha_lab_engine::scenario::{Action, Decision, Durability, Fencing, ReplicationMode, Router, Run, Target};
 use ha_lab_sim::{MachineId, SimTime};
-use ha_lab_systems::ha::NodeKind;
 use ha_lab_systems::ha::note::{Note, Stale};
 use ha_lab_systems::measure::MetricsRecorder;
 
@@ -67,9 +66,9 @@ fn a_slow_storage_makes_every_write_slow() {
     let observed = shared().at(3_000, slow).run(6_000);
     let (before, after) = (observed.writes_done(1_000, 3_000), observed.writes_done(4_000, 6_000));
     assert!(after > 0 && observed.promotions().len() == 1, "{before} and {after}");
-    let waiting = |node: MachineId| match &observed.run.world().machine(node).process().expect("A runs").kind {
-        NodeKind::Data(node) => node.as_master().expect("A is master").waiting.len(),
-        _ => panic!("A holds data"),
+    let waiting = |node: MachineId| {
+        let process = observed.run.world().machine(node).process().expect("A runs");
+        process.data().and_then(|node| node.as_master()).expect("A is master").waiting.len()
     };
     assert!(waiting(A) > 3, "writes pile up behind the disk");
 }

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::ha::limits;
 use crate::ha::manager::ManagerLease;
+use crate::ha::message::{Message, OpKind};
 use crate::ha::options::{
     DAY, Field, HOUR, HasOptions, MS, SECOND, Unit, count, fields, flag, is_off, length, ms, number, part, seconds,
     up_to,
@@ -493,4 +494,15 @@ impl Default for Backup {
 
 impl HasOptions for Backup {
     const OPTIONS: &'static [Field] = &[seconds("every_us", MS, DAY), seconds("restore_us", 0, DAY)];
+}
+
+impl MasterStandby {
+    /// Returns how long a node that holds data takes to handle a message.
+    pub(in crate::ha) fn service_time_us(&self, message: &Message) -> Micros {
+        match message {
+            Message::Request { op, .. } if op.kind == OpKind::Read => self.read_us,
+            Message::Request { .. } => self.write_us,
+            _ => 0,
+        }
+    }
 }

@@ -10,11 +10,13 @@ use ha_lab_sim::{Domain, Input, LocalTime, MachineId, Micros, Outbox, Rng};
 
 use crate::ha::config::{Config, Decision};
 use crate::ha::decision::{self, Explain as _, Reason, Role};
+use crate::ha::inspect;
 use crate::ha::message::{InSync, Message, Pos, Timer};
 use crate::ha::note::Note;
 use crate::ha::parts::durable::{Durable, Write};
 use crate::ha::parts::voter::{AfterSync, PendingWrites};
 use crate::ha::products::hooks;
+use crate::ha::program::Program;
 use crate::ha::system::Ha;
 use crate::ha::wait::{Goal, Query, Timeout, Wait};
 
@@ -45,15 +47,23 @@ impl Fencer {
         !self.orders[index].is_empty()
     }
 
-    pub(in crate::ha) fn reconfigure(&mut self, config: Rc<Config>) {
-        self.orders.resize(config.layout.data.len(), Vec::new());
-        self.due_at.resize(config.layout.data.len(), LocalTime::default());
-        self.config = config;
+    /// Drops the requests that end with the node that has made them.
+    fn cancel_requests_of(&mut self, node: MachineId, now: LocalTime, out: &mut Outbox<Ha>) {
+        for (index, orders) in self.orders.iter_mut().enumerate() {
+            if hooks::dies_with_requester(&self.config, self.due_at[index].since(now)) {
+                orders.retain(|(from, ..)| *from != node);
+                if orders.is_empty() {
+                    out.cancel_timer(Timer::FenceDone(index as u8));
+                }
+            }
+        }
     }
+}
 
-    pub(in crate::ha) fn step(&mut self, now: LocalTime, input: &Input<Ha>, out: &mut Outbox<Ha>) {
+impl Program for Fencer {
+    fn step(&mut self, now: LocalTime, input: Input<Ha>, _: bool, _: &mut Rng, out: &mut Outbox<Ha>) {
         let Some(stonith) = self.config.nodes.fencing.stonith else { return };
-        match *input {
+        match input {
             Input::Message { from, body: Message::Fence { target, epoch, order }, .. } => {
                 let Some(index) = self.config.layout.data_index(target) else { return };
                 self.orders[index].push((from, epoch, order));
@@ -86,16 +96,14 @@ impl Fencer {
         }
     }
 
-    /// Drops the requests that end with the node that has made them.
-    fn cancel_requests_of(&mut self, node: MachineId, now: LocalTime, out: &mut Outbox<Ha>) {
-        for (index, orders) in self.orders.iter_mut().enumerate() {
-            if hooks::dies_with_requester(&self.config, self.due_at[index].since(now)) {
-                orders.retain(|(from, ..)| *from != node);
-                if orders.is_empty() {
-                    out.cancel_timer(Timer::FenceDone(index as u8));
-                }
-            }
-        }
+    fn reconfigure(&mut self, config: Rc<Config>, _: LocalTime) {
+        self.orders.resize(config.layout.data.len(), Vec::new());
+        self.due_at.resize(config.layout.data.len(), LocalTime::default());
+        self.config = config;
+    }
+
+    fn role(&self) -> inspect::Role {
+        inspect::Role::Fencer
     }
 }
 
@@ -167,45 +175,6 @@ impl Operator {
     /// Returns the pages not yet handled.
     pub fn calls(&self) -> &[Call] {
         &self.calls
-    }
-
-    pub(in crate::ha) fn wait(&self, query: Query<'_>) -> Wait {
-        let Goal::Promote(_) = query.goal else { return Wait::NOTHING };
-        let (_, longest_us, investigation_us) = self.reaction_us();
-        let left_us = match self.activity {
-            Activity::Idle => self.config.nodes.detection.heartbeat_us + longest_us,
-            Activity::Responding => query.left_us(Timer::Operator) + investigation_us,
-            Activity::Investigating => query.left_us(Timer::Operator),
-        };
-        Wait::each([Wait::Disk, Wait::Timer(Timeout::Operator, left_us)])
-    }
-
-    pub(in crate::ha) fn reconfigure(&mut self, config: Rc<Config>) {
-        self.config = config;
-    }
-
-    pub(in crate::ha) fn step(&mut self, input: &Input<Ha>, out: &mut Outbox<Ha>) {
-        match *input {
-            Input::Message { from, ref body, .. } => match *body {
-                Message::Page { epoch, newest, last, targets } => {
-                    self.on_page(Call { node: from, epoch, newest, last, targets }, out);
-                }
-                Message::Decline { order } => self.declined(order, out),
-                Message::SetInSync { epoch, set } => self.record(from, epoch, set, out),
-                _ => {}
-            },
-            Input::Timer(Timer::Operator) if self.activity == Activity::Responding => self.investigate(out),
-            Input::Timer(Timer::Operator) => self.act(out),
-            Input::Synced(ticket) => {
-                while let Some(action) = self.pending.synced(ticket) {
-                    if let AfterSync::Stream(to, message) = action {
-                        out.stream(to, message);
-                    }
-                }
-            }
-            Input::WriteFailed(ticket) => self.pending.failed(ticket),
-            _ => {}
-        }
     }
 
     /// Records an in-sync set for a master that isn't considered lost, and confirms once it is on disk.
@@ -312,5 +281,54 @@ impl Operator {
             self.lost_epoch = self.previous_lost_epoch;
             self.pending.persist(self.decision_write(), AfterSync::Log(0), out);
         }
+    }
+}
+
+impl Program for Operator {
+    fn step(&mut self, _: LocalTime, input: Input<Ha>, _: bool, _: &mut Rng, out: &mut Outbox<Ha>) {
+        match input {
+            Input::Message { from, ref body, .. } => match *body {
+                Message::Page { epoch, newest, last, targets } => {
+                    self.on_page(Call { node: from, epoch, newest, last, targets }, out);
+                }
+                Message::Decline { order } => self.declined(order, out),
+                Message::SetInSync { epoch, set } => self.record(from, epoch, set, out),
+                _ => {}
+            },
+            Input::Timer(Timer::Operator) if self.activity == Activity::Responding => self.investigate(out),
+            Input::Timer(Timer::Operator) => self.act(out),
+            Input::Synced(ticket) => {
+                while let Some(action) = self.pending.synced(ticket) {
+                    if let AfterSync::Stream(to, message) = action {
+                        out.stream(to, message);
+                    }
+                }
+            }
+            Input::WriteFailed(ticket) => self.pending.failed(ticket),
+            _ => {}
+        }
+    }
+
+    fn reconfigure(&mut self, config: Rc<Config>, _: LocalTime) {
+        self.config = config;
+    }
+
+    fn role(&self) -> inspect::Role {
+        inspect::Role::Operator
+    }
+
+    fn countdown(&self) -> Option<Timer> {
+        Some(Timer::Operator)
+    }
+
+    fn wait(&self, query: Query<'_>) -> Wait {
+        let Goal::Promote(_) = query.goal else { return Wait::NOTHING };
+        let (_, longest_us, investigation_us) = self.reaction_us();
+        let left_us = match self.activity {
+            Activity::Idle => self.config.nodes.detection.heartbeat_us + longest_us,
+            Activity::Responding => query.left_us(Timer::Operator) + investigation_us,
+            Activity::Investigating => query.left_us(Timer::Operator),
+        };
+        Wait::each([Wait::Disk, Wait::Timer(Timeout::Operator, left_us)])
     }
 }

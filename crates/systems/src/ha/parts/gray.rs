@@ -8,7 +8,7 @@ use crate::ha::parts::durable::{Durable, Write};
 use crate::ha::system::Ha;
 
 /// The gray failure of a node that still answers heartbeats.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum GrayFailure {
     /// The node is healthy.
     #[default]

@@ -15,12 +15,12 @@
 
 use std::rc::Rc;
 
-use ha_lab_sim::{LocalTime, MachineId, System, World};
+use ha_lab_sim::{MachineId, System, World};
 
 use crate::ha::config::{Config, Decision, SystemKind};
 use crate::ha::inspect::current_master;
 use crate::ha::shape::{Decider, Masters};
-use crate::ha::{Durable, Ha, Node, NodeKind, limits};
+use crate::ha::{Durable, Ha, limits};
 
 impl Config {
     /// Returns the maximum number of data nodes, including those that are added while the system runs.
@@ -95,34 +95,5 @@ impl Durable {
             _ => Ha::provision(config, machine),
         };
         Self { bad_release: world.machine(first).disk().image().bad_release, ..disk }
-    }
-}
-
-impl Node {
-    /// Switches to a configuration with more machines or voters, or with other settings.
-    pub(in crate::ha) fn reconfigure(&mut self, config: &Rc<Config>, now: LocalTime) {
-        let config = Rc::clone(config);
-        match &mut self.kind {
-            NodeKind::Data(node) => node.reconfigure(config, now),
-            NodeKind::Member(member) => member.reconfigure(config),
-            NodeKind::Witness(witness) => witness.reconfigure(config),
-            NodeKind::Proxy(proxy) => proxy.reconfigure(config, now),
-            NodeKind::Fencer(fencer) => fencer.reconfigure(config),
-            NodeKind::Operator(operator) => operator.reconfigure(config),
-            NodeKind::Client(client) => client.reconfigure(config),
-            NodeKind::Storage(storage) => storage.reconfigure(config),
-            NodeKind::Balancer(balancer) => balancer.reconfigure(config, now),
-            NodeKind::Holder(worker) => worker.reconfigure(config, now),
-            NodeKind::Gateway(gateway) => gateway.reconfigure(config),
-            NodeKind::Sentinel(sentinel) => sentinel.reconfigure(config, now),
-            NodeKind::App(app) => app.reconfigure(config),
-            NodeKind::Cache(cache) => cache.reconfigure(config),
-            NodeKind::Worker(worker) => worker.set_options(match (config.dependency(), &config.system) {
-                (Some(dependency), _) => dependency.worker,
-                (None, SystemKind::Pool(pool)) => pool.worker,
-                (None, _) => return,
-            }),
-            NodeKind::Dns(_) | NodeKind::Kubelet(_) | NodeKind::ControlPlane(_) | NodeKind::PaperRaft(_) => {}
-        }
     }
 }

@@ -8,27 +8,33 @@ use ha_lab_sim::{Input, Micros, Outbox, System};
 
 use crate::ha::message::{Answer, Command, Message, Timer};
 use crate::ha::note::Note;
-use crate::ha::system::{Ha, Node, NodeKind};
+use crate::ha::program::Program;
+use crate::ha::system::Ha;
 
 /// The longest wait for requests in progress. A proxy has no request timeout, so it could otherwise wait forever.
 const GRACE_PERIOD_US: Micros = 30_000_000;
+
+/// How a process reacts to [`Command::Stop`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Stop {
+    /// It exits.
+    AtOnce,
+    /// It refuses new requests, and exits when it has answered the others.
+    WhenIdle {
+        /// Whether it has no request in progress.
+        is_idle: bool,
+    },
+    /// It gets the command as an input.
+    ByItself {
+        /// Whether it has got the command.
+        has_begun: bool,
+    },
+}
 
 /// Whether a process is shutting down.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(in crate::ha) struct Shutdown {
     started: bool,
-}
-
-impl Node {
-    /// Whether the process has been told to stop, and hasn't exited yet.
-    pub fn is_stopping(&self) -> bool {
-        match &self.kind {
-            NodeKind::Data(node) => node.is_stopping(),
-            NodeKind::Holder(worker) => worker.is_stopping(),
-            NodeKind::Member(member) => member.is_stopping(),
-            _ => self.shutdown.started,
-        }
-    }
 }
 
 impl Shutdown {
@@ -37,15 +43,19 @@ impl Shutdown {
     }
 
     /// Handles an input in place of the process if it concerns the shutdown, and returns whether it did.
-    pub(in crate::ha) fn intercepts(&mut self, process: &NodeKind, input: &Input<Ha>, out: &mut Outbox<Ha>) -> bool {
+    pub(in crate::ha) fn intercepts(&mut self, process: &dyn Program, input: &Input<Ha>, out: &mut Outbox<Ha>) -> bool {
         match *input {
-            Input::Command(Command::Stop) if is_idle(process).is_some() => {
-                if !std::mem::replace(&mut self.started, true) {
+            Input::Command(Command::Stop) => match process.stop() {
+                Stop::AtOnce => out.exit(),
+                Stop::ByItself { .. } => return false,
+                Stop::WhenIdle { .. } if self.started => {}
+                Stop::WhenIdle { .. } => {
+                    self.started = true;
                     out.note(Note::ShuttingDown);
                     out.set_timer(Timer::Shutdown, GRACE_PERIOD_US, GRACE_PERIOD_US);
                     self.exit_if_idle(process, out);
                 }
-            }
+            },
             _ if !self.started => return false,
             Input::Timer(Timer::Shutdown) => out.exit(),
             Input::Message { from, body: Message::Request { id, attempt, .. }, .. } => {
@@ -61,21 +71,9 @@ impl Shutdown {
     }
 
     /// Ends the process if it is shutting down and has answered every request that it accepted.
-    pub(in crate::ha) fn exit_if_idle(self, process: &NodeKind, out: &mut Outbox<Ha>) {
-        if self.started && is_idle(process) == Some(true) {
+    pub(in crate::ha) fn exit_if_idle(self, process: &dyn Program, out: &mut Outbox<Ha>) {
+        if self.started && process.stop() == (Stop::WhenIdle { is_idle: true }) {
             out.exit_idle();
         }
-    }
-}
-
-/// Whether a process has no request in progress; `None` for the kinds of process that stop in another way.
-fn is_idle(process: &NodeKind) -> Option<bool> {
-    match process {
-        NodeKind::Worker(worker) => Some(worker.is_idle()),
-        NodeKind::App(app) => Some(app.worker().is_idle()),
-        NodeKind::Balancer(balancer) => Some(balancer.is_idle()),
-        NodeKind::Gateway(gateway) => Some(gateway.open_requests() == 0),
-        NodeKind::Proxy(proxy) => Some(proxy.open_requests() == 0),
-        _ => None,
     }
 }

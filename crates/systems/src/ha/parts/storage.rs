@@ -23,15 +23,18 @@
 
 use std::rc::Rc;
 
-use ha_lab_sim::{Input, MachineId, Micros, Outbox};
+use ha_lab_sim::{Input, LocalTime, MachineId, Micros, Outbox, Rng};
 
 use crate::ha::config::{Config, Durability};
+use crate::ha::inspect::Role;
 use crate::ha::message::{Entry, Message, Pos, Timer};
 use crate::ha::note::{Note, Stale};
 use crate::ha::parts::durable::{Durable, Write};
 use crate::ha::parts::log::Log;
 use crate::ha::parts::voter::{AfterSync, PendingWrites};
+use crate::ha::program::Program;
 use crate::ha::system::Ha;
+use crate::ha::wait::{Goal, Query, Wait};
 
 /// A volume that all data nodes share.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -83,55 +86,6 @@ impl Storage {
     /// Returns the epoch of the newest reservation. With epoch fencing, older epochs are rejected.
     pub fn reserved(&self) -> u32 {
         self.reserved
-    }
-
-    /// Returns the service time of a write.
-    pub(in crate::ha) fn cost_us(&self) -> Micros {
-        self.config.nodes.write_us
-    }
-
-    pub(in crate::ha) fn reconfigure(&mut self, config: Rc<Config>) {
-        self.config = config;
-    }
-
-    pub(in crate::ha) fn step(&mut self, input: Input<Ha>, out: &mut Outbox<Ha>) {
-        match input {
-            Input::Message { from, body: Message::Mount { epoch }, .. } => self.mount(from, epoch, out),
-            Input::Message { from, body: Message::Append { epoch, before, entries, committed }, .. } => {
-                self.write(from, epoch, before, &entries, committed, out);
-            }
-            Input::Synced(ticket) => {
-                while let Some(action) = self.pending.synced(ticket) {
-                    match action {
-                        AfterSync::Log(upto) => self.log_synced(upto),
-                        AfterSync::Recovered(upto) => {
-                            self.log_synced(upto);
-                            self.full = false;
-                            if self.synced < self.log.last_index() {
-                                self.full = true; // more entries arrived in the meantime
-                                self.retry_disk(out);
-                            }
-                        }
-                        AfterSync::Stream(to, message) => out.stream(to, message),
-                        AfterSync::Datagram(..)
-                        | AfterSync::OwnVote(_)
-                        | AfterSync::OwnRecord(_)
-                        | AfterSync::Remembers => {}
-                    }
-                }
-            }
-            Input::WriteFailed(ticket) => {
-                self.pending.failed(ticket);
-                self.pending.truncate_log(self.synced);
-                if !std::mem::replace(&mut self.full, true) {
-                    out.note(Note::DiskFailed);
-                }
-                let pause = self.config.nodes.detection.heartbeat_us;
-                out.set_timer(Timer::DiskRetry, pause, pause);
-            }
-            Input::Timer(Timer::DiskRetry) => self.retry_disk(out),
-            _ => {}
-        }
     }
 
     fn log_synced(&mut self, upto: u32) {
@@ -255,5 +209,69 @@ impl Storage {
         let entries = self.log.entries().filter(|(pos, _)| pos.index > after.index).map(|(_, entry)| *entry).collect();
         let write = Write::Entries { after, entries, committed: self.committed.min(self.synced) };
         self.pending.persist(write, AfterSync::Recovered(self.log.last_index()), out);
+    }
+}
+
+impl Program for Storage {
+    fn step(&mut self, _: LocalTime, input: Input<Ha>, _: bool, _: &mut Rng, out: &mut Outbox<Ha>) {
+        match input {
+            Input::Message { from, body: Message::Mount { epoch }, .. } => self.mount(from, epoch, out),
+            Input::Message { from, body: Message::Append { epoch, before, entries, committed }, .. } => {
+                self.write(from, epoch, before, &entries, committed, out);
+            }
+            Input::Synced(ticket) => {
+                while let Some(action) = self.pending.synced(ticket) {
+                    match action {
+                        AfterSync::Log(upto) => self.log_synced(upto),
+                        AfterSync::Recovered(upto) => {
+                            self.log_synced(upto);
+                            self.full = false;
+                            if self.synced < self.log.last_index() {
+                                self.full = true; // more entries arrived in the meantime
+                                self.retry_disk(out);
+                            }
+                        }
+                        AfterSync::Stream(to, message) => out.stream(to, message),
+                        AfterSync::Datagram(..)
+                        | AfterSync::OwnVote(_)
+                        | AfterSync::OwnRecord(_)
+                        | AfterSync::Remembers => {}
+                    }
+                }
+            }
+            Input::WriteFailed(ticket) => {
+                self.pending.failed(ticket);
+                self.pending.truncate_log(self.synced);
+                if !std::mem::replace(&mut self.full, true) {
+                    out.note(Note::DiskFailed);
+                }
+                let pause = self.config.nodes.detection.heartbeat_us;
+                out.set_timer(Timer::DiskRetry, pause, pause);
+            }
+            Input::Timer(Timer::DiskRetry) => self.retry_disk(out),
+            _ => {}
+        }
+    }
+
+    fn reconfigure(&mut self, config: Rc<Config>, _: LocalTime) {
+        self.config = config;
+    }
+
+    /// Probe writes are ordered with the others, so they can't be served in parallel. They cost no time instead.
+    fn cost_us(&self, message: &Message) -> Micros {
+        let is_work = matches!(message, Message::Append { entries, .. } if !entries.iter().all(Entry::is_probe));
+        if is_work { self.config.nodes.write_us } else { 0 }
+    }
+
+    fn role(&self) -> Role {
+        Role::Storage
+    }
+
+    fn epoch(&self) -> u32 {
+        self.reserved()
+    }
+
+    fn wait(&self, query: Query<'_>) -> Wait {
+        Wait::DiskPerRequest.needed_if(query.goal == Goal::Copy)
     }
 }

@@ -2,13 +2,15 @@
 
 use std::rc::Rc;
 
-use ha_lab_sim::{Input, LocalTime, MachineId, Outbox};
+use ha_lab_sim::{Input, LocalTime, MachineId, Outbox, Rng};
 
 use crate::ha::config::Config;
+use crate::ha::inspect::Role;
 use crate::ha::message::{Message, Pos, Timer};
 use crate::ha::note::{Note, Stale};
 use crate::ha::parts::durable::Durable;
 use crate::ha::parts::voter::{AfterSync, PendingWrites, Refusal, Respondent, VoteRequest, Voter};
+use crate::ha::program::Program;
 use crate::ha::system::Ha;
 use crate::ha::wait::{Goal, Query, Wait};
 
@@ -35,46 +37,6 @@ impl Witness {
     /// Returns how the witness would answer a vote request now, for inspection.
     pub(crate) fn would_say(&self, candidate: MachineId, request: VoteRequest) -> Refusal {
         self.voter.consider(&self.config, candidate, request, Respondent { last: None, busy: false, yields: false })
-    }
-
-    pub(in crate::ha) fn wait(&self, query: Query<'_>) -> Wait {
-        let Goal::Vote(candidate, last) = query.goal else { return Wait::NOTHING };
-        self.voter.wait_for_vote(self.would_say(candidate, VoteRequest::of_newest_epoch(last)), query)
-    }
-
-    pub(in crate::ha) fn reconfigure(&mut self, config: Rc<Config>) {
-        self.config = config;
-    }
-
-    pub(in crate::ha) fn step(&mut self, now: LocalTime, input: Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
-        match input {
-            Input::Start if first && !self.config.cold_start => {
-                let master = self.config.layout.data[0];
-                self.voter.hear(&self.config, now, master, self.voter.epoch, &mut self.pending, out);
-                self.voter.grant_lease(&self.config, now, self.voter.epoch);
-            }
-            Input::Start => self.voter.forget_grant(&self.config, now),
-            Input::Message { from, body, .. } => self.message(now, from, &body, out),
-            Input::Timer(Timer::Silence) => self.voter.suspect(now, out),
-            Input::Synced(ticket) => {
-                while let Some(action) = self.pending.synced(ticket) {
-                    match action {
-                        AfterSync::Stream(to, message) => out.stream(to, message),
-                        AfterSync::Datagram(to, message) => out.datagram(to, message),
-                        AfterSync::Log(_)
-                        | AfterSync::OwnVote(_)
-                        | AfterSync::OwnRecord(_)
-                        | AfterSync::Remembers
-                        | AfterSync::Recovered(_) => {}
-                    }
-                }
-            }
-            Input::WriteFailed(ticket) => {
-                self.pending.failed(ticket);
-                out.note(Note::DiskFailed);
-            }
-            Input::Timer(_) | Input::Opened { .. } | Input::Closed { .. } | Input::Command(_) => {}
-        }
     }
 
     fn message(&mut self, now: LocalTime, from: MachineId, body: &Message, out: &mut Outbox<Ha>) {
@@ -112,5 +74,59 @@ impl Witness {
             Message::SetInSync { epoch, set } => self.voter.record(from, epoch, set, &mut self.pending, out),
             _ => {}
         }
+    }
+}
+
+impl Program for Witness {
+    fn step(&mut self, now: LocalTime, input: Input<Ha>, first: bool, _: &mut Rng, out: &mut Outbox<Ha>) {
+        match input {
+            Input::Start if first && !self.config.cold_start => {
+                let master = self.config.layout.data[0];
+                self.voter.hear(&self.config, now, master, self.voter.epoch, &mut self.pending, out);
+                self.voter.grant_lease(&self.config, now, self.voter.epoch);
+            }
+            Input::Start => self.voter.forget_grant(&self.config, now),
+            Input::Message { from, body, .. } => self.message(now, from, &body, out),
+            Input::Timer(Timer::Silence) => self.voter.suspect(now, out),
+            Input::Synced(ticket) => {
+                while let Some(action) = self.pending.synced(ticket) {
+                    match action {
+                        AfterSync::Stream(to, message) => out.stream(to, message),
+                        AfterSync::Datagram(to, message) => out.datagram(to, message),
+                        AfterSync::Log(_)
+                        | AfterSync::OwnVote(_)
+                        | AfterSync::OwnRecord(_)
+                        | AfterSync::Remembers
+                        | AfterSync::Recovered(_) => {}
+                    }
+                }
+            }
+            Input::WriteFailed(ticket) => {
+                self.pending.failed(ticket);
+                out.note(Note::DiskFailed);
+            }
+            Input::Timer(_) | Input::Opened { .. } | Input::Closed { .. } | Input::Command(_) => {}
+        }
+    }
+
+    fn reconfigure(&mut self, config: Rc<Config>, _: LocalTime) {
+        self.config = config;
+    }
+
+    fn role(&self) -> Role {
+        Role::Witness
+    }
+
+    fn epoch(&self) -> u32 {
+        self.voter.epoch
+    }
+
+    fn countdown(&self) -> Option<Timer> {
+        Some(Timer::Silence)
+    }
+
+    fn wait(&self, query: Query<'_>) -> Wait {
+        let Goal::Vote(candidate, last) = query.goal else { return Wait::NOTHING };
+        self.voter.wait_for_vote(self.would_say(candidate, VoteRequest::of_newest_epoch(last)), query)
     }
 }

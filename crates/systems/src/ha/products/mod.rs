@@ -1,4 +1,4 @@
-//! The products' own rules, which replace those of the generic protocols. `product` selects them.
+//! The products' own rules, which replace those of the generic protocols. A [`ProductKind`](super::product::ProductKind) selects them.
 //!
 //! | module | is | runs as |
 //! | --- | --- | --- |
@@ -23,7 +23,6 @@ pub(super) mod mysql;
 pub(super) mod orchestrator;
 pub(super) mod pacemaker;
 pub mod patroni;
-pub mod product;
 pub(super) mod redis;
 pub mod sentinel;
 pub(super) mod zookeeper;

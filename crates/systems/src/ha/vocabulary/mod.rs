@@ -19,6 +19,7 @@ pub(super) mod node_set;
 pub(super) mod node_timer;
 pub mod note;
 pub(super) mod part;
+pub mod product;
 pub mod roles;
 pub(super) mod setting;
 pub(super) mod target;

@@ -11,7 +11,6 @@ use crate::ha::manager::registry::Revision;
 use crate::ha::message::{Pos, Timer};
 use crate::ha::product::Hold;
 use crate::ha::service::Hop;
-use crate::ha::system::{Node, NodeKind};
 
 /// What one process needs from another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -376,48 +375,5 @@ impl Config {
         let fails_back = index == 0 && self.nodes.failback_after_us.is_some();
         let others = self.layout.data.iter().copied().filter(|node| *node != machine);
         Wait::all(others.map(Wait::Silence)).needed_if(!fails_back)
-    }
-}
-
-impl Node {
-    /// Returns what this process has to wait for. A process that has no part in the goal waits for nothing.
-    pub fn wait(&self, query: Query<'_>) -> Wait {
-        let takes_request =
-            matches!(query.goal, Goal::Serve | Goal::Accept | Goal::Respond | Goal::Check { .. } | Goal::Probe(_));
-        match (&self.kind, self.keepalived()) {
-            (_, Some(keepalived)) if matches!(query.goal, Goal::Hold | Goal::StepDown) => keepalived.wait(query),
-            _ if takes_request && self.shutdown.has_started() => query.timer(Timeout::Handover, Timer::Shutdown),
-            (NodeKind::Client(client), _) => client.wait(query),
-            (NodeKind::Balancer(balancer), _) => balancer.wait(query),
-            (NodeKind::App(app), _) => app.wait(query),
-            (NodeKind::Worker(worker), _) => worker.wait(query),
-            (NodeKind::Kubelet(kubelet), _) => kubelet.wait(query),
-            (NodeKind::ControlPlane(control_plane), _) => control_plane.wait(query),
-            (NodeKind::Proxy(proxy), _) => proxy.wait(query),
-            (NodeKind::Gateway(gateway), _) => gateway.wait(query),
-            (NodeKind::Dns(dns), _) => dns.wait(query),
-            (NodeKind::Data(node), _) => node.wait(query),
-            (NodeKind::Holder(worker), _) => worker.wait(query),
-            (NodeKind::Member(member), _) => member.wait(query),
-            (NodeKind::Witness(witness), _) => witness.wait(query),
-            (NodeKind::Sentinel(sentinel), _) => sentinel.wait(query),
-            (NodeKind::Operator(operator), _) => operator.wait(query),
-            (NodeKind::Storage(_), _) => Wait::DiskPerRequest.needed_if(query.goal == Goal::Copy),
-            // A read that the cache fails goes on to the database.
-            (NodeKind::Fencer(_) | NodeKind::Cache(_) | NodeKind::PaperRaft(_), _) => Wait::NOTHING,
-        }
-    }
-
-    /// Returns the hops on which this process passes requests on, each with the machines that get them now.
-    pub fn callees(&self) -> Vec<(Hop, Vec<MachineId>)> {
-        match &self.kind {
-            NodeKind::Client(client) => vec![client.callees()],
-            NodeKind::Balancer(balancer) => vec![(Hop::Backends, balancer.in_use().collect())],
-            // It fails its requests before it calls anybody.
-            NodeKind::App(_) if self.is_gray() => Vec::new(),
-            NodeKind::App(app) => app.callees(),
-            NodeKind::Proxy(_) | NodeKind::Gateway(_) => vec![(Hop::Database, Vec::new())],
-            _ => Vec::new(),
-        }
     }
 }

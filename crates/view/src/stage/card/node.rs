@@ -318,7 +318,6 @@ pub(crate) fn since_status_change(now: SimTime, id: MachineId, events: &[Recorde
 
 /// Returns where requests are currently routed, as pairs of a balancer, proxy or client group and its target.
 pub(crate) fn current_routes(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
-    use ha_lab_systems::ha::NodeKind;
     let (layout, shape) = (&world.config().layout, world.config().shape());
     if !shape.has_roles() {
         return crate::stage::card::pool::active_routes(world);
@@ -326,11 +325,9 @@ pub(crate) fn current_routes(world: &World<Ha>) -> Vec<(MachineId, Option<Machin
     if shape.has_balancers {
         return crate::stage::card::cluster::active_routes(world);
     }
-    let target = |id: &MachineId| match &world.machine(*id).process()?.kind {
-        NodeKind::Proxy(proxy) => proxy.target(),
-        NodeKind::Client(client) => client.route(),
-        NodeKind::Dns(dns) => Some(dns.record().0),
-        _ => None,
+    let target = |id: &MachineId| {
+        let process = world.machine(*id).process()?;
+        process.client().map_or_else(|| process.write_target(0), |client| client.route())
     };
     let is_proxied = matches!(world.config().router, Router::Proxy { .. });
     let senders = if is_proxied { &layout.proxies } else { &layout.clients };

@@ -1,8 +1,11 @@
 //! The small cards of everything but the data nodes: clients, routers, a manager's members and other helpers.
 
 use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::config::Router;
-use ha_lab_systems::ha::{NodeKind, Part};
+use ha_lab_systems::ha::fencing::{Fencer, Operator};
+use ha_lab_systems::ha::router::Dns;
+use ha_lab_systems::ha::storage::Storage;
 use ha_lab_text::stage::drawing::accepts;
 use ha_lab_text::stage::manager;
 use ha_lab_text::{Lang, cuts_power, machine_status, option_name, sentinel_believes, text, was_called};
@@ -92,15 +95,20 @@ impl Source<'_> {
     /// Says what a fencing device, operator, storage, Sentinel or DNS server is doing.
     fn activity(&self, machine: MachineId) -> Option<String> {
         let (lang, names, config) = (self.lang, self.names, self.world.config());
-        Some(match &self.world.machine(machine).process()?.kind {
-            NodeKind::Fencer(fencer) => {
+        let process = self.world.machine(machine).process()?;
+        Some(match process {
+            _ if let Some(fencer) = process.get::<Fencer>() => {
                 let fenced = config.layout.data.iter().enumerate().filter(|(index, _)| fencer.is_at_work(*index));
                 cuts_power(lang, fenced.map(|(_, id)| *id), names)
             }
-            NodeKind::Operator(operator) => was_called(lang, operator.calls().iter().map(|call| call.node), names),
-            NodeKind::Storage(storage) => accepts(lang, config.nodes.fencing.epochs.then_some(storage.reserved())),
-            NodeKind::Sentinel(sentinel) => sentinel_believes(lang, sentinel, names),
-            NodeKind::Dns(dns) => self.towards(dns.record().0),
+            _ if let Some(operator) = process.get::<Operator>() => {
+                was_called(lang, operator.calls().iter().map(|call| call.node), names)
+            }
+            _ if let Some(storage) = process.get::<Storage>() => {
+                accepts(lang, config.nodes.fencing.epochs.then_some(storage.reserved()))
+            }
+            _ if let Some(sentinel) = process.sentinel() => sentinel_believes(lang, sentinel, names),
+            _ if let Some(dns) = process.get::<Dns>() => self.towards(dns.record().0),
             _ => return None,
         })
     }

@@ -45,11 +45,15 @@ pub(in crate::ha) use self::instance::HELLO_US;
 use self::instance::{INFO_US, PING_US};
 use crate::ha::config::{Config, Decision};
 use crate::ha::decision::{self, Explain as _, Reason};
+use crate::ha::inspect::Role;
 use crate::ha::message::{Command, Message as HaMessage, Timer};
 use crate::ha::note::Note as HaNote;
 use crate::ha::parts::durable::{Durable, Write};
+use crate::ha::parts::early_timer::EarlyTimer;
+use crate::ha::program::Program;
 use crate::ha::system::Ha;
 use crate::ha::topic::Topic;
+use crate::ha::wait::{Query, Wait};
 
 /// `CONFIG_DEFAULT_HZ`: the timer fires at least this often per second, and less than twice as often.
 const HZ: u64 = 10;
@@ -113,54 +117,6 @@ impl Sentinel {
             unsaved: None,
             held_messages: Vec::new(),
             config,
-        }
-    }
-
-    pub(in crate::ha) fn reconfigure(&mut self, config: Rc<Config>, now: LocalTime) {
-        let added = &config.layout.data[self.nodes.len()..];
-        self.nodes
-            .extend(added.iter().map(|node| Instance::new(*node, now.after(INITIAL_UPTIME_US), Report::default())));
-        self.config = config;
-    }
-
-    pub(in crate::ha) fn step(
-        &mut self,
-        now: LocalTime,
-        input: &Input<Ha>,
-        first: bool,
-        rng: &mut Rng,
-        out: &mut Outbox<Ha>,
-    ) {
-        let now = now.after(INITIAL_UPTIME_US);
-        match *input {
-            Input::Start => self.start(now, first, rng, out),
-            Input::Timer(Timer::Sentinel) => self.tick(now, rng, out),
-            Input::Message { from, body: HaMessage::Sentinel(message), .. } => {
-                self.on_message(now, from, message, rng, out);
-            }
-            Input::Message { from, body: HaMessage::DnsQuery, .. } => {
-                let node = self.master();
-                out.datagram(from, HaMessage::DnsAnswer { node, epoch: self.node(node).report.epoch });
-            }
-            Input::Closed { peer, .. } => {
-                if let Some(instance) = self.find(peer) {
-                    instance.connected = false;
-                }
-            }
-            // If the disk fails, Redis logs that and continues.
-            Input::Synced(ticket) | Input::WriteFailed(ticket) if Some(ticket) >= self.unsaved => {
-                self.unsaved = None;
-                for (to, message) in std::mem::take(&mut self.held_messages) {
-                    out.stream(to, HaMessage::Sentinel(message));
-                }
-            }
-            Input::Command(Command::Switchover(_)) => self.force(now, rng, out),
-            Input::Command(Command::FireTimer(_)) => {
-                let master = self.index(self.saved.master);
-                self.nodes[master].timed_out_early = true;
-                self.tick(now, rng, out);
-            }
-            _ => {}
         }
     }
 
@@ -351,5 +307,64 @@ impl Sentinel {
     /// Whether the Sentinel is in TILT mode, and so only monitors.
     pub fn is_tilted(&self) -> bool {
         self.tilted_at.is_some()
+    }
+}
+
+impl Program for Sentinel {
+    fn step(&mut self, now: LocalTime, input: Input<Ha>, first: bool, rng: &mut Rng, out: &mut Outbox<Ha>) {
+        let now = now.after(INITIAL_UPTIME_US);
+        match input {
+            Input::Start => self.start(now, first, rng, out),
+            Input::Timer(Timer::Sentinel) => self.tick(now, rng, out),
+            Input::Message { from, body: HaMessage::Sentinel(message), .. } => {
+                self.on_message(now, from, message, rng, out);
+            }
+            Input::Message { from, body: HaMessage::DnsQuery, .. } => {
+                let node = self.master();
+                out.datagram(from, HaMessage::DnsAnswer { node, epoch: self.node(node).report.epoch });
+            }
+            Input::Closed { peer, .. } => {
+                if let Some(instance) = self.find(peer) {
+                    instance.connected = false;
+                }
+            }
+            // If the disk fails, Redis logs that and continues.
+            Input::Synced(ticket) | Input::WriteFailed(ticket) if Some(ticket) >= self.unsaved => {
+                self.unsaved = None;
+                for (to, message) in std::mem::take(&mut self.held_messages) {
+                    out.stream(to, HaMessage::Sentinel(message));
+                }
+            }
+            Input::Command(Command::Switchover(_)) => self.force(now, rng, out),
+            Input::Command(Command::FireTimer(_)) => {
+                let master = self.index(self.saved.master);
+                self.nodes[master].timed_out_early = true;
+                self.tick(now, rng, out);
+            }
+            _ => {}
+        }
+    }
+
+    fn reconfigure(&mut self, config: Rc<Config>, now: LocalTime) {
+        let added = &config.layout.data[self.nodes.len()..];
+        self.nodes
+            .extend(added.iter().map(|node| Instance::new(*node, now.after(INITIAL_UPTIME_US), Report::default())));
+        self.config = config;
+    }
+
+    fn role(&self) -> Role {
+        Role::Sentinel
+    }
+
+    fn epoch(&self) -> u32 {
+        self.memory().epoch
+    }
+
+    fn early_timer(&self) -> EarlyTimer {
+        EarlyTimer::Deadline((!self.is_tilted() && !self.finds_down().0).then_some(Timer::Silence))
+    }
+
+    fn wait(&self, query: Query<'_>) -> Wait {
+        self.wait_for_goal(query)
     }
 }

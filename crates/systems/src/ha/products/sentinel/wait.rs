@@ -12,7 +12,7 @@ use crate::ha::wait::{Goal, Holdback, Query, Rule, Timeout, Wait};
 const NEWS_US: u64 = 2 * HELLO_US;
 
 impl Sentinel {
-    pub(in crate::ha) fn wait(&self, query: Query<'_>) -> Wait {
+    pub(super) fn wait_for_goal(&self, query: Query<'_>) -> Wait {
         let now = query.now.after(INITIAL_UPTIME_US);
         match query.goal {
             _ if self.nodes.is_empty() => Wait::Timer(Timeout::Start, 0),

@@ -1,12 +1,15 @@
 //! The line of state of a running machine in a tier.
 
 use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::fencing::{Fencer, Operator};
 use ha_lab_systems::ha::ingress::{Keepalived, VrrpState};
 use ha_lab_systems::ha::pool::Backend;
 use ha_lab_systems::ha::pool::inspect::{Pressure, load};
 use ha_lab_systems::ha::protection::BreakerState;
+use ha_lab_systems::ha::router::{Dns, Proxy};
 use ha_lab_systems::ha::service::{Cache, Failure, Hop};
-use ha_lab_systems::ha::{Node, NodeKind, Part};
+use ha_lab_systems::ha::storage::Storage;
+use ha_lab_systems::ha::{Node, Part};
 use ha_lab_systems::measure::{Degradation, Level};
 use ha_lab_text::results::status;
 use ha_lab_text::stage::{mechanism, pool, rates, service as say};
@@ -116,49 +119,59 @@ impl Source<'_> {
         let (lang, names, config) = (self.lang, self.names, self.world.config());
         let (calls, idle) = (self.counts.calls_to(&[machine]), lang.service_stage().idle);
         let towards = |to: MachineId| format!("→ {}", names.name(lang, to));
-        let line = match &node.kind {
-            NodeKind::Client(_) => return self.client(machine),
-            NodeKind::Balancer(_) if let Some(state) = self.pool_load(machine) => return state,
-            NodeKind::Balancer(balancer) if balancer.nodes().iter().any(|node| config.layout.is_pod(*node)) => {
+        let line = match node {
+            _ if node.client().is_some() => return self.client(machine),
+            _ if node.balancer().is_some()
+                && let Some(state) = self.pool_load(machine) =>
+            {
+                return state;
+            }
+            _ if let Some(balancer) = node.balancer()
+                && balancer.nodes().iter().any(|node| config.layout.is_pod(*node)) =>
+            {
                 let used = balancer.backends().iter().filter(|backend| backend.is_in()).count();
                 return state(
                     ha_lab_text::stage::kubernetes::endpoints(lang, used),
                     if used == 0 { Tone::Warn } else { Tone::Standby },
                 );
             }
-            NodeKind::Balancer(balancer) => {
+            _ if let Some(balancer) = node.balancer() => {
                 let (used, all) =
                     (balancer.backends().iter().filter(|backend| backend.is_in()).count(), balancer.nodes().len());
                 return state(say::backends(lang, used, all), if used < all { Tone::Warn } else { Tone::Standby });
             }
-            NodeKind::Cache(_) if calls.misses > calls.served || calls.served > 0 && self.shows_numbers(machine) => {
+            _ if node.cache().is_some()
+                && (calls.misses > calls.served || calls.served > 0 && self.shows_numbers(machine)) =>
+            {
                 let tone = if calls.misses > calls.served { Tone::Warn } else { Tone::Standby };
                 return state(say::hits(lang, calls.served, calls.served + calls.misses), tone);
             }
-            NodeKind::App(_) | NodeKind::Worker(_) | NodeKind::Cache(_) => match calls.sent {
+            _ if node.worker().is_some() => match calls.sent {
                 _ if !self.shows_numbers(machine) || self.is_overloaded(machine) => String::new(),
                 0 => idle.to_owned(),
                 _ => say::rate(lang, self.rate_to(&[machine]).max(1)),
             },
-            NodeKind::Proxy(proxy) => match proxy.target() {
+            _ if let Some(proxy) = node.get::<Proxy>() => match proxy.target() {
                 Some(to) => towards(to),
                 None => return state(lang.texts().no_target, Tone::Warn),
             },
-            NodeKind::Gateway(_) => {
+            _ if node.gateway().is_some() => {
                 let owners = cluster::routes(self.world, machine).into_iter().filter_map(|(_, to)| to);
                 format!("→ {}", names.list(lang, ha_lab_systems::sort::distinct(owners).into_iter()))
             }
-            NodeKind::Dns(dns) => towards(dns.record().0),
-            NodeKind::Sentinel(sentinel) => {
+            _ if let Some(dns) = node.get::<Dns>() => towards(dns.record().0),
+            _ if let Some(sentinel) = node.sentinel() => {
                 let tone = if sentinel.finds_down().0 { Tone::Suspects } else { Tone::Standby };
                 return state(sentinel_believes(lang, sentinel, names), tone);
             }
-            NodeKind::Fencer(fencer) => {
+            _ if let Some(fencer) = node.get::<Fencer>() => {
                 let fenced = config.layout.data.iter().enumerate().filter(|(index, _)| fencer.is_at_work(*index));
                 cuts_power(lang, fenced.map(|(_, id)| *id), names)
             }
-            NodeKind::Operator(operator) => was_called(lang, operator.calls().iter().map(|call| call.node), names),
-            NodeKind::Storage(storage) => holds(lang, storage.log().last_index(), None),
+            _ if let Some(operator) = node.get::<Operator>() => {
+                was_called(lang, operator.calls().iter().map(|call| call.node), names)
+            }
+            _ if let Some(storage) = node.get::<Storage>() => holds(lang, storage.log().last_index(), None),
             _ if self.part(machine) == Part::Witness => lang.texts().witness.to_owned(),
             _ => machine_status(lang, self.world.machine(machine).status()).to_owned(),
         };

@@ -1,0 +1,170 @@
+//! The list of the families of systems. Each has a folder here, with its processes, messages and options.
+//!
+//! Families combine: a service has a database, and a master can hold its lease at an ensemble.
+
+pub mod cluster;
+pub mod kubernetes;
+pub mod master_standby;
+mod on_demand;
+pub mod paper_raft;
+pub mod service;
+
+use std::any::Any;
+use std::rc::Rc;
+
+use ha_lab_sim::MachineId;
+
+pub use self::on_demand::{IS_SPLIT, Loaded};
+use super::config::{Config, Router};
+use super::shape::{Decider, Shape};
+use super::{Durable, Node, Program, client, fencing, router, sentinel, storage};
+
+/// A kind of system, with its processes, messages, options, texts and pictures.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Family {
+    /// The Raft of the paper, whose steps you take by hand.
+    PaperRaft,
+    /// Kubernetes, which runs a service's app servers.
+    Kubernetes,
+    /// Raft and Zab ensembles, and the workers whose shards they assign.
+    Cluster,
+    /// Pools of stateless workers, and the tiers of a service.
+    Service,
+    /// A master with its standbys, and the clients and routers that every system uses. It is a part of every system.
+    MasterStandby,
+}
+
+impl Family {
+    /// All families. Where several have an answer, that of the first counts.
+    pub const ALL: [Self; 5] = [Self::PaperRaft, Self::Kubernetes, Self::Cluster, Self::Service, Self::MasterStandby];
+}
+
+/// The kind of system: what runs on the machines of [`Part::Data`](super::Part::Data).
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[expect(clippy::large_enum_variant, reason = "a run has only one")]
+pub enum SystemKind {
+    /// A master and its standbys, or a master alone.
+    MasterStandby,
+    /// The members of a manager ensemble, which hold the client data themselves. Of [`Config::nodes`], only the service
+    /// times apply.
+    Ensemble(cluster::manager::EnsembleConfig),
+    /// Stateless workers behind a balancer. [`Config::nodes`] doesn't apply.
+    Pool(service::pool::PoolConfig),
+    /// Workers that hold the data in shards, and a manager ensemble that says which worker owns which shard. With one
+    /// shard it is a master with its standbys under the manager's lease.
+    Cluster(cluster::manager::ClusterConfig),
+    /// No data system: a service's app servers answer by themselves.
+    Stateless,
+    /// The Raft of the paper, without clients. [`Config::nodes`] doesn't apply.
+    PaperRaft(std::sync::Arc<paper_raft::PaperRaft>),
+}
+
+impl Config {
+    /// Returns the system's general properties.
+    pub fn shape(&self) -> Shape {
+        match &self.system {
+            SystemKind::MasterStandby if self.layout.data.len() < 2 => master_standby::shape(Decider::Nobody),
+            SystemKind::MasterStandby => master_standby::shape(Decider::from(&self.nodes.decision)),
+            SystemKind::Ensemble(_) => cluster::manager::ENSEMBLE,
+            SystemKind::PaperRaft(_) => paper_raft::SHAPE,
+            SystemKind::Pool(_) | SystemKind::Stateless => service::pool::SHAPE,
+            SystemKind::Cluster(_) if self.router == Router::Balancer => cluster::shards::SHAPE,
+            SystemKind::Cluster(_) => master_standby::shape(Decider::Manager),
+        }
+    }
+
+    /// Returns the families that the system is made of, in the order of [`Family::ALL`].
+    pub fn families(&self) -> impl Iterator<Item = Family> {
+        Family::ALL.into_iter().filter(|family| match family {
+            Family::PaperRaft => self.paper_raft().is_some(),
+            Family::Kubernetes => self.kubernetes().is_some(),
+            Family::Cluster => self.ensemble().is_some(),
+            Family::Service => self.is_service() || matches!(self.system, SystemKind::Pool(_)),
+            Family::MasterStandby => true,
+        })
+    }
+}
+
+/// A machine whose process is about to start.
+#[derive(Clone, Copy)]
+pub struct Boot<'a> {
+    /// The system's configuration.
+    pub config: &'a Rc<Config>,
+    /// The machine.
+    pub machine: MachineId,
+    /// What is on its disk.
+    pub durable: &'a Durable,
+    /// Whether it starts for the first time.
+    pub first: bool,
+}
+
+/// A family's processes.
+pub trait Processes: Sync {
+    /// Returns a machine's process, if the machine is one of the family's.
+    fn boot(&self, boot: Boot<'_>) -> Option<Box<dyn Program>>;
+
+    /// Writes what the family keeps on a machine's disk before its first start.
+    fn provision(&self, _config: &Rc<Config>, _machine: MachineId, _disk: &mut Durable) {}
+}
+
+crate::per_family! {
+    Processes {
+        PaperRaft => paper_raft::Servers,
+        Kubernetes => kubernetes::Components,
+        Cluster => cluster::Machines,
+        Service => service::Tiers,
+        MasterStandby => master_standby::Machines,
+    }
+}
+
+/// A type in the list of programs below.
+pub trait Listed: Any {
+    /// Returns a copy.
+    fn boxed_clone(&self) -> Box<dyn Program>;
+}
+
+/// Implements [`Listed`], and defines `Typed`.
+macro_rules! programs {
+    ($($name:ident($program:ty),)+) => {
+        $(impl Listed for $program {
+            fn boxed_clone(&self) -> Box<dyn Program> {
+                Box::new(self.clone())
+            }
+        })+
+
+        /// A program with its type, for tests that compare, hash or print it. As methods of [`Program`], those would all be
+        /// linked into the page.
+        #[derive(Debug, PartialEq, Eq, Hash)]
+        pub(super) enum Typed<'a> {
+            $($name(&'a $program),)+
+        }
+
+        impl<'a> Typed<'a> {
+            pub(super) fn of(node: &'a Node) -> Option<Self> {
+                None$(.or_else(|| node.get().map(Self::$name)))+
+            }
+        }
+    };
+}
+
+programs! {
+    Client(client::Client),
+    Proxy(router::Proxy),
+    Dns(router::Dns),
+    Data(master_standby::DataNode),
+    Witness(super::Witness),
+    Fencer(fencing::Fencer),
+    Operator(fencing::Operator),
+    Storage(storage::Storage),
+    Sentinel(sentinel::Sentinel),
+    Member(cluster::manager::Member),
+    Holder(cluster::shards::Worker),
+    Gateway(cluster::shards::Gateway),
+    Worker(service::pool::Worker),
+    Balancer(service::pool::Balancer),
+    App(service::App),
+    Cache(service::Cache),
+    Kubelet(kubernetes::Kubelet),
+    ControlPlane(kubernetes::ControlPlane),
+    PaperRaft(paper_raft::Process),
+}
